@@ -16,6 +16,8 @@ const run = (folder: string, program: string, ...args: ReadonlyArray<string>): s
 /** A copy of a module with other texts in it. */
 const plant = (folder: string, module: string, changes: NonNullable<Mistake["changes"]>): string => {
   const copy = join(folder, "planted")
+  // Until it is downloaded, a module has no folder.
+  run(folder, "go", "mod", "download", module)
   cpSync(run(folder, "go", "list", "-m", "-f", "{{.Dir}}", module), copy, { recursive: true })
   // The module cache can't be written to, and so its copy.
   run(folder, "chmod", "-R", "u+w", copy)
