@@ -43,6 +43,8 @@ const cost = async (snapshotRatio: number): Promise<number> => {
           for (let seq = 1; seq <= values; seq++) {
             const operation = { op: "put", key: `k${seq}`, value: "x".repeat(size) } as const
             expect(yield* replica.ask({ type: "command", session, seq, first: seq, operation })).toMatchObject({ type: "replied" })
+            // Each snapshot that is due counts, also where the disk takes its time: the next one begins only when this one is saved.
+            while (snapshotRatio === 0 && (yield* replica.status).logBytes >= configuration.maxRaftStateBytes) yield* Effect.sleep(1)
           }
         })),
       Effect.scoped,
@@ -54,5 +56,5 @@ const cost = async (snapshotRatio: number): Promise<number> => {
 
 test("with the usual ratio, less than 4 bytes are written for each; with a fixed limit, more and more", async () => {
   expect(await cost(2)).toBeLessThan(4)
-  expect(await cost(0)).toBeGreaterThan(6)
+  expect(await cost(0)).toBeGreaterThan(12)
 })
