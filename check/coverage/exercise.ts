@@ -45,7 +45,7 @@ decode(`1 put 2 3 3 1:k 50:${"x".repeat(50)} `)
 const release = { op: "cas", key: "k", from: "x", to: null } as const
 decode(encode({ time: 1, request: { type: "command", session: 2, seq: 3, first: 3, operation: release } }))
 // Replicas run the map as a machine.
-const { apply, encode: encodeRequest, fromPieces, gauges, init, piecesOf, size, timeOf } = mapMachine
+const { apply, encode: encodeRequest, fromPieces, gauges, init, once, piecesOf, size, timeOf } = mapMachine
 const command = (seq: number, operation: Operation): Request => ({ type: "command", session: 1, seq, first: seq, operation })
 const requests: ReadonlyArray<Request> = [
   { type: "open", timeout: 1 },
@@ -72,8 +72,12 @@ const requests: ReadonlyArray<Request> = [
 let state = apply(init, 0, { type: "noop", term: 1, value: "" }).state
 for (const [n, request] of requests.entries()) {
   size?.grows(request)
+  once?.idOf(request)
+  once?.replyIn(state, request)
   state = apply(state, n + 1, { type: "command", term: 1, value: encodeRequest(request, 0, state) }).state
 }
+// A leader is asked again: for what has taken effect, and in a session that it doesn't know.
+for (const known of [state, init]) once?.replyIn(known, requests.at(-1)!)
 size?.bytes(fromPieces([...piecesOf(state, 10)]))
 timeOf?.(state)
 isDoubtful(state, 9, ["k", "m"])
