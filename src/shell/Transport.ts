@@ -88,4 +88,6 @@ export class Mail extends Context.Service<Mail, {
   readonly post: (dest: ServerId, text: string) => void
   /** From now on this one hears each letter as it arrives, and nobody receives any. */
   readonly listen: (listener: (letter: Letter) => void) => void
+  /** A client waits for the answer to what was just posted, while `isAwaited`: the process stays awake for it a moment. Absent: it sleeps. */
+  readonly poll?: ((isAwaited: () => boolean) => void) | undefined
 }>()("lockstep/shell/Mail") {}

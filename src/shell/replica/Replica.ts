@@ -159,7 +159,10 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const life = `${id} ${random.nextDoubleUnsafe()}`
     const askAround = () => {
       const questions = reads.questions()
-      if (transport.mail !== undefined) askAll(transport.mail, life, questions)
+      if (transport.mail === undefined || questions.length === 0) return
+      askAll(transport.mail, life, questions)
+      // Many clients keep the process awake by themselves, and need the processor for that.
+      if (!reads.areShared) transport.mail.poll?.(() => reads.isUnderWay)
     }
     /** There is more to do, though nothing has come in. */
     const wake = () => {

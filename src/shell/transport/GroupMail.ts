@@ -29,7 +29,8 @@ export const sortMail = (mail: Mail["Service"]): GroupMail => {
         send: (dest, text) => mail.send(dest, `@${group} ${text}`),
         post: (dest, text) => mail.post(dest, `@${group} ${text}`),
         receive: inbox.receive,
-        listen: inbox.listen
+        listen: inbox.listen,
+        poll: mail.poll
       })
     }
   }

@@ -22,6 +22,7 @@ import { accept, type Incoming } from "./Accept.ts"
 import { type Dialler, keepDialling, type Outgoing } from "./Dial.ts"
 import { type Hello, type Identity, protocolVersion } from "./Handshake.ts"
 import { type Acquaintances, Beginning, isLater, Peers, type Point } from "./Peers.ts"
+import { polling } from "./Polling.ts"
 import { makeReports } from "./Reports.ts"
 import { SharedPeers } from "./SharedPeers.ts"
 import { checkFiles } from "./Tls.ts"
@@ -154,7 +155,8 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     send: (dest, text) => Effect.sync(() => post(dest, text)),
     receive: letters.receive,
     post,
-    listen: letters.listen
+    listen: letters.listen,
+    poll: polling()
   })
   const withoutIn = (ids: ReadonlyArray<ServerId>, extension: Extension) => ids.filter((j) => diallers.get(j)?.takes()?.has(extension) === false)
   type Changing = Pick<Transport["Service"], "goBy" | "mail" | "removed" | "understood">

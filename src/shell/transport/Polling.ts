@@ -1,0 +1,36 @@
+/**
+ * Busy polling. A process that sleeps until a near peer has answered takes as long to be woken as the peer does to answer. So for a moment
+ * the event loop goes round instead, and does whatever else comes. Where answers take longer than that, it is tried ever more seldom.
+ */
+
+/** Milliseconds for which an answer is looked for. */
+export const longestPoll = 0.2
+/** Questions between two tries, at most. */
+export const mostSkipped = 1024
+
+export interface EventLoop {
+  /** Milliseconds. */
+  readonly now: () => number
+  /** Calls back after one more look at all connections, without sleeping. */
+  readonly nextTurn: (go: () => void) => void
+}
+
+const node: EventLoop = { now: () => performance.now(), nextTurn: (go) => void setImmediate(go) }
+
+/** What is called after a question has left. `isAwaited`: whether its answer has yet to come. */
+export const polling = ({ nextTurn, now }: EventLoop = node): (isAwaited: () => boolean) => void => {
+  let latest: { readonly isAwaited: () => boolean; readonly until: number } | undefined
+  /** How many questions go without after the latest try, and how many of them are left. */
+  let [skipped, left] = [0, 0]
+  const look = (): void => {
+    const isAnswered = !latest!.isAwaited()
+    if (!isAnswered && now() < latest!.until) return nextTurn(look)
+    left = skipped = isAnswered ? 0 : Math.min(2 * skipped + 1, mostSkipped)
+    latest = undefined
+  }
+  return (isAwaited) => {
+    if (left > 0) return void left--
+    if (latest === undefined) nextTurn(look)
+    latest = { isAwaited, until: now() + longestPoll }
+  }
+}
