@@ -8,7 +8,8 @@
  * All servers share this machine, and five of them cost more for each write than three. So what a change costs is told beside what the
  * cluster does before it and after it, with nothing else under way; and once more of clients that rest between their operations, so that
  * they leave processor time for what they don't ask for. How much of it is only that processes start on the same processors, the servers
- * of an idle cluster tell, which are restarted beside the one that has the clients.
+ * of an idle cluster tell, which are restarted beside the one that has the clients. What is left where each server has a machine of its
+ * own, the simulation tells.
  */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
@@ -22,6 +23,7 @@ import { table } from "../../../src/pages/text.ts"
 import { grouped } from "../../figures.ts"
 import { freePorts } from "../../freePorts.ts"
 import { processes, ServerProcess } from "../../nemesis/Processes.ts"
+import { growth } from "../../simulation/replicas/Growth.ts"
 import { until } from "../../until.ts"
 import { progress } from "./commandLine.ts"
 import { lockstepProgram } from "./kinds.ts"
@@ -182,9 +184,20 @@ const measured = (seconds: number, rest: number) =>
     return [...rows, judged].map((one) => rest === 0 ? one : { ...one, row: `${one.row}; clients rest ${rest} ms` })
   }).pipe(Effect.scoped)
 
+const simulated = (): ReadonlyArray<Result> => {
+  progress("on virtual time")
+  const { grown, shrunk } = growth(clientsCount)
+  return ([["3 servers become 5", grown], ["5 become 3, of whom 2 are new", shrunk]] as const).map(([row, { longestMs, ratio, takesMs, usualLongestMs }]) => ({
+    row: `${row}; simulated, a machine each`,
+    found: `for ${(takesMs / 1000).toFixed(1)} s, ${percent(ratio)} of the first three; the longest took ${longestMs.toFixed(0)} ms, ${usualLongestMs.toFixed(0)} ms before`,
+    goal: `>= ${percent(leastRate)}`,
+    met: ratio >= leastRate
+  }))
+}
+
 /** Whether all goals are met. */
 export const benchMembers = async ({ json, seconds }: { readonly json: boolean; readonly seconds: number }): Promise<boolean> => {
-  const rows = [...await Effect.runPromise(measured(seconds, 0)), ...await Effect.runPromise(measured(seconds, rest))]
+  const rows = [...await Effect.runPromise(measured(seconds, 0)), ...await Effect.runPromise(measured(seconds, rest)), ...simulated()]
   progress("")
   const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, Node.js ${process.version}`
   console.log(
