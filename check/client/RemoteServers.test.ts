@@ -57,6 +57,13 @@ describe("over the network", () => {
     expect(entries(cluster.kv.data)).toEqual([[Buffer.from("ключ").toString("latin1"), Buffer.from("ü\r\n€\0").toString("latin1")]])
   })
 
+  test("what outlives the connections, as the end of a transaction may, stops asking: it would keep the process alive", async () => {
+    const clerk = await Effect.runPromise(makeClerk().pipe(Effect.tap((clerk) => clerk.put("k", "v")), Effect.provide(layer({ servers: byId() }))))
+    for (const late of [clerk.get("k"), clerk.put("k", "w")]) {
+      expect(await Effect.runPromise(Effect.flip(late))).toMatchObject({ _tag: "Unavailable", reason: expect.stringMatching(/the client is closed$/) })
+    }
+  })
+
   test("any text comes back as it was", async () => {
     await asking(byId(), (c) =>
       Effect.promise(() =>

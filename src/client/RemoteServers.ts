@@ -210,6 +210,9 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
   const patience = keepPatience<(answer: Effect.Effect<Answer<never>>) => void>(clock, (resume, milliseconds) =>
     resume(Effect.succeed(silent(milliseconds))))
   yield* Effect.forkScoped(patience.run)
+  /** What frees a transaction's keys has no caller that could give it up: it would ask until its patience ends, and keep the process alive. */
+  let isClosed = false
+  yield* Effect.addFinalizer(() => Effect.sync(() => isClosed = true))
 
   const list = (connection: RespConnection): void => {
     listed = now(clock)
@@ -239,6 +242,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
     heard: (said: RespValue) => Answer<R>,
     milliseconds: number
   ): Effect.Effect<Answer<R>> => {
+    if (isClosed) return Effect.succeed({ type: "refused", reason: "the client is closed" })
     const linked = known.linkOf(server)
     if (linked === undefined) return Effect.succeed({ type: "unsent", reason: "no such server is known" })
     if (linked.present !== undefined) return put(linked.present, command(), heard, milliseconds)
