@@ -19,11 +19,8 @@ export async function* blocksOf(path: string, signal?: AbortSignal): AsyncGenera
     const blocks = path === STANDARD_INPUT ? standardInput(signal) : fileBlocks(path, signal)
     const { value: first } = await blocks.next()
     if (first === undefined) return
-    if (first[0] === 0x1f && first[1] === 0x8b) yield* unpacked(rejoined(first, blocks))
-    else {
-      yield first
-      yield* blocks
-    }
+    const all = rejoined(first, blocks)
+    yield* first[0] === 0x1f && first[1] === 0x8b ? unpacked(all) : all
   } catch (error) {
     signal?.throwIfAborted()
     throw error instanceof HistoryError ? error : new HistoryError({ file: nameOf(path), reason: reasonOf(error as NodeJS.ErrnoException) })
@@ -64,8 +61,13 @@ async function* standardInput(signal: AbortSignal | undefined): AsyncGenerator<U
 }
 
 async function* rejoined(first: Uint8Array, rest: AsyncGenerator<Uint8Array, void, undefined>) {
-  yield first
-  yield* rest
+  try {
+    yield first
+    yield* rest
+  } finally {
+    // Also for a reader that has seen enough in the first block.
+    await rest.return()
+  }
 }
 
 async function* unpacked(blocks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
