@@ -21,6 +21,8 @@ test.for<readonly [command: string, violated: string, Edit]>([
   ["explore figure-8", "LeaderCompleteness", { file: "src/raft/Commit.ts", from: rule, to: "" }],
   ["scenario check/scenarios/figure-8.txt", "StateMachineSafety", { file: "src/raft/Commit.ts", from: rule, to: "" }],
   ["explore election", "VoteOnce", { file: "src/raft/Election.ts", from: `voteFree = ${vote}`, to: "voteFree = true" }],
+  ["explore one-to-three", "CommittedIsDurable", { file: "src/raft/Server.ts", from: "InForce(s).voters.every(", to: "InForce(s).voters.some(" }],
+  ["explore read-new-leader", "ReadsAreFresh", { file: "src/raft/Read.ts", from: "|| !KnowsCommitted(s)", to: "" }],
   ["explore locks", "OldTokensAreRefused", { file: "src/kv/Locks.ts", from: guard, to: "swap" }]
 ])("%s violates %s when the rule is broken", ([command, violated, edit]) => {
   using scratch = folder()
