@@ -34,7 +34,7 @@ const lines = (rows: ReadonlyArray<Row>, width: number): ReadonlyArray<ReadonlyA
 const pinnedMeans = (width: number): ReadonlyArray<string> =>
   wrap(
     ("as pinned: TLC didn't run on it now. When it last did, the specification's graph was the one that the TypeScript still has, "
-      + "and the specification and TLC are the same since. `check --require-tlc` runs TLC on every model.").split(" "),
+      + "and the specification and TLC are the same since. `check --require-tlc` runs TLC on all models but the few that `check --deep` adds.").split(" "),
     width
   )
 

@@ -19,7 +19,7 @@ const deep = Flag.Boolean("deep").pipe(
   Flag.withDefault(false)
 )
 const requireTlc = Flag.Boolean("require-tlc").pipe(
-  Flag.withDescription("run TLC on every model, though its last result is pinned; without Java and TLC fail"),
+  Flag.withDescription("run TLC though its last results are pinned, on all models but those of --deep; without Java and TLC fail"),
   Flag.withDefault(false)
 )
 const seed = Flag.Int("seed").pipe(Flag.withDescription("of the random executions (default 1)"), Flag.withDefault(1))
