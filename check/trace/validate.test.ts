@@ -9,7 +9,7 @@ import { accepted, good, rejected } from "./claims.ts"
 import type { Trace } from "./Format.ts"
 import { randomRun } from "./randomRun.ts"
 import { firstWrong } from "./rules.ts"
-import { both, chunked, plain, samples } from "./samples.ts"
+import { both, chunked, plain, samples, story } from "./samples.ts"
 import { readTrace } from "./TraceReader.ts"
 import { traceText } from "./TraceWriter.ts"
 import { validateTraces } from "./validate.ts"
@@ -53,6 +53,12 @@ describe.skipIf(!java)(`TLC validates traces${java ? "" : " (not run: no Java 11
     expect(verdicts.slice(0, good.length)).toEqual(good.map(({ steps }) => ({ status: "accepted", lines: steps.length })))
     expect(verdicts.slice(good.length).map((verdict) => verdict.status === "rejected" ? verdict.line : undefined))
       .toEqual(rejected.map(([, , line]) => line))
+  })
+
+  test("a leader may have hundreds of entries that aren't committed, which the specification measures by recursion", async () => {
+    const { header, lines } = story(["elect s1 by s2", `propose s1${" x".repeat(600)}`])
+    const trace = read(traceText(header, lines), "long")
+    expect((await validate([trace])).verdicts).toEqual([{ status: "accepted", lines: trace.steps.length }])
   })
 
   test("W02: a trace without lines is never accepted", async () => {
