@@ -27,12 +27,12 @@ const receiver = async () => {
     for (const socket of sockets) socket.destroy()
     server.close()
   })
-  return { arrived, port: (server.address() as AddressInfo).port }
+  return { arrived, sockets, port: (server.address() as AddressInfo).port }
 }
 
 /** A sender, and a link between the two. */
 const linked = async () => {
-  const { arrived, port } = await receiver()
+  const { arrived, port, sockets } = await receiver()
   const link = await Link.open(port, new Random(1))
   onTestFinished(() => link.close())
   const dial = async () => {
@@ -46,7 +46,7 @@ const linked = async () => {
   const [answer] = await once(socket, "data") as [Buffer]
   expect(answer.toString("utf8", 4)).toBe("welcome")
   arrived.length = 0
-  return { arrived, dial, link, socket }
+  return { arrived, dial, link, socket, other: sockets[0]! }
 }
 
 const numbers = Array.from({ length: 200 }, (_, n) => String(n))
@@ -118,6 +118,21 @@ describe("a link between two servers", () => {
       const [answer] = await once(await dial(), "data") as [Buffer]
       expect(answer.toString("utf8", 4)).toBe("welcome")
     }
+  })
+
+  test.each([
+    ["lost", []],
+    ["doubled", ["a", "a", "b", "b"]],
+    ["overtaken", ["b", "a"]]
+  ] as const)("notes that come back are %s, too, and no other words of the receiver", async (condition, notes) => {
+    const { link, other, socket } = await linked()
+    const splitter = new FrameSplitter(longestFrame)
+    const heard: Array<string> = []
+    socket.on("data", (chunk) => heard.push(...(splitter.push(chunk) as ReadonlyArray<Buffer>).map(String)))
+    link.conditions = { ...fine, [condition]: 100 }
+    other.write(Buffer.concat(["", "\x02a", "\x02b", "+"].map(frame)))
+    await until("the last word", () => heard.includes("+"))
+    expect(heard).toEqual(["", ...notes.map((text) => `\x02${text}`), "+"])
   })
 
   test("a frame that nothing overtakes arrives nevertheless", async () => {

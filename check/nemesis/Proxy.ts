@@ -2,12 +2,13 @@
  * The wire between two servers, in one direction, as something that can go wrong: a TCP proxy on loopback that the sender
  * dials instead of the receiver. It knows frames (src/shell/transport/Frames.ts), and that after the first, the handshake,
  * each is a message by itself: so it can lose some, double them and let them overtake each other, which TCP alone never
- * does. What the receiver sends back (its welcome) passes as it is. Between servers of others, whose messages it doesn't
- * know, it can only hold all that goes either way.
+ * does. The same happens to the notes that the receiver sends back; its other words pass as they are. Between servers of
+ * others, whose messages it doesn't know, it can only hold all that goes either way.
  */
 import { createServer, connect } from "node:net"
 import type { AddressInfo, Server, Socket } from "node:net"
 import { FrameSplitter, longestFrame } from "../../src/shell/transport/Frames.ts"
+import { isNote } from "../../src/shell/transport/Notes.ts"
 import type { Random } from "../Random.ts"
 
 /** How the wire is. */
@@ -72,6 +73,8 @@ interface Frame {
   readonly bytes: Buffer
   /** When it may go on. */
   readonly due: number
+  /** It is no message, and counts for nothing. */
+  readonly isSpared?: true
 }
 
 export interface LinkOptions {
@@ -153,7 +156,48 @@ export class Link {
 
 /** One connection through the wire. */
 class Passage {
-  #link: Link
+  link: Link
+  readonly #sockets: ReadonlyArray<Socket>
+  readonly #flows: ReadonlyArray<Flow>
+
+  constructor(source: Socket, target: Socket, link: Link) {
+    this.link = link
+    this.#sockets = [source, target]
+    const there = new Flow(source, target, this, "there")
+    const back = new Flow(target, source, this, "back")
+    this.#flows = [there, back]
+    const close = () => this.close()
+    source.setNoDelay(true).on("data", (chunk) => {
+      this.#findWire(chunk)
+      there.receive(chunk)
+    })
+    source.on("end", () => there.end()).on("error", close)
+    target.setNoDelay(true).on("data", (chunk) => back.receive(chunk)).on("error", close).on("close", close)
+  }
+
+  close(): void {
+    for (const flow of this.#flows) flow.stop()
+    for (const socket of this.#sockets) socket.destroy()
+    this.link.remove(this)
+  }
+
+  goOn(): void {
+    for (const flow of this.#flows) flow.goOn()
+  }
+
+  #findWire(chunk: Buffer): void {
+    const wire = this.link.options.wireOf?.(chunk)
+    if (wire === undefined) return
+    this.link.remove(this)
+    this.link = wire
+    wire.add(this)
+  }
+}
+
+/** One direction of a connection: there from whoever has dialled, or back. */
+class Flow {
+  readonly #passage: Passage
+  readonly #way: "there" | "back"
   readonly #source: Socket
   readonly #target: Socket
   readonly #splitter = new FrameSplitter(longestFrame)
@@ -162,49 +206,39 @@ class Passage {
   /** To be overtaken by the next. */
   #waiting: Frame | undefined
   #held = 0
-  /** Answers held while the wire is blocked. */
-  #answers: Array<Buffer> = []
   #greeted = false
   #ended = false
   /** When the wire has room again, at the rate it has. */
   #free = 0
   #timer: NodeJS.Timeout | undefined
 
-  constructor(source: Socket, target: Socket, link: Link) {
+  constructor(source: Socket, target: Socket, passage: Passage, way: "there" | "back") {
     this.#source = source
     this.#target = target
-    this.#link = link
-    const close = () => this.close()
-    source.setNoDelay(true).on("data", (chunk) => this.#receive(chunk)).on("error", close)
-    source.on("end", () => {
-      this.#ended = true
-      this.goOn()
-    })
-    target.setNoDelay(true).on("data", (chunk) => {
-      if (this.#link.conditions.blocked) this.#link.toll.blockedBytes += chunk.length
-      this.#answers.push(chunk)
-      this.goOn()
-    })
-    target.on("drain", () => this.goOn()).on("error", close).on("close", close)
+    this.#passage = passage
+    this.#way = way
+    target.on("drain", () => this.goOn())
   }
 
-  close(): void {
+  get #link(): Link {
+    return this.#passage.link
+  }
+
+  /** Nothing more comes. */
+  end(): void {
+    this.#ended = true
+    this.goOn()
+  }
+
+  stop(): void {
     clearTimeout(this.#timer)
-    this.#source.destroy()
-    this.#target.destroy()
-    this.#link.remove(this)
   }
 
-  #receive(chunk: Buffer): void {
-    const wire = this.#link.options.wireOf?.(chunk)
-    if (wire !== undefined) {
-      this.#link.remove(this)
-      this.#link = wire
-      wire.add(this)
-    }
+  receive(chunk: Buffer): void {
     const { hasFrames = true } = this.#link.options
     if (hasFrames) this.#receiveFrames(chunk)
-    else this.#enqueue(chunk)
+    else if (this.#way === "there") this.#enqueue(chunk)
+    else this.#spare(chunk)
     if (this.#held > room) this.#source.pause()
     this.goOn()
   }
@@ -212,8 +246,20 @@ class Passage {
   #receiveFrames(chunk: Buffer): void {
     const bodies = this.#splitter.push(chunk)
     // Nothing that servers send; the receiver may not be trusted to hang up.
-    if (typeof bodies === "string") return this.close()
-    for (const body of bodies) this.#enqueue(withLength(body))
+    if (typeof bodies === "string") return this.#passage.close()
+    for (const body of bodies) {
+      if (this.#way === "there" || isNote(body)) this.#enqueue(withLength(body))
+      else this.#spare(withLength(body))
+    }
+  }
+
+  /** It waits only for what is before it, and while the wire is blocked. */
+  #spare(bytes: Buffer): void {
+    const { conditions, toll } = this.#link
+    this.#greeted = true
+    if (conditions.blocked) toll.blockedBytes += bytes.length
+    this.#held += bytes.length
+    this.#frames.push({ bytes, due: this.#frames.at(-1)?.due ?? 0, isSpared: true })
   }
 
   #enqueue(bytes: Buffer): void {
@@ -262,19 +308,18 @@ class Passage {
   goOn(): void {
     clearTimeout(this.#timer)
     if (this.#link.conditions.blocked) return
-    if (this.#source.writable) for (const answer of this.#answers) this.#source.write(answer)
-    this.#answers = []
     const now = performance.now()
     if (this.#waiting !== undefined && this.#waiting.due <= now) {
       this.#frames.push(this.#waiting)
       this.#waiting = undefined
     }
     while (this.#frames.length > 0 && this.#frames[0]!.due <= now && !this.#target.writableNeedDrain) {
-      const { bytes } = this.#frames.shift()!
+      const { bytes, isSpared } = this.#frames.shift()!
       this.#held -= bytes.length
+      if (this.#target.writable) this.#target.write(bytes)
+      if (isSpared) continue
       this.#link.toll.passed++
       this.#link.toll.passedBytes += bytes.length
-      this.#target.write(bytes)
     }
     if (this.#held <= room) this.#source.resume()
     const next = this.#frames[0] ?? this.#waiting

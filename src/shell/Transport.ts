@@ -41,9 +41,9 @@ export const large = 2 ** 18
 
 /**
  * What programs of one version have learnt since its first: letters, large messages in parts, that the members of a cluster can
- * change, and those of groups that share the keys out, and entries that begin with `**` (`Packed.ts`).
+ * change, and those of groups that share the keys out, entries that begin with `**` (`Packed.ts`), and notes (`transport/Notes.ts`).
  */
-export type Extension = "mail" | "parts" | "members" | "groups" | "until"
+export type Extension = "mail" | "parts" | "members" | "groups" | "until" | "notes"
 
 /** The transport of one group's replica. Without the optional ones, its members never change. */
 export class Transport extends Context.Service<Transport, {
@@ -76,6 +76,8 @@ export class SharedTransport extends Context.Service<SharedTransport, {
 export interface Letter {
   readonly source: ServerId
   readonly text: string
+  /** The quickest way back to its source. Absent: there is none but `post`. */
+  readonly reply?: (text: string) => void
 }
 
 /** Words between processes that no log replicates: one way, as well as it goes. They may be lost, late or repeated. */
@@ -86,6 +88,8 @@ export class Mail extends Context.Service<Mail, {
   readonly receive: Effect.Effect<ReadonlyArray<Letter>>
   /** `send` by a plain call: a client that reads waits for a few of these, and a fiber for each would take longer than they do. */
   readonly post: (dest: ServerId, text: string) => void
+  /** `post` of a few words whose answer a client waits for: they may overtake other letters. Absent: none are quicker than others. */
+  readonly ask?: (dest: ServerId, text: string) => void
   /** From now on this one hears each letter as it arrives, and nobody receives any. */
   readonly listen: (listener: (letter: Letter) => void) => void
   /** A client waits for the answer to what was just posted, while `isAwaited`: the process stays awake for it a moment. Absent: it sleeps. */

@@ -41,6 +41,7 @@ export interface Running {
   readonly takeAll: () => void
   readonly send: (...parcels: ReadonlyArray<Parcel>) => void
   readonly post: (dest: ServerId, text: string) => void
+  readonly mail: Mail["Service"]
   readonly counts: (peer: ServerId) => PeerCounts
   /** By a committed configuration at this index of term 1, unless told otherwise; of `voters`, at those ports if they are new. */
   readonly goBy: (index: number, voters: Voters, how?: { readonly committed?: boolean; readonly ports?: Readonly<Record<ServerId, number>> }) => Promise<void>
@@ -85,6 +86,7 @@ export const start = async (
     takeAll,
     send: (...parcels) => Effect.runSync(transport.send(parcels)),
     post: (dest, text) => Effect.runSync(mail.send(dest, text)),
+    mail,
     counts: (peer) => Effect.runSync(Context.get(context, TransportCounts)).get(peer)!,
     goBy: (index, voters, { committed = true, ports = {} } = {}) => {
       const places = Object.fromEntries(Object.entries(ports).map(([id, port]) => [id, placeAt(port)]))

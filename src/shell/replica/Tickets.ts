@@ -44,24 +44,27 @@ const wordsIn = (text: string): Words => {
 
 const isRound = (x: unknown): x is readonly [Term, number] => Array.isArray(x) && x.length === 2 && x.every(Number.isSafeInteger)
 
+/** As `JSON.stringify` has it, in less time. */
+const ofRound = (word: "vouch" | "vouched", term: Term, round: number): string => `{"${word}":[${term},${round}]}`
+
 /** Puts the questions of a server in this life. */
-export const askAll = ({ post }: Mail["Service"], life: string, questions: ReadonlyArray<Question>): void => {
+export const askAll = ({ post, ask = post }: Mail["Service"], life: string, questions: ReadonlyArray<Question>): void => {
   for (const { asks, round, term, to } of questions) {
-    const words: Words = asks === "vouch" ? { vouch: [term, round] } : { question: `${life} ${round}`, term }
-    post(to, JSON.stringify(words))
+    ask(to, asks === "vouch" ? ofRound("vouch", term, round) : JSON.stringify({ question: `${life} ${round}`, term } satisfies Words))
   }
 }
 
 /** Answers others, and hears their answers. */
-export const hearOthers = ({ index: ownIndex, life, mail, proceed, reads, server }: TicketsOptions) => ({ source, text }: Letter): void => {
+export const hearOthers = ({ index: ownIndex, life, mail, proceed, reads, server }: TicketsOptions) => (letter: Letter): void => {
+  const { source, text, reply = (answer) => mail.post(source, answer) } = letter
   const { answers, index, question, term, vouch, vouched } = wordsIn(text)
   if (isRound(vouch)) {
-    if (Vouches(server(), vouch[0])) mail.post(source, JSON.stringify({ vouched: vouch } satisfies Words))
+    if (Vouches(server(), vouch[0])) reply(ofRound("vouched", ...vouch))
   } else if (isRound(vouched)) {
     if (reads.vouched(source, ...vouched)) proceed()
   } else if (typeof question === "string") {
     const answer = (committed: Index | undefined) => {
-      if (committed !== undefined) mail.post(source, JSON.stringify({ answers: question, index: committed } satisfies Words))
+      if (committed !== undefined) reply(JSON.stringify({ answers: question, index: committed } satisfies Words))
     }
     const known = term === undefined ? undefined : reads.ticket(source, term)
     if (known === undefined) ownIndex(answer)

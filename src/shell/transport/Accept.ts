@@ -1,6 +1,6 @@
 /**
- * The way from all peers: one listener, and what has come through it. This side only receives; it says welcome, and
- * from then on, now and then, that it is there. Nothing that comes in can do more harm than lose its own connection.
+ * The way from all peers: one listener, and what has come through it. This side says welcome, answers notes, and says
+ * now and then that it is there. Nothing that comes in can do more harm than lose its own connection.
  */
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
@@ -28,9 +28,11 @@ import {
   silenceLimit
 } from "./Handshake.ts"
 import { areLetters, decodeLetters } from "./Letters.ts"
+import { isNote } from "./Notes.ts"
+import type { Line, Notes } from "./Notes.ts"
 import { decodeParcels, type Way } from "./Parcels.ts"
 import { isPart, Joiner } from "./Parts.ts"
-import { Inbox, Inboxes } from "./Inboxes.ts"
+import { type Inbox, Inboxes } from "./Inboxes.ts"
 import { Beginning } from "./Peers.ts"
 import type { Acquaintances, Refusal } from "./Peers.ts"
 import { makeReports } from "./Reports.ts"
@@ -48,7 +50,6 @@ export interface Incoming {
 
 export interface Acceptor {
   readonly inboxes: Inboxes
-  readonly letters: Inbox<Letter>
   readonly counts: (peer: ServerId) => Incoming
   /** Ends the connections of those who wouldn't be let in any more: they call again, and learn why. */
   readonly review: () => void
@@ -62,12 +63,14 @@ const taken = frame("+")
 
 /** Listens until the scope closes. Fails with `inUse` or `listen`. */
 export const accept = Effect.fnUntraced(function*(
-  { called, files, left, listen, peers, self }: {
+  { called, files, left, letters, listen, notes, peers, self }: {
     readonly self: () => Identity
     readonly peers: Acquaintances
     /** This one has been let in, or isn't connected any more. */
     readonly called: (hello: Hello) => void
     readonly left: (peer: ServerId) => void
+    readonly letters: Inbox<Letter>
+    readonly notes: Notes
     readonly listen: Address
     /** Absent: no TLS. */
     readonly files: Certificates | undefined
@@ -91,13 +94,13 @@ export const accept = Effect.fnUntraced(function*(
   }
 
   const inboxes = new Inboxes()
-  const letters = new Inbox<Letter>()
 
   const connected = (socket: net.Socket): void => {
     const address = socket.remoteAddress ?? "a stranger"
     const splitter = new FrameSplitter(longestHello)
     const joiner = new Joiner()
     let way: Way | undefined
+    let line: Line | undefined
     /** Dropped or refused: what else comes isn't heard. */
     let over = false
     /** Who it is, is being written down: nothing comes before the welcome. */
@@ -145,6 +148,7 @@ export const accept = Effect.fnUntraced(function*(
       earlier?.socket.destroy()
       current.set(id, { socket, hello, isTold: earlier?.isTold ?? false })
       way = { source: id, dest: own }
+      line = notes(id, socket)
       splitter.longest = longestFrame
       socket.write(frame(encodeWelcome(standing.own)))
       called(hello)
@@ -179,15 +183,17 @@ export const accept = Effect.fnUntraced(function*(
       const bodies = splitter.push(chunk)
       if (typeof bodies === "string") return drop(bodies)
       // The words for parts that have come together leave together.
-      socket.cork()
+      const areMore = bodies.length > 1
+      if (areMore) socket.cork()
       for (const body of bodies) {
         if (over) break
         if (meeting) drop("speaks before it is welcome")
         else if (way === undefined) hear(body)
+        else if (isNote(body)) line!.take(body)
         else if (isPart(body)) join(way, body)
         else take(way, body)
       }
-      socket.uncork()
+      if (areMore) socket.uncork()
     })
     // A close follows.
     socket.on("error", () => {})
@@ -234,7 +240,6 @@ export const accept = Effect.fnUntraced(function*(
   }).pipe(Effect.repeat(Schedule.spaced(pulseInterval)), Effect.forkScoped)
   return {
     inboxes,
-    letters,
     counts: (peer) => ({ ...countsOf(peer) }),
     review: () => {
       for (const [id, { hello: { blank = false, point = Beginning }, socket }] of current) {

@@ -1,6 +1,6 @@
 /**
  * The way to one peer: a connection that is dialled again and again. This side only sends. What the other one says, after its
- * welcome, is no more than that it is there, and has taken a part: when that ceases, the connection is given up, whether the peer
+ * welcome, is no more than answers to notes, that it is there, and has taken a part: when that ceases, the connection is given up, whether the peer
  * is gone, or stopped, or the network swallows everything.
  */
 import * as Effect from "effect/Effect"
@@ -15,6 +15,8 @@ import type { Extension, Parcel } from "../Transport.ts"
 import { Departures } from "./Departures.ts"
 import { frame, FrameSplitter } from "./Frames.ts"
 import { decodeAnswer, encodeHello, type Hello, longestHello, silenceLimit, type Welcome } from "./Handshake.ts"
+import { isNote } from "./Notes.ts"
+import type { Line, Notes } from "./Notes.ts"
 import type { Point } from "./Peers.ts"
 import type { Reports } from "./Reports.ts"
 import { textOf } from "../../wire/Address.ts"
@@ -38,6 +40,8 @@ export interface Outgoing {
 export interface Dialler {
   readonly send: (parcel: Parcel) => void
   readonly post: (text: string) => void
+  /** `undefined`: there is no connection, or the peer takes no notes. */
+  readonly line: () => Line | undefined
   /** What was sent goes on its way. */
   readonly flush: () => void
   /** The peer is there: if the next attempt waits, it waits no longer. */
@@ -53,7 +57,7 @@ const backOff = Schedule.min([Schedule.exponential("20 millis"), Schedule.spaced
 
 /** Keeps a connection to the peer until the scope closes. */
 export const keepDialling = Effect.fnUntraced(function*(
-  { address, dest, files, hello, removed, reports, welcome }: {
+  { address, dest, files, hello, notes, removed, reports, welcome }: {
     readonly dest: ServerId
     /** What to say at this moment. */
     readonly hello: () => Hello
@@ -62,6 +66,7 @@ export const keepDialling = Effect.fnUntraced(function*(
     /** The peer says that this server was removed. */
     readonly removed: (at: Point) => void
     readonly address: Address
+    readonly notes: Notes
     readonly reports: Reports
     /** Absent: no TLS. */
     readonly files: Certificates | undefined
@@ -76,6 +81,7 @@ export const keepDialling = Effect.fnUntraced(function*(
   const count = { connections: 0, bytes: 0 }
   /** Once it is welcome. */
   let connection: net.Socket | undefined
+  let line: Line | undefined
   let takes: ReadonlySet<Extension> | undefined
   let trying = false
   const woken = Latch.makeUnsafe(false)
@@ -126,7 +132,7 @@ export const keepDialling = Effect.fnUntraced(function*(
       clearTimeout(silence)
       socket.destroy()
       if (connection !== socket) return
-      connection = undefined
+      connection = line = undefined
       departures.away()
     }
     let ended = false
@@ -144,16 +150,10 @@ export const keepDialling = Effect.fnUntraced(function*(
     for (const event of ["end", "close"] as const) socket.on(event, () => end("the connection was closed"))
     socket.on("drain", flush)
     socket.on("data", (chunk) => {
-      silence.refresh()
       const bodies = splitter.push(chunk)
       if (typeof bodies === "string") return end("what answers doesn't speak this protocol")
-      if (since !== undefined) {
-        for (const word of bodies) {
-          if (word.length === 0) departures.idle()
-          else departures.taken()
-        }
-        return flush()
-      }
+      if (since !== undefined) return hear(bodies)
+      silence.refresh()
       const [answer] = bodies
       if (answer === undefined || answered) return
       answered = true
@@ -162,6 +162,15 @@ export const keepDialling = Effect.fnUntraced(function*(
       end(found.reason)
       if (found.removed !== undefined) removed(found.removed)
     })
+    const hear = (words: ReadonlyArray<Buffer>): void => {
+      for (const word of words) {
+        if (isNote(word)) line?.take(word)
+        else if (word.length === 0) departures.idle()
+        else departures.taken()
+      }
+      silence.refresh()
+      if (!words.every(isNote)) flush()
+    }
     const welcomed = (found: Welcome): void => {
       const known = Effect.catch(standing.welcomed({ ...found, id: dest }), ({ message }) => Effect.succeed(message))
       run(Effect.map(known, (reason) => {
@@ -176,6 +185,7 @@ export const keepDialling = Effect.fnUntraced(function*(
       count.connections++
       reports.info(dest, `${id} is connected to ${where}`)
       takes = found.takes
+      if (takes.has("notes")) line = notes(dest, socket)
       welcome()
       departures.connected(found.takes)
       flush()
@@ -193,6 +203,7 @@ export const keepDialling = Effect.fnUntraced(function*(
   return {
     send: (parcel) => departures.add(parcel),
     post: (text) => departures.post(text),
+    line: () => line,
     flush,
     wake: () => {
       if (!trying) woken.openUnsafe()

@@ -15,10 +15,12 @@ const ofGroup = /^@([a-z0-9-]+) /
 export const sortMail = (mail: Mail["Service"]): GroupMail => {
   const own = new Inbox<Letter>()
   const inboxes = new Map<GroupId, Inbox<Letter>>()
-  mail.listen(({ source, text }) => {
+  mail.listen(({ reply, source, text }) => {
     const [head = "", group] = ofGroup.exec(text) ?? []
     const inbox = group === undefined ? own : inboxes.get(group)
-    if (inbox?.isFull === false) inbox.put([{ source, text: text.slice(head.length) }], 2 * text.length)
+    if (inbox?.isFull !== false) return
+    const letter = { source, text: text.slice(head.length) }
+    inbox.put([reply === undefined ? letter : { ...letter, reply: (answer) => reply(head + answer) }], 2 * text.length)
   })
   return {
     own: Mail.of({ send: mail.send, post: mail.post, receive: own.receive, listen: own.listen }),
@@ -28,6 +30,7 @@ export const sortMail = (mail: Mail["Service"]): GroupMail => {
       return Mail.of({
         send: (dest, text) => mail.send(dest, `@${group} ${text}`),
         post: (dest, text) => mail.post(dest, `@${group} ${text}`),
+        ask: (dest, text) => (mail.ask ?? mail.post)(dest, `@${group} ${text}`),
         receive: inbox.receive,
         listen: inbox.listen,
         poll: mail.poll

@@ -1,5 +1,5 @@
 /**
- * The transport over TCP: between each two servers a connection each way, on which one side only sends. `Frames.ts` has
+ * The transport over TCP: between each two servers a connection each way, on which one side only answers notes. `Frames.ts` has
  * the bytes, `Handshake.ts` who may talk to whom, `Parcels.ts` what they say; `Dial.ts` and `Accept.ts` are its ends.
  */
 import * as Context from "effect/Context"
@@ -17,10 +17,12 @@ import { lastingIn } from "../Agreement.ts"
 import { Standing } from "../identity/Standing.ts"
 import type { Roster } from "../Roster.ts"
 import { defaultGroup, Mail, SharedTransport } from "../Transport.ts"
-import type { Extension, GroupId, Parcel, Transport } from "../Transport.ts"
+import type { Extension, GroupId, Letter, Parcel, Transport } from "../Transport.ts"
 import { accept, type Incoming } from "./Accept.ts"
 import { type Dialler, keepDialling, type Outgoing } from "./Dial.ts"
 import { type Hello, type Identity, protocolVersion } from "./Handshake.ts"
+import { Inbox } from "./Inboxes.ts"
+import { notesFor } from "./Notes.ts"
 import { type Acquaintances, Beginning, isLater, Peers, type Point } from "./Peers.ts"
 import { polling } from "./Polling.ts"
 import { makeReports } from "./Reports.ts"
@@ -101,6 +103,14 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
 
   const reports = yield* makeReports
   const diallers = new Map<ServerId, Dialler & { readonly address: Address; readonly end: Effect.Effect<void> }>()
+  const letters = new Inbox<Letter>()
+  const post = (dest: ServerId, text: string) => {
+    if (dest === id && !letters.isFull) letters.put([{ source: id, text }], 2 * text.length)
+    const dialler = diallers.get(dest)
+    dialler?.post(text)
+    dialler?.flush()
+  }
+  const notes = notesFor(letters, post)
   const letGo = (dest: ServerId) => {
     const { end } = diallers.get(dest)!
     diallers.delete(dest)
@@ -118,7 +128,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
       if (diallers.has(dest)) continue
       const own = yield* Scope.fork(scope)
       const heard = { removed: (at: Point) => members.wasRemoved(at), welcome: () => members.wasWelcome() }
-      const dialler = yield* Scope.provide(keepDialling({ dest, hello: helloTo(dest), address, files: tls, reports, ...heard }), own)
+      const dialler = yield* Scope.provide(keepDialling({ dest, hello: helloTo(dest), address, files: tls, notes, reports, ...heard }), own)
       diallers.set(dest, { ...dialler, address, end: Scope.close(own, Exit.void) })
     }
   })).pipe(Effect.provideContext(context))
@@ -135,7 +145,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     peers.left(j)
     run(dial)
   }
-  const acceptor = yield* accept({ called, left, listen, peers, self, files: tls })
+  const acceptor = yield* accept({ called, left, letters, listen, notes, peers, self, files: tls })
   yield* dial
   roster?.watch(() => run(dial))
 
@@ -144,17 +154,16 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
       for (const parcel of parcels) diallers.get(parcel.message.dest)?.send(parcel)
       for (const dialler of diallers.values()) dialler.flush()
     })
-  const { inboxes, letters } = acceptor
-  const post = (dest: ServerId, text: string) => {
-    if (dest === id && !letters.isFull) letters.put([{ source: id, text }], 2 * text.length)
-    const dialler = diallers.get(dest)
-    dialler?.post(text)
-    dialler?.flush()
-  }
+  const { inboxes } = acceptor
   const mail = Mail.of({
     send: (dest, text) => Effect.sync(() => post(dest, text)),
     receive: letters.receive,
     post,
+    ask: (dest, text) => {
+      const line = diallers.get(dest)?.line()
+      if (line === undefined) post(dest, text)
+      else line.say(text)
+    },
     listen: letters.listen,
     poll: polling()
   })

@@ -1,0 +1,40 @@
+/**
+ * Letters of a few words that a client waits for. Each is a frame of its own, which waits in no lane and goes either way on a connection:
+ * an answer takes the one on which its question came, and so acknowledges it to TCP, which would take a packet for that otherwise.
+ *
+ *     note = mark text     mark: 2
+ *                          text: a byte for each character
+ */
+import type { Writable } from "node:stream"
+import type { ServerId } from "../../raft/Server.ts"
+import type { Letter } from "../Transport.ts"
+import type { Inbox } from "./Inboxes.ts"
+
+const mark = "\x02"
+/** The length of its frame fits into a byte. */
+const fits = /^[^\u0100-\uffff]{0,254}$/
+
+export const isNote = (body: Buffer): boolean => body[0] === mark.charCodeAt(0)
+
+/** The notes of one connection. */
+export interface Line {
+  /** What can't leave as a note at once goes as any letter. */
+  readonly say: (text: string) => void
+  /** A body that `isNote`. */
+  readonly take: (body: Buffer) => void
+}
+
+/** Of a connection on which one of the two has welcomed the other. */
+export type Notes = (peer: ServerId, socket: Writable) => Line
+
+/** `letters`: where notes arrive; `post`: how any letter leaves. */
+export const notesFor = (letters: Inbox<Letter>, post: (dest: ServerId, text: string) => void): Notes => (peer, socket) => {
+  const say = (text: string): void => {
+    if (!socket.writable || socket.writableNeedDrain || !fits.test(text)) post(peer, text)
+    else socket.write(`\0\0\0${String.fromCharCode(1 + text.length)}${mark}${text}`, "latin1")
+  }
+  const take = (body: Buffer): void => {
+    if (!letters.isFull) letters.put([{ source: peer, text: body.toString("latin1", 1), reply: say }], body.length)
+  }
+  return { say, take }
+}
