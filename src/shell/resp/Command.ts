@@ -129,10 +129,7 @@ export const seen = (keys: ReadonlyArray<Bytes>, { read }: { readonly read: Look
   return {
     type: "later",
     alone: true,
-    // Made when it is needed, which is seldom.
-    get answer() {
-      return told(Effect.suspend(() => Effect.map(gateway.look(keys, Math.max(1, until - now()), read), said)))
-    },
+    answer: Effect.suspend(() => told(Effect.map(gateway.look(keys, Math.max(1, until - now()), read), said))),
     soon: soonBy(front, keys, read, said)
   }
 }

@@ -117,9 +117,9 @@ const read = (keys: ReadonlyArray<Bytes>, mode: LookMode, server: Surroundings):
   if (look === undefined) return error("ERR only the log can be read here")
   const shard = shardOfKeys(keys, server.front)
   if (shard === null) return severalShards("looked at")
-  const answer = Effect.map(look(keys, mode, shard), (answer) =>
+  const answer = Effect.suspend(() => Effect.map(look(keys, mode, shard), (answer) =>
     // Whoever wants any server is not to be sent to the leader.
-    told(mode === "follower" && answer.type === "notLeader" ? { ...answer, leader: null } : answer, valuesOf, server))
+    told(mode === "follower" && answer.type === "notLeader" ? { ...answer, leader: null } : answer, valuesOf, server)))
   return { type: "later", alone: false, answer, soon: soonBy(server.front, keys, mode, valuesOf) }
 }
 
