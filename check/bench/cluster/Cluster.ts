@@ -1,5 +1,5 @@
 /**
- * A cluster of three servers on loopback, each a process of its own with a folder of its own. What makes it etcd or
+ * A cluster of servers on loopback, each a process of its own with a folder of its own. What makes it etcd or
  * Lockstep is data (`Kind`); here is what they have alike: they are started, asked for their metrics, killed, ended.
  */
 import { spawn } from "node:child_process"
@@ -60,12 +60,12 @@ export class Cluster implements AsyncDisposable {
     removeWithUs(this.folder)
   }
 
-  /** Three servers, once they have a leader. */
-  static async start(kind: Kind): Promise<Cluster> {
-    const ports = await freePorts(9)
-    const cluster = new Cluster(kind, [1, 2, 3].map((n) => {
-      const [peers, clients, http] = ports.slice(3 * n - 3, 3 * n) as [number, number, number]
-      return { id: `s${n}`, peers, clients, http }
+  /** So many servers, once they have a leader. */
+  static async start(kind: Kind, size = 3): Promise<Cluster> {
+    const ports = await freePorts(3 * size)
+    const cluster = new Cluster(kind, Array.from({ length: size }, (_, n) => {
+      const [peers, clients, http] = ports.slice(3 * n, 3 * n + 3) as [number, number, number]
+      return { id: `s${n + 1}`, peers, clients, http }
     }))
     try {
       for (const member of cluster.members) cluster.start(member)
@@ -140,9 +140,9 @@ export class Cluster implements AsyncDisposable {
     return all.map((one) => one?.[of] ?? NaN)
   }
 
-  /** User and system time of all servers so far, in milliseconds. As Linux tells it, in ticks of 10 ms. */
-  cpuMs(): number {
-    const ticks = this.members.map((member) => {
+  /** User and system time of these servers so far, in milliseconds. As Linux tells it, in ticks of 10 ms. */
+  cpuMs(members = this.members): number {
+    const ticks = members.map((member) => {
       const stat = readFileSync(`/proc/${this.pid(member)}/stat`, "utf8")
       // After the program's name, in brackets; proc(5) counts from 1, and has the times as 14 and 15.
       const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ")

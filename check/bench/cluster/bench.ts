@@ -9,6 +9,7 @@
  *     --mb N,N      with --shards: sizes of the shards that move, from the smallest on (1,100,1000)
  *     --transactions  instead: writes of two keys, in one shard and in two (transactions.ts)
  *     --members     instead: what it costs clients when servers are restarted, come and go (members.ts)
+ *     --followers   instead: what it brings when more servers answer reads (followers.ts)
  *
  * Three servers each, on loopback, with the settings they come with: both sync what they acknowledge. Both clusters are
  * up all the time, and one of them is under load, each for 30 seconds before anything counts: V8 compiles what runs often
@@ -23,11 +24,11 @@
  */
 import { execFileSync } from "node:child_process"
 import { writeFileSync } from "node:fs"
-import { cpus } from "node:os"
 import { fileURLToPath } from "node:url"
 import { alone, aloneRows } from "./alone.ts"
 import { Cluster } from "./Cluster.ts"
-import { Missing, positive, program, progress } from "./commandLine.ts"
+import { columns, Missing, positive, program, progress, thisMachine } from "./commandLine.ts"
+import { benchFollowers } from "./followers.ts"
 import { etcd, lockstep } from "./kinds.ts"
 import { buildLoad } from "./load.ts"
 import { benchMembers } from "./members.ts"
@@ -40,11 +41,6 @@ import { benchShards } from "./shards.ts"
 import { measure, summary } from "./sides.ts"
 import type { Figures, Side } from "./sides.ts"
 import { benchTransactions } from "./transactions.ts"
-
-const columns = (cells: ReadonlyArray<ReadonlyArray<string>>): string => {
-  const widths = cells[0]!.map((_, column) => Math.max(...cells.map((row) => row[column]!.length)))
-  return cells.map((row) => row.map((cell, column) => cell.padEnd(widths[column]!)).join("  ").trimEnd()).join("\n")
-}
 
 const verdict = ({ missed }: Contest | Alone): string =>
   missed === undefined ? "" : missed.length === 0 ? "met" : `NOT MET: ${missed.join(", ")}`
@@ -123,6 +119,8 @@ interface Asked {
   readonly shards: ReadonlyArray<number> | undefined
   /** Whether it is about members. */
   readonly members: boolean
+  /** Whether it is about reads at followers. */
+  readonly followers: boolean
   /** Whether it is about writes of two keys. */
   readonly transactions: boolean
   readonly only: ReadonlyArray<string>
@@ -131,8 +129,9 @@ interface Asked {
   readonly json: boolean
 }
 
-const run = async ({ json, members, only, rounds, seconds, shards, transactions }: Asked): Promise<boolean> => {
+const run = async ({ followers, json, members, only, rounds, seconds, shards, transactions }: Asked): Promise<boolean> => {
   if (members) return benchMembers({ seconds, json })
+  if (followers) return benchFollowers({ rounds, seconds, json })
   if (shards !== undefined) return benchShards({ sizes: shards, seconds, json })
   const version = etcdVersion()
   if (transactions) return benchTransactions({ rounds, seconds, json, version })
@@ -170,7 +169,7 @@ const run = async ({ json, members, only, rounds, seconds, shards, transactions 
   const others = await alone(ours, isWanted)
   progress("")
 
-  const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, Node.js ${process.version}, etcd ${version}`
+  const machine = `${thisMachine()}, etcd ${version}`
   console.log(
     json
       ? JSON.stringify({ machine, rounds, seconds, contests, alone: others })
@@ -188,14 +187,15 @@ await program(
     json: { type: "boolean", default: false },
     shards: { type: "boolean", default: false },
     members: { type: "boolean", default: false },
+    followers: { type: "boolean", default: false },
     transactions: { type: "boolean", default: false },
     mb: { type: "string", default: "1,100,1000" }
   },
-  ({ json, mb, members, only, rounds, seconds, shards, transactions }): Asked => {
+  ({ followers, json, mb, members, only, rounds, seconds, shards, transactions }): Asked => {
     const strange = only.find((name) => rowsNamed(name).length === 0)
     if (strange !== undefined) throw new Error(`--only ${strange}: expected one of: ${rows.join("; ")}`)
     const sizes = shards ? mb.split(",").map((one) => positive("mb", one)) : undefined
-    return { json, members, transactions, only: only.flatMap(rowsNamed), rounds: positive("rounds", rounds), seconds: positive("seconds", seconds), shards: sizes }
+    return { followers, json, members, transactions, only: only.flatMap(rowsNamed), rounds: positive("rounds", rounds), seconds: positive("seconds", seconds), shards: sizes }
   },
   run
 )

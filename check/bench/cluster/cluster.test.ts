@@ -13,6 +13,7 @@ import { CommandParser, ProtocolError, tooLarge } from "../../../src/wire/Resp.t
 import { Cluster } from "./Cluster.ts"
 import type { Kind } from "./Cluster.ts"
 import { flushesOf } from "./flushes.ts"
+import { isRelieved } from "./followers.ts"
 import { buildLoad, runLoad } from "./load.ts"
 import { growth } from "./growth.ts"
 import { chart, ticksAround, ticksTo } from "../../plot.ts"
@@ -62,6 +63,13 @@ test("a summary has the median of each figure for itself, and all elections", ()
   const some = [{ p50Ms: 1, p99Ms: 30 }, { p50Ms: 3, p99Ms: 10 }, { p50Ms: 2, p99Ms: 20 }]
   const runs = some.map((one) => ({ ...figures, ...one, elections: 1 }))
   expect(summary(runs)).toEqual({ ...figures, p50Ms: 2, p99Ms: 20, elections: 3 })
+})
+
+test("followers must relieve the busiest server, each one more, in clusters of each size", () => {
+  const rows = (...clusters: ReadonlyArray<ReadonlyArray<number>>) =>
+    clusters.flatMap((all, n) => all.map((busiestUs) => ({ servers: 3 + 2 * n, busiestUs })))
+  expect(isRelieved(rows([20, 12, 9], [22, 10]))).toBe(true)
+  for (const bad of [rows([20, 12, 12], [22, 10]), rows([20, 12], [22, 23]), rows([20, NaN]), rows()]) expect(isRelieved(bad)).toBe(false)
 })
 
 describe("memory", () => {

@@ -1,4 +1,5 @@
 /** What the programs of this folder have alike: how they are asked, how they show that they live, and how they end. */
+import { cpus } from "node:os"
 import { parseArgs } from "node:util"
 import type { ParseArgsConfig } from "node:util"
 
@@ -8,6 +9,15 @@ export class Missing extends Error {}
 /** One line that is written over, where somebody sits and waits; "" wipes it. */
 export const progress = (text: string): void => {
   if (process.stderr.isTTY) process.stderr.write(`\r\x1b[2K${text}`)
+}
+
+/** Where figures are from. */
+export const thisMachine = (): string => `${cpus().length} × ${cpus()[0]?.model.trim()}, Node.js ${process.version}`
+
+/** Rows of cells as a table. */
+export const columns = (cells: ReadonlyArray<ReadonlyArray<string>>): string => {
+  const widths = cells[0]!.map((_, column) => Math.max(...cells.map((row) => row[column]!.length)))
+  return cells.map((row) => row.map((cell, column) => cell.padEnd(widths[column]!)).join("  ").trimEnd()).join("\n")
 }
 
 export const positive = (name: string, text: string): number => {

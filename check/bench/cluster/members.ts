@@ -15,7 +15,7 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { execFile } from "node:child_process"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { cpus, tmpdir } from "node:os"
+import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { promisify } from "node:util"
 import type { Status } from "../../../src/shell/replica/Replica.ts"
@@ -25,7 +25,7 @@ import { freePorts } from "../../freePorts.ts"
 import { processes, ServerProcess } from "../../nemesis/Processes.ts"
 import { growth } from "../../simulation/replicas/Growth.ts"
 import { until } from "../../until.ts"
-import { progress } from "./commandLine.ts"
+import { progress, thisMachine } from "./commandLine.ts"
 import { lockstepProgram } from "./kinds.ts"
 import { removeWithUs } from "./leftovers.ts"
 import { RecordedClients } from "./RecordedClients.ts"
@@ -199,7 +199,7 @@ const simulated = (): ReadonlyArray<Result> => {
 export const benchMembers = async ({ json, seconds }: { readonly json: boolean; readonly seconds: number }): Promise<boolean> => {
   const rows = [...await Effect.runPromise(measured(seconds, 0)), ...await Effect.runPromise(measured(seconds, rest)), ...simulated()]
   progress("")
-  const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, Node.js ${process.version}`
+  const machine = thisMachine()
   console.log(
     json
       ? JSON.stringify({ machine, seconds, rows })

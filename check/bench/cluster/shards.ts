@@ -19,7 +19,7 @@ import { sharedCluster } from "../../nemesis/SharedCluster.ts"
 import type { SharedCluster, SharedOptions } from "../../nemesis/SharedCluster.ts"
 import { chart, colours, ticksTo } from "../../plot.ts"
 import type { Axis, Curve, Panel } from "../../plot.ts"
-import { progress } from "./commandLine.ts"
+import { progress, thisMachine } from "./commandLine.ts"
 import { lockstepProgram } from "./kinds.ts"
 import { removeWithUs } from "./leftovers.ts"
 import { fill, largeValue, Writers } from "./ShardedWriters.ts"
@@ -225,7 +225,7 @@ export const benchShards = async ({ json, seconds, sizes }: ShardsAsked): Promis
   progress("")
   all.push(...pauseRows(pauses))
   if (Option.isNone(ended)) all.push({ row: "the rest", found: `not measured within ${longestRun / 1000} s`, goal: "all of it", met: false })
-  const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, Node.js ${process.version}`
+  const machine = thisMachine()
   const verdict = ({ met }: Result) => met === undefined ? "" : met ? "met" : "NOT MET"
   console.log(
     json

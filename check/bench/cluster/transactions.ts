@@ -6,14 +6,14 @@
  */
 import * as Effect from "effect/Effect"
 import { mkdtempSync, rmSync } from "node:fs"
-import { cpus, tmpdir } from "node:os"
+import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { table } from "../../../src/pages/text.ts"
 import { grouped } from "../../figures.ts"
 import { sharedCluster } from "../../nemesis/SharedCluster.ts"
 import { median } from "../../statistics.ts"
 import { Cluster } from "./Cluster.ts"
-import { progress } from "./commandLine.ts"
+import { progress, thisMachine } from "./commandLine.ts"
 import { etcd, lockstepProgram } from "./kinds.ts"
 import { removeWithUs } from "./leftovers.ts"
 import { buildLoad, runLoad } from "./load.ts"
@@ -115,7 +115,7 @@ export const benchTransactions = async (asked: TransactionsAsked): Promise<boole
   const { json, rounds, seconds, version } = asked
   const rows = await Effect.runPromise(measured(asked))
   progress("")
-  const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, Node.js ${process.version}, etcd ${version}`
+  const machine = `${thisMachine()}, etcd ${version}`
   const cells = rows.map(({ clients, p50Ms, p99Ms, perSecond, ratio, side, written }) =>
     [String(clients), side, written, grouped(perSecond), ratio.toFixed(2), p50Ms.toFixed(1), p99Ms.toFixed(1)])
   console.log(
