@@ -11,11 +11,11 @@ import type { Answer } from "../../client/Servers.ts"
 import { HoldsLease, ReadIndex } from "../../raft/Read.ts"
 import type { Read } from "../../raft/Read.ts"
 import { HeartbeatTimeout } from "../../raft/Replication.ts"
-import { IsQuorum, Peers } from "../../raft/Server.ts"
-import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
+import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import { ConfirmedBy, Ticket } from "../../raft/Vouch.ts"
 import type { Told } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
+import { Vouchers } from "./Vouchers.ts"
 
 /** A client that waits for what it wants to see. */
 export interface Look<State> {
@@ -78,20 +78,6 @@ interface Round<State> extends Waiting<State> {
   readonly vouchers: Array<ServerId>
 }
 
-/**
- * Whom to ask whether `s` still leads: no more than a majority with it, those who answered last, `vouchers` before all. The others are
- * asked by every heartbeat, so if one of these is gone, that finds out.
- */
-const fewest = (s: Server, vouchers: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> => {
-  const latest = (j: ServerId) => vouchers.includes(j) ? Infinity : s.answered[j] ?? 0
-  const asked: Array<ServerId> = []
-  for (const j of Peers(s).toSorted((a, b) => latest(a) === latest(b) ? 0 : latest(b) - latest(a))) {
-    if (IsQuorum(s, [s.id, ...asked])) break
-    asked.push(j)
-  }
-  return asked
-}
-
 export class Reads<State> {
   readonly #of: ReadsOptions<State>
   /** They wait for a round. */
@@ -102,8 +88,8 @@ export class Reads<State> {
   #confirmed: Array<Waiting<State> & { readonly index: Index }> = []
   #round = 0
   #questions: Array<Question> = []
-  /** They vouch when they are asked. Older programs don't: others are sent a heartbeat, too. */
-  #vouchers: ReadonlyArray<ServerId> = []
+  /** Others that are asked are sent a heartbeat, too. */
+  #vouchers = new Vouchers()
 
   /** How many shared the latest round. */
   #together = 0
@@ -162,7 +148,7 @@ export class Reads<State> {
 
   /** `j` has vouched for this leader; whether anybody waits for that. */
   vouched(j: ServerId, term: Term, round: number): boolean {
-    if (!this.#vouchers.includes(j)) this.#vouchers = [...this.#vouchers, j]
+    this.#vouchers = this.#vouchers.with(j)
     if (this.#underWay?.read?.term !== term || this.#round !== round) return false
     this.#underWay.vouchers.push(j)
     return true
@@ -251,9 +237,9 @@ export class Reads<State> {
     this.#round++
     this.#together = looks.length
     this.#seen = 0
-    const some = read === undefined ? [steps.leader!] : fewest(server, this.#vouchers)
+    const some = read === undefined ? [steps.leader!] : this.#vouchers.toAsk(server)
     for (const to of some) this.#questions.push({ asks: read === undefined ? "index" : "vouch", to, term, round: this.#round })
-    if (read === undefined || some.every((j) => this.#vouchers.includes(j))) return
+    if (read === undefined || some.every((j) => this.#vouchers.has(j))) return
     steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(server, Math.max(elapsed(), server.round + 1)), [], undefined, some)
   }
 
@@ -265,7 +251,7 @@ export class Reads<State> {
     if (server.currentTerm !== term) this.#asked = { since, looks: [...looks, ...this.#asked?.looks ?? []] }
     else if (read !== undefined && ConfirmedBy(server, read, vouchers)) this.#confirmed.push({ index: read.index, looks, since })
     else return
-    if (vouchers.length === 0) this.#vouchers = []
+    if (vouchers.length === 0) this.#vouchers = new Vouchers()
     this.#underWay = undefined
   }
 

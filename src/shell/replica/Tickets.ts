@@ -21,10 +21,12 @@ export interface TicketsOptions {
   readonly index: (tell: (index: Index | undefined) => void) => void
 }
 
+/** Does the receiver vouch for who leads this term, in this round? The answer repeats them. It is JSON, too, but read and written sooner so. */
+const ofRound = (word: "vouch" | "vouched", term: Term, round: number): string => `{"${word}":[${term},${round}]}`
+const aboutRound = /^\{"vouch(ed)?":\[(\d{1,16}),(\d{1,16})\]\}$/
+
+/** All else that is said. */
 interface Words {
-  /** A term and a round: does the receiver vouch for who leads it? The answer repeats them. */
-  readonly vouch?: readonly [Term, number]
-  readonly vouched?: readonly [Term, number]
   /** Of a life, and a round of it. */
   readonly question?: string
   /** For whose leader the question vouches; absent, from older programs: for nobody's. */
@@ -42,11 +44,6 @@ const wordsIn = (text: string): Words => {
   }
 }
 
-const isRound = (x: unknown): x is readonly [Term, number] => Array.isArray(x) && x.length === 2 && x.every(Number.isSafeInteger)
-
-/** As `JSON.stringify` has it, in less time. */
-const ofRound = (word: "vouch" | "vouched", term: Term, round: number): string => `{"${word}":[${term},${round}]}`
-
 /** Puts the questions of a server in this life. */
 export const askAll = ({ post, ask = post }: Mail["Service"], life: string, questions: ReadonlyArray<Question>): void => {
   for (const { asks, round, term, to } of questions) {
@@ -57,12 +54,15 @@ export const askAll = ({ post, ask = post }: Mail["Service"], life: string, ques
 /** Answers others, and hears their answers. */
 export const hearOthers = ({ index: ownIndex, life, mail, proceed, reads, server }: TicketsOptions) => (letter: Letter): void => {
   const { source, text, reply = (answer) => mail.post(source, answer) } = letter
-  const { answers, index, question, term, vouch, vouched } = wordsIn(text)
-  if (isRound(vouch)) {
-    if (Vouches(server(), vouch[0])) reply(ofRound("vouched", ...vouch))
-  } else if (isRound(vouched)) {
-    if (reads.vouched(source, ...vouched)) proceed()
-  } else if (typeof question === "string") {
+  const found = aboutRound.exec(text)
+  if (found !== null) {
+    const [isAnswer, term, round] = [found[1] !== undefined, Number(found[2]), Number(found[3])]
+    if (!isAnswer && Vouches(server(), term)) reply(ofRound("vouched", term, round))
+    if (isAnswer && reads.vouched(source, term, round)) proceed()
+    return
+  }
+  const { answers, index, question, term } = wordsIn(text)
+  if (typeof question === "string") {
     const answer = (committed: Index | undefined) => {
       if (committed !== undefined) reply(JSON.stringify({ answers: question, index: committed } satisfies Words))
     }

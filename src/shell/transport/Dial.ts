@@ -78,6 +78,7 @@ export const keepDialling = Effect.fnUntraced(function*(
   const where = `${dest} (${textOf(address)})`
   const departures = new Departures((bytes) =>
     reports.warn(`${dest}, too long`, `${id} can't send ${dest} a message of ${bytes} bytes: it is longer than a frame may be`))
+  const arriving = Buffer.alloc(longestHello)
   const count = { connections: 0, bytes: 0 }
   /** Once it is welcome. */
   let connection: net.Socket | undefined
@@ -112,10 +113,19 @@ export const keepDialling = Effect.fnUntraced(function*(
   /** One connection, to its end; fails unless it was a good one. */
   const session = Effect.callback<void, "failed">((resume) => {
     trying = true
+    // Not as a stream, which would take new memory for each answer that a read waits for.
+    const onread: net.OnReadOpts = {
+      buffer: arriving,
+      callback: (length) => {
+        receive(arriving.subarray(0, length))
+        return true
+      }
+    }
+    const to = { ...address, onread }
     const socket = files === undefined
-      ? net.connect(address)
+      ? net.connect(to)
       : tls.connect({
-        ...address,
+        ...to,
         ...tlsOptions(files),
         servername: seatOf(dest),
         checkServerIdentity: (_, certificate) => {
@@ -149,11 +159,11 @@ export const keepDialling = Effect.fnUntraced(function*(
     socket.on("error", (error) => end(reasonOf(error)))
     for (const event of ["end", "close"] as const) socket.on(event, () => end("the connection was closed"))
     socket.on("drain", flush)
-    socket.on("data", (chunk) => {
+    const receive = (chunk: Buffer): void => {
       const bodies = splitter.push(chunk)
       if (typeof bodies === "string") return end("what answers doesn't speak this protocol")
-      if (since !== undefined) return hear(bodies)
       silence.refresh()
+      if (since !== undefined) return hear(bodies)
       const [answer] = bodies
       if (answer === undefined || answered) return
       answered = true
@@ -161,14 +171,13 @@ export const keepDialling = Effect.fnUntraced(function*(
       if ("takes" in found) return welcomed(found)
       end(found.reason)
       if (found.removed !== undefined) removed(found.removed)
-    })
+    }
     const hear = (words: ReadonlyArray<Buffer>): void => {
       for (const word of words) {
         if (isNote(word)) line?.take(word)
         else if (word.length === 0) departures.idle()
         else departures.taken()
       }
-      silence.refresh()
       if (!words.every(isNote)) flush()
     }
     const welcomed = (found: Welcome): void => {
