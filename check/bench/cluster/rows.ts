@@ -42,7 +42,8 @@ export const planned: ReadonlyArray<Planned> = [
   { row: "reads, 64, all servers", clients: 64, spread: true, reads: 100 },
   { row: "reads, 1, lease", clients: 1, spread: false, sessions: true, reads: 100, mode: "lease", times: 5 },
   { row: "reads, 64, lease", clients: 64, spread: false, sessions: true, reads: 100, mode: "lease", times: 5 },
-  { row: "90 % reads, 64", clients: 64, spread: false, reads: 90, times: 3 }
+  { row: "90 % reads, 64", clients: 64, spread: false, reads: 90, times: 3 },
+  { row: "90 % reads, 3, all servers", clients: 3, spread: true, reads: 90 }
 ]
 
 /**

@@ -1,4 +1,5 @@
 // Goal: reads cost no entry, and show all that was committed when they began. Method: stories in the simulation.
+import * as Clock from "effect/Clock"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
@@ -44,8 +45,8 @@ class SlowDisks extends World {
   }
 }
 
-const tell = (story: (world: SlowDisks) => Effect.Effect<void, unknown>, conditions: Conditions = calm): void => {
-  const world = new SlowDisks({ configuration, conditions, chance: new Chance(1), choices: new Choices([]) })
+const tell = (story: (world: SlowDisks) => Effect.Effect<void, unknown>, conditions: Conditions = calm, more: Partial<Configuration> = {}): void => {
+  const world = new SlowDisks({ configuration: { ...configuration, ...more }, conditions, chance: new Chance(1), choices: new Choices([]) })
   expect(world.run(() => story(world), 60_000), world.story).toBeUndefined()
 }
 
@@ -227,6 +228,30 @@ it("who reads at a follower waits for one exchange with the leader, since the fo
         expect(Duration.toMillis(took)).toBeLessThan(25)
       }
     }), { ...calm, delay: [10, 10] })
+})
+
+it.each([3, 5])("a follower of %i servers waits for no heartbeat to learn that a write is committed, and is told once", (size) => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      yield* clerk.put("k", "first")
+      const leader = yield* world.leader
+      const sent = Effect.map(world.replica(leader)!.status, (status) => status.sent)
+      const others = world.ids.filter((id) => id !== leader)
+      for (const other of others) yield* read(world, leader, "linearizable").pipe(Effect.andThen(read(world, other, "follower")))
+      const [began, before] = [yield* Clock.currentTimeMillis, yield* sent]
+      for (const other of others) {
+        yield* clerk.put("k", other)
+        for (let n = 0; n < 10; n++) {
+          const [took, answer] = yield* Effect.timed(read(world, other, "follower"))
+          expect(answer).toEqual({ type: "replied", reply: other })
+          expect(Duration.toMillis(took)).toBeLessThan(10)
+        }
+      }
+      const heartbeats = Math.ceil(((yield* Clock.currentTimeMillis) - began) / 100)
+      // To each: all writes, the heartbeats that were due, and one word more.
+      expect((yield* sent) - before).toBeLessThanOrEqual(others.length * (others.length + heartbeats + 1))
+    }), { ...calm, delay: [1, 1] }, { servers: serverIds(size), heartbeatInterval: 100 })
 })
 
 it("who vouched for a leader before a read had begun is no witness of it (etcd #20418)", () => {

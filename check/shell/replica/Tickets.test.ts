@@ -18,7 +18,8 @@ const watched = () => {
       vouched: (...what) => done.push(`vouched ${what.join()}`) > 0
     },
     proceed: () => {},
-    index: () => {}
+    index: () => {},
+    announce: () => {}
   })
   return { done, hear, mail }
 }

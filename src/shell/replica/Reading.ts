@@ -1,6 +1,7 @@
 /** By which way a read gets its answer: here, or with a word from the leader. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import { HeartbeatTimeout } from "../../raft/Replication.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
 import type { Mail } from "../Transport.ts"
 import { lookFor } from "./Reads.ts"
@@ -10,12 +11,14 @@ import type { Steps } from "./Steps.ts"
 import { hearOthers } from "./Tickets.ts"
 
 export interface ReadingOptions<State> {
-  readonly steps: Pick<Steps<State>, "leader" | "server">
+  readonly steps: Pick<Steps<State>, "announced" | "leader" | "server" | "take">
   readonly reads: Reads<State>
   /** Lets reads go on at once: one may begin its round, or have been confirmed. */
   readonly proceed: () => void
   /** The same, after what comes in meanwhile. */
   readonly gather: () => void
+  /** A step was taken here, and is to be carried out. */
+  readonly wake: () => void
   /** The server ends, and no read begins any more. */
   readonly isOver: () => boolean
   /** Members whose programs know nothing of such reads: they answer no rounds, and have nothing to say of them. */
@@ -28,7 +31,7 @@ export interface ReadingOptions<State> {
 }
 
 export const reading = <State>(
-  { elapsed, gather, isOver, life, mail, older, proceed, reads, steps }: ReadingOptions<State>
+  { elapsed, gather, isOver, life, mail, older, proceed, reads, steps, wake }: ReadingOptions<State>
 ): Pick<Readable<State, never, unknown>, "glance" | "read"> => {
   /** Who is alone waits for nobody; where several shared the latest round, more are likely to come. */
   const begin = (wanted: Look<State>): void => {
@@ -57,9 +60,15 @@ export const reading = <State>(
     begin({ mode, see, refuse: () => nothing })
   }
 
+  /** Else `j` would learn it from the next write or heartbeat. One that isn't `pipelined` has yet to catch up, and learns it by that. */
+  const announce = (j: ServerId, committed: Index): void => {
+    if (committed <= steps.announced(j) || !steps.server.pipelined.includes(j) || isOver()) return
+    if (steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(steps.server), [], undefined, [j])) wake()
+  }
+
   if (mail !== undefined) {
     const index = (tell: (index: Index | undefined) => void) => glance("linearizable", (_, index) => index, tell)
-    const hear = hearOthers({ mail, life, server: () => steps.server, reads, proceed, index })
+    const hear = hearOthers({ mail, life, server: () => steps.server, reads, proceed, index, announce })
     mail.listen((letter) => {
       if (!isOver()) hear(letter)
     })

@@ -280,6 +280,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       reads,
       proceed,
       gather,
+      wake,
       isOver: () => loop.stopping,
       elapsed: (state) => machineClock.elapsed(state),
       older,

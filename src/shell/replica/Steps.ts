@@ -1,7 +1,7 @@
 /** The server in memory: the rules take its steps here, ahead of the disk, and entries change its machine's state. */
 import type { Machine } from "../../raft/Machine.ts"
 import type { Message, Step } from "../../raft/Message.ts"
-import type { Server, ServerId } from "../../raft/Server.ts"
+import type { Index, Server, ServerId } from "../../raft/Server.ts"
 import type { Parcel } from "../Transport.ts"
 import type { TakenStep } from "./Observer.ts"
 import type { Told } from "./Requests.ts"
@@ -39,6 +39,7 @@ export class Steps<State> {
   state: State
   #taken: Array<UnderWay> = []
   #asides: Array<Told> = []
+  readonly #announced = new Map<ServerId, Index>()
 
   constructor(options: StepsOptions<State>) {
     this.#options = options
@@ -59,6 +60,11 @@ export class Steps<State> {
   /** Who leads this term, as far as the server knows. */
   get leader(): ServerId | null {
     return this.#leader
+  }
+
+  /** How much this server has last told `j` to be committed. */
+  announced(j: ServerId): Index {
+    return this.#announced.get(j) ?? 0
   }
 
   /** Nobody will say who leads; this one is to, as far as the server knows. */
@@ -94,6 +100,9 @@ export class Steps<State> {
       this.#leader = consumed.message.source
     }
     if (server.snapshot !== before.snapshot && action !== "SnapshotAction") this.state = this.#installed()
+    for (const m of step.sends) {
+      if (m.type === "AppendEntriesRequest" && only?.includes(m.dest) !== false) this.#announced.set(m.dest, m.leaderCommit)
+    }
     const deposed = led && server.role !== "leader" ? this.#options.deposed(this.#leader) : []
     const all = deposed.length === 0 ? answers : [...answers, ...deposed]
     this.#taken.push({

@@ -1,9 +1,9 @@
 /**
  * What servers say to each other of reads (diss. 6.4). A leader asks who vouches for it; any other server asks its leader how much of the
- * log was committed when the read had begun, and whoever has applied as much may answer. None of this is a step of a server: so it waits for
+ * log was committed when the read had begun, and whoever has applied as much may answer. No such word is a step of a server: so it waits for
  * no disk, and no turn of the loop.
  */
-import type { Index, Server, Term } from "../../raft/Server.ts"
+import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
 import { Vouches } from "../../raft/Vouch.ts"
 import type { Letter, Mail } from "../Transport.ts"
 import type { Question, Reads } from "./Reads.ts"
@@ -19,6 +19,8 @@ export interface TicketsOptions {
   readonly proceed: () => void
   /** Tells how much is applied here, if this server leads, once that is confirmed. */
   readonly index: (tell: (index: Index | undefined) => void) => void
+  /** Reads of `j` wait until it has applied so much: it has to hear that this is committed. */
+  readonly announce: (j: ServerId, committed: Index) => void
 }
 
 /** Does the receiver vouch for who leads this term, in this round? The answer repeats them. It is JSON, too, but read and written sooner so. */
@@ -52,7 +54,7 @@ export const askAll = ({ post, ask = post }: Mail["Service"], life: string, ques
 }
 
 /** Answers others, and hears their answers. */
-export const hearOthers = ({ index: ownIndex, life, mail, proceed, reads, server }: TicketsOptions) => (letter: Letter): void => {
+export const hearOthers = ({ announce, index: ownIndex, life, mail, proceed, reads, server }: TicketsOptions) => (letter: Letter): void => {
   const { source, text, reply = (answer) => mail.post(source, answer) } = letter
   const found = aboutRound.exec(text)
   if (found !== null) {
@@ -64,7 +66,9 @@ export const hearOthers = ({ index: ownIndex, life, mail, proceed, reads, server
   const { answers, index, question, term } = wordsIn(text)
   if (typeof question === "string") {
     const answer = (committed: Index | undefined) => {
-      if (committed !== undefined) reply(JSON.stringify({ answers: question, index: committed } satisfies Words))
+      if (committed === undefined) return
+      reply(JSON.stringify({ answers: question, index: committed } satisfies Words))
+      announce(source, committed)
     }
     const known = term === undefined ? undefined : reads.ticket(source, term)
     if (known === undefined) ownIndex(answer)
