@@ -54,7 +54,8 @@ const report = (contests: ReadonlyArray<Contest>, others: ReadonlyArray<Alone>):
     ["flushes of the disk", both(fine, (f) => f.flushes)],
     ["CPU of the servers, µs", both(grouped, (f) => f.serversCpuUs)],
     ["of the load, µs", both(grouped, (f) => f.loadCpuUs)],
-    ["elections in all", both(grouped, (f) => f.elections)]
+    ["elections in all", both(grouped, (f) => f.elections)],
+    ["time stolen by the host, %", both(grouped, (f) => f.stolen)]
   ]
   return [
     columns([

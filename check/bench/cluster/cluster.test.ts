@@ -20,6 +20,7 @@ import { chart, ticksAround, ticksTo } from "../../plot.ts"
 import { judge, planned } from "./rows.ts"
 import { summary } from "./sides.ts"
 import type { Figures } from "./sides.ts"
+import { percentStolen, ticksIn } from "./stolen.ts"
 import { makeWriter } from "./Writer.ts"
 
 const figures: Figures = {
@@ -31,7 +32,8 @@ const figures: Figures = {
   flushes: 3,
   elections: 0,
   serversCpuUs: 100,
-  loadCpuUs: 10
+  loadCpuUs: 10,
+  stolen: 0
 }
 const [one, , sixtyFour, , everywhere] = planned
 
@@ -70,6 +72,11 @@ test("followers must relieve the busiest server, each one more, in clusters of e
     clusters.flatMap((all, n) => all.map((busiestUs) => ({ servers: 3 + 2 * n, busiestUs })))
   expect(isRelieved(rows([20, 12, 9], [22, 10]))).toBe(true)
   for (const bad of [rows([20, 12, 12], [22, 10]), rows([20, 12], [22, 23]), rows([20, NaN]), rows()]) expect(isRelieved(bad)).toBe(false)
+})
+
+test("what a host has stolen is a part of all time, in which that of guests counts once", () => {
+  const [before, after] = ["cpu  10 0 10 10 0 0 0 10 5 0\ncpu0 1 1", "cpu  40 0 20 40 5 0 5 30 25 0\ncpu0 2 2"].map(ticksIn)
+  expect(percentStolen(before!, after!)).toBe(20)
 })
 
 describe("memory", () => {

@@ -5,6 +5,7 @@ import { median } from "../../statistics.ts"
 import { flushesOf } from "./flushes.ts"
 import { runLoad } from "./load.ts"
 import type { Load } from "./load.ts"
+import { percentStolen, ticks } from "./stolen.ts"
 
 const sum = (values: ReadonlyArray<number>): number => values.reduce((all, n) => all + n, 0)
 
@@ -41,6 +42,8 @@ export interface Figures {
   /** User and system time of the three servers together, and of the program that puts the load on them. */
   readonly serversCpuUs: number
   readonly loadCpuUs: number
+  /** Per cent of the run, by the host of a virtual machine. */
+  readonly stolen: number
 }
 
 /** All are what the kernel and the servers say before and after the run, warm-up included, but for what clients saw. */
@@ -57,7 +60,8 @@ export const measure = async (
     syncs: sum(await cluster.each("syncs")),
     elections: Math.max(...await cluster.each("elections")),
     flushes: flushesOf(cluster.folder) ?? NaN,
-    cpuMs: cluster.cpuMs()
+    cpuMs: cluster.cpuMs(),
+    ticks: ticks()
   })
   const before = await count()
   const result = await runLoad(program, {
@@ -81,7 +85,8 @@ export const measure = async (
     flushes: (after.flushes - before.flushes) / result.all,
     elections: after.elections - before.elections,
     serversCpuUs: (after.cpuMs - before.cpuMs) * 1000 / result.all,
-    loadCpuUs: result.cpuUs
+    loadCpuUs: result.cpuUs,
+    stolen: percentStolen(before.ticks, after.ticks)
   }
 }
 
@@ -97,6 +102,7 @@ export const summary = (runs: ReadonlyArray<Figures>): Figures => {
     flushes: median(of("flushes")),
     elections: sum(of("elections")),
     serversCpuUs: median(of("serversCpuUs")),
-    loadCpuUs: median(of("loadCpuUs"))
+    loadCpuUs: median(of("loadCpuUs")),
+    stolen: median(of("stolen"))
   }
 }
