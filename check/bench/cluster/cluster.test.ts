@@ -69,7 +69,7 @@ test("a summary has the median of each figure for itself, and all elections", ()
 
 test("followers must relieve the busiest server, each one more, in clusters of each size", () => {
   const rows = (...clusters: ReadonlyArray<ReadonlyArray<number>>) =>
-    clusters.flatMap((all, n) => all.map((busiestUs) => ({ servers: 3 + 2 * n, busiestUs })))
+    clusters.flatMap((all, n) => all.map((busiestUs) => ({ cluster: String(3 + 2 * n), busiestUs })))
   expect(isRelieved(rows([20, 12, 9], [22, 10]))).toBe(true)
   for (const bad of [rows([20, 12, 12], [22, 10]), rows([20, 12], [22, 23]), rows([20, NaN]), rows()]) expect(isRelieved(bad)).toBe(false)
 })

@@ -2,6 +2,7 @@
  * What it brings when more servers answer reads: `just bench-cluster --followers`. Plain Redis clients, whose reads are linearizable at any
  * server, ask the leader alone, or followers, too. Servers and load share this machine, and once its cores are busy more servers answer
  * no more. A server is one thread: so where each has a core, the busiest of them sets the limit, by the processor time that it takes.
+ * Servers that V8 only interprets are slow beside their clients, which leave them most of the cores.
  */
 import { grouped } from "../../figures.ts"
 import { median } from "../../statistics.ts"
@@ -12,8 +13,12 @@ import { buildLoad, runLoad } from "./load.ts"
 
 const clients = 256
 
-/** Of so many servers, so many are asked. */
-const planned: ReadonlyArray<readonly [servers: number, asked: ReadonlyArray<number>]> = [[3, [1, 2, 3]], [5, [1, 3, 5]]]
+/** Of so many servers, which Node runs with these flags, so many are asked. */
+const planned: ReadonlyArray<readonly [servers: number, flags: ReadonlyArray<string>, asked: ReadonlyArray<number>]> = [
+  [3, [], [1, 2, 3]],
+  [5, [], [1, 3, 5]],
+  [3, ["--jitless"], [1, 2, 3]]
+]
 
 interface Figures {
   readonly perSecond: number
@@ -24,7 +29,8 @@ interface Figures {
 }
 
 export interface Spread extends Figures {
-  readonly servers: number
+  /** How many servers it has, and their flags. */
+  readonly cluster: string
   /** The leader is one of them. */
   readonly asked: number
 }
@@ -47,14 +53,14 @@ const measure = async (program: string, cluster: Cluster, asked: number, seconds
 }
 
 /** Whether the busiest server has less to do for a read with each server more that is asked. */
-export const isRelieved = (rows: ReadonlyArray<Pick<Spread, "busiestUs" | "servers">>): boolean =>
-  rows.length > 1 && rows.every((row, n) => rows[n - 1]?.servers !== row.servers || row.busiestUs < rows[n - 1]!.busiestUs)
+export const isRelieved = (rows: ReadonlyArray<Pick<Spread, "busiestUs" | "cluster">>): boolean =>
+  rows.length > 1 && rows.every((row, n) => rows[n - 1]?.cluster !== row.cluster || row.busiestUs < rows[n - 1]!.busiestUs)
 
 const report = (rows: ReadonlyArray<Spread>): string =>
   columns([
     ["servers asked", "reads/s", "cores in use: servers / load", "busiest server, µs a read", "so with a core each, at most"],
-    ...rows.map(({ asked, busiestUs, loadUs, perSecond, servers, serversUs }) => [
-      `${asked} of ${servers}`,
+    ...rows.map(({ asked, busiestUs, cluster, loadUs, perSecond, serversUs }) => [
+      `${asked} of ${cluster}`,
       grouped(perSecond),
       [serversUs, loadUs].map((us) => (us * perSecond / 1e6).toFixed(2)).join(" / "),
       busiestUs.toFixed(1),
@@ -68,8 +74,8 @@ export const benchFollowers = async (
 ): Promise<boolean> => {
   const program = await buildLoad()
   const rows: Array<Spread> = []
-  for (const [servers, counts] of planned) {
-    await using cluster = await Cluster.start(lockstep(), servers)
+  for (const [servers, flags, counts] of planned) {
+    await using cluster = await Cluster.start(lockstep({}, flags), servers)
     progress(`${servers} servers get values, and warm up`)
     await measure(program, cluster, 1, 2, 0)
     await measure(program, cluster, servers, 8)
@@ -82,7 +88,8 @@ export const benchFollowers = async (
     }
     for (const [n, asked] of counts.entries()) {
       const of = (name: keyof Figures) => median(runs[n]!.map((run) => run[name]))
-      rows.push({ servers, asked, perSecond: of("perSecond"), busiestUs: of("busiestUs"), serversUs: of("serversUs"), loadUs: of("loadUs") })
+      const figures = { perSecond: of("perSecond"), busiestUs: of("busiestUs"), serversUs: of("serversUs"), loadUs: of("loadUs") }
+      rows.push({ cluster: [servers, ...flags].join(" "), asked, ...figures })
     }
   }
   progress("")
