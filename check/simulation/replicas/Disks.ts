@@ -117,7 +117,8 @@ const withPart = (disk: ForgetfulDisk, other: ForgetfulDisk, folder: string): Fo
 const replace = Effect.fnUntraced(function*(world: Identified, id: ServerId, asItIs: boolean) {
   if (!asItIs) {
     yield* world.stop(id)
-    yield* world.until(() => !world.isUp(id))
+    // One that has adopted another id meanwhile starts again by itself.
+    while (world.isUp(id)) yield* Effect.andThen(Effect.sleep(5), world.stop(id))
     world.giveDisk(id, new ForgetfulDisk())
     world.start(id)
   }
