@@ -1,7 +1,7 @@
 /**
- * The way to one peer: a connection that is dialled again and again. This side only sends. What the other one says, after its
- * welcome, is no more than answers to notes, that it is there, and has taken a part: when that ceases, the connection is given up, whether the peer
- * is gone, or stopped, or the network swallows everything.
+ * The way to one peer: a connection that is dialled again and again. This side sends. After its welcome the other one
+ * answers notes, and says no more than that it is there, and has taken a part: when that ceases, the connection is given up, whether
+ * the peer is gone, or stopped, or the network swallows everything.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"

@@ -1,6 +1,6 @@
 /**
- * The transport over TCP: between each two servers a connection each way, on which one side only answers notes. `Frames.ts` has
- * the bytes, `Handshake.ts` who may talk to whom, `Parcels.ts` what they say; `Dial.ts` and `Accept.ts` are its ends.
+ * The transport over TCP: between each two servers a connection each way, on which whoever has dialled sends. `Frames.ts` has
+ * the bytes, `Handshake.ts` who may talk to whom, `Parcels.ts` what they say, `Notes.ts` what is answered at once; `Dial.ts` and `Accept.ts` are its ends.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
