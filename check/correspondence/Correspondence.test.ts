@@ -34,7 +34,7 @@ const onlySpec: Record<string, ReadonlyArray<string>> = {
   ReplicatedKV: ["InitServer"],
   // The code counts what the specification says by sets.
   Configs: ["Shard", "sizeOf", "quota", "kept", "following"],
-  // The code says what has changed in parts (src/shards/Pieces.ts).
+  // The code says what has changed in parts (src/shards/Changes.ts).
   Group: ["InitShard", "changed"]
 }
 

@@ -3,14 +3,13 @@
  * there is, then what has changed since, again and again. So when the group stops to serve the shard, little is left, however
  * large the shard is.
  */
-import { deadline } from "../kv/Sessions.ts"
-import type { Session, SessionId } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import type { Term } from "../raft/Server.ts"
+import { partsOf } from "./Changes.ts"
 import { holderOf } from "./Configs.ts"
 import type { Config, GroupId } from "./Configs.ts"
 import { InitShard } from "./Group.ts"
-import type { Change, Content, Group, Leaving, Piece } from "./Group.ts"
+import type { Group, Leaving, Piece } from "./Group.ts"
 
 /** What keys, values and answers of a piece measure, in UTF-16 units: it ends with the one that makes it so large. */
 const pieceSize = 256 * 1024
@@ -29,44 +28,6 @@ export const departuresOf = (g: Group, i: GroupId, next?: Config): ReadonlyArray
     return dest === i ? [] : [{ shard, num: next.num, dest, content, frozen: false }]
   })
 ]
-
-const sizeOf = ({ replies }: Session): number => {
-  let size = 32
-  for (const [, response] of Table.walk(replies)) size += 8 + (typeof response === "string" ? response.length : 0)
-  return size
-}
-
-/** What has changed, in parts of about `size` units, one by one: at least one, and `last` says which is the last. */
-export function* partsOf(before: Content, after: Content, size: number): Generator<{ readonly change: Change; readonly last: boolean }> {
-  const { kv: { data, sessions, time }, opened } = after
-  let values: Change["values"] = Table.empty
-  let used: Change["sessions"] = Table.empty
-  let ends: NonNullable<Change["ends"]> = Table.empty
-  let room = size
-  const part = (last: boolean) => {
-    const change = { opened, time, values, ...ends.size === 0 ? {} : { ends }, sessions: used }
-    values = used = ends = Table.empty
-    room = size
-    return { change, last }
-  }
-  for (const [key, value] of Table.changes(before.kv.data, data)) {
-    if (room <= 0) yield part(false)
-    values = Table.set(values, key, value ?? null)
-    room -= key.length + (value?.length ?? 0)
-  }
-  for (const [key, end] of Table.changes<string, number>(before.kv.ends ?? Table.empty, after.kv.ends ?? Table.empty)) {
-    if (room <= 0) yield part(false)
-    ends = Table.set(ends, key, end ?? null)
-    room -= key.length + 8
-  }
-  for (const [id, session] of Table.changes<SessionId, Session>(before.kv.sessions, sessions)) {
-    if (session === undefined) continue
-    if (room <= 0) yield part(false)
-    used = Table.set(used, id, session, deadline(session))
-    room -= sizeOf(session)
-  }
-  yield part(true)
-}
 
 /**
  * A shard as one leader copies it, in rounds: everything, what has changed meanwhile, what has changed meanwhile … A leader has one

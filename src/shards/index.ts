@@ -1,4 +1,5 @@
 /** Shards and the groups that have them, as pure functions. */
+export * from "./Changes.ts"
 export * from "./Configs.ts"
 export * from "./Group.ts"
 export * from "./Machine.ts"

@@ -3,6 +3,7 @@ import type { Mutant } from "./Mutant.ts"
 
 const group = "src/shards/Group.ts"
 const pieces = "src/shards/Pieces.ts"
+const changes = "src/shards/Changes.ts"
 const world = "check/shards/ShardedKV.ts"
 /** Where servers run what groups amount to. */
 const executions = "check/shards/Executions.ts"
@@ -351,7 +352,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "G18",
     rule: "SKV.CopyAhead",
     title: "keys that are gone since a shard was copied aren't mentioned",
-    edits: [{ file: pieces, from: "values = Table.set(values, key, value ?? null)", to: "if (value !== undefined) values = Table.set(values, key, value)" }],
+    edits: [{ file: changes, from: "values = Table.set(values, key, value ?? null)", to: "if (value !== undefined) values = Table.set(values, key, value)" }],
     spec: [{ file: specGroup, from: "{key \\in Key : before.kv.data[key] # after.kv.data[key]}", to: "{key \\in Key : after.kv.data[key] \\notin {Nil, before.kv.data[key]}}" }],
     expected: [{ model: "shards-ahead", name: "RefinesKV" }]
   },

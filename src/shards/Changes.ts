@@ -1,0 +1,43 @@
+/** The difference between two contents of a shard, in chunks of a bounded size. `joined` of Group.ts applies a chunk. */
+import { deadline } from "../kv/Sessions.ts"
+import type { Session, SessionId } from "../kv/Sessions.ts"
+import * as Table from "../kv/Table.ts"
+import type { Change, Content } from "./Group.ts"
+
+const sizeOf = ({ replies }: Session): number => {
+  let size = 32
+  for (const [, response] of Table.walk(replies)) size += 8 + (typeof response === "string" ? response.length : 0)
+  return size
+}
+
+/** What has changed, in parts of about `size` units, one by one: at least one, and `last` says which is the last. */
+export function* partsOf(before: Content, after: Content, size: number): Generator<{ readonly change: Change; readonly last: boolean }> {
+  const { kv: { data, sessions, time }, opened } = after
+  let values: Change["values"] = Table.empty
+  let used: Change["sessions"] = Table.empty
+  let ends: NonNullable<Change["ends"]> = Table.empty
+  let room = size
+  const part = (last: boolean) => {
+    const change = { opened, time, values, ...ends.size === 0 ? {} : { ends }, sessions: used }
+    values = used = ends = Table.empty
+    room = size
+    return { change, last }
+  }
+  for (const [key, value] of Table.changes(before.kv.data, data)) {
+    if (room <= 0) yield part(false)
+    values = Table.set(values, key, value ?? null)
+    room -= key.length + (value?.length ?? 0)
+  }
+  for (const [key, end] of Table.changes<string, number>(before.kv.ends ?? Table.empty, after.kv.ends ?? Table.empty)) {
+    if (room <= 0) yield part(false)
+    ends = Table.set(ends, key, end ?? null)
+    room -= key.length + 8
+  }
+  for (const [id, session] of Table.changes<SessionId, Session>(before.kv.sessions, sessions)) {
+    if (session === undefined) continue
+    if (room <= 0) yield part(false)
+    used = Table.set(used, id, session, deadline(session))
+    room -= sizeOf(session)
+  }
+  yield part(true)
+}
