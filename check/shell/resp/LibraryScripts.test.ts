@@ -9,16 +9,17 @@ import { MemoryGateway, serverOf, Terminal } from "./fakes.ts"
 type Step = readonly [typed: string, answer: string] | number
 
 const scripts: Readonly<Record<string, string>> = {
-  "rate-limiter-flexible": "1bbc50a510fee3260d2591517c4120f7744359ea",
-  "rate-limit-redis 6": "d281e126e653b03aabbe5811a02d55fa8b22142e",
-  "rate-limit-redis 4": "d06c2bd2aeb8d6d1f626e1f693d5df5b7df8ace5",
-  "rate-limit-redis, to look": "e7e476dfbe55c2509b81caa713772306a9def043",
-  limits: "99b7b49bc1f9c7e261728005d577101f354bbf43",
-  "go-redis, to add to what is there": "e339aedbc339c0ba885e820c662e415bcb6e6c36",
-  "redsync, to release": "3176333ad2050799dfef5d454e7b048dd2d96e84",
-  "redsync, to keep or take": "ec2261fefb828ff7f04b4e4da67c7e55be918123",
-  "redislock, time left": "5ee29922fbfeb13758c7016be4640b098769d90a",
-  "redislock, to take": "817ab95b336ffa16f3c8aa6154bacfe9249f48bb"
+  "rate-limiter-flexible": "929af6b5d6bbcaa6809b36652641093dcda56a38",
+  "rate-limit-redis 6": "25c3c60e3952eebe3191872eb4e947642502c4e0",
+  "rate-limit-redis 4": "c508b6f02c30c4b2b22146bdf4eb2bd49ec04691",
+  "rate-limit-redis, to look": "ac9716023b63afc9e096020120083f27bf028f6e",
+  limits: "401a7cf754c29da17850c13a3ae3908cc09dfea0",
+  "go-redis, to add to what is there": "350853a41e3940b47f29a6d14b7e3792dd506b6e",
+  "redis-py, to extend": "dd83194a6cb2db0fcb18a15891cadafcc3653a9e",
+  "redsync, to release": "d4c2f7344baa4e058328158f12738c9f9d895a11",
+  "redsync, to keep or take": "3fbda6690336b23d5563b916310efc5925882de2",
+  "redislock, time left": "d4756acb785b4f73e29400ce367850ca539f3a10",
+  "redislock, to take": "12f495b3bae41c50bb1396875e343b985aa9c1dc"
 }
 
 const dialogues: Readonly<Record<string, ReadonlyArray<Step>>> = {
@@ -33,13 +34,18 @@ const dialogues: Readonly<Record<string, ReadonlyArray<Step>>> = {
   "rate-limit-redis, to look": [["EVALSHA X 1 k", "*2 | $-1 | :-2"], ["SET k 3 PX 50", "+OK"], ["EVALSHA X 1 k", "*2 | $1 | 3 | :50"]],
   limits: [["EVALSHA X 1 k 60 2", ":2"], ["TTL k", ":60"], 10_000, ["EVALSHA X 1 k 60 2", ":4"], ["TTL k", ":50"]],
   "go-redis, to add to what is there": [["EVALSHA X 1 k 2", "$-1"], ["EXISTS k", ":0"], ["SET k 40", "+OK"], ["EVALSHA X 1 k 2", ":42"]],
+  "redis-py, to extend": [
+    ["EVALSHA X 1 k a 50 0", ":0"], ["SET k a PX 100", "+OK"], 30, ["EVALSHA X 1 k a 50 0", ":1"], ["PTTL k", ":120"],
+    ["EVALSHA X 1 k a soon 0", "-ERR value is not an integer or out of range"]
+  ],
   "redsync, to release": [["EVALSHA X 1 k a", ":-1"], ["SET k a", "+OK"], ["EVALSHA X 1 k b", ":0"], ["EVALSHA X 1 k a", ":1"], ["EXISTS k", ":0"]],
   "redsync, to keep or take": [
     ["EVALSHA X 1 k a 100", ":1"], 50, ["EVALSHA X 1 k a 100", ":1"], ["PTTL k", ":100"], ["EVALSHA X 1 k b 900", ":0"], ["PTTL k", ":100"], 101, ["EVALSHA X 1 k b 900", ":1"]
   ],
   "redislock, time left": [["EVALSHA X 1 k a", ":-3"], ["SET k a PX 70", "+OK"], ["EVALSHA X 1 k a", ":70"], ["EVALSHA X 1 k b", ":-3"]],
   "redislock, to take": [
-    ["EVALSHA X 1 k tokenA 5 100", "+OK"], ["EVALSHA X 1 k other 5 100", "$-1"], ["EVALSHA X 1 k tokenB 5 200", "+OK"], ["GET k", "$6 | tokenB"], ["PTTL k", ":200"]
+    ["EVALSHA X 1 k tokenA 5 100", "+OK"], ["EVALSHA X 1 k other 5 100", "$-1"], ["EVALSHA X 1 k tokenB 5 200", "+OK"], ["GET k", "$6 | tokenB"], ["PTTL k", ":200"],
+    ["EVALSHA X 1 k tokenBB -1 200", "-ERR value is not an integer or out of range"]
   ]
 }
 

@@ -1,13 +1,13 @@
 /**
  * Scripts that libraries have for more than one command: those that limit rates, and some of locks. Each is a transaction of the commands that
- * it calls. They are known by their texts, as `Scripts.ts` says.
+ * it calls. They are known by their tokens, as `Scripts.ts` says.
  */
 import { endCommands } from "./EndCommands.ts"
 import type { Limits } from "./Command.ts"
 import { keyCommands } from "./KeyCommands.ts"
 import { numberCommands } from "./NumberCommands.ts"
 import type { View } from "./View.ts"
-import { array, type Bytes, integer, nil, type RespValue } from "../../wire/Resp.ts"
+import { array, type Bytes, error, integer, nil, readInteger, type RespValue } from "../../wire/Resp.ts"
 
 const commands = { ...keyCommands, ...numberCommands, ...endCommands }
 
@@ -29,21 +29,28 @@ class Failed extends Error {
 }
 
 /** What the script answers by what it sees of the map, and makes of that. */
-export const carriedOut = ({ does }: LibraryScript, view: View, limits: Limits, key: Bytes, args: ReadonlyArray<Bytes>): RespValue => {
+export const carriedOut = (script: LibraryScript, view: View, limits: Limits, key: Bytes, args: ReadonlyArray<Bytes>): RespValue => {
   const call: Call = (...words) => {
     const answer = commands[words[0]!]!.does!(words, view, limits)
     if (answer.type === "error") throw new Failed(answer)
     return answer
   }
   try {
-    return does(call, key, ...args)
+    return script.does(call, key, ...args.slice(0, script.arguments))
   } catch (failure) {
     if (failure instanceof Failed) return failure.answer
     throw failure
   }
 }
 
-const numberOf = (answer: RespValue): number => answer.type === "integer" ? answer.value : NaN
+const numberOf = (answer: RespValue): number => answer.type === "integer" || answer.type === "long" ? Number(answer.value) : NaN
+
+/** A script's numeric argument. Lua also accepts other notations, which are refused here. */
+const integerIn = (word: Bytes, least = -Infinity): number => {
+  const n = readInteger(word)
+  if (n === undefined || n < least) throw new Failed(error("ERR value is not an integer or out of range"))
+  return n
+}
 
 const holds = (call: Call, key: Bytes, token: Bytes): boolean => {
   const held = call("GET", key)
@@ -76,14 +83,26 @@ const hit = (call: Call, key: Bytes, life: Bytes, isReset: boolean): RespValue =
   return array([hits, integer(Number(life))])
 }
 
-/** By a digest of their essence. */
+/** redis-py: adds to the TTL of the caller's lock, or replaces the TTL unless the last argument is 0. */
+const extend: LibraryScript = {
+  arguments: 3,
+  does: (call, key, token, milliseconds, replaces) => {
+    const left = numberOf(call("PTTL", key))
+    if (!holds(call, key, token!) || left < 0) return integer(0)
+    const ttl = integerIn(milliseconds!) + (replaces === "0" ? left : 0)
+    if (ttl > 0) call("PEXPIRE", key, `${ttl}`)
+    return integer(1)
+  }
+}
+
+/** By their fingerprints. */
 export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string, LibraryScript>([
-  ["1bbc50a510fee3260d2591517c4120f7744359ea", consume],
-  ["d281e126e653b03aabbe5811a02d55fa8b22142e", { arguments: 1, does: (call, key, life) => hit(call, key, life!, false) }],
-  ["d06c2bd2aeb8d6d1f626e1f693d5df5b7df8ace5", { arguments: 2, does: (call, key, reset, life) => hit(call, key, life!, reset === "1") }],
-  ["e7e476dfbe55c2509b81caa713772306a9def043", { arguments: 0, does: (call, key) => array([call("GET", key), call("PTTL", key)]) }],
+  ["929af6b5d6bbcaa6809b36652641093dcda56a38", consume],
+  ["25c3c60e3952eebe3191872eb4e947642502c4e0", { arguments: 1, does: (call, key, life) => hit(call, key, life!, false) }],
+  ["c508b6f02c30c4b2b22146bdf4eb2bd49ec04691", { arguments: 2, does: (call, key, reset, life) => hit(call, key, life!, reset === "1") }],
+  ["ac9716023b63afc9e096020120083f27bf028f6e", { arguments: 0, does: (call, key) => array([call("GET", key), call("PTTL", key)]) }],
   // limits of PyPI, for fixed windows.
-  ["99b7b49bc1f9c7e261728005d577101f354bbf43", {
+  ["401a7cf754c29da17850c13a3ae3908cc09dfea0", {
     arguments: 2,
     does: (call, key, seconds, amount) => {
       const sum = call("INCRBY", key, amount!)
@@ -92,23 +111,25 @@ export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string
     }
   }],
   // go-redis' documentation: adds to a number that is there.
-  ["e339aedbc339c0ba885e820c662e415bcb6e6c36", { arguments: 1, does: (call, key, by) => call("GET", key).type === "null" ? nil : call("INCRBY", key, by!) }],
+  ["350853a41e3940b47f29a6d14b7e3792dd506b6e", { arguments: 1, does: (call, key, by) => call("GET", key).type === "null" ? nil : call("INCRBY", key, by!) }],
+  ["dd83194a6cb2db0fcb18a15891cadafcc3653a9e", extend],
   // redsync releases a lock, and tells one that has ended from another's; and keeps one, or takes it anew.
-  ["3176333ad2050799dfef5d454e7b048dd2d96e84", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("DEL", key) : integer(numberOf(call("EXISTS", key)) - 1) }],
-  ["ec2261fefb828ff7f04b4e4da67c7e55be918123", {
+  ["d4c2f7344baa4e058328158f12738c9f9d895a11", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("DEL", key) : integer(numberOf(call("EXISTS", key)) - 1) }],
+  ["3fbda6690336b23d5563b916310efc5925882de2", {
     arguments: 2,
     does: (call, key, token, life) =>
       holds(call, key, token!) ? call("PEXPIRE", key, life!) : integer(call("SET", key, token!, "PX", life!, "NX").type === "null" ? 0 : 1)
   }],
   // redislock tells how long a lock lasts, and takes one that is free, or whose token begins as its own does.
-  ["5ee29922fbfeb13758c7016be4640b098769d90a", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("PTTL", key) : integer(-3) }],
-  ["817ab95b336ffa16f3c8aa6154bacfe9249f48bb", {
+  ["d4756acb785b4f73e29400ce367850ca539f3a10", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("PTTL", key) : integer(-3) }],
+  ["12f495b3bae41c50bb1396875e343b985aa9c1dc", {
     arguments: 3,
     does: (call, key, token, length, life) => {
       const taken = call("SET", key, token!, "NX", "PX", life!)
       if (taken.type !== "null") return taken
-      const begins = call("GETRANGE", key, "0", `${Number(length) - 1}`)
-      return begins.type === "bulk" && begins.value === token!.slice(0, Number(length)) ? call("SET", key, token!, "PX", life!) : nil
+      const prefix = integerIn(length!, 0)
+      const begins = call("GETRANGE", key, "0", `${prefix - 1}`)
+      return begins.type === "bulk" && begins.value === token!.slice(0, prefix) ? call("SET", key, token!, "PX", life!) : nil
     }
   }]
 ])

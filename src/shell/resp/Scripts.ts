@@ -1,6 +1,6 @@
 /**
  * What libraries have scripts for, whatever they are written like: take locks, release them and let them last longer, if they are still the
- * own ones; and what `LibraryScripts.ts` has. There is no interpreter: such a script is known by its text, and any other is refused before it
+ * own ones; and what `LibraryScripts.ts` has. There is no interpreter: such a script is known by its tokens, and any other is refused before it
  * does anything.
  *
  * A client that can take a lock must be able to release it: `SET key token NX` can't be told from any other SET.
@@ -11,6 +11,7 @@ import type { Refusal } from "../../client/Gateway.ts"
 import { alone, type Command, type Later, releases, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { carriedOut, libraryScripts, type LibraryScript } from "./LibraryScripts.ts"
 import { lifeGiven, units } from "./life.ts"
+import { luaFingerprint } from "./luaFingerprint.ts"
 import { View } from "./View.ts"
 import { array, bulk, type Bytes, error, integer, type RespValue } from "../../wire/Resp.ts"
 
@@ -19,7 +20,7 @@ interface Act {
   /** Absent: any number. */
   readonly keys?: 1
   readonly arguments: number
-  readonly run: (keys: ReadonlyArray<Bytes>, token: Bytes, server: Surroundings, life: number, ...more: ReadonlyArray<Bytes>) => Effect.Effect<number, Refusal> | RespValue
+  readonly run: (keys: ReadonlyArray<Bytes>, token: Bytes, server: Surroundings, life: number) => Effect.Effect<number, Refusal>
 }
 
 const release: Act = {
@@ -62,43 +63,24 @@ const left = (key: Bytes, token: Bytes, { gateway }: Surroundings): Effect.Effec
 
 const tellLeft: Act = { keys: 1, arguments: 1, run: ([key], token, server) => left(key!, token, server) }
 
-/** As `renew`, or if the last argument is 0, so much longer than it would have lasted. */
-const extend: Act = {
-  keys: 1,
-  arguments: 3,
-  run: (keys, token, server, life, isNew) => {
-    if (isNew !== "0") return lasts(keys, token, token, life, server)
-    return Effect.flatMap(left(keys[0]!, token, server), (before) => before === 0 ? Effect.succeed(0) : lasts(keys, token, token, before + life, server))
-  }
-}
-
-/** By a digest of their essence. */
+/** By their fingerprints. */
 const acts: ReadonlyMap<string, Act | LibraryScript> = new Map<string, Act | LibraryScript>([
   ...libraryScripts,
   // As Redis' documentation shows it, and variants of it; redis-py, pottery, redis-semaphore.
-  ["327015d777d0a001097ab448f964879506253bbc", release],
-  ["f4af543240afb51799cf71650478919c330e5e8e", release],
-  ["bfc6cc21989c1869a89f2cb6080a2915f02b5a57", release],
-  ["656a59773daa70969c14003064c4d8b917125589", release],
+  ["f60f587e4adba62087ce53b45d1ee4facbaea43c", release],
+  ["61513721688ba3ddc06a5ad4505f1efafb1d7c63", release],
+  ["2eec33a07b88200c81848c8501ce50b6a573ad27", release],
+  ["16834bdc3f5f4106e1df576dbe4a884fdd771361", release],
   // The same: while it is the own one, it lasts so long from now on.
-  ["3f6d48267e224f3c9cd82fb308ef41e4c578093c", renew],
-  ["a974b844a0035ca8df0affee053d98a117c32088", renew],
-  ["c6af220cfe8505b172fd665dc6f55b01e3b35ca5", renew],
-  ["71db2c449260d1bfc29f30659d94b21a23bd5ab2", extend],
-  ["12bdb0d17c6748a8249d219ea229cd637b54c5b3", tellLeft],
+  ["e8820179ebd13346aa0e6b26314d52f96a698b88", renew],
+  ["25d7370cbf93301c6f3dd9cf69346dbf068628b8", renew],
+  ["74d97803e2ba552628983d3820a172ca206e52a0", renew],
+  ["9220e1d10ffc61e210af0d867a646a349c3af51e", tellLeft],
   // redlock of npm, whose locks may have several keys.
-  ["1e7b5bda500a5974343d9ac5245a1e1c3e8068fc", takeAll],
-  ["13a40fb3c390cdc444b7b718a0cc78ea1225fb88", renewAll],
-  ["a7988a04c1c5b684be1f63ac68ce3bb87cfffca4", releaseAll]
+  ["716f22c8d5752f7715937047ec8dcc3d483a8e41", takeAll],
+  ["6858b29c28c6b5cf4f2b23d1d56e9632722e3011", renewAll],
+  ["c4058c4867bb78bcec00c559a8fd0ca500d8fb6a", releaseAll]
 ])
-
-/** The script without what makes no difference: comments, spaces, kinds of quotes, and how a variable is called. */
-const essence = (script: Bytes): string => {
-  const text = script.replaceAll(/--[^\n]*/g, " ").replaceAll("\"", "'").replaceAll(";", " ").toLowerCase()
-    .replaceAll(/\s+/g, " ").replaceAll(/ ?([=~(),[\]]+) ?/g, "$1").replaceAll(/([)\]])(?=[a-z])/g, "$1 ").trim()
-  const variable = /^local ([a-z_]\w*)=/.exec(text)?.[1]
-  return variable === undefined ? text : text.replaceAll(new RegExp(`\\b${variable}\\b`, "g"), "token")
-}
 
 const digestOf = (script: Bytes): string => createHash("sha1").update(script, "latin1").digest("hex")
 
@@ -107,11 +89,11 @@ const scriptsLimit = 1_000
 
 /** What it does, if that is known; then the server knows it by its digest, too. */
 const recognise = (script: Bytes, { scripts }: Surroundings): Act | LibraryScript | undefined => {
-  const essential = digestOf(essence(script))
-  const act = acts.get(essential)
+  const fingerprint = luaFingerprint(script) ?? ""
+  const act = acts.get(fingerprint)
   if (act === undefined) return undefined
   if (scripts.size >= scriptsLimit) scripts.clear()
-  scripts.set(digestOf(script), essential)
+  scripts.set(digestOf(script), fingerprint)
   return act
 }
 
@@ -131,11 +113,10 @@ const carryOut = (act: Act | LibraryScript, [count, ...words]: ReadonlyArray<Byt
     return error(`ERR this script has ${hasOne ? "one key" : "keys"} and ${amount(act.arguments, "argument")}`)
   }
   if (isOfLibrary) return alone(server.turns.take({ keys, weight: 0, run: (view) => carriedOut(act, view, server.limits, keys[0]!, args) }))
-  const [token, life, ...more] = args
+  const [token, life] = args
   const milliseconds = life === undefined ? 0 : lifeGiven(units.PX, life, "eval")
   if (typeof milliseconds !== "number") return milliseconds
-  const done = act.run(keys, token!, server, milliseconds, ...more)
-  return Effect.isEffect(done) ? alone(Effect.map(done, integer)) : done
+  return alone(Effect.map(act.run(keys, token!, server, milliseconds), integer))
 }
 
 export const scriptCommands: Readonly<Record<string, Command>> = {
