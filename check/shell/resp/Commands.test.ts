@@ -71,7 +71,7 @@ describe("on keys", () => {
     ["INCRBYFLOAT", [
       ["INCRBYFLOAT k 10.50", "$4 | 10.5"], ["INCRBYFLOAT k 0.1", "$4 | 10.6"], ["INCRBYFLOAT k -5", "$3 | 5.6"], ["SET k 5.0e3", "+OK"],
       ["INCRBYFLOAT k 2.0e2", "$4 | 5200"], ["INCRBYFLOAT k x", "-ERR value is not a valid float"],
-      ["SET k 1e308", "+OK"], ["INCRBYFLOAT k 1e308", "-ERR increment would produce NaN or Infinity"]
+      ["SET k 1e4932", "+OK"], ["INCRBYFLOAT k 1e4932", "-ERR increment would produce NaN or Infinity"]
     ]],
     ["GETRANGE, SETRANGE", [
       ["SET k 'This is a string'", "+OK"], ["GETRANGE k 0 3", "$4 | This"], ["GETRANGE k -3 -1", "$3 | ing"], ["SUBSTR k 10 100", "$6 | string"],

@@ -1,9 +1,10 @@
 /** Values as rows of bits: the first one is the highest of the first byte. */
 import { Buffer } from "node:buffer"
+import { numberIn } from "../../kv/Map.ts"
 import type { Command } from "./Command.ts"
 import { syntaxError } from "./Command.ts"
 import { onKeys } from "./onKeys.ts"
-import { partOf, readPlace } from "./places.ts"
+import { partOf } from "./places.ts"
 import { type Bytes, error, integer, readInteger } from "../../wire/Resp.ts"
 
 const notOffset = error("ERR bit offset is not an integer or out of range")
@@ -99,7 +100,7 @@ export const bitCommands: Readonly<Record<string, Command>> = {
       if (name === "NOT" && from.length > 1) return error("ERR BITOP NOT must be called with a single source key.")
       if (from.length < operation.values) return error(`ERR BITOP ${name} must be called with at least two source keys.`)
       const [first, ...others] = from.map((each) => Buffer.from(view.get(each) ?? "", "latin1"))
-      const made = Buffer.alloc(Math.max(first!.length, ...others.map(({ length }) => length)))
+      const made = Buffer.alloc(others.reduce((most, { length }) => Math.max(most, length), first!.length))
       for (let at = 0; at < made.length; at++) made[at] = operation.byte(first![at] ?? 0, others, at)
       view.set(key!, made.length === 0 ? null : made.toString("latin1"))
       return integer(made.length)
@@ -112,10 +113,10 @@ export const bitCommands: Readonly<Record<string, Command>> = {
     summary: "BITCOUNT key [first last [BYTE | BIT]]: how many bits are set, from one byte or bit to another; negative: from the end.",
     does: (words, view) => {
       const [, key, first = "0", last = "-1", unit = "BYTE"] = words
-      const [from, to] = [readPlace(first), readPlace(last)]
+      const [from, to] = [numberIn(first), numberIn(last)]
       const inBits = unit.toUpperCase() === "BIT"
       if (words.length === 3 || words.length > 5 || (!inBits && unit.toUpperCase() !== "BYTE")) return syntaxError
-      if (from === undefined || to === undefined) return error("ERR value is not an integer or out of range")
+      if (from === null || to === null) return error("ERR value is not an integer or out of range")
       const value = view.get(key!) ?? ""
       const [length, size] = inBits ? [8 * value.length, 1] : [value.length, 8]
       const [begin, end] = partOf(from, to, length).map((place) => size * place) as [number, number]

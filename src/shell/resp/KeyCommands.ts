@@ -115,8 +115,8 @@ const pairsOf = ([, ...words]: ReadonlyArray<Bytes>): ReadonlyArray<readonly [ke
 const tooLong = (limit: number): RespValue => error(`ERR value would be longer than ${limit} bytes`)
 
 const part = ([, key, first, last]: ReadonlyArray<Bytes>, view: View): RespValue => {
-  const [from, to] = [readPlace(first!), readPlace(last!)]
-  if (from === undefined || to === undefined) return error("ERR value is not an integer or out of range")
+  const [from, to] = [numberIn(first!), numberIn(last!)]
+  if (from === null || to === null) return error("ERR value is not an integer or out of range")
   const value = view.get(key!) ?? ""
   return bulk(value.slice(...partOf(from, to, value.length)))
 }

@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import type { Refusal } from "../../client/Gateway.ts"
 import { numberIn } from "../../kv/Map.ts"
 import { alone, type Command } from "./Command.ts"
+import * as LongDouble from "./LongDouble.ts"
 import { onKeys } from "./onKeys.ts"
 import { bulk, type Bytes, error, integer, type RespValue } from "../../wire/Resp.ts"
 import type { View } from "./View.ts"
@@ -43,14 +44,6 @@ const adding = (arity: 2 | 3, summary: string, byOf: (word: Bytes | undefined) =
 /** The least number has no opposite. */
 const negative = (n: bigint | null): bigint | null => n === null ? null : numberIn(`${-n}`)
 
-const readFloat = (text: Bytes): number | undefined => /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(text) ? Number(text) : undefined
-
-/** Without an exponent, and without what only the last bits of a sum say. */
-const floatText = (n: number): string => {
-  const text = String(Number(n.toPrecision(15)))
-  return text.includes("e") ? n.toFixed(17).replace(/\.?0+$/, "") : text
-}
-
 const one = { keys: [1, 1, 1], writes: true } as const
 
 export const numberCommands: Readonly<Record<string, Command>> = {
@@ -63,12 +56,13 @@ export const numberCommands: Readonly<Record<string, Command>> = {
     arity: 3,
     summary: "Adds a number with a fraction; the new one.",
     does: ([, key, by], view) => {
-      const [before, more] = [readFloat(view.get(key!) ?? "0"), readFloat(by!)]
+      const [before, more] = [LongDouble.parse(view.get(key!) ?? "0"), LongDouble.parse(by!)]
       if (before === undefined || more === undefined) return error("ERR value is not a valid float")
-      const after = before + more
-      if (!Number.isFinite(after)) return error("ERR increment would produce NaN or Infinity")
-      view.set(key!, floatText(after), null)
-      return bulk(floatText(after))
+      const sum = LongDouble.add(before, more)
+      if (sum === undefined) return error("ERR increment would produce NaN or Infinity")
+      const text = LongDouble.format(sum)
+      view.set(key!, text, null)
+      return bulk(text)
     }
   })
 }

@@ -12,8 +12,8 @@ export const readPlace = (word: Bytes): number | undefined => {
  * Where a part begins, and the place behind it. Both ends are included, and negative ones are counted from the end of the value; what
  * would be before its beginning is its first place.
  */
-export const partOf = (first: number, last: number, length: number): readonly [begin: number, end: number] => {
+export const partOf = (first: bigint, last: bigint, length: number): readonly [begin: number, end: number] => {
   if (first < 0 && last < 0 && first > last) return [0, 0]
-  const place = (n: number): number => Math.max(0, n < 0 ? n + length : n)
+  const place = (n: bigint): number => Math.max(0, Number(n) + (n < 0 ? length : 0))
   return [place(first), Math.min(length, place(last) + 1)]
 }
