@@ -1,5 +1,6 @@
 // Goal: the port serves whoever may be served, and nobody suffers from another. Method: a server in this process over a
 // map in memory; clients of ours, bare sockets, and Redis' own tools if they are installed.
+import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -288,4 +289,17 @@ describe.skipIf(!tools)("Redis' own tools (needs redis-cli and redis-benchmark)"
       expect(await use("redis-benchmark", args)).toMatch(/"PING_MBULK",.*\n"SET",.*\n"GET",/)
     }
   })
+})
+
+test("a step of the time of day does not end a command's timeout", async () => {
+  let timeOfDay = 0
+  const real = Effect.runSync(Clock.Clock)
+  const stepping: Clock.Clock = Object.assign(Object.create(real), { currentTimeMillisUnsafe: () => timeOfDay += 3_600_000 })
+  const reply = await Effect.gen(function*() {
+    const { port } = yield* RespServer
+    const { closed, socket } = yield* Effect.promise(() => dial(port))
+    socket.end("APPEND k v\r\n")
+    return yield* Effect.promise(() => closed)
+  }).pipe(Effect.provide(serving({ commandTimeout: 600_000 })), Effect.provideService(Clock.Clock, stepping), Effect.runPromise)
+  expect(reply).toBe(":1\r\n")
 })

@@ -13,6 +13,7 @@ import * as net from "node:net"
 import * as tls from "node:tls"
 import { exposure, textOf } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
+import { now as monotonicNow } from "../../wire/Timer.ts"
 import { Replica } from "../replica/Replica.ts"
 import { atFirst, type Client, type Directory, type Limits, type Surroundings } from "./Command.ts"
 import { Conversation } from "./Conversation.ts"
@@ -74,7 +75,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
   const front = yield* Front
   const replica = yield* Replica
   const clock = yield* Clock.Clock
-  const now = () => clock.currentTimeMillisUnsafe()
+  const now = () => monotonicNow(clock)
   const fork = Effect.runForkWith(yield* Effect.context<never>())
 
   const connected = new Map<Client, Conversation>()
