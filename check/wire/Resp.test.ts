@@ -56,7 +56,7 @@ describe("commands", () => {
   test.each(titled([
     ["*x\r\n", "invalid multibulk length"],
     ["*01\r\n", "invalid multibulk length"],
-    ["*1048577\r\n", "invalid multibulk length"],
+    ["*2147483648\r\n", "invalid multibulk length"],
     ["*1\r\n:1\r\n", "expected '$', got ':'"],
     ["*1\r\n\r\n", "expected '$', got ''"],
     ["*1\r\n$-1\r\n", "invalid bulk length"],

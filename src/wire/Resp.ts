@@ -99,7 +99,7 @@ export interface CommandLimits {
 export const tooLarge = Symbol("tooLarge")
 
 /** As Redis' limits: whoever says more isn't taken for a client. */
-const argumentsLimit = 2 ** 20
+const argumentsLimit = 2 ** 31 - 1
 const argumentBytesLimit = 512 * 2 ** 20
 
 /** What lines begin with that say how many words follow, or bytes. */

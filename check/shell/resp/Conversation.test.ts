@@ -231,7 +231,7 @@ describe("bounds", () => {
     const gateway = new MemoryGateway()
     const terminal = new Terminal(testServer(gateway.service))
     const long = encodeCommand(["SET", "k", "x".repeat(1000)])
-    expect(await terminal.hear(`${long}PING\r\n`)).toBe("-ERR command of more than 262144 words or 640 bytes\r\n+PONG\r\n")
+    expect(await terminal.hear(`${long}PING\r\n`)).toBe("-ERR command of more than 2097152 words or 640 bytes\r\n+PONG\r\n")
     expect(await terminal.hear(encodeCommand(["ECHO", "x".repeat(257)]))).toBe("-ERR value longer than 256 bytes\r\n")
     expect([terminal.ended, gateway.operations]).toEqual([false, []])
   })

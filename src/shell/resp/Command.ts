@@ -24,8 +24,8 @@ export interface Client {
   readonly library: { name: Bytes; version: Bytes }
   /** What it has said since MULTI; `undefined`: it isn't between MULTI and EXEC. */
   transaction: Transaction | undefined
-  /** Of the keys that it watches: digests of their values when it began to. */
-  watched: ReadonlyMap<Bytes, string>
+  /** Of the keys that it watches: digests of their values when it began to, and the bytes of those keys. */
+  watched: { readonly digests: Map<Bytes, string>; bytes: number } | undefined
   /** How its commands read that change nothing. */
   read: ReadMode
   /** It has asked for a database that isn't there: what it says next of keys isn't meant for this one. */
@@ -45,7 +45,7 @@ export interface Transaction {
 }
 
 /** What a connection is like at first, and after RESET. */
-export const atFirst = { protocol: 2, name: "", transaction: undefined, watched: new Map<Bytes, string>(), read: "linearizable", astray: false, unheard: 0 } as const
+export const atFirst = { protocol: 2, name: "", transaction: undefined, watched: undefined, read: "linearizable", astray: false, unheard: 0 } as const
 
 /** Bytes of a command, and of a transaction: two of the longest values, and what goes with them. */
 export const bytesLimit = ({ key, value }: Limits): number => 2 * (key + value)
@@ -79,7 +79,7 @@ export interface Surroundings {
   /** Everybody who is connected now. */
   readonly clients: () => ReadonlyArray<Client>
   readonly maxClients: number
-  /** Milliseconds, of the server's clock. */
+  /** Milliseconds, of the server's monotonic clock. */
   readonly now: () => number
   readonly startedAt: number
 }

@@ -13,15 +13,8 @@ import { scriptCommands } from "./Scripts.ts"
 import { sessionCommands } from "./SessionCommands.ts"
 import { keep, transactionCommands } from "./TransactionCommands.ts"
 
-/** What a client is answered. Of a transaction nothing is done if one of its commands was refused. */
+/** What a client is answered. */
 export const answer = (words: ReadonlyArray<Bytes>, client: Client, server: Surroundings): RespValue | Later => {
-  const { transaction } = client
-  const said = answered(words, client, server)
-  if (transaction !== undefined && said.type === "error") transaction.isBroken = true
-  return said
-}
-
-const answered = (words: ReadonlyArray<Bytes>, client: Client, server: Surroundings): RespValue | Later => {
   const command = find(words[0]!)
   if (command === undefined) return unknown(words, client)
   if (words.length < Math.abs(command.arity) || (command.arity >= 0 && words.length > command.arity)) {

@@ -32,8 +32,8 @@ export type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>
 
 /** Commands of one client that may be under way at once. */
 const underWayLimit = 1024
-/** Words of a command: a DEL may have many keys. */
-const wordsLimit = 2 ** 18
+/** Words of a command: between servers, an MSETNX of 400,000 keys has five for each. */
+const wordsLimit = 2 ** 21
 /** Bytes that may wait, not understood, before nothing more is read; and bytes of answers that leave at once. */
 const heldLimit = 65_536
 const flushLimit = 65_536
@@ -143,7 +143,10 @@ export class Conversation {
   }
 
   #begin(command: ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError): void {
+    const { transaction } = this.#client
     const said = this.#answer(command)
+    // Any refusal between MULTI and EXEC aborts the transaction. So does a defect, whose reply comes later.
+    if (transaction !== undefined && (said.type === "error" || said.type === "later")) transaction.isBroken = true
     const heard = this.#client.unheard === 0
     if (!heard) this.#client.unheard--
     if (said.type === "later") this.#expect(said, heard)

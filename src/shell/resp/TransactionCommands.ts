@@ -8,7 +8,7 @@
  */
 import * as Effect from "effect/Effect"
 import { createHash } from "node:crypto"
-import { alone, atFirst, bytesLimit, type Client, type Command, keysIn, type Later, ok, type Surroundings } from "./Command.ts"
+import { alone, bytesLimit, type Client, type Command, keysIn, type Later, ok, type Surroundings } from "./Command.ts"
 import { array, type Bytes, error, nilArray, type RespValue, simple } from "../../wire/Resp.ts"
 
 /** The commands that are themselves within a transaction. */
@@ -37,21 +37,23 @@ const digestOf = (value: string | null): string => value === null ? "" : createH
 /** The client watches nothing any more, and is in no transaction. */
 const end = (client: Client): void => {
   client.transaction = undefined
-  client.watched = atFirst.watched
+  client.watched = undefined
 }
 
 const exec = (client: Client, server: Surroundings): RespValue | Later => {
-  const { transaction, watched } = client
+  const { transaction } = client
+  const watched = [...client.watched?.digests ?? []]
   if (transaction === undefined) return error("ERR EXEC without MULTI")
   end(client)
   if (transaction.isBroken) return error("EXECABORT Transaction discarded because of previous errors.")
   const { bytes, commands } = transaction
   const plain = commands.map(({ command, words }) => command.does === undefined ? command.run(words, client, server) as RespValue : undefined)
   return alone(server.turns.take({
-    keys: [...new Set([...watched.keys(), ...commands.flatMap(({ command, words }) => keysIn(words, command))])],
+    keys: [...new Set([...watched.map(([key]) => key), ...commands.flatMap(({ command, words }) => keysIn(words, command))])],
     weight: bytes,
     run: (view) =>
-      [...watched].some(([key, digest]) => digestOf(view.get(key)) !== digest)
+      // Every watched key is read, so that one read of the store fetches them all.
+      watched.filter(([key, digest]) => digestOf(view.get(key)) !== digest).length > 0
         ? nilArray
         : array(commands.map(({ command, words }, n) => plain[n] ?? command.does!(words, view, server.limits)))
   }))
@@ -61,10 +63,13 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
 const watch = (keys: ReadonlyArray<Bytes>, client: Client, server: Surroundings): RespValue | Later => {
   if (client.transaction !== undefined) return error("ERR WATCH inside MULTI is not allowed")
   return alone(Effect.map(server.gateway.look(keys), (values) => {
-    const watched = new Map([...keys.map((key, n) => [key, digestOf(values[n]!)] as const), ...client.watched])
+    const watched = client.watched ??= { digests: new Map(), bytes: 0 }
+    const added = new Map(keys.flatMap((key, n) => watched.digests.has(key) ? [] : [[key, values[n]!] as const]))
+    const bytes = added.keys().reduce((sum, key) => sum + key.length, watched.bytes)
     const limit = bytesLimit(server.limits)
-    if ([...watched.keys()].reduce((sum, key) => sum + key.length, 0) > limit) return error(`ERR watched keys of more than ${limit} bytes`)
-    client.watched = watched
+    if (bytes > limit) return error(`ERR watched keys of more than ${limit} bytes`)
+    for (const [key, value] of added) watched.digests.set(key, digestOf(value))
+    watched.bytes = bytes
     return ok
   }))
 }
@@ -103,7 +108,7 @@ export const transactionCommands: Readonly<Record<string, Command>> = {
     arity: 1,
     summary: "No key is watched any more.",
     run: (_, client) => {
-      client.watched = atFirst.watched
+      client.watched = undefined
       return ok
     }
   }

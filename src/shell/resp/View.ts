@@ -62,7 +62,11 @@ export class View {
     if (typeof life === "number") return life
     if (life === undefined && this.#to.has(key)) return null
     const seen = this.#seen.get(key)
-    if (seen === null) return null
+    if (seen === null) {
+      // The key has no TTL only as long as it stays absent.
+      this.#from.set(key, null)
+      return null
+    }
     if (seen === undefined || !this.#hasEnds) {
       this.#looksAtEnds = true
       this.unseen.add(key)
@@ -88,8 +92,9 @@ export class View {
     const from = [...this.#from]
     // What stays as it is needn't be written, unless it is to last for ever by now.
     const to = [...this.#to].filter(([key, value]) => this.#from.get(key) !== value || (value !== null && !this.#lives.has(key)))
-    const lives = [...this.#lives].filter(([key, life]) => life !== null || this.#from.get(key) !== null)
-      .filter(([key, life]) => life !== null || to.some(([other]) => other === key))
+    const written = new Set(to.map(([key]) => key))
+    const lives = [...this.#lives]
+      .filter(([key, life]) => life !== null || (this.#from.get(key) !== null && written.has(key)))
     if (to.length === 0 && lives.length === 0) return undefined
     const until = [...this.#until]
     const isPlain = lives.length === 0 && until.length === 0
