@@ -5,7 +5,7 @@
  */
 import { keysOf, valueOf } from "../../src/kv/Map.ts"
 import type { Operation } from "../../src/kv/Map.ts"
-import { InitKV } from "../../src/kv/Sessions.ts"
+import { Advance, InitKV } from "../../src/kv/Sessions.ts"
 import type { KV, Reply, Request, Session } from "../../src/kv/Sessions.ts"
 import * as Table from "../../src/kv/Table.ts"
 import type { Message, PreVoteRequest, RequestVoteRequest } from "../../src/raft/Message.ts"
@@ -196,7 +196,9 @@ export class HistoryProperties {
    */
   #effectOnce({ after, before, index, reply, request }: Application): string | undefined {
     if (request === undefined) return before === after ? undefined : "EffectOnce"
-    if (request.type === "open") return before.data === after.data ? undefined : "EffectOnce"
+    // Any entry expires the keys that are overdue by its time.
+    const passed = before.ends === undefined ? before : Advance(before, after.time)
+    if (request.type === "open") return sameTable(passed.data, after.data, Object.is) ? undefined : "EffectOnce"
     const { operation, seq, session } = request
     let effects = this.#effects.get(session)
     if (effects === undefined) this.#effects.set(session, effects = new Map())
@@ -205,7 +207,7 @@ export class HistoryProperties {
       effects.set(seq, index)
       return undefined
     }
-    if (!sameValues(before, after, operation)) return "EffectOnce"
+    if (!sameValues(passed, after, operation)) return "EffectOnce"
     return reply?.status !== "OK" || sameReply(reply, this.#applied[first!]!.reply) ? undefined : "SameReply"
   }
 

@@ -3,6 +3,7 @@
  * whatever the timers do, so no other property would notice.
  */
 import { Eligible } from "../../../src/raft/Election.ts"
+import { IsQuorum } from "../../../src/raft/Server.ts"
 import type { Configuration } from "../../../src/shell/Configuration.ts"
 import type { TakenStep } from "../../../src/shell/replica/Observer.ts"
 import { catchingUp } from "../../../src/shell/replica/Timers.ts"
@@ -31,6 +32,8 @@ export class Timing {
   readonly #checkQuorum: boolean
   /** Since when each timer has been set; those that aren't are left out. */
   readonly #set: Map<TimerAction, Moment>
+  /** When the server was last a quorum alone with no reply to forget: a check of the quorum is no step then. */
+  #aloneAt = -Infinity
 
   constructor({ electionTimeout: { max, min }, heartbeatInterval, settings: { checkQuorum } }: Configuration, now: Moment) {
     this.#bounds = {
@@ -48,6 +51,7 @@ export class Timing {
   step({ action, before, step: { resetElectionTimer, server: s } }: TakenStep, now: Moment): string | undefined {
     // Nor is a server without a vote in a hurry. (Before a restart, a server doesn't know what is committed.)
     if (action !== "RestartAction" && !Eligible(before)) this.#set.delete("TimeoutAction")
+    if (before.recentActive.length === 0 && IsQuorum(before, [before.id])) this.#aloneAt = now.awake
     const wrong = this.#early(action, now) ?? this.#overdue(now)
     const [leads, led] = [s.role === "leader", before.role === "leader" && action !== "RestartAction"]
     if (leads && !led) {
@@ -77,7 +81,7 @@ export class Timing {
 
   #overdue({ awake }: Moment): string | undefined {
     for (const [action, since] of this.#set) {
-      const waited = awake - since.awake
+      const waited = awake - (action === "CheckQuorumAction" ? Math.max(since.awake, this.#aloneAt) : since.awake)
       if (waited > this.#bounds[action][1] + slack) return `no ${action} within ${waited.toFixed(3)} ms`
     }
     return undefined
