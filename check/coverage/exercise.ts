@@ -45,7 +45,7 @@ decode(`1 put 2 3 3 1:k 50:${"x".repeat(50)} `)
 const release = { op: "cas", key: "k", from: "x", to: null } as const
 decode(encode({ time: 1, request: { type: "command", session: 2, seq: 3, first: 3, operation: release } }))
 // Replicas run the map as a machine.
-const { apply, encode: encodeRequest, fromPieces, gauges, init, once, piecesOf, size, timeOf } = mapMachine
+const { apply, encode: encodeRequest, expiry, fromPieces, gauges, init, once, piecesOf, size, timeOf } = mapMachine
 const command = (seq: number, operation: Operation): Request => ({ type: "command", session: 1, seq, first: seq, operation })
 const requests: ReadonlyArray<Request> = [
   { type: "open", timeout: 1 },
@@ -80,6 +80,16 @@ for (const [n, request] of requests.entries()) {
 for (const known of [state, init]) once?.replyIn(known, requests.at(-1)!)
 size?.bytes(fromPieces([...piecesOf(state, 10)]))
 timeOf?.(state)
+// Nor do models expire keys in slices, of which two have one hash.
+const expiring = ["costarring", "liquid", ...Array.from({ length: 40 }, (_, n) => `k${n}`)].map((key) => [key, "x"] as const)
+const setAll = command(18, { op: "swap", from: [], to: expiring, lives: expiring.map(([key], n) => [key, 1 + n % 9]) })
+const full = apply(state, 19, { type: "command", term: 1, value: encodeRequest(setAll, 0, state) }).state
+for (const known of [init, full]) {
+  expiry!.earliest(known)
+  const entry = { type: "command", term: 1, value: encodeRequest(setAll, 8, known) } as const
+  for (const _ of Iterator.from(expiry!.sweep(known, entry, 3, (same) => same)));
+}
+Table.difference(Table.tableOf(expiring.slice(0, 1)), Table.tableOf(expiring), () => {})
 isDoubtful(state, 9, ["k", "m"])
 // Nor do they tell when a key ends.
 const lasting = Table.tableOf([["k", "x"], ["m", "x"]])

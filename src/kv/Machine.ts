@@ -1,6 +1,7 @@
 /** The map with its sessions, as a log replicates it. */
 import type { Machine } from "../raft/Machine.ts"
 import { encode, fromPieces, piecesOf, requestIn } from "./Encoding.ts"
+import { pulse, slicesOf } from "./Expiry.ts"
 import { keysOf, valueOf } from "./Map.ts"
 import type { Data, Operation } from "./Map.ts"
 import { apply, InitKV, Reading } from "./Sessions.ts"
@@ -58,6 +59,18 @@ export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions"
   init: measured(InitKV),
   encode: (request, elapsed, state) => encode({ time: Reading(state, elapsed), request }),
   timeOf: ({ time }) => time,
+  expiry: {
+    earliest: ({ ends }) => ends === undefined ? [] : [{ expiry: ends.least, pulse }],
+    *sweep(state, entry, size) {
+      const stamped = state.ends === undefined ? undefined : requestIn(entry)
+      if (stamped === undefined) return
+      let { bytes } = state
+      for (const slice of slicesOf(state, stamped.time, size)) {
+        bytes -= slice.bytes
+        yield { state: { ...slice.kv, bytes }, keys: slice.keys }
+      }
+    }
+  },
   apply: (state, index, entry) => {
     const stamped = requestIn(entry)
     if (stamped === undefined) return { state, reply: undefined }

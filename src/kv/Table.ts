@@ -155,6 +155,66 @@ const leavesBelow = <K extends Key, A>(
   return found
 }
 
+/** The branch with these nodes in the places of its own, less the empty ones. An entry that is left alone moves up. */
+const rebuilt = <K extends Key, A>(of: Branch<Key, unknown>, all: ReadonlyArray<Table<K, A>>): Table<K, A> => {
+  const nodes: Array<Table<K, A>> = []
+  let [size, ways, rest] = [0, 0, of.ways]
+  for (const node of all) {
+    if (node.size > 0) {
+      nodes.push(node)
+      size += node.size
+      ways |= rest & -rest
+    }
+    rest &= rest - 1
+  }
+  return size === 0 ? empty : size === 1 ? nodes[0]! : { size, least: leastOf(nodes), ways, nodes }
+}
+
+/** At most `limit` of the entries whose measures are less than `bound`, and all other entries. No key is hashed. */
+export const splitBelow = <K extends Key, A>(
+  table: Table<K, A>,
+  bound: number,
+  limit: number
+): readonly [below: Table<K, A>, rest: Table<K, A>] => {
+  if (limit === 0 || table.least >= bound) return [empty, table]
+  if ("key" in table) return [table, empty]
+  const below: Array<Table<K, A>> = []
+  const rest: Array<Table<K, A>> = []
+  let room = limit
+  for (const node of table.nodes) {
+    const [taken, left] = splitBelow(node, bound, room)
+    below.push(taken)
+    rest.push(left)
+    room -= taken.size
+  }
+  return [rebuilt(table, below), rebuilt(table, rest)]
+}
+
+/**
+ * The table without the keys of `other`; `removed` is called for each entry that goes. A key takes the same ways in both
+ * tables, so they are walked side by side, and each branch is copied once however many keys leave it.
+ */
+export const difference = <K extends Key, A>(
+  table: Table<K, A>,
+  other: Table<K, unknown>,
+  removed: (key: K, value: A) => void,
+  shift = 0
+): Table<K, A> => {
+  if (other.size === 0) return table
+  if ("key" in table) {
+    const isGone = "key" in other ? other.key === table.key : without(other, table.key, hashOf(table.key), shift) !== other
+    if (isGone) removed(table.key, table.value)
+    return isGone ? empty : table
+  }
+  let rest = table.ways
+  return rebuilt(table, table.nodes.map((node) => {
+    const way = rest & -rest
+    rest &= rest - 1
+    const part = way === 0 ? other : "key" in other ? (wayOf(hashOf(other.key), shift) === way ? other : empty) : nodeAt(other, way)
+    return difference(node, part, removed, shift + 5)
+  }))
+}
+
 /** All of them, in an order that is the same for equal tables, and one by one: who takes them needn't take all at once. */
 export function* walk<K extends Key, A>(table: Table<K, A>): Generator<readonly [K, A]> {
   if ("key" in table) yield [table.key, table.value]

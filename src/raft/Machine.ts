@@ -8,6 +8,26 @@ export interface Gauge<State> {
   readonly read: (state: State) => number
 }
 
+/** A state from which a slice of expired keys was removed, and the number of those keys. */
+export interface Swept<State> {
+  readonly state: State
+  readonly keys: number
+}
+
+/** For machines whose keys expire by log time (`timeOf`). */
+export interface Expiry<State, Request> {
+  /**
+   * For each part of the state that has a key with a TTL: the last log time at which all of its keys exist, and a pulse,
+   * which is a request that does nothing but let time pass in that part.
+   */
+  readonly earliest: (state: State) => ReadonlyArray<{ readonly expiry: number; readonly pulse: Request }>
+  /**
+   * Removes the keys that a command would expire, at most `size` in each slice. The command must give the same state and
+   * reply after any of the slices as it gives on `state`. `apply` applies the command.
+   */
+  readonly sweep: (state: State, entry: Entry, size: number, apply: (state: State) => State) => Iterator<Swept<State>>
+}
+
 /**
  * States are values: a snapshot is made of one while others follow it. No function may read a clock, roll dice or know which
  * server it runs on, or servers with the same log would differ.
@@ -16,12 +36,14 @@ export interface Machine<State, Request, Reply, Gauges extends string = string> 
   /** Before the first entry. */
   readonly init: State
   /**
-   * The request as the value of an entry. `elapsed`: milliseconds on the clock of the server that was asked since it learnt the time
-   * that the state has (`timeOf`), or since 1970.
+   * The request as the value of an entry. `elapsed`: milliseconds from the state's time (`timeOf`) to the leader's
+   * reading of log time, or since 1970.
    */
   readonly encode: (request: Request, elapsed: number, state: State) => string
   /** For machines that keep a time which only entries advance, in milliseconds. */
   readonly timeOf?: (state: State) => number
+  /** With it, keys expire without a client's request, and many keys that expire together do not block the server. */
+  readonly expiry?: Expiry<State, Request>
   /** `reply` is undefined for an entry that no client has asked for: a leader's no-op. */
   readonly apply: (state: State, index: Index, entry: Entry) => { readonly state: State; readonly reply: Reply | undefined }
   /** The state as a snapshot: pieces of about `size` characters, made one by one, so that other work has its turn in between. */

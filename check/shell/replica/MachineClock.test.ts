@@ -15,9 +15,8 @@ const stateAt = (time: number) => ({ ...mapMachine.init, time })
 
 test("a wall clock that is a day ahead for one request, or all the time, changes nothing", () => {
   const moment = { ms: 500, wallMs: day }
-  const clock = new MachineClock(clockAt(moment), mapMachine)
   const state = stateAt(10_000)
-  clock.learn(state)
+  const clock = new MachineClock(clockAt(moment), mapMachine, state)
   const readings = [0, day, 0].map((aheadMs) => {
     moment.ms += 100
     moment.wallMs = 1_000_000 + aheadMs
@@ -28,14 +27,25 @@ test("a wall clock that is a day ahead for one request, or all the time, changes
 
 test("time goes on while entries are applied later than they were written, and when another server led", () => {
   const moment = { ms: 0, wallMs: 0 }
-  const clock = new MachineClock(clockAt(moment), mapMachine)
-  clock.learn(stateAt(1_000))
+  const clock = new MachineClock(clockAt(moment), mapMachine, stateAt(1_000))
   moment.ms = 50
   // Written at 1,010, and applied 40 ms later.
-  clock.learn(stateAt(1_010))
+  clock.applied(stateAt(1_010), true)
   expect(Reading(stateAt(1_010), clock.elapsed(stateAt(1_010)))).toBe(1_050)
   // Of a leader whose log time is ahead.
-  clock.learn(stateAt(5_000))
+  clock.applied(stateAt(5_000), false)
   moment.ms = 60
   expect(Reading(stateAt(5_000), clock.elapsed(stateAt(5_000)))).toBe(5_010)
+})
+
+test("another leader's command and a snapshot set back a reading that is ahead of the log", () => {
+  const moment = { ms: 0, wallMs: 0 }
+  const state = stateAt(1_000)
+  const clock = new MachineClock(clockAt(moment), mapMachine, state)
+  for (const reset of [() => clock.applied(state, false), () => clock.installed(state)]) {
+    moment.ms += 12_000
+    expect(clock.elapsed(state)).toBe(12_000)
+    reset()
+    expect(clock.elapsed(state)).toBe(0)
+  }
 })

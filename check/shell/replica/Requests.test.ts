@@ -10,7 +10,7 @@ const make = () => {
   let ms = 0
   let last = 0
   const clock = { monotonicTimeNanosUnsafe: () => BigInt(ms * 1e6) } as unknown as Clock.Clock
-  const requests = new Requests<string>(clock, 1000)
+  const requests = new Requests<string, string>(clock, 1000, ({ length }) => length)
   const ask = (count: number, value = "") => {
     for (let n = 0; n < count; n++) requests.ask(value, Deferred.makeUnsafe())
   }

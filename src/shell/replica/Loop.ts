@@ -4,14 +4,15 @@
  */
 import type * as Deferred from "effect/Deferred"
 import type { Answer } from "../../client/Servers.ts"
+import { MayStamp, Pulses } from "../../kv/LogTime.ts"
 import { Apply } from "../../raft/Commit.ts"
 import { LeaderContactLost, Timeout } from "../../raft/Election.ts"
 import type { Machine } from "../../raft/Machine.ts"
 import type { Step } from "../../raft/Message.ts"
 import { Handle } from "../../raft/Raft.ts"
 import { CheckQuorum, ClientRequest, HeartbeatTimeout } from "../../raft/Replication.ts"
-import { entryAt, lastIndex } from "../../raft/Server.ts"
-import type { Index, Server, ServerId } from "../../raft/Server.ts"
+import { entryAt, lastIndex, termAt } from "../../raft/Server.ts"
+import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
 import { TakeSnapshot } from "../../raft/Snapshot.ts"
 import { receiveAction } from "../../raft/World.ts"
 import type { Parcel } from "../Transport.ts"
@@ -23,6 +24,7 @@ import type { Reads } from "./Reads.ts"
 import type { Asked, Requests, Told } from "./Requests.ts"
 import type { Snapshots } from "./Snapshots.ts"
 import type { Steps } from "./Steps.ts"
+import { Sweeper } from "./Sweeper.ts"
 import type { TimerName, Timers } from "./Timers.ts"
 
 export type Input<Request, Reply> =
@@ -50,6 +52,13 @@ export type Input<Request, Reply> =
 /** Entries applied in one turn, before the mailbox has its turn again: heartbeats must not wait for a long log. */
 const appliesPerTurn = 256
 
+/** While any key has a TTL, the log gets an entry at least this often: a restart loses the time since the last one. */
+export const checkpointPeriodMs = 5000
+
+/** T2. A server that does not lead has nothing to wait for: it sends its clients to the leader. */
+const mustWait = ({ currentTerm, lastApplied, log, role }: Server): boolean =>
+  role === "leader" && !MayStamp(currentTerm, lastApplied < lastIndex(log) ? termAt(log, lastApplied + 1) : currentTerm)
+
 /** What the rules do when a timer runs out. `now`: what the server's clock shows. */
 const timeouts: Readonly<Record<TimerName, readonly [action: string, rule: (s: Server, now: number) => Step | undefined]>> = {
   election: ["TimeoutAction", Timeout],
@@ -65,7 +74,7 @@ export interface LoopOptions<State, Request, Reply> {
   readonly machine: Machine<State, Request, Reply>
   readonly steps: Steps<State>
   readonly timers: Timers
-  readonly requests: Requests<Reply>
+  readonly requests: Requests<Request, Reply>
   readonly changes: Changes
   readonly reads: Reads<State>
   readonly snapshots: Snapshots<State>
@@ -74,6 +83,9 @@ export interface LoopOptions<State, Request, Reply> {
 
 export class Loop<State, Request, Reply> {
   readonly #of: LoopOptions<State, Request, Reply>
+  readonly #sweeper: Sweeper<State, Request>
+  /** The last entry of the latest pulses. No more are proposed in that term until it is applied. */
+  #pulsed: { readonly term: Term; readonly index: Index } | undefined
   /** Messages that have come in. */
   received = 0
   /** No more requests are taken; and later, nothing at all. */
@@ -82,6 +94,12 @@ export class Loop<State, Request, Reply> {
 
   constructor(options: LoopOptions<State, Request, Reply>) {
     this.#of = options
+    this.#sweeper = new Sweeper(options.machine)
+  }
+
+  /** Whether the latest turn has expired so many keys that the event loop is to run before the next. */
+  get yields(): boolean {
+    return this.#sweeper.isSpent
   }
 
   /** Handles what has come in, and applies what is committed; whether there is more to apply. */
@@ -95,19 +113,20 @@ export class Loop<State, Request, Reply> {
     if (!changes.holds) {
       // Clients that waited for the next leader.
       if (steps.server.role !== "leader") steps.aside(...requests.dismiss(steps.leader))
-      if (requests.isDue(reads.size)) this.#propose(requests.take())
+      if (requests.isDue(reads.size) && !mustWait(steps.server)) this.#propose(requests.take())
     }
     return steps.server.lastApplied < steps.server.commitIndex
   }
 
   #handle(input: Input<Request, Reply>): void {
-    const { changes, elapsed, reads, requests, snapshots, steps, timers } = this.#of
-    const { server } = steps
+    const { changes, clock, elapsed, reads, requests, snapshots, steps, timers } = this.#of
+    const { server, state } = steps
     switch (input.type) {
       case "parcel": {
         this.received++
         const { message } = input.parcel
         steps.take(receiveAction(message), Handle(server, message), [], input.parcel)
+        if (steps.state !== state) clock.installed(steps.state)
         return
       }
       case "request":
@@ -117,6 +136,7 @@ export class Loop<State, Request, Reply> {
         if (!timers.ranOut(input.timer, input.epoch, server)) return
         const [action, rule] = timeouts[input.timer]
         steps.take(action, rule(server, elapsed()))
+        if (input.timer === "heartbeat" && !changes.holds) this.#pulse(checkpointPeriodMs)
         return
       }
       case "snapshot":
@@ -127,6 +147,8 @@ export class Loop<State, Request, Reply> {
         changes.reconfigure(input.wish, input.answer)
         return
       case "transfer":
+        // A checkpoint now: the next leader may have restarted since the last one, and would lose that time.
+        if (!changes.holds) this.#pulse(0)
         changes.transfer(input.to, input.older, input.answer)
         return
       case "look":
@@ -151,7 +173,7 @@ export class Loop<State, Request, Reply> {
    * to the other servers than its client waits would never be done.
    */
   #request(request: Request, answer: Deferred.Deferred<Answer<Reply>>): void {
-    const { clock, machine, quota, requests, steps } = this.#of
+    const { machine, quota, requests, steps } = this.#of
     const { state } = steps
     const id = machine.once?.idOf(request)
     if (requests.joins(id, answer)) return
@@ -159,15 +181,30 @@ export class Loop<State, Request, Reply> {
     const reply = leads && id !== undefined ? machine.once!.replyIn(state, request) : undefined
     if (reply !== undefined) steps.aside(requests.tell(answer, { type: "replied", reply }))
     else if (leads && quota.refuses(state, request)) steps.aside(requests.tell(answer, { type: "refused", reason: quota.reason }))
-    else requests.ask(machine.encode(request, clock.elapsed(state), state), answer, id)
+    else requests.ask(request, answer, id)
   }
 
-  /** These requests are taken together; if that is too much, as many as there is room for. */
-  #propose(asked: ReadonlyArray<Asked<Reply>>): void {
+  /** T4: proposes the pulses that are due. No client waits for them, and the quota does not apply. */
+  #pulse(periodMs: number): void {
+    const { clock, machine, steps } = this.#of
+    const { server, state } = steps
+    if (machine.expiry === undefined || server.role !== "leader" || mustWait(server)) return
+    if (this.#pulsed?.term === server.currentTerm && this.#pulsed.index > server.lastApplied) return
+    const time = clock.timeOf(state)
+    const due = Pulses(machine.expiry.earliest(state), time, time + clock.elapsed(state), periodMs)
+    if (due.length === 0) return
+    this.#propose(due.map(({ pulse }) => ({ request: pulse, id: undefined, answers: [] })))
+    this.#pulsed = { term: server.currentTerm, index: lastIndex(steps.server.log) }
+  }
+
+  /** These requests are stamped now (T2) and appended together; if that is too much, as many as there is room for. */
+  #propose(asked: ReadonlyArray<Asked<Request, Reply>>): void {
     if (asked.length === 0) return
-    const { requests, steps } = this.#of
+    const { clock, machine, requests, steps } = this.#of
     const leads = steps.server.role === "leader" && !this.stopping
-    if (leads && steps.take("ClientRequestAction", ClientRequest(steps.server, asked.map(({ value }) => value)))) {
+    const elapsed = clock.elapsed(steps.state)
+    const values = leads ? asked.map(({ request }) => machine.encode(request, elapsed, steps.state)) : []
+    if (leads && steps.take("ClientRequestAction", ClientRequest(steps.server, values))) {
       const { currentTerm, log } = steps.server
       requests.proposed(asked, lastIndex(log) - asked.length + 1, currentTerm)
     } else if (leads && asked.length > 1) {
@@ -181,14 +218,18 @@ export class Loop<State, Request, Reply> {
   /** Fig2.A1, and clients hear what became of their entries. */
   #applyCommitted(): void {
     const { clock, machine, requests, snapshots, steps } = this.#of
+    this.#sweeper.beginTurn()
     for (let n = 0; n < appliesPerTurn && steps.server.lastApplied < steps.server.commitIndex; n++) {
       const index = steps.server.lastApplied + 1
       const entry = entryAt(steps.server.log, index)
-      const { reply, state } = machine.apply(steps.state, index, entry)
+      const swept = this.#sweeper.before(steps.state, index, entry)
+      if (swept === undefined) break
+      const { reply, state } = machine.apply(swept, index, entry)
       steps.state = state
+      const { currentTerm, role } = steps.server
+      if (entry.type === "command") clock.applied(state, role === "leader" && entry.term === currentTerm)
       steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
     }
-    clock.learn(steps.state)
     if (snapshots.isDue(steps.server, steps.state)) snapshots.begin(steps.server, steps.state)
   }
 }

@@ -1,29 +1,40 @@
-/** How long ago a server learnt its machine's time, by a clock that nobody sets. */
+/** A server's reading of log time: the anchor of `src/kv/LogTime.ts` on the server's monotonic clock. */
 import type * as Clock from "effect/Clock"
+import { Anchored, ReadingAt, Reset } from "../../kv/LogTime.ts"
+import type { Anchor } from "../../kv/LogTime.ts"
 import type { Machine } from "../../raft/Machine.ts"
 import { now } from "../../wire/Timer.ts"
 
 export class MachineClock<State> {
   readonly #clock: Clock.Clock
   readonly #timeOf: ((state: State) => number) | undefined
-  /** What the machine's time is ahead of the clock: its entries are applied a while after they were written, and it never falls. */
-  #ahead = -Infinity
+  #anchor: Anchor
 
-  constructor(clock: Clock.Clock, { timeOf }: Pick<Machine<State, never, unknown>, "timeOf">) {
+  /** `state`: the one that the server starts with. */
+  constructor(clock: Clock.Clock, { timeOf }: Pick<Machine<State, never, unknown>, "timeOf">, state: State) {
     this.#clock = clock
     this.#timeOf = timeOf
+    this.#anchor = Reset(this.timeOf(state), now(clock))
   }
 
-  /** The state is this one now. */
-  learn(state: State): void {
-    if (this.#timeOf !== undefined) this.#ahead = Math.max(this.#ahead, this.#timeOf(state) - now(this.#clock))
+  /** The state's log time; 0 for a machine without one. */
+  timeOf(state: State): number {
+    return this.#timeOf?.(state) ?? 0
+  }
+
+  /** A snapshot has replaced the state by this one. */
+  installed(state: State): void {
+    this.#anchor = Reset(this.timeOf(state), now(this.#clock))
+  }
+
+  /** A command has made this state. `own`: this server stamped it as the leader of the current term. */
+  applied(state: State, own: boolean): void {
+    this.#anchor = Anchored(this.#anchor, own, this.timeOf(state), now(this.#clock))
   }
 
   /** Whole milliseconds since the state's time; for a machine without one, since 1970. */
   elapsed(state: State): number {
     if (this.#timeOf === undefined) return this.#clock.currentTimeMillisUnsafe()
-    const ahead = this.#timeOf(state) - now(this.#clock)
-    this.#ahead = Math.max(this.#ahead, ahead)
-    return Math.floor(this.#ahead - ahead)
+    return ReadingAt(this.#anchor, now(this.#clock)) - this.#timeOf(state)
   }
 }

@@ -103,7 +103,8 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       : { ...first, ...found, snapshot: found.snapshot ?? first.snapshot }
     const number = yield* observer.resume(id, found?.sequence ?? 0)
     const timers = keepTimers(configuration, clock, random, (timer, epoch) => Queue.offer(inbox, { type: "timer", timer, epoch }))
-    const requests = new Requests<Reply>(clock, settings.maxBatchBytes)
+    const requests = new Requests<Request, Reply>(clock, settings.maxBatchBytes, (request) =>
+      machine.encode(request, 0, steps.state).length)
     const snapshots = new Snapshots(machine, configuration, server)
     const quota = new Quota(machine, configuration.maxStateBytes)
     /** Milliseconds for what takes another server: if it is there, it says so within that. */
@@ -119,7 +120,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const writer = new Writer(persistent(server), storage, transport, observer)
     const startedAt = now(clock)
     const elapsed = () => Math.max(1, Math.floor(10 * (now(clock) - startedAt)))
-    const machineClock = new MachineClock(clock, machine)
+    const machineClock = new MachineClock(clock, machine, steps.state)
     const reads = new Reads({ steps, elapsed, patience, saved: () => lastIndex(writer.saved.log), asksLeader: transport.mail !== undefined })
     const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, reads, snapshots, quota })
     const course = new Course()
@@ -175,7 +176,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       if (loop.turn(inputs)) wake()
       askAround()
       if (reads.gathers) gather()
-      return handOver()
+      return loop.yields ? Effect.andThen(handOver(), Effect.yieldNow) : handOver()
     }))
     /** Reads go on without a turn of the loop. */
     const proceed = () => {

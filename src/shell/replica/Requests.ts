@@ -14,9 +14,9 @@ export type Told = () => void
 
 export const tell = <A>(waiting: Deferred.Deferred<A>, answer: A): Told => () => Deferred.doneUnsafe(waiting, Effect.succeed(answer))
 
-/** A request, as the log will have it, and where its client waits: in several places if it was asked again meanwhile. */
-export interface Asked<Reply> {
-  readonly value: string
+/** A request, and where its client waits: in several places if it was asked again meanwhile. */
+export interface Asked<Request, Reply> {
+  readonly request: Request
   /** As its machine has it (`once`). */
   readonly id: string | undefined
   readonly answers: Array<Deferred.Deferred<Answer<Reply>>>
@@ -36,26 +36,29 @@ const togetherLimit = 1024
  */
 const readsTurn = { times: 2, longest: 20 }
 
-export class Requests<Reply> {
+export class Requests<Request, Reply> {
   readonly patience: Patience<Deferred.Deferred<Answer<Reply>>>
   readonly #maxBatchBytes: number
+  readonly #sizeOf: (request: Request) => number
   readonly #clock: Clock.Clock
   /** When the latest batch was taken, and when the last of its clients was told. */
   #began = 0
   #ended = 0
   /** Come in, and not yet taken. */
-  #asked: Array<Asked<Reply>> = []
+  #asked: Array<Asked<Request, Reply>> = []
   /** What they will measure in the log, in bytes. */
   #askedBytes = 0
   /** By index: the term of the entry that a client has asked for, and what it was asked for. */
-  readonly #waiting = new Map<Index, { readonly term: Term; readonly asked: Asked<Reply> }>()
+  readonly #waiting = new Map<Index, { readonly term: Term; readonly asked: Asked<Request, Reply> }>()
   /** Those that can be told from others, until their answers are known. */
-  readonly #byId = new Map<string, Asked<Reply>>()
+  readonly #byId = new Map<string, Asked<Request, Reply>>()
 
-  constructor(clock: Clock.Clock, maxBatchBytes: number) {
+  /** `sizeOf`: about what a request will measure in the log, in bytes. */
+  constructor(clock: Clock.Clock, maxBatchBytes: number, sizeOf: (request: Request) => number) {
     this.patience = keepPatience(clock, (waiting, milliseconds) =>
       Deferred.doneUnsafe(waiting, Effect.succeed(silent(milliseconds))))
     this.#maxBatchBytes = maxBatchBytes
+    this.#sizeOf = sizeOf
     this.#clock = clock
   }
 
@@ -78,15 +81,15 @@ export class Requests<Reply> {
     return before !== undefined
   }
 
-  ask(value: string, answer: Deferred.Deferred<Answer<Reply>>, id?: string): void {
-    const asked = { value, id, answers: [answer] }
+  ask(request: Request, answer: Deferred.Deferred<Answer<Reply>>, id?: string): void {
+    const asked = { request, id, answers: [answer] }
     this.#asked.push(asked)
-    this.#askedBytes += value.length
+    this.#askedBytes += this.#sizeOf(request)
     if (id !== undefined) this.#byId.set(id, asked)
   }
 
   /** All who wait for the request will hear this; who asks for it from now on doesn't. */
-  answer({ answers, id }: Asked<Reply>, answer: Answer<Reply>): Told {
+  answer({ answers, id }: Asked<Request, Reply>, answer: Answer<Reply>): Told {
     if (id !== undefined) this.#byId.delete(id)
     return () => {
       for (const waiting of answers) this.tell(waiting, answer)()
@@ -103,7 +106,7 @@ export class Requests<Reply> {
   }
 
   /** What has been asked, but for what is given up by now. */
-  take(): ReadonlyArray<Asked<Reply>> {
+  take(): ReadonlyArray<Asked<Request, Reply>> {
     const all = this.#asked
     this.#asked = []
     this.#askedBytes = 0
@@ -115,7 +118,7 @@ export class Requests<Reply> {
   }
 
   /** They are in the log, from `first` on, and wait for their entries to be applied. */
-  proposed(asked: ReadonlyArray<Asked<Reply>>, first: Index, term: Term): void {
+  proposed(asked: ReadonlyArray<Asked<Request, Reply>>, first: Index, term: Term): void {
     this.#began = now(this.#clock)
     for (const [n, one] of asked.entries()) this.#waiting.set(first + n, { term, asked: one })
   }
