@@ -42,6 +42,11 @@ demo-shards: setup
 demo-locks: setup
     @node check/nemesis/demoLocks.ts
 
+# Mutation testing: inject a seeded sample of bugs into the served code, and run the tests that reach each.
+[no-exit-message]
+mutate *ARGS: setup
+    @nice node check/mutation/mutate.ts "$@"
+
 # Figures as ratios, side by side in one run.
 bench *ARGS: setup
     @node check/bench/bench.ts "$@"

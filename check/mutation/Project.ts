@@ -1,0 +1,79 @@
+/** The code that is mutated, and the tests that are nearest to it. */
+import { createHash } from "node:crypto"
+import { globSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+
+/** Served code with one purpose. Both lists are globs; a source file belongs to the first area that matches it. */
+export interface Area {
+  readonly name: string
+  readonly sources: ReadonlyArray<string>
+  readonly tests: ReadonlyArray<string>
+}
+
+export interface Project {
+  readonly root: string
+  readonly areas: ReadonlyArray<Area>
+  /** Matches the full names of tests that are never run. */
+  readonly skippedTests?: RegExp
+  /** Why a mutant is harmless, by the mutant's id. */
+  readonly harmless: ReadonlyMap<string, string>
+}
+
+export const digest = (...parts: ReadonlyArray<string | number>): string =>
+  createHash("sha256").update(JSON.stringify(parts)).digest("hex")
+
+/** The files that match the globs, as sorted paths from the root. */
+export const filesOf = (root: string, globs: ReadonlyArray<string>): ReadonlyArray<string> =>
+  globSync([...globs], { cwd: root }).sort()
+
+/** Reads lines of the form `ID FILE: REASON`. A line that begins with `#` is a comment. */
+export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
+  new Map(text.split("\n").filter((line) => line !== "" && !line.startsWith("#")).map((line) => {
+    const [, id, reason] = /^([0-9a-f]{10}) \S+: (\S.*)$/.exec(line) ?? []
+    if (id === undefined || reason === undefined) throw new Error(`expected "ID FILE: REASON", found "${line}"`)
+    return [id, reason]
+  }))
+
+const simulations = ["check/simulation/{shards,system}/*.test.ts"]
+const sharding = ["check/shards/*.test.ts", "check/shell/shards/*.test.ts", ...simulations]
+
+const areas: ReadonlyArray<Area> = [
+  {
+    name: "reads",
+    sources: ["src/shell/replica/{Reads,Reading,Tickets,Vouchers,Questions}.ts", "src/shell/operating/MapFront.ts"],
+    tests: [
+      "check/shell/replica/*.test.ts",
+      "check/shell/operating/{MapFront,reads}.test.ts",
+      "check/simulation/replicas/{Fuzz,World}.test.ts",
+      ...simulations
+    ]
+  },
+  {
+    name: "migration",
+    sources: ["src/shell/shards/{Consignment,Handover,Lane,Words}.ts", "src/shards/{Pieces,Changes}.ts"],
+    tests: sharding
+  },
+  {
+    name: "routing",
+    sources: ["src/shell/shards/*.ts", "src/shards/{shardOf,Listing}.ts", "src/shell/operating/Beside.ts"],
+    tests: [...sharding, "check/shell/operating/{Beside,shared}.test.ts"]
+  },
+  {
+    name: "backup",
+    sources: ["src/shell/backup/*.ts", "src/shell/replica/kept.ts"],
+    tests: ["check/shell/backup/*.test.ts", "check/shell/operating/{backup,sharedBackup}.test.ts", ...simulations]
+  },
+  {
+    name: "client",
+    sources: ["src/client/*.ts", "src/shards/Transactions.ts"],
+    tests: ["check/client/!(workloads).test.ts", ...simulations]
+  }
+]
+
+export const lockstepProject = (): Project => ({
+  root: join(import.meta.dirname, "../.."),
+  areas,
+  // These tests replace source text with the zoo's loader, and instrumented sources no longer contain that text.
+  skippedTests: /^A mistake /,
+  harmless: parseHarmless(readFileSync(join(import.meta.dirname, "harmless.txt"), "utf8"))
+})
