@@ -13,9 +13,10 @@ import type { Config, GroupId, Wish } from "../../../src/shards/Configs.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupReply, GroupRequest, GroupState } from "../../../src/shards/Machine.ts"
 import { Catalogue } from "../../../src/shell/shards/Catalogue.ts"
+import { ClientTraffic } from "../../../src/shell/shards/ClientTraffic.ts"
 import { handOver } from "../../../src/shell/shards/Handover.ts"
 import type { GroupReplica, Handover } from "../../../src/shell/shards/Handover.ts"
-import { decodeWord } from "../../../src/shell/shards/Words.ts"
+import { decodeWord, encodeWord } from "../../../src/shell/shards/Words.ts"
 import type { Word } from "../../../src/shell/shards/Words.ts"
 import { Mail } from "../../../src/shell/Transport.ts"
 import type { Letter } from "../../../src/shell/Transport.ts"
@@ -27,7 +28,7 @@ import { Chance } from "../../simulation/rules/Chance.ts"
 export const shards = 4
 
 /** Milliseconds until an entry is decided, and until a letter arrives. */
-const latency = { log: 3, mail: 1 }
+export const latency = { log: 3, mail: 1 }
 
 export class LogInMemory {
   readonly group: GroupId
@@ -68,7 +69,7 @@ export class LogInMemory {
       read: (_, look) =>
         Effect.sync(() =>
           this.leader === id ? { type: "replied", reply: look(this.state, 0, 0) } : { type: "notLeader", leader: this.leader }),
-      glance: (_, look, tell) => tell(this.leader === id ? look(this.state, 0, 0) : undefined)
+      glance: (mode, look, tell) => tell(this.leader === id || mode === "stale" ? look(this.state, 0, 0) : undefined)
     }
   }
 }
@@ -81,6 +82,13 @@ export class Groups {
   readonly words: Array<Word> = []
   /** Whether a letter gets lost. */
   loses: (word: Word) => boolean = () => false
+  /** What arrives in place of a message, and after how many milliseconds. */
+  alters: (word: Word) => Word = (word) => word
+  delayMs: (word: Word) => number = () => latency.mail
+  /** By server, once `run` has started them. */
+  readonly handovers = new Map<ServerId, Handover>()
+  /** By server: its process's view of clients. */
+  readonly traffic = new Map<ServerId, ClientTraffic>()
   readonly #simulator = new Simulator(new Choices([]))
   readonly #host = new Host(this.#simulator, new Chance(1))
   readonly #servers: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
@@ -107,8 +115,8 @@ export class Groups {
       const word = decodeWord(text)!
       this.words.push(word)
       if (this.loses(word)) return
-      this.#simulator.clock.after(latency.mail, () => {
-        inboxes.get(dest)!.letters.push({ source: id, text })
+      this.#simulator.clock.after(this.delayMs(word), () => {
+        inboxes.get(dest)!.letters.push({ source: id, text: encodeWord(this.alters(word)) })
         inboxes.get(dest)!.arrived.openUnsafe()
       })
     }
@@ -128,7 +136,10 @@ export class Groups {
     const serve = (g: GroupId, id: ServerId) =>
       Effect.gen({ self: this }, function*() {
         const options = { group: g, replica: this.logs.get(g)!.replicaOf(id), catalogue: this.#catalogue, groups: this.#servers }
-        const handover: Handover = yield* handOver(options)
+        const traffic = new ClientTraffic()
+        const handover: Handover = yield* handOver({ ...options, traffic })
+        this.traffic.set(id, traffic)
+        this.handovers.set(id, handover)
         const mail = yield* Mail
         const take = ({ source, text }: Letter) => {
           const word = decodeWord(text)!

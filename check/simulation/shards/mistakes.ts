@@ -6,15 +6,15 @@ const handover = "src/shell/shards/Handover.ts"
 /** Each by what it does, with the properties that it may violate. */
 export const mistakes: Readonly<Record<string, { readonly edits: ReadonlyArray<Edit>; readonly properties: ReadonlyArray<string> }>> = {
   "a server that lags hands a shard on, too": {
-    edits: [{ file: handover, from: "if (leader !== replica.id) return lanes.clear()", to: "" }],
+    edits: [{ file: handover, from: "if (leader !== replica.id) return stepDown()", to: "" }],
     properties: ["Linearizability", "MachinesAgree", "Recovers", "AnswersInTheEnd"]
   },
   "a shard is said to have arrived before that is decided": {
     edits: [{
       file: handover,
-      from: "return aside(Effect.flatMap(take(piece),",
-      to: `if (piece.done) return aside(Effect.andThen(answer(source, from, { shard, num }, { type: "arrived" }), take(piece)))
-        return aside(Effect.flatMap(take(piece),`
+      from: "incoming.proposed(piece)",
+      to: `if (piece.done) return Effect.andThen(answer(source, from, { shard, num }, { type: "arrived" }), take(piece))
+    incoming.proposed(piece)`
     }],
     properties: ["DeletedAfterArrival"]
   },

@@ -19,8 +19,11 @@ import { now } from "../../wire/Timer.ts"
 import type { Applied, Readable } from "../replica/Replica.ts"
 import { Mail } from "../Transport.ts"
 import type { Catalogue } from "./Catalogue.ts"
-import { Lane } from "./Lane.ts"
-import type { Letter } from "./Lane.ts"
+import { ClientTraffic } from "./ClientTraffic.ts"
+import { IncomingChunks } from "./IncomingChunks.ts"
+import { MigrationQueue } from "./MigrationQueue.ts"
+import type { Letter } from "./MigrationQueue.ts"
+import { Pacer } from "./Pacer.ts"
 import { encodeWord } from "./Words.ts"
 import type { Opinion, Word } from "./Words.ts"
 
@@ -45,10 +48,13 @@ export interface HandoverOptions {
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   /** Of `Copy`; absent: the usual one. */
   readonly pieceSize?: number | undefined
+  /** Shared by all groups of the process. By default, only this group's clients pace its migrations. */
+  readonly traffic?: ClientTraffic
 }
 
 export interface Handover {
   readonly group: GroupId
+  /** The replica for clients' requests and reads. */
   readonly replica: GroupReplica
   /** What the group had applied at the latest look; none yet: `undefined`. */
   readonly seen: () => Applied<GroupState> | undefined
@@ -58,13 +64,17 @@ export interface Handover {
 
 /** Does the group's part for as long as the scope is open. */
 export const handOver = Effect.fnUntraced(function*(
-  { catalogue, group, groups, pieceSize, replica }: HandoverOptions
+  { catalogue, group, groups, pieceSize, replica, traffic = new ClientTraffic() }: HandoverOptions
 ): Effect.fn.Return<Handover, never, Mail | Scope.Scope> {
   const mail = yield* Mail
   const clock = yield* Clock.Clock
   const scope = yield* Scope.Scope
   /** What goes to other groups: one that is down holds up no other. */
-  const lanes = new Map<GroupId, Lane>()
+  const queues = new Map<GroupId, MigrationQueue>()
+  const pacer = new Pacer(traffic)
+  const incoming = new IncomingChunks()
+  let lookedAt = 0
+  let nextLookAt = 0
   /** Opened when a look is worth while before its time. */
   const news = Latch.makeUnsafe(false)
   let seen: Applied<GroupState> | undefined
@@ -87,15 +97,15 @@ export const handOver = Effect.fnUntraced(function*(
 
   const follow = (departures: ReadonlyArray<Departure>, term: Term) => {
     const byTarget = Map.groupBy(departures, ({ dest }) => dest)
-    for (const to of lanes.keys()) if (!byTarget.has(to)) lanes.delete(to)
+    for (const to of queues.keys()) if (!byTarget.has(to)) queues.delete(to)
     for (const [to, those] of byTarget) {
       const servers = groups.get(to)
       // The cluster file of this server is older than that group.
       if (servers === undefined) continue
-      const lane = lanes.get(to) ?? new Lane({ from: group, to, servers, pieceSize }, now(clock))
-      lanes.set(to, lane)
-      lane.servers = servers
-      lane.follow(those, term)
+      const queue = queues.get(to) ?? new MigrationQueue({ from: group, to, servers, pacer, pieceSize }, now(clock))
+      queues.set(to, queue)
+      queue.servers = servers
+      queue.follow(those, term)
     }
   }
 
@@ -113,37 +123,42 @@ export const handOver = Effect.fnUntraced(function*(
 
   /** Whether the group takes the next configuration now. */
   const isTurn = ({ num }: Config, at: number): boolean => {
-    const all = [...lanes.values()].filter(({ isAhead }) => isAhead)
-    const targets = all.map((lane) => lane.readiness(at))
+    const all = [...queues.values()].filter(({ isAhead }) => isAhead)
+    const targets = all.map((queue) => queue.readiness(at))
     // What goes to a group that is down can't be copied.
-    const isNear = all.every((lane, n) => lane.isNear || targets[n] === undefined)
+    const isNear = all.every((queue, n) => queue.isNear || targets[n] === undefined)
     readiness = isNear ? { num, copies: false } : { num: num - 1, copies: true }
     const when = turn(num, isNear, targets)
     waitsSince = when === "soon" ? waitsSince ?? at : undefined
     return when === "now" || (waitsSince !== undefined && at - waitsSince > longestWait)
   }
 
+  const stepDown = (): void => {
+    queues.clear()
+    incoming.dropEarly()
+  }
+
   const look = Effect.gen(function*() {
     news.closeUnsafe()
     const { leader, state, term } = seen = yield* replica.applied
-    if (leader !== replica.id) return lanes.clear()
+    if (leader !== replica.id) return stepDown()
     const waiting = awaited(state, group).length
     yield* announce(state, waiting)
     const next = waiting === 0 ? catalogue.at(state.config.num + 1) : undefined
     follow(departuresOf(state, group, next), term)
-    const at = now(clock)
-    for (const lane of lanes.values()) yield* post(lane.remind(at))
+    const at = lookedAt = now(clock)
+    for (const queue of queues.values()) yield* post(queue.tick(at))
     if (next === undefined) readiness = { num: state.config.num, copies: false }
     else if (isTurn(next, at)) yield* enter({ type: "reconfigure", config: next })
   })
 
   /** What the group says to a piece, or to a shard that is offered to it. */
-  const opinionIn = (reply: GroupReply): Opinion => {
+  const opinionIn = (reply: GroupReply, more: { readonly idle?: boolean; readonly echo?: number | undefined }): Opinion => {
     switch (reply.status) {
       case "ARRIVED":
         return { type: "arrived" }
       case "EXPECTS":
-        return { type: "expects", copy: reply.copy, offset: reply.offset, readiness }
+        return { type: "expects", copy: reply.copy, offset: reply.offset, readiness, ...more }
       default:
         return { type: "notYet" }
     }
@@ -152,28 +167,43 @@ export const handOver = Effect.fnUntraced(function*(
   /** Puts a piece into the log, unless it is known to be of no use there. */
   const take = (piece: Piece): Effect.Effect<Opinion> => {
     if (piece.done && (seen === undefined || piece.num > seen.state.config.num)) return Effect.succeed({ type: "notYet" })
+    const isIdle = traffic.idleSinceNow(piece.shard)
     return Effect.map(replica.ask({ type: "install", piece }, patience), (answer): Opinion => {
       if (answer.type !== "replied") return answer.type === "notLeader" ? answer : { type: "notYet" }
       if (answer.reply.status === "ARRIVED") news.openUnsafe()
-      return opinionIn(answer.reply)
+      return opinionIn(answer.reply, { idle: isIdle() })
+    })
+  }
+
+  /** Stores and acknowledges a chunk, and then any chunk that had overtaken it. */
+  const receive = (source: ServerId, from: GroupId, piece: Piece): Effect.Effect<void> => {
+    const { num, shard } = piece
+    incoming.proposed(piece)
+    return Effect.flatMap(take(piece), (opinion) => {
+      const next = incoming.replied(piece, opinion)
+      const reply = answer(source, from, { shard, num }, opinion)
+      return next === undefined ? reply : Effect.andThen(reply, () => receive(source, from, next))
     })
   }
 
   const hear = (source: ServerId, word: GroupWord): Effect.Effect<void> => {
     switch (word.type) {
       case "offer": {
-        const { arrival, copy, from } = word
+        const { arrival, copy, from, sentAt } = word
+        // The reply to that chunk serves as the reply to the probe. An earlier one would have the chunk resent.
+        if (incoming.isPending(arrival)) return Effect.void
         return aside(Effect.flatMap(replica.applied, ({ leader, state }) =>
-          answer(source, from, arrival, leader === replica.id ? opinionIn(replyTo(state, group, { ...arrival, copy })) : { type: "notLeader", leader })))
+          answer(source, from, arrival, leader === replica.id
+            ? opinionIn(replyTo(state, group, { ...arrival, copy }), { echo: sentAt })
+            : { type: "notLeader", leader })))
       }
-      case "piece": {
-        const { from, piece } = word
-        const { num, shard } = piece
-        return aside(Effect.flatMap(take(piece), (opinion) => answer(source, from, { shard, num }, opinion)))
-      }
+      case "piece":
+        return aside(receive(source, word.from, word.piece))
       case "opinion": {
         const { arrival, opinion, to } = word
-        const said = post(lanes.get(to)?.hear(now(clock), source, arrival, opinion) ?? [])
+        const at = now(clock)
+        const said = post(queues.get(to)?.hear(at, source, arrival, opinion) ?? [])
+        if (dueAfter(at) < nextLookAt) news.openUnsafe()
         return opinion.type === "arrived" ? Effect.andThen(said, aside(enter({ type: "forget", arrival }))) : said
       }
     }
@@ -182,14 +212,22 @@ export const handOver = Effect.fnUntraced(function*(
   const answer = (dest: ServerId, from: GroupId, arrival: Arrival, opinion: Opinion) =>
     mail.send(dest, encodeWord({ type: "opinion", from, to: group, arrival, opinion }))
 
-  const pause = Effect.suspend(() =>
-    Effect.timeoutOption(news.await, Math.min(interval, ...[...lanes.values()].map((lane) => lane.rest(now(clock))))))
+  const dueAfter = (at: number): number => Math.min(...[...queues.values()].map((queue) => queue.dueAfter(at)))
 
+  const pause = Effect.suspend(() => {
+    const at = now(clock)
+    // From the time of the look: a rest that has ended since then has not been acted on.
+    nextLookAt = Math.min(at + interval, dueAfter(lookedAt))
+    return Effect.timeoutOption(news.await, Math.max(1, nextLookAt - at))
+  })
+
+  const served = traffic.watch(group, replica)
+  yield* Effect.addFinalizer(() => Effect.sync(() => traffic.unwatch(group)))
   yield* look.pipe(
     Effect.andThen(pause),
     Effect.forever,
     Effect.tapDefect((defect) => Effect.logError(`no shard of group ${group} moves any more`, defect)),
     Effect.forkScoped
   )
-  return { group, replica, seen: () => seen, hear }
+  return { group, replica: served, seen: () => seen, hear }
 })

@@ -11,7 +11,16 @@ export type Opinion =
   /** It has the shard, or had it. */
   | { readonly type: "arrived" }
   /** It has so many pieces of this copy. */
-  | { readonly type: "expects"; readonly copy: Term; readonly offset: number; readonly readiness: Readiness }
+  | {
+    readonly type: "expects"
+    readonly copy: Term
+    readonly offset: number
+    readonly readiness: Readiness
+    /** The target served no client while it stored the chunk. Older versions omit the field, and count as busy. */
+    readonly idle?: boolean
+    /** In a reply to an offer: its `sentAt`. Older versions omit the field. */
+    readonly echo?: number | undefined
+  }
   /** It isn't in the configuration by which it gets the shard, and so can't use the last piece; or it has no room. */
   | { readonly type: "notYet" }
   /** The server that was asked doesn't lead the group. */
@@ -25,7 +34,15 @@ export type Word =
   | { readonly type: "membersAfter"; readonly indices: Readonly<Record<string, Index>> }
   | { readonly type: "members"; readonly groups: ReadonlyArray<readonly [group: string, Enrolled]> }
   /** How much has group `to` of this shard of group `from`? */
-  | { readonly type: "offer"; readonly from: GroupId; readonly to: GroupId; readonly arrival: Arrival; readonly copy: Term }
+  | {
+    readonly type: "offer"
+    readonly from: GroupId
+    readonly to: GroupId
+    readonly arrival: Arrival
+    readonly copy: Term
+    /** By the sender's clock. Older versions omit the field. */
+    readonly sentAt?: number
+  }
   | { readonly type: "piece"; readonly from: GroupId; readonly to: GroupId; readonly piece: Piece }
   /** Group `to` says so to group `from`. */
   | { readonly type: "opinion"; readonly from: GroupId; readonly to: GroupId; readonly arrival: Arrival; readonly opinion: Opinion }

@@ -1,0 +1,173 @@
+/**
+ * The shards that migrate from one group to another: which message to send next, and to which of the target's servers.
+ * The queue does no I/O. The caller passes it replies and the time, in milliseconds.
+ */
+import type { ServerId, Term } from "../../raft/Server.ts"
+import type { GroupId } from "../../shards/Configs.ts"
+import type { Arrival } from "../../shards/Group.ts"
+import type { Departure, Readiness } from "../../shards/Pieces.ts"
+import type { Pacer } from "./Pacer.ts"
+import { RetransmissionTimeout } from "./RetransmissionTimeout.ts"
+import { ShardTransfer, weightOf } from "./ShardTransfer.ts"
+import type { TransferOptions } from "./ShardTransfer.ts"
+import { encodeWord } from "./Words.ts"
+import type { Opinion } from "./Words.ts"
+
+/**
+ * Flow control: a chunk of about 256 KiB is sent while fewer characters than these are in flight. Shards that are still
+ * served send one chunk at a time while clients are active.
+ */
+const windows = { busy: 128 * 1024, idle: 2 ** 20, frozen: 2 * 2 ** 20 }
+
+/** After this long without any reply, a timeout sends the probe to another of the target's servers. */
+const serverTimeoutMs = 500
+
+/** Before the next probe of a target that knows no leader. */
+const noLeaderDelayMs = 100
+
+/** A target whose leader has not replied for this long counts as down. */
+const groupTimeoutMs = 1500
+
+export interface Letter {
+  readonly dest: ServerId
+  /** An encoded `Word`. */
+  readonly text: string
+}
+
+export interface QueueOptions {
+  readonly from: GroupId
+  readonly to: GroupId
+  readonly servers: ReadonlyArray<ServerId>
+  /** Shared by all queues of the source group. */
+  readonly pacer: Pacer
+  /** Of `Copy`. */
+  readonly pieceSize?: number | undefined
+}
+
+const keyOf = ({ num, shard }: Arrival): string => `${num} ${shard}`
+
+export class MigrationQueue {
+  readonly #from: GroupId
+  readonly #to: GroupId
+  /** The target's current members. */
+  servers: ReadonlyArray<ServerId>
+  readonly #options: TransferOptions
+  /** The target's presumed leader. */
+  #server: ServerId
+  /** When `#server` was chosen or any server last replied, and when a leader last replied. */
+  #heardAt: number
+  #ledAt: number
+  #pausedUntil = -Infinity
+  #readiness: Readiness | undefined
+  /** Frozen shards come first. */
+  #transfers: ReadonlyMap<string, ShardTransfer> = new Map()
+
+  constructor({ from, pacer, pieceSize, servers, to }: QueueOptions, now: number) {
+    this.#from = from
+    this.#to = to
+    this.servers = servers
+    const timeout = new RetransmissionTimeout()
+    this.#options = { pacer, pieceSize, timeout, encode: (piece) => encodeWord({ type: "piece", from, to, piece }) }
+    this.#server = servers[0]!
+    this.#heardAt = this.#ledAt = now
+  }
+
+  /** Sets the shards to send, as the leader of `term` has applied them. */
+  follow(departures: ReadonlyArray<Departure>, term: Term): void {
+    this.#transfers = new Map(departures.map((departure) => {
+      const key = keyOf(departure)
+      const known = this.#transfers.get(key)
+      if (known?.term !== term) return [key, new ShardTransfer(departure, term, this.#options)]
+      known.departure = departure
+      return [key, known]
+    }))
+  }
+
+  /** The transfers that run ahead of their configuration. */
+  get #ahead(): ReadonlyArray<ShardTransfer> {
+    return [...this.#transfers.values()].filter(({ departure }) => !departure.frozen)
+  }
+
+  get isAhead(): boolean {
+    return this.#ahead.length > 0
+  }
+
+  /** Whether little is left to copy ahead. */
+  get isNear(): boolean {
+    return this.#ahead.every(({ isNear }) => isNear)
+  }
+
+  /** The target's readiness; `undefined` if it is down. */
+  readiness(now: number): Readiness | undefined {
+    return now - this.#ledAt > groupTimeoutMs ? undefined : this.#readiness ?? { num: 0, copies: true }
+  }
+
+  /** When `tick` should be called next, if no reply comes first. */
+  dueAfter(now: number): number {
+    if (now < this.#pausedUntil) return this.#pausedUntil
+    const { restsUntil } = this.#options.pacer
+    const times = [...this.#transfers.values()].map((transfer) => transfer.dueAfter(now))
+    return Math.min(restsUntil > now ? restsUntil : Infinity, ...times)
+  }
+
+  /** The messages that are due because time has passed. */
+  tick(now: number): ReadonlyArray<Letter> {
+    const expired = [...this.#transfers.values()].filter((transfer) => transfer.expire(now))
+    if (expired.length > 0 && now - this.#heardAt > serverTimeoutMs) this.#tryNextServer(now)
+    if (now < this.#pausedUntil) return []
+    const letters = this.#due(now)
+    const [first] = this.#ahead
+    // Only the target's readiness may be missing, and the reply to an offer reports it.
+    return letters.length === 0 && first !== undefined && this.isNear ? [this.#offer(now, first)] : letters
+  }
+
+  /** The messages that are due after this reply from one of the target's servers. */
+  hear(now: number, source: ServerId, arrival: Arrival, opinion: Opinion): ReadonlyArray<Letter> {
+    this.#heardAt = now
+    const transfer = this.#transfers.get(keyOf(arrival))
+    if (transfer === undefined) return []
+    if (opinion.type === "notLeader") {
+      if (source === this.#server) this.#redirect(now, opinion.leader)
+    } else {
+      this.#ledAt = now
+      if (opinion.type === "expects") this.#readiness = opinion.readiness
+      transfer.hear(now, opinion)
+    }
+    return now < this.#pausedUntil ? [] : this.#due(now)
+  }
+
+  #offer(now: number, { arrival, term }: ShardTransfer): Letter {
+    const text = encodeWord({ type: "offer", from: this.#from, to: this.#to, arrival, copy: term, sentAt: now })
+    return { dest: this.#server, text }
+  }
+
+  /** The probes that are due, and as many chunks as the windows allow. */
+  #due(now: number): ReadonlyArray<Letter> {
+    const transfers = [...this.#transfers.values()]
+    const room = { served: this.#options.pacer.isIdle ? windows.idle : windows.busy, frozen: windows.frozen }
+    for (const transfer of transfers) room[transfer.kind] -= transfer.weightInFlight
+    const letters = transfers.filter((transfer) => transfer.offer(now)).map((transfer) => this.#offer(now, transfer))
+    for (const transfer of transfers) {
+      for (let text; room[transfer.kind] > 0 && (text = transfer.next(now)) !== undefined;) {
+        letters.push({ dest: this.#server, text })
+        room[transfer.kind] -= weightOf(text)
+      }
+    }
+    return letters
+  }
+
+  /** `#server` does not lead the target. */
+  #redirect(now: number, leader: ServerId | null): void {
+    if (leader !== null && leader !== this.#server && this.servers.includes(leader)) this.#server = leader
+    else {
+      this.#tryNextServer(now)
+      this.#pausedUntil = now + noLeaderDelayMs
+    }
+    for (const transfer of this.#transfers.values()) transfer.probe()
+  }
+
+  #tryNextServer(now: number): void {
+    this.#server = this.servers[(this.servers.indexOf(this.#server) + 1) % this.servers.length]!
+    this.#heardAt = now
+  }
+}
