@@ -9,6 +9,7 @@ import * as Latch from "effect/Latch"
 import * as Scope from "effect/Scope"
 import type { ServerId, Term } from "../../raft/Server.ts"
 import type { Config, GroupId } from "../../shards/Configs.ts"
+import { withCarriedTime } from "../../shards/Expiry.ts"
 import { awaited } from "../../shards/Group.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
 import { replyTo } from "../../shards/Machine.ts"
@@ -145,7 +146,7 @@ export const handOver = Effect.fnUntraced(function*(
     const waiting = awaited(state, group).length
     yield* announce(state, waiting)
     const next = waiting === 0 ? catalogue.at(state.config.num + 1) : undefined
-    follow(departuresOf(state, group, next), term)
+    follow(departuresOf(state, group, next).map((departure) => withCarriedTime(state, departure)), term)
     const at = lookedAt = now(clock)
     for (const queue of queues.values()) yield* post(queue.tick(at))
     if (next === undefined) readiness = { num: state.config.num, copies: false }
