@@ -12,6 +12,7 @@ import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Runtime from "effect/Runtime"
 import type * as Scope from "effect/Scope"
+import { epochFrom, epochKey, isCurrent, TakeAbove, tokenFloor } from "../kv/Epochs.ts"
 import { Guarded, isToken, Release, Renew, Take, tokenAfter, tokenKey } from "../kv/Locks.ts"
 import type { Said } from "../kv/Map.ts"
 import { now } from "../wire/Timer.ts"
@@ -65,16 +66,22 @@ export const lock = Effect.fnUntraced(function*(
   const deadline = now(clock) + patience
   const lost = Deferred.makeUnsafe<void>()
 
+  const currentEpoch = Effect.map(clerk.get(epochKey(name)), epochFrom)
+
   /** Its token, and until when it is surely there. Who is gone meanwhile leaves no lock behind, if that can be helped. */
-  const take = (greatest: string | null) => {
+  const take = Effect.fnUntraced(function*(greatest: string | null) {
+    const epoch = yield* currentEpoch
     const until = now(clock) + lease
-    const token = tokenAfter(greatest)
-    return Effect.map(
-      Effect.acquireRelease(clerk.execute(Take(name, greatest, lease)), (done) =>
-        done === true ? Effect.ignore(clerk.execute(Release(name, token), lease)) : Effect.void),
-      (done) => done === true ? { token, until } : undefined
+    const token = tokenAfter(tokenFloor(greatest, epoch))
+    const release = Effect.ignore(clerk.execute(Release(name, token), lease))
+    const done = yield* Effect.acquireRelease(
+      clerk.execute(TakeAbove(name, greatest, epoch, lease)),
+      (isTaken) => isTaken === true ? release : Effect.void
     )
-  }
+    if (done !== true) return undefined
+    // The cluster may have been restored since the token was computed.
+    return isCurrent(token, yield* currentEpoch) ? { token, until } : yield* Effect.as(release, undefined)
+  })
 
   const taken = Effect.gen(function*() {
     while (true) {

@@ -11,12 +11,13 @@
  *     said      = count (key value)*                         the value "null": absent
  *     lives     = count (key life)*                          the life "null": as long as the key would have lasted
  *     until     = "until" count (key end)*                   the end "null": never
- *     snapshot  = ends? time count (key value)* count (session timeout used first count (seq response)*)*
+ *     snapshot  = restored? ends? time count (key value)* count (session timeout used first count (seq response)*)*
+ *     restored  = "restored" epoch offset                    if the state was ever restored from a backup
  *     ends      = "ends" count (key end)*                    if not all keys last for ever
  */
 import type { Entry } from "../raft/Server.ts"
 import type { Add, Ends, KeyOperation, Operation, Response, Said } from "./Map.ts"
-import { withEnds } from "./ends.ts"
+import { withEnds, withRestore } from "./ends.ts"
 import { deadline, InitKV } from "./Sessions.ts"
 import type { KV, Request, Session, Stamped } from "./Sessions.ts"
 import * as Table from "./Table.ts"
@@ -133,7 +134,8 @@ export const sessionText = ({ first, replies, timeout, used }: Session): string 
 }
 
 /** In parts, for a large state is too much for one text. */
-export function* textOf({ data, ends, sessions, time }: KV): Generator<string> {
+export function* textOf({ data, ends, restored, sessions, time }: KV): Generator<string> {
+  if (restored !== undefined) yield `restored ${restored.epoch} ${restored.offset} `
   if (ends !== undefined) {
     yield `ends ${ends.size} `
     for (const [key, end] of Table.walk(ends)) yield `${netstring(key)}${end} `
@@ -182,7 +184,12 @@ export const fromPieces = (pieces: ReadonlyArray<string>): KV => {
 /** The state that `textOf` made this of. */
 export const kvFrom = (reader: Reader): KV => {
   // A program that knows no ends finds no number here, and doesn't start with keys that would last for ever.
-  const ends: Ends = reader.atNumber || reader.word() !== "ends"
+  const word = reader.atNumber ? undefined : reader.word()
+  if (word === "restored") {
+    const restored = { epoch: reader.number(), offset: reader.number() }
+    return withRestore(kvFrom(reader), restored)
+  }
+  const ends: Ends = word !== "ends"
     ? Table.empty
     : Table.tableOf(reader.many(() => [reader.text(), reader.number()] as const), (end) => end)
   const time = reader.number()

@@ -4,12 +4,14 @@
  * configuration and no order of iteration enters it. Twin of spec/Sessions.tla.
  */
 import type { Index } from "../raft/Server.ts"
+import { isEpochKey, readValue, sessionIdAt } from "./Epochs.ts"
+import type { Restore } from "./Epochs.ts"
 import { executeAt } from "./Map.ts"
 import type { Data, Ends, Operation, Response } from "./Map.ts"
-import { withEnds } from "./ends.ts"
+import { withEnds, withRestore } from "./ends.ts"
 import * as Table from "./Table.ts"
 
-/** The index of the entry that opened the session: decided by the log, and never used again. */
+/** The index of the entry that opened the session, plus an offset after a restore: never used again. */
 export type SessionId = Index
 
 /** Milliseconds of log time. */
@@ -63,6 +65,8 @@ export interface KV {
   readonly ends?: Ends
   /** Measured by their `deadline`. */
   readonly sessions: Table.Table<SessionId, Session>
+  /** Absent: the state was never restored from a backup. */
+  readonly restored?: Restore
 }
 
 export const InitKV: KV = { time: 0, data: Table.empty, sessions: Table.empty }
@@ -86,7 +90,7 @@ const withSession = (sessions: KV["sessions"], id: SessionId, s: Session): KV["s
  */
 export const Advance = (kv: KV, reading: Time): KV => {
   const time = Math.max(kv.time, reading)
-  const passed = { time, data: kv.data, sessions: Table.removeBelow(kv.sessions, time) }
+  const passed = withRestore({ time, data: kv.data, sessions: Table.removeBelow(kv.sessions, time) }, kv.restored)
   if (kv.ends === undefined) return passed
   const ends = Table.removeBelow(kv.ends, time)
   return withEnds({ ...passed, data: [...Table.changes(kv.ends, ends)].reduce((data, [key]) => Table.remove(data, key), kv.data) }, ends)
@@ -127,7 +131,9 @@ export const Execute = (kv: KV, command: Command): Applied => {
     }
   }
   const before = kv.ends ?? Table.empty
-  const { data, ends, response } = executeAt(kv.time, before, kv.data, operation)
+  const { data, ends, response } = operation.op === "get" && isEpochKey(kv, operation.key)
+    ? { data: kv.data, ends: before, response: readValue(kv, operation.key) }
+    : executeAt(kv.time, before, kv.data, operation)
   // KV.CacheReply: in the replicated state, so that the next leader knows it. What was heard goes before, for a client that
   // asks one thing at a time has one answer then, and never a tree of two.
   const done = become(data, Table.set(Table.removeBelow(s.replies, first), seq, response, seq))
@@ -137,5 +143,5 @@ export const Execute = (kv: KV, command: Command): Applied => {
 /** What the entry at `index` does. */
 export const apply = (kv: KV, index: Index, entry: Stamped): Applied => {
   const now = Advance(kv, entry.time)
-  return entry.request.type === "open" ? OpenSession(now, index, entry.request.timeout) : Execute(now, entry.request)
+  return entry.request.type === "open" ? OpenSession(now, sessionIdAt(kv, index), entry.request.timeout) : Execute(now, entry.request)
 }

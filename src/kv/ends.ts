@@ -3,8 +3,12 @@ import type { Ends } from "./Map.ts"
 import type { KV, Time } from "./Sessions.ts"
 import * as Table from "./Table.ts"
 
+/** The state with its latest restore, if there was one. */
+export const withRestore = (kv: KV, restored: KV["restored"]): KV => restored === undefined ? kv : { ...kv, restored }
+
 /** The state with these ends. */
-export const withEnds = ({ data, sessions, time }: KV, ends: Ends): KV => ends.size === 0 ? { time, data, sessions } : { time, data, ends, sessions }
+export const withEnds = ({ data, restored, sessions, time }: KV, ends: Ends): KV =>
+  withRestore(ends.size === 0 ? { time, data, sessions } : { time, data, ends, sessions }, restored)
 
 /**
  * Whether one of these keys has ended by this reading. Then only an entry can tell whether it is there: another clock may say otherwise, and

@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Machine } from "../../raft/Machine.ts"
 import type { Configuration as Members, Index, ServerId } from "../../raft/Server.ts"
+import { proposeEpoch } from "../backup/firstStart.ts"
 import type { Configuration } from "../Configuration.ts"
 import type { Kept } from "../replica/kept.ts"
 import { replicate } from "../replica/Replica.ts"
@@ -31,7 +32,7 @@ export const serveGroup = <State, Request, Reply, Gauges extends string>(
   heed: (of: Heeded) => Effect.Effect<void> = () => Effect.void
 ): Effect.Effect<Readable<State, Request, Reply, Gauges> & Kept<State>, StorageError, Scope.Scope | SharedTransport | Storage> =>
   Effect.flatMap(
-    SharedTransport.use((shared) => shared.of(group)),
+    Effect.andThen(proposeEpoch(id), SharedTransport.use((shared) => shared.of(group))),
     (transport) => Effect.provideService(replicate(machine, id, configuration), Transport, {
       ...transport,
       goBy: (configuration, index, committed, term) =>

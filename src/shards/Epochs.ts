@@ -1,0 +1,43 @@
+/** The epoch of a restored group (`../kv/Epochs.ts`). Each shard keeps its epoch when it migrates. */
+import { BeginEpoch, epochIn } from "../kv/Epochs.ts"
+import * as Table from "../kv/Table.ts"
+import type { Entry } from "../raft/Server.ts"
+import type { Content, Group } from "./Group.ts"
+import { sizesOf } from "./Sizes.ts"
+import type { Sizes } from "./Sizes.ts"
+
+export interface GroupEpoch {
+  /** Of the group's latest restore, for shards that the group has yet to create. Absent: it was never restored. */
+  readonly epoch?: number
+}
+
+/** A shard counts its sessions itself, so the counter is raised and the ids need no offset (Epoch.Shards). */
+export const BeginShardEpoch = (content: Content, proposed: number): Content => {
+  const opened = Math.max(content.opened, proposed)
+  return { ...content, opened, kv: BeginEpoch(content.kv, opened, opened) }
+}
+
+const mapped = <A>(table: Table.Table<number, A>, change: (value: A) => A): Table.Table<number, A> =>
+  Table.tableOf(Table.entries(table).map(([shard, value]) => [shard, change(value)] as const))
+
+/** The group after an entry that is no request. A `restored` entry begins the epoch in every copy of every shard. */
+export const afterRestore = <State extends Group & GroupEpoch & Sizes>(state: State, entry: Entry): State => {
+  const epoch = epochIn(entry)
+  if (epoch === undefined) return state
+  const begun = (content: Content): Content => BeginShardEpoch(content, epoch)
+  const group: Group = {
+    config: state.config,
+    shards: mapped(state.shards, begun),
+    arriving: mapped(state.arriving, (copy) => ({ ...copy, content: begun(copy.content) })),
+    leaving: state.leaving.map((copy) => ({ ...copy, content: begun(copy.content) }))
+  }
+  return { ...state, ...group, ...sizesOf(group), epoch }
+}
+
+/** The group after a request, with the epoch that it had before. The first configuration creates all shards. */
+export const keepingEpoch = <State extends Group & GroupEpoch>(before: State, after: State): State => {
+  const { epoch } = before
+  if (epoch === undefined) return after
+  if (before.config.num > 0) return { ...after, epoch }
+  return { ...after, epoch, shards: mapped(after.shards, (content) => BeginShardEpoch(content, epoch)) }
+}
