@@ -1,12 +1,17 @@
 /** `lockstep restore`: the folders of a new cluster, from a backup of any other. */
+import * as Clock from "effect/Clock"
+import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as path from "node:path"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
+import { epochAt } from "../../kv/Epochs.ts"
 import { checkBackup } from "../../shell/backup/BackupFile.ts"
-import { restore as restoreOne } from "../../shell/backup/restore.ts"
+import { controllerIn, groupsAmong, whyCutIsNotWhole } from "../../shell/backup/Cut.ts"
+import { cutIn, restore as restoreOne } from "../../shell/backup/restore.ts"
+import { configsIn, whyMissing } from "../../shell/backup/whole.ts"
 import { readClusterFile } from "../../shell/ClusterFile.ts"
 import { controllerName } from "../../shell/Roster.ts"
 import { aboutText } from "../common/backupCommand.ts"
@@ -34,7 +39,23 @@ export const restore = Command.make("restore", { file, cluster, data, id, json }
     const about = yield* checkBackup(flags.file)
     const groups = sharing && new Map([...[...sharing.groups].map(([g, ids]) => [String(g), ids] as const), [controllerName, sharing.controller] as const])
     const [theirs, ours] = [groupsText(about.groups && Object.keys(about.groups), about), groupsText(groups && [...groups.keys()], sharing)]
-    if (theirs !== ours) return yield* badInput(`${flags.file} is of a cluster ${theirs}; ${flags.cluster} has one ${ours}`)
+    const cut = cutIn(flags.file, about)
+    const saved = groupsAmong(cut.keys())
+    if (theirs !== ours) {
+      const differs = `${flags.file} is of a cluster ${theirs}; ${flags.cluster} has one ${ours}`
+      const isAlike = sharing !== undefined && sharing.shards === about.shards && sharing.hashTags === about.hashTags
+      if (!isAlike) return yield* badInput(differs)
+      // Groups that have left, or never joined, may be on one side only.
+      const reason = whyCutIsNotWhole(cut, saved.filter((group) => sharing.groups.has(group)))
+      if (reason !== undefined) return yield* badInput(`${differs}: ${reason}`)
+    } else if (sharing !== undefined) {
+      // An earlier version may have written such a backup, and it may be all that is left.
+      const reason = whyMissing(configsIn(controllerIn(cut)), saved)
+      if (reason !== undefined) yield* Console.error(`warning: ${flags.file} is not whole: ${reason}`)
+    }
+    if (epochAt(yield* Clock.currentTimeMillis) <= (about.epoch ?? 0)) {
+      return yield* badInput(`this machine's clock is behind the last restore in ${flags.file}: set the clock first`)
+    }
     const folders = only === undefined ? servers.map((one) => [one, path.join(flags.data, one)] as const) : [[only, flags.data] as const]
     for (const [one, folder] of folders) {
       progress(`${folder}: writes`)

@@ -22,7 +22,7 @@ import { progress } from "./progress.ts"
 import { json, result } from "./results.ts"
 
 const cluster = Flag.String("cluster").pipe(Flag.withDescription("the cluster file, of whose servers it asks the http addresses"))
-const from = Flag.String("from").pipe(Flag.withDescription("the server that makes it; without the leader it may lack what was written last (default: the leader)"), Flag.optional)
+const from = Flag.String("from").pipe(Flag.withDescription("the server that makes it; without a quorum, the backup has that server's whole log (default: the leader)"), Flag.optional)
 const file = Argument.String("file").pipe(Argument.withDescription("what is there by this name is replaced once the backup is whole"))
 
 /** How far it goes. */
@@ -66,7 +66,13 @@ export const backup = Command.make("backup", { cluster, from, json, file }, (fla
     const http = placeIn(source, configuration, addresses)?.http
     if (http === undefined) return yield* badInput(`nobody knows the http address of ${source}`)
     const { about, bytes } = yield* fetched(http, "/backup", source, unfinished)
+    if (about.unconfirmed === true && Option.isNone(flags.from)) {
+      yield* discard(unfinished)
+      return yield* badInput(`no server leads: no quorum confirms ${source}; use --from to back up one server's log`)
+    }
     yield* nameIt(unfinished, flags.file)
     progress("")
-    yield* result(flags.json, { file: flags.file, bytes, server: source, ...about }, `${flags.file}: ${grouped(bytes)} bytes, ${aboutText(about)}, from ${source}`)
+    const text = `${flags.file}: ${grouped(bytes)} bytes, ${aboutText(about)}, from ${source}`
+    const caveat = about.unconfirmed === true ? " (its whole log: no quorum has confirmed it)" : ""
+    yield* result(flags.json, { file: flags.file, bytes, server: source, ...about }, text + caveat)
   })).pipe(Command.withDescription("Writes all that the cluster has into a file, for lockstep restore; the cluster serves meanwhile"))

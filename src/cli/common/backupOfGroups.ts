@@ -1,94 +1,118 @@
-/** A backup of a cluster whose groups share the keys out: what all of them have at one moment (`src/shell/backup/Moment.ts`), in one file. */
-import * as Clock from "effect/Clock"
+/** A backup of a sharded cluster: a whole cut (`src/shell/backup/Cut.ts`), taken over HTTP and written to one file. */
 import * as Effect from "effect/Effect"
-import { randomUUID } from "node:crypto"
 import { open, rm } from "node:fs/promises"
-import { joined } from "../../shell/backup/BackupFile.ts"
+import { epochField, joined, storedPieces } from "../../shell/backup/BackupFile.ts"
 import type { About } from "../../shell/backup/BackupFile.ts"
+import { controllerIn, groupsAmong, takeCut } from "../../shell/backup/Cut.ts"
+import type { Cut, CutServers } from "../../shell/backup/Cut.ts"
+import type { Taken } from "../../shell/backup/Moment.ts"
 import type { ClusterFile } from "../../shell/ClusterFile.ts"
 import type { MomentWish } from "../../shell/operating/BackupHttp.ts"
 import { controllerName } from "../../shell/Roster.ts"
 import type { Sharing } from "../../shell/Sharing.ts"
 import type { StorageError } from "../../shell/Storage.ts"
 import { diskFailure } from "../../shell/storage/Disk.ts"
-import type { GroupId } from "../../shell/Transport.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
-import { nameOf } from "./changing.ts"
 import { badInput } from "./Ending.ts"
 import type { Ending } from "./Ending.ts"
 import { findShared, leadersIn } from "./finding.ts"
 import { request } from "./overHttp.ts"
 
-/** Milliseconds to find a moment in which all leaders stay, and between two attempts. */
-const findingTime = 20_000
-const pause = 250
-
-interface Leading {
-  readonly http: Address
-  readonly groups: ReadonlyArray<GroupId>
+export interface GroupsBackupOptions {
+  /** Where the search for the leaders begins. */
+  readonly addresses: ClusterFile["addresses"]
+  /** The cluster file's. It counts only for servers of earlier versions, which do not report theirs. */
+  readonly sharing: Sharing
+  readonly file: string
+  /** Downloads a group's state from its leader into a file, and checks the file. */
+  readonly fetched: (
+    http: Address,
+    path: string,
+    source: string,
+    file: string
+  ) => Effect.Effect<{ readonly about: About }, Ending | StorageError>
 }
 
-/** What the leaders of all groups had at one moment, which they keep; a string: why there was none. */
-const moment = Effect.fnUntraced(function*(addresses: ClusterFile["addresses"], groups: ReadonlyArray<GroupId>) {
-  const answers = (yield* findShared(addresses)).flatMap((one) => "answer" in one ? [one.answer] : [])
-  const leaders = leadersIn(answers, addresses)
-  const without = groups.find((name) => leaders.get(name)?.http === undefined)
-  if (without !== undefined) return `${nameOf(without)}${leaders.has(without) ? "nobody knows the leader's http address" : "nobody leads"}`
-  const servers = [...Map.groupBy(groups, (name) => textOf(leaders.get(name)!.http!)).values()]
-    .map((names): Leading => ({ http: leaders.get(names[0]!)!.http!, groups: names }))
-  const id = randomUUID()
-  const tellAll = (step: "hold" | "take" | "release") =>
-    Effect.forEach(servers, ({ groups, http }) =>
-      Effect.match(request<{ readonly reason?: string }>({ http }, { method: "POST", path: `/backup/${step}`, body: { id, groups } satisfies MomentWish }), {
-        onSuccess: ({ answer: { reason } }) => reason === undefined ? [] : [`${textOf(http)} ${reason}`],
-        onFailure: ({ message }) => [`${textOf(http)}: ${message}`]
-      }), { concurrency: "unbounded" }).pipe(Effect.map((troubles) => troubles.flat()[0]))
-  const trouble = (yield* tellAll("hold")) ?? (yield* tellAll("take"))
-  const late = yield* tellAll("release")
-  return trouble ?? late ?? { id, servers }
-})
+/** A group's state in a temporary file. */
+interface Download extends Taken {
+  readonly file: string
+  readonly about: About
+}
 
-export const backupOfGroups = Effect.fnUntraced(function*(
-  { addresses, fetched, file, sharing }: {
-    readonly addresses: ClusterFile["addresses"]
-    readonly sharing: Sharing
-    readonly file: string
-    /** Gets a group's state from its leader. */
-    readonly fetched: (http: Address, path: string, source: string, file: string) => Effect.Effect<{ readonly about: About }, Ending | StorageError>
+/** The names of the temporary files are added to `files`. */
+const overHttp = (
+  { addresses, fetched, file }: GroupsBackupOptions,
+  files: Set<string>
+): CutServers<Download, Ending | StorageError> => {
+  const known = new Map<string, Address>()
+  return {
+    leaders: Effect.map(findShared(addresses), (asked) => {
+      const leaders = new Map<string, string>()
+      for (const [name, place] of leadersIn(asked.flatMap((one) => "answer" in one ? [one.answer] : []), addresses)) {
+        if (place?.http === undefined) continue
+        known.set(textOf(place.http), place.http)
+        leaders.set(name, textOf(place.http))
+      }
+      return leaders
+    }),
+    tell: (server, step, id, groups) => {
+      const question = { method: "POST", path: `/backup/${step}`, body: { id, groups } satisfies MomentWish } as const
+      return Effect.match(request<{ readonly reason?: string }>({ http: known.get(server)! }, question), {
+        onSuccess: ({ answer: { reason } }) => reason === undefined ? undefined : `${server} ${reason}`,
+        onFailure: ({ message }) => `${server}: ${message}`
+      })
+    },
+    fetch: Effect.fnUntraced(function*(server, id, group) {
+      const own = `${file}.${group}`
+      files.add(own)
+      const { about } = yield* fetched(known.get(server)!, `/backup/${id}/${group}`, server, own)
+      return { ...about, about, file: own, pieces: storedPieces(own) }
+    })
   }
-): Effect.fn.Return<About, Ending | StorageError> {
-  const names = [...[...sharing.groups.keys()].map(String), controllerName]
-  const deadline = (yield* Clock.currentTimeMillis) + findingTime
-  let found = yield* moment(addresses, names)
-  while (typeof found === "string") {
-    if ((yield* Clock.currentTimeMillis) > deadline) return yield* badInput(`no backup: ${found}`)
-    yield* Effect.sleep(pause)
-    found = yield* moment(addresses, names)
+}
+
+const aboutOf = (cut: Cut<Download>, sharing: Sharing): About => {
+  const { about } = cut.get(controllerName)!
+  const { hashTags, shards } = about.shards === undefined ? sharing : { ...about, shards: about.shards }
+  const groups = Object.fromEntries([...cut].map(([name, { index, placement, term }]) =>
+    [name, { index, term, ...placement === undefined ? {} : { placement } }]))
+  return {
+    cluster: about.cluster,
+    index: 0,
+    term: 0,
+    date: about.date,
+    groups,
+    shards,
+    ...hashTags === true ? { hashTags } : {},
+    ...epochField(controllerIn(cut))
   }
-  const { id, servers } = found
-  const fileOf = (name: GroupId) => `${file}.${name}`
-  const fetchAll = Effect.gen(function*() {
-    const parts = new Map<GroupId, About>()
-    for (const { groups, http } of servers) {
-      for (const name of groups) parts.set(name, (yield* fetched(http, `/backup/${id}/${name}`, textOf(http), fileOf(name))).about)
-    }
-    const [{ cluster, date }] = [...parts.values()] as [About]
-    const groups = Object.fromEntries(names.map((name) => [name, { index: parts.get(name)!.index, term: parts.get(name)!.term }]))
-    const about: About = { cluster, index: 0, term: 0, date, groups, shards: sharing.shards, ...sharing.hashTags === true ? { hashTags: true } : {} }
-    yield* Effect.tryPromise({
-      try: async () => {
-        const handle = await open(file, "w")
-        try {
-          for (const bytes of joined(new Map(names.map((name) => [name, fileOf(name)])), about)) await handle.writeFile(bytes)
-          await handle.sync()
-        } finally {
-          await handle.close()
-        }
-      },
-      catch: (cause) => diskFailure(file, "write", cause)
-    }).pipe(Effect.tapError(() => Effect.promise(() => rm(file, { force: true }))))
+}
+
+const write = (file: string, bytes: Iterable<Uint8Array>): Effect.Effect<void, StorageError> =>
+  Effect.tryPromise({
+    try: async () => {
+      const handle = await open(file, "w")
+      try {
+        for (const part of bytes) await handle.writeFile(part)
+        await handle.sync()
+      } finally {
+        await handle.close()
+      }
+    },
+    catch: (cause) => diskFailure(file, "write", cause)
+  }).pipe(Effect.tapError(() => Effect.promise(() => rm(file, { force: true }))))
+
+export const backupOfGroups = (options: GroupsBackupOptions): Effect.Effect<About, Ending | StorageError> => {
+  const files = new Set<string>()
+  return Effect.gen(function*() {
+    const cut = yield* takeCut(overHttp(options, files))
+    if (typeof cut === "string") return yield* badInput(`no backup: ${cut}`)
+    const other = groupsAmong(cut.keys()).find((g) =>
+      cut.get(`${g}`)!.about.cluster !== cut.get(controllerName)!.about.cluster)
+    if (other !== undefined) return yield* badInput(`no backup: group ${other} belongs to another cluster`)
+    const about = aboutOf(cut, options.sharing)
+    yield* write(options.file, joined(new Map([...cut].map(([name, { file }]) => [name, file])), about))
     return about
-  })
-  return yield* Effect.ensuring(fetchAll, Effect.promise(() => Promise.all(names.map((name) => rm(fileOf(name), { force: true })))))
-})
+  }).pipe(Effect.ensuring(Effect.promise(() => Promise.all([...files].map((file) => rm(file, { force: true }))))))
+}

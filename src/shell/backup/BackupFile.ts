@@ -8,6 +8,7 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
 import * as fs from "node:fs"
+import type { KV } from "../../kv/Sessions.ts"
 import type { Machine } from "../../raft/Machine.ts"
 import { pack } from "../Packed.ts"
 import { StorageError } from "../Storage.ts"
@@ -22,8 +23,14 @@ const backup: FileId = { number: 2 ** 32 - 1, salt: 0 }
 
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 
-/** The last entry that a state has, and the term that the server was in. */
-const at = { index: Count, term: Count }
+const Placement = Schema.Struct({
+  config: Count,
+  awaits: Schema.Array(Count),
+  leaving: Schema.Array(Schema.Struct({ shard: Count, num: Count }))
+})
+
+/** The last entry that a state has, the term that the server was in, and a group's placement (`whole.ts`). */
+const at = { index: Count, term: Count, placement: Schema.optionalKey(Placement) }
 
 /** What a backup says of itself. */
 const About = Schema.Struct({
@@ -35,9 +42,16 @@ const About = Schema.Struct({
   groups: Schema.optionalKey(Schema.Record(Schema.String, Schema.Struct(at))),
   shards: Schema.optionalKey(Count),
   /** Of such groups: whether hash tags say the shards of keys. */
-  hashTags: Schema.optionalKey(Schema.Literal(true))
+  hashTags: Schema.optionalKey(Schema.Literal(true)),
+  /** Of the cluster's latest restore, if there was one. */
+  epoch: Schema.optionalKey(Count),
+  /** The backup is one server's whole log, which no quorum has confirmed. */
+  unconfirmed: Schema.optionalKey(Schema.Literal(true))
 })
 export type About = typeof About.Type
+
+export const epochField = ({ restored }: KV): Pick<About, "epoch"> =>
+  restored === undefined ? {} : { epoch: restored.epoch }
 
 /** Before the pieces of a group's state. */
 const Heading = Schema.Struct({ group: Schema.String })
@@ -161,3 +175,9 @@ export function* partsOf(path: string, group?: GroupId): Generator<{ readonly pa
     fs.closeSync(handle)
   }
 }
+
+/** The pieces of a state in a file that was checked. */
+export const storedPieces = (path: string, group?: GroupId): Pieces =>
+  function*() {
+    for (const { pieces } of partsOf(path, group)) yield* pieces
+  }

@@ -14,6 +14,7 @@ import type { Answer } from "../../client/Servers.ts"
 import type { Index, Term } from "../../raft/Server.ts"
 import type { GroupId } from "../Transport.ts"
 import type { Pieces } from "./BackupFile.ts"
+import type { Placement } from "./whole.ts"
 
 /** Milliseconds for which requests wait, at the most: whoever makes the backup may be gone. */
 const longest = 2000
@@ -24,12 +25,14 @@ export interface Taken {
   readonly term: Term
   /** Made as they are taken. */
   readonly pieces: Pieces
+  /** Absent for the controller. */
+  readonly placement?: Placement
 }
 
 /** A group's replica, as far as it matters here. */
 export interface Source {
   /** All that is committed, if this server leads the group. */
-  readonly look: Effect.Effect<Answer<Pick<Taken, "index" | "pieces">>>
+  readonly look: Effect.Effect<Answer<Omit<Taken, "term">>>
   readonly term: Effect.Effect<Term>
 }
 

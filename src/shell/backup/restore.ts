@@ -4,23 +4,27 @@ import type * as Scope from "effect/Scope"
 import { createHash } from "node:crypto"
 import * as fs from "node:fs"
 import * as path from "node:path"
-import type { Index, ServerId, Term } from "../../raft/Server.ts"
+import type { ServerId } from "../../raft/Server.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { fileNameIn, writeIdentity } from "../identity/IdentityFile.ts"
 import { Blank, KnownOf, markLength } from "../identity/Rules.ts"
 import type { Folder } from "../identity/Rules.ts"
 import { StorageError } from "../Storage.ts"
-import type { StorageRecord } from "../Storage.ts"
 import { begin, finish } from "../storage/Checkpoint.ts"
 import { claim } from "../storage/Claim.ts"
 import { diskFailure, realDisk, replaceFile } from "../storage/Disk.ts"
 import type { Disk } from "../storage/Disk.ts"
 import { newFile } from "../storage/FileLog.ts"
 import { advance, blank } from "../storage/Image.ts"
+import { inParts, pieceParts } from "../storage/Records.ts"
 import { openSqlite, StoreFault } from "../storage/SqliteStore.ts"
 import type { GroupId } from "../Transport.ts"
-import { partsOf } from "./BackupFile.ts"
-import type { About } from "./BackupFile.ts"
+import { storedPieces } from "./BackupFile.ts"
+import type { About, Pieces } from "./BackupFile.ts"
+import { vacantGroup } from "./Cut.ts"
+import type { Cut } from "./Cut.ts"
+import { restoredRecord } from "./firstStart.ts"
+import type { LogStart } from "./firstStart.ts"
 
 export interface RestoreOptions {
   /** A backup that was checked, and what it says of itself. */
@@ -28,7 +32,7 @@ export interface RestoreOptions {
   readonly about: About
   readonly cluster: Pick<ClusterFile, "cluster" | "storage"> & {
     readonly servers: ReadonlyArray<ServerId>
-    /** Where groups share the keys out: those that the backup has, with their servers. */
+    /** The groups of a sharded cluster, with their servers. Those that the backup has must be whole. */
     readonly groups?: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   }
   readonly id: ServerId
@@ -55,35 +59,24 @@ const folderFor = (options: RestoreOptions): Folder => {
   }
 }
 
-/** The data of one log, and where it goes. */
-interface Part {
-  readonly file: string
+/** The data of one log. */
+export interface RestoredLog extends LogStart {
+  readonly pieces: Pieces
+}
+
+interface Part extends RestoredLog {
   readonly storage: ClusterFile["storage"]
   readonly folder: string
-  /** Absent: the backup is of a single one. */
-  readonly group?: GroupId
-  readonly index: Index
-  readonly term: Term
-  readonly members: ReadonlyArray<ServerId>
 }
 
-/** What a server would have saved if it had got the state as a snapshot; its pieces come by themselves. */
-const recordFor = ({ index, members, term }: Part): StorageRecord => ({
-  sequence: 1,
-  currentTerm: term,
-  votedFor: null,
-  log: { keep: index, append: [] },
-  snapshot: { lastIncludedIndex: index, lastIncludedTerm: term, members, data: [] }
-})
-
-function* payloads({ file, group }: Part): Generator<Buffer, void> {
-  for (const { payload } of partsOf(file, group)) yield payload
-}
-
-const makeFiles = Effect.fnUntraced(function*(disk: Disk, part: Part) {
+/** Writes a restored log in the format of the `file` storage. */
+export const restoreFiles = Effect.fnUntraced(function*(
+  disk: Disk,
+  log: RestoredLog
+): Effect.fn.Return<void, StorageError, Scope.Scope> {
   const image = blank()
-  advance(image, recordFor(part))
-  const begun = yield* begin(disk, yield* newFile(0), payloads(part), () => true)
+  advance(image, restoredRecord(log))
+  const begun = yield* begin(disk, yield* newFile(0), pieceParts(log.pieces()), () => true)
   const { bytes, offset } = yield* finish(disk, begun, { first: 1, image })
   yield* replaceFile(disk, "checkpoint", bytes, offset)
 })
@@ -94,11 +87,11 @@ const makeDatabase = (part: Part): Effect.Effect<void, StorageError> =>
       const store = openSqlite(part.folder)
       try {
         let begins = true
-        for (const { pieces } of partsOf(part.file, part.group)) {
+        for (const pieces of inParts(part.pieces(), (piece) => piece)) {
           store.stage(pieces, begins)
           begins = false
         }
-        store.commit([recordFor(part)])
+        store.commit([restoredRecord(part)])
       } finally {
         store.close()
       }
@@ -106,11 +99,15 @@ const makeDatabase = (part: Part): Effect.Effect<void, StorageError> =>
     catch: (cause) => cause instanceof StoreFault ? new StorageError(cause.fault) : diskFailure(part.folder, "write", cause)
   })
 
+/** The cut in a sharded backup that was checked. */
+export const cutIn = (file: string, { groups = {} }: About): Cut =>
+  new Map(Object.entries(groups).map(([name, at]) => [name, { ...at, pieces: storedPieces(file, name) }]))
+
 /** The folder, ours alone, with the data. */
 const make = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Disk, StorageError, Scope.Scope> {
   yield* claim(part.folder, () => false)
   const disk = yield* realDisk(part.folder)
-  yield* part.storage === "file" ? makeFiles(disk, part) : makeDatabase(part)
+  yield* part.storage === "file" ? restoreFiles(disk, part) : makeDatabase(part)
   return disk
 })
 
@@ -125,15 +122,17 @@ export const restore = Effect.fnUntraced(function*(options: RestoreOptions): Eff
     return yield* new StorageError({ kind: "foreign", file: path.resolve(folder), reason: `isn't empty (it has ${found[0]}): restored data goes into new folders` })
   }
   if (groups === undefined) {
-    const disk = yield* make({ file, folder, storage, index: about.index, term: about.term, members: servers })
+    const disk = yield* make({ ...about, folder, storage, members: servers, pieces: storedPieces(file) })
     return yield* writeIdentity(disk, fileNameIn(folder), { cluster, id }, folderFor(options))
   }
   yield* claim(folder, () => false)
+  const cut = cutIn(file, about)
   const made: Array<readonly [GroupId, string, Disk]> = []
   for (const [group, members] of groups) {
     if (!members.includes(id)) continue
     const own = path.join(folder, "groups", group)
-    made.push([group, own, yield* make({ file, folder: own, storage, group, ...about.groups![group]!, members })])
+    const taken = cut.get(group) ?? vacantGroup(cut, Number(group), about.shards!)
+    made.push([group, own, yield* make({ ...taken, folder: own, storage, members })])
   }
   // The folder of them all says which disk it is, and each of them whose data it has.
   yield* writeIdentity(yield* realDisk(folder), fileNameIn(folder), {}, folderFor(options))

@@ -9,18 +9,27 @@ import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { mapMachine } from "../../kv/Machine.ts"
-import { backupOf, piecesOf } from "../backup/BackupFile.ts"
+import { backupOf, epochField, piecesOf } from "../backup/BackupFile.ts"
+import type { About } from "../backup/BackupFile.ts"
+import { backupState } from "../replica/kept.ts"
 import { Replica } from "../replica/Replica.ts"
 import { SharedGroups } from "./SharedGroups.ts"
 
 /** `cluster`: its name. */
 export const backupRoute = (cluster: string) =>
   HttpRouter.add("GET", "/backup", Effect.gen(function*() {
-    const { kept } = yield* Replica
-    if (kept === undefined) return HttpServerResponse.text("has no data yet\n", { status: 503 })
-    const { index, state, term } = yield* kept
+    const { kept, read, status } = yield* Replica
+    if (kept === undefined || read === undefined) return HttpServerResponse.text("has no data yet\n", { status: 503 })
+    const { index, isUnconfirmed, state, term } = yield* backupState({ kept, read, status })
     // Whose log is empty has a state, too, and it must belong to an entry.
-    const about = { cluster, index: Math.max(index, 1), term, date: new Date().toISOString() }
+    const about: About = {
+      cluster,
+      index: Math.max(index, 1),
+      term,
+      date: new Date().toISOString(),
+      ...epochField(state),
+      ...isUnconfirmed ? { unconfirmed: true } : {}
+    }
     return HttpServerResponse.stream(backupOf(piecesOf(mapMachine, state), about), { contentType: "application/octet-stream" })
   }))
 
@@ -36,7 +45,7 @@ const said = (trouble: string | undefined) =>
   HttpServerResponse.jsonUnsafe(trouble === undefined ? { done: true } : { done: false, reason: trouble }, { status: trouble === undefined ? 200 : 409 })
 
 export const momentRoutes = (cluster: string) =>
-  Layer.unwrap(SharedGroups.useSync(({ moments }) => {
+  Layer.unwrap(SharedGroups.useSync(({ moments, sharing: { hashTags, shards } }) => {
     const step = (name: "hold" | "take" | "release") =>
       HttpRouter.add("POST", `/backup/${name}`, Effect.gen(function*() {
         const request = yield* HttpServerRequest.HttpServerRequest
@@ -48,8 +57,15 @@ export const momentRoutes = (cluster: string) =>
     const state = HttpRouter.add("GET", "/backup/:id/:group", Effect.map(HttpRouter.params, ({ group, id }) => {
       const taken = moments.hand(id!, group!)
       if (taken === undefined) return HttpServerResponse.text("there is no such backup any more\n", { status: 404 })
-      const { index, pieces, term } = taken
-      const about = { cluster, index: Math.max(index, 1), term, date: new Date().toISOString() }
+      const { index, pieces, ...rest } = taken
+      const about: About = {
+        cluster,
+        index: Math.max(index, 1),
+        ...rest,
+        date: new Date().toISOString(),
+        shards,
+        ...hashTags === true ? { hashTags } : {}
+      }
       return HttpServerResponse.stream(backupOf(pieces, about), { contentType: "application/octet-stream" })
     }))
     return Layer.mergeAll(step("hold"), step("take"), step("release"), state)

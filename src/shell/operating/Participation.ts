@@ -19,7 +19,8 @@ import { groupMachine } from "../../shards/Machine.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { piecesOf } from "../backup/BackupFile.ts"
 import { makeMoments } from "../backup/Moment.ts"
-import type { Source } from "../backup/Moment.ts"
+import type { Source, Taken } from "../backup/Moment.ts"
+import { placementOf } from "../backup/whole.ts"
 import type { Replicated } from "../replica/Replica.ts"
 import { controllerName } from "../Roster.ts"
 import type { Roster } from "../Roster.ts"
@@ -80,7 +81,8 @@ export const participate = Effect.fnUntraced(function*<E>(
   const replicaOf = Effect.fnUntraced(function*<State, Request, Reply, Gauges extends string>(
     machine: Machine<State, Request, Reply, Gauges>,
     name: GroupName,
-    { storage }: GroupFolder
+    { storage }: GroupFolder,
+    describe: (state: State) => Pick<Taken, "placement"> = () => ({})
   ) {
     const began = (name === controllerName ? sharing.controller : sharing.groups.get(Number(name))) ?? []
     const servers = first.includes(name) ? began : []
@@ -97,7 +99,7 @@ export const participate = Effect.fnUntraced(function*<E>(
     )
     sources.set(name, {
       term: Effect.map(replica.status, ({ term }) => term),
-      look: replica.read("linearizable", (state, index) => ({ index, pieces: piecesOf(machine, state) }))
+      look: replica.read("linearizable", (state, index) => ({ index, pieces: piecesOf(machine, state), ...describe(state) }))
     })
     yield* Effect.addFinalizer(() => Effect.sync(() => sources.delete(name)))
     return replica
@@ -117,7 +119,8 @@ export const participate = Effect.fnUntraced(function*<E>(
         controller = replica
         return replica
       }
-      const replica = yield* replicaOf(groupMachine(Number(name), sharing.shards), name, own)
+      const replica = yield* replicaOf(groupMachine(Number(name), sharing.shards), name, own, (state) =>
+        ({ placement: placementOf(state, Number(name)) }))
       yield* shards.serve(Number(name), pausing(replica))
       groups.set(Number(name), replica)
       return replica

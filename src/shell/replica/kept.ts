@@ -1,25 +1,47 @@
-/** What is left of a cluster when most of its servers are gone for good: backups are made of it. */
-import type * as Effect from "effect/Effect"
+/** The state that a single server can offer for a backup, also after its cluster has lost its quorum for good. */
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
 import type { Machine } from "../../raft/Machine.ts"
 import { entryAt, lastIndex } from "../../raft/Server.ts"
 import type { Server } from "../../raft/Server.ts"
-import type { Applied } from "./Replicated.ts"
+import type { Applied, Readable } from "./Replicated.ts"
 
 export interface Kept<State> {
   readonly kept: Effect.Effect<Applied<State>>
 }
 
 /**
- * What has been applied. But who has heard no leader since it started can't know which entries after its snapshot are committed, and so has
- * applied none. Any of them may have been acknowledged: then all of them count.
+ * The state after the server's whole log. A server learns of a commit later than the client does, or never, so any entry
+ * beyond its commit index may have been acknowledged.
  */
 export const kept = <State, Request, Reply>(
   machine: Pick<Machine<State, Request, Reply>, "apply">,
-  { commitIndex, log }: Server,
+  { log }: Server,
   applied: Applied<State>
 ): Applied<State> => {
-  if (applied.leader !== null || commitIndex > log.lastIncludedIndex) return applied
   let { state } = applied
-  for (let index = applied.index + 1; index <= lastIndex(log); index++) state = machine.apply(state, index, entryAt(log, index)).state
+  for (let index = applied.index + 1; index <= lastIndex(log); index++) {
+    state = machine.apply(state, index, entryAt(log, index)).state
+  }
   return { ...applied, state, index: lastIndex(log) }
 }
+
+export interface BackupState<State> extends Pick<Applied<State>, "index" | "state" | "term"> {
+  /** Whether the state may lack acknowledged writes that never reached this server. */
+  readonly isUnconfirmed: boolean
+}
+
+const confirmationTimeoutMs = 5000
+
+/** The committed state, if a quorum confirms that it is the latest; otherwise the state after the whole log. */
+export const backupState = Effect.fnUntraced(function*<State>(
+  replica: Kept<State> & Pick<Readable<State, never, unknown>, "read" | "status">
+): Effect.fn.Return<BackupState<State>> {
+  const read = replica.read("follower", (state, index) => ({ state, index }))
+  const answer = Option.getOrUndefined(yield* Effect.timeoutOption(read, confirmationTimeoutMs))
+  if (answer?.type === "replied") return { ...answer.reply, term: (yield* replica.status).term, isUnconfirmed: false }
+  const { index, leader, state, term } = yield* replica.kept
+  // A refusal means that a member's version cannot confirm reads: then a leader's own log is all there is to go by.
+  const leads = answer?.type === "refused" && leader === (yield* replica.status).id
+  return { index, state, term, isUnconfirmed: !leads }
+})
