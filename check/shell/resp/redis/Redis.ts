@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process"
+import { spawn, spawnSync } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, rmSync } from "node:fs"
@@ -47,6 +47,10 @@ export class Redis {
     this.#process = process
     this.#socket = socket
     this.ask = askBy(socket)
+  }
+
+  static isInstalled(program: string): boolean {
+    return spawnSync(program, ["--version"]).status === 0
   }
 
   static async start(program: string): Promise<Redis> {

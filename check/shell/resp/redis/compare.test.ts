@@ -1,23 +1,22 @@
 // Goal: commands are answered as by Redis. Method: what Redis 8.8 answered to random commands (compare.ts has recorded it, and does
 // the same with a Redis that is there).
-import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { areSame, lockstep } from "./compare.ts"
+import { areSame, differencesFrom, type Exchange, lockstep, recordedIn } from "./compare.ts"
 
-const recorded = readFileSync(new URL("answers.jsonl", import.meta.url), "utf8").trimEnd().split("\n").map((line) => JSON.parse(line) as ReadonlyArray<string>)
+test.each([["answers.jsonl", 1_200], ["transactions.jsonl", 1_000]])("%s is answered as Redis did", async (name, count) => {
+  const recorded = recordedIn(name)
+  expect(await differencesFrom(recorded, lockstep())).toEqual([])
+  expect(recorded.length).toBeGreaterThanOrEqual(count)
+})
 
-test("1,200 commands are answered as Redis did", async () => {
-  const ask = lockstep()
-  const names = new Set<string>()
-  for (const [n, exchange] of recorded.entries()) {
-    const [words, theirs] = [exchange.slice(0, -1), exchange.at(-1)!]
-    const ours = await ask(words)
-    if (!areSame(words, theirs, ours)) expect([`line ${n + 1}`, words, ours]).toEqual([`line ${n + 1}`, words, theirs])
-    if (!theirs.startsWith("-")) names.add(words[0]!.toUpperCase())
-  }
-  expect(recorded.length).toBe(1_200)
-  // Each of them was answered without an error, too.
-  expect(names.size).toBe(54)
+test("each of 54 commands has a recorded answer that is no error", () => {
+  const accepted = recordedIn("answers.jsonl").filter(([, reply]) => !reply.startsWith("-"))
+  expect(new Set(accepted.map(([[name]]) => name!.toUpperCase())).size).toBe(54)
+})
+
+test.each(["*1\r\n:-1\r\n", "*1\r\n:100\r\n"])("another answer within EXEC is noticed: %j", async (reply) => {
+  const exchanges: ReadonlyArray<Exchange> = [[["MULTI"], "+OK\r\n"], [["TTL", "a"], "+QUEUED\r\n"], [["EXEC"], reply]]
+  expect(await differencesFrom(exchanges, lockstep())).toHaveLength(1)
 })
 
 test("other answers are noticed", () => {
