@@ -73,7 +73,7 @@ const areas: ReadonlyArray<Area> = [
 export const lockstepProject = (): Project => ({
   root: join(import.meta.dirname, "../.."),
   areas,
-  // These tests replace source text with the zoo's loader, and instrumented sources no longer contain that text.
-  skippedTests: /^A mistake /,
+  // The zoo's mutants do not apply to instrumented sources. A test of determinism would make its file run as a whole.
+  skippedTests: /^A mistake |in another process$/,
   harmless: parseHarmless(readFileSync(join(import.meta.dirname, "harmless.txt"), "utf8"))
 })
