@@ -39,7 +39,7 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
       return done.push(`heartbeat to ${to?.join(" ")}`) > 0
     }
   }
-  let listener = (_: Letter): void => {}
+  let listener: (letter: Letter) => void = () => {}
   const mail = {
     post: (to, text) => void done.push(`${to} ${text}`),
     listen: (heard) => void (listener = heard)
