@@ -1,5 +1,6 @@
 /** A lock with a fencing token for clients in any language. It is taken and kept by the rules of src/kv/Locks.ts. */
-import { isToken, Keep, TakeFor, tokenAfter, tokenKey } from "../../kv/Locks.ts"
+import { Claims, epochFrom, epochKey } from "../../kv/Epochs.ts"
+import { isToken, tokenKey } from "../../kv/Locks.ts"
 import type { Swap } from "../../kv/Map.ts"
 import type { Command } from "./Command.ts"
 import { lifeGiven, units } from "./life.ts"
@@ -26,8 +27,9 @@ export const lockCommands: Readonly<Record<string, Command>> = {
       if (typeof life !== "number") return life
       const greatest = view.get(tokenKey(name))
       if (!isToken(greatest)) return error(`ERR ${tokenKey(name)} has a value that is no token`)
-      if (greatest !== null && isDone(view, Keep(name, owner!, greatest, life))) return integer(Number(greatest))
-      return isDone(view, TakeFor(name, owner!, greatest, life)) ? integer(tokenAfter(greatest)) : nil
+      const epoch = epochFrom(view.constant(epochKey(name)))
+      const claim = Claims(name, owner!, greatest, epoch, life).find(({ swap }) => isDone(view, swap))
+      return claim === undefined ? nil : integer(claim.token)
     }
   })
 }

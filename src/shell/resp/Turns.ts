@@ -119,9 +119,11 @@ export class Turns {
     const deadline = Math.min(...jobs.map((job) => job.deadline))
     let seen: Seen = new Map()
     let hasEnds = false
+    const constants = new Map<Bytes, string | null>()
     for (let attempts = 1, left; (left = deadline - now()) > 0;) {
-      const view = new View(seen, hasEnds)
+      const view = new View(seen, hasEnds, constants)
       const answers = jobs.map(({ run }) => run(view))
+      for (const key of view.unseenConstants) constants.set(key, (yield* gateway.look([key], left))[0]!)
       if (view.unseen.size > 0) {
         // Also what was seen before: all of it at one moment.
         const keys = view.looked
@@ -130,6 +132,7 @@ export class Turns {
         seen = new Map(keys.map((key, n) => [key, values[n]!]))
         continue
       }
+      if (view.unseenConstants.size > 0) continue
       const { older, operation } = view
       if (operation === undefined) return answers
       const changed = gateway.execute(operation, left)

@@ -12,7 +12,10 @@ export type Seen = ReadonlyMap<Bytes, string | null>
 export class View {
   /** Keys that were looked at, though nobody has seen them yet: what was made of that counts for nothing. */
   readonly unseen = new Set<Bytes>()
+  /** Likewise, the keys that `constant` was asked for. */
+  readonly unseenConstants = new Set<Bytes>()
   readonly #seen: Seen
+  readonly #constants: Seen
   readonly #hasEnds: boolean
   readonly #from = new Map<Bytes, string | null>()
   readonly #to = new Map<Bytes, string | null>()
@@ -22,8 +25,9 @@ export class View {
   readonly #until = new Map<Bytes, number | null>()
   #looksAtEnds: boolean
 
-  constructor(seen: Seen, hasEnds = false) {
+  constructor(seen: Seen, hasEnds = false, constants: Seen = new Map()) {
     this.#seen = seen
+    this.#constants = constants
     this.#hasEnds = hasEnds
     this.#looksAtEnds = hasEnds
   }
@@ -45,6 +49,12 @@ export class View {
     const value = seen !== null && this.#hasEnds ? lastingFrom(seen).value : seen
     this.#from.set(key, value)
     return value
+  }
+
+  /** The value of a key that does not change while the server runs. The operation is not conditional on it. */
+  constant(key: Bytes): string | null {
+    if (!this.#constants.has(key)) this.unseenConstants.add(key)
+    return this.#constants.get(key) ?? null
   }
 
   /** Gives it a value; null: it is deleted. `life`: how many milliseconds it lasts; null: as long as it would have. Absent: for ever. */
