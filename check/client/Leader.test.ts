@@ -87,14 +87,14 @@ describe("The attempts that may have taken effect", () => {
 })
 
 describe("The next server", () => {
-  test.each([notLeader, elsewhere])("is the one that a reply names, and it is kept for the next request", (redirect) => {
+  test.each([notLeader, elsewhere])("is the one that a reply names, for the next request too", (redirect) => {
     for (const seed of seeds) {
       const { asked, tookMs } = ask(inTurn(redirect("s4"), redirect("s2")), { requests: 2, seed })
       expect([asked, tookMs]).toEqual([["s1", "s4", "s2", "s2"], 0])
     }
   })
 
-  test.each([notLeader, elsewhere])("in a new round is the latest one named, whatever others do not know", (redirect) => {
+  test.each([notLeader, elsewhere])("in a new round is the latest one named", (redirect) => {
     for (const seed of seeds) {
       // The second server names s1, which this round has asked already. The other three know nothing or are down.
       const script = inTurn(redirect(null), notLeader("s1"), redirect(null), unsent, redirect(null))
@@ -148,12 +148,13 @@ describe("Rounds", () => {
     expect(Math.max(...pausesMs)).toBeLessThanOrEqual(25)
     expect(Math.min(...pausesMs)).toBeGreaterThanOrEqual(12)
     expect(new Set(rounds.map((round) => round.length))).toEqual(new Set([2, 5]))
-    expect(attempts.filter(({ server }) => server === "s5").map(({ atMs }) => Math.floor(atMs / 1000))).toEqual([1, 2, 3])
+    const secondsOfS5 = attempts.filter(({ server }) => server === "s5").map(({ atMs }) => Math.floor(atMs / 1000))
+    expect(secondsOfS5).toEqual([1, 2, 3])
   })
 })
 
 describe("The timeout of an attempt", () => {
-  const timeoutsOf = (script: Script, setting: Setting) => ask(script, setting).attempts.map(({ timeoutMs }) => timeoutMs)
+  const timeoutsOf = (script: Script, setting: Setting) => ask(script, setting).attempts.map((one) => one.timeoutMs)
   const value = "x".repeat(500_000)
 
   test("is one second, or what is left until the deadline", () => {
@@ -162,7 +163,8 @@ describe("The timeout of an attempt", () => {
   })
 
   test("grows with a large value, and again after each attempt that timed out", () => {
-    const request: Request = { type: "command", session: 1, seq: 1, first: 1, operation: { op: "put", key: "k", value } }
+    const operation: Operation = { op: "put", key: "k", value }
+    const request: Request = { type: "command", session: 1, seq: 1, first: 1, operation }
     expect(timeoutsOf(inTurn(unsent, "silence", "silence"), { request, deadlineMs: 60_000 }))
       .toEqual([1_500, 1_500, 2_000, 2_500])
   })

@@ -60,7 +60,7 @@ test("callers share one connection, even if the first one is interrupted, until 
   expect(await Effect.runPromise(lost)).toMatchObject({ reason: "closed" })
 })
 
-test("attempts to reach a server that is down are 20 ms to 1 s apart, and begin at 20 ms again after a success", async () => {
+test("the pause between failed attempts doubles from 20 ms to 1 s, and a success resets it", async () => {
   const { connect, linked, start, stop, time } = await setUp()
   /** During a pause callers get the error of the latest attempt. */
   const expectPauses = async (pausesMs: ReadonlyArray<number>) => {

@@ -1,4 +1,4 @@
-// Goal: the client sends each request in the words that servers expect, and never mistakes a malformed reply for a result.
+// Goal: the client sends each request in the words that servers expect, and takes no malformed reply for a result.
 // Method: a server on the loopback that gives the reply the test sets.
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -55,13 +55,15 @@ const setUp = async (list: RespValue = error("ERR unknown command")) => {
     servers,
     received,
     listings: () => listings,
-    ask: (request: Request, value: RespValue, shard?: number) => replying(value, servers.ask("s1", request, timeoutMs, shard)),
+    ask: (request: Request, value: RespValue, shard?: number) =>
+      replying(value, servers.ask("s1", request, timeoutMs, shard)),
     read: (keys: ReadonlyArray<string>, value: RespValue, mode: LookMode = "linearizable") =>
       replying(value, servers.look!("s1", keys, mode, timeoutMs))
   }
 }
 
-const values = { nil, bulk: bulk("v"), ok: simple("OK"), queued: simple("QUEUED"), 0: integer(0), 1: integer(1), 2: integer(2) }
+const numbers = { 0: integer(0), 1: integer(1), 2: integer(2) }
+const values = { nil, bulk: bulk("v"), ok: simple("OK"), queued: simple("QUEUED"), ...numbers }
 const [text, nothing, truth] = [{ nil: null, bulk: "v" }, { ok: null }, { 0: false, 1: true }]
 
 test.each<[string, Operation, Record<string, unknown>]>([
@@ -73,7 +75,7 @@ test.each<[string, Operation, Record<string, unknown>]>([
   ["delete k old", { op: "cas", key: "k", from: "old", to: null }, truth],
   ["cas k new", { op: "cas", key: "k", from: null, to: "new" }, truth],
   ["cas k new old", { op: "cas", key: "k", from: "old", to: "new" }, truth]
-])("%s has a result only if the reply fits it; otherwise its outcome is unknown", async (words, operation, responses) => {
+])("%s has a result only if the reply fits it", async (words, operation, responses) => {
   const { ask, received } = await setUp()
   for (const [name, value] of Object.entries(values)) {
     expect(await ask(command(operation), value), name).toEqual(
@@ -120,7 +122,7 @@ test.each([
   expect([await ask(open, error(said)), await read(["k"], error(said))]).toEqual([answer, answer])
 })
 
-test.each([["SHARDED", false], ["TAGGED", true]])("after %s, keys are routed as the cluster routes them", async (word, tags) => {
+test.each([["SHARDED", false], ["TAGGED", true]])("after %s, keys are routed as the servers do", async (word, tags) => {
   const { ask, received, servers } = await setUp()
   const keys = ["{a}1", "{a}2", "{a}3", "ключ"]
   expect(servers.shardOf!("k")).toBeUndefined()
@@ -135,7 +137,7 @@ test("a server that the client does not know is not asked", async () => {
   expect(await Effect.runPromise(servers.ask("s9", open, timeoutMs))).toMatchObject({ type: "unsent" })
 })
 
-test("of the cluster's list of servers only well-formed entries are learnt, and it is not fetched with each request", async () => {
+test("only well-formed entries of the list of servers are learnt, and not each request fetches the list", async () => {
   const entries = ["s2 127.0.0.1:1", "s3", "s4 nowhere", "s5 127.0.0.1:2 more"].map(bulk)
   const lists = [array([integer(1), ...entries, integer(5)]), array([bulk("1"), ...entries]), array([]), nil]
   for (const [n, list] of lists.entries()) {

@@ -22,8 +22,9 @@ const typeFields = new Set(["typeAnnotation", "typeArguments", "typeParameters",
 
 const childrenOf = (node: ESTree.Node): ReadonlyArray<ESTree.Node> =>
   Object.entries(node)
+    .filter(([field]) => !typeFields.has(field))
     // The `b` of `a.b` and of `{ b: 1 }` is no variable.
-    .filter(([field]) => !typeFields.has(field) && !(["key", "property"].includes(field) && !Reflect.get(node, "computed")))
+    .filter(([field]) => !["key", "property"].includes(field) || Reflect.get(node, "computed") === true)
     .flatMap(([, value]): unknown => value)
     .filter((value): value is ESTree.Node => typeof value === "object" && value !== null && "type" in value)
 

@@ -95,8 +95,8 @@ describe("Twins of TLA+ operators", () => {
 
   it("in `check` are worlds around served twins, or are listed with the reason why not", () => {
     const worlds = sources("check/**/*.ts").filter(isTwin)
-    const servedTwins = declared.flatMap((file) => graph.functionsOf(file)).filter((twin) => served.has(twin))
-    const isDetached = (world: string): boolean => graph.reachableFrom(`${world}#*`).isDisjointFrom(new Set(servedTwins))
+    const servedTwins = served.intersection(new Set(declared.flatMap((file) => graph.functionsOf(file))))
+    const isDetached = (world: string): boolean => graph.reachableFrom(`${world}#*`).isDisjointFrom(servedTwins)
     expect(worlds.length).toBeGreaterThan(10)
     expect(worlds.filter(isDetached)).toEqual(detachedWorlds.toSorted())
   })

@@ -69,7 +69,8 @@ const instrumentAll = async (
   return byArea
 }
 
-const select = (area: Area, mutants: ReadonlyArray<Mutant>, { only, perArea, seed }: Options): ReadonlyArray<Mutant> => {
+const select = (area: Area, mutants: ReadonlyArray<Mutant>, options: Options): ReadonlyArray<Mutant> => {
+  const { only, perArea, seed } = options
   const isWanted = ({ file }: Mutant): boolean =>
     only.length === 0 || only.some((filter) => filter === area.name || matchesGlob(file, filter))
   const sampled = sample(mutants, seed, perArea).filter(isWanted)
@@ -93,7 +94,8 @@ export const runCampaign = async (project: Project, options: Options): Promise<R
         const tests = filesOf(sandbox.root, area.tests).filter((file) => !without.some((g) => matchesGlob(file, g)))
         const judged = await tester.judge(mutant.id, tests)
         const reason = judged.type === "survived" ? project.harmless.get(mutant.id) : undefined
-        results.push({ ...mutant, area: area.name, verdict: reason === undefined ? judged : { type: "harmless", reason } })
+        const verdict = reason === undefined ? judged : { type: "harmless", reason } as const
+        results.push({ ...mutant, area: area.name, verdict })
         onProgress(`${results.length}/${chosen.length} ${resultLine(results.at(-1)!)}`)
       }
     } catch (error) {

@@ -118,7 +118,7 @@ describe("The sample", () => {
     expect(ids(sample(mutants, 2, 5))).not.toEqual(ids(sample(mutants, 1, 5)))
   })
 
-  it("is drawn from areas whose globs all match files, and the list of harmless mutants has a reason in each line", () => {
+  it("is drawn from areas whose globs all match files, and a harmless mutant needs a reason", () => {
     const { areas, root } = lockstepProject()
     const globs = areas.flatMap(({ sources, tests }) => [...sources, ...tests])
     expect(globs.filter((glob) => filesOf(root, [glob]).length === 0)).toEqual([])

@@ -1,5 +1,5 @@
-// Goal: a backup counts only if requests were held from `hold` to `release`, under one leader in each group, and a backup
-// that is abandoned holds nothing for long. Method: two groups that are an index and a term, on virtual time.
+// Goal: a backup counts only if requests were held from `hold` to `release`, under one leader in each group, and an
+// abandoned backup holds nothing for long. Method: two groups that are an index and a term, on virtual time.
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
@@ -16,7 +16,9 @@ interface Group {
 
 const late = "requests have waited too long"
 
-const withGroups = (story: (moments: Moments, groups: [Group, Group]) => Generator<Effect.Effect<unknown>, void, never>) => {
+type Story = (moments: Moments, groups: [Group, Group]) => Generator<Effect.Effect<unknown>, void, never>
+
+const withGroups = (story: Story): void => {
   const group = (): Group => ({ term: 2, leads: true, during: Effect.void })
   const groups: [Group, Group] = [group(), group()]
   const sourceOf = (name: string): Source => {
@@ -60,7 +62,8 @@ test("the timer of an earlier backup does not end a later one", () =>
 
 test("a backup can neither take, release nor fetch what belongs to another one", () =>
   withGroups(function*(moments) {
-    const stranger = Effect.all([moments.take("b", ["1"]), moments.release("b"), Effect.sync(() => moments.hand("b", "1"))])
+    const fetch = Effect.sync(() => moments.hand("b", "1"))
+    const stranger = Effect.all([moments.take("b", ["1"]), moments.release("b"), fetch])
     expect(yield* stranger).toEqual([late, late, undefined])
     yield* moments.hold("a")
     yield* moments.take("a", ["1", "2"])
@@ -77,7 +80,7 @@ test("a state is not taken if the term changes while it is read", () =>
     expect(moments.hand("a", "2")).toBeUndefined()
   }))
 
-test.each([0, 1])("the release fails, and lets requests go, if this server no longer leads the group at place %i", (n) =>
+test.each([0, 1])("the release fails, and lets requests go, if this server no longer leads a group (%i)", (n) =>
   withGroups(function*(moments, groups) {
     yield* moments.hold("a")
     yield* moments.take("a", ["1", "2"])

@@ -1,4 +1,4 @@
-// Goal: a read is answered from a state that is new enough, or refused; it never waits for ever, and costs few messages.
+// Goal: a read is answered from a state that is new enough, or refused; it never hangs, and costs few messages.
 // Method: the read path of one server, whose Raft state, clock, disk and incoming messages the test sets.
 import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
@@ -255,7 +255,9 @@ describe("A follower", () => {
     s.read("a", "follower")
     s.turn({ currentTerm: 3 })
     expect(s.take()).toEqual([question("s1", 1), question("s1", 2, 3)])
-    for (const words of [{ answers: "life 1", index: 1 }, { answers: "life 2" }, { vouched: [3, 2] }]) s.hear("s1", words)
+    s.hear("s1", { answers: "life 1", index: 1 })
+    s.hear("s1", { answers: "life 2" })
+    s.hear("s1", { vouched: [3, 2] })
     expect(s.turn()).toEqual({})
     s.hear("s1", { answers: "life 2", index: 1 })
     s.hear("s1", { answers: "life 2", index: 1 })

@@ -14,8 +14,12 @@ import { runVirtually } from "../../virtualTime.ts"
 const config = (num: number): Config => ({ ...InitConfig(2), num })
 const upTo = (last: number): ReadonlyArray<Config> => Array.from({ length: last }, (_, n) => config(n + 1))
 
-const keepUpFor = (ms: number, catalogue: Catalogue, now: Parameters<typeof keepUp>[1], send: Mail["Service"]["send"]) =>
-  runVirtually(Effect.timeoutOption(Effect.provideService(keepUp(catalogue, now), Mail, { send } as Mail["Service"]), ms))
+type Send = Mail["Service"]["send"]
+
+const keepUpFor = (ms: number, catalogue: Catalogue, now: Parameters<typeof keepUp>[1], send: Send): void => {
+  const keepingUp = Effect.provideService(keepUp(catalogue, now), Mail, { send } as Mail["Service"])
+  runVirtually(Effect.timeoutOption(keepingUp, ms))
+}
 
 test("configurations that are repeated, late or early are not learnt under a wrong number", () => {
   const catalogue = new Catalogue(2)
