@@ -3,6 +3,12 @@ import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { keepTimer, now } from "./Timer.ts"
 
+/** Keys that a cluster reads or writes in a millisecond, at the least: on a busy machine, by way of another server. */
+const slowestKeys = 20
+
+/** Milliseconds that a request may take longer for the number of its keys. */
+export const keysTime = (keys: number): number => Math.floor(keys / slowestKeys)
+
 export interface Patience<Waiting> {
   /** It is given up so many milliseconds from now, unless it is forgotten before. */
   readonly wait: (waiting: Waiting, milliseconds: number) => void

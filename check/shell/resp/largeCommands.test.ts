@@ -48,3 +48,16 @@ test.each<[string, number, (keys: ReadonlyArray<string>) => Commands]>([
 test("an MSET of 400,000 keys is accepted", () => run([["MSET", ...keysUpTo(400_000).flatMap((key) => [key, ""])]]))
 
 test("a BITOP of more keys than fit on the stack is accepted", () => run([["BITOP", "OR", ...keysUpTo(150_000)]]))
+
+test.each(["MSETNX", "MGET", "WATCH"])("the timeout of %s grows with its keys", async (name) => {
+  const timeouts: Array<number | undefined> = []
+  const look: typeof gateway.look = (keys, timeout) => {
+    timeouts.push(timeout)
+    return gateway.look(keys)
+  }
+  const terminal = new Terminal({ ...testServer({ ...gateway, look }), limits: { key: 64, value: 2 ** 23 } })
+  for (const count of [2, 2000]) {
+    await terminal.hear(encodeCommand([name, ...keysUpTo(count).flatMap((key) => name === "MSETNX" ? [key, ""] : key)]))
+  }
+  expect(timeouts).toEqual([1000, 1100])
+})

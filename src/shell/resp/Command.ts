@@ -11,6 +11,7 @@ import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
 import type { Turns } from "./Turns.ts"
 import type { View } from "./View.ts"
+import { keysTime } from "../../wire/Patience.ts"
 import { type Bytes, error, type Protocol, type RespValue } from "../../wire/Resp.ts"
 
 /** Somebody who is connected. Commands change what is theirs to change. */
@@ -125,7 +126,7 @@ const told = (answer: Effect.Effect<RespValue, Refusal>): Effect.Effect<RespValu
 /** What `said` makes of the values that the keys have at one moment. Most of the time this server can tell by itself. */
 export const seen = (keys: ReadonlyArray<Bytes>, { read }: { readonly read: LookMode }, server: Surroundings, said: (values: Values) => RespValue): Later => {
   const { commandTimeout, front, gateway, now } = server
-  const until = now() + commandTimeout
+  const until = now() + commandTimeout + keysTime(keys.length)
   return {
     type: "later",
     alone: true,

@@ -10,6 +10,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Random from "effect/Random"
 import type { Gateway, Refusal } from "../../client/Gateway.ts"
+import { keysTime } from "../../wire/Patience.ts"
 import type { Bytes, RespValue } from "../../wire/Resp.ts"
 import { View } from "./View.ts"
 import type { Seen } from "./View.ts"
@@ -60,7 +61,8 @@ export class Turns {
   take(job: Job): Effect.Effect<RespValue, Refusal> {
     return Effect.suspend(() => {
       const { commandTimeout, now } = this.#options
-      const waiting: Waiting = { ...job, deadline: now() + commandTimeout, answer: Deferred.makeUnsafe() }
+      const deadline = now() + commandTimeout + keysTime(job.keys.length)
+      const waiting: Waiting = { ...job, deadline, answer: Deferred.makeUnsafe() }
       // The common case: nobody else is there, or would suffer if this client went away.
       const isAlone = this.#waiting.length === 0 && job.keys.every((key) => !this.#keys.has(key))
       this.#waiting.push(waiting)
