@@ -11,6 +11,8 @@ const day = 24 * 60 * 60 * 1000
 const clockAt = (moment: { ms: number; wallMs: number }) =>
   ({ monotonicTimeNanosUnsafe: () => BigInt(moment.ms * 1e6), currentTimeMillisUnsafe: () => moment.wallMs }) as unknown as Clock.Clock
 
+const command = { type: "command", term: 1 } as const
+
 const stateAt = (time: number) => ({ ...mapMachine.init, time })
 
 test("a wall clock that is a day ahead for one request, or all the time, changes nothing", () => {
@@ -30,10 +32,10 @@ test("time goes on while entries are applied later than they were written, and w
   const clock = new MachineClock(clockAt(moment), mapMachine, stateAt(1_000))
   moment.ms = 50
   // Written at 1,010, and applied 40 ms later.
-  clock.applied(stateAt(1_010), true)
+  clock.applied(stateAt(1_010), command, 1)
   expect(Reading(stateAt(1_010), clock.elapsed(stateAt(1_010)))).toBe(1_050)
   // Of a leader whose log time is ahead.
-  clock.applied(stateAt(5_000), false)
+  clock.applied(stateAt(5_000), command, 0)
   moment.ms = 60
   expect(Reading(stateAt(5_000), clock.elapsed(stateAt(5_000)))).toBe(5_010)
 })
@@ -42,7 +44,7 @@ test("another leader's command and a snapshot set back a reading that is ahead o
   const moment = { ms: 0, wallMs: 0 }
   const state = stateAt(1_000)
   const clock = new MachineClock(clockAt(moment), mapMachine, state)
-  for (const reset of [() => clock.applied(state, false), () => clock.installed(state)]) {
+  for (const reset of [() => clock.applied(state, command, 0), () => clock.installed(state)]) {
     moment.ms += 12_000
     expect(clock.elapsed(state)).toBe(12_000)
     reset()

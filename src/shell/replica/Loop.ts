@@ -227,7 +227,7 @@ export class Loop<State, Request, Reply> {
       const { reply, state } = machine.apply(swept, index, entry)
       steps.state = state
       const { currentTerm, role } = steps.server
-      if (entry.type === "command") clock.applied(state, role === "leader" && entry.term === currentTerm)
+      clock.applied(state, entry, role === "leader" ? currentTerm : 0)
       steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
     }
     if (snapshots.isDue(steps.server, steps.state)) snapshots.begin(steps.server, steps.state)

@@ -1,8 +1,9 @@
 /** A server's reading of log time: the anchor of `src/kv/LogTime.ts` on the server's monotonic clock. */
 import type * as Clock from "effect/Clock"
 import { Anchored, ReadingAt, Reset } from "../../kv/LogTime.ts"
-import type { Anchor } from "../../kv/LogTime.ts"
+import type { Anchor, EntryKind } from "../../kv/LogTime.ts"
 import type { Machine } from "../../raft/Machine.ts"
+import type { Term } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
 
 export class MachineClock<State> {
@@ -27,9 +28,9 @@ export class MachineClock<State> {
     this.#anchor = Reset(this.timeOf(state), now(this.#clock))
   }
 
-  /** A command has made this state. `own`: this server stamped it as the leader of the current term. */
-  applied(state: State, own: boolean): void {
-    this.#anchor = Anchored(this.#anchor, own, this.timeOf(state), now(this.#clock))
+  /** The entry has made this state. `led`: the term that this server leads, or 0. */
+  applied(state: State, entry: EntryKind, led: Term): void {
+    this.#anchor = Anchored(this.#anchor, entry, led, this.timeOf(state), now(this.#clock))
   }
 
   /** Whole milliseconds since the state's time; for a machine without one, since 1970. */
