@@ -1,6 +1,7 @@
 /** The map with its sessions, as a log replicates it. */
 import type { Machine } from "../raft/Machine.ts"
 import { encode, fromPieces, piecesOf, requestIn } from "./Encoding.ts"
+import { BeginEpoch, epochIn } from "./Epochs.ts"
 import { pulse, slicesOf } from "./Expiry.ts"
 import { keysOf, valueOf } from "./Map.ts"
 import type { Data, Operation } from "./Map.ts"
@@ -72,6 +73,8 @@ export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions"
     }
   },
   apply: (state, index, entry) => {
+    const epoch = epochIn(entry)
+    if (epoch !== undefined) return { state: { ...state, ...BeginEpoch(state, index, epoch) }, reply: undefined }
     const stamped = requestIn(entry)
     if (stamped === undefined) return { state, reply: undefined }
     const { request } = stamped

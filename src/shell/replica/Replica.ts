@@ -25,6 +25,7 @@ import { Restart } from "../../raft/Raft.ts"
 import { InitServer, lastIndex, NoConfiguration } from "../../raft/Server.ts"
 import type { Index, Server, ServerId } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
+import { awaitsEpoch } from "../backup/firstStart.ts"
 import type { Configuration } from "../Configuration.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
@@ -265,7 +266,8 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       })
     const applied = (): Applied<State> => {
       const { currentTerm, lastApplied } = steps.server
-      return { state: steps.state, index: lastApplied, term: currentTerm, leader: steps.leader }
+      const leader = awaitsEpoch(steps.server) ? null : steps.leader
+      return { state: steps.state, index: lastApplied, term: currentTerm, leader }
     }
 
     const whileLeading = (change: Effect.Effect<Changed>): Effect.Effect<Changed> =>
