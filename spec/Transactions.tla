@@ -1,211 +1,236 @@
 ---------------------------- MODULE Transactions ----------------------------
-(* Operations on keys of several shards, made of operations on one shard    *)
-(* each: refines KV, so clients can't tell that there are shards. A swap    *)
-(* locks its keys, shard by shard, and takes effect in the first of them;   *)
-(* then each of the others gets its value. Whoever meets a lock can find    *)
-(* out there what has become of the swap, and finish it, or undo it.        *)
-(*   Locks and records are values in the map of their shard. So each step   *)
-(* is one operation of Map on it, and what makes a command take effect once *)
-(* and moves shards needn't know of them. Twin of                           *)
-(* check/shards/Transactions.ts.                                            *)
-EXTENDS Map
+(* The world around Intents and Coordinator: clients that each make one     *)
+(* call, a server that recovers transactions, a reader of all keys, expiry, *)
+(* and a restore. It has no rule of the protocol. The same world around the *)
+(* served functions is in check/shards/Transactions.ts.                     *)
+(*                                                                          *)
+(* A shard is what its log amounts to. A request that was sent stays in     *)
+(* `net`, and may take effect at any time and any number of times. A client *)
+(* that crashes takes no further step, and a retry is another client's call.*)
+EXTENDS Intents, Coordinator
 
-CONSTANTS Client,     \* ids
-          Operation,  \* [Client -> what it may ask for]
-          ShardOf,    \* [Key -> shard]
-          Id,         \* of transactions: <<the first one's, the second's, ...>>
-          Budgets     \* what may happen: [calls, undos, failures]
+CONSTANTS Clients,   \* a sequence; the nth has session n with every shard, and uses sequence number 1
+          Operation, \* [Client -> the swaps that it may call]
+          ShardOf,   \* [Key -> 1..Shards]
+          Initial,   \* [Key -> [value, expires]]: an expiring key is gone once its shard's log time is 1
+          Budgets
 
-VARIABLES data,    \* the map, of all shards
-          locks,   \* [Key -> Nil, or whose it is: [id, home |-> the key where that is decided, to |-> <<the value that it gives>>,
-         \* or <<>>: the key stays as it is]]
-          records, \* [id -> Nil, or the keys of a transaction that is committed]
-          clients, \* [Client -> client record]
-          begun,   \* how many transactions there have been
-          left     \* what may still happen
-vars == <<data, locks, records, clients, begun, left>>
+VARIABLES world, left
+vars == <<world, left>>
 
-NotYet == <<>>
+Range(f) == {f[x] : x \in DOMAIN f}
+Client == Range(Clients)
+Shards == Max(Range(ShardOf))
+sessionOf(c) == CHOOSE n \in DOMAIN Clients : Clients[n] = c
+keysIn(s) == {key \in Key : ShardOf[key] = s}
+shardsOf(swap) == SelectSeq([s \in 1..Shards |-> s], LAMBDA s : keysIn(s) \cap keysOf(swap) # {})
+partIn(swap, s) ==
+  LET some(pairs) == SelectSeq(pairs, LAMBDA pair : ShardOf[pair[1]] = s)
+  IN [op |-> "swap", from |-> some(swap.from), to |-> some(swap.to), lives |-> some(livesOf(swap)), until |-> some(untilOf(swap))]
 
-InitCaller ==
-  [call   |-> Nil,      \* the operation that it waits for; Nil: none
-   id     |-> Nil,      \* of the transaction by which it tries; Nil: none
-   held   |-> {},       \* the shards in which it has locked its keys
-   answer |-> NotYet,   \* or of length 1: the operation has taken effect
-   heard  |-> Nil]      \* what its caller was told last, as in KV
-
-(* What a transaction does to a shard. *)
-
-shardsOf(operation) == {ShardOf[key] : key \in keysOf(operation)}
-keysIn(operation, s) == {key \in keysOf(operation) : ShardOf[key] = s}
-
-\* Of its lowest shard, the first key that a swap names. (So clients that lock their shards in order never wait for each other in
-\* a circle.)
-homeOf(operation) ==
-  LET isLowest(said) == ShardOf[said[1]] = Min(shardsOf(operation))
-  IN SelectSeq(operation.from \o operation.to, isLowest)[1][1]
-
-\* Nobody has locked any of these keys.
-AreFree(keys) == \A key \in keys : locks[key] = Nil
-
-\* The keys in this shard have the values that the swap expects.
-AsExpected(operation, s) == \A n \in DOMAIN operation.from :
-  LET key == operation.from[n][1] IN ShardOf[key] = s => data[key] = operation.from[n][2]
-
-\* What a lock makes of a value.
-valueBy(lock, value) == IF lock.to = <<>> THEN value ELSE lock.to[1]
-
-\* These keys get the values that their locks say, and are free.
-Unlock(keys) ==
-  /\ data' = [key \in Key |-> IF key \in keys THEN valueBy(locks[key], data[key]) ELSE data[key]]
-  /\ locks' = [key \in Key |-> IF key \in keys THEN Nil ELSE locks[key]]
-
-(* Clients. *)
-
-Become(c, client) == clients' = [clients EXCEPT ![c] = client]
-
-\* Client c calls.
-CallAction(c) ==
-  /\ left.calls > 0 /\ clients[c].call = Nil
-  /\ \E operation \in Operation[c] : Become(c, [clients[c] EXCEPT !.call = operation])
-  /\ left' = [left EXCEPT !.calls = @ - 1]
-  /\ UNCHANGED <<data, locks, records, begun>>
-
-Waits(c) == clients[c].call # Nil /\ clients[c].answer = NotYet
-IsOfOneShard(operation) == \A s, t \in shardsOf(operation) : s = t
-
-\* All keys are of one shard, and nobody's: it is done there (Txn.Locked).
-DoAction(c) ==
-  /\ Waits(c) /\ IsOfOneShard(clients[c].call) /\ AreFree(keysOf(clients[c].call))
-  /\ LET done == execute(data, clients[c].call)
-     IN data' = done.data /\ Become(c, [clients[c] EXCEPT !.answer = <<done.response>>])
-  /\ UNCHANGED <<locks, records, begun, left>>
-
-\* It locks its keys in one more shard, if they have the values that it expects: at home first, for whoever finds no lock there
-\* takes the others for what is left of a transaction that was undone (Txn.HomeFirst).
-LockAction(c) ==
-  /\ Waits(c) /\ ~ IsOfOneShard(clients[c].call)
-  /\ LET client == clients[c]
-         operation == client.call
-         home == homeOf(operation)
-         to(key) == IF \E n \in DOMAIN operation.to : operation.to[n][1] = key THEN <<written(data, operation.to)[key]>> ELSE <<>>
-         begins == client.id = Nil
-         id == IF begins THEN Id[begun + 1] ELSE client.id
-     IN /\ begins => begun < Len(Id)
-        /\ begun' = IF begins THEN begun + 1 ELSE begun
-        /\ \E s \in IF begins THEN {ShardOf[home]} ELSE shardsOf(operation) \ client.held :
-             LET keys == keysIn(operation, s)
-             IN /\ AreFree(keys) /\ AsExpected(operation, s)
-                /\ locks' = [key \in Key |-> IF key \in keys THEN [id |-> id, home |-> home, to |-> to(key)] ELSE locks[key]]
-                /\ Become(c, [client EXCEPT !.id = id, !.held = @ \cup {s}])
-  /\ UNCHANGED <<data, records, left>>
-
-\* It finds another value than it expects, and nobody's lock (Txn.Refused): so it has no effect. Its locks are left to be undone.
-RefuseAction(c) ==
-  /\ Waits(c) /\ ~ IsOfOneShard(clients[c].call)
-  /\ {s \in shardsOf(clients[c].call) \ clients[c].held :
-        AreFree(keysIn(clients[c].call, s)) /\ ~ AsExpected(clients[c].call, s)} # {}
-  /\ Become(c, [clients[c] EXCEPT !.answer = <<FALSE>>])
-  /\ UNCHANGED <<data, locks, records, begun, left>>
-
-\* It has locked all: it takes effect, by what is done at its home. Unless somebody has undone it there (Txn.StillMine): then it
-\* tries again, as another one.
-CommitAction(c) ==
-  /\ Waits(c) /\ clients[c].held = shardsOf(clients[c].call)
-  /\ LET client == clients[c]
-         home == homeOf(client.call)
-     IN IF locks[home] # Nil /\ (locks[home] # Nil => locks[home].id = client.id)
-          THEN /\ Unlock(keysIn(client.call, ShardOf[home]))
-               /\ records' = [records EXCEPT ![client.id] = keysOf(client.call)]
-               /\ Become(c, [client EXCEPT !.answer = <<TRUE>>])
-          ELSE /\ Become(c, [client EXCEPT !.id = Nil, !.held = {}])
-               /\ UNCHANGED <<data, locks, records>>
-  /\ UNCHANGED <<begun, left>>
-
-\* Its caller is told.
-ReturnAction(c) ==
-  /\ clients[c].answer # NotYet
-  /\ Become(c, [InitCaller EXCEPT !.heard = [status |-> "OK", response |-> clients[c].answer[1]]])
-  /\ UNCHANGED <<data, locks, records, begun, left>>
-
-\* It gives up, or is gone, whatever it was doing.
-FailAction(c) ==
-  /\ left.failures > 0 /\ clients[c].call # Nil
-  /\ Become(c, [InitCaller EXCEPT !.heard = [status |-> "SESSION_EXPIRED"]])
-  /\ left' = [left EXCEPT !.failures = @ - 1]
-  /\ UNCHANGED <<data, locks, records, begun>>
-
-(* Whoever meets a lock. What is found out at its home stays so, and needs no step of its own. *)
-
-isOf(lock, id) == lock # Nil /\ (lock # Nil => lock.id = id)
-
-\* The transaction of this lock may still be committed.
-IsOpen(lock) == isOf(locks[lock.home], lock.id)
-
-\* Somebody has waited long enough for the transaction that is at home at this key, and undoes it.
-UndoAction(key) ==
-  /\ left.undos > 0
-  /\ locks[key] # Nil /\ locks[key].home = key
-  /\ locks' = [locks EXCEPT ![key] = Nil]
-  /\ left' = [left EXCEPT !.undos = @ - 1]
-  /\ UNCHANGED <<data, records, clients, begun>>
-
-\* Somebody finishes here what is decided there.
-FinishAction(key) ==
-  /\ locks[key] # Nil /\ ~ IsOpen(locks[key])
-  /\ IF records[locks[key].id] # Nil THEN Unlock({key}) ELSE locks' = [locks EXCEPT ![key] = Nil] /\ UNCHANGED data
-  /\ UNCHANGED <<records, clients, begun, left>>
-
-\* Somebody has finished all of it (Txn.ForgetLast): its record can go.
-ForgetAction(id) ==
-  /\ records[id] # Nil /\ \A key \in records[id] : ~ isOf(locks[key], id)
-  /\ records' = [records EXCEPT ![id] = Nil]
-  /\ UNCHANGED <<data, locks, clients, begun, left>>
-
-Ids == {Id[n] : n \in DOMAIN Id}
+InitStore(s) ==
+  [kv |-> [time |-> 0,
+           data |-> [key \in Key |-> IF key \in keysIn(s) THEN Initial[key].value ELSE Nil],
+           ends |-> [key \in {key \in keysIn(s) : Initial[key].expires} |-> 0],
+           sessions |-> [n \in DOMAIN Clients |-> [timeout |-> 9, used |-> 0, first |-> 1, replies |-> NoTable]]],
+   ledger |-> EmptyLedger]
 
 Init ==
-  /\ data = InitData
-  /\ locks = [key \in Key |-> Nil]
-  /\ records = [id \in Ids |-> Nil]
-  /\ clients = [c \in Client |-> InitCaller]
-  /\ begun = 0
+  /\ world = [stores   |-> [s \in 1..Shards |-> InitStore(s)],
+              calls    |-> [c \in Client |-> Nil],
+              machines |-> [p \in Client \cup {"recovery"} |-> Nil],
+              net      |-> {},                          \* [type, id, shard]
+              results  |-> [c \in Client |-> "none"],   \* ghost: "yes", the call took effect; "no", a comparison failed
+              backup   |-> Nil,
+              restored |-> FALSE,
+              reader   |-> Nil]                         \* [got, checked, moments]; `moments` is a ghost
   /\ left = Budgets
 
+(* The map that clients are promised: a cell is a value, and whether it is about to expire. *)
+
+Absent == [value |-> Nil, expires |-> FALSE]
+
+\* The cell after a swap. Every TTL that a swap gives is longer than the model lasts.
+writtenCell(cell, swap, key) ==
+  LET said(pairs) == {pair[2] : pair \in {pair \in Range(pairs) : pair[1] = key}}
+      value == IF said(swap.to) = {} THEN cell.value ELSE CHOOSE value \in said(swap.to) : TRUE
+      keeps == said(livesOf(swap)) = {Nil} \/ (said(livesOf(swap)) = {} /\ said(swap.to) = {})
+  IN IF value = Nil THEN Absent ELSE [value |-> value, expires |-> keeps /\ cell.expires]
+
+\* The intent of a transaction that has a record stands for what it writes.
+Cells(w) ==
+  [key \in Key |->
+     LET store == w.stores[ShardOf[key]]
+         kv == Advance(store.kv, 0)
+         stored == [value |-> kv.data[key],
+                    expires |-> \/ key \in DOMAIN kv.ends /\ kv.ends[key] = 0
+                                \/ \E intent \in store.ledger.intents : <<key, 0>> \in intent.held]
+         committed == {id \in blockerOf(store.ledger, {key}) : \E record \in w.stores[id.home].ledger.records : record.id = id}
+     IN IF committed = {} THEN stored
+        ELSE writtenCell(stored, w.calls[Clients[(CHOOSE id \in committed : TRUE).session]], key)]
+
+ValuesOf(w) == [key \in Key |-> Cells(w)[key].value]
+
+(* What can happen to a world: each operator yields the worlds that may follow. *)
+
+requestOf(w, sent) ==
+  LET id == sent.id
+      swap == w.calls[Clients[id.session]]
+  IN [type |-> sent.type, id |-> id, slot |-> slotOf(id), swap |-> partIn(swap, sent.shard),
+      participants |-> SelectSeq(shardsOf(swap), LAMBDA s : s # id.home)]
+
+wantedBy(m) == IF m = Nil THEN {} ELSE {[type |-> m.phase, id |-> m.id, shard |-> s] : s \in Range(Wanted(m))}
+
+\* The world after the request's entry, and the reply.
+Deliver(w, sent) ==
+  LET before == w.stores[sent.shard]
+      c == Clients[sent.id.session]
+      voted == Transact(before, 0, requestOf(w, sent))
+      isFirst == sent.type \in {"prepare", "decide"} /\ voteIn(before, slotOf(sent.id)) = "open"
+      result == IF isFirst /\ voted.reply = "yes" /\ sent.type = "decide" THEN "yes"
+                ELSE IF isFirst /\ voted.reply = "no" THEN "no" ELSE w.results[c]
+  IN [world |-> [w EXCEPT !.stores[sent.shard] = voted.store, !.results[c] = result, !.net = @ \cup {sent}],
+      reply |-> voted.reply]
+
+Reported(w, p, type, shard) ==
+  LET m == Step(w.machines[p], [type |-> type, shard |-> shard])
+  IN [w EXCEPT !.machines[p] = IF p = "recovery" /\ m.phase = "done" THEN Nil ELSE m]
+
+\* A swap of one shard is an ordinary command of a session.
+Command(w, c, swap, s) ==
+  LET store == w.stores[s]
+      passed == Advance(store.kv, 0)
+      done == Execute(passed, [session |-> sessionOf(c), seq |-> 1, first |-> 1, operation |-> swap])
+      hasWritten == done.kv.data # passed.data \/ done.kv.ends # passed.ends
+      after == [kv |-> done.kv, ledger |-> IF hasWritten THEN withWrites(store.ledger, keysOf(swap)) ELSE store.ledger]
+  IN IF blockerOf(store.ledger, keysOf(swap)) # {} \/ done.reply.status # "OK" THEN {}
+     ELSE {[w EXCEPT !.stores[s] = after, !.calls[c] = swap, !.results[c] = IF done.reply.response THEN "yes" ELSE "no"]}
+
+Call(w, c) ==
+  LET call(swap) ==
+        LET shards == shardsOf(swap)
+            id == [home |-> shards[Len(shards)], session |-> sessionOf(c), seq |-> 1, restores |-> 0]
+        IN IF Len(shards) = 1 THEN Command(w, c, swap, id.home)
+           ELSE {[w EXCEPT !.calls[c] = swap, !.machines[c] = Begin(id, SubSeq(shards, 1, Len(shards) - 1))]}
+  IN IF w.calls[c] # Nil THEN {} ELSE UNION {call(swap) : swap \in Operation[c]}
+
+\* A machine's request takes effect, and its reply arrives.
+Hear(w, p) ==
+  {Reported(Deliver(w, sent).world, p, Deliver(w, sent).reply, sent.shard) :
+     sent \in {sent \in wantedBy(w.machines[p]) : Deliver(w, sent).reply # "locked"}}
+
+\* A request times out, or the caller goes away; or a request that no shard has taken is refused.
+Fail(w, p) ==
+  LET wanted == wantedBy(w.machines[p])
+  IN UNION {{Reported([w EXCEPT !.net = @ \cup wanted], p, type, sent.shard) : type \in {"timeout", "interrupt"}}
+            \cup IF sent \in w.net THEN {} ELSE {Reported(w, p, "refused", sent.shard)} : sent \in wanted}
+
+\* A request takes effect, and no reply arrives. A copy that changes nothing is no step.
+Late(w, s) ==
+  LET all == {sent \in w.net \cup UNION {wantedBy(m) : m \in Range(w.machines)} : sent.shard = s}
+  IN {next \in {Deliver(w, sent).world : sent \in all} : next.stores # w.stores}
+
+\* A server begins to recover a transaction: at any moment, so no timeout matters.
+Recover(w, s) ==
+  LET ledger == w.stores[s].ledger
+      machines == {RecoverIntent(intent.id, s) : intent \in ledger.intents}
+                  \cup {RecoverRecord(record.id, record.participants) : record \in ledger.records}
+  IN IF w.machines["recovery"] # Nil THEN {} ELSE {[w EXCEPT !.machines["recovery"] = m] : m \in machines}
+
+Pass(w, s) == {[w EXCEPT !.stores[s].kv = Advance(@, 1)]}
+
+EndSession(w, s) ==
+  {[w EXCEPT !.stores[s].kv.sessions = only(@, DOMAIN @ \ {n})] : n \in DOMAIN w.stores[s].kv.sessions}
+
+Backup(w, x) == IF w.backup # Nil \/ w.restored THEN {} ELSE {[w EXCEPT !.backup = [stores |-> w.stores, results |-> w.results]]}
+
+\* Clients and their requests outlive the restore.
+Restore(w, x) ==
+  LET restored(store) == LET content == Restored([opened |-> Len(Clients)] @@ store) IN [kv |-> content.kv, ledger |-> content.ledger]
+  IN IF w.backup = Nil THEN {}
+     ELSE {[w EXCEPT !.stores = [s \in 1..Shards |-> restored(w.backup.stores[s])], !.results = w.backup.results,
+                     !.backup = Nil, !.restored = TRUE]}
+
+StartRead(w, x) ==
+  IF w.reader # Nil THEN {} ELSE {[w EXCEPT !.reader = [got |-> [s \in 1..Shards |-> Nil], checked |-> {}, moments |-> {}]]}
+
+\* The reader reads each shard, and then checks each shard's version. It waits for intents and for overdue keys.
+Read(w, s) ==
+  LET store == w.stores[s]
+      got == w.reader.got
+      version == versionOf(store, keysIn(s))
+  IN IF w.reader = Nil \/ blockerOf(store.ledger, keysIn(s)) # {} \/ Advance(store.kv, 0) # store.kv THEN {}
+     ELSE IF got[s] = Nil THEN {[w EXCEPT !.reader.got[s] = [version |-> version, values |-> only(store.kv.data, keysIn(s))]]}
+     ELSE IF Nil \notin Range(got) /\ got[s].version = version THEN {[w EXCEPT !.reader.checked = @ \cup {s}]}
+     ELSE {}
+
+\* A step to one of these worlds. The ghost notes each state of the map that the reader's call overlaps.
+Become(worlds) ==
+  \E next \in {IF w.reader = Nil THEN w ELSE IF world.reader # Nil /\ world.reader.checked = 1..Shards THEN w
+               ELSE [w EXCEPT !.reader.moments = @ \cup {ValuesOf(w)}] : w \in worlds \ {world}} : world' = next
+Free(worlds) == Become(worlds) /\ left' = left
+Spend(budget, worlds) == left[budget] > 0 /\ Become(worlds) /\ left' = [left EXCEPT ![budget] = @ - 1]
+
+CallAction(c) == Spend("calls", Call(world, c))
+HearAction(p) == Free(Hear(world, p))
+FailAction(p) == Spend("failures", Fail(world, p))
+LateAction(s) == Free(Late(world, s))
+RecoverAction(s) == Spend("undos", Recover(world, s))
+PassAction(s) == Spend("passes", Pass(world, s))
+EndSessionAction(s) == Spend("endings", EndSession(world, s))
+BackupAction(x) == Spend("restores", Backup(world, x))
+RestoreAction(x) == Free(Restore(world, x))
+StartReadAction(x) == Spend("reads", StartRead(world, x))
+ReadAction(s) == Free(Read(world, s))
+
 Next ==
-  \/ \E c \in Client :
-       \/ CallAction(c)
-       \/ DoAction(c)
-       \/ LockAction(c)
-       \/ RefuseAction(c)
-       \/ CommitAction(c)
-       \/ ReturnAction(c)
-       \/ FailAction(c)
-  \/ \E key \in Key :
-       \/ UndoAction(key)
-       \/ FinishAction(key)
-  \/ \E id \in Ids :
-       \/ ForgetAction(id)
+  \/ \E c \in Client : CallAction(c)
+  \/ \E p \in DOMAIN world.machines : HearAction(p) \/ FailAction(p)
+  \/ \E s \in 1..Shards : LateAction(s) \/ RecoverAction(s) \/ PassAction(s) \/ EndSessionAction(s) \/ ReadAction(s)
+  \/ BackupAction("cluster") \/ RestoreAction("cluster") \/ StartReadAction("cluster")
 
 Spec == Init /\ [][Next]_vars
 
 (* What must hold. *)
 
-\* Where a transaction is committed, its locks stand for the values that they give.
-Promise == INSTANCE KV WITH
-  data  <- [key \in Key |->
-             IF locks[key] # Nil /\ (locks[key] # Nil => records[locks[key].id] # Nil) THEN valueBy(locks[key], data[key]) ELSE data[key]],
-  mortal <- {},
-  calls <- [c \in Client |-> IF clients[c].call = Nil THEN NoTable
-                             ELSE [n \in {1} |-> [operation |-> clients[c].call, answer |-> clients[c].answer]]],
-  heard <- [c \in Client |-> clients[c].heard]
+fits(cells, swap) ==
+  /\ \A pair \in Range(swap.from) : cells[pair[1]].value = pair[2]
+  /\ \A pair \in Range(livesOf(swap)) : writtenCell(cells[pair[1]], swap, pair[1]).value # Nil
 
-RefinesKV == [][Promise!Next]_(Promise!vars)
+isAtomicStep(before, after) ==
+  LET old == Cells(before)
+      new == Cells(after)
+      changed == {c \in Client : before.results[c] # after.results[c]}
+  IN IF before.restored # after.restored THEN new = Cells([after EXCEPT !.stores = before.backup.stores])
+     ELSE IF changed = {} THEN \A key \in Key : new[key] = old[key] \/ (old[key].expires /\ new[key] = Absent)
+     ELSE \A c \in changed :
+            /\ before.results[c] = "none"
+            /\ fits(old, after.calls[c]) = (after.results[c] = "yes")
+            /\ new = IF after.results[c] = "yes" THEN [key \in Key |-> writtenCell(old[key], after.calls[c], key)] ELSE old
 
-\* No lock and no record stays for ever: while there is one, somebody can go on, undo it, or finish it.
-EndsUnlocked ==
-  \/ (\A key \in Key : locks[key] = Nil) /\ (\A id \in Ids : records[id] = Nil)
-  \/ \E c \in Client : clients[c].call # Nil
-  \/ \E key \in Key : locks[key] # Nil /\ (locks[key].home = key \/ ENABLED FinishAction(key))
-  \/ \E id \in Ids : ENABLED ForgetAction(id)
+\* The map changes only by a whole call, once, if its comparisons hold; by the expiry of keys; or by a restore.
+Atomic == [][isAtomicStep(world, world')]_vars
+
+\* A caller's outcome is true, and stays true. A restore may take a call back, but never makes an aborted one take effect.
+TellsTruth ==
+  \A c \in {c \in Client : world.machines[c] # Nil} :
+    LET outcome == world.machines[c].outcome
+    IN /\ outcome \in {"mismatch", "aborted"} => world.results[c] # "yes"
+       /\ outcome = "committed" /\ ~ world.restored => world.results[c] = "yes"
+       /\ outcome = "mismatch" /\ ~ world.restored => world.results[c] = "no"
+
+\* A read whose versions have held returns the map of one moment during its call.
+ReadsOneMoment ==
+  world.reader # Nil /\ world.reader.checked = 1..Shards =>
+    [key \in Key |-> world.reader.got[ShardOf[key]].values[key]] \in world.reader.moments
+
+isCleanStep(before, after) ==
+  LET m == before.machines["recovery"]
+  IN m # Nil /\ after.machines["recovery"] = Nil =>
+       IF m.knowsAll THEN \A record \in after.stores[m.id.home].ledger.records : record.id # m.id
+       ELSE intentsOf(after.stores[m.participants[1]], m.id) = {}
+
+\* Progress: no request of a recovery waits for a lock, and a recovery without a failure removes what it was started for.
+RecoveryNeverWaits == \A sent \in wantedBy(world.machines["recovery"]) : Deliver(world, sent).reply # "locked"
+RecoveryCleans == [][left' = left => isCleanStep(world, world')]_vars
 =============================================================================

@@ -5,19 +5,21 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type { LookMode } from "../../src/client/ReadMode.ts"
+import { kindOf } from "../../src/client/ReadMode.ts"
+import { isConverted, isDoubted } from "../../src/client/Servers.ts"
 import type { Answer, Values } from "../../src/client/Servers.ts"
-import { valueOf } from "../../src/kv/Map.ts"
 import type { Request } from "../../src/kv/Sessions.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
 import type { Shard } from "../../src/shards/Configs.ts"
 import { InitShard, Serve } from "../../src/shards/Group.ts"
 import type { Content, Group } from "../../src/shards/Group.ts"
 import { shardOf } from "../../src/shards/shardOf.ts"
-import { lastingText } from "../../src/kv/ends.ts"
-import { partValues } from "../../src/shards/Listing.ts"
-import { isTaken, lockOf } from "../../src/shards/Transactions.ts"
+import { Read } from "../../src/shards/Access.ts"
+import type { Obstacle } from "../../src/shards/Access.ts"
 import { get, tableOf } from "../../src/kv/Table.ts"
 
+const obstructed = ({ status }: Obstacle): Answer<never> =>
+  status === "LOCKED" ? { type: "busy", locked: true } : { type: "refused", reason: isConverted }
 
 export interface ShardAttempt {
   readonly at: number
@@ -88,19 +90,15 @@ export class ShardedServers {
   }
 
   /** What a server says to a look. */
-  look(server: ServerId, keys: ReadonlyArray<string>, mode?: LookMode): Effect.Effect<Answer<Values>> {
+  look(server: ServerId, keys: ReadonlyArray<string>, mode: LookMode = "linearizable"): Effect.Effect<Answer<Values>> {
     return Effect.andThen(this.dead.has(server) ? Effect.never : Effect.sleep(this.latency()), Effect.sync((): Answer<Values> => {
       const shard = shardOf(keys[0]!, this.#shards)
       const elsewhere = this.#elsewhere(server, shard)
       if (elsewhere !== undefined) return elsewhere
-      const { kv } = this.content(shard)
-      const { data } = kv
-      if (mode === "scan") {
-        const { locked, values } = partValues(data, keys[0]!)
-        return locked.length > 0 ? { type: "busy" } : { type: "replied", reply: values }
-      }
-      const isLocked = keys.some((key) => isTaken(data, key) && !keys.includes(lockOf(key)))
-      return isLocked ? { type: "busy" } : { type: "replied", reply: keys.map((key) => mode === "ends" ? lastingText(kv, kv.time, key) : valueOf(data, key)) }
+      const content = this.content(shard)
+      const seen = Read(content, content.kv.time, keys, kindOf(mode))
+      if (seen === "overdue") return { type: "refused", reason: isDoubted }
+      return "status" in seen ? obstructed(seen) : { type: "replied", reply: seen }
     }))
   }
 
@@ -129,7 +127,7 @@ export class ShardedServers {
     const { group: after, says: [reply] } = Serve(this.#all, 1, { time, request, shard })
     this.#all = after
     if (reply === undefined || reply.status === "WRONG_GROUP") throw new Error(`nobody has shard ${shard}`)
-    if (reply.status === "LOCKED") return { type: "busy" }
+    if (!("session" in reply)) return obstructed(reply)
     if (request.type === "command" && this.lost > 0) {
       this.lost--
       return { type: "unreachable", reason: "the connection is lost" }

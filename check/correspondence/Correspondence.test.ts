@@ -12,7 +12,8 @@ import { Actions as kvActions, InitServer as InitKVServer } from "../kv/Replicat
 import { properties as shardsProperties } from "../shards/Properties.ts"
 import { Actions as controllerActions, InitAdmin, properties as controllerProperties } from "../shards/ShardController.ts"
 import { Actions as shardsActions } from "../shards/ShardedKV.ts"
-import { Actions as transactionsActions, properties as transactionsProperties } from "../shards/Transactions.ts"
+import { properties as transactionsProperties } from "../shards/TransactionProperties.ts"
+import { Actions as transactionsActions } from "../shards/Transactions.ts"
 import { InitConfig } from "../../src/shards/Configs.ts"
 import { InitGroup, InitShard } from "../../src/shards/Group.ts"
 import { InitClient } from "../../src/kv/Client.ts"
@@ -34,8 +35,10 @@ const onlySpec: Record<string, ReadonlyArray<string>> = {
   ReplicatedKV: ["InitServer"],
   // The code counts what the specification says by sets.
   Configs: ["Shard", "sizeOf", "quota", "kept", "following"],
-  // The code says what has changed in parts (src/shards/Changes.ts).
-  Group: ["InitShard", "changed"]
+  // The code says what has changed in parts (src/shards/Changes.ts), and reads share its test for locks (src/shards/Access.ts).
+  Group: ["InitShard", "changed", "isLocked"],
+  // The code has these in src/shards/Ledger.ts, and tables in place of sets.
+  Intents: ["EmptyLedger", "slotOf", "Voted", "writesTo", "intentsOf"]
 }
 
 const onlyCode: Record<string, ReadonlyArray<string>> = {
@@ -71,7 +74,7 @@ describe("Operators and exported functions correspond one to one", () => {
     })
   }
 
-  for (const module of ["Configs", "Group"]) {
+  for (const module of ["Configs", "Group", "Intents", "Coordinator"]) {
     it(`spec/${module}.tla and src/shards/${module}.ts`, () => {
       const spec = core(operators(read(`spec/${module}.tla`)), onlySpec[module] ?? [])
       expect(spec.length).toBeGreaterThan(1)
@@ -104,12 +107,11 @@ describe("Operators and exported functions correspond one to one", () => {
     for (const helper of helpers) expect(read("check/shards/ShardController.ts")).toContain(`const ${helper} = (`)
   })
 
-  it("spec/Transactions.tla and check/shards/Transactions.ts: every action, what must hold, and the rules", () => {
+  it("spec/Transactions.tla and check/shards/Transactions.ts: every action, and what must hold", () => {
     const text = read("spec/Transactions.tla")
     const [model, claims] = text.split("(* What must hold. *)").map((part) => operators(part).map(({ name }) => name)) as [Array<string>, Array<string>]
     expect(model.filter((name) => name.endsWith("Action"))).toEqual(transactionsActions.map(({ name }) => name))
-    expect(claims.filter((name) => name !== "Promise")).toEqual(transactionsProperties({ operations: {}, shardOf: {}, ids: [] }).map(({ name }) => name))
-    expect(ruleIds(read("check/shards/Transactions.ts"))).toEqual(ruleIds(text))
+    expect(claims.filter((name) => /^[A-Z]/.test(name))).toEqual(transactionsProperties({ operations: {}, shardOf: {}, initial: {} }).map(({ name }) => name))
   })
 
   it("spec/Locks.tla, src/kv/Locks.ts and check/kv/Locks.ts: operations and rules, every action, and what must hold", () => {
@@ -222,7 +224,7 @@ describe("Operators and exported functions correspond one to one", () => {
     const twins = [
       ...["Commit", "Election", "Replication", "Snapshot"].map((module) => [module, `src/raft/${module}.ts`] as const),
       ...["Map", "Sessions", "Client"].map((module) => [module, `src/kv/${module}.ts`] as const),
-      ...["Configs", "Group"].map((module) => [module, `src/shards/${module}.ts`] as const)
+      ...["Configs", "Group", "Intents", "Coordinator"].map((module) => [module, `src/shards/${module}.ts`] as const)
     ]
     for (const [module, file] of twins) {
       const ids = ruleIds(read(`spec/${module}.tla`))

@@ -17,12 +17,12 @@ export const operators = (tla: string): ReadonlyArray<Definition> =>
 
 /** Exported arrow functions: `export const name = (a: A, b: B): R =>`, also with parameters of types. */
 export const functions = (ts: string): ReadonlyArray<Definition> =>
-  [...ts.matchAll(/^export const (\w+) = (?:<\w+>)?\(([^)]*)\)/gm)].map(([, name, list]) => ({
+  [...ts.matchAll(/^export const (\w+) = (?:<[\w ]+>)?\(([^)]*)\)/gm)].map(([, name, list]) => ({
     name: name!,
     parameters: names(list).map((p) => p.split(/[:?=]/)[0]!.trim())
   }))
 
-/** Ids of rules that a text names: of the paper, Fig2.AE3, …; of sessions, KV.Expire, …; of clients, Client.NewSeq, …; of shards, SKV.Freeze, SC.Minimal, …; of transactions, Txn.HomeFirst, …; of locks, Lock.Fence, … */
+/** Ids of rules that a text names: of the paper, Fig2.AE3, …; of sessions, KV.Expire, …; of clients, Client.NewSeq, …; of shards, SKV.Freeze, SC.Minimal, …; of transactions, Txn.Fence, …; of locks, Lock.Fence, … */
 export const ruleIds = (text: string): ReadonlyArray<string> => [
   ...new Set([...text.matchAll(/\b(?:Fig(?:2|3|13)\.\w+|(?:KV|Client|SKV|SC|Txn|Lock)\.[A-Z]\w+)/g)].map(([id]) => id))
 ].sort()

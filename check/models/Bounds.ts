@@ -207,8 +207,8 @@ const controllerBounds: Readonly<Record<string, Bound<ControllerSpec>>> = {
 /** Those of a model of spec/Transactions.tla. */
 const transactionsBounds: Readonly<Record<string, Bound<TransactionsSpec>>> = {
   calls: budget("calls", calls),
-  undos: budget("undos", "transactions that somebody else undoes"),
-  failures: budget("failures", "clients that are gone before they have their answer")
+  undos: budget("undos", "recoveries of unfinished transactions"),
+  failures: budget("failures", "requests that time out, are refused or lose their caller")
 }
 
 /** Those of a model of spec/Locks.tla. */

@@ -201,16 +201,16 @@ export const ControllerSpec = Schema.Struct({
 })
 export type ControllerSpec = typeof ControllerSpec.Type
 
-/** A model of spec/Transactions.tla, which starts with an empty map. */
+/** A model of spec/Transactions.tla. */
 export const TransactionsSpec = Schema.Struct({
   ...common,
   layer: Schema.Literal("transactions"),
   /** What each client may ask for, and the shard of each key. */
   operations: Schema.Record(Schema.String, Schema.Array(Operation)),
   shardOf: Schema.Record(Schema.String, Count),
-  /** Of the transactions that there may be, in their order. */
-  ids: Schema.Array(Schema.String),
-  left: Schema.Struct({ calls: Count, undos: Count, failures: Count })
+  /** Each key's value at the start, and whether it is about to expire. */
+  initial: Schema.Record(Schema.String, Schema.Struct({ value: Schema.NullOr(Schema.String), expires: Schema.Boolean })),
+  left: Schema.Struct({ calls: Count, undos: Count, failures: Count, passes: Count, endings: Count, restores: Count, reads: Count })
 })
 export type TransactionsSpec = typeof TransactionsSpec.Type
 

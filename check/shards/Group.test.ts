@@ -50,7 +50,7 @@ describe("a request", () => {
       Serve(g, 1, { shard: 2, time: 0, request: { type: "command", session: 1, seq: 2 + Number(g !== before), first: 2, operation } })
     const { group: locked } = serve(before, { op: "put", key: lockOf(key), value: "t" })
     for (const operation of [{ op: "get", key }, { op: "swap", from: [], to: [[key, "x"]] }] as const) {
-      expect(serve(locked, operation)).toEqual({ group: locked, says: [{ status: "LOCKED" }] })
+      expect(serve(locked, operation)).toEqual({ group: locked, says: [{ status: "LOCKED", by: [key] }] })
     }
     expect(serve(locked, { op: "swap", from: [], to: [[key, "x"], [lockOf(key), null]] }).says).toMatchObject([{ status: "OK" }])
   })

@@ -4,7 +4,8 @@ import { describe, expect, test } from "vitest"
 import { execute } from "../../src/kv/Map.ts"
 import type { Data, Operation, Swap } from "../../src/kv/Map.ts"
 import * as Table from "../../src/kv/Table.ts"
-import { finder, partIn, partName, partValues } from "../../src/shards/Listing.ts"
+import { finder } from "../../src/shards/finder.ts"
+import { partIn, partName, partValues } from "../../src/shards/Listing.ts"
 import { Commit, Finish, LockKeys, lockOf, recordOf } from "../../src/shards/Transactions.ts"
 
 const after = (data: Data, ...operations: ReadonlyArray<Operation>): Data =>
@@ -17,7 +18,7 @@ const after = (data: Data, ...operations: ReadonlyArray<Operation>): Data =>
 const named = Table.tableOf(["one", "two", "three"].map((key) => [key, "v"] as const))
 /** Of another shard, as a home. */
 const home = "home"
-const locked = (swap: Swap): Data => after(named, LockKeys("1.0.x", home, swap, swap.to.map(([key]) => key)))
+const locked = (swap: Swap): Data => after(named, LockKeys("1.0.x", home, swap))
 
 const part = (data: Data, from = 0, count = 100) => {
   const { locked: waitsFor, values } = partValues(data, partName(1, from, count))
@@ -57,7 +58,7 @@ describe("a shard's keys, and their number", () => {
 
   test("at the home of a transaction, from its commitment on", () => {
     const swap: Swap = { op: "swap", from: [], to: [["four", "w"]] }
-    const begun = after(named, LockKeys("1.0.x", "four", swap, ["four"]))
+    const begun = after(named, LockKeys("1.0.x", "four", swap))
     expect(part(after(begun, Commit("1.0.x", "four", swap, ["four"])))).toMatchObject({ size: 4, waitsFor: [] })
   })
 })

@@ -6,13 +6,14 @@ import { isDeepStrictEqual } from "node:util"
 import type { Call, Promised } from "../kv/KV.ts"
 import { actionBetween } from "../kv/KV.ts"
 import { callsOf, mortalIn } from "../kv/Properties.ts"
-import { valueOf } from "../../src/kv/Map.ts"
+import { keysOf, valueOf } from "../../src/kv/Map.ts"
 import type { Data } from "../../src/kv/Map.ts"
 import { commandOf, outstanding } from "../../src/kv/Client.ts"
 import * as Table from "../../src/kv/Table.ts"
 import { holderOf, InitConfig } from "../../src/shards/Configs.ts"
 import type { Shard } from "../../src/shards/Configs.ts"
-import { awaited, InitShard, isLocked, Look } from "../../src/shards/Group.ts"
+import { obstacleTo } from "../../src/shards/Access.ts"
+import { awaited, InitShard, Look } from "../../src/shards/Group.ts"
 import type { Content } from "../../src/shards/Group.ts"
 import { lockedBy } from "../../src/shards/Transactions.ts"
 import type { Predicate } from "../explorer/Model.ts"
@@ -137,7 +138,7 @@ const Settled = ({ down, plan }: Bounds, world: ShardedWorld): boolean => {
   ) && Object.values(clients).every((all) =>
     all.every((client, n) =>
       down.includes(holderOf(configs.at(-1)!, n + 1)!)
-      || outstanding(client).every((seq) => isLocked(ContentOf(world, n + 1).kv, commandOf(client, seq))))
+      || outstanding(client).every((seq) => obstacleTo(ContentOf(world, n + 1), keysOf(commandOf(client, seq).operation)) !== undefined))
   )
 }
 

@@ -161,7 +161,7 @@ const Apply = (bounds: Bounds, w: ShardedWorld, i: GroupId, group: Group, says: 
 /** The log of group `i` has a client's request. */
 const TakeRequest = (bounds: Bounds, w: ShardedWorld, i: GroupId, m: RequestMail, time: Time): ReadonlyArray<ShardedWorld> => {
   const { group, says } = Serve(w.groups[i - 1]!, i, { shard: m.shard, time, request: m.request })
-  return Apply(bounds, w, i, group, says.flatMap((reply) => reply.status === "WRONG_GROUP" || reply.status === "LOCKED" ? [] : [Answer(m.source, m.shard, reply)]))
+  return Apply(bounds, w, i, group, says.flatMap((reply) => "session" in reply ? [Answer(m.source, m.shard, reply)] : []))
 }
 
 const requests = (type: Request["type"]): Action<GroupId> => (bounds, w, i) =>

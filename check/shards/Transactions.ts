@@ -1,249 +1,292 @@
 /**
- * Clients whose operations are on keys of several shards. Twin of spec/Transactions.tla, where comments say what is left out, and
- * why. An action is a function from a world to the worlds that it may become: none when it isn't enabled. What changes the map is
- * done by the operations that servers are sent.
+ * The world of spec/Transactions.tla around the served functions: `ServeTransaction`, `Serve`, `Read`, `Restored` and the
+ * coordinator. It has no rule of the protocol. An action maps a world to the worlds that may follow.
  */
 import { isDeepStrictEqual } from "node:util"
-import type { Outcome } from "../../src/kv/Client.ts"
-import { execute, keysOf, valueOf } from "../../src/kv/Map.ts"
-import type { Data, Operation, Swap } from "../../src/kv/Map.ts"
+import { partsOf } from "../../src/client/CrossShard.ts"
+import { livesOf, valueOf } from "../../src/kv/Map.ts"
+import type { Swap } from "../../src/kv/Map.ts"
+import { withEnds } from "../../src/kv/ends.ts"
+import { Advance, deadline } from "../../src/kv/Sessions.ts"
 import * as Table from "../../src/kv/Table.ts"
+import { Read } from "../../src/shards/Access.ts"
 import type { Shard } from "../../src/shards/Configs.ts"
-import { Commit, Finish, homeOf, isReserved, isTaken, keysFrom, lockedBy, lockFrom, LockKeys, lockOf, recordOf, Undo } from "../../src/shards/Transactions.ts"
-import type { Lock } from "../../src/shards/Transactions.ts"
-import type { LocalStep, Predicate } from "../explorer/Model.ts"
-import { actionBetween } from "../kv/KV.ts"
-import type { Call, Promised } from "../kv/KV.ts"
+import { Begin, RecoverIntent, RecoverRecord, Step, Wanted } from "../../src/shards/Coordinator.ts"
+import type { Coordinator, Event } from "../../src/shards/Coordinator.ts"
+import { InitGroup, Serve } from "../../src/shards/Group.ts"
+import type { Group } from "../../src/shards/Group.ts"
+import { Restored } from "../../src/shards/Intents.ts"
+import type { TransactionRequest, Vote } from "../../src/shards/Intents.ts"
+import { EmptyLedger, homeOf, slotOf, transactionId } from "../../src/shards/Ledger.ts"
+import type { Store, TransactionId } from "../../src/shards/Ledger.ts"
+import { ServeTransaction } from "../../src/shards/Machine.ts"
+import { canonical } from "../explorer/Intern.ts"
 
-/** The fields are explained in `InitCaller` of the specification. */
-export interface Caller {
-  readonly call: Operation | null
-  readonly id: string | null
-  readonly held: ReadonlyArray<Shard>
-  readonly answer: Call["answer"]
-  readonly heard: Outcome | null
+export interface Cell {
+  readonly value: string | null
+  readonly expires: boolean
 }
 
-export const InitCaller: Caller = { call: null, id: null, held: [], answer: [], heard: null }
+type ByName<A> = Readonly<Record<string, A>>
 
-export interface TransactionsWorld {
-  /** Of all shards, with their locks and records. */
-  readonly data: Data
-  readonly clients: Readonly<Record<string, Caller>>
-  readonly begun: number
-}
-
-/** What bounds a model; the constants of the same names in the specification. */
+/** The constants of the same names in the specification. */
 export interface Bounds {
-  readonly operations: Readonly<Record<string, ReadonlyArray<Operation>>>
-  readonly shardOf: Readonly<Record<string, Shard>>
-  readonly ids: ReadonlyArray<string>
+  readonly operations: ByName<ReadonlyArray<Swap>>
+  readonly shardOf: ByName<Shard>
+  readonly initial: ByName<Cell>
 }
 
-export const InitWorld = ({ operations }: Bounds): TransactionsWorld => ({
-  data: Table.empty,
-  clients: Object.fromEntries(Object.keys(operations).map((c) => [c, InitCaller])),
-  begun: 0
+export interface Sent {
+  readonly type: Coordinator["phase"]
+  readonly id: TransactionId
+  readonly shard: Shard
+}
+
+export interface Reader {
+  readonly got: ReadonlyArray<{ readonly version: string; readonly values: ByName<string | null> } | null>
+  readonly checked: ReadonlyArray<Shard>
+  readonly moments: ReadonlyArray<ByName<string | null>>
+}
+
+/** The fields are explained in `Init` of the specification. */
+export interface TransactionsWorld {
+  readonly stores: ReadonlyArray<Store>
+  readonly calls: ByName<Swap | null>
+  readonly machines: ByName<Coordinator | null>
+  readonly net: ReadonlyArray<Sent>
+  readonly results: ByName<"none" | "yes" | "no">
+  readonly backup: Pick<TransactionsWorld, "stores" | "results"> | null
+  readonly restored: boolean
+  readonly reader: Reader | null
+}
+
+type World = TransactionsWorld
+
+/** A set as an array: each element once, in a fixed order. */
+export const setOf = <A>(elements: ReadonlyArray<A>): ReadonlyArray<A> =>
+  [...new Map(elements.map((one) => [canonical(one), one]))].sort(([a], [b]) => a < b ? -1 : 1).map(([, one]) => one)
+
+export const byName = <A>(names: ReadonlyArray<string>, value: (name: string) => A): ByName<A> =>
+  Object.fromEntries(names.map((name) => [name, value(name)]))
+
+const clientsOf = ({ operations }: Bounds): ReadonlyArray<string> => Object.keys(operations)
+
+const shardsOf = ({ shardOf }: Bounds): ReadonlyArray<Shard> => setOf(Object.values(shardOf))
+
+const keysIn = ({ shardOf }: Bounds, s: Shard): ReadonlyArray<string> =>
+  Object.keys(shardOf).filter((key) => shardOf[key] === s)
+
+const sessionIn = (id: TransactionId): number => Number(id.split(":")[1])
+
+const clientOf = (bounds: Bounds, id: TransactionId): string => clientsOf(bounds)[sessionIn(id) - 1]!
+
+const InitStore = (bounds: Bounds, s: Shard): Store => {
+  const cells = keysIn(bounds, s).map((key) => ({ key, ...bounds.initial[key]! }))
+  const session = { timeout: 9, used: 0, first: 1, replies: Table.empty }
+  const data = Table.tableOf(cells.flatMap(({ key, value }) => value === null ? [] : [[key, value] as const]))
+  const ends = Table.tableOf(cells.filter(({ expires }) => expires).map(({ key }) => [key, 0] as const))
+  const sessions = Table.tableOf(clientsOf(bounds).map((_, n) => [n + 1, session] as const), deadline)
+  return { kv: withEnds({ time: 0, data, sessions }, ends), ledger: EmptyLedger }
+}
+
+export const InitWorld = (bounds: Bounds): World => ({
+  stores: shardsOf(bounds).map((s) => InitStore(bounds, s)),
+  calls: byName(clientsOf(bounds), () => null),
+  machines: byName([...clientsOf(bounds), "recovery"], () => null),
+  net: [],
+  results: byName(clientsOf(bounds), () => "none"),
+  backup: null,
+  restored: false,
+  reader: null
 })
 
-const shardsOf = ({ shardOf }: Bounds, operation: Operation): ReadonlyArray<Shard> =>
-  [...new Set(keysOf(operation).map((key) => shardOf[key]!))].sort()
+// The map that clients are promised.
 
-const keysIn = ({ shardOf }: Bounds, operation: Operation, s: Shard): ReadonlyArray<string> =>
-  keysOf(operation).filter((key) => shardOf[key] === s)
+export const Absent: Cell = { value: null, expires: false }
 
-const AreFree = (data: Data, keys: ReadonlyArray<string>): boolean => !keys.some((key) => isTaken(data, key))
-
-const homeIn = ({ shardOf }: Bounds, swap: Swap): string => homeOf(swap, (key) => shardOf[key]!)
-
-const lockAt = (data: Data, key: string): Lock | undefined => {
-  const text = valueOf(data, lockOf(key))
-  return text === null ? undefined : lockFrom(text)
+export const writtenCell = (cell: Cell, swap: Swap, key: string): Cell => {
+  const [given, life] = [new Map(swap.to).get(key), new Map(livesOf(swap)).get(key)]
+  const value = given === undefined ? cell.value : given
+  const keeps = life === null || (life === undefined && given === undefined)
+  return value === null ? Absent : { value, expires: keeps && cell.expires }
 }
 
-const AsExpected = (bounds: Bounds, data: Data, { from }: Swap, s: Shard): boolean =>
-  from.every(([key, value]) => bounds.shardOf[key] !== s || valueOf(data, key) === value)
+export const Cells = (bounds: Bounds, w: World): ByName<Cell> =>
+  byName(Object.keys(bounds.shardOf), (key) => {
+    const store = w.stores[bounds.shardOf[key]! - 1]!
+    const { data, ends = Table.empty } = Advance(store.kv, 0)
+    const holders = Table.entries(store.ledger.intents).filter(([, { held }]) => held.some(([name]) => name === key))
+    const isHeldExpiring = holders.some(([, { held }]) => held.some(([name, end]) => name === key && end === 0))
+    const stored = { value: valueOf(data, key), expires: Table.get<string, number>(ends, key) === 0 || isHeldExpiring }
+    const [id] = holders.find(([id]) => Table.get(w.stores[homeOf(id) - 1]!.ledger.records, id) !== undefined) ?? []
+    return id === undefined ? stored : writtenCell(stored, w.calls[clientOf(bounds, id)]!, key)
+  })
 
-const withCaller = (w: TransactionsWorld, c: string, changed: Partial<Caller>): TransactionsWorld => ({
-  ...w,
-  clients: { ...w.clients, [c]: { ...w.clients[c]!, ...changed } }
+// What can happen to a world.
+
+/** One group that serves all shards. */
+const groupOf = (bounds: Bounds, { stores }: World): Group => ({
+  ...InitGroup(stores.length),
+  config: { num: 1, groups: [1], holder: stores.map(() => 1) },
+  shards: Table.tableOf(stores.map((store, n) => [n + 1, { opened: clientsOf(bounds).length, ...store }] as const))
 })
 
-/** The map after an operation that does something; none if it is refused. */
-const done = (data: Data, operation: Operation): ReadonlyArray<Data> => {
-  const after = execute(data, operation)
-  return after.response === true ? [after.data] : []
+const withStore = (w: World, s: Shard, { kv, ledger }: { kv: Store["kv"]; ledger?: Store["ledger"] }): World =>
+  ({ ...w, stores: w.stores.with(s - 1, { kv, ledger: ledger! }) })
+
+const partsIn = ({ shardOf }: Bounds, swap: Swap): ReadonlyMap<Shard, Swap> => partsOf(swap, (key) => shardOf[key]!)
+
+const requestOf = (bounds: Bounds, w: World, { id, shard, type }: Sent): TransactionRequest => {
+  const parts = partsIn(bounds, w.calls[clientOf(bounds, id)]!)
+  const swap = parts.get(shard)!
+  if (type === "prepare") return { type, id, slot: slotOf(id), swap, timeoutMs: 0 }
+  if (type === "decide") return { type, id, swap, participants: [...parts.keys()].slice(0, -1) }
+  return { type, id } as TransactionRequest
 }
 
-type Action = (bounds: Bounds, w: TransactionsWorld, of: string) => ReadonlyArray<TransactionsWorld>
+export const wantedBy = (m: Coordinator | null): ReadonlyArray<Sent> =>
+  m === null ? [] : Wanted(m).map((shard) => ({ type: m.phase, id: m.id, shard }))
 
-const CallAction: Action = ({ operations }, w, c) => w.clients[c]!.call === null ? operations[c]!.map((call) => withCaller(w, c, { call })) : []
-
-/** The call that the client waits for. */
-const awaited = (w: TransactionsWorld, c: string): Operation | undefined => {
-  const { answer, call } = w.clients[c]!
-  return call === null || answer.length > 0 ? undefined : call
+/** The world after the request's entry, and the reply. */
+export const Deliver = (bounds: Bounds, w: World, sent: Sent): { readonly world: World; readonly reply: Vote | "locked" } => {
+  const { id, shard, type } = sent
+  const { group, reply: said } = ServeTransaction(groupOf(bounds, w), 1, shard, 0, requestOf(bounds, w, sent))
+  const reply = said.status === "VOTED" ? said.vote : "locked"
+  const c = clientOf(bounds, id)
+  // The ghost goes by the session alone, not by `voteIn`, which a mutant may have changed.
+  const isFirst = (type === "prepare" || type === "decide")
+    && Table.get(w.stores[shard - 1]!.kv.sessions, sessionIn(id))?.replies.size === 0
+  const result = isFirst && (reply === "no" || (reply === "yes" && type === "decide")) ? reply : w.results[c]!
+  const world = withStore(w, shard, Table.get(group.shards, shard)!)
+  return { world: { ...world, results: { ...w.results, [c]: result }, net: setOf([...w.net, sent]) }, reply }
 }
 
-/** The same, if its keys are of several shards. */
-const spread = (bounds: Bounds, w: TransactionsWorld, c: string): Swap | undefined => {
-  const call = awaited(w, c)
-  return call?.op === "swap" && shardsOf(bounds, call).length > 1 ? call : undefined
+const withMachine = (w: World, p: string, m: Coordinator): World =>
+  ({ ...w, machines: { ...w.machines, [p]: p === "recovery" && m.phase === "done" ? null : m } })
+
+const Reported = (w: World, p: string, type: Event["type"], shard: Shard): World =>
+  withMachine(w, p, Step(w.machines[p]!, { type, shard }))
+
+type Action<Of> = (bounds: Bounds, w: World, of: Of) => ReadonlyArray<World>
+
+const Call: Action<string> = (bounds, w, c) =>
+  w.calls[c] !== null ? [] : bounds.operations[c]!.flatMap((swap) => {
+    const participants = [...partsIn(bounds, swap).keys()]
+    const home = participants.pop()!
+    const slot = { session: clientsOf(bounds).indexOf(c) + 1, seq: 1 }
+    const called = { ...w, calls: { ...w.calls, [c]: swap } }
+    if (participants.length > 0) return [withMachine(called, c, Begin(transactionId(home, slot), participants))]
+    const request = { type: "command", ...slot, first: 1, operation: swap } as const
+    const { group, says: [reply] } = Serve(groupOf(bounds, w), 1, { shard: home, time: 0, request })
+    if (reply?.status !== "OK") return []
+    const results = { ...w.results, [c]: reply.response === true ? "yes" : "no" } as const
+    return [{ ...withStore(called, home, Table.get(group.shards, home)!), results }]
+  })
+
+const Hear: Action<string> = (bounds, w, p) =>
+  wantedBy(w.machines[p]!).flatMap((sent) => {
+    const { reply, world } = Deliver(bounds, w, sent)
+    return reply === "locked" ? [] : [Reported(world, p, reply, sent.shard)]
+  })
+
+const Fail: Action<string> = (_, w, p) => {
+  const wanted = wantedBy(w.machines[p]!)
+  const lingering = { ...w, net: setOf([...w.net, ...wanted]) }
+  return wanted.flatMap((sent) => [
+    Reported(lingering, p, "timeout", sent.shard),
+    Reported(lingering, p, "interrupt", sent.shard),
+    ...w.net.some((one) => isDeepStrictEqual(one, sent)) ? [] : [Reported(w, p, "refused", sent.shard)]
+  ])
 }
 
-const DoAction: Action = (bounds, w, c) => {
-  const call = awaited(w, c)
-  // Txn.Locked
-  if (call === undefined || shardsOf(bounds, call).length > 1 || !AreFree(w.data, keysOf(call))) return []
-  const { data, response } = execute(w.data, call)
-  return [{ ...withCaller(w, c, { answer: [response] }), data }]
+const Late: Action<Shard> = (bounds, w, s) =>
+  [...w.net, ...Object.values(w.machines).flatMap(wantedBy)]
+    .filter(({ shard }) => shard === s)
+    .map((sent) => Deliver(bounds, w, sent).world)
+    .filter(({ stores }) => !isDeepStrictEqual(stores[s - 1], w.stores[s - 1]))
+
+const Recover: Action<Shard> = (_, w, s) => {
+  const { intents, records } = w.stores[s - 1]!.ledger
+  return w.machines["recovery"] !== null ? [] : [
+    ...Table.keys(intents).map((id) => RecoverIntent(id, s)),
+    ...Table.entries(records).map(([id, participants]) => RecoverRecord(id, participants))
+  ].map((m) => withMachine(w, "recovery", m))
 }
 
-const LockAction: Action = (bounds, w, c) => {
-  const swap = spread(bounds, w, c)
-  const { held, id: known } = w.clients[c]!
-  const id = known ?? bounds.ids[w.begun]
-  if (swap === undefined || id === undefined) return []
-  const home = homeIn(bounds, swap)
-  // Txn.HomeFirst
-  const next = known === null ? [bounds.shardOf[home]!] : shardsOf(bounds, swap).filter((s) => !held.includes(s))
-  return next.flatMap((s) =>
-    done(w.data, LockKeys(id, home, swap, keysIn(bounds, swap, s))).map((data) => ({
-      ...withCaller(w, c, { id, held: [...held, s].sort() }),
-      data,
-      begun: known === null ? w.begun + 1 : w.begun
-    }))
-  )
+const Pass: Action<Shard> = (_, w, s) => [withStore(w, s, { ...w.stores[s - 1]!, kv: Advance(w.stores[s - 1]!.kv, 1) })]
+
+const EndSession: Action<Shard> = (_, w, s) => {
+  const { kv, ledger } = w.stores[s - 1]!
+  return Table.keys(kv.sessions).map((n) => withStore(w, s, { ledger, kv: { ...kv, sessions: Table.remove(kv.sessions, n) } }))
 }
 
-const RefuseAction: Action = (bounds, w, c) => {
-  const swap = spread(bounds, w, c)
-  if (swap === undefined) return []
-  // Txn.Refused
-  const isRefused = shardsOf(bounds, swap).some((s) =>
-    !w.clients[c]!.held.includes(s) && AreFree(w.data, keysIn(bounds, swap, s)) && !AsExpected(bounds, w.data, swap, s))
-  return isRefused ? [withCaller(w, c, { answer: [false] })] : []
+const Backup: Action<string> = (_, w) =>
+  w.backup !== null || w.restored ? [] : [{ ...w, backup: { stores: w.stores, results: w.results } }]
+
+const Restore: Action<string> = (bounds, w) => {
+  if (w.backup === null) return []
+  const stores = w.backup.stores
+    .map((store) => Restored({ opened: clientsOf(bounds).length, ...store }))
+    .map(({ kv, ledger }) => ({ kv, ledger }))
+  return [{ ...w, stores, results: w.backup.results, backup: null, restored: true }]
 }
 
-const CommitAction: Action = (bounds, w, c) => {
-  const swap = spread(bounds, w, c)
-  const { held, id } = w.clients[c]!
-  if (swap === undefined || id === null || held.length < shardsOf(bounds, swap).length) return []
-  const home = homeIn(bounds, swap)
-  // Txn.StillMine
-  const [data] = done(w.data, Commit(id, home, swap, keysIn(bounds, swap, bounds.shardOf[home]!)))
-  return [data === undefined ? withCaller(w, c, { id: null, held: [] }) : { ...withCaller(w, c, { answer: [true] }), data }]
+const StartRead: Action<string> = (_, w) =>
+  w.reader !== null ? [] : [{ ...w, reader: { got: w.stores.map(() => null), checked: [], moments: [] } }]
+
+const ReadShard: Action<Shard> = (bounds, w, s) => {
+  if (w.reader === null) return []
+  const [store, keys, { checked, got }] = [w.stores[s - 1]!, keysIn(bounds, s), w.reader]
+  const first = got[s - 1]!
+  const seen = Read(store, store.kv.time, keys, first === null ? "versioned" : "version")
+  if (seen === "overdue" || "status" in seen) return []
+  const version = seen[0]!
+  if (first === null) {
+    const values = byName(keys, (key) => seen[keys.indexOf(key) + 1]!)
+    return [{ ...w, reader: { ...w.reader, got: got.with(s - 1, { version, values }) } }]
+  }
+  return got.includes(null) || first.version !== version ? [] : [{ ...w, reader: { ...w.reader, checked: setOf([...checked, s]) } }]
 }
 
-const ReturnAction: Action = (_, w, c) => {
-  const [response] = w.clients[c]!.answer
-  return response === undefined ? [] : [withCaller(w, c, { ...InitCaller, heard: { status: "OK", response } })]
+/** The ghost notes each state of the map that the reader's call overlaps. */
+const Become = (bounds: Bounds, before: World, worlds: ReadonlyArray<World>): ReadonlyArray<World> => {
+  const changed = worlds.filter((w) => !isDeepStrictEqual(w, before)).map((w) => {
+    if (w.reader === null || before.reader?.checked.length === w.stores.length) return w
+    const cells = Cells(bounds, w)
+    const moments = setOf([...w.reader.moments, byName(Object.keys(cells), (key) => cells[key]!.value)])
+    return { ...w, reader: { ...w.reader, moments } }
+  })
+  return changed.filter((w, n) => changed.findIndex((other) => isDeepStrictEqual(w, other)) === n)
 }
 
-const FailAction: Action = (_, w, c) =>
-  w.clients[c]!.call === null ? [] : [withCaller(w, c, { ...InitCaller, heard: { status: "SESSION_EXPIRED" } })]
-
-const UndoAction: Action = (_, w, key) => {
-  const lock = valueOf(w.data, lockOf(key))
-  return lock !== null && lockFrom(lock).home === key ? done(w.data, Undo(key, lock)).map((data) => ({ ...w, data })) : []
-}
-
-const isCommitted = (data: Data, { id }: Lock): boolean => valueOf(data, recordOf(id)) !== null
-
-const FinishAction: Action = (_, w, key) => {
-  const text = valueOf(w.data, lockOf(key))
-  if (text === null) return []
-  const lock = lockFrom(text)
-  if (lockAt(w.data, lock.home)?.id === lock.id) return []
-  return done(w.data, Finish(key, valueOf(w.data, key), text, isCommitted(w.data, lock))).map((data) => ({ ...w, data }))
-}
-
-const ForgetAction: Action = (_, w, id) => {
-  const record = valueOf(w.data, recordOf(id))
-  // Txn.ForgetLast
-  if (record === null || keysFrom(record).some((key) => lockAt(w.data, key)?.id === id)) return []
-  return done(w.data, { op: "delete", key: recordOf(id) }).map((data) => ({ ...w, data }))
-}
-
-/** The actions by the names that they have in the specification's `Next`, whose they are, and the budgets that they use up. */
-export const Actions: ReadonlyArray<{
+export interface NamedAction {
   readonly name: string
-  readonly of: "client" | "key" | "transaction"
-  readonly spends?: "calls" | "undos" | "failures"
-  readonly outcomes: Action
-}> = [
-  { name: "CallAction", of: "client", spends: "calls", outcomes: CallAction },
-  { name: "DoAction", of: "client", outcomes: DoAction },
-  { name: "LockAction", of: "client", outcomes: LockAction },
-  { name: "RefuseAction", of: "client", outcomes: RefuseAction },
-  { name: "CommitAction", of: "client", outcomes: CommitAction },
-  { name: "ReturnAction", of: "client", outcomes: ReturnAction },
-  { name: "FailAction", of: "client", spends: "failures", outcomes: FailAction },
-  { name: "UndoAction", of: "key", spends: "undos", outcomes: UndoAction },
-  { name: "FinishAction", of: "key", outcomes: FinishAction },
-  { name: "ForgetAction", of: "transaction", outcomes: ForgetAction }
-]
-
-/** Whose an action can be, in a model. */
-export const actorsOf = ({ ids, operations, shardOf }: Bounds) =>
-  ({ client: Object.keys(operations), key: Object.keys(shardOf), transaction: ids }) as const
-
-// What must hold.
-
-type Property = Predicate<TransactionsWorld, never, null>
-
-/** The map as clients have it: where a transaction is committed, its locks stand for the values that they give. */
-export const promised = ({ clients, data }: TransactionsWorld): Promised => {
-  const said = new Map(Table.entries(data).filter(([key]) => !isReserved(key)))
-  for (const [name, text] of Table.entries(data)) {
-    const key = lockedBy(name)
-    if (key === undefined) continue
-    const lock = lockFrom(text)
-    if (!isCommitted(data, lock)) continue
-    for (const value of lock.to) {
-      if (value === null) said.delete(key)
-      else said.set(key, value)
-    }
-  }
-  const all = Object.entries(clients)
-  return {
-    data: Table.tableOf(said),
-    mortal: [],
-    calls: Object.fromEntries(all.map(([c, { answer, call }]) => [c, call === null ? {} : { 1: { operation: call, answer } }])),
-    heard: Object.fromEntries(all.map(([c, { heard }]) => [c, heard]))
-  }
+  readonly of: "client" | "machine" | "shard" | "cluster"
+  readonly spends?: string
+  readonly outcomes: Action<string | Shard>
 }
 
-const EndsUnlocked = (bounds: Bounds): Property => ({
-  name: "EndsUnlocked",
-  reads: "actors",
-  holds: ([world]) => {
-    const w = world!
-    const can = (action: Action, all: ReadonlyArray<string>) => all.some((one) => action(bounds, w, one).length > 0)
-    return !Table.keys(w.data).some(isReserved)
-      || Object.values(w.clients).some(({ call }) => call !== null)
-      || can(UndoAction, Object.keys(bounds.shardOf)) || can(FinishAction, Object.keys(bounds.shardOf)) || can(ForgetAction, bounds.ids)
-  }
+const action = <Of>(name: string, of: NamedAction["of"], next: Action<Of>, spends?: string): NamedAction => ({
+  name,
+  of,
+  ...spends === undefined ? {} : { spends },
+  outcomes: (bounds, w, one) => Become(bounds, w, next(bounds, w, one as Of))
 })
 
-export const properties = (bounds: Bounds): ReadonlyArray<Property> => [
-  {
-    name: "RefinesKV",
-    reads: "step",
-    holds: ({ after, before }) => actionBetween(promised(before), promised(after)) !== undefined
-  },
-  EndsUnlocked(bounds)
+/** The actions by their names in the specification, whose they are, and the budgets that they use up. */
+export const Actions: ReadonlyArray<NamedAction> = [
+  action("CallAction", "client", Call, "calls"),
+  action("HearAction", "machine", Hear),
+  action("FailAction", "machine", Fail, "failures"),
+  action("LateAction", "shard", Late),
+  action("RecoverAction", "shard", Recover, "undos"),
+  action("PassAction", "shard", Pass, "passes"),
+  action("EndSessionAction", "shard", EndSession, "endings"),
+  action("BackupAction", "cluster", Backup, "restores"),
+  action("RestoreAction", "cluster", Restore),
+  action("StartReadAction", "cluster", StartRead, "reads"),
+  action("ReadAction", "shard", ReadShard)
 ]
 
-const step = (name: string, holds: (s: LocalStep<TransactionsWorld, never>) => boolean): Property => ({ name, reads: "step", holds })
-
-/** What a model must reach ("sometimes"), by name. */
-export const sometimes: ReadonlyMap<string, Property> = new Map([
-  step("CommittedAcrossShards", ({ after, before, label }) =>
-    label.startsWith("CommitAction") && !isDeepStrictEqual(after.data, before.data)),
-  step("UndoneAndTriedAgain", ({ after, before, label }) => label.startsWith("CommitAction") && after.data === before.data),
-  step("RefusedAcrossShards", ({ label }) => label.startsWith("RefuseAction")),
-  step("FinishedForAnother", ({ before, label }) =>
-    label.startsWith("FinishAction") && Object.values(before.clients).every(({ call }) => call === null)),
-  step("Forgotten", ({ label }) => label.startsWith("ForgetAction"))
-].map((predicate) => [predicate.name, predicate]))
+export const actorsOf = (bounds: Bounds): Readonly<Record<NamedAction["of"], ReadonlyArray<string | Shard>>> =>
+  ({ client: clientsOf(bounds), machine: [...clientsOf(bounds), "recovery"], shard: shardsOf(bounds), cluster: ["cluster"] })

@@ -90,6 +90,8 @@ export interface Clerk {
 
 export const usualPatience = 10_000
 
+export const usualSessionTimeout = 60_000
+
 /** How far numbers under way may lie apart: servers keep the answers of as many. */
 const window = 64
 
@@ -114,7 +116,7 @@ const unheardOf = (reply: Reply) => Effect.die(new Error(`not an answer to a cle
 export type Perform = (operation: Operation, deadline: number) => Effect.Effect<Response, ClerkError>
 
 /** Asks together with others, who learn from one another who leads. */
-export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = 60_000): Perform => {
+export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = usualSessionTimeout): Perform => {
   const opening = Semaphore.makeUnsafe(1)
   let latest: Session | undefined
 
@@ -242,7 +244,10 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
     execute: (operation, deadline) => performerOf(shardOfAll(keysOf(operation), servers)!)(operation, deadline),
     look: lookAt,
     shardOf: (key) => servers.shardOf!(key)!,
-    nothingDone: (operation, why) => new Unavailable({ operation, reason: why === undefined ? "others change its keys all the time" : why.message })
+    leaderOf: servers.transact === undefined ? undefined : leaderOf,
+    sessionTimeoutMs: sessionTimeout ?? usualSessionTimeout,
+    notDone: (operation, reason) => new Unavailable({ operation, reason }),
+    unknown: (operation, reason) => new OutcomeUnknown({ operation, reason })
   })
   const several = (operation: Operation, deadline: number) => swap(operation as Swap, deadline)
 

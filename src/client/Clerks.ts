@@ -12,14 +12,15 @@ import { keysOf } from "../kv/Map.ts"
 import type { Operation, Response, Swap } from "../kv/Map.ts"
 import type { ServerId } from "../raft/Server.ts"
 import type { Shard } from "../shards/Configs.ts"
-import { performer, usualPatience } from "./Clerk.ts"
+import { performer, usualPatience, usualSessionTimeout } from "./Clerk.ts"
 import type { ClerkOptions, Perform } from "./Clerk.ts"
 import { attemptTimeout, leaders, transferTime } from "./Leader.ts"
 import { Gateway } from "./Gateway.ts"
 import type { Refusal } from "./Gateway.ts"
 import { perShard, shardOfAll } from "./perShard.ts"
+import { isReadMode } from "./ReadMode.ts"
 import type { LookMode } from "./ReadMode.ts"
-import { isDoubted, Servers } from "./Servers.ts"
+import { isConverted, isDoubted, Servers } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
 import { now } from "../wire/Timer.ts"
@@ -44,7 +45,7 @@ const make = Effect.fnUntraced(function*(
   const poolOf = perShard((shard) => {
     const leader = makeLeader(first, shard)
     const idle: Array<Perform> = []
-    return { places: Semaphore.makeUnsafe(most), idle, make: () => performer(leader, clock, sessionTimeout) }
+    return { places: Semaphore.makeUnsafe(most), idle, leader, make: () => performer(leader, clock, sessionTimeout) }
   })
 
   const executeAt = (shard: Shard | undefined, operation: Operation, deadline: number): Effect.Effect<Response, Refusal> => {
@@ -72,7 +73,7 @@ const make = Effect.fnUntraced(function*(
   /** Beside older programs the log says the same, of one key at a time. So it does when a key may have ended; then all can be seen. */
   const lookInLog = (keys: ReadonlyArray<string>, deadline: number, trouble: string, mode: LookMode): Effect.Effect<Values, Refusal> => {
     const left = deadline - now(clock)
-    const isPlain = keys.length === 1 && mode !== "ends" && mode !== "scan"
+    const isPlain = keys.length === 1 && isReadMode(mode) && !trouble.includes(isConverted)
     if (left <= 0 || (!isPlain && !trouble.includes(isDoubted))) return Effect.fail(refusal(trouble))
     const first = execute({ op: "get", key: keys[0]! }, left)
     return isPlain
@@ -103,7 +104,10 @@ const make = Effect.fnUntraced(function*(
     execute: (operation, deadline) => executeAt(shardOfAll(keysOf(operation), servers)!, operation, deadline),
     look: (keys, deadline, mode) => lookAt(keys, servers.shardOf!(keys[0]!), deadline, mode),
     shardOf: (key) => servers.shardOf!(key)!,
-    nothingDone: (_, why) => refusal(why?.message ?? "others change the keys all the time")
+    leaderOf: servers.transact === undefined ? undefined : (shard) => poolOf(shard).leader,
+    sessionTimeoutMs: sessionTimeout ?? usualSessionTimeout,
+    notDone: (_, reason) => refusal(reason),
+    unknown: (_, reason) => ({ _tag: "OutcomeUnknown", message: `outcome unknown: ${reason}` })
   })
 
   const look: Gateway["Service"]["look"] = (keys, patience = usual, mode) =>
@@ -117,6 +121,7 @@ const make = Effect.fnUntraced(function*(
   return Gateway.of({
     execute,
     look,
-    free: (key) => Effect.suspend(() => several.free(key, now(clock) + usual))
+    free: (key) => Effect.suspend(() => several.free(key, now(clock) + usual)),
+    recover: several.recover
   })
 })

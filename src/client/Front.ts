@@ -4,6 +4,7 @@ import type * as Effect from "effect/Effect"
 import type { KV, Request } from "../kv/Sessions.ts"
 import type { ServerId } from "../raft/Server.ts"
 import type { Shard } from "../shards/Configs.ts"
+import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { LookMode } from "./ReadMode.ts"
 import type { Answer, Values } from "./Servers.ts"
 
@@ -21,6 +22,8 @@ export class Front extends Context.Service<Front, {
    * each has one if there are shards, and none has otherwise.
    */
   readonly ask: (request: Request, patience?: number, shard?: Shard) => Effect.Effect<Answer>
+  /** The same for a coordinator's request. Not there: there are no shards. */
+  readonly transact?: (request: TransactionRequest, patience: number | undefined, shard: Shard) => Effect.Effect<Answer<Vote>>
   /**
    * What these keys have, without an entry of the log; answered after an election timeout at the latest, or little more. `shard`: whose
    * keys they are, as with `ask`. Not there: reads are requests.

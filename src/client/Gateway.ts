@@ -2,6 +2,7 @@
 import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
 import type { Operation, Response } from "../kv/Map.ts"
+import type { Coordinator } from "../shards/Coordinator.ts"
 import type { LookMode } from "./ReadMode.ts"
 import type { Values } from "./Servers.ts"
 
@@ -19,10 +20,12 @@ export class Gateway extends Context.Service<Gateway, {
   readonly execute: (operation: Operation, patience?: number) => Effect.Effect<Response, Refusal>
   /**
    * What all these keys have at one moment between the call and the response, or in the past if `mode` allows that; absent:
-   * `linearizable`. It costs no entry of the log, unless groups share the keys out and they are of several shards, which are always
-   * read so.
+   * `linearizable`. It costs no entry of the log, unless the keys are in several shards and writes keep disturbing the read, or the
+   * shards are not converted. Keys of several shards are always read linearizably.
    */
   readonly look: (keys: ReadonlyArray<string>, patience?: number, mode?: LookMode) => Effect.Effect<Values, Refusal>
   /** Waits for whoever has locked this key, or undoes what it has begun. */
   readonly free: (key: string) => Effect.Effect<void, Refusal>
+  /** Runs the recovery of a transaction to its end. Not there: there are no shards. */
+  readonly recover?: (coordinator: Coordinator) => Effect.Effect<void>
 }>()("lockstep/shell/resp/Gateway") {}

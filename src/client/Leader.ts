@@ -12,6 +12,7 @@ import type { ServerId } from "../raft/Server.ts"
 import type { Operation } from "../kv/Map.ts"
 import type { Reply, Request } from "../kv/Sessions.ts"
 import type { Shard } from "../shards/Configs.ts"
+import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { LookMode } from "./ReadMode.ts"
 import { Servers } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
@@ -34,6 +35,8 @@ export interface Leader {
   readonly ask: (request: () => Request, deadline: number) => Effect.Effect<Asked>
   /** In the same way, what keys have, without an entry of the log. Other servers than the leader may say it, too. */
   readonly look: (keys: ReadonlyArray<string>, mode: LookMode, deadline: number) => Effect.Effect<Asked<Values>>
+  /** In the same way, a coordinator's request. Only where the servers have `transact`. */
+  readonly transact: (request: TransactionRequest, deadline: number) => Effect.Effect<Asked<Vote>>
 }
 
 /**
@@ -49,13 +52,19 @@ const longestPause = 250
 /** While a shard is on its way: it is to be served again soon, and this much more costs its servers little. */
 const arrivalPause = 25
 
+/** While a key is locked, the pause is this part of the time waited so far: most locks last a few milliseconds. */
+const lockedPause = 1 / 4
+/** Keys of one request that a server gets through in a millisecond, at the least. */
+const slowestKeys = 20
+
 /** The trouble of who hasn't asked anybody. */
 const untried = "no time left"
 
 /** Milliseconds that a command may take longer for the length of its value. */
 export const transferTime = (operation: Operation): number => {
   if (operation.op === "swap") {
-    return Math.floor([...operation.from, ...operation.to].reduce((sum, [, value]) => sum + (value?.length ?? 0), 0) / slowestTransfer)
+    const said = [...operation.from, ...operation.to]
+    return Math.floor(said.reduce((sum, [, value]) => sum + (value?.length ?? 0), 0) / slowestTransfer + said.length / slowestKeys)
   }
   const value = operation.op === "cas" ? operation.to : "value" in operation ? operation.value : null
   return value === null ? 0 : Math.floor(value.length / slowestTransfer)
@@ -110,6 +119,8 @@ const leaderOf = (
     let without: Array<ServerId> | undefined
     /** Until when the shard is believed to be on its way. */
     let arrival: number | undefined
+    /** Since when a key is locked. */
+    let lockedSince: number | undefined
 
     /** To the next one, if there is time. */
     const attempt = (): Effect.Effect<Asked<R>> => {
@@ -162,7 +173,8 @@ const leaderOf = (
           puts--
           guess = server
           asked.push(...servers.ids)
-          trouble = `${server} is busy`
+          trouble = answer.locked === true ? "a transaction has locked one of the keys" : `${server} is busy`
+          if (answer.locked === true) pause = Math.min(longestPause, 2 + lockedPause * (now(clock) - (lockedSince ??= now(clock))))
           return attempt()
         case "unsent":
         case "unreachable":
@@ -189,6 +201,12 @@ const leaderOf = (
       }, deadline),
     look: (keys, mode, deadline) =>
       put((server, left) =>
-        servers.look?.(server, keys, mode, Math.min(left, attemptTimeout)) ?? Effect.succeed({ type: "refused", reason: "reads only by its log" }), deadline)
+        servers.look?.(server, keys, mode, Math.min(left, attemptTimeout + Math.floor(keys.length / slowestKeys)))
+          ?? Effect.succeed({ type: "refused", reason: "reads only by its log" }), deadline),
+    transact: (request, deadline) =>
+      put((server, left, silences) => {
+        const patience = attemptTimeout + ("swap" in request ? (1 + silences) * transferTime(request.swap) : 0)
+        return servers.transact!(server, request, Math.min(left, patience), shard!)
+      }, deadline)
   }
 }

@@ -1,3 +1,5 @@
+import type { ReadKind } from "../shards/Access.ts"
+
 /**
  * By which way a read gets its answer, where it is no entry of the log (diss. 6.4).
  * - `linearizable`: what was committed when the read began, whatever the clocks do.
@@ -11,11 +13,13 @@ export const readModes = ["linearizable", "lease", "follower", "stale"] as const
 
 export const isReadMode = (word: string): word is ReadMode => readModes.some((mode) => mode === word)
 
-/**
- * How keys are looked at: in one of these ways, or as `linearizable`, and told with their ends (`Lasting` of src/kv/ends.ts), or those of a
- * shard by the name of a part of them (src/shards/Listing.ts).
- */
-export type LookMode = ReadMode | "ends" | "scan"
+/** Linearizable reads that return more than values, or other things (`ReadKind` of src/shards/Access.ts). */
+export const specialModes = ["ends", "scan", "version", "versioned", "versioned-ends"] as const
+
+export type LookMode = ReadMode | (typeof specialModes)[number]
 
 /** Where a server reads what it has applied: whoever doesn't lead has linearizable reads by a word from the leader, too. */
-export const readModeOf = (mode: LookMode): ReadMode => mode === "linearizable" || mode === "ends" || mode === "scan" ? "follower" : mode
+export const readModeOf = (mode: LookMode): ReadMode => mode === "lease" || mode === "stale" ? mode : "follower"
+
+/** What a read in this mode wants to see. */
+export const kindOf = (mode: LookMode): ReadKind => mode === "linearizable" || mode === "lease" || mode === "follower" ? "values" : mode

@@ -1,6 +1,6 @@
 /**
- * Servers over the network: requests as commands of the session extension, LOCKSTEP.OPEN, LOCKSTEP.DO and LOCKSTEP.READ, on one
- * connection to each server, made when it is needed. Where only addresses are known, an address is the server's name.
+ * Servers over the network: requests as commands of the session extension, LOCKSTEP.OPEN, LOCKSTEP.DO, LOCKSTEP.READ and
+ * LOCKSTEP.TXN, on one connection to each server, made when it is needed. Where only addresses are known, an address is the server's name.
  */
 import { Buffer } from "node:buffer"
 import * as Clock from "effect/Clock"
@@ -17,15 +17,19 @@ import type { Certificates } from "../wire/Certificates.ts"
 import { KnownServers } from "./KnownServers.ts"
 import type { Located } from "./KnownServers.ts"
 import { link } from "./Link.ts"
+import type { LookMode } from "./ReadMode.ts"
 import { ConnectionLost } from "./RespConnection.ts"
 import type { RespConnection } from "./RespConnection.ts"
 import type { Shard } from "../shards/Configs.ts"
+import { votes } from "../shards/Intents.ts"
+import type { Vote } from "../shards/Intents.ts"
 import { shardOf, shardOfBytes } from "../shards/shardOf.ts"
 import { readInteger } from "../wire/Resp.ts"
 import type { Bytes, RespValue } from "../wire/Resp.ts"
 import { patiently, Servers, silent } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
 import { swapWords } from "./swapWords.ts"
+import { transactionWords } from "./transactionWords.ts"
 import { keepPatience } from "../wire/Patience.ts"
 import { now } from "../wire/Timer.ts"
 
@@ -113,6 +117,10 @@ const refusalOf = ({ seq, session }: Command, status: "SESSION_EXPIRED" | "STALE
   reply: { status, session, seq }
 })
 
+/** How many values a read of so many keys returns; `undefined`: any number. */
+const countOf = (mode: LookMode, keys: number): number | undefined =>
+  mode === "scan" ? undefined : mode === "version" ? 1 : mode === "versioned" || mode === "versioned-ends" ? keys + 1 : keys
+
 // Servers.
 
 /** Milliseconds after which a client that has something to ask asks for the servers, too. */
@@ -185,6 +193,12 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
     return reply.length === (count ?? items.length) ? { type: "replied", reply } : { type: "unreachable", reason: `answered by ${value.type}` }
   }
 
+  const voteIn = (value: RespValue): Answer<Vote> => {
+    if (value.type === "error") return troubleIn(value.text)
+    const reply = votes.find((vote) => value.type === "simple" && value.text === vote)
+    return reply === undefined ? { type: "unreachable", reason: `answered by ${value.type}` } : { type: "replied", reply }
+  }
+
   /** What an error says, whatever was asked. */
   const troubleIn = (said: string): Answer<never> => {
     const [kind, ...more] = said.split(" ")
@@ -199,7 +213,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
         hashTags = kind === "TAGGED"
         break
       case "BUSY":
-        return { type: "busy" }
+        return more[0] === "LOCKED" ? { type: "busy", locked: true } : { type: "busy" }
     }
     // As Redis words it: another server may have room.
     const full = said === "ERR max number of clients reached"
@@ -264,7 +278,9 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
       }),
     look: (server, keys, mode, milliseconds) =>
       Effect.suspend(() =>
-        putTo(server, () => ["LOCKSTEP.READ", mode, ...keys.map(text.toBytes)], (said) => valuesIn(said, mode === "scan" ? undefined : keys.length), milliseconds))
+        putTo(server, () => ["LOCKSTEP.READ", mode, ...keys.map(text.toBytes)], (said) => valuesIn(said, countOf(mode, keys.length)), milliseconds)),
+    transact: (server, request, milliseconds, shard) =>
+      Effect.suspend(() => putTo(server, () => ["LOCKSTEP.TXN", `${shard}`, ...transactionWords(request, text.toBytes)], voteIn, milliseconds))
   })
   return { servers: service, known }
 })

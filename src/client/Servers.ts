@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import type { ServerId } from "../raft/Server.ts"
 import type { Reply, Request } from "../kv/Sessions.ts"
 import type { Shard } from "../shards/Configs.ts"
+import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { LookMode } from "./ReadMode.ts"
 
 /**
@@ -13,7 +14,8 @@ import type { LookMode } from "./ReadMode.ts"
  *   be decided. `leader`: who leads, as far as this server knows; `reason`: why it can't have taken it.
  * - `elsewhere`: the request was not taken, since another group of servers has its shard, or will soon. `server`: one of them, as
  *   far as this server knows.
- * - `busy`: it leads, but has too much that is not committed yet (`Full`); the request was not taken.
+ * - `busy`: it leads, but has too much that is not committed yet (`Full`), or a transaction has one of the keys (`locked`); the
+ *   request was not taken.
  * - `unsent`: it can't be reached, so the request wasn't put to it.
  * - `unreachable`: nothing came back, or not in time; whether the request got there is unknown.
  * - `refused`: no server takes such a request, however often it is asked: too large a value, say.
@@ -22,11 +24,17 @@ export type Answer<R = Reply> =
   | { readonly type: "replied"; readonly reply: R }
   | { readonly type: "notLeader"; readonly leader: ServerId | null; readonly reason?: string }
   | { readonly type: "elsewhere"; readonly server: ServerId | null }
-  | { readonly type: "busy" }
+  | { readonly type: "busy"; readonly locked?: true }
   | { readonly type: "unsent" | "unreachable" | "refused"; readonly reason: string }
 
 /** Why a server doesn't say what keys have without an entry of the log. */
 export const isDoubted = "a key may have ended: only the log can tell"
+
+/** Why a shard refuses the reserved names of the lock protocol. */
+export const isConverted = "ERR the shard is converted to intents: reserved keys are refused, and cross-shard operations need a newer client library"
+
+/** How a server of an earlier version refuses a mode of reading that it lacks. */
+export const knowsNoMode = "ERR mode is none of"
 
 /** What keys have at one moment, in their order; null where one is absent. */
 export type Values = ReadonlyArray<string | null>
@@ -44,6 +52,8 @@ export class Servers extends Context.Service<Servers, {
   readonly ask: (server: ServerId, request: Request, patience: number, shard?: Shard) => Effect.Effect<Answer>
   /** Asks the server what these keys have, without an entry of the log. Not there: reads are requests. */
   readonly look?: (server: ServerId, keys: ReadonlyArray<string>, mode: LookMode, patience: number) => Effect.Effect<Answer<Values>>
+  /** Puts a coordinator's request to the server once, as `ask` does. Not there: cross-shard transactions use the lock protocol. */
+  readonly transact?: (server: ServerId, request: TransactionRequest, patience: number, shard: Shard) => Effect.Effect<Answer<Vote>>
 }>()("lockstep/shell/Servers") {}
 
 /** There was no answer in time. */

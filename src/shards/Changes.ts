@@ -3,6 +3,8 @@ import { deadline } from "../kv/Sessions.ts"
 import type { Session, SessionId } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import type { Change, Content } from "./Group.ts"
+import { EmptyLedger, intentBytes } from "./Ledger.ts"
+import type { LedgerChange } from "./Ledger.ts"
 
 const sizeOf = ({ replies }: Session): number => {
   let size = 32
@@ -16,9 +18,17 @@ export function* partsOf(before: Content, after: Content, size: number): Generat
   let values: Change["values"] = Table.empty
   let used: Change["sessions"] = Table.empty
   let ends: NonNullable<Change["ends"]> = Table.empty
+  const unchanged: LedgerChange | undefined = after.ledger && {
+    intents: Table.empty,
+    records: Table.empty,
+    versions: Table.empty,
+    barrier: after.ledger.barrier
+  }
+  let ledger = unchanged
   let room = size
   const part = (last: boolean) => {
-    const change = { opened, time, values, ...ends.size === 0 ? {} : { ends }, sessions: used }
+    const change = { opened, time, values, ...ends.size === 0 ? {} : { ends }, sessions: used, ...ledger && { ledger } }
+    ledger = unchanged
     values = used = ends = Table.empty
     room = size
     return { change, last }
@@ -38,6 +48,21 @@ export function* partsOf(before: Content, after: Content, size: number): Generat
     if (room <= 0) yield part(false)
     used = Table.set(used, id, session, deadline(session))
     room -= sizeOf(session)
+  }
+  const [old, now] = [before.ledger ?? EmptyLedger, after.ledger ?? EmptyLedger]
+  for (const [id, intent = null] of Table.changes(old.intents, now.intents)) {
+    if (room <= 0) yield part(false)
+    ledger = { ...ledger!, intents: Table.set(ledger!.intents, id, intent) }
+    room -= id.length + (intent === null ? 0 : intentBytes(intent) + 32 * intent.held.length)
+  }
+  for (const [id, participants = null] of Table.changes(old.records, now.records)) {
+    if (room <= 0) yield part(false)
+    ledger = { ...ledger!, records: Table.set(ledger!.records, id, participants) }
+    room -= id.length + 4 * (participants?.length ?? 0)
+  }
+  // All versions together are a small fraction of a chunk.
+  for (const [bucket, version] of Table.changes(old.versions, now.versions)) {
+    ledger = { ...ledger!, versions: Table.set(ledger!.versions, bucket, version ?? 0) }
   }
   yield part(true)
 }

@@ -5,11 +5,14 @@
  *               | "config" time config
  *               | "piece" time piece
  *               | "arrived" time shard num
+ *               | "***" entry                          one that versions without intents would misread, which is one of:
+ *               | "start" time config                  the first configuration of a cluster that starts converted
+ *               | "txn" time shard transaction         as `LedgerEncoding.ts` has it; or a piece with a ledger
  *     config    = num count group* count holder*       a shard without a holder has 0
- *     piece     = shard num copy offset last opened time count (key value)* count (session …)* (count (key end)*)?
+ *     piece     = shard num copy offset last opened time count (key value)* count (session …)* (count (key end)*)? ledger?
  *                                                      last: 1, or 0; a key that is gone has the value "null"
  *     snapshot  = time config count (shard ahead)* count (shard content)* count (shard copy pieces content)* count (shard num dest content)*
- *     content   = opened kv
+ *     content   = ledger? opened kv
  */
 import { decode, encode, kvFrom, newest, numbersFrom, numbersText, responseText, sessionFrom, sessionText, textOf, valueFrom } from "../kv/Encoding.ts"
 import { deadline } from "../kv/Sessions.ts"
@@ -17,6 +20,8 @@ import * as Table from "../kv/Table.ts"
 import { inPieces, netstring, Reader } from "../kv/Words.ts"
 import type { Config, Shard } from "./Configs.ts"
 import type { Content, Group, Piece } from "./Group.ts"
+import { EmptyLedger, withChange } from "./Ledger.ts"
+import { ledgerFrom, ledgerText, transactionFrom, transactionText } from "./LedgerEncoding.ts"
 import type { GroupRequest } from "./Machine.ts"
 
 /** A request with the group's log time, as the leader reads it. */
@@ -36,12 +41,13 @@ const configFrom = (reader: Reader): Config => ({
 
 /** A piece as a text, for the log and for the way to it. */
 export const pieceText = ({ change, copy, done, num, offset, shard }: Piece): string => {
-  const { ends, opened, sessions, time, values } = change
+  const { ends, ledger, opened, sessions, time, values } = change
   let text = `${shard} ${num} ${copy} ${offset} ${done ? 1 : 0} ${opened} ${time} ${values.size} `
   for (const [key, value] of Table.walk(values)) text += netstring(key) + responseText(value)
   text += `${sessions.size} `
   for (const [id, session] of Table.walk(sessions)) text += `${id} ${sessionText(session)}`
-  return ends === undefined ? text : text + numbersText([...Table.walk(ends)])
+  if (ends !== undefined) text += numbersText([...Table.walk(ends)])
+  return ledger === undefined ? text : text + [...ledgerText(ledger)].join("")
 }
 
 const pieceFrom = (reader: Reader): Piece => {
@@ -49,8 +55,9 @@ const pieceFrom = (reader: Reader): Piece => {
   const [opened, time] = [reader.number(), reader.number()]
   const values = Table.tableOf(reader.many(() => [reader.text(), valueFrom(reader)] as const))
   const sessions = Table.tableOf(reader.many(() => [reader.number(), sessionFrom(reader)] as const), deadline)
-  const ends = reader.done ? {} : { ends: Table.tableOf(numbersFrom(reader)) }
-  return { shard, num, copy, offset, done, change: { opened, time, values, ...ends, sessions } }
+  const ends = reader.atNumber ? { ends: Table.tableOf(numbersFrom(reader)) } : {}
+  const ledger = reader.done ? {} : { ledger: ledgerFrom(reader) }
+  return { shard, num, copy, offset, done, change: { opened, time, values, ...ends, sessions, ...ledger } }
 }
 
 /** All of a text by one of these; `undefined` for anything else. */
@@ -67,6 +74,9 @@ const whole = <A>(text: string, from: (reader: Reader) => A): A | undefined => {
 /** The piece that `pieceText` made this of; `undefined` for anything else. */
 export const pieceIn = (text: string): Piece | undefined => whole(text, pieceFrom)
 
+/** Begins the entries that versions without intents do not know. `src/shell/Packed.ts` keeps those from them. */
+const withIntents = "***"
+
 const requestText = (shard: Shard, text: string): string =>
   text.startsWith(newest) ? `${newest}${shard} ${text.slice(newest.length)}` : `${shard} ${text}`
 
@@ -76,9 +86,11 @@ export const encodeRequest = ({ request, time }: StampedRequest): string => {
     case "serve":
       return requestText(request.shard, encode({ time, request: request.request }))
     case "reconfigure":
-      return `config ${time} ${configText(request.config)}`
+      return `${request.converted === true ? `${withIntents}start` : "config"} ${time} ${configText(request.config)}`
     case "install":
-      return `piece ${time} ${pieceText(request.piece)}`
+      return `${request.piece.change.ledger === undefined ? "" : withIntents}piece ${time} ${pieceText(request.piece)}`
+    case "transact":
+      return `${withIntents}txn ${time} ${request.shard} ${transactionText(request.request)}`
     case "forget":
       return `arrived ${time} ${request.arrival.shard} ${request.arrival.num} `
   }
@@ -90,6 +102,10 @@ const ownFrom = (reader: Reader): StampedRequest => {
   switch (type) {
     case "config":
       return { time, request: { type: "reconfigure", config: configFrom(reader) } }
+    case "start":
+      return { time, request: { type: "reconfigure", config: configFrom(reader), converted: true } }
+    case "txn":
+      return { time, request: { type: "transact", shard: reader.number(), request: transactionFrom(reader) } }
     case "piece":
       return { time, request: { type: "install", piece: pieceFrom(reader) } }
     case "arrived":
@@ -101,6 +117,7 @@ const ownFrom = (reader: Reader): StampedRequest => {
 
 /** The request that `encodeRequest` made this of; `undefined` for anything else. */
 export const decodeRequest = (value: string): StampedRequest | undefined => {
+  if (value.startsWith(withIntents)) return whole(value.slice(withIntents.length), ownFrom)
   const shard = Number.parseInt(value.startsWith(newest) ? value.slice(newest.length) : value, 10)
   if (Number.isNaN(shard)) return whole(value, ownFrom)
   const stamped = decode(value.slice(value.indexOf(" ") + 1))
@@ -113,8 +130,10 @@ export interface Kept extends Group {
   readonly ahead: Table.Table<number, number>
 }
 
-function* contentText(head: string, { kv, opened }: Content): Generator<string> {
-  yield `${head} ${opened} `
+function* contentText(head: string, { kv, ledger, opened }: Content): Generator<string> {
+  yield `${head} `
+  if (ledger !== undefined) yield* ledgerText(ledger)
+  yield `${opened} `
   yield* textOf(kv)
 }
 
@@ -131,7 +150,10 @@ function* stateText({ ahead, arriving, config, leaving, shards, time }: Kept): G
 /** The state as a snapshot's pieces, as `piecesOf` of `../kv/Encoding.ts` has them of a map. */
 export const piecesOf = (state: Kept, size: number): Generator<string> => inPieces(stateText(state), size)
 
-const contentFrom = (reader: Reader): Content => ({ opened: reader.number(), kv: kvFrom(reader) })
+const contentFrom = (reader: Reader): Content => {
+  const ledger = reader.atNumber ? {} : { ledger: withChange(EmptyLedger, ledgerFrom(reader)) }
+  return { opened: reader.number(), kv: kvFrom(reader), ...ledger }
+}
 
 /** The state that `piecesOf` made this of. */
 export const fromPieces = (pieces: Iterable<string>): Kept => {

@@ -7,17 +7,23 @@ import type { Term } from "../raft/Server.ts"
 import { keysOf } from "../kv/Map.ts"
 import { withEnds } from "../kv/ends.ts"
 import { Advance, apply, deadline, InitKV } from "../kv/Sessions.ts"
-import type { KV, Reply, Request, Session, SessionId, Stamped, Time } from "../kv/Sessions.ts"
+import type { KV, Reply, Session, SessionId, Stamped, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
+import { obstacleTo } from "./Access.ts"
+import type { Obstacle } from "./Access.ts"
 import { holderOf, InitConfig, shardsOf } from "./Configs.ts"
 import type { Config, GroupId, Shard } from "./Configs.ts"
-import { isTaken, lockOf } from "./Transactions.ts"
+import { withWrites } from "./Intents.ts"
+import { EmptyLedger, withChange } from "./Ledger.ts"
+import type { Ledger, LedgerChange } from "./Ledger.ts"
 
 /** What a shard amounts to. */
 export interface Content {
   /** How many sessions ever began in it; the next one's id is the next number. */
   readonly opened: number
   readonly kv: KV
+  /** Absent: the shard is not converted to intents, and its transactions use the lock protocol. */
+  readonly ledger?: Ledger
 }
 
 export const InitShard: Content = { opened: 0, kv: InitKV }
@@ -73,6 +79,8 @@ export interface Change {
   readonly ends?: Table.Table<string, Time | null>
   /** Those that are new or were used. None needs to be said to be gone, for it goes as time passes. */
   readonly sessions: Table.Table<SessionId, Session>
+  /** Absent: the shard is not converted. */
+  readonly ledger?: LedgerChange
 }
 
 /**
@@ -85,7 +93,8 @@ export const joined = (content: Content, news: Change): Content => {
   for (const [key, value] of Table.walk(news.values)) data = value === null ? Table.remove(data, key) : Table.set(data, key, value)
   for (const [id, session] of Table.walk(news.sessions)) sessions = Table.set(sessions, id, session, deadline(session))
   for (const [key, end] of Table.walk(news.ends ?? Table.empty)) ends = end === null ? Table.remove(ends, key) : Table.set(ends, key, end, end)
-  return { opened: news.opened, kv: withEnds({ time, data, sessions }, ends) }
+  const ledger = news.ledger === undefined ? {} : { ledger: withChange(content.ledger ?? EmptyLedger, news.ledger) }
+  return { opened: news.opened, kv: withEnds({ time, data, sessions }, ends), ...ledger }
 }
 
 /**
@@ -108,29 +117,26 @@ export interface ShardRequest extends Stamped {
   readonly shard: Shard
 }
 
-/** The group has done nothing: it hasn't got the shard, or somebody's transaction has one of the keys. */
-export type ShardReply = Reply | { readonly status: "WRONG_GROUP" } | { readonly status: "LOCKED" }
-
-/** Somebody's transaction has one of the keys, and the operation is no part of one: those name locks, too. */
-export const isLocked = (kv: KV, request: Request): boolean => {
-  if (request.type !== "command") return false
-  const { data } = kv
-  const { operation } = request
-  if (operation.op !== "swap") return isTaken(data, operation.key)
-  const keys = keysOf(operation)
-  return keys.some((key) => !keys.includes(lockOf(key)) && isTaken(data, key))
-}
+/** The group has done nothing: it hasn't got the shard, or the keys can't be used. */
+export type ShardReply = Reply | { readonly status: "WRONG_GROUP" } | Obstacle
 
 /** A client's request. Ownership is decided here, where the log has its order, and nowhere before (SKV.AtApply). */
 export const Serve = (g: Group, i: GroupId, entry: ShardRequest): Done<ShardReply> => {
   const content = Table.get(g.shards, entry.shard)
   // SKV.WrongGroup: no trace of it is left, so that the command can take effect elsewhere.
   if (content === undefined || !serves(g, i, entry.shard)) return Done(g, [{ status: "WRONG_GROUP" }])
+  const { request } = entry
+  // Session 0 never exists: its commands touch no key, and only let time pass.
+  const keys = request.type === "command" && request.session > 0 ? keysOf(request.operation) : []
   // Txn.Locked: nor here, so that it can take effect later.
-  if (isLocked(content.kv, entry.request)) return Done(g, [{ status: "LOCKED" }])
-  const { kv, reply } = apply(content.kv, content.opened + 1, entry)
-  const opened = content.opened + (entry.request.type === "open" ? 1 : 0)
-  return Done({ ...g, shards: Table.set(g.shards, entry.shard, { opened, kv }) }, [reply])
+  const obstacle = obstacleTo(content, keys)
+  if (obstacle !== undefined) return Done(g, [obstacle])
+  const passed = Advance(content.kv, entry.time)
+  const { kv, reply } = apply(passed, content.opened + 1, entry)
+  const after = { ...content, opened: content.opened + (request.type === "open" ? 1 : 0), kv }
+  const hasWritten = kv.data !== passed.data || kv.ends !== passed.ends
+  if (after.ledger !== undefined && hasWritten) after.ledger = withWrites(after.ledger, keys)
+  return Done({ ...g, shards: Table.set(g.shards, entry.shard, after) }, [reply])
 }
 
 /**

@@ -3,10 +3,11 @@
  * at as values are, wherever its shard is (`scan` of src/client/ReadMode.ts).
  */
 import { valueOf } from "../kv/Map.ts"
-import type { Data } from "../kv/Map.ts"
+import type { Data, Said } from "../kv/Map.ts"
 import * as Table from "../kv/Table.ts"
 import type { Shard } from "./Configs.ts"
-import { isReserved, lockedBy, lockFrom, lockOf, recordOf } from "./Transactions.ts"
+import type { Ledger } from "./Ledger.ts"
+import { isReserved, locksIn, recordOf, reservedIn } from "./Transactions.ts"
 
 /** Keys in a part, at most, but for those of one place. */
 const most = 10_000
@@ -26,53 +27,32 @@ export interface Part {
   readonly keys: ReadonlyArray<string>
 }
 
-/** Tables with fewer entries are looked through anew each time. */
-const remembered = 100
+/** The values that transactions are about to give to keys; null deletes a key. */
+const pendingWrites = (data: Data, ledger: Ledger | undefined): ReadonlyArray<Said> =>
+  ledger === undefined
+    ? locksIn(data).flatMap(({ key, lock }) => lock.to.map((value): Said => [key, value]))
+    : [...Table.walk(ledger.intents)].flatMap(([, { to }]) => to)
 
 /**
- * Finds the keys of tables that are meant. What a table shares with one that was looked through before isn't looked at again, so it takes
- * as long as there are changes.
+ * What the name has, as values. A part of no keys asks for the size; it holds its own name instead of keys if `isOverdue`
+ * says that the size counts expired keys. `locked`: keys that would be told, or counted, or wouldn't, if the transactions that
+ * have locked them are committed. They may be, and whoever was answered so looks for what they did.
  */
-export const finder = (isMeant: (key: string) => boolean): (data: Data) => ReadonlyArray<string> => {
-  const found = new WeakMap<Data, ReadonlyArray<string>>()
-  const none: ReadonlyArray<string> = []
-  const find = (data: Data): ReadonlyArray<string> => {
-    if ("key" in data) return isMeant(data.key) ? [data.key] : none
-    const known = found.get(data)
-    if (known !== undefined) return known
-    const keys = data.nodes.flatMap(find)
-    if (data.size >= remembered) found.set(data, keys)
-    return keys
-  }
-  return find
-}
-
-const reservedIn = finder(isReserved)
-
-/** Whether the key comes or goes by the transaction that has locked it, if that is committed. */
-const comesOrGoes = (data: Data, key: string): boolean => {
-  const { to: [given] } = lockFrom(valueOf(data, lockOf(key))!)
-  return given !== undefined && (given === null) !== (valueOf(data, key) === null)
-}
-
-/**
- * What the name has, as values; without any keys, it is asked for the size. `locked`: keys that would be told, or counted, or wouldn't, if
- * the transactions that have locked them are committed. They may be, and whoever was answered so looks for what they did.
- */
-export const partValues = (data: Data, name: string): {
+export const partValues = (data: Data, name: string, ledger?: Ledger, isOverdue = false): {
   readonly values: readonly [next: string | null, size: string, ...keys: ReadonlyArray<string>]
   readonly locked: ReadonlyArray<string>
 } => {
   const [, from, count] = numbers.exec(name)!.map(Number)
   const { keys, next } = Table.keysFrom(data, from!, Math.min(count!, most))
-  const reserved = reservedIn(data)
   const isAsked = (key: string): boolean => {
     const place = Table.placeOfKey(key)
     return count === 0 || (place >= from! && (next === null || place < next))
   }
+  const comesOrGoes = ([key, value]: Said): boolean => (value === null) !== (valueOf(data, key) === null)
+  const listed = count === 0 && isOverdue ? [name] : keys.filter((key) => !isReserved(key))
   return {
-    values: [next === null ? null : `${next}`, `${data.size - reserved.length}`, ...keys.filter((key) => !isReserved(key))],
-    locked: reserved.flatMap((name) => lockedBy(name) ?? []).filter((key) => isAsked(key) && comesOrGoes(data, key))
+    values: [next === null ? null : `${next}`, `${data.size - reservedIn(data).length}`, ...listed],
+    locked: pendingWrites(data, ledger).filter(comesOrGoes).map(([key]) => key).filter(isAsked)
   }
 }
 

@@ -5,19 +5,27 @@ import { keptReply, writes } from "../kv/Machine.ts"
 import type { KV, Request, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import type { Config, GroupId, Shard } from "./Configs.ts"
+import { Convert } from "./Conversion.ts"
 import { decodeRequest, encodeRequest, fromPieces, piecesOf } from "./Encoding.ts"
 import type { StampedRequest } from "./Encoding.ts"
-import { arrivingIn, Forget, hasArrived, InitGroup, Install, Look, Reconfigure, Serve } from "./Group.ts"
+import { groupExpiry } from "./Expiry.ts"
+import { arrivingIn, Forget, hasArrived, InitGroup, Install, Look, Reconfigure, Serve, serves } from "./Group.ts"
 import type { Arrival, Group, Piece, ShardReply } from "./Group.ts"
+import { Transact } from "./Intents.ts"
+import type { TransactionRequest, Vote } from "./Intents.ts"
+import { EmptyLedger } from "./Ledger.ts"
 import { sizesAfter, sizesOf } from "./Sizes.ts"
 import type { Sizes } from "./Sizes.ts"
+import { isQuotaFree } from "./Transactions.ts"
 
 /** What a group's log may be asked for. */
 export type GroupRequest =
   /** A client's. */
   | { readonly type: "serve"; readonly shard: Shard; readonly request: Request }
-  /** The next configuration. */
-  | { readonly type: "reconfigure"; readonly config: Config }
+  /** A coordinator's. */
+  | { readonly type: "transact"; readonly shard: Shard; readonly request: TransactionRequest }
+  /** The next configuration. `converted`: of the first one, that its shards begin converted to intents. */
+  | { readonly type: "reconfigure"; readonly config: Config; readonly converted?: true }
   /** A piece of a shard that another group hands on. */
   | { readonly type: "install"; readonly piece: Piece }
   /** The news that a shard has arrived that this group handed on. */
@@ -25,6 +33,8 @@ export type GroupRequest =
 
 export type GroupReply =
   | ShardReply
+  /** To `transact`. */
+  | { readonly status: "VOTED"; readonly vote: Vote }
   /** To `reconfigure`: the configuration that the group is in now. */
   | { readonly status: "IN"; readonly num: number }
   /** To `install`: the shard is whole. */
@@ -56,16 +66,61 @@ export const replyTo = (
 type Gauges = "keys" | "sessions" | "bytes" | "shards" | "arriving" | "leaving" | "config"
 
 /** The group after an entry, and what is said to whoever waits for it. */
-const applied = (state: GroupState, i: GroupId, { request, time }: StampedRequest): { readonly group: Group; readonly reply: GroupReply } => {
+interface Applied {
+  readonly group: Group
+  readonly reply: GroupReply
+}
+
+/** A coordinator's request, at the shard's log time. The first one converts the shard. */
+export const ServeTransaction = (g: Group, i: GroupId, shard: Shard, time: Time, request: TransactionRequest): Applied => {
+  if (!serves(g, i, shard)) return { group: g, reply: { status: "WRONG_GROUP" } }
+  const content = Table.get(g.shards, shard)!
+  const { kv, ledger, opened } = content
+  const before = ledger === undefined ? Convert(kv, opened, shard, g.config.holder.length) : { kv, ledger }
+  const { reply, store } = Transact(before, time, request)
+  return {
+    group: { ...g, shards: Table.set(g.shards, shard, { ...content, ...store }) },
+    reply: typeof reply === "string" ? { status: "VOTED", vote: reply } : { status: "LOCKED", by: reply }
+  }
+}
+
+const withLedgers = (g: Group): Group =>
+  ({ ...g, shards: Table.tableOf(Table.entries(g.shards).map(([s, content]) => [s, { ...content, ledger: EmptyLedger }])) })
+
+/**
+ * Whether the quota refuses the request. What another group hands on has no other place to be, and a transaction that was
+ * charged when it locked its keys must be able to end.
+ */
+const grows = (entry: GroupRequest): boolean => {
+  if (entry.type === "transact") return "swap" in entry.request && writes(entry.request.swap)
+  if (entry.type !== "serve" || entry.request.type !== "command") return false
+  return writes(entry.request.operation) && !isQuotaFree(entry.request.operation)
+}
+
+/** What all copies of a request have in common. A `settle` is no copy of its transaction's `decide`. */
+const idOf = (entry: GroupRequest): string | undefined => {
+  if (entry.type === "transact") {
+    return "swap" in entry.request ? `${entry.shard} ${entry.request.type} ${entry.request.id}` : undefined
+  }
+  if (entry.type !== "serve" || entry.request.type !== "command") return undefined
+  return `${entry.shard} ${entry.request.session} ${entry.request.seq}`
+}
+
+const applied = (state: GroupState, i: GroupId, { request, time }: StampedRequest): Applied => {
   switch (request.type) {
     case "serve": {
       const ahead = Table.get(state.ahead, request.shard) ?? 0
       const { group, says } = Serve(state, i, { shard: request.shard, time: time + ahead, request: request.request })
       return { group, reply: says[0]! }
     }
+    case "transact": {
+      const ahead = Table.get(state.ahead, request.shard) ?? 0
+      return ServeTransaction(state, i, request.shard, time + ahead, request.request)
+    }
     case "reconfigure": {
       const { group } = Reconfigure(state, i, request.config)
-      return { group, reply: { status: "IN", num: group.config.num } }
+      const starts = request.converted === true && state.config.num === 0
+      return { group: starts ? withLedgers(group) : group, reply: { status: "IN", num: group.config.num } }
     }
     case "install": {
       const { done, num } = request.piece
@@ -92,6 +147,7 @@ export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, Gr
   init: { ...InitGroup(shards), time: 0, ahead: Table.empty, sizes: Table.empty, bytes: 0 },
   encode: (request, elapsed, { time }) => encodeRequest({ time: time + elapsed, request }),
   timeOf: ({ time }) => time,
+  expiry: groupExpiry,
   apply: (state, _, entry) => {
     const stamped = entry.type === "command" ? decodeRequest(entry.value) : undefined
     if (stamped === undefined) return { state, reply: undefined }
@@ -105,14 +161,9 @@ export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, Gr
     const kept = fromPieces(pieces)
     return { ...kept, ...sizesOf(kept) }
   },
-  size: {
-    bytes: ({ bytes }) => bytes,
-    // What another group hands on has no other place to be.
-    grows: (request) => request.type === "serve" && request.request.type === "command" && writes(request.request.operation)
-  },
+  size: { bytes: ({ bytes }) => bytes, grows },
   once: {
-    idOf: (entry) =>
-      entry.type === "serve" && entry.request.type === "command" ? `${entry.shard} ${entry.request.session} ${entry.request.seq}` : undefined,
+    idOf,
     replyIn: (state, entry) => {
       const kv = entry.type === "serve" ? Look(state, i, entry.shard) : undefined
       return kv === undefined || entry.type !== "serve" ? undefined : keptReply(kv, entry.request)

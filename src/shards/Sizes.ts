@@ -5,7 +5,9 @@
 import { bytesOf, grown, touched } from "../kv/Machine.ts"
 import * as Table from "../kv/Table.ts"
 import type { Shard } from "./Configs.ts"
-import type { Group } from "./Group.ts"
+import { InitShard } from "./Group.ts"
+import type { Content, Group } from "./Group.ts"
+import { EmptyLedger, intentBytes } from "./Ledger.ts"
 import type { GroupRequest } from "./Machine.ts"
 
 export interface Sizes {
@@ -24,12 +26,24 @@ const resized = ({ bytes, sizes }: Sizes, place: number, size: number): Sizes =>
 
 const moved = (all: Sizes, from: number, to: number): Sizes => resized(resized(all, from, 0), to, Table.get(all.sizes, from) ?? 0)
 
+/** By how much the writes that intents hold have grown. */
+const intentsGrown = ({ ledger: old = EmptyLedger }: Content, { ledger: now = EmptyLedger }: Content): number => {
+  let by = 0
+  for (const [id, intent] of Table.changes(old.intents, now.intents)) {
+    const before = Table.get(old.intents, id)
+    by += (intent === undefined ? 0 : intentBytes(intent)) - (before === undefined ? 0 : intentBytes(before))
+  }
+  return by
+}
+
+const contentBytes = (content: Content): number => bytesOf(content.kv.data) + intentsGrown(InitShard, content)
+
 /** Added up. */
 export const sizesOf = (g: Group): Sizes => {
   let all: Sizes = { sizes: Table.empty, bytes: 0 }
-  for (const [s, { kv }] of Table.entries(g.shards)) all = resized(all, placeOf(g, s), bytesOf(kv.data))
-  for (const [s, { content }] of Table.entries(g.arriving)) all = resized(all, placeOf(g, s), bytesOf(content.kv.data))
-  for (const { content, num, shard } of g.leaving) all = resized(all, placeOf(g, shard, num), bytesOf(content.kv.data))
+  for (const [s, content] of Table.entries(g.shards)) all = resized(all, placeOf(g, s), contentBytes(content))
+  for (const [s, { content }] of Table.entries(g.arriving)) all = resized(all, placeOf(g, s), contentBytes(content))
+  for (const { content, num, shard } of g.leaving) all = resized(all, placeOf(g, shard, num), contentBytes(content))
   return all
 }
 
@@ -44,14 +58,22 @@ export const sizesAfter = (before: Group & Sizes, after: Group, request: GroupRe
       const place = placeOf(after, shard)
       return by === 0 ? before : resized(before, place, (Table.get(before.sizes, place) ?? 0) + by)
     }
+    case "transact": {
+      const [old, now] = [Table.get(before.shards, request.shard)!, Table.get(after.shards, request.shard)!]
+      const keys = Array.from(Table.changes(old.kv.data, now.kv.data), ([key]) => key)
+      const by = grown(old.kv.data, now.kv.data, keys) + intentsGrown(old, now)
+      const place = placeOf(after, request.shard)
+      return resized(before, place, (Table.get(before.sizes, place) ?? 0) + by)
+    }
     case "install": {
       const { change, copy, shard } = request.piece
       const place = placeOf(after, shard)
       const known = Table.get(before.arriving, shard)
       // Another copy begins with nothing.
       const goesOn = known?.copy === copy
-      const { kv: { data } } = Table.get(after.arriving, shard)?.content ?? Table.get(after.shards, shard)!
-      const by = grown(goesOn ? known.content.kv.data : Table.empty, data, Table.keys(change.values))
+      const old = goesOn ? known.content : InitShard
+      const now = Table.get(after.arriving, shard)?.content ?? Table.get(after.shards, shard)!
+      const by = grown(old.kv.data, now.kv.data, Table.keys(change.values)) + intentsGrown(old, now)
       return resized(before, place, (goesOn ? Table.get(before.sizes, place) ?? 0 : 0) + by)
     }
     case "reconfigure":

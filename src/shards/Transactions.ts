@@ -1,11 +1,16 @@
 /**
- * Swaps of keys that are in several shards, made of operations on one shard each. Twin of spec/Transactions.tla, which says
- * why they take effect at one moment. Locks and records are values in the map of their shard, under names of their own: so
- * they are kept, found and moved as all values are.
+ * The lock protocol: cross-shard transactions in shards that are not converted to intents (Conversion.ts). Locks and records
+ * are values in the map of their shard, under reserved names, and a transaction is made of ordinary swaps on one shard each.
+ * src/client/LockProtocol.ts sends them.
  */
-import { keysOf, valueOf } from "../kv/Map.ts"
-import type { Data, Operation, Swap } from "../kv/Map.ts"
+import { keysOf, livesOf, valueOf, written } from "../kv/Map.ts"
+import type { Data, Operation, Said, Swap } from "../kv/Map.ts"
+import type { KV } from "../kv/Sessions.ts"
 import type { Shard } from "./Configs.ts"
+import { finder } from "./finder.ts"
+
+/** How long a transaction may block others at its first attempt, in either protocol. Each retry doubles it. */
+export const firstHoldMs = 200
 
 /** Of one key: whose it is, and at which key that transaction is decided. */
 export interface Lock {
@@ -44,49 +49,119 @@ export const lockFrom = (text: string): Lock => {
   return { id, home, to, ...life === undefined ? {} : { life } }
 }
 
+const parsed = (text: string): unknown => {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+const isText = (value: unknown): value is string => typeof value === "string"
+
+/** Whether `lockText` could have made this text. Earlier versions let clients store anything under a reserved name. */
+export const isLockText = (text: string): boolean => {
+  const fields = parsed(text)
+  if (!Array.isArray(fields)) return false
+  const [id, home, to, life = null] = fields as ReadonlyArray<unknown>
+  return isText(id) && isText(home)
+    && Array.isArray(to) && to.length <= 1 && to.every((value) => value === null || isText(value))
+    && (life === null || (Number.isSafeInteger(life) && (life as number) >= 0))
+}
+
 export const recordText = (keys: ReadonlyArray<string>): string => JSON.stringify(keys.toSorted())
 
 export const keysFrom = (text: string): ReadonlyArray<string> => JSON.parse(text) as ReadonlyArray<string>
 
-/** Where a swap is decided: of its lowest shard, the first key that it names. */
-export const homeOf = (swap: Swap, shardOf: (key: string) => Shard): string => {
-  const keys = keysOf(swap)
-  const lowest = Math.min(...keys.map(shardOf))
-  return keys.find((key) => shardOf(key) === lowest)!
+export const isRecordText = (text: string): boolean => {
+  const keys = parsed(text)
+  return Array.isArray(keys) && keys.every(isText)
 }
 
-/** What the swap makes of a key. Whoever lets one end has seen it there. */
-const lockBy = (id: string, home: string, { lives = [], to }: Swap, key: string): string => {
-  const given = to.findLast(([name]) => name === key)
-  const life = lives.findLast(([name]) => name === key)
-  return lockText({ id, home, to: given === undefined ? [] : [given[1]?.toWellFormed() ?? null], ...life === undefined ? {} : { life: life[1] } })
-}
-
-/** What is said of these keys. */
-const about = <A>(keys: ReadonlyArray<string>, said: ReadonlyArray<readonly [string, A]>): ReadonlyArray<readonly [string, A]> =>
-  said.filter(([key]) => keys.includes(key))
-
-/** Locks these keys, all of one shard, if they have the values that the swap expects, and end when it does, and are nobody's. */
-export const LockKeys = (id: string, home: string, swap: Swap, keys: ReadonlyArray<string>): Swap => {
-  const until = about(keys, swap.until ?? [])
-  return {
-    op: "swap",
-    from: [...about(keys, swap.from), ...keys.map((key) => [lockOf(key), null] as const)],
-    to: keys.map((key) => [lockOf(key), lockBy(id, home, swap, key)]),
-    ...until.length === 0 ? {} : { until }
-  }
+/** Whether the operation leaves nothing but well-formed locks and records under reserved names. */
+export const isWellFormed = (operation: Operation): boolean => {
+  if (operation.op === "get" || (operation.op === "cas" && operation.to === null)) return true
+  if (operation.op !== "swap") return !isReserved(operation.key)
+  const fits = ([name, value]: Said): boolean =>
+    value === null || !isReserved(name) || (lockedBy(name) === undefined ? isRecordText(value) : isLockText(value))
+  return operation.to.every(fits) && !livesOf(operation).some(([name]) => isReserved(name))
 }
 
 /**
- * Commits the transaction, if nobody has undone it, and no key has ended here meanwhile. `here`: its keys in the shard of its home.
+ * Whether the quota must let this operation pass: it frees a lock, which was charged for the value that it writes; or it
+ * locks keys only to read or delete them.
  */
-export const Commit = (id: string, home: string, swap: Swap, here: ReadonlyArray<string>): Swap => {
-  const lives = about(here, swap.lives ?? [])
+export const isQuotaFree = (operation: Operation): boolean => {
+  if (operation.op !== "swap") return false
+  const isLock = ([name]: Said): boolean => lockedBy(name) !== undefined
+  const storesNothing = (text: string): boolean => isLockText(text) && typeof lockFrom(text).to[0] !== "string"
+  return operation.to.some((said) => isLock(said) && said[1] === null)
+    || operation.to.every((said) => isLock(said) && storesNothing(said[1]!))
+}
+
+export interface StoredLock {
+  readonly name: string
+  readonly key: string
+  readonly text: string
+  readonly lock: Lock
+}
+
+export const reservedIn = finder(isReserved)
+
+/** The well-formed locks in a map. */
+export const locksIn = (data: Data): ReadonlyArray<StoredLock> =>
+  reservedIn(data).flatMap((name) => {
+    const [key, text] = [lockedBy(name), valueOf(data, name)!]
+    return key === undefined || isReserved(key) || !isLockText(text) ? [] : [{ name, key, text, lock: lockFrom(text) }]
+  })
+
+/** The well-formed records in a map. */
+export const recordsIn = (data: Data): ReadonlyArray<{ readonly name: string; readonly id: string }> =>
+  reservedIn(data)
+    .filter((name) => lockedBy(name) === undefined && isRecordText(valueOf(data, name)!))
+    .map((name) => ({ name, id: name.slice(recordPrefix.length) }))
+
+/** The map after a restore: as `Restored` of Intents.ts says, its transactions get new ids. */
+export const withRenamedLocks = (kv: KV): KV => {
+  const records = recordsIn(kv.data)
+  return {
+    ...kv,
+    data: written(kv.data, [
+      ...locksIn(kv.data).map(({ lock, name }): Said => [name, lockText({ ...lock, id: `${lock.id}r` })]),
+      ...records.map(({ name }): Said => [name, null]),
+      ...records.map(({ id, name }): Said => [recordOf(`${id}r`), valueOf(kv.data, name)])
+    ])
+  }
+}
+
+/** The lock of each key of a swap's part. */
+const locksOf = (id: string, home: string, part: Swap): ReadonlyArray<readonly [name: string, text: string]> => {
+  const [to, lives] = [new Map(part.to), new Map(livesOf(part))]
+  return keysOf(part).map((key) => {
+    const [given, life] = [to.get(key), lives.get(key)]
+    const lock: Lock = { id, home, to: given === undefined ? [] : [given?.toWellFormed() ?? null] }
+    return [lockOf(key), lockText(life === undefined ? lock : { ...lock, life })]
+  })
+}
+
+/** Locks the keys of a swap's part in one shard, if they are free and have the values and expiry that it expects. */
+export const LockKeys = (id: string, home: string, part: Swap): Swap => {
+  const locks = locksOf(id, home, part)
+  const until = part.until === undefined ? {} : { until: part.until }
+  return { op: "swap", from: [...part.from, ...locks.map(([name]): Said => [name, null])], to: locks, ...until }
+}
+
+/**
+ * Commits the transaction, if nobody has undone it, and no key has ended here meanwhile. `part`: its part in the shard of its
+ * home. `keys`: all of its keys.
+ */
+export const Commit = (id: string, home: string, part: Swap, keys: ReadonlyArray<string>): Swap => {
+  const locks = locksOf(id, home, part)
   return {
     op: "swap",
-    from: [[lockOf(home), lockBy(id, home, swap, home)], ...about(here, swap.from)],
-    to: [...about(here, swap.to), ...here.map((key) => [lockOf(key), null] as const), [recordOf(id), recordText(keysOf(swap))]],
-    ...lives.length === 0 ? {} : { lives }
+    from: [locks.find(([name]) => name === lockOf(home))!, ...part.from],
+    to: [...part.to, ...locks.map(([name]): Said => [name, null]), [recordOf(id), recordText(keys)]],
+    ...part.lives === undefined ? {} : { lives: part.lives }
   }
 }
 
@@ -109,5 +184,10 @@ export const Finish = (key: string, value: string | null, lock: string, committe
   }
 }
 
-/** Somebody has locked this key. Locks themselves can't be locked. */
-export const isTaken = (data: Data, key: string): boolean => !isReserved(key) && valueOf(data, lockOf(key)) !== null
+/** The keys that are locked, but for those whose locks are named too: that request is part of a transaction. */
+export const takenAmong = (data: Data, keys: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const taken = keys.filter((key) => !isReserved(key) && valueOf(data, lockOf(key)) !== null)
+  if (taken.length === 0) return taken
+  const named = new Set(keys)
+  return taken.filter((key) => !named.has(lockOf(key)))
+}

@@ -84,18 +84,22 @@ export const unpack = (bytes: Buffer): Unpacked | string => {
  * An entry in a head: its term, the length of its value, which is among the texts, and its type unless it is a command that
  * every program knows. A command that begins with `*` is a newer one: programs that don't know it would pass over it and have
  * another state than the others from then on, but they refuse a message in which a command's type is said. Those that know it refuse a
- * type that they don't know: so one that begins with `**`, which is newer still, has such a one.
+ * type that they don't know: so those that begin with `**` or `***`, which are newer still, have such types.
  */
-export type Row = readonly [term: number, length: number, type?: Entry["type"] | typeof newestType]
+export type Row = readonly [term: number, length: number, type?: Entry["type"] | NewerType]
 
-const newestType = "until"
+type NewerType = "until" | "intents"
+
+const isNewerType = (x: unknown): x is NewerType => x === "until" || x === "intents"
 
 /** `undefined`: every program knows it. */
-const typeOf = ({ type, value }: Entry): Row[2] =>
-  type !== "command" ? type : value.startsWith("**") ? newestType : value[0] === "*" ? "command" : undefined
+const typeOf = ({ type, value }: Entry): Row[2] => {
+  if (type !== "command") return type
+  return value[0] !== "*" ? undefined : value[1] !== "*" ? "command" : value[2] !== "*" ? "until" : "intents"
+}
 
 /** Whether it can be the type of a row. */
-export const isRowType = (x: unknown): x is NonNullable<Row[2]> => x === "command" || x === "configuration" || x === "noop" || x === newestType
+export const isRowType = (x: unknown): x is NonNullable<Row[2]> => x === "command" || x === "configuration" || x === "noop" || isNewerType(x)
 
 /** The rows of entries; their values are added to `texts`. */
 export const rowsOf = (entries: ReadonlyArray<Entry>, texts: Array<string>): ReadonlyArray<Row> =>
@@ -109,5 +113,5 @@ export const rowsOf = (entries: ReadonlyArray<Entry>, texts: Array<string>): Rea
 /** The entry of a row, whose text is the next one; `undefined`: it isn't there. */
 export const entryOf = ([term, length, type = "command"]: Row, from: Unpacked): Entry | undefined => {
   const value = from.text(length)
-  return value === undefined ? undefined : { term, type: type === newestType ? "command" : type, value }
+  return value === undefined ? undefined : { term, type: isNewerType(type) ? "command" : type, value }
 }

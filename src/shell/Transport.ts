@@ -41,9 +41,10 @@ export const large = 2 ** 18
 
 /**
  * What programs of one version have learnt since its first: letters, large messages in parts, that the members of a cluster can
- * change, and those of groups that share the keys out, entries that begin with `**` (`Packed.ts`), and notes (`transport/Notes.ts`).
+ * change, and those of groups that share the keys out, entries that begin with `**` (`Packed.ts`), notes (`transport/Notes.ts`),
+ * and entries that begin with `***`.
  */
-export type Extension = "mail" | "parts" | "members" | "groups" | "until" | "notes"
+export type Extension = "mail" | "parts" | "members" | "groups" | "until" | "notes" | "intents"
 
 /** The transport of one group's replica. Without the optional ones, its members never change. */
 export class Transport extends Context.Service<Transport, {

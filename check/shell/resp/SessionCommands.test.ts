@@ -59,7 +59,7 @@ describe("of a session", () => {
     hold([["LOCKSTEP.OPEN 1", told], ["LOCKSTEP.DO 1 1 1 get k", told]], testServer(undefined, memoryReplica(() => answer))))
 
   test("LOCKSTEP.READ reads in a mode, several keys at one moment", async () => {
-    const answers: { readonly [mode in LookMode]: Answer<Values> } = {
+    const answers: { readonly [mode in LookMode]?: Answer<Values> } = {
       ends: { type: "replied", reply: ["7 9 a"] },
       scan: { type: "replied", reply: [null, "1", "k"] },
       linearizable: { type: "replied", reply: ["a"] },
@@ -68,7 +68,7 @@ describe("of a session", () => {
       stale: { type: "replied", reply: [null, "b"] }
     }
     const modes = "-ERR mode is none of linearizable, lease, follower, stale"
-    const front: Front["Service"] = { ...memoryReplica(), look: (_, mode) => Effect.succeed(answers[mode]) }
+    const front: Front["Service"] = { ...memoryReplica(), look: (_, mode) => Effect.succeed(answers[mode]!) }
     await hold([
       ["LOCKSTEP.READ linearizable k", "$1 | a"], ["LOCKSTEP.READ lease k", "-NOTLEADER s2 127.0.0.1:7002"],
       ["LOCKSTEP.READ follower k", "-NOTLEADER"], ["LOCKSTEP.READ STALE k l", "*2 | $-1 | $1 | b"], ["LOCKSTEP.READ fast k", modes],

@@ -14,6 +14,7 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { isReadMode } from "../../../src/client/ReadMode.ts"
 import type { ReadMode } from "../../../src/client/ReadMode.ts"
 import type { Answer, Servers } from "../../../src/client/Servers.ts"
 import { valueOf } from "../../../src/kv/Map.ts"
@@ -128,7 +129,7 @@ export class World extends Machines<Replica["Service"]> {
     return {
       look: (id, keys, mode, patience) =>
         Effect.suspend(() => {
-          if (mode === "ends" || mode === "scan") return Effect.succeed({ type: "refused", reason: "nobody asks for that here" })
+          if (!isReadMode(mode)) return Effect.succeed({ type: "refused", reason: "nobody asks for that here" })
           const server = seatOf(id)
           let committed = 0
           return this.call(client, server, {

@@ -1,56 +1,151 @@
-/** Swaps of keys in several shards: what locks them, and who decides. */
-import type { Mutant } from "./Mutant.ts"
+/** Two-phase commit across shards. Every edit is in served code, with the same edit in the specification. */
+import type { Edit, Mutant } from "./Mutant.ts"
 
-const rules = "src/shards/Transactions.ts"
-const group = "src/shards/Group.ts"
-const world = "check/shards/Transactions.ts"
-const spec = "spec/Transactions.tla"
+const edit = (file: string) => (from: string, to: string): ReadonlyArray<Edit> => [{ file, from, to }]
+
+const intents = edit("src/shards/Intents.ts")
+const specIntents = edit("spec/Intents.tla")
+const coordinator = edit("src/shards/Coordinator.ts")
+const specCoordinator = edit("spec/Coordinator.tla")
+const access = edit("src/shards/Access.ts")
+const specWorld = edit("spec/Transactions.tla")
 
 export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX1",
-    rule: "Txn.HomeFirst",
-    title: "a transaction locks its shards in any order: others take its first locks for what is left of one that was undone",
-    edits: [{ file: world, from: "known === null ? [bounds.shardOf[home]!] : ", to: "" }],
-    spec: [{ file: spec, from: "IF begins THEN {ShardOf[home]} ELSE shardsOf", to: "shardsOf" }],
-    expected: [{ model: "transactions", name: "RefinesKV" }]
+    rule: "Txn.HomeDecides",
+    title: "a coordinator whose caller is gone aborts, although its decision may have committed",
+    edits: coordinator(`if (type === "interrupt") return Enter(m, "settle"`, `if (type === "interrupt") return Enter(m, "abort"`),
+    spec: specCoordinator(`type = "interrupt" THEN Enter(m, "settle"`, `type = "interrupt" THEN Enter(m, "abort"`),
+    expected: [{ model: "transactions-faults", name: "Atomic" }]
   },
   {
     id: "TX2",
-    rule: "Txn.StillMine",
-    title: "a transaction is committed though somebody has undone it",
-    edits: [{ file: rules, from: "from: [[lockOf(home), lockBy(id, home, swap, home)], ...about(here, swap.from)]", to: "from: []" }],
-    spec: [{
-      file: spec,
-      from: "IF locks[home] # Nil /\\ (locks[home] # Nil => locks[home].id = client.id)\n          THEN /\\ Unlock(keysIn(client.call, ShardOf[home]))",
-      to: `IF TRUE
-          THEN /\\ data' = [key \\in Key |-> IF key \\in keysIn(client.call, ShardOf[home]) THEN written(data, client.call.to)[key] ELSE data[key]]
-               /\\ locks' = [key \\in Key |-> IF key \\in keysIn(client.call, ShardOf[home]) THEN Nil ELSE locks[key]]`
-    }],
-    expected: [{ model: "transactions", name: "RefinesKV" }]
+    rule: "Txn.Fence",
+    title: "a transaction commits although a recovery has aborted it",
+    edits: intents(`Cast(store, slotOf(id), "fenced")`, `{ store, reply: "fenced" }`),
+    spec: specIntents(`Cast(store, slotOf(id), "fenced")`, `Voted(store, "fenced")`),
+    expected: [{ model: "transactions-faults", name: "Atomic" }]
   },
   {
     id: "TX3",
     rule: "Txn.ForgetLast",
-    title: "a committed transaction is forgotten while some of its keys are still locked: they are taken for undone",
-    edits: [{ file: world, from: "record === null || keysFrom(record).some((key) => lockAt(w.data, key)?.id === id)", to: "record === null" }],
-    spec: [{ file: spec, from: " /\\ \\A key \\in records[id] : ~ isOf(locks[key], id)", to: "" }],
-    expected: [{ model: "transactions", name: "RefinesKV" }]
+    title: "a recovery that has committed one shard's intent forgets the record, while another shard still has an intent",
+    edits: coordinator(`m.phase === "commit" && m.knowsAll`, `m.phase === "commit"`),
+    spec: specCoordinator(`m.phase = "commit" /\\ m.knowsAll`, `m.phase = "commit"`),
+    expected: [{ model: "transactions-three", name: "Atomic" }]
   },
   {
     id: "TX4",
     rule: "Txn.Locked",
-    title: "an operation on a single shard doesn't look at locks",
-    edits: [{ file: world, from: " || !AreFree(w.data, keysOf(call))", to: "" }],
-    spec: [{ file: spec, from: " /\\ AreFree(keysOf(clients[c].call))", to: "" }],
-    expected: [{ model: "transactions-three", name: "RefinesKV" }]
+    title: "commands and reads of a single shard ignore intents",
+    edits: access("const blocker = blockerOf(ledger, keys)", "const blocker = blockerOf(ledger, [])"),
+    spec: [
+      ...specWorld("IF blockerOf(store.ledger, keysOf(swap)) # {} \\/ ", "IF "),
+      ...specWorld(" \\/ blockerOf(store.ledger, keysIn(s)) # {}", "")
+    ],
+    expected: [{ model: "transactions-three", name: "Atomic" }, { model: "transactions-reads", name: "ReadsOneMoment" }]
   },
   {
     id: "TX5",
     rule: "Txn.Locked",
-    title: "a group takes commands on keys that are locked",
-    edits: [{ file: group, from: "if (isLocked(content.kv, entry.request)) return Done(g, [{ status: \"LOCKED\" }])", to: "" }],
-    spec: [{ file: "spec/Group.tla", from: "ELSE IF isLocked(content.kv, entry.request) THEN", to: "ELSE IF FALSE THEN" }],
+    title: "a shard that is not converted takes commands on keys that are locked",
+    edits: access("const taken = takenAmong(kv.data, keys)", "const taken = takenAmong(kv.data, [])"),
+    spec: edit("spec/Group.tla")("ELSE IF isLocked(content.kv, entry.request) THEN", "ELSE IF FALSE THEN"),
     expected: [{ model: "shards-locked", name: "LockedStays" }]
+  },
+  {
+    id: "TX6",
+    rule: "Txn.Once",
+    title: "a late copy of a prepare writes its intent again",
+    edits: intents(`return Cast({ kv, ledger }, slot, "yes")`, `return { store: { kv, ledger }, reply: "yes" }`),
+    spec: specIntents(
+      `Cast([store EXCEPT !.kv.ends = only(@, DOMAIN @ \\ keys), !.ledger.intents = @ \\cup {intent}], request.slot, "yes")`,
+      `Voted([store EXCEPT !.kv.ends = only(@, DOMAIN @ \\ keys), !.ledger.intents = @ \\cup {intent}], "yes")`
+    ),
+    expected: [{ model: "transactions", name: "Atomic" }]
+  },
+  {
+    id: "TX7",
+    rule: "Txn.Unknown",
+    title: "a caller is told that nothing happened when the home no longer knows",
+    edits: coordinator(`"abort" : "done", "unknown")`, `"abort" : "done", type === "unknown" ? "aborted" : "unknown")`),
+    spec: specCoordinator(`ELSE "done", "unknown")`, `ELSE "done", IF type = "unknown" THEN "aborted" ELSE "unknown")`),
+    expected: [{ model: "transactions-faults", name: "TellsTruth" }]
+  },
+  {
+    id: "TX8",
+    rule: "Txn.NoExpiry",
+    title: "a key expires while it has an intent",
+    edits: intents("keys.reduce((rest, key) => Table.remove(rest, key), ends)", "ends"),
+    spec: specIntents("!.kv.ends = only(@, DOMAIN @ \\ keys), ", ""),
+    expected: [{ model: "transactions-expiry", name: "Atomic" }]
+  },
+  {
+    id: "TX9",
+    rule: "Txn.Unconditional",
+    title: "a commit takes an absent key for expired, and drops a write that keeps the TTL",
+    edits: intents(
+      "  return swapped(Abort(store, id), {",
+      `  if (intent.lives.some(([key]) => valueOf(store.kv.data, key) === null)) return Abort(store, id)
+  return swapped(Abort(store, id), {`
+    ),
+    spec: specIntents(
+      "     ELSE swapped(Abort(store, id),",
+      `     ELSE IF \\E n \\in DOMAIN intent.lives : store.kv.data[intent.lives[n][1]] = Nil THEN Abort(store, id)
+     ELSE swapped(Abort(store, id),`
+    ),
+    expected: [{ model: "transactions-expiry", name: "Atomic" }]
+  },
+  {
+    id: "TX10",
+    rule: "Txn.Version",
+    title: "a read of several shards misses writes between its two rounds",
+    edits: intents(".${writes}.", ".${0 * writes}."),
+    spec: specIntents("ToString(writesTo(store.ledger, keys))", `"0"`),
+    expected: [{ model: "transactions-reads", name: "ReadsOneMoment" }]
+  },
+  {
+    id: "TX11",
+    rule: "Txn.Barrier",
+    title: "a coordinator commits after a restore that has lost its intents",
+    edits: intents(" || slot.session <= store.ledger.barrier", ""),
+    spec: specIntents(" \\/ slot.session <= store.ledger.barrier", ""),
+    expected: [{ model: "transactions-restore", name: "Atomic" }]
+  },
+  {
+    id: "TX12",
+    rule: "Txn.Rename",
+    title: "a coordinator commits a restored intent whose decision the restore has lost",
+    edits: [
+      ...intents("withIntent(ledger, `${id}r`", "withIntent(ledger, id"),
+      ...intents("withRecord(ledger, `${id}r`", "withRecord(ledger, id")
+    ],
+    spec: specIntents("!.id.restores = @ + 1", "!.id.restores = @"),
+    expected: [{ model: "transactions-restore", name: "Atomic" }]
+  },
+  {
+    id: "TX13",
+    rule: "Txn.ForgetLast",
+    title: "a record is never forgotten",
+    edits: coordinator(`m.knowsAll ? "forget" : "done"`, `m.knowsAll ? "done" : "done"`),
+    spec: specCoordinator(`THEN "forget" ELSE "done"`, `THEN "done" ELSE "done"`),
+    expected: [{ model: "transactions-faults", name: "RecoveryCleans" }]
+  },
+  {
+    id: "TX14",
+    rule: "Txn.Fence",
+    title: "a recovery waits for other transactions in the home shard",
+    edits: intents(
+      "  const vote = voteIn(store, slotOf(id))",
+      `  if (store.ledger.intents.size > 0) return { store, reply: { id, timeoutMs: 0 } }
+  const vote = voteIn(store, slotOf(id))`
+    ),
+    spec: specIntents(
+      `  ELSE IF voteIn(store, slotOf(id)) = "open"`,
+      `  ELSE IF store.ledger.intents # {} THEN Voted(store, "locked")
+  ELSE IF voteIn(store, slotOf(id)) = "open"`
+    ),
+    expected: [{ model: "transactions-chain", name: "RecoveryNeverWaits" }]
   }
 ]

@@ -11,6 +11,7 @@ import type { ClusterFile } from "../../shell/ClusterFile.ts"
 import { meant } from "../../shell/operating/Plan.ts"
 import { alone } from "../common/aloneCommand.ts"
 import { backup } from "../common/backupCommand.ts"
+import { convert } from "../common/convertCommand.ts"
 import { badInput, violated } from "../common/Ending.ts"
 import { findPlaces, findServers, findShared } from "../common/finding.ts"
 import { askAll } from "../common/overHttp.ts"
@@ -103,4 +104,4 @@ const config = Command.make("config", { cluster, json, num }, ({ num, ...flags }
     yield* result(flags.json, found, configText(found))
   })).pipe(Command.withDescription("Which group is to have which shards"))
 
-export const admin = Command.make("admin").pipe(Command.withSubcommands([status, snapshot, backup, add, promote, remove, replace, alone, transfer, join, leave, move, config]))
+export const admin = Command.make("admin").pipe(Command.withSubcommands([status, snapshot, backup, add, promote, remove, replace, alone, transfer, join, leave, move, config, convert]))

@@ -32,6 +32,12 @@ export const layerBeside = ({ directory = new Map(), ...options }: BesideOptions
       ids: others.ids,
       ask: (server, request, patience, shard) =>
         server === front.id ? Effect.map(front.ask(request, patience, shard), translated) : others.ask(server, request, patience, shard),
+      ...front.transact === undefined ? {} : {
+        transact: (server, request, patience, shard) =>
+          server === front.id
+            ? Effect.map(front.transact!(request, patience, shard), translated)
+            : others.transact!(server, request, patience, shard)
+      },
       look: (server, keys, mode, patience) => {
         if (server !== front.id) return others.look!(server, keys, mode, patience)
         const shard = shards === undefined ? undefined : shardOfBytes(keys[0]!, shards, hashTags)

@@ -7,8 +7,7 @@ import { readModeOf } from "../../client/ReadMode.ts"
 import type { LookMode } from "../../client/ReadMode.ts"
 import { isDoubted } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
-import { isDoubtful, lastingText } from "../../kv/ends.ts"
-import { valueOf } from "../../kv/Map.ts"
+import { valuesAt } from "../../kv/Reads.ts"
 import type { KV } from "../../kv/Sessions.ts"
 import { Replica } from "../replica/Replica.ts"
 
@@ -22,9 +21,8 @@ const certain = <A>(answer: Effect.Effect<Answer<A | undefined>> | undefined): E
 
 /** What the keys have; `undefined`: that depends on whether one has ended. */
 const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: LookMode): Values | undefined => {
-  const time = kv.time + elapsed
-  if (mode !== "stale" && isDoubtful(kv, time, keys)) return undefined
-  return keys.map((key) => mode === "ends" ? lastingText(kv, time, key) : valueOf(kv.data, key))
+  const values = valuesAt(kv, kv.time + elapsed, keys, mode === "stale" || mode === "ends" ? mode : "values")
+  return values === "overdue" ? undefined : values
 }
 
 export const layerFront = Layer.effect(Front, Replica.useSync((replica) => ({

@@ -43,3 +43,7 @@ export const mindfulOfEnds = <Rest extends ReadonlyArray<unknown>>(
   wantsEnds(request)
     ? Effect.flatMap(peers, (all) => [...all.values()].some(({ takes }) => takes?.has("until") === false) ? Effect.succeed(unknownEnds) : ask(request, ...rest))
     : ask(request, ...rest)
+
+/** Whether no peer is known to run a version without intents. */
+export const allKnowIntents = (peers: Effect.Effect<ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>>): Effect.Effect<boolean> =>
+  Effect.map(peers, (all) => ![...all.values()].some(({ takes }) => takes?.has("intents") === false))

@@ -19,12 +19,13 @@ import { Mail, SharedTransport } from "../Transport.ts"
 import { sortMail } from "../transport/GroupMail.ts"
 import { layerTcp, TransportCounts } from "../transport/Tcp.ts"
 import { momentRoutes } from "./BackupHttp.ts"
+import { convertRoutes } from "./ConvertHttp.ts"
 import { Directory } from "./Directory.ts"
 import { openData, openFolder } from "./GroupData.ts"
 import type { GroupDataOptions } from "./GroupData.ts"
 import { layerHandsOnAll } from "./HandsOn.ts"
 import { layerHttp } from "./Http.ts"
-import { mindfulOfEnds } from "./OlderPrograms.ts"
+import { allKnowIntents, mindfulOfEnds } from "./OlderPrograms.ts"
 import { participate } from "./Participation.ts"
 import type { ParticipationOptions } from "./Participation.ts"
 import { layerClients, peersOf, portsOf, watch, whenHostsAreKnown } from "./Ports.ts"
@@ -64,7 +65,8 @@ const start = <E>(options: SharedServerOptions<E>, directory: Directory) => Effe
       of: (group) => Effect.map(Context.get(connections, SharedTransport).of(group), (own) => ({ ...own, mail: mail.of(group) }))
     })
   )
-  const shards = yield* Effect.provideContext(serveShards({ sharing: roster, roster, id }), transport)
+  const converts = (): boolean => Effect.runSync(allKnowIntents(Context.get(connections, TransportCounts)))
+  const shards = yield* Effect.provideContext(serveShards({ sharing: roster, roster, id, converts }), transport)
   const own = yield* participate(options, { data, roster, shards, transport })
   // That somebody who watches a group can't, ends the server, too.
   const failed = Effect.catch(own.failed, (error) => error instanceof StorageError ? Effect.fail(error) : Effect.die(error))
@@ -74,7 +76,7 @@ const start = <E>(options: SharedServerOptions<E>, directory: Directory) => Effe
 const ofGroups: Changed = { type: "refused", reason: "groups share the keys out, and each has members and a leader of its own" }
 
 /** Of the process, for clients that ask what it is (`INFO`): there is no single log, so it tells of one that the server is in. */
-const layerReplica = Layer.effect(Replica, SharedGroups.use(({ controller, failed, groups, id, removed }) => {
+export const layerReplica = Layer.effect(Replica, SharedGroups.use(({ controller, failed, groups, id, removed }) => {
   const sum = (numbers: ReadonlyArray<number>) => numbers.reduce((total, n) => total + n, 0)
   const one = () => [...groups.values()][0] ?? controller()
   return Effect.succeed(Replica.of({
@@ -99,19 +101,20 @@ const layerReplica = Layer.effect(Replica, SharedGroups.use(({ controller, faile
   }))
 }))
 
-const layerFront = Layer.effect(Front, Effect.gen(function*() {
+export const layerFront = Layer.effect(Front, Effect.gen(function*() {
   const { id, shards: { router }, sharing } = yield* SharedGroups
   return {
     id,
     shards: sharing.shards,
     hashTags: sharing.hashTags === true,
     ask: mindfulOfEnds((request, patience, shard) => router.ask(request, patience, shard!), yield* TransportCounts),
+    transact: router.transact,
     look: (keys, mode, shard) => router.look(keys, mode, shard!),
     glanceAt: (keys, mode, tell, shard) => router.glance(keys, mode, tell, shard!)
   }
 }))
 
-const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
+export const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
   const { shards } = yield* SharedGroups
   yield* freeLocks(shards.router, yield* Gateway)
 }))
@@ -127,7 +130,7 @@ export const layerSharedServer = <E>(options: SharedServerOptions<E>) => {
   const ports = Layer.mergeAll(
     Layer.provideMerge(layerLocks, layerClients(file, id, directory)),
     layerContact(file, id),
-    ...http === undefined ? [] : [layerHttp(http, file.insecure, Layer.merge(sharedRoutes(file.addresses), momentRoutes(file.cluster)))]
+    ...http === undefined ? [] : [layerHttp(http, file.insecure, Layer.mergeAll(sharedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))]
   )
   return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerHandsOnAll(file.configuration).pipe(
     Layer.provideMerge(ports),

@@ -13,11 +13,13 @@
  *                                                                     keys a list, as they are at one moment
  *     LOCKSTEP.READ ends <key> ...                                 -> the same with times (`lastingText` of src/kv/ends.ts)
  *     LOCKSTEP.READ scan <part>                                    -> keys of a shard (`partValues` of src/shards/Listing.ts)
+ *     LOCKSTEP.READ version|versioned|versioned-ends <key> ...     -> the keys' version, and their values (`Read` of src/shards/Access.ts)
+ *     LOCKSTEP.TXN <shard> <request>...                            -> yes, no, fenced or unknown (`src/client/transactionWords.ts`)
  *     LOCKSTEP.READ <mode>                                         -> OK: so read this connection's plain commands from now on
  *     LOCKSTEP.SERVERS                                             -> <index>, then `<id> <host:port>` of each server
  *
  * Errors that a program may want to know: `NOTLEADER [<id> <host:port>]` (who leads, if that is known; the command may
- * still take effect), `BUSY` (it was not taken), `SESSIONEXPIRED` and `STALE` (see `Reply` in src/kv/Sessions.ts).
+ * still take effect), `BUSY [LOCKED]` (it was not taken), `SESSIONEXPIRED` and `STALE` (see `Reply` in src/kv/Sessions.ts).
  *
  * Where groups share the map out, each session is with one shard, and has the commands on the shard's keys. To open one without a
  * shard is answered by `SHARDED <count>`, or `TAGGED <count>` where hash tags say the shards of keys, and what another group is to be
@@ -30,12 +32,15 @@ import type { Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { isPartName } from "../../shards/Listing.ts"
-import { isReadMode, readModes } from "../../client/ReadMode.ts"
+import { isReadMode, readModes, specialModes } from "../../client/ReadMode.ts"
 import type { LookMode } from "../../client/ReadMode.ts"
+import { knowsNoMode } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { swapIn } from "../../client/swapWords.ts"
+import { transactionIn } from "../../client/transactionWords.ts"
+import { transactionProblem } from "./transactionProblem.ts"
 import { type Command, type Later, ok, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
-import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue } from "../../wire/Resp.ts"
+import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue, simple } from "../../wire/Resp.ts"
 
 /** 1, 2, … */
 const positive = (word: Bytes): number | undefined => {
@@ -76,6 +81,7 @@ const told = <R>(answer: Answer<R>, replied: (reply: R) => RespValue, server: Su
     case "elsewhere":
       return hint("WRONGGROUP", answer.server, server)
     case "busy":
+      if (answer.locked === true) return error("BUSY LOCKED a transaction has one of the keys; not taken, retry later")
       return error("BUSY too much is not committed yet; not taken, ask again later")
     case "refused":
       return error(answer.reason)
@@ -178,11 +184,30 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
     run: ([, word, ...keys], client, server) => {
       const mode = word!.toLowerCase()
       if (mode === "ends" && keys.length > 0) return read(keys, mode, server)
-      if (mode === "scan" && server.front.shards !== undefined && keys.length === 1 && isPartName(keys[0]!)) return read(keys, mode, server)
-      if (!isReadMode(mode)) return error(`ERR mode is none of ${readModes.join(", ")}`)
+      const special = server.front.shards === undefined ? undefined : specialModes.find((one) => one === mode)
+      const fits = special === "scan" ? keys.length === 1 && isPartName(keys[0]!) : keys.length > 0
+      if (special !== undefined && fits) return read(keys, special, server)
+      if (!isReadMode(mode)) return error(`${knowsNoMode} ${readModes.join(", ")}`)
       if (keys.length > 0) return read(keys, mode, server)
       client.read = mode
       return ok
+    }
+  },
+
+  "LOCKSTEP.TXN": {
+    arity: -3,
+    writes: true,
+    summary: "LOCKSTEP.TXN shard request: a step of a cross-shard transaction, as the client library sends it.",
+    run: ([, word, ...words], _, server) => {
+      const { shards, transact } = server.front
+      if (shards === undefined || transact === undefined) return error("ERR there are no shards here")
+      const shard = positive(word!)
+      if (shard === undefined || shard > shards) return error(`ERR shard is not a number from 1 to ${shards}`)
+      const request = transactionIn(words)
+      if (request === undefined) return syntaxError
+      const problem = transactionProblem(request, shard, server)
+      if (problem !== undefined) return error(problem)
+      return { type: "later", alone: false, answer: Effect.map(transact(request, undefined, shard), (answer) => told(answer, simple, server)) }
     }
   },
 

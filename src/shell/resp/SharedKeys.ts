@@ -30,7 +30,7 @@ export const scanShared = Effect.fnUntraced(function*(server: Surroundings, curs
   while (at < server.front.shards! * places) {
     const shard = Math.floor(at / places) + 1
     const part = yield* partOf(server, shard, at % places, count - keys.length)
-    keys.push(...part.keys)
+    for (const key of part.keys) keys.push(key)
     at = part.next === null ? shard * places : (shard - 1) * places + part.next
     if (keys.length >= count) break
   }
@@ -51,11 +51,19 @@ export const eachPart = Effect.fnUntraced(function*<E>(
   }
 })
 
+/** A shard's size. If it counts keys that are due to expire, an entry of the log removes those first. */
+const sizeOf = Effect.fnUntraced(function*(server: Surroundings, shard: Shard): Effect.fn.Return<number, Refusal> {
+  const { keys: [overdue], size } = yield* partOf(server, shard, 0, 0)
+  if (overdue === undefined) return size
+  yield* server.gateway.execute({ op: "get", key: overdue })
+  return (yield* partOf(server, shard, 0, 0)).size
+})
+
 /** How many keys there are, in each shard at a moment of its own. */
 export const sizeShared = (server: Surroundings): Effect.Effect<number, Refusal> =>
   Effect.map(
-    Effect.forEach(Array.from({ length: server.front.shards! }, (_, n) => n + 1), (shard) => partOf(server, shard, 0, 0), { concurrency: 16 }),
-    (parts) => parts.reduce((sum, { size }) => sum + size, 0)
+    Effect.forEach(Array.from({ length: server.front.shards! }, (_, n) => n + 1), (shard) => sizeOf(server, shard), { concurrency: 16 }),
+    (sizes) => sizes.reduce((sum, size) => sum + size, 0)
   )
 
 /** Some key, if there is one. */

@@ -1,17 +1,51 @@
-/** Transactions that are in somebody's way: whoever began one may be gone. */
+/** Recovery of transactions whose coordinator may be gone. It is safe at any moment: the timeouts only spare live ones. */
+import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
+import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import type { Gateway } from "../../client/Gateway.ts"
-import type { Router } from "./Router.ts"
+import { now } from "../../wire/Timer.ts"
+import type { Router, Unfinished } from "./Router.ts"
 
-/** Frees keys that clients want, for as long as the scope is open. What can't be freed by now will be wanted again. */
-export const freeLocks = ({ locked }: Pick<Router, "locked">, { free }: Pick<Gateway["Service"], "free">): Effect.Effect<void, never, Scope.Scope> => {
-  const underWay = new Set<string>()
-  const end = (key: string) => {
-    if (underWay.has(key)) return Effect.void
-    underWay.add(key)
-    return Effect.forkScoped(Effect.ensuring(Effect.ignore(free(key)), Effect.sync(() => underWay.delete(key))))
+/** A leader looks for unfinished transactions so often, and recovers those that it has seen for at least as long. */
+const sweepIntervalMs = 1000
+
+/** Recovers transactions that block clients, and those that a sweep finds, for as long as the scope is open. */
+export const freeLocks = Effect.fnUntraced(function*(
+  { locked, unfinished }: Pick<Router, "locked" | "unfinished">,
+  { free, recover }: Pick<Gateway["Service"], "free" | "recover">
+): Effect.fn.Return<void, never, Scope.Scope> {
+  const clock = yield* Clock.Clock
+  const inFlight = new Set<string>()
+  /** When this server first and last met each transaction in each shard. */
+  const met = new Map<string, { readonly firstAt: number; lastAt: number }>()
+
+  /** A recovery that fails is started again by the next blocked request or sweep. */
+  const start = (name: string, recovery: Effect.Effect<void, unknown>): Effect.Effect<unknown, never, Scope.Scope> => {
+    if (inFlight.has(name)) return Effect.void
+    inFlight.add(name)
+    return Effect.forkScoped(Effect.ensuring(Effect.ignore(recovery), Effect.sync(() => inFlight.delete(name))))
   }
-  return Queue.take(locked).pipe(Effect.flatMap(end), Effect.forever, Effect.forkScoped, Effect.asVoid)
-}
+
+  const meet = ({ recovery, timeoutMs }: Unfinished): Effect.Effect<unknown, never, Scope.Scope> => {
+    const name = `transaction ${recovery.id} ${recovery.phase} ${recovery.participants[0]}`
+    const at = now(clock)
+    const times = met.get(name) ?? { firstAt: at, lastAt: at }
+    times.lastAt = at
+    met.set(name, times)
+    return at - times.firstAt < timeoutMs || recover === undefined ? Effect.void : start(name, recover(recovery))
+  }
+
+  const sweep = Effect.suspend(() => {
+    for (const [name, { lastAt }] of met) if (now(clock) - lastAt > 3 * sweepIntervalMs) met.delete(name)
+    return Effect.forEach(unfinished(), meet, { discard: true })
+  })
+
+  yield* Queue.take(locked).pipe(
+    Effect.flatMap((blocker) => typeof blocker === "string" ? start(`key ${blocker}`, free(blocker)) : meet(blocker)),
+    Effect.forever,
+    Effect.forkScoped
+  )
+  yield* Effect.forkScoped(Effect.repeat(sweep, Schedule.spaced(sweepIntervalMs)))
+})

@@ -2,21 +2,23 @@
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
-import { readModeOf } from "../../client/ReadMode.ts"
+import { kindOf, readModeOf } from "../../client/ReadMode.ts"
 import type { LookMode } from "../../client/ReadMode.ts"
-import { isDoubted } from "../../client/Servers.ts"
+import { isConverted, isDoubted } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
-import { keysOf, valueOf } from "../../kv/Map.ts"
-import { isDoubtful, lastingText } from "../../kv/ends.ts"
 import type { Request } from "../../kv/Sessions.ts"
 import * as Table from "../../kv/Table.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
+import { Read } from "../../shards/Access.ts"
+import type { Obstacle, Seen } from "../../shards/Access.ts"
 import { holderOf } from "../../shards/Configs.ts"
 import type { GroupId, Shard } from "../../shards/Configs.ts"
+import { RecoverIntent, RecoverRecord } from "../../shards/Coordinator.ts"
+import type { Coordinator } from "../../shards/Coordinator.ts"
 import { Look, serves } from "../../shards/Group.ts"
-import { partValues } from "../../shards/Listing.ts"
+import type { TransactionRequest, Vote } from "../../shards/Intents.ts"
 import type { GroupReply, GroupState } from "../../shards/Machine.ts"
-import { isTaken, lockOf } from "../../shards/Transactions.ts"
+import { firstHoldMs, isWellFormed } from "../../shards/Transactions.ts"
 import type { Catalogue } from "./Catalogue.ts"
 import type { GroupReplica, Handover } from "./Handover.ts"
 
@@ -26,6 +28,8 @@ export interface RouterOptions {
   readonly here: ReadonlyMap<GroupId, Pick<Handover, "replica" | "seen">>
   /** The servers of each group. */
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
+  /** Whether shards may be converted to intents now. Absent: always. */
+  readonly converts?: () => boolean
 }
 
 /** Who had the shard before group `g` was to have it, as of configuration `num`. */
@@ -59,41 +63,49 @@ export const whereIs = ({ catalogue, here }: RouterOptions, shard: Shard): Group
   return known === holder ? holderBefore(catalogue, shard, holder!, config.num) : known
 }
 
+/** A transaction that has left an intent or a record, and the time that its coordinator has to remove that. */
+export interface Unfinished {
+  readonly recovery: Coordinator
+  readonly timeoutMs: number
+}
+
 /** Puts what clients want to the group that has the shard, if that is in this process. */
 export interface Router {
   readonly ask: (request: Request, patience: number | undefined, shard: Shard) => Effect.Effect<Answer>
+  readonly transact: (request: TransactionRequest, patience: number | undefined, shard: Shard) => Effect.Effect<Answer<Vote>>
   /** What these keys of the shard have, without an entry of the log. */
   readonly look: (keys: ReadonlyArray<string>, mode: LookMode, shard: Shard) => Effect.Effect<Answer<Values>>
   /** The same by a plain call, if the group in this process can say it; else `undefined` is told, and `look` finds out. */
   readonly glance: (keys: ReadonlyArray<string>, mode: LookMode, tell: (values: Values | undefined) => void, shard: Shard) => void
-  /** Keys that somebody wanted, of which one at least was locked. */
-  readonly locked: Queue.Dequeue<string>
+  /** What has blocked a request: an intent, or a key that the lock protocol has locked. */
+  readonly locked: Queue.Dequeue<Unfinished | string>
+  /** The intents and records in the groups that this server leads. */
+  readonly unfinished: () => ReadonlyArray<Unfinished>
 }
 
 /** What is to be seen of these keys by this mode; `undefined`: the group hasn't the shard. */
 const seeIn = (g: GroupId, shard: Shard, keys: ReadonlyArray<string>, mode: LookMode) =>
-(state: GroupState, _: Index, elapsed: number): Values | typeof isDoubted | { readonly locked: ReadonlyArray<string> } | undefined => {
+(state: GroupState, _: Index, elapsed: number): Seen | undefined => {
   const kv = Look(state, g, shard)
-  if (kv === undefined) return undefined
-  // Its value may be another one by now.
-  if (keys.some((key) => isTaken(kv.data, key) && !keys.includes(lockOf(key)))) return { locked: keys }
   const time = state.time + elapsed + (Table.get(state.ahead, shard) ?? 0)
-  if (mode === "scan") {
-    const { locked, values } = partValues(kv.data, keys[0]!)
-    return locked.length > 0 ? { locked } : isDoubtful(kv, time, values.slice(2) as ReadonlyArray<string>) ? isDoubted : values
-  }
-  if (mode !== "stale" && isDoubtful(kv, time, keys)) return isDoubted
-  return keys.map((key) => mode === "ends" ? lastingText(kv, time, key) : valueOf(kv.data, key))
+  return kv && Read({ kv, ledger: Table.get(state.shards, shard)?.ledger }, time, keys, kindOf(mode))
 }
 
-const keysAsked = (request: Request): ReadonlyArray<string> => request.type === "command" ? keysOf(request.operation) : []
+const unfinishedIn = ({ shards }: GroupState): ReadonlyArray<Unfinished> =>
+  [...Table.walk(shards)].flatMap(([shard, { ledger }]) => ledger === undefined ? [] : [
+    ...Array.from(Table.walk(ledger.intents), ([id, { timeoutMs }]) => ({ recovery: RecoverIntent(id, shard), timeoutMs })),
+    ...Array.from(Table.walk(ledger.records), ([id, others]) => ({ recovery: RecoverRecord(id, others), timeoutMs: firstHoldMs }))
+  ])
+
+const malformed: Answer<never> = { type: "refused", reason: "ERR names of locks between shards are the servers' own" }
+const olderServers: Answer<never> = { type: "refused", reason: "ERR a server runs an earlier version, without intents: upgrade all first" }
 
 /** So many keys are remembered; of more, those that are still locked will be wanted again. */
 const remembered = 1000
 
 export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect.fn.Return<Router> {
-  const { groups, here } = options
-  const locked = yield* Queue.dropping<string>(remembered)
+  const { converts, groups, here } = options
+  const locked = yield* Queue.dropping<Unfinished | string>(remembered)
 
   /** Not here: one of the servers of that group knows who leads it. */
   const elsewhere = (shard: Shard): Effect.Effect<Answer<never>> => {
@@ -103,11 +115,19 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
     return Effect.map(Random.nextIntBetween(0, servers.length, { halfOpen: true }), (n) => ({ type: "elsewhere", server: servers[n]! }))
   }
 
-  /** Somebody's transaction has one of them: it is soon over, or has to be ended for whoever began it. */
-  const taken = (keys: ReadonlyArray<string>): Effect.Effect<Answer<never>> =>
-    Effect.as(Queue.offerAll(locked, keys), { type: "busy" })
+  /** A transaction that has one of the keys is soon over, or has to be recovered. */
+  const obstructed = (shard: Shard, obstacle: Obstacle): Effect.Effect<Answer<never>> => {
+    if (obstacle.status === "RESERVED") return Effect.succeed({ type: "refused", reason: isConverted })
+    const { by } = obstacle
+    const blockers = "id" in by ? [{ recovery: RecoverIntent(by.id, shard), timeoutMs: by.timeoutMs }] : by.slice(0, remembered)
+    return Effect.as(Queue.offerAll<Unfinished | string, never>(locked, blockers), { type: "busy", locked: true })
+  }
 
-  const told = (shard: Shard, request: Request, answer: Answer<GroupReply>): Effect.Effect<Answer> => {
+  /** A reply that is no result of the request. */
+  const notTaken = (shard: Shard, reply: GroupReply): Effect.Effect<Answer<never>> =>
+    reply.status === "LOCKED" || reply.status === "RESERVED" ? obstructed(shard, reply) : elsewhere(shard)
+
+  const told = (shard: Shard, answer: Answer<GroupReply>): Effect.Effect<Answer> => {
     if (answer.type !== "replied") return Effect.succeed(answer)
     const { reply } = answer
     switch (reply.status) {
@@ -116,10 +136,8 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       case "STALE":
       case "SESSION_EXPIRED":
         return Effect.succeed({ type: "replied", reply })
-      case "LOCKED":
-        return taken(keysAsked(request))
       default:
-        return elsewhere(shard)
+        return notTaken(shard, reply)
     }
   }
 
@@ -132,11 +150,25 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
 
   return {
     locked,
-    ask: (request, patience, shard) =>
+    unfinished: () =>
+      [...here.values()].flatMap(({ replica, seen }) => seen()?.leader === replica.id ? unfinishedIn(seen()!.state) : []),
+    transact: (request, patience, shard) =>
       Effect.suspend(() => {
         const found = near(shard)
         if (found === undefined) return elsewhere(shard)
-        return Effect.flatMap(found.replica.ask({ type: "serve", shard, request }, patience), (answer) => told(shard, request, answer))
+        const ledger = Table.get(here.get(found.g)!.seen()?.state.shards ?? Table.empty, shard)?.ledger
+        if (ledger === undefined && converts?.() === false) return Effect.succeed(olderServers)
+        return Effect.flatMap(found.replica.ask({ type: "transact", shard, request }, patience), (answer): Effect.Effect<Answer<Vote>> =>
+          answer.type !== "replied" ? Effect.succeed(answer)
+            : answer.reply.status === "VOTED" ? Effect.succeed({ type: "replied", reply: answer.reply.vote })
+            : notTaken(shard, answer.reply))
+      }),
+    ask: (request, patience, shard) =>
+      Effect.suspend(() => {
+        if (request.type === "command" && !isWellFormed(request.operation)) return Effect.succeed(malformed)
+        const found = near(shard)
+        if (found === undefined) return elsewhere(shard)
+        return Effect.flatMap(found.replica.ask({ type: "serve", shard, request }, patience), (answer) => told(shard, answer))
       }),
     look: (keys, mode, shard) =>
       Effect.suspend(() => {
@@ -145,8 +177,8 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
         return Effect.flatMap(found.replica.read(readModeOf(mode), seeIn(found.g, shard, keys, mode)), (answer): Effect.Effect<Answer<Values>> =>
           answer.type !== "replied" ? Effect.succeed(answer)
             : answer.reply === undefined ? elsewhere(shard)
-            : answer.reply === isDoubted ? Effect.succeed({ type: "refused", reason: isDoubted })
-            : "locked" in answer.reply ? taken(answer.reply.locked)
+            : answer.reply === "overdue" ? Effect.succeed({ type: "refused", reason: isDoubted })
+            : "status" in answer.reply ? obstructed(shard, answer.reply)
             : Effect.succeed({ type: "replied", reply: answer.reply }))
       }),
     glance: (keys, mode, tell, shard) => {
@@ -155,7 +187,7 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       const see = seeIn(found.g, shard, keys, mode)
       found.replica.glance(readModeOf(mode), (...state): Values | undefined => {
         const seen = see(...state)
-        return seen === undefined || seen === isDoubted || "locked" in seen ? undefined : seen
+        return seen === undefined || seen === "overdue" || "status" in seen ? undefined : seen
       }, tell)
     }
   }

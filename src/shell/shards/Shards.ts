@@ -8,6 +8,7 @@ import type { Sharing } from "../Sharing.ts"
 import { Mail } from "../Transport.ts"
 import type { Letter } from "../Transport.ts"
 import { Catalogue, hear, keepUp } from "./Catalogue.ts"
+import { ClientTraffic } from "./ClientTraffic.ts"
 import { handOver } from "./Handover.ts"
 import type { GroupReplica, Handover } from "./Handover.ts"
 import { askForMembers, hearOfMembers } from "./Members.ts"
@@ -26,6 +27,8 @@ export interface ShardsOptions {
   readonly id?: ServerId
   /** Of a shard on its way (`HandoverOptions`). */
   readonly pieceSize?: number
+  /** Whether shards may be converted to intents now: no server is known to run an earlier version. Absent: always. */
+  readonly converts?: () => boolean
 }
 
 export interface Shards {
@@ -42,14 +45,24 @@ export interface Shards {
   readonly control: (replica: ControllerReplica) => Effect.Effect<void, never, Scope.Scope>
 }
 
+/** The replica, whose group begins converted if it gets its shards by a cluster's first configuration. */
+const startingConverted = (replica: GroupReplica, converts: () => boolean): GroupReplica => ({
+  ...replica,
+  ask: (request, patience) => {
+    const starts = request.type === "reconfigure" && request.config.num === 1 && converts()
+    return replica.ask(starts ? { ...request, converted: true } : request, patience)
+  }
+})
+
 /** Runs for as long as the scope is open. */
 export const serveShards = Effect.fnUntraced(function*(
-  { id, pieceSize, roster, sharing }: ShardsOptions
+  { converts = () => true, id, pieceSize, roster, sharing }: ShardsOptions
 ): Effect.fn.Return<Shards, never, Mail | Scope.Scope> {
   const { groups } = sharing
   const mail = yield* Mail
   const catalogue = new Catalogue(sharing.shards)
   const handovers = new Map<GroupId, Handover>()
+  const traffic = new ClientTraffic()
   let controller: { readonly replica: ControllerReplica; readonly wishes: Wishes } | undefined
 
   const reply = (source: ServerId, word: Word | undefined) => word === undefined ? Effect.void : mail.send(source, encodeWord(word))
@@ -80,9 +93,10 @@ export const serveShards = Effect.fnUntraced(function*(
     catalogue,
     handovers,
     wishes: () => controller?.wishes,
-    router: yield* route({ catalogue, here: handovers, groups }),
-    serve: Effect.fnUntraced(function*(group, replica) {
-      handovers.set(group, yield* Effect.provideService(handOver({ group, replica, catalogue, groups, pieceSize }), Mail, mail))
+    router: yield* route({ catalogue, here: handovers, groups, converts }),
+    serve: Effect.fnUntraced(function*(group, given) {
+      const replica = startingConverted(given, converts)
+      handovers.set(group, yield* Effect.provideService(handOver({ group, replica, catalogue, groups, pieceSize, traffic }), Mail, mail))
       yield* Effect.addFinalizer(() => Effect.sync(() => handovers.delete(group)))
     }),
     control: Effect.fnUntraced(function*(replica) {

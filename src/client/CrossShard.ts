@@ -1,0 +1,49 @@
+/** What both protocols for cross-shard transactions need from the client that runs them. */
+import type * as Effect from "effect/Effect"
+import { keysOf } from "../kv/Map.ts"
+import type { Operation, Response, Swap } from "../kv/Map.ts"
+import type { Shard } from "../shards/Configs.ts"
+import { firstHoldMs } from "../shards/Transactions.ts"
+import type { Refusal } from "./Gateway.ts"
+import type { Leader } from "./Leader.ts"
+import type { LookMode } from "./ReadMode.ts"
+import type { Values } from "./Servers.ts"
+
+/** A client's access to single shards. Deadlines are times of the clock in Timer.ts. */
+export interface OneShard<E extends Refusal> {
+  /** Takes effect once. */
+  readonly execute: (operation: Operation, deadline: number) => Effect.Effect<Response, E>
+  /** The values of these keys at one moment. */
+  readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: LookMode) => Effect.Effect<Values, E>
+  readonly shardOf: (key: string) => Shard
+  /** Absent: the servers take no transaction requests, so only the lock protocol runs. */
+  readonly leaderOf: ((shard: Shard) => Leader) | undefined
+  readonly sessionTimeoutMs: number
+  /** The error for an operation that had no effect and will have none. */
+  readonly notDone: (operation: Operation, reason: string) => E
+  /** The error for an operation that may have taken effect. */
+  readonly unknown: (operation: Operation, reason: string) => E
+}
+
+export const contended = "others change the keys all the time"
+
+/** The time that the requests after a transaction's decision may take. No caller waits for them. */
+export const cleanupTimeoutMs = 10_000
+
+/** How long an attempt may block others. It doubles with each retry, so a transaction ends on a slow machine too. */
+export const holdMs = (retries: number): number => firstHoldMs * 2 ** Math.min(retries, 6)
+
+/** A swap's part in each of its shards, in ascending order of the shards. */
+export const partsOf = (swap: Swap, shardOf: (key: string) => Shard): ReadonlyMap<Shard, Swap> => {
+  const shards = new Map(keysOf(swap).map((key) => [key, shardOf(key)]))
+  const byShard = <Pair extends readonly [string, unknown]>(pairs: ReadonlyArray<Pair> = []): Map<Shard, Array<Pair>> =>
+    Map.groupBy(pairs, ([key]) => shards.get(key)!)
+  const [from, to, lives, until] = [byShard(swap.from), byShard(swap.to), byShard(swap.lives), byShard(swap.until)]
+  return new Map([...new Set(shards.values())].sort((a, b) => a - b).map((s) => [s, {
+    op: "swap",
+    from: from.get(s) ?? [],
+    to: to.get(s) ?? [],
+    ...lives.has(s) ? { lives: lives.get(s)! } : {},
+    ...until.has(s) ? { until: until.get(s)! } : {}
+  }]))
+}

@@ -1,0 +1,238 @@
+/**
+ * Cross-shard transactions in a cluster that is not converted to intents: the order of the operations in
+ * src/shards/Transactions.ts, which servers and clients of every version understand. The home is in the lowest shard.
+ * A transaction locks its shards in ascending order, commits at the home, and then frees the other keys.
+ */
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Random from "effect/Random"
+import { lastingFrom } from "../kv/ends.ts"
+import { keysOf, livesOf } from "../kv/Map.ts"
+import type { Operation, Said, Swap } from "../kv/Map.ts"
+import {
+  Commit, Finish, isLockText, isRecordText, keysFrom, lockFrom, LockKeys, lockOf, recordOf, recordText, Undo
+} from "../shards/Transactions.ts"
+import { now } from "../wire/Timer.ts"
+import { cleanupTimeoutMs, contended, holdMs, partsOf } from "./CrossShard.ts"
+import type { OneShard } from "./CrossShard.ts"
+import type { Refusal } from "./Gateway.ts"
+import { transferTime } from "./Leader.ts"
+
+export interface LockProtocol<E> {
+  /** All or nothing, at one moment, wherever the keys are. */
+  readonly swap: (swap: Swap, deadline: number) => Effect.Effect<boolean, E>
+  /** Waits for the transaction that has locked this key, or aborts it. */
+  readonly free: (key: string, deadline: number) => Effect.Effect<void, E>
+}
+
+/** The longest pause between two reads of a lock, and before a retry. */
+const longestPauseMs = 10
+
+/** The size, in characters, at which a request that frees keys is full. */
+const batchSize = 2 ** 20
+
+/** `mismatch`: a comparison failed. `retry`: the attempt was aborted, or a value that it had read has changed. */
+type Ending = "committed" | "mismatch" | "retry"
+
+const isOf = (id: string, lock: string | null | undefined): lock is string =>
+  typeof lock === "string" && isLockText(lock) && lockFrom(lock).id === id
+
+/** The swaps joined into few, each of which takes effect if all of its members would. */
+const batched = (swaps: ReadonlyArray<Swap>): ReadonlyArray<Swap> => {
+  let size = 0
+  const batches = Map.groupBy(swaps, ({ from }) => {
+    size += from.reduce((sum, [key, value]) => sum + key.length + (value?.length ?? 0), 0)
+    return Math.floor(size / batchSize)
+  })
+  return [...batches.values()].map((batch) => {
+    const lives = batch.flatMap(livesOf)
+    const [from, to] = [batch.flatMap((swap) => swap.from), batch.flatMap((swap) => swap.to)]
+    return { op: "swap", from, to, ...lives.length === 0 ? {} : { lives } }
+  })
+}
+
+/** The keys whose locks depend on their present values, although the part does not compare those. */
+const unreadIn = (part: Swap): ReadonlyArray<string> => {
+  const [compared, given] = [new Set(part.from.map(([key]) => key)), new Map(part.to)]
+  const needsValue = ([key, life]: readonly [string, number | null]): boolean => life === null || !given.has(key)
+  return livesOf(part).filter(needsValue).map(([key]) => key).filter((key) => !compared.has(key))
+}
+
+/**
+ * The part as its locks must say it, since a locked key can expire. A key that gets only a new TTL is written again, and
+ * an absent key has no TTL to keep. `undefined`: the part gives a TTL to a key that will be absent, so it fails.
+ */
+const explicit = (part: Swap, read: ReadonlyArray<Said>): Swap | undefined => {
+  if (part.lives === undefined) return part
+  const from = [...part.from, ...read]
+  const [before, given, lives] = [new Map(from), new Map(part.to), new Map(part.lives)]
+  for (const [key, life] of lives) {
+    const value = given.has(key) ? given.get(key)! : before.get(key)!
+    if (value === null) return undefined
+    if (life !== null) given.set(key, value)
+    else if (before.get(key) === null || !given.has(key)) lives.delete(key)
+  }
+  const until = part.until === undefined ? {} : { until: part.until }
+  return { op: "swap", from, to: [...given], ...lives.size === 0 ? {} : { lives: [...lives] }, ...until }
+}
+
+export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
+  { execute, look, notDone, shardOf }: OneShard<E>
+): Effect.fn.Return<LockProtocol<E>> {
+  const clock = yield* Clock.Clock
+  const random = yield* Random.Random
+
+  const pause = Effect.suspend(() => Effect.sleep(Math.ceil(longestPauseMs * random.nextDoubleUnsafe())))
+
+  const perform = (operation: Operation, deadline: number): Effect.Effect<void, E> =>
+    Effect.asVoid(execute(operation, deadline))
+
+  /** The value and the lock of each of these keys of one shard. */
+  const inspect = (
+    keys: ReadonlyArray<string>,
+    deadline: number
+  ): Effect.Effect<ReadonlyArray<{ key: string; value: string | null; lock: string | null }>, E> =>
+    Effect.map(look([...keys, ...keys.map(lockOf)], deadline), (values) =>
+      keys.map((key, n) => ({ key, value: values[n]!, lock: values[keys.length + n]! })))
+
+  const finishShard = Effect.fnUntraced(function*(
+    id: string,
+    committed: boolean,
+    keys: ReadonlyArray<string>,
+    deadline: number
+  ): Effect.fn.Return<void, E> {
+    while (now(clock) < deadline) {
+      const finishes = (yield* inspect(keys, deadline))
+        .flatMap(({ key, lock, value }) => isOf(id, lock) ? [Finish(key, value, lock, committed)] : [])
+      const done = yield* Effect.forEach(batched(finishes), (batch) => execute(batch, deadline))
+      if (!done.includes(false)) return
+    }
+    // The record must stay while a lock does.
+    return yield* Effect.fail(notDone({ op: "get", key: keys[0]! }, contended))
+  })
+
+  /**
+   * Ends a transaction as its home says, and aborts it if it is still undecided at `abortAt`. `keys`: those of its keys
+   * that are known. Only the record tells a commit from an abort, whatever became of the transaction's own requests.
+   */
+  const resolve = Effect.fnUntraced(function*(
+    id: string,
+    home: string,
+    keys: ReadonlyArray<string>,
+    abortAt: number,
+    deadline: number
+  ): Effect.fn.Return<void, E> {
+    while (now(clock) < deadline) {
+      const [lock, record] = yield* look([lockOf(home), recordOf(id)], deadline)
+      if (!isOf(id, lock)) {
+        const committed = record !== null && isRecordText(record!)
+        return yield* finish(id, committed ? record! : null, committed ? keysFrom(record!) : keys, deadline)
+      }
+      yield* now(clock) < abortAt ? pause : perform(Undo(home, lock), deadline)
+    }
+  })
+
+  /** Frees the keys of a decided transaction, and then drops its record; null: it has none, and is aborted. */
+  const finish = (id: string, record: string | null, keys: ReadonlyArray<string>, deadline: number): Effect.Effect<void, E> =>
+    Effect.andThen(
+      Effect.forEach(Map.groupBy(keys, shardOf).values(), (some) => finishShard(id, record !== null, some, deadline), {
+        concurrency: "unbounded",
+        discard: true
+      }),
+      record === null ? Effect.void : perform({ op: "cas", key: recordOf(id), from: record, to: null }, deadline)
+    )
+
+  /** Frees these keys of one shard from the locks that were found on them. */
+  const freeAll = (
+    found: ReadonlyArray<{ readonly key: string; readonly lock: string }>,
+    deadline: number
+  ): Effect.Effect<void, E> =>
+    Effect.forEach(Map.groupBy(found, ({ lock }) => isLockText(lock) ? lockFrom(lock).id : lock).values(), (some) => {
+      const { lock } = some[0]!
+      // A malformed lock belongs to no transaction, and would block its key for ever.
+      if (!isLockText(lock) || shardOf(recordOf(lockFrom(lock).id)) !== shardOf(lockFrom(lock).home)) {
+        return Effect.forEach(some, (one) => perform(Undo(one.key, one.lock), deadline), { discard: true })
+      }
+      const { home, id } = lockFrom(lock)
+      const abortAt = now(clock) + holdMs(Number(id.split(".")[1]) || 0)
+      return resolve(id, home, some.map(({ key }) => key), abortAt, deadline)
+    }, { discard: true })
+
+  /** Locks a part's keys. `compared`: how many of its first comparisons are the caller's own. */
+  const lockPart = Effect.fnUntraced(function*(
+    wanted: Swap,
+    part: Swap,
+    compared: number,
+    deadline: number
+  ): Effect.fn.Return<Ending | undefined, E> {
+    const keys = keysOf(part)
+    while ((yield* execute(wanted, deadline)) !== true) {
+      const found = yield* inspect(keys, deadline)
+      const taken = found.flatMap(({ key, lock }) => lock === null ? [] : [{ key, lock }])
+      const values = new Map(found.map(({ key, value }) => [key, value]))
+      const differs = part.from.findIndex(([key, value]) => values.get(key) !== value)
+      if (taken.length > 0) yield* freeAll(taken, deadline)
+      else if (differs >= 0) return differs < compared ? "mismatch" : "retry"
+      else if (part.until !== undefined) {
+        const texts = yield* look(part.until.map(([key]) => key), deadline, "ends")
+        if (part.until.some(([, end], n) => (texts[n] === null ? null : lastingFrom(texts[n]!).end) !== end)) return "mismatch"
+      }
+      if (now(clock) >= deadline) return yield* Effect.fail(notDone(part, contended))
+    }
+    return undefined
+  })
+
+  /** Locks all parts in order. The result is the home's part as it was locked, or why the attempt ends. */
+  const lockAll = Effect.fnUntraced(function*(
+    id: string,
+    home: string,
+    parts: ReadonlyArray<Swap>,
+    deadline: number
+  ): Effect.fn.Return<Swap | Ending, E> {
+    let first: Swap | undefined
+    for (const asked of parts) {
+      const unread = unreadIn(asked)
+      const values = unread.length === 0 ? [] : yield* look(unread, deadline)
+      const part = explicit(asked, unread.map((key, n) => [key, values[n]!]))
+      if (part === undefined) return "mismatch"
+      const ending = yield* lockPart(LockKeys(id, home, part), part, asked.from.length, deadline)
+      if (ending !== undefined) return ending
+      first ??= part
+    }
+    return first!
+  })
+
+  const attempt = (swap: Swap, retries: number, deadline: number): Effect.Effect<Ending, E> => {
+    const keys = keysOf(swap)
+    const parts = [...partsOf(swap, shardOf).values()]
+    const home = keysOf(parts[0]!)[0]!
+    const id = `${shardOf(home)}.${Math.min(retries, 6)}.${random.nextIntUnsafe().toString(36)}${random.nextIntUnsafe().toString(36)}`
+    return Effect.mapError(lockAll(id, home, parts, deadline), ({ message }) => notDone(swap, message)).pipe(
+      Effect.flatMap((locked): Effect.Effect<Ending, E> =>
+        typeof locked === "string"
+          ? Effect.succeed(locked)
+          : Effect.map(execute(Commit(id, home, locked, keys), deadline), (done) => done === true ? "committed" : "retry")),
+      // No caller waits for the rest. A request that meets a lock that is left does the same.
+      Effect.onExit((exit) => {
+        const until = now(clock) + cleanupTimeoutMs + transferTime(swap)
+        const isCommitted = exit._tag === "Success" && exit.value === "committed"
+        return Effect.forkDetach(Effect.ignore(
+          isCommitted ? finish(id, recordText(keys), keys, until) : resolve(id, home, keys, 0, until)
+        ))
+      })
+    )
+  }
+
+  return {
+    free: (key, deadline) =>
+      Effect.flatMap(look([lockOf(key)], deadline), ([lock]) => lock === null ? Effect.void : freeAll([{ key, lock: lock! }], deadline)),
+    swap: Effect.fnUntraced(function*(swap: Swap, deadline: number): Effect.fn.Return<boolean, E> {
+      for (let retries = 0; now(clock) < deadline; retries++) {
+        const ending = yield* attempt(swap, retries, deadline)
+        if (ending !== "retry") return ending === "committed"
+        yield* pause
+      }
+      return yield* Effect.fail(notDone(swap, contended))
+    })
+  }
+})

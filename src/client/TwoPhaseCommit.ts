@@ -1,0 +1,139 @@
+/**
+ * The driver of src/shards/Coordinator.ts: it sends the requests that the coordinator wants, and reports what became of
+ * them. Every decision is the coordinator's.
+ */
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Semaphore from "effect/Semaphore"
+import type { Swap } from "../kv/Map.ts"
+import type { Shard } from "../shards/Configs.ts"
+import { Begin, Step, Wanted } from "../shards/Coordinator.ts"
+import type { Coordinator, Event, Outcome } from "../shards/Coordinator.ts"
+import type { TransactionRequest } from "../shards/Intents.ts"
+import { transactionId } from "../shards/Ledger.ts"
+import { now } from "../wire/Timer.ts"
+import { cleanupTimeoutMs, contended, holdMs, partsOf } from "./CrossShard.ts"
+import type { OneShard } from "./CrossShard.ts"
+import type { Refusal } from "./Gateway.ts"
+import { transferTime } from "./Leader.ts"
+import type { Leader } from "./Leader.ts"
+import { perShard } from "./perShard.ts"
+import { TransactionSessions } from "./TransactionSessions.ts"
+import type { Reserved } from "./TransactionSessions.ts"
+
+export interface TwoPhaseCommit<E> {
+  /** All or nothing, at one moment, wherever the keys are. */
+  readonly swap: (swap: Swap, deadline: number) => Effect.Effect<boolean, E>
+  /** Runs a coordinator that is past its `decide` to the end. */
+  readonly finish: (coordinator: Coordinator) => Effect.Effect<void>
+  /** Converts a shard, if its servers can be reached. */
+  readonly convert: (shard: Shard, deadline: number) => Effect.Effect<void>
+}
+
+/** Transactions in flight at a time; more of them wait. Each uses a session in its home shard. */
+const maxInFlight = 1_024
+
+/** An event, and why it is no vote. */
+interface Reported extends Event {
+  readonly trouble?: string
+}
+
+interface Attempted {
+  readonly outcome: Outcome
+  /** Present: a shard could not be reached or refused, so a retry is pointless. */
+  readonly trouble: string | undefined
+}
+
+export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
+  { notDone, sessionTimeoutMs, shardOf, unknown }: OneShard<E>,
+  leaderOf: (shard: Shard) => Leader
+): Effect.fn.Return<TwoPhaseCommit<E>> {
+  const clock = yield* Clock.Clock
+  const inFlight = Semaphore.makeUnsafe(maxInFlight)
+  const sessionsOf = perShard((shard) => new TransactionSessions(leaderOf(shard!), clock, sessionTimeoutMs))
+
+  /** `slot`: of a `prepare` or `decide`. */
+  const send = (shard: Shard, request: TransactionRequest, deadline: number, slot?: Reserved): Effect.Effect<Reported> => {
+    const sentAt = now(clock)
+    return Effect.map(leaderOf(shard).transact(request, deadline), ({ puts, reply, trouble }): Reported => {
+      if (reply === undefined) return { type: puts === 0 ? "refused" : "timeout", shard, trouble }
+      if (slot === undefined) return { type: reply, shard }
+      if (reply === "unknown") sessionsOf(shard).discard(slot)
+      else slot.usedAt = sentAt
+      // The only copy of the request has found its session gone.
+      return { type: reply === "unknown" && puts === 1 ? "refused" : reply, shard }
+    })
+  }
+
+  /** The requests of a phase after `decide`, which need no session, all at once. */
+  const sendWanted = (m: Coordinator, deadline: number): Effect.Effect<ReadonlyArray<Reported>> => {
+    const request = { type: m.phase, id: m.id } as TransactionRequest
+    return Effect.forEach(Wanted(m), (shard) => send(shard, request, deadline), { concurrency: "unbounded" })
+  }
+
+  const finish = Effect.fnUntraced(function*(coordinator: Coordinator): Effect.fn.Return<void> {
+    const deadline = now(clock) + cleanupTimeoutMs
+    for (let m = coordinator; m.phase !== "done";) m = (yield* sendWanted(m, deadline)).reduce(Step, m)
+  })
+
+  const prepare = (m: Coordinator, shard: Shard, swap: Swap, timeoutMs: number, deadline: number): Effect.Effect<Reported> =>
+    Effect.flatMap(sessionsOf(shard).reserve(deadline), (slot) => {
+      if (typeof slot === "string") return Effect.succeed<Reported>({ type: "refused", shard, trouble: slot })
+      const request = { type: "prepare", id: m.id, slot: { session: slot.session, seq: slot.seq }, swap, timeoutMs } as const
+      return Effect.ensuring(send(shard, request, deadline, slot), Effect.sync(() => sessionsOf(shard).release(slot)))
+    })
+
+  const attempt = Effect.fnUntraced(function*(
+    parts: ReadonlyMap<Shard, Swap>,
+    timeoutMs: number,
+    deadline: number
+  ): Effect.fn.Return<Attempted> {
+    const participants = [...parts.keys()]
+    const home = participants.pop()!
+    const slot = yield* sessionsOf(home).reserve(deadline)
+    if (typeof slot === "string") return { outcome: "aborted", trouble: slot }
+    let m = Begin(transactionId(home, slot), participants)
+    let trouble: string | undefined
+
+    const next = (): Effect.Effect<Reported> => {
+      const [shard] = Wanted(m) as [Shard]
+      if (m.phase === "prepare") return prepare(m, shard, parts.get(shard)!, timeoutMs, deadline)
+      if (m.phase === "decide") return send(shard, { type: "decide", id: m.id, swap: parts.get(shard)!, participants }, deadline, slot)
+      return now(clock) < deadline
+        ? send(shard, { type: "settle", id: m.id }, deadline)
+        : Effect.succeed({ type: "interrupt", shard })
+    }
+    const decided = Effect.whileLoop({
+      while: () => m.outcome === "pending",
+      body: next,
+      step: (event) => {
+        m = Step(m, event)
+        trouble ??= event.trouble
+      }
+    })
+    // The rest runs without the caller, also when the caller is interrupted.
+    yield* Effect.ensuring(decided, Effect.suspend(() => {
+      if (m.outcome === "pending") m = Step(m, { type: "interrupt", shard: home })
+      sessionsOf(home).release(slot)
+      return Effect.forkDetach(finish(m), { startImmediately: true })
+    }))
+    return { outcome: m.outcome, trouble }
+  })
+
+  const swap = Effect.fnUntraced(function*(operation: Swap, deadline: number): Effect.fn.Return<boolean, E> {
+    const parts = partsOf(operation, shardOf)
+    for (let retries = 0; now(clock) < deadline; retries++) {
+      const { outcome, trouble } = yield* attempt(parts, holdMs(retries) + transferTime(operation), deadline)
+      if (outcome === "committed" || outcome === "mismatch") return outcome === "committed"
+      if (outcome === "unknown") return yield* Effect.fail(unknown(operation, trouble ?? "the session expired"))
+      if (trouble !== undefined) return yield* Effect.fail(notDone(operation, trouble))
+    }
+    return yield* Effect.fail(notDone(operation, contended))
+  })
+
+  return {
+    swap: (operation, deadline) => inFlight.withPermit(swap(operation, deadline)),
+    finish,
+    convert: (shard, deadline) => Effect.asVoid(send(shard, { type: "convert" }, deadline))
+  }
+})

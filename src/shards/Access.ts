@@ -1,0 +1,62 @@
+/** Whether a command or a read may touch keys of a shard, and what a read without a log entry sees. */
+import { isDoubtful } from "../kv/ends.ts"
+import { valuesAt } from "../kv/Reads.ts"
+import type { Detail } from "../kv/Reads.ts"
+import type { KV, Time } from "../kv/Sessions.ts"
+import { blockerOf, versionOf } from "./Intents.ts"
+import type { Blocker } from "./Intents.ts"
+import type { Ledger } from "./Ledger.ts"
+import { isPartName, partValues } from "./Listing.ts"
+import { isReserved, takenAmong } from "./Transactions.ts"
+
+interface Shard {
+  readonly kv: KV
+  readonly ledger?: Ledger | undefined
+}
+
+/** Why a request has had no effect. */
+export type Obstacle =
+  /** A transaction has one of the keys: by an intent, or by locks on these keys where the shard is not converted. */
+  | { readonly status: "LOCKED"; readonly by: Blocker | ReadonlyArray<string> }
+  /** A converted shard refuses the lock protocol's names, to reads too: its clients would take "absent" for "aborted". */
+  | { readonly status: "RESERVED" }
+
+export const obstacleTo = ({ kv, ledger }: Shard, keys: ReadonlyArray<string>): Obstacle | undefined => {
+  if (ledger === undefined) {
+    const taken = takenAmong(kv.data, keys)
+    return taken.length === 0 ? undefined : { status: "LOCKED", by: taken }
+  }
+  if (keys.some((key) => isReserved(key) && !isPartName(key))) return { status: "RESERVED" }
+  const blocker = blockerOf(ledger, keys)
+  return blocker && { status: "LOCKED", by: blocker }
+}
+
+/**
+ * What a read wants: a `Detail`; a part of the shard's keys (`scan`, Listing.ts); or the keys' version (`versionOf`, null
+ * in a shard that is not converted), alone or before their values.
+ */
+export type ReadKind = Detail | "scan" | "version" | "versioned" | "versioned-ends"
+
+type Values = ReadonlyArray<string | null>
+
+export type Seen = Values | "overdue" | Obstacle
+
+const scan = (shard: Shard, time: Time, name: string): Seen => {
+  const { kv, ledger } = shard
+  const { locked, values } = partValues(kv.data, name, ledger, (kv.ends?.least ?? Infinity) < time)
+  if (locked.length > 0) return obstacleTo(shard, locked)!
+  return isDoubtful(kv, time, values.slice(2) as ReadonlyArray<string>) ? "overdue" : values
+}
+
+/** What the read sees at this reading of the shard's log time. */
+export const Read = (shard: Shard, time: Time, keys: ReadonlyArray<string>, kind: ReadKind): Seen => {
+  if (kind === "scan") return scan(shard, time, keys[0]!)
+  const obstacle = obstacleTo(shard, keys)
+  if (obstacle !== undefined) return obstacle
+  const { kv, ledger } = shard
+  if (kind === "values" || kind === "ends" || kind === "stale") return valuesAt(kv, time, keys, kind)
+  const values = valuesAt(kv, time, keys, kind === "versioned-ends" ? "ends" : "values")
+  if (values === "overdue") return values
+  const version = ledger === undefined ? null : versionOf({ kv, ledger }, keys)
+  return kind === "version" ? [version] : [version, ...values]
+}
