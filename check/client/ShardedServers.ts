@@ -13,6 +13,8 @@ import type { ServerId } from "../../src/raft/Server.ts"
 import type { Shard } from "../../src/shards/Configs.ts"
 import { InitShard, Serve } from "../../src/shards/Group.ts"
 import type { Content, Group } from "../../src/shards/Group.ts"
+import type { TransactionRequest, Vote } from "../../src/shards/Intents.ts"
+import { ServeTransaction } from "../../src/shards/Machine.ts"
 import { shardOf } from "../../src/shards/shardOf.ts"
 import { Read } from "../../src/shards/Access.ts"
 import type { Obstacle } from "../../src/shards/Access.ts"
@@ -45,6 +47,10 @@ export class ShardedServers {
   lost = 0
   /** Milliseconds until a server answers. */
   latency = (): number => 2
+  /** Milliseconds from an entry's effect to its reply. */
+  replyLatency = (): number => 0
+  /** The requests that have reached a log, by their types. */
+  readonly entries: Array<string> = []
   /** Whether they say what keys have without an entry of the log. */
   looks = false
   /** All shards, as one group would have them. */
@@ -85,8 +91,32 @@ export class ShardedServers {
       if (!this.dead.has(server)) yield* Effect.sleep(this.latency())
       const answer = this.dead.has(server) ? undefined : this.#answer(server, request, shard, clock.currentTimeMillisUnsafe())
       this.attempts.push({ at, server, request, shard, said: answer?.type ?? "unreachable" })
+      if (answer?.type === "replied") yield* this.#delayed
       return answer ?? (yield* Effect.never)
     })
+  }
+
+  readonly #delayed = Effect.suspend(() => {
+    const milliseconds = this.replyLatency()
+    return milliseconds === 0 ? Effect.void : Effect.sleep(milliseconds)
+  })
+
+  transact(server: ServerId, request: TransactionRequest, shard: Shard): Effect.Effect<Answer<Vote>> {
+    return Effect.gen({ self: this }, function*(): Effect.fn.Return<Answer<Vote>> {
+      yield* this.dead.has(server) ? Effect.never : Effect.sleep(this.latency())
+      const elsewhere = this.#elsewhere(server, shard)
+      if (elsewhere !== undefined) return elsewhere
+      const { group, reply } = ServeTransaction(this.#all, 1, shard, yield* Clock.currentTimeMillis, request)
+      this.#all = group
+      this.entries.push(request.type)
+      yield* this.#delayed
+      return reply.status === "VOTED" ? { type: "replied", reply: reply.vote } : obstructed(reply as Obstacle)
+    })
+  }
+
+  /** Converts these shards to intents; by default all. */
+  convert(shards = this.holder.map((_, n) => n + 1)): void {
+    for (const shard of shards) this.#all = ServeTransaction(this.#all, 1, shard, 0, { type: "convert" }).group
   }
 
   /** What a server says to a look. */
@@ -126,6 +156,7 @@ export class ShardedServers {
     if (elsewhere !== undefined) return elsewhere
     const { group: after, says: [reply] } = Serve(this.#all, 1, { time, request, shard })
     this.#all = after
+    this.entries.push(request.type)
     if (reply === undefined || reply.status === "WRONG_GROUP") throw new Error(`nobody has shard ${shard}`)
     if (!("session" in reply)) return obstructed(reply)
     if (request.type === "command" && this.lost > 0) {

@@ -23,6 +23,7 @@ import type { LookMode } from "./ReadMode.ts"
 import { isConverted, isDoubted, Servers } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
+import { keysTime } from "../wire/Patience.ts"
 import { now } from "../wire/Timer.ts"
 
 /** Commands under way at a time, on each shard where the map is shared out; more of them wait. Each has a session, which all servers keep. */
@@ -87,7 +88,7 @@ const make = Effect.fnUntraced(function*(
     deadline: number,
     mode: LookMode = "linearizable"
   ): Effect.Effect<Values, Refusal> => {
-    const near = servers.look?.(first, keys, mode, Math.min(deadline - now(clock), attemptTimeout))
+    const near = servers.look?.(first, keys, mode, Math.min(deadline - now(clock), attemptTimeout + keysTime(keys.length)))
     return Effect.flatMap(near ?? Effect.succeed<Answer<Values>>({ type: "refused", reason: "reads only by its log" }), (answer) => {
       switch (answer.type) {
         case "replied":

@@ -16,6 +16,7 @@ import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { LookMode } from "./ReadMode.ts"
 import { Servers } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
+import { keysTime } from "../wire/Patience.ts"
 import { now } from "../wire/Timer.ts"
 
 export interface Asked<R = Reply> {
@@ -54,8 +55,6 @@ const arrivalPause = 25
 
 /** While a key is locked, the pause is this part of the time waited so far: most locks last a few milliseconds. */
 const lockedPause = 1 / 4
-/** Keys of one request that a server gets through in a millisecond, at the least. */
-const slowestKeys = 20
 
 /** The trouble of who hasn't asked anybody. */
 const untried = "no time left"
@@ -64,7 +63,7 @@ const untried = "no time left"
 export const transferTime = (operation: Operation): number => {
   if (operation.op === "swap") {
     const said = [...operation.from, ...operation.to]
-    return Math.floor(said.reduce((sum, [, value]) => sum + (value?.length ?? 0), 0) / slowestTransfer + said.length / slowestKeys)
+    return Math.floor(said.reduce((sum, [, value]) => sum + (value?.length ?? 0), 0) / slowestTransfer) + keysTime(said.length)
   }
   const value = operation.op === "cas" ? operation.to : "value" in operation ? operation.value : null
   return value === null ? 0 : Math.floor(value.length / slowestTransfer)
@@ -201,7 +200,7 @@ const leaderOf = (
       }, deadline),
     look: (keys, mode, deadline) =>
       put((server, left) =>
-        servers.look?.(server, keys, mode, Math.min(left, attemptTimeout + Math.floor(keys.length / slowestKeys)))
+        servers.look?.(server, keys, mode, Math.min(left, attemptTimeout + keysTime(keys.length)))
           ?? Effect.succeed({ type: "refused", reason: "reads only by its log" }), deadline),
     transact: (request, deadline) =>
       put((server, left, silences) => {

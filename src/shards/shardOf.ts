@@ -17,10 +17,10 @@ const first = 0x811c9dc5
 const next = (hash: number, byte: number): number => Math.imul(hash ^ byte, 0x01000193)
 const shardAt = (hash: number, shards: number): Shard => (hash >>> 0) % shards + 1
 
-/** Locks and records of transactions are where their keys are. */
-const beside = (key: string, of: (key: string) => Shard): Shard => {
+/** Locks are where their keys are, and a record is in the shard that it names; in the first one if there is no such shard. */
+const beside = (key: string, shards: number, of: (key: string) => Shard): Shard => {
   const place = placeOf(key)
-  return typeof place === "string" ? of(place) : place
+  return typeof place === "string" ? of(place) : place >= 1 && place <= shards ? place : 1
 }
 
 /**
@@ -35,7 +35,7 @@ export const tagOf = (key: string): string => {
 
 /** The shard of a key, of so many: by FNV-1a of its UTF-8 bytes in 32 bits. */
 export const shardOf = (key: string, shards: number, hashTags = false): Shard => {
-  if (isReserved(key)) return beside(key, (place) => shardOf(place, shards, hashTags))
+  if (isReserved(key)) return beside(key, shards, (place) => shardOf(place, shards, hashTags))
   let hash = first
   for (const byte of bytesOf(hashTags ? tagOf(key) : key)) hash = next(hash, byte)
   return shardAt(hash, shards)
@@ -43,7 +43,7 @@ export const shardOf = (key: string, shards: number, hashTags = false): Shard =>
 
 /** The same of a key as servers have it: its bytes, each as a character. */
 export const shardOfBytes = (bytes: string, shards: number, hashTags = false): Shard => {
-  if (isReserved(bytes)) return beside(bytes, (place) => shardOfBytes(place, shards, hashTags))
+  if (isReserved(bytes)) return beside(bytes, shards, (place) => shardOfBytes(place, shards, hashTags))
   const part = hashTags ? tagOf(bytes) : bytes
   let hash = first
   for (let at = 0; at < part.length; at++) hash = next(hash, part.charCodeAt(at))
