@@ -1,6 +1,6 @@
 /** What a read without a log entry sees of the map. Sharded and unsharded servers both call this. */
 import { isDoubtful, lastingText } from "./ends.ts"
-import { valueOf } from "./Map.ts"
+import { readValue } from "./Epochs.ts"
 import type { KV, Time } from "./Sessions.ts"
 
 /** `ends`: each value with its expiry. `stale`: values whose expiry may have passed will do. */
@@ -14,5 +14,5 @@ export const valuesAt = (
   detail: Detail
 ): ReadonlyArray<string | null> | "overdue" => {
   if (detail !== "stale" && isDoubtful(kv, time, keys)) return "overdue"
-  return keys.map((key) => detail === "ends" ? lastingText(kv, time, key) : valueOf(kv.data, key))
+  return keys.map((key) => detail === "ends" ? lastingText(kv, time, key) : readValue(kv, key))
 }

@@ -14,7 +14,7 @@ const sizeOf = ({ replies }: Session): number => {
 
 /** What has changed, in parts of about `size` units, one by one: at least one, and `last` says which is the last. */
 export function* partsOf(before: Content, after: Content, size: number): Generator<{ readonly change: Change; readonly last: boolean }> {
-  const { kv: { data, sessions, time }, opened } = after
+  const { kv: { data, restored, sessions, time }, opened } = after
   let values: Change["values"] = Table.empty
   let used: Change["sessions"] = Table.empty
   let ends: NonNullable<Change["ends"]> = Table.empty
@@ -31,7 +31,7 @@ export function* partsOf(before: Content, after: Content, size: number): Generat
     ledger = unchanged
     values = used = ends = Table.empty
     room = size
-    return { change, last }
+    return { change: { ...change, ...restored && { epoch: restored.epoch } }, last }
   }
   for (const [key, value] of Table.changes(before.kv.data, data)) {
     if (room <= 0) yield part(false)

@@ -9,9 +9,10 @@
  *               | "start" time config                  the first configuration of a cluster that starts converted
  *               | "txn" time shard transaction         as `LedgerEncoding.ts` has it; or a piece with a ledger
  *     config    = num count group* count holder*       a shard without a holder has 0
- *     piece     = shard num copy offset last opened time count (key value)* count (session …)* (count (key end)*)? ledger?
+ *     piece     = epoch? shard num copy offset last opened time count (key value)* count (session …)* (count (key end)*)? ledger?
  *                                                      last: 1, or 0; a key that is gone has the value "null"
- *     snapshot  = time config count (shard ahead)* count (shard content)* count (shard copy pieces content)* count (shard num dest content)*
+ *     snapshot  = epoch? time config count (shard ahead)* count (shard content)* count (shard copy pieces content)* count (shard num dest content)*
+ *     epoch     = "restored" number                    if the shard, or the group, was ever restored from a backup
  *     content   = ledger? opened kv
  */
 import { decode, encode, kvFrom, newest, numbersFrom, numbersText, responseText, sessionFrom, sessionText, textOf, valueFrom } from "../kv/Encoding.ts"
@@ -19,6 +20,7 @@ import { deadline } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import { inPieces, netstring, Reader } from "../kv/Words.ts"
 import type { Config, Shard } from "./Configs.ts"
+import type { GroupEpoch } from "./Epochs.ts"
 import type { Content, Group, Piece } from "./Group.ts"
 import { EmptyLedger, withChange } from "./Ledger.ts"
 import { ledgerFrom, ledgerText, transactionFrom, transactionText } from "./LedgerEncoding.ts"
@@ -39,10 +41,18 @@ const configFrom = (reader: Reader): Config => ({
   holder: [...reader.many(() => reader.number() || null)]
 })
 
+const epochText = ({ epoch }: GroupEpoch): string => epoch === undefined ? "" : `restored ${epoch} `
+
+const epochFrom = (reader: Reader): GroupEpoch => {
+  if (reader.atNumber) return {}
+  if (reader.word() !== "restored") throw new SyntaxError("no epoch")
+  return { epoch: reader.number() }
+}
+
 /** A piece as a text, for the log and for the way to it. */
 export const pieceText = ({ change, copy, done, num, offset, shard }: Piece): string => {
   const { ends, ledger, opened, sessions, time, values } = change
-  let text = `${shard} ${num} ${copy} ${offset} ${done ? 1 : 0} ${opened} ${time} ${values.size} `
+  let text = `${epochText(change)}${shard} ${num} ${copy} ${offset} ${done ? 1 : 0} ${opened} ${time} ${values.size} `
   for (const [key, value] of Table.walk(values)) text += netstring(key) + responseText(value)
   text += `${sessions.size} `
   for (const [id, session] of Table.walk(sessions)) text += `${id} ${sessionText(session)}`
@@ -51,13 +61,14 @@ export const pieceText = ({ change, copy, done, num, offset, shard }: Piece): st
 }
 
 const pieceFrom = (reader: Reader): Piece => {
+  const epoch = epochFrom(reader)
   const [shard, num, copy, offset, done] = [reader.number(), reader.number(), reader.number(), reader.number(), reader.number() === 1]
   const [opened, time] = [reader.number(), reader.number()]
   const values = Table.tableOf(reader.many(() => [reader.text(), valueFrom(reader)] as const))
   const sessions = Table.tableOf(reader.many(() => [reader.number(), sessionFrom(reader)] as const), deadline)
   const ends = reader.atNumber ? { ends: Table.tableOf(numbersFrom(reader)) } : {}
   const ledger = reader.done ? {} : { ledger: ledgerFrom(reader) }
-  return { shard, num, copy, offset, done, change: { opened, time, values, ...ends, sessions, ...ledger } }
+  return { shard, num, copy, offset, done, change: { opened, time, values, ...ends, sessions, ...ledger, ...epoch } }
 }
 
 /** All of a text by one of these; `undefined` for anything else. */
@@ -125,7 +136,7 @@ export const decodeRequest = (value: string): StampedRequest | undefined => {
 }
 
 /** What a snapshot has of a group's state. */
-export interface Kept extends Group {
+export interface Kept extends Group, GroupEpoch {
   readonly time: number
   readonly ahead: Table.Table<number, number>
 }
@@ -137,7 +148,8 @@ function* contentText(head: string, { kv, ledger, opened }: Content): Generator<
   yield* textOf(kv)
 }
 
-function* stateText({ ahead, arriving, config, leaving, shards, time }: Kept): Generator<string> {
+function* stateText({ ahead, arriving, config, leaving, shards, time, ...rest }: Kept): Generator<string> {
+  yield epochText(rest)
   yield `${time} ${configText(config)}${ahead.size} ${Table.entries(ahead).map(([s, by]) => `${s} ${by} `).join("")}`
   yield `${shards.size} `
   for (const [s, content] of Table.entries(shards)) yield* contentText(`${s}`, content)
@@ -158,6 +170,7 @@ const contentFrom = (reader: Reader): Content => {
 /** The state that `piecesOf` made this of. */
 export const fromPieces = (pieces: Iterable<string>): Kept => {
   const reader = new Reader("", pieces)
+  const epoch = epochFrom(reader)
   const time = reader.number()
   const config = configFrom(reader)
   const ahead = Table.tableOf(reader.many(() => [reader.number(), Number(reader.word())] as const))
@@ -168,5 +181,5 @@ export const fromPieces = (pieces: Iterable<string>): Kept => {
   const leaving = [...reader.many(() =>
     ({ shard: reader.number(), num: reader.number(), dest: reader.number(), content: contentFrom(reader) })
   )]
-  return { config, shards, arriving, leaving, time, ahead }
+  return { config, shards, arriving, leaving, time, ahead, ...epoch }
 }

@@ -3,6 +3,7 @@ import { BeginEpoch, epochIn } from "../kv/Epochs.ts"
 import * as Table from "../kv/Table.ts"
 import type { Entry } from "../raft/Server.ts"
 import type { Content, Group } from "./Group.ts"
+import { Restored } from "./Intents.ts"
 import { sizesOf } from "./Sizes.ts"
 import type { Sizes } from "./Sizes.ts"
 
@@ -24,7 +25,7 @@ const mapped = <A>(table: Table.Table<number, A>, change: (value: A) => A): Tabl
 export const afterRestore = <State extends Group & GroupEpoch & Sizes>(state: State, entry: Entry): State => {
   const epoch = epochIn(entry)
   if (epoch === undefined) return state
-  const begun = (content: Content): Content => BeginShardEpoch(content, epoch)
+  const begun = (content: Content): Content => Restored(BeginShardEpoch(content, epoch))
   const group: Group = {
     config: state.config,
     shards: mapped(state.shards, begun),

@@ -5,7 +5,7 @@
  */
 import type { Term } from "../raft/Server.ts"
 import { keysOf } from "../kv/Map.ts"
-import { withEnds } from "../kv/ends.ts"
+import { withEnds, withRestore } from "../kv/ends.ts"
 import { Advance, apply, deadline, InitKV } from "../kv/Sessions.ts"
 import type { KV, Reply, Session, SessionId, Stamped, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
@@ -81,6 +81,8 @@ export interface Change {
   readonly sessions: Table.Table<SessionId, Session>
   /** Absent: the shard is not converted. */
   readonly ledger?: LedgerChange
+  /** Absent: the shard was never restored from a backup (Epoch.Travels). */
+  readonly epoch?: number
 }
 
 /**
@@ -94,7 +96,8 @@ export const joined = (content: Content, news: Change): Content => {
   for (const [id, session] of Table.walk(news.sessions)) sessions = Table.set(sessions, id, session, deadline(session))
   for (const [key, end] of Table.walk(news.ends ?? Table.empty)) ends = end === null ? Table.remove(ends, key) : Table.set(ends, key, end, end)
   const ledger = news.ledger === undefined ? {} : { ledger: withChange(content.ledger ?? EmptyLedger, news.ledger) }
-  return { opened: news.opened, kv: withEnds({ time, data, sessions }, ends), ...ledger }
+  const restored = news.epoch === undefined ? undefined : { epoch: news.epoch, offset: 0 }
+  return { opened: news.opened, kv: withRestore(withEnds({ time, data, sessions }, ends), restored), ...ledger }
 }
 
 /**

@@ -8,6 +8,8 @@ import type { Config, GroupId, Shard } from "./Configs.ts"
 import { Convert } from "./Conversion.ts"
 import { decodeRequest, encodeRequest, fromPieces, piecesOf } from "./Encoding.ts"
 import type { StampedRequest } from "./Encoding.ts"
+import { afterRestore, keepingEpoch } from "./Epochs.ts"
+import type { GroupEpoch } from "./Epochs.ts"
 import { groupExpiry } from "./Expiry.ts"
 import { arrivingIn, Forget, hasArrived, InitGroup, Install, Look, Reconfigure, Serve, serves } from "./Group.ts"
 import type { Arrival, Group, Piece, ShardReply } from "./Group.ts"
@@ -45,7 +47,7 @@ export type GroupReply =
   | { readonly status: "NOT_YET" }
   | { readonly status: "FORGOTTEN" }
 
-export interface GroupState extends Group, Sizes {
+export interface GroupState extends Group, GroupEpoch, Sizes {
   /** The group's log time. Each shard has its own, which goes on from where it was when the shard came. */
   readonly time: Time
   /** By shard: what its time is ahead of the group's; 0 where nothing is said. */
@@ -150,11 +152,12 @@ export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, Gr
   expiry: groupExpiry,
   apply: (state, _, entry) => {
     const stamped = entry.type === "command" ? decodeRequest(entry.value) : undefined
-    if (stamped === undefined) return { state, reply: undefined }
+    if (stamped === undefined) return { state: afterRestore(state, entry), reply: undefined }
     const now = { request: stamped.request, time: Math.max(state.time, stamped.time) }
     const { group, reply } = applied(state, i, now)
     const { bytes, sizes } = sizesAfter(state, group, now.request)
-    return { state: { ...group, time: now.time, ahead: aheadAfter(state, group, now), sizes, bytes }, reply }
+    const after = { ...group, time: now.time, ahead: aheadAfter(state, group, now), sizes, bytes }
+    return { state: keepingEpoch<GroupState>(state, after), reply }
   },
   piecesOf,
   fromPieces: (pieces) => {
