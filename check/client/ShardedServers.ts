@@ -91,15 +91,15 @@ export class ShardedServers {
       if (!this.dead.has(server)) yield* Effect.sleep(this.latency())
       const answer = this.dead.has(server) ? undefined : this.#answer(server, request, shard, clock.currentTimeMillisUnsafe())
       this.attempts.push({ at, server, request, shard, said: answer?.type ?? "unreachable" })
-      if (answer?.type === "replied") yield* this.#delayed
+      if (answer?.type === "replied") yield* this.delayed()
       return answer ?? (yield* Effect.never)
     })
   }
 
-  readonly #delayed = Effect.suspend(() => {
+  delayed(): Effect.Effect<void> {
     const milliseconds = this.replyLatency()
     return milliseconds === 0 ? Effect.void : Effect.sleep(milliseconds)
-  })
+  }
 
   transact(server: ServerId, request: TransactionRequest, shard: Shard): Effect.Effect<Answer<Vote>> {
     return Effect.gen({ self: this }, function*(): Effect.fn.Return<Answer<Vote>> {
@@ -109,7 +109,7 @@ export class ShardedServers {
       const { group, reply } = ServeTransaction(this.#all, 1, shard, yield* Clock.currentTimeMillis, request)
       this.#all = group
       this.entries.push(request.type)
-      yield* this.#delayed
+      yield* this.delayed()
       return reply.status === "VOTED" ? { type: "replied", reply: reply.vote } : obstructed(reply as Obstacle)
     })
   }
