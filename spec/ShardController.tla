@@ -1,14 +1,11 @@
 -------------------------- MODULE ShardController ---------------------------
-(* Administrators who change the configuration, several at a time. The      *)
-(* controller is a map like any other (KV): configuration n is the value of *)
-(* the key n, written by compare-and-set from "absent". So it needs no      *)
-(* replicated state of its own, and nobody writes a number twice. Twin of   *)
-(* check/shards/ShardController.ts.                                         *)
-EXTENDS Configs
+(* Concurrent admin requests, each a task of Controller, against one        *)
+(* linearizable store. Twin of check/shards/ShardController.ts.             *)
+EXTENDS Controller
 
 CONSTANTS Admin,    \* ids, as strings
           Wish,     \* what each may ask for (`change`)
-          Changes   \* how many they may ask for together
+          Changes   \* how many requests they make together
 
 VARIABLES configs,  \* those written, by number from 1
           admins,   \* [Admin -> admin record]
@@ -17,38 +14,50 @@ VARIABLES configs,  \* those written, by number from 1
 vars == <<configs, admins, left, ghost>>
 
 InitAdmin ==
-  [number |-> 0,      \* how many changes it has asked for
-   wish   |-> Nil,    \* the one that it is about; Nil: none
-   known  |-> Nil]    \* the configuration that it has read for that; Nil: none yet
+  [number |-> 0,      \* how many requests it has made
+   task   |-> Nil,    \* its current request; Nil: none
+   since  |-> 0]      \* proof only: how many configurations there were when that request began
 
 latest == IF configs = <<>> THEN InitConfig ELSE configs[Len(configs)]
 
-\* Administrator a wants a change.
+\* Administrator a makes a request, at a server whose cache of configurations is empty or up to date.
 WishAction(a) ==
   /\ left.changes > 0
-  /\ admins[a].wish = Nil
-  /\ \E wish \in Wish : admins' = [admins EXCEPT ![a] = [number |-> @.number + 1, wish |-> wish, known |-> Nil]]
+  /\ admins[a].task = Nil
+  /\ \E wish \in Wish \cup {Nil}, known \in {InitConfig, latest} :
+       admins' = [admins EXCEPT ![a] = [number |-> @.number + 1, task |-> Begin(wish, known), since |-> Len(configs)]]
   /\ left' = [left EXCEPT !.changes = @ - 1]
   /\ UNCHANGED <<configs, ghost>>
 
-\* It reads the latest configuration.
-ReadAction(a) ==
-  /\ admins[a].wish # Nil /\ admins[a].known = Nil
-  /\ admins' = [admins EXCEPT ![a].known = latest]
-  /\ UNCHANGED <<configs, left, ghost>>
+wanted(a) == IF admins[a].task = Nil THEN {} ELSE Wanted(admins[a].task)
 
-\* It writes the next one. When somebody else has, it reads again, and thinks again (SC.OneWinner). How often its request or
-\* the answer got lost meanwhile isn't seen here: asked again in the same session, the map gives the same answer (SC.Once).
-WriteAction(a) ==
-  /\ admins[a].wish # Nil /\ admins[a].known # Nil
-  /\ LET next == change(admins[a].known, admins[a].wish)
-         done == [admins EXCEPT ![a] = [@ EXCEPT !.wish = Nil, !.known = Nil]]
-     IN IF next = {} THEN admins' = done /\ UNCHANGED <<configs, ghost>>
-        ELSE IF Len(configs) # admins[a].known.num THEN admins' = [admins EXCEPT ![a].known = Nil] /\ UNCHANGED <<configs, ghost>>
-        ELSE /\ configs' = Append(configs, CHOOSE config \in next : TRUE)
-             /\ ghost' = Append(ghost, [admin |-> a, number |-> admins[a].number])
-             /\ admins' = done
-  /\ UNCHANGED left
+Report(a, event) == admins' = [admins EXCEPT ![a].task = Step(@, event)] /\ UNCHANGED left
+
+\* The store executes the wanted operation. The session makes that happen once, however often the client retries.
+Execute(a, eventOf(_)) ==
+  \E operation \in wanted(a) :
+    LET result == execute(Append(configs, Nil), operation)
+    IN /\ configs' = SelectSeq(result.data, LAMBDA config : config # Nil)
+       /\ ghost' = IF Len(configs') = Len(configs) THEN ghost
+                   ELSE Append(ghost, [admin |-> a, number |-> admins[a].number])
+       /\ Report(a, eventOf(result.response))
+
+ReplyAction(a) == Execute(a, LAMBDA response : [type |-> "reply", response |-> response])
+
+\* The reply is lost. An operation that takes effect after its timeout needs no action: its task has ended by then.
+LoseReplyAction(a) == Execute(a, LAMBDA response : [type |-> "timeout"])
+
+\* The operation never takes effect, and the client may or may not know that.
+LoseRequestAction(a) ==
+  /\ wanted(a) # {}
+  /\ \E type \in {"failure", "timeout"} : Report(a, [type |-> type])
+  /\ UNCHANGED <<configs, ghost>>
+
+\* The administrator gets the outcome.
+ReturnAction(a) ==
+  /\ admins[a].task # Nil /\ wanted(a) = {}
+  /\ admins' = [admins EXCEPT ![a] = [InitAdmin EXCEPT !.number = admins[a].number]]
+  /\ UNCHANGED <<configs, left, ghost>>
 
 Init ==
   /\ configs = <<>>
@@ -59,8 +68,10 @@ Init ==
 Next ==
   \E a \in Admin :
     \/ WishAction(a)
-    \/ ReadAction(a)
-    \/ WriteAction(a)
+    \/ ReplyAction(a)
+    \/ LoseReplyAction(a)
+    \/ LoseRequestAction(a)
+    \/ ReturnAction(a)
 
 Spec == Init /\ [][Next]_vars
 
@@ -85,6 +96,19 @@ EvenWithFewestMoves ==
 
 \* A change is made once.
 OnceEach == \A m, n \in DOMAIN ghost : ghost[m] = ghost[n] => m = n
+
+\* A change that is reported as done wrote the reported configuration. One that is refused or not done wrote none.
+OutcomesAreTrue ==
+  \A a \in {b \in Admin : admins[b].task # Nil} :
+    LET task == admins[a].task
+        wrote == {configs[n] : n \in {m \in DOMAIN ghost : ghost[m] = [admin |-> a, number |-> admins[a].number]}}
+    IN /\ task.phase = "done" /\ task.wish # Nil => wrote = {task.known}
+       /\ task.phase \in {"refused", "notDone"} => wrote = {}
+
+\* Real time: no outcome rests on a configuration that had a successor when the request began.
+OutcomesAreFresh ==
+  \A a \in {b \in Admin : admins[b].task # Nil} :
+    admins[a].task.phase \in {"done", "refused"} => admins[a].task.known.num >= admins[a].since
 
 (* Refinement: a log of configurations that only grows, so none ever changes. *)
 

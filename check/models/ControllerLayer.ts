@@ -19,8 +19,9 @@ const controllerModel = (spec: ControllerSpec): Model<ControllerWorld, never, nu
   actors: ["controller"],
   root: { actors: [InitWorld(spec)], messages: [], left: { ...spec.left }, ghost: null },
   actions: spec.admins.flatMap((a) =>
-    Actions.map(({ name, outcomes, spends }) => ({
+    Actions.map(({ name, outcomes, perMessage = false, spends }) => ({
       name: edgeLabel(name, a),
+      perMessage,
       ...(spends === undefined ? {} : { spends }),
       outcomes: (world: ControllerWorld) => outcomes(spec, world, a).map((actor) => ({ actor, sends: [] }))
     }))
@@ -64,8 +65,10 @@ const worldOf = (variables: { readonly [variable: string]: Value }): World<Contr
 
 const linesOf = ({ admins, configs }: ControllerWorld): ReadonlyArray<string> => [
   ...configs.map(configLine),
-  ...Object.entries(admins).map(([a, { known, number, wish }]) =>
-    `${a} ${wish === null ? "idle" : `change ${number}: ${JSON.stringify(wish)}`}${known === null ? "" : `, knows ${configLine(known)}`}`
+  ...Object.entries(admins).map(([a, { number, task }]) =>
+    task === null
+      ? `${a} idle`
+      : `${a} request ${number}: ${JSON.stringify(task.wish ?? "latest")}, ${task.phase}, knows ${configLine(task.known)}`
   )
 ]
 

@@ -1,22 +1,27 @@
 /**
- * Administrators who change the configuration, several at a time. Twin of spec/ShardController.tla, where comments say what is
- * left out, and why. An action is a function from a world to the worlds that it may become.
+ * Concurrent admin requests against one store: the served tasks of src/shards/Controller.ts, and the served `execute`.
+ * Twin of spec/ShardController.tla, whose comments explain each action.
  */
 import { isDeepStrictEqual } from "node:util"
-import { change, InitConfig, shardsOf } from "../../src/shards/Configs.ts"
+import { execute } from "../../src/kv/Map.ts"
+import type { Operation, Response } from "../../src/kv/Map.ts"
+import * as Table from "../../src/kv/Table.ts"
+import { InitConfig, shardsOf } from "../../src/shards/Configs.ts"
 import type { Config, GroupId, Wish } from "../../src/shards/Configs.ts"
-import type { LocalStep, Predicate } from "../explorer/Model.ts"
+import { Begin, configIn, Step, Wanted } from "../../src/shards/Controller.ts"
+import type { Task, TaskEvent } from "../../src/shards/Controller.ts"
+import type { Predicate } from "../explorer/Model.ts"
 
 export type AdminId = string
 
 /** The fields are explained in `InitAdmin` of the specification. */
 export interface Admin {
   readonly number: number
-  readonly wish: Wish | null
-  readonly known: Config | null
+  readonly task: Task | null
+  readonly since: number
 }
 
-export const InitAdmin: Admin = { number: 0, wish: null, known: null }
+export const InitAdmin: Admin = { number: 0, task: null, since: 0 }
 
 export interface ControllerWorld {
   /** Those written, by number from 1. */
@@ -46,31 +51,51 @@ const withAdmin = (w: ControllerWorld, a: AdminId, changed: Partial<Admin>): Con
   admins: { ...w.admins, [a]: { ...w.admins[a]!, ...changed } }
 })
 
-const WishAction: Action = ({ wishes }, w, a) => {
-  const { number, wish } = w.admins[a]!
-  return wish === null ? wishes.map((next) => withAdmin(w, a, { number: number + 1, wish: next })) : []
+const WishAction: Action = ({ shards, wishes }, w, a) => {
+  const { number, task } = w.admins[a]!
+  if (task !== null) return []
+  const since = w.configs.length
+  const cached = [InitConfig(shards), ...w.configs.slice(-1)]
+  return [...wishes, null].flatMap((wish) =>
+    cached.map((known) => withAdmin(w, a, { number: number + 1, task: Begin(wish, known), since })))
 }
 
-const ReadAction: Action = ({ shards }, w, a) => {
-  const { known, wish } = w.admins[a]!
-  return wish !== null && known === null ? [withAdmin(w, a, { known: w.configs.at(-1) ?? InitConfig(shards) })] : []
+const wanted = (w: ControllerWorld, a: AdminId): Operation | undefined => {
+  const { task } = w.admins[a]!
+  return task === null ? undefined : Wanted(task)
 }
 
-const WriteAction: Action = (_, w, a) => {
-  const { known, number, wish } = w.admins[a]!
-  if (wish === null || known === null) return []
-  const next = change(known, wish)
-  const done = withAdmin(w, a, { wish: null, known: null })
-  if (next === undefined) return [done]
-  if (w.configs.length !== known.num) return [withAdmin(w, a, { known: null })]
-  return [{ ...done, configs: [...w.configs, next], ghost: [...w.ghost, { admin: a, number }] }]
+const Report = (w: ControllerWorld, a: AdminId, event: TaskEvent): ControllerWorld =>
+  withAdmin(w, a, { task: Step(w.admins[a]!.task!, event) })
+
+const Execute = (eventOf: (response: Response) => TaskEvent): Action => (_, w, a) => {
+  const operation = wanted(w, a)
+  if (operation === undefined) return []
+  const stored = Table.tableOf(w.configs.map((config, n) => [String(n + 1), JSON.stringify(config)] as const))
+  const { data, response } = execute(stored, operation)
+  const configs = Array.from({ length: data.size }, (_unused, n) => configIn(Table.get(data, String(n + 1))!))
+  const ghost = data.size === stored.size ? w.ghost : [...w.ghost, { admin: a, number: w.admins[a]!.number }]
+  return [Report({ ...w, configs, ghost }, a, eventOf(response))]
 }
+
+const LoseRequestAction: Action = (_, w, a) =>
+  wanted(w, a) === undefined ? [] : (["failure", "timeout"] as const).map((type) => Report(w, a, { type }))
+
+const ReturnAction: Action = (_, w, a) =>
+  w.admins[a]!.task !== null && wanted(w, a) === undefined ? [withAdmin(w, a, { task: null, since: 0 })] : []
 
 /** The actions by the names that they have in the specification's `Next`, and the budget they use up. */
-export const Actions: ReadonlyArray<{ readonly name: string; readonly spends?: "changes"; readonly outcomes: Action }> = [
+export const Actions: ReadonlyArray<{
+  readonly name: string
+  readonly spends?: "changes"
+  readonly outcomes: Action
+  readonly perMessage?: boolean
+}> = [
   { name: "WishAction", spends: "changes", outcomes: WishAction },
-  { name: "ReadAction", outcomes: ReadAction },
-  { name: "WriteAction", outcomes: WriteAction }
+  { name: "ReplyAction", outcomes: Execute((response) => ({ type: "reply", response })) },
+  { name: "LoseReplyAction", outcomes: Execute(() => ({ type: "timeout" })) },
+  { name: "LoseRequestAction", outcomes: LoseRequestAction, perMessage: true },
+  { name: "ReturnAction", outcomes: ReturnAction }
 ]
 
 // What must hold.
@@ -90,6 +115,13 @@ export const assignments = <A>(shards: number, groups: ReadonlyArray<A>): Readon
 
 const state = (name: string, holds: (w: ControllerWorld) => boolean): Property => ({ name, reads: "actors", holds: ([w]) => holds(w!) })
 
+/** Each current request, with the configurations that it has written. */
+const requestsOf = ({ admins, configs, ghost }: ControllerWorld) =>
+  Object.entries(admins).flatMap(([admin, { number, since, task }]) => {
+    const written = configs.filter((_, n) => isDeepStrictEqual(ghost[n], { admin, number }))
+    return task === null ? [] : [{ ...task, since, written }]
+  })
+
 export const properties: ReadonlyArray<Property> = [
   state("NumberedInOrder", ({ configs }) => configs.every(({ num }, n) => num === n + 1)),
   state("NoDeadHolder", ({ configs }) =>
@@ -103,6 +135,13 @@ export const properties: ReadonlyArray<Property> = [
       && assignments(holder.length, groups).every((other) => !IsEven(other, groups) || Moves(before.holder, other) >= moves)
   }),
   state("OnceEach", ({ ghost }) => new Set(ghost.map(({ admin, number }) => `${admin} ${number}`)).size === ghost.length),
+  state("OutcomesAreTrue", (w) =>
+    requestsOf(w).every(({ known, phase, wish, written }) =>
+      phase === "done" && wish !== null
+        ? isDeepStrictEqual(written, [known])
+        : (phase !== "refused" && phase !== "notDone") || written.length === 0)),
+  state("OutcomesAreFresh", (w) =>
+    requestsOf(w).every(({ known, phase, since }) => (phase !== "done" && phase !== "refused") || known.num >= since)),
   {
     name: "RefinesReplicatedLog",
     reads: "step",
@@ -110,17 +149,19 @@ export const properties: ReadonlyArray<Property> = [
   }
 ]
 
-const step = (name: string, holds: (s: LocalStep<ControllerWorld, never>) => boolean): Property => ({ name, reads: "step", holds })
+const LostTheRace: Property = {
+  name: "LostTheRace",
+  reads: "step",
+  holds: ({ after, before }) =>
+    Object.entries(after.admins).some(([a, { task }]) => task?.phase === "read" && before.admins[a]!.task?.phase === "write")
+}
 
 /** What a model must reach ("sometimes"), by name. */
 export const sometimes: ReadonlyMap<string, Property> = new Map([
-  step("LostTheRace", ({ after, before, label }) =>
-    label.startsWith("WriteAction") && after.configs === before.configs && Object.keys(after.admins).some((a) =>
-      after.admins[a]!.wish !== null && after.admins[a]!.known === null && before.admins[a]!.known !== null
-    )),
-  step("NothingToChange", ({ after, before, label }) =>
-    label.startsWith("WriteAction") && after.configs.length === before.configs.length
-    && Object.keys(after.admins).some((a) => after.admins[a]!.wish === null && before.admins[a]!.wish !== null)),
+  LostTheRace,
+  state("NothingToChange", (w) => requestsOf(w).some(({ phase }) => phase === "refused")),
+  state("WrittenButUnknown", (w) => requestsOf(w).some(({ phase, written }) => phase === "unknown" && written.length > 0)),
+  state("LatestIsRead", (w) => requestsOf(w).some(({ phase, since, wish }) => phase === "done" && wish === null && since > 1)),
   state("AllHaveLeft", ({ configs }) => configs.at(-1)?.groups.length === 0),
   state("JoinedAfterAllHadLeft", ({ configs }) => configs.some(({ groups }, n) => groups.length === 0 && n + 1 < configs.length)),
   state("MovedByHand", ({ configs }) => configs.some(({ groups }, n) => n > 0 && isDeepStrictEqual(groups, configs[n - 1]!.groups)))

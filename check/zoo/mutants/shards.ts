@@ -8,10 +8,10 @@ const world = "check/shards/ShardedKV.ts"
 /** Where servers run what groups amount to. */
 const executions = "check/shards/Executions.ts"
 const configs = "src/shards/Configs.ts"
-const controller = "check/shards/ShardController.ts"
+const controller = "src/shards/Controller.ts"
 const specGroup = "spec/Group.tla"
 const specConfigs = "spec/Configs.tla"
-const specController = "spec/ShardController.tla"
+const specController = "spec/Controller.tla"
 const specWorld = "spec/ShardedKV.tla"
 
 /** A request for a shard that the group hasn't got. */
@@ -404,45 +404,58 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "H02",
     rule: "SC.OneWinner",
-    title: "an administrator writes the next configuration whether or not there is one by now",
-    edits: [{
-      file: controller,
-      from: "return [withAdmin(w, a, { known: null })]",
-      to: "return [{ ...done, configs: w.configs.with(known.num, next) }]"
-    }],
+    title: "the next configuration is written whether or not there is one by now",
+    edits: [{ file: controller, from: `op: "cas", key, from: null, to:`, to: `op: "put", key, value:` }],
     spec: [{
       file: specController,
-      from: "THEN admins' = [admins EXCEPT ![a].known = Nil] /\\ UNCHANGED <<configs, ghost>>",
-      to: `THEN /\\ admins' = done
-                                                               /\\ configs' = [configs EXCEPT ![admins[a].known.num + 1] = CHOOSE config \\in next : TRUE]
-                                                               /\\ UNCHANGED ghost`
+      from: `op |-> "cas", key |-> key, from |-> Nil, to |-> next`,
+      to: `op |-> "put", key |-> key, value |-> next`
     }],
     expected: [{ model: "shards-controller", name: "RefinesReplicatedLog" }]
   },
   {
     id: "H02b",
     rule: "SC.OneWinner",
-    title: "an administrator's configuration goes after the latest one, whatever its number",
-    edits: [{ file: controller, from: "if (w.configs.length !== known.num)", to: "if (false)" }],
-    spec: [{ file: specController, from: "IF Len(configs) # admins[a].known.num THEN", to: "IF FALSE THEN" }],
+    title: "a configuration is stored with the number of its predecessor",
+    edits: [{
+      file: controller,
+      from: "JSON.stringify(change(task.known, task.wish!))",
+      to: "JSON.stringify({ ...change(task.known, task.wish!), num: task.known.num })"
+    }],
+    spec: [{ file: specController, from: "to |-> next]", to: "to |-> [next EXCEPT !.num = task.known.num]]" }],
     expected: [{ model: "shards-controller", name: "NumberedInOrder" }]
+  },
+  {
+    id: "H02c",
+    rule: "SC.OneWinner",
+    title: "a change that lost the race is reported as done",
+    edits: [{ file: controller, from: "event.response === false ?", to: "false ?" }],
+    spec: [{ file: specController, from: "IF event.response = FALSE THEN", to: "IF FALSE THEN" }],
+    expected: [{ model: "shards-controller", name: "OutcomesAreTrue" }]
   },
   {
     id: "H03",
     rule: "SC.Once",
-    title: "after a lost answer, an administrator thinks again instead of asking the same again",
-    edits: [{
-      file: controller,
-      from: "return [{ ...done, configs: [...w.configs, next], ghost: [...w.ghost, { admin: a, number }] }]",
-      to: `return [done, withAdmin(w, a, { known: null })]
-    .map((after) => ({ ...after, configs: [...w.configs, next], ghost: [...w.ghost, { admin: a, number }] }))`
-    }],
-    spec: [{
-      file: specController,
-      from: "             /\\ admins' = done",
-      to: "             /\\ admins' \\in {done, [admins EXCEPT ![a].known = Nil]}"
-    }],
+    title: "after a lost reply to its write, a request starts over",
+    edits: [{ file: controller, from: `? "unknown" : "notDone"`, to: `? "read" : "notDone"` }],
+    spec: [{ file: specController, from: `THEN "unknown" ELSE`, to: `THEN "read" ELSE` }],
     expected: [{ model: "shards-controller", name: "OnceEach" }]
+  },
+  {
+    id: "H03b",
+    rule: "SC.Once",
+    title: "a write that timed out is reported as not done",
+    edits: [{ file: controller, from: `? "unknown" : "notDone"`, to: `? "notDone" : "notDone"` }],
+    spec: [{ file: specController, from: `THEN "unknown" ELSE`, to: `THEN "notDone" ELSE` }],
+    expected: [{ model: "shards-controller", name: "OutcomesAreTrue" }]
+  },
+  {
+    id: "H06",
+    rule: "SC.Latest",
+    title: "a request is decided by the server's cached configuration",
+    edits: [{ file: controller, from: "if (event.response !== null) return", to: "if (false) return" }],
+    spec: [{ file: specController, from: "ELSE IF event.response # Nil THEN", to: "ELSE IF FALSE THEN" }],
+    expected: [{ model: "shards-controller", name: "OutcomesAreFresh" }]
   },
   {
     id: "H04",

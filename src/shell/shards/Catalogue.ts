@@ -10,6 +10,7 @@ import type { KV } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { InitConfig } from "../../shards/Configs.ts"
 import type { Config } from "../../shards/Configs.ts"
+import { configIn } from "../../shards/Controller.ts"
 import type { Applied } from "../replica/Replica.ts"
 import { Mail } from "../Transport.ts"
 import { encodeWord } from "./Words.ts"
@@ -47,9 +48,6 @@ export class Catalogue {
     return this.#configs.slice(num + 1, num + 1 + together)
   }
 }
-
-/** As the controller's map has it: the value of its number. */
-export const configIn = (value: string): Config => JSON.parse(value) as Config
 
 const learnFrom = (catalogue: Catalogue, { data }: KV): void => {
   for (;;) {

@@ -1,7 +1,4 @@
-/**
- * What administrators wish for, carried out by the controller's leader. It reads the latest configuration, thinks out the next one, and
- * writes that under its number unless somebody else has: then it thinks again. Twin of `WriteAction` in spec/ShardController.tla.
- */
+/** Admin requests at the controller's leader: the driver of the tasks of src/shards/Controller.ts. */
 import * as Effect from "effect/Effect"
 import { makeClerk } from "../../client/Clerk.ts"
 import type { ClerkError } from "../../client/Clerk.ts"
@@ -9,10 +6,11 @@ import { Servers } from "../../client/Servers.ts"
 import type { MeasuredKV } from "../../kv/Machine.ts"
 import type { Reply, Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
-import { change, holderOf } from "../../shards/Configs.ts"
+import { holderOf } from "../../shards/Configs.ts"
 import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
+import { Begin, Step, Wanted } from "../../shards/Controller.ts"
+import type { Task, TaskEvent } from "../../shards/Controller.ts"
 import type { Readable } from "../replica/Replica.ts"
-import { configIn } from "./Catalogue.ts"
 import type { Catalogue } from "./Catalogue.ts"
 
 export type ControllerReplica = Pick<Readable<MeasuredKV, Request, Reply>, "applied" | "ask" | "id">
@@ -55,6 +53,15 @@ export const reasonAgainst = (config: Config, wish: Wish): string => {
   }
 }
 
+const eventOf = ({ _tag }: ClerkError): TaskEvent =>
+  ({ type: _tag === "OutcomeUnknown" || _tag === "SessionExpired" ? "timeout" : "failure" })
+
+const outcomeOf = ({ known, phase, wish }: Task, reason: string): Outcome => {
+  if (phase === "done") return { type: "done", config: known }
+  if (phase === "refused") return { type: "refused", reason: reasonAgainst(known, wish!) }
+  return { type: phase === "notDone" ? "notDone" : "unknown", reason }
+}
+
 export interface WishesOptions {
   readonly replica: ControllerReplica
   readonly catalogue: Catalogue
@@ -67,32 +74,18 @@ export const makeWishes = Effect.fnUntraced(function*({ catalogue, groups, repli
   const self = Servers.of({ ids: [replica.id], ask: (_, request, patience) => replica.ask(request, patience) })
   const clerk = yield* Effect.provideService(makeClerk({ patience }), Servers, self)
 
-  /** Nothing was written before. */
-  const notDone = ({ message }: ClerkError): Outcome => ({ type: "notDone", reason: message })
+  /** Executes the task's operations until it has an outcome. `reason`: why the latest one got no reply. */
+  const drive = (task: Task, reason = ""): Effect.Effect<Outcome> => {
+    catalogue.learn([task.known])
+    const operation = Wanted(task)
+    if (operation === undefined) return Effect.succeed(outcomeOf(task, reason))
+    return Effect.matchEffect(clerk.execute(operation), {
+      onSuccess: (response) => drive(Step(task, { type: "reply", response })),
+      onFailure: (error) => drive(Step(task, eventOf(error)), error.message)
+    })
+  }
 
-  const latest = Effect.gen(function*() {
-    for (let config = catalogue.latest;;) {
-      const value = yield* clerk.get(String(config.num + 1))
-      if (value === null) return config
-      config = configIn(value)
-      catalogue.learn([config])
-    }
-  })
-
-  const grant = (wish: Wish): Effect.Effect<Outcome> =>
-    Effect.gen(function*() {
-      const config = yield* latest
-      const next = change(config, wish)
-      if (next === undefined) return { type: "refused" as const, reason: reasonAgainst(config, wish) }
-      const isWritten = yield* clerk.cas(String(next.num), null, JSON.stringify(next)).pipe(
-        Effect.catchTags({
-          OutcomeUnknown: ({ message }) => Effect.succeed({ type: "unknown" as const, reason: message }),
-          SessionExpired: ({ message }) => Effect.succeed({ type: "unknown" as const, reason: message })
-        })
-      )
-      if (typeof isWritten !== "boolean") return isWritten
-      return isWritten ? { type: "done" as const, config: next } : yield* grant(wish)
-    }).pipe(Effect.catch((error) => Effect.succeed(notDone(error as ClerkError))))
+  const run = (wish: Wish | null): Effect.Effect<Outcome> => Effect.suspend(() => drive(Begin(wish, catalogue.latest)))
 
   /** Only the leader's word counts. */
   const leading = (work: Effect.Effect<Outcome>): Effect.Effect<Outcome> =>
@@ -104,9 +97,9 @@ export const makeWishes = Effect.fnUntraced(function*({ catalogue, groups, repli
       const named = wish.type === "move" ? [wish.group] : wish.groups
       const unknown = named.find((g) => !groups.includes(g))
       return unknown === undefined
-        ? leading(grant(wish))
+        ? leading(run(wish))
         : Effect.succeed<Outcome>({ type: "refused", reason: `there is no group ${unknown} (the cluster file has ${list(groups)})` })
     },
-    latest: leading(Effect.match(latest, { onFailure: notDone, onSuccess: (config): Outcome => ({ type: "done", config }) }))
+    latest: leading(run(null))
   }
 })
