@@ -8,11 +8,11 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"
-import { HoldsLease, ReadIndex } from "../../raft/Read.ts"
-import type { Read } from "../../raft/Read.ts"
+import { HoldsLease } from "../../raft/Read.ts"
+import * as ReadRound from "../../raft/ReadRound.ts"
 import { HeartbeatTimeout } from "../../raft/Replication.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
-import { ConfirmedBy, Ticket } from "../../raft/Vouch.ts"
+import { Ticket } from "../../raft/Vouch.ts"
 import type { Told } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
 import { Vouchers } from "./Vouchers.ts"
@@ -70,12 +70,9 @@ interface Waiting<State> {
   readonly looks: Array<Look<State>>
 }
 
-/** `read`: what the leader has taken down; others wait for its word. */
-interface Round<State> extends Waiting<State> {
-  readonly term: Term
-  readonly read: Read | undefined
-  /** These have vouched for it. */
-  readonly vouchers: Array<ServerId>
+/** Reads that share a round. */
+interface Sharing<State> extends Waiting<State> {
+  round: ReadRound.ReadRound
 }
 
 export class Reads<State> {
@@ -83,7 +80,7 @@ export class Reads<State> {
   /** They wait for a round. */
   #asked: Waiting<State> | undefined
   /** They share the round that is under way. */
-  #underWay: Round<State> | undefined
+  #underWay: Sharing<State> | undefined
   /** They wait until so much is applied. */
   #confirmed: Array<Waiting<State> & { readonly index: Index }> = []
   #round = 0
@@ -149,17 +146,19 @@ export class Reads<State> {
   /** `j` has vouched for this leader; whether anybody waits for that. */
   vouched(j: ServerId, term: Term, round: number): boolean {
     this.#vouchers = this.#vouchers.with(j)
-    if (this.#underWay?.read?.term !== term || this.#round !== round) return false
-    this.#underWay.vouchers.push(j)
-    return true
+    return this.#update((underWay) => ReadRound.Vouched(underWay, j, term, round))
   }
 
   /** So much was committed after this server had asked its leader; whether anybody waits for that. */
   told(round: number, index: Index): boolean {
-    if (this.#underWay === undefined || this.#underWay.read !== undefined || this.#round !== round) return false
-    this.#confirmed.push({ ...this.#underWay, index })
-    this.#underWay = undefined
-    return true
+    return this.#update((underWay) => ReadRound.Told(underWay, round, index))
+  }
+
+  /** Applies a reply to the round in flight, and returns whether the round has accepted it. */
+  #update(apply: (round: ReadRound.ReadRound) => ReadRound.ReadRound | undefined): boolean {
+    const round = this.#underWay && apply(this.#underWay.round)
+    if (round !== undefined) this.#underWay!.round = round
+    return round !== undefined
   }
 
   /** How much `j` has to have applied for what it reads, which has vouched for the leader of `term`; `undefined`: others have to be asked. */
@@ -224,34 +223,34 @@ export class Reads<State> {
   #begin(asked: Waiting<State>): void {
     const { elapsed, steps } = this.#of
     const { server } = steps
-    const { currentTerm: term } = server
-    const read = ReadIndex(server)
-    // Until an entry of its own term is committed, a leader doesn't know what is.
-    if (server.role === "leader" && read === undefined) return
+    const round = ReadRound.BeginRound(server, this.#round + 1)
+    if (round === undefined) return
+    const { read, term } = round
     this.#asked = undefined
     // Some of them may be left from when this server led.
     const looks = asked.looks.filter(({ mode }) => this.answers(mode))
     if (looks.length < asked.looks.length) steps.aside(...asked.looks.filter((look) => !looks.includes(look)).map((look) => this.#elsewhere(look)))
     if (looks.length === 0) return
-    this.#underWay = { ...asked, looks, term, read, vouchers: [] }
-    this.#round++
+    this.#underWay = { ...asked, looks, round }
+    this.#round = round.number
     this.#together = looks.length
     this.#seen = 0
-    const some = read === undefined ? [steps.leader!] : this.#vouchers.toAsk(server)
-    for (const to of some) this.#questions.push({ asks: read === undefined ? "index" : "vouch", to, term, round: this.#round })
-    if (read === undefined || some.every((j) => this.#vouchers.has(j))) return
+    const some = read === null ? [steps.leader!] : this.#vouchers.toAsk(server)
+    for (const to of some) this.#questions.push({ asks: read === null ? "index" : "vouch", to, term, round: this.#round })
+    if (read === null || some.every((j) => this.#vouchers.has(j))) return
     steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(server, Math.max(elapsed(), server.round + 1)), [], undefined, some)
   }
 
   #confirm(): void {
     if (this.#underWay === undefined) return
-    const { looks, read, since, term, vouchers } = this.#underWay
+    const { looks, round, since } = this.#underWay
     const { server } = this.#of.steps
-    // Of an earlier term, maybe of the same leader: whoever led in between may have changed something.
-    if (server.currentTerm !== term) this.#asked = { since, looks: [...looks, ...this.#asked?.looks ?? []] }
-    else if (read !== undefined && ConfirmedBy(server, read, vouchers)) this.#confirmed.push({ index: read.index, looks, since })
-    else return
-    if (vouchers.length === 0) this.#vouchers = new Vouchers()
+    const index = ReadRound.RoundIndex(server, round)
+    if (index !== undefined) this.#confirmed.push({ index, looks, since })
+    else if (server.currentTerm === round.term) return
+    // A round of an earlier term is unlikely to be confirmed, so its reads join the next one.
+    else this.#asked = { since, looks: [...looks, ...this.#asked?.looks ?? []] }
+    if (round.vouchers.length === 0) this.#vouchers = new Vouchers()
     this.#underWay = undefined
   }
 
