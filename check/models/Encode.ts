@@ -68,7 +68,7 @@ const objectText = (value: object): string => {
   const text = (name: string, v: unknown) =>
     sets.has(name) && Array.isArray(v)
       ? set(v)
-      : (name === "values" || name === "ends") && !Array.isArray(v)
+      : (name === "values" || name === "ends") && "size" in (v as object)
       ? record(v as Table.Table<string, unknown>)
       : tables.has(name)
       ? table(v as Table.Table<number, unknown>)
