@@ -9,6 +9,7 @@ import type { Recorded } from "../../simulation/replicas/Observed.ts"
 import { fuzzRuntime } from "../../simulation/replicas/Fuzz.ts"
 import type { RuntimeFuzzResult } from "../../simulation/replicas/Fuzz.ts"
 import { fuzzShards } from "../../simulation/shards/Fuzz.ts"
+import { fuzzSystem } from "../../simulation/system/Fuzz.ts"
 import type { Line, Trace } from "../../trace/Format.ts"
 import { readTrace } from "../../trace/TraceReader.ts"
 import { headerOf, linesOf, traceText } from "../../trace/TraceWriter.ts"
@@ -123,4 +124,16 @@ export const shardsRow = (runs: number, traces: Array<Trace>, options: SuiteOpti
       }
     })
     return rowOf(result, ["shardsMoved", "shardsMovedUnderLoad", "retriesAfterMove", "crashesWhileShardsMove", "blackouts", "answered", "unknown"])
+  }))
+
+export const systemRow = (runs: number, options: SuiteOptions) =>
+  row("real replicas", "the whole system", Effect.promise(async () => {
+    const result = await fuzzSystem({
+      servers: 3,
+      runs,
+      seed: options.seed,
+      signal: options.signal,
+      onProgress: (p) => options.onProgress(`the whole system: ${grouped(p.runs)} of ${grouped(runs)} runs`)
+    })
+    return rowOf(result, ["crossShard", "vanished.redis", "keysExpired", "refusedAtQuota", "migrations", "restores"])
   }))

@@ -18,6 +18,9 @@ import { weathers } from "../../../check/simulation/replicas/Weather.ts"
 import { fuzzShards } from "../../../check/simulation/shards/Fuzz.ts"
 import { weathersOfGroups } from "../../../check/simulation/shards/Plan.ts"
 import type { SharedRun } from "../../../check/simulation/shards/Run.ts"
+import { fuzzSystem } from "../../../check/simulation/system/Fuzz.ts"
+import { profiles } from "../../../check/simulation/system/Plan.ts"
+import type { SystemRun } from "../../../check/simulation/system/Run.ts"
 import type { Header, Line } from "../../../check/trace/Format.ts"
 import { headerOf, linesOf, traceText } from "../../../check/trace/TraceWriter.ts"
 import { ScriptError } from "../../../check/story/Script.ts"
@@ -29,12 +32,12 @@ import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
 import { amount, grouped, table } from "../../pages/text.ts"
 
-const level = Flag.Literals("level", ["core", "runtime", "shards"]).pipe(
-  Flag.withDescription("core: the rules (default); runtime: replicas as they are served, in a simulation; shards: three groups of them that share the keys out"),
+const level = Flag.Literals("level", ["core", "runtime", "shards", "system"]).pipe(
+  Flag.withDescription("core: the rules (default); runtime: replicas as they are served, in a simulation; shards: three groups of them that share the keys out; system: a sharded cluster with Redis and library clients, TTLs, backups and restores"),
   Flag.withDefault("core")
 )
-const servers = Flag.Int("servers").pipe(Flag.withDescription("cluster size, 1 to 9 (default 3); level shards: of each group, 1 to 5"), Flag.withDefault(3))
-const runs = Flag.Int("runs").pipe(Flag.withDescription("how many executions (default 500)"), Flag.withDefault(500))
+const servers = Flag.Int("servers").pipe(Flag.withDescription("cluster size, 1 to 9 (default 3); levels shards and system: of each group, 1 to 5"), Flag.withDefault(3))
+const runs = Flag.Int("runs").pipe(Flag.withDescription("how many executions (default 500; level system: 48)"), Flag.optional)
 const events = Flag.Int("events").pipe(
   Flag.withDescription("level core: decisions in each, of which about three in four become events (default 1000)"),
   Flag.optional
@@ -44,17 +47,23 @@ const path = Flag.String("path").pipe(
   Flag.withDescription("straight to the shrunk run of a failure that printed this path"),
   Flag.optional
 )
-const weather = Flag.Literals("weather", weathers.map(({ name }) => name)).pipe(
-  Flag.withDescription("levels runtime and shards: all runs are in this one, which says what goes wrong and how often (default: each has its own)"),
+const weather = Flag.Literals("weather", [...weathers.map(({ name }) => name), ...profiles]).pipe(
+  Flag.withDescription("fault profile for all runs of the levels runtime, shards and system (default: chosen per run)"),
   Flag.optional
 )
+/** The fault profiles of each simulated level. */
+const weathersOf = {
+  runtime: weathers.map(({ name }) => name),
+  shards: weathersOfGroups.map(({ name }) => name),
+  system: profiles as ReadonlyArray<string>
+}
 const replay = Flag.String("replay").pipe(
   Flag.withDescription("level core: run the scenario in this file again, instead"),
   Flag.optional
 )
 
 const save = Flag.String("save").pipe(
-  Flag.withDescription("write each run's trace (run-N.ndjson; level shards: run-N-GROUP.ndjson) and history (run-N.jsonl) into this folder"),
+  Flag.withDescription("write each run's trace (run-N.ndjson; level shards: run-N-GROUP.ndjson; level system: none) and history (run-N.jsonl) into this folder"),
   Flag.optional
 )
 
@@ -91,7 +100,7 @@ interface Asked {
   readonly runs: number
   readonly seed: number
   readonly path: string | undefined
-  /** Of levels runtime and shards. */
+  /** Of the simulated levels. */
   readonly weather: string | undefined
   /** Where traces and histories go. */
   readonly folder: string | undefined
@@ -143,7 +152,7 @@ const core = ({ events, folder, path, runs, seed, servers }: Asked & { readonly 
 
 /** Servers at work; `filesOf`: what a run leaves. */
 const simulated = <Run>(
-  level: "runtime" | "shards",
+  level: keyof typeof weathersOf,
   fuzz: (options: FuzzOptions<Run>) => Promise<RuntimeFuzzResult>,
   filesOf: (run: Run, number: number, folder: string) => ReadonlyArray<Effect.Effect<void, Ending>>,
   { folder, path, runs, seed, servers, weather }: Asked,
@@ -187,6 +196,12 @@ const shards = (asked: Asked, signal: AbortSignal) =>
     historyFile(folder, number, history)
   ], asked, signal)
 
+const system = (asked: Asked, signal: AbortSignal) => {
+  const profile = profiles.find((name) => name === asked.weather)
+  const fuzz = (options: FuzzOptions<SystemRun>) => fuzzSystem({ ...options, profile })
+  return simulated("system", fuzz, ({ history }, number, folder) => [historyFile(folder, number, history)], asked, signal)
+}
+
 const accountOf = ({ account, again, isReproducible, ...failure }: NonNullable<Found["failure"]>): ReadonlyArray<string> => [
   endingOf(failure)[1],
   ...(isReproducible || isUndecided(failure) ? [] : [
@@ -210,8 +225,10 @@ export const fuzz = Command.make("fuzz", { level, servers, runs, events, seed, w
   Effect.gen(function*() {
     if (Option.isSome(flags.replay)) return yield* replayFile(flags.replay.value, flags.json)
     const events = Option.getOrElse(flags.events, () => 1000)
-    const mostServers = flags.level === "shards" ? 5 : 9
-    for (const [name, value, least, most] of [["servers", flags.servers, 1, mostServers], ["runs", flags.runs, 1, 1e9], ["events", events, 1, 1e6]] as const) {
+    const runs = Option.getOrElse(flags.runs, () => flags.level === "system" ? 48 : 500)
+    const groups = { core: 1, runtime: 1, shards: 3, system: 2 }[flags.level]
+    const mostServers = groups > 1 ? 5 : 9
+    for (const [name, value, least, most] of [["servers", flags.servers, 1, mostServers], ["runs", runs, 1, 1e9], ["events", events, 1, 1e6]] as const) {
       if (value < least || value > most) return yield* badInput(`--${name} ${value}: expected ${least} to ${most}`)
     }
     if (Option.isSome(flags.path) && !/^\d+(:\d+)*$/.test(flags.path.value)) {
@@ -221,9 +238,9 @@ export const fuzz = Command.make("fuzz", { level, servers, runs, events, seed, w
       process.stderr.write("--events is for --level core, and changes nothing here: a run lasts as long as its faults do\n")
     }
     const weather = Option.getOrUndefined(flags.weather)
-    if (flags.level === "core" && weather !== undefined) return yield* badInput("--weather is for --level runtime and --level shards")
-    if (flags.level === "shards" && weather !== undefined && !weathersOfGroups.some(({ name }) => name === weather)) {
-      return yield* badInput(`--weather ${weather}: with --level shards there are ${weathersOfGroups.map(({ name }) => name).join(", ")}`)
+    if (flags.level === "core" && weather !== undefined) return yield* badInput("--weather is for --level runtime and --level shards, and for --level system")
+    if (flags.level !== "core" && weather !== undefined && !weathersOf[flags.level].includes(weather)) {
+      return yield* badInput(`--weather ${weather}: with --level ${flags.level} there are ${weathersOf[flags.level].join(", ")}`)
     }
     const folder = Option.getOrUndefined(flags.save)
     if (folder !== undefined) {
@@ -232,14 +249,14 @@ export const fuzz = Command.make("fuzz", { level, servers, runs, events, seed, w
         catch: (error) => badInput(`${folder}: cannot be made: ${(error as Error).message}`)
       })
     }
-    const asked = { ...flags, events, folder, path: Option.getOrUndefined(flags.path), weather }
+    const asked = { ...flags, runs, events, folder, path: Option.getOrUndefined(flags.path), weather }
     const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) =>
-      flags.level === "core" ? core(asked, signal) : (flags.level === "runtime" ? runtime : shards)(asked, signal)
+      flags.level === "core" ? core(asked, signal) : { runtime, shards, system }[flags.level](asked, signal)
     )
     progress("")
     yield* Effect.all(found.saved, { discard: true })
     const { failure } = found
-    const ran = `${flags.level === "shards" ? "3 groups of " : ""}${amount(flags.servers, "server")}, seed ${flags.seed}: ${found.summary}`
+    const ran = `${groups > 1 ? `${groups} groups of ` : ""}${amount(flags.servers, "server")}, seed ${flags.seed}: ${found.summary}`
     // A path leads to the one run that fails, of which nothing is counted.
     const lines = asked.path !== undefined
       ? failure === undefined ? ["nothing is violated there"] : accountOf(failure)

@@ -1,0 +1,92 @@
+/**
+ * A batch of runs of the whole system: `fuzz --level system`. The runs take the profiles in turn, so that a small batch
+ * has them all. The path of a failure is the run's number, followed by the numbers of the events that it does not need.
+ */
+import { add } from "../../fuzz/Richness.ts"
+import type { Richness } from "../../fuzz/Richness.ts"
+import type { Violation } from "../../fuzz/Run.ts"
+import type { FuzzOptions, RuntimeFuzzFailure, RuntimeFuzzResult } from "../replicas/Fuzz.ts"
+import { Chance } from "../rules/Chance.ts"
+import { leastRuns, missedGates } from "./Gates.ts"
+import { planOf, planText, profiles } from "./Plan.ts"
+import type { Profile, SystemPlan } from "./Plan.ts"
+import { runSystemPlan } from "./Run.ts"
+import type { SystemRun } from "./Run.ts"
+
+export interface SystemFuzzOptions extends FuzzOptions<SystemRun> {
+  /** The profile of all runs; by default they take turns. */
+  readonly profile?: Profile | undefined
+}
+
+/** The run's number, and the events that are left out. */
+type Path = readonly [run: number, ...omitted: Array<number>]
+
+const planAt = ({ profile, seed, servers }: SystemFuzzOptions, [run, ...omitted]: Path): SystemPlan => {
+  const all = profile === undefined ? profiles : [profile]
+  const plan = planOf(all[run % all.length]!, Math.floor(run / all.length), servers, new Chance(seed, run))
+  return { ...plan, events: plan.events.filter((_, n) => !omitted.includes(n)) }
+}
+
+/** Lets signal handlers run. */
+const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+
+/** Leaves out each event without which the run still violates the same property. */
+const shrink = async (options: SystemFuzzOptions, run: number, { property }: Violation): Promise<Path> => {
+  let path: Path = [run]
+  for (const n of planAt(options, path).events.keys()) {
+    await yieldToEventLoop()
+    if (options.signal?.aborted === true) break
+    const shorter: Path = [...path, n]
+    if (runSystemPlan(planAt(options, shorter)).violation?.property === property) path = shorter
+  }
+  return path
+}
+
+const failureAt = (options: SystemFuzzOptions, path: Path, { story, violation }: SystemRun): RuntimeFuzzFailure => ({
+  ...violation!,
+  seed: options.seed,
+  path: path.join(":"),
+  isReproducible: true,
+  story: `${planText(planAt(options, path))}\n\n${story}`
+})
+
+/** Runs up to the first failure. A violation does not reject the promise. Its steps are Raft messages. */
+export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuzzResult> => {
+  const { onProgress, onRun, profile, seed, servers, signal } = options
+  const richness: Richness = {}
+  const start = performance.now()
+  let [runs, time, seconds] = [0, 0, 0]
+  const result = (failure?: RuntimeFuzzFailure): RuntimeFuzzResult => {
+    const steps = richness["messages"] ?? 0
+    const stepsPerSecond = Math.round(steps / Math.max(0.001, seconds))
+    const interrupted = signal?.aborted === true
+    const counted = { servers, runs, steps, stepsPerSecond, virtualSeconds: time / 1000, richness, interrupted }
+    return failure === undefined ? counted : { ...counted, failure }
+  }
+  if (options.path !== undefined) {
+    const path = options.path.split(":").map(Number) as [number, ...Array<number>]
+    const ran = runSystemPlan(planAt(options, path))
+    return result(ran.violation && failureAt(options, path, ran))
+  }
+  while (runs < options.runs) {
+    await yieldToEventLoop()
+    if (signal?.aborted === true) return result()
+    const run = runs++
+    const ran = runSystemPlan(planAt(options, [run]))
+    onRun?.(ran, run)
+    add(richness, ran.counts)
+    time += ran.time
+    seconds = (performance.now() - start) / 1000
+    onProgress?.({ runs, steps: richness["messages"] ?? 0 })
+    if (ran.violation === undefined) continue
+    const path = options.shrink === false ? [run] as const : await shrink(options, run, ran.violation)
+    const again = runSystemPlan(planAt(options, path))
+    return result(again.violation === undefined
+      ? { ...ran.violation, seed, isReproducible: false, story: "" }
+      : failureAt(options, path, again))
+  }
+  const missed = profile === undefined && runs >= leastRuns && servers >= 3 ? missedGates(richness) : []
+  if (missed.length === 0) return result()
+  const detail = `never met: ${missed.join(", ")}`
+  return result({ property: "Richness", detail, seed, isReproducible: true, story: "" })
+}

@@ -1,0 +1,54 @@
+/** What a batch of runs must have met: a batch that never met a kind of event says nothing about it. */
+import { profiles } from "./Plan.ts"
+
+export const gates: ReadonlyArray<string> = [
+  // Requests.
+  ...["GET", "MGET", "SET", "MSET", "APPEND", "DEL", "PEXPIRE", "PERSIST", "PTTL", "INCR", "INCRBYFLOAT", "RELEASE"]
+    .concat("EXTEND", "KEYS", "DBSIZE")
+    .map((name) => `done.${name}`),
+  ...["GET", "SET", "APPEND", "DEL", "SWAP"].map((name) => `library.${name}`),
+  "crossShard",
+  "watchAborts",
+  "watchCommits",
+  "disabledScripts",
+  "oversizedCommands",
+  "reservedKeys",
+  "locksGranted",
+  "fencedWrites",
+  "refusedAtQuota",
+  "keysExpired",
+  "seen.locks",
+  "seen.intents",
+  // Faults.
+  "vanished.redis",
+  "vanished.library",
+  "interrupted.library",
+  "requests.unknown",
+  "connectionsLost",
+  "lost",
+  "overtaken",
+  "crashesUnderLoad",
+  "clocks.day",
+  "idleRestarts",
+  "leadershipTransfers",
+  // Administration.
+  "migrations",
+  "migrationsWithTtl",
+  "migrationsUnderLoss",
+  "conversions",
+  "backups",
+  "backupsOfSurvivor",
+  "backupsRefused",
+  "backupsWithoutGroup",
+  "restores",
+  "restoresAgain",
+  "requestsAcrossRestore",
+  "outlivedRestore",
+  "sessionsAfterRestore"
+]
+
+/** Two runs of each profile: the fewest that have each kind of event in their plans. */
+export const leastRuns = 2 * profiles.length
+
+export const missedGates = (counts: Readonly<Record<string, number>>): ReadonlyArray<string> =>
+  gates.filter((name) => (counts[name] ?? 0) === 0)

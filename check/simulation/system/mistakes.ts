@@ -1,0 +1,235 @@
+/** Bugs that the served code once had, and their kin, as textual mutants. The simulation must find each of them. */
+import type { Edit } from "../../zoo/mutants/Mutant.ts"
+import type { Profile } from "./Plan.ts"
+
+export interface Mistake {
+  readonly title: string
+  /** The profile in which it is searched for. */
+  readonly profile: Profile
+  /** The verdicts that count as finding it. */
+  readonly properties: ReadonlyArray<string>
+  readonly edits: ReadonlyArray<Edit>
+}
+
+const lockProtocol = "src/client/LockProtocol.ts"
+const intents = "src/shards/Intents.ts"
+const logTime = "src/kv/LogTime.ts"
+const firstStart = "src/shell/backup/firstStart.ts"
+const epochs = "src/kv/Epochs.ts"
+const transactions = "src/shards/Transactions.ts"
+const cut = "src/shell/backup/Cut.ts"
+
+/** A lost write of a key with a TTL looks like an early expiry. */
+const wrongReply = ["Linearizability", "NeverEarly"]
+const late = ["NeverLate", "EventuallyGone"]
+
+const edit = (file: string, from: string, to: string): Edit => ({ file, from, to })
+
+export const mistakes: Readonly<Record<string, Mistake>> = {
+  "torn-locks": {
+    title: "an interrupted transaction frees its locks without reading the record",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit(lockProtocol, "const committed = record !== null", "const committed = abortAt > 0 && record !== null")]
+  },
+  "torn-intents": {
+    title: "an interrupted coordinator aborts after it has sent decide",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit("src/shards/Coordinator.ts", `Enter(m, "settle", "unknown")`, `Enter(m, "abort", "unknown")`)]
+  },
+  "keepttl-locks": {
+    title: "the lock protocol takes an absent key with KEEPTTL for an expired one",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit(lockProtocol, "before.get(key) === null || !given.has(key)", "!given.has(key)")]
+  },
+  "keepttl-intents": {
+    title: "a commit takes an absent key with KEEPTTL for an expired one",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [
+      edit(intents, "to: intent.to, lives: intent.lives })!", "to: intent.to.filter(isKept), lives })!"),
+      edit(
+        intents,
+        "return swapped(Abort(store, id)",
+        `const isKept = ([key]) => new Map(intent.lives).get(key) !== null || valueOf(store.kv.data, key) !== null
+        const lives = intent.lives.filter(isKept)
+        return swapped(Abort(store, id)`
+      )
+    ]
+  },
+  "pexpire-locks": {
+    title: "a locked key expires although the transaction has given it a new TTL",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [edit(lockProtocol, "if (life !== null) given.set(key, value)", "if (life !== null) continue")]
+  },
+  "pexpire-intents": {
+    title: "a key with an intent expires although the transaction has given it a new TTL",
+    profile: "contention",
+    properties: wrongReply,
+    edits: [
+      edit(intents, "withEnds(store.kv, keys.reduce((rest, key) => Table.remove(rest, key), ends))", "store.kv"),
+      edit(intents, "if (end !== null) ends =", "if (end !== null && valueOf(store.kv.data, key) !== null) ends ="),
+      edit(intents, "lives: intent.lives })!", "lives: intent.lives }) ?? Abort(store, id)")
+    ]
+  },
+  "clock-ahead": {
+    title: "a server keeps a reading that is ahead of the log, and locks expire early when it leads",
+    profile: "failover",
+    properties: ["NeverEarly"],
+    edits: [edit(logTime, "entry.term !== led ? Reset", "ReadingAt(anchor, clock) < time ? Reset")]
+  },
+  "no-carry": {
+    title: "a shard migrates with the time of its last entry",
+    profile: "idle",
+    properties: late,
+    edits: [edit("src/shards/Expiry.ts", "if (!departure.frozen) return departure", "return departure")]
+  },
+  "no-pulse": {
+    title: "keys expire only when a client sends a request",
+    profile: "idle",
+    properties: late,
+    edits: [edit(logTime, "expiries.slice(0, 1) : overdue", "[] : []")]
+  },
+  "no-checkpoint": {
+    title: "a restart loses all the time since the last request",
+    profile: "idle",
+    properties: late,
+    edits: [edit(logTime, "expiries.slice(0, 1) : overdue", "[] : overdue")]
+  },
+  "no-epoch": {
+    title: "session ids start again from the backup after a restore",
+    profile: "restore",
+    properties: ["NeverAgain"],
+    edits: [edit(firstStart, "epochAt(yield* Clock.currentTimeMillis)", "0")]
+  },
+  "fixed-epoch": {
+    title: "two restores of one backup have the same epoch",
+    profile: "restore",
+    properties: ["NeverAgain"],
+    edits: [edit(firstStart, "epochAt(yield* Clock.currentTimeMillis)", "1e9")]
+  },
+  "token-repeats": {
+    title: "fencing tokens start again from the backup after a restore",
+    profile: "restore",
+    properties: ["NeverAgain"],
+    edits: [edit(epochs, "isToken(value) ? Number(value) : 0", "0")]
+  },
+  "stale-file": {
+    title: "a backup has the groups of the administrator's file only",
+    profile: "restore",
+    properties: ["Linearizability", "MigrationsEnd", "Available"],
+    edits: [
+      edit(cut, "if (missing !== undefined) return", "if (false) return"),
+      edit(cut, "whyCutIsNotWhole(cut) ?? cut", "cut")
+    ]
+  },
+  "left-group": {
+    title: "a backup needs a group that has left and stopped",
+    profile: "restore",
+    properties: ["BackupsSucceed"],
+    edits: [edit(
+      "src/shell/backup/whole.ts",
+      "[...latest?.groups ?? [],",
+      "[...configs.flatMap(({ groups }) => groups),"
+    )]
+  },
+  survivor: {
+    title: "the backup of a survivor has only what it knows to be committed",
+    profile: "unsharded",
+    properties: wrongReply,
+    edits: [edit("src/shell/replica/kept.ts", "let { state } = applied", "return applied\n  let { state } = applied")]
+  },
+  "quota-locks": {
+    title: "the quota refuses the request that frees a lock",
+    profile: "quota",
+    properties: ["Available", "NoIntentStays", "QuotaSparesReadsAndDeletes"],
+    edits: [edit(
+      transactions,
+      "operation.to.some((said) => isLock(said) && said[1] === null)",
+      "operation.to.every(([name, value]) => value === null || name.startsWith(recordPrefix))"
+    )]
+  },
+  "quota-intents": {
+    title: "the quota refuses the commit of an intent",
+    profile: "quota",
+    properties: ["Available", "NoIntentStays"],
+    edits: [edit(
+      "src/shards/Machine.ts",
+      `return "swap" in entry.request &&`,
+      `return entry.request.type === "commit" || "swap" in entry.request &&`
+    )]
+  },
+  "quota-reads": {
+    title: "the quota refuses the locks of a cross-shard read",
+    profile: "quota",
+    properties: ["QuotaSparesReadsAndDeletes"],
+    edits: [edit(transactions, "isLock(said) && storesNothing(said[1]!)", "false")]
+  },
+  "reserved-key": {
+    title: "a client stores a malformed lock, and a listing of the keys parses it",
+    profile: "contention",
+    properties: ["Exception", "RepliesFit"],
+    edits: [
+      edit(transactions, "return !isReserved(operation.key)", "return true"),
+      edit(transactions, "|| !isLockText(text) ? []", "? []")
+    ]
+  },
+  oversized: {
+    title: "EXEC runs a transaction of which a command was too large",
+    profile: "unsharded",
+    properties: ["AllOrNothing"],
+    edits: [edit(
+      "src/shell/resp/Conversation.ts",
+      "if (transaction !== undefined &&",
+      "if (transaction !== undefined && command !== tooLarge &&"
+    )]
+  },
+  "block-comment": {
+    title: "a block comment in a script hides the rest of its line",
+    profile: "unsharded",
+    properties: wrongReply,
+    edits: [edit(
+      "src/shell/resp/Scripts.ts",
+      "luaFingerprint(script)",
+      `luaFingerprint(script.replaceAll(/--.*/g, " "))`
+    )]
+  },
+  "float-digits": {
+    title: "INCRBYFLOAT keeps 15 digits",
+    profile: "unsharded",
+    properties: ["Linearizability"],
+    edits: [edit(
+      "src/shell/resp/NumberCommands.ts",
+      "LongDouble.format(sum)",
+      "String(Number(Number(LongDouble.format(sum)).toPrecision(15)))"
+    )]
+  },
+  "float-exponent": {
+    title: "INCRBYFLOAT strips the zeros of an exponent",
+    profile: "unsharded",
+    properties: ["Linearizability"],
+    edits: [edit(
+      "src/shell/resp/NumberCommands.ts",
+      "LongDouble.format(sum)",
+      `String(Number(LongDouble.format(sum))).replace(/(e.*?)0+$/, "$1")`
+    )]
+  },
+  "extend-race": {
+    title: "the script that extends a lock compares the value only",
+    profile: "unsharded",
+    properties: ["NeverEarly"],
+    edits: [edit("src/shell/resp/View.ts", "this.#until.set(key, end)", "")]
+  },
+  "endless-rounds": {
+    title: "a migration begins new rounds of its copy while chunks are unacknowledged",
+    profile: "migration",
+    properties: ["MigrationsEnd"],
+    edits: [
+      edit("src/shell/shards/ShardTransfer.ts", "this.#chunks.length > 0 || now <", "now <"),
+      edit("src/shell/shards/ShardTransfer.ts", "this.#isNear ||=", "this.#isNear =")
+    ]
+  }
+}
