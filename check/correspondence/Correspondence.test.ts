@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest"
 import { ClockedActions, clockedProperties } from "../raft/Clocks.ts"
 import { oneOfTwoProperties } from "../raft/OneOfTwo.ts"
 import { SavingActions, savingProperties } from "../raft/Saving.ts"
+import { ReadsActions, readsProperties } from "../raft/ServedReads.ts"
 import { stateProperties, stepProperties } from "../raft/Properties.ts"
 import { actions } from "../kv/KV.ts"
 import { clientActions, properties as locksProperties, timeActions } from "../kv/Locks.ts"
@@ -45,6 +46,7 @@ const onlyCode: Record<string, ReadonlyArray<string>> = {
   // Configurations are texts in entries, and snapshots have their members beside them.
   Server: ["configurationIn", "configurationOf", "namedBy"],
   Sessions: ["deadline"], // the specification looks at every session
+  Controller: ["configIn"], // the store holds configurations as strings
   Configs: ["holderOf"] // an array begins at 0
 }
 
@@ -58,7 +60,7 @@ const core = (definitions: ReadonlyArray<Definition>, except: ReadonlyArray<stri
     .sort()
 
 describe("Operators and exported functions correspond one to one", () => {
-  for (const module of ["Server", "Message", "Commit", "Election", "Replication", "Snapshot", "Membership", "Alone", "Transfer", "Read", "Vouch", "Raft"]) {
+  for (const module of ["Server", "Message", "Commit", "Election", "Replication", "Snapshot", "Membership", "Alone", "Transfer", "Read", "Vouch", "ReadRound", "Raft"]) {
     it(`spec/${module}.tla and src/raft/${module}.ts`, () => {
       const spec = core(operators(read(`spec/${module}.tla`)), onlySpec[module] ?? [])
       expect(spec.length).toBeGreaterThan(1)
@@ -74,7 +76,7 @@ describe("Operators and exported functions correspond one to one", () => {
     })
   }
 
-  for (const module of ["Configs", "Group", "Intents", "Coordinator"]) {
+  for (const module of ["Configs", "Controller", "Group", "Intents", "Coordinator"]) {
     it(`spec/${module}.tla and src/shards/${module}.ts`, () => {
       const spec = core(operators(read(`spec/${module}.tla`)), onlySpec[module] ?? [])
       expect(spec.length).toBeGreaterThan(1)
@@ -168,6 +170,15 @@ describe("Operators and exported functions correspond one to one", () => {
     expect(operators(text).map(({ name }) => name)).toEqual([...beside, ...savingProperties.slice(-2).map(({ name }) => name)])
   })
 
+  it("spec/ServedReads.tla and check/raft/ServedReads.ts: every action, and what must hold", () => {
+    const text = read("spec/ServedReads.tla")
+    const next = /^ReadsNext ==\n([\s\S]*?)\n\n/m.exec(text)![1]!
+    const actions = ReadsActions.map(({ name }) => name)
+    expect([...next.matchAll(/\\\/ (\w+)\(i\)/g)].map(([, name]) => name)).toEqual(actions)
+    const beside = ["rvars", "Meanwhile", ...actions, "ReadsInit", "ReadsNext", "ReadsSpec"]
+    expect(operators(text).map(({ name }) => name)).toEqual([...beside, ...readsProperties.map(({ name }) => name)])
+  })
+
   it("spec/OneOfTwo.tla and check/raft/OneOfTwo.ts: its action, and what must hold", () => {
     const { name } = oneOfTwoProperties.at(-1)!
     expect(operators(read("spec/OneOfTwo.tla")).map((operator) => operator.name)).toEqual(["GoOnAloneAction", "OneOfTwoNext", "OneOfTwoSpec", name])
@@ -224,7 +235,7 @@ describe("Operators and exported functions correspond one to one", () => {
     const twins = [
       ...["Commit", "Election", "Replication", "Snapshot"].map((module) => [module, `src/raft/${module}.ts`] as const),
       ...["Map", "Sessions", "Client"].map((module) => [module, `src/kv/${module}.ts`] as const),
-      ...["Configs", "Group", "Intents", "Coordinator"].map((module) => [module, `src/shards/${module}.ts`] as const)
+      ...["Configs", "Controller", "Group", "Intents", "Coordinator"].map((module) => [module, `src/shards/${module}.ts`] as const)
     ]
     for (const [module, file] of twins) {
       const ids = ruleIds(read(`spec/${module}.tla`))

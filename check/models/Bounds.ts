@@ -6,7 +6,7 @@ import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"
 import { successors } from "../explorer/Naive.ts"
 import { modelOf } from "./Layer.ts"
-import type { ClocksSpec, ControllerSpec, DiskSpec, IdentitySpec, KVSpec, LocksSpec, ModelSpec, OneOfTwoSpec, RaftSpec, SavingSpec, ShardsSpec, TransactionsSpec } from "./Table.ts"
+import type { ClocksSpec, ControllerSpec, DiskSpec, IdentitySpec, KVSpec, LocksSpec, ModelSpec, OneOfTwoSpec, RaftSpec, ReadsSpec, SavingSpec, ShardsSpec, TransactionsSpec } from "./Table.ts"
 
 /** Bounds that no model can have, or this one can't. */
 export class BoundsRefused extends Data.TaggedError("BoundsRefused")<{ readonly message: string }> {
@@ -119,6 +119,11 @@ const savingBounds: Readonly<Record<string, Bound<SavingSpec>>> = {
   reads: budget("reads", "times that servers vouch for a leader")
 }
 
+/** Those of a model of spec/ServedReads.tla. */
+const readsBounds: Readonly<Record<string, Bound<ReadsSpec>>> = {
+  heartbeats: budget("heartbeats", "heartbeats of leaders")
+}
+
 /** Those of a model of spec/OneOfTwo.tla. */
 const oneOfTwoBounds: Readonly<Record<string, Bound<OneOfTwoSpec>>> = {
   restarts: budget("restarts", restarts),
@@ -218,7 +223,7 @@ const locksBounds: Readonly<Record<string, Bound<LocksSpec>>> = {
   passes: budget("passes", "times that time passes")
 }
 
-const byLayer = { raft: raftBounds, clocks: clocksBounds, saving: savingBounds, "one-of-two": oneOfTwoBounds, kv: kvBounds, disk: diskBounds, identity: identityBounds, shards: shardsBounds, controller: controllerBounds, transactions: transactionsBounds, locks: locksBounds }
+const byLayer = { raft: raftBounds, clocks: clocksBounds, saving: savingBounds, reads: readsBounds, "one-of-two": oneOfTwoBounds, kv: kvBounds, disk: diskBounds, identity: identityBounds, shards: shardsBounds, controller: controllerBounds, transactions: transactionsBounds, locks: locksBounds }
 
 const boundsFor = ({ layer }: ModelSpec) => byLayer[layer] as Readonly<Record<string, Bound<ModelSpec>>>
 

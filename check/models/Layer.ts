@@ -12,6 +12,7 @@ import { locksLayer } from "./LocksLayer.ts"
 import type { Module } from "./Module.ts"
 import { oneOfTwoLayer } from "./OneOfTwoLayer.ts"
 import { raftLayer } from "./RaftLayer.ts"
+import { readsLayer } from "./ReadsLayer.ts"
 import { savingLayer } from "./SavingLayer.ts"
 import { shardsLayer } from "./ShardsLayer.ts"
 import type { ModelSpec } from "./Table.ts"
@@ -58,6 +59,8 @@ export const layerOf = (spec: ModelSpec): AnyLayer => {
       return clocksLayer(spec) as unknown as AnyLayer
     case "saving":
       return savingLayer(spec) as unknown as AnyLayer
+    case "reads":
+      return readsLayer(spec) as unknown as AnyLayer
     case "one-of-two":
       return oneOfTwoLayer(spec) as unknown as AnyLayer
     case "kv":

@@ -97,6 +97,10 @@ export type ClocksSpec = typeof ClocksSpec.Type
 export const SavingSpec = Schema.Struct({ ...world, layer: Schema.Literal("saving") })
 export type SavingSpec = typeof SavingSpec.Type
 
+/** A model of spec/ServedReads.tla. `readers`: the servers at which clients read. */
+export const ReadsSpec = Schema.Struct({ ...world, layer: Schema.Literal("reads"), readers: Ids })
+export type ReadsSpec = typeof ReadsSpec.Type
+
 /** A model of spec/OneOfTwo.tla. */
 export const OneOfTwoSpec = Schema.Struct({ ...world, layer: Schema.Literal("one-of-two") })
 export type OneOfTwoSpec = typeof OneOfTwoSpec.Type
@@ -228,7 +232,7 @@ export const LocksSpec = Schema.Struct({
 })
 export type LocksSpec = typeof LocksSpec.Type
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LocksSpec])
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LocksSpec])
 export type ModelSpec = typeof ModelSpec.Type
 
 export const Table = Schema.Array(ModelSpec)

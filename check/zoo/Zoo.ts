@@ -17,6 +17,7 @@ import { properties as kvProperties } from "../kv/Properties.ts"
 import { clockedProperties } from "../raft/Clocks.ts"
 import { oneOfTwoProperties } from "../raft/OneOfTwo.ts"
 import { savingProperties } from "../raft/Saving.ts"
+import { readsProperties } from "../raft/ServedReads.ts"
 import { livenessNames } from "../raft/Liveness.ts"
 import { stateProperties, stepProperties } from "../raft/Properties.ts"
 import { findJava } from "../models/tlc/Jar.ts"
@@ -116,7 +117,7 @@ const runJob = (mutant: string, job: Job, signal: AbortSignal): Promise<Outcome>
   })
 
 /** Those of the TypeScript and of the specification, by name. */
-const usual = [...stateProperties, ...stepProperties, ...clockedProperties, ...savingProperties, ...oneOfTwoProperties, ...kvProperties].map(({ name }) => name)
+const usual = [...stateProperties, ...stepProperties, ...clockedProperties, ...savingProperties, ...readsProperties, ...oneOfTwoProperties, ...kvProperties].map(({ name }) => name)
 const ofShards = ["shards-move", "shards-controller", "locks", "transactions"].flatMap((name) => modelOf(modelNamed(name)).properties.map((property) => property.name))
 const properties = [...new Set([...usual, ...ofShards, ...livenessNames])]
 

@@ -16,6 +16,9 @@ import {
   vouch
 } from "./places.ts"
 
+const readRound = "src/raft/ReadRound.ts"
+const specReadRound = "spec/ReadRound.tla"
+
 export const readMutants: ReadonlyArray<Mutant> = [
   {
     id: "Q01",
@@ -147,6 +150,64 @@ export const readMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: saving, from: "held.length === 0 && same(Found(s), found)", to: "true" }],
     spec: [{ file: specSaving, from: "isSaved == held[i] = {} /\\ Found(s) = disk[i]", to: "isSaved == TRUE" }],
     expected: [{ model: "save-then-send", name: "CommittedIsSaved" }]
+  },
+  {
+    id: "Q16",
+    rule: "diss. 4.3",
+    title: "C_new alone confirms a read under joint consensus",
+    edits: [
+      { file: vouch, from: "import { IsQuorum }", to: "import { InForce }" },
+      {
+        file: vouch,
+        from: "&& IsQuorum(s, [",
+        to: `&& ((ids: ReadonlyArray<ServerId>) => {
+    const voters = InForce(s).voters.at(-1)!
+    return 2 * ids.filter((j) => voters.includes(j)).length > voters.length
+  })([`
+      }
+    ],
+    spec: [
+      {
+        file: specVouch,
+        from: "IsQuorum(s, {s.id}",
+        to: `LET next == InForce(s).voters[Len(InForce(s).voters)]
+     IN Cardinality(next) < 2 * Cardinality(next \\cap ({s.id}`
+      },
+      { file: specVouch, from: "> read.round})", to: "> read.round}))" }
+    ],
+    expected: [{ model: "served-read-joint", name: "ServedReadsAreFresh" }]
+  },
+  {
+    id: "Q17",
+    rule: "diss. 6.4",
+    title: "a leader and the follower that asks it count as a quorum, as they are in a fixed group of three",
+    edits: [{ file: vouch, from: " && ConfirmedBy(s, read, [j])", to: "" }],
+    spec: [{ file: specVouch, from: " /\\ ConfirmedBy(s, r, {j})", to: "" }],
+    expected: [{ model: "served-read-joint", name: "ServedReadsAreFresh" }]
+  },
+  {
+    id: "Q18",
+    rule: "diss. 6.4",
+    title: "a follower's request for a read index confirms the leader of any term",
+    edits: [{ file: vouch, from: " && read.term === term", to: "" }],
+    spec: [{ file: specVouch, from: "r.term = term /\\ ", to: "" }],
+    expected: [{ model: "served-read-rounds", name: "ServedReadsAreFresh" }]
+  },
+  {
+    id: "Q19",
+    rule: "diss. 6.4",
+    title: "a late confirmation of an earlier round confirms a read",
+    edits: [{ file: readRound, from: "round.term !== term || round.number !== number", to: "round.term !== term" }],
+    spec: [{ file: specReadRound, from: "round.term # term \\/ round.number # number", to: "round.term # term" }],
+    expected: [{ model: "served-read-rounds", name: "ServedReadsAreFresh" }]
+  },
+  {
+    id: "Q20",
+    rule: "diss. 6.4",
+    title: "a follower reads at the index that its leader gave an earlier round",
+    edits: [{ file: readRound, from: "round.read !== null || round.number !== number", to: "round.read !== null" }],
+    spec: [{ file: specReadRound, from: "round.read # Nil \\/ round.number # number", to: "round.read # Nil" }],
+    expected: [{ model: "served-read-rounds", name: "ServedReadsAreFresh" }]
   },
   {
     id: "T03",
