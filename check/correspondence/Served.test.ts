@@ -14,6 +14,7 @@ const models = "src/cli/commands/equal.ts#equal"
 const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>> = {
   // The client library.
   "src/client/index.ts#*": [
+    "src/kv/Epochs.ts#TakeAbove",
     "src/kv/Locks.ts#isMine",
     "src/kv/Locks.ts#Renew",
     "src/kv/Locks.ts#Release",
@@ -41,7 +42,7 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
 }
 
 /** Served twins that no model calls: functions with an operator's name, and whole modules. They are only tested. */
-const notModelChecked: ReadonlyArray<string> = ["src/raft/Vouch.ts#Ticket", "src/shell/shards/Wishes.ts"]
+const notModelChecked: ReadonlyArray<string> = ["src/raft/Vouch.ts#Ticket"]
 
 /** Twins in `check` that call no served twin. Their models say nothing about served code by themselves. */
 const detachedWorlds: ReadonlyArray<string> = [
@@ -87,7 +88,7 @@ describe("Twins of TLA+ operators", () => {
     const unexplored = declared.flatMap((file) => {
       const functions = graph.functionsOf(file)
       if (!functions.some((twin) => explored.has(twin))) return [file]
-      const named = specsOf(file).flatMap((spec) => operators(read(spec)!)).map(({ name }) => `${file}#${name}`)
+      const named = specsOf(file).flatMap((spec) => operators(read(spec) ?? "")).map(({ name }) => `${file}#${name}`)
       return functions.filter((twin) => named.includes(twin) && !explored.has(twin))
     })
     expect(unexplored.sort()).toEqual(notModelChecked.toSorted())

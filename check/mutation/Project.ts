@@ -34,15 +34,23 @@ export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
     return [id, reason]
   }))
 
-const simulations = ["check/simulation/{shards,system}/*.test.ts"]
-const sharding = ["check/shards/*.test.ts", "check/shell/shards/*.test.ts", ...simulations]
+const simulations = ["check/simulation/shards/*.test.ts", "check/simulation/system/Fuzz.test.ts"]
+const sharding = ["check/shards/!(Configs|Encoding).test.ts", "check/shell/shards/*.test.ts", ...simulations]
 
 const areas: ReadonlyArray<Area> = [
   {
     name: "reads",
-    sources: ["src/shell/replica/{Reads,Reading,Tickets,Vouchers,Questions}.ts", "src/shell/operating/MapFront.ts"],
+    sources: [
+      "src/shell/replica/{Reads,Reading,Tickets,Vouchers}.ts",
+      "src/shell/operating/MapFront.ts",
+      "src/kv/Reads.ts",
+      "src/shards/Access.ts"
+    ],
     tests: [
-      "check/shell/replica/*.test.ts",
+      "check/shell/replica/{Read*,Tickets,Changes}.test.ts",
+      "check/shell/shards/Rout*.test.ts",
+      "check/shards/{Access,Intents,Listing}.test.ts",
+      "check/client/Transactions.test.ts",
       "check/shell/operating/{MapFront,reads}.test.ts",
       "check/simulation/replicas/{Fuzz,World}.test.ts",
       ...simulations
@@ -50,7 +58,11 @@ const areas: ReadonlyArray<Area> = [
   },
   {
     name: "migration",
-    sources: ["src/shell/shards/{Consignment,Handover,Lane,Words}.ts", "src/shards/{Pieces,Changes}.ts"],
+    sources: [
+      "src/shell/shards/{Handover,ShardTransfer,MigrationQueue,IncomingChunks,Words}.ts",
+      "src/shell/shards/{Pacer,ClientTraffic,RetransmissionTimeout}.ts",
+      "src/shards/{Pieces,Changes}.ts"
+    ],
     tests: sharding
   },
   {
