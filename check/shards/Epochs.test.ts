@@ -1,5 +1,5 @@
-// Goal: a `restored` entry reaches every copy of every shard, also shards that the group creates later. Method: the served
-// machine, through its snapshots. The models `epochs` and `epochs-shards` check the numbers that follow.
+// Goal: a `restored` entry reaches every copy of every shard, also shards that the group creates later. Method: the
+// served machine, through its snapshots. The models `epochs` and `epochs-shards` check the numbers that follow.
 import { expect, test } from "vitest"
 import { epochOf, restoredEntry } from "../../src/kv/Epochs.ts"
 import * as Table from "../../src/kv/Table.ts"

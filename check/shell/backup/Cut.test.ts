@@ -62,7 +62,7 @@ describe.each([true, false])("servers report placements: %s", (reports) => {
     ["the source is missing, the target waits", 2, { 2: target.awaits }, migration(1, sourceIsMissing)],
     ["a group on the way is missing", 3, { 1: source.forgot, 3: upTo(3, 3) }, migration(2, sourceIsMissing)],
     ["an earlier source is missing", 3, { 2: target.awaits, 3: upTo(3, 3) }, migration(1, sourceIsMissing)],
-    ["nobody has it", 2, { 1: source.forgot, 2: target.awaits }, migration(1, "has left its source, but has not arrived")],
+    ["lost", 2, { 1: source.forgot, 2: target.awaits }, migration(1, "has left its source, but has not arrived")],
     ["both serve it", 2, { 1: source.serves, 2: target.has }, migration(1, "has arrived, but has not left its source")],
     ["the controller is behind", 1, { 1: source.froze }, "group 1 is in configuration 2, which the controller lacks"]
   ])("%s", (_, latest, groups, reason) => {
@@ -99,7 +99,8 @@ describe("the coordinator", () => {
 
   test("holds all leaders before it takes any state, and fetches after the release", async () => {
     expect(await run([whole], 0)).toEqual({
-      calls: "hold 2, hold controller, take 2, take controller, release 2, release controller, fetch controller, fetch 2",
+      calls: "hold 2, hold controller, take 2, take controller, release 2, release controller, "
+        + "fetch controller, fetch 2",
       result: whole
     })
   })

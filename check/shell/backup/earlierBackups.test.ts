@@ -1,5 +1,5 @@
-// Goal: backups of earlier versions restore whole. Method: files that `lockstep admin backup` of dcf1bf7 wrote, restored by
-// the command line, and read from the directories that it makes. Each has 12 keys, and a lock that LOCKSTEP.LOCK took.
+// Goal: backups of earlier versions restore whole. Method: files that `lockstep admin backup` of dcf1bf7 wrote,
+// restored by the command line, and read from its directories. Each has 12 keys, and a lock that LOCKSTEP.LOCK took.
 // `without-group-2` is the sharded cluster again, backed up with a cluster file that lacked group 2.
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"

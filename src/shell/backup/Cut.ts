@@ -1,6 +1,6 @@
 /**
- * The coordinator of a sharded backup. It takes a consistent cut (`Moment.ts`) of the controller and of every group that
- * has a leader, and accepts the cut only if it is whole (`whole.ts`). The caller supplies the transport and the storage.
+ * The coordinator of a sharded backup. It takes a consistent cut (`Moment.ts`) of the controller and of every group
+ * that has a leader, and accepts the cut only if it is whole (`whole.ts`). The caller supplies transport and storage.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

@@ -11,8 +11,8 @@ export interface Kept<State> {
 }
 
 /**
- * The state after the server's whole log. A server learns of a commit later than the client does, or never, so any entry
- * beyond its commit index may have been acknowledged.
+ * The state after the server's whole log. A server learns of a commit later than the client does, or never, so any
+ * entry beyond its commit index may have been acknowledged.
  */
 export const kept = <State, Request, Reply>(
   machine: Pick<Machine<State, Request, Reply>, "apply">,
