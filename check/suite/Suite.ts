@@ -13,7 +13,7 @@ import type { Check, Row } from "./rows/Row.ts"
 import { codeCoverageRow, specCoverageRow } from "./rows/coverage.ts"
 import { computed } from "./rows/computed.ts"
 import type { Computed } from "./rows/computed.ts"
-import { fuzzRow, runtimeRow, shardsRow } from "./rows/executions.ts"
+import { fuzzRow, runtimeRow, shardsRow, systemRow } from "./rows/executions.ts"
 import { conformanceRow } from "./rows/conformance.ts"
 import { historyRow } from "./rows/histories.ts"
 import { recoveryRow } from "./rows/labs.ts"
@@ -64,6 +64,7 @@ const planOf = (options: SuiteOptions, threads: Threads, jar: string | undefined
     runtimeRow(3, scaled(options, 100, 200, 7_000), traces, options),
     runtimeRow(5, scaled(options, 50, 100, 3_000), traces, options),
     shardsRow(scaled(options, 40, 80, 2_000), traces, options),
+    systemRow(scaled(options, 27, 54, 2_700), options),
     progressAloneRow(explored, options),
     ...modelRows(false)
   ]
