@@ -1,7 +1,9 @@
 /** A `ServedCluster` with four shards in two groups, and Redis connections to it. */
 import * as Effect from "effect/Effect"
+import assert from "node:assert/strict"
 import { once } from "node:events"
 import * as net from "node:net"
+import type { ConversionStatus } from "../../../src/shell/operating/ConvertHttp.ts"
 import { Administrator } from "../../nemesis/Administrator.ts"
 import { until } from "../../until.ts"
 import { type Ask, askBy } from "../resp/redis/Redis.ts"
@@ -38,4 +40,20 @@ export const redisAt = async (cluster: ServedCluster, id: string): Promise<Ask> 
 export const valuesIn = (reply: string): ReadonlyArray<string | null> => {
   if (reply.startsWith("-")) throw new Error(reply)
   return [...reply.matchAll(/\$(?:-1|\d+\r\n(.*))\r\n/g)].map(([, value]) => value ?? null)
+}
+
+/** Waits until all servers answer, and returns the shards that some server knows to be converted to intents. */
+export const convertedShards = async (cluster: ServedCluster): Promise<ReadonlyArray<number>> => {
+  await until("all servers", async () => (await Promise.all(all.map((id) => cluster.statusOf(id)))).every(Boolean))
+  const replies = await Promise.all(all.map((id) => fetch(`http://${cluster.ports[id]!.http}/convert`)))
+  const statuses = await Promise.all(replies.map((reply) => reply.json() as Promise<ConversionStatus>))
+  return [...new Set(statuses.flatMap(({ converted }) => converted))].toSorted((a, b) => a - b)
+}
+
+/** Runs `lockstep admin convert`, and again while a busy machine leaves it undecided. */
+export const convert = async (cluster: ServedCluster): Promise<void> => {
+  const { code, stderr } = await cluster.admin("convert")
+  if (code === 3) return convert(cluster)
+  assert.equal(code, 0, stderr)
+  assert.deepEqual(await convertedShards(cluster), [1, 2, 3, 4])
 }

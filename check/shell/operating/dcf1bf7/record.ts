@@ -1,6 +1,7 @@
 /**
  * Records the data directories and a backup of a sharded cluster of release dcf1bf7 with half-done transactions. It
- * sends that release's own protocol steps one by one, and kills the servers.
+ * sends that release's own protocol steps one by one, and stops the servers in order: a copy of a killed server's
+ * directory is refused as another disk.
  *
  *     node check/shell/operating/dcf1bf7/record.ts
  */
@@ -67,7 +68,7 @@ for (const storage of ["file", "sqlite"]) {
       rmSync(backup, { force: true })
       execFileSync(program!, args)
     }
-    await Promise.all(processes.map((server) => server.kill()))
+    await Promise.all(processes.map((server) => server.end()))
     execFileSync("tar", ["czf", archiveOf(storage), "-C", dirname(cluster.folderOf("s1")), ...cluster.ids])
   } finally {
     await Promise.all(processes.map((server) => server.kill()))
