@@ -7,6 +7,7 @@ import { loadModels } from "../models/load.ts"
 import { runScenario } from "../story/Scenario.ts"
 import { decode, encode, toPieces } from "../../src/kv/Encoding.ts"
 import { isDoubtful, lastingFrom, lastingText } from "../../src/kv/ends.ts"
+import { epochFrom, epochKey, epochOf, restoredEntry } from "../../src/kv/Epochs.ts"
 import { isToken, Keep, TakeFor } from "../../src/kv/Locks.ts"
 import { mapMachine } from "../../src/kv/Machine.ts"
 import type { Operation } from "../../src/kv/Map.ts"
@@ -31,7 +32,7 @@ for (const servers of [1, 3, 5]) await fuzz({ servers, runs: 60, seed: 1, shrink
 // Larger models take no further branch.
 const most = 6_000
 const models = loadModels().filter(({ edges, layer, pinned, scope }) =>
-  edges && scope === "check" && ["raft", "kv", "locks"].includes(layer) && (pinned?.distinct ?? 0) <= most
+  edges && scope === "check" && ["raft", "kv", "locks", "epochs"].includes(layer) && (pinned?.distinct ?? 0) <= most
 )
 for (const spec of models) await explore(modelOf(spec))
 // Only leases need clocks.
@@ -125,6 +126,11 @@ for (const applyAlone of [false, true]) {
 Vouches(leader, 1)
 for (const term of [1, 2]) Ticket({ ...leader, answered: { s2: 1 } }, "s1", term)
 for (const greatest of [null, "1"]) isToken(greatest)
+// Models read the epoch without an entry, and find nothing else under its key.
+const restored = apply(state, 20, { type: "command", term: 1, value: restoredEntry(100) }).state
+apply(restored, 21, { type: "command", term: 1, value: encodeRequest(command(19, { op: "get", key: epochKey("lock") }), 0, restored) })
+epochFrom("x")
+epochOf(init)
 // Only larger models have clients who ask for a lock again.
 TakeFor("lock", "client", null, 1)
 Keep("lock", "client", "1", 1)

@@ -6,7 +6,7 @@ import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"
 import { successors } from "../explorer/Naive.ts"
 import { modelOf } from "./Layer.ts"
-import type { ClocksSpec, ControllerSpec, DiskSpec, IdentitySpec, KVSpec, LocksSpec, ModelSpec, OneOfTwoSpec, RaftSpec, ReadsSpec, SavingSpec, ShardsSpec, TransactionsSpec } from "./Table.ts"
+import type { ClocksSpec, ControllerSpec, DiskSpec, EpochsSpec, IdentitySpec, KVSpec, LocksSpec, ModelSpec, OneOfTwoSpec, RaftSpec, ReadsSpec, SavingSpec, ShardsSpec, TransactionsSpec } from "./Table.ts"
 
 /** Bounds that no model can have, or this one can't. */
 export class BoundsRefused extends Data.TaggedError("BoundsRefused")<{ readonly message: string }> {
@@ -216,6 +216,12 @@ const transactionsBounds: Readonly<Record<string, Bound<TransactionsSpec>>> = {
   failures: budget("failures", "requests that time out, are refused or lose their caller")
 }
 
+/** Those of a model of spec/Epochs.tla. */
+const epochsBounds: Readonly<Record<string, Bound<EpochsSpec>>> = {
+  takes: budget("takes", "attempts to take the lock"),
+  restores: budget("restores", "restores of a backup")
+}
+
 /** Those of a model of spec/Locks.tla. */
 const locksBounds: Readonly<Record<string, Bound<LocksSpec>>> = {
   takes: budget("takes", "attempts to take the lock"),
@@ -223,7 +229,7 @@ const locksBounds: Readonly<Record<string, Bound<LocksSpec>>> = {
   passes: budget("passes", "times that time passes")
 }
 
-const byLayer = { raft: raftBounds, clocks: clocksBounds, saving: savingBounds, reads: readsBounds, "one-of-two": oneOfTwoBounds, kv: kvBounds, disk: diskBounds, identity: identityBounds, shards: shardsBounds, controller: controllerBounds, transactions: transactionsBounds, locks: locksBounds }
+const byLayer = { raft: raftBounds, clocks: clocksBounds, saving: savingBounds, reads: readsBounds, "one-of-two": oneOfTwoBounds, kv: kvBounds, disk: diskBounds, identity: identityBounds, shards: shardsBounds, controller: controllerBounds, transactions: transactionsBounds, locks: locksBounds, epochs: epochsBounds }
 
 const boundsFor = ({ layer }: ModelSpec) => byLayer[layer] as Readonly<Record<string, Bound<ModelSpec>>>
 

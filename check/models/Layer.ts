@@ -6,6 +6,7 @@ import type { StateTexts } from "./tlc/Dot.ts"
 import { clocksLayer } from "./ClocksLayer.ts"
 import { controllerLayer } from "./ControllerLayer.ts"
 import { diskLayer } from "./DiskLayer.ts"
+import { epochsLayer } from "./EpochsLayer.ts"
 import { identityLayer } from "./IdentityLayer.ts"
 import { kvLayer } from "./KVLayer.ts"
 import { locksLayer } from "./LocksLayer.ts"
@@ -75,6 +76,8 @@ export const layerOf = (spec: ModelSpec): AnyLayer => {
       return controllerLayer(spec) as unknown as AnyLayer
     case "transactions":
       return transactionsLayer(spec) as unknown as AnyLayer
+    case "epochs":
+      return epochsLayer(spec) as unknown as AnyLayer
     case "locks":
       return locksLayer(spec) as unknown as AnyLayer
   }

@@ -232,7 +232,17 @@ export const LocksSpec = Schema.Struct({
 })
 export type LocksSpec = typeof LocksSpec.Type
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LocksSpec])
+/** A model of spec/Epochs.tla. */
+export const EpochsSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("epochs"),
+  /** Whether the state is a shard. */
+  sharded: Schema.Boolean,
+  left: Schema.Struct({ opens: Count, takes: Count, asks: Count, backups: Count, restores: Count })
+})
+export type EpochsSpec = typeof EpochsSpec.Type
+
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LocksSpec, EpochsSpec])
 export type ModelSpec = typeof ModelSpec.Type
 
 export const Table = Schema.Array(ModelSpec)

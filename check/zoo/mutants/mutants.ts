@@ -3,6 +3,7 @@ import { livenessMutants } from "./liveness.ts"
 import type { Mutant } from "./Mutant.ts"
 import { commitMutants } from "./commit.ts"
 import { electionMutants } from "./election.ts"
+import { epochsMutants } from "./epochs.ts"
 import { kvMutants } from "./kv.ts"
 import { locksMutants } from "./locks.ts"
 import { membershipMutants } from "./membership.ts"
@@ -31,6 +32,7 @@ export const mutants: ReadonlyArray<Mutant> = [
   ...shardsMutants,
   ...transactionsMutants,
   ...locksMutants,
+  ...epochsMutants,
   ...runtimeMutants
 ]
 

@@ -1,0 +1,58 @@
+/** Epochs: the ways in which a session id or a fencing token repeats after a restore. */
+import type { Expected, Mutant } from "./Mutant.ts"
+
+const rules = "src/kv/Epochs.ts"
+const spec = "spec/Epochs.tla"
+const unsharded: Expected = { model: "epochs", name: "NeverAgain" }
+const sharded: Expected = { model: "epochs-shards", name: "NeverAgain" }
+
+export const epochsMutants: ReadonlyArray<Mutant> = [
+  {
+    id: "EP1",
+    rule: "Epoch.Clock",
+    title: "no epoch: a restored cluster continues its ids and tokens from the backup",
+    edits: [{ file: rules, from: "Math.floor(unixMs) * numbersPerMs", to: "0" }],
+    spec: [{ file: spec, from: "unixMs * numbersPerMs", to: "0" }],
+    expected: [unsharded, sharded]
+  },
+  {
+    id: "EP2",
+    rule: "Epoch.Clock",
+    title: "the epoch is the backup's plus a constant: two restores of one backup issue the same numbers",
+    edits: [{ file: rules, from: "Math.max(proposed, sessionIdAt(kv, index))", to: "epochOf(kv) + 1000" }],
+    spec: [{ file: spec, from: "Max(proposed, sessionIdAt(kv, index))", to: "kv.epoch + 1000" }],
+    expected: [unsharded]
+  },
+  {
+    id: "EP3",
+    rule: "Epoch.Checked",
+    title: "a token that was computed before a restore is handed out after it",
+    edits: [{ file: rules, from: "boolean => token > epoch", to: "boolean => true" }],
+    spec: [{ file: spec, from: "== token > epoch", to: "== TRUE" }],
+    expected: [sharded]
+  },
+  {
+    id: "EP4",
+    rule: "Epoch.Sessions",
+    title: "a session's id is its index in the log, also after a restore",
+    edits: [{ file: rules, from: "index + (kv.restored?.offset ?? 0)", to: "index" }],
+    spec: [{ file: spec, from: "index + kv.offset", to: "index" }],
+    expected: [unsharded]
+  },
+  {
+    id: "EP5",
+    rule: "Epoch.Reissue",
+    title: "an owner that holds a lock in the backup keeps its token, though later tokens were issued",
+    edits: [{ file: rules, from: "isCurrent(keep.token, epoch) ? keep : takeIf(keep.swap)", to: "keep" }],
+    spec: [{ file: spec, from: "IF isCurrent(greatest, epoch) THEN keep ELSE takeIf(keep.from)", to: "keep" }],
+    expected: [unsharded]
+  },
+  {
+    id: "EP6",
+    rule: "Epoch.Travels",
+    title: "a shard migrates without its epoch",
+    edits: [{ file: "src/shards/Changes.ts", from: "...restored && { epoch: restored.epoch }", to: "...{}" }],
+    spec: [{ file: spec, from: "(content) == content", to: "(content) == [content EXCEPT !.epoch = 0]" }],
+    expected: [sharded]
+  }
+]
