@@ -9,6 +9,7 @@ import { decode, encode, toPieces } from "../../src/kv/Encoding.ts"
 import { isDoubtful, lastingFrom, lastingText } from "../../src/kv/ends.ts"
 import { epochFrom, epochKey, epochOf, restoredEntry } from "../../src/kv/Epochs.ts"
 import { isToken, Keep, TakeFor } from "../../src/kv/Locks.ts"
+import { Anchored, Carried, MayStamp, Pulses, ReadingAt, Reset } from "../../src/kv/LogTime.ts"
 import { mapMachine } from "../../src/kv/Machine.ts"
 import type { Operation } from "../../src/kv/Map.ts"
 import { InitKV } from "../../src/kv/Sessions.ts"
@@ -90,6 +91,12 @@ for (const known of [init, full]) {
   const entry = { type: "command", term: 1, value: encodeRequest(setAll, 8, known) } as const
   for (const _ of Iterator.from(expiry!.sweep(known, entry, 3, (same) => same)));
 }
+// The models of log time are too large to run here.
+const anchor = Reset(0, 0)
+for (const led of [0, 1]) ReadingAt(Anchored(anchor, { type: "command", term: 1 }, led, 0, 1), 2)
+for (const reading of [1, 9]) Pulses([{ expiry: 5 }], 0, reading, 1)
+MayStamp(1, 1)
+Carried(1, 1)
 Table.difference(Table.tableOf(expiring.slice(0, 1)), Table.tableOf(expiring), () => {})
 isDoubtful(state, 9, ["k", "m"])
 // Nor do they tell when a key ends.

@@ -5,8 +5,10 @@ import { Carried } from "../kv/LogTime.ts"
 import type { KV, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import type { Expiry } from "../raft/Machine.ts"
+import { holderOf } from "./Configs.ts"
 import type { Shard } from "./Configs.ts"
 import { decodeRequest } from "./Encoding.ts"
+import { InitShard, serves } from "./Group.ts"
 import type { GroupRequest, GroupState } from "./Machine.ts"
 import type { Departure } from "./Pieces.ts"
 
@@ -32,20 +34,22 @@ const withMap = (state: GroupState, shard: Shard, kv: KV, freed: number): GroupS
 }
 
 /** The shard that the value of an entry names, if it is a request; else -1. Far cheaper than decoding the entry. */
-const shardIn = (value: string): Shard => Number(/^\**(\d+) /.exec(value)?.[1] ?? -1)
+const shardIn = (value: string): Shard => Number(/^\**(?:txn \d+ )?(\d+) /.exec(value)?.[1] ?? -1)
 
 export const groupExpiry: Expiry<GroupState, GroupRequest> = {
+  // After the last group has left, it keeps shards that it does not serve. It would refuse their pulses for ever.
   earliest: (state) =>
     Table.entries(state.shards).flatMap(([shard, { kv: { ends } }]) =>
-      ends === undefined
+      ends === undefined || !serves(state, holderOf(state.config, shard)!, shard)
         ? []
         : [{ expiry: ends.least - aheadOf(state, shard), pulse: { type: "serve", shard, request: pulse } }]),
 
   *sweep(state, entry, size, apply) {
     const shard = shardIn(entry.value)
-    const kv = Table.get(state.shards, shard)?.kv
-    const stamped = kv?.ends === undefined ? undefined : decodeRequest(entry.value)
-    if (kv === undefined || stamped === undefined) return
+    const { kv, ledger } = Table.get(state.shards, shard) ?? InitShard
+    const stamped = kv.ends === undefined ? undefined : decodeRequest(entry.value)
+    // The entry that converts a shard gives locked keys to intents first, and those keys do not expire.
+    if (stamped === undefined || (stamped.request.type === "transact" && ledger === undefined)) return
     const time = Math.max(state.time, stamped.time) + aheadOf(state, shard)
     let swept = state
     for (const slice of slicesOf(kv, time, size)) {

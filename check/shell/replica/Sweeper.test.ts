@@ -13,7 +13,7 @@ import * as Table from "../../../src/kv/Table.ts"
 import type { Machine } from "../../../src/raft/Machine.ts"
 import type { Entry } from "../../../src/raft/Server.ts"
 import { change, InitConfig } from "../../../src/shards/Configs.ts"
-import { groupExpiry } from "../../../src/shards/Expiry.ts"
+import type { TransactionRequest } from "../../../src/shards/Intents.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupRequest } from "../../../src/shards/Machine.ts"
 import { lockOf, lockText } from "../../../src/shards/Transactions.ts"
@@ -42,6 +42,10 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
 const open: Request = { type: "open", timeout: 1_000_000 }
 const command = (seq: number, operation: Operation, session = 1): Request =>
   ({ type: "command", session, seq, first: seq, operation })
+
+const serve = (request: Request): GroupRequest => ({ type: "serve", shard: 2, request })
+const transact = (request: TransactionRequest): GroupRequest => ({ type: "transact", shard: 2, request })
+const join: GroupRequest = { type: "reconfigure", config: change(InitConfig(2), { type: "join", groups: [1] })! }
 
 const entryOf = (value: string): Entry => ({ type: "command", term: 1, value })
 
@@ -82,9 +86,7 @@ describe("an entry gives the same state and reply after any slice", () => {
   })
 
   it("in a group, where a request for a locked key expires nothing", () => {
-    const machine = { ...groupMachine(1, 2), expiry: groupExpiry }
-    const serve = (request: Request): GroupRequest => ({ type: "serve", shard: 2, request })
-    const join: GroupRequest = { type: "reconfigure", config: change(InitConfig(2), { type: "join", groups: [1] })! }
+    const machine = groupMachine(1, 2)
     let [slices, locked] = [0, 0]
     fc.assert(fc.property(steps, size, (steps, size) => {
       const requests = steps.map(([operation, elapsed], n) => [serve(command(n + 1, operation)), elapsed] as const)
@@ -94,6 +96,34 @@ describe("an entry gives the same state and reply after any slice", () => {
     }), { seed: 1, numRuns: 60 })
     expect(slices).toBeGreaterThan(50)
     expect(locked).toBeGreaterThan(10)
+  })
+
+  it("in a shard with intents", () => {
+    const id = "1:1:1"
+    const request: fc.Arbitrary<(seq: number) => GroupRequest> = fc.oneof(
+      operation.map((operation) => (seq: number) => serve(command(seq, operation))),
+      key.map((key) => (seq: number) => {
+        const swap = { op: "swap", from: [], to: [[key, "new"]] } as const
+        return transact({ type: "prepare", id: `1:1:${seq}`, slot: { session: 2, seq }, swap, timeoutMs: 1 })
+      }),
+      fc.constantFrom("commit", "abort", "settle").map((type) => (seq: number) => transact({ type, id: `1:1:${seq - 1}` }))
+    )
+    const first = [join, transact({ type: "settle", id }), serve(open), serve(open)].map((one) => [one, 0] as const)
+    let slices = 0
+    fc.assert(fc.property(fc.array(fc.tuple(request, fc.nat(8)), { minLength: 8, maxLength: 16 }), size, (steps, size) => {
+      const requests = steps.map(([request, elapsed], n) => [request(n + 1), elapsed] as const)
+      slices += compare(groupMachine(1, 2), [...first, ...requests], size).slices
+    }), { seed: 1, numRuns: 60 })
+    expect(slices).toBeGreaterThan(50)
+  })
+
+  it("for a transaction's entries, but the converting one: it may give an overdue key to an intent", () => {
+    const lock = lockText({ id: "1 1 1", home: "a", to: [] })
+    const before = [join, serve(open), serve(command(1, setAll([["k", 1], ["l", 50]])))].map((one) => [one, 0] as const)
+    const locks = [serve(command(2, { op: "put", key: lockOf("k"), value: lock })), 0] as const
+    const convert = transact({ type: "convert" })
+    expect(compare(groupMachine(1, 2), [...before, locks, [convert, 10]], 1).slices).toBe(0)
+    expect(compare(groupMachine(1, 2), [...before, locks, [convert, 10], [convert, 50]], 1).slices).toBe(1)
   })
 })
 
