@@ -41,9 +41,6 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
   ]
 }
 
-/** Served twins that no model calls: functions with an operator's name, and whole modules. They are only tested. */
-const notModelChecked: ReadonlyArray<string> = ["src/raft/Vouch.ts#Ticket"]
-
 /** Twins in `check` that call no served twin. Their models say nothing about served code by themselves. */
 const detachedWorlds: ReadonlyArray<string> = [
   // A model of the log's files. check/durability/Refinement.ts compares the served log with it, operation by operation.
@@ -91,7 +88,7 @@ describe("Twins of TLA+ operators", () => {
       const named = specsOf(file).flatMap((spec) => operators(read(spec) ?? "")).map(({ name }) => `${file}#${name}`)
       return functions.filter((twin) => named.includes(twin) && !explored.has(twin))
     })
-    expect(unexplored.sort()).toEqual(notModelChecked.toSorted())
+    expect(unexplored).toEqual([])
   })
 
   it("in `check` are worlds around served twins, or are listed with the reason why not", () => {

@@ -49,7 +49,7 @@ const areas: ReadonlyArray<Area> = [
     tests: [
       "check/shell/replica/{Read*,Tickets,Changes}.test.ts",
       "check/shell/shards/Rout*.test.ts",
-      "check/shards/{Access,Intents,Listing}.test.ts",
+      "check/shards/{Ledger,Listing}.test.ts",
       "check/client/Transactions.test.ts",
       "check/shell/operating/{MapFront,reads}.test.ts",
       "check/simulation/replicas/{Fuzz,World}.test.ts",
@@ -73,7 +73,12 @@ const areas: ReadonlyArray<Area> = [
   {
     name: "backup",
     sources: ["src/shell/backup/*.ts", "src/shell/replica/kept.ts"],
-    tests: ["check/shell/backup/*.test.ts", "check/shell/operating/{backup,sharedBackup}.test.ts", ...simulations]
+    tests: [
+      "check/shell/backup/*.test.ts",
+      "check/shell/replica/kept.test.ts",
+      "check/shell/operating/{backup,sharedBackup}.test.ts",
+      ...simulations
+    ]
   },
   {
     name: "client",

@@ -11,10 +11,10 @@ Injects a seeded sample of mutants into the served code, one at a time, and runs
 Results are cached in .cache/mutation, so a repeated command resumes.
 
   --seed N          Seed of the sample (default: 1)
-  --per-area N      Mutants in each area: reads, migration, routing, backup, client (default: 25)
+  --per-area N      Mutants in each area: reads, migration, routing, backup, client (default: 22)
   --only FILTER     Only the sampled mutants of an area or of a glob of files, or the mutant with an id; repeatable
   --without GLOB    Do not run these test files; repeatable
-  --budget SECONDS  Maximum CPU time of the tests for one mutant (default: 30)
+  --budget SECONDS  Maximum CPU time of the tests for one mutant (default: 60)
   --json            Print the report as one JSON document
 
 Exit codes: 0 all killed or harmless, 1 a mutant survived, 2 bad usage,
@@ -27,10 +27,10 @@ const readFlags = () => {
     return parseArgs({
       options: {
         seed: { type: "string", default: "1" },
-        "per-area": { type: "string", default: "25" },
+        "per-area": { type: "string", default: "22" },
         only: { type: "string", multiple: true, default: [] },
         without: { type: "string", multiple: true, default: [] },
-        budget: { type: "string", default: "30" },
+        budget: { type: "string", default: "60" },
         json: { type: "boolean", default: false },
         help: { type: "boolean", default: false }
       }

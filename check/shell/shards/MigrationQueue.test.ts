@@ -54,11 +54,19 @@ describe("The target's leader", () => {
     expect(hear(3, expects(0), "c")).toEqual(["c 1.0"])
   })
 
+  test("gets the chunks that went to another server, also if its probe left in the same instant", () => {
+    const { hear, tick } = queueOf(departure(1, 1))
+    tick(0)
+    expect([hear(1, expects(0)), hear(1, notLeader("b"))]).toEqual([["a 1.0"], ["b offer 1"]])
+    expect([hear(2, expects(0, { echo: 0 }), "b"), hear(2, expects(0, { echo: 1 }), "b")]).toEqual([[], ["b 1.0"]])
+  })
+
   test.each([null, "a", "stranger"])("is sought at the next server after 100 ms if a reply names %s", (leader) => {
     const { hear, queue, tick } = queueOf(departure(1, 1))
     tick(0)
     expect([hear(10, notLeader(leader)), queue.dueAfter(10), tick(109)]).toEqual([[], 110, []])
-    expect([tick(110), hear(111, notLeader(null), "b"), tick(211)]).toEqual([["b offer 1"], [], ["c offer 1"]])
+    expect([tick(110), queue.dueAfter(110)]).toEqual([["b offer 1"], 170])
+    expect([hear(111, notLeader(null), "b"), tick(211)]).toEqual([[], ["c offer 1"]])
     expect([hear(212, notLeader(null), "c"), tick(312)]).toEqual([[], ["a offer 1"]])
   })
 
