@@ -6,7 +6,7 @@ import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"
 import { successors } from "../explorer/Naive.ts"
 import { modelOf } from "./Layer.ts"
-import type { ClocksSpec, ControllerSpec, DiskSpec, EpochsSpec, IdentitySpec, KVSpec, LocksSpec, ModelSpec, OneOfTwoSpec, RaftSpec, ReadsSpec, SavingSpec, ShardsSpec, TransactionsSpec } from "./Table.ts"
+import type { ClocksSpec, ControllerSpec, DiskSpec, EpochsSpec, IdentitySpec, KVSpec, LocksSpec, LogTimeSpec, ModelSpec, OneOfTwoSpec, RaftSpec, ReadsSpec, SavingSpec, ShardsSpec, TransactionsSpec } from "./Table.ts"
 
 /** Bounds that no model can have, or this one can't. */
 export class BoundsRefused extends Data.TaggedError("BoundsRefused")<{ readonly message: string }> {
@@ -229,7 +229,13 @@ const locksBounds: Readonly<Record<string, Bound<LocksSpec>>> = {
   passes: budget("passes", "times that time passes")
 }
 
-const byLayer = { raft: raftBounds, clocks: clocksBounds, saving: savingBounds, reads: readsBounds, "one-of-two": oneOfTwoBounds, kv: kvBounds, disk: diskBounds, identity: identityBounds, shards: shardsBounds, controller: controllerBounds, transactions: transactionsBounds, locks: locksBounds, epochs: epochsBounds }
+/** Those of a model of spec/LogTime.tla. */
+const logTimeBounds: Readonly<Record<string, Bound<LogTimeSpec>>> = {
+  writes: budget("writes", "entries beside the one that sets a key's TTL"),
+  restarts: budget("restarts", restarts)
+}
+
+const byLayer = { raft: raftBounds, clocks: clocksBounds, saving: savingBounds, reads: readsBounds, "one-of-two": oneOfTwoBounds, kv: kvBounds, disk: diskBounds, identity: identityBounds, shards: shardsBounds, controller: controllerBounds, transactions: transactionsBounds, "log-time": logTimeBounds, locks: locksBounds, epochs: epochsBounds }
 
 const boundsFor = ({ layer }: ModelSpec) => byLayer[layer] as Readonly<Record<string, Bound<ModelSpec>>>
 

@@ -10,6 +10,7 @@ import { epochsLayer } from "./EpochsLayer.ts"
 import { identityLayer } from "./IdentityLayer.ts"
 import { kvLayer } from "./KVLayer.ts"
 import { locksLayer } from "./LocksLayer.ts"
+import { logTimeLayer } from "./LogTimeLayer.ts"
 import type { Module } from "./Module.ts"
 import { oneOfTwoLayer } from "./OneOfTwoLayer.ts"
 import { raftLayer } from "./RaftLayer.ts"
@@ -78,6 +79,8 @@ export const layerOf = (spec: ModelSpec): AnyLayer => {
       return transactionsLayer(spec) as unknown as AnyLayer
     case "epochs":
       return epochsLayer(spec) as unknown as AnyLayer
+    case "log-time":
+      return logTimeLayer(spec) as unknown as AnyLayer
     case "locks":
       return locksLayer(spec) as unknown as AnyLayer
   }

@@ -242,7 +242,20 @@ export const EpochsSpec = Schema.Struct({
 })
 export type EpochsSpec = typeof EpochsSpec.Type
 
-export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LocksSpec, EpochsSpec])
+/** A model of spec/LogTime.tla, whose constants these are. */
+export const LogTimeSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("log-time"),
+  ttl: Count,
+  rates: Schema.Array(Count),
+  period: Count,
+  lag: Count,
+  horizon: Count,
+  left: Schema.Struct({ writes: Count, elections: Count, restarts: Count, moves: Count })
+})
+export type LogTimeSpec = typeof LogTimeSpec.Type
+
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec])
 export type ModelSpec = typeof ModelSpec.Type
 
 export const Table = Schema.Array(ModelSpec)

@@ -118,7 +118,7 @@ const runJob = (mutant: string, job: Job, signal: AbortSignal): Promise<Outcome>
 
 /** Those of the TypeScript and of the specification, by name. */
 const usual = [...stateProperties, ...stepProperties, ...clockedProperties, ...savingProperties, ...readsProperties, ...oneOfTwoProperties, ...kvProperties].map(({ name }) => name)
-const ofShards = ["shards-move", "shards-controller", "locks", "epochs", "transactions"].flatMap((name) => modelOf(modelNamed(name)).properties.map((property) => property.name))
+const ofShards = ["shards-move", "shards-controller", "time-move", "locks", "epochs", "transactions"].flatMap((name) => modelOf(modelNamed(name)).properties.map((property) => property.name))
 const properties = [...new Set([...usual, ...ofShards, ...livenessNames])]
 
 /** Those that must each be violated by a mutant, and by a pair in TLC. */
@@ -168,8 +168,8 @@ const variant: Mutant = { id: "variant", rule: "", title: emptyHeartbeats.title,
 /** The ids that `only` may name. */
 export const zooIds: ReadonlyArray<string> = [...allMutants, ...allWatchers, vacuous.code, vacuous.spec].map(({ id }) => id)
 
-/** Or about locks: models of their own, too. */
-const aboutShards = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check)\/(shards\/|kv\/Epochs|kv\/Locks)/.test(file))
+/** Or about locks, or log time: models of their own, too. */
+const aboutShards = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check)\/(shards\/|kv\/Epochs|kv\/Locks|kv\/LogTime|kv\/Reads)/.test(file))
 
 const aboutKV = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check)\/(kv|fuzz)\//.test(file))
 

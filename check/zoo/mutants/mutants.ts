@@ -14,6 +14,7 @@ import { runtimeMutants } from "./runtime.ts"
 import { shardsMutants } from "./shards.ts"
 import { snapshotMutants } from "./snapshot.ts"
 import { storageMutants } from "./storage.ts"
+import { timeMutants } from "./time.ts"
 import { transactionsMutants } from "./transactions.ts"
 
 export { emptyHeartbeats } from "./replication.ts"
@@ -31,6 +32,7 @@ export const mutants: ReadonlyArray<Mutant> = [
   ...kvMutants,
   ...shardsMutants,
   ...transactionsMutants,
+  ...timeMutants,
   ...locksMutants,
   ...epochsMutants,
   ...runtimeMutants
