@@ -154,6 +154,8 @@ interface Pause {
   readonly copied: number
   /** Of the whole move. */
   readonly whole: number
+  /** Of a move of the same shard without any client. */
+  readonly idle: number
 }
 
 /** Milliseconds before the end of a move in which the other group takes over. */
@@ -162,10 +164,16 @@ const handover = 500
 /** Milliseconds after which no other move of the same shard begins. */
 const longestMoves = 30_000
 
-/** A client writes to the shard all the time. Groups have one server each, so that the memory of one machine is enough. */
+/**
+ * The shard moves on an idle cluster, and then while a client writes to it all the time.
+ * Groups have one server each, so that the memory of one machine is enough.
+ */
 const pauseOf = (megabytes: number) =>
   Effect.gen(function*() {
     const one = yield* clusterWith(megabytes, { 1: ["s1"], 2: ["s2"] })
+    progress(`${megabytes} MB move on an idle cluster`)
+    const [idleFrom, idleTo] = yield* move(one)
+    const idle = idleTo - idleFrom
     const writers = yield* Writers.start(one, 1, keysIn([moving], 1))
     progress(`${megabytes} MB move, and are written to`)
     yield* Effect.sleep(2_000)
@@ -174,7 +182,7 @@ const pauseOf = (megabytes: number) =>
     for (const start = performance.now(); moves.length < 3 && performance.now() - start < longestMoves;) {
       const [from, to] = yield* move(one)
       const frozen = Math.max(from, to - handover)
-      moves.push({ megabytes, pause: writers.longest(frozen, to), copied: writers.longest(from, frozen), whole: to - from })
+      moves.push({ megabytes, pause: writers.longest(frozen, to), copied: writers.longest(from, frozen), whole: to - from, idle })
       yield* Effect.sleep(500)
     }
     return moves.toSorted((a, b) => a.pause - b.pause)[Math.floor(moves.length / 2)]!
@@ -192,6 +200,18 @@ const pauseRows = (pauses: ReadonlyArray<Pause>): ReadonlyArray<Result> =>
     return n === 0 ? { ...row, goal: "-" } : { ...row, goal: `<= ${most.toFixed(0)} ms`, met: pause <= most }
   })
 
+/** The goal for an idle cluster: 1 GB in 46 s. A smaller shard than `fromMegabytes` measures mostly the fixed costs. */
+const idleGoal = { megabytesPerSecond: 22, fromMegabytes: 100 }
+
+const idleRows = (pauses: ReadonlyArray<Pause>): ReadonlyArray<Result> =>
+  pauses.map(({ idle, megabytes }) => {
+    const rate = 1000 * megabytes / idle
+    const found = `${(idle / 1000).toFixed(1)} s, ${rate.toFixed(0)} MB/s`
+    const row = { row: `move of ${megabytes} MB on an idle cluster`, found }
+    if (megabytes < idleGoal.fromMegabytes) return { ...row, goal: "-" }
+    return { ...row, goal: `>= ${idleGoal.megabytesPerSecond} MB/s`, met: rate >= idleGoal.megabytesPerSecond }
+  })
+
 const picture = (pauses: ReadonlyArray<Pause>): string => {
   const across: Axis = { title: "size of the shard, in MB", ticks: pauses.map(({ megabytes }) => megabytes), scale: "logarithmic" }
   const curve = (name: string, colour: string, of: (pause: Pause) => number): Curve =>
@@ -205,7 +225,10 @@ const picture = (pauses: ReadonlyArray<Pause>): string => {
       curve("at the handover", colours[0], ({ pause }) => pause),
       curve("while copied", colours[1], ({ copied }) => copied)
     ]),
-    panel("the whole move", "s", [curve("whole move", colours[2], ({ whole }) => whole / 1000)])
+    panel("the whole move", "s", [
+      curve("written to", colours[2], ({ whole }) => whole / 1000),
+      curve("idle", colours[0], ({ idle }) => idle / 1000)
+    ])
   ])
 }
 
@@ -223,7 +246,7 @@ export const benchShards = async ({ json, seconds, sizes }: ShardsAsked): Promis
   })
   const ended = await Effect.runPromise(Effect.timeoutOption(work, longestRun))
   progress("")
-  all.push(...pauseRows(pauses))
+  all.push(...pauseRows(pauses), ...idleRows(pauses))
   if (Option.isNone(ended)) all.push({ row: "the rest", found: `not measured within ${longestRun / 1000} s`, goal: "all of it", met: false })
   const machine = thisMachine()
   const verdict = ({ met }: Result) => met === undefined ? "" : met ? "met" : "NOT MET"
