@@ -145,10 +145,10 @@ export const readsSometimes: ReadonlyMap<string, Property> = new Map([
   some("ConfirmedWhileJoint", ({ index, round, s }) => index !== undefined && round.vouchers.length > 0 && isJoint(s)),
   some("ToldWhileJoint", ({ round, s }, { responses, servers }) =>
     round.told !== null && responses.some(({ by, to }) => to === s.id && isJoint(servers[by]!))),
-  // The round began before C_old,new was committed, and is confirmed under C_new.
+  // The round began before C_old,new was committed, and is confirmed with C_new committed.
   some("ConfirmedAcrossChange", ({ began, index, round, s }, { ghost }) =>
     index !== undefined && round.vouchers.length > 0 && !isJoint(s)
-    && ghost.committed.slice(began).some(({ entry }) => entry.type === "configuration")),
+    && ghost.committed.slice(began).filter(({ entry }) => entry.type === "configuration").length === 2),
   some("StaleRoundIsVouchedFor", ({ began, round: { read, vouchers } }) =>
     read !== null && read.index < began && vouchers.length > 0),
   some("OlderReplyIsStale", ({ began, round, s }, { responses }) =>
