@@ -68,7 +68,7 @@ const linesOf = ({ admins, configs }: ControllerWorld): ReadonlyArray<string> =>
   ...Object.entries(admins).map(([a, { number, task }]) =>
     task === null
       ? `${a} idle`
-      : `${a} request ${number}: ${JSON.stringify(task.wish ?? "latest")}, ${task.phase}, knows ${configLine(task.known)}`
+      : `${a} request ${number}: ${JSON.stringify(task.wish)}, ${task.phase}, knows ${configLine(task.known)}`
   )
 ]
 

@@ -50,7 +50,8 @@ const readsModule = (spec: ReadsSpec, root: RaftWorld): Module => {
 
 const worldOf = (spec: ReadsSpec, variables: Readonly<Record<string, Value>>): World<ReadsWorld, never, null> => {
   const { actors, ghost, left, messages } = decodeWorld(variables, spec.settings)
-  const variable = <Name extends keyof ReadsWorld>(name: Name) => variableOf(variables, name) as unknown as ReadsWorld[Name]
+  const variable = <Name extends keyof ReadsWorld>(name: Name) =>
+    variableOf(variables, name) as unknown as ReadsWorld[Name]
   const reads = { rounds: variable("rounds"), began: variable("began"), responses: mail(variable("responses")) }
   return { actors: [{ ...ReadsInit(actors, messages, ghost), ...reads }], messages: [], left, ghost: null }
 }

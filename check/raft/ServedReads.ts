@@ -76,7 +76,8 @@ const Replies: Action = (_, w, i) =>
     const { number, read, term } = round
     const s = w.servers[i]!
     const index = read === null ? Ticket(s, j, term) : Vouches(s, term) ? null : undefined
-    return index === undefined ? [] : [{ ...w, responses: mail([...w.responses, { by: i, to: j, term, number, index }]) }]
+    if (index === undefined) return []
+    return [{ ...w, responses: mail([...w.responses, { by: i, to: j, term, number, index }]) }]
   })
 
 const HearsReply: Action = (_, w, i) => {
@@ -104,7 +105,11 @@ export const ReadsActions: ReadonlyArray<{
   { name: "HearsReply", outcomes: HearsReply, perMessage: true }
 ]
 
-export const ReadsInit = (servers: ReadonlyArray<Server>, messages: ReadonlyArray<Message>, ghost: Ghost): ReadsWorld => ({
+export const ReadsInit = (
+  servers: ReadonlyArray<Server>,
+  messages: ReadonlyArray<Message>,
+  ghost: Ghost
+): ReadsWorld => ({
   servers: Object.fromEntries(servers.map((s) => [s.id, s])),
   messages: mail(messages),
   ghost,

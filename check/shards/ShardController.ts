@@ -153,15 +153,18 @@ const LostTheRace: Property = {
   name: "LostTheRace",
   reads: "step",
   holds: ({ after, before }) =>
-    Object.entries(after.admins).some(([a, { task }]) => task?.phase === "read" && before.admins[a]!.task?.phase === "write")
+    Object.entries(after.admins).some(([a, { task }]) =>
+      task?.phase === "read" && before.admins[a]!.task?.phase === "write")
 }
 
 /** What a model must reach ("sometimes"), by name. */
 export const sometimes: ReadonlyMap<string, Property> = new Map([
   LostTheRace,
   state("NothingToChange", (w) => requestsOf(w).some(({ phase }) => phase === "refused")),
-  state("WrittenButUnknown", (w) => requestsOf(w).some(({ phase, written }) => phase === "unknown" && written.length > 0)),
-  state("LatestIsRead", (w) => requestsOf(w).some(({ phase, since, wish }) => phase === "done" && wish === null && since > 1)),
+  state("WrittenButUnknown", (w) =>
+    requestsOf(w).some(({ phase, written }) => phase === "unknown" && written.length > 0)),
+  state("LatestIsRead", (w) =>
+    requestsOf(w).some(({ phase, since, wish }) => phase === "done" && wish === null && since > 1)),
   state("AllHaveLeft", ({ configs }) => configs.at(-1)?.groups.length === 0),
   state("JoinedAfterAllHadLeft", ({ configs }) => configs.some(({ groups }, n) => groups.length === 0 && n + 1 < configs.length)),
   state("MovedByHand", ({ configs }) => configs.some(({ groups }, n) => n > 0 && isDeepStrictEqual(groups, configs[n - 1]!.groups)))

@@ -39,7 +39,8 @@ const migrate = ({ client = () => {}, everyMs = 2, leave = false, setUp = () => 
     yield* until(() => [...groups.logs.values()].every(({ state }) => state.config.num === 1))
     for (const shard of [1, 2]) write(one, shard)
     for (let seq = 1; seq <= chunks; seq++) {
-      const request = { type: "command", session: 1, seq, first: seq, operation: { op: "put", key: `${seq}`, value } } as const
+      const operation = { op: "put", key: `${seq}`, value } as const
+      const request = { type: "command", session: 1, seq, first: seq, operation } as const
       one.enter({ type: "serve", shard: leave ? 1 + seq % 2 : 1, request })
     }
     setUp(groups)
@@ -67,6 +68,9 @@ test.each<readonly [string, Scenario]>([
   expect(migrate(scenario).roundTrips).toBeLessThan(1)
 })
 
+const readsAtSource = ({ handovers }: Groups): void => handovers.get("s11")!.replica.glance("lease", () => 0, () => {})
+const readsAtTarget = ({ handovers }: Groups) => Effect.runSync(handovers.get("s21")!.replica.read("lease", () => 0))
+
 /** A message as a target of an older version sends it. */
 const older = (word: Word): Word => {
   if (word.type !== "opinion" || word.opinion.type !== "expects") return word
@@ -77,8 +81,8 @@ const older = (word: Word): Word => {
 test.each<readonly [string, Scenario]>([
   ["writes to the source", { client: writesTo(1, 2) }],
   ["writes to the target", { client: writesTo(2, 3) }],
-  ["reads at the source", { client: ({ handovers }) => handovers.get("s11")!.replica.glance("lease", () => 0, () => {}) }],
-  ["reads at the target", { client: ({ handovers }) => Effect.runSync(handovers.get("s21")!.replica.read("lease", () => 0)) }],
+  ["reads at the source", { client: readsAtSource }],
+  ["reads at the target", { client: readsAtTarget }],
   ["writes to a group that has a follower in the source's process", {
     setUp: ({ logs, traffic }) => traffic.get("s11")!.watch(3, logs.get(3)!.replicaOf("s32")),
     client: writesTo(3, 4)
@@ -91,9 +95,8 @@ test.each<readonly [string, Scenario]>([
 })
 
 test("the copies to several targets rest together", () => {
-  const client = ({ handovers }: Groups): void => handovers.get("s11")!.replica.glance("lease", () => 0, () => {})
   // Two chunks are in flight at a time, one to each target.
-  expect(migrate({ client, leave: true }).roundTrips).toBeGreaterThan(9.5 / 2)
+  expect(migrate({ client: readsAtSource, leave: true }).roundTrips).toBeGreaterThan(9.5 / 2)
 })
 
 test("on a link that is slower than the first timeout, no chunk is resent, and few to an older version", () => {

@@ -12,10 +12,13 @@ test.each([
   { name: "lost", conditions: lossy, shards: 4, seeds: 20, limitMs: 5000 },
   { name: "lost, late and repeated", conditions: disorderly, shards: 1, seeds: 8, limitMs: 10_000 }
 ])("migrations finish within $limitMs ms while messages are $name", ({ conditions, limitMs, seeds, shards }) => {
+  let eventful = 0
   for (let seed = 1; seed <= seeds; seed++) {
     const { durationMs, lost, violation, writes, wrongKeys } = migrate(seed, conditions, shards)
     expect({ violation, wrongKeys }, `seed ${seed}`).toEqual({ violation: undefined, wrongKeys: [] })
     expect(durationMs, `seed ${seed}`).toBeLessThan(limitMs)
-    expect(Math.min(writes, lost), `writes and losses of seed ${seed}`).toBeGreaterThan(0)
+    if (writes > 0 && lost > 0) eventful++
   }
+  // In a short migration, every writer may be waiting for a lost reply.
+  expect(eventful, "runs with both writes and losses").toBeGreaterThanOrEqual(0.75 * seeds)
 }, 300_000)

@@ -12,7 +12,7 @@ import { SharedWorld } from "./SharedWorld.ts"
 
 export interface Migration {
   readonly violation: Violation | undefined
-  /** Virtual time from the administrator's request until the source has deleted its copy; `Infinity`: not by the limit. */
+  /** Virtual time from the admin request until the source has deleted its copy; `Infinity` after the limit. */
   readonly durationMs: number
   /** Writes acknowledged, and messages lost, during the migration. */
   readonly writes: number

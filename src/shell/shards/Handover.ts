@@ -154,7 +154,7 @@ export const handOver = Effect.fnUntraced(function*(
   })
 
   /** What the group says to a piece, or to a shard that is offered to it. */
-  const opinionIn = (reply: GroupReply, more: { readonly idle?: boolean; readonly echo?: number | undefined }): Opinion => {
+  const opinionIn = (reply: GroupReply, more: Pick<Extract<Opinion, { type: "expects" }>, "echo" | "idle">): Opinion => {
     switch (reply.status) {
       case "ARRIVED":
         return { type: "arrived" }
