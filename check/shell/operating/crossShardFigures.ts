@@ -1,5 +1,5 @@
 /**
- * Measures cross-shard commands on three processes with four shards in two groups. It reads CPU times from Linux' /proc.
+ * Measures cross-shard commands on three processes with four shards in two groups. It needs Linux for CPU times.
  *
  *     node check/shell/operating/crossShardFigures.ts [--unconverted] [--msets 1000] [--keys 40000,400000]
  */

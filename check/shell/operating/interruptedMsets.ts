@@ -31,7 +31,7 @@ export const interruptMsets = async (cluster: ServedCluster, count: number): Pro
     socket.resetAndDestroy()
   }
   const written: Array<number> = []
-  for (const keys of pairs) written.push(valuesIn(await ask(["MGET", ...keys])).filter((value) => value !== null).length)
+  for (const keys of pairs) written.push(valuesIn(await ask(["MGET", ...keys])).filter(Boolean).length)
   const having = (keys: number): number => written.filter((n) => n === keys).length
   return { whole: having(2), absent: having(0), torn: having(1) }
 }

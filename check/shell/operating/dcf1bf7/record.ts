@@ -64,7 +64,8 @@ for (const storage of ["file", "sqlite"]) {
     for (const transaction of Object.values(transactions).flat()) await interrupt(servers, transaction)
     assert.equal(await perform(servers, shardOf("x", shards), ["put", malformedLock.name, malformedLock.value]), "+OK")
     if (storage === "file") {
-      const [program, ...args] = releaseCommand("admin", "backup", backup, "--cluster", `${cluster.folderOf("s1")}.json`)
+      const file = `${cluster.folderOf("s1")}.json`
+      const [program, ...args] = releaseCommand("admin", "backup", backup, "--cluster", file)
       rmSync(backup, { force: true })
       execFileSync(program!, args)
     }

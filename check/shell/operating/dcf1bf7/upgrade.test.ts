@@ -51,7 +51,7 @@ class Transfers {
   }
 }
 
-test.skipIf(!hasRelease())("dcf1bf7 is upgraded and converted under cross-shard load (needs the git history)", async () => {
+test.skipIf(!hasRelease())("dcf1bf7 is upgraded and converted under load (needs the git history)", async () => {
   const cluster = await ServedCluster.make(layout)
   const oldServers = releaseServers(cluster)
   onTestFinished(async () => {
@@ -66,7 +66,9 @@ test.skipIf(!hasRelease())("dcf1bf7 is upgraded and converted under cross-shard 
   const newClient = cluster.client()
   const running: Array<Transfers> = []
   const transfersBy = (client: Client): Transfers => running[running.push(new Transfers(client)) - 1]!
-  onTestFinished(async () => void await Promise.all([oldClient.close(), newClient.close(), ...running.map((one) => one.stop())]))
+  onTestFinished(async () => {
+    await Promise.all([oldClient.close(), newClient.close(), ...running.map((one) => one.stop())])
+  })
   const balances = async (): Promise<ReadonlyArray<number>> =>
     valuesIn(await (await redisAt(cluster, "s1"))(["MGET", ...accounts])).map(Number)
 

@@ -37,7 +37,7 @@ test("recorded commands get the replies of Redis 8.8", async () => {
   expect(await differencesFrom(recorded, await redisAt(cluster, "s1"))).toEqual([])
 })
 
-test.skipIf(!Redis.isInstalled("redis-server"))("new commands get the replies of Redis (needs redis-server)", async () => {
+test.skipIf(!Redis.isInstalled("redis-server"))("new commands get the same replies (needs redis-server)", async () => {
   const redis = await Redis.start("redis-server")
   const exchanges = await exchangesWith(redis, new Random(3), 200).finally(() => redis.stop())
   expect(await differencesFrom(exchanges, await redisAt(cluster, "s2"))).toEqual([])
