@@ -9,6 +9,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import type { ServerId } from "../raft/Server.ts"
+import { livesOf, untilOf } from "../kv/Map.ts"
 import type { Operation } from "../kv/Map.ts"
 import type { Reply, Request } from "../kv/Sessions.ts"
 import type { Shard } from "../shards/Configs.ts"
@@ -63,7 +64,7 @@ const untried = "no time left"
 export const transferTime = (operation: Operation): number => {
   if (operation.op === "swap") {
     const said = [...operation.from, ...operation.to]
-    return Math.floor(said.reduce((sum, [, value]) => sum + (value?.length ?? 0), 0) / slowestTransfer) + keysTime(said.length)
+    return Math.floor(said.reduce((sum, [, value]) => sum + (value?.length ?? 0), 0) / slowestTransfer) + keysTime(said.length + livesOf(operation).length + untilOf(operation).length)
   }
   const value = operation.op === "cas" ? operation.to : "value" in operation ? operation.value : null
   return value === null ? 0 : Math.floor(value.length / slowestTransfer)
