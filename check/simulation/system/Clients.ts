@@ -79,6 +79,40 @@ export class Clients {
     )
   }
 
+  /** One client at a time, on keys of its own, so that no request waits and none hides the effect of another. */
+  workAlone(): Effect.Effect<void> {
+    return Effect.forEach([1, 2], () => Effect.andThen(this.#interruptWrites(), this.#raceExpiry()), { discard: true })
+  }
+
+  /** Cuts transactions short at random points. */
+  readonly #interruptWrites = Effect.fnUntraced({ self: this }, function*() {
+    const { keys } = this.#workload.newFamily("twins", 2)
+    for (let n = 0; n < 8; n++) {
+      const commands = [["MSET", ...keys.flatMap((key) => [key, this.#workload.value(key)])]]
+      yield* this.withRedis((client) =>
+        this.#perhapsVanishing(client.perform({ commands }), 100, () => this.#world.happens("vanished.redis")))
+      yield* Effect.sleep(vanishWithinMs)
+      yield* this.each([["MGET", ...keys]])
+    }
+  })
+
+  /** Runs transactions on a key whose TTL is about as long as the previous such transaction took. */
+  readonly #raceExpiry = Effect.fnUntraced({ self: this }, function*() {
+    const [chance, workload, world] = [this.#chance, this.#workload, this.#world]
+    const { keys } = workload.newFamily("expiring", 2)
+    const set = (key: string, ...options: Words): Words => ["SET", key, workload.value(key), ...options]
+    yield* this.withRedis(Effect.fnUntraced(function*(client) {
+      for (let n = 0, tookMs = 20; n < 8; n++) {
+        const [key, other] = chance.shuffled(keys) as [string, string]
+        yield* client.perform({ commands: [set(key, "PX", `${Math.ceil(tookMs * chance.between(0.6, 1.3)) + 4}`)] })
+        const from = world.now
+        yield* client.perform({ commands: [set(other), n % 4 === 3 ? set(key, "KEEPTTL") : ["PEXPIRE", key, "2000"]] })
+        tookMs = world.now - from
+        yield* client.perform({ commands: [["GET", key]] })
+      }
+    }))
+  })
+
   /** One client sends these commands, one after the other. */
   each(commands: ReadonlyArray<Words>): Effect.Effect<void> {
     return this.withRedis((client) =>

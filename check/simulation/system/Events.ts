@@ -131,6 +131,8 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
   switch (event.type) {
     case "work":
       return yield* clients.work(from + event.forMs, event.vanishPercent)
+    case "workAlone":
+      return yield* clients.workAlone()
     case "setTtls": {
       const family = workload.newFamily("expiring", world.shards)
       probes.push(family)

@@ -12,6 +12,7 @@ import type { Chance } from "../rules/Chance.ts"
 export type Event = { readonly at: number } & (
   /** Clients of all kinds work for a while, and vanish in so many of 100 requests. */
   | { readonly type: "work"; readonly forMs: number; readonly vanishPercent: number }
+  | { readonly type: "workAlone" }
   /** A client gives a new key in each shard this TTL; a client reads all such keys. */
   | { readonly type: "setTtls"; readonly ttlMs: number }
   | { readonly type: "readTtls" }
@@ -99,7 +100,12 @@ const backup = (at: number, isFileStale = false): Event => ({ at, type: "backup"
 const variations = {
   /** No server fails, so clients meet often and vanish often. */
   contention: (chance, base) => ({
-    events: [work(0, 2000, 20), ...scattered(chance, 2000, 1500, migration(chance, base)), backup(chance.below(2000))]
+    events: [
+      work(0, 1500, 20),
+      { at: 0, type: "workAlone" },
+      ...scattered(chance, 1500, 1500, migration(chance, base)),
+      backup(chance.below(1500))
+    ]
   }),
 
   faults: (chance, base) => ({

@@ -11,7 +11,7 @@ import type { RuntimeFuzzResult } from "../replicas/Fuzz.ts"
 import type { SystemFuzzOptions } from "./Fuzz.ts"
 import { mistakes } from "./mistakes.ts"
 
-const mostRuns = 60
+const mostRuns = 30
 
 /** The batch of the bug's profile, up to its first failure. */
 export const searchFor = (name: string): RuntimeFuzzResult => {
