@@ -70,13 +70,15 @@ export class History {
     }
     const isDone = outcome.type === "done"
     if (!isDone && isRead(request)) return
+    // In microseconds. A request that is called at the instant of a reply follows that reply.
+    const call = Math.ceil(1000 * from) + 1
     this.operations.push({
       client,
       op: request.commands[0]![0]!,
       key: familyOf(keysOf(request)[0]!),
       value: { ...request, from, to: isDone ? to : never } satisfies TimedRequest,
-      call: Math.floor(1000 * from),
-      return: isDone ? Math.ceil(1000 * to) : null,
+      call,
+      return: isDone ? Math.max(call, Math.ceil(1000 * to)) : null,
       output: isDone ? outcome.output : null
     })
   }
