@@ -37,7 +37,7 @@ const textsOf = (o: KeyOperation | Add): string => {
   }
 }
 
-const saidText = (all: ReadonlyArray<Said>): string =>
+export const saidText = (all: ReadonlyArray<Said>): string =>
   `${all.length} ${all.map(([key, value]) => netstring(key) + responseText(value)).join("")}`
 
 /** A number, or null. */
@@ -72,7 +72,7 @@ export const encode = ({ request, time }: Stamped): string => {
   return `${isNewer ? "*" : ""}${time} ${op} ${session} ${seq} ${first} ${netstring(operation.key)}${textsOf(operation)}`
 }
 
-const saidIn = (reader: Reader): ReadonlyArray<Said> => [...reader.many(() => [reader.text(), valueFrom(reader)] as const)]
+export const saidIn = (reader: Reader): ReadonlyArray<Said> => [...reader.many(() => [reader.text(), valueFrom(reader)] as const)]
 
 const operationIn = (reader: Reader, op: string): Operation => {
   if (op === "swap") {

@@ -9,20 +9,15 @@
  *     intent      = timeout numbers said numbers | "null"     held, to, lives; "null": removed, in a migration
  *     record      = shards | "null"
  */
-import { numbersFrom, numbersText, responseText, valueFrom } from "../kv/Encoding.ts"
+import { numbersFrom, numbersText, saidIn, saidText } from "../kv/Encoding.ts"
 import { livesOf, untilOf } from "../kv/Map.ts"
-import type { Said, Swap } from "../kv/Map.ts"
+import type { Swap } from "../kv/Map.ts"
 import * as Table from "../kv/Table.ts"
 import { netstring } from "../kv/Words.ts"
 import type { Reader } from "../kv/Words.ts"
 import type { Shard } from "./Configs.ts"
 import type { TransactionRequest } from "./Intents.ts"
 import type { Intent, LedgerChange } from "./Ledger.ts"
-
-const saidText = (all: ReadonlyArray<Said>): string =>
-  `${all.length} ${all.map(([key, value]) => netstring(key) + responseText(value)).join("")}`
-
-const saidIn = (reader: Reader): ReadonlyArray<Said> => [...reader.many((): Said => [reader.text(), valueFrom(reader)])]
 
 const swapText = (swap: Swap): string =>
   saidText(swap.from) + saidText(swap.to) + numbersText(livesOf(swap)) + numbersText(untilOf(swap))
