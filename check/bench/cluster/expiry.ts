@@ -98,20 +98,22 @@ const longest = async (call: () => Promise<unknown>, goesOn: () => boolean): Pro
   return most.toFixed(0)
 }
 
-/** One swap gives all keys the same TTL. Latencies are measured for 3 s before the expiry, and then across it. */
+/**
+ * The keys get one deadline, and the servers are paused until it has passed: one entry then expires all of them.
+ * Latencies are measured for 3 s before the pause, and after it until the keys are gone.
+ */
 const mass = async (cluster: ServedCluster, redis: Redis): Promise<string> => {
-  const keys = Array.from({ length: massKeys }, (_, n) => `key:${n}`)
-  for (let first = 0; first < massKeys; first += 5000) {
-    await redis.mset(keys.slice(first, first + 5000).flatMap((key) => [key, "value"]))
-  }
-  const ttlMs = 60_000
+  const deadline = performance.now() + 150_000
   const servers = new Map(all.map((id) => [id, { host: "127.0.0.1", port: Number(cluster.ports[id]!.clients.split(":")[1]) }]))
-  const sent = performance.now()
-  await Effect.runPromise(makeClerk({ patience: ttlMs }).pipe(
-    Effect.flatMap(({ execute }) => execute({ op: "swap", from: [], to: [], lives: keys.map((key) => [key, ttlMs]) })),
-    Effect.provide(layer({ servers })),
-    Effect.scoped
-  ))
+  await Effect.runPromise(Effect.gen(function*() {
+    const clerk = yield* makeClerk()
+    for (let first = 0; first < massKeys; first += 10_000) {
+      const to = Array.from({ length: 10_000 }, (_, n) => [`key:${first + n}`, "value"] as const)
+      const ttlMs = Math.round(deadline - performance.now())
+      if (ttlMs < 5000) throw new Error("the keys could not be written in time")
+      yield* clerk.execute({ op: "swap", from: [], to, lives: to.map(([key]) => [key, ttlMs]) })
+    }
+  }).pipe(Effect.provide(layer({ servers })), Effect.scoped))
   const other = redis.duplicate()
   const latencies = async (until: Promise<unknown>): Promise<string> => {
     let goesOn = true
@@ -121,9 +123,12 @@ const mass = async (cluster: ServedCluster, redis: Redis): Promise<string> => {
     const [ping, get] = await Promise.all(calls)
     return `PING ${ping} ms, GET ${get} ms`
   }
-  await sleep(sent + ttlMs - 3000 - performance.now())
+  await sleep(deadline - 4000 - performance.now())
   const count = await keysAt(cluster)
   const before = await latencies(sleep(3000))
+  for (const server of cluster.processes) server.stop()
+  await sleep(4000)
+  for (const server of cluster.processes) server.goOn()
   const across = await latencies((async () => {
     while (await keysAt(cluster) > 1) await sleep(100)
   })())
