@@ -1,8 +1,10 @@
 // Goal: a key with a TTL expires neither early nor late, whatever happens to the servers, and needs no reader for that.
 // Method: scenarios on real replicas in the simulation, on virtual time.
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import { describe, expect, it } from "vitest"
 import type { Clerk } from "../../../src/client/Clerk.ts"
+import { pulse } from "../../../src/kv/Expiry.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { figure2 } from "../../../src/raft/Server.ts"
@@ -130,6 +132,27 @@ describe("a lock of 10 s lasts 10 s", () => {
       expect(held).toBeGreaterThan(10_000)
       expect(held).toBeLessThan(11_000)
     })
+  })
+})
+
+it("a new leader holds a request until it has applied the entries of earlier terms", () => {
+  unsharded(function*(world, clerk) {
+    yield* clerk.put("k", "v")
+    for (const id of world.ids) world.crash(id)
+    for (const id of world.ids) world.start(id)
+    yield* Effect.sleep(configuration.electionTimeout.min / 2)
+    while (world.leading === undefined) yield* Effect.sleep(0.2)
+    const id = yield* world.leader
+    // It can commit nothing while it is cut off.
+    world.disconnect(id)
+    const replica = world.replica(id)!
+    const { lastApplied, lastIndex } = yield* replica.status
+    expect(lastApplied).toBeLessThan(lastIndex - 1)
+    const asked = yield* Effect.forkChild(replica.ask(pulse))
+    yield* Effect.sleep(100)
+    expect(yield* replica.status).toMatchObject({ lastApplied, lastIndex, waiting: 1 })
+    world.connect(id)
+    expect(yield* Fiber.join(asked)).toMatchObject({ type: "replied" })
   })
 })
 
