@@ -3,20 +3,20 @@
  * sends that release's own protocol steps one by one, and stops the servers in order: a copy of a killed server's
  * directory is refused as another disk.
  *
- *     node check/shell/operating/dcf1bf7/record.ts
+ *     node check/shell/operating/recordTransactions.ts
  */
 import assert from "node:assert/strict"
 import { execFileSync } from "node:child_process"
 import { rmSync } from "node:fs"
 import { dirname } from "node:path"
-import type { Swap } from "../../../../src/kv/Map.ts"
-import { shardOf } from "../../../../src/shards/shardOf.ts"
-import { until } from "../../../until.ts"
-import type { Ask } from "../../resp/redis/Redis.ts"
-import { releaseCommand, releaseFile, releaseServers } from "../Release.ts"
-import { ServedCluster } from "../ServedCluster.ts"
-import { joinGroups, layout, redisAt, shards } from "../sharded.ts"
-import { archiveOf, backup, type Interrupted, malformedLock, transactions, ttl } from "./recorded.ts"
+import type { Swap } from "../../../src/kv/Map.ts"
+import { shardOf } from "../../../src/shards/shardOf.ts"
+import { until } from "../../until.ts"
+import type { Ask } from "../resp/redis/Redis.ts"
+import { releaseCommand, releaseFile, releaseServers } from "./Release.ts"
+import { ServedCluster } from "./ServedCluster.ts"
+import { joinGroups, layout, redisAt, shards } from "./sharded.ts"
+import { archiveOf, backup, type Interrupted, malformedLock, transactions, ttl } from "./recordedTransactions.ts"
 
 const { Commit, Finish, LockKeys, recordOf, recordText } = await import(releaseFile("src/shards/Transactions.ts"))
 const { swapWords } = await import(releaseFile("src/client/swapWords.ts"))

@@ -1,13 +1,13 @@
 // Goal: a sharded cluster replies as Redis does, with transactions and TTLs on keys of several shards. Method: three
 // processes with four shards in two groups get recorded commands, and new ones if a Redis is installed.
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { shardOf } from "../../../../src/shards/shardOf.ts"
-import { Random } from "../../../Random.ts"
-import { ServedCluster } from "../../operating/ServedCluster.ts"
-import { joinGroups, layout, redisAt, shards } from "../../operating/sharded.ts"
-import { differencesFrom, exchangesWith, recordedIn } from "./compare.ts"
-import { allKeys, briefly } from "./randomCommands.ts"
-import { Redis } from "./Redis.ts"
+import { shardOf } from "../../../src/shards/shardOf.ts"
+import { Random } from "../../Random.ts"
+import { ServedCluster } from "./ServedCluster.ts"
+import { joinGroups, layout, redisAt, shards } from "./sharded.ts"
+import { differencesFrom, exchangesWith, recordedIn } from "../resp/redis/compare.ts"
+import { allKeys, briefly } from "../resp/redis/randomCommands.ts"
+import { Redis } from "../resp/redis/Redis.ts"
 
 let cluster: ServedCluster
 

@@ -2,12 +2,12 @@
 // no transaction is lost or torn. Method: that release's servers and client library, from the git history.
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
-import type { Client, connect } from "../../../../src/client/index.ts"
-import { keyIn } from "../../../nemesis/keyIn.ts"
-import { until } from "../../../until.ts"
-import { hasRelease, releaseFile, releaseServers } from "../Release.ts"
-import { ServedCluster } from "../ServedCluster.ts"
-import { convert, convertedShards, joinGroups, layout, redisAt, shards, valuesIn } from "../sharded.ts"
+import type { Client, connect } from "../../../src/client/index.ts"
+import { keyIn } from "../../nemesis/keyIn.ts"
+import { until } from "../../until.ts"
+import { hasRelease, releaseFile, releaseServers } from "./Release.ts"
+import { ServedCluster } from "./ServedCluster.ts"
+import { convert, convertedShards, joinGroups, layout, redisAt, shards, valuesIn } from "./sharded.ts"
 
 const accounts = [1, 2, 3, 4].map((shard) => keyIn(shard, shards, "account"))
 

@@ -1,6 +1,6 @@
 // Goal: numbers are parsed, added and printed as by Redis. Method: replies of Redis 8.8 on x86-64 to edge cases.
 import { expect, test } from "vitest"
-import { lockstep } from "./redis/compare.ts"
+import { lockstep } from "./compare.ts"
 
 const notFloat = "-ERR value is not a valid float"
 const notFinite = "-ERR increment would produce NaN or Infinity"

@@ -1,9 +1,9 @@
-/** What `record.ts` left in the data directories and in the backup beside this file. */
+/** What `recordTransactions.ts` left in the data directories and in the backup in `dcf1bf7/`. */
 import { execFileSync } from "node:child_process"
 import { dirname, join } from "node:path"
-import { keyIn } from "../../../nemesis/keyIn.ts"
-import type { ServedCluster } from "../ServedCluster.ts"
-import { shards } from "../sharded.ts"
+import { keyIn } from "../../nemesis/keyIn.ts"
+import type { ServedCluster } from "./ServedCluster.ts"
+import { shards } from "./sharded.ts"
 
 /** A transaction that changes its keys from `old` to `new`, and gives the last key a TTL. */
 export interface Interrupted {
@@ -30,9 +30,9 @@ export const isCommitted = ({ entries, keys }: Interrupted): boolean => entries 
 /** The release's library let a program store this value, which is no lock, under the name of a lock. */
 export const malformedLock = { name: "\0lock x", value: "hello" } as const
 
-export const archiveOf = (storage: string): string => join(import.meta.dirname, `${storage}.tgz`)
+export const archiveOf = (storage: string): string => join(import.meta.dirname, `dcf1bf7/${storage}.tgz`)
 
-export const backup = join(import.meta.dirname, "backup")
+export const backup = join(import.meta.dirname, "dcf1bf7/backup")
 
 /** Gives a cluster that has not started the recorded data directories. */
 export const unpack = (cluster: ServedCluster, storage: string): void =>

@@ -1,13 +1,13 @@
 // Goal: data and backups of dcf1bf7 open with all or none of each half-done transaction's writes, before and after the
-// conversion to intents. Method: today's servers on what record.ts recorded.
+// conversion to intents. Method: today's servers on what recordTransactions.ts recorded.
 import { execFileSync } from "node:child_process"
 import { dirname } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
-import { lockstep } from "../../../Program.ts"
-import type { Ask } from "../../resp/redis/Redis.ts"
-import { ServedCluster } from "../ServedCluster.ts"
-import { convert, convertedShards, layout, redisAt, valuesIn } from "../sharded.ts"
-import { backup, type Interrupted, isCommitted, transactions, ttl, unpack } from "./recorded.ts"
+import { lockstep } from "../../Program.ts"
+import type { Ask } from "../resp/redis/Redis.ts"
+import { ServedCluster } from "./ServedCluster.ts"
+import { convert, convertedShards, layout, redisAt, valuesIn } from "./sharded.ts"
+import { backup, type Interrupted, isCommitted, transactions, ttl, unpack } from "./recordedTransactions.ts"
 
 const restore = (cluster: ServedCluster): void => {
   const data = cluster.folderOf("s1")
