@@ -96,7 +96,7 @@ export class Clients {
     }
   })
 
-  /** Runs transactions on a key whose TTL is about as long as the previous such transaction took. */
+  /** Runs transactions on a key that is absent, or whose TTL is about as long as the previous such transaction took. */
   readonly #raceExpiry = Effect.fnUntraced({ self: this }, function*() {
     const [chance, workload, world] = [this.#chance, this.#workload, this.#world]
     const { keys } = workload.newFamily("expiring", 2)
@@ -104,9 +104,10 @@ export class Clients {
     yield* this.withRedis(Effect.fnUntraced(function*(client) {
       for (let n = 0, tookMs = 20; n < 8; n++) {
         const [key, other] = chance.shuffled(keys) as [string, string]
-        yield* client.perform({ commands: [set(key, "PX", `${Math.ceil(tookMs * chance.between(0.6, 1.3)) + 4}`)] })
+        const ttlMs = Math.ceil(tookMs * chance.between(0.6, 1.3)) + 4
+        yield* client.perform({ commands: [n % 4 === 3 ? ["DEL", key] : set(key, "PX", `${ttlMs}`)] })
         const from = world.now
-        yield* client.perform({ commands: [set(other), n % 4 === 3 ? set(key, "KEEPTTL") : ["PEXPIRE", key, "2000"]] })
+        yield* client.perform({ commands: [set(other), n % 4 < 2 ? ["PEXPIRE", key, "2000"] : set(key, "KEEPTTL")] })
         tookMs = world.now - from
         yield* client.perform({ commands: [["GET", key]] })
       }

@@ -24,7 +24,7 @@ export interface Stage {
   readonly probes: Array<Family>
 }
 
-/** The promised bound, not imported from the server: a restart loses at most this much log time, beside the downtime. */
+/** A restart may lose this much log time, beside the downtime. The server's own constant is under test. */
 const checkpointPeriodMs = 5000
 /** After a fault, a group has a leader that has caught up within this time. */
 const recoveryMs = 1200

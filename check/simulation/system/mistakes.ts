@@ -17,6 +17,7 @@ const logTime = "src/kv/LogTime.ts"
 const firstStart = "src/shell/backup/firstStart.ts"
 const epochs = "src/kv/Epochs.ts"
 const transactions = "src/shards/Transactions.ts"
+const transfer = "src/shell/shards/ShardTransfer.ts"
 const cut = "src/shell/backup/Cut.ts"
 
 /** A lost write of a key with a TTL looks like an early expiry. */
@@ -228,8 +229,11 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "migration",
     properties: ["MigrationsEnd"],
     edits: [
-      edit("src/shell/shards/ShardTransfer.ts", "this.#chunks.length > 0 || now <", "now <"),
-      edit("src/shell/shards/ShardTransfer.ts", "this.#isNear ||=", "this.#isNear =")
+      edit(transfer, "this.#chunks.length > 0 || now <", "now <"),
+      edit(transfer, "if (this.#isNear) this.#next", "if (this.isNear) this.#next"),
+      edit(transfer, "return this.#isNear", "return !this.#isProbing && this.#copy.isNear(this.#acknowledged)"),
+      // The bug needs the fixed retransmission timeout that it came with.
+      edit(transfer, "this.#options.timeout.after(this.#retries)", "1000")
     ]
   }
 }
