@@ -8,7 +8,7 @@ import { Servers } from "../../src/client/Servers.ts"
 import type { Answer } from "../../src/client/Servers.ts"
 import type { Operation } from "../../src/kv/Map.ts"
 import type { Request } from "../../src/kv/Sessions.ts"
-import { nowMs, runVirtually } from "../virtualTime.ts"
+import { nowMs, runVirtually } from "../simulation/replicas/virtualTime.ts"
 
 interface Attempt {
   readonly server: string

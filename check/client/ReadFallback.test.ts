@@ -12,7 +12,7 @@ import type { LookMode } from "../../src/client/ReadMode.ts"
 import { isDoubted } from "../../src/client/Servers.ts"
 import type { Answer, Servers, Values } from "../../src/client/Servers.ts"
 import { tableOf } from "../../src/kv/Table.ts"
-import { nowMs } from "../virtualTime.ts"
+import { nowMs } from "../simulation/replicas/virtualTime.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 
 const timeoutMs = 3_000

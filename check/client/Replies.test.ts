@@ -13,6 +13,7 @@ import { layer } from "../../src/client/RemoteServers.ts"
 import { Servers } from "../../src/client/Servers.ts"
 import type { Operation } from "../../src/kv/Map.ts"
 import type { Request } from "../../src/kv/Sessions.ts"
+import { votes } from "../../src/shards/Intents.ts"
 import { shardOf } from "../../src/shards/shardOf.ts"
 import { array, bulk, CommandParser, encode, error, integer, nil, simple } from "../../src/wire/Resp.ts"
 import type { RespValue } from "../../src/wire/Resp.ts"
@@ -57,6 +58,8 @@ const setUp = async (list: RespValue = error("ERR unknown command")) => {
     listings: () => listings,
     ask: (request: Request, value: RespValue, shard?: number) =>
       replying(value, servers.ask("s1", request, timeoutMs, shard)),
+    commit: (value: RespValue) =>
+      replying(value, servers.transact!("s1", { type: "commit", id: "4:1:1" }, timeoutMs, 2)),
     read: (keys: ReadonlyArray<string>, value: RespValue, mode: LookMode = "linearizable") =>
       replying(value, servers.look!("s1", keys, mode, timeoutMs))
   }
@@ -97,6 +100,14 @@ test("a session is opened only by a number, and only a command can be stale or e
       .toEqual({ type: "replied", reply: { status, session: 7, seq: 3 } })
     expect(await ask(open, error(`${word} why`))).toEqual({ type: "refused", reason: `${word} why` })
   }
+})
+
+test("a shard's vote arrives as it was cast, and any other reply leaves it open", async () => {
+  const { commit, received } = await setUp()
+  for (const vote of votes) expect(await commit(simple(vote))).toEqual({ type: "replied", reply: vote })
+  for (const wrong of [simple("OK"), bulk("yes")]) expect(await commit(wrong)).toMatchObject({ type: "unreachable" })
+  expect(await commit(error("BUSY LOCKED"))).toEqual({ type: "busy", locked: true })
+  expect(new Set(received)).toEqual(new Set(["LOCKSTEP.TXN 2 commit 4:1:1"]))
 })
 
 test("a read has a result only if the reply has one value for each key", async () => {

@@ -11,7 +11,7 @@ import { transactionIn, transactionWords } from "../../src/client/transactionWor
 import { twoPhaseCommit } from "../../src/client/TwoPhaseCommit.ts"
 import type { Swap } from "../../src/kv/Map.ts"
 import type { TransactionRequest, Vote } from "../../src/shards/Intents.ts"
-import { nowMs, runVirtually } from "../virtualTime.ts"
+import { nowMs, runVirtually } from "../simulation/replicas/virtualTime.ts"
 
 /** `refused`: no server took the request. `silent`: no reply until the deadline. `retried`: "unknown" after a retry. */
 type Fate = Vote | "refused" | "silent" | "lost" | "retried"

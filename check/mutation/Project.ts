@@ -83,7 +83,7 @@ const areas: ReadonlyArray<Area> = [
   {
     name: "client",
     sources: ["src/client/*.ts", "src/shards/Transactions.ts"],
-    tests: ["check/client/!(workloads).test.ts", ...simulations]
+    tests: ["check/client/!(workloads).test.ts", "check/shell/shards/Routing.test.ts", ...simulations]
   }
 ]
 

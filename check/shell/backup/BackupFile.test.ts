@@ -27,6 +27,12 @@ test("a valid frame after the last one is refused", async () => {
   expect(await Effect.runPromise(Effect.flip(checkBackup(file)))).toMatchObject({ kind: "corrupt", offset })
 })
 
+test("a file that ends within a frame is reported as corrupt, not as unreadable", async () => {
+  const { bytes, file } = await written()
+  writeFileSync(file, bytes.subarray(0, -3))
+  expect(await Effect.runPromise(Effect.flip(checkBackup(file)))).toMatchObject({ kind: "corrupt" })
+})
+
 test("checking and reading close the file, also when the reader stops early", async () => {
   const { file } = await written()
   const openFiles = (): number => readdirSync("/dev/fd").length

@@ -5,7 +5,7 @@ import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
 import { makeMoments } from "../../../src/shell/backup/Moment.ts"
 import type { Moments, Source } from "../../../src/shell/backup/Moment.ts"
-import { nowMs, runVirtually } from "../../virtualTime.ts"
+import { nowMs, runVirtually } from "../../simulation/replicas/virtualTime.ts"
 
 interface Group {
   term: number

@@ -9,7 +9,7 @@ import type { Answer } from "../../../src/client/Servers.ts"
 import { shardOfBytes } from "../../../src/shards/shardOf.ts"
 import { layerBeside } from "../../../src/shell/operating/Beside.ts"
 import type { Directory } from "../../../src/shell/resp/Command.ts"
-import { runVirtually } from "../../virtualTime.ts"
+import { runVirtually } from "../../simulation/replicas/virtualTime.ts"
 
 /** No connection is made: only s1, the server itself, and an unknown server are asked. */
 const given = new Map([["s1", { host: "127.0.0.1", port: 1 }], ["s2", { host: "127.0.0.1", port: 2 }]])

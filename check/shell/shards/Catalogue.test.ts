@@ -9,7 +9,7 @@ import type { Config } from "../../../src/shards/Configs.ts"
 import { Catalogue, hear, keepUp } from "../../../src/shell/shards/Catalogue.ts"
 import { decodeWord } from "../../../src/shell/shards/Words.ts"
 import { Mail } from "../../../src/shell/Transport.ts"
-import { runVirtually } from "../../virtualTime.ts"
+import { runVirtually } from "../../simulation/replicas/virtualTime.ts"
 
 const config = (num: number): Config => ({ ...InitConfig(2), num })
 const upTo = (last: number): ReadonlyArray<Config> => Array.from({ length: last }, (_, n) => config(n + 1))

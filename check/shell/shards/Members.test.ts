@@ -7,7 +7,7 @@ import { Roster } from "../../../src/shell/Roster.ts"
 import { askForMembers, hearOfMembers } from "../../../src/shell/shards/Members.ts"
 import type { Word } from "../../../src/shell/shards/Words.ts"
 import { Mail } from "../../../src/shell/Transport.ts"
-import { runVirtually } from "../../virtualTime.ts"
+import { runVirtually } from "../../simulation/replicas/virtualTime.ts"
 
 const newRoster = (second: ReadonlyArray<string> = ["s2", "s3"]): Roster =>
   new Roster({ shards: 2, controller: ["s1"], groups: new Map([[1, ["s1"]], [2, second]]) })

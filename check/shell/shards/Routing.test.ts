@@ -16,7 +16,7 @@ import type { GroupReplica } from "../../../src/shell/shards/Handover.ts"
 import { freeLocks } from "../../../src/shell/shards/Locks.ts"
 import { route } from "../../../src/shell/shards/Router.ts"
 import type { Unfinished } from "../../../src/shell/shards/Router.ts"
-import { nowMs, runVirtually } from "../../virtualTime.ts"
+import { nowMs, runVirtually } from "../../simulation/replicas/virtualTime.ts"
 import { LogInMemory, shards } from "./Groups.ts"
 
 const open: Request = { type: "open", timeout: 1_000_000 }
@@ -106,6 +106,14 @@ test("a session's refusals reach its client", () => {
   const answers = [get(session, 2), get(session, 1), get(99, 1)]
   expect(answers.map((answer) => answer.type === "replied" && answer.reply.status))
     .toEqual(["OK", "STALE", "SESSION_EXPIRED"])
+})
+
+test("a client of the lock protocol may read and remove a lock, but not store just any value under its name", () => {
+  const s = server()
+  const key = "\0lock k"
+  expect(s.execute({ op: "get", key })).toMatchObject({ reply: { response: null } })
+  expect(s.execute({ op: "cas", key, from: "old", to: null })).toMatchObject({ reply: { response: false } })
+  expect(s.execute({ op: "cas", key, from: null, to: "hello" })).toMatchObject({ type: "refused" })
 })
 
 describe("A read", () => {

@@ -4,11 +4,11 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
-import { now } from "../src/wire/Timer.ts"
-import { Choices } from "./simulation/replicas/Choices.ts"
-import { Host } from "./simulation/replicas/Host.ts"
-import { Simulator } from "./simulation/replicas/Simulator.ts"
-import { Chance } from "./simulation/rules/Chance.ts"
+import { now } from "../../../src/wire/Timer.ts"
+import { Choices } from "./Choices.ts"
+import { Host } from "./Host.ts"
+import { Simulator } from "./Simulator.ts"
+import { Chance } from "../rules/Chance.ts"
 
 const limitMs = 3_600_000
 
