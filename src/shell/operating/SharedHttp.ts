@@ -1,5 +1,5 @@
 /**
- * What those who look after a server ask it over HTTP where groups share the keys out: `Http.ts` for each of the server's groups,
+ * What those who look after a server ask it over HTTP where groups share the keys out: `MapHttp.ts` for each of the server's groups,
  * and of the controller's servers the configurations (`GET /config`, `/config/N`) and the next one (`POST /wish`).
  */
 import * as Effect from "effect/Effect"
@@ -18,7 +18,7 @@ import type { ReplicaStatus, Status } from "../replica/Replica.ts"
 import { controllerName } from "../Roster.ts"
 import type { Handover } from "../shards/Handover.ts"
 import type { Outcome } from "../shards/Wishes.ts"
-import { metricsRoute } from "./Http.ts"
+import { metricsRoute } from "./MapHttp.ts"
 import { answersOf } from "./MembersHttp.ts"
 import type { Answered } from "./MembersHttp.ts"
 import { metricsOf } from "./Metrics.ts"

@@ -1,0 +1,36 @@
+/**
+ * What those who look after a server ask it, over HTTP: is it well (`/health`), what does it do (`/status`, as JSON), its
+ * numbers over time (`/metrics`, for Prometheus), and to take a snapshot now (`POST /snapshot`).
+ */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as HttpRouter from "effect/http/HttpRouter"
+import * as HttpServerResponse from "effect/http/HttpServerResponse"
+import { mapMachine } from "../../kv/Machine.ts"
+import { Replica } from "../replica/Replica.ts"
+import { metricsOf } from "./Metrics.ts"
+
+export const metricsRoute = (metrics: Effect.Effect<string>) =>
+  HttpRouter.add("GET", "/metrics", Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" })))
+
+/** Of a server whose only group has all keys. */
+export const mapRoutes = Layer.unwrap(Effect.gen(function*() {
+  const replica = yield* Replica
+  const measured = [{ status: replica.status, gauges: mapMachine.gauges }]
+  const metrics = yield* metricsOf(() => measured)
+
+  return Layer.mergeAll(
+    HttpRouter.add("GET", "/status", Effect.map(replica.status, (status) => HttpServerResponse.jsonUnsafe(status))),
+    HttpRouter.add(
+      "GET",
+      "/health",
+      // A server that knows no leader can't serve anybody.
+      Effect.map(replica.status, ({ leader }) =>
+        leader === null
+          ? HttpServerResponse.text("no leader\n", { status: 503 })
+          : HttpServerResponse.text("ok\n"))
+    ),
+    metricsRoute(metrics),
+    HttpRouter.add("POST", "/snapshot", Effect.map(replica.snapshot, (index) => HttpServerResponse.jsonUnsafe({ index })))
+  )
+}))
