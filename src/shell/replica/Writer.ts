@@ -5,6 +5,7 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
+import { Histogram, startTime } from "../Histogram.ts"
 import type { Storage, StorageError, StorageRecord, Persistent } from "../Storage.ts"
 import type { Parcel, Transport } from "../Transport.ts"
 import { Heartbeats } from "./Heartbeats.ts"
@@ -65,6 +66,8 @@ export class Writer {
   readonly #transport: Transport["Service"]
   readonly #observer: Watching
   readonly count = { saves: 0, sent: 0 }
+  /** How long each save took, with its fsync. */
+  readonly fsync: Histogram = new Histogram()
   /** What the disk holds. */
   #saved: Persistent
   /** What is carried out next. */
@@ -127,6 +130,7 @@ export class Writer {
     if (record === undefined) yield* this.#speak(atOnce)
     else {
       this.#isSaving = true
+      const start = startTime()
       const save = this.#storage.save(record)
       if (isSilent(atOnce)) yield* save
       else {
@@ -138,6 +142,7 @@ export class Writer {
       }
       this.#isSaving = false
       this.count.saves++
+      this.fsync.observeSince(start)
       this.#saved = saved
       yield* this.#speak(afterwards)
     }

@@ -11,9 +11,11 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import type { Buffer } from "node:buffer"
+import { startTime } from "../Histogram.ts"
 import { bytesLimit } from "./Command.ts"
 import type { Client, Later, Surroundings } from "./Command.ts"
 import { answer } from "./Commands.ts"
+import { requestMetrics } from "./RequestMetrics.ts"
 import { type Bytes, CommandParser, encode, error, ProtocolError, type RespValue, tooLarge } from "../../wire/Resp.ts"
 
 /** The way back to the client. */
@@ -149,8 +151,9 @@ export class Conversation {
     if (transaction !== undefined && (said.type === "error" || said.type === "later")) transaction.isBroken = true
     const heard = this.#client.unheard === 0
     if (!heard) this.#client.unheard--
-    if (said.type === "later") this.#expect(said, heard)
-    else if (heard) this.#put(said)
+    if (said.type === "later") return this.#expect(said, heard)
+    requestMetrics.count(said)
+    if (heard) this.#put(said)
   }
 
   #answer(command: ReadonlyArray<Bytes> | typeof tooLarge | ProtocolError): RespValue | Later {
@@ -177,11 +180,17 @@ export class Conversation {
 
   #expect(later: Later, heard: boolean): void {
     const { alone } = later
+    const start = startTime()
     // Whatever the client changes in the meantime.
     const { protocol } = this.#client
     const slot: Slot = { bytes: undefined, breakOff: undefined }
     const tell = (said: RespValue) => {
       if (slot.bytes !== undefined) return
+      // A command whose client has disconnected has no reply.
+      if (!this.#over) {
+        requestMetrics.count(said)
+        requestMetrics.latency.observeSince(start)
+      }
       slot.bytes = heard ? encode(said, protocol) : ""
       slot.breakOff = undefined
       if (alone) this.#busy = false

@@ -1,0 +1,34 @@
+/** The measurements of one replica that are not part of its Raft state. */
+import type { ServerId, Term } from "../../raft/Server.ts"
+import type { Durations, Histogram } from "../Histogram.ts"
+
+export interface Measurements {
+  readonly fsync: Durations
+  readonly leaderChanges: number
+  /** Absent: the state has no quota. */
+  readonly quotaBytes?: number | undefined
+}
+
+export class ReplicaMetrics {
+  readonly #fsync: Histogram
+  readonly #quotaBytes: number | undefined
+  #leaderChanges = 0
+  /** The latest term whose leader was counted. */
+  #term: Term = 0
+
+  constructor(fsync: Histogram, quotaBytes: number | undefined) {
+    this.#fsync = fsync
+    this.#quotaBytes = quotaBytes
+  }
+
+  /** Counts each term with a known leader once: a re-election of the same server interrupts clients, too. */
+  observeLeader(leader: ServerId | null, term: Term): void {
+    if (leader === null || term === this.#term) return
+    this.#term = term
+    this.#leaderChanges++
+  }
+
+  read(): Measurements {
+    return { fsync: this.#fsync.read(), leaderChanges: this.#leaderChanges, quotaBytes: this.#quotaBytes }
+  }
+}
