@@ -2,6 +2,7 @@
  * The file that a cluster is started with, the same for all of its servers: who they are, where they are, and how they are
  * configured. JSON; docs/cluster.md says what each field means.
  */
+import * as Context from "effect/Context"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
@@ -45,8 +46,17 @@ export interface ClusterFile {
   readonly commandTimeout: number
   /** Absent: without TLS, on loopback only unless `insecure`. */
   readonly certificates?: Certificates
+  /** Whether certificates have roles, and the HTTP port has TLS. Only with `certificates`. */
+  readonly roles?: boolean
+  /** More host names under which the HTTP port serves administration. */
+  readonly httpHosts?: ReadonlyArray<string>
   readonly insecure: boolean
 }
+
+/** The cluster file that was read last. A command reads one, and its HTTP requests use that file's certificates. */
+export const CurrentCluster = Context.Reference<{ file?: ClusterFile }>("lockstep/shell/CurrentCluster", {
+  defaultValue: () => ({})
+})
 
 /** What a served cluster has when its file doesn't say otherwise. */
 export const servedSettings: Settings = {
@@ -117,7 +127,13 @@ const File = Schema.Struct({
     Object.entries(SettingsSchema.fields).map(([name, field]) => [name, Schema.optionalKey(field)])
   ))),
   storage: Schema.optionalKey(Schema.Literals(["file", "sqlite"])),
-  tls: Schema.optionalKey(Schema.Struct({ ca: Schema.String, cert: Schema.String, key: Schema.String })),
+  tls: Schema.optionalKey(Schema.Struct({
+    ca: Schema.String,
+    cert: Schema.String,
+    key: Schema.String,
+    roles: Schema.optionalKey(Schema.Boolean)
+  })),
+  httpHosts: Schema.optionalKey(Schema.Array(Schema.String)),
   insecure: Schema.optionalKey(Schema.Boolean)
 })
 
@@ -192,6 +208,7 @@ export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect
     controller,
     groups,
     hashTags,
+    httpHosts,
     insecure = false,
     servers,
     settings,
@@ -225,9 +242,12 @@ export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect
     ...sharing === undefined ? {} : { sharing },
     storage,
     commandTimeout,
+    ...httpHosts === undefined ? {} : { httpHosts },
     insecure
   }
-  if (tls === undefined) return read
+  const current = yield* CurrentCluster
+  if (tls === undefined) return current.file = read
   const beside = (name: string) => textOf(path.resolve(path.dirname(file), name))
-  return { ...read, certificates: { ca: yield* beside(tls.ca), cert: yield* beside(tls.cert), key: yield* beside(tls.key) } }
+  const certificates = { ca: yield* beside(tls.ca), cert: yield* beside(tls.cert), key: yield* beside(tls.key) }
+  return current.file = { ...read, certificates, ...tls.roles === true ? { roles: true } : {} }
 })

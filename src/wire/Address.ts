@@ -16,7 +16,7 @@ export const addressOf = (text: string): Address | undefined => {
 export const textOf = ({ host, port }: Address): string => `${host.includes(":") ? `[${host}]` : host}:${port}`
 
 /** Whether only this machine can reach what listens there. */
-const isLoopback = (host: string): boolean => /^(127\.\d+\.\d+\.\d+|::1|localhost)$/.test(host)
+export const isLoopback = (host: string): boolean => /^(127\.\d+\.\d+\.\d+|::1|localhost)$/.test(host)
 
 /** Without TLS, on loopback only: why nobody may listen there; `undefined`: it may be. */
 export const exposure = (

@@ -1,5 +1,7 @@
 /** Who a process is, to those who have the same authority. */
 import { X509Certificate } from "node:crypto"
+import type { PeerCertificate } from "node:tls"
+import { isServerId } from "./Place.ts"
 
 /** PEM texts, all of the same authority. */
 export interface Certificates {
@@ -18,4 +20,10 @@ export const otherThan = (id: string, certificate: Uint8Array): string | undefin
   const found = new X509Certificate(certificate)
   if (found.checkHost(id, { subject: "always" }) !== undefined) return undefined
   return `the certificate isn't ${id}'s: ${found.subject.replaceAll("\n", ", ")}`
+}
+
+/** Whether the certificate has the id of some server as its common name or as an alternative name. */
+export const namesServer = ({ subject, subjectaltname = "" }: PeerCertificate): boolean => {
+  const alternatives = subjectaltname.split(", ").flatMap((name) => name.startsWith("DNS:") ? [name.slice(4)] : [])
+  return [subject?.CN ?? [], alternatives].flat().some((name) => isServerId(name.toLowerCase()))
 }

@@ -110,6 +110,7 @@ export const testClient = (id = 1): Client => ({
   id,
   address: `127.0.0.1:${50_000 + id}`,
   since: 0,
+  role: "administrator",
   ...atFirst,
   library: { name: "", version: "" },
   leaving: false

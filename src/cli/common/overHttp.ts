@@ -2,9 +2,17 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import { request as ask } from "node:http"
+import type { IncomingMessage } from "node:http"
+import { request as askSecurely } from "node:https"
 import { text } from "node:stream/consumers"
+import type { PeerCertificate } from "node:tls"
 import type { ServerId } from "../../raft/Server.ts"
+import { CurrentCluster } from "../../shell/ClusterFile.ts"
+import type { ClusterFile } from "../../shell/ClusterFile.ts"
+import { tlsOptions } from "../../shell/transport/Tls.ts"
 import { textOf } from "../../wire/Address.ts"
+import type { Address } from "../../wire/Address.ts"
+import { namesServer } from "../../wire/Certificates.ts"
 import type { Place } from "../../wire/Place.ts"
 
 /** A server that doesn't answer within so many milliseconds isn't reachable. */
@@ -27,24 +35,57 @@ export class Unanswered extends Data.TaggedError("Unanswered")<{
   readonly isOlder?: boolean
 }> {}
 
-/** `fetch` would load a client that can do far more, which takes longer than all of these answers. */
-const exchange = (url: string, { body, method, patience = usualPatience }: Question) =>
-  new Promise<{ readonly code: number; readonly said: string }>((resolve, reject) => {
-    const signal = AbortSignal.timeout(patience)
-    const failed = (error: Error) => reject(signal.aborted ? signal.reason : error)
-    const headers = body === undefined ? {} : { "content-type": "application/json" }
-    ask(url, { method, headers, signal }, (response) =>
-      text(response).then((said) => resolve({ code: response.statusCode!, said }), failed)
-    ).on("error", failed).end(body === undefined ? undefined : JSON.stringify(body))
+/** Certificates name servers, not hosts. A client's certificate must not pass as a server's. */
+const checkServerIdentity = (_: string, certificate: PeerCertificate): Error | undefined =>
+  namesServer(certificate) ? undefined : new Error("its certificate is not a server's")
+
+/** Sends a request, over TLS if the cluster has roles. `fetch` takes no certificate, and is slow to load. */
+export const send = (
+  file: ClusterFile | undefined,
+  http: Address,
+  { body, method, path }: Question,
+  signal: AbortSignal
+): Promise<IncomingMessage> =>
+  new Promise((resolve, reject) => {
+    const tls = file?.roles === true ? file.certificates : undefined
+    const options = { method, signal, headers: body === undefined ? {} : { "content-type": "application/json" } }
+    const sent = tls === undefined
+      ? ask(`http://${textOf(http)}${path}`, options, resolve)
+      : askSecurely(`https://${textOf(http)}${path}`, { ...options, ...tlsOptions(tls), checkServerIdentity }, resolve)
+    sent.on("error", (error: NodeJS.ErrnoException) =>
+      reject(error.message.includes("wrong version number")
+        ? new Error("its HTTP port has no TLS: the server was started without tls.roles")
+        : error)
+    ).end(body === undefined ? undefined : JSON.stringify(body))
   })
+
+/** The server's reason for a reply other than 200, or else the status code. */
+export const reasonIn = (code: number, said: string): string =>
+  code === 403 && said.startsWith("{")
+    ? (JSON.parse(said) as { readonly reason: string }).reason
+    : `HTTP status ${code}${said.trim() === "" ? "" : `: ${said.trim()}`}`
+
+const exchange = async (file: ClusterFile | undefined, http: Address, question: Question) => {
+  const signal = AbortSignal.timeout(question.patience ?? usualPatience)
+  try {
+    const response = await send(file, http, question, signal)
+    return { code: response.statusCode!, said: await text(response) }
+  } catch (error) {
+    throw signal.aborted ? signal.reason : error
+  }
+}
 
 /** What the server says, and with which code. */
 export const request = <A>({ http }: Pick<Place, "http">, question: Question) => {
   if (http === undefined) return Effect.fail(new Unanswered({ message: "no http address is known", isUnsent: true }))
-  return Effect.tryPromise({
+  return CurrentCluster.use(({ file }) => Effect.tryPromise({
     try: async () => {
-      const { code, said } = await exchange(`http://${textOf(http)}${question.path}`, question)
+      const { code, said } = await exchange(file, http, question)
       if (code === 404) throw new Unanswered({ message: "its program is older: upgrade all servers first", isUnsent: true, isOlder: true })
+      // A refused change is a reply like any other refusal, which its command reports without a retry.
+      if (code === 403 && question.method === "GET") {
+        throw new Unanswered({ message: reasonIn(code, said), isUnsent: true })
+      }
       return { code, answer: JSON.parse(said) as A }
     },
     catch: (error) => {
@@ -52,7 +93,7 @@ export const request = <A>({ http }: Pick<Place, "http">, question: Question) =>
       const { code, message } = error as NodeJS.ErrnoException
       return new Unanswered({ message, isUnsent: code === "ECONNREFUSED" })
     }
-  })
+  }))
 }
 
 export type Asked<A> = { readonly id: ServerId; readonly answer: A } | { readonly id: ServerId; readonly unreachable: string }
@@ -61,6 +102,7 @@ export type Asked<A> = { readonly id: ServerId; readonly answer: A } | { readonl
 export const askAll = <A>(addresses: ReadonlyMap<ServerId, Pick<Place, "http">>, question: Question): Effect.Effect<ReadonlyArray<Asked<A>>> =>
   Effect.forEach(addresses, ([id, where]) =>
     Effect.match(request<A>(where, question), {
-      onSuccess: ({ answer, code }): Asked<A> => code === 200 ? { id, answer } : { id, unreachable: `HTTP status ${code}` },
+      onSuccess: ({ answer, code }): Asked<A> =>
+        code === 200 ? { id, answer } : { id, unreachable: reasonIn(code, code === 403 ? JSON.stringify(answer) : "") },
       onFailure: ({ message }): Asked<A> => ({ id, unreachable: message })
     }), { concurrency: "unbounded" })

@@ -1,13 +1,24 @@
 /** The HTTP port, on which a server is administered and monitored. */
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
+import { toIncomingMessage } from "@effect/platform-node/NodeHttpServerRequest"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Runtime from "effect/Runtime"
 import * as HttpRouter from "effect/http/HttpRouter"
+import * as HttpServerRequest from "effect/http/HttpServerRequest"
+import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { createServer } from "node:http"
-import { exposure } from "../../wire/Address.ts"
+import { createServer as createSecureServer } from "node:https"
+import type { ServerId } from "../../raft/Server.ts"
+import { exposure, isLoopback, textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
+import type { Certificates } from "../../wire/Certificates.ts"
+import type { ClusterFile } from "../ClusterFile.ts"
+import { tlsOptions } from "../transport/Tls.ts"
+import { policyOf, refusalOf } from "./HttpAccess.ts"
+import type { HttpPolicy } from "./HttpAccess.ts"
+import { portsOf } from "./Ports.ts"
 
 /** The port can't be opened; nothing else was started. */
 export class HttpError extends Data.TaggedError("HttpError")<{ readonly address: Address; readonly reason: string }> {
@@ -17,19 +28,42 @@ export class HttpError extends Data.TaggedError("HttpError")<{ readonly address:
 
 type Routes<R> = Layer.Layer<never, never, R | HttpRouter.HttpRouter>
 
-const listening = <R>(address: Address, routes: Routes<R>) =>
-  HttpRouter.serve(routes, { disableLogger: true, disableListenLog: true }).pipe(
-    Layer.provide(NodeHttpServer.layerServer(createServer, { ...address, gracefulShutdownTimeout: 100 })),
-    Layer.catchTag("ServeError", ({ cause }) =>
-      Layer.effectDiscard(Effect.fail(
-        new HttpError({ address, reason: cause instanceof Error ? cause.message : String(cause) })
-      )))
-  )
+/** Wraps the whole router, so it also covers every route that is added later. */
+const guard = (policy: HttpPolicy) =>
+  HttpRouter.middleware((handler) =>
+    Effect.flatMap(HttpServerRequest.HttpServerRequest, (request) => {
+      const reason = refusalOf(toIncomingMessage(request), policy)
+      return reason === undefined
+        ? handler
+        : Effect.succeed(HttpServerResponse.jsonUnsafe({ type: "refused", reason }, { status: 403 }))
+    }), { global: true })
 
-/** It has no TLS: `insecure` lets it listen where other machines can reach it. */
-export const layerHttp = <R>(address: Address, insecure: boolean, routes: Routes<R>) => {
-  const exposed = exposure(address.host, { insecure })
-  return exposed === undefined
-    ? listening(address, routes)
-    : Layer.effectDiscard(Effect.fail(new HttpError({ address, reason: `it ${exposed}` })))
-}
+/** A caller without a valid certificate completes the handshake, for health and metrics, and has no role. */
+const serverWith = (tls: Certificates | undefined) =>
+  tls === undefined
+    ? createServer()
+    : createSecureServer({ ...tlsOptions(tls), requestCert: true, rejectUnauthorized: false, handshakeTimeout: 5000 })
+
+/** The server's HTTP port, if it has one. Without `tls.roles` it has no TLS, and needs `insecure` beyond loopback. */
+export const layerHttp = <R>(file: ClusterFile, id: ServerId, routes: Routes<R>) =>
+  Layer.unwrap(Effect.gen(function*() {
+    const { http: address } = portsOf(file, id)
+    if (address === undefined) return Layer.empty
+    const tls = file.roles === true ? file.certificates : undefined
+    const exposed = exposure(address.host, { insecure: file.insecure, tls })
+    if (exposed !== undefined) {
+      return yield* new HttpError({ address, reason: `it ${exposed}; "roles": true in "tls" gives it TLS` })
+    }
+    if (tls === undefined && !isLoopback(address.host)) {
+      const warning = `administration is open to everyone who reaches ${textOf(address)}: see docs/security.md`
+      yield* Effect.annotateLogs(Effect.logWarning(warning), { server: id })
+    }
+    const guarded = Layer.merge(routes, guard(policyOf(file, id)))
+    return HttpRouter.serve(guarded, { disableLogger: true, disableListenLog: true }).pipe(
+      Layer.provide(NodeHttpServer.layerServer(() => serverWith(tls), { ...address, gracefulShutdownTimeout: 100 })),
+      Layer.catchTag("ServeError", ({ cause }) =>
+        Layer.effectDiscard(Effect.fail(
+          new HttpError({ address, reason: cause instanceof Error ? cause.message : String(cause) })
+        )))
+    )
+  }))

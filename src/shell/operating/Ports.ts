@@ -44,6 +44,7 @@ export const layerClients = (file: ClusterFile, id: ServerId, directory: Directo
     listen: portsOf(file, id).clients,
     commandTimeout,
     addresses: directory,
+    roles: file.roles === true,
     ...securedOf(file)
   }).pipe(
     Layer.provideMerge(layerClerks(id, { patience: commandTimeout })),

@@ -22,7 +22,7 @@ import { layerHttp } from "./Http.ts"
 import { mapRoutes } from "./MapHttp.ts"
 import { membersRoutes } from "./MembersHttp.ts"
 import { mindful, mindfulOfEnds } from "./OlderPrograms.ts"
-import { layerClients, peersOf, portsOf, watch, whenHostsAreKnown } from "./Ports.ts"
+import { layerClients, peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
 import { awaited } from "./Waiting.ts"
 
 export interface ServerOptions {
@@ -37,8 +37,7 @@ export interface ServerOptions {
 
 /** Starts the server. Fails, in one line, with whatever keeps it from starting; nothing is changed then. */
 export const layerServer = ({ file, folder, id, joins = false }: ServerOptions) => {
-  const { addresses, cluster, configuration, insecure, storage } = file
-  const { http } = portsOf(file, id)
+  const { addresses, cluster, configuration, storage } = file
   const first = joins || !addresses.has(id) ? [] : configuration.servers
   const directory = new Directory(addresses)
   const transport = layerTcp({
@@ -78,6 +77,6 @@ export const layerServer = ({ file, folder, id, joins = false }: ServerOptions) 
     yield* Effect.forkScoped(Effect.andThen(counts, watch(file, id, Effect.map(status, ({ leader }) => leader))))
   }))
   const routes = Layer.mergeAll(mapRoutes, membersRoutes(addresses), backupRoute(cluster))
-  const ports = Layer.mergeAll(clients, contact, ...http === undefined ? [] : [layerHttp(http, insecure, routes)])
+  const ports = Layer.mergeAll(clients, contact, layerHttp(file, id, routes))
   return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerHandsOn(configuration).pipe(Layer.provideMerge(ports), Layer.provideMerge(replica))))
 }

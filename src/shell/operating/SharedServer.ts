@@ -28,7 +28,7 @@ import { layerHttp } from "./Http.ts"
 import { allKnowIntents, mindfulOfEnds } from "./OlderPrograms.ts"
 import { participate } from "./Participation.ts"
 import type { ParticipationOptions } from "./Participation.ts"
-import { layerClients, peersOf, portsOf, watch, whenHostsAreKnown } from "./Ports.ts"
+import { layerClients, peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
 import { SharedGroups } from "./SharedGroups.ts"
 import { sharedRoutes } from "./SharedHttp.ts"
 import { blank } from "./Waiting.ts"
@@ -125,12 +125,11 @@ const layerContact = (file: ClusterFile, id: ServerId) => Layer.effectDiscard(wa
 /** Starts the server. Fails, in one line, with whatever keeps it from starting. */
 export const layerSharedServer = <E>(options: SharedServerOptions<E>) => {
   const { file, id } = options
-  const { http } = portsOf(file, id)
   const directory = new Directory(file.addresses)
   const ports = Layer.mergeAll(
     Layer.provideMerge(layerLocks, layerClients(file, id, directory)),
     layerContact(file, id),
-    ...http === undefined ? [] : [layerHttp(http, file.insecure, Layer.mergeAll(sharedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))]
+    layerHttp(file, id, Layer.mergeAll(sharedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))
   )
   return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerHandsOnAll(file.configuration).pipe(
     Layer.provideMerge(ports),

@@ -11,6 +11,7 @@ import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
 import type { Turns } from "./Turns.ts"
 import type { View } from "./View.ts"
+import type { Role } from "../../wire/Access.ts"
 import { keysTime } from "../../wire/Patience.ts"
 import { type Bytes, error, type Protocol, type RespValue } from "../../wire/Resp.ts"
 
@@ -20,6 +21,7 @@ export interface Client {
   readonly address: string
   /** When it came, on the server's clock. */
   readonly since: number
+  readonly role: Role
   protocol: Protocol
   name: Bytes
   readonly library: { name: Bytes; version: Bytes }

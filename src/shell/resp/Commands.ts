@@ -7,6 +7,7 @@ import { endCommands } from "./EndCommands.ts"
 import { lockCommands } from "./LockCommands.ts"
 import { mapCommands } from "./MapCommands.ts"
 import { numberCommands } from "./NumberCommands.ts"
+import { denial, roleForCommand } from "../../wire/Access.ts"
 import { array, bulk, type Bytes, error, integer, map, nil, type RespValue, simple } from "../../wire/Resp.ts"
 import { isReserved } from "../../shards/Transactions.ts"
 import { scriptCommands } from "./Scripts.ts"
@@ -17,6 +18,8 @@ import { keep, transactionCommands } from "./TransactionCommands.ts"
 export const answer = (words: ReadonlyArray<Bytes>, client: Client, server: Surroundings): RespValue | Later => {
   const command = find(words[0]!)
   if (command === undefined) return unknown(words, client)
+  const denied = denial(client.role, roleForCommand(words[0]!), words[0]!)
+  if (denied !== undefined) return error(`NOPERM ${denied}`)
   if (words.length < Math.abs(command.arity) || (command.arity >= 0 && words.length > command.arity)) {
     return wrongNumber(words[0]!)
   }

@@ -11,6 +11,7 @@ import * as Runtime from "effect/Runtime"
 import type * as Scope from "effect/Scope"
 import * as net from "node:net"
 import * as tls from "node:tls"
+import { roleOf, unrestricted } from "../../wire/Access.ts"
 import { exposure, textOf } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { now as monotonicNow } from "../../wire/Timer.ts"
@@ -27,6 +28,8 @@ export interface RespServerOptions {
   readonly listen: { readonly host: string; readonly port: number }
   /** Only clients with a certificate signed by `ca` are served, and nobody else can listen. */
   readonly tls?: Certificates
+  /** Whether a client may run only the commands of its certificate's role. */
+  readonly roles?: boolean
   /** Lets hosts other than the loopback be listened on without TLS: whoever gets there can read and change everything. */
   readonly insecure?: boolean
   /** For those who look for the leader. */
@@ -102,6 +105,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
       id: ++lastId,
       address: `${socket.remoteAddress}:${socket.remotePort}`,
       since: now(),
+      role: options.roles === true ? roleOf(socket) : unrestricted,
       ...atFirst,
       library: { name: "", version: "" },
       leaving: false

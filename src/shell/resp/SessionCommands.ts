@@ -34,12 +34,12 @@ import type { Shard } from "../../shards/Configs.ts"
 import { isPartName } from "../../shards/Listing.ts"
 import { isReadMode, readModes, specialModes } from "../../client/ReadMode.ts"
 import type { LookMode } from "../../client/ReadMode.ts"
-import { knowsNoMode } from "../../client/Servers.ts"
+import { isDoubted, knowsNoMode } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { swapIn } from "../../client/swapWords.ts"
 import { transactionIn } from "../../client/transactionWords.ts"
 import { transactionProblem } from "./transactionProblem.ts"
-import { type Command, type Later, ok, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
+import { type Client, type Command, type Later, ok, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue, simple } from "../../wire/Resp.ts"
 
 /** 1, 2, … */
@@ -118,12 +118,22 @@ const valueOrNil = (value: string | null): RespValue => value === null ? nil : b
 
 const valuesOf = (values: Values): RespValue => values.length === 1 ? valueOrNil(values[0]!) : array(values.map(valueOrNil))
 
-const read = (keys: ReadonlyArray<Bytes>, mode: LookMode, server: Surroundings): Later | RespValue => {
+const read = (keys: ReadonlyArray<Bytes>, mode: LookMode, client: Client, server: Surroundings): Later | RespValue => {
   const { look } = server.front
   if (look === undefined) return error("ERR only the log can be read here")
   const shard = shardOfKeys(keys, server.front)
   if (shard === null) return severalShards("looked at")
-  const answer = Effect.suspend(() => Effect.map(look(keys, mode, shard), (answer) =>
+  // Only a log entry settles whether a key has just expired. A read-only client has no session to append one with.
+  const settled = (): Effect.Effect<Answer<Values>> =>
+    Effect.flatMap(look(keys, mode, shard), (answer) =>
+      answer.type === "refused" && answer.reason === isDoubted
+        ? Effect.matchEffect(server.gateway.execute({ op: "get", key: keys[0]! }), {
+          onFailure: () => Effect.succeed(answer),
+          onSuccess: settled
+        })
+        : Effect.succeed(answer))
+  const settles = client.role === "read-only" && mode !== "scan"
+  const answer = Effect.suspend(() => Effect.map(settles ? settled() : look(keys, mode, shard), (answer) =>
     // Whoever wants any server is not to be sent to the leader.
     told(mode === "follower" && answer.type === "notLeader" ? { ...answer, leader: null } : answer, valuesOf, server)))
   return { type: "later", alone: false, answer, soon: soonBy(server.front, keys, mode, valuesOf) }
@@ -183,12 +193,12 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
     summary: `LOCKSTEP.READ ${readModes.join("|")} [key ...]: the values at one moment, without an entry of the log; or how GET and the like read from now on.`,
     run: ([, word, ...keys], client, server) => {
       const mode = word!.toLowerCase()
-      if (mode === "ends" && keys.length > 0) return read(keys, mode, server)
+      if (mode === "ends" && keys.length > 0) return read(keys, mode, client, server)
       const special = server.front.shards === undefined ? undefined : specialModes.find((one) => one === mode)
       const fits = special === "scan" ? keys.length === 1 && isPartName(keys[0]!) : keys.length > 0
-      if (special !== undefined && fits) return read(keys, special, server)
+      if (special !== undefined && fits) return read(keys, special, client, server)
       if (!isReadMode(mode)) return error(`${knowsNoMode} ${readModes.join(", ")}`)
-      if (keys.length > 0) return read(keys, mode, server)
+      if (keys.length > 0) return read(keys, mode, client, server)
       client.read = mode
       return ok
     }

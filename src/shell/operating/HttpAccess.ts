@@ -1,0 +1,47 @@
+/** Which requests the HTTP port refuses before any route sees them: those of web pages, and those without the role. */
+import type { IncomingMessage } from "node:http"
+import type { Http2ServerRequest } from "node:http2"
+import { isIP } from "node:net"
+import { hostname } from "node:os"
+import type { ServerId } from "../../raft/Server.ts"
+import { denial, roleForRoute, roleOf, unrestricted } from "../../wire/Access.ts"
+import { seatOf } from "../../wire/Place.ts"
+import type { ClusterFile } from "../ClusterFile.ts"
+
+export interface HttpPolicy {
+  /** The host names that the server replies under, besides any IP address. */
+  readonly hosts: ReadonlySet<string>
+  readonly roles: boolean
+}
+
+/** A host name without its port, its brackets and its final dot. */
+const normalized = (host: string): string => host.toLowerCase().replace(/^\[(.*)\](:\d*)?$|\.?(:\d*)?$/, "$1")
+
+export const policyOf = ({ addresses, httpHosts = [], roles = false }: ClusterFile, id: ServerId): HttpPolicy => {
+  const configured = [...addresses.values()].flatMap(({ listen = {}, ...reached }) =>
+    [...Object.values(reached), ...Object.values(listen)].map(({ host }) => host))
+  return { hosts: new Set(["localhost", hostname(), seatOf(id), ...configured, ...httpHosts].map(normalized)), roles }
+}
+
+/** Browsers add these headers to the requests of a page, but not to those for an address that the user types. */
+const isFromPage = ({ origin, referer, "sec-fetch-site": site = "none" }: IncomingMessage["headers"]): boolean =>
+  origin !== undefined || referer !== undefined || site !== "none"
+
+/** A page can point its own domain at this server (DNS rebinding). Its requests then have that domain as `Host`. */
+const isKnown = (host: string, { hosts }: HttpPolicy): boolean => isIP(host) !== 0 || hosts.has(host)
+
+/** Why the request is refused; `undefined`: it is served. */
+export const refusalOf = (
+  { headers, method, socket, url = "" }: IncomingMessage | Http2ServerRequest,
+  policy: HttpPolicy
+): string | undefined => {
+  if (isFromPage(headers)) return "requests from web pages are refused"
+  const route = `${method} ${url.split("?")[0]}`
+  const needed = roleForRoute(route)
+  if (needed === "none") return undefined
+  const host = normalized(headers.host ?? "localhost")
+  if (!isKnown(host, policy)) {
+    return `unknown host name ${host}: use an address, or add the name to httpHosts in the cluster file`
+  }
+  return denial(policy.roles ? roleOf(socket) : unrestricted, needed, route)
+}

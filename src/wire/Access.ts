@@ -1,0 +1,54 @@
+/** Authorization: the role of a certificate, the role that each command and route needs, and the one check of both. */
+import type { Socket } from "node:net"
+import { TLSSocket } from "node:tls"
+import { namesServer } from "./Certificates.ts"
+
+/** Each role includes those before it. */
+export const roles = ["none", "read-only", "read-write", "administrator"] as const
+export type Role = typeof roles[number]
+
+/** The role of every caller in a cluster without `tls.roles`. */
+export const unrestricted: Role = "administrator"
+
+/**
+ * The highest role among the organizational units (OU) of the caller's verified certificate. A server's certificate
+ * is at least read-write, because servers forward the commands of their clients.
+ */
+export const roleOf = (socket: Socket): Role => {
+  if (!(socket instanceof TLSSocket) || !socket.authorized) return "none"
+  const certificate = socket.getPeerCertificate()
+  const granted = [certificate.subject?.OU, namesServer(certificate) ? "read-write" : undefined].flat()
+  return roles.findLast((role) => granted.includes(role)) ?? "none"
+}
+
+/** Why a caller with this role is denied; `undefined`: it is allowed. */
+export const denial = (role: Role, needed: Role, action: string): string | undefined =>
+  roles.indexOf(role) >= roles.indexOf(needed)
+    ? undefined
+    : `${action} needs a certificate with the role ${needed}; the caller's role is ${role}`
+
+const commands = (role: Role, names: string): ReadonlyArray<readonly [string, Role]> =>
+  names.split(/\s+/).map((name) => [name, role])
+
+/** EXEC is read-only because each command of a transaction is checked when it is queued. */
+const commandRoles: ReadonlyMap<string, Role> = new Map([
+  ...commands("read-only", `BITCOUNT CLIENT COMMAND DBSIZE DISCARD ECHO EXEC EXISTS EXPIRETIME GET GETBIT GETRANGE HELLO
+    INFO KEYS LOCKSTEP.READ LOCKSTEP.SERVERS MGET MULTI OBJECT PEXPIRETIME PING PTTL QUIT RANDOMKEY RESET SCAN SELECT
+    STRLEN SUBSTR TIME TOUCH TTL TYPE UNWATCH WATCH`),
+  ...commands("read-write", `APPEND BITOP COPY DECR DECRBY DEL DELEX EVAL EVALSHA EXPIRE EXPIREAT GETDEL GETEX GETSET
+    INCR INCRBY INCRBYFLOAT LOCKSTEP.DO LOCKSTEP.LOCK LOCKSTEP.OPEN LOCKSTEP.TXN MSET MSETNX PERSIST PEXPIRE PEXPIREAT
+    PSETEX RENAME RENAMENX SCRIPT SET SETBIT SETEX SETNX SETRANGE UNLINK`)
+])
+
+/** A command that is not listed needs an administrator. */
+export const roleForCommand = (name: string): Role =>
+  commandRoles.get(name) ?? commandRoles.get(name.toUpperCase()) ?? "administrator"
+
+const routeRoles: ReadonlyArray<readonly [RegExp, Role]> = [
+  [/^(GET|HEAD) \/(health|metrics)\/?$/, "none"],
+  [/^(GET|HEAD) \/(status|convert|config|config\/\d+)\/?$/, "read-only"]
+]
+
+/** `route`: a method and a path, such as `GET /status`. A route that is not listed needs an administrator. */
+export const roleForRoute = (route: string): Role =>
+  routeRoles.find(([pattern]) => pattern.test(route))?.[1] ?? "administrator"
