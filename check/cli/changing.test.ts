@@ -132,6 +132,11 @@ test("a leader that doesn't say in time whether another one leads: exit code 3, 
     .toMatchObject({ code: 3, stdout: "", stderr: "s1 leads: s2 hasn't taken over yet\n" })
 })
 
+test("--force is passed to the leader", async () => {
+  const { asked } = await adminOf({ voters: [["s1", "s2"]], learners: [] }, ["remove", "s2", "--force"], ["done"])
+  expect(asked).toEqual([`/members ${JSON.stringify({ voters: ["s1"], learners: [], force: true })}`])
+})
+
 test("whose wish was for other members looks again", async () => {
   expect(await admin(["add", "s2", "--learner", ...place], "outdated", "done"))
     .toMatchObject({ code: 0, stdout: "s1 votes; without a vote: s2\n", stderr: "s2 becomes a learner\n" })
@@ -140,6 +145,7 @@ test("whose wish was for other members looks again", async () => {
 test.each<readonly [args: ReadonlyArray<string>, says: ReadonlyArray<Says>, stderr: string]>([
   [["add", "s2", ...place], [{ type: "refused", reason: "s3 can't change members yet" }], "s2 becomes a learner\ns3 can't change members yet\n"],
   [["remove", "s1"], [], "nobody would be left to vote\n"],
+  [["remove", "s9"], [], "s9 is not a member (there are s1)\n"],
   [["promote", "s3"], [], "s3 doesn't take part (there are s1)\n"],
   [["replace", "s3"], [], "s3 doesn't take part (there are s1)\n"],
   [["transfer", "s3"], [], "s3 doesn't take part (there are s1)\n"],

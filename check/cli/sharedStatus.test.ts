@@ -31,3 +31,28 @@ test("one that takes no part any more is needed while others wait for its shards
 test("when no group takes part, it says what is to be done", () => {
   expect(sharedStatusOf(said([], {}), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nno group takes part, .*: lockstep admin join$/) })
 })
+
+/** Both groups have a leader, and group 2 is to have shard 2. */
+const withSecond = (first: Partial<GroupStatus>, second: Partial<GroupStatus>) => {
+  const config = { num: 3, groups: [1, 2], holder: [1, 2] }
+  const group = { ...status, config: 3, has: [], awaits: [], hands: [] }
+  const groups = { 1: { ...group, has: [1], ...first }, 2: { ...group, ...second } }
+  return sharedStatusOf([{ id: "s1", answer: { id: "s1", config, controller: status, groups } }], sharing)
+}
+
+test("a shard that no group serves fails the status, although every group has a leader", () => {
+  expect(withSecond({}, { has: [2] }).works).toBe(true)
+  const lost = { works: false, text: expect.stringMatching(/\nshard 2 is not served: no running group has .*restore/) }
+  expect(withSecond({}, { awaits: [2] })).toMatchObject(lost)
+  expect(withSecond({}, { config: 0 })).toMatchObject(lost)
+  expect(withSecond({ hands: [{ shard: 2, to: 2 }] }, { awaits: [2] }))
+    .toMatchObject({ works: false, text: expect.stringMatching(/\nshard 2 is not served: a migration is in flight$/) })
+})
+
+test("a controller that has come back with empty disks fails the status", () => {
+  const config = { num: 0, groups: [], holder: [null, null] }
+  const controller = { ...status, keys: 0, lastApplied: 1, lastIndex: 1 }
+  const groups = { 1: { ...status, config: 3, has: [1, 2], awaits: [], hands: [] } }
+  expect(sharedStatusOf([{ id: "s1", answer: { id: "s1", config, controller, groups } }], sharing))
+    .toMatchObject({ works: false, text: expect.stringContaining("the controller has no configurations") })
+})

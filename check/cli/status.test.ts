@@ -1,5 +1,6 @@
 // Goal: `admin status` says what an operator can do next. Method: what servers say, made up.
 import { expect, test } from "vitest"
+import { silenceIn } from "../../src/cli/common/finding.ts"
 import { statusOf } from "../../src/cli/common/status.ts"
 import { status } from "../shell/resp/fakes.ts"
 
@@ -21,4 +22,15 @@ test("a server that waits to be let in isn't taken for one that has lost its dis
   const servers = [{ id: "s1", answer: status }, { id: "s4", answer: { ...status, id: "s4", role: "follower", leader: null, waitsFor: [] } }] as const
   expect(statusOf({ servers, configuration: status.configuration }).text)
     .toContain("s4 has a new disk, and waits until it is told who takes part: lockstep admin add s4\n")
+})
+
+test("each server's version is shown, and a server that reports none is called earlier", () => {
+  const servers = [{ id: "s1", answer: { ...status, version: "1.2.3" } }, { id: "s2", answer: { ...status, id: "s2" } }]
+  expect(statusOf({ servers }).text).toContain("\nversions: 1.2.3 (s1), earlier (s2)\n")
+})
+
+test("the server that is too old for membership changes is named, and not the first that replies", () => {
+  const older = { ...status, id: "s2", configuration: undefined as never }
+  expect(silenceIn({ servers: [{ id: "s1", answer: status }, { id: "s2", answer: older }] }))
+    .toBe("the program of s2 is older: upgrade all servers first")
 })

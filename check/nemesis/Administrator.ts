@@ -36,7 +36,7 @@ export class Administrator {
     const attempt = (isOver: boolean): Effect.Effect<Config> =>
       Effect.gen({ self: this }, function*() {
         for (const id of this.#http.keys()) {
-          const outcome = yield* this.#ask<Outcome>(id, isOver ? "/config" : "/wish", wishTime, isOver ? undefined : wish)
+          const outcome = yield* this.#ask<Outcome>(id, isOver ? "/config" : "/wish", wishTime, isOver ? undefined : { ...wish, force: true })
           if (outcome?.type === "done") return this.config = outcome.config
           // An earlier attempt, of which nobody told, has made it so.
           if (outcome?.type === "refused") return yield* attempt(true)

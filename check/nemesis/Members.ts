@@ -82,7 +82,7 @@ export class Members {
         if (status?.role !== "leader") continue
         const wish = next(status)
         if (wish === undefined) return true
-        if (wish !== "wait") yield* askServer<Answered>(address, `${pathOf(log)}/members`, wishTime, wish)
+        if (wish !== "wait") yield* askServer<Answered>(address, `${pathOf(log)}/members`, wishTime, { ...wish, force: true })
       }
       yield* Effect.sleep(pause)
       return yield* attempt

@@ -40,6 +40,12 @@ test("a wish gets the places that only the cluster file has", async () => {
   expect(await post("/members", JSON.stringify(wish))).toMatchObject({ code: 200, wishes: [{ ...wish, places: { s1, s2 } }] })
 })
 
+test("a change is guarded unless it is forced", async () => {
+  const wish = { voters: ["s1"], learners: [] }
+  expect((await post("/members", JSON.stringify(wish))).wishes).toMatchObject([{ guarded: true }])
+  expect((await post("/members", JSON.stringify({ ...wish, force: true }))).wishes).toMatchObject([{ guarded: false }])
+})
+
 test("a wish for other members than there are is outdated", async () => {
   const from = { voters: [["s1", "s2"]], learners: [] }
   expect(await post("/members", JSON.stringify({ voters: ["s1"], learners: [], from })))

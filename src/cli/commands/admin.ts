@@ -13,11 +13,11 @@ import { alone } from "../common/aloneCommand.ts"
 import { backup } from "../common/backupCommand.ts"
 import { convert } from "../common/convertCommand.ts"
 import { badInput, violated } from "../common/Ending.ts"
-import { findPlaces, findServers, findShared } from "../common/finding.ts"
+import { findPlaces, findServers } from "../common/finding.ts"
 import { askAll } from "../common/overHttp.ts"
 import type { Asked } from "../common/overHttp.ts"
 import { json, result } from "../common/results.ts"
-import { configText, sharedStatusOf } from "../common/sharedStatus.ts"
+import { configText, lookAtShards, sharedStatusOf } from "../common/sharedStatus.ts"
 import { statusOf } from "../common/status.ts"
 import type { Shown } from "../common/status.ts"
 import { configOf, wishFor } from "../common/wishing.ts"
@@ -29,14 +29,14 @@ const cluster = Flag.String("cluster").pipe(Flag.withDescription("the cluster fi
 const look = ({ addresses, sharing }: ClusterFile): Effect.Effect<Shown & { readonly servers: ReadonlyArray<Asked<unknown>> }> =>
   sharing === undefined
     ? Effect.map(findServers(addresses), (found) => ({ servers: found.servers, ...statusOf(found) }))
-    : Effect.map(findShared(addresses), (servers) => ({ servers, ...sharedStatusOf(servers, sharing) }))
+    : Effect.map(lookAtShards(addresses), (servers) => ({ servers, ...sharedStatusOf(servers, sharing) }))
 
 const status = Command.make("status", { cluster, json }, (flags) =>
   Effect.gen(function*() {
     const { servers, text, works } = yield* look(yield* readClusterFile(flags.cluster))
     yield* result(flags.json, { servers, works }, text)
     if (!works) return yield* violated
-  })).pipe(Command.withDescription("All servers in a table; exit code 1 if the cluster can't serve anybody"))
+  })).pipe(Command.withDescription("All servers in a table; exit code 1 if the cluster or one of its shards is unavailable"))
 
 const id = Flag.String("id").pipe(Flag.withDescription("only this server (may be repeated; default: all)"), Flag.between(0, Infinity))
 
@@ -76,24 +76,29 @@ const sharedFile = Effect.fnUntraced(function*(file: string, groups: ReadonlyArr
 })
 
 /** Makes the next configuration, and shows it. */
-const change = Effect.fnUntraced(function*(flags: { readonly cluster: string; readonly json: boolean }, wish: Wish) {
+const change = Effect.fnUntraced(function*(flags: { readonly cluster: string; readonly json: boolean; readonly force: boolean }, wish: Wish) {
   const addresses = yield* wish.type === "move" ? sharedFile(flags.cluster, [wish.group], wish.shard) : sharedFile(flags.cluster, wish.groups)
-  const config = yield* wishFor(addresses, wish)
+  const config = yield* wishFor(addresses, wish, flags.force)
   yield* result(flags.json, config, configText(config))
 })
 
+const force = Flag.Boolean("force").pipe(
+  Flag.withDescription("make the change even if a group that gets shards does not run"),
+  Flag.withDefault(false)
+)
+
 const groups = Argument.Int("group").pipe(Argument.withDescription("its number in the cluster file"), Argument.variadic({ min: 1 }))
 
-const join = Command.make("join", { cluster, json, groups }, ({ groups, ...flags }) => change(flags, { type: "join", groups }))
+const join = Command.make("join", { cluster, json, force, groups }, ({ groups, ...flags }) => change(flags, { type: "join", groups }))
   .pipe(Command.withDescription("Lets groups take part: they get their share of the shards"))
 
-const leave = Command.make("leave", { cluster, json, groups }, ({ groups, ...flags }) => change(flags, { type: "leave", groups }))
+const leave = Command.make("leave", { cluster, json, force, groups }, ({ groups, ...flags }) => change(flags, { type: "leave", groups }))
   .pipe(Command.withDescription("Lets groups go: the others get their shards"))
 
 const shard = Argument.Int("shard")
 const group = Argument.Int("group").pipe(Argument.withDescription("the group that is to have it"))
 
-const move = Command.make("move", { cluster, json, shard, group }, ({ group, shard, ...flags }) => change(flags, { type: "move", shard, group }))
+const move = Command.make("move", { cluster, json, force, shard, group }, ({ group, shard, ...flags }) => change(flags, { type: "move", shard, group }))
   .pipe(Command.withDescription("Gives a shard to a group, until the next join or leave"))
 
 const num = Argument.Int("number").pipe(Argument.withDescription("default: the latest"), Argument.optional)

@@ -12,6 +12,7 @@ import type { ClusterFile } from "../../shell/ClusterFile.ts"
 import type { Answered } from "../../shell/operating/MembersHttp.ts"
 import { meant, nextStep } from "../../shell/operating/Plan.ts"
 import type { Aim } from "../../shell/operating/Plan.ts"
+import { isCaughtUp } from "../../shell/replica/Members.ts"
 import type { Wish } from "../../shell/replica/Members.ts"
 import type { ServerStatus } from "../../shell/operating/Waiting.ts"
 import { controllerName } from "../../shell/Roster.ts"
@@ -33,6 +34,8 @@ const hintTime = 3_000
 export interface Whose {
   readonly addresses: Addresses
   readonly group?: GroupName
+  /** The leader is to make a change even if the servers that respond are no quorum afterwards. */
+  readonly force?: boolean
 }
 
 /** As people see it, before whatever is said of it. */
@@ -107,7 +110,7 @@ const heirOf = ({ leader: { configuration, id }, servers }: Led, { voters }: Wis
     configuration.voters[0]!.includes(one) && servers.some((server) => server.id === one && !("unreachable" in server)))
 
 /** Steps towards the aim, until it is so; the configuration then. */
-export const carryOut = Effect.fnUntraced(function*({ addresses: first, group }: Whose, aim: Aim): Effect.fn.Return<Configuration, Ending> {
+export const carryOut = Effect.fnUntraced(function*({ addresses: first, force, group }: Whose, aim: Aim): Effect.fn.Return<Configuration, Ending> {
   const say = teller(group)
   const refused = (reason: string) => badInput(`${nameOf(group)}${reason}`)
   let whose: Whose = { addresses: first, ...group === undefined ? {} : { group } }
@@ -121,7 +124,10 @@ export const carryOut = Effect.fnUntraced(function*({ addresses: first, group }:
     const { configuration } = leader
     const troubles = new Map(configuration.learners.map((id) => [id, troubleOf(id, found)]))
     // Who had the log once may be down by now, or have lost it.
-    const next = nextStep(aim, { ...leader, caughtUp: leader.caughtUp.filter((id) => troubles.get(id) === undefined) })
+    const caughtUp = force === true
+      ? configuration.learners.filter((id) => isCaughtUp(leader.matchIndex[id], leader.lastIndex))
+      : leader.caughtUp.filter((id) => troubles.get(id) === undefined)
+    const next = nextStep(aim, { ...leader, caughtUp })
     switch (next.type) {
       case "done":
         return configuration
@@ -147,7 +153,8 @@ export const carryOut = Effect.fnUntraced(function*({ addresses: first, group }:
         }
         yield* say(next.does)
         const { learners, voters } = configuration
-        const answered: Answered = yield* tellLeader(leader, whose, { path: "/members", body: { ...next.wish, from: { voters, learners } } })
+        const body = { ...next.wish, from: { voters, learners }, ...force === true ? { force } : {} }
+        const answered: Answered = yield* tellLeader(leader, whose, { path: "/members", body })
         if (answered.type === "refused") return yield* refused(answered.reason)
         began ||= answered.type === "done" || answered.type === "unknown"
         if (answered.type !== "done") yield* Effect.sleep(pause)

@@ -35,8 +35,8 @@ const latestIn = (answers: ReadonlyArray<ReplicaStatus>): Configuration | undefi
 
 /** Why nobody says who takes part. */
 export const silenceIn = ({ servers }: Pick<Found, "servers">): string => {
-  const older = servers.find((one) => "answer" in one)
-  return older === undefined ? "no server answers" : `the program of ${older.id} is older: upgrade all servers first`
+  const older = servers.filter((one) => "answer" in one && one.answer.configuration === undefined).map(({ id }) => id)
+  return older.length === 0 ? "no server answers" : `the program of ${older.join(", ")} is older: upgrade all servers first`
 }
 
 /** Milliseconds: for so long somebody is looked for, and so long it rests between two looks. */

@@ -1,4 +1,5 @@
 /** `lockstep admin add`, `promote`, `remove`, `replace` and `transfer`: who takes part in a running cluster, and who leads it. */
+import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
@@ -28,6 +29,7 @@ import { request } from "./overHttp.ts"
 import { placeFrom } from "./places.ts"
 import { ports } from "./portFlags.ts"
 import { json, result } from "./results.ts"
+import { lookAtShards, lossText, lostShards } from "./sharedStatus.ts"
 
 const cluster = Flag.String("cluster").pipe(Flag.withDescription("the cluster file: of its servers, one must still be there"))
 const server = Argument.String("server")
@@ -37,8 +39,17 @@ const group = Flag.String("group").pipe(
   Flag.withDescription("where groups share the keys out, which of them: a number, or controller (may be repeated; default: all that the servers are in)"),
   Flag.between(0, Infinity)
 )
+const force = Flag.Boolean("force").pipe(
+  Flag.withDescription("make the change even if it depends on servers that do not respond"),
+  Flag.withDefault(false)
+)
 const common = { cluster, json, group }
-type Common = { readonly cluster: string; readonly json: boolean; readonly group: ReadonlyArray<GroupName> }
+type Common = {
+  readonly cluster: string
+  readonly json: boolean
+  readonly group: ReadonlyArray<GroupName>
+  readonly force?: boolean
+}
 
 const checked = (ids: ReadonlyArray<ServerId>) => {
   const odd = ids.find((id) => !isServerId(id))
@@ -104,7 +115,7 @@ const membersText = (configuration: Configuration): string => {
 /** One group after the other: if one refuses, the same command again goes on with it. */
 const change = Effect.fnUntraced(function*(flags: Common, addresses: ClusterFile["addresses"], names: ReadonlyArray<GroupName | undefined>, aim: Aim) {
   const done: Array<readonly [GroupName | undefined, Configuration]> = []
-  for (const name of names) done.push([name, yield* carryOut(whose(addresses, name), aim)])
+  for (const name of names) done.push([name, yield* carryOut({ ...whose(addresses, name), force: flags.force === true }, aim)])
   const json = names[0] === undefined ? done[0]![1] : { groups: Object.fromEntries(done) }
   yield* result(flags.json, json, done.map(([name, configuration]) => `${nameOf(name)}${membersText(configuration)}`).join("\n"))
 })
@@ -140,7 +151,7 @@ const move = Effect.fnUntraced(function*(server: ServerId, to: Place, all: Confi
   for (const name of names) yield* carryOut(whose(addresses, name), { type: "move", id: server, place })
 })
 
-export const add = Command.make("add", { ...common, server, learner, ...ports }, ({ clients, http, learner, peers, server, ...flags }) =>
+export const add = Command.make("add", { ...common, force, server, learner, ...ports }, ({ clients, http, learner, peers, server, ...flags }) =>
   Effect.gen(function*() {
     yield* checked([server])
     const all = yield* named(flags)
@@ -155,21 +166,31 @@ export const add = Command.make("add", { ...common, server, learner, ...ports },
     yield* change(flags, addresses, groups ?? [undefined], { type: "add", id, place: placeText(place), learner })
   })).pipe(Command.withDescription("Lets a new server take part, which runs with serve --join: it learns the log, and then votes"))
 
+/** A server of the cluster file may have been removed by an earlier run of the same command. Any other is a mistake. */
+const checkMembers = Effect.fnUntraced(function*(all: Named, ids: ReadonlyArray<ServerId>) {
+  const members = [...new Set([...(yield* present(all)).values()].flatMap(Members))].sort()
+  for (const id of ids.filter((one) => meant(one, members).length === 0)) {
+    const message = `${id} is not a member (there are ${members.join(", ")})`
+    yield* all.addresses.has(id) ? Console.error(message) : badInput(message)
+  }
+})
+
 const changeAll = (type: "promote" | "remove") => ({ servers, ...flags }: Common & { readonly servers: ReadonlyArray<ServerId> }) =>
   Effect.gen(function*() {
     yield* checked(servers)
     const all = yield* named(flags)
+    if (type === "remove") yield* checkMembers(all, servers)
     const names = all.groups === undefined ? [undefined] : all.areAll ? withAny(yield* present(all), servers) : all.groups
     yield* change(flags, all.addresses, names, { type, ids: servers })
   })
 
-export const promote = Command.make("promote", { ...common, servers }, changeAll("promote"))
+export const promote = Command.make("promote", { ...common, force, servers }, changeAll("promote"))
   .pipe(Command.withDescription("Gives servers a vote that had none, once they have the log"))
 
-export const remove = Command.make("remove", { ...common, servers }, changeAll("remove"))
+export const remove = Command.make("remove", { ...common, force, servers }, changeAll("remove"))
   .pipe(Command.withDescription("Lets servers go, several in one change; they end by themselves"))
 
-export const replace = Command.make("replace", { cluster, json, server, ...ports }, ({ clients, http, peers, server, ...rest }) =>
+export const replace = Command.make("replace", { cluster, json, force, server, ...ports }, ({ clients, http, peers, server, ...rest }) =>
   Effect.gen(function*() {
     yield* checked([server])
     const flags = { ...rest, group: [] }
@@ -201,6 +222,8 @@ export const replace = Command.make("replace", { cluster, json, server, ...ports
         if (need !== undefined) return yield* badInput(`${nameOf(name)}${need}`)
       }
       if (waitsFor === undefined && lost === undefined && disks.includes(id)) {
+        const gone = all.groups === undefined ? [] : lostShards(yield* lookAtShards(addresses), names.map(Number))
+        if (gone.length > 0) return yield* badInput(`replacing ${server} does not help: ${lossText(gone)}`)
         const json = all.groups === undefined ? found.get(undefined) : { groups: Object.fromEntries(found) }
         yield* result(flags.json, json, `${latest} has the disk that the others know: there is nothing to replace`)
         return

@@ -4,6 +4,7 @@ import { Members } from "../../raft/Server.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { seatOf } from "../../wire/Place.ts"
 import { whatFor } from "../../shell/operating/Waiting.ts"
+import type { ServerStatus } from "../../shell/operating/Waiting.ts"
 import type { ReplicaStatus, Status } from "../../shell/replica/Replica.ts"
 import type { Found } from "./finding.ts"
 import type { Asked } from "./overHttp.ts"
@@ -54,6 +55,13 @@ export const summaryOf = (
 export const unreachableIn = (servers: ReadonlyArray<Asked<unknown>>): ReadonlyArray<string> =>
   servers.flatMap((one) => "answer" in one ? [] : [`${one.id} is unreachable: ${one.unreachable}`])
 
+/** One line, or none if no server replies. */
+export const versionsIn = (answers: ReadonlyArray<Pick<ServerStatus, "id" | "version">>): ReadonlyArray<string> => {
+  const versions = [...Map.groupBy(answers, ({ version }) => version ?? "earlier")]
+    .map(([version, servers]) => `${version} (${servers.map(({ id }) => id).join(" ")})`)
+  return versions.length === 0 ? [] : [`versions: ${versions.join(", ")}`]
+}
+
 export const awaitingText = (id: ServerId, others: ReadonlyArray<ServerId>): string =>
   others.length === 0
     ? `${whatFor(id, others)}: lockstep admin add ${seatOf(id)}`
@@ -86,5 +94,5 @@ export const statusOf = (found: Found): Shown => {
   const { line, works } = answers.length === 0
     ? { line: "no server answers: the cluster is down, or others have taken the places of all in the cluster file", works: false }
     : summaryOf(answers, configuration?.voters ?? [servers.map(({ id }) => id)], servers.length)
-  return { works, text: [table(["server", ...columns.map(([name]) => name)], rows), "", ...unreachableIn(servers), ...membersIn(found), line].join("\n") }
+  return { works, text: [table(["server", ...columns.map(([name]) => name)], rows), "", ...versionsIn(answers), ...unreachableIn(servers), ...membersIn(found), line].join("\n") }
 }

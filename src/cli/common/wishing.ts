@@ -49,7 +49,8 @@ const askLeader = Effect.fnUntraced(function*(addresses: ClusterFile["addresses"
   }
 })
 
-export const wishFor = (addresses: ClusterFile["addresses"], wish: Wish) => askLeader(addresses, { method: "POST", path: "/wish", body: wish })
+export const wishFor = (addresses: ClusterFile["addresses"], wish: Wish, force = false) =>
+  askLeader(addresses, { method: "POST", path: "/wish", body: force ? { ...wish, force } : wish })
 
 /** `undefined`: the latest. */
 export const configOf = (addresses: ClusterFile["addresses"], num: number | undefined) =>

@@ -6,9 +6,14 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
+import packageJson from "../../../package.json" with { type: "json" }
 import { mapMachine } from "../../kv/Machine.ts"
 import { Replica } from "../replica/Replica.ts"
 import { metricsOf } from "./Metrics.ts"
+
+export const statusRoute = (status: Effect.Effect<object>) =>
+  HttpRouter.add("GET", "/status", Effect.map(status, (found) =>
+    HttpServerResponse.jsonUnsafe({ ...found, version: packageJson.version })))
 
 export const metricsRoute = (metrics: Effect.Effect<string>) =>
   HttpRouter.add("GET", "/metrics", Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" })))
@@ -20,7 +25,7 @@ export const mapRoutes = Layer.unwrap(Effect.gen(function*() {
   const metrics = yield* metricsOf(() => measured)
 
   return Layer.mergeAll(
-    HttpRouter.add("GET", "/status", Effect.map(replica.status, (status) => HttpServerResponse.jsonUnsafe(status))),
+    statusRoute(replica.status),
     HttpRouter.add(
       "GET",
       "/health",

@@ -29,7 +29,9 @@ const WishSchema = Schema.Struct({
   /** Of those who are new, as `placeText` has them. */
   places: Schema.optionalKey(Schema.Record(Id, Schema.String.check(Schema.makeFilter((text) => placeOf(text) !== undefined || "expected a place")))),
   /** Whose members it is to change: so two administrators at a time don't undo each other's work. */
-  from: Schema.optionalKey(Schema.Struct({ voters: Schema.Array(Ids), learners: Ids }))
+  from: Schema.optionalKey(Schema.Struct({ voters: Schema.Array(Ids), learners: Ids })),
+  /** Skips the check that the servers which respond are a quorum afterwards. */
+  force: Schema.optionalKey(Schema.Boolean)
 })
 
 const TransferSchema = Schema.Struct({ to: Schema.optionalKey(Id) })
@@ -63,14 +65,14 @@ export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, st
       return place === undefined ? [] : [[id, place] as const]
     })
   return {
-    members: answering(WishSchema, ({ from, learners, places: own = {}, voters }) =>
+    members: answering(WishSchema, ({ force, from, learners, places: own = {}, voters }) =>
       Effect.flatMap(status, ({ configuration }): Effect.Effect<Answered> => {
         if (from !== undefined && !sameAs(configuration, from)) return Effect.succeed({ type: "outdated", configuration })
         const ids = [...voters, ...learners]
         const found = places(ids, configuration, own)
         const lost = ids.find((id) => !found.some(([one]) => one === id))
         if (lost !== undefined) return Effect.succeed({ type: "refused", reason: `nobody knows where ${lost} is reached` })
-        return reconfigure({ voters, learners, places: Object.fromEntries(found) })
+        return reconfigure({ voters, learners, places: Object.fromEntries(found), guarded: force !== true })
       })),
     transfer: answering(TransferSchema, ({ to }) =>
       Effect.flatMap(status, ({ configuration }) =>

@@ -18,7 +18,7 @@ import type { ReplicaStatus, Status } from "../replica/Replica.ts"
 import { controllerName } from "../Roster.ts"
 import type { Handover } from "../shards/Handover.ts"
 import type { Outcome } from "../shards/Wishes.ts"
-import { metricsRoute } from "./MapHttp.ts"
+import { metricsRoute, statusRoute } from "./MapHttp.ts"
 import { answersOf } from "./MembersHttp.ts"
 import type { Answered } from "./MembersHttp.ts"
 import { metricsOf } from "./Metrics.ts"
@@ -42,6 +42,8 @@ export interface GroupStatus extends ReplicaStatus {
 
 export interface SharedStatus {
   readonly id: string
+  /** Of the program. Earlier versions omit the field. */
+  readonly version?: string
   readonly controller?: Status
   /** Those that the server is in. */
   readonly groups: Readonly<Record<GroupId, GroupStatus>>
@@ -65,9 +67,11 @@ const statusOf = (handover: Handover | undefined, status: Omit<GroupStatus, "has
 }
 
 const Positive = Schema.Int.check(Schema.makeFilter((n) => n >= 1 || "expected at least 1"))
-const WishSchema: Schema.Codec<Wish> = Schema.Union([
-  Schema.Struct({ type: Schema.Literals(["join", "leave"]), groups: Schema.Array(Positive) }),
-  Schema.Struct({ type: Schema.Literal("move"), shard: Positive, group: Positive })
+/** Skips the check that the groups which get shards run. */
+const force = Schema.optionalKey(Schema.Boolean)
+const WishSchema: Schema.Codec<Wish & { readonly force?: boolean }> = Schema.Union([
+  Schema.Struct({ type: Schema.Literals(["join", "leave"]), groups: Schema.Array(Positive), force }),
+  Schema.Struct({ type: Schema.Literal("move"), shard: Positive, group: Positive, force })
 ])
 
 const codes: Readonly<Record<Outcome["type"], number>> = { done: 200, refused: 409, notLeader: 421, notDone: 503, unknown: 504 }
@@ -76,7 +80,7 @@ const refused = (reason: string) => told({ type: "refused", reason })
 
 /** `addresses`: the cluster file's. */
 export const sharedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwrap(Effect.gen(function*() {
-  const { controller, groups, id, lost, shards: { catalogue, handovers, wishes }, waitingFor } = yield* SharedGroups
+  const { controller, groups, id, lost, shards: { catalogue, handovers, objection, wishes }, waitingFor } = yield* SharedGroups
   const all = () => {
     const one = controller()
     return [...[...groups].map(([g, replica]) => ({ name: String(g), replica })), ...one === undefined ? [] : [{ name: controllerName, replica: one }]]
@@ -128,7 +132,15 @@ export const sharedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwra
     if (granting === undefined) return told({ type: "notLeader", leader: null })
     // A web page can't make its reader's browser say that without asking first.
     if (request.headers["content-type"] !== "application/json") return refused("expected application/json")
-    return told(yield* granting.grant(yield* HttpServerRequest.schemaBodyJson(WishSchema)))
+    const { force: isForced, ...wished } = yield* HttpServerRequest.schemaBodyJson(WishSchema)
+    if (isForced !== true) {
+      const current = yield* granting.latest
+      if (current.type !== "done") return told(current)
+      const reason = yield* objection(current.config, wished)
+      // The caller retries `notDone`, which gives a group that is just starting its time.
+      if (reason !== undefined) return told({ type: "notDone", reason })
+    }
+    return told(yield* granting.grant(wished))
   }).pipe(Effect.catch(() => Effect.succeed(refused("not a wish"))))
 
   /** As `MembersHttp.ts` has it, of one group. */
@@ -143,7 +155,7 @@ export const sharedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwra
   return Layer.mergeAll(
     changing("members"),
     changing("transfer"),
-    HttpRouter.add("GET", "/status", Effect.map(status, (found) => HttpServerResponse.jsonUnsafe(found))),
+    statusRoute(status),
     HttpRouter.add("GET", "/health", health),
     metricsRoute(metrics),
     HttpRouter.add("POST", "/snapshot", Effect.map(

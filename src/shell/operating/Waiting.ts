@@ -14,6 +14,8 @@ import type { StorageError } from "../Storage.ts"
 import type { GroupId } from "../Transport.ts"
 
 export interface ServerStatus extends Status {
+  /** Of the program. Earlier versions omit the field. */
+  readonly version?: string
   /** Absent: its disk counts. Else who has yet to write down that it has this disk; some may never, since they know another one. */
   readonly waitsFor?: ReadonlyArray<ServerId>
 }

@@ -8,8 +8,9 @@ import { ChangeMembers, ConfigurationIsCommitted, FinishChange } from "../../raf
 import { InForce, lastIndex, Voters } from "../../raft/Server.ts"
 import type { Configuration, Server, ServerId, Term } from "../../raft/Server.ts"
 import { TransferLeadership } from "../../raft/Transfer.ts"
-import { membersStatus } from "./Members.ts"
+import { membersStatus, riskOf } from "./Members.ts"
 import type { Changed, Wish } from "./Members.ts"
+import type { PeerContact } from "./PeerContact.ts"
 import { tell } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
 
@@ -28,7 +29,20 @@ interface HandingOver {
   told?: { readonly to: ServerId; readonly round: number }
 }
 
+/** A request for a change. Only responses after `since` show that a server is up: it may have failed a moment ago. */
+interface Proposal {
+  readonly wish: Wish
+  readonly answer: Waiting
+  readonly since: number
+  /** The members at that time. */
+  readonly from: Configuration
+}
+
+/** A guarded change waits at least so long for responses. */
+const probeTimeoutMs = 5000
+
 export interface ChangesOptions {
+  readonly contact: Pick<PeerContact, "responding">
   readonly steps: Pick<Steps<unknown>, "aside" | "expect" | "leader" | "server" | "take">
   /** Milliseconds of a clock that nobody sets. */
   readonly now: () => number
@@ -49,6 +63,8 @@ export class Changes {
   /** Who waits for the end of the change that this server has begun or leads on, in this term. */
   #wished: { readonly term: Term; readonly answers: Array<Waiting> } | undefined
   #handingOver: HandingOver | undefined
+  /** Guarded changes that wait for responses to the next heartbeats. */
+  readonly #probing: Array<Proposal> = []
 
   constructor(options: ChangesOptions) {
     this.#of = options
@@ -64,28 +80,37 @@ export class Changes {
   }
 
   reconfigure(wish: Wish, answer: Waiting): void {
-    const { steps } = this.#of
-    const { server } = steps
-    const began = this.#begin(server, wish)
-    if (began !== undefined) this.#tell([answer], began)
+    const { now, steps } = this.#of
+    this.#attempt({ wish, answer, since: now(), from: InForce(steps.server) })
+  }
+
+  #attempt(proposal: Proposal): void {
+    const { answer } = proposal
+    const { server } = this.#of.steps
+    const began = this.#begin(server, proposal)
+    if (began === "probing") this.#probing.push(proposal)
+    else if (began !== undefined) this.#tell([answer], began)
     else if (this.#wished?.term === server.currentTerm) this.#wished.answers.push(answer)
     else this.#wished = { term: server.currentTerm, answers: [answer] }
   }
 
   /** What there is to say at once; `undefined`: the change is under way. */
-  #begin(s: Server, wish: Wish): Changed | undefined {
-    const { steps } = this.#of
+  #begin(s: Server, { from, since, wish }: Proposal): Changed | "probing" | undefined {
+    const { contact, now, patience, steps } = this.#of
     if (s.role !== "leader") return { type: "notLeader", leader: steps.leader }
     if (this.holds) return refused("leadership is being handed on")
     const { caughtUp, changing, configuration } = membersStatus(s)
     if (isWished(configuration, wish)) return changing ? undefined : { type: "done", configuration }
-    if (changing) return refused("another change is under way")
+    const isOvertaken = !isWished(configuration, { voters: from.voters.at(-1)!, learners: from.learners })
+    if (changing || isOvertaken) return refused("another change is under way")
     if (wish.voters.length === 0) return refused("nobody would be left to vote")
     const both = wish.voters.find((j) => wish.learners.includes(j))
     if (both !== undefined) return refused(`${both} can't both vote and learn`)
     // Else a majority might have to wait until it has the whole log.
     const late = wish.voters.filter((j) => !Voters(configuration).includes(j) && !caughtUp.includes(j))
     if (late.length > 0) return refused(`${late.join(", ")} can't vote before having learnt the log`)
+    const risk = wish.guarded === true ? riskOf(configuration, wish, contact.responding(s, since)) : undefined
+    if (risk !== undefined) return now() < since + Math.max(probeTimeoutMs, patience) ? "probing" : refused(risk)
     const changes = steps.take("ChangeAction", ChangeMembers(s, wish.voters, wish.learners, wish.places))
     return changes ? undefined : refused("the rules don't allow it now")
   }
@@ -112,12 +137,14 @@ export class Changes {
   /** The server ends: whoever waits is told that it won't know. */
   end(): void {
     const answers = [...this.#wished?.answers ?? [], ...this.#handingOver?.answers ?? []]
+    answers.push(...this.#probing.splice(0).map(({ answer }) => answer))
     this.#wished = this.#handingOver = undefined
     this.#tell(answers, { type: "unknown", reason: `${this.#of.steps.server.id} ends` })
   }
 
   /** Goes on with what is under way, as far as the server in memory allows by now. */
   proceed(): void {
+    if (this.#probing.length > 0) for (const proposal of this.#probing.splice(0)) this.#attempt(proposal)
     this.#finishChange()
     if (this.#handingOver !== undefined) this.#proceedTo(this.#handingOver)
   }

@@ -19,6 +19,7 @@ import type { Parcel } from "../Transport.ts"
 import type { Changes } from "./Changes.ts"
 import type { MachineClock } from "./MachineClock.ts"
 import type { Changed, Wish } from "./Members.ts"
+import type { PeerContact } from "./PeerContact.ts"
 import type { Quota } from "./Quota.ts"
 import type { Reads } from "./Reads.ts"
 import type { Asked, Requests, Told } from "./Requests.ts"
@@ -76,6 +77,7 @@ export interface LoopOptions<State, Request, Reply> {
   readonly timers: Timers
   readonly requests: Requests<Request, Reply>
   readonly changes: Changes
+  readonly contact: PeerContact
   readonly reads: Reads<State>
   readonly snapshots: Snapshots<State>
   readonly quota: Quota<State, Request>
@@ -126,6 +128,7 @@ export class Loop<State, Request, Reply> {
         this.received++
         const { message } = input.parcel
         steps.take(receiveAction(message), Handle(server, message), [], input.parcel)
+        this.#of.contact.record(steps.server, message)
         if (steps.state !== state) clock.installed(steps.state)
         return
       }

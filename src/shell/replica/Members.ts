@@ -1,6 +1,6 @@
 /** Who takes part, as those see it who look after a cluster; and what becomes of their wishes. */
 import { ConfigurationIsCommitted } from "../../raft/Membership.ts"
-import { InForce, lastIndex } from "../../raft/Server.ts"
+import { InForce, lastIndex, Voters } from "../../raft/Server.ts"
 import type { Configuration, Index, Places, Server, ServerId } from "../../raft/Server.ts"
 
 /** All who are to take part. `places`: of those for whom that is new. */
@@ -8,6 +8,8 @@ export interface Wish {
   readonly voters: ReadonlyArray<ServerId>
   readonly learners: ReadonlyArray<ServerId>
   readonly places?: Places
+  /** The leader first checks that the change does not depend on servers that are down: see `riskOf`. */
+  readonly guarded?: boolean
 }
 
 /**
@@ -37,6 +39,20 @@ const lastFew = 1024
 /** Whether a server whose log agrees up to `matchIndex` has all but the last few entries. */
 export const isCaughtUp = (matchIndex: Index | undefined, last: Index): boolean =>
   matchIndex !== undefined && matchIndex > 0 && matchIndex + lastFew >= last
+
+/** Why a change of the voters is unsafe if only `responding` are up; `undefined` if it is safe. */
+export const riskOf = (from: Configuration, to: Wish, responding: ReadonlyArray<ServerId>): string | undefined => {
+  const silentIn = (ids: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> => ids.filter((j) => !responding.includes(j))
+  const blame = (ids: ReadonlyArray<ServerId>, effect: string): string =>
+    `${ids.join(", ")} ${ids.length === 1 ? "does" : "do"} not respond, so ${effect} (--force overrides this check)`
+  const old = Voters(from)
+  const promoted = to.voters.filter((j) => !old.includes(j))
+  if (promoted.length === 0 && to.voters.length === old.length) return undefined
+  if (silentIn(promoted).length > 0) return blame(silentIn(promoted), "the change would give a vote to a stopped server")
+  // Joint consensus needs a majority of the old voters, too.
+  const short = [to.voters, old].find((ids) => 2 * silentIn(ids).length >= ids.length)
+  return short && blame(silentIn(short), `the change would leave ${short.join(", ")} without a quorum`)
+}
 
 export const membersStatus = (s: Server): MembersStatus => {
   const configuration = InForce(s)

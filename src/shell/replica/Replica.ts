@@ -41,6 +41,7 @@ import { persistent } from "./Perform.ts"
 import { MachineClock } from "./MachineClock.ts"
 import { membersStatus } from "./Members.ts"
 import type { Changed } from "./Members.ts"
+import { PeerContact } from "./PeerContact.ts"
 import { Quota } from "./Quota.ts"
 import { reading } from "./Reading.ts"
 import { Reads } from "./Reads.ts"
@@ -117,13 +118,14 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       timers,
       deposed: (leader) => changes.holds ? [] : requests.dismiss(leader)
     })
-    const changes = new Changes({ steps, now: () => now(clock), patience })
+    const contact = new PeerContact(() => now(clock), 2 * patience)
+    const changes = new Changes({ contact, steps, now: () => now(clock), patience })
     const writer = new Writer(persistent(server), storage, transport, observer)
     const startedAt = now(clock)
     const elapsed = () => Math.max(1, Math.floor(10 * (now(clock) - startedAt)))
     const machineClock = new MachineClock(clock, machine, steps.state)
     const reads = new Reads({ steps, elapsed, patience, saved: () => lastIndex(writer.saved.log), asksLeader: transport.mail !== undefined })
-    const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, reads, snapshots, quota })
+    const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, contact, reads, snapshots, quota })
     const course = new Course()
 
     const log = (what: string) =>
@@ -303,18 +305,21 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
         }),
       status: Effect.sync(() => {
         const { leader, number, server, state } = steps
+        const members = membersStatus(server)
+        const responding = contact.responding(server)
         return {
           id,
           role: server.role,
           term: server.currentTerm,
-          leader,
+          leader: contact.liveLeader(server, leader),
           commitIndex: server.commitIndex,
           lastApplied: server.lastApplied,
           lastIndex: lastIndex(server.log),
           snapshotIndex: server.log.lastIncludedIndex,
           logBytes: snapshots.logBytes(server),
           ...Object.fromEntries(gauges.map(([name, { read }]) => [name, read(state)])) as Record<Gauges, number>,
-          ...membersStatus(server),
+          ...members,
+          caughtUp: members.caughtUp.filter((j) => responding.includes(j)),
           matchIndex: server.role === "leader" ? server.matchIndex : {},
           waiting: requests.size,
           steps: number,

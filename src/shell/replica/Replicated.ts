@@ -11,7 +11,7 @@ export interface ReplicaStatus extends MembersStatus {
   readonly id: ServerId
   readonly role: Role
   readonly term: Term
-  /** Who leads this term, as far as it knows. */
+  /** The leader of this term; `null` unless the server has recently heard from it or, as the leader, from a quorum. */
   readonly leader: ServerId | null
   readonly commitIndex: Index
   readonly lastApplied: Index

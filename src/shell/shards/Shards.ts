@@ -2,13 +2,14 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
-import type { GroupId } from "../../shards/Configs.ts"
+import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
 import type { Roster } from "../Roster.ts"
 import type { Sharing } from "../Sharing.ts"
 import { Mail } from "../Transport.ts"
 import type { Letter } from "../Transport.ts"
 import { Catalogue, hear, keepUp } from "./Catalogue.ts"
 import { ClientTraffic } from "./ClientTraffic.ts"
+import { GroupProbe, prober, receiversOf } from "./GroupProbe.ts"
 import { handOver } from "./Handover.ts"
 import type { GroupReplica, Handover } from "./Handover.ts"
 import { askForMembers, hearOfMembers } from "./Members.ts"
@@ -37,6 +38,8 @@ export interface Shards {
   readonly handovers: ReadonlyMap<GroupId, Handover>
   /** While this server is one of the controller's. */
   readonly wishes: () => Wishes | undefined
+  /** Why the request would make shards unavailable; `undefined` if every group that gets shards by it runs. */
+  readonly objection: (config: Config, wish: Wish) => Effect.Effect<string | undefined>
   /** Where clients' requests and looks go. */
   readonly router: Router
   /** Until the scope closes, the process has this replica of a group. */
@@ -63,6 +66,7 @@ export const serveShards = Effect.fnUntraced(function*(
   const catalogue = new Catalogue(sharing.shards)
   const handovers = new Map<GroupId, Handover>()
   const traffic = new ClientTraffic()
+  const probe = new GroupProbe((g) => groups.get(g) ?? [], (dest, text) => mail.send(dest, text))
   let controller: { readonly replica: ControllerReplica; readonly wishes: Wishes } | undefined
 
   const reply = (source: ServerId, word: Word | undefined) => word === undefined ? Effect.void : mail.send(source, encodeWord(word))
@@ -81,6 +85,7 @@ export const serveShards = Effect.fnUntraced(function*(
       case "piece":
         return handovers.get(word.to)?.hear(source, word) ?? Effect.void
       case "opinion":
+        if (word.from === prober) return Effect.sync(() => probe.hear(word))
         return handovers.get(word.from)?.hear(source, word) ?? Effect.void
     }
   }
@@ -93,6 +98,10 @@ export const serveShards = Effect.fnUntraced(function*(
     catalogue,
     handovers,
     wishes: () => controller?.wishes,
+    objection: (config, wish) =>
+      Effect.map(probe.leaderless(receiversOf(config, wish).filter((g) => groups.has(g))), (down) =>
+        down.length === 0 ? undefined : `no leader of group ${down.join(", ")} responds, so shards that move there `
+          + "would be unavailable: start its servers first (--force overrides this check)"),
     router: yield* route({ catalogue, here: handovers, groups, converts }),
     serve: Effect.fnUntraced(function*(group, given) {
       const replica = startingConverted(given, converts)

@@ -1,0 +1,59 @@
+/**
+ * Checks that groups run before they are given shards: a shard that migrates to a stopped group is unavailable until
+ * that group starts. The probe is an offer from group 0, which does not exist. An offer changes nothing, and every
+ * version replies to it with whether the server leads its group.
+ */
+import * as Effect from "effect/Effect"
+import type { ServerId } from "../../raft/Server.ts"
+import { change } from "../../shards/Configs.ts"
+import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
+import { encodeWord } from "./Words.ts"
+import type { Word } from "./Words.ts"
+
+export const prober: GroupId = 0
+
+const intervalMs = 50
+const attempts = 40
+
+/** The groups that join or gain a shard by this request; none if the controller will refuse it. */
+export const receiversOf = (config: Config, wish: Wish): ReadonlyArray<GroupId> => {
+  const next = change(config, wish)
+  const gains = (g: GroupId): boolean => next!.holder.some((holder, n) => holder === g && config.holder[n] !== g)
+  return next?.groups.filter((g) => !config.groups.includes(g) || gains(g)) ?? []
+}
+
+export class GroupProbe {
+  readonly #serversOf: (group: GroupId) => ReadonlyArray<ServerId>
+  readonly #send: (dest: ServerId, text: string) => Effect.Effect<void>
+  /** By group, the number of replies from a leader so far. */
+  readonly #replies = new Map<GroupId, number>()
+
+  constructor(
+    serversOf: (group: GroupId) => ReadonlyArray<ServerId>,
+    send: (dest: ServerId, text: string) => Effect.Effect<void>
+  ) {
+    this.#serversOf = serversOf
+    this.#send = send
+  }
+
+  hear({ opinion, to }: Extract<Word, { readonly type: "opinion" }>): void {
+    if (opinion.type !== "notLeader") this.#replies.set(to, (this.#replies.get(to) ?? 0) + 1)
+  }
+
+  /** Those of `groups` from which no leader replies within two seconds. */
+  leaderless(groups: ReadonlyArray<GroupId>): Effect.Effect<ReadonlyArray<GroupId>> {
+    return Effect.gen({ self: this }, function*() {
+      const before = new Map(this.#replies)
+      let silent = groups
+      for (let n = 0; n < attempts && silent.length > 0; n++) {
+        for (const to of silent) {
+          const offer = encodeWord({ type: "offer", from: prober, to, arrival: { shard: 1, num: 0 }, copy: 0 })
+          for (const server of this.#serversOf(to)) yield* this.#send(server, offer)
+        }
+        yield* Effect.sleep(intervalMs)
+        silent = silent.filter((g) => this.#replies.get(g) === before.get(g))
+      }
+      return silent
+    })
+  }
+}
