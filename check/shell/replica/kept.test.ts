@@ -17,9 +17,9 @@ const refused = { type: "refused", reason: "a member is older" } as const
 
 test.each<[string, string, Answer<never> | undefined, object]>([
   ["a quorum confirms", "s2", undefined, { state: 3, index: 1, term: 1, isUnconfirmed: false }],
-  ["the leader is gone", "s2", { type: "notLeader", leader: "s2" }, { ...wholeLog, isUnconfirmed: true }],
-  ["the server has led, and is cut off", "s1", { type: "busy" }, { ...wholeLog, isUnconfirmed: true }],
-  ["older members, on a follower", "s2", refused, { ...wholeLog, isUnconfirmed: true }],
+  ["the leader is gone", "s2", { type: "notLeader", leader: "s2" }, { ...wholeLog, isUnconfirmed: true, lastTerm: 1 }],
+  ["the server has led, and is cut off", "s1", { type: "busy" }, { ...wholeLog, isUnconfirmed: true, lastTerm: 1 }],
+  ["older members, on a follower", "s2", refused, { ...wholeLog, isUnconfirmed: true, lastTerm: 1 }],
   ["older members, on the leader", "s1", refused, { ...wholeLog, isUnconfirmed: false }]
 ])("%s", async (_, leader, failure, expected) => {
   expect(await Effect.runPromise(backupState<number>({

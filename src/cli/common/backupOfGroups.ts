@@ -12,6 +12,7 @@ import { controllerName } from "../../shell/Roster.ts"
 import type { Sharing } from "../../shell/Sharing.ts"
 import type { StorageError } from "../../shell/Storage.ts"
 import { diskFailure } from "../../shell/storage/Disk.ts"
+import { fileMode } from "../../shell/storage/ownerOnly.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
 import { badInput } from "./Ending.ts"
@@ -35,13 +36,13 @@ export interface GroupsBackupOptions {
 }
 
 /** A group's state in a temporary file. */
-interface Download extends Taken {
+export interface Download extends Taken {
   readonly file: string
   readonly about: About
 }
 
 /** The names of the temporary files are added to `files`. */
-const overHttp = (
+export const overHttp = (
   { addresses, fetched, file }: GroupsBackupOptions,
   files: Set<string>
 ): CutServers<Download, Ending | StorageError> => {
@@ -72,8 +73,12 @@ const overHttp = (
   }
 }
 
-const aboutOf = (cut: Cut<Download>, sharing: Sharing): About => {
-  const { about } = cut.get(controllerName)!
+/** `about`: what the controller's server has reported. */
+export const aboutOf = (
+  cut: Cut,
+  about: Pick<About, "cluster" | "date" | "hashTags" | "shards">,
+  sharing: Sharing
+): About => {
   const { hashTags, shards } = about.shards === undefined ? sharing : { ...about, shards: about.shards }
   const groups = Object.fromEntries([...cut].map(([name, { index, placement, term }]) =>
     [name, { index, term, ...placement === undefined ? {} : { placement } }]))
@@ -89,10 +94,11 @@ const aboutOf = (cut: Cut<Download>, sharing: Sharing): About => {
   }
 }
 
-const write = (file: string, bytes: Iterable<Uint8Array>): Effect.Effect<void, StorageError> =>
+export const write = (file: string, bytes: Iterable<Uint8Array>): Effect.Effect<void, StorageError> =>
   Effect.tryPromise({
     try: async () => {
-      const handle = await open(file, "w")
+      await rm(file, { force: true })
+      const handle = await open(file, "w", fileMode)
       try {
         for (const part of bytes) await handle.writeFile(part)
         await handle.sync()
@@ -107,11 +113,13 @@ export const backupOfGroups = (options: GroupsBackupOptions): Effect.Effect<Abou
   const files = new Set<string>()
   return Effect.gen(function*() {
     const cut = yield* takeCut(overHttp(options, files))
-    if (typeof cut === "string") return yield* badInput(`no backup: ${cut}`)
+    if (typeof cut === "string") {
+      return yield* badInput(`no backup: ${cut}. After a loss of quorum, use --from, --data or --without`)
+    }
     const other = groupsAmong(cut.keys()).find((g) =>
       cut.get(`${g}`)!.about.cluster !== cut.get(controllerName)!.about.cluster)
     if (other !== undefined) return yield* badInput(`no backup: group ${other} belongs to another cluster`)
-    const about = aboutOf(cut, options.sharing)
+    const about = aboutOf(cut, cut.get(controllerName)!.about, options.sharing)
     yield* write(options.file, joined(new Map([...cut].map(([name, { file }]) => [name, file])), about))
     return about
   }).pipe(Effect.ensuring(Effect.promise(() => Promise.all([...files].map((file) => rm(file, { force: true }))))))

@@ -46,7 +46,11 @@ const About = Schema.Struct({
   /** Of the cluster's latest restore, if there was one. */
   epoch: Schema.optionalKey(Count),
   /** The backup is one server's whole log, which no quorum has confirmed. */
-  unconfirmed: Schema.optionalKey(Schema.Literal(true))
+  unconfirmed: Schema.optionalKey(Schema.Literal(true)),
+  /** Of such a log: the term of its last entry, by which the logs of several survivors are compared. */
+  lastTerm: Schema.optionalKey(Count),
+  /** What a backup without a quorum may lack, in sentences for the operator. */
+  caveats: Schema.optionalKey(Schema.Array(Schema.String))
 })
 export type About = typeof About.Type
 
@@ -81,9 +85,26 @@ function* framesOf(payloads: Iterable<Buffer>, about: About): Generator<Uint8Arr
   yield next(pack({ backup: about }, []))
 }
 
+export const framesOfState = (pieces: Pieces, about: About): Iterable<Uint8Array> =>
+  framesOf(pieceParts(pieces()), about)
+
+export function* framesOfGroups(
+  states: ReadonlyMap<GroupId, { readonly pieces: Pieces }>,
+  about: About
+): Generator<Uint8Array, void> {
+  const payloads = function*(): Generator<Buffer, void> {
+    for (const [group, { pieces }] of states) {
+      yield pack({ group } satisfies typeof Heading.Type, [])
+      yield* pieceParts(pieces())
+    }
+  }
+  yield* framesOf(payloads(), about)
+}
+
 /** The bytes of a backup, made as they are taken. A state is a value: it doesn't change meanwhile. */
 export const backupOf = (pieces: Pieces, about: About): Stream.Stream<Uint8Array> =>
-  Stream.mapEffect(Stream.fromIterable(framesOf(pieceParts(pieces()), about), { chunkSize: 1 }), (bytes) => Effect.as(Effect.yieldNow, bytes))
+  Stream.mapEffect(Stream.fromIterable(framesOfState(pieces, about), { chunkSize: 1 }), (bytes) =>
+    Effect.as(Effect.yieldNow, bytes))
 
 /** The bytes of one backup made of those of several groups, which were taken at one moment. By group: its file, which was checked. */
 export function* joined(files: ReadonlyMap<GroupId, string>, about: About): Generator<Uint8Array, void> {

@@ -67,11 +67,11 @@ export const vacantGroup = (cut: Cut, group: GroupId, shards: number): Taken => 
   return { index: 1, term: 1, pieces: piecesOf(machine, { ...machine.init, config }) }
 }
 
-const attempt = Effect.fnUntraced(function*<Part extends Taken, E>(
-  { fetch, leaders, tell }: CutServers<Part, E>
-): Effect.fn.Return<Cut<Part> | string, E> {
-  const leaderOf = yield* leaders
-  if (!leaderOf.has(controllerName)) return "the controller has no leader that can be reached"
+/** Has these leaders take their states at one moment. */
+const takeMoment = Effect.fnUntraced(function*(
+  tell: CutServers<Taken, never>["tell"],
+  leaderOf: ReadonlyMap<GroupName, string>
+): Effect.fn.Return<{ readonly id: string; readonly failure: string | undefined }> {
   const groupsOf = Map.groupBy(leaderOf.keys(), (name) => leaderOf.get(name)!)
   const id = `${yield* Random.nextInt}.${yield* Random.nextInt}`
   const tellAll = (step: CutStep): Effect.Effect<string | undefined> =>
@@ -82,6 +82,15 @@ const attempt = Effect.fnUntraced(function*<Part extends Taken, E>(
   const untaken = (yield* tellAll("hold")) ?? (yield* tellAll("take"))
   const unreleased = yield* tellAll("release")
   const failure = untaken ?? unreleased
+  return { id, failure }
+})
+
+const attempt = Effect.fnUntraced(function*<Part extends Taken, E>(
+  { fetch, leaders, tell }: CutServers<Part, E>
+): Effect.fn.Return<Cut<Part> | string, E> {
+  const leaderOf = yield* leaders
+  if (!leaderOf.has(controllerName)) return "the controller has no leader that can be reached"
+  const { failure, id } = yield* takeMoment(tell, leaderOf)
   if (failure !== undefined) return failure
 
   // The controller's state is small, and often shows that the rest is not worth fetching.
@@ -95,16 +104,34 @@ const attempt = Effect.fnUntraced(function*<Part extends Taken, E>(
   return whyCutIsNotWhole(cut) ?? cut
 })
 
-/** A whole cut; or, after the timeout, the reason why the last attempt gave none. */
-export const takeCut = Effect.fnUntraced(function*<Part extends Taken, E>(
-  servers: CutServers<Part, E>,
-  timeoutMs: number = usualTimeoutMs
-): Effect.fn.Return<Cut<Part> | string, E> {
+const retried = Effect.fnUntraced(function*<A, E>(
+  once: Effect.Effect<A | string, E>,
+  timeoutMs: number
+): Effect.fn.Return<A | string, E> {
   const clock = yield* Clock.Clock
   const deadline = now(clock) + timeoutMs
   for (;;) {
-    const found = yield* attempt(servers)
+    const found = yield* once
     if (typeof found !== "string" || now(clock) >= deadline) return found
     yield* Effect.sleep(retryDelayMs)
   }
 })
+
+/** A whole cut; or, after the timeout, the reason why the last attempt gave none. */
+export const takeCut = <Part extends Taken, E>(
+  servers: CutServers<Part, E>,
+  timeoutMs: number = usualTimeoutMs
+): Effect.Effect<Cut<Part> | string, E> => retried(attempt(servers), timeoutMs)
+
+/** A consistent cut of the groups that have a leader, which need not be whole; or the reason why there is none. */
+export const takeLeaders = <Part extends Taken, E>(
+  { fetch, leaders, tell }: CutServers<Part, E>
+): Effect.Effect<Cut<Part> | string, E> =>
+  retried(Effect.gen(function*() {
+    const leaderOf = yield* leaders
+    const moment = yield* takeMoment(tell, leaderOf)
+    if (moment.failure !== undefined) return moment.failure
+    const cut = new Map<GroupName, Part>()
+    for (const [name, server] of leaderOf) cut.set(name, yield* fetch(server, moment.id, name))
+    return cut
+  }), usualTimeoutMs)

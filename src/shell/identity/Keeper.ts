@@ -7,9 +7,10 @@ import * as Semaphore from "effect/Semaphore"
 import type { ServerId } from "../../raft/Server.ts"
 import { seatOf } from "../../wire/Place.ts"
 import type { StorageError } from "../Storage.ts"
+import { replaceFile } from "../storage/Disk.ts"
 import type { Disk } from "../storage/Disk.ts"
 import type { GroupId } from "../Transport.ts"
-import { readIdentity, writeIdentity } from "./IdentityFile.ts"
+import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
 import type { FileName, Owned } from "./IdentityFile.ts"
 import { Begin, Blank, CanVouch, Enough, Follows, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "./Rules.ts"
 import type { Folder } from "./Rules.ts"
@@ -40,6 +41,13 @@ const patience = 2000
 /** Of a folder without a word on its disk. If it has data, others rely on it; and whom its server has met, nobody knows. */
 const unmarked = ({ first, hasData, id }: KeeperOptions): Folder =>
   hasData ? { ...Blank, standing: "counts", book: Object.fromEntries(first.filter((j) => j !== id).map((j) => [j, Used])) } : Blank
+
+const rejectedFile = `${identityFile}.rejected`
+
+/** For a server that cannot use the data in its directory. */
+const wayOut = (directory: string): string =>
+  `. The data in ${directory} is kept. If no quorum is left, stop this server, run `
+  + `lockstep admin backup FILE --data ${directory}, and restore a new cluster from that file`
 
 const newMark = Effect.map(Random.nextIntBetween(0, 2 ** (6 * markLength)), (chance) =>
   Buffer.from([chance >> 16, chance >> 8, chance]).toString("base64url"))
@@ -121,6 +129,11 @@ export const keep = Effect.fnUntraced(function*(
       () => Effect.andThen(Deferred.succeed(counts, undefined), Effect.logInfo(`${id} counts: enough others know its disk`))
     ))
 
+  // This start gives a copy's disk a new name, and destroys nothing: the old one is kept beside it.
+  if (found?.folder?.copied === true && !found.folder.stopped) {
+    yield* disk.truncate(`${rejectedFile}.new`, 0)
+    yield* replaceFile(disk, rejectedFile, yield* disk.read(identityFile))
+  }
   yield* change(() => [folder, undefined])
   if (folder.standing === "counts") yield* Deferred.succeed(counts, undefined)
   // Nothing is promised any more by then.
@@ -130,6 +143,7 @@ export const keep = Effect.fnUntraced(function*(
     const waiting = waitingFor()
     return waiting.length === 0 ? Effect.void : Effect.logWarning(
       `${id} counts for nothing until more of the others know its disk: it waits for ${waiting.join(", ")}`
+        + (options.hasData ? wayOut(disk.folder) : "")
     )
   }).pipe(Effect.delay(patience), Effect.forkScoped)
 
@@ -139,7 +153,7 @@ export const keep = Effect.fnUntraced(function*(
     const begun = Begin(stored?.folder ?? Blank, yield* newMark)
     if (MayHaveForgotten(begun, folder.book[place] ?? Unknown)) {
       lost.add(group)
-      yield* Effect.logWarning(`${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${seatOf(id)}`)
+      yield* Effect.logWarning(`${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${seatOf(id)}${wayOut(disk.folder)}`)
       return false
     }
     hasData = true

@@ -28,22 +28,32 @@ export const presentIdOn = (disk: Disk, fileName: FileName, seat: ServerId): Eff
     return known !== undefined && seatOf(known) === seat ? known : seat
   })
 
+/** Fails with `foreign` if the disk is somebody else's, and changes nothing. The result: whether it has an owner. */
+export const checkOwner = Effect.fnUntraced(function*(
+  disk: Disk,
+  fileName: FileName,
+  expected: Owner
+): Effect.fn.Return<boolean, StorageError> {
+  const found = yield* readIdentity(disk, fileName)
+  if (found === undefined) return false
+  const { cluster, id, ...rest } = found.owner
+  if (cluster === undefined || id === undefined) {
+    const file = path.join(disk.folder, identityFile)
+    return yield* new StorageError({ kind: "corrupt", file, reason: "doesn't say whose data this is" })
+  }
+  const owner = nameOf({ cluster, id, ...rest })
+  if (owner === nameOf(expected)) return true
+  const reason = `the data of ${owner}, not of ${nameOf(expected)}`
+  return yield* new StorageError({ kind: "foreign", file: disk.folder, reason })
+})
+
 /**
  * Writes the owner on a new disk; fails with `foreign` if it is somebody else's, or has data and no owner. The disk is ours alone by
  * then (`claim`), so nobody writes between the two.
  */
 export const own = Effect.fnUntraced(function*(disk: Disk, fileName: FileName, expected: Owner): Effect.fn.Return<void, StorageError, Storage> {
   const foreign = (reason: string) => new StorageError({ kind: "foreign", file: disk.folder, reason })
-  const found = yield* readIdentity(disk, fileName)
-  if (found !== undefined) {
-    const { cluster, id, ...rest } = found.owner
-    if (cluster === undefined || id === undefined) {
-      return yield* new StorageError({ kind: "corrupt", file: path.join(disk.folder, identityFile), reason: "doesn't say whose data this is" })
-    }
-    const owner = nameOf({ cluster, id, ...rest })
-    if (owner === nameOf(expected)) return
-    return yield* foreign(`the data of ${owner}, not of ${nameOf(expected)}`)
-  }
+  if (yield* checkOwner(disk, fileName, expected)) return
   const storage = yield* Storage
   if ((yield* storage.load) !== undefined) return yield* foreign("has data, but no file that says whose")
   yield* writeIdentity(disk, fileName, expected)

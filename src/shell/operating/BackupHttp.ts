@@ -15,12 +15,17 @@ import { backupState } from "../replica/kept.ts"
 import { Replica } from "../replica/Replica.ts"
 import { SharedGroups } from "./SharedGroups.ts"
 
+const noReplica = "has no data yet; if it has rejected its data directory, stop it and use --data\n"
+
+/** In place of a backup's id: the state after the server's own whole log of a group, for which no quorum is needed. */
+export const ownLog = "log"
+
 /** `cluster`: its name. */
 export const backupRoute = (cluster: string) =>
   HttpRouter.add("GET", "/backup", Effect.gen(function*() {
     const { kept, read, status } = yield* Replica
-    if (kept === undefined || read === undefined) return HttpServerResponse.text("has no data yet\n", { status: 503 })
-    const { index, isUnconfirmed, state, term } = yield* backupState({ kept, read, status })
+    if (kept === undefined || read === undefined) return HttpServerResponse.text(noReplica, { status: 503 })
+    const { index, isUnconfirmed, lastTerm, state, term } = yield* backupState({ kept, read, status })
     // Whose log is empty has a state, too, and it must belong to an entry.
     const about: About = {
       cluster,
@@ -28,7 +33,8 @@ export const backupRoute = (cluster: string) =>
       term,
       date: new Date().toISOString(),
       ...epochField(state),
-      ...isUnconfirmed ? { unconfirmed: true } : {}
+      ...isUnconfirmed ? { unconfirmed: true } : {},
+      ...lastTerm === undefined ? {} : { lastTerm }
     }
     return HttpServerResponse.stream(backupOf(piecesOf(mapMachine, state), about), { contentType: "application/octet-stream" })
   }))
@@ -45,7 +51,7 @@ const said = (trouble: string | undefined) =>
   HttpServerResponse.jsonUnsafe(trouble === undefined ? { done: true } : { done: false, reason: trouble }, { status: trouble === undefined ? 200 : 409 })
 
 export const momentRoutes = (cluster: string) =>
-  Layer.unwrap(SharedGroups.useSync(({ moments, sharing: { hashTags, shards } }) => {
+  Layer.unwrap(SharedGroups.useSync(({ moments, sharing: { hashTags, shards }, wholeLogs }) => {
     const step = (name: "hold" | "take" | "release") =>
       HttpRouter.add("POST", `/backup/${name}`, Effect.gen(function*() {
         const request = yield* HttpServerRequest.HttpServerRequest
@@ -54,8 +60,9 @@ export const momentRoutes = (cluster: string) =>
         const { groups, id } = yield* HttpServerRequest.schemaBodyJson(MomentSchema)
         return said(yield* moments[name](id, groups))
       }).pipe(Effect.catch(() => Effect.succeed(said("expected an id and groups")))))
-    const state = HttpRouter.add("GET", "/backup/:id/:group", Effect.map(HttpRouter.params, ({ group, id }) => {
-      const taken = moments.hand(id!, group!)
+    const state = HttpRouter.add("GET", "/backup/:id/:group", Effect.gen(function*() {
+      const { group, id } = yield* HttpRouter.params
+      const taken = id === ownLog ? yield* wholeLogs.get(group!) ?? Effect.undefined : moments.hand(id!, group!)
       if (taken === undefined) return HttpServerResponse.text("there is no such backup any more\n", { status: 404 })
       const { index, pieces, ...rest } = taken
       const about: About = {
@@ -64,6 +71,7 @@ export const momentRoutes = (cluster: string) =>
         ...rest,
         date: new Date().toISOString(),
         shards,
+        ...id === ownLog ? { unconfirmed: true } : {},
         ...hashTags === true ? { hashTags } : {}
       }
       return HttpServerResponse.stream(backupOf(pieces, about), { contentType: "application/octet-stream" })

@@ -14,6 +14,7 @@ import type { ClusterFile } from "../ClusterFile.ts"
 import { fileNameIn, readIdentity } from "../identity/IdentityFile.ts"
 import type { FileName } from "../identity/IdentityFile.ts"
 import { keep } from "../identity/Keeper.ts"
+import { checkOwner } from "../identity/Owner.ts"
 import { controllerName } from "../Roster.ts"
 import type { Roster } from "../Roster.ts"
 import { groupsOf } from "../Sharing.ts"
@@ -60,10 +61,17 @@ export const openFolder = Effect.fnUntraced(function*(
   yield* isFor(folder, "several")
   yield* claim(folder, () => false)
   const all = path.join(folder, "groups")
+  const groups = Effect.sync(() => fs.existsSync(all) ? fs.readdirSync(all).filter(isGroupId) : [])
+  const owner = { cluster, id: seatOf(id), ...sharing?.hashTags === true ? { hashTags: true } as const : {} }
+  // Before any group's directory is created: one with a wrong owner would keep the right server from starting.
+  for (const group of yield* groups) {
+    const own = folderOf(folder, group)
+    yield* checkOwner(yield* realDisk(own), fileNameIn(own), { ...owner, group })
+  }
   return {
     disk: yield* realDisk(folder),
     fileName: fileNameIn(folder),
-    groups: Effect.sync(() => fs.existsSync(all) ? fs.readdirSync(all).filter(isGroupId) : []),
+    groups,
     setAside: (earlier) =>
       Effect.try({
         try: () => {
@@ -73,7 +81,7 @@ export const openFolder = Effect.fnUntraced(function*(
       }),
     open: Effect.fnUntraced(function*(group) {
       const own = folderOf(folder, group)
-      const data = yield* Layer.build(layerData({ cluster, id: seatOf(id), folder, storage, group, ...sharing?.hashTags === true ? { hashTags: true } : {} }))
+      const data = yield* Layer.build(layerData({ ...owner, folder, storage, group }))
       return { disk: yield* realDisk(own), fileName: fileNameIn(own), storage: data }
     })
   }

@@ -20,6 +20,7 @@ import type { ClusterFile } from "../ClusterFile.ts"
 import { piecesOf } from "../backup/BackupFile.ts"
 import { makeMoments } from "../backup/Moment.ts"
 import type { Source, Taken } from "../backup/Moment.ts"
+import type { LogEnd } from "../backup/salvage.ts"
 import { placementOf } from "../backup/whole.ts"
 import type { Replicated } from "../replica/Replica.ts"
 import { controllerName } from "../Roster.ts"
@@ -71,6 +72,7 @@ export const participate = Effect.fnUntraced(function*<E>(
   let isIn = first.length > 0
 
   const sources = new Map<GroupName, Source>()
+  const wholeLogs = new Map<GroupName, Effect.Effect<Taken & LogEnd>>()
   const moments = yield* makeMoments((name) => sources.get(name))
   /** The replica, which takes nothing while all groups are looked at. */
   const pausing = <Request, Reply, R extends Pick<Replicated<Request, Reply>, "ask">>(replica: R & Pick<Replicated<Request, Reply>, "ask">): R => ({
@@ -101,7 +103,12 @@ export const participate = Effect.fnUntraced(function*<E>(
       term: Effect.map(replica.status, ({ term }) => term),
       look: replica.read("linearizable", (state, index) => ({ index, pieces: piecesOf(machine, state), ...describe(state) }))
     })
-    yield* Effect.addFinalizer(() => Effect.sync(() => sources.delete(name)))
+    wholeLogs.set(name, Effect.map(replica.kept, ({ index, lastTerm, state, term }) =>
+      ({ index, lastTerm, term, pieces: piecesOf(machine, state) })))
+    yield* Effect.addFinalizer(() => Effect.sync(() => {
+      sources.delete(name)
+      wholeLogs.delete(name)
+    }))
     return replica
   })
 
@@ -186,6 +193,7 @@ export const participate = Effect.fnUntraced(function*<E>(
     lost,
     controller: () => controller,
     moments,
+    wholeLogs,
     failed: Deferred.await(failed),
     removed: Deferred.await(removed),
     waitingFor: Effect.suspend(() => standing.own.blank ? standing.waitingFor : Effect.succeed(undefined))

@@ -5,7 +5,8 @@ import type { mapMachine } from "../../kv/Machine.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { GroupId } from "../../shards/Configs.ts"
 import type { groupMachine } from "../../shards/Machine.ts"
-import type { Moments } from "../backup/Moment.ts"
+import type { Moments, Taken } from "../backup/Moment.ts"
+import type { LogEnd } from "../backup/salvage.ts"
 import type { Replicated } from "../replica/Replica.ts"
 import type { Sharing } from "../Sharing.ts"
 import type { Shards } from "../shards/Shards.ts"
@@ -28,6 +29,8 @@ export class SharedGroups extends Context.Service<SharedGroups, {
   readonly controller: () => Watched<typeof mapMachine> | undefined
   /** For backups. */
   readonly moments: Moments
+  /** For backups without a quorum: the state after this server's whole log of a group. */
+  readonly wholeLogs: ReadonlyMap<GroupName, Effect.Effect<Taken & LogEnd>>
   /** Whom a server waits for whose disk doesn't count yet; `undefined`: it counts. */
   readonly waitingFor: Effect.Effect<ReadonlyArray<ServerId> | undefined>
   /** Completes once no group has this server any more. */

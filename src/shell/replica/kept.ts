@@ -2,12 +2,17 @@
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type { Machine } from "../../raft/Machine.ts"
-import { entryAt, lastIndex } from "../../raft/Server.ts"
-import type { Server } from "../../raft/Server.ts"
+import { entryAt, lastIndex, termAt } from "../../raft/Server.ts"
+import type { Server, Term } from "../../raft/Server.ts"
 import type { Applied, Readable } from "./Replicated.ts"
 
+export interface KeptState<State> extends Applied<State> {
+  /** The term of the log's last entry. */
+  readonly lastTerm: Term
+}
+
 export interface Kept<State> {
-  readonly kept: Effect.Effect<Applied<State>>
+  readonly kept: Effect.Effect<KeptState<State>>
 }
 
 /**
@@ -16,19 +21,21 @@ export interface Kept<State> {
  */
 export const kept = <State, Request, Reply>(
   machine: Pick<Machine<State, Request, Reply>, "apply">,
-  { log }: Server,
+  { log }: Pick<Server, "log">,
   applied: Applied<State>
-): Applied<State> => {
+): KeptState<State> => {
   let { state } = applied
   for (let index = applied.index + 1; index <= lastIndex(log); index++) {
     state = machine.apply(state, index, entryAt(log, index)).state
   }
-  return { ...applied, state, index: lastIndex(log) }
+  return { ...applied, state, index: lastIndex(log), lastTerm: termAt(log, lastIndex(log)) }
 }
 
 export interface BackupState<State> extends Pick<Applied<State>, "index" | "state" | "term"> {
   /** Whether the state may lack acknowledged writes that never reached this server. */
   readonly isUnconfirmed: boolean
+  /** Of an unconfirmed state: the term of its last entry. */
+  readonly lastTerm?: Term
 }
 
 const confirmationTimeoutMs = 5000
@@ -40,8 +47,8 @@ export const backupState = Effect.fnUntraced(function*<State>(
   const read = replica.read("follower", (state, index) => ({ state, index }))
   const answer = Option.getOrUndefined(yield* Effect.timeoutOption(read, confirmationTimeoutMs))
   if (answer?.type === "replied") return { ...answer.reply, term: (yield* replica.status).term, isUnconfirmed: false }
-  const { index, leader, state, term } = yield* replica.kept
+  const { index, lastTerm, leader, state, term } = yield* replica.kept
   // A refusal means that a member's version cannot confirm reads: then a leader's own log is all there is to go by.
   const leads = answer?.type === "refused" && leader === (yield* replica.status).id
-  return { index, state, term, isUnconfirmed: !leads }
+  return { index, state, term, isUnconfirmed: !leads, ...leads ? {} : { lastTerm } }
 })

@@ -5,7 +5,8 @@ import * as path from "node:path"
 import { DatabaseSync } from "./NodeSqlite.ts"
 import type * as Scope from "effect/Scope"
 import { StorageError } from "../Storage.ts"
-import { diskFailure } from "./Disk.ts"
+import { diskFailure, syncsDirectories } from "./Disk.ts"
+import { createIfAbsent, directoryMode } from "./ownerOnly.ts"
 
 /**
  * Makes the folder if need be and keeps everyone else out until the scope closes; fails with `locked`, or with `foreign`
@@ -25,6 +26,7 @@ export const claim = (folder: string, isOthers: (name: string) => boolean): Effe
         if (other !== undefined) {
           throw new StorageError({ kind: "foreign", file: folder, reason: `another kind of storage, see ${other}` })
         }
+        createIfAbsent(path.join(folder, "lock"))
         const lock = new DatabaseSync(path.join(folder, "lock"), { timeout: 0 })
         try {
           lock.exec("PRAGMA journal_mode=OFF; BEGIN EXCLUSIVE")
@@ -34,21 +36,43 @@ export const claim = (folder: string, isOthers: (name: string) => boolean): Effe
         }
         return lock
       },
-      catch: (cause) => {
-        if (cause instanceof StorageError) return cause
-        const busy = (cause as { errcode?: number }).errcode === 5
-        return busy
-          ? new StorageError({ kind: "locked", file: folder, reason: "another process uses this folder" })
-          : diskFailure(folder, "open", cause)
-      }
+      catch: (cause) => failureIn(folder, cause)
     }),
     (lock) => Effect.sync(() => lock.close())
   )
 
+/** Keeps servers out until the scope closes, and writes nothing. Fails with `locked` while a server runs there. */
+export const claimToRead = (folder: string): Effect.Effect<void, StorageError, Scope.Scope> =>
+  Effect.acquireRelease(
+    Effect.try({
+      try: () => {
+        if (!fs.readdirSync(folder).includes("lock")) return undefined
+        const lock = new DatabaseSync(path.join(folder, "lock"), { timeout: 0, readOnly: true })
+        try {
+          lock.exec("BEGIN; SELECT count(*) FROM sqlite_schema")
+        } catch (cause) {
+          lock.close()
+          throw cause
+        }
+        return lock
+      },
+      catch: (cause) => failureIn(folder, cause)
+    }),
+    (lock) => Effect.sync(() => lock?.close())
+  )
+
+const failureIn = (folder: string, cause: unknown): StorageError => {
+  if (cause instanceof StorageError) return cause
+  const busy = (cause as { errcode?: number }).errcode === 5
+  return busy
+    ? new StorageError({ kind: "locked", file: folder, reason: "another process uses this folder" })
+    : diskFailure(folder, "open", cause)
+}
+
 /** A new folder is durable only when the folder that it is in has been synced. */
 const makeFolder = (folder: string): void => {
-  const first = fs.mkdirSync(folder, { recursive: true })
-  if (first === undefined) return
+  const first = fs.mkdirSync(folder, { recursive: true, mode: directoryMode })
+  if (first === undefined || !syncsDirectories()) return
   for (let made = path.resolve(folder); made.length >= path.resolve(first).length; made = path.dirname(made)) {
     const parent = fs.openSync(path.dirname(made), "r")
     try {

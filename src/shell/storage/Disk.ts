@@ -7,6 +7,7 @@ import type * as Scope from "effect/Scope"
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { StorageError } from "../Storage.ts"
+import { fileMode } from "./ownerOnly.ts"
 
 /** One flat folder of files. Every operation fails with `failed`. */
 export interface Disk {
@@ -28,6 +29,9 @@ export interface Disk {
 /** Longer writes, in bytes, are made on another thread; to hand over a shorter one takes longer than to copy it into the system. */
 const handedOver = 256 * 1024
 
+/** Node cannot fsync a directory on Windows, where a rename is only as durable as the file system makes it. */
+export const syncsDirectories = (): boolean => process.platform !== "win32"
+
 /** A real folder. Files stay open from their first write until they are renamed or removed, or the scope closes. */
 export const realDisk = (folder: string): Effect.Effect<Disk, never, Scope.Scope> =>
   Effect.acquireRelease(
@@ -39,7 +43,7 @@ export const realDisk = (folder: string): Effect.Effect<Disk, never, Scope.Scope
     const attempt = <A>(name: string, verb: string, work: () => Promise<A>) =>
       Effect.uninterruptible(Effect.tryPromise({ try: work, catch: (cause) => diskFailure(inFolder(name), verb, cause) }))
     const opened = async (name: string) => {
-      const handle = handles.get(name) ?? await fs.promises.open(inFolder(name), fs.constants.O_RDWR | fs.constants.O_CREAT)
+      const handle = handles.get(name) ?? await fs.promises.open(inFolder(name), fs.constants.O_RDWR | fs.constants.O_CREAT, fileMode)
       handles.set(name, handle)
       return handle
     }
@@ -105,6 +109,7 @@ export const realDisk = (folder: string): Effect.Effect<Disk, never, Scope.Scope
           await fs.promises.unlink(inFolder(name))
         }),
       syncFolder: attempt("", "sync", async () => {
+        if (!syncsDirectories()) return
         const handle = await fs.promises.open(folder, "r")
         try {
           await handle.sync()

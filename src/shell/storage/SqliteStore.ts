@@ -11,6 +11,7 @@ import { crc32 } from "node:zlib"
 import type { Entry, Index, Snapshot } from "../../raft/Server.ts"
 import type { Fault, StorageRecord } from "../Storage.ts"
 import { blank, type Image, isChanging } from "./Image.ts"
+import { createIfAbsent } from "./ownerOnly.ts"
 import { inParts } from "./Records.ts"
 import { walFault } from "./Wal.ts"
 
@@ -86,8 +87,12 @@ export const openSqlite = (folder: string): SqliteStore => {
   }
   return guarded(() => {
     checkWal(`${file}-wal`)
+    // SQLite gives the WAL the mode of the database.
+    createIfAbsent(file)
     const db = new DatabaseSync(file, { timeout: 0 })
     try {
+      // On macOS a plain fsync leaves the data in the drive's cache.
+      db.exec("PRAGMA fullfsync=ON")
       db.exec("PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL")
       initialise(db, file)
       const { found, lastIndex, row } = read(db, file)

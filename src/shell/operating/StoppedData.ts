@@ -1,0 +1,70 @@
+/** The logs in the data directory of a stopped server, as states for a backup. Reading changes nothing there. */
+import * as Effect from "effect/Effect"
+import * as fs from "node:fs"
+import * as path from "node:path"
+import { mapMachine } from "../../kv/Machine.ts"
+import type { Machine } from "../../raft/Machine.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import { groupMachine } from "../../shards/Machine.ts"
+import { piecesOf } from "../backup/BackupFile.ts"
+import type { Taken } from "../backup/Moment.ts"
+import type { LogEnd } from "../backup/salvage.ts"
+import { fileNameIn, readIdentity } from "../identity/IdentityFile.ts"
+import { kept } from "../replica/kept.ts"
+import { controllerName } from "../Roster.ts"
+import { StorageError } from "../Storage.ts"
+import type { Durable } from "../Storage.ts"
+import { claimToRead } from "../storage/Claim.ts"
+import { realDisk } from "../storage/Disk.ts"
+import { readStopped } from "../storage/readStopped.ts"
+import { defaultGroup, isGroupId } from "../Transport.ts"
+import type { GroupId } from "../Transport.ts"
+import { folderOf } from "./Data.ts"
+
+export interface StoppedLog extends Taken, LogEnd {
+  readonly cluster: string
+  readonly id: ServerId
+  readonly group: GroupId
+  readonly hashTags: boolean
+}
+
+const afterWholeLog = <State, Request, Reply>(
+  machine: Machine<State, Request, Reply>,
+  found: Durable
+): Taken & LogEnd => {
+  const data = found.snapshot?.data ?? []
+  const { index, lastTerm, state, term } = kept(machine, found, {
+    state: data.length === 0 ? machine.init : machine.fromPieces(data),
+    index: found.log.lastIncludedIndex,
+    term: found.currentTerm,
+    leader: null
+  })
+  return { index, lastTerm, term, pieces: piecesOf(machine, state) }
+}
+
+/** `undefined`: the directory has no log, or an empty one. */
+const logIn = Effect.fnUntraced(function*(directory: string, shards: number, scratch: string) {
+  const identity = yield* readIdentity(yield* realDisk(directory), fileNameIn(directory))
+  const { cluster, group = defaultGroup, hashTags = false, id } = identity?.owner ?? {}
+  if (cluster === undefined || id === undefined) return undefined
+  const found = yield* readStopped(directory, scratch)
+  if (found === undefined) return undefined
+  const taken = group === defaultGroup || group === controllerName
+    ? afterWholeLog(mapMachine, found)
+    : afterWholeLog(groupMachine(Number(group), shards), found)
+  return taken.index === 0 ? undefined : { ...taken, cluster, id, group, hashTags } satisfies StoppedLog
+})
+
+/**
+ * `directory`: a server's, or that of one of its groups. Temporary files go into `scratch`. Fails with `locked` while
+ * the server runs, and with `foreign` if the directory has no data.
+ */
+export const logsIn = Effect.fnUntraced(function*(directory: string, shards: number, scratch: string) {
+  yield* claimToRead(directory)
+  const all = path.join(directory, "groups")
+  const groups = fs.existsSync(all) ? fs.readdirSync(all).filter(isGroupId) : []
+  const found = yield* Effect.forEach([defaultGroup, ...groups], (g) => logIn(folderOf(directory, g), shards, scratch))
+  const logs: ReadonlyArray<StoppedLog> = found.filter((log) => log !== undefined)
+  if (logs.length > 0) return logs
+  return yield* new StorageError({ kind: "foreign", file: directory, reason: "has no data of a server" })
+}, Effect.scoped)
