@@ -44,16 +44,16 @@ test("removing a live server is refused right after another has failed; removing
   }))
 })
 
-test("a learner that has stopped responding is not caught up, and gets a vote only without the guard", () => {
+test("a learner that has stopped responding is reported, and gets a vote only without the guard", () => {
   play(Effect.fnUntraced(function*({ leader, world }) {
     yield* leader.reconfigure({ voters: servers, learners: ["s4"] })
     yield* Effect.sleep(1000)
-    expect((yield* leader.status).caughtUp).toEqual(["s4"])
+    expect(yield* leader.status).toMatchObject({ caughtUp: ["s4"], unresponsive: [] })
     world.disconnect("s4")
     const promotion = { voters: [...servers, "s4"], learners: [] }
     expect(yield* leader.reconfigure({ ...promotion, guarded: true }))
       .toEqual({ type: "refused", reason: expect.stringMatching(/^s4 does not respond, .* vote/) })
-    expect((yield* leader.status).caughtUp).toEqual([])
+    expect((yield* leader.status).unresponsive).toEqual(["s4"])
     expect(yield* leader.reconfigure(promotion)).toMatchObject({ type: "done" })
   }))
 })

@@ -12,7 +12,6 @@ import type { ClusterFile } from "../../shell/ClusterFile.ts"
 import type { Answered } from "../../shell/operating/MembersHttp.ts"
 import { meant, nextStep } from "../../shell/operating/Plan.ts"
 import type { Aim } from "../../shell/operating/Plan.ts"
-import { isCaughtUp } from "../../shell/replica/Members.ts"
 import type { Wish } from "../../shell/replica/Members.ts"
 import type { ServerStatus } from "../../shell/operating/Waiting.ts"
 import { controllerName } from "../../shell/Roster.ts"
@@ -124,9 +123,8 @@ export const carryOut = Effect.fnUntraced(function*({ addresses: first, force, g
     const { configuration } = leader
     const troubles = new Map(configuration.learners.map((id) => [id, troubleOf(id, found)]))
     // Who had the log once may be down by now, or have lost it.
-    const caughtUp = force === true
-      ? configuration.learners.filter((id) => isCaughtUp(leader.matchIndex[id], leader.lastIndex))
-      : leader.caughtUp.filter((id) => troubles.get(id) === undefined)
+    const isUp = (id: ServerId): boolean => troubles.get(id) === undefined && leader.unresponsive?.includes(id) !== true
+    const caughtUp = leader.caughtUp.filter((id) => force === true || isUp(id))
     const next = nextStep(aim, { ...leader, caughtUp })
     switch (next.type) {
       case "done":

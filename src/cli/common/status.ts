@@ -71,7 +71,10 @@ export const awaitingText = (id: ServerId, others: ReadonlyArray<ServerId>): str
 const membersIn = ({ configuration, leader, servers }: Found): ReadonlyArray<string> => {
   if (configuration === undefined) return []
   const answers = servers.flatMap((one) => "answer" in one ? [one.answer] : [])
-  const late = configuration.learners.filter((id) => leader?.caughtUp?.includes(id) !== true)
+  const learnerText = (id: ServerId): string =>
+    leader?.unresponsive?.includes(id) === true ? `${id} (does not respond)`
+      : leader?.caughtUp?.includes(id) === true ? id
+      : `${id} (catches up)`
   return [
     ...answers.flatMap(({ id, waitsFor }) =>
       waitsFor === undefined ? [] : [
@@ -80,7 +83,7 @@ const membersIn = ({ configuration, leader, servers }: Found): ReadonlyArray<str
           : awaitingText(id, waitsFor)
       ]),
     ...configuration.voters.length < 2 ? [] : [`a change is under way: from ${configuration.voters.map((group) => group.join(" ")).join(" to ")}`],
-    ...configuration.learners.length === 0 ? [] : [`without a vote: ${configuration.learners.map((id) => late.includes(id) ? `${id} (catches up)` : id).join(", ")}`],
+    ...configuration.learners.length === 0 ? [] : [`without a vote: ${configuration.learners.map(learnerText).join(", ")}`],
     ...answers.filter(({ id, waitsFor }) => waitsFor === undefined && !Members(configuration).includes(id)).map(({ id }) => `${id} doesn't take part`)
   ]
 }

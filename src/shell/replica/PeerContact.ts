@@ -27,6 +27,11 @@ export class PeerContact {
     return [s.id, ...[...this.#heardAt].flatMap(([id, at]) => at > since ? [id] : [])]
   }
 
+  unresponsive(s: Server): ReadonlyArray<ServerId> {
+    const responding = this.responding(s)
+    return s.members.filter((id) => !responding.includes(id))
+  }
+
   /**
    * `leader`, if the server has recently heard from it or, being the leader, from a quorum. The term does not tell:
    * with PreVote, an isolated server stays in its term.

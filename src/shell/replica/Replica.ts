@@ -46,6 +46,7 @@ import { Quota } from "./Quota.ts"
 import { reading } from "./Reading.ts"
 import { Reads } from "./Reads.ts"
 import type { Applied, Readable, ReplicaStatus, Replicated } from "./Replicated.ts"
+import { ReplicaMetrics } from "./ReplicaMetrics.ts"
 import { Requests, tell } from "./Requests.ts"
 import { Snapshots } from "./Snapshots.ts"
 import { Steps } from "./Steps.ts"
@@ -121,6 +122,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const contact = new PeerContact(() => now(clock), 2 * patience)
     const changes = new Changes({ contact, steps, now: () => now(clock), patience })
     const writer = new Writer(persistent(server), storage, transport, observer)
+    const metrics = new ReplicaMetrics(writer.fsync, configuration.maxStateBytes)
     const startedAt = now(clock)
     const elapsed = () => Math.max(1, Math.floor(10 * (now(clock) - startedAt)))
     const machineClock = new MachineClock(clock, machine, steps.state)
@@ -144,6 +146,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       const work = steps.handOver()
       if (work.steps.length === 0 && work.asides.length === 0) return
       const { leader } = steps
+      metrics.observeLeader(leader, steps.server.currentTerm)
       if (leader !== announced) {
         announced = leader
         yield* log(leader === null ? "knows no leader" : leader === id ? "leads" : `follows ${leader}`)
@@ -305,8 +308,6 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
         }),
       status: Effect.sync(() => {
         const { leader, number, server, state } = steps
-        const members = membersStatus(server)
-        const responding = contact.responding(server)
         return {
           id,
           role: server.role,
@@ -318,12 +319,13 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
           snapshotIndex: server.log.lastIncludedIndex,
           logBytes: snapshots.logBytes(server),
           ...Object.fromEntries(gauges.map(([name, { read }]) => [name, read(state)])) as Record<Gauges, number>,
-          ...members,
-          caughtUp: members.caughtUp.filter((j) => responding.includes(j)),
+          ...membersStatus(server),
+          unresponsive: server.role === "leader" ? contact.unresponsive(server) : [],
           matchIndex: server.role === "leader" ? server.matchIndex : {},
           waiting: requests.size,
           steps: number,
           saves: writer.count.saves,
+          measurements: metrics.read(),
           sent: writer.count.sent,
           received: loop.received
         }

@@ -5,6 +5,7 @@ import type { Answer } from "../../client/Servers.ts"
 import type { Index, Role, ServerId, Term } from "../../raft/Server.ts"
 import type { StorageError } from "../Storage.ts"
 import type { Changed, MembersStatus, Wish } from "./Members.ts"
+import type { Measurements } from "./ReplicaMetrics.ts"
 
 /** What a replica says of itself, beside its machine's gauges. Bytes and counts are of this life. */
 export interface ReplicaStatus extends MembersStatus {
@@ -22,10 +23,14 @@ export interface ReplicaStatus extends MembersStatus {
   readonly logBytes: number
   /** As a leader: how far each server's log is known to agree. */
   readonly matchIndex: Readonly<Record<ServerId, Index>>
+  /** As a leader: the members without a recent response. Earlier versions omit the field. */
+  readonly unresponsive?: ReadonlyArray<ServerId>
   /** Clients that wait for an answer. */
   readonly waiting: number
   readonly steps: number
   readonly saves: number
+  /** Absent: the replica has not started, or runs an older version. */
+  readonly measurements?: Measurements
   readonly sent: number
   readonly received: number
 }
