@@ -11,7 +11,7 @@ import type { StampedRequest } from "./Encoding.ts"
 import { afterRestore, keepingEpoch } from "./Epochs.ts"
 import type { GroupEpoch } from "./Epochs.ts"
 import { groupExpiry } from "./Expiry.ts"
-import { arrivingIn, Forget, hasArrived, InitGroup, Install, Look, Reconfigure, Serve, serves } from "./Group.ts"
+import { arrivingIn, awaited, Forget, hasArrived, InitGroup, Install, Look, Reconfigure, Serve, serves } from "./Group.ts"
 import type { Arrival, Group, Piece, ShardReply } from "./Group.ts"
 import { Transact } from "./Intents.ts"
 import type { TransactionRequest, Vote } from "./Intents.ts"
@@ -65,7 +65,7 @@ export const replyTo = (
   return { status: "EXPECTS", shard, num, copy: here.copy, offset: here.pieces }
 }
 
-type Gauges = "keys" | "sessions" | "bytes" | "shards" | "arriving" | "leaving" | "config"
+type Gauges = "keys" | "sessions" | "bytes" | "shards" | "arriving" | "leaving" | "migrations" | "config"
 
 /** The group after an entry, and what is said to whoever waits for it. */
 interface Applied {
@@ -144,6 +144,10 @@ const aheadAfter = ({ ahead, shards }: GroupState, after: Group, { request, time
 const sum = (g: Group, of: (kv: KV) => { readonly size: number }): number =>
   Table.entries(g.shards).reduce((total, [, { kv }]) => total + of(kv).size, 0)
 
+/** Shards that group `i` awaits, receives ahead of its configuration, or has yet to deliver. */
+const migrations = (g: Group, i: GroupId): number =>
+  new Set([...awaited(g, i), ...Table.entries(g.arriving).map(([shard]) => shard)]).size + g.leaving.length
+
 /** The machine of group `i`, of so many shards. */
 export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, GroupRequest, GroupReply, Gauges> => ({
   init: { ...InitGroup(shards), time: 0, ahead: Table.empty, sizes: Table.empty, bytes: 0 },
@@ -179,6 +183,7 @@ export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, Gr
     shards: { description: "shards that the group serves", read: (g) => g.shards.size },
     arriving: { description: "shards of which a part is here", read: (g) => g.arriving.size },
     leaving: { description: "shards that are handed on", read: (g) => g.leaving.length },
+    migrations: { description: "shard migrations in flight, in and out", read: (g) => migrations(g, i) },
     config: { description: "number of the configuration that the group is in", read: (g) => g.config.num }
   }
 })

@@ -1,68 +1,65 @@
-/** A process' numbers for Prometheus: what its replicas say of themselves when somebody asks, so that nothing is counted on the hot path. */
+/** The metrics of a process. A scrape reads each replica's status and the plain counters of the hot path. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import * as Metric from "effect/Metric"
 import type * as Scope from "effect/Scope"
-import * as PrometheusMetrics from "effect/observability/PrometheusMetrics"
 import { monitorEventLoopDelay } from "node:perf_hooks"
 import type { Machine } from "../../raft/Machine.ts"
 import { now } from "../../wire/Timer.ts"
 import type { ReplicaStatus } from "../replica/Replica.ts"
+import { requestMetrics } from "../resp/RequestMetrics.ts"
+import { Exposition } from "./Exposition.ts"
+import type { Labels } from "./Exposition.ts"
 
 /** A replica, and the gauges of its machine. */
 export interface Measured<Gauges extends string> {
   readonly status: Effect.Effect<ReplicaStatus & Readonly<Record<Gauges, number>>>
   readonly gauges: Machine<never, never, never, Gauges>["gauges"]
-  /** What tells it from others in the process. */
-  readonly attributes?: Readonly<Record<string, string>>
+  /** The labels that distinguish it from the other replicas of the process. */
+  readonly attributes?: Labels
 }
 
-const gauge = (name: string, description: string) => Metric.gauge(`lockstep_${name}`, { description })
-const total = (name: string, description: string) =>
-  Metric.counter(`lockstep_${name}_total`, { description, incremental: true })
-
-type Read = (s: ReplicaStatus) => number
-
-const gauges: ReadonlyArray<readonly [Metric.Gauge<number>, Read]> = [
-  [gauge("is_leader", "1 if this server leads its term"), (s) => s.role === "leader" ? 1 : 0],
-  [gauge("has_leader", "1 if this server knows who leads its term"), (s) => s.leader === null ? 0 : 1],
-  [gauge("term", "currentTerm"), (s) => s.term],
-  [gauge("commit_index", "commitIndex"), (s) => s.commitIndex],
-  [gauge("last_applied", "lastApplied"), (s) => s.lastApplied],
-  [gauge("last_index", "index of the last entry"), (s) => s.lastIndex],
-  [gauge("snapshot_index", "what the latest snapshot stands for"), (s) => s.snapshotIndex],
-  [gauge("log_bytes", "what the log measures"), (s) => s.logBytes]
-]
-const waiting = gauge("waiting", "clients that wait for an answer")
-const counters: ReadonlyArray<readonly [Metric.Counter<number>, Read]> = [
-  [total("steps", "steps taken"), (s) => s.steps],
-  [total("saves", "records saved and synced"), (s) => s.saves],
-  [total("messages_sent", "messages given to the transport"), (s) => s.sent],
-  [total("messages_received", "messages handled"), (s) => s.received]
-]
-const memory = gauge("resident_bytes", "memory of the process")
-const delay = gauge("event_loop_delay_seconds", "the longest that the event loop was held up since the last scrape")
-
-/** Two servers' clocks come apart by what their rates differ: leases bear `clockDrift`. */
-const time = gauge("clock_seconds", "the clock by which timers and leases run; nobody sets it, and it began at any time")
-
-const measuring = <Gauges extends string>({ attributes = {}, gauges: own, status }: Measured<Gauges>): Effect.Effect<void> => {
-  const machines: Array<readonly [Metric.Gauge<number>, Gauges]> = []
-  for (const name in own) machines.push([gauge(name, own[name].description), name])
-  const counted = new Map<Metric.Counter<number>, number>()
-  return Effect.gen(function*() {
-    const found = yield* status
-    for (const [metric, read] of gauges) yield* Metric.update(Metric.withAttributes(metric, attributes), read(found))
-    for (const [metric, name] of machines) yield* Metric.update(Metric.withAttributes(metric, attributes), found[name])
-    yield* Metric.update(Metric.withAttributes(waiting, attributes), found.waiting)
-    for (const [metric, read] of counters) {
-      yield* Metric.update(Metric.withAttributes(metric, attributes), read(found) - (counted.get(metric) ?? 0))
-      counted.set(metric, read(found))
-    }
-  })
+const addRaft = (out: Exposition, s: ReplicaStatus, labels: Labels): void => {
+  out.gauge("is_leader", "1 if this server is the leader", s.role === "leader" ? 1 : 0, labels)
+  out.gauge("has_leader", "1 if this server has recent contact with a quorum", s.leader === null ? 0 : 1, labels)
+  out.gauge("term", "current Raft term", s.term, labels)
+  out.gauge("commit_index", "index of the last committed entry", s.commitIndex, labels)
+  out.gauge("last_applied", "index of the last applied entry", s.lastApplied, labels)
+  out.gauge("last_index", "index of the last entry", s.lastIndex, labels)
+  out.gauge("snapshot_index", "index of the last entry in the latest snapshot", s.snapshotIndex, labels)
+  out.gauge("log_bytes", "size of the log", s.logBytes, labels)
+  out.gauge("waiting", "requests in flight", s.waiting, labels)
+  out.counter("steps_total", "Raft steps taken", s.steps, labels)
+  out.counter("saves_total", "records written and fsynced", s.saves, labels)
+  out.counter("messages_sent_total", "Raft messages passed to the transport", s.sent, labels)
+  out.counter("messages_received_total", "Raft messages handled", s.received, labels)
 }
 
-/** The numbers at each moment, as text. `replicas`: those that there are then; each stays the same object. */
+/** Only a leader knows the lag. Learners count as followers. */
+const addLag = (out: Exposition, s: ReplicaStatus, labels: Labels): void => {
+  if (s.role !== "leader") return
+  for (const follower of new Set([...s.configuration.voters.flat(), ...s.configuration.learners])) {
+    if (follower === s.id) continue
+    const lag = s.lastIndex - (s.matchIndex[follower] ?? 0)
+    out.gauge("follower_lag_entries", "entries that the follower has not acknowledged", lag, { ...labels, follower })
+  }
+}
+
+const addMeasurements = (out: Exposition, { measurements }: ReplicaStatus, labels: Labels): void => {
+  if (measurements === undefined) return
+  const { fsync, leaderChanges, quotaBytes } = measurements
+  out.histogram("fsync_duration_seconds", "time to write and fsync one record", fsync, labels)
+  out.counter("leader_changes_total", "terms in which this server saw a leader", leaderChanges, labels)
+  if (quotaBytes !== undefined) out.gauge("quota_bytes", "the quota, maxStateBytes", quotaBytes, labels)
+}
+
+const addRequests = (out: Exposition): void => {
+  const { errors, latency, replies } = requestMetrics
+  out.counter("requests_total", "commands completed on the client port", replies)
+  out.histogram("request_duration_seconds", "latency of commands that wait for the store", latency.read())
+  for (const [kind, count] of errors) out.counter("request_errors_total", "error replies, by kind", count, { kind })
+}
+
+/** The text of a scrape. `replicas`: those that run at that moment. */
 export const metricsOf = <Gauges extends string>(
   replicas: () => Iterable<Measured<Gauges>>
 ): Effect.Effect<Effect.Effect<string>, never, Scope.Scope> =>
@@ -70,18 +67,19 @@ export const metricsOf = <Gauges extends string>(
     const loop = monitorEventLoopDelay({ resolution: 10 })
     loop.enable()
     yield* Effect.addFinalizer(() => Effect.sync(() => loop.disable()))
-    const measured = new WeakMap<Measured<Gauges>, Effect.Effect<void>>()
     const clock = yield* Clock.Clock
     return Effect.gen(function*() {
-      for (const replica of replicas()) {
-        const measure = measured.get(replica) ?? measuring(replica)
-        measured.set(replica, measure)
-        yield* measure
+      const out = new Exposition()
+      for (const { attributes = {}, gauges, status } of replicas()) {
+        const found = yield* status
+        for (const add of [addRaft, addLag, addMeasurements]) add(out, found, attributes)
+        for (const name in gauges) out.gauge(name, gauges[name].description, found[name], attributes)
       }
-      yield* Metric.update(memory, process.memoryUsage.rss())
-      yield* Metric.update(time, now(clock) / 1000)
-      yield* Metric.update(delay, loop.max / 1e9)
+      addRequests(out)
+      out.gauge("resident_bytes", "resident memory of the process", process.memoryUsage.rss())
+      out.gauge("clock_seconds", "the monotonic clock of timers and leases", now(clock) / 1000)
+      out.gauge("event_loop_delay_seconds", "longest event loop delay since the last scrape", loop.max / 1e9)
       loop.reset()
-      return yield* PrometheusMetrics.format()
+      return out.text
     })
   })
