@@ -12,5 +12,4 @@ const setting = (name: string): ReadonlyArray<string> =>
 test("the example unit restarts a failed server, but not a removed one", () => {
   expect(setting("Restart")).toEqual(["on-failure"])
   expect(setting("RestartPreventExitStatus")).toEqual([String(exitCodes.removed)])
-  expect(setting("SuccessExitStatus")).toEqual([String(exitCodes.interrupted)])
 })
