@@ -6,14 +6,13 @@ import * as Runtime from "effect/Runtime"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
-import { spawn } from "node:child_process"
-import { constants } from "node:os"
 import { makeClerk } from "../../client/Clerk.ts"
 import { lock as take, usualLease } from "../../client/Lock.ts"
 import { layer } from "../../client/RemoteServers.ts"
 import { defaultTimeout, whom } from "../common/asking.ts"
 import { flags } from "../common/askingCommand.ts"
 import { badInput, Ending, missingTool } from "../common/Ending.ts"
+import { startJob } from "../common/Job.ts"
 
 /** The command has ended, and so does this one, with its exit code. */
 class Ended extends Data.TaggedError("Ended")<{ readonly code: number }> {
@@ -21,30 +20,27 @@ class Ended extends Data.TaggedError("Ended")<{ readonly code: number }> {
   override readonly [Runtime.errorExitCode] = this.code
 }
 
-/** The command's exit code, as shells tell it. Interrupted, it is asked to end, and waited for. */
-const run = (words: ReadonlyArray<string>, variables: Readonly<Record<string, string>>): Effect.Effect<number, Ending> =>
+/** The command's exit code, once its process group has ended. An interrupt ends the group, and waits for it. */
+const run = (
+  words: ReadonlyArray<string>,
+  variables: Readonly<Record<string, string>>,
+  grace: number
+): Effect.Effect<number, Ending> =>
   Effect.callback((resume) => {
-    const [file, ...args] = words
-    const child = spawn(file!, args, { stdio: "inherit", env: { ...process.env, ...variables } })
-    const end = () => void child.kill("SIGTERM")
-    // A terminal tells both of them.
-    const stay = () => {}
-    process.on("SIGTERM", end).on("SIGINT", stay)
-    const ended = new Promise<void>((resolve) => {
-      child.on("error", ({ message }) => {
-        resume(missingTool(`${file}: ${message}`))
-        resolve()
-      })
-      child.on("close", (code, signal) => {
-        resume(Effect.succeed(code ?? 128 + constants.signals[signal!]))
-        resolve()
-      })
-    }).finally(() => process.off("SIGTERM", end).off("SIGINT", stay))
+    const { ended, terminate } = startJob(words, { ...process.env, ...variables }, grace)
+    const reported = ended.then(
+      (code) => resume(Effect.succeed(code)),
+      ({ message }: Error) => resume(missingTool(`${words[0]}: ${message}`))
+    )
     return Effect.promise(() => {
-      end()
-      return ended
+      terminate()
+      return reported
     })
   })
+
+/** Seconds. */
+const defaultGrace = 10
+const maxGrace = 86_400
 
 const name = Argument.String("name")
 const words = Argument.String("command").pipe(
@@ -56,12 +52,19 @@ const lease = Flag.Finite("lease").pipe(
   Flag.withDefault(usualLease / 1000)
 )
 const wait = Flag.Finite("wait").pipe(Flag.withDescription("seconds to wait until the lock is free (default: as long as it takes)"), Flag.optional)
+const grace = Flag.Finite("grace").pipe(
+  Flag.withDescription(`seconds between asking the command's processes to end and SIGKILL (default ${defaultGrace})`),
+  Flag.withDefault(defaultGrace)
+)
 const { cluster, servers } = flags
 
-export const lock = Command.make("lock", { name, words, lease, wait, servers, cluster }, Effect.fnUntraced(function*(given) {
+export const lock = Command.make("lock", { name, words, lease, wait, grace, servers, cluster }, Effect.fnUntraced(function*(given) {
   const patience = Option.getOrElse(given.wait, () => Infinity)
   if (!(given.lease >= 0.001)) return yield* badInput(`--lease ${given.lease}: expected more than 0`)
   if (!(patience >= 0)) return yield* badInput(`--wait ${patience}: expected 0 or more`)
+  if (!(given.grace >= 0 && given.grace <= maxGrace)) {
+    return yield* badInput(`--grace ${given.grace}: expected 0 to ${maxGrace}`)
+  }
   const options = yield* whom({ servers: Option.getOrUndefined(given.servers), cluster: Option.getOrUndefined(given.cluster), timeout: defaultTimeout, json: false })
   if ("message" in options) return yield* badInput(options.message)
   const code = yield* Effect.scoped(Effect.gen(function*() {
@@ -71,7 +74,8 @@ export const lock = Command.make("lock", { name, words, lease, wait, servers, cl
       ({ message }) => new Ending({ ending: "undecided", message })
     )
     const isLost = new Ending({ ending: "violated", message: `the lock ${given.name} was lost, and the command was told to end` })
-    return yield* Effect.raceFirst(run(given.words, { LOCKSTEP_LOCK: given.name, LOCKSTEP_TOKEN: `${token}` }), Effect.andThen(lost, isLost))
+    const job = run(given.words, { LOCKSTEP_LOCK: given.name, LOCKSTEP_TOKEN: `${token}` }, 1000 * given.grace)
+    return yield* Effect.raceFirst(job, Effect.andThen(lost, isLost))
   })).pipe(Effect.provide(layer(options)))
   if (code !== 0) return yield* new Ended({ code })
 }))
