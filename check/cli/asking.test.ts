@@ -123,7 +123,7 @@ describe("lockstep get, put, append, cas, delete", () => {
   test.each(["get", "put", "append", "cas", "delete"] as const)("%s --help explains the flags that the quick way takes", async (name) => {
     const { stdout } = await lockstep(name, "--help")
     const flags = stdout.slice(stdout.indexOf("\nFLAGS"), stdout.indexOf("\nGLOBAL FLAGS")).matchAll(/^ *--([\w-]+)/gm)
-    const quick = ["servers", "cluster", "timeout", "json", ...name === "cas" ? ["absent"] : name === "get" ? ["read"] : name === "put" ? ["lock", "token"] : []]
+    const quick = ["servers", "cluster", "timeout", "json", ...name === "cas" ? ["absent"] : name === "get" ? ["read", "raw"] : name === "put" ? ["lock", "token"] : []]
     expect(Array.from(flags, ([, flag]) => flag).sort()).toEqual(quick.sort())
   })
 })

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import { isReadMode } from "../client/ReadMode.ts"
 import type { KeyOperation, Swap } from "../kv/Map.ts"
-import { ask, defaultTimeout, operationIn, putUnder } from "./common/asking.ts"
+import { ask, defaultTimeout, operationIn, print, putUnder } from "./common/asking.ts"
 import type { AskingFlags } from "./common/asking.ts"
 import { exitCodes, ourMistake } from "./common/exitCodes.ts"
 
@@ -17,7 +17,14 @@ export const options = {
 } as const
 
 /** And those of `cas`, of `get` and of `put`. */
-const all = { ...options, absent: { type: "boolean" }, read: { type: "string" }, lock: { type: "string" }, token: { type: "string" } } as const
+const all = {
+  ...options,
+  absent: { type: "boolean" },
+  read: { type: "string" },
+  raw: { type: "boolean" },
+  lock: { type: "string" },
+  token: { type: "string" }
+} as const
 
 /** What to ask, or `undefined` where there is anything to explain: a mistake, or `--help`. */
 export const asked = (
@@ -26,13 +33,14 @@ export const asked = (
 ): { readonly operation: KeyOperation | Swap; readonly flags: AskingFlags } | undefined => {
   try {
     const { positionals, values } = parseArgs({ args: [...args], options: all, allowPositionals: true })
-    const { absent, cluster, json = false, lock, read, servers, timeout, token } = values
+    const { absent, cluster, json = false, lock, raw, read, servers, timeout, token } = values
     if ((absent !== undefined && op !== "cas") || (read !== undefined && (op !== "get" || !isReadMode(read)))) return undefined
+    if (raw !== undefined && op !== "get") return undefined
     const operation = operationIn(op, positionals, absent === true)
     if (operation === undefined || (timeout !== undefined && !/^\d+(\.\d+)?$/.test(timeout))) return undefined
     const isGuarded = lock !== undefined && token !== undefined && /^\d{1,15}$/.test(token) && operation.op === "put"
     if (!isGuarded && (lock !== undefined || token !== undefined)) return undefined
-    return { operation: isGuarded ? putUnder(lock, Number(token), operation.key, operation.value) : operation, flags: { cluster, json, read, servers, timeout: Number(timeout ?? defaultTimeout) } }
+    return { operation: isGuarded ? putUnder(lock, Number(token), operation.key, operation.value) : operation, flags: { cluster, json, raw, read, servers, timeout: Number(timeout ?? defaultTimeout) } }
   } catch {
     return undefined
   }
@@ -43,8 +51,8 @@ export const askQuickly = async (op: KeyOperation["op"], args: ReadonlyArray<str
   const plain = asked(op, args)
   if (plain === undefined) return false
   try {
-    const { ending, message, text } = await Effect.runPromise(ask(plain.operation, plain.flags))
-    if (text !== undefined) console.log(text)
+    const { ending, message, output } = await Effect.runPromise(ask(plain.operation, plain.flags))
+    if (output !== undefined) print(output)
     if (message !== "") console.error(message)
     process.exitCode = ending === undefined ? 0 : exitCodes[ending]
   } catch (error) {

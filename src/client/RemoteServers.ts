@@ -42,6 +42,10 @@ export interface RemoteOptions {
 /** Keys and values as people have them: text, which is UTF-8 on the way. */
 export const layer = (options: RemoteOptions) => Layer.effect(Servers, Effect.map(remoteServers(options, utf8, true), ({ servers }) => servers))
 
+/** Like `layer`, for keys and values that are bytes: one character a byte. */
+export const layerBytes = (options: RemoteOptions): Layer.Layer<Servers> =>
+  Layer.effect(Servers, Effect.map(remoteServers(options, asTheyAre, true), ({ servers }) => servers))
+
 /** As a server has them itself, one character a byte. It knows the cluster's servers, whatever its file had at first. */
 export const bytewise = (options: RemoteOptions) => remoteServers(options, asTheyAre, false)
 

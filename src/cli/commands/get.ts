@@ -10,5 +10,10 @@ const read = Flag.Literals("read", readModes).pipe(
   Flag.withDescription("how to read, without an entry of the log; docs/cluster.md says what each promises (default: linearizable)"),
   Flag.optional
 )
+const raw = Flag.Boolean("raw").pipe(Flag.withDescription("print no newline after the value"), Flag.withDefault(false))
 
-export const get = Command.make("get", { key, read, ...flags }, ({ key, ...given }) => askAndTell({ op: "get", key }, given))
+export const get = Command.make(
+  "get",
+  { key, read, raw, ...flags },
+  ({ key, ...given }) => askAndTell({ op: "get", key }, given)
+)

@@ -5,15 +5,18 @@
  */
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
+import { isUtf8 } from "node:buffer"
+import { existsSync } from "node:fs"
 import { Guarded } from "../../kv/Locks.ts"
 import type { KeyOperation, Response, Swap } from "../../kv/Map.ts"
 import { addressOf } from "../../wire/Address.ts"
 import { makeClerk } from "../../client/Clerk.ts"
 import type { ClerkError } from "../../client/Clerk.ts"
-import { layer } from "../../client/RemoteServers.ts"
+import { layer, layerBytes } from "../../client/RemoteServers.ts"
 import type { RemoteOptions } from "../../client/RemoteServers.ts"
 import type { ReadMode } from "../../client/ReadMode.ts"
 import type { EndingName } from "./exitCodes.ts"
+import { defaultClusterFile, noCluster } from "./localCluster.ts"
 
 export interface AskingFlags {
   /** HOST:PORT,… */
@@ -25,22 +28,25 @@ export interface AskingFlags {
   readonly json: boolean
   /** How a `get` reads; absent: `linearizable`. */
   readonly read?: ReadMode | undefined
+  /** Whether `get` omits the newline after the value. */
+  readonly raw?: boolean | undefined
 }
 
 export const defaultTimeout = 10
 
 /** What is written, and how the command ends: like `Ending`, a message is one line for stderr. */
 export interface Told {
-  readonly text: string | undefined
+  /** For stdout, byte for byte. */
+  readonly output: Buffer | undefined
   readonly ending: EndingName | undefined
   readonly message: string
 }
 
-const bad = (message: string): Told => ({ text: undefined, ending: "badInput", message })
+const bad = (message: string): Told => ({ output: undefined, ending: "badInput", message })
 
 /** Whom to ask; or what is wrong. */
 export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlags): Effect.fn.Return<RemoteOptions | Told> {
-  if ((servers === undefined) === (cluster === undefined)) return bad("whom to ask: either --servers HOST:PORT,... or --cluster FILE")
+  if (servers !== undefined && cluster !== undefined) return bad("whom to ask: either --servers HOST:PORT,... or --cluster FILE")
   if (servers !== undefined) {
     const addresses = servers.split(",").map((text) => [text, addressOf(text)] as const)
     const [wrong] = addresses.find(([, address]) => address === undefined) ?? []
@@ -48,9 +54,10 @@ export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlag
       ? { servers: new Map(addresses.map(([text, address]) => [text, address!])) }
       : bad(`--servers ${servers}: "${wrong}" is no address, HOST:PORT`)
   }
+  if (cluster === undefined && !existsSync(defaultClusterFile)) return bad(noCluster)
   // What reads it takes longer to load than all the rest.
   const { readClusterFile } = yield* Effect.promise(() => import("../../shell/ClusterFile.ts"))
-  const file = yield* Effect.result(readClusterFile(cluster!))
+  const file = yield* Effect.result(readClusterFile(cluster ?? defaultClusterFile))
   if (Result.isFailure(file)) return bad(file.failure.message)
   const { addresses, certificates } = file.success
   return { servers: new Map([...addresses].map(([id, { clients }]) => [id, clients])), certificates }
@@ -74,6 +81,22 @@ const no = (operation: KeyOperation | Swap, response: Response): string | undefi
   }
 }
 
+/** What to print. The response to a `get` is a value with one character a byte. */
+const outputOf = (operation: KeyOperation | Swap, response: Response, flags: AskingFlags): Buffer | undefined => {
+  const value = typeof response === "string" ? Buffer.from(response, "latin1") : undefined
+  if (!flags.json) return value === undefined || flags.raw === true ? value : Buffer.concat([value, Buffer.from("\n")])
+  const binary = value === undefined || isUtf8(value) ? {} : { base64: value.toString("base64") }
+  const document = { ...operation, response: value?.toString() ?? response, ...binary }
+  return Buffer.from(`${JSON.stringify(document, null, 2)}\n`)
+}
+
+/** Writes to stdout. As with `console.log`, a reader that has closed the pipe is not an error. */
+export const print = (output: Buffer): void => {
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error
+  }).write(output)
+}
+
 /** Puts the operation to the cluster, once. */
 export const ask = Effect.fnUntraced(function*(operation: KeyOperation | Swap, flags: AskingFlags): Effect.fn.Return<Told> {
   if (!(flags.timeout > 0)) return bad(`--timeout ${flags.timeout}: expected more than 0`)
@@ -81,18 +104,20 @@ export const ask = Effect.fnUntraced(function*(operation: KeyOperation | Swap, f
   if ("message" in options) return options
   const result = yield* makeClerk({ patience: flags.timeout * 1000 }).pipe(
     Effect.flatMap((clerk): Effect.Effect<Response, ClerkError> =>
-      operation.op === "get" ? clerk.get(operation.key, { read: flags.read }) : clerk.execute(operation)),
-    Effect.provide(layer(options)),
+      operation.op === "get"
+        ? clerk.get(Buffer.from(operation.key).toString("latin1"), { read: flags.read })
+        : clerk.execute(operation)),
+    Effect.provide(operation.op === "get" ? layerBytes(options) : layer(options)),
     Effect.result
   )
   if (Result.isFailure(result)) {
     const { _tag, message } = result.failure
-    return { text: undefined, ending: _tag === "Unavailable" ? "badInput" : "undecided", message }
+    return { output: undefined, ending: _tag === "Unavailable" ? "badInput" : "undecided", message }
   }
   const response = result.success
   const refused = no(operation, response)
-  const text = flags.json ? JSON.stringify({ ...operation, response }, null, 2) : typeof response === "string" ? response : undefined
-  return { text, ending: refused === undefined ? undefined : "violated", message: refused ?? "" }
+  const output = outputOf(operation, response, flags)
+  return { output, ending: refused === undefined ? undefined : "violated", message: refused ?? "" }
 })
 
 /** The put, unless somebody else has taken the lock since it had this token. */
