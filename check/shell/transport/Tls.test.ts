@@ -29,7 +29,7 @@ const two = async (first: Certificates | undefined, second: Certificates | undef
 const warnings = (one: Running, part = "") => one.log.filter((line) => line.startsWith("Warn") && line.includes(part))
 
 describe.skipIf(!hasOpenssl)("mutual TLS (needs the openssl command, version 3)", () => {
-  const ours = hasOpenssl ? certificates(["s1", "s2", "s3", "DNS:s2", "s2,DNS:two.example", "DNS:*"]) : undefined!
+  const ours = hasOpenssl ? certificates(["s1", "s2", "s3", "DNS:s2", "s2,DNS:two.example", "DNS:*", "reader"]) : undefined!
   const others = hasOpenssl ? certificates(["s2"]) : undefined!
 
   test.each(["s2", "DNS:s2", "s2,DNS:two.example"] as const)("lets in who has a certificate for %s", async (name) => {
@@ -74,6 +74,17 @@ describe.skipIf(!hasOpenssl)("mutual TLS (needs the openssl command, version 3)"
     const once = [expect.stringContaining("the certificate isn't s2's")]
     expect(warnings(s1, "s1 has no connection to s2")).toEqual(once)
     expect(warnings(s1, `s1 refused a connection of "s2"`)).toEqual(once)
+  })
+
+  test("a user's certificate is refused on the peers' port under the user's own name, too", async () => {
+    const [o1, o2] = optionsFor(await freePorts(2)) as readonly [TcpOptions, TcpOptions]
+    const s1 = await start({ ...o1, tls: ours.s1 })
+    const user = await start({ ...o2, id: "reader", tls: ours.reader })
+    running.push(s1, user)
+    // A caller with a later configuration need not be a known member.
+    await user.goBy(5, [["s1", "reader"]])
+    await until("a refusal", () => warnings(s1, "a user's certificate").length > 0)
+    expect(s1.received).toEqual([])
   })
 
   test("not who has none: without TLS", async () => {

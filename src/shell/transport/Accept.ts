@@ -10,7 +10,7 @@ import * as tls from "node:tls"
 import type { ServerId } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
-import { seatOf } from "../../wire/Place.ts"
+import { isServerId, seatOf } from "../../wire/Place.ts"
 import { Standing } from "../identity/Standing.ts"
 import type { Letter } from "../Transport.ts"
 import { frame, FrameSplitter, longestFrame } from "./Frames.ts"
@@ -251,7 +251,9 @@ export const accept = Effect.fnUntraced(function*(
 
 /** With TLS: why the certificate doesn't allow for this id. */
 const notCertified = (socket: net.Socket, id: ServerId): Refusal | undefined => {
-  const reason = socket instanceof tls.TLSSocket ? otherThan(seatOf(id), socket.getPeerCertificate().raw) : undefined
+  if (!(socket instanceof tls.TLSSocket)) return undefined
+  if (!isServerId(id)) return { reason: `${quote(id)} is not a server's id: a user's certificate cannot be a peer's` }
+  const reason = otherThan(seatOf(id), socket.getPeerCertificate().raw)
   return reason === undefined ? undefined : { reason }
 }
 
