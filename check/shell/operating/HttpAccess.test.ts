@@ -136,7 +136,6 @@ describe.skipIf(!hasOpenssl)("with the certificates of the how-to", () => {
     made = new HowToCertificates()
     return () => made.remove()
   })
-  const withRoles = (name: string): object => ({ tls: { ...made.pathsOf(name), roles: true } })
 
   test("only their owner can read the keys", () => {
     const modeOf = (name: string): number => statSync(join(made.directory, name)).mode & 0o777
@@ -144,7 +143,7 @@ describe.skipIf(!hasOpenssl)("with the certificates of the how-to", () => {
   })
 
   test.each(kinds)("%s: each route needs its role, and an unlisted route an administrator", async (_, kind) => {
-    const server = await serve({ ...kind, ...withRoles("s1") })
+    const server = await serve({ ...kind, tls: { ...made.pathsOf("s1"), roles: true } })
     const { ca } = made.of("s1")
     const foreign = { ...certificates(["admin/OU=administrator"])["admin/OU=administrator"], ca }
     for (const caller of [{ ca }, made.of("plain"), foreign]) expect(await allowed(server, caller)).toEqual(open)
@@ -162,12 +161,13 @@ describe.skipIf(!hasOpenssl)("with the certificates of the how-to", () => {
   })
 
   test.each([
-    ["has a client's certificate", (): object => withRoles("app"), "its certificate is not a server's"],
-    ["has no TLS", (): object => ({}), "started without tls.roles"]
-  ])("the admin command refuses a port that %s", async (_, fields, message) => {
-    const file = await fileWith(fields())
+    ["has a client's certificate", "app", true, true, "its certificate is not a server's"],
+    ["lacks the roles of the command's file", "s1", false, true, "started without tls.roles"],
+    ["has roles that the command's file lacks", "s1", true, false, "this cluster file needs it too"]
+  ])("the admin command explains a port that %s", async (_, name, serverRoles, roles, message) => {
+    const file = await fileWith({ tls: { ...made.pathsOf(name), roles: serverRoles } })
     await run(layerHttp(file, "s1", Layer.empty))
-    await fileWith(withRoles("admin"))
+    await fileWith({ tls: { ...made.pathsOf("admin"), roles } })
     await expect(runCommand(request(file.addresses.get("s1")!, { method: "GET", path: "/status" })))
       .rejects.toThrow(message)
   })

@@ -39,6 +39,16 @@ export class Unanswered extends Data.TaggedError("Unanswered")<{
 const checkServerIdentity = (_: string, certificate: PeerCertificate): Error | undefined =>
   namesServer(certificate) ? undefined : new Error("its certificate is not a server's")
 
+/** A command and a server that disagree about `tls.roles` get only these errors from the socket. */
+const explained = (error: Error, file: ClusterFile | undefined): Error => {
+  if (error.message.includes("wrong version number")) {
+    return new Error("its HTTP port has no TLS: the server was started without tls.roles")
+  }
+  return error.message === "socket hang up" && file?.certificates !== undefined && file.roles !== true
+    ? new Error("socket hang up (if the server has tls.roles, this cluster file needs it too)")
+    : error
+}
+
 /** Sends a request, over TLS if the cluster has roles. `fetch` takes no certificate, and is slow to load. */
 export const send = (
   file: ClusterFile | undefined,
@@ -52,11 +62,7 @@ export const send = (
     const sent = tls === undefined
       ? ask(`http://${textOf(http)}${path}`, options, resolve)
       : askSecurely(`https://${textOf(http)}${path}`, { ...options, ...tlsOptions(tls), checkServerIdentity }, resolve)
-    sent.on("error", (error: NodeJS.ErrnoException) =>
-      reject(error.message.includes("wrong version number")
-        ? new Error("its HTTP port has no TLS: the server was started without tls.roles")
-        : error)
-    ).end(body === undefined ? undefined : JSON.stringify(body))
+    sent.on("error", (error) => reject(explained(error, file))).end(body === undefined ? undefined : JSON.stringify(body))
   })
 
 /** The server's reason for a reply other than 200, or else the status code. */
