@@ -9,6 +9,7 @@ import type { GroupId, Shard, Wish } from "../../shards/Configs.ts"
 import { readClusterFile } from "../../shell/ClusterFile.ts"
 import type { ClusterFile } from "../../shell/ClusterFile.ts"
 import { meant } from "../../shell/operating/Plan.ts"
+import { clusterFlag } from "../common/clusterFlag.ts"
 import { alone } from "../common/aloneCommand.ts"
 import { backup } from "../common/backupCommand.ts"
 import { convert } from "../common/convertCommand.ts"
@@ -23,7 +24,7 @@ import type { Shown } from "../common/status.ts"
 import { configOf, wishFor } from "../common/wishing.ts"
 import { add, promote, remove, replace, transfer } from "../common/memberCommands.ts"
 
-const cluster = Flag.String("cluster").pipe(Flag.withDescription("the cluster file, of whose servers it asks the http addresses"))
+const cluster = clusterFlag("the cluster file, of whose servers it asks the http addresses")
 
 /** What the servers say, and what to make of that. */
 const look = ({ addresses, sharing }: ClusterFile): Effect.Effect<Shown & { readonly servers: ReadonlyArray<Asked<unknown>> }> =>

@@ -19,6 +19,7 @@ import type { GroupId as GroupName } from "../../shell/Transport.ts"
 import { textOf } from "../../wire/Address.ts"
 import { diskOf, isServerId, placeText, seatOf } from "../../wire/Place.ts"
 import type { Place } from "../../wire/Place.ts"
+import { clusterFlag } from "./clusterFlag.ts"
 import { carryOut, handOver, nameOf } from "./changing.ts"
 import type { Whose } from "./changing.ts"
 import { badInput } from "./Ending.ts"
@@ -31,7 +32,7 @@ import { ports } from "./portFlags.ts"
 import { json, result } from "./results.ts"
 import { lookAtShards, lossText, lostShards } from "./sharedStatus.ts"
 
-const cluster = Flag.String("cluster").pipe(Flag.withDescription("the cluster file: of its servers, one must still be there"))
+const cluster = clusterFlag("the cluster file: of its servers, one must still be there")
 const server = Argument.String("server")
 const servers = Argument.String("server").pipe(Argument.variadic({ min: 1 }))
 
