@@ -53,7 +53,7 @@ describe("on the connection", () => {
       ["GET k", "_"]
     ]],
     ["COMMAND", [
-      ["COMMAND COUNT", ":73"],
+      ["COMMAND COUNT", ":74"],
       ["COMMAND INFO get nope", "*2 | *10 | $3 | get | :2 | *1 | +readonly | :1 | :1 | :1 | *0 | *0 | *0 | *0 | $-1"],
       ["COMMAND DOCS echo nope", "*2 | $4 | echo | *6 | $7 | summary | $15 | The word given. | $5 | since | $5 | 1.0.0" +
         " | $5 | group | $7 | generic"],
@@ -71,8 +71,8 @@ describe("on the connection", () => {
 
   test("COMMAND and COMMAND LIST name every command", async () => {
     const terminal = new Terminal(testServer())
-    expect(await terminal.hear("COMMAND\r\n")).toMatch(/^\*73\r\n\*10\r\n\$3\r\nget\r\n/)
-    expect(await terminal.hear("COMMAND LIST\r\n")).toMatch(/^\*73\r\n\$3\r\nget\r\n.*lockstep\.servers\r\n\$7\r\ncommand\r\n$/s)
+    expect(await terminal.hear("COMMAND\r\n")).toMatch(/^\*74\r\n\*10\r\n\$3\r\nget\r\n/)
+    expect(await terminal.hear("COMMAND LIST\r\n")).toMatch(/^\*74\r\n\$3\r\nget\r\n.*lockstep\.servers\r\n\$7\r\ncommand\r\n$/s)
   })
 
   test("INFO tells of the server and its cluster, by sections", async () => {
