@@ -13,7 +13,7 @@ import { readClusterFile } from "../../shell/ClusterFile.ts"
 import { meant } from "../../shell/operating/Plan.ts"
 import { realDisk } from "../../shell/storage/Disk.ts"
 import type { Address } from "../../wire/Address.ts"
-import { backupOfGroups, write } from "./backupOfGroups.ts"
+import { backupOfGroups } from "./backupOfGroups.ts"
 import { backupOfSurvivors, lossesOfOneLog } from "./backupOfSurvivors.ts"
 import { download } from "./download.ts"
 import { badInput } from "./Ending.ts"
@@ -55,8 +55,6 @@ const nameIt = (unfinished: string, file: string) =>
 
 /** A server's answer in a file, each byte of which was looked at. If that fails, there is none. */
 const fetched = Effect.fnUntraced(function*(http: Address, path: string, source: string, file: string) {
-  // The download keeps the mode of this empty file.
-  yield* write(file, [])
   const bytes = yield* download(http, path, file, (bytes) => progress(`${grouped(Math.round(bytes / 2 ** 20))} MiB`)).pipe(
     Effect.tapError(() => discard(file)),
     Effect.catch(({ message }) => badInput(`no backup from ${source}: ${message}`))
