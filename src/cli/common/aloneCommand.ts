@@ -17,10 +17,11 @@ import { isFor, presentId } from "../../shell/operating/Identity.ts"
 import { controllerName } from "../../shell/Roster.ts"
 import type { Storage } from "../../shell/Storage.ts"
 import { seatOf } from "../../wire/Place.ts"
+import { clusterFlag } from "./clusterFlag.ts"
 import { badInput } from "./Ending.ts"
 import { json, result } from "./results.ts"
 
-const cluster = Flag.String("cluster").pipe(Flag.withDescription("the cluster file"))
+const cluster = clusterFlag("the cluster file")
 const data = Flag.String("data").pipe(Flag.withDescription("the server's data folder; it must have stopped"))
 const group = Flag.String("group").pipe(
   Flag.withDescription("where groups share the keys out, which of them has lost the other server: a number, or controller"),

@@ -15,13 +15,14 @@ import { realDisk } from "../../shell/storage/Disk.ts"
 import type { Address } from "../../wire/Address.ts"
 import { backupOfGroups } from "./backupOfGroups.ts"
 import { backupOfSurvivors, lossesOfOneLog } from "./backupOfSurvivors.ts"
+import { clusterFlag } from "./clusterFlag.ts"
 import { download } from "./download.ts"
 import { badInput } from "./Ending.ts"
 import { findServers, placeIn } from "./finding.ts"
 import { progress } from "./progress.ts"
 import { json, result } from "./results.ts"
 
-const cluster = Flag.String("cluster").pipe(Flag.withDescription("the cluster file, of whose servers it asks the http addresses"))
+const cluster = clusterFlag("the cluster file, of whose servers it asks the http addresses")
 const from = Flag.String("from").pipe(
   Flag.withDescription("a running server, whose log is used without a quorum; repeatable (default: the leader)"),
   Flag.atLeast(0)
