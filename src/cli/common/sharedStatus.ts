@@ -17,7 +17,7 @@ import { seatOf } from "../../wire/Place.ts"
 import { nameOf } from "./changing.ts"
 import { configurationsIn, findShared, pause } from "./finding.ts"
 import type { Asked } from "./overHttp.ts"
-import { awaitingText, leaderOf, summaryOf, unreachableIn, versionsIn } from "./status.ts"
+import { awaitingText, leaderOf, recoveryHint, summaryOf, unreachableIn, versionsIn } from "./status.ts"
 import type { Shown } from "./status.ts"
 
 /** `1-3, 7`. */
@@ -154,7 +154,7 @@ export const sharedStatusOf = (servers: Servers, { controller, groups }: Sharing
   const head = ["group", "servers", "leader", "term", "configuration", "keys", "shards", "under way"]
   const verdict = latest?.groups.length === 0 ? "no group takes part, so no client is served: lockstep admin join" : "all groups that take part can serve"
   const text = table(head, [["controller", controllers, ...first === undefined ? ["-"] : [first.id, String(first.term), String(latest!.num)]], ...rows])
-  return { works: troubles.length === 0, text: [text, "", ...versionsIn(answers), ...unreachableIn(awaited), ...answers.flatMap(waitingText), ...troubles, ...troubles.length === 0 ? [verdict] : []].join("\n") }
+  return { works: troubles.length === 0, text: [text, "", ...versionsIn(answers), ...unreachableIn(awaited), ...answers.flatMap(waitingText), ...recoveryHint(answers), ...troubles, ...troubles.length === 0 ? [verdict] : []].join("\n") }
 }
 
 /** A configuration: which group has which shards. */

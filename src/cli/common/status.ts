@@ -67,6 +67,12 @@ export const awaitingText = (id: ServerId, others: ReadonlyArray<ServerId>): str
     ? `${whatFor(id, others)}: lockstep admin add ${seatOf(id)}`
     : `${whatFor(id, others)}. If it has lost its disk: lockstep admin replace ${seatOf(id)}`
 
+/** If every server waits for the others, no leader can replace a disk. */
+export const recoveryHint = (answers: ReadonlyArray<Pick<ServerStatus, "waitsFor">>): ReadonlyArray<string> =>
+  answers.length > 0 && answers.every(({ waitsFor = [] }) => waitsFor.length > 0)
+    ? ["if their directories were copied after a crash, stop the servers: lockstep admin backup FILE --data DIR"]
+    : []
+
 /** What is to be known of who takes part. */
 const membersIn = ({ configuration, leader, servers }: Found): ReadonlyArray<string> => {
   if (configuration === undefined) return []
@@ -97,5 +103,5 @@ export const statusOf = (found: Found): Shown => {
   const { line, works } = answers.length === 0
     ? { line: "no server answers: the cluster is down, or others have taken the places of all in the cluster file", works: false }
     : summaryOf(answers, configuration?.voters ?? [servers.map(({ id }) => id)], servers.length)
-  return { works, text: [table(["server", ...columns.map(([name]) => name)], rows), "", ...versionsIn(answers), ...unreachableIn(servers), ...membersIn(found), line].join("\n") }
+  return { works, text: [table(["server", ...columns.map(([name]) => name)], rows), "", ...versionsIn(answers), ...unreachableIn(servers), ...membersIn(found), ...recoveryHint(answers), line].join("\n") }
 }
