@@ -67,10 +67,4 @@ bench-cluster *ARGS: build
 
 # The library as JavaScript with declarations, in dist/.
 build: setup
-    @rm -rf dist
-    @tsc -p tsconfig.build.json && tsc -p src/pages/browser --noEmit false --outDir dist --rootDir .
-    @rolldown -c > /dev/null
-    @node check/package/prune.mjs
-    @cd node_modules && cat effect/LICENSE @effect/*/LICENSE fast-check/LICENSE pure-rand/LICENSE ws/LICENSE > ../dist/LICENSES
-    @cp -R spec dist/ && cp -R check/scenarios dist/check/ && cp src/pages/browser/page.* dist/src/pages/browser/
-    @cd check/histories && cp -R README.md bundles etcd ../../dist/check/histories/
+    @node check/package/build.mjs
