@@ -2,16 +2,16 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
-import * as Flag from "effect/cli/Flag"
 import { readClusterFile } from "../../shell/ClusterFile.ts"
 import type { ConversionStatus } from "../../shell/operating/ConvertHttp.ts"
+import { clusterFlag } from "./clusterFlag.ts"
 import { badInput, Ending } from "./Ending.ts"
 import { findPlaces } from "./finding.ts"
 import { askAll } from "./overHttp.ts"
 import { json, result } from "./results.ts"
 import { ranges } from "./sharedStatus.ts"
 
-const cluster = Flag.String("cluster").pipe(Flag.withDescription("the cluster file"))
+const cluster = clusterFlag("the cluster file")
 
 /** The command gives up when no shard was converted for so long. */
 const stallTimeoutMs = 20_000
