@@ -12,6 +12,7 @@ import { isToken, Keep, TakeFor } from "../../src/kv/Locks.ts"
 import { Anchored, Carried, MayStamp, Pulses, ReadingAt, Reset } from "../../src/kv/LogTime.ts"
 import { mapMachine } from "../../src/kv/Machine.ts"
 import type { Operation } from "../../src/kv/Map.ts"
+import { valuesAt } from "../../src/kv/Reads.ts"
 import { InitKV } from "../../src/kv/Sessions.ts"
 import type { Request } from "../../src/kv/Sessions.ts"
 import { GoOnAlone } from "../../src/raft/Alone.ts"
@@ -33,7 +34,7 @@ for (const servers of [1, 3, 5]) await fuzz({ servers, runs: 60, seed: 1, shrink
 // Larger models take no further branch.
 const most = 6_000
 const models = loadModels().filter(({ edges, layer, pinned, scope }) =>
-  edges && scope === "check" && ["raft", "kv", "locks", "epochs"].includes(layer) && (pinned?.distinct ?? 0) <= most
+  edges && scope === "check" && ["raft", "kv", "locks", "epochs", "reads"].includes(layer) && (pinned?.distinct ?? 0) <= most
 )
 for (const spec of models) await explore(modelOf(spec))
 // Only leases need clocks.
@@ -98,7 +99,9 @@ for (const reading of [1, 9]) Pulses([{ expiry: 5 }], 0, reading, 1)
 MayStamp(1, 1)
 Carried(1, 1)
 Table.difference(Table.tableOf(expiring.slice(0, 1)), Table.tableOf(expiring), () => {})
+Table.difference(Table.tableOf(expiring.slice(0, 1)), Table.tableOf(expiring.slice(1, 2)), () => {})
 isDoubtful(state, 9, ["k", "m"])
+for (const time of [0, 99]) for (const detail of ["values", "ends", "stale"] as const) valuesAt(full, time, ["k0"], detail)
 // Nor do they tell when a key ends.
 const lasting = Table.tableOf([["k", "x"], ["m", "x"]])
 const ends = Table.tableOf([["m", 5]])
