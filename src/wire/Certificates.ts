@@ -22,7 +22,10 @@ export const otherThan = (id: string, certificate: Uint8Array): string | undefin
   return `the certificate isn't ${id}'s: ${found.subject.replaceAll("\n", ", ")}`
 }
 
-/** Whether the certificate has the id of some server as its common name or as an alternative name. */
+/**
+ * Whether the certificate has the id of some server as its common name or as an alternative name.
+ * @internal The package's declarations must not need Node's types.
+ */
 export const namesServer = ({ subject, subjectaltname = "" }: PeerCertificate): boolean => {
   const alternatives = subjectaltname.split(", ").flatMap((name) => name.startsWith("DNS:") ? [name.slice(4)] : [])
   return [subject?.CN ?? [], alternatives].flat().some((name) => isServerId(name.toLowerCase()))
