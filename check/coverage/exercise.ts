@@ -20,6 +20,7 @@ import { Campaign } from "../../src/raft/Election.ts"
 import "../../src/raft/Machine.ts"
 import { ChangeMembers } from "../../src/raft/Membership.ts"
 import { HoldsLease } from "../../src/raft/Read.ts"
+import { BeginRound } from "../../src/raft/ReadRound.ts"
 import { Configuration, figure2, InitServer } from "../../src/raft/Server.ts"
 import { Ticket, Vouches } from "../../src/raft/Vouch.ts"
 import { Actions, BeginRead, InitGhost, Remember } from "../../src/raft/World.ts"
@@ -134,6 +135,8 @@ for (const applyAlone of [false, true]) {
 }
 // Only served replicas vouch for a leader, and look at the greatest token of a lock.
 Vouches(leader, 1)
+// The small models of reads begin with a leader that has committed an entry.
+BeginRound({ ...leader, commitIndex: 0 }, 1)
 for (const term of [1, 2]) Ticket({ ...leader, answered: { s2: 1 } }, "s1", term)
 for (const greatest of [null, "1"]) isToken(greatest)
 // Models read the epoch without an entry, and find nothing else under its key.
