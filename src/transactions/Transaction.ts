@@ -18,12 +18,16 @@ export interface Transaction {
   readonly return: number | null
   /** It had no effect, ever. */
   readonly aborted?: boolean
+  /** The database's timestamps of the snapshot and of the commit, if it reports them. */
+  readonly startTs?: number | bigint
+  readonly commitTs?: number | bigint
 }
 
 /** What their clients saw, one event after the other; `n` is the transaction's place. */
 export const eventsOf = (transactions: Iterable<Transaction>): ReadonlyArray<{ readonly n: number; readonly event: Event }> => {
   const events = [...transactions].flatMap((x, n): Array<{ readonly time: number; readonly isCall: boolean; readonly n: number; readonly event: Event }> => {
-    const event = (type: string, value: Json): Event => ({ process: x.client, type, f: "txn", value })
+    const timestamps = { startTs: x.startTs?.toString(), commitTs: x.commitTs?.toString() }
+    const event = (type: string, value: Json): Event => ({ process: x.client, type, f: "txn", value, ...timestamps })
     const asked = x.operations.map(([name, key, value]) => [name, key, name === "r" ? null : value])
     const end = x.return === null ? [] : [{ time: x.return, isCall: false, n, event: event(x.aborted === true ? "fail" : "ok", x.operations) }]
     return [{ time: x.call, isCall: true, n, event: event("invoke", asked) }, ...end]
@@ -32,12 +36,14 @@ export const eventsOf = (transactions: Iterable<Transaction>): ReadonlyArray<{ r
   return events.sort((a, b) => a.time - b.time || Number(b.isCall) - Number(a.isCall) || a.n - b.n)
 }
 
-/** A history of transactions. Throws a TypeError at the first that is none. */
-export const transactionsOf = (transactions: Iterable<Transaction>): Transactions => {
+/** A history of transactions, whose registers begin with `init`. Throws a TypeError at the first that is none. */
+export const transactionsOf = (transactions: Iterable<Transaction>, init: Json = null): Transactions => {
   const reader = new TransactionEvents("history")
+  if (init !== null) reader.history.initial = reader.history.numberOf(init)
   for (const { event, n } of eventsOf(transactions)) {
     const wrong = reader.add(event, n + 1)
     if (wrong !== undefined) throw new TypeError(`transaction ${n}: ${wrong}`)
   }
+  reader.history.timestamps = reader.stamps.ranks(reader.history.length)
   return reader.history
 }

@@ -21,8 +21,26 @@ export const INITIAL = -2147483647
 /** `append`: a write adds an element to a list, and a read sees the whole list. `register`: a write replaces the value. */
 export type Workload = "append" | "register"
 
+/**
+ * The database's own timestamps of each transaction, as ranks from 0: order and equality are those of the timestamps.
+ * NONE marks a missing timestamp.
+ */
+export interface Timestamps {
+  readonly starts: Int32Array
+  readonly commits: Int32Array
+}
+
 export class Transactions {
   workload: Workload | undefined
+  /** The initial value of every register: INITIAL for nil, or else the number of the value. */
+  initial: number = INITIAL
+  /** False if invocations are missing. Then `calls` and `returns` give the order within each process only. */
+  hasRealTime: boolean = true
+  /** False if the history names no processes. Then each transaction has a process of its own. */
+  hasProcesses: boolean = true
+  timestamps: Timestamps | undefined
+  /** The file's name for each process that is not called by its number in `processes`. */
+  processNames: ReadonlyMap<number, string | number> = new Map()
   readonly texts: Texts
   readonly versions = new Versions()
   /** Of each transaction: who asked, its first operation, the events at which it began and ended, its line, and its end. */
@@ -32,7 +50,10 @@ export class Transactions {
   readonly returns = new Column()
   readonly lines = new Column()
   readonly outcomes = new Column()
-  /** Of each operation: READ or WRITE, the object, and what was written, or read: of a list, the version. */
+  /**
+   * Of each operation: READ or WRITE, the object, and what was written, or read: of a list, the version. A read of an OPEN
+   * transaction is UNREAD, except in a compare-and-set: if that was committed, it read the expected value.
+   */
   readonly kinds = new Column()
   readonly keys = new Column()
   readonly values = new Column()
@@ -76,13 +97,25 @@ export class Transactions {
   /** Some of these transactions, as if there were no others. Only of registers: of lists, reads have versions of this history. */
   only(transactions: Iterable<number>): Transactions {
     const some = new Transactions(this.texts)
-    some.workload = this.workload
-    for (const t of [...transactions].sort((a, b) => a - b)) {
+    const { hasProcesses, hasRealTime, initial, processNames, timestamps, workload } = this
+    Object.assign(some, { hasProcesses, hasRealTime, initial, processNames, workload })
+    const chosen = Int32Array.from(transactions).sort()
+    some.timestamps = timestamps && {
+      starts: chosen.map((t) => timestamps.starts[t]!),
+      commits: chosen.map((t) => timestamps.commits[t]!)
+    }
+    for (const t of chosen) {
       const copy = some.begin(this.processes.at(t), this.calls.at(t), this.lines.at(t))
       for (let i = this.starts.at(t); i < this.endOf(t); i++) some.add(this.kinds.at(i), some.key(this.#keyValues[this.keys.at(i)]!), this.values.at(i))
       some.end(copy, this.outcomes.at(t), this.returns.at(t))
     }
     return some
+  }
+
+  /** The process of a transaction, as the file names it. */
+  processOf(transaction: number): string | number {
+    const process = this.processes.at(transaction)
+    return this.processNames.get(process) ?? process
   }
 
   /** Of each event, the transaction whose commit it told, or NONE. */

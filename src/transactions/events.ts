@@ -8,6 +8,7 @@ import { nameOf } from "../linearizability/files/formats/values.ts"
 import { plainIn } from "./plain.ts"
 import type { Plain } from "./plain.ts"
 import { LIST, NOTHING, OTHERWISE, QuickEvent } from "./QuickEvent.ts"
+import { TimestampRanks } from "./TimestampRanks.ts"
 import { ABORTED, COMMITTED, INITIAL, READ, Transactions, UNREAD, WRITE } from "./Transactions.ts"
 import type { Workload } from "./Transactions.ts"
 
@@ -21,6 +22,7 @@ type List = ReadonlyArray<Json>
 /** Pairs events into transactions. */
 export class TransactionEvents {
   readonly history = new Transactions()
+  readonly stamps = new TimestampRanks()
   readonly #file: string
   readonly #clients = new Clients()
   /** Of each client, what it has invoked and is not over. */
@@ -80,6 +82,7 @@ export class TransactionEvents {
       return this.#invoke(withoutKey(asked))
     }
     if (open === undefined) return `process ${canonical(process)} completes a transaction without an invocation`
+    this.stamps.add(open, event)
     const plain = this.#plain.get(open)
     this.#open.delete(client)
     this.#plain.delete(open)

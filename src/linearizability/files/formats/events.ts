@@ -24,6 +24,9 @@ export interface Event {
   readonly time?: Json | undefined
   /** Why it failed, or nobody knows how it ended. */
   readonly error?: Json | undefined
+  /** The database's timestamps of a transaction's snapshot and commit. */
+  readonly startTs?: Json | undefined
+  readonly commitTs?: Json | undefined
 }
 
 /** Our words for operations that Jepsen calls otherwise; an own model may have some of them itself. */
