@@ -11,6 +11,7 @@ import { set } from "./set.ts"
 import { shard } from "./shard.ts"
 import { unorderedQueue } from "./unorderedQueue.ts"
 import { versioned } from "./versioned.ts"
+import { versionedKv } from "./versionedKv.ts"
 
 export const models: Readonly<Record<string, Model>> = {
   register,
@@ -18,6 +19,7 @@ export const models: Readonly<Record<string, Model>> = {
   versioned,
   kv,
   "kv-empty": kvEmpty,
+  "versioned-kv": versionedKv,
   set,
   counter,
   queue,
