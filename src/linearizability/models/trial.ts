@@ -54,7 +54,7 @@ export const neverAllowed = (history: History, model: Model): ReadonlyArray<stri
   return [...byName].flatMap(([name, tried]) => (tried.every(({ after }) => after === undefined) ? [name] : []))
 }
 
-const isOwn = ({ step }: Model): boolean => !Object.values(models).some((built) => built.step === step)
+const isOwn = (model: Model): boolean => !("judge" in model) && !Object.values(models).some(({ step }) => step === model.step)
 
 /** Different operations, of each name a few. */
 const samplesOf = (history: History): ReadonlyArray<Operation> => {

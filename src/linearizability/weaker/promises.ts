@@ -5,6 +5,10 @@ import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import { objectsIn } from "../history/parts.ts"
 import type { CheckResult, Verdict } from "../history/Result.ts"
+import { checkWorkload } from "../workloads/checkWorkload.ts"
+import type { WorkloadResult } from "../workloads/checkWorkload.ts"
+import { isWorkload } from "../workloads/Workload.ts"
+import type { WorkloadPromise } from "../workloads/Workload.ts"
 import { checkSequential } from "./sequential.ts"
 import { checkBoundedStaleness } from "./staleness.ts"
 
@@ -23,7 +27,7 @@ export type TransactionPromise = "strict serializability" | "serializability" | 
 
 /** What is asked of a history, and what was found. */
 export interface PromiseReport {
-  readonly promise: "linearizability" | "sequential consistency" | "bounded staleness" | TransactionPromise
+  readonly promise: "linearizability" | "sequential consistency" | "bounded staleness" | TransactionPromise | WorkloadPromise
   readonly staleBound?: number
   readonly verdict: Verdict
   readonly keys: number
@@ -31,6 +35,10 @@ export interface PromiseReport {
   readonly bad: ReadonlyArray<{ readonly key: string; readonly reason: string }>
   /** Every key for which time or memory ran out. */
   readonly undecided: ReadonlyArray<{ readonly key: string; readonly reason: "time" | "memory" }>
+  /** What was assumed, or not judged. */
+  readonly notes?: ReadonlyArray<string>
+  /** Why nothing could be checked, or nothing on some key: then the verdict is not `ok`. */
+  readonly nothing?: string
 }
 
 /** Checks a history for what it is asked. `check` decides linearizability. */
@@ -40,6 +48,7 @@ export const checkPromise = async (
   { consistency, staleBound, ...options }: PromiseOptions,
   check: (history: History, model: Model, options: CheckOptions) => CheckResult | Promise<CheckResult> = checkLinearizable
 ): Promise<{ readonly report: PromiseReport; readonly result?: CheckResult }> => {
+  if (isWorkload(model)) return { report: reportOf(checkWorkload(history, model, options)) }
   if (consistency === "sequential") {
     const found = checkSequential(history, model, options)
     const { promise, verdict } = found
@@ -68,3 +77,19 @@ const byKey = ({ keys, verdict }: CheckResult) => ({
   bad: keys.filter((k) => k.verdict === "illegal").map(({ explanation, key }) => ({ key, reason: explanation?.reason ?? "" })),
   undecided: keys.filter((k) => k.verdict === "unknown").map(({ key, reason }) => ({ key, reason }))
 })
+
+const reportOf = ({ keys, promise, verdict }: WorkloadResult): PromiseReport => {
+  const unknown = keys.filter((k) => k.verdict === "unknown")
+  const [first, ...more] = unknown.filter(({ reason }) => reason !== "time" && reason !== "memory")
+  const where = keys.length === 1 ? "" : `key ${first?.key}${more.length === 0 ? "" : ` (and ${more.length} more)`}: `
+  const notes = [...new Set(keys.flatMap((k) => k.notes ?? []))]
+  return {
+    promise,
+    verdict,
+    keys: keys.length,
+    bad: keys.filter((k) => k.verdict === "illegal").map(({ key, reason }) => ({ key, reason })),
+    undecided: unknown.flatMap(({ key, reason }) => (reason === "time" || reason === "memory" ? [{ key, reason }] : [])),
+    ...(notes.length === 0 ? {} : { notes }),
+    ...(first === undefined ? {} : { nothing: where + first.reason })
+  }
+}
