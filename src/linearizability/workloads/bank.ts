@@ -63,7 +63,7 @@ const judge = (rules: Rules): Workload["judge"] => (history, rows): Judgement =>
 /** A state is the total; null until a read tells it. */
 const bankWith = (name: string, rules: Rules): Workload<number | null> => ({
   name,
-  promise: "a constant total",
+  promise: "the bank invariant",
   operations: { transfer: { value: anything, output: anything }, read: { value: nothing, output: balances } },
   init: rules.total ?? null,
   step: (total, x) => {
