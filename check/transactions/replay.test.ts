@@ -2,7 +2,6 @@
 // Method: random small histories, decided by brute force; and those of a database with many clients.
 import { expect, test } from "vitest"
 import { faultsIn } from "../../src/transactions/faults.ts"
-import { halvesOf } from "../../src/transactions/halves.ts"
 import type { Level } from "../../src/transactions/levels.ts"
 import { Patience } from "../../src/transactions/Patience.ts"
 import { place } from "../../src/transactions/Placement.ts"
@@ -20,9 +19,7 @@ test.each<["append" | "register", Level, (placement: Placement) => ReturnType<ty
   ["append", "strict-serializable", (placement) => replay(placement, "all")],
   ["register", "strict-serializable", (placement) => replay(placement, "all")],
   ["append", "serializable", (placement) => replay(placement, "none")],
-  ["register", "serializable", (placement) => replay(placement, "none")],
-  ["register", "snapshot-isolation", (placement) => replay(halvesOf(placement), "none", "late")],
-  ["register", "snapshot-isolation", (placement) => replay(halvesOf(placement), "none", "soon")]
+  ["register", "serializable", (placement) => replay(placement, "none")]
 ])("%s, %s: an order is found exactly where there is one; else it is known who can't be put in order", (workload, level, rerun) => {
   const random = new Random(4)
   const found = { yes: 0, no: 0 }

@@ -7,18 +7,25 @@ import type { Literal } from "../../src/transactions/satisfy.ts"
 import { TopologicalOrder } from "../../src/transactions/TopologicalOrder.ts"
 import { Random } from "../Random.ts"
 
+const assignments = (variables: number) =>
+  Array.from({ length: 2 ** variables }, (_, bits) => (literal: Literal) => ((bits >> (literal >> 1)) & 1) === (literal & 1))
+
 /** Clauses as what may not hold together: known only when it is assumed. */
-const isSatisfiable = (variables: number, wrong: ReadonlyArray<ReadonlyArray<Literal>>): boolean | undefined => {
+const isSatisfiable = (variables: number, wrong: ReadonlyArray<ReadonlyArray<Literal>>): boolean => {
   const held: Array<Literal> = []
-  return satisfy({
+  const result = satisfy({
     assume: (literal) => {
       const together = wrong.find((some) => some.includes(literal) && some.every((one) => one === literal || held.includes(one)))
       if (together === undefined) held.push(literal)
-      return together
+      return together && { literals: together }
     },
     keep: (count) => held.splice(count),
     next: () => Array.from({ length: variables }, (_, v) => 2 * v).find((literal) => !held.includes(literal) && !held.includes(contraryOf(literal)))
   }, new Patience(Infinity))
+  if (typeof result === "string") return result === "ok"
+  // The core alone has no solution.
+  expect(assignments(variables).some((holds) => result.every(({ literals }) => !literals.every(holds)))).toBe(false)
+  return false
 }
 
 test("clauses are satisfied exactly where they can be", () => {
@@ -27,8 +34,7 @@ test("clauses are satisfied exactly where they can be", () => {
   for (let n = 0; n < 500; n++) {
     const variables = 3 + random.below(5)
     const wrong = Array.from({ length: 5 * variables }, () => [...new Set([random.below(2 * variables), random.below(2 * variables), random.below(2 * variables)])])
-    const all = Array.from({ length: 2 ** variables }, (_, bits) => (literal: Literal) => ((bits >> (literal >> 1)) & 1) === (literal & 1))
-    const can = all.some((holds) => wrong.every((some) => !some.every(holds)))
+    const can = assignments(variables).some((holds) => wrong.every((some) => !some.every(holds)))
     expect(isSatisfiable(variables, wrong)).toBe(can)
     found[can ? "yes" : "no"]++
   }
@@ -49,7 +55,7 @@ test("the order of nodes keeps all edges forward, and refuses just those that cl
     }
     const [from, to] = [random.below(size), random.below(size)]
     const isCircle = reaches(to, from)
-    const reasons = order.add(from, to, edges.length, () => undefined)
+    const reasons = order.add(from, to, edges.length, () => undefined)?.reasons
     expect(reasons !== undefined).toBe(isCircle)
     if (reasons === undefined) edges.push([from, to])
     else {

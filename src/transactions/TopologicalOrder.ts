@@ -3,6 +3,12 @@
 import type { Digraph } from "./Digraph.ts"
 import { NONE } from "./Versions.ts"
 
+/** The path that a refused edge would close: its nodes from the last to the first, and the reasons of its added edges. */
+export interface Path {
+  readonly nodes: ReadonlyArray<number>
+  readonly reasons: ReadonlyArray<number>
+}
+
 export class TopologicalOrder {
   /** Of each node. */
   readonly places: Int32Array
@@ -49,14 +55,14 @@ export class TopologicalOrder {
   }
 
   /**
-   * Adds an edge, and tells `moved` which nodes have got another place. If it closes a circle it isn't added, and the reasons
-   * of the added edges on the circle are returned, without its own.
+   * Adds an edge, and tells `moved` which nodes have got another place. An edge that closes a cycle is not added:
+   * the result is then the rest of the cycle.
    */
-  add(from: number, to: number, reason: number, moved: (node: number) => void): ReadonlyArray<number> | undefined {
+  add(from: number, to: number, reason: number, moved: (node: number) => void): Path | undefined {
     const { places } = this
     if (places[from]! >= places[to]!) {
       const later = this.#after(to, from)
-      if (later === undefined) return this.#reasons(to, from)
+      if (later === undefined) return this.#path(to, from)
       this.#move([...this.#inOrder(this.#upTo(from, places[to]!)), ...this.#inOrder(later)], moved)
     }
     this.#edges.push({ from, to, reason, leaving: this.#leaving[from]!, reaching: this.#reaching[to]! })
@@ -71,6 +77,16 @@ export class TopologicalOrder {
       this.#leaving[from] = leaving
       this.#reaching[to] = reaching
     }
+  }
+
+  /** Removes an edge from the graph for good. A loop takes its place, which no search follows. */
+  remove(from: number, to: number) {
+    const { starts, targets } = this.#graph
+    const after = targets.subarray(starts[from], starts[from + 1])
+    const before = this.#sources.subarray(this.#begins[to], this.#begins[to + 1])
+    if (!after.includes(to)) return
+    after[after.indexOf(to)] = from
+    before[before.indexOf(from)] = to
   }
 
   /** What can be reached from `first`, as far as `last`; `undefined`: `last` itself. */
@@ -132,9 +148,13 @@ export class TopologicalOrder {
   }
 
   /** On the way that was found last. */
-  #reasons(first: number, last: number): ReadonlyArray<number> {
+  #path(first: number, last: number): Path {
+    const nodes = [last]
     const reasons = new Set<number>()
-    for (let node = last; node !== first; node = this.#before[node]!) if (this.#why[node] !== NONE) reasons.add(this.#why[node]!)
-    return [...reasons]
+    for (let node = last; node !== first; node = this.#before[node]!) {
+      nodes.push(this.#before[node]!)
+      if (this.#why[node] !== NONE) reasons.add(this.#why[node]!)
+    }
+    return { nodes, reasons: [...reasons] }
   }
 }

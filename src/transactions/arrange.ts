@@ -6,14 +6,14 @@ import type { Chains } from "./Chains.ts"
 import type { Conclusions } from "./conclusions.ts"
 import { graphOf } from "./Dependencies.ts"
 import type { Rung } from "./Dependencies.ts"
-import { windowsIn } from "./windows.ts"
 import type { Loose } from "./loose.ts"
 import { makerOf } from "./Placement.ts"
 import type { Placement } from "./Placement.ts"
 import { rehearse } from "./rehearse.ts"
 import { contraryOf, satisfy } from "./satisfy.ts"
-import type { Literal, Meaning } from "./satisfy.ts"
+import type { Conflict, Literal, Meaning } from "./satisfy.ts"
 import { TopologicalOrder } from "./TopologicalOrder.ts"
+import { scheduled, windowsOf } from "./windows.ts"
 import { WRITE } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
@@ -22,23 +22,36 @@ export interface Arranged {
   readonly isFound: boolean | undefined
   /** It, if so. */
   readonly chains: Chains
+  /** If there is none: the transactions that the proof mentions. */
+  readonly core?: ReadonlySet<number>
+}
+
+/** A cycle that these literals close, by its nodes in reverse. */
+interface Cycle extends Conflict {
+  readonly nodes: ReadonlyArray<number>
 }
 
 /** There must be no circle in what is known. */
-export const arrange = (placement: Placement, known: Conclusions, loose: Loose, rung: Rung, steps?: number): Arranged => {
+export const arrange = (placement: Placement, known: Conclusions, loose: Loose, rung: Rung, steps = Infinity): Arranged => {
   const arrangement = new Arrangement(placement, known, loose, rung)
-  const isFound = satisfy(arrangement, placement.patience, steps)
-  return { isFound, chains: arrangement.chains() }
+  const budget = { steps }
+  for (;;) {
+    const result = satisfy(arrangement, placement.patience, budget)
+    if (typeof result === "string") return { isFound: result === "ok" ? true : undefined, chains: arrangement.chains() }
+    if (!arrangement.relax(result)) return { isFound: false, chains: known.chains, core: arrangement.transactionsOn(result) }
+  }
 }
 
 /** A literal says of two chains of an object which one comes first. */
-class Arrangement implements Meaning {
+class Arrangement implements Meaning<Cycle> {
   readonly #placement: Placement
   readonly #known: Conclusions
   readonly #order: TopologicalOrder
   /** In the graph: where the chains' ends begin, and the transactions' commits. */
   readonly #ends: number
   readonly #commits: number
+  /** The first node of the guessed schedule. */
+  readonly #barriers: number
   /** The chains of each object in the row, and of each chain the place among them and the transaction that begins it. */
   readonly #rows: Array<Array<number>> = []
   readonly #keys: ReadonlyArray<number>
@@ -56,12 +69,14 @@ class Arrangement implements Meaning {
 
   constructor(placement: Placement, known: Conclusions, loose: Loose, rung: Rung) {
     const { length } = placement.history
-    const graph = graphOf(placement, known, rung)
+    const required = graphOf(placement, known, rung)
+    const { graph, latest } = scheduled(required, windowsOf(placement, rung))
+    this.#barriers = required.size
     this.#placement = placement
     this.#known = known
     this.#commits = rung.snapshots ? length : 0
     this.#ends = this.#commits + length
-    this.#order = new TopologicalOrder(graph, rehearse(placement, graph, windowsIn(placement, graph).latest))
+    this.#order = new TopologicalOrder(graph, rehearse(placement, graph, latest))
     const count = known.heads.length
     this.#rowOf = new Int32Array(count).fill(NONE)
     this.#places = new Int32Array(count)
@@ -105,7 +120,7 @@ class Arrangement implements Meaning {
     return undefined
   }
 
-  assume(literal: Literal): ReadonlyArray<Literal> | undefined {
+  assume(literal: Literal): Cycle | undefined {
     const pair = this.#pairs[literal >> 1]!
     const [first, second] = (literal & 1) === 0 ? pair : [pair[1], pair[0]]
     const before = this.#order.length
@@ -116,7 +131,41 @@ class Arrangement implements Meaning {
       return undefined
     }
     this.#order.truncate(before)
-    return others.includes(literal) ? others : [...others, literal]
+    const { nodes, reasons } = others
+    return { nodes, literals: reasons.includes(literal) ? reasons : [...reasons, literal] }
+  }
+
+  /** Takes back all literals, and the guesses that these cycles rest on. False: the cycles rest on no guess. */
+  relax(cycles: ReadonlyArray<Cycle>): boolean {
+    this.keep(0)
+    let isGuessed = false
+    for (const { nodes } of cycles) {
+      for (let n = 1; n < nodes.length; n++) {
+        if (nodes[n]! < this.#barriers || nodes[n - 1]! >= this.#barriers) continue
+        this.#order.remove(nodes[n]!, nodes[n - 1]!)
+        isGuessed = true
+      }
+    }
+    return isGuessed
+  }
+
+  /** The transactions on these cycles, and the writers of every chain that those transactions touch. */
+  transactionsOn(cycles: ReadonlyArray<Cycle>): ReadonlySet<number> {
+    const { history, versions } = this.#placement
+    const { chains, heads, numbers } = this.#known
+    const nodes = cycles.flatMap((cycle) => cycle.nodes.filter((node) => node < this.#ends))
+    const transactions = new Set(nodes.map((node) => node % history.length))
+    const touched = new Set<number>()
+    for (const t of transactions) {
+      for (const version of versions.subarray(history.starts.at(t), history.endOf(t))) {
+        if (version !== NONE && numbers[version] !== NONE) touched.add(numbers[version]!)
+      }
+    }
+    for (const chain of touched) {
+      for (let v = heads[chain]!; v !== NONE; v = chains.after[v]!) transactions.add(makerOf(this.#placement, v))
+    }
+    transactions.delete(NONE)
+    return transactions
   }
 
   keep(count: number) {

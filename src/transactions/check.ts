@@ -1,40 +1,28 @@
 // Which promises does a history of transactions keep? One is broken where the dependencies that it counts go round in a circle.
 import type { Verdict } from "../linearizability/history/Result.ts"
-import type { Chains } from "./Chains.ts"
-import { arrange } from "./arrange.ts"
-import { conclude, concluded } from "./conclusions.ts"
-import type { Conclusions } from "./conclusions.ts"
-import { cycleIn, TIME } from "./Dependencies.ts"
-import type { Rung, Step } from "./Dependencies.ts"
+import { concluded } from "./conclusions.ts"
+import { TIME } from "./Dependencies.ts"
+import type { Rung } from "./Dependencies.ts"
 import { faultsIn } from "./faults.ts"
 import type { Fault } from "./faults.ts"
 import { grouped } from "../pages/text.ts"
-import { halvesOf } from "./halves.ts"
-import { infer } from "./inference.ts"
 import { includes, levels } from "./levels.ts"
 import type { Level } from "./levels.ts"
-import { looseIn } from "./loose.ts"
-import type { Loose } from "./loose.ts"
 import { nameOf } from "./names.ts"
 import { OutOfTime, Patience } from "./Patience.ts"
-import { makerOf, place, placeAgain } from "./Placement.ts"
+import { place } from "./Placement.ts"
 import type { Placement } from "./Placement.ts"
 import { replay } from "./replay.ts"
+import { cycleFor, search, searchRegisters } from "./search.ts"
+import type { Refutation } from "./search.ts"
 import { ABORTED, COMMITTED, READ } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
 /** A circle of dependencies, by the name that Adya and Elle have for it. */
-export interface Cycle {
+export interface Cycle extends Refutation {
   readonly name: string
   readonly breaks: Level
-  readonly steps: ReadonlyArray<Step>
-  /** What the steps speak of: of some transactions, or all. */
-  readonly placement: Placement
-  /** The order of versions that its steps rest on. */
-  readonly chains: Chains
-  /** Reads don't tell the order of all writes: this circle is of one order, and every other order has one as well. */
-  readonly isOneOfMany: boolean
 }
 
 export interface TransactionsResult {
@@ -108,7 +96,7 @@ const check = (history: Transactions, level: Level, patience: Patience, memory: 
     const decision = inTime(() => {
       if (rung.breaks === "read-committed") return cycleFor(placement, concluded(placement, placement.chains), rung)
       if (history.workload === "append") return search(placement, rung)
-      return searchAfter(placement, rung, rung === strictest ? replayed : rerun(placement, rung))
+      return searchRegisters(placement, rung, rung === strictest ? replayed : undefined)
     }) ?? "unknown"
     decided.set(rung, decision)
     return decision
@@ -137,76 +125,10 @@ const check = (history: Transactions, level: Level, patience: Patience, memory: 
   return { verdict, level, strongest, anomalies: [...found.values(), ...faults], placement }
 }
 
-type Replayed = ReturnType<typeof replay>
 type BreakingRung = (typeof rungs)[number]
-type Decision = Omit<Cycle, "name" | "breaks"> | "ok" | "unknown"
+type Decision = Refutation | "ok" | "unknown"
 
 const passesTime = (decision: Decision): boolean => typeof decision !== "string" && decision.steps.some(({ kind }) => kind === TIME)
-
-const cycleFor = (placement: Placement, conclusions: Conclusions, rung: Rung): Exclude<Decision, "unknown"> => {
-  const steps = cycleIn(placement, conclusions, rung)
-  return steps === undefined ? "ok" : { steps, placement, chains: conclusions.chains, isOneOfMany: false }
-}
-
-/** Registers without faults: is there an order in which the database could have run them? If not, who can't be put in one. */
-const rerun = (placement: Placement, { snapshots, time }: Rung): Replayed => {
-  if (!snapshots) return replay(placement, time)
-  const halves = halvesOf(placement)
-  // The one is quick where nearly all is serializable, the other where much isn't.
-  const late = replay(halves, time, "late")
-  const replayed = late === "unknown" ? replay(halves, time, "soon") : late
-  return typeof replayed === "string" ? replayed : new Set([...replayed].map((half) => half >> 1))
-}
-
-/** Why those that can't be put in order can't, if there are such; otherwise among all. */
-const searchAfter = (placement: Placement, rung: Rung, replayed: Replayed): Exclude<Decision, "unknown"> => {
-  if (replayed === "ok") return "ok"
-  const found = replayed === "unknown" ? "ok" : search(among(placement, replayed), rung)
-  return found === "ok" ? search(placement, rung) : found
-}
-
-/** A circle that every order of the writes has; or else an order that has none. */
-const search = (placement: Placement, rung: Rung): Exclude<Decision, "unknown"> => {
-  const known = conclude(placement)
-  const found = cycleFor(placement, known, rung)
-  const loose = looseIn(placement, known, rung.snapshots)
-  if (found !== "ok" || loose.size === 0) return found
-  const order = orderOf(placement, known, loose, rung)
-  const decision = cycleFor(placement, concluded(placement, order ?? byEnds(placement, known, loose)), rung)
-  if ((order === undefined) === (decision === "ok")) throw new Error(`the search for an order of writes is wrong: ${order === undefined ? "there is one" : "it found one with a circle"}`)
-  return decision === "ok" ? "ok" : { ...decision, isOneOfMany: true }
-}
-
-/** An order of all versions without a circle, if there is one. */
-const orderOf = (placement: Placement, known: Conclusions, loose: Loose, rung: Rung): Chains | undefined => {
-  // Mostly there is one, and it is found at once.
-  const { chains, isFound } = arrange(placement, known, loose, rung, placement.history.length)
-  if (isFound !== undefined) return isFound ? chains : undefined
-  infer(placement, known, rung)
-  if (cycleFor(placement, known, rung) !== "ok") return undefined
-  const last = arrange(placement, known, loose, rung)
-  return last.isFound === true ? last.chains : undefined
-}
-
-/** As if writes had followed each other as their transactions ended. */
-const byEnds = (placement: Placement, { chains }: Conclusions, loose: Loose): Chains => {
-  const all = chains.copy()
-  const endOf = (head: number) => placement.history.returns.at(makerOf(placement, head))
-  for (const [key, heads] of loose) {
-    let last = all.end(placement.initial[key]!)
-    for (const head of heads.toSorted((a, b) => endOf(a) - endOf(b))) {
-      all.follow(head, last)
-      last = all.end(head)
-    }
-  }
-  return all
-}
-
-/** As if there were no other transactions. Others may have seen that these were committed. */
-const among = ({ history, patience }: Placement, transactions: ReadonlySet<number>): Placement => {
-  const placement = placeAgain(history.only(transactions), patience)
-  return { ...placement, committed: placement.committed.fill(1) }
-}
 
 /** Unless somebody has read what somebody else may have written, any order would do. */
 const nothingIn = (history: Transactions): string | undefined => {

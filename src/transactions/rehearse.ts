@@ -26,9 +26,13 @@ class Rehearsal {
   /** How many still have to read each version; and what each object has. */
   readonly #readers: Int32Array
   readonly #current: Int32Array
+  /** For each operation, the version of the object that its transaction read from another one, or NONE. */
+  readonly #readBefore: Int32Array
+  /** For each transaction, the offset of the write at which it last had to wait. */
+  readonly #cursors: Int32Array
 
   constructor(placement: Placement, graph: Digraph, latest: Int32Array) {
-    const { chains, initial, versions } = placement
+    const { chains, history, initial, previous, versions } = placement
     this.#placement = placement
     this.#graph = graph
     this.#order = new Int32Array(graph.size)
@@ -39,7 +43,14 @@ class Rehearsal {
     this.#early = new Heap(latest)
     this.#readers = new Int32Array(chains.before.length)
     this.#current = initial.slice()
-    for (let i = 0; i < versions.length; i++) if (this.#isRead(i)) this.#readers[versions[i]!]!++
+    this.#cursors = new Int32Array(history.length)
+    this.#readBefore = new Int32Array(versions.length).fill(NONE)
+    for (let i = 0; i < versions.length; i++) {
+      if (previous[i] !== NONE) this.#readBefore[i] = this.#readBefore[previous[i]!]!
+      if (!this.#isRead(i)) continue
+      this.#readBefore[i] = versions[i]!
+      this.#readers[versions[i]!]!++
+    }
   }
 
   order(): Int32Array {
@@ -97,14 +108,18 @@ class Rehearsal {
 
   /** A version that somebody else still has to read, and the transaction overwrites. */
   #unreadBefore(t: number): number {
-    const { history, versions } = this.#placement
+    const { history, patience } = this.#placement
     const [start, end] = [history.starts.at(t), history.endOf(t)]
-    for (let i = start; i < end; i++) {
+    // Starting where the last look ended keeps a long transaction linear.
+    for (let n = start; n < end; n++) {
+      patience.spend()
+      const i = start + ((this.#cursors[t]! + n - start) % (end - start))
       if (!this.#isWrite(i)) continue
       const version = this.#current[history.keys.at(i)]!
-      let others = this.#readers[version]!
-      for (let j = start; j < i; j++) if (versions[j] === version && this.#isRead(j)) others--
-      if (others > 0) return version
+      if (this.#readers[version]! > (this.#readBefore[i] === version ? 1 : 0)) {
+        this.#cursors[t] = i - start
+        return version
+      }
     }
     return NONE
   }

@@ -9,29 +9,27 @@ import type { Placement } from "./Placement.ts"
 import { COMMITTED, READ, WRITE } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
-/**
- * Answers "ok"; or some transactions that can't be put in order, whatever the others are; or that it takes more steps. There must
- * be no faults. `time`: whose order counts. `halves`: each transaction with an even number may run at once with the next one, or
- * alone; that is tried as soon as some need each other, or only where nothing else helps.
- */
-export const replay = (placement: Placement, time: Rung["time"], halves?: Halves): "ok" | "unknown" | ReadonlySet<number> =>
-  isTorn(placement) ? "unknown" : new Replay(placement, time, halves).result()
+/** "ok"; or some transactions that have no serial order, whatever the others do; or "unknown" after too many steps. */
+export type Replayed = "ok" | "unknown" | ReadonlySet<number>
+
+/** The history must have no faults. `time` selects the order of transactions that counts. */
+export const replay = (placement: Placement, time: Rung["time"]): Replayed =>
+  isTorn(placement) ? "unknown" : new Replay(placement, time).result()
 
 /** Has somebody appended to a list between two elements of one transaction? No order has room for that: the graph tells why. */
 const isTorn = ({ chains, committed, firstUnseen, history, isPassing, owners, previous, versions }: Placement): boolean => {
   if (history.workload !== "append") return false
   // What nobody has read counts only if it is the last one: then it comes behind what was read.
   const hasPlace = (i: number) => history.kinds.at(i) === WRITE && (versions[i]! < firstUnseen || isPassing[i] === 0)
+  const lastPlaced = new Int32Array(owners.length)
   for (let i = 0; i < owners.length; i++) {
+    const own = previous[i] === NONE ? NONE : lastPlaced[previous[i]!]!
+    lastPlaced[i] = hasPlace(i) ? i : own
     if (committed[owners[i]!] === 0 || !hasPlace(i)) continue
-    let own = previous[i]!
-    while (own !== NONE && !hasPlace(own)) own = previous[own]!
     if (own !== NONE && chains.after[versions[own]!] !== versions[i]) return true
   }
   return false
 }
-
-export type Halves = "soon" | "late"
 
 /** So many transactions may run for each event, those included that are taken back; and so many in any case. */
 const STEPS = 4
@@ -63,9 +61,6 @@ interface Reasons {
 class Replay {
   readonly #placement: Placement
   readonly #isTimed: boolean
-  readonly #halves: Halves | undefined
-  /** Does the next transaction run at once with this one? Then they have the number of the first. */
-  readonly #isWhole: Uint8Array
   /** Of each transaction, the one of the same client that must come before it, or NONE. */
   readonly #sessions: Int32Array
   /** Of each object, the version that is there. */
@@ -88,13 +83,17 @@ class Replay {
   /** Transactions of which each needs the next one; and why: for the sake of a version that it overwrites, by a lesson, or NONE. */
   readonly #waiting: Array<number> = []
   readonly #causes: Array<number> = []
+  /** For each transaction: the attempt in which it last waited, and the operation at which it did. */
+  readonly #attempts: Int32Array
+  readonly #cursors: Int32Array
+  #attempt = 0
+  /** For each operation: is it the first write of its transaction to the object? */
+  readonly #isFirstWrite: Uint8Array
 
-  constructor(placement: Placement, time: Rung["time"], halves?: Halves) {
+  constructor(placement: Placement, time: Rung["time"]) {
     const { chains, committed, history, initial, owners, versions } = placement
     this.#placement = placement
     this.#isTimed = time === "all"
-    this.#halves = halves
-    this.#isWhole = Uint8Array.from({ length: history.length }, (_, t) => (halves !== undefined && t % 2 === 0 ? 1 : 0))
     this.#sessions = new Int32Array(history.length).fill(NONE)
     if (time === "processes") sessions(placement, (before, t) => (this.#sessions[t] = before))
     this.#current = initial.slice()
@@ -106,6 +105,15 @@ class Replay {
     this.#moments = new Int32Array(history.length)
     this.#places = new Int32Array(history.length).fill(NONE)
     this.#lessons = new Int32Array(history.length).fill(NONE)
+    this.#attempts = new Int32Array(history.length)
+    this.#cursors = new Int32Array(history.length)
+    this.#isFirstWrite = new Uint8Array(owners.length)
+    const lastWriters = new Int32Array(history.keyCount).fill(NONE)
+    for (let i = 0; i < owners.length; i++) {
+      if (history.kinds.at(i) !== WRITE || lastWriters[history.keys.at(i)] === owners[i]) continue
+      lastWriters[history.keys.at(i)] = owners[i]!
+      this.#isFirstWrite[i] = 1
+    }
     for (let i = owners.length - 1; i >= 0; i--) {
       if (committed[owners[i]!] === 0 || !this.#isRead(i)) continue
       const first = this.#readers[versions[i]!]!
@@ -115,7 +123,7 @@ class Replay {
     }
   }
 
-  result(): ReturnType<typeof replay> {
+  result(): Replayed {
     const { history, patience } = this.#placement
     const endings = history.endings()
     const most = Math.max(STEPS * endings.length, FEWEST_STEPS)
@@ -123,13 +131,13 @@ class Replay {
     let [furthest, failures] = [0, 0]
     patience.look()
     for (let moment = 0; moment < endings.length;) {
-      const t = endings[moment] === NONE ? NONE : this.#whole(endings[moment]!)
+      const t = endings[moment]!
       if (t === NONE || this.#places[t] !== NONE) moment++
       else if (!this.#run(t, moment)) {
         failures = moment > furthest ? 1 : failures + 1
         furthest = Math.max(furthest, moment)
         if (this.#steps > most || failures > stuck) return "unknown"
-        const again = (this.#halves === "soon" ? this.#halve(this.#circle(), moment) : undefined) ?? this.#learn(moment)
+        const again = this.#learn(moment)
         if (typeof again !== "number") return again
         moment = again
       }
@@ -137,16 +145,10 @@ class Replay {
     return "ok"
   }
 
-  /** Who needs whom of those that need each other; or all that wait for somebody who hasn't begun. */
-  #circle(): ReadonlyArray<number> {
-    const waiting = this.#waiting
-    return waiting.slice(waiting.indexOf(waiting.at(-1)!) % (waiting.length - 1), -1)
-  }
-
   /** Learns who comes first, and goes back to where it matters. Answers from when on all runs once more; or, if there is no way, all that it rests on. */
   #learn(now: number): number | ReadonlySet<number> {
     const second = this.#choose()
-    if (typeof second !== "number") return this.#halve([...second], now) ?? second
+    if (typeof second !== "number") return second
     const place = this.#places[second]!
     if (place === NONE) return now
     this.#goBack(place)
@@ -158,7 +160,8 @@ class Replay {
     const { history, patience } = this.#placement
     const waiting = this.#waiting
     waiting.length = this.#causes.length = 0
-    waiting.push(first)
+    this.#attempt++
+    this.#wait(first)
     for (let t = waiting.at(-1); t !== undefined; t = waiting.at(-1)) {
       patience.spend()
       const other = this.#neededBy(t)
@@ -168,37 +171,55 @@ class Replay {
         this.#causes.pop()
         continue
       }
-      const isCircle = waiting.includes(other)
-      waiting.push(other)
+      // A transaction that waited in this attempt and has run since is never needed again.
+      const isCircle = this.#attempts[other] === this.#attempt
+      this.#wait(other)
       if (isCircle || (this.#isTimed && history.calls.at(other) > moment)) return false
     }
     return true
   }
 
-  /** Who must run before this transaction does, or NONE. */
+  #wait(t: number) {
+    this.#waiting.push(t)
+    this.#attempts[t] = this.#attempt
+    this.#cursors[t] = this.#placement.history.starts.at(t)
+  }
+
+  /** A transaction that must run before this one, or NONE. */
   #neededBy(t: number): number {
-    const { chains, history, owners, previous, versions } = this.#placement
+    const { history } = this.#placement
     const own = this.#sessions[t]!
     if (own !== NONE && this.#places[own] === NONE) return this.#needs(own, NONE)
     for (let n = this.#lessons[t]!; n !== NONE; n = this.#learnt[n]!.before) {
       const { first } = this.#learnt[n]!
       if (this.#places[first] === NONE) return this.#needs(first, lesson(n))
     }
-    for (let i = history.starts.at(t), end = this.#endOf(t); i < end; i++) {
+    // Resuming at the cursor keeps a long transaction linear. The operations before it may be blocked again by now.
+    const cursor = this.#cursors[t]!
+    const other = this.#neededFor(t, cursor, history.endOf(t))
+    return other === NONE ? this.#neededFor(t, history.starts.at(t), cursor) : other
+  }
+
+  /** A transaction that must run before one of these operations, or NONE. */
+  #neededFor(t: number, start: number, end: number): number {
+    const { chains, history, owners, patience, versions } = this.#placement
+    for (let i = start; i < end; i++) {
+      patience.spend()
+      this.#cursors[t] = i
       const version = versions[i]!
       const current = this.#current[history.keys.at(i)]!
       if (this.#isRead(i)) {
-        if (version !== current && this.#makerOf(version) !== t) return this.#needs(this.#makerOf(version), NONE)
+        if (version !== current && makerOf(this.#placement, version) !== t) return this.#needs(makerOf(this.#placement, version), NONE)
         continue
       }
-      if (history.kinds.at(i) === READ || this.#hasWritten(previous[i]!)) continue
+      if (this.#isFirstWrite[i] === 0) continue
       let reader = this.#readers[current]!
-      while (reader !== NONE && this.#whole(owners[reader]!) === t) reader = this.#next[reader]!
-      if (reader !== NONE) return this.#needs(this.#whole(owners[reader]!), current)
+      while (reader !== NONE && owners[reader] === t) reader = this.#next[reader]!
+      if (reader !== NONE) return this.#needs(owners[reader]!, current)
       // Lists have said what comes next.
       const before = chains.before[version]!
-      if (before !== NONE && before !== current) return this.#needs(this.#makerOf(before), NONE)
-      if (before === NONE && chains.after[current] !== NONE) return this.#needs(this.#makerOf(chains.after[current]!), NONE)
+      if (before !== NONE && before !== current) return this.#needs(makerOf(this.#placement, before), NONE)
+      if (before === NONE && chains.after[current] !== NONE) return this.#needs(makerOf(this.#placement, chains.after[current]!), NONE)
     }
     return NONE
   }
@@ -208,50 +229,15 @@ class Replay {
     return other
   }
 
-  #makerOf(version: number): number {
-    const maker = makerOf(this.#placement, version)
-    return maker === NONE ? NONE : this.#whole(maker)
-  }
-
-  #whole(t: number): number {
-    return t > 0 && this.#isWhole[t - 1] === 1 ? t - 1 : t
-  }
-
-  /** Behind the last operation. */
-  #endOf(t: number): number {
-    return this.#placement.history.endOf(t + this.#isWhole[t]!)
-  }
-
-  /** Lets the halves of these transactions run alone. Answers from when on all runs once more; `undefined`: they do already. */
-  #halve(transactions: ReadonlyArray<number>, now: number): number | undefined {
-    const wholes = transactions.filter((t) => this.#isWhole[t] === 1)
-    if (wholes.length === 0) return undefined
-    const place = Math.min(this.#length, ...wholes.map((t) => this.#places[t]!).filter((at) => at !== NONE))
-    const moment = place === this.#length ? now : this.#moments[place]!
-    this.#goBack(place)
-    for (const t of wholes) this.#isWhole[t] = 0
-    // What was learnt may rest on these.
-    while (this.#learnt.length > 0) this.#lessons[this.#learnt.pop()!.second] = NONE
-    return moment
-  }
-
   /** Does the operation read what others have written? */
   #isRead(i: number): boolean {
     const { history, previous, versions } = this.#placement
     return history.kinds.at(i) === READ && previous[i] === NONE && versions[i] !== NONE
   }
 
-  /** Is this operation a write, or one before it on the same object in the same transaction? */
-  #hasWritten(operation: number): boolean {
-    const { history, previous } = this.#placement
-    let i = operation
-    while (i !== NONE && history.kinds.at(i) === READ) i = previous[i]!
-    return i !== NONE
-  }
-
   #execute(t: number, moment: number) {
     const { history, versions } = this.#placement
-    for (let i = history.starts.at(t), end = this.#endOf(t); i < end; i++) {
+    for (let i = history.starts.at(t), end = history.endOf(t); i < end; i++) {
       if (this.#isRead(i)) this.#link(i, this.#previous[i]!, this.#next[i]!)
       if (history.kinds.at(i) !== WRITE) continue
       const key = history.keys.at(i)
@@ -270,7 +256,7 @@ class Replay {
     while (this.#length > place) {
       const t = this.#row[--this.#length]!
       this.#places[t] = NONE
-      for (let i = this.#endOf(t) - 1; i >= history.starts.at(t); i--) {
+      for (let i = history.endOf(t) - 1; i >= history.starts.at(t); i--) {
         if (history.kinds.at(i) === WRITE) this.#current[history.keys.at(i)] = this.#overwritten[i]!
         else if (this.#isRead(i)) this.#link(i, i, i)
       }
@@ -301,7 +287,7 @@ class Replay {
       const cause = this.#causes[n]!
       transactions.add(first)
       if (cause < NONE) lessons.add(lesson(cause))
-      const second = cause < 0 ? NONE : this.#makerOf(cause)
+      const second = cause < 0 ? NONE : makerOf(this.#placement, cause)
       if (second === NONE) continue
       transactions.add(second)
       if (!this.#mustFollow(first, second, { lessons, transactions })) choices.push({ first, second })
@@ -339,6 +325,7 @@ class Replay {
       if (isNear && !found.has(before)) found.set(before, { by, reason })
     }
     for (const one of found.keys()) {
+      this.#placement.patience.spend()
       if (one === other || history.calls.at(one) > end) {
         for (let at = one; at !== NONE; at = found.get(at)!.by) {
           transactions.add(at)
@@ -347,7 +334,7 @@ class Replay {
         return true
       }
       see(this.#sessions[one]!, one, NONE)
-      for (let i = history.starts.at(one), last = this.#endOf(one); i < last; i++) if (this.#isRead(i)) see(this.#makerOf(versions[i]!), one, NONE)
+      for (let i = history.starts.at(one), last = history.endOf(one); i < last; i++) if (this.#isRead(i)) see(makerOf(this.#placement, versions[i]!), one, NONE)
       for (let n = this.#lessons[one]!; n !== NONE; n = this.#learnt[n]!.before) see(this.#learnt[n]!.first, one, n)
     }
     return false

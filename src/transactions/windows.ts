@@ -1,40 +1,90 @@
-// Between which events each transaction must have taken effect, by its own ends and those of all on which it depends, or which do on it.
+// A guess that guides the search for an order of writes: each transaction took effect within a window of time. The
+// guess is a set of extra edges. An order that respects them is valid without them; a refutation that uses one is not,
+// so the search removes that edge and goes on.
+import type { Rung } from "./Dependencies.ts"
+import { digraph, ON } from "./Digraph.ts"
 import type { Digraph } from "./Digraph.ts"
 import type { Placement } from "./Placement.ts"
 import { COMMITTED } from "./Transactions.ts"
 
-/** Later than all events. */
-const NEVER = 2147483647
+/** Later than all moments. */
+export const NEVER = 2147483647
 
-/** When each transaction must have taken effect: after this event, and before that one. */
-interface Windows {
+/** For the nodes of transactions: the first and the last moment at which each one probably took effect. */
+export interface Windows {
   readonly earliest: Int32Array
   readonly latest: Int32Array
 }
 
-export const windowsIn = ({ history }: Placement, { size, starts, targets }: Digraph): Windows => {
+/** From the invocation to the completion. */
+export const windowsOf = ({ history }: Placement, { snapshots }: Rung): Windows => {
+  const { calls, length, outcomes, returns } = history
+  const nodes = { length: snapshots ? 2 * length : length }
+  return {
+    earliest: Int32Array.from(nodes, (_, node) => calls.at(node % length)),
+    latest: Int32Array.from(nodes, (_, node) => (outcomes.at(node % length) === COMMITTED ? returns.at(node % length) : NEVER))
+  }
+}
+
+/**
+ * An acyclic graph with a row of barriers behind its nodes, and edges that hold each node between two barriers. A node
+ * has no lower bound if its dependencies contradict that bound, so the result is acyclic too. `latest` is the moment
+ * by which each node must have taken effect.
+ */
+export const scheduled = (required: Digraph, windows: Windows): { readonly graph: Digraph; readonly latest: Int32Array } => {
+  const { size, starts, targets } = required
+  const latest = deadlines(required, windows.latest)
+  const isBounded = (node: number) => windows.earliest[node]! <= latest[node]!
+  const { barrierAt, count } = barriersBetween(windows)
+  const graph = digraph(size + count, (emit) => {
+    for (let node = 0; node < size; node++) {
+      for (let edge = starts[node]!; edge < starts[node + 1]!; edge++) emit(node, targets[edge]!, ON)
+    }
+    for (let barrier = size + 1; barrier < size + count; barrier++) emit(barrier - 1, barrier, ON)
+    for (const [node, last] of windows.latest.entries()) {
+      if (isBounded(node)) emit(size + barrierAt[windows.earliest[node]!]!, node, ON)
+      if (last !== NEVER) emit(node, size + barrierAt[last]! + 1, ON)
+    }
+  })
+  return { graph, latest }
+}
+
+/** The last barrier before each moment. A barrier stands wherever a window opens after another one has closed. */
+const barriersBetween = ({ earliest, latest }: Windows): { readonly barrierAt: Int32Array; readonly count: number } => {
+  const ends = latest.filter((moment) => moment !== NEVER)
+  const greater = (a: number, b: number) => Math.max(a, b)
+  const moments = 1 + ends.reduce(greater, earliest.reduce(greater, 0))
+  const [opens, closes] = [new Uint8Array(moments), new Uint8Array(moments)]
+  for (const moment of earliest) opens[moment] = 1
+  for (const moment of ends) closes[moment] = 1
+  const barrierAt = new Int32Array(moments)
+  let [barrier, hasClosed] = [0, false]
+  for (let moment = 0; moment < moments; moment++) {
+    if (hasClosed && opens[moment] === 1) [barrier, hasClosed] = [barrier + 1, false]
+    barrierAt[moment] = barrier
+    hasClosed ||= closes[moment] === 1
+  }
+  return { barrierAt, count: barrier + 2 }
+}
+
+/** For each node, the least of `own` among all nodes that it reaches, itself included. */
+const deadlines = ({ size, starts, targets }: Digraph, own: Int32Array): Int32Array => {
   const waiting = new Int32Array(size)
   for (const target of targets) waiting[target]!++
   const order = new Int32Array(size)
   let length = 0
-  const earliest = new Int32Array(size)
-  const latest = new Int32Array(size).fill(NEVER)
-  for (let t = 0; t < history.length; t++) {
-    earliest[t] = history.calls.at(t)
-    if (history.outcomes.at(t) === COMMITTED) latest[t] = history.returns.at(t)
-  }
   for (let node = 0; node < size; node++) if (waiting[node] === 0) order[length++] = node
   for (let n = 0; n < length; n++) {
-    const node = order[n]!
-    for (let edge = starts[node]!; edge < starts[node + 1]!; edge++) {
-      const target = targets[edge]!
-      if (earliest[target]! < earliest[node]!) earliest[target] = earliest[node]!
-      if (--waiting[target]! === 0) order[length++] = target
+    for (let edge = starts[order[n]!]!; edge < starts[order[n]! + 1]!; edge++) {
+      if (--waiting[targets[edge]!]! === 0) order[length++] = targets[edge]!
     }
   }
-  for (let n = length - 1; n >= 0; n--) {
-    const node = order[n]!
-    for (let edge = starts[node]!; edge < starts[node + 1]!; edge++) if (latest[targets[edge]!]! < latest[node]!) latest[node] = latest[targets[edge]!]!
+  const latest = new Int32Array(size).fill(NEVER)
+  latest.set(own)
+  for (const node of order.reverse()) {
+    for (let edge = starts[node]!; edge < starts[node + 1]!; edge++) {
+      latest[node] = Math.min(latest[node]!, latest[targets[edge]!]!)
+    }
   }
-  return { earliest, latest }
+  return latest
 }

@@ -1,0 +1,96 @@
+// Decides one set of dependencies where reads leave the order of writes open: either some order has no cycle, or all have one.
+import { arrange } from "./arrange.ts"
+import type { Arranged } from "./arrange.ts"
+import type { Chains } from "./Chains.ts"
+import { conclude, concluded } from "./conclusions.ts"
+import type { Conclusions } from "./conclusions.ts"
+import { cycleIn } from "./Dependencies.ts"
+import type { Rung, Step } from "./Dependencies.ts"
+import { infer } from "./inference.ts"
+import { looseIn } from "./loose.ts"
+import type { Loose } from "./loose.ts"
+import { makerOf, placeAgain } from "./Placement.ts"
+import type { Placement } from "./Placement.ts"
+import { replay } from "./replay.ts"
+import type { Replayed } from "./replay.ts"
+
+/** A cycle of dependencies. */
+export interface Refutation {
+  readonly steps: ReadonlyArray<Step>
+  /** The transactions that the steps refer to: a part of the history, or all of it. */
+  readonly placement: Placement
+  /** The order of versions that the steps rest on. */
+  readonly chains: Chains
+  /** Reads leave the order of writes open: this cycle belongs to one order, and every other order has a cycle too. */
+  readonly isOneOfMany: boolean
+}
+
+/** The cycle that follows from these conclusions, if there is one. */
+export const cycleFor = (placement: Placement, conclusions: Conclusions, rung: Rung): Refutation | "ok" => {
+  const steps = cycleIn(placement, conclusions, rung)
+  return steps === undefined ? "ok" : { steps, placement, chains: conclusions.chains, isOneOfMany: false }
+}
+
+/**
+ * For registers without faults. A serial order is valid under snapshots too, and is cheap to find. Without one, the
+ * transactions that prevent it are the first place to look for a cycle.
+ */
+export const searchRegisters = (
+  placement: Placement,
+  rung: Rung,
+  replayed: Replayed = replay(placement, rung.time)
+): Refutation | "ok" => {
+  if (replayed === "ok") return "ok"
+  const found = replayed === "unknown" ? "ok" : search(among(placement, replayed), rung)
+  return found === "ok" ? search(placement, rung) : found
+}
+
+/** Every "ok" is an order of writes whose graph was checked for cycles. */
+export const search = (placement: Placement, rung: Rung): Refutation | "ok" => {
+  const { history } = placement
+  const known = conclude(placement)
+  const found = cycleFor(placement, known, rung)
+  const loose = looseIn(placement, known, rung.snapshots)
+  if (found !== "ok" || loose.size === 0) return found
+  const verify = (chains: Chains) => cycleFor(placement, concluded(placement, chains), rung)
+  const commits = history.timestamps?.commits
+  if (commits !== undefined && verify(sorted(placement, known, loose, (t) => commits[t]!)) === "ok") return "ok"
+
+  const { chains, core, isFound } = orderOf(placement, known, loose, rung)
+  if (core !== undefined && core.size < history.length && history.workload === "register") {
+    const local = search(among(placement, core), rung)
+    if (local !== "ok") return local
+  }
+  const decision = verify(isFound === true ? chains : sorted(placement, known, loose, (t) => history.returns.at(t)))
+  if (isFound !== (decision === "ok")) {
+    throw new Error(`the search for an order of writes is wrong: ${isFound === true ? "its order has a cycle" : "it missed one"}`)
+  }
+  return decision === "ok" ? "ok" : { ...decision, isOneOfMany: true }
+}
+
+const orderOf = (placement: Placement, known: Conclusions, loose: Loose, rung: Rung): Arranged => {
+  const first = arrange(placement, known, loose, rung, 3 * placement.history.length)
+  if (first.isFound !== undefined) return first
+  infer(placement, known, rung)
+  if (cycleIn(placement, known, rung) !== undefined) return { isFound: false, chains: known.chains }
+  return arrange(placement, known, loose, rung)
+}
+
+/** The order of versions in which the loose ones follow the times of their transactions. */
+const sorted = (placement: Placement, { chains }: Conclusions, loose: Loose, timeOf: (t: number) => number): Chains => {
+  const all = chains.copy()
+  for (const [key, heads] of loose) {
+    let last = all.end(placement.initial[key]!)
+    for (const head of heads.toSorted((a, b) => timeOf(makerOf(placement, a)) - timeOf(makerOf(placement, b)))) {
+      all.follow(head, last)
+      last = all.end(head)
+    }
+  }
+  return all
+}
+
+/** Committed transactions as a history of their own. A cycle in that history is a violation in the whole one. */
+const among = ({ history, patience }: Placement, transactions: ReadonlySet<number>): Placement => {
+  const placement = placeAgain(history.only(transactions), patience)
+  return { ...placement, committed: placement.committed.fill(1) }
+}
