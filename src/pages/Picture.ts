@@ -143,7 +143,7 @@ export interface CircleSheet {
   readonly reason: string
   readonly transactions: ReadonlyArray<{
     readonly name: string
-    readonly process: number
+    readonly process: number | string
     readonly line: number
     /** Numbers of events; `null`: nobody knows its end. */
     readonly call: number

@@ -1,15 +1,16 @@
-// Anomalies in words: which transactions, and for each step of a circle which object it is about, and why it is so.
-import { canonical } from "../linearizability/history/Texts.ts"
-import type { Chains } from "./Chains.ts"
+// An anomaly as plain data: its transactions, and a reason for each step. Every reason is checked against the history.
 import type { Cycle } from "./check.ts"
-import { RW, TIME, WR, WW } from "./Dependencies.ts"
+import { isAssumed } from "./claims.ts"
+import type { Finding } from "./claims.ts"
+import { RW, WR, WW } from "./Dependencies.ts"
 import type { Step } from "./Dependencies.ts"
-import type { Fault, FaultName } from "./faults.ts"
+import { Evidence, inWholeHistory } from "./Evidence.ts"
+import type { Fault } from "./faults.ts"
 import type { Level } from "./levels.ts"
-import { makerOf } from "./Placement.ts"
+import { Narrator } from "./Narrator.ts"
 import type { Placement } from "./Placement.ts"
-import { COMMITTED, INITIAL, OPEN, READ, UNREAD, WRITE } from "./Transactions.ts"
-import { NONE } from "./Versions.ts"
+import { ABORTED, COMMITTED, INITIAL, OPEN } from "./Transactions.ts"
+import type { Transactions } from "./Transactions.ts"
 
 /** An anomaly as plain data. Its transactions are called T1, T2, ... */
 export interface ExplainedAnomaly {
@@ -18,159 +19,122 @@ export interface ExplainedAnomaly {
   readonly meaning: string
   /** The weakest level that it breaks. */
   readonly breaks: Level
+  /** The transactions of the cycle, and then the other transactions that a reason mentions. */
   readonly transactions: ReadonlyArray<{
     readonly name: string
-    readonly process: number
+    /** As the file names it. */
+    readonly process: number | string
     readonly line: number
-    /** The events with which it began and ended; `null`: nobody knows. */
+    /** The events with which it began and ended; `null` for an unknown outcome. */
     readonly call: number
     readonly return: number | null
+    readonly outcome: "committed" | "aborted" | "unknown"
     readonly operations: ReadonlyArray<string>
+    /** The positions in `operations` that a reason mentions. */
+    readonly cited: ReadonlyArray<number>
   }>
-  /** The circle: who must come before whom. Empty where a single read gives it away. */
+  /** The cycle: each transaction must come before the next. Empty if a read is wrong in any order. */
   readonly steps: ReadonlyArray<{
     readonly from: string
     readonly to: string
     readonly kind: "ww" | "wr" | "rw" | "realtime" | "process"
     readonly key?: string
     readonly reason: string
+    /** `assumed`: the step holds in one order of the writes. `unconfirmed`: no reason passed the check, which is a bug. */
+    readonly basis: "observed" | "assumed" | "unconfirmed"
   }>
-  /** Reads don't tell the order of all writes: this is the circle of one order, and every other order has one as well. */
+  /** A step assumes an order of writes. Every other order has a cycle as well. */
   readonly isOneOfMany: boolean
-  /** Why it can't be, where there are no steps. */
+  /** What is wrong, if there are no steps. */
   readonly reason?: string
+  /** Further facts that point to the cause. */
+  readonly notes: ReadonlyArray<string>
 }
 
 const meanings: Readonly<Record<string, string>> = {
-  G0: "writes in a circle",
+  G0: "write cycle",
   G1c: "circular information flow",
   "G-single": "read skew",
-  "G-nonadjacent": "snapshots in a circle",
+  "G-single-realtime": "stale read",
+  "G-single-process": "stale read within a session",
+  "G-nonadjacent": "snapshots that fit no single order",
   "G2-item": "write skew",
-  "lost-update": "an update of what had been overwritten",
+  "lost-update": "two updates of the same version",
   G1a: "aborted read",
   G1b: "intermediate read",
-  "thin-air-read": "a read of what nobody wrote",
+  "thin-air-read": "a read of a value that was never written",
   "duplicate-elements": "an element twice in a list",
-  "incompatible-order": "lists that contradict each other",
-  "future-read": "a read of what the transaction wrote later",
+  "incompatible-order": "no order of the appends fits the reads",
+  "future-read": "a read of the transaction's own later write",
   internal: "a transaction that contradicts itself"
 }
 
-const meaningOf = (name: string): string => meanings[name.replace(/-(?:process|realtime)$/, "")]!
+const meaningOf = (name: string): string => meanings[name] ?? meanings[name.replace(/-(?:process|realtime)$/, "")] ?? name
 
-/** Longer lists are shown by their ends. */
-const SHOWN = 12
+const UNCONFIRMED = "no reason for this was found in the history; please report that as a bug in Lockstep"
 
-export const explain = (whole: Placement, anomaly: Fault | Cycle): ExplainedAnomaly => {
-  const isCycle = "steps" in anomaly
-  const placement = isCycle ? anomaly.placement : whole
-  const { owners } = placement
-  const rows = isCycle
-    ? anomaly.steps.map(({ from }) => from)
-    : [...new Set([anomaly.read, anomaly.other].flatMap((operation) => (operation === NONE ? [] : [owners[operation]!])))]
-  const names = new Map(rows.map((row, n) => [row, `T${n + 1}`]))
-  const nameOf = (row: number) => names.get(row)!
+type Account = Pick<ExplainedAnomaly, "steps" | "reason" | "notes"> & { readonly meaning?: string }
+
+export const explain = (placement: Placement, anomaly: Fault | Cycle): ExplainedAnomaly => {
+  const { history } = placement
   const { breaks, name } = anomaly
-  const { history } = placement
+  const [evidence, narrator] = [new Evidence(placement, breaks), new Narrator(history)]
+  const account = "steps" in anomaly
+    ? ofCycle(history, anomaly, evidence, narrator)
+    : ofFault(placement, anomaly, evidence, narrator)
+  const transactions = narrator.transactions.map((t) => {
+    const outcome = history.outcomes.at(t)
+    return {
+      name: narrator.name(t),
+      process: history.processOf(t),
+      line: history.lines.at(t),
+      call: history.calls.at(t),
+      return: outcome === OPEN ? null : history.returns.at(t),
+      outcome: outcome === COMMITTED ? "committed" : outcome === ABORTED ? "aborted" : "unknown",
+      ...narrator.operations(t)
+    } as const
+  })
+  const isOneOfMany = account.steps.some(({ basis }) => basis === "assumed")
+  return { name, meaning: meaningOf(name), breaks, transactions, ...account, isOneOfMany }
+}
+
+const ofCycle = (history: Transactions, cycle: Cycle, evidence: Evidence, narrator: Narrator): Account => {
+  const { assumes, steps } = inWholeHistory(history, cycle)
+  for (const { from } of steps) narrator.name(from)
+  const claims = steps.map((step) => evidence.dependency(step, assumes))
+  const remarks = evidence.remarks(steps, claims)
+  const isLostAppend = cycle.name.startsWith("G0") && remarks.some(({ is }) => is === "lost")
   return {
-    name,
-    meaning: meaningOf(name),
-    breaks,
-    transactions: rows.map((row) => ({
-      name: nameOf(row),
-      process: history.processes.at(row),
-      line: history.lines.at(row),
-      call: history.calls.at(row),
-      return: history.outcomes.at(row) === OPEN ? null : history.returns.at(row),
-      operations: Array.from({ length: history.endOf(row) - history.starts.at(row) }, (_, n) => operationWords(placement, history.starts.at(row) + n))
-    })),
-    steps: isCycle ? anomaly.steps.map((step) => ({ from: nameOf(step.from), to: nameOf(step.to), ...because(placement, anomaly.chains, step, nameOf) })) : [],
-    isOneOfMany: isCycle && anomaly.isOneOfMany,
-    ...(isCycle ? {} : { reason: faultWords(placement, anomaly, nameOf) })
+    ...(isLostAppend ? { meaning: "an acknowledged append is missing" } : {}),
+    steps: steps.map((step, n) => {
+      const claim = claims[n]
+      const ends = { from: narrator.name(step.from), to: narrator.name(step.to), kind: kindOf(history, step) }
+      if (claim === undefined) return { ...ends, reason: UNCONFIRMED, basis: "unconfirmed" }
+      const key = narrator.keyOf(claim)
+      const basis = isAssumed(claim) ? "assumed" : "observed"
+      return { ...ends, ...(key === undefined ? {} : { key }), reason: narrator.sentence(claim), basis }
+    }),
+    notes: remarks.map((remark) => narrator.sentence(remark))
   }
 }
 
-/** A version of a list. */
-const listWords = ({ history }: Placement, version: number): string => {
-  const elements: Array<string> = []
-  for (let v = version; history.versions.before(v) !== NONE; v = history.versions.before(v)) elements.push(canonical(history.valueOf(history.versions.value(v))))
-  elements.reverse()
-  return `[${(elements.length > SHOWN ? ["…", ...elements.slice(-SHOWN)] : elements).join(" ")}]`
+const kindOf = ({ processes }: Transactions, { from, kind, to }: Step): ExplainedAnomaly["steps"][number]["kind"] => {
+  if (kind === WW) return "ww"
+  if (kind === WR) return "wr"
+  if (kind === RW) return "rw"
+  return processes.at(from) === processes.at(to) ? "process" : "realtime"
 }
 
-/** What a read has seen, for people. */
-const readWords = (placement: Placement, operation: number): string => {
-  const { history } = placement
-  const value = history.values.at(operation)
-  if (value === UNREAD || history.outcomes.at(placement.owners[operation]!) !== COMMITTED) return "?"
-  if (value === INITIAL) return history.workload === "append" ? "[]" : "nil"
-  return history.workload === "append" ? listWords(placement, value) : canonical(history.valueOf(value))
+const ofFault = ({ history, owners }: Placement, fault: Fault, evidence: Evidence, narrator: Narrator): Account => {
+  narrator.name(owners[fault.read]!)
+  const claim = evidence.fault(fault)
+  if (claim === undefined) return { steps: [], reason: UNCONFIRMED, notes: [] }
+  return { steps: [], reason: narrator.sentence(claim), notes: initialValueHint(history, claim) }
 }
 
-const writtenWords = ({ history }: Placement, operation: number): string => canonical(history.valueOf(history.values.at(operation)))
-
-const operationWords = (placement: Placement, operation: number): string => {
-  const { history } = placement
-  const key = history.keyName(history.keys.at(operation))
-  if (history.kinds.at(operation) === READ) return `r ${key} ${readWords(placement, operation)}`
-  return `${history.workload === "append" ? "append" : "w"} ${key} ${writtenWords(placement, operation)}`
-}
-
-type Because = Pick<ExplainedAnomaly["steps"][number], "kind" | "key" | "reason">
-
-const because = (placement: Placement, chains: Chains, { from, kind, to }: Step, nameOf: (row: number) => string): Because => {
-  const { history, isPassing, versions } = placement
-  const [a, b] = [nameOf(from), nameOf(to)]
-  if (kind === TIME) {
-    const process = history.processes.at(from)
-    return process === history.processes.at(to)
-      ? { kind: "process", reason: `process ${process} had ended ${a} before it began ${b}` }
-      : { kind: "realtime", reason: `${a} had ended before ${b} began` }
-  }
-  const operations = (row: number, is: number) =>
-    Array.from({ length: history.endOf(row) - history.starts.at(row) }, (_, n) => history.starts.at(row) + n)
-      .filter((i) => history.kinds.at(i) === is && versions[i] !== NONE)
-  const keyOf = (operation: number) => history.keyName(history.keys.at(operation))
-  const did = history.workload === "append" ? "appended" : "wrote"
-  if (kind === WR) {
-    const read = operations(to, READ).find((i) => makerOf(placement, versions[i]!) === from)!
-    const written = placement.writers[versions[read]!]!
-    return { kind: "wr", key: keyOf(read), reason: `${b} read ${keyOf(read)} as ${readWords(placement, read)}, and ${a} ${did} the ${writtenWords(placement, written)}` }
-  }
-  const isLate = (write: number) => isPassing[write] === 0 && chains.before[versions[write]!] === NONE
-  const sameKey = (i: number, j: number) => history.keys.at(i) === history.keys.at(j)
-  const writes = operations(to, WRITE)
-  if (kind === RW) {
-    for (const read of operations(from, READ)) {
-      const after = chains.after[versions[read]!]!
-      const write = writes.find((w) => sameKey(read, w) && (versions[w] === after || (after === NONE && isLate(w))))
-      if (write === undefined) continue
-      return { kind: "rw", key: keyOf(read), reason: `${a} read ${keyOf(read)} as ${readWords(placement, read)}, without the ${writtenWords(placement, write)} that ${b} ${did}` }
-    }
-  }
-  for (const first of operations(from, WRITE)) {
-    const write = writes.find((w) => sameKey(first, w) && (chains.before[versions[w]!] === versions[first] || isLate(w))) ?? writes.find((w) => sameKey(first, w))
-    if (write === undefined) continue
-    return { kind: "ww", key: keyOf(first), reason: `${a} ${did} ${writtenWords(placement, first)} to ${keyOf(first)}, and ${b} ${writtenWords(placement, write)} after it` }
-  }
-  throw new Error(`no dependency ${kind === WW ? "ww" : "rw"} from ${a} to ${b}`)
-}
-
-const faultWords = (placement: Placement, { name, other, read }: Fault, nameOf: (row: number) => string): string => {
-  const { history, owners } = placement
-  const reader = nameOf(owners[read]!)
-  const saw = `${reader} read ${history.keyName(history.keys.at(read))} as ${readWords(placement, read)}`
-  const written = other !== NONE && history.kinds.at(other) === WRITE ? writtenWords(placement, other) : ""
-  const writer = other === NONE ? "" : nameOf(owners[other]!)
-  const words: Readonly<Record<FaultName, () => string>> = {
-    "thin-air-read": () => `${saw}, and nobody wrote that`,
-    G1a: () => `${saw}, but ${writer}, which wrote ${written}, was aborted`,
-    G1b: () => `${saw}, but ${writer} wrote more after ${written}: nobody else may see what was there between`,
-    "duplicate-elements": () => `${saw}, with ${written} twice, and ${writer} appended it once`,
-    "incompatible-order": () => `${saw}, and others have read the same list otherwise: neither begins with the other`,
-    "future-read": () => `${saw} before it wrote ${written}`,
-    internal: () => `${saw} after ${operationWords(placement, other)}`
-  }
-  return words[name]()
+/** Where no register was ever read as nil, a value without a writer may be the initial value. */
+const initialValueHint = (history: Transactions, claim: Finding): ReadonlyArray<string> => {
+  if (claim.is !== "unwritten" || history.workload === "append" || history.initial !== INITIAL) return []
+  if (history.values.whole().includes(INITIAL)) return []
+  return [`if registers start with this value, pass --init ${JSON.stringify(history.valueOf(claim.value))}`]
 }

@@ -1,6 +1,7 @@
 /** The picture of a history of transactions: a sheet for each anomaly. */
 import type { CircleSheet, Picture } from "../pages/Picture.ts"
 import { amount } from "../pages/text.ts"
+import { notesOf, operationsShown } from "./anomalyText.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { breakAll } from "./levels.ts"
 import type { TransactionsReport } from "./verify.ts"
@@ -21,13 +22,20 @@ export const transactionsPicture = ({ anomalies, file, keys, operations, promise
   sheets: anomalies.map(sheetOf)
 })
 
-const sheetOf = ({ isOneOfMany, meaning, name, reason, steps, transactions }: ExplainedAnomaly): CircleSheet => {
+const CYCLE = "each transaction must come before the next, and the last one before the first, so no order exists"
+
+const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
+  const { meaning, name, reason, steps, transactions } = anomaly
   const at = (called: string) => transactions.findIndex((transaction) => transaction.name === called)
   return {
     kind: "circle",
     name,
-    reason: reason ?? `${meaning}: each of these transactions must come before the next, and the last one before the first, so there is no order${isOneOfMany ? "; every other order of the writes has such a circle, too" : ""}`,
-    transactions: transactions.map((t) => ({ ...t, isRead: t.operations.every((operation) => operation.startsWith("r ")) })),
+    reason: [reason ?? `${meaning}: ${CYCLE}`, ...notesOf(anomaly)].join("; "),
+    transactions: transactions.map((t) => ({
+      ...t,
+      operations: operationsShown(t),
+      isRead: t.operations.every((operation) => operation.startsWith("r "))
+    })),
     steps: steps.map(({ from, kind, reason: why, to }) => ({ from: at(from), to: at(to), kind, reason: why }))
   }
 }

@@ -12,6 +12,7 @@ import type { Consistency } from "../../linearizability/weaker/promises.ts"
 import type { Format } from "../../linearizability/files/read.ts"
 import { verifyFiles } from "../../linearizability/files/verify.ts"
 import type { Checked, HistoryReport, VerifyReport } from "../../linearizability/files/verify.ts"
+import { anomalyLines } from "../../transactions/anomalyText.ts"
 import { breakAll } from "../../transactions/levels.ts"
 import type { Level } from "../../transactions/levels.ts"
 import { transactionsAt } from "../../transactions/verify.ts"
@@ -216,13 +217,4 @@ export const transactionLines = (h: TransactionsReport): ReadonlyArray<string> =
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
   ...(h.verdict !== "illegal" ? [] : [`         the strongest level that holds: ${h.strongest ?? (breakAll(h.anomalies) ? "none, not even read-committed" : "undecided, more time may tell")}`]),
   ...h.anomalies.flatMap(anomalyLines).map((line) => `         ${line}`.trimEnd())
-]
-
-const anomalyLines = ({ isOneOfMany, meaning, name, reason, steps, transactions }: TransactionsReport["anomalies"][number]): ReadonlyArray<string> => [
-  "",
-  `${name} (${meaning})`,
-  ...transactions.map((t) => `  ${t.name}, line ${t.line}, process ${t.process}: ${t.operations.join(", ")}`),
-  ...steps.map(({ from, reason, to }) => `  ${from} before ${to}: ${reason}`),
-  ...(reason === undefined ? [] : [`  ${reason}`]),
-  ...(isOneOfMany ? ["  (Reads don't tell the order of all writes. This is one; every other order has such a circle, too.)"] : [])
 ]

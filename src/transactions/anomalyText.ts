@@ -1,0 +1,29 @@
+// An explained anomaly as lines of text.
+import type { ExplainedAnomaly } from "./explain.ts"
+import { abbreviated } from "./Narrator.ts"
+
+const outcomes = { committed: "", aborted: ", aborted", unknown: ", outcome unknown" } as const
+
+const ASSUMPTION = "this cycle assumes one order of the writes; every other order has a cycle, too"
+
+/** The operations of a transaction. A long transaction is abbreviated to those that the explanation cites. */
+export const operationsShown = ({ cited, operations }: ExplainedAnomaly["transactions"][number]): ReadonlyArray<string> =>
+  abbreviated(operations, cited)
+
+export const notesOf = ({ isOneOfMany, notes }: ExplainedAnomaly): ReadonlyArray<string> =>
+  isOneOfMany ? [...notes, ASSUMPTION] : notes
+
+const stepLine = ({ basis, from, reason, to }: ExplainedAnomaly["steps"][number]): string =>
+  `${from} before ${to}${basis === "observed" ? "" : ` (${basis})`}: ${reason}`
+
+export const anomalyLines = (anomaly: ExplainedAnomaly): ReadonlyArray<string> => [
+  "",
+  `${anomaly.name} (${anomaly.meaning})`,
+  ...[
+    ...anomaly.transactions.map((t) =>
+      `${t.name}, line ${t.line}, process ${t.process}${outcomes[t.outcome]}: ${operationsShown(t).join(", ")}`),
+    ...anomaly.steps.map(stepLine),
+    ...(anomaly.reason === undefined ? [] : [anomaly.reason]),
+    ...notesOf(anomaly).map((note) => `Note: ${note}`)
+  ].map((line) => `  ${line}`)
+]
