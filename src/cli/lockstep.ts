@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import packageJson from "../../package.json" with { type: "json" }
 import { exitCodeOf } from "./common/exitCodeOf.ts"
 import { progress } from "./common/progress.ts"
+import { handleSignals } from "./common/signals.ts"
 
 /** Shells complete all commands, and the wizard asks for one. */
 const needsAll = process.argv.some((argument) => /^--(completions|wizard)/.test(argument))
@@ -84,7 +85,10 @@ const presenter = CliOutput.layerPresenter({
       : CliOutput.defaultPresenter.present(event)
 })
 
-// Signals are for the commands: long ones write what they have (`honouringInterrupts`), the others just end.
+// `serve` and `lock` shut down gracefully, with deadlines of their own.
+const commandName = process.argv.slice(2).find((word, n, words) => !word.startsWith("-") && words[n - 1] !== "--log-level")
+if (commandName !== undefined && commandName !== "serve" && commandName !== "lock") await handleSignals()
+
 const exit = await Effect.runPromiseExit(
   Command.run(lockstep, { version: packageJson.version }).pipe(Effect.provide(presenter), Effect.provide(NodeServices.layer))
 )

@@ -24,6 +24,7 @@ const quickly = async (): Promise<boolean> => {
     case "append":
     case "cas":
     case "delete":
+      (await import("./common/signals.ts")).handleSignalsSoon()
       return (await import("./askingQuickly.ts")).askQuickly(command, args)
     case "serve":
       return (await import("./servingQuickly.ts")).serveQuickly(args)

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Runtime from "effect/Runtime"
 import { exitCodes } from "./exitCodes.ts"
 import type { EndingName } from "./exitCodes.ts"
+import { onInterrupt } from "./signals.ts"
 
 /** An ending other than "holds". The message, if any, is one line for stderr; results have been written already. */
 export class Ending extends Data.TaggedError("Ending")<{
@@ -29,11 +30,7 @@ export const honouringInterrupts = <A, E, R>(
 ): Effect.Effect<{ readonly value: A; readonly wasInterrupted: boolean }, E, R> =>
   Effect.scoped(Effect.gen(function*() {
     const controller = new AbortController()
-    const abort = () => controller.abort()
-    yield* Effect.acquireRelease(
-      Effect.sync(() => process.on("SIGINT", abort).on("SIGTERM", abort)),
-      () => Effect.sync(() => process.off("SIGINT", abort).off("SIGTERM", abort))
-    )
+    yield* Effect.acquireRelease(Effect.sync(() => onInterrupt(() => controller.abort())), Effect.sync)
     const value = yield* work(controller.signal)
     return { value, wasInterrupted: controller.signal.aborted }
   }))
