@@ -1,13 +1,15 @@
 // Goal: each anomaly is found, has the name that Adya and Elle give it, and breaks the level that it should.
 // Method: the smallest history that shows it, several of them Elle's own examples.
 import { Buffer } from "node:buffer"
-import { describe, expect, test } from "vitest"
+import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { readHistories } from "../../src/linearizability/index.ts"
 import { checkTransactions } from "../../src/transactions/check.ts"
 import { TransactionEvents } from "../../src/transactions/events.ts"
 import { explain } from "../../src/transactions/explain.ts"
 import type { Level } from "../../src/transactions/levels.ts"
+import { OutOfTime, Patience } from "../../src/transactions/Patience.ts"
 import { transactionsOf } from "../../src/transactions/Transaction.ts"
+import type { Transaction } from "../../src/transactions/Transaction.ts"
 import { generate } from "./generate.ts"
 import type { Shape } from "./generate.ts"
 import { planted, plantedNames } from "./planted.ts"
@@ -102,6 +104,82 @@ describe("outcomes", () => {
     expect(found("open append x 1\n> append x 1\nr x [1]")).toMatch(/^unknown: 1 is written to x twice/)
     expect(found("append x 1\nappend x 1\nr x [1]")).toMatch(/^unknown: 1 is written to x twice \(lines 1 and 2\)/)
   })
+})
+
+describe("Elle's levels", () => {
+  const verdictOf = (history: ReadonlyArray<Transaction>, level: Level): string => {
+    const { anomalies: [worst], verdict } = checkTransactions(transactionsOf(history), level)
+    return worst === undefined ? verdict : `${worst.name} breaks ${worst.breaks}`
+  }
+
+  test.each<[Level, string, string]>([
+    ["read-uncommitted", "ok", "aborted w x 1\nr x 1"],
+    ["read-uncommitted", "ok", "append x 1, append x 2\nr x [1]"],
+    ["read-uncommitted", "ok", "aborted append x 1\nappend x 2\nr x [1 2]\nr x [2]"],
+    ["read-uncommitted", "thin-air-read breaks read-uncommitted", "aborted append x 1\nr x [1 7]"],
+    ["read-uncommitted", "duplicate-elements breaks read-uncommitted", "aborted append x 1\nr x [1 1]"],
+    ["read-uncommitted", "G0 breaks read-uncommitted", "append x 1, append x 2\naborted append x 3\nappend x 4\nr x [1 3 4 2]"],
+    ["repeatable-read", "G2-item breaks repeatable-read", "r x nil, w y 1\nr y nil, w x 1"],
+    ["strong-serializable", "G-single-realtime breaks strong-serializable", "w x 1\n> r x nil"],
+    ["strong-snapshot-isolation", "ok", "r x nil, w y 1\nr y nil, w x 1"],
+    ["strong-snapshot-isolation", "G-single-realtime breaks strong-snapshot-isolation", "w x 1\n> r x nil"],
+    ["strong-read-committed", "G1c-realtime breaks strong-read-committed", "r x 1\n> w x 1"]
+  ])("%s: %s (%#)", (level, expected, history) => {
+    expect(verdictOf(told(history), level)).toBe(expected)
+  })
+
+  test.each<Level>(["strong-session-serializable", "strong-session-snapshot-isolation"])(
+    "%s allows a stale read, except of the process's own write",
+    (level) => {
+      const history = told("w x 1\n> r x nil")
+      expect(verdictOf(history, level)).toBe("ok")
+      expect(verdictOf(history.map((x) => ({ ...x, client: 0 })), level)).toBe(`G-single-process breaks ${level}`)
+    }
+  )
+
+  test("without real time, strict serializability is undecided unless a weaker level is violated", () => {
+    const check = (text: string) => checkTransactions(Object.assign(transactionsOf(told(text)), { hasRealTime: false }))
+    for (const text of ["w x 1\n> r x nil", "w x 1\n> r x 1"]) {
+      expect(check(text)).toMatchObject({ verdict: "unknown", strongest: "serializable", undecidedLevels: ["strict-serializable"] })
+      expect(check(text).reason).toContain("needs invocations")
+    }
+    expect(check("r x nil, w y 1\nr y nil, w x 1").verdict).toBe("illegal")
+  })
+})
+
+describe("repeated values", () => {
+  test.each([
+    ["G1a", "append x 1\nappend x 1\nr x [1]\naborted append y 1\nr y [1]"],
+    ["G1a", "append x 1\nappend x 1\naborted append x 2\nr x [1 1 2]"],
+    ["G-single-realtime", "append x 1\nappend x 1\nappend x 2\n> r x [1 1]"],
+    ["lost-update", "r x [], append x 1\nr x [], append x 1\nr x [1 1]"],
+    ["lost-update", "r x nil, w x 1\nr x nil, w x 1\nr x 1"]
+  ])("do not hide %s (%#), and no level is said to hold", (name, history) => {
+    expect(found(history)).toBe(`none ${name}`)
+  })
+
+  test("do not matter if nobody reads them", () => {
+    expect(found("w x 1\nw x 1\n> w x 2\n> r x 2")).toBe("strict-serializable")
+  })
+})
+
+test("registers may have an initial value", () => {
+  const check = (text: string) => checkTransactions(transactionsOf(told(text), 0))
+  expect(check("r x 0, w x 1\n> r x 1, r y 0").verdict).toBe("ok")
+  expect(check("w x 1\n> r x 0").anomalies).toMatchObject([{ name: "G-single-realtime" }])
+  expect(check("w x 1\nr x nil").anomalies).toMatchObject([{ name: "thin-air-read" }])
+  expect(check("w x 1\n> w x 0\n> r x 0").reason).toMatch(/^0 is written to x \(line 2\), and is its initial value too/)
+})
+
+test("a weak level is decided although no time is left for stronger ones, which are listed as undecided", () => {
+  const history = transactionsOf(told("r x nil, w y 1\nr y nil, w x 1"))
+  const look = vi.spyOn(Patience.prototype, "look").mockImplementation(() => {
+    throw new OutOfTime()
+  })
+  onTestFinished(() => look.mockRestore())
+  const { undecidedLevels, verdict } = checkTransactions(history, "read-committed")
+  expect(verdict).toBe("ok")
+  expect(undecidedLevels).toContain("strict-serializable")
 })
 
 test("only what breaks the level that is asked for is told", () => {

@@ -2,6 +2,7 @@
 import { cyclicComponents, digraph, ON, shortestCycle } from "./Digraph.ts"
 import type { Digraph, Emit } from "./Digraph.ts"
 import type { Conclusions } from "./conclusions.ts"
+import type { Time } from "./levels.ts"
 import { makerOf } from "./Placement.ts"
 import type { Placement } from "./Placement.ts"
 import { COMMITTED, READ } from "./Transactions.ts"
@@ -28,7 +29,7 @@ export interface Rung {
    * dependencies has no two antidependencies in a row (Cerone & Gotsman 2018).
    */
   readonly snapshots: boolean
-  readonly time: "none" | "processes" | "all"
+  readonly time: Time
 }
 
 /** The first nodes are the transactions. */
@@ -51,8 +52,8 @@ export const graphOf = (placement: Placement, conclusions: Conclusions, rung: Ru
         emit(chains + 2 * chain + 1, commits + t, ON)
       }
     })
-    if (rung.time === "all") realTime(placement, barriers, emit)
-    else if (rung.time === "processes") sessions(placement, (before, t) => emit(before, t, TIME))
+    if (rung.time === "all") realTime(placement, commits, barriers, emit)
+    else if (rung.time === "processes") sessions(placement, (before, t) => emit(commits + before, t, TIME))
   })
 }
 
@@ -116,7 +117,7 @@ const dependencies = (placement: Placement, conclusions: Conclusions, { antidepe
  * Who was over before whom began. Between them stand barriers, in a row, one wherever somebody begins after others have
  * ended: so there are three edges for each transaction, however many run at once.
  */
-const realTime = ({ committed, history }: Placement, barriers: number, emit: Emit) => {
+const realTime = ({ committed, history }: Placement, commits: number, barriers: number, emit: Emit) => {
   const { calls, length } = history
   const endings = history.endings()
   let barrier = barriers - 1
@@ -132,7 +133,7 @@ const realTime = ({ committed, history }: Placement, barriers: number, emit: Emi
         barrier++
         if (barrier > barriers) emit(barrier - 1, barrier, ON)
       }
-      emit(over, barrier, TIME)
+      emit(commits + over, barrier, TIME)
     }
     if (barrier >= barriers) emit(barrier, t, ON)
   }

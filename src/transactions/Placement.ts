@@ -30,8 +30,9 @@ export interface Placement {
   readonly firstUnseen: number
 }
 
-/** In place of a placement: which two operations write the same, neither of them aborted, so that a read of it doesn't tell whose it was. */
+/** In place of a placement: a value that was read has two writes, neither aborted, so its writer is unknown. */
 export interface Repeated {
+  /** The first is NONE if the value is also the initial one. */
   readonly repeated: readonly [number, number]
 }
 
@@ -42,6 +43,8 @@ export const place = (history: Transactions, patience: Patience): Placement | Re
   for (let t = 0; t < length; t++) owners.fill(t, history.starts.at(t), history.endOf(t))
 
   const table = new Pairs()
+  /** For the first write of a value, a second one. */
+  const repeats = new Map<number, number>()
   // Who was aborted may write the same once more. Nobody may read the first attempt, so whoever reads it has it from the last.
   for (const isAborted of [false, true]) {
     for (let i = 0; i < operations; i++) {
@@ -49,7 +52,7 @@ export const place = (history: Transactions, patience: Patience): Placement | Re
       if (kinds.at(i) !== WRITE || (outcomes.at(owners[i]!) === ABORTED) !== isAborted) continue
       const other = table.get(keys.at(i), values.at(i))
       if (other === MISSING) table.set(keys.at(i), values.at(i), i)
-      else if (!isAborted) return { repeated: [other, i] }
+      else if (!isAborted && !repeats.has(other)) repeats.set(other, i)
     }
   }
 
@@ -63,6 +66,7 @@ export const place = (history: Transactions, patience: Patience): Placement | Re
     if (seen.before(v) === NONE) continue
     const writer = table.get(seen.key(v), seen.value(v))
     if (writer === MISSING) continue
+    if (repeats.has(writer)) return { repeated: [writer, repeats.get(writer)!] }
     writers[v] = writer
     if (versions[writer] === NONE) versions[writer] = v
   }
@@ -72,23 +76,36 @@ export const place = (history: Transactions, patience: Patience): Placement | Re
     versions[i] = next
     writers[next++] = i
   }
-  // Transactions of unknown outcome, and those that failed, have read nothing that counts.
-  for (let i = 0; i < operations; i++) {
-    if (kinds.at(i) !== READ || outcomes.at(owners[i]!) !== COMMITTED) continue
-    const read = values.at(i)
-    if (read === INITIAL) versions[i] = initial[keys.at(i)]!
-    else if (read !== UNREAD && history.workload === "append") versions[i] = read
-    else if (read !== UNREAD) {
-      const writer = table.get(keys.at(i), read)
-      versions[i] = writer === MISSING ? NONE : versions[writer]!
-    }
-  }
+  // Only the reads of committed transactions count. A read commits its writer, whose reads then count too.
   const committed = Uint8Array.from({ length }, (_, t) => (outcomes.at(t) === COMMITTED ? 1 : 0))
-  const commit = (writer: number) => {
-    if (writer !== NONE && outcomes.at(owners[writer]!) !== ABORTED) committed[owners[writer]!] = 1
+  const pending = Array.from(committed.keys()).filter((t) => committed[t] === 1).reverse()
+  const isLive = (write: number): boolean => write >= 0 && outcomes.at(owners[write]!) !== ABORTED
+  const commit = (write: number): void => {
+    if (!isLive(write) || committed[owners[write]!] === 1) return
+    committed[owners[write]!] = 1
+    pending.push(owners[write]!)
   }
   for (let v = 0; v < firstUnseen; v++) commit(writers[v]!)
-  for (let i = 0; i < operations; i++) if (kinds.at(i) === READ && versions[i] !== NONE) commit(writers[versions[i]!]!)
+  for (let t = pending.pop(); t !== undefined; t = pending.pop()) {
+    for (let i = history.starts.at(t), end = history.endOf(t); i < end; i++) {
+      patience.spend()
+      const read = values.at(i)
+      if (kinds.at(i) !== READ || read === UNREAD) continue
+      if (history.workload === "append") {
+        versions[i] = read === INITIAL ? initial[keys.at(i)]! : read
+        continue
+      }
+      const writer = table.get(keys.at(i), read)
+      if (read === history.initial) {
+        if (isLive(writer)) return { repeated: [NONE, writer] }
+        versions[i] = initial[keys.at(i)]!
+      } else if (writer !== MISSING) {
+        if (repeats.has(writer)) return { repeated: [writer, repeats.get(writer)!] }
+        versions[i] = versions[writer]!
+        commit(writer)
+      }
+    }
+  }
   const { isPassing, previous } = withinTransactions(history, owners)
   const chains = chainsOf(history, firstUnseen, next)
   const placement = { history, patience, owners, versions, writers, initial, firstUnseen, committed, isPassing, previous, chains }
@@ -96,7 +113,7 @@ export const place = (history: Transactions, patience: Patience): Placement | Re
   return placement
 }
 
-/** Of transactions whose writes were placed before, some of them or all: so none is repeated. */
+/** For a history in which no read returns a repeated value. */
 export const placeAgain = (history: Transactions, patience: Patience): Placement => {
   const placement = place(history, patience)
   if ("repeated" in placement) throw new Error(`writes ${placement.repeated.join(" and ")} are the same, and weren't before`)
@@ -138,11 +155,14 @@ const chainsOf = ({ versions }: Transactions, firstUnseen: number, length: numbe
 }
 
 /** What a transaction appends last, and nobody has read, follows what it has appended before, if that was read. */
-const followOwn = ({ chains, firstUnseen, history, isPassing, previous, versions }: Placement) => {
+const followOwn = ({ chains, firstUnseen, history, isPassing, previous, versions }: Placement): void => {
+  /** For each operation, the version of the last append up to it that was read, in its transaction and list. */
+  const lastSeen = new Int32Array(versions.length)
   for (let i = 0; i < versions.length; i++) {
-    if (versions[i]! < firstUnseen || isPassing[i] === 1 || history.kinds.at(i) !== WRITE) continue
-    let own = previous[i]!
-    while (own !== NONE && (history.kinds.at(own) !== WRITE || versions[own]! >= firstUnseen)) own = previous[own]!
-    if (own !== NONE) chains.follow(versions[i]!, versions[own]!)
+    const own = previous[i] === NONE ? NONE : lastSeen[previous[i]!]!
+    const isWrite = history.kinds.at(i) === WRITE
+    const isSeen = isWrite && versions[i]! < firstUnseen
+    lastSeen[i] = isSeen ? versions[i]! : own
+    if (isWrite && !isSeen && isPassing[i] === 0 && own !== NONE) chains.follow(versions[i]!, own)
   }
 }

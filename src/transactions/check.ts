@@ -1,134 +1,119 @@
-// Which promises does a history of transactions keep? One is broken where the dependencies that it counts go round in a circle.
-import type { Verdict } from "../linearizability/history/Result.ts"
-import { concluded } from "./conclusions.ts"
-import { TIME } from "./Dependencies.ts"
-import type { Rung } from "./Dependencies.ts"
+// Checks a history of transactions for an isolation level, with projections where values are repeated or reads dirty.
+import { rungOf } from "./Decisions.ts"
 import { faultsIn } from "./faults.ts"
-import type { Fault } from "./faults.ts"
-import { grouped } from "../pages/text.ts"
-import { includes, levels } from "./levels.ts"
+import type { FaultName } from "./faults.ts"
+import { judge, undecided } from "./judge.ts"
+import type { TransactionsResult } from "./judge.ts"
+import { definitionOf, includes, levelOf, mainLevels } from "./levels.ts"
 import type { Level } from "./levels.ts"
-import { nameOf } from "./names.ts"
-import { OutOfTime, Patience } from "./Patience.ts"
-import { place } from "./Placement.ts"
-import type { Placement } from "./Placement.ts"
-import { replay } from "./replay.ts"
-import { cycleFor, search, searchRegisters } from "./search.ts"
-import type { Refutation } from "./search.ts"
-import { ABORTED, COMMITTED, READ } from "./Transactions.ts"
+import { inTime, LATE, REPLAYED, shortageOf } from "./limits.ts"
+import type { Limits } from "./limits.ts"
+import { Patience } from "./Patience.ts"
+import { place, placeAgain } from "./Placement.ts"
+import type { Placement, Repeated } from "./Placement.ts"
+import { isRepeated, Projections } from "./projections.ts"
+import type { Writes } from "./projections.ts"
+import { ABORTED, COMMITTED, INITIAL, READ } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
-/** A circle of dependencies, by the name that Adya and Elle have for it. */
-export interface Cycle extends Refutation {
-  readonly name: string
-  readonly breaks: Level
+export type { Cycle, TransactionsResult } from "./judge.ts"
+
+/** Levels above the requested one get this many milliseconds, or so many times the time to place the history. */
+const SPARE_MS = 250
+const SPARE_FACTOR = 4
+
+/** What is not decided at `deadline`, by the clock of `performance`, or in `memory` bytes, stays undecided. */
+export const checkTransactions = (
+  history: Transactions,
+  level: Level = "strict-serializable",
+  deadline: number = Infinity,
+  memory: number = Infinity
+): TransactionsResult => {
+  const shortage = shortageOf(history, REPLAYED, memory)
+  if (shortage !== undefined) return undecided(level, shortage)
+  return inTime(() => {
+    const start = performance.now()
+    const patience = new Patience(deadline)
+    const placed = place(history, patience)
+    const limits = { deadline, memory, spare: Math.max(SPARE_MS, SPARE_FACTOR * (performance.now() - start)) }
+    return (rungOf(level).reads ? checkCommitted : checkUncommitted)({ history, placed, patience, limits }, level)
+  }) ?? undecided(level, LATE)
 }
 
-export interface TransactionsResult {
-  /** Of the promise that was asked for. */
-  readonly verdict: Verdict
-  readonly level: Level
-  /** The strongest promise that is kept; `undefined`: none of them. */
-  readonly strongest: Level | undefined
-  /** What shows that the promise is broken, the worst first; one of each kind. */
-  readonly anomalies: ReadonlyArray<Fault | Cycle>
-  /** Why the verdict is `unknown`. */
-  readonly reason?: string
-  /** What the faults speak of. */
-  readonly placement?: Placement
+interface Task {
+  readonly history: Transactions
+  readonly placed: Placement | Repeated
+  readonly patience: Patience
+  readonly limits: Limits
 }
 
-/** From the fewest dependencies to all. Each tells of a promise that is broken, and some only give the anomaly a better name. */
-const rungs: ReadonlyArray<Rung & { readonly breaks: Level }> = [
-  { breaks: "read-committed", reads: false, antidependencies: false, snapshots: false, time: "none" },
-  { breaks: "read-committed", reads: true, antidependencies: false, snapshots: false, time: "none" },
-  { breaks: "snapshot-isolation", reads: true, antidependencies: true, snapshots: true, time: "none" },
-  { breaks: "serializable", reads: true, antidependencies: true, snapshots: false, time: "none" },
-  { breaks: "strict-serializable", reads: true, antidependencies: true, snapshots: false, time: "processes" },
-  { breaks: "strict-serializable", reads: true, antidependencies: true, snapshots: false, time: "all" }
-]
-
-const LATE = "time ran out"
-
-/** What each operation takes at most, in bytes: to run the history once more, and to draw its graph and look for an order. */
-const REPLAYED = 100
-const DRAWN = 300
-
-/** What isn't decided at `deadline`, by the clock of `performance`, or takes more bytes than `memory`, stays undecided. */
-export const checkTransactions = (history: Transactions, level: Level = "strict-serializable", deadline = Infinity, memory = Infinity): TransactionsResult =>
-  inTime(() => check(history, level, new Patience(deadline), memory)) ?? { verdict: "unknown", level, strongest: undefined, anomalies: [], reason: LATE }
-
-/** `undefined`: it took too long. */
-const inTime = <A>(work: () => A): A | undefined => {
-  try {
-    return work()
-  } catch (error) {
-    if (error instanceof OutOfTime) return undefined
-    throw error
+/** For read committed and above. With repeated values, only anomalies that do not depend on them are certain. */
+const checkCommitted = ({ history, limits, patience, placed }: Task, level: Level): TransactionsResult => {
+  if (!("repeated" in placed)) {
+    const faults = faultsIn(placed)
+    const nothing = faults.length > 0 ? undefined : nothingIn(history)
+    return nothing === undefined ? judge(placed, faults, level, limits) : undecided(level, nothing)
   }
+  const projections = new Projections(history, patience)
+  const ways = history.workload === "append" ? (["withoutElements", "withoutReads"] as const) : ["withoutReads" as const]
+  for (const way of ways) {
+    const placement = placeAgain(projections[way](isRepeated), patience)
+    const result = judge(placement, faultsIn(placement), level, limits)
+    if (result.verdict !== "illegal") continue
+    // A level that holds in the projection may not hold in the history.
+    const { strongest, undecidedLevels } = result
+    const mayHold = (other: Level): boolean => strongest !== undefined && includes(strongest, other)
+    return {
+      ...result,
+      strongest: undefined,
+      undecidedLevels: mainLevels.filter((other) => undecidedLevels.includes(other) || mayHold(other)),
+      reason: `${repetition(history, placed)}: the anomalies hold without the repeated values, and omit them`
+    }
+  }
+  patience.look()
+  return undecided(level, `${repetition(history, placed)}: a read of it doesn't tell whose it was`)
 }
 
-const check = (history: Transactions, level: Level, patience: Patience, memory: number): TransactionsResult => {
-  const undecided = (reason: string) => ({ verdict: "unknown", level, strongest: undefined, anomalies: [], reason }) as const
-  const needed = (each: number) => each * history.kinds.length
-  const tooLarge = (each: number) => undecided(`it takes about ${grouped(Math.ceil(needed(each) / 2 ** 20))} MiB to decide, and only ${grouped(Math.floor(memory / 2 ** 20))} are allowed`)
-  if (needed(REPLAYED) > memory) return tooLarge(REPLAYED)
-  const placement = place(history, patience)
-  if ("repeated" in placement) return undecided(repetition(history, placement.repeated))
-  const faults = faultsIn(placement)
-  const nothing = faults.length > 0 ? undefined : nothingIn(history)
-  if (nothing !== undefined) return undecided(nothing)
-  const worst = faults.some((fault) => fault.breaks === "read-committed")
-  if (worst) return { verdict: "illegal", level, strongest: undefined, anomalies: faults, placement }
+/** The faults that no dirty read explains. */
+const UNEXPLAINED: ReadonlySet<FaultName> = new Set(["thin-air-read", "duplicate-elements", "incompatible-order"])
 
-  // Mostly there is an order, and it is found at once.
-  const strictest = rungs.at(-1)!
-  const replayed = faults.length === 0 ? replay(placement, strictest.time) : "unknown"
-  if (replayed === "ok") return { verdict: "ok", level, strongest: levels[0], anomalies: [], placement }
-
-  if (needed(DRAWN) > memory) return tooLarge(DRAWN)
-
-  const decided = new Map<Rung, Decision>()
-  const decide = (rung: BreakingRung): Decision => {
-    const before = decided.get(rung)
-    if (before !== undefined) return before
-    const decision = inTime(() => {
-      if (rung.breaks === "read-committed") return cycleFor(placement, concluded(placement, placement.chains), rung)
-      if (history.workload === "append") return search(placement, rung)
-      return searchRegisters(placement, rung, rung === strictest ? replayed : undefined)
-    }) ?? "unknown"
-    decided.set(rung, decision)
-    return decision
+/** For read uncommitted: reads may see any write, but lists show the order of the committed ones. */
+const checkUncommitted = (task: Task, level: Level): TransactionsResult => {
+  const { history, limits, patience, placed } = task
+  const clean = checkCommitted(task, levelOf("read-committed", definitionOf(level).time))
+  if (clean.verdict === "ok") return { ...clean, level }
+  if (clean.verdict === "unknown" && !("repeated" in placed)) return { ...clean, level }
+  const { undecidedLevels } = clean
+  const judgeDirty = (projection: Placement): TransactionsResult => {
+    const faults = faultsIn(projection).filter(({ name }) => UNEXPLAINED.has(name))
+    const result = judge(projection, faults.map((fault) => ({ ...fault, breaks: "read-uncommitted" })), level, limits)
+    return { ...result, strongest: result.verdict === "ok" ? level : clean.strongest, undecidedLevels }
   }
-  const verdictOn = (asked: Level): Verdict => {
-    if (faults.some((fault) => includes(asked, fault.breaks))) return "illegal"
-    const decision = decide(rungs.findLast((rung) => rung.breaks === asked)!)
-    return decision === "ok" || decision === "unknown" ? decision : "illegal"
+  const projections = new Projections(history, patience)
+  if (history.workload === "register") {
+    const result = judgeDirty(placeAgain(projections.unwrittenReads(), patience))
+    return result.verdict === "illegal" ? { ...result, reason: "the anomalies omit all other reads" } : result
   }
-  const strongest = levels.find((asked) => verdictOn(asked) === "ok")
-  const verdict = strongest !== undefined && includes(strongest, level) ? "ok" : verdictOn(level)
-  if (verdict === "ok") return { verdict, level, strongest, anomalies: [], placement }
-  if (verdict === "unknown") return { ...undecided(LATE), strongest }
 
-  const found = new Map<string, Cycle>()
-  for (const rung of rungs) {
-    const isKept = strongest !== undefined && includes(strongest, rung.breaks)
-    if (isKept || !includes(level, rung.breaks) || (rung.breaks !== "read-committed" && faults.length > 0)) continue
-    // This one only gives a better name to what goes through time.
-    if (rung.time === "processes" && !passesTime(decide(strictest))) continue
-    const decision = decide(rung)
-    if (decision === "ok" || decision === "unknown") continue
-    const name = nameOf(decision.placement, decision.steps)
-    if (!found.has(name)) found.set(name, { name, breaks: rung.breaks, ...decision })
+  const duplicate = projections.dirtyDuplicate()
+  if (duplicate !== undefined && !("repeated" in placed)) {
+    return { ...clean, level, anomalies: [duplicate], placement: placed }
   }
-  return { verdict, level, strongest, anomalies: [...found.values(), ...faults], placement }
+  // An element with several appends may be from a committed one, or from any of them.
+  const isRetried = ({ all, committed }: Writes): boolean => all > 1 && committed > 0
+  const certain = judgeDirty(placeAgain(projections.committed(isRetried), patience))
+  if (certain.verdict === "illegal") {
+    const isPartial = projections.hasElement((writes) => writes.committed === 0 || isRetried(writes))
+    return isPartial ? { ...certain, reason: "the anomalies omit elements that may be dirty reads" } : certain
+  }
+  if (certain.verdict === "unknown" || (duplicate === undefined && !projections.hasElement(isRetried))) return certain
+  const hopeful = place(projections.committed(() => false), patience)
+  const result = duplicate !== undefined || "repeated" in hopeful ? undefined : judgeDirty(hopeful)
+  if (result?.verdict === "ok") return result
+  const reason = "an element is appended to a list twice: a dirty read of it doesn't tell whose it was"
+  return { ...undecided(level, reason), undecidedLevels }
 }
-
-type BreakingRung = (typeof rungs)[number]
-type Decision = Refutation | "ok" | "unknown"
-
-const passesTime = (decision: Decision): boolean => typeof decision !== "string" && decision.steps.some(({ kind }) => kind === TIME)
 
 /** Unless somebody has read what somebody else may have written, any order would do. */
 const nothingIn = (history: Transactions): string | undefined => {
@@ -154,8 +139,11 @@ const nothingIn = (history: Transactions): string | undefined => {
 
 const SEVERAL = -2
 
-const repetition = (history: Transactions, [first, second]: readonly [number, number]): string => {
-  const lineOf = (operation: number) => history.lines.at(history.ownerOf(operation))
-  const what = JSON.stringify(history.valueOf(history.values.at(first)))
-  return `${what} is written to ${history.keyName(history.keys.at(first))} twice (lines ${lineOf(first)} and ${lineOf(second)}): a read of it doesn't tell whose it was`
+const repetition = (history: Transactions, { repeated: [first, second] }: Repeated): string => {
+  const lineOf = (operation: number): number => history.lines.at(history.ownerOf(operation))
+  const value = history.values.at(second)
+  const what = value === INITIAL ? "nil" : JSON.stringify(history.valueOf(value))
+  const written = `${what} is written to ${history.keyName(history.keys.at(second))}`
+  if (first === NONE) return `${written} (line ${lineOf(second)}), and is its initial value too`
+  return `${written} twice (lines ${lineOf(first)} and ${lineOf(second)})`
 }

@@ -39,10 +39,11 @@ export const concluded = (placement: Placement, chains: Chains, lost: Conclusion
 
 /** Whoever reads an object and writes it has made the very next version: so it is for snapshot isolation and all above. */
 export const conclude = (placement: Placement): Conclusions => {
-  const { committed, history, isPassing, owners, previous, versions } = placement
+  const { committed, history, isPassing, owners, patience, previous, versions } = placement
   const chains = placement.chains.copy()
   const lost: Array<Conclusions["lost"][number]> = []
   for (let i = 0; i < owners.length; i++) {
+    patience.spend()
     const version = versions[i]!
     if (history.kinds.at(i) !== WRITE || isPassing[i] === 1 || committed[owners[i]!] === 0 || chains.before[version] !== NONE) continue
     let first = i

@@ -2,7 +2,7 @@
 import { includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import type { Placement } from "./Placement.ts"
-import { ABORTED, COMMITTED, INITIAL, READ, UNREAD, WRITE } from "./Transactions.ts"
+import { ABORTED, READ, UNREAD, WRITE } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
 export const faultNames = ["thin-air-read", "G1a", "G1b", "duplicate-elements", "incompatible-order", "future-read", "internal"] as const
@@ -19,7 +19,7 @@ export interface Fault {
 
 /** The first fault of each kind, of those that break most. */
 export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
-  const { chains, history, isPassing, owners, previous, versions, writers } = placement
+  const { chains, committed, history, isPassing, owners, patience, previous, versions, writers } = placement
   const { kinds, outcomes, values } = history
   const found = new Map<FaultName, Fault>()
   const fault = (name: FaultName, breaks: Level, read: number, other: number) => {
@@ -27,13 +27,17 @@ export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
     if (known === undefined || (known.breaks !== breaks && includes(known.breaks, breaks))) found.set(name, { name, breaks, read, other })
   }
   const roots = wrongVersions(placement)
+  /** For each operation: has its transaction written the object, up to here? */
+  const hasWritten = new Uint8Array(owners.length)
   for (let i = 0; i < owners.length; i++) {
     const t = owners[i]!
-    if (kinds.at(i) !== READ || outcomes.at(t) !== COMMITTED) continue
+    patience.spend()
+    const before = previous[i]!
+    if (kinds.at(i) === WRITE || (before !== NONE && hasWritten[before] === 1)) hasWritten[i] = 1
+    if (kinds.at(i) !== READ || committed[t] === 0) continue
     const version = versions[i]!
     if (version === NONE) {
-      const value = values.at(i)
-      if (value !== UNREAD && value !== INITIAL) fault("thin-air-read", "read-committed", i, NONE)
+      if (values.at(i) !== UNREAD) fault("thin-air-read", "read-committed", i, NONE)
       continue
     }
     const wrong = roots[version]!
@@ -46,7 +50,6 @@ export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
     }
     const writer = writers[version]!
     const isOwn = writer !== NONE && owners[writer] === t
-    const before = previous[i]!
     if (isOwn && writer > i) fault("future-read", "read-committed", i, writer)
     else if (before !== NONE && kinds.at(before) === WRITE) {
       if (writer !== before) fault("internal", "read-committed", i, before)
@@ -56,16 +59,10 @@ export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
       }
     } else {
       if (!isOwn && writer !== NONE && isPassing[writer] === 1) fault("G1b", "read-committed", i, writer)
-      if (before !== NONE && versions[before] !== version) fault("internal", isOwn || wrote(placement, before) ? "read-committed" : "snapshot-isolation", i, before)
+      if (before !== NONE && versions[before] !== version) fault("internal", isOwn || hasWritten[before] === 1 ? "read-committed" : "snapshot-isolation", i, before)
     }
   }
   return faultNames.flatMap((name) => found.get(name) ?? [])
-}
-
-/** Has the transaction of this operation written the object, up to here? */
-const wrote = ({ history, previous }: Placement, operation: number): boolean => {
-  for (let i = operation; i !== NONE; i = previous[i]!) if (history.kinds.at(i) === WRITE) return true
-  return false
 }
 
 /** Of each version that can't be, or goes back to one, the one that can't be; NONE for the others. */
@@ -98,7 +95,10 @@ const isInTurn = ({ firstUnseen, history, owners, previous, versions, writers }:
   return isOwn ? writer === own : own === NONE || versions[own]! < firstUnseen
 }
 
-const isAbove = ({ history }: Placement, version: number, other: number): boolean => {
-  for (let v = history.versions.before(other); v !== NONE; v = history.versions.before(v)) if (v === version) return true
+const isAbove = ({ history, patience }: Placement, version: number, other: number): boolean => {
+  for (let v = history.versions.before(other); v !== NONE; v = history.versions.before(v)) {
+    patience.spend()
+    if (v === version) return true
+  }
   return false
 }

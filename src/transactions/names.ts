@@ -21,10 +21,11 @@ export const nameOf = (placement: Placement, steps: ReadonlyArray<Step>): string
 const isLostUpdate = ({ history, previous, versions }: Placement, { from, to }: Step): boolean => {
   const { keys, kinds } = history
   const updates = (transaction: number): ReadonlyArray<number> => {
-    const end = history.endOf(transaction)
-    const operations = Array.from({ length: end - history.starts.at(transaction) }, (_, n) => end - 1 - n)
+    const start = history.starts.at(transaction)
+    const operations = Array.from({ length: history.endOf(transaction) - start }, (_, n) => start + n)
+    const written = new Set(operations.filter((i) => kinds.at(i) === WRITE).map((i) => keys.at(i)))
     return operations.filter(
-      (i) => kinds.at(i) === READ && previous[i] === NONE && versions[i] !== NONE && operations.some((j) => kinds.at(j) === WRITE && keys.at(j) === keys.at(i))
+      (i) => kinds.at(i) === READ && previous[i] === NONE && versions[i] !== NONE && written.has(keys.at(i))
     )
   }
   const read = new Set(updates(from).map((i) => versions[i]!))

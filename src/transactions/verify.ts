@@ -1,8 +1,8 @@
 // What `lockstep verify` does with a file of transactions.
 import type { HistoryReport, TransactionsReader } from "../linearizability/files/verify.ts"
-import type { TransactionPromise } from "../linearizability/weaker/promises.ts"
 import { TransactionEvents } from "./events.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
+import { promiseOf } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import { verifyTransactions } from "./verifyTransactions.ts"
 
@@ -11,14 +11,9 @@ export interface TransactionsReport extends HistoryReport {
   readonly level: Level
   /** The strongest level that holds; `undefined`: none does, or it is undecided. */
   readonly strongest: Level | undefined
+  /** Main levels above `strongest` that may hold too: they were not decided. */
+  readonly undecidedLevels: ReadonlyArray<Level>
   readonly anomalies: ReadonlyArray<ExplainedAnomaly>
-}
-
-const promises: Readonly<Record<Level, TransactionPromise>> = {
-  "strict-serializable": "strict serializability",
-  serializable: "serializability",
-  "snapshot-isolation": "snapshot isolation",
-  "read-committed": "read committed"
 }
 
 /** For `VerifyOptions.transactions`. `key`: only this one of independent tests. */
@@ -34,15 +29,16 @@ export const transactionsAt = (level: Level, timeoutMs = Infinity, key?: string,
     report: (readSeconds): TransactionsReport => {
       const start = performance.now()
       const { history } = events
-      const { anomalies, reason, strongest, verdict } = verifyTransactions(history, level, start + timeoutMs, memoryBytes)
+      const { anomalies, reason, strongest, undecidedLevels, verdict } = verifyTransactions(history, level, start + timeoutMs, memoryBytes)
       return {
         file,
         format,
         model: history.workload === "register" ? "rw-register" : "list-append",
         operations: history.length,
-        promise: promises[level],
+        promise: promiseOf(level),
         level,
         strongest,
+        undecidedLevels,
         verdict,
         keys: history.keyCount,
         bad: anomalies.map(({ meaning, name }) => ({ key: "*", reason: `${name}: ${meaning}` })),

@@ -13,6 +13,8 @@ export interface TransactionsVerdict {
   readonly level: Level
   /** The strongest level that is known to hold. */
   readonly strongest: Level | undefined
+  /** Main levels above `strongest` that may hold too: they were not decided. */
+  readonly undecidedLevels: ReadonlyArray<Level>
   /** What shows that the level is broken; the worst circle first. */
   readonly anomalies: ReadonlyArray<ExplainedAnomaly>
   /** Why the verdict is `unknown`. */

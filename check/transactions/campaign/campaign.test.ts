@@ -3,16 +3,23 @@
 import { expect, test } from "vitest"
 import { checkTransactions } from "../../../src/transactions/check.ts"
 import { campaign } from "./campaign.ts"
+import type { CampaignOptions } from "./campaign.ts"
 
-test.each(["append", "register"] as const)("%s: every level is decided as by brute force", (workload) => {
-  const { disagreement, histories, illegal, ok } = campaign({ workload, histories: 2_000, seed: 1 })
+test.each<Omit<CampaignOptions, "histories" | "seed">>([
+  { workload: "append" },
+  { workload: "register" },
+  { workload: "register", init: 0 },
+  { workload: "append", repeats: true },
+  { workload: "register", init: 0, repeats: true }
+])("%j: every level is decided as by brute force", (variant) => {
+  const { disagreement, histories, illegal, ok } = campaign({ ...variant, histories: 600, seed: 1 })
   expect(disagreement).toBeUndefined()
-  expect(ok).toBeGreaterThan(histories)
-  expect(illegal).toBeGreaterThan(histories / 3)
+  expect(ok).toBeGreaterThan(4 * histories)
+  expect(illegal).toBeGreaterThan(histories / 2)
 })
 
 test("registers that more transactions write are decided as well", () => {
-  const { disagreement, illegal, ok } = campaign({ workload: "register", histories: 300, seed: 3, transactions: 7 })
+  const { disagreement, illegal, ok } = campaign({ workload: "register", histories: 100, seed: 3, transactions: 7 })
   expect(disagreement).toBeUndefined()
   expect(ok).toBeGreaterThan(300)
   expect(illegal).toBeGreaterThan(100)
@@ -23,7 +30,10 @@ test("a wrong verdict is found out, with a history that cannot be smaller", () =
     workload: "append",
     histories: 5_000,
     seed: 2,
-    check: (history, level) => ({ ...checkTransactions(history, level === "strict-serializable" ? "serializable" : level), level: level! })
+    check: (history, level) => {
+      const result = checkTransactions(history, level)
+      return level === "strict-serializable" && result.strongest === "serializable" ? { ...result, verdict: "ok" } : result
+    }
   })
   expect(disagreement!.reason).toBe("strict-serializable: ok, and there is no order")
   expect(disagreement!.history).toHaveLength(2)

@@ -3,20 +3,23 @@
  *
  *     node check/transactions/campaign/campaign.ts --histories 1000000 --seed 1
  *
- * `--transactions 7` makes them longer, and `--workload register` leaves out lists. Prints what was compared, or the first history about which they disagree, made small (exit code 1).
+ * `--transactions 7` makes them longer, `--workload register` leaves out lists, `--init 0` gives registers an initial
+ * value, and `--repeats` repeats values. Prints the counts, or the first disagreement, shrunk (exit code 1).
  */
 import { parseArgs } from "node:util"
 import { checkTransactions } from "../../../src/transactions/check.ts"
 import { explain } from "../../../src/transactions/explain.ts"
-import { levels } from "../../../src/transactions/levels.ts"
+import { includes, levels, mainLevels } from "../../../src/transactions/levels.ts"
+import type { Level } from "../../../src/transactions/levels.ts"
 import { transactionsOf } from "../../../src/transactions/Transaction.ts"
 import type { Transaction } from "../../../src/transactions/Transaction.ts"
 import type { Workload } from "../../../src/transactions/Transactions.ts"
 import { Random } from "../../Random.ts"
 import { holds } from "./bruteForce.ts"
 import { randomTransactions } from "./randomTransactions.ts"
+import type { Variant } from "./randomTransactions.ts"
 
-export interface CampaignOptions {
+export interface CampaignOptions extends Variant {
   readonly workload: Workload
   readonly histories: number
   readonly seed: number
@@ -36,54 +39,87 @@ export interface CampaignReport {
   readonly disagreement?: { readonly reason: string; readonly history: ReadonlyArray<Transaction> }
 }
 
-export const campaign = ({ check = checkTransactions, histories, seed, signal, transactions, workload }: CampaignOptions): CampaignReport => {
+type Counts = Record<"ok" | "illegal" | "unknown", number>
+
+export const campaign = (options: CampaignOptions): CampaignReport => {
+  const { histories, seed, signal, transactions, workload } = options
   const random = new Random(seed)
   const counts = { histories: 0, ok: 0, illegal: 0, unknown: 0 }
   for (; counts.histories < histories && signal?.aborted !== true; counts.histories++) {
-    const history = randomTransactions(random, workload, transactions)
-    const reason = objection(history, check, counts)
-    if (reason !== undefined) return { ...counts, disagreement: shrink(history, reason, check) }
+    const history = randomTransactions(random, workload, transactions, options)
+    const reason = objection(history, options, counts)
+    if (reason !== undefined) return { ...counts, disagreement: shrink(history, reason, options) }
   }
   return counts
 }
 
-const objection = (transactions: ReadonlyArray<Transaction>, check: typeof checkTransactions, counts?: { ok: number; illegal: number; unknown: number }): string | undefined => {
-  const history = transactionsOf(transactions)
+const objection = (
+  transactions: ReadonlyArray<Transaction>,
+  { check = checkTransactions, init = null, repeats = false }: CampaignOptions,
+  counts?: Counts
+): string | undefined => {
+  const history = transactionsOf(transactions, init)
+  const kept = new Set(levels.filter((level) => holds(level, transactions, init)))
   for (const level of levels) {
-    const { anomalies, placement, reason, verdict } = check(history, level)
-    // Whatever is found can be told.
+    const { anomalies, placement, reason = "", strongest, undecidedLevels, verdict } = check(history, level)
     for (const anomaly of anomalies) explain(placement!, anomaly)
     if (counts !== undefined) counts[verdict]++
     if (verdict === "unknown") {
-      if (reason?.endsWith("nothing to check") !== true) return `${level}: unknown of a small history: ${reason}`
+      const isExcused = /nothing to check$|dirty read/.test(reason) || (repeats && reason.endsWith("whose it was"))
+      if (!isExcused) return `${level}: unknown of a small history: ${reason}`
       continue
     }
-    const isKept = holds(level, transactions)
+    const isKept = kept.has(level)
     if (isKept !== (verdict === "ok")) return `${level}: ${verdict}, and there is ${isKept ? "an" : "no"} order`
+    if (isKept !== (anomalies.length === 0)) return `${level}: ${verdict} with ${anomalies.length} anomalies`
+    const harmless = anomalies.find(({ breaks }) => kept.has(breaks) || !includes(level, breaks))
+    if (harmless !== undefined) return `${level}: ${harmless.name} is said to break ${harmless.breaks}`
+    if (strongest !== undefined && !kept.has(strongest)) return `${level}: ${strongest} is said to hold`
+    // A level beside the requested one is not reported if the requested one holds.
+    const isReported = (other: Level): boolean =>
+      undecidedLevels.includes(other) || (strongest !== undefined && includes(strongest, other))
+    const missed = mainLevels.find((other) => kept.has(other) && !isReported(other) && (!isKept || includes(other, level)))
+    if (missed !== undefined) return `${level}: ${missed} holds, and is neither reported nor undecided`
   }
   return undefined
 }
 
 /** Leaves out transactions and operations as long as the checker is wrong about the rest. */
-const shrink = (history: ReadonlyArray<Transaction>, reason: string, check: typeof checkTransactions): NonNullable<CampaignReport["disagreement"]> => {
+const shrink = (
+  history: ReadonlyArray<Transaction>,
+  reason: string,
+  options: CampaignOptions
+): NonNullable<CampaignReport["disagreement"]> => {
   const smaller = [
     ...history.map((x) => history.filter((y) => y !== x)),
     ...history.flatMap((x) => x.operations.map((o) => history.map((y) => (y === x ? { ...x, operations: x.operations.filter((p) => p !== o) } : y))))
   ]
   for (const rest of smaller) {
-    const still = objection(rest, check)
-    if (still !== undefined) return shrink(rest, still, check)
+    const still = objection(rest, options)
+    if (still !== undefined) return shrink(rest, still, options)
   }
   return { reason, history }
 }
 
 if (import.meta.main) {
-  const { values } = parseArgs({ options: { histories: { type: "string", default: "1000000" }, seed: { type: "string", default: "1" }, workload: { type: "string" }, transactions: { type: "string" } } })
+  const text = { type: "string" } as const
+  const { values } = parseArgs({
+    options: {
+      histories: { ...text, default: "1000000" },
+      seed: { ...text, default: "1" },
+      workload: text,
+      transactions: text,
+      init: text,
+      repeats: { type: "boolean", default: false }
+    }
+  })
   const transactions = values.transactions === undefined ? undefined : Number(values.transactions)
   for (const workload of ["append", "register"] as const) {
     if (values.workload !== undefined && values.workload !== workload) continue
     const start = performance.now()
-    const { disagreement, ...report } = campaign({ workload, histories: Number(values.histories), seed: Number(values.seed), transactions })
+    const init = workload === "register" && values.init !== undefined ? Number(values.init) : null
+    const [histories, seed, repeats] = [Number(values.histories), Number(values.seed), values.repeats]
+    const { disagreement, ...report } = campaign({ workload, histories, seed, transactions, init, repeats })
     console.log(JSON.stringify({ workload, ...report, seconds: Math.round((performance.now() - start) / 1000) }))
     if (disagreement === undefined) continue
     console.log(disagreement.reason)

@@ -1,4 +1,3 @@
-import type { Json } from "../../../src/linearizability/index.ts"
 import type { MicroOperation, Transaction } from "../../../src/transactions/Transaction.ts"
 import type { Workload } from "../../../src/transactions/Transactions.ts"
 import type { Random } from "../../Random.ts"
@@ -8,8 +7,20 @@ const manners = ["serially", "snapshots", "loosely", "wildly"] as const
 
 type State = Readonly<Record<string, ReadonlyArray<number>>>
 
+export interface Variant {
+  /** The initial value of registers. */
+  readonly init?: number | null
+  /** Some writes repeat an earlier value, or the initial one. */
+  readonly repeats?: boolean
+}
+
 /** A few transactions, run one after the other by a database that keeps some promises and not others. */
-export const randomTransactions = (random: Random, workload: Workload, count = 3 + random.below(3)): ReadonlyArray<Transaction> => {
+export const randomTransactions = (
+  random: Random,
+  workload: Workload,
+  count: number = 3 + random.below(3),
+  { init = null, repeats = false }: Variant = {}
+): ReadonlyArray<Transaction> => {
   const keys = ["x", "y", "z"].slice(0, 1 + random.below(3))
   const manner = random.of(manners)
   const spread = random.below(6)
@@ -25,7 +36,8 @@ export const randomTransactions = (random: Random, workload: Workload, count = 3
     const operations = Array.from({ length: 1 + random.below(4) }, (): MicroOperation => {
       const key = random.of(keys)
       if (random.percent(50)) {
-        const value = failed.length > 0 && random.percent(70) ? failed.pop()! : ++written
+        const isRetry = failed.length > 0 && random.percent(70)
+        const value = isRetry ? failed.pop()! : repeats && random.percent(30) ? random.below(written + 1) : ++written
         const before = workload === "append" ? (own[key] ?? states.at(-1)![key] ?? []) : []
         own = { ...own, [key]: [...before, value] }
         return [workload === "append" ? "append" : "w", key, value]
@@ -33,7 +45,7 @@ export const randomTransactions = (random: Random, workload: Workload, count = 3
       const state = manner === "loosely" || manner === "wildly" ? random.of(states) : snapshot
       let seen = own[key] ?? state[key] ?? []
       if (manner === "wildly" && random.percent(15)) seen = seen.slice(random.below(2), seen.length - random.below(2))
-      return ["r", key, answer(workload, seen)]
+      return ["r", key, workload === "append" ? seen : seen.at(-1) ?? init]
     })
     const outcome = random.below(100)
     const [isAborted, isOpen] = [outcome < 8, outcome >= 8 && outcome < 22]
@@ -49,5 +61,3 @@ export const randomTransactions = (random: Random, workload: Workload, count = 3
     return { client: free, operations, call, return: isOpen ? null : returned, ...(isAborted ? { aborted: true } : {}) }
   })
 }
-
-const answer = (workload: Workload, seen: ReadonlyArray<number>): Json => (workload === "append" ? seen : seen.at(-1) ?? null)

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
 import type { Json } from "../../../src/linearizability/index.ts"
-import { levels } from "../../../src/transactions/levels.ts"
+import { mainLevels } from "../../../src/transactions/levels.ts"
 import type { Level } from "../../../src/transactions/levels.ts"
 import { eventsOf } from "../../../src/transactions/Transaction.ts"
 import type { Transaction } from "../../../src/transactions/Transaction.ts"
@@ -54,7 +54,7 @@ export class Elle {
     const open = events.filter(({ event, n }) => event.type === "invoke" && transactions[n]!.return === null).map(({ event }) => ({ ...event, type: "info" }))
     const written = [...events.map(({ event }) => event), ...open].map(({ process, type, value }) => `{:process ${String(process)} :type :${String(type)} :f :txn :value ${operationsOf(value!)}}`)
     const answers = await this.#ask(`{:workload :${workload} :events [${written.join(" ")}]}`)
-    return new Map(levels.map((level, n) => [level, opinion(answers[n]!)]))
+    return new Map(mainLevels.map((level, n) => [level, opinion(answers[n]!)]))
   }
 
   /** Of a file, strict serializability, and the seconds that it took to read and to check. */

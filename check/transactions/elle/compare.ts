@@ -11,7 +11,7 @@ import { resolve } from "node:path"
 import { parseArgs } from "node:util"
 import { verifyFiles } from "../../../src/linearizability/index.ts"
 import { checkTransactions } from "../../../src/transactions/check.ts"
-import { levels } from "../../../src/transactions/levels.ts"
+import { mainLevels } from "../../../src/transactions/levels.ts"
 import type { Level } from "../../../src/transactions/levels.ts"
 import { transactionsOf } from "../../../src/transactions/Transaction.ts"
 import type { Workload } from "../../../src/transactions/Transactions.ts"
@@ -47,7 +47,7 @@ const compareRandom = async (elle: Elle, workload: Workload, histories: number, 
   for (let n = 0; n < histories; n++) {
     const transactions = randomTransactions(random, workload)
     const opinions = await elle.judge(transactions, workload)
-    for (const level of levels) {
+    for (const level of mainLevels) {
       const { anomalies, verdict } = checkTransactions(transactionsOf(transactions), level)
       const theirs = opinions.get(level)!
       const names = anomalies.map(({ name }) => name)
@@ -59,9 +59,9 @@ const compareRandom = async (elle: Elle, workload: Workload, histories: number, 
     }
   }
   const row = (title: string, cells: ReadonlyArray<number | string>) => console.log(`${title.padEnd(32)}${cells.map((cell) => String(cell).padStart(20)).join("")}`)
-  row(`${workload}: ${histories} histories`, levels)
+  row(`${workload}: ${histories} histories`, mainLevels)
   const sorted = [...outcomes].sort(([a], [b]) => order(a) - order(b))
-  for (const [outcome, { counts }] of sorted) row(outcome, levels.map((level) => counts.get(level) ?? 0))
+  for (const [outcome, { counts }] of sorted) row(outcome, mainLevels.map((level) => counts.get(level) ?? 0))
   for (const [outcome, { first }] of sorted) if (!outcome.startsWith("both")) console.log(`\n${outcome.trim()}, such as\n${JSON.stringify(first)}`)
 }
 

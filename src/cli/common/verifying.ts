@@ -215,6 +215,17 @@ export const transactionLines = (h: TransactionsReport): ReadonlyArray<string> =
   `${h.verdict.padEnd(7)}  ${h.file}: ${amount(h.operations, "transaction")}, ${amount(h.keys, "key")}, ${h.model}, ${h.promise}, `
   + `read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}`,
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
-  ...(h.verdict !== "illegal" ? [] : [`         the strongest level that holds: ${h.strongest ?? (breakAll(h.anomalies) ? "none, not even read-committed" : "undecided, more time may tell")}`]),
+  ...levelLines(h).map((line) => `         ${line}`),
   ...h.anomalies.flatMap(anomalyLines).map((line) => `         ${line}`.trimEnd())
 ]
+
+const levelLines = ({ anomalies, strongest, undecidedLevels, verdict }: TransactionsReport): Array<string> => {
+  const undecided = undecidedLevels.length === 0 ? [] : [`undecided levels: ${undecidedLevels.join(", ")}`]
+  if (verdict !== "illegal") return verdict === "ok" ? undecided : []
+  if (strongest !== undefined) return [`the strongest level that holds: ${strongest}`, ...undecided]
+  if (!breakAll(anomalies)) return ["the strongest level that holds: undecided", ...undecided]
+  const weakest = anomalies.some(({ breaks }) => breaks === "read-uncommitted")
+    ? "read-uncommitted"
+    : "read-committed (read-uncommitted was not checked)"
+  return [`the strongest level that holds: none, not even ${weakest}`]
+}

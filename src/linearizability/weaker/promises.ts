@@ -23,7 +23,10 @@ export interface PromiseOptions extends CheckOptions {
 }
 
 /** What is asked of a history of transactions (src/transactions). */
-export type TransactionPromise = "strict serializability" | "serializability" | "snapshot isolation" | "read committed"
+export type TransactionPromise =
+  | "strict serializability"
+  | "repeatable read"
+  | `${"" | "strong " | "strong session "}${"serializability" | "snapshot isolation" | `read ${"" | "un"}committed`}`
 
 /** What is asked of a history, and what was found. */
 export interface PromiseReport {

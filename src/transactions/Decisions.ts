@@ -1,0 +1,91 @@
+// Decides single levels of one history: a level is violated if the dependencies that it counts have a cycle.
+import type { Verdict } from "../linearizability/history/Result.ts"
+import { concluded } from "./conclusions.ts"
+import type { Rung } from "./Dependencies.ts"
+import type { Fault } from "./faults.ts"
+import { definitionOf, includes, levelOf } from "./levels.ts"
+import type { Level } from "./levels.ts"
+import { DRAWN, inTime, shortageOf } from "./limits.ts"
+import type { Limits } from "./limits.ts"
+import { Patience } from "./Patience.ts"
+import type { Placement } from "./Placement.ts"
+import { replay } from "./replay.ts"
+import { cycleFor, search, searchRegisters } from "./search.ts"
+import type { Refutation } from "./search.ts"
+
+export type Decision = Refutation | "ok" | "unknown"
+
+/** The dependencies in which a level allows no cycle. */
+export const rungOf = (level: Level): Rung => {
+  const { isolation, time } = definitionOf(level)
+  const snapshots = isolation === "snapshot-isolation"
+  const antidependencies = snapshots || isolation === "serializable"
+  return { reads: isolation !== "read-uncommitted", antidependencies, snapshots, time }
+}
+
+/** The decisions on the levels of one history. Each is made once. */
+export class Decisions {
+  readonly #placement: Placement
+  readonly #faults: ReadonlyArray<Fault>
+  readonly #limits: Limits
+  readonly #decided = new Map<Level, Decision>()
+  #replayed: ReturnType<typeof replay> | undefined
+
+  constructor(placement: Placement, faults: ReadonlyArray<Fault>, limits: Limits) {
+    this.#placement = placement
+    this.#faults = faults
+    this.#limits = limits
+  }
+
+  get strictest(): Level {
+    return this.knowable("strict-serializable")
+  }
+
+  /** Why no graph can be built, if one is needed. */
+  get shortage(): string | undefined {
+    return this.#replayed === "ok" ? undefined : shortageOf(this.#placement.history, DRAWN, this.#limits.memory)
+  }
+
+  /** The level without the orders that the history does not record. */
+  knowable(level: Level): Level {
+    const { hasProcesses, hasRealTime } = this.#placement.history
+    const { isolation, time } = definitionOf(level)
+    if (time === "all" && hasRealTime) return levelOf(isolation, time)
+    return levelOf(isolation, time !== "none" && hasProcesses ? "processes" : "none")
+  }
+
+  /** Most histories have a strict order, which a replay finds at once. Unless it is needed, it gets little time. */
+  replay(isNeeded: boolean): void {
+    if (this.#faults.length > 0) return
+    const { deadline, spare } = this.#limits
+    const now = performance.now()
+    const end = isNeeded || this.shortage !== undefined ? deadline : now + Math.min(spare, (deadline - now) / 4)
+    const placement = { ...this.#placement, patience: new Patience(end) }
+    this.#replayed = inTime(() => replay(placement, definitionOf(this.strictest).time))
+  }
+
+  verdictOn(level: Level, patience?: Patience): Verdict {
+    if (this.#faults.some(({ breaks }) => includes(level, breaks))) return "illegal"
+    const knowable = this.knowable(level)
+    const decision = this.of(knowable, patience)
+    if (decision === "ok") return includes(knowable, level) ? "ok" : "unknown"
+    return decision === "unknown" ? decision : "illegal"
+  }
+
+  /** `level` must be knowable. */
+  of(level: Level, patience: Patience = this.#placement.patience): Decision {
+    const isImplied = [...this.#decided].some(([other, decision]) => decision === "ok" && includes(other, level))
+    if (isImplied || this.#replayed === "ok") return "ok"
+    if (this.shortage !== undefined) return "unknown"
+    const decision = this.#decided.get(level) ?? inTime(() => this.#decide({ ...this.#placement, patience }, level))
+    if (decision !== undefined) this.#decided.set(level, decision)
+    return decision ?? "unknown"
+  }
+
+  #decide(placement: Placement, level: Level): Decision {
+    const rung = rungOf(level)
+    if (!rung.antidependencies) return cycleFor(placement, concluded(placement, placement.chains), rung)
+    if (placement.history.workload === "append") return search(placement, rung)
+    return searchRegisters(placement, rung, level === this.strictest ? this.#replayed : undefined)
+  }
+}

@@ -1,0 +1,114 @@
+// The result for a history whose reads identify their writers: verdict, strongest level and anomalies.
+import type { Verdict } from "../linearizability/history/Result.ts"
+import { Decisions, rungOf } from "./Decisions.ts"
+import type { Decision } from "./Decisions.ts"
+import { TIME } from "./Dependencies.ts"
+import type { Fault } from "./faults.ts"
+import { breakAll, definitionOf, includes, levelOf, mainLevels } from "./levels.ts"
+import type { Level } from "./levels.ts"
+import { LATE } from "./limits.ts"
+import type { Limits } from "./limits.ts"
+import { nameOf } from "./names.ts"
+import { Patience } from "./Patience.ts"
+import type { Placement } from "./Placement.ts"
+import type { Refutation } from "./search.ts"
+import type { Transactions } from "./Transactions.ts"
+
+/** A cycle of dependencies, under the name that Adya and Elle use. */
+export interface Cycle extends Refutation {
+  readonly name: string
+  readonly breaks: Level
+}
+
+export interface TransactionsResult {
+  /** Of the promise that was asked for. */
+  readonly verdict: Verdict
+  readonly level: Level
+  /** The strongest of the main levels and the requested one that is known to hold. */
+  readonly strongest: Level | undefined
+  /** Main levels above `strongest` that may hold too: they were not decided. */
+  readonly undecidedLevels: ReadonlyArray<Level>
+  /** What shows that the promise is broken, the worst first; one of each kind. */
+  readonly anomalies: ReadonlyArray<Fault | Cycle>
+  /** Why the verdict is `unknown`; or, if it is `illegal`, what the anomalies leave out. */
+  readonly reason?: string
+  /** What the faults speak of. */
+  readonly placement?: Placement
+}
+
+export const undecided = (level: Level, reason: string): TransactionsResult =>
+  ({ verdict: "unknown", level, strongest: undefined, undecidedLevels: mainLevels, anomalies: [], reason })
+
+/** Decides the requested level, and then as much of the main levels as the limits allow. */
+export const judge = (
+  placement: Placement,
+  allFaults: ReadonlyArray<Fault>,
+  level: Level,
+  limits: Limits
+): TransactionsResult => {
+  const decisions = new Decisions(placement, allFaults, limits)
+  const faults = allFaults.filter(({ breaks }) => includes(level, breaks))
+  // The main levels of a projection for dirty reads say nothing about the history.
+  const others = rungOf(level).reads ? mainLevels : []
+  if (others.length > 0) decisions.replay(includes(level, decisions.strictest))
+  if (decisions.shortage !== undefined && faults.length === 0) return undecided(level, decisions.shortage)
+
+  const verdict = decisions.verdictOn(level)
+  const spare = new Patience(Math.min(limits.deadline, performance.now() + limits.spare))
+  const undecidedLevels: Array<Level> = []
+  let strongest = verdict === "ok" ? level : undefined
+  for (const other of others) {
+    if (verdict === "ok" && includes(level, other) && !includes(other, level)) break
+    if (verdict === "illegal" && includes(other, level)) continue
+    const found = decisions.verdictOn(other, includes(level, other) ? placement.patience : spare)
+    if (found === "unknown") undecidedLevels.push(other)
+    if (found !== "ok") continue
+    if (verdict !== "ok" || includes(other, level)) strongest = other
+    break
+  }
+  const result = { verdict, level, strongest, undecidedLevels, anomalies: [], placement }
+  if (verdict === "ok") return result
+  if (verdict === "unknown") {
+    const isLate = decisions.of(decisions.knowable(level)) === "unknown"
+    return { ...result, reason: isLate ? LATE : missingOrder(placement.history, level) }
+  }
+  const cycles = breakAll(faults) ? [] : cyclesOf(decisions, level, strongest, faults.length > 0)
+  return { ...result, anomalies: [...cycles, ...faults] }
+}
+
+/** One cycle of each name. Weaker levels come first: they give the anomalies their plainest names. */
+const cyclesOf = (
+  decisions: Decisions,
+  level: Level,
+  strongest: Level | undefined,
+  hasFaults: boolean
+): Iterable<Cycle> => {
+  const { isolation, time } = definitionOf(level)
+  const found = new Map<string, Cycle>()
+  const last = decisions.knowable(level)
+  const candidates = new Set<Level>(["read-uncommitted", "read-committed", "snapshot-isolation", isolation])
+  if (time !== "none") candidates.add(levelOf(isolation, "processes")).add(last)
+  for (const other of candidates) {
+    const rung = rungOf(other)
+    const isKept = strongest !== undefined && includes(strongest, other)
+    if (isKept || !includes(last, other) || (rung.antidependencies && hasFaults)) continue
+    // The order of processes only gives a better name to a cycle through real time.
+    if (rung.time === "processes" && other !== last && !passesTime(decisions.of(last))) continue
+    const decision = decisions.of(other)
+    if (decision === "ok" || decision === "unknown") continue
+    const name = nameOf(decision.placement, decision.steps)
+    const main = mainLevels.findLast((one) => includes(one, other) && includes(level, one))
+    const breaks = rung.time === "none" && !includes(other, level) ? main ?? other : level
+    if (!found.has(name)) found.set(name, { name, breaks, ...decision })
+  }
+  return found.values()
+}
+
+const passesTime = (decision: Decision): boolean =>
+  typeof decision !== "string" && decision.steps.some(({ kind }) => kind === TIME)
+
+const missingOrder = ({ hasProcesses }: Transactions, level: Level): string => {
+  const weaker = levelOf(definitionOf(level).isolation, hasProcesses ? "processes" : "none")
+  const missing = definitionOf(level).time === "all" ? "invocations, which give real time" : "process names"
+  return `${level} needs ${missing}, and the history lacks them; ${weaker} holds`
+}
