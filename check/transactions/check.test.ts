@@ -7,7 +7,9 @@ import { checkTransactions } from "../../src/transactions/check.ts"
 import { TransactionEvents } from "../../src/transactions/events.ts"
 import { explain } from "../../src/transactions/explain.ts"
 import type { Level } from "../../src/transactions/levels.ts"
-import { OutOfTime, Patience } from "../../src/transactions/Patience.ts"
+import { judge } from "../../src/transactions/judge.ts"
+import { Patience } from "../../src/transactions/Patience.ts"
+import { placeAgain } from "../../src/transactions/Placement.ts"
 import { transactionsOf } from "../../src/transactions/Transaction.ts"
 import type { Transaction } from "../../src/transactions/Transaction.ts"
 import { generate } from "./generate.ts"
@@ -173,13 +175,16 @@ test("registers may have an initial value", () => {
 
 test("a weak level is decided although no time is left for stronger ones, which are listed as undecided", () => {
   const history = transactionsOf(told("r x nil, w y 1\nr y nil, w x 1"))
-  const look = vi.spyOn(Patience.prototype, "look").mockImplementation(() => {
-    throw new OutOfTime()
+  // Each look at the clock finds it a second later.
+  let now = 0
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 1_000))
+  onTestFinished(() => clock.mockRestore())
+  const placement = placeAgain(history, new Patience(Infinity))
+  expect(judge(placement, [], "read-committed", { deadline: Infinity, memory: Infinity, spare: 1 })).toMatchObject({
+    verdict: "ok",
+    strongest: "read-committed",
+    undecidedLevels: ["strict-serializable", "serializable", "snapshot-isolation"]
   })
-  onTestFinished(() => look.mockRestore())
-  const { undecidedLevels, verdict } = checkTransactions(history, "read-committed")
-  expect(verdict).toBe("ok")
-  expect(undecidedLevels).toContain("strict-serializable")
 })
 
 test("only what breaks the level that is asked for is told", () => {

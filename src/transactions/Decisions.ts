@@ -7,7 +7,7 @@ import { definitionOf, includes, levelOf } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import { DRAWN, inTime, shortageOf } from "./limits.ts"
 import type { Limits } from "./limits.ts"
-import { Patience } from "./Patience.ts"
+import type { Patience } from "./Patience.ts"
 import type { Placement } from "./Placement.ts"
 import { replay } from "./replay.ts"
 import { cycleFor, search, searchRegisters } from "./search.ts"
@@ -54,14 +54,10 @@ export class Decisions {
     return levelOf(isolation, time !== "none" && hasProcesses ? "processes" : "none")
   }
 
-  /** Most histories have a strict order, which a replay finds at once. Unless it is needed, it gets little time. */
-  replay(isNeeded: boolean): void {
+  /** Looks for an order on the strictest level. Most histories have one, and a replay finds it without a graph. */
+  replay(patience: Patience): void {
     if (this.#faults.length > 0) return
-    const { deadline, spare } = this.#limits
-    const now = performance.now()
-    const end = isNeeded || this.shortage !== undefined ? deadline : now + Math.min(spare, (deadline - now) / 4)
-    const placement = { ...this.#placement, patience: new Patience(end) }
-    this.#replayed = inTime(() => replay(placement, definitionOf(this.strictest).time))
+    this.#replayed ??= inTime(() => replay({ ...this.#placement, patience }, definitionOf(this.strictest).time))
   }
 
   verdictOn(level: Level, patience?: Patience): Verdict {
@@ -83,6 +79,7 @@ export class Decisions {
   }
 
   #decide(placement: Placement, level: Level): Decision {
+    placement.patience.look()
     const rung = rungOf(level)
     if (!rung.antidependencies) return cycleFor(placement, concluded(placement, placement.chains), rung)
     if (placement.history.workload === "append") return search(placement, rung)

@@ -1,3 +1,4 @@
+import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
 import { Column } from "./Column.ts"
 
 /** No version, no operation, no transaction. */
@@ -14,7 +15,8 @@ export class Versions {
   readonly #values = new Column()
   readonly #before = new Column()
   readonly #after = new Column()
-  readonly #besides = new Column()
+  /** By version and element, the later successors of a version. They exist only where reads contradict each other. */
+  readonly #forks = new Pairs()
 
   get length(): number {
     return this.#keys.length
@@ -32,14 +34,13 @@ export class Versions {
 
   /** The version that `value` makes of `version`. */
   next(version: number, value: number): number {
-    let last = NONE
-    for (let next = this.#after.at(version); next !== NONE; next = this.#besides.at(next)) {
-      if (this.#values.at(next) === value) return next
-      last = next
-    }
+    const first = this.#after.at(version)
+    if (first !== NONE && this.#values.at(first) === value) return first
+    const fork = first === NONE ? MISSING : this.#forks.get(version, value)
+    if (fork !== MISSING) return fork
     const made = this.#add(this.#keys.at(version), value, version)
-    if (last === NONE) this.#after.set(version, made)
-    else this.#besides.set(last, made)
+    if (first === NONE) this.#after.set(version, made)
+    else this.#forks.set(version, value, made)
     return made
   }
 
@@ -74,16 +75,11 @@ export class Versions {
     return this.#after.at(version)
   }
 
-  besides(version: number): number {
-    return this.#besides.at(version)
-  }
-
   #add(key: number, value: number, before: number): number {
     this.#keys.push(key)
     this.#values.push(value)
     this.#before.push(before)
     this.#after.push(NONE)
-    this.#besides.push(NONE)
     return this.#keys.length - 1
   }
 }

@@ -21,7 +21,7 @@ export type { Cycle, TransactionsResult } from "./judge.ts"
 
 /** Levels above the requested one get this many milliseconds, or so many times the time to place the history. */
 const SPARE_MS = 250
-const SPARE_FACTOR = 4
+const SPARE_FACTOR = 2
 
 /** What is not decided at `deadline`, by the clock of `performance`, or in `memory` bytes, stays undecided. */
 export const checkTransactions = (
@@ -82,8 +82,8 @@ const UNEXPLAINED: ReadonlySet<FaultName> = new Set(["thin-air-read", "duplicate
 const checkUncommitted = (task: Task, level: Level): TransactionsResult => {
   const { history, limits, patience, placed } = task
   const clean = checkCommitted(task, levelOf("read-committed", definitionOf(level).time))
-  if (clean.verdict === "ok") return { ...clean, level }
-  if (clean.verdict === "unknown" && !("repeated" in placed)) return { ...clean, level }
+  const isUnchecked = clean.verdict === "unknown" && clean.strongest === undefined && !("repeated" in placed)
+  if (clean.verdict === "ok" || isUnchecked) return { ...clean, level }
   const { undecidedLevels } = clean
   const judgeDirty = (projection: Placement): TransactionsResult => {
     const faults = faultsIn(projection).filter(({ name }) => UNEXPLAINED.has(name))

@@ -50,11 +50,15 @@ export const judge = (
   const faults = allFaults.filter(({ breaks }) => includes(level, breaks))
   // The main levels of a projection for dirty reads say nothing about the history.
   const others = rungOf(level).reads ? mainLevels : []
-  if (others.length > 0) decisions.replay(includes(level, decisions.strictest))
+  const spareTime = (most: number): Patience => new Patience(performance.now() + Math.min(limits.spare, most))
+  // A strict order proves every level. It is tried first only where the requested level has no cheaper proof.
+  if (includes(level, decisions.strictest) || decisions.shortage !== undefined) decisions.replay(placement.patience)
+  else if (rungOf(level).antidependencies) decisions.replay(spareTime((limits.deadline - performance.now()) / 4))
   if (decisions.shortage !== undefined && faults.length === 0) return undecided(level, decisions.shortage)
 
   const verdict = decisions.verdictOn(level)
-  const spare = new Patience(Math.min(limits.deadline, performance.now() + limits.spare))
+  const spare = spareTime(limits.deadline - performance.now())
+  if (verdict === "ok" && others.length > 0) decisions.replay(spare)
   const undecidedLevels: Array<Level> = []
   let strongest = verdict === "ok" ? level : undefined
   for (const other of others) {

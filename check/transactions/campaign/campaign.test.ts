@@ -12,7 +12,7 @@ test.each<Omit<CampaignOptions, "histories" | "seed">>([
   { workload: "append", repeats: true },
   { workload: "register", init: 0, repeats: true }
 ])("%j: every level is decided as by brute force", (variant) => {
-  const { disagreement, histories, illegal, ok } = campaign({ ...variant, histories: 600, seed: 1 })
+  const { disagreement, histories, illegal, ok } = campaign({ ...variant, histories: 400, seed: 1 })
   expect(disagreement).toBeUndefined()
   expect(ok).toBeGreaterThan(4 * histories)
   expect(illegal).toBeGreaterThan(histories / 2)

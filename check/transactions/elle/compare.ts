@@ -28,6 +28,7 @@ type Verdict = Opinion["verdict"]
 /** Who is right about a history, which has an order on this level, or none. */
 const outcomeOf = (ours: Verdict, theirs: Verdict, truth: Verdict): string => {
   if (ours === theirs) return `both ${ours}`
+  if (theirs === "none") return "Elle throws an exception"
   const isWrong = (verdict: Verdict) => (verdict === "ok" || verdict === "illegal") && verdict !== truth
   if (isWrong(ours)) return `Lockstep is wrong: ${ours}`
   if (isWrong(theirs)) return theirs === "ok" ? "only Lockstep finds it" : "Elle is wrong: illegal"
