@@ -44,19 +44,6 @@ export class Versions {
     return made
   }
 
-  /** A version of which nobody knows what it was made from. */
-  loose(key: number, value: number): number {
-    return this.#add(key, value, NONE)
-  }
-
-  /** Says what a loose version was made from; false where another one was already. */
-  follow(version: number, before: number): boolean {
-    if (this.#after.at(before) !== NONE) return false
-    this.#after.set(before, version)
-    this.#before.set(version, before)
-    return true
-  }
-
   key(version: number): number {
     return this.#keys.at(version)
   }
