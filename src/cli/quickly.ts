@@ -45,12 +45,12 @@ export const flagsOf = (args: ReadonlyArray<string>): VerifyFlags | undefined =>
       keys: oneOf(keyPlaces, values.keys),
       init: values.init,
       consistency: oneOf(consistencies, values.consistency) ?? defaults.consistency,
-      level: oneOf(levels, values.level) ?? defaults.level,
+      level: oneOf(levels, values.level),
       key: values.key,
       staleBound: number(boundIn, values["stale-bound"]),
       timeout: matching(/^\d+(\.\d+)?$/, values.timeout) ?? defaults.timeout,
       memory: matching(/^\d+$/, values.memory) ?? defaults.memory,
-      threads: matching(/^\d+$/, values.threads) ?? defaults.threads,
+      threads: matching(/^\d+$/, values.threads),
       verdictOnly: values["verdict-only"] ?? false,
       json: values.json ?? false
     }

@@ -1,12 +1,13 @@
 // Most events are written alike, with small integers: these are read from the bytes at once, which takes a tenth of the time
 // that forms take. Whatever is written otherwise is left to the forms.
 import { COLON, isDigit, QUOTE, SPACE, startsWith } from "../linearizability/files/formats/Format.ts"
+import type { Event } from "../linearizability/files/formats/events.ts"
 import { Column } from "./Column.ts"
 import { READ, WRITE } from "./Transactions.ts"
 import type { Workload } from "./Transactions.ts"
 
 /** Not written in the usual way. */
-export const OTHERWISE = -1
+const OTHERWISE = -1
 /** In place of what was read: nothing, and a list. */
 export const NOTHING = -2
 export const LIST = -3
@@ -25,11 +26,16 @@ const NULL = word("null")
 const names = { process: word("process"), type: word("type"), f: word("f"), value: word("value"), index: word("index"), time: word("time"), txn: word("txn"), r: word("r"), append: word("append"), w: word("w") }
 const types = (["invoke", "ok", "fail", "info"] as const).map((name) => ({ name, text: word(name) }))
 /** Each one read takes the place of the one before. */
-export class QuickEvent {
+export class QuickEvent implements Event {
+  readonly f = "txn"
+  /** The steps are in the columns below. */
+  readonly value = undefined
+  /** Where the event ends in the bytes. */
+  end = 0
   process = OTHERWISE
   type: (typeof types)[number]["name"] | undefined
-  /** OTHERWISE: there is none. */
-  index = OTHERWISE
+  index: number | undefined
+  time: number | undefined
   workload: Workload | undefined
   /** Of each operation, READ or WRITE, the object's name, and what was written or read; of a list that was read, where its elements end. */
   readonly kinds = new Column()
@@ -42,15 +48,15 @@ export class QuickEvent {
   /** What begins names: keywords in EDN, strings in JSON. */
   #sign = COLON
 
-  /** Reads the event at `at`, which must end in its line. Answers where it ends, or OTHERWISE. */
-  read(bytes: Uint8Array, at: number): number {
+  /** Reads the event at `at`, which must end in its line. False if it is not written in the usual way. */
+  read(bytes: Uint8Array, at: number): boolean {
     const opened = startsWith(bytes, at, RECORD) ? at + RECORD.length : at
-    if (bytes[opened] !== OPEN_BRACE) return OTHERWISE
+    if (bytes[opened] !== OPEN_BRACE) return false
     this.#bytes = bytes
     this.#at = opened + 1
     this.#sign = bytes[opened + 1] === QUOTE ? QUOTE : COLON
-    this.process = this.index = OTHERWISE
-    this.type = this.workload = undefined
+    this.process = OTHERWISE
+    this.type = this.workload = this.index = this.time = undefined
     this.kinds.truncate(0)
     this.keys.truncate(0)
     this.values.truncate(0)
@@ -63,17 +69,18 @@ export class QuickEvent {
         this.#next()
         this.type = types.find(({ text }) => this.#passes(text))?.name
       } else if (this.#passes(names.value)) {
-        if (!this.#operations()) return OTHERWISE
+        if (!this.#operations()) return false
         hasValue = true
       } else if (this.#passes(names.f)) {
         this.#next()
-        if (!this.#passes(names.txn)) return OTHERWISE
+        if (!this.#passes(names.txn)) return false
       } else if (this.#passes(names.index)) {
         this.index = this.#integer()
-        if (this.index === OTHERWISE) return OTHERWISE
-      } else if (!this.#passes(names.time) || !this.#passesInteger()) return OTHERWISE
+        if (this.index === OTHERWISE) return false
+      } else if (!this.#passes(names.time) || !this.#passesTime()) return false
     }
-    return hasValue && this.process !== OTHERWISE && this.type !== undefined ? this.#at + 1 : OTHERWISE
+    this.end = this.#at + 1
+    return hasValue && this.process !== OTHERWISE && this.type !== undefined && this.kinds.length > 0
   }
 
   #operations(): boolean {
@@ -152,11 +159,14 @@ export class QuickEvent {
     return true
   }
 
-  /** Goes behind an integer of any length: Jepsen's times are in nanoseconds. */
-  #passesInteger(): boolean {
+  /** Reads an integer of any length as the time: Jepsen's times are in nanoseconds. */
+  #passesTime(): boolean {
     this.#next()
-    const start = this.#at
-    while (isDigit(this.#bytes[this.#at]!)) this.#at++
+    const [bytes, start] = [this.#bytes, this.#at]
+    let [at, time] = [start, 0]
+    for (; isDigit(bytes[at]!); at++) time = 10 * time + (bytes[at]! - 0x30)
+    this.#at = at
+    this.time = time
     return this.#at > start && ends(this.#bytes[this.#at])
   }
 

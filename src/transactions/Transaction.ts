@@ -38,12 +38,11 @@ export const eventsOf = (transactions: Iterable<Transaction>): ReadonlyArray<{ r
 
 /** A history of transactions, whose registers begin with `init`. Throws a TypeError at the first that is none. */
 export const transactionsOf = (transactions: Iterable<Transaction>, init: Json = null): Transactions => {
-  const reader = new TransactionEvents("history")
-  if (init !== null) reader.history.initial = reader.history.numberOf(init)
+  const reader = new TransactionEvents("history", undefined, init)
   for (const { event, n } of eventsOf(transactions)) {
     const wrong = reader.add(event, n + 1)
     if (wrong !== undefined) throw new TypeError(`transaction ${n}: ${wrong}`)
   }
-  reader.history.timestamps = reader.stamps.ranks(reader.history.length)
+  reader.end()
   return reader.history
 }

@@ -1,143 +1,160 @@
-// Transactions as Jepsen writes them: `{:process 0, :type :ok, :f :txn, :value [[:append 5 1] [:r 7 [1 2]]], :index 3}`.
+// Stores paired events of transactions as Jepsen writes them:
+// `{:process 0, :type :ok, :f :txn, :value [[:append 5 1] [:r 7 [1 2]]], :index 3}`.
+import { Events } from "../linearizability/files/formats/events.ts"
+import type { Event, Outcome } from "../linearizability/files/formats/events.ts"
+import type { Read, TransactionSink } from "../linearizability/files/formats/Format.ts"
+import { isStep, stepName } from "../linearizability/files/formats/steps.ts"
+import { nameOf } from "../linearizability/files/formats/values.ts"
 import { HistoryError } from "../linearizability/history/History.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
 import { canonical } from "../linearizability/history/Texts.ts"
-import type { Event } from "../linearizability/files/formats/events.ts"
-import { Clients, isNemesis } from "../linearizability/files/formats/processes.ts"
-import { nameOf } from "../linearizability/files/formats/values.ts"
-import { plainIn } from "./plain.ts"
-import type { Plain } from "./plain.ts"
-import { LIST, NOTHING, OTHERWISE, QuickEvent } from "./QuickEvent.ts"
+import { mergeByTime } from "./merge.ts"
+import { unprovenMismatch } from "./mismatches.ts"
+import { plainTransactions } from "./plain.ts"
+import { LIST, NOTHING, QuickEvent } from "./QuickEvent.ts"
 import { TimestampRanks } from "./TimestampRanks.ts"
 import { ABORTED, COMMITTED, INITIAL, READ, Transactions, UNREAD, WRITE } from "./Transactions.ts"
 import type { Workload } from "./Transactions.ts"
 
-const types = new Map<Json | undefined, "invoke" | "ok" | "fail" | "info">()
-for (const type of ["invoke", "ok", "fail", "info"] as const) types.set(type, type).set(`:${type}`, type)
-
-const kinds = new Map<Json | undefined, Workload | "read">([[":r", "read"], ["r", "read"], [":append", "append"], ["append", "append"], [":w", "register"], ["w", "register"]])
-
 type List = ReadonlyArray<Json>
 
-/** Pairs events into transactions. */
-export class TransactionEvents {
+/** The row of a transaction that `--key` leaves out. */
+const LEFT_OUT = -1
+/** The reason why a quick event is read again as a form. */
+const UNUSUAL = "not written in the usual way"
+const MISMATCH = "answered false, but may have found its expected value; write its read as a transaction, [:r key value]"
+
+export class TransactionEvents implements TransactionSink {
   readonly history = new Transactions()
-  readonly stamps = new TimestampRanks()
+  /** How the file was understood, and what of it was not checked; known after `finish`. */
+  notes: ReadonlyArray<string> = []
+  /** Why a history without anomalies is still undecided; known after `finish`. */
+  doubt: string | undefined
   readonly #file: string
-  readonly #clients = new Clients()
-  /** Of each client, what it has invoked and is not over. */
-  readonly #open = new Map<number, number>()
-  /** Of open transactions that were written as plain operations, what they are. */
-  readonly #plain = new Map<number, Plain>()
-  #position = 0
-  #index = -Infinity
-  readonly #event = new QuickEvent()
+  readonly #stamps = new TimestampRanks()
+  /** The file's clock at each event. Calls and returns in the history are positions in this list. */
+  readonly #clocks: Array<number> = [-Infinity]
+  readonly #quick = new QuickEvent()
   /** Are there independent tests in one, each with a key of its own? */
   #hasKeys: boolean | undefined
-  /** Only this one of them counts; and whose transactions are passed over for it. */
+  /** The only one of these tests that counts. */
   readonly #only: string | undefined
-  readonly #passedOver = new Set<number>()
+  #reader: Events | undefined
 
-  constructor(file: string, only?: string) {
+  /** `init`: the initial value of every register. */
+  constructor(file: string, only?: string, init: Json = null) {
     this.#file = file
     this.#only = only
+    this.history.initial = this.#numberOf(init)
   }
 
   get operations(): number {
     return this.history.length
   }
 
-  /** Takes the next event. Returns what is wrong with it, if something is. */
+  /** Takes the next event of a history that comes from no file. Returns what is wrong with it, if something is. */
   add(event: Event, line: number): string | undefined {
-    const { index = null, process = null, type: written, value = null } = event
-    this.#position++
-    if (index !== null) {
-      if (!Number.isInteger(index) || (index as number) <= this.#index) return `index ${JSON.stringify(index)} is no integer larger than those before`
-      this.#index = index as number
+    const reading = { file: this.#file, emit: (read: Read) => this.finish(read), transactions: () => this }
+    return (this.#reader ??= new Events(reading, { fail: "no-effect", nil: "absent" })).add(event, line)
+  }
+
+  /** Ends the events that `add` took. */
+  end(): void {
+    this.#reader?.end()
+  }
+
+  scan(bytes: Uint8Array, at: number): QuickEvent | undefined {
+    return this.#hasKeys !== true && this.#only === undefined && this.#quick.read(bytes, at) ? this.#quick : undefined
+  }
+
+  invoke(event: Event, client: number, clock: number, line: number): number | string {
+    if (event === this.#quick) return this.#invokeQuickly(this.#quick, client, clock, line)
+    const { key, steps } = stepsOf(event)
+    if ((this.#hasKeys ??= key !== undefined) !== (key !== undefined)) return SOME_HAVE_KEYS
+    if (this.#only !== undefined) {
+      if (key === undefined) return "--key is for transactions that are written [key [operation ...]], and this one may be on any objects"
+      if (nameOf(key) !== this.#only) return LEFT_OUT
     }
-    if (isNemesis(process)) return undefined
-    // Where nobody says who asks, it is one client.
-    const client = process === null ? 0 : this.#clients.numberOf(process)
-    if (client === undefined || (client | 0) !== client) return `process ${JSON.stringify(process)} is neither an integer of 32 bits nor a name`
-    const open = this.#open.get(client)
-    const type = types.get(written)
-    if (type !== "invoke" && this.#passedOver.delete(client)) return undefined
-    if (type === "info" && typeof process === "string" && open === undefined) return undefined
-    if (type === undefined) return `its type is ${JSON.stringify(written ?? null)}: expected invoke, ok, fail or info`
-    if (type === "invoke") {
-      if (open !== undefined) return `process ${canonical(process)} invokes a transaction while that of line ${this.history.lines.at(open)} is open`
-      const plain = plainIn(event)
-      if (typeof plain === "string") return plain
-      const asked = plain?.asked ?? value
-      const [key] = independent(asked) ?? []
-      if ((this.#hasKeys ??= key !== undefined) !== (key !== undefined)) return "some transactions have a key, [key [operation ...]], and others have none"
-      if (this.#only !== undefined && key === undefined) return "--key is for transactions that are written [key [operation ...]], and this one may be on any objects"
-      if (key !== undefined && this.#only !== undefined && nameOf(key) !== this.#only) {
-        this.#passedOver.add(client)
-        return undefined
-      }
-      const begun = this.history.begin(client, this.#position, line)
-      this.#open.set(client, begun)
-      if (plain !== undefined) this.#plain.set(begun, plain)
-      return this.#invoke(withoutKey(asked))
+    const row = this.history.begin(client, this.#position(clock), line)
+    this.#stamps.add(row, event)
+    return this.#ask(steps) ?? row
+  }
+
+  complete(row: number, outcome: Outcome, event: Event, clock: number): string | undefined {
+    if (row === LEFT_OUT) return undefined
+    if (outcome === "ok") {
+      const wrong = event === this.#quick ? this.#answerQuickly(row, this.#quick) : this.#answer(row, stepsOf(event).steps)
+      if (wrong !== undefined) return wrong
     }
-    if (open === undefined) return `process ${canonical(process)} completes a transaction without an invocation`
-    this.stamps.add(open, event)
-    const plain = this.#plain.get(open)
-    this.#open.delete(client)
-    this.#plain.delete(open)
-    if (type === "ok") {
-      this.history.end(open, COMMITTED, this.#position)
-      return this.#answer(open, plain === undefined ? withoutKey(value) : plain.answered(value))
-    }
-    if (type === "fail") this.history.end(open, ABORTED, this.#position)
+    if (outcome !== "info") this.history.end(row, outcome === "ok" ? COMMITTED : ABORTED, this.#position(clock))
+    this.#stamps.add(row, event)
     return undefined
   }
 
-  /** Takes the event at `at` if it is written in the usual way and fits; answers where it ends, or -1. */
-  readonly quick = (bytes: Uint8Array, at: number, line: number): number => {
+  /** Adds the plain operations of the file, each as a transaction of its own, and what the reader knows of the whole. */
+  finish(read: Read): void {
     const { history } = this
-    if (this.#hasKeys === true || this.#only !== undefined) return OTHERWISE
-    const event = this.#event
-    const end = event.read(bytes, at)
-    if (end === OTHERWISE || (event.index !== OTHERWISE && event.index <= this.#index)) return OTHERWISE
-    const client = this.#clients.numberOf(event.process)!
-    const open = this.#open.get(client)
-    if ((open === undefined) !== (event.type === "invoke") || (event.workload !== undefined && event.workload !== (history.workload ??= event.workload))) return OTHERWISE
-    if (event.type === "ok" && !this.#isAnswer(open!, event)) return OTHERWISE
-    this.#position++
-    if (event.index !== OTHERWISE) this.#index = event.index
-    if (open === undefined) {
-      this.#hasKeys = false
-      this.#open.set(client, history.begin(client, this.#position, line))
-      for (let n = 0; n < event.kinds.length; n++) {
-        const kind = event.kinds.at(n)
-        history.add(kind, history.key(event.keys.at(n)), kind === READ ? UNREAD : event.values.at(n))
-      }
-      return end
+    const refuse = (reason: string, line?: number): HistoryError =>
+      new HistoryError({ file: this.#file, ...(line === undefined ? {} : { line }), reason })
+    const plain = plainTransactions(read, this.#file, this.#hasKeys === undefined ? this.#only : undefined)
+    if (this.#hasKeys === true && plain.transactions.length > 0) throw refuse(SOME_HAVE_KEYS, plain.transactions[0]!.line)
+    const mismatches: Array<number> = []
+    for (const { call, client, isMismatch, line, outcome, returned, steps } of plain.transactions) {
+      const row = history.begin(client, this.#position(call), line)
+      if (isMismatch) mismatches.push(row)
+      // The read of a compare-and-set is known even if its outcome is not.
+      const wrong = this.#ask(steps) ?? (outcome === COMMITTED || steps.length > 1 ? this.#answer(row, steps) : undefined)
+      if (wrong !== undefined) throw refuse(wrong, line)
+      if (returned !== undefined) history.end(row, outcome, this.#position(returned))
     }
-    this.#open.delete(client)
-    if (event.type !== "info") history.end(open, event.type === "ok" ? COMMITTED : ABORTED, this.#position)
-    if (event.type === "ok") this.#take(open, event)
-    return end
+    if (history.length === 0) {
+      throw refuse(this.#only === undefined ? "no transactions" : `has no transaction on key ${JSON.stringify(this.#only)}`)
+    }
+    if (history.workload === "append" && history.initial !== INITIAL) throw refuse("--init is for registers: lists begin empty")
+    history.timestamps = this.#stamps.ranks(history.length)
+    history.hasRealTime = read.hasRealTime ?? true
+    history.hasProcesses = read.hasProcesses ?? true
+    history.processNames = plain.processNames
+    if (plain.transactions.length > 0) {
+      const rows = mergeByTime(history, this.#clocks)
+      const unproven = unprovenMismatch(history, mismatches.map((row) => rows[row]!))
+      if (unproven !== undefined) this.doubt = `the cas of line ${history.lines.at(unproven)} ${MISMATCH}`
+    }
+    const { unreadable } = this.#stamps
+    this.notes = [...plain.notes, ...(unreadable === 0 ? [] : [`ignored timestamps that are no numbers: ${unreadable}`])]
   }
 
-  /** Has the event the operations that were invoked, and answers that the workload can have? */
-  #isAnswer(transaction: number, { keys, kinds, values }: QuickEvent): boolean {
+  #position(clock: number): number {
+    return this.#clocks.push(clock) - 1
+  }
+
+  #numberOf(value: Json): number {
+    return value === null ? INITIAL : this.history.numberOf(value)
+  }
+
+  #invokeQuickly({ keys, kinds, type, values, workload }: QuickEvent, client: number, clock: number, line: number): number | string {
+    const { history } = this
+    if (type !== "invoke" || (workload !== undefined && this.#isOf(workload) !== undefined)) return UNUSUAL
+    this.#hasKeys = false
+    const row = history.begin(client, this.#position(clock), line)
+    for (let n = 0; n < kinds.length; n++) {
+      const kind = kinds.at(n)
+      history.add(kind, history.key(keys.at(n)), kind === READ ? UNREAD : values.at(n))
+    }
+    return row
+  }
+
+  /** Changes nothing unless the event has the operations that were invoked, and answers that the workload can have. */
+  #answerQuickly(transaction: number, { elements, ends, keys, kinds, values, workload }: QuickEvent): string | undefined {
     const { history } = this
     const first = history.starts.at(transaction)
-    if (kinds.length !== history.endOf(transaction) - first) return false
+    if (kinds.length !== history.endOf(transaction) - first) return UNUSUAL
+    if (history.workload === undefined || (workload !== undefined && workload !== history.workload)) return UNUSUAL
     for (let n = 0; n < kinds.length; n++) {
       const [i, value] = [first + n, values.at(n)]
-      if (kinds.at(n) !== history.kinds.at(i) || history.key(keys.at(n)) !== history.keys.at(i)) return false
-      if (kinds.at(n) === WRITE ? value !== history.values.at(i) : value !== NOTHING && (value === LIST) !== (history.workload === "append")) return false
+      if (kinds.at(n) !== history.kinds.at(i) || history.key(keys.at(n)) !== history.keys.at(i)) return UNUSUAL
+      if (kinds.at(n) === WRITE ? value !== history.values.at(i) : value !== NOTHING && (value === LIST) !== (history.workload === "append")) return UNUSUAL
     }
-    return true
-  }
-
-  #take(transaction: number, { elements, ends, kinds, values }: QuickEvent) {
-    const { history } = this
-    const first = history.starts.at(transaction)
     for (let n = 0, element = 0; n < kinds.length; n++) {
       if (kinds.at(n) === WRITE) continue
       let read = values.at(n)
@@ -148,26 +165,28 @@ export class TransactionEvents {
       }
       history.values.set(first + n, read)
     }
+    return undefined
   }
 
-  #invoke(value: Json): string | undefined {
+  /** Adds the operations of the transaction that began last. */
+  #ask(value: Json): string | undefined {
     if (!Array.isArray(value)) return `${canonical(value)} is no transaction: expected a list of operations such as [:r 5 nil]`
     const { history } = this
     for (const operation of value as List) {
-      const [name, key, given = null] = Array.isArray(operation) ? (operation as List) : []
-      const kind = kinds.get(name)
-      if (kind === undefined || key === undefined || (operation as List).length > 3) {
+      const name = stepName(operation)
+      const [, key, given = null] = name === undefined ? [] : (operation as List)
+      if (key === undefined || (operation as List).length > 3) {
         return `${canonical(operation)} is no operation of a transaction: expected [:r key value], [:append key element] or [:w key value]`
       }
       const number = history.key(history.numberOf(key))
-      if (kind === "read") {
+      if (name === "r") {
         history.add(READ, number, UNREAD)
         continue
       }
-      if (given === null) return `${canonical(operation)} writes nil, which is what an object has at first`
-      const wrong = this.#isOf(kind)
+      if (given === null && history.initial === INITIAL) return `${canonical(operation)} writes nil, which is what an object has at first`
+      const wrong = this.#isOf(name === "w" ? "register" : "append")
       if (wrong !== undefined) return wrong
-      history.add(WRITE, number, history.numberOf(given))
+      history.add(WRITE, number, this.#numberOf(given))
     }
     return undefined
   }
@@ -183,10 +202,11 @@ export class TransactionEvents {
     const first = history.starts.at(transaction)
     const operations = (Array.isArray(value) ? value : []) as List
     const isOther = (operation: Json, i: number): boolean => {
-      const [name, key, given = null] = Array.isArray(operation) ? (operation as List) : []
-      const isRead = kinds.get(name) === "read"
-      if (key === undefined || history.keys.at(i) !== history.key(history.numberOf(key))) return true
-      return isRead ? history.kinds.at(i) !== READ : history.kinds.at(i) !== WRITE || history.values.at(i) !== history.numberOf(given)
+      const name = stepName(operation)
+      const [, key, given = null] = name === undefined ? [] : (operation as List)
+      if (key === undefined || (operation as List).length > 3 || history.keys.at(i) !== history.key(history.numberOf(key))) return true
+      if (name === "r") return history.kinds.at(i) !== READ
+      return history.kinds.at(i) !== WRITE || history.values.at(i) !== this.#numberOf(given) || (name === "w") !== (history.workload === "register")
     }
     if (operations.length !== history.endOf(transaction) - first || operations.some((operation, n) => isOther(operation, first + n))) {
       return `${canonical(value)} are not the operations that were invoked in line ${history.lines.at(transaction)}`
@@ -201,13 +221,9 @@ export class TransactionEvents {
 
   #read(operation: number, value: Json): string | undefined {
     const { history } = this
-    if (value === null) {
-      history.values.set(operation, INITIAL)
-      return undefined
-    }
-    if (history.workload === undefined) this.#isOf(Array.isArray(value) ? "append" : "register")
-    if (history.workload === "register") {
-      history.values.set(operation, history.numberOf(value))
+    if (value !== null) history.workload ??= Array.isArray(value) && history.initial === INITIAL ? "append" : "register"
+    if (value === null || history.workload === "register") {
+      history.values.set(operation, this.#numberOf(value))
       return undefined
     }
     if (!Array.isArray(value)) return `a list was read as ${canonical(value)}`
@@ -216,30 +232,24 @@ export class TransactionEvents {
     history.values.set(operation, version)
     return undefined
   }
-
-  end() {
-    if (this.history.length > 0) return
-    throw new HistoryError({ file: this.#file, reason: this.#only === undefined ? "no transactions" : `has no transaction on key ${JSON.stringify(this.#only)}` })
-  }
 }
+
+const SOME_HAVE_KEYS = "some transactions have a key, [key [operation ...]], and others have none"
 
 /**
- * jepsen.independent makes one test of many by writing `[key [[:r 5 nil]]]` for the transaction `[[:r 5 nil]]`: then object 5 of
- * one key is another one than that of the next.
+ * The steps of an event's transaction. jepsen.independent makes one test of many by writing `[key [[:r 5 nil]]]` for the
+ * transaction `[[:r 5 nil]]`, and an event's `:key` means the same: objects then have that key in their names.
  */
-const independent = (value: Json): readonly [Json, List] | undefined => {
-  if (!Array.isArray(value) || value.length !== 2) return undefined
-  const [key, operations] = value as List
-  const isKey = !Array.isArray(key) || !kinds.has(key[0] as Json)
-  return isKey && Array.isArray(operations) && operations.every((operation) => Array.isArray(operation)) ? [key!, operations as List] : undefined
+const stepsOf = ({ key = null, value = null }: Event): { readonly key?: Json; readonly steps: Json } => {
+  const steps = isStep(value) ? [value] : value
+  if (!Array.isArray(steps)) return { steps }
+  const [first, second] = steps as List
+  const isList = Array.isArray(second) && second.every((step) => Array.isArray(step))
+  if (steps.length === 2 && stepName(first) === undefined && isList) return within(first!, second as List)
+  return key === null ? { steps } : within(key, steps as List)
 }
 
-/** Objects have the key in their names. */
-const withoutKey = (value: Json): Json => {
-  const [key, operations] = independent(value) ?? []
-  if (key === undefined) return value
-  return operations!.map((operation) => {
-    const [name, object, ...more] = operation as List
-    return object === undefined ? operation : [name!, [key, object], ...more]
-  })
-}
+const within = (key: Json, steps: List): { readonly key: Json; readonly steps: Json } => ({
+  key,
+  steps: steps.map((step) => (Array.isArray(step) && step.length > 1 ? step.with(1, [key, step[1]]) : step))
+})

@@ -1,42 +1,82 @@
-// Plain operations among transactions: each is a transaction of one step, and a compare-and-set one of two.
-import type { Event } from "../linearizability/files/formats/events.ts"
+// Plain operations as transactions: each is a transaction of one step, and a compare-and-set one of two. The operations
+// come from the reader of plain histories, so they mean the same with and without transactions beside them.
+import { adapt } from "../linearizability/files/answers.ts"
+import type { Read } from "../linearizability/files/formats/Format.ts"
+import { HistoryError } from "../linearizability/history/History.ts"
+import type { ClientNames, History, Operation } from "../linearizability/history/History.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
 import { canonical } from "../linearizability/history/Texts.ts"
+import type { MicroOperation } from "./Transaction.ts"
+import { ABORTED, COMMITTED, OPEN } from "./Transactions.ts"
 
-type List = ReadonlyArray<Json>
-
-export interface Plain {
-  /** As a transaction asks for it. */
-  readonly asked: List
-  /** What came back, by what the event of its end has. */
-  readonly answered: (answer: Json) => List
+export interface PlainTransaction {
+  readonly client: number
+  readonly line: number
+  readonly call: number
+  /** `undefined` if the outcome is OPEN. */
+  readonly returned: number | undefined
+  readonly outcome: number
+  readonly steps: ReadonlyArray<MicroOperation>
+  /** A compare-and-set that answered false: it is aborted, and claims that the register held another value. */
+  readonly isMismatch: boolean
 }
 
-const names: Readonly<Record<string, "r" | "w" | "append" | "cas">> = { read: "r", get: "r", write: "w", put: "w", append: "append", cas: "cas" }
-
-/** `undefined`: the event has a transaction. Otherwise what it invokes, or what is wrong with it. */
-export const plainIn = ({ f = null, key, value = null }: Event): Plain | string | undefined => {
-  const name = typeof f === "string" ? f.replace(/^:/, "") : ""
-  if (f === null || name === "txn" || hasSteps(value)) return undefined
-  if (isStep(value) && name !== "cas") return { asked: [value], answered: (answer) => [answer] }
-  const op = Object.hasOwn(names, name) ? names[name]! : undefined
-  if (op === undefined) return `${canonical(f)} is neither a transaction (txn) nor a plain operation that one can have: ${Object.keys(names).join(", ")}`
-  const isKeyed = key !== undefined && key !== null
-  if (!isKeyed && (!Array.isArray(value) || value.length !== 2)) return `this ${name} is among transactions, and names no object: expected [key value], or a :key`
-  const [object, given] = isKeyed ? [key, value] : value as [Json, Json]
-  const answerIn = (answer: Json): Json => (isKeyed || !Array.isArray(answer) ? answer : (answer as List)[1] ?? null)
-  if (op === "r") return { asked: [[op, object, null]], answered: (answer) => [[op, object, answerIn(answer)]] }
-  if (op !== "cas") return { asked: [[op, object, given]], answered: () => [[op, object, given]] }
-  if (!Array.isArray(given) || given.length !== 2) return `${canonical(value)} is no compare-and-set: expected [from to]`
-  const [from, to] = given as [Json, Json]
-  return { asked: [["r", object, null], ["w", object, to]], answered: () => [["r", object, from], ["w", object, to]] }
+export interface PlainTransactions {
+  readonly transactions: ReadonlyArray<PlainTransaction>
+  readonly processNames: ClientNames
+  readonly notes: ReadonlyArray<string>
 }
 
-/** `[[:r 5 nil]]`, also with a key before it. */
-const hasSteps = (value: Json): boolean => {
-  if (!Array.isArray(value)) return false
-  const [first, second] = value as List
-  return isStep(first) || (value.length === 2 && Array.isArray(second) && isStep((second as List)[0]))
+const names: Readonly<Record<string, MicroOperation[0] | "cas">> = { read: "r", get: "r", write: "w", put: "w", append: "append", cas: "cas" }
+
+/** Throws a `HistoryError` at the first operation that no transaction can have. `only`: the one key that counts. */
+export const plainTransactions = ({ history: whole, keyForms, model, usual }: Read, file: string, only?: string): PlainTransactions => {
+  const notes = adapt(whole, usual, { operations: {} })
+  const history = only === undefined ? whole : whole.onKey(only)
+  if (history === undefined) return { transactions: [], processNames: whole.clientNames, notes }
+  const { clients, processNames } = sessionsOf(history)
+  const transactions = Array.from({ length: history.length }, (_, row): PlainTransaction => {
+    const [x, line] = [history.operation(row), history.lines[row]!]
+    const steps = model === "versioned" ? "a register with versions is no object of a transaction" : stepsOf(x, keyForms?.get(x.key) ?? x.key)
+    if (typeof steps === "string") throw new HistoryError({ file, line, reason: steps })
+    const isMismatch = x.op === "cas" && x.output === false
+    const outcome = x.applied === false || isMismatch ? ABORTED : x.return === null ? OPEN : COMMITTED
+    const returned = outcome === OPEN ? undefined : x.return ?? x.call
+    return { client: clients[row]!, line, call: x.call, returned, outcome, steps, isMismatch }
+  })
+  return { transactions, processNames, notes }
 }
 
-const isStep = (value: Json | undefined): boolean => Array.isArray(value) && /^:?(?:r|w|append)$/.test(String(value[0]))
+/** The steps of an operation, or the reason why it has none. */
+const stepsOf = ({ op, output, return: returned, value }: Operation, key: Json): ReadonlyArray<MicroOperation> | string => {
+  const name = Object.hasOwn(names, op) ? names[op]! : undefined
+  if (name === undefined) {
+    return `${JSON.stringify(op)} is neither a transaction (txn) nor a plain operation that one can have: ${Object.keys(names).join(", ")}`
+  }
+  if (name === "r") return [[name, key, output]]
+  const isUsual = name === "cas" ? returned === null || typeof output === "boolean" : output === null
+  if (!isUsual) return `${op} answers ${canonical(output)}, which no step of a transaction does`
+  if (name !== "cas") return [[name, key, value]]
+  if (!Array.isArray(value) || value.length !== 2) return `${canonical(value)} is no compare-and-set: expected [from to]`
+  return [["r", key, value[0] as Json], ["w", key, value[1] as Json]]
+}
+
+/** A session runs one transaction at a time: an operation that overlaps the next of its client gets a session of its own. */
+const sessionsOf = (history: History): { readonly clients: Int32Array; readonly processNames: ClientNames } => {
+  const { calls, clientNames, returns } = history
+  const clients = history.clients.slice()
+  const processNames = new Map(clientNames)
+  const taken = new Set(clients)
+  const last = new Map<number, number>()
+  let free = -1
+  for (const row of Array.from(calls.keys()).sort((a, b) => calls[a]! - calls[b]!)) {
+    const client = history.clients[row]!
+    const before = last.get(client)
+    last.set(client, row)
+    if (before === undefined || history.operation(before).return === null || returns[before]! <= calls[row]!) continue
+    while (taken.has(free)) free--
+    processNames.set(free, history.clientName(client))
+    clients[before] = free--
+  }
+  return { clients, processNames }
+}

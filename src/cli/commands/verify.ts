@@ -49,8 +49,8 @@ const consistency = Flag.Literals("consistency", consistencies).pipe(
   Flag.withDefault(defaults.consistency)
 )
 const level = Flag.Literals("level", levels).pipe(
-  Flag.withDescription(`what is asked of a history of transactions (default ${defaults.level})`),
-  Flag.withDefault(defaults.level)
+  Flag.withDescription(`isolation level of transactions (default ${defaults.level}); plain operations become transactions of one step`),
+  Flag.optional
 )
 const key = Flag.String("key").pipe(Flag.withDescription("check only this key (default: all)"), Flag.optional)
 const staleBound = Flag.String("stale-bound").pipe(
@@ -71,7 +71,7 @@ const memory = Flag.Int("memory").pipe(
 
 const threads = Flag.Int("threads").pipe(
   Flag.withDescription(`threads for a large history of several keys (default ${defaults.threads})`),
-  Flag.withDefault(defaults.threads)
+  Flag.optional
 )
 const verdictOnly = Flag.Boolean("verdict-only").pipe(
   Flag.withDescription("no explanations, which take longer than verdicts"),
@@ -90,6 +90,8 @@ export const verify = Command.make("verify", flags, (flags) =>
       nil: Option.getOrUndefined(nil),
       keys: Option.getOrUndefined(keys),
       init: Option.getOrUndefined(init),
+      level: Option.getOrUndefined(flags.level),
+      threads: Option.getOrUndefined(flags.threads),
       key: Option.getOrUndefined(key),
       staleBound: Option.getOrUndefined(Option.map(staleBound, boundIn))
     }

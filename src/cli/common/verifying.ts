@@ -34,8 +34,8 @@ export interface VerifyFlags {
   /** JSON, or a string as it is. */
   readonly init: string | undefined
   readonly consistency: Consistency
-  /** What is asked of transactions. */
-  readonly level: Level
+  /** What is asked of transactions. If it is given, plain operations are judged as transactions of one step. */
+  readonly level: Level | undefined
   /** Only this one is checked. */
   readonly key: string | undefined
   /** In units of the history's clock, as `boundIn` reads it. */
@@ -44,7 +44,7 @@ export interface VerifyFlags {
   readonly timeout: number
   /** In MiB. */
   readonly memory: number
-  readonly threads: number
+  readonly threads: number | undefined
   /** A page is to be made of the result: only of one history, and only of linearizability. */
   readonly hasPage?: boolean
   /** No explanations. */
@@ -69,7 +69,7 @@ export interface Verified {
 }
 
 export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): Promise<Verified> => {
-  const { consistency, fail, format, hasPage = false, init, json, key, keys, level, memory, model, nil, paths, staleBound, threads, timeout, verdictOnly } = flags
+  const { consistency, fail, format, hasPage = false, init, json, key, keys, level, memory, model, nil, paths, staleBound, threads = defaults.threads, timeout, verdictOnly } = flags
   const badInput = (message: string): Verified => ({ ending: "badInput", message })
   if (!(timeout > 0)) return badInput(`--timeout ${timeout}: expected more than 0`)
   if (!(memory >= 1)) return badInput(`--memory ${memory}: expected at least 1`)
@@ -81,7 +81,12 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
   if (hasPage && (consistency !== "linearizable" || staleBound !== undefined)) {
     return badInput("--html shows linearizability, and goes with neither --consistency nor --stale-bound")
   }
-  const given = { "--model": model, "--consistency": consistency === "linearizable" ? undefined : consistency, "--stale-bound": staleBound, "--init": init, "--keys": keys, "--nil": nil, "--fail": fail }
+  if (level !== undefined && (consistency !== "linearizable" || staleBound !== undefined)) {
+    return badInput("--level goes with neither --consistency nor --stale-bound: each says what is asked for")
+  }
+  const initial = init === undefined ? undefined : valueOf(init)
+  const notes = flags.threads !== undefined && threads > 1 ? ["--threads is ignored: transactions are checked on one thread"] : []
+  const given = { "--model": model, "--consistency": consistency === "linearizable" ? undefined : consistency, "--stale-bound": staleBound }
   const forOperations = Object.entries(given).find(([, value]) => value !== undefined)?.[0]
   // The first history; and of those that are not linearizable, as many as may be shown with timelines.
   const shown: Array<Checked & { readonly report: HistoryReport }> = []
@@ -95,11 +100,16 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
       fail,
       nil,
       keys,
-      init: init === undefined ? undefined : valueOf(init),
+      init: initial,
+      asTransactions: level !== undefined,
       consistency,
       transactions: (file, format) => {
-        if (forOperations !== undefined) throw new HistoryError({ file, reason: `has transactions, and ${forOperations} is for operations on single objects; --level says what is asked of transactions` })
-        return transactionsAt(level, timeout * 1000, key, memory * 2 ** 20)(file, format)
+        const reader = transactionsAt(level ?? defaults.level, timeout * 1000, key, memory * 2 ** 20, { init: initial, notes })(file, format)
+        if (forOperations === undefined) return reader
+        const refuse = () => {
+          throw new HistoryError({ file, reason: `has transactions, and ${forOperations} is for operations on single objects; --level says what is asked of transactions` })
+        }
+        return { ...reader, invoke: refuse, finish: refuse }
       },
       key,
       staleBound,
@@ -116,7 +126,7 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
         progress(`${h.verdict} ${h.file} ${h.id ?? ""}`)
       }
     })
-    const text = json ? JSON.stringify(asData(report, explanations), null, 2) : await asText(report, shown)
+    const text = json ? JSON.stringify(asData(report, explanations), null, 2) : await asText(verdictOnly ? withoutSteps(report) : report, shown)
     const [one] = shown
     const [first] = report.histories
     const checked = report.histories.length !== 1 ? {} : one === undefined ? { transactions: first as TransactionsReport } : { checked: { ...one, file: one.report.file } }
@@ -141,6 +151,14 @@ const valueOf = (text: string): Json => {
     return text
   }
 }
+
+/** The report with only the names of anomalies. */
+const withoutSteps = (report: VerifyReport): VerifyReport => ({
+  ...report,
+  histories: report.histories.map((h) =>
+    "anomalies" in h ? { ...h, anomalies: (h as TransactionsReport).anomalies.map(({ breaks, meaning, name }) => ({ breaks, meaning, name, steps: [], transactions: [] })) } : h
+  )
+})
 
 type Shown = ReadonlyArray<Checked & { readonly report: HistoryReport }>
 
@@ -212,9 +230,10 @@ const broken = ({ promise }: HistoryReport, key: string): string =>
 
 /** A history of transactions, and each anomaly. */
 export const transactionLines = (h: TransactionsReport): ReadonlyArray<string> => [
-  `${h.verdict.padEnd(7)}  ${h.file}: ${amount(h.operations, "transaction")}, ${amount(h.keys, "key")}, ${h.model}, ${h.promise}, `
+  `${h.verdict.padEnd(7)}  ${h.id === undefined ? h.file : `${h.file} ${h.id}`}: ${amount(h.operations, "transaction")}, ${amount(h.keys, "key")}, ${h.model}, ${h.promise}, `
   + `read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}`,
   ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
+  ...(h.notes ?? []).map((note) => `         ${note}`),
   ...levelLines(h).map((line) => `         ${line}`),
   ...h.anomalies.flatMap(anomalyLines).map((line) => `         ${line}`.trimEnd())
 ]

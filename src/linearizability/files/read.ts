@@ -1,11 +1,12 @@
 // From the bytes of a history file, as they come, to histories that fit their models.
 import { isUtf8 } from "node:buffer"
+import { adapt } from "./answers.ts"
 import { EdnForms } from "./formats/edn.ts"
 import { endOfLine, LINE_FEED } from "./formats/Format.ts"
-import type { FailMeans, FormatReader, KeyPlace, Meaning, NilMeans, Read, Reading, Sink } from "./formats/Format.ts"
+import type { FailMeans, FormatReader, KeyPlace, Meaning, NilMeans, Read, Reading, TransactionSink } from "./formats/Format.ts"
 import { Events } from "./formats/events.ts"
-import type { Event } from "./formats/events.ts"
-import { ednEvent, jsonEvent, MapsReader } from "./formats/jepsen.ts"
+import { ednEvent, jsonEvent } from "./formats/fields.ts"
+import { MapsReader } from "./formats/jepsen.ts"
 import { JepsenLogReader } from "./formats/jepsenLog.ts"
 import { JsonForms } from "./formats/json.ts"
 import { JsonlReader } from "./formats/jsonl.ts"
@@ -93,7 +94,9 @@ export interface ReadOptions {
   /** A model, or a model's name; otherwise the file's own word for it, or the model that has the history's operations. */
   readonly model?: Model | string | undefined
   /** Who takes the events of a history of transactions, which is not among those that are yielded; otherwise it is refused. */
-  readonly transactions?: ((format: Format) => Sink<Event>) | undefined
+  readonly transactions?: ((format: Format) => TransactionSink) | undefined
+  /** Plain operations are to be judged as transactions: `transactions` takes those that no model of single objects can. */
+  readonly asTransactions?: boolean | undefined
   /** Called after each block with the operations that were read so far. */
   readonly onProgress?: ((operations: number) => void) | undefined
 }
@@ -224,7 +227,7 @@ class Blocks {
 
   #open(): FormatReader {
     if (BYTE_ORDER_MARK.equals(this.#bytes.subarray(0, 3))) this.#drop(3)
-    const { fail, file, format: told, keys, model, nil, transactions } = this.#options
+    const { asTransactions, fail, file, format: told, keys, model, nil, transactions } = this.#options
     const beginning = Buffer.from(this.#bytes.buffer, 0, Math.min(this.#length, ENOUGH)).toString()
     const format = told ?? formatOf(beginning)
     if (format === undefined) {
@@ -232,9 +235,26 @@ class Blocks {
       throw new HistoryError({ file, line: 1, reason: `not a history in any known format (${formatNames.join(", ")})${table}` })
     }
     const kind: FormatKind = formats[format]
-    const meaning = { nil: nil ?? kind.nil, fail: fail ?? kind.fail, keys, model: typeof model === "object" ? model.name : model, isOwnModel: typeof model === "object" }
-    const emit = (read: Read) => this.#found.push(fitted(read, format, this.#options))
-    return kind.reader({ file, emit, transactions: transactions && (() => transactions(format)) }, meaning, beginning)
+    const meaning: Meaning = {
+      nil: nil ?? (asTransactions === true ? "absent" : kind.nil),
+      nilAmongTransactions: nil,
+      fail: fail ?? kind.fail,
+      keys,
+      model: typeof model === "object" ? model.name : model,
+      isOwnModel: typeof model === "object",
+      asTransactions
+    }
+    let sink: TransactionSink | undefined
+    const sinkOf = transactions && (() => sink ??= transactions(format))
+    const emit = (read: Read) => {
+      const { history: { opNames }, hasRealTime = true, hasTransactions = false } = read
+      const hasLists = opNames.includes("append") && opNames.includes("read") && read.id === undefined
+      const unused = unusedOptions(read, format, this.#options)
+      const noted = unused.length === 0 ? read : { ...read, notes: [...read.notes ?? [], ...unused] }
+      if (sinkOf !== undefined && (hasTransactions || !hasRealTime || (asTransactions === true && hasLists))) sinkOf().finish(noted)
+      else this.#found.push(fitted(noted, format, this.#options))
+    }
+    return kind.reader({ file, emit, transactions: sinkOf }, meaning, beginning)
   }
 
   /** A character that the end of the block cuts is looked at with the next block. */
@@ -276,7 +296,7 @@ const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format,
         : `unknown model ${JSON.stringify(name)} (known: ${Object.keys(models).join(", ")})`
     throw new HistoryError({ file, line: history.lines[0] ?? 1, reason })
   }
-  if (usual !== undefined) adapt(history, usual, model)
+  const dropped = adapt(history, usual, model)
   const row = firstMisfit(history, model)
   if (row !== undefined) {
     const x = history.operation(row)
@@ -287,18 +307,15 @@ const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format,
     const other = isNil ? ", and is nil; --nil anything says that this read may have read anything" : ""
     throw new HistoryError({ file, line: history.lines[row]!, reason: `${misfit(model, x)}${hint}${other}` })
   }
-  return { ...rest, history, format, model }
+  return { ...rest, ...(dropped.length === 0 ? {} : { notes: [...rest.notes ?? [], ...dropped] }), history, format, model }
 }
 
-/** Takes the usual values and outputs where the model can't have what the file has. What says no is never taken for yes. */
-const adapt = ({ length, opNames, ops, outputs, texts, values }: History, usual: NonNullable<Read["usual"]>, { operations }: Model) => {
-  if (operations === undefined) return
-  for (let i = 0; i < length; i++) {
-    if (values[i] === usual.values[i] && outputs[i] === usual.outputs[i]) continue
-    const name = opNames[ops[i]!]!
-    const shape = Object.hasOwn(operations, name) ? operations[name] : undefined
-    const [value, output] = [texts.json(values[i]!), texts.json(outputs[i]!)]
-    if (shape?.value.accepts(value) !== true) values[i] = usual.values[i]!
-    if (shape?.output.accepts(output) !== true && output !== false) outputs[i] = usual.outputs[i]!
-  }
-}
+/** Notes on options about events that mean nothing for this history. Among transactions alone they are refused. */
+const unusedOptions = ({ hasTransactions, history, usual }: Read, format: Format, { fail, file, keys, nil }: ReadOptions): ReadonlyArray<string> =>
+  Object.entries({ "--fail": fail, "--nil": nil, "--keys": keys }).flatMap(([flag, value]) => {
+    if (value === undefined) return []
+    if (hasTransactions === true && history.length === 0) {
+      throw new HistoryError({ file, reason: `has transactions, and ${flag} is for operations on single objects; --level says what is asked of transactions` })
+    }
+    return usual === undefined ? [`${flag} is ignored: format ${format} has no events`] : []
+  })

@@ -7,7 +7,7 @@ import type { CheckOptions } from "../check/check.ts"
 import { APPLIED, FAILED, HistoryError } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Event } from "./formats/events.ts"
-import type { Sink } from "./formats/Format.ts"
+import type { Sink, TransactionSink } from "./formats/Format.ts"
 import { filesIn } from "./folders.ts"
 import { hintsFor } from "./hints.ts"
 import { isPath, loadModel } from "./loadModel.ts"
@@ -72,13 +72,20 @@ export interface VerifyOptions extends PromiseOptions, Pick<ReadOptions, "format
   readonly onlyOneFor?: string | undefined
   /** Takes histories of transactions, which otherwise are refused (src/transactions has it). */
   readonly transactions?: ((file: string, format: Format) => TransactionsReader) | undefined
+  /** Judges plain operations as transactions of one step; it needs `transactions`. */
+  readonly asTransactions?: boolean | undefined
   /** Called after each history of operations. */
   readonly onChecked?: (report: HistoryReport, checked: Checked) => void
 }
 
 /** Reads the one history of transactions that a file has, and checks it. */
-export interface TransactionsReader extends Sink<Event> {
+export interface TransactionsReader extends Sink<Event>, TransactionSink {
   readonly report: (readSeconds: number) => HistoryReport
+  /**
+   * Judges a history of plain operations as transactions of one step, given the report on its linearizability.
+   * Returns that report with a note where it is the answer.
+   */
+  readonly reportOfPlain: (plain: Checkable, linearizability: HistoryReport) => HistoryReport
 }
 
 /** So often signals are let in. */
@@ -119,6 +126,7 @@ export const verifyFiles = async (paths: ReadonlyArray<string>, options: VerifyO
     try {
       const read = readHistories(blocksOf(file, signal), {
         transactions: options.transactions && ((format) => (transactions = options.transactions!(name, format))),
+        asTransactions: options.asTransactions,
         file: name,
         format,
         fail,
@@ -131,9 +139,10 @@ export const verifyFiles = async (paths: ReadonlyArray<string>, options: VerifyO
       for await (const whole of read) {
         if (histories.length === 1) refuseMore(name, "several histories")
         const history = options.key === undefined ? whole : onKey(whole, options.key, name)
-        const { report, result } = await checkOne(name, history, (performance.now() - start) / 1000, options, check)
+        const { report: own, result } = await checkOne(name, history, (performance.now() - start) / 1000, options, check)
+        const report = options.asTransactions === true ? options.transactions!(name, history.format).reportOfPlain(history, own) : own
         histories.push(report)
-        onChecked?.(report, { history: history.history, model: history.model, ...(result === undefined ? {} : { result }) })
+        if (report.promise === own.promise) onChecked?.(report, { history: history.history, model: history.model, ...(result === undefined ? {} : { result }) })
         if (performance.now() > breath) {
           // The search holds the thread: let a signal in between.
           await setImmediate()
@@ -169,8 +178,10 @@ const checkOne = async (
   const start = performance.now()
   try {
     const { report, result } = await checkPromise(history, model, options, check)
-    const nothing = nothingIn(history, passedOver)
-    const said = [...notes, ...hintsFor(history, format, model, report, options)]
+    const isOwnModel = options.model !== undefined && isPath(options.model)
+    const empty = nothingIn(history, passedOver)
+    const nothing = empty ?? (report.verdict === "ok" && !isOwnModel && !hasObservation(history) ? NO_READ : undefined)
+    const said = [...notes, ...(empty === undefined ? notesOn(passedOver) : []), ...unusedMarks(history, options), ...hintsFor(history, format, model, report, options)]
     const whole: HistoryReport = {
       file,
       ...(id === undefined ? {} : { id }),
@@ -193,6 +204,23 @@ const checkOne = async (
     const { line, reason } = error
     throw new HistoryError({ file, ...(line === undefined ? {} : { line }), reason })
   }
+}
+
+/** The note on the parts of a file that are no operations. */
+export const notesOn = (passedOver: ReadonlyArray<string>): ReadonlyArray<string> =>
+  passedOver.length === 0 ? [] : [`passed over: ${passedOver.join(", ")}`]
+
+const unusedMarks = ({ stale }: History, { staleBound }: VerifyOptions): ReadonlyArray<string> => {
+  if ((stale.size === 0) === (staleBound === undefined)) return []
+  return [stale.size === 0 ? '--stale-bound is ignored: no read is marked "stale"' : 'the marks "stale" are ignored without --stale-bound']
+}
+
+const NO_READ = "no read was answered, so there is nothing to check"
+
+/** Does any answer depend on the object's state? Updates that answer nothing fit every order. */
+const hasObservation = ({ opNames, ops, outputs, returns }: History): boolean => {
+  const isRead = opNames.map((op) => op === "read" || op === "get" || op === "deq")
+  return returns.some((returned, i) => returned < APPLIED && returned !== FAILED && (outputs[i] !== 0 || isRead[ops[i]!]!))
 }
 
 /** Where nobody was answered, any model would do. */

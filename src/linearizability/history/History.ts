@@ -38,12 +38,16 @@ export const APPLIED = Number.MAX_VALUE
 /** In `History.returns`: the operation had no effect, ever. The checker leaves it out. */
 export const FAILED = -Infinity
 
-type Columns = Omit<History, "length" | "operation" | "operations" | "onKey" | "share">
+/** The file's name for each client that is not called by its number. */
+export type ClientNames = ReadonlyMap<number, string | number>
+
+type Columns = Omit<History, "length" | "operation" | "operations" | "onKey" | "share" | "clientName" | "clientNames"> & { readonly clientNames?: ClientNames }
 
 /** Operations in columns. Operation `i` is what the columns have in row `i`; rows are in the order of their coming. */
 export class History {
   readonly length: number
   readonly clients: Int32Array
+  readonly clientNames: ClientNames
   /** Numbers of names in `opNames`. */
   readonly ops: Uint16Array
   readonly opNames: ReadonlyArray<string>
@@ -65,6 +69,7 @@ export class History {
   constructor(columns: Columns) {
     this.length = columns.calls.length
     this.clients = columns.clients
+    this.clientNames = columns.clientNames ?? new Map()
     this.ops = columns.ops
     this.opNames = columns.opNames
     this.keys = columns.keys
@@ -91,6 +96,11 @@ export class History {
     return writer.end()
   }
 
+  /** A client as the file names it. */
+  clientName(client: number): string | number {
+    return this.clientNames.get(client) ?? client
+  }
+
   operation(i: number): Operation {
     const returned = this.returns[i]!
     const isKnown = returned < APPLIED && returned !== FAILED
@@ -111,6 +121,7 @@ export class History {
   share(withKeyNames: boolean): Omit<Columns, "texts"> & { readonly texts: SharedTexts } {
     return {
       clients: inSharedMemory(this.clients),
+      clientNames: this.clientNames,
       ops: inSharedMemory(this.ops),
       opNames: this.opNames,
       keys: inSharedMemory(this.keys),
@@ -226,9 +237,9 @@ export class HistoryWriter {
     this.#stale.add(i)
   }
 
-  /** When the operation in row `i` was called, and the number of its key. */
-  invocation(i: number): { readonly call: number; readonly key: number } {
-    return { call: this.#calls[i]!, key: this.#keys[i]! }
+  /** The call of the operation in row `i`, its client, and the numbers of its name and key. */
+  invocation(i: number): { readonly call: number; readonly client: number; readonly op: number; readonly key: number } {
+    return { call: this.#calls[i]!, client: this.#clients[i]!, op: this.#ops[i]!, key: this.#keys[i]! }
   }
 
   /** Says how the operation in row `i` ended, where that is found out later than its call. */
@@ -237,9 +248,10 @@ export class HistoryWriter {
     this.#outputs[i] = output
   }
 
-  end(): History {
+  end(clientNames: ClientNames = new Map()): History {
     const n = this.#length
     return new History({
+      clientNames,
       clients: this.#clients.slice(0, n),
       ops: this.#ops.slice(0, n),
       opNames: this.#opNames,

@@ -1,6 +1,7 @@
 // What all formats have in common: each reads blocks of bytes, and hands on every history as soon as it is whole.
 import type { History } from "../../history/History.ts"
-import type { Event } from "./events.ts"
+import type { Json } from "../../history/Texts.ts"
+import type { Event, EventStore } from "./events.ts"
 
 /** A history as a file has it. Of the histories in a bundle each has its id, its model and perhaps its verdict. */
 export interface Read {
@@ -14,6 +15,13 @@ export interface Read {
   readonly usual?: { readonly values: Int32Array; readonly outputs: Int32Array }
   /** Guesses about the file's meaning, in words. */
   readonly notes?: ReadonlyArray<string>
+  /** The keys that are no strings, by their names. */
+  readonly keyForms?: ReadonlyMap<string, Json>
+  /** The file has transactions, and `history` has the plain operations among them. */
+  readonly hasTransactions?: boolean
+  /** False if a completion has no invocation; and if such a one names no process. */
+  readonly hasRealTime?: boolean
+  readonly hasProcesses?: boolean
 }
 
 /** What `:fail` may mean for a compare-and-set: that it certainly had no effect, or that the value was another. */
@@ -37,6 +45,10 @@ export interface Meaning {
   /** The name of the model, if somebody has given one; an own model has all names as they are. */
   readonly model?: string | undefined
   readonly isOwnModel?: boolean
+  /** The meaning of nil for plain reads in a file with transactions: `absent` unless told. */
+  readonly nilAmongTransactions?: NilMeans | undefined
+  /** Plain operations are to be judged as transactions of one step. */
+  readonly asTransactions?: boolean | undefined
 }
 
 /** Takes what a file has, one after the other, and says what is wrong with it, if something is. */
@@ -48,13 +60,21 @@ export interface Sink<Item> {
   readonly end: () => void
 }
 
+/** Stores the transactions of a history (src/transactions has it). */
+export interface TransactionSink extends EventStore {
+  /** Reads the event that begins at `at` from the bytes, if it is a transaction on one line, written in the usual way. */
+  readonly scan: (bytes: Uint8Array, at: number) => (Event & { readonly end: number }) | undefined
+  /** Takes the rest of the history, whose plain operations become transactions. */
+  readonly finish: (read: Read) => void
+}
+
 /** What a format's reader is told. */
 export interface Reading {
   /** For error messages. */
   readonly file: string
   readonly emit: (read: Read) => void
   /** Who takes the events of transactions; without it they are refused. */
-  readonly transactions?: (() => Sink<Event>) | undefined
+  readonly transactions?: (() => TransactionSink) | undefined
 }
 
 /** Reads one file of one format. Its methods throw a `HistoryError` at the first thing that is wrong. */

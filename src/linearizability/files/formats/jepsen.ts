@@ -2,7 +2,6 @@
 // `{:process 3, :type :invoke, :f :cas, :value [1 4], :time 5120, :index 17}`; in JSON an array of objects.
 // Porcupine's logs of a map are written so, too: `{:process 0, :type :invoke, :f :append, :key "4", :value "x 0 1 y"}`.
 import type { Json } from "../../history/Texts.ts"
-import type { Event } from "./events.ts"
 import type { FormatReader, Sink } from "./Format.ts"
 import { END } from "./Forms.ts"
 import type { Forms } from "./Forms.ts"
@@ -87,19 +86,3 @@ export class MapsReader<Item> implements FormatReader {
     this.#sink.end()
   }
 }
-
-const isMap = (form: Json | undefined): form is { readonly [key: string]: Json } =>
-  typeof form === "object" && form !== null && !Array.isArray(form)
-
-/** An event in EDN, also as a record: `#jepsen.history.Op{…}`. */
-export const ednEvent = (form: Json): Event | undefined => {
-  if (!isMap(form)) return undefined
-  const [key] = Object.keys(form)
-  const map = key?.startsWith("#") ? form[key] : form
-  if (!isMap(map)) return undefined
-  const { ":process": process, ":type": type, ":f": f, ":key": key_, ":value": value, ":index": index, ":time": time, ":error": error } = map
-  return { process, type, f, key: key_, value, index, time, error }
-}
-
-/** An event in JSON. */
-export const jsonEvent = (form: Json): Event | undefined => (isMap(form) ? form as unknown as Event : undefined)

@@ -25,11 +25,19 @@ const integer = (value: Json | undefined): bigint | undefined =>
 const excess = (fields: Fields | undefined, known: ReadonlyArray<string>): string | undefined =>
   [...(fields ?? [])].find(([name, value]) => !known.includes(name) && value !== null && value !== "")?.[0]
 
+const operationFields = ["clientid", "input", "call", "output", "return"]
+
+/** Go writes zero values for what an operation doesn't have. */
+const isEmpty = (value: Json | undefined): boolean =>
+  value === undefined || value === null || value === "" || value === 0 || (typeof value === "object" && Object.values(value).every(isEmpty))
+
 export class PorcupineOperations {
   readonly #reading: Reading
   readonly #isOwnModel: boolean
   readonly #writer = new HistoryWriter()
   readonly #times = new Times()
+  readonly #notes = new Map<string, string>()
+  readonly #ignored = new Set<string>()
   /** Do the operations have keys? */
   #haveKeys: boolean | undefined
 
@@ -58,6 +66,13 @@ export class PorcupineOperations {
     // An own model may know what the program means.
     if (name === undefined && !this.#isOwnModel) return "the Input has no Op that is known: expected get, put, append, or 0, 1, 2; or an own --model"
     const answer = fieldsOf(output)?.get("value") ?? output
+    const dropped = name === "get" ? input!.get("value") : name === "put" || name === "append" ? answer : undefined
+    if (!isEmpty(dropped)) {
+      const what = `${name} ${name === "get" ? "is given" : "answers"} ${JSON.stringify(dropped)}`
+      if (typeof op === "number") return `Op ${op} is ${name} in the labs' map, but this ${what}: write the names of the operations, "get", "put" and "append", as Op`
+      if (!this.#notes.has(name!)) this.#notes.set(name!, `line ${line}: ${what}; such values are ignored`)
+    }
+    for (const [field, value] of fields) if (!operationFields.includes(field) && !isEmpty(value)) this.#ignored.add(field)
     const isOver = returned !== undefined && returned < END_OF_TIME
     if (isOver && returned < call) return `returns at ${returned}, before its call at ${call}`
     const [from, to] = [this.#times.of(call), isOver ? this.#times.of(returned) : UNKNOWN]
@@ -73,6 +88,7 @@ export class PorcupineOperations {
   }
 
   end() {
-    this.#reading.emit({ history: this.#writer.end() })
+    const ignored = this.#ignored.size === 0 ? [] : [`ignored fields: ${[...this.#ignored].join(", ")}`]
+    this.#reading.emit({ history: this.#writer.end(), notes: [...this.#notes.values(), ...ignored] })
   }
 }

@@ -1,4 +1,5 @@
 // Who acts in a history of events.
+import type { ClientNames } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 
 /** Who breaks things is no client. */
@@ -8,7 +9,7 @@ export const isNemesis = (process: Json): boolean => process === ":nemesis" || p
 export class Clients {
   /** By name; and by number, where a name had got that already. */
   readonly #numbers = new Map<Json, number>()
-  readonly #taken = new Set<number>()
+  readonly #names = new Map<number, string | number>()
   #next = 0
 
   /** `undefined`: this is neither a number nor a name. */
@@ -18,22 +19,24 @@ export class Clients {
       return /^\d{1,9}$/.test(process) ? this.numberOf(Number(process)) : this.#newNumber(process)
     }
     if (typeof process !== "number" || !Number.isInteger(process)) return undefined
-    if (this.#taken.size > 0 && this.#taken.has(process)) return this.#newNumber(process)
+    if (this.#names.size > 0 && this.#names.has(process)) return this.#newNumber(process)
     if (process >= this.#next) this.#next = process + 1
     return process
   }
 
-  /** Who has got this number. */
-  processOf(client: number): Json {
-    for (const [process, number] of this.#numbers) if (number === client) return process
-    return client
+  /** The processes that are not called by their numbers. */
+  get names(): ClientNames {
+    return this.#names
   }
 
-  #newNumber(process: Json): number {
-    const known = this.#numbers.get(process)
-    if (known !== undefined) return known
-    this.#numbers.set(process, this.#next)
-    this.#taken.add(this.#next)
+  /** The number of a new process with this name. */
+  another(name: string | number): number {
+    this.#names.set(this.#next, name)
     return this.#next++
+  }
+
+  #newNumber(process: string | number): number {
+    if (!this.#numbers.has(process)) this.#numbers.set(process, this.another(process))
+    return this.#numbers.get(process)!
   }
 }

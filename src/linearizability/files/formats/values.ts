@@ -42,6 +42,8 @@ export interface Meant {
   readonly usual: { readonly values: Int32Array; readonly outputs: Int32Array }
   /** The model that the values tell. */
   readonly model?: string
+  /** The keys that were in values, by their names. */
+  readonly keyForms?: ReadonlyMap<string, Json>
   /** Guesses, in words. */
   readonly notes: ReadonlyArray<string>
 }
@@ -57,10 +59,11 @@ export interface Told {
 export const meant = (history: History, { file, keys, model }: Told): Meant => {
   const notes: Array<string> = []
   const place = keys ?? keyPlaceOf(history, file)
-  const keyed = place === "in-values" ? split(history, file, model, notes) : history
+  const keyForms = new Map<string, Json>()
+  const keyed = place === "in-values" ? split(history, file, model, notes, keyForms) : history
   const isVersioned = areVersioned(keyed)
   if (isVersioned) dropVersions(keyed, model !== "register" && model !== "cas")
-  return { history: keyed, usual: usualIn(keyed, keys === "none"), notes, ...(isVersioned ? { model: "versioned" } : {}) }
+  return { history: keyed, usual: usualIn(keyed, keys === "none"), notes, ...(keyed === history ? {} : { keyForms }), ...(isVersioned ? { model: "versioned" } : {}) }
 }
 
 type List = ReadonlyArray<Json>
@@ -120,7 +123,7 @@ const keyPlaceOf = (history: History, file: string): KeyPlace => {
 }
 
 /** Takes values `[key value]` apart. */
-const split = (history: History, file: string, model: string | undefined, notes: Array<string>): History => {
+const split = (history: History, file: string, model: string | undefined, notes: Array<string>, keyForms: Map<string, Json>): History => {
   const { length, lines, opNames, ops, outputs, texts, values } = history
   const keyNames: Array<string> = []
   const numbers = new Map<string, number>()
@@ -135,6 +138,7 @@ const split = (history: History, file: string, model: string | undefined, notes:
     const those = known[op]!
     if (!those.has(id)) {
       const found = partsOf(opNames[op]!, texts.json(id))
+      if (found !== undefined && typeof found.key !== "string") keyForms.set(nameOf(found.key), found.key)
       those.set(id, found && { key: numberOf(nameOf(found.key)), value: texts.of(found.value) })
     }
     return those.get(id)
