@@ -35,7 +35,7 @@ test("events of Jepsen, with nanoseconds and as records, are read quickly, too",
   for (const [before, more] of [["", ""], ["", ", :time 3291485317004, :index 0"], ["#jepsen.history.Op", ", :time 3291485317004, :index 0"]]) {
     const events = new TransactionEvents("h")
     const line = `${before}{:process 0, :type :invoke, :f :txn, :value [[:r 5 nil]]${more}}`
-    expect([events.quick(Buffer.from(`${line}\n`), 0, 1), events.operations]).toEqual([line.length, 1])
+    expect(events.scan(Buffer.from(`${line}\n`), 0)?.end).toBe(line.length)
   }
 })
 

@@ -6,7 +6,7 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { failMeanings, keyPlaces, nilMeanings } from "../../linearizability/files/formats/Format.ts"
-import { formatNames, models } from "../../linearizability/index.ts"
+import { formatNames, models, workloads } from "../../linearizability/index.ts"
 import { consistencies } from "../../linearizability/weaker/promises.ts"
 import { historyPicture } from "../../linearizability/pictures/HistoryPicture.ts"
 import { levels } from "../../transactions/levels.ts"
@@ -21,7 +21,7 @@ const paths = Argument.String("history").pipe(
   Argument.variadic({ min: 1 })
 )
 const model = Flag.String("model").pipe(
-  Flag.withDescription(`the sequential object: ${Object.keys(models).join(", ")}, or a module such as ./mine.ts (default: by content)`),
+  Flag.withDescription(`the sequential object: ${Object.keys(models).join(", ")}; a workload: ${Object.keys(workloads).join(", ")}; or a module such as ./mine.ts (default: by content)`),
   Flag.optional
 )
 const format = Flag.Literals("format", formatNames).pipe(

@@ -18,6 +18,7 @@ import type { Level } from "../../transactions/levels.ts"
 import { transactionsAt } from "../../transactions/verify.ts"
 import type { TransactionsReport } from "../../transactions/verify.ts"
 import type { EndingName } from "./exitCodes.ts"
+import { workloads } from "../../linearizability/workloads/index.ts"
 import { progress } from "./progress.ts"
 import { amount, grouped, seconds } from "../../pages/text.ts"
 
@@ -225,8 +226,10 @@ const promised = ({ promise, staleBound }: HistoryReport): string => {
   return `${promise}${staleBound === undefined ? "" : ` of ${grouped(staleBound)}`}, `
 }
 
-const broken = ({ promise }: HistoryReport, key: string): string =>
-  promise === "sequential consistency" ? "not sequentially consistent" : `key ${key} is not linearizable`
+const broken = ({ keys, model, promise }: HistoryReport, key: string): string => {
+  if (Object.hasOwn(workloads, model)) return `${keys === 1 ? "" : `key ${key} `}violates ${promise}`
+  return promise === "sequential consistency" ? "not sequentially consistent" : `key ${key} is not linearizable`
+}
 
 /** A history of transactions, and each anomaly. */
 export const transactionLines = (h: TransactionsReport): ReadonlyArray<string> => [

@@ -35,6 +35,10 @@ export const hintsFor = (history: History, format: Format, model: Model, { bad, 
   if (bad.length > 0 && model.name === "counter" && format.startsWith("jepsen") && answersNumbers(history, "add")) {
     hints.push("what an add answers is taken for the counter's new value")
   }
+  if (bad.length > 0 && (model.name === "set" || model.name === "counter") && !isTold) {
+    const weaker = model.name === "set" ? "g-set" : "pn-counter"
+    hints.push(`checked for linearizability; --model ${weaker} checks for eventual consistency, as Maelstrom does`)
+  }
   if (bad.length > 0 && model.name === "queue" && !isTold) {
     hints.push("taken for a queue that is first in, first out; --model unordered-queue asks for no order")
   }

@@ -21,6 +21,7 @@ import type { Model } from "../history/Model.ts"
 import { answersNumbers, hasAnswer, modelFor, models } from "../models/index.ts"
 import type { Json } from "../history/Texts.ts"
 import { beginningWith } from "../models/beginningWith.ts"
+import { workloadFor, workloads } from "../workloads/index.ts"
 import { asUtf8 } from "./utf8.ts"
 
 interface FormatKind {
@@ -284,7 +285,7 @@ const startOfLastCharacter = (bytes: Uint8Array, end: number): number => {
 const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format, { file, init, model: wanted }: ReadOptions): Checkable => {
   const kind: FormatKind = formats[format]
   const name = typeof wanted === "object" ? undefined : wanted ?? named ?? kind.model?.(history)
-  const found = typeof wanted === "object" ? wanted : modelFor(history, name)
+  const found = typeof wanted === "object" ? wanted : workloadFor(history, name) ?? modelFor(history, name)
   const model = found === undefined || init === undefined ? found : beginningWith(found, init)
   if (found !== undefined && model === undefined) {
     throw new HistoryError({ file, reason: `model ${found.name} can't begin with ${JSON.stringify(init)}` })
@@ -293,7 +294,7 @@ const fitted = ({ history, model: named, usual, ...rest }: Read, format: Format,
     const reason =
       name === undefined
         ? `no model has all of these operations: ${history.opNames.join(", ")}`
-        : `unknown model ${JSON.stringify(name)} (known: ${Object.keys(models).join(", ")})`
+        : `unknown model ${JSON.stringify(name)} (known: ${Object.keys({ ...models, ...workloads }).join(", ")})`
     throw new HistoryError({ file, line: history.lines[0] ?? 1, reason })
   }
   const dropped = adapt(history, usual, model)

@@ -15,6 +15,7 @@ import type { Model } from "../history/Model.ts"
 import type { Threads } from "../check/parallel.ts"
 import { checkPromise } from "../weaker/promises.ts"
 import type { PromiseOptions, PromiseReport } from "../weaker/promises.ts"
+import { isWorkload } from "../workloads/Workload.ts"
 import { readHistories } from "./read.ts"
 import type { Checkable, Format, ReadOptions } from "./read.ts"
 import { worst } from "../history/Result.ts"
@@ -177,11 +178,22 @@ const checkOne = async (
 ) => {
   const start = performance.now()
   try {
+    const other = optionOfOtherPromise(options)
+    if (isWorkload(model) && other !== undefined) {
+      throw new HistoryError({ file, reason: `${model.name} is checked for ${model.promise}, so ${other} does not apply` })
+    }
     const { report, result } = await checkPromise(history, model, options, check)
     const isOwnModel = options.model !== undefined && isPath(options.model)
     const empty = nothingIn(history, passedOver)
-    const nothing = empty ?? (report.verdict === "ok" && !isOwnModel && !hasObservation(history) ? NO_READ : undefined)
-    const said = [...notes, ...(empty === undefined ? notesOn(passedOver) : []), ...unusedMarks(history, options), ...hintsFor(history, format, model, report, options)]
+    const isVacuous = report.verdict === "ok" && !isOwnModel && !isWorkload(model) && !hasObservation(history)
+    const nothing = empty ?? (isVacuous ? NO_READ : undefined)
+    const said = [
+      ...notes,
+      ...report.notes ?? [],
+      ...(empty === undefined ? notesOn(passedOver) : []),
+      ...unusedMarks(history, options),
+      ...hintsFor(history, format, model, report, options)
+    ]
     const whole: HistoryReport = {
       file,
       ...(id === undefined ? {} : { id }),
@@ -204,6 +216,11 @@ const checkOne = async (
     const { line, reason } = error
     throw new HistoryError({ file, ...(line === undefined ? {} : { line }), reason })
   }
+}
+
+const optionOfOtherPromise = ({ asTransactions, consistency, onlyOneFor, staleBound }: VerifyOptions): string | undefined => {
+  if (asTransactions === true) return "--level"
+  return consistency === "sequential" ? "--consistency" : staleBound === undefined ? onlyOneFor : "--stale-bound"
 }
 
 /** The note on the parts of a file that are no operations. */

@@ -18,6 +18,7 @@ import { malformation } from "./wellFormed.ts"
  * value); false means that it never did: the operation has failed.
  *
  * `stale: true` marks a read that may have been answered with an old value (see staleness.ts).
+ * `final: true` marks a read by which an eventually consistent object must have converged (see finalReads.ts).
  */
 export interface Operation {
   readonly client: number
@@ -29,6 +30,7 @@ export interface Operation {
   readonly output: Json
   readonly applied?: boolean
   readonly stale?: true
+  readonly final?: true
 }
 
 /** In `History.returns`: the outcome is unknown, and the operation may take effect at any later time, or never. */
@@ -65,6 +67,8 @@ export class History {
   readonly lines: Int32Array
   /** Rows that are marked stale. */
   readonly stale: ReadonlySet<number>
+  /** Rows that are marked final. */
+  readonly final: ReadonlySet<number>
 
   constructor(columns: Columns) {
     this.length = columns.calls.length
@@ -81,6 +85,7 @@ export class History {
     this.returns = columns.returns
     this.lines = columns.lines
     this.stale = columns.stale
+    this.final = columns.final
   }
 
   /** Throws a TypeError at the first that is no operation. */
@@ -112,7 +117,8 @@ export class History {
       call: this.calls[i]!,
       return: isKnown ? returned : null,
       output: isKnown ? this.texts.json(this.outputs[i]!) : null,
-      ...(this.stale.has(i) ? { stale: true } : {})
+      ...(this.stale.has(i) ? { stale: true } : {}),
+      ...(this.final.has(i) ? { final: true } : {})
     }
     return returned === APPLIED ? { ...x, applied: true } : returned === FAILED ? { ...x, applied: false } : x
   }
@@ -132,6 +138,7 @@ export class History {
       returns: inSharedMemory(this.returns),
       lines: new Int32Array(0),
       stale: this.stale,
+      final: this.final,
       texts: this.texts.share()
     }
   }
@@ -158,7 +165,8 @@ export class History {
       calls: some(this.calls),
       returns: some(this.returns),
       lines: some(this.lines),
-      stale: new Set(rows.flatMap((row, i) => (this.stale.has(row) ? [i] : [])))
+      stale: new Set(rows.flatMap((row, i) => (this.stale.has(row) ? [i] : []))),
+      final: new Set(rows.flatMap((row, i) => (this.final.has(row) ? [i] : [])))
     })
   }
 
@@ -187,6 +195,7 @@ export class HistoryWriter {
   #returns = new Float64Array(this.#room)
   #lines = new Int32Array(this.#room)
   readonly #stale = new Set<number>()
+  readonly #final = new Set<number>()
   #length = 0
 
   get length(): number {
@@ -229,12 +238,18 @@ export class HistoryWriter {
     const returned = x.applied === false ? FAILED : x.return ?? (x.applied === true ? APPLIED : UNKNOWN)
     const row = this.addRow(x.client, this.op(x.op), this.key(x.key), texts.of(x.value), x.call, returned, texts.of(x.output), line)
     if (x.stale === true) this.markStale(row)
+    if (x.final === true) this.markFinal(row)
     return row
   }
 
   /** The operation in row `i` is a read that may be stale. */
   markStale(i: number) {
     this.#stale.add(i)
+  }
+
+  /** The operation in row `i` is a final read. */
+  markFinal(i: number): void {
+    this.#final.add(i)
   }
 
   /** The call of the operation in row `i`, its client, and the numbers of its name and key. */
@@ -263,7 +278,8 @@ export class HistoryWriter {
       calls: this.#calls.slice(0, n),
       returns: this.#returns.slice(0, n),
       lines: this.#lines.slice(0, n),
-      stale: this.#stale
+      stale: this.#stale,
+      final: this.#final
     })
   }
 

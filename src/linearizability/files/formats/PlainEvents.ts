@@ -53,7 +53,7 @@ export class PlainEvents implements EventStore {
     return Object.hasOwn(ours, name) ? ours[name]! : name
   }
 
-  invoke({ f, key = null, value = null }: Event, client: number, clock: number, line: number): number | string {
+  invoke({ f, final, key = null, value = null }: Event, client: number, clock: number, line: number): number | string {
     if (typeof f !== "string") return "an event without f"
     if ((key !== null) !== (this.#haveKeys ??= key !== null)) return "some operations have a key, and others have none"
     const writer = this.#writer
@@ -61,6 +61,7 @@ export class PlainEvents implements EventStore {
     if (key !== null && typeof key !== "string") this.#keyForms.set(nameOf(key), key)
     const row = writer.addRow(client, number, this.#keyOf(key), writer.texts.of(value), clock, UNKNOWN, 0, line)
     if (isDrain) this.#drains.set(row, line)
+    if (final === true) writer.markFinal(row)
     return row
   }
 
@@ -75,6 +76,7 @@ export class PlainEvents implements EventStore {
   complete(row: number, outcome: Outcome, event: Event, clock: number): string | undefined {
     const { isDrain, op } = this.#kindOf(event.f as string)
     const { value = null } = event
+    if (event.final === true) this.#writer.markFinal(row)
     if (outcome === "info") {
       return isDrain ? "nobody knows how much this drain took: histories with such a one can't be checked" : undefined
     }

@@ -29,6 +29,8 @@ export interface Event {
   /** The database's timestamps of a transaction's snapshot and commit. */
   readonly startTs?: Json | undefined
   readonly commitTs?: Json | undefined
+  /** True on a final read of Maelstrom. */
+  readonly final?: Json | undefined
   /** The names of all other fields. */
   readonly ignored?: ReadonlyArray<string> | undefined
 }

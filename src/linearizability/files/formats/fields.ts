@@ -4,7 +4,7 @@ import type { Event } from "./events.ts"
 
 type Fields = { readonly [name: string]: Json }
 
-const usual = ["process", "type", "f", "key", "value", "index", "time", "error"]
+const usual = ["process", "type", "f", "key", "value", "index", "time", "error", "final?"]
 const ednNames = new Set(usual.map((name) => `:${name}`))
 const jsonNames = new Set(usual)
 
@@ -35,13 +35,13 @@ export const ednEvent = (form: Json): Event | undefined => {
   const map = tag?.startsWith("#") ? form[tag] : form
   if (!isMap(map)) return undefined
   const { ":process": process, ":type": type, ":f": f, ":key": key, ":value": value } = map
-  const { ":index": index, ":time": time, ":error": error } = map
-  return withOthers({ process, type, f, key, value, index, time, error }, map, ednNames)
+  const { ":index": index, ":time": time, ":error": error, ":final?": final } = map
+  return withOthers({ process, type, f, key, value, index, time, error, final }, map, ednNames)
 }
 
 /** An event in JSON. */
 export const jsonEvent = (map: Json): Event | undefined => {
   if (!isMap(map)) return undefined
-  const { error, f, index, key, process, time, type, value } = map
-  return withOthers({ process, type, f, key, value, index, time, error }, map, jsonNames)
+  const { error, f, "final?": final, index, key, process, time, type, value } = map
+  return withOthers({ process, type, f, key, value, index, time, error, final }, map, jsonNames)
 }

@@ -1,10 +1,12 @@
 // Operations of Porcupine as encoding/json writes them: `{"ClientId":0,"Input":{"Op":1,"Key":"x","Value":"a"},"Call":10,
 // "Output":{"Value":""},"Return":20}`. What Input and Output hold is up to the program; those of the labs' map are known.
 import { HistoryWriter, UNKNOWN } from "../../history/History.ts"
+import type { Operation } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import { Times } from "./exact.ts"
 import type { Meaning, Reading } from "./Format.ts"
 import { nameOf } from "./values.ts"
+import { isVersionedOperation, versionedOperation } from "./versionedOperation.ts"
 
 type Fields = ReadonlyMap<string, Json>
 
@@ -40,6 +42,8 @@ export class PorcupineOperations {
   readonly #ignored = new Set<string>()
   /** Do the operations have keys? */
   #haveKeys: boolean | undefined
+  /** Are they those of the labs' versioned store? The first one tells. */
+  #isVersioned: boolean | undefined
 
   constructor(reading: Reading, { isOwnModel = false }: Meaning) {
     this.#reading = reading
@@ -58,37 +62,47 @@ export class PorcupineOperations {
     const client = fields.get("clientid") ?? 0
     if (typeof client !== "number" || (client | 0) !== client) return "ClientId is no integer of 32 bits"
     const input = fieldsOf(fields.get("input"))
-    const op = input?.get("op")
     const output = fields.get("output") ?? null
-    const more = excess(input, ["op", "key", "value"]) ?? excess(fieldsOf(output), ["value"])
-    if (more !== undefined && !this.#isOwnModel) return `this has ${JSON.stringify(more)}, which operations of the labs' map have not: it needs an own --model`
-    const name = more !== undefined ? undefined : typeof op === "number" ? names[op] : typeof op === "string" ? op.toLowerCase() : undefined
-    // An own model may know what the program means.
-    if (name === undefined && !this.#isOwnModel) return "the Input has no Op that is known: expected get, put, append, or 0, 1, 2; or an own --model"
-    const answer = fieldsOf(output)?.get("value") ?? output
-    const dropped = name === "get" ? input!.get("value") : name === "put" || name === "append" ? answer : undefined
-    if (!isEmpty(dropped)) {
-      const what = `${name} ${name === "get" ? "is given" : "answers"} ${JSON.stringify(dropped)}`
-      if (typeof op === "number") return `Op ${op} is ${name} in the labs' map, but this ${what}: write the names of the operations, "get", "put" and "append", as Op`
-      if (!this.#notes.has(name!)) this.#notes.set(name!, `line ${line}: ${what}; such values are ignored`)
-    }
-    for (const [field, value] of fields) if (!operationFields.includes(field) && !isEmpty(value)) this.#ignored.add(field)
     const isOver = returned !== undefined && returned < END_OF_TIME
+    this.#isVersioned ??= !this.#isOwnModel && isVersionedOperation(input, fieldsOf(output))
+    const x = this.#isVersioned ? versionedOperation(input, fieldsOf(output), isOver) : this.#operation(fields.get("input") ?? null, output, line)
+    if (typeof x === "string") return x
     if (isOver && returned < call) return `returns at ${returned}, before its call at ${call}`
     const [from, to] = [this.#times.of(call), isOver ? this.#times.of(returned) : UNKNOWN]
     if (Number.isNaN(from + to)) return `the time ${call} is more than 2^53 away from the first call`
-    const { texts } = this.#writer
-    const value = name === undefined ? (fields.get("input") ?? null) : name === "get" ? null : (input!.get("value") ?? null)
-    const result = name === undefined ? output : name === "put" || name === "append" ? null : answer
     const hasKey = input?.has("key") === true
     if (hasKey !== (this.#haveKeys ??= hasKey)) return "some operations have a Key, and others have none"
-    const key = nameOf(input?.get("key") ?? "")
-    this.#writer.addRow(client, this.#writer.op(name ?? "operation"), this.#writer.key(key), texts.of(value), from, to, isOver ? texts.of(result) : 0, line)
+    for (const [field, value] of fields) if (!operationFields.includes(field) && !isEmpty(value)) this.#ignored.add(field)
+    const writer = this.#writer
+    const key = writer.key(nameOf(input?.get("key") ?? ""))
+    writer.addRow(client, writer.op(x.op), key, writer.texts.of(x.value), from, to, isOver ? writer.texts.of(x.output) : 0, line)
     return undefined
+  }
+
+  /** An operation of the labs' map, or else what only an own model knows; or the reason why it is neither. */
+  #operation(whole: Json, output: Json, line: number): Pick<Operation, "op" | "value" | "output"> | string {
+    const input = fieldsOf(whole)
+    const op = input?.get("op")
+    const more = excess(input, ["op", "key", "value"]) ?? excess(fieldsOf(output), ["value"])
+    const name = typeof op === "number" ? names[op] : typeof op === "string" ? op.toLowerCase() : undefined
+    if (more !== undefined || name === undefined) {
+      if (this.#isOwnModel) return { op: "operation", value: whole, output }
+      if (more !== undefined) return `this has ${JSON.stringify(more)}, which operations of the labs' map have not: it needs an own --model`
+      return "the Input has no Op that is known: expected get, put, append, or 0, 1, 2; or an own --model"
+    }
+    const [value, answer] = [input!.get("value") ?? null, fieldsOf(output)?.get("value") ?? output]
+    const isUpdate = name === "put" || name === "append"
+    const dropped = name === "get" ? value : isUpdate ? answer : null
+    if (!isEmpty(dropped)) {
+      const what = `${name} ${name === "get" ? "is given" : "answers"} ${JSON.stringify(dropped)}`
+      if (typeof op === "number") return `Op ${op} is ${name} in the labs' map, but this ${what}: write Op as "get", "put" or "append"`
+      if (!this.#notes.has(name)) this.#notes.set(name, `line ${line}: ${what}; such values are ignored`)
+    }
+    return { op: name, value: name === "get" ? null : value, output: isUpdate ? null : answer }
   }
 
   end() {
     const ignored = this.#ignored.size === 0 ? [] : [`ignored fields: ${[...this.#ignored].join(", ")}`]
-    this.#reading.emit({ history: this.#writer.end(), notes: [...this.#notes.values(), ...ignored] })
+    this.#reading.emit({ history: this.#writer.end(), notes: [...this.#notes.values(), ...ignored], ...(this.#isVersioned === true ? { model: "versioned-kv" } : {}) })
   }
 }

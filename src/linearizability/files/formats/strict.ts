@@ -23,7 +23,8 @@ const Line = Schema.Struct({
   return: Schema.NullOr(Time),
   output: Schema.Json,
   applied: Schema.optionalKey(Schema.Boolean),
-  stale: Schema.optionalKey(Schema.Boolean)
+  stale: Schema.optionalKey(Schema.Boolean),
+  final: Schema.optionalKey(Schema.Boolean)
 })
 type Line = typeof Line.Type
 
@@ -105,6 +106,7 @@ export class StrictLines {
     const { client, op, key, value, output } = x
     const row = writer.addRow(client + 0, writer.op(op), writer.key(key), texts.of(value), call, returned, texts.of(output), line)
     if (x.stale === true) writer.markStale(row)
+    if (x.final === true) writer.markFinal(row)
   }
 
   #time(times: Times, time: number | bigint, line: number): number {
