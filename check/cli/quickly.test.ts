@@ -18,16 +18,14 @@ describe("lockstep verify, at once", () => {
       format: undefined,
       fail: "answered-no",
       consistency: "linearizable",
-      level: "strict-serializable",
       key: undefined,
       staleBound: 9,
       timeout: 1.5,
       memory: 7,
-      threads: defaults.threads,
       verdictOnly: false,
       json: true
     })
-    expect(flagsOf(["a"])).toEqual({ paths: ["a"], ...defaults, key: undefined, staleBound: undefined, verdictOnly: false, json: false })
+    expect(flagsOf(["a"])).toEqual({ paths: ["a"], ...defaults, level: undefined, threads: undefined, key: undefined, staleBound: undefined, verdictOnly: false, json: false })
   })
 
   it("takes a bound for stale reads, or none at all, and tells all three verdicts by its exit code", () => {

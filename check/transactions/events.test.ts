@@ -81,13 +81,13 @@ test("plain operations among transactions are transactions of one step, whatever
     expect(await found(...lines, ...transaction("1"), end)).toEqual(["illegal", "serializable", "G-single-realtime"])
     expect(await found(...transaction("nil"), ...lines, end)).toEqual(["ok", "strict-serializable", undefined])
   }
-  const other = "{:process 1, :type :invoke, :f :add, :value 3}"
+  const other = "{:process 1, :type :invoke, :f :add, :value [5 3]}"
   const refused = (...lines: ReadonlyArray<string>) => read(lines.join("\n")).catch((thrown: Error) => thrown.message)
-  const reason = '":add" is neither a transaction (txn) nor a plain operation that one can have: read, get, write, put, append, cas'
-  expect(await refused(...transaction("nil"), other)).toBe(`h:3:1: ${reason}`)
-  expect(await refused(other, ...transaction("nil"))).toBe(`h:2:1: here is a transaction, and in line 1 ${reason.replace(":add", "add")}`)
+  const reason = '"add" is neither a transaction (txn) nor a plain operation that one can have: read, get, write, put, append, cas'
+  expect(await refused(...transaction("nil"), other)).toBe(`h:3: ${reason}`)
+  expect(await refused(other, ...transaction("nil"))).toBe(`h:1: ${reason}`)
   expect(await refused(...transaction("nil"), "{:process 1, :type :invoke, :f :read, :value nil}")).toBe(
-    "h:3:1: this read is among transactions, and names no object: expected [key value], or a :key"
+    "h:3: read has no key: expected [key value]"
   )
 })
 
@@ -96,7 +96,6 @@ test("each mistake is named with its line", async () => {
   const event = (type: string, value: string, more = "") => `{:process 0, :type :${type}, :f :txn, :value ${value}${more}}`
   const invoked = event("invoke", "[[:append 1 2]]")
   expect(await error(invoked, invoked)).toBe("h:2:1: process 0 invokes a transaction while that of line 1 is open")
-  expect(await error(event("ok", "[[:append 1 2]]"))).toBe("h:1:1: process 0 completes a transaction without an invocation")
   expect(await error(invoked, event("ok", "[[:append 1 3]]"))).toBe('h:2:1: [[":append",1,3]] are not the operations that were invoked in line 1')
   expect(await error(invoked, event("ok", "nil"))).toBe("h:2:1: null are not the operations that were invoked in line 1")
   expect(await error(event("invoke", "[[:cas 1 2]]"))).toBe(

@@ -4,6 +4,7 @@ import { consistencies } from "../linearizability/weaker/promises.ts"
 import { formatNames } from "../linearizability/files/read.ts"
 import { levels } from "../transactions/levels.ts"
 import { exitCodes, ourMistake } from "./common/exitCodes.ts"
+import { onInterrupt } from "./common/signals.ts"
 import { boundIn, defaults, verifyHistories } from "./common/verifying.ts"
 import type { VerifyFlags } from "./common/verifying.ts"
 
@@ -79,8 +80,7 @@ export const verify = async (args: ReadonlyArray<string>): Promise<boolean> => {
   const flags = flagsOf(args)
   if (flags === undefined) return false
   const controller = new AbortController()
-  const abort = () => controller.abort()
-  process.on("SIGINT", abort).on("SIGTERM", abort)
+  const stopListening = onInterrupt(() => controller.abort())
   try {
     const { ending, message, text } = await verifyHistories(flags, controller.signal)
     if (text !== undefined) console.log(text)
@@ -91,7 +91,7 @@ export const verify = async (args: ReadonlyArray<string>): Promise<boolean> => {
     console.error(error)
     process.exitCode = ourMistake
   } finally {
-    process.off("SIGINT", abort).off("SIGTERM", abort)
+    stopListening()
   }
   return true
 }

@@ -7,7 +7,7 @@ import { gzipSync } from "node:zlib"
 import { expect, onTestFinished, test } from "vitest"
 import { lockstep } from "../../Program.ts"
 
-const history = `{"client":1,"op":"put","key":"k","value":"v","call":1,"return":2,"output":null}\n`
+const history = `{"client":1,"op":"get","key":"k","value":null,"call":1,"return":2,"output":null}\n`
 
 test.for(["jsonl", "jsonl.gz"])("each of 300 files named *.%s is closed when its beginning has been looked at", (extension) => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-many-"))

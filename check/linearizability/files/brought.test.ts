@@ -83,7 +83,7 @@ describe("values mean what their program means, or the guess is said", () => {
       ["2 :invoke :write 3", "2 :ok :write 3", "1 :invoke :cas [3 5]", `1 :fail :cas [3 5] ${reason}`].map((event) => `INFO  jepsen.util - ${event}`).join("\n")
     expect(await found(log(""))).toMatch(/^illegal cas/)
     await ok(log(":connection-refused"))
-    await ok(log(":timeout"))
+    expect(await found(log(":timeout"))).toMatch(/^unknown cas no read was answered/)
     const more = edn("2 invoke write 3", "2 ok write 3", "1 invoke cas [3 5]", "1 fail cas [3 5], :error :refused")
     await ok(more, { fail: "answered-no" })
     expect(await found(more.replace(", :error :refused", ""), { fail: "answered-no" })).toMatch(/^illegal cas/)
@@ -128,9 +128,9 @@ describe("values mean what their program means, or the guess is said", () => {
   })
 
   test("either all operations name a key, or none", async () => {
-    const keyed = edn("0 invoke write 1", "0 ok write 1").replaceAll(":value", ':key "a", :value')
+    const keyed = edn("0 invoke write 1", "0 ok write 1", "0 invoke read nil", "0 ok read 1").replaceAll(":value", ':key "a", :value')
     await ok(keyed)
-    expect(await found(`${keyed}\n${edn("1 invoke read nil", "1 ok read 7")}`)).toMatch(/^3:1: some operations have a key, and others have none/)
+    expect(await found(`${keyed}\n${edn("1 invoke read nil", "1 ok read 7")}`)).toMatch(/^5:1: some operations have a key, and others have none/)
   })
 
   test("where invocations have their answers already, [1 5] may be a key with its value, or all a value", async () => {
@@ -161,7 +161,7 @@ describe("values mean what their program means, or the guess is said", () => {
   })
 
   test("a read of nil may have read anything, unless somebody says that nothing was there", async () => {
-    const events = edn("0 invoke write 1", "0 ok write 1", "1 invoke read nil", "1 ok read nil")
+    const events = edn("0 invoke write 1", "0 ok write 1", "1 invoke read nil", "1 ok read nil", "1 invoke read nil", "1 ok read 1")
     await ok(events)
     expect((await verifyFiles([join(folder, "history")])).histories[0]!.notes).toEqual([expect.stringContaining("--nil absent")])
     expect(await found(events, { nil: "absent" })).toMatch(/^illegal register/)
@@ -189,7 +189,7 @@ describe("what an :ok brings back", () => {
 
   test("is passed over by those that don't", async () => {
     expect(await found(edn("0 invoke write 3", '0 ok write "done"', "0 invoke read nil", "0 ok read 3"))).toBe("ok register")
-    expect(await found(edn("0 invoke write 3", "0 ok write true"))).toBe("ok register")
+    expect(await found(edn("0 invoke write 3", "0 ok write true", "0 invoke read nil", "0 ok read 3"))).toBe("ok register")
     expect(await found(edn("0 invoke write 3", "0 ok write false"))).toBe("1: the output of write must be null")
     expect(await found(edn("0 invoke acquire nil", "0 ok acquire :mine"))).toBe("ok mutex")
     expect(await found(edn("0 invoke acquire nil", "0 ok acquire false"))).toBe("1: the output of acquire must be true")
@@ -209,7 +209,7 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
   test("the folder of a run is one history", async () => {
     const run = join(folder, "run")
     mkdirSync(run)
-    writeFileSync(join(run, "history.edn"), edn("0 invoke write 1", "0 ok write 1"))
+    writeFileSync(join(run, "history.edn"), edn("0 invoke write 1", "0 ok write 1", "0 invoke read nil", "0 ok read 1"))
     writeFileSync(join(run, "history.txt"), events.join("\n"))
     writeFileSync(join(run, "jepsen.log"), "INFO  jepsen.core - no operations here")
     writeFileSync(join(run, "results.edn"), "{:valid? true}")
@@ -359,7 +359,7 @@ describe("what may mend a verdict is named", () => {
     const log = ["0 :invoke :write 3", "0 :ok :write 3", "1 :invoke :cas [3 5]", "1 :fail :cas [3 5]", "1 :invoke :read nil", "1 :ok :read nil"].join("\n")
     expect(await found(log)).toMatch(/^illegal/)
     expect(await notes()).toEqual([expect.stringContaining("--fail no-effect"), expect.stringContaining("--nil anything")])
-    expect(await found(log, { fail: "no-effect", nil: "anything" })).toBe("ok cas")
+    expect(await found(log, { fail: "no-effect", nil: "anything" })).toMatch(/^unknown cas no read was answered/)
     const counted = ["0 :invoke :read nil", "0 :ok :read nil", "0 :invoke :add 1", "0 :ok :add 1", "0 :invoke :read nil", "0 :ok :read 1"].join("\n")
     expect(await found(counted)).toMatch(/^1: the output of read must be a number, and is nil; --nil anything/)
     expect(await found(counted, { nil: "anything" })).toBe("ok counter")

@@ -139,7 +139,7 @@ describe("verifyFiles", () => {
 
   test("reads packed files, whatever their names, and says while it reads how far it is", async () => {
     const seen: Array<number> = []
-    const text = textOf(...Array.from({ length: 50_000 }, (_, i) => ({ op: "put", value: `${i}`, call: 2 * i, return: 2 * i + 1 })))
+    const text = textOf(...Array.from({ length: 50_000 }, (_, i) => ({ op: "get", value: null, call: 2 * i, return: 2 * i + 1 })))
     const report = await verifyFiles([write("packed", gzipSync(text))], { onRead: (_, operations) => seen.push(operations) })
     expect(report.histories.map((h) => [h.operations, h.verdict])).toEqual([[50_000, "ok"]])
     expect(seen.length).toBeGreaterThan(3)

@@ -186,10 +186,12 @@ const checkOne = async (
     const isOwnModel = options.model !== undefined && isPath(options.model)
     const empty = nothingIn(history, passedOver)
     const isVacuous = report.verdict === "ok" && !isOwnModel && !isWorkload(model) && !hasObservation(history)
-    const nothing = empty ?? (isVacuous ? NO_READ : undefined)
+    // A bundle is a corpus for checkers, with the verdicts of the definition: there a note says it.
+    const nothing = empty ?? (isVacuous && id === undefined ? NO_READ : undefined)
     const said = [
       ...notes,
       ...report.notes ?? [],
+      ...(isVacuous && nothing === undefined ? [NO_READ] : []),
       ...(empty === undefined ? notesOn(passedOver) : []),
       ...unusedMarks(history, options),
       ...hintsFor(history, format, model, report, options)
@@ -234,10 +236,14 @@ const unusedMarks = ({ stale }: History, { staleBound }: VerifyOptions): Readonl
 
 const NO_READ = "no read was answered, so there is nothing to check"
 
-/** Does any answer depend on the object's state? Updates that answer nothing fit every order. */
+/**
+ * Does any answer depend on the object's state? Updates that answer nothing fit every order. In a history without reads, a
+ * failed compare-and-set counts as an answer.
+ */
 const hasObservation = ({ opNames, ops, outputs, returns }: History): boolean => {
   const isRead = opNames.map((op) => op === "read" || op === "get" || op === "deq")
-  return returns.some((returned, i) => returned < APPLIED && returned !== FAILED && (outputs[i] !== 0 || isRead[ops[i]!]!))
+  const cas = isRead.includes(true) ? -1 : opNames.indexOf("cas")
+  return returns.some((returned, i) => returned === FAILED ? ops[i] === cas : returned < APPLIED && (outputs[i] !== 0 || isRead[ops[i]!]!))
 }
 
 /** Where nobody was answered, any model would do. */
