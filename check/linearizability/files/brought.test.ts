@@ -236,7 +236,7 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     expect(await found(`${put.replace("1700000000000000002", "9223372036854775807")}\n${get("")}`)).toBe("ok kv-empty")
     // What says more than the labs' map, or less, is something else.
     expect(await found(put.replace('"Value":""', '"Value":"","Err":"ErrVersion"'))).toMatch(/^1:1: this has "err".* it needs an own --model$/)
-    expect(await found(put.replace('"Op":1', '"Op":1,"Version":7'))).toMatch(/^1:1: this has "version"/)
+    expect(await found(put.replace('"Op":1', '"Op":1,"Epoch":7'))).toMatch(/^1:1: this has "epoch"/)
     expect(await found(`${put}\n${get("b").replace('"Key":"x",', "")}`)).toMatch(/^2:1: some operations have a Key, and others have none$/)
     for (const end of ['"later"', "4.5"]) expect(await found(put.replace("1700000000000000002", end))).toMatch(/with integers as times$/)
   })
