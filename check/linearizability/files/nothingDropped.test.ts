@@ -5,6 +5,7 @@ import { join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
 import { verifyHistories } from "../../../src/cli/common/verifying.ts"
 import { flagsOf } from "../../../src/cli/quickly.ts"
+import type { Checkable } from "../../../src/linearizability/files/read.ts"
 import { readHistories } from "../../../src/linearizability/index.ts"
 import { TransactionEvents } from "../../../src/transactions/events.ts"
 
@@ -48,11 +49,6 @@ describe.each([["plain operations", register], ["transactions", transactions]])(
   test("a history without an answered read is undecided", async () => {
     expect(await verify(lines.slice(0, 2))).toMatch(/^unknown/)
     for (const type of [":fail", ":info"]) expect(await verify(lines.with(3, lines[2]!.replace(":invoke", type)))).toMatch(/^unknown/)
-  })
-
-  test("processes keep their names", async () => {
-    const stale = [...lines.slice(0, 2).map((line) => line.replace("0", ":setup")), ...lines.slice(2).map((line) => line.replace("1", "0").replace("4", "nil"))]
-    expect(await verify(stale, "--level", "strict-serializable")).toMatch(/^illegal[^]*(process|client) :setup[^]*(process|client) 0/)
   })
 
   test("completions without invocations decide only levels without real time", async () => {
@@ -121,4 +117,11 @@ test.each([[":start-ts", ":commit-ts"], [":start_ts", ":commit_ts"], [":startTs"
   const events = new TransactionEvents("h")
   await Array.fromAsync(readHistories([Buffer.from(text)], { file: "h", transactions: () => events }))
   expect(events.history.timestamps).toEqual({ starts: Int32Array.of(0, 1), commits: Int32Array.of(1, 2) })
+})
+
+test("processes keep their names, and their numbers", async () => {
+  const lines = [...call(":setup", "write", "[1 4]"), ...call(0, "read", "[1 nil]", "[1 nil]")]
+  const [{ history }] = await Array.fromAsync(readHistories([Buffer.from(lines.join("\n"))], { file: "h" })) as [Checkable]
+  expect(Array.from(history.clients, (client) => history.clientName(client))).toEqual([":setup", 0])
+  expect(await verify([...lines, ...call(7, "txn", "[[:w 2 2]]")])).toMatch(/^illegal[^]*process :setup[^]*process 0/)
 })
