@@ -141,6 +141,8 @@ export interface CircleSheet {
   readonly kind: "circle"
   readonly name: string
   readonly reason: string
+  /** Further sentences of the explanation. */
+  readonly notes?: ReadonlyArray<string>
   readonly transactions: ReadonlyArray<{
     readonly name: string
     readonly process: number | string

@@ -1,8 +1,7 @@
 // Finds the operations that show an anomaly. The checker's data suggests claims; only claims that are true are returned.
-import type { Cycle } from "./check.ts"
 import { isTrue, operationsOf, ownWrites, valuesRead } from "./claims.ts"
 import type { Claim, Dependency, Finding, Miss, Ordered } from "./claims.ts"
-import { RW, WR, WW } from "./Dependencies.ts"
+import { RW, TIME, WR, WW } from "./Dependencies.ts"
 import type { Step } from "./Dependencies.ts"
 import type { Fault } from "./faults.ts"
 import { includes } from "./levels.ts"
@@ -25,26 +24,34 @@ interface Access {
 }
 
 /** Is the first write assumed to come before the second? The first may be a read, for the write that it returned. */
-type Assumption = (first: number, second: number) => boolean
+export type Assumption = (first: number, second: number) => boolean
+
+export type WritePair = readonly [number, number]
 
 export class Evidence {
   readonly #placement: Placement
   readonly #history: Transactions
   /** The level whose rules a reason may use. */
   readonly #level: Level
+  readonly #among: ReadonlyArray<number> | undefined
+  readonly #hypothesis: WritePair | undefined
+  readonly #links = new Map<string, Dependency | undefined>()
   readonly #accesses = new Map<number, ReadonlyMap<number, Access>>()
   readonly #reads = new Map<number, ReadonlyArray<number>>()
 
-  constructor(placement: Placement, level: Level) {
+  /** With `among`, indirect reasons use these transactions only. They may assume that `hypothesis` is in order. */
+  constructor(placement: Placement, level: Level, among?: ReadonlyArray<number>, hypothesis?: WritePair) {
+    this.#among = among
+    this.#hypothesis = hypothesis
     this.#placement = placement
     this.#history = placement.history
     this.#level = level
   }
 
   /** The reason for a step. An order of writes is assumed only if the history shows no reason. */
-  dependency({ from, kind, to }: Step, assumes: Assumption): Dependency | undefined {
+  dependency({ from, kind, to }: Step, assumes: Assumption = () => false): Dependency | undefined {
     if (kind === WR) return this.#observed(from, to)
-    if (kind !== RW && kind !== WW) return this.#first([{ is: "ended", from, to }])
+    if (kind === TIME) return this.#ended(from, to)
     const shared = this.#shared(from, to)
     if (kind === RW) {
       return this.#miss(from, to, DEPTH) ?? this.#first(shared.flatMap(([{ firstRead: read }, { lastWrite: write }]) =>
@@ -112,7 +119,10 @@ export class Evidence {
     const direct = this.#first(pairs.flatMap(({ base, read, write }): ReadonlyArray<Miss> =>
       [{ is: "missed", read, write }, ...isList || base === NONE ? [] : [{ is: "overwritten", read, base, write } as const]]))
     if (direct !== undefined || isList || depth === 0) return direct
-    const foreign = pairs.filter(({ read }) => ![undefined, from].includes(this.#placement.owners[this.#writeOf(read)]))
+    const foreign = pairs.filter(({ read }) => {
+      const writer = this.#placement.owners[this.#writeOf(read)]
+      return writer !== undefined && writer !== from && this.#among?.includes(writer) !== false
+    })
     return this.#first(foreign.slice(0, TRIED).values().flatMap(({ read, write }) =>
       this.#orders(this.#writeOf(read), write, depth - 1).map((order): Miss => ({ is: "outdated", read, write, order }))))
   }
@@ -145,10 +155,11 @@ export class Evidence {
     const { owners, versions } = this.#placement
     const [a, b] = [owners[first]!, owners[second]!]
     if (a === b) return
+    if (first === this.#hypothesis?.[0] && second === this.#hypothesis[1]) yield assumed(first, second)
     const order = { is: "ordered", first, second } as const
     const readsOf = (write: number) => this.#readsOf(write).filter((read) => versions[read] === versions[write])
     const goals = new Map(readsOf(second).slice(-TRIED).map((read) => [owners[read]!, read]))
-    const others = [b, ...goals.keys(), ...readsOf(first).slice(0, TRIED).map((read) => owners[read]!)]
+    const others = this.#among ?? [b, ...goals.keys(), ...readsOf(first).slice(0, TRIED).map((read) => owners[read]!)]
     const paths = new Map<number, ReadonlyArray<Dependency>>([[a, []]])
     for (const [from, before] of paths) {
       for (const to of others) {
@@ -166,14 +177,23 @@ export class Evidence {
 
   /** A reason why one transaction committed before another took its snapshot. */
   #link(from: number, to: number): Dependency | undefined {
-    return this.#observed(from, to)
-      ?? (includes(this.#level, "strict-serializable") ? this.#first([{ is: "ended", from, to }]) : undefined)
-      ?? (includes(this.#level, "serializable") ? this.#miss(from, to, 0) : undefined)
+    const key = `${from} ${to}`
+    if (!this.#links.has(key)) {
+      const isSerial = includes(this.#level, "serializable")
+      const link = this.#observed(from, to) ?? this.#ended(from, to) ?? (isSerial ? this.#miss(from, to, 0) : undefined)
+      this.#links.set(key, link)
+    }
+    return this.#links.get(key)
+  }
+
+  #ended(from: number, to: number): Dependency | undefined {
+    return includes(this.#level, "strict-serializable") ? this.#first([{ is: "ended", from, to }]) : undefined
   }
 
   #observed(writer: number, reader: number): Dependency | undefined {
     const { history, owners } = this.#placement
-    const reads = operationsOf(history, reader).filter((i) => history.kinds.at(i) === READ && owners[this.#writeOf(i)] === writer)
+    const reads = operationsOf(history, reader)
+      .filter((i) => history.kinds.at(i) === READ && owners[this.#writeOf(i)] === writer)
     return this.#first(reads.map((read) => ({ is: "observed", read, write: this.#writeOf(read) })))
   }
 
@@ -202,7 +222,8 @@ export class Evidence {
   #readsOf(operation: number): ReadonlyArray<number> {
     const { history: { keys, kinds, outcomes }, owners } = this.#placement
     if (this.#reads.size === 0) {
-      const reads = owners.keys().filter((i) => kinds.at(i) === READ && outcomes.at(owners[i]!) === COMMITTED)
+      const operations = this.#among?.flatMap((t) => operationsOf(this.#history, t)).values() ?? owners.keys()
+      const reads = operations.filter((i) => kinds.at(i) === READ && outcomes.at(owners[i]!) === COMMITTED)
       for (const [key, some] of Map.groupBy(reads, (i) => keys.at(i))) this.#reads.set(key, some)
     }
     return this.#reads.get(keys.at(operation)) ?? []
@@ -237,24 +258,3 @@ export class Evidence {
 }
 
 const assumed = (first: number, second: number): Ordered => ({ is: "ordered", first, second, path: [] })
-
-/** A cycle may be of some transactions only. These are its steps, and its order of writes, in terms of the whole history. */
-export const inWholeHistory = (whole: Transactions, { chains, placement, steps }: Cycle): { steps: ReadonlyArray<Step>; assumes: Assumption } => {
-  const { history: part, versions } = placement
-  const rowByCall = new Map(steps.map(({ from }) => [part.calls.at(from), NONE]))
-  for (let t = 0; t < whole.length; t++) if (rowByCall.has(whole.calls.at(t))) rowByCall.set(whole.calls.at(t), t)
-  const inWhole = (t: number) => rowByCall.get(part.calls.at(t))!
-  const offsets = new Map(steps.map(({ from }) => [inWhole(from), part.starts.at(from) - whole.starts.at(inWhole(from))]))
-  const versionOf = (operation: number) => versions[operation + offsets.get(whole.ownerOf(operation))!]!
-  return {
-    steps: steps.map(({ from, kind, to }) => ({ from: inWhole(from), to: inWhole(to), kind })),
-    assumes: (first, second) => {
-      const [a, b] = [versionOf(first), versionOf(second)]
-      if (a === NONE || b === NONE) return false
-      // The chain that begins with the initial value comes before all other chains.
-      let head = a
-      while (chains.before[head] !== NONE) head = chains.before[head]!
-      return chains.after[a] === b || (chains.before[b] === NONE && placement.writers[head] === NONE)
-    }
-  }
-}

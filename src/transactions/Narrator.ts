@@ -21,6 +21,7 @@ export class Narrator {
   readonly #names = new Map<number, string>()
   /** The cited operations; for a read, the positions of the cited elements. */
   readonly #cited = new Map<number, Set<number>>()
+  readonly #orders: Array<string> = []
 
   constructor(history: Transactions) {
     this.#history = history
@@ -29,6 +30,11 @@ export class Narrator {
   /** The transactions that were named, in that order. */
   get transactions(): ReadonlyArray<number> {
     return [...this.#names.keys()]
+  }
+
+  /** The reasons for the orders of writes that sentences have stated. */
+  get orders(): ReadonlyArray<string> {
+    return [...new Set(this.#orders)]
   }
 
   name(transaction: number): string {
@@ -92,13 +98,13 @@ export class Narrator {
       case "updated":
         return `${saw(claim.read)}, which ${by(claim.first)} wrote, and then overwrote it with ${value(claim.second)}`
       case "unaware":
-        return `${by(claim.first)} and ${by(claim.second)} both ${isList ? "appended to" : "wrote"} ${this.#key(claim.first)}, `
+        return `${by(claim.first)} and ${by(claim.second)} both ${isList ? "appended to" : "wrote"} ${this.#object(claim.first)}, `
           + `and ${by(claim.first)} did not see ${by(claim.second)}: ${this.sentence(claim.miss)}`
       case "ordered":
-        return `${by(claim.first)} ${wrote} ${value(claim.first)} to ${this.#key(claim.first)}, `
+        return `${by(claim.first)} ${wrote} ${value(claim.first)} to ${this.#object(claim.first)}, `
           + `and ${by(claim.second)} ${wrote} ${value(claim.second)} later${this.#why(claim)}`
       case "unwritten":
-        return `${saw(claim.read, claim.value)}, but no transaction ${wrote} ${this.#value(claim.value)} to ${this.#key(claim.read)}`
+        return `${saw(claim.read, claim.value)}, but no transaction ${wrote} ${this.#value(claim.value)} to ${this.#object(claim.read)}`
       case "aborted":
         return `${sawOf(claim.read, claim.write)}, but ${by(claim.write)}, which ${wrote} ${value(claim.write)}, was aborted`
       case "duplicate":
@@ -108,7 +114,7 @@ export class Narrator {
       case "committed":
         return `${by(claim.write)} has an unknown outcome, but counts as committed: ${this.sentence({ ...claim, is: "observed" })}`
       case "lost":
-        return `${by(claim.write)}'s append of ${value(claim.write)} to ${this.#key(claim.write)} looks lost: `
+        return `${by(claim.write)}'s append of ${value(claim.write)} to ${this.#object(claim.write)} looks lost: `
           + `it was acknowledged before ${by(claim.read)} began, and no read contains it`
       case "intermediate":
         return `${saw(claim.read)}, an intermediate state of ${by(claim.write)}, which ${wrote} ${value(claim.write)} `
@@ -128,16 +134,20 @@ export class Narrator {
       case "sameBase":
         this.#cite(claim.other)
         return `${saw(claim.read)}, and so did ${by(claim.other)}; both then ${isList ? "appended to" : "wrote"} `
-          + this.#key(claim.read)
+          + this.#object(claim.read)
     }
   }
 
+  /** The reason for an order of writes becomes a sentence of its own. */
   #why({ first, path, read, second }: Ordered): string {
-    const order = `${this.#written(first)} before ${this.#written(second)}`
-    if (path.length === 0) return ` (assuming that order: ${order})`
+    if (path.length === 0) return ` (if ${this.#written(first)} was written before ${this.#written(second)})`
+    const order = `${this.#written(first)} was written to ${this.#object(first)} before ${this.#written(second)}`
+    // An order is listed before the orders that its reason mentions.
+    const place = this.#orders.length
     const reasons = path.map((step) => this.sentence(step))
-    if (read !== undefined) reasons.push(this.#read(read, []))
-    return ` (${order}, because ${reasons.join("; ")})`
+    if (read !== undefined) reasons.push(`then ${this.#read(read, [])}`)
+    this.#orders.splice(place, 0, `${order}, because ${reasons.join("; ")}`)
+    return ""
   }
 
   /** Two reads of one transaction that its own writes do not reconcile. */
@@ -147,12 +157,12 @@ export class Narrator {
     const between = ownWrites(history, second).filter((i) => first < i && i < second).map((i) => this.#written(i))
     this.#cite(second, [at])
     return `${this.#read(first, [at])} and then as ${this.#result(second)}, and in between it `
-      + (between.length === 0 ? `did not write ${this.#key(first)}` : `appended only ${between.join(", ")}`)
+      + (between.length === 0 ? `did not write ${this.#object(first)}` : `appended only ${between.join(", ")}`)
   }
 
   #read(read: number, positions: ReadonlyArray<number>): string {
     this.#cite(read, positions)
-    return `${this.#owner(read)} read ${this.#key(read)} as ${this.#result(read)}`
+    return `${this.#owner(read)} read ${this.#object(read)} as ${this.#result(read)}`
   }
 
   #cite(operation: number, positions: ReadonlyArray<number> = []) {
@@ -162,6 +172,11 @@ export class Narrator {
   #owner(operation: number): string {
     this.#cite(operation)
     return this.name(this.#history.ownerOf(operation))
+  }
+
+  /** A key within a sentence, where a bare number would look like a value. */
+  #object(operation: number): string {
+    return this.#key(operation).replace(/^(?=-?\d)/, "key ")
   }
 
   #key(operation: number): string {

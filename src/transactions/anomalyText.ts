@@ -10,11 +10,15 @@ const ASSUMPTION = "this cycle assumes one order of the writes; every other orde
 export const operationsShown = ({ cited, operations }: ExplainedAnomaly["transactions"][number]): ReadonlyArray<string> =>
   abbreviated(operations, cited)
 
-export const notesOf = ({ isOneOfMany, notes }: ExplainedAnomaly): ReadonlyArray<string> =>
-  isOneOfMany ? [...notes, ASSUMPTION] : notes
-
 const stepLine = ({ basis, from, reason, to }: ExplainedAnomaly["steps"][number]): string =>
   `${from} before ${to}${basis === "observed" ? "" : ` (${basis})`}: ${reason}`
+
+/** What follows the steps. */
+export const closingLines = ({ alternative, isOneOfMany, notes }: ExplainedAnomaly): ReadonlyArray<string> => [
+  ...(alternative === undefined ? [] : ["The opposite order of those two writes has a cycle, too:"]),
+  ...(alternative ?? []).map(stepLine),
+  ...[...notes, ...(isOneOfMany && alternative === undefined ? [ASSUMPTION] : [])].map((note) => `Note: ${note}`)
+]
 
 export const anomalyLines = (anomaly: ExplainedAnomaly): ReadonlyArray<string> => [
   "",
@@ -24,6 +28,6 @@ export const anomalyLines = (anomaly: ExplainedAnomaly): ReadonlyArray<string> =
       `${t.name}, line ${t.line}, process ${t.process}${outcomes[t.outcome]}: ${operationsShown(t).join(", ")}`),
     ...anomaly.steps.map(stepLine),
     ...(anomaly.reason === undefined ? [] : [anomaly.reason]),
-    ...notesOf(anomaly).map((note) => `Note: ${note}`)
+    ...closingLines(anomaly)
   ].map((line) => `  ${line}`)
 ]

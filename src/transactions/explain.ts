@@ -1,12 +1,15 @@
 // An anomaly as plain data: its transactions, and a reason for each step. Every reason is checked against the history.
+import { argumentFor } from "./argument.ts"
+import type { Argument } from "./argument.ts"
 import type { Cycle } from "./check.ts"
 import { isAssumed } from "./claims.ts"
 import type { Finding } from "./claims.ts"
 import { RW, WR, WW } from "./Dependencies.ts"
 import type { Step } from "./Dependencies.ts"
-import { Evidence, inWholeHistory } from "./Evidence.ts"
+import { Evidence } from "./Evidence.ts"
 import type { Fault } from "./faults.ts"
 import type { Level } from "./levels.ts"
+import { nameOf } from "./names.ts"
 import { Narrator } from "./Narrator.ts"
 import type { Placement } from "./Placement.ts"
 import { ABORTED, COMMITTED, INITIAL, OPEN } from "./Transactions.ts"
@@ -45,6 +48,8 @@ export interface ExplainedAnomaly {
   }>
   /** A step assumes an order of writes. Every other order has a cycle as well. */
   readonly isOneOfMany: boolean
+  /** If the steps assume the order of just two writes: the cycle of the opposite order. */
+  readonly alternative?: ExplainedAnomaly["steps"]
   /** What is wrong, if there are no steps. */
   readonly reason?: string
   /** Further facts that point to the cause. */
@@ -73,15 +78,21 @@ const meaningOf = (name: string): string => meanings[name] ?? meanings[name.repl
 
 const UNCONFIRMED = "no reason for this was found in the history; please report that as a bug in Lockstep"
 
-type Account = Pick<ExplainedAnomaly, "steps" | "reason" | "notes"> & { readonly meaning?: string }
+type Account = Pick<ExplainedAnomaly, "name" | "meaning" | "steps" | "alternative" | "reason" | "notes">
+
+/** Explains each anomaly. Cycles that come down to the same transactions are explained once. */
+export const explainAll = (placement: Placement, anomalies: ReadonlyArray<Fault | Cycle>): ReadonlyArray<ExplainedAnomaly> => {
+  const all = anomalies.map((anomaly) => explain(placement, anomaly))
+  const identities = all.map(({ name, transactions }) => `${name} ${transactions.map(({ call }) => call).sort((a, b) => a - b).join()}`)
+  return all.filter((_, n) => identities.indexOf(identities[n]!) === n)
+}
 
 export const explain = (placement: Placement, anomaly: Fault | Cycle): ExplainedAnomaly => {
   const { history } = placement
-  const { breaks, name } = anomaly
-  const [evidence, narrator] = [new Evidence(placement, breaks), new Narrator(history)]
-  const account = "steps" in anomaly
-    ? ofCycle(history, anomaly, evidence, narrator)
-    : ofFault(placement, anomaly, evidence, narrator)
+  const narrator = new Narrator(history)
+  const { meaning, name, ...account } = "steps" in anomaly
+    ? ofCycle(placement, anomaly, narrator)
+    : ofFault(placement, anomaly, narrator)
   const transactions = narrator.transactions.map((t) => {
     const outcome = history.outcomes.at(t)
     return {
@@ -95,27 +106,40 @@ export const explain = (placement: Placement, anomaly: Fault | Cycle): Explained
     } as const
   })
   const isOneOfMany = account.steps.some(({ basis }) => basis === "assumed")
-  return { name, meaning: meaningOf(name), breaks, transactions, ...account, isOneOfMany }
+  return { name, meaning, breaks: anomaly.breaks, transactions, ...account, isOneOfMany }
 }
 
-const ofCycle = (history: Transactions, cycle: Cycle, evidence: Evidence, narrator: Narrator): Account => {
-  const { assumes, steps } = inWholeHistory(history, cycle)
-  for (const { from } of steps) narrator.name(from)
-  const claims = steps.map((step) => evidence.dependency(step, assumes))
+const ofCycle = (placement: Placement, cycle: Cycle, narrator: Narrator): Account => {
+  const argument = argumentFor(placement, cycle)
+  const { alternative, claims, evidence, steps, sufficient = [] } = argument
+  const name = nameOf(placement, steps)
   const remarks = evidence.remarks(steps, claims)
-  const isLostAppend = cycle.name.startsWith("G0") && remarks.some(({ is }) => is === "lost")
+  const isLostAppend = name.startsWith("G0") && remarks.some(({ is }) => is === "lost")
+  const told = stepsOf(placement.history, argument, narrator)
+  for (const t of sufficient) narrator.name(t)
   return {
-    ...(isLostAppend ? { meaning: "an acknowledged append is missing" } : {}),
-    steps: steps.map((step, n) => {
-      const claim = claims[n]
-      const ends = { from: narrator.name(step.from), to: narrator.name(step.to), kind: kindOf(history, step) }
-      if (claim === undefined) return { ...ends, reason: UNCONFIRMED, basis: "unconfirmed" }
-      const key = narrator.keyOf(claim)
-      const basis = isAssumed(claim) ? "assumed" : "observed"
-      return { ...ends, ...(key === undefined ? {} : { key }), reason: narrator.sentence(claim), basis }
-    }),
-    notes: remarks.map((remark) => narrator.sentence(remark))
+    name,
+    meaning: isLostAppend ? "an acknowledged append is missing" : meaningOf(name),
+    steps: told,
+    ...(alternative === undefined ? {} : { alternative: stepsOf(placement.history, alternative, narrator) }),
+    notes: [
+      ...narrator.orders,
+      ...remarks.map((remark) => narrator.sentence(remark)),
+      ...(sufficient.length === 0 ? [] : [`these ${sufficient.length} transactions alone violate ${cycle.breaks}`])
+    ]
   }
+}
+
+const stepsOf = (history: Transactions, { claims, steps }: Argument, narrator: Narrator): ExplainedAnomaly["steps"] => {
+  for (const { from } of steps) narrator.name(from)
+  return steps.map((step, n) => {
+    const claim = claims[n]
+    const ends = { from: narrator.name(step.from), to: narrator.name(step.to), kind: kindOf(history, step) }
+    if (claim === undefined) return { ...ends, reason: UNCONFIRMED, basis: "unconfirmed" }
+    const key = narrator.keyOf(claim)
+    const basis = isAssumed(claim) ? "assumed" : "observed"
+    return { ...ends, ...(key === undefined ? {} : { key }), reason: narrator.sentence(claim), basis }
+  })
 }
 
 const kindOf = ({ processes }: Transactions, { from, kind, to }: Step): ExplainedAnomaly["steps"][number]["kind"] => {
@@ -125,11 +149,16 @@ const kindOf = ({ processes }: Transactions, { from, kind, to }: Step): Explaine
   return processes.at(from) === processes.at(to) ? "process" : "realtime"
 }
 
-const ofFault = ({ history, owners }: Placement, fault: Fault, evidence: Evidence, narrator: Narrator): Account => {
-  narrator.name(owners[fault.read]!)
-  const claim = evidence.fault(fault)
-  if (claim === undefined) return { steps: [], reason: UNCONFIRMED, notes: [] }
-  return { steps: [], reason: narrator.sentence(claim), notes: initialValueHint(history, claim) }
+const ofFault = (placement: Placement, fault: Fault, narrator: Narrator): Account => {
+  narrator.name(placement.owners[fault.read]!)
+  const claim = new Evidence(placement, fault.breaks).fault(fault)
+  return {
+    name: fault.name,
+    meaning: meaningOf(fault.name),
+    steps: [],
+    reason: claim === undefined ? UNCONFIRMED : narrator.sentence(claim),
+    notes: claim === undefined ? [] : initialValueHint(placement.history, claim)
+  }
 }
 
 /** Where no register was ever read as nil, a value without a writer may be the initial value. */

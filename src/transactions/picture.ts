@@ -1,7 +1,7 @@
 /** The picture of a history of transactions: a sheet for each anomaly. */
 import type { CircleSheet, Picture } from "../pages/Picture.ts"
 import { amount } from "../pages/text.ts"
-import { notesOf, operationsShown } from "./anomalyText.ts"
+import { closingLines, operationsShown } from "./anomalyText.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import { breakAll } from "./levels.ts"
 import type { TransactionsReport } from "./verify.ts"
@@ -30,7 +30,8 @@ const sheetOf = (anomaly: ExplainedAnomaly): CircleSheet => {
   return {
     kind: "circle",
     name,
-    reason: [reason ?? `${meaning}: ${CYCLE}`, ...notesOf(anomaly)].join("; "),
+    reason: reason ?? `${meaning}: ${CYCLE}`,
+    notes: closingLines(anomaly),
     transactions: transactions.map((t) => ({
       ...t,
       operations: operationsShown(t),

@@ -1,6 +1,6 @@
 import type { Verdict } from "../linearizability/history/Result.ts"
 import { checkTransactions } from "./check.ts"
-import { explain } from "./explain.ts"
+import { explainAll } from "./explain.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
 import type { Level } from "./levels.ts"
 import { transactionsOf } from "./Transaction.ts"
@@ -28,5 +28,5 @@ export interface TransactionsVerdict {
 export const verifyTransactions = (transactions: Iterable<Transaction> | Transactions, level?: Level, deadline?: number, memory?: number): TransactionsVerdict => {
   const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions)
   const { placement, ...result } = checkTransactions(history, level, deadline, memory)
-  return { ...result, anomalies: placement === undefined ? [] : result.anomalies.map((anomaly) => explain(placement, anomaly)) }
+  return { ...result, anomalies: placement === undefined ? [] : explainAll(placement, result.anomalies) }
 }

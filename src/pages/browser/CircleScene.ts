@@ -7,7 +7,7 @@ import type { Drawing, Fact, Scene } from "./Scene.ts"
 const leaving = 0.3
 const arriving = 0.7
 
-export const circleDrawing = ({ reason, steps, transactions }: CircleSheet): Drawing => {
+export const circleDrawing = ({ notes = [], reason, steps, transactions }: CircleSheet): Drawing => {
   const times = [...new Set(transactions.flatMap(({ call, return: returned }) => (returned === null ? [call] : [call, returned])))].sort((a, b) => a - b)
   const columns = times.length + 1
   const endOf = (item: number) => {
@@ -69,7 +69,8 @@ export const circleDrawing = ({ reason, steps, transactions }: CircleSheet): Dra
         entries: steps.length === 0
           ? items.map((item) => ({ item, sign: transactions[item]!.name, text: transactions[item]!.operations.join(", "), hint: "" }))
           : steps.map((step) => ({ item: step.from, sign: `${transactions[step.from]!.name} → ${transactions[step.to]!.name}`, text: step.reason, hint: step.kind }))
-      }
+      },
+      ...notes.map((note, n) => ({ title: n === 0 ? "Details" : "", note, facts: [], entries: [] }))
     ]
   }
 }
