@@ -17,14 +17,17 @@ export const abbreviated = (items: ReadonlyArray<string>, positions: Iterable<nu
 }
 
 export class Narrator {
-  readonly #history: Transactions
+  readonly history: Transactions
+  readonly #restated: (claim: Claim) => Claim
   readonly #names = new Map<number, string>()
   /** The cited operations; for a read, the positions of the cited elements. */
   readonly #cited = new Map<number, Set<number>>()
   readonly #orders: Array<string> = []
 
-  constructor(history: Transactions) {
-    this.#history = history
+  /** `restated` puts a claim in terms of `history`. */
+  constructor(history: Transactions, restated: (claim: Claim) => Claim = (claim) => claim) {
+    this.#restated = restated
+    this.history = history
   }
 
   /** The transactions that were named, in that order. */
@@ -44,25 +47,30 @@ export class Narrator {
 
   /** All operations of a transaction, and the positions of those that were cited. */
   operations(transaction: number): { readonly operations: ReadonlyArray<string>; readonly cited: ReadonlyArray<number> } {
-    const { kinds, workload } = this.#history
-    const all = operationsOf(this.#history, transaction)
+    const { kinds, workload } = this.history
+    const all = operationsOf(this.history, transaction)
     return {
       operations: all.map((i) =>
         kinds.at(i) === READ
           ? `r ${this.#key(i)} ${this.#result(i)}`
-          : `${workload === "append" ? "append" : "w"} ${this.#key(i)} ${this.#value(this.#history.values.at(i))}`),
+          : `${workload === "append" ? "append" : "w"} ${this.#key(i)} ${this.#value(this.history.values.at(i))}`),
       cited: all.flatMap((i, n) => (this.#cited.has(i) ? [n] : []))
     }
   }
 
   /** The key that a claim is about. */
-  keyOf(claim: Claim): string | undefined {
+  keyOf(given: Claim): string | undefined {
+    const claim = this.#restated(given)
     if (claim.is === "ended") return undefined
     return this.#key("first" in claim ? claim.first : claim.read)
   }
 
-  sentence(claim: Claim): string {
-    const history = this.#history
+  tell(claim: Claim): string {
+    return this.#sentence(this.#restated(claim))
+  }
+
+  #sentence(claim: Claim): string {
+    const history = this.history
     const isList = history.workload === "append"
     const wrote = isList ? "appended" : "wrote"
     const by = (operation: number) => this.#owner(operation)
@@ -99,7 +107,7 @@ export class Narrator {
         return `${saw(claim.read)}, which ${by(claim.first)} wrote, and then overwrote it with ${value(claim.second)}`
       case "unaware":
         return `${by(claim.first)} and ${by(claim.second)} both ${isList ? "appended to" : "wrote"} ${this.#object(claim.first)}, `
-          + `and ${by(claim.first)} did not see ${by(claim.second)}: ${this.sentence(claim.miss)}`
+          + `and ${by(claim.first)} did not see ${by(claim.second)}: ${this.#sentence(claim.miss)}`
       case "ordered":
         return `${by(claim.first)} ${wrote} ${value(claim.first)} to ${this.#object(claim.first)}, `
           + `and ${by(claim.second)} ${wrote} ${value(claim.second)} later${this.#why(claim)}`
@@ -112,7 +120,7 @@ export class Narrator {
       case "future":
         return `${sawOf(claim.read, claim.write)} before it ${wrote} ${value(claim.write)} itself`
       case "committed":
-        return `${by(claim.write)} has an unknown outcome, but counts as committed: ${this.sentence({ ...claim, is: "observed" })}`
+        return `${by(claim.write)} has an unknown outcome, but counts as committed: ${this.#sentence({ ...claim, is: "observed" })}`
       case "lost":
         return `${by(claim.write)}'s append of ${value(claim.write)} to ${this.#object(claim.write)} looks lost: `
           + `it was acknowledged before ${by(claim.read)} began, and no read contains it`
@@ -144,7 +152,7 @@ export class Narrator {
     const order = `${this.#written(first)} was written to ${this.#object(first)} before ${this.#written(second)}`
     // An order is listed before the orders that its reason mentions.
     const place = this.#orders.length
-    const reasons = path.map((step) => this.sentence(step))
+    const reasons = path.map((step) => this.#sentence(step))
     if (read !== undefined) reasons.push(`then ${this.#read(read, [])}`)
     this.#orders.splice(place, 0, `${order}, because ${reasons.join("; ")}`)
     return ""
@@ -152,7 +160,7 @@ export class Narrator {
 
   /** Two reads of one transaction that its own writes do not reconcile. */
   #reread(first: number, second: number): string {
-    const history = this.#history
+    const history = this.history
     const at = firstDifference(valuesRead(history, first), valuesRead(history, second))
     const between = ownWrites(history, second).filter((i) => first < i && i < second).map((i) => this.#written(i))
     this.#cite(second, [at])
@@ -171,7 +179,7 @@ export class Narrator {
 
   #owner(operation: number): string {
     this.#cite(operation)
-    return this.name(this.#history.ownerOf(operation))
+    return this.name(this.history.ownerOf(operation))
   }
 
   /** A key within a sentence, where a bare number would look like a value. */
@@ -180,20 +188,20 @@ export class Narrator {
   }
 
   #key(operation: number): string {
-    return this.#history.keyName(this.#history.keys.at(operation))
+    return this.history.keyName(this.history.keys.at(operation))
   }
 
   #written(write: number): string {
     this.#cite(write)
-    return this.#value(this.#history.values.at(write))
+    return this.#value(this.history.values.at(write))
   }
 
   #value(value: number): string {
-    return value === INITIAL ? "nil" : canonical(this.#history.valueOf(value))
+    return value === INITIAL ? "nil" : canonical(this.history.valueOf(value))
   }
 
   #result(read: number): string {
-    const history = this.#history
+    const history = this.history
     if (history.values.at(read) === UNREAD || history.outcomes.at(history.ownerOf(read)) === ABORTED) return "?"
     const values = valuesRead(history, read).map((value) => this.#value(value))
     return history.workload === "append" ? `[${abbreviated(values, this.#cited.get(read) ?? []).join(" ")}]` : values[0]!

@@ -2,8 +2,8 @@
 import { argumentFor } from "./argument.ts"
 import type { Argument } from "./argument.ts"
 import type { Cycle } from "./check.ts"
-import { isAssumed } from "./claims.ts"
-import type { Finding } from "./claims.ts"
+import { isAssumed, isTrue } from "./claims.ts"
+import type { Claim, Finding } from "./claims.ts"
 import { RW, WR, WW } from "./Dependencies.ts"
 import type { Step } from "./Dependencies.ts"
 import { Evidence } from "./Evidence.ts"
@@ -14,6 +14,7 @@ import { Narrator } from "./Narrator.ts"
 import type { Placement } from "./Placement.ts"
 import { ABORTED, COMMITTED, INITIAL, OPEN } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
+import { unprojected } from "./unproject.ts"
 
 /** An anomaly as plain data. Its transactions are called T1, T2, ... */
 export interface ExplainedAnomaly {
@@ -78,21 +79,37 @@ const meaningOf = (name: string): string => meanings[name] ?? meanings[name.repl
 
 const UNCONFIRMED = "no reason for this was found in the history; please report that as a bug in Lockstep"
 
+const PROJECTED = "the operations above omit values that are repeated, or that may be dirty reads"
+
 type Account = Pick<ExplainedAnomaly, "name" | "meaning" | "steps" | "alternative" | "reason" | "notes">
 
 /** Explains each anomaly. Cycles that come down to the same transactions are explained once. */
-export const explainAll = (placement: Placement, anomalies: ReadonlyArray<Fault | Cycle>): ReadonlyArray<ExplainedAnomaly> => {
-  const all = anomalies.map((anomaly) => explain(placement, anomaly))
-  const identities = all.map(({ name, transactions }) => `${name} ${transactions.map(({ call }) => call).sort((a, b) => a - b).join()}`)
+export const explainAll = (
+  placement: Placement,
+  anomalies: ReadonlyArray<Fault | Cycle>,
+  history: Transactions
+): ReadonlyArray<ExplainedAnomaly> => {
+  const all = anomalies.map((anomaly) => explain(placement, anomaly, history))
+  const identities = all.map(({ name, transactions }) => `${name} ${transactions.map(({ call }) => call).sort().join()}`)
   return all.filter((_, n) => identities.indexOf(identities[n]!) === n)
 }
 
-export const explain = (placement: Placement, anomaly: Fault | Cycle): ExplainedAnomaly => {
-  const { history } = placement
-  const narrator = new Narrator(history)
-  const { meaning, name, ...account } = "steps" in anomaly
-    ? ofCycle(placement, anomaly, narrator)
-    : ofFault(placement, anomaly, narrator)
+/** `placement` may be of a projection of `recorded`. The explanation quotes `recorded` if its claims are true there. */
+export const explain = (
+  placement: Placement,
+  anomaly: Fault | Cycle,
+  recorded: Transactions = placement.history
+): ExplainedAnomaly => {
+  const found = "steps" in anomaly ? argumentFor(placement, anomaly) : findingOf(placement, anomaly)
+  const restated = recorded === placement.history ? <A>(claim: A) => claim : unprojected(recorded, placement.history)
+  const isRecorded = (claim: Claim | undefined) => claim === undefined || isTrue(recorded, restated(claim))
+  const claims = "steps" in found ? [...found.claims, ...found.alternative?.claims ?? []] : [found.claim]
+  const isWhole = claims.every(isRecorded)
+  const history = isWhole ? recorded : placement.history
+  const narrator = new Narrator(history, isWhole ? restated : undefined)
+  const { meaning, name, notes, ...account } = "steps" in found
+    ? ofCycle(placement, found, narrator, isRecorded)
+    : ofFault(placement, found, narrator)
   const transactions = narrator.transactions.map((t) => {
     const outcome = history.outcomes.at(t)
     return {
@@ -105,15 +122,26 @@ export const explain = (placement: Placement, anomaly: Fault | Cycle): Explained
       ...narrator.operations(t)
     } as const
   })
-  const isOneOfMany = account.steps.some(({ basis }) => basis === "assumed")
-  return { name, meaning, breaks: anomaly.breaks, transactions, ...account, isOneOfMany }
+  return {
+    name,
+    meaning,
+    breaks: anomaly.breaks,
+    transactions,
+    ...account,
+    isOneOfMany: account.steps.some(({ basis }) => basis === "assumed"),
+    notes: isWhole ? notes : [...notes, PROJECTED]
+  }
 }
 
-const ofCycle = (placement: Placement, cycle: Cycle, narrator: Narrator): Account => {
-  const argument = argumentFor(placement, cycle)
+const ofCycle = (
+  placement: Placement,
+  argument: Argument,
+  narrator: Narrator,
+  isRecorded: (claim: Claim) => boolean
+): Account => {
   const { alternative, claims, evidence, steps, sufficient = [] } = argument
   const name = nameOf(placement, steps)
-  const remarks = evidence.remarks(steps, claims)
+  const remarks = evidence.remarks(steps, claims).filter(isRecorded)
   const isLostAppend = name.startsWith("G0") && remarks.some(({ is }) => is === "lost")
   const told = stepsOf(placement.history, argument, narrator)
   for (const t of sufficient) narrator.name(t)
@@ -124,8 +152,8 @@ const ofCycle = (placement: Placement, cycle: Cycle, narrator: Narrator): Accoun
     ...(alternative === undefined ? {} : { alternative: stepsOf(placement.history, alternative, narrator) }),
     notes: [
       ...narrator.orders,
-      ...remarks.map((remark) => narrator.sentence(remark)),
-      ...(sufficient.length === 0 ? [] : [`these ${sufficient.length} transactions alone violate ${cycle.breaks}`])
+      ...remarks.map((remark) => narrator.tell(remark)),
+      ...(sufficient.length === 0 ? [] : [`these ${sufficient.length} transactions alone violate the level`])
     ]
   }
 }
@@ -138,7 +166,7 @@ const stepsOf = (history: Transactions, { claims, steps }: Argument, narrator: N
     if (claim === undefined) return { ...ends, reason: UNCONFIRMED, basis: "unconfirmed" }
     const key = narrator.keyOf(claim)
     const basis = isAssumed(claim) ? "assumed" : "observed"
-    return { ...ends, ...(key === undefined ? {} : { key }), reason: narrator.sentence(claim), basis }
+    return { ...ends, ...(key === undefined ? {} : { key }), reason: narrator.tell(claim), basis }
   })
 }
 
@@ -149,15 +177,21 @@ const kindOf = ({ processes }: Transactions, { from, kind, to }: Step): Explaine
   return processes.at(from) === processes.at(to) ? "process" : "realtime"
 }
 
-const ofFault = (placement: Placement, fault: Fault, narrator: Narrator): Account => {
-  narrator.name(placement.owners[fault.read]!)
-  const claim = new Evidence(placement, fault.breaks).fault(fault)
+interface Found extends Fault {
+  readonly claim: Finding | undefined
+}
+
+const findingOf = (placement: Placement, fault: Fault): Found =>
+  ({ ...fault, claim: new Evidence(placement, fault.breaks).fault(fault) })
+
+const ofFault = ({ owners }: Placement, { claim, name, read }: Found, narrator: Narrator): Account => {
+  narrator.name(owners[read]!)
   return {
-    name: fault.name,
-    meaning: meaningOf(fault.name),
+    name,
+    meaning: meaningOf(name),
     steps: [],
-    reason: claim === undefined ? UNCONFIRMED : narrator.sentence(claim),
-    notes: claim === undefined ? [] : initialValueHint(placement.history, claim)
+    reason: claim === undefined ? UNCONFIRMED : narrator.tell(claim),
+    notes: claim === undefined ? [] : initialValueHint(narrator.history, claim)
   }
 }
 

@@ -28,5 +28,5 @@ export interface TransactionsVerdict {
 export const verifyTransactions = (transactions: Iterable<Transaction> | Transactions, level?: Level, deadline?: number, memory?: number): TransactionsVerdict => {
   const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions)
   const { placement, ...result } = checkTransactions(history, level, deadline, memory)
-  return { ...result, anomalies: placement === undefined ? [] : explainAll(placement, result.anomalies) }
+  return { ...result, anomalies: placement === undefined ? [] : explainAll(placement, result.anomalies, history) }
 }
