@@ -1,10 +1,10 @@
 // Finds the operations that show an anomaly. The checker's data suggests claims; only claims that are true are returned.
 import { isTrue, operationsOf, ownWrites, valuesRead } from "./claims.ts"
 import type { Claim, Dependency, Finding, Miss, Ordered } from "./claims.ts"
-import { RW, TIME, WR, WW } from "./Dependencies.ts"
+import { RW, TIME, WR } from "./Dependencies.ts"
 import type { Step } from "./Dependencies.ts"
 import type { Fault } from "./faults.ts"
-import { includes } from "./levels.ts"
+import { definitionOf, includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import type { Placement } from "./Placement.ts"
 import { COMMITTED, OPEN, READ, WRITE } from "./Transactions.ts"
@@ -75,8 +75,10 @@ export class Evidence {
         return this.#first(this.#unwritten(read).map((value) => ({ is: "unwritten", read, value })))
       case "G1a":
         return this.#first([{ is: "aborted", read, write: other }])
-      case "G1b":
-        return this.#first([{ is: "intermediate", read, write: other, later: ownWrites(history, other).at(-1)! }])
+      case "G1b": {
+        const writes = { read, write: other, later: ownWrites(history, other).at(-1)! }
+        return this.#first([{ is: "intermediate", ...writes }, { is: "reordered", ...writes }])
+      }
       case "duplicate-elements":
         return this.#first([{ is: "duplicate", read, write: other }])
       case "future-read":
@@ -143,7 +145,7 @@ export class Evidence {
   /** From snapshot isolation upwards, the later of two writers of a key sees all writes of the earlier one. */
   #unaware(from: number, to: number, depth: number): Dependency | undefined {
     const written = this.#shared(from, to).filter(([a]) => a.lastWrite !== NONE)
-    if (written.length === 0 || includes("read-committed", this.#level)) return undefined
+    if (written.length === 0 || !includes(this.#level, "snapshot-isolation")) return undefined
     const miss = this.#miss(from, to, depth)
     if (miss === undefined) return undefined
     const [a, b] = written.find(([, { lastWrite }]) => lastWrite === miss.write) ?? written[0]!
@@ -187,7 +189,10 @@ export class Evidence {
   }
 
   #ended(from: number, to: number): Dependency | undefined {
-    return includes(this.#level, "strict-serializable") ? this.#first([{ is: "ended", from, to }]) : undefined
+    const { time } = definitionOf(this.#level)
+    const { processes } = this.#history
+    const counts = time === "all" || (time === "processes" && processes.at(from) === processes.at(to))
+    return counts ? this.#first([{ is: "ended", from, to }]) : undefined
   }
 
   #observed(writer: number, reader: number): Dependency | undefined {

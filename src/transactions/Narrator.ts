@@ -125,7 +125,7 @@ export class Narrator {
         return `${by(claim.write)}'s append of ${value(claim.write)} to ${this.#object(claim.write)} looks lost: `
           + `it was acknowledged before ${by(claim.read)} began, and no read contains it`
       case "intermediate":
-        return `${saw(claim.read)}, an intermediate state of ${by(claim.write)}, which ${wrote} ${value(claim.write)} `
+        return `${sawOf(claim.read, claim.write)}, an intermediate state of ${by(claim.write)}, which ${wrote} ${value(claim.write)} `
           + `and then ${value(claim.later)}`
       case "reordered":
         return `${sawOf(claim.read, claim.write, claim.later)}, with ${value(claim.later)} `
@@ -135,10 +135,12 @@ export class Narrator {
         const at = firstDifference(valuesRead(history, claim.read), valuesRead(history, claim.other))
         return `${this.#read(claim.read, [at])}, and ${this.#read(claim.other, [at])}: the lists differ at element ${at + 1}`
       }
-      case "inconsistent":
-        return history.kinds.at(claim.other) === WRITE
-          ? `${sawOf(claim.read, claim.other)}, although its own last ${isList ? "append" : "write"} before that read was ${value(claim.other)}`
-          : this.#reread(claim.other, claim.read)
+      case "inconsistent": {
+        const { other, read } = claim
+        if (history.kinds.at(other) !== WRITE) return this.#reread(other, read)
+        if (isList && !has(read, other)) return `${saw(read)}, without the ${value(other)} that it had appended itself`
+        return `${sawOf(read, other)}, although its own last write before that read was ${value(other)}`
+      }
       case "sameBase":
         this.#cite(claim.other)
         return `${saw(claim.read)}, and so did ${by(claim.other)}; both then ${isList ? "appended to" : "wrote"} `

@@ -33,7 +33,7 @@ export const argumentFor = (placement: Placement, cycle: Cycle): Argument => {
   const { history } = placement
   const level = cycle.breaks
   const first = argued(new Evidence(placement, level), inWholeHistory(history, cycle))
-  if (isProven(first) || history.workload === "append") return first
+  if (isProven(first) || history.workload === "append" || !includes(level, "snapshot-isolation")) return first
   const violation = smallestViolation(placement, level, first.steps.map(({ from }) => from))
   if (violation === undefined) return first
   const { transactions } = violation

@@ -68,7 +68,7 @@ const checkCommitted = ({ history, limits, patience, placed }: Task, level: Leve
       ...result,
       strongest: undefined,
       undecidedLevels: mainLevels.filter((other) => undecidedLevels.includes(other) || mayHold(other)),
-      reason: `${repetition(history, placed)}: the anomalies hold without the repeated values, and omit them`
+      reason: `${repetition(history, placed)}: the anomalies do not depend on repeated values`
     }
   }
   patience.look()
@@ -92,8 +92,7 @@ const checkUncommitted = (task: Task, level: Level): TransactionsResult => {
   }
   const projections = new Projections(history, patience)
   if (history.workload === "register") {
-    const result = judgeDirty(placeAgain(projections.unwrittenReads(), patience))
-    return result.verdict === "illegal" ? { ...result, reason: "the anomalies omit all other reads" } : result
+    return judgeDirty(placeAgain(projections.unwrittenReads(), patience))
   }
 
   const duplicate = projections.dirtyDuplicate()
@@ -105,7 +104,7 @@ const checkUncommitted = (task: Task, level: Level): TransactionsResult => {
   const certain = judgeDirty(placeAgain(projections.committed(isRetried), patience))
   if (certain.verdict === "illegal") {
     const isPartial = projections.hasElement((writes) => writes.committed === 0 || isRetried(writes))
-    return isPartial ? { ...certain, reason: "the anomalies omit elements that may be dirty reads" } : certain
+    return isPartial ? { ...certain, reason: "the anomalies do not depend on elements that may be dirty reads" } : certain
   }
   if (certain.verdict === "unknown" || (duplicate === undefined && !projections.hasElement(isRetried))) return certain
   const hopeful = place(projections.committed(() => false), patience)

@@ -175,7 +175,8 @@ export const isTrue = (history: Transactions, claim: Claim): boolean => {
       return isList && holds({ ...claim, is: "missed" }) && !isInAnyList(history, claim.write)
         && holds({ is: "ended", from: owner(claim.write), to: owner(claim.read) })
     case "intermediate":
-      return are([claim.read], [claim.write, claim.later]) && isLast(claim.read, claim.write)
+      return are([claim.read], [claim.write, claim.later])
+        && position(claim.read, claim.write) >= 0 && (!isList || position(claim.read, claim.later) < 0)
         && inOneTransaction(claim.write, claim.later) && owner(claim.read) !== owner(claim.write)
     case "reordered":
       return inOneTransaction(claim.write, claim.later)
@@ -188,7 +189,10 @@ export const isTrue = (history: Transactions, claim: Claim): boolean => {
       const { other, read } = claim
       if (!inOneTransaction(other, read)) return false
       const between = ownWrites(history, read).filter((i) => other < i && i < read).map((i) => values.at(i))
-      if (kinds.at(other) === WRITE) return are([read], [other]) && between.length === 0 && !isLast(read, other)
+      if (kinds.at(other) === WRITE) {
+        const isAbsent = isList && position(read, other) < 0
+        return are([read], [other]) && (isAbsent || (between.length === 0 && !isLast(read, other)))
+      }
       const expected = [...seen(other), ...between].slice(isList ? 0 : -1)
       return are([read, other], []) && expected.join() !== seen(read).join()
     }

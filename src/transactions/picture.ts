@@ -12,7 +12,7 @@ export const transactionsPicture = ({ anomalies, file, keys, operations, promise
   title: file,
   about: [
     `${promise} ${verdictWords[verdict]}`,
-    ...(verdict === "illegal" ? [strongest !== undefined ? `${strongest} holds` : breakAll(anomalies) ? "so is every weaker level" : "which weaker level holds is undecided"] : []),
+    ...(verdict === "illegal" ? [strongest !== undefined ? `${strongest} holds` : breakAll(anomalies) ? "so is read-committed" : "which weaker level holds is undecided"] : []),
     amount(operations, "transaction"),
     amount(keys, "key")
   ].join(" · "),

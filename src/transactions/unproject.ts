@@ -8,22 +8,27 @@ import type { Transactions } from "./Transactions.ts"
 /** The fields of claims that hold numbers other than operations. */
 const NOT_OPERATIONS: ReadonlySet<string> = new Set(["from", "to", "value"])
 
-export const unprojected = (history: Transactions, projection: Transactions) => {
+const readCount = (history: Transactions, transaction: number): number =>
+  operationsOf(history, transaction).filter((i) => history.kinds.at(i) !== WRITE).length
+
+/** A function that restates claims about `projection` as claims about `history`. */
+export const unprojected = (history: Transactions, projection: Transactions): (<A extends Claim>(claim: A) => A) => {
   const origins = new Map<number, number>()
-  const isOrigin = (i: number, copy: number): boolean => {
+  /** A projection that drops reads of a transaction keeps its other reads whole. */
+  const isOrigin = (i: number, copy: number, dropsReads: boolean): boolean => {
     if (history.kinds.at(i) !== projection.kinds.at(copy)) return false
     if (history.keyName(history.keys.at(i)) !== projection.keyName(projection.keys.at(copy))) return false
     if (history.kinds.at(i) === WRITE) return history.values.at(i) === projection.values.at(copy)
-    return new Set(valuesRead(projection, copy)).isSubsetOf(new Set(valuesRead(history, i)))
+    return !dropsReads || valuesRead(projection, copy).join() === valuesRead(history, i).join()
   }
   /** A projection keeps every transaction, and the order of its operations. */
   const originOf = (operation: number): number => {
     if (!origins.has(operation)) {
       const transaction = projection.ownerOf(operation)
-      const end = history.endOf(transaction)
+      const dropsReads = readCount(projection, transaction) < readCount(history, transaction)
       let i = history.starts.at(transaction)
       for (const copy of operationsOf(projection, transaction)) {
-        while (i < end - 1 && !isOrigin(i, copy)) i++
+        while (i < history.endOf(transaction) - 1 && !isOrigin(i, copy, dropsReads)) i++
         origins.set(copy, i++)
       }
     }
