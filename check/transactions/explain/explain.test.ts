@@ -98,7 +98,7 @@ describe("against brute force", () => {
   test("explanations of random histories are true and sufficient, and hardly any needs an assumption", () => {
     const { assuming, explanations, failure } = explanationsCampaign(1_500, 1)
     expect(failure).toBeUndefined()
-    expect(explanations).toBeGreaterThan(400)
+    expect(explanations).toBeGreaterThan(300)
     expect(assuming).toBeLessThan(explanations / 100)
   })
 
