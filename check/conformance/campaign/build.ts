@@ -1,4 +1,4 @@
-/** Builds the programs that run other people's Rafts, with the emitters that docs/conformance.md names. */
+/** Builds the programs that run other people's Rafts, with the emitters that docs/emitters.md names. */
 import { execFileSync } from "node:child_process"
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -6,9 +6,9 @@ import { fileURLToPath } from "node:url"
 import { repaired } from "./mistakes.ts"
 import type { Mistake } from "./mistakes.ts"
 
-export type Program = "etcd" | "hashicorp" | "lab" | "raft-rs"
+export type Program = "etcd" | "etcd-3.6" | "hashicorp" | "lab" | "lab-skeletons" | "raft-rs"
 
-const modules = { etcd: "go.etcd.io/raft/v3", hashicorp: "github.com/hashicorp/raft", lab: "" }
+const modules: Partial<Record<Program, string>> = { etcd: "go.etcd.io/raft/v3", hashicorp: "github.com/hashicorp/raft" }
 
 const run = (folder: string, program: string, ...args: ReadonlyArray<string>): string =>
   execFileSync(program, args, { cwd: folder, encoding: "utf8", env: { ...process.env, GOFLAGS: "-buildvcs=false" }, stdio: ["ignore", "pipe", "pipe"] }).trim()
@@ -39,8 +39,9 @@ export const build = (name: Program, folder: string, { changes }: Partial<Mistak
     run(folder, "cargo", "build", "--quiet", "--locked")
     return join(folder, "target/debug/conform-raft-rs")
   }
-  cpSync(emitter(`${name}.go`), join(folder, "emitter.go"))
-  if (changes !== undefined) run(folder, "go", "mod", "edit", "-replace", `${modules[name]}=${plant(folder, modules[name], changes)}`)
+  const source = readFileSync(emitter(`${name.split("-")[0]}.go`), "utf8")
+  writeFileSync(join(folder, "emitter.go"), source.replace(/^package raft$/m, "package main"))
+  if (changes !== undefined) run(folder, "go", "mod", "edit", "-replace", `${modules[name]}=${plant(folder, modules[name]!, changes)}`)
   run(folder, "go", "build", "-o", "run", ".")
   return join(folder, "run")
 }

@@ -66,7 +66,7 @@ const live = async (name: "lab" | "hashicorp", folder: string, count: number): P
   for (let from = 0; from < count; from += together) {
     await Promise.all(Array.from({ length: Math.min(together, count - from) }, async (_, n) => {
       const out = mkdtempSync(join(folder, `run-${from + n}-`))
-      await promisify(execFile)(program, ["-for", "4s", ...name === "hashicorp" ? ["-out", out] : []], { env: { ...process.env, CONFORM: join(out, "run.ndjson") } })
+      await promisify(execFile)(program, ["-for", "4s", ...name === "hashicorp" ? ["-out", out] : []], { env: { ...process.env, CONFORM: out } })
       const files = readdirSync(out).map((file) => join(out, file))
       const verdict = await judge(files)
       lines += verdict.lines

@@ -30,9 +30,9 @@ try {
   execFileSync(etcd, ["-runs", "12", "-events", "1000", "-out", folder])
   for (let seed = 1; seed <= 12; seed++) await keep(`etcd-${seed}`, [join(folder, `${seed}.ndjson`)])
   for (let n = 1; n <= 2; n++) {
-    const lab = join(folder, `lab-${n}.ndjson`)
+    const lab = join(folder, `lab-${n}`)
     execFileSync(build("lab", join(folder, "lab")), ["-for", "3s"], { env: { ...process.env, CONFORM: lab } })
-    await keep(`lab-${n}`, [lab])
+    await keep(`lab-${n}`, readdirSync(lab).map((file) => join(lab, file)))
     const out = mkdtempSync(join(folder, "hashicorp-"))
     execFileSync(build("hashicorp", join(folder, "hashicorp-program")), ["-for", "4s", "-out", out])
     await keep(`hashicorp-${n}`, readdirSync(out).map((file) => join(out, file)))

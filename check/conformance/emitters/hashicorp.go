@@ -3,8 +3,10 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"hash/crc32"
 	"os"
+	"strconv"
 	"sync"
 
 	"github.com/hashicorp/raft"
@@ -45,10 +47,8 @@ func NewEmitter(name string, address raft.ServerAddress, logs raft.LogStore, sta
 		e.line.Restart = true
 		file.WriteString("\n") // a crash may have torn the last line
 	}
-	index, err := logs.LastIndex()
-	e.ends(index)
+	err = e.readLast()
 	e.write()
-	e.line.Restart = false
 	return e, err
 }
 
@@ -57,10 +57,15 @@ func (e *Emitter) Started(r *raft.Raft) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.raft = r
+	e.readLast()
 	e.write()
 }
 
 func (e *Emitter) write() {
+	defer func() { e.line.From, e.line.Entries, e.line.Snapshot = 0, nil, 0 }()
+	if e.line.Restart && e.raft == nil {
+		return // the log may end in a snapshot, which only Started reveals
+	}
 	e.line.Term, _ = e.GetUint64([]byte("CurrentTerm"))
 	e.line.Vote = ""
 	if term, _ := e.GetUint64([]byte("LastVoteTerm")); term == e.line.Term {
@@ -70,6 +75,9 @@ func (e *Emitter) write() {
 	if e.raft != nil {
 		if state := e.raft.State(); state != raft.Shutdown { // until it has stopped, a leader goes on
 			e.line.Leader = state == raft.Leader
+		}
+		if e.raft.LastIndex() > e.line.Last[0] {
+			e.readLast() // a snapshot was installed
 		}
 		e.line.Commit, e.line.Members = e.raft.CommitIndex(), nil
 		for _, server := range e.raft.GetConfiguration().Configuration().Servers {
@@ -82,17 +90,28 @@ func (e *Emitter) write() {
 		e.known = string(text)
 		e.file.Write(append(text, '\n'))
 	}
-	e.line.From, e.line.Entries, e.line.Snapshot = 0, nil, 0
+	e.line.Restart = false
 }
 
-// ends says what the log's last entry is; a snapshot may have replaced it.
-func (e *Emitter) ends(index uint64) {
-	var entry raft.Log
-	if index == 0 {
-		e.line.Last = [2]uint64{}
-	} else if e.LogStore.GetLog(index, &entry) == nil {
-		e.line.Last = [2]uint64{index, entry.Term}
+// readLast finds the last entry: that of the log, or that of a later snapshot.
+func (e *Emitter) readLast() error {
+	var last raft.Log
+	index, err := e.LogStore.LastIndex()
+	if err == nil && index > 0 {
+		err = e.LogStore.GetLog(index, &last)
 	}
+	if err != nil {
+		return err
+	}
+	e.line.Last = [2]uint64{index, last.Term}
+	if e.raft != nil {
+		stats := e.raft.Stats()
+		if snapshot, _ := strconv.ParseUint(stats["last_snapshot_index"], 10, 64); snapshot > index {
+			term, _ := strconv.ParseUint(stats["last_snapshot_term"], 10, 64)
+			e.line.Last = [2]uint64{snapshot, term}
+		}
+	}
+	return nil
 }
 
 func (e *Emitter) Set(key, value []byte) error {
@@ -116,7 +135,7 @@ func (e *Emitter) StoreLog(entry *raft.Log) error { return e.StoreLogs([]*raft.L
 func (e *Emitter) StoreLogs(entries []*raft.Log) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if err := e.LogStore.StoreLogs(entries); err != nil {
+	if err := e.LogStore.StoreLogs(entries); err != nil || len(entries) == 0 {
 		return err
 	}
 	e.line.From = entries[0].Index
@@ -134,11 +153,10 @@ func (e *Emitter) StoreLogs(entries []*raft.Log) error {
 func (e *Emitter) DeleteRange(from, to uint64) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	defer e.write()
-	if to >= e.line.Last[0] {
-		e.ends(from - 1)
-	}
-	return e.LogStore.DeleteRange(from, to)
+	err := e.LogStore.DeleteRange(from, to)
+	e.readLast()
+	e.write()
+	return err
 }
 
 // GetLog is called for each message to a follower, once it has a commitIndex, and before entries are applied.
@@ -149,4 +167,32 @@ func (e *Emitter) GetLog(index uint64, entry *raft.Log) error {
 	}
 	e.mu.Unlock()
 	return e.LogStore.GetLog(index, entry)
+}
+
+// IsMonotonic forwards raft.MonotonicLogStore. Such a store refuses gaps, so raft must empty it after a snapshot.
+func (e *Emitter) IsMonotonic() bool {
+	store, ok := e.LogStore.(interface{ IsMonotonic() bool })
+	return ok && store.IsMonotonic()
+}
+
+// commitTracking is raft.CommitTrackingLogStore of version 1.8, which raft uses only with RestoreCommittedLogs.
+type commitTracking interface {
+	StageCommitIndex(index uint64) error
+	GetCommitIndex() (uint64, error)
+}
+
+var errNoCommitTracking = errors.New("the log store is not a CommitTrackingLogStore")
+
+func (e *Emitter) StageCommitIndex(index uint64) error {
+	if store, ok := e.LogStore.(commitTracking); ok {
+		return store.StageCommitIndex(index)
+	}
+	return errNoCommitTracking
+}
+
+func (e *Emitter) GetCommitIndex() (uint64, error) {
+	if store, ok := e.LogStore.(commitTracking); ok {
+		return store.GetCommitIndex()
+	}
+	return 0, errNoCommitTracking
 }

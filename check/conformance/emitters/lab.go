@@ -1,58 +1,171 @@
 // lab.go: a mutex for a Raft of the MIT labs that writes lines for lockstep conform.
-package main // in the labs: raft
+// Every name starts with "conform", to avoid those of a solution. The file needs only Go 1.15, as the labs' go.mod says.
+package raft
 
 import (
+	"bytes"
 	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"io/ioutil"
 	"os"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"strings"
 	"sync"
+	"time"
 )
 
-// Line is what others may see of a server.
-type Line struct {
-	Node    int    `json:"node"`
-	Restart bool   `json:"restart,omitempty"`
-	Term    int    `json:"term"`
-	Vote    int    `json:"vote"` // -1: nobody
-	Leader  bool   `json:"leader,omitempty"`
-	Last    [2]int `json:"last"` // index and term of the last entry
-	Commit  int    `json:"commit"`
-	Killed  bool   `json:"-"`
+// conformState is the state of a server. The numbers may have any integer type.
+type conformState struct {
+	Term      interface{}
+	Vote      interface{} // -1 or nil: no vote
+	Leader    bool
+	LastIndex interface{} // in the whole log, including the entries that a snapshot has replaced
+	LastTerm  interface{}
+	Commit    interface{} // optional
+	Applied   interface{} // optional
 }
 
-// Mutex writes a line at Unlock if what it protects has changed.
-type Mutex struct {
-	sync.Mutex
-	Look func() Line
-	last Line
+type conformLine struct {
+	Node    int            `json:"node"`
+	Disk    uint32         `json:"disk"` // checksum of the persisted state
+	Restart bool           `json:"restart,omitempty"`
+	Term    interface{}    `json:"term"`
+	Vote    interface{}    `json:"vote"`
+	Leader  bool           `json:"leader,omitempty"`
+	Last    [2]interface{} `json:"last"`
+	Commit  interface{}    `json:"commit,omitempty"`
+	Applied interface{}    `json:"applied,omitempty"`
 }
 
-var trace = struct {
+type conformPersister interface {
+	ReadRaftState() []byte
+	RaftStateSize() int
+}
+
+// conformCluster is the trace file of one test.
+type conformCluster struct {
 	sync.Mutex
 	file   *os.File
-	latest map[int]*Mutex // of each server that of its latest life
-}{latest: map[int]*Mutex{}}
+	peers  interface{}           // keeps the network alive, so that no later one gets its address
+	latest map[int]*conformMutex // an instance may keep running after the tester has replaced it
+}
 
-func (m *Mutex) Unlock() {
-	defer m.Mutex.Unlock()
-	name := os.Getenv("CONFORM")
-	if name == "" || m.Look == nil {
+// conformMutex replaces a sync.Mutex or a sync.RWMutex. Unlock writes a line if the state has changed.
+type conformMutex struct {
+	sync.RWMutex
+	me        int
+	cluster   *conformCluster
+	persister conformPersister
+	state     func() conformState
+	restart   bool
+	known     string
+}
+
+// observe starts the trace, if $CONFORM names a directory. The function state runs with the mutex locked.
+func (m *conformMutex) observe(peers interface{}, me int, persister conformPersister, state func() conformState) {
+	directory := os.Getenv("CONFORM")
+	if directory == "" {
 		return
 	}
-	line := m.Look()
-	if line == m.last || line.Killed {
+	m.Lock()
+	defer m.Unlock()
+	m.me, m.persister, m.state, m.cluster = me, persister, state, conformClusterOf(directory, peers, me)
+	m.cluster.Lock()
+	defer m.cluster.Unlock()
+	m.cluster.latest[me] = m
+	m.restart = m.cluster.rewind(me, crc32.ChecksumIEEE(persister.ReadRaftState()))
+}
+
+func (m *conformMutex) Unlock() {
+	defer m.RWMutex.Unlock()
+	if m.cluster == nil {
 		return
 	}
-	trace.Lock()
-	defer trace.Unlock()
-	if trace.file == nil {
-		trace.file, _ = os.Create(name)
+	s := m.state()
+	line := conformLine{m.me, 0, false, s.Term, s.Vote, s.Leader, [2]interface{}{s.LastIndex, s.LastTerm}, s.Commit, s.Applied}
+	text, err := json.Marshal(line)
+	conformCheck(err)
+	known := fmt.Sprint(string(text), m.persister.RaftStateSize())
+	if known == m.known {
+		return
 	}
-	text := line
-	if m.last == (Line{}) {
-		text.Restart = trace.latest[line.Node] != nil
-		trace.latest[line.Node] = m
+	line.Disk, line.Restart = crc32.ChecksumIEEE(m.persister.ReadRaftState()), m.restart
+	m.known, m.restart = known, false
+	m.cluster.Lock()
+	defer m.cluster.Unlock()
+	if m.cluster.latest[m.me] == m {
+		conformCheck(json.NewEncoder(m.cluster.file).Encode(line))
 	}
-	if m.last = line; trace.latest[line.Node] == m {
-		json.NewEncoder(trace.file).Encode(text)
+}
+
+// rewind reports whether the server has run before. To crash a server, the tester disconnects it, copies its persister
+// and only then stops it. The lines from after that copy show a state that no peer has seen: rewind blanks them.
+func (c *conformCluster) rewind(me int, disk uint32) bool {
+	text, err := ioutil.ReadFile(c.file.Name())
+	conformCheck(err)
+	own := fmt.Sprintf(`{"node":%d,`, me)
+	copied := bytes.LastIndex(text, []byte(fmt.Sprintf(`%s"disk":%d,`, own, disk)))
+	if copied < 0 {
+		return bytes.Contains(text, []byte(own))
+	}
+	file, err := os.OpenFile(c.file.Name(), os.O_WRONLY, 0)
+	conformCheck(err)
+	defer file.Close()
+	offset := copied
+	for _, line := range bytes.Split(text[copied:], []byte("\n")) {
+		if offset > copied && bytes.HasPrefix(line, []byte(own)) {
+			_, err := file.WriteAt(bytes.Repeat([]byte(" "), len(line)), int64(offset))
+			conformCheck(err)
+		}
+		offset += len(line) + 1
+	}
+	return true
+}
+
+var conformClusters = struct {
+	sync.Mutex
+	byNetwork map[uintptr]*conformCluster
+}{byNetwork: map[uintptr]*conformCluster{}}
+
+// conformClusterOf tells tests apart by their networks: all labrpc.ClientEnds of one network share the channel ch.
+func conformClusterOf(directory string, peers interface{}, me int) *conformCluster {
+	ends := reflect.ValueOf(peers)
+	network := ends.Index(me).Elem().FieldByName("ch").Pointer()
+	conformClusters.Lock()
+	defer conformClusters.Unlock()
+	if conformClusters.byNetwork[network] == nil {
+		conformCheck(os.MkdirAll(directory, 0777))
+		name := filepath.Join(directory, conformTestName(me, ends.Len())+".ndjson")
+		file, err := os.OpenFile(name, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0666)
+		conformCheck(err)
+		conformClusters.byNetwork[network] = &conformCluster{file: file, peers: peers, latest: map[int]*conformMutex{}}
+	}
+	return conformClusters.byNetwork[network]
+}
+
+// conformTestName is unique to one run of a test, and the same in all processes of that run.
+func conformTestName(me, servers int) string {
+	// The arguments of a server in its own process end with: group, me, servers, the tester's socket, a name per server.
+	if n := len(os.Args) - servers - 4; n > 0 && os.Args[n+1] == fmt.Sprint(me) && os.Args[n+2] == fmt.Sprint(servers) {
+		return fmt.Sprintf("%s-%s-%s", filepath.Base(os.Args[0]), os.Args[n+3], os.Args[n])
+	}
+	name := "test"
+	for depth := 0; ; depth++ {
+		caller, _, _, ok := runtime.Caller(depth)
+		if !ok {
+			return fmt.Sprintf("%s-%d", name, time.Now().UnixNano())
+		}
+		if function := filepath.Ext(runtime.FuncForPC(caller).Name()); strings.HasPrefix(function, ".Test") {
+			name = function[1:]
+		}
+	}
+}
+
+func conformCheck(err error) {
+	if err != nil {
+		panic("cannot write the trace for lockstep conform: " + err.Error())
 	}
 }

@@ -1,5 +1,5 @@
 // A cluster of hashicorp/raft in one process, in real time: clients write while servers are cut off, restart, leave and join. Each
-// server writes the file ADDRESS.ndjson, through the emitter of docs/conformance.md.
+// server writes the file ADDRESS.ndjson, through the emitter of docs/emitters.md.
 package main
 
 import (
@@ -22,9 +22,14 @@ func (Machine) Restore(r io.ReadCloser) error       { return r.Close() }
 func (Machine) Persist(s raft.SnapshotSink) error   { return s.Close() }
 func (Machine) Release()                            {}
 
+type store interface {
+	raft.LogStore
+	raft.StableStore
+}
+
 type server struct {
 	address   raft.ServerAddress
-	store     *raft.InmemStore
+	store     store
 	snapshots *raft.InmemSnapshotStore
 	network   *raft.InmemTransport
 	emitter   *Emitter
@@ -77,6 +82,7 @@ func (c cluster) start(s *server, folder string) {
 func main() {
 	duration := flag.Duration("for", 3*time.Second, "")
 	folder := flag.String("out", ".", "of the files")
+	monotonic := flag.Bool("monotonic", false, "the log stores refuse gaps, and a follower first catches up by a snapshot")
 	flag.Parse()
 	var c cluster
 	var members []raft.Server
@@ -85,9 +91,15 @@ func main() {
 		members = append(members, raft.Server{ID: raft.ServerID(address), Address: address})
 	}
 	for _, s := range c {
+		if *monotonic {
+			s.store = &monotonicStore{InmemStore: raft.NewInmemStore()}
+		}
 		_, network := raft.NewInmemTransport(s.address)
 		must(raft.BootstrapCluster(config(s), s.store, s.store, s.snapshots, network, raft.Configuration{Servers: members}))
 		c.start(s, *folder)
+	}
+	if *monotonic {
+		c.catchUp(*folder)
 	}
 	var cutOff *server
 	for end := time.Now().Add(*duration); time.Now().Before(end); time.Sleep(2 * time.Millisecond) {

@@ -1,9 +1,10 @@
-// A Raft as students write it, in real time, on a network that loses and delays, with crashes. It writes the file that CONFORM
-// names, through the emitter of docs/conformance.md.
+// A Raft as students write it, in real time, on a network that loses and delays, with crashes. It writes a file into the
+// directory that CONFORM names, through the emitter of docs/emitters.md.
 package main
 
 import (
 	"flag"
+	"fmt"
 	"math/rand"
 	"slices"
 	"sync"
@@ -28,7 +29,19 @@ func (d *Disk) Read() State {
 	return State{d.state.Term, d.state.Vote, slices.Clone(d.state.Log)}
 }
 
+func (d *Disk) ReadRaftState() []byte { return fmt.Append(nil, d.Read()) }
+
+func (d *Disk) RaftStateSize() int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return len(d.state.Log)
+}
+
+// End identifies its network as labrpc.ClientEnd does.
+type End struct{ ch chan int }
+
 type Network struct {
+	ends    []*End
 	mu      sync.Mutex
 	cutOff  int
 	servers []*Raft
@@ -66,6 +79,7 @@ func main() {
 	duration := flag.Duration("for", 2*time.Second, "")
 	flag.Parse()
 	network := &Network{cutOff: -1, servers: make([]*Raft, 5)}
+	network.ends = slices.Repeat([]*End{{make(chan int)}}, len(network.servers))
 	disks := make([]*Disk, len(network.servers))
 	network.mu.Lock()
 	for i := range disks {

@@ -10,7 +10,7 @@ import (
 // Raft is one as students write it: a mutex, goroutines, calls with answers. The log has an entry 0 of term 0, and a leader
 // adds none when its term begins.
 type Raft struct {
-	mu       Mutex
+	mu       conformMutex
 	network  *Network
 	disk     *Disk
 	me       int
@@ -42,11 +42,11 @@ type Answer struct {
 
 func Make(network *Network, me int, disk *Disk) *Raft {
 	rf := &Raft{network: network, disk: disk, me: me, State: disk.Read()}
-	rf.mu.Look = func() Line {
+	rf.mu.observe(network.ends, me, disk, func() conformState {
 		last := len(rf.Log) - 1
-		return Line{Node: rf.me, Term: rf.Term, Vote: rf.Vote, Leader: rf.leader, Last: [2]int{last, rf.Log[last].Term},
-			Commit: rf.commit, Killed: rf.killed.Load()}
-	}
+		return conformState{Term: rf.Term, Vote: rf.Vote, Leader: rf.leader, LastIndex: last, LastTerm: rf.Log[last].Term,
+			Commit: rf.commit}
+	})
 	rf.mu.Lock()
 	rf.wait()
 	rf.mu.Unlock()

@@ -1,0 +1,3 @@
+module lockstep/conformance/lab-skeletons
+
+go 1.15
