@@ -9,8 +9,8 @@ import type { Id, Log, Look } from "./Look.ts"
 /** Of a term. */
 export interface Leader {
   readonly id: Id
-  /** Its log when it campaigned; unknown of one that led before the first line. */
-  readonly base: Log | undefined
+  /** Its log when it campaigned, or on its first line if it already leads there. */
+  readonly base: Log
   /** Its log, as far as lines show it. */
   readonly log: Log
   /** It may have sent more, which no line of its own shows. */
@@ -27,19 +27,39 @@ export interface Move {
 
 export interface Committed {
   readonly log: Log
+  /** The latest term in which it may have been committed: leaders of later terms have it. */
+  readonly by: Term
   readonly look: Look | undefined
 }
 
 /** An entry's term where that can't be known: it equals any. */
 export const unknown = -1
 
+/** The term of an entry that a log lacks; also "in no term". */
+export const absent = -2
+
+/** What is known of a run before its lines are judged. */
+export interface Setting {
+  /** Servers that are named and have no lines. */
+  readonly silent?: ReadonlySet<Id>
+  /** The bootstrap entries, which no leader has made: the last one of each term, in ascending order. */
+  readonly bootstrap?: ReadonlyArray<Log>
+  /** The members, if they are known and never change. */
+  readonly members?: Look["members"]
+}
+
 export class Facts {
   /** Of all servers. */
   readonly servers: ReadonlyArray<Id>
   /** Those that are named, and have no lines: they may have done anything. */
   readonly silent: ReadonlySet<Id>
-  /** The last term that had begun when the first lines were written. What happened in it before is unknown. */
-  readonly past: Term
+  readonly bootstrap: ReadonlyArray<Log>
+  /** A leader that no line shows needs a majority of each of these groups. */
+  readonly members: Look["members"]
+  /** Each server's first line. What the server did before that line is unknown. */
+  readonly first = new Map<Id, Look>()
+  /** The latest term of a first line. */
+  past: Term = 0
   readonly seen = new Map<Id, Look>()
   readonly leaders = new Map<Term, Leader>()
   /** The latest term in which somebody has led; never too small. */
@@ -55,13 +75,14 @@ export class Facts {
   /** Entries that change the members, and aren't known to be committed. */
   readonly changes = new Map<string, Log>()
   /** What a leader has committed, and the line that shows it. */
-  committed: Committed = { log: empty, look: undefined }
+  committed: Committed = { log: empty, by: 0, look: undefined }
   #undo: Array<() => void> = []
 
-  constructor(servers: ReadonlyArray<Id>, silent: ReadonlySet<Id> = new Set(), past: Term = 0) {
+  constructor(servers: ReadonlyArray<Id>, { bootstrap = [], members = [], silent = new Set() }: Setting = {}) {
     this.servers = servers
     this.silent = silent
-    this.past = past
+    this.bootstrap = bootstrap
+    this.members = members
   }
 
   learn<K, V>(facts: Map<K, V>, key: K, value: V): void {

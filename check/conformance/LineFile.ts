@@ -2,11 +2,14 @@
 import { asUtf8 } from "../../src/linearizability/files/utf8.ts"
 import { blocksOf } from "../../src/linearizability/files/blocks.ts"
 import type { Input } from "./inputs.ts"
-import { LineError, lookOf } from "./lineText.ts"
+import { fieldsOf, LineError, lookFrom } from "./lineText.ts"
+import type { Fields } from "./lineText.ts"
 import type { Look } from "./Look.ts"
 
 /** A file that isn't what `lockstep conform` reads. */
 export class BadFile extends Error {}
+
+const longestLine = 2 ** 28
 
 interface Doubt {
   readonly line: number
@@ -21,6 +24,8 @@ export class LineFile {
   line = 0
   /** Lines that a crash has torn, which are left out. */
   readonly torn: Array<number> = []
+  /** The latest line, as JSON has it. */
+  fields: Fields = {}
   #texts: ReadonlyArray<string> = []
   #next = 0
   readonly #blocks: AsyncIterator<Uint8Array>
@@ -53,8 +58,10 @@ export class LineFile {
         return false
       }
       const { done, value } = await this.#blocks.next()
-      const text = this.#rest + (done === true ? this.#decoder.decode() : this.#decoder.decode(value, { stream: true }))
+      const text = done === true ? this.#decoder.decode() : this.#decoder.decode(value, { stream: true })
       const texts = text.split("\n")
+      texts[0] = this.#rest + texts[0]!
+      if (texts[0].length > longestLine) throw this.#bad({ line: this.line + 1, reason: "the line is longer than 256 MiB" })
       this.#rest = done === true ? undefined : texts.pop()!
       this.#texts = texts
       this.#next = 0
@@ -87,7 +94,8 @@ export class LineFile {
   /** What a line tells; `undefined` if it isn't JSON. */
   #lookOf(text: string, members: Look["members"]): Look | undefined {
     try {
-      return lookOf(text, this.name, this.line, members)
+      this.fields = fieldsOf(text)
+      return lookFrom(this.fields, this.name, this.line, members)
     } catch (error) {
       if (error instanceof LineError) throw this.#bad({ line: this.line, reason: error.message })
       if (error instanceof SyntaxError) return undefined

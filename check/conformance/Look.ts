@@ -17,6 +17,8 @@ export interface Look {
   /** How far the log is on disk; below the last entry only of leaders that send while they save. */
   readonly saved: Index
   readonly commit: Index
+  /** The last entry that was handed to the state machine, if the line has that field. */
+  readonly applied?: Index | undefined
   /** Whether this was read from the disk, after a crash or a stop. */
   readonly restart: boolean
   /** Majorities of each of them are needed. Two, while the configuration changes by joint consensus. */

@@ -13,11 +13,14 @@ import { loadModels } from "../models/load.ts"
 import { raftModel } from "../models/RaftModel.ts"
 import type { RaftModel } from "../models/RaftModel.ts"
 import { projectJar } from "../models/TlcModel.ts"
+import { Random } from "../Random.ts"
 import { explore } from "./enough.ts"
+import { Facts } from "./Facts.ts"
 import { judge } from "./judge.ts"
 import { lookOf } from "./lineText.ts"
-import { rules } from "./Observed.ts"
+import { begin, rules, take } from "./Observed.ts"
 import { tlcVerdicts, watchModel } from "./Tlc.ts"
+import type { Run } from "./Tlc.ts"
 import { refusedAfter, walk } from "./walks.ts"
 import { alarmOf, watched } from "./watch.ts"
 
@@ -26,7 +29,7 @@ const hasJava = findProgram(["java"]) !== undefined
 
 it("the rules have the names that they have in spec/Observed.tla, and so has what they ask", () => {
   const names = operators(readFileSync(here("../../spec/Observed.tla"), "utf8")).map(({ name }) => name)
-  const values = ["Empty", "Unknown", "NoLog", "NoFacts"]
+  const values = ["Empty", "Unknown", "Absent", "Start"]
   const isRule = (name: string) => /^[A-Z]/.test(name) && !values.includes(name)
   expect(names.filter(isRule).sort()).toEqual(Object.values(rules).flatMap((stage) => Object.keys(stage)).sort())
   const code = ["Logs.ts", "learn.ts", "Observed.ts"].map((file) => readFileSync(here(file), "utf8")).join("\n")
@@ -40,7 +43,7 @@ it.skipIf(!hasJava)("TLC gives recorded runs the verdicts and lines that the cod
   const looks = files.map((file) => {
     const lines = gunzipSync(readFileSync(file)).toString().trimEnd().split("\n")
     const servers = [...new Set(lines.map((line) => String((JSON.parse(line) as { readonly node: number }).node)))]
-    return lines.map((line, n) => lookOf(line, file, n + 1, [servers]))
+    return { looks: lines.map((line, n) => lookOf(line, file, n + 1, [servers])), setting: {} }
   })
   const ours = await Promise.all(files.map(async (file) => (await judge([file], { ahead: 0 })).broken?.look.line ?? 0))
   expect(ours.filter((line) => line > 0)).toHaveLength(3)
@@ -51,7 +54,30 @@ it.skipIf(!hasJava)("TLC gives recorded runs the verdicts and lines that the cod
 it.skipIf(!hasJava)("TLC accepts and refuses the same lines of 200 random walks (needs Java)", async () => {
   const walks = Array.from({ length: 200 }, (_, seed) => refusedAfter(seed, 5 + seed % 20))
   const theirs = await Effect.runPromise(Effect.flatMap(projectJar, (jar) => tlcVerdicts(jar, walks)).pipe(Effect.provide(NodeServices.layer)))
-  expect(theirs).toEqual(walks.map((lines) => lines.length))
+  expect(theirs).toEqual(walks.map(({ looks }) => looks.length))
+})
+
+/** The first line that the code refuses, counted from 1; 0 if there is none. */
+const refusedLine = ({ looks, setting }: Run): number => {
+  const f = new Facts([...new Set(looks.map(({ node }) => node))], setting)
+  for (const look of looks) if (!f.first.has(look.node)) begin(f, look)
+  return looks.findIndex((look) => take(f, look) !== undefined) + 1
+}
+
+it.skipIf(!hasJava)("TLC and the code agree on walks whose servers begin late or have no lines (needs Java)", async () => {
+  const runs = Array.from({ length: 200 }, (_, seed): Run => {
+    const random = new Random(seed)
+    const { looks, setting } = refusedAfter(seed, 15 + seed % 20)
+    const starts = new Map(["s1", "s2", "s3"].map((id) => [id, random.of([0, 8, 8, 12, id === "s3" ? Infinity : 14])]))
+    const rest = looks.filter(({ node }, n) => n >= starts.get(node)!)
+    const silent = new Set([...starts.keys()].filter((id) => !rest.some(({ node }) => node === id)))
+    return { looks: rest, setting: { ...setting, silent } }
+  })
+  const ours = runs.map(refusedLine)
+  expect(ours.filter((line) => line === 0).length).toBeGreaterThan(10)
+  expect(ours.filter((line) => line > 0).length).toBeGreaterThan(10)
+  const verdicts = Effect.flatMap(projectJar, (jar) => tlcVerdicts(jar, runs))
+  expect(await Effect.runPromise(verdicts.pipe(Effect.provide(NodeServices.layer)))).toEqual(ours)
 })
 
 it.skipIf(!hasJava)("every state of a model of Lockstep's own Raft is accepted, also where looks are left out (needs Java)", async () => {
@@ -104,6 +130,12 @@ it("of 3 servers, 2 terms and 2 entries, whatever the rules accept keeps what is
   const { broken, states } = explore({ servers: 3, terms: 2, entries: 2 })
   expect(broken).toBeUndefined()
   expect(states).toBeGreaterThan(20_000)
+})
+
+it.for([0, 1])("the same holds after a bootstrap entry of term %i, with one entry more", (term) => {
+  const { broken, states } = explore({ servers: 3, terms: 2, entries: 2, bootstrap: [1, term] })
+  expect(broken).toBeUndefined()
+  expect(states).toBeGreaterThan(500)
 })
 
 it.for(["Elected", "Counting"] as const)("the same without %s loses it", (but) => {

@@ -4,11 +4,14 @@
  * Several steps may lie between two lines of a server. So a rule forbids only what no steps can do, from what server i was
  * (`a`) to what it is (`b`), given what is known of the others (`f`).
  */
-import type { Index } from "../../src/raft/Server.ts"
-import { unknown } from "./Facts.ts"
-import type { Facts } from "./Facts.ts"
+import type { Index, Term } from "../../src/raft/Server.ts"
+import { absent, unknown } from "./Facts.ts"
+import type { Committed, Facts } from "./Facts.ts"
 import { deposed, held, led, ledIn, logged, told, written } from "./learn.ts"
-import { asked, begins, conflicts, hasUnknownLeader, holders, isFromLeader, isQuorum, isSame, leadersIn, logsIn, movesThrough, termAt, upToDate, voters } from "./Logs.ts"
+import {
+  asked, begins, conflicts, hasUnknownLeader, holders, isBootstrap, isFromLeader, isQuorum, isSame, leadersIn, logsIn,
+  mayBecome, mayHaveLedUnseen, mayVoteFor, movesThrough, termAt, voters
+} from "./Logs.ts"
 import type { Id, Log, Look } from "./Look.ts"
 import type { RuleText } from "./ruleTexts.ts"
 
@@ -28,12 +31,12 @@ const entry = ([index, term]: Log): string =>
   index === 0 ? "an empty log" : term === unknown ? `entry ${index}` : `entry ${index} of term ${term}`
 
 /** currentTerm is on disk, and never falls; and who leads in a term sends no entries of later ones. */
-const Terms: Rule = (_f, _i, a, b) =>
+const Terms: Rule = (f, _i, a, b) =>
   b.term < a.term
     ? { rule: "currentTerm", why: `was in term ${a.term}, and is in ${b.term}${lost(b)}`, against: a }
-    : b.last[1] <= b.term
+    : b.last[1] <= b.term || isBootstrap(f, b.last)
     ? undefined
-    : { rule: "Fig2.A2", why: `is in term ${b.term}, and has ${entry(b.last)}`, against: a }
+    : { rule: "Fig2.A2", why: `is in term ${b.term}, and has ${entry(b.last)}`, against: a.line === b.line ? undefined : a }
 
 const upTo = (log: Log): string => log[0] === 0 ? entry(log) : `a log up to ${entry(log)}`
 
@@ -53,7 +56,12 @@ const Votes: Rule = (_f, _i, a, b) =>
 /** Fig2.L2: a leader's log grows by its own entries alone. */
 const AppendOnly: Rule = (f, i, a, b) => {
   const term = ledIn(f, i, a, b)
-  if (term === 0 || isSame(a.last, b.last) || (b.last[1] === term && b.last[0] > a.last[0])) return undefined
+  if (term === absent || isSame(a.last, b.last)) return undefined
+  if (b.last[1] === term && b.last[0] > a.last[0]) {
+    const made: Log = [a.last[0] + 1, term]
+    if (!isBootstrap(f, made)) return undefined
+    return { rule: "LogMatching", why: `makes ${entry(made)}, which is a bootstrap entry of another server` }
+  }
   return {
     rule: "LeaderAppendOnly",
     why: `leads in term ${term}; it had ${upTo(a.last)}, and now has ${upTo(b.last)}`,
@@ -66,9 +74,9 @@ const AppendOnly: Rule = (f, i, a, b) => {
 const Elected: Rule = (f, i, a, b) => {
   const term = ledIn(f, i, a, b)
   const leader = f.leaders.get(term)
-  if (term === 0 || leader?.id === i) return undefined
+  if (term === absent || leader?.id === i) return undefined
   if (b.leader && b.vote !== i) return { rule: "Fig2.C2", why: `leads in term ${term} without a vote for itself`, against: leader?.look ?? a }
-  const those = (a.term === term && a.vote === i) || term <= f.past ? voters(f, i, term) : new Set([i])
+  const those = a.term === term && a.vote === i ? voters(f, i, term) : new Set([i])
   if (isQuorum(a, b, those)) return undefined
   if (leader !== undefined) return { rule: "ElectionSafety", why: `leads in term ${term}, and so does ${leader.id}`, against: leader.look }
   const who = [...those].filter((j) => !f.silent.has(j)).sort().join(", ")
@@ -79,14 +87,24 @@ const Elected: Rule = (f, i, a, b) => {
   }
 }
 
+/** A first line fits the lines of the other servers: its leader may have been elected, and a leader has had its log. */
+const Began: Rule = (f, i, _a, b) => {
+  if (b !== f.first.get(i)) return undefined
+  if (b.leader) {
+    if (mayHaveLedUnseen(f, i, b.term)) return undefined
+    return { rule: "Fig2.C2", why: `begins as the leader of term ${b.term}, and no majority voted for it`, awaits: f.servers }
+  }
+  if (b.last[0] === 0 || isBootstrap(f, b.last) || isFromLeader(f, i, b.last, b.last[1], b.term)) return undefined
+  return { rule: "Fig2.AE4", why: `begins with ${upTo(b.last)}, which no leader has had`, awaits: f.servers }
+}
+
 /** Fig2.RV2 */
 const Voting: Rule = (f, i, a, b) => {
   if (b.vote === undefined || b.vote === i || (b.term === a.term && b.vote === a.vote)) return undefined
-  if (b.term <= f.past || f.silent.has(b.vote)) return undefined
+  const own = logsIn(f, { before: a, after: b }, b.term)
+  if (mayVoteFor(f, own, b.vote, b.term)) return undefined
   const candidates = asked(f, b.vote, b.term)
   if (candidates.length === 0) return { rule: "Fig2.RV2", why: `votes for ${b.vote}, who hasn't asked for it in term ${b.term}`, awaits: [b.vote] }
-  const own = logsIn(f, { before: a, after: b }, b.term)
-  if (own.some((l) => candidates.some((c) => upToDate(c, l)))) return undefined
   return {
     rule: "Fig2.RV2",
     why: `has ${entry(own[0] ?? b.last)}, and votes for ${b.vote}, who asked with ${entry(candidates[0]!)}`,
@@ -98,9 +116,10 @@ const Voting: Rule = (f, i, a, b) => {
 /** A log that its own crash has shortened, by entries that were on their way to the disk. */
 const isCut = (f: Facts, a: Look, b: Look): boolean => b.restart && begins(f, b.last, a.last) && b.last[0] >= a.saved
 
-/** Fig2.AE2, Fig2.AE4: a log changes only to what a leader has. */
+/** Fig2.AE2, Fig2.AE4: a log changes only to what a leader has, or on the way there. */
 const Sent: Rule = (f, i, a, b) => {
-  if (b.leader || isSame(a.last, b.last) || isCut(f, a, b) || isFromLeader(f, i, b.last, a.term, b.term)) return undefined
+  if (b.leader || isSame(a.last, b.last) || isCut(f, a, b)) return undefined
+  if (mayBecome(f, i, a.last, b.last, a.term, b.term)) return undefined
   const [known] = leadersIn(f, a.term, b.term)
   if (known === undefined) {
     return { rule: "Fig2.AE4", why: `now has ${upTo(b.last)}, and nobody leads in term ${b.term}`, awaits: f.servers }
@@ -109,20 +128,23 @@ const Sent: Rule = (f, i, a, b) => {
   const there: Log = [b.last[0], termAt(f, log, b.last[0])]
   return {
     rule: "Fig2.AE2",
-    why: `now has ${upTo(b.last)}, and that of ${id}, who leads in term ${term}, ${there[1] === 0 ? `ends with ${entry(log)}` : `has ${entry(there)} there`}`,
+    why: `now has ${upTo(b.last)}, and that of ${id}, who leads in term ${term}, ${there[1] === absent ? `ends with ${entry(log)}` : `has ${entry(there)} there`}`,
     against: look,
     awaits: f.servers
   }
 }
 
 /** Fig2.AE3, and that log[] is on disk: only what conflicts with a leader's log is lost. */
-const Kept: Rule = (f, _i, a, b) =>
-  b.leader || isSame(a.last, b.last) || isCut(f, a, b) || !begins(f, b.last, a.last) || conflicts(f, a, b) ? undefined : {
+const Kept: Rule = (f, _i, a, b) => {
+  if (b.leader || isSame(a.last, b.last) || isCut(f, a, b) || !begins(f, b.last, a.last)) return undefined
+  if (b.last[0] >= a.commit && conflicts(f, a.last, b.last, a.term, b.term)) return undefined
+  return {
     rule: b.restart ? "log" : "Fig2.AE3",
     why: `had ${upTo(a.last)}, and now has ${upTo(b.last)}: what is lost may count as stored`,
     against: a,
     awaits: f.servers
   }
+}
 
 /** Fig2.AE2, Fig2.AE3, if lines tell entries: they are those of a leader's log, and so is what comes before them. */
 const Fitting: Rule = (f, _i, a, b) => {
@@ -130,7 +152,7 @@ const Fitting: Rule = (f, _i, a, b) => {
   const { entries, from, snapshot } = b.written
   const [kept, right] = [termAt(f, a.last, from - 1), termAt(f, b.last, from - 1)]
   if (kept !== right && kept !== unknown && right !== unknown && snapshot < from - 1) {
-    const before = kept === 0 ? "where its log had none before it" : `after ${entry([from - 1, kept])}`
+    const before = kept === absent ? "where its log had none before it" : `after ${entry([from - 1, kept])}`
     return { rule: "Fig2.AE2", why: `writes entry ${from} ${before}; in the leader's log it follows ${entry([from - 1, right])}`, against: a }
   }
   for (const [n, { term }] of entries.entries()) {
@@ -179,46 +201,92 @@ const Commits: Rule = (_f, _i, a, b) =>
 
 const at = (f: Facts, log: Log, k: Index): Log => [k, termAt(f, log, k)]
 
-/** What b shows to be committed. Who led until it restarted may tell less than it had committed: that was an entry of its term, at least. */
-const counted = (f: Facts, i: Id, a: Look, b: Look): Log => {
+/** The entry of its own term that a majority must hold before the leader of term t may commit entry k. */
+const needed = (f: Facts, t: Term, k: Index): Log => {
+  const { base } = f.leaders.get(t)!
+  // If the base ends in term t, the leader's first entry is unknown.
+  return [base[1] === t && !isBootstrap(f, base) ? k : Math.max(k, base[0] + 1), t]
+}
+
+/** The terms of a and b in which i has led with b's committed entries in its log. */
+const termsLed = (f: Facts, i: Id, a: Look, b: Look): ReadonlyArray<Term> =>
+  (a.term === b.term ? [b.term] : [b.term, a.term]).filter((t) => {
+    const leader = f.leaders.get(t)
+    return leader?.id === i && begins(f, at(f, b.last, b.commit), leader.log)
+  })
+
+/** The entries by which i, as a leader, has committed what b shows. A commit index may rise to one in steps. */
+const ownCommits = (f: Facts, i: Id, a: Look, b: Look): ReadonlyArray<Log> =>
+  termsLed(f, i, a, b).map((t) => needed(f, t, b.commit)).filter((own) => isQuorum(a, b, holders(f, own)))
+
+/** What b shows to be committed. */
+const counted = (f: Facts, i: Id, a: Look, b: Look): Committed => {
   const log = at(f, b.last, b.commit)
-  const leader = b.restart && a.leader && log[1] < a.term ? f.leaders.get(a.term) : undefined
-  if (leader?.base === undefined || leader.id !== i || !begins(f, log, leader.base)) return log
-  const own: Log = [leader.base[0] + 1, a.term]
-  return isQuorum(a, b, holders(f, own)) ? own : log
+  const [own] = log[1] === unknown || isBootstrap(f, log) ? [] : ownCommits(f, i, a, b)
+  return own === undefined ? { log, by: b.term, look: b } : { log: own, by: own[1], look: b }
+}
+
+/** Whether a leader may have committed what b shows before that leader's first line. */
+const isCommittedUnseen = (f: Facts, a: Look, b: Look): boolean => {
+  const [, term] = at(f, b.last, b.commit)
+  for (const first of f.first.values()) if (first.leader && first.term <= b.term && first.commit >= b.commit) return true
+  const hasOnlyLed = a.leader && b.leader && a.term === b.term
+  return !hasOnlyLed && (term === unknown || hasUnknownLeader(f, term, b.term))
 }
 
 /** Fig2.L4, Fig2.AE5: a leader commits what a majority holds of its term's entries; others what leaders have. */
 const Counting: Rule = (f, i, a, b) => {
   const { log: committed } = f.committed
   if (b.commit <= committed[0]) return undefined
-  const last = counted(f, i, a, b)
-  const [, term] = last
+  const last = at(f, b.last, b.commit)
+  if (isBootstrap(f, last) || ownCommits(f, i, a, b).length > 0 || isCommittedUnseen(f, a, b)) return undefined
+  const term = last[1] === unknown ? b.term : last[1]
   if (f.leaders.get(term)?.id !== i || term < a.term) {
-    if (term === unknown || hasUnknownLeader(f, term, b.term)) return undefined
     const awaits = Array.from(leadersIn(f, term, b.term), ([, { id }]) => id).filter((id) => id !== i)
     return b.leader
       ? { rule: "Fig2.L4", why: `leads in term ${b.term}, and commits ${entry(last)}, an earlier one, by counting (Figure 8)`, awaits }
       : { rule: "Fig2.AE5", why: `counts ${entry(last)} as committed, and no leader does: they are at ${committed[0]}`, awaits }
   }
-  const those = holders(f, last)
-  if (term <= f.past || isQuorum(a, b, those)) return undefined
+  const those = holders(f, [b.commit, term])
   return { rule: "Fig2.L4", why: `commits ${entry(last)}, which only ${[...those].sort().join(", ")} had`, awaits: f.servers.filter((j) => !those.has(j)) }
+}
+
+/**
+ * Fig2.A1: lastApplied falls only by a restart, and rises only up to commitIndex. A state machine that is read from
+ * disk or from a snapshot may be ahead of commitIndex, by committed entries.
+ */
+const Applying: Rule = (f, _i, a, b) => {
+  const { applied } = b
+  if (applied === undefined) return undefined
+  const before = a.applied ?? 0
+  if (applied < before && !b.restart) {
+    return { rule: "lastApplied", why: `had applied entry ${before}, and now has lastApplied ${applied}`, against: a }
+  }
+  if (applied <= b.commit || applied <= before) return undefined
+  const last = at(f, b.last, applied)
+  const isLoaded = applied <= b.last[0] && (b.restart || applied <= (b.written?.snapshot ?? 0))
+  const isCommitted = begins(f, last, f.committed.log) || isBootstrap(f, last)
+  if (isLoaded && (isCommitted || isCommittedUnseen(f, a, { ...b, commit: applied }))) return undefined
+  return {
+    rule: "Fig2.A1",
+    why: `has applied entry ${applied}, and has commitIndex ${b.commit}`,
+    awaits: isLoaded ? f.servers : []
+  }
 }
 
 /** Figure 3: a term has one leader. */
 const OneLeader: Rule = (f, i, a, b) => {
   const term = ledIn(f, i, a, b)
   const leader = f.leaders.get(term)
-  if (term === 0 || leader === undefined || leader.id === i) return undefined
+  if (term === absent || leader === undefined || leader.id === i) return undefined
   return { rule: "ElectionSafety", why: `leads in term ${term}, and so does ${leader.id}`, against: leader.look }
 }
 
 /** Figure 3: leaders have what was committed in earlier terms. */
 const Complete: Rule = (f, i, a, b) => {
   const term = ledIn(f, i, a, b)
-  const { log, look } = f.committed
-  if (term === 0 || f.leaders.has(term) || log[1] >= term || begins(f, log, a.last)) return undefined
+  const { by, log, look } = f.committed
+  if (term === absent || f.leaders.has(term) || by >= term || begins(f, log, a.last)) return undefined
   return { rule: "LeaderCompleteness", why: `leads in term ${term} without ${entry(log)}, which is committed`, against: look, awaits: leadersOf(f, b) }
 }
 
@@ -233,11 +301,11 @@ const Agreed: Rule = (f, _i, _a, b) => {
 /** Figure 3: what is committed stays, and later leaders have it. */
 const Durable: Rule = (f, i, a, b) => {
   const { log, look } = f.committed
-  const last = counted(f, i, a, b)
   if (b.commit <= log[0]) return undefined
+  const { by, log: last } = counted(f, i, a, b)
   if (!begins(f, log, last)) return { rule: "StateMachineSafety", why: `commits ${entry(last)} without ${entry(log)}, which is committed`, against: look }
-  for (const [term, { base, id, look: later }] of last[1] === unknown ? [] : leadersIn(f, last[1] + 1, f.newest)) {
-    if (base !== undefined && !begins(f, last, base)) {
+  for (const [term, { base, id, look: later }] of leadersIn(f, by + 1, f.newest)) {
+    if (!begins(f, last, base)) {
       return { rule: "LeaderCompleteness", why: `commits ${entry(last)}, which ${id}, who leads in term ${term}, lacks`, against: later }
     }
   }
@@ -247,9 +315,9 @@ const Durable: Rule = (f, i, a, b) => {
 /** In the order in which they are asked, by what has to be known. */
 export const rules = {
   leading: { Terms, Votes, AppendOnly, Elected, OneLeader, Complete },
-  logging: { Voting, Sent, Kept },
+  logging: { Began, Voting, Sent, Kept },
   writing: { Fitting, Matching, OneChange },
-  committing: { Commits, Agreed, Counting, Durable }
+  committing: { Commits, Agreed, Counting, Durable, Applying }
 }
 
 export type RuleName = { [Stage in keyof typeof rules]: keyof typeof rules[Stage] }[keyof typeof rules]
@@ -285,7 +353,7 @@ export const take = (f: Facts, b: Look, aside = none): (Broken & { readonly by: 
     held(f, i, a.term, b)
     const committing = asking(rules.committing)
     if (committing !== undefined) return committing
-    if (b.commit > f.committed.log[0]) f.commit({ log: counted(f, i, a, b), look: b })
+    if (b.commit > f.committed.log[0]) f.commit(counted(f, i, a, b))
     f.learn(f.seen, i, b)
     return undefined
   })
@@ -294,12 +362,15 @@ export const take = (f: Facts, b: Look, aside = none): (Broken & { readonly by: 
 /** Whether a line shows that its server led only because nobody else is known to have. */
 export const isGuess = (f: Facts, b: Look): boolean => !b.leader && ledIn(f, b.node, f.seen.get(b.node)!, b) > 0
 
-/** A server's first line is taken as it is. */
+/**
+ * Learns where a server begins. Call it for the first line of every server before any `take`; then `take` that line
+ * too, in its place among the others, to judge it and to learn its commit index.
+ */
 export const begin = (f: Facts, b: Look): void => {
-  const { commit, last, leader, node, term, vote } = b
+  const { last, leader, node, term, vote } = b
+  f.first.set(node, b)
+  f.past = Math.max(f.past, term)
   f.seen.set(node, b)
   if (vote !== undefined) f.learnIn(f.votes, term, node, vote)
-  if (leader) f.learnLeader(term, { id: node, base: undefined, log: last, more: false, look: b })
-  if (last[0] > 0) f.learnIn(f.held, last[1], node, Math.min(last[0], b.saved))
-  if (commit > f.committed.log[0]) f.commit({ log: at(f, last, commit), look: b })
+  if (leader && !f.leaders.has(term)) f.learnLeader(term, { id: node, base: last, log: last, more: false, look: b })
 }

@@ -7,14 +7,23 @@ import { layerOf } from "../models/Layer.ts"
 import type { RaftSpec } from "../models/Table.ts"
 import { runTlc } from "../models/tlc/Tlc.ts"
 import { parseValue } from "../models/tlc/Value.ts"
-import { empty } from "./Look.ts"
+import type { Setting } from "./Facts.ts"
 import type { Look } from "./Look.ts"
 
 const spec = join(import.meta.dirname, "../../spec")
 
 const set = (ids: ReadonlyArray<string>): string => `{${ids.map((id) => toTla(id)).join(",")}}`
 
-const lookText = ({ commit, last, leader, members, node, restart, saved, term, vote, written }: Look): string => {
+const groups = (members: Look["members"]): string => `{${members.map(set).join(",")}}`
+
+/** The lines of a run, and what is known before them. */
+export interface Run {
+  readonly looks: ReadonlyArray<Look>
+  readonly setting: Setting
+}
+
+const lookText = (look: Look, isFirst: boolean): string => {
+  const { applied = -1, commit, last, leader, members, node, restart, saved, term, vote, written } = look
   const entries = (written?.entries ?? []).map(({ changesMembers, term, value }) =>
     `[term|->${term},value|->${toTla(value ?? "")},changesMembers|->${toTla(changesMembers)}]`
   )
@@ -25,24 +34,40 @@ const lookText = ({ commit, last, leader, members, node, restart, saved, term, v
     last: `<<${last.join()}>>`,
     saved,
     commit,
+    applied,
+    first: toTla(isFirst),
     restart: toTla(restart),
-    members: `{${members.map(set).join(",")}}`,
+    members: groups(members),
     written: `[from|->${written?.from ?? 0},snapshot|->${written?.snapshot ?? 0},entries|-><<${entries.join(",")}>>]`
   }
   return `<<${toTla(node)},[${Object.entries(fields).map(([name, value]) => `${name}|->${value}`).join(",")}]>>`
 }
 
-/** Each server's lines in a trace begin with an empty log in term 0. */
-const moduleOf = (traces: ReadonlyArray<ReadonlyArray<Look>>): string => `---- MODULE CheckObserved ----
+const linesText = ({ looks }: Run): string =>
+  `<<${looks.map((look, n) => lookText(look, looks.findIndex(({ node }) => node === look.node) === n)).join(",\n")}>>`
+
+const startText = ({ looks, setting: { bootstrap = [], members = [], silent = new Set() } }: Run): string => {
+  const servers = set([...new Set(looks.map(({ node }) => node))])
+  return `Start(${servers},${set([...silent])},{${bootstrap.map((log) => `<<${log.join()}>>`).join()}},${groups(members)})`
+}
+
+const moduleOf = (traces: ReadonlyArray<Run>): string => `---- MODULE CheckObserved ----
 EXTENDS Observed
 VARIABLES trace, line, seen, facts
-Traces == <<${traces.map((looks) => `<<${looks.map(lookText).join(",\n")}>>`).join(",\n")}>>
-Init == trace \\in DOMAIN Traces /\\ line = 0 /\\ seen = <<>> /\\ facts = NoFacts
+Traces == <<${traces.map(linesText).join(",\n")}>>
+Starts == <<${traces.map(startText).join(",\n")}>>
+RECURSIVE Begun(_, _)
+Begun(f, firsts) == IF firsts = <<>> THEN f ELSE Begun(begin(f, Head(firsts)[1], Head(firsts)[2]), Tail(firsts))
+Init ==
+  /\\ trace \\in DOMAIN Traces
+  /\\ line = 0
+  /\\ facts = Begun(Starts[trace], SelectSeq(Traces[trace], LAMBDA l : l[2].first))
+  /\\ seen = facts.first
 Next ==
   /\\ line < Len(Traces[trace])
   /\\ LET i == Traces[trace][line + 1][1]
          b == Traces[trace][line + 1][2]
-         after == IF i \\in DOMAIN seen THEN take(facts, i, seen[i], b) ELSE {begin(facts, i, b)}
+         after == take(facts, i, seen[i], b)
      IN /\\ IF after = {} THEN PrintT(<<"REJECTED", trace, line + 1>>) /\\ FALSE ELSE TRUE
         /\\ facts' \\in after
         /\\ seen' = (i :> b) @@ seen
@@ -55,24 +80,13 @@ View == <<trace, line>>
 `
 
 /** Of each trace, the first line that the specification forbids, counted from 1; 0 if there is none. */
-export const tlcVerdicts = Effect.fnUntraced(function*(jar: string, traces: ReadonlyArray<ReadonlyArray<Look>>) {
-  for (const looks of traces) {
-    const known = new Set<string>()
-    for (const { last, node, term } of looks) {
-      if (!known.has(node) && (term > 0 || last[0] !== empty[0])) throw new Error(`${node} doesn't begin with an empty log in term 0`)
-      known.add(node)
-    }
-  }
+export const tlcVerdicts = Effect.fnUntraced(function*(jar: string, traces: ReadonlyArray<Run>) {
   const files = yield* FileSystem.FileSystem
   const dir = yield* files.makeTempDirectoryScoped({ prefix: "lockstep-observed-" })
-  const servers = [...new Set(traces.flatMap((looks) => looks.map(({ node }) => node)))]
   yield* files.writeFileString(join(dir, "CheckObserved.tla"), moduleOf(traces))
   yield* files.writeFileString(join(dir, "CheckObserved.cfg"), `SPECIFICATION Spec
 VIEW View
 CONSTANTS
-  Seen = ${set(servers)}
-  Silent = {}
-  Past = 0
   Nobody = ""
 CHECK_DEADLOCK FALSE
 `)

@@ -11,17 +11,17 @@ VARIABLES seen,      \* [Server -> look]: the last one
           accepted
 watchedVars == <<vars, seen, facts, accepted>>
 
-O == INSTANCE Observed WITH Seen <- Server, Silent <- {}, Past <- 0, Nobody <- Nil
+O == INSTANCE Observed WITH Nobody <- Nil
 
 look(s, restart) ==
   [term |-> s.currentTerm, vote |-> s.votedFor, leader |-> s.role = "leader", last |-> <<lastIndex(s.log), lastTerm(s.log)>>,
    saved |-> lastIndex(s.log), commit |-> s.commitIndex, restart |-> restart, members |-> {Server},
-   written |-> [from |-> 0, snapshot |-> 0, entries |-> <<>>]]
+   written |-> [from |-> 0, snapshot |-> 0, entries |-> <<>>], applied |-> O!Unknown, first |-> FALSE]
 
 WatchedInit ==
   /\ Init
   /\ seen = [i \in Server |-> look(servers[i], FALSE)]
-  /\ facts = O!NoFacts
+  /\ facts = O!Start(Server, {}, {}, {Server})
   /\ accepted = TRUE
 
 WatchedNext ==

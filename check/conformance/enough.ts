@@ -17,6 +17,8 @@ export interface Bounds {
   readonly servers: number
   readonly terms: number
   readonly entries: number
+  /** The bootstrap entries that all servers begin with; they count among the `entries`. */
+  readonly bootstrap?: Log | undefined
   /** A rule that is set aside. */
   readonly but?: RuleName | undefined
 }
@@ -35,9 +37,10 @@ const permutations = (items: ReadonlyArray<number>): ReadonlyArray<ReadonlyArray
 
 const range = (from: number, to: number): ReadonlyArray<number> => Array.from({ length: Math.max(0, to - from + 1) }, (_, n) => from + n)
 
-export const explore = ({ but, entries, servers: count, terms }: Bounds, onProgress: (states: number) => void = () => {}): Found => {
+export const explore = ({ bootstrap = empty, but, entries, servers: count, terms }: Bounds, onProgress: (states: number) => void = () => {}): Found => {
   const ids = range(1, count).map((n) => `s${n}`)
   const members = [ids]
+  const setting = { bootstrap: bootstrap[0] === 0 ? [] : [bootstrap] }
   const numbers = new Map<Id | undefined, number>([[undefined, 0], ...ids.map((id, n) => [id, n + 1] as const)])
   const nameOf = (number: number): Id | undefined => number === 0 ? undefined : ids[number - 1]
   const orders = permutations(range(1, count)).map((order) => [0, ...order])
@@ -52,11 +55,11 @@ export const explore = ({ but, entries, servers: count, terms }: Bounds, onProgr
     const codes: Array<number> = []
     for (const { last, leader, term, vote } of looks) codes.push(term, isOpen(term) ? number(vote) : 0, leader ? 1 : 0, ...last)
     const [committed] = f.committed.log
-    codes.push(...f.committed.log)
+    codes.push(...f.committed.log, f.committed.by)
     for (let t = 1; t <= terms; t++) {
       const leader = f.leaders.get(t)
       if (leader === undefined) codes.push(0)
-      else codes.push(number(leader.id), ...leader.base!, ...leader.log, leader.more ? 1 : 0)
+      else codes.push(number(leader.id), ...leader.base, ...leader.log, leader.more ? 1 : 0)
       // By server: how far it holds the term's entries, while their leader may commit them; or whom it has voted for.
       const facts = ids.map(() => 0)
       if (leader !== undefined && f.seen.get(leader.id)!.term <= t) {
@@ -81,9 +84,9 @@ export const explore = ({ but, entries, servers: count, terms }: Bounds, onProgr
     let at = 0
     const next = () => text.charCodeAt(at++)
     const log = (): Log => [next(), next()]
-    const f = new Facts(ids)
+    const f = new Facts(ids, setting)
     for (const id of ids) f.seen.set(id, lookOf(id, next(), nameOf(next()), next() === 1, log()))
-    f.committed = { log: log(), look: undefined }
+    f.committed = { log: log(), by: next(), look: undefined }
     f.newest = terms
     for (let t = 1; t <= terms; t++) {
       const id = nameOf(next())
@@ -101,7 +104,7 @@ export const explore = ({ but, entries, servers: count, terms }: Bounds, onProgr
     return f
   }
 
-  const logs: ReadonlyArray<Log> = [empty, ...range(1, entries).flatMap((index) => range(1, terms).map((term): Log => [index, term]))]
+  const logs: ReadonlyArray<Log> = [empty, ...range(1, entries).flatMap((index) => range(index <= bootstrap[0] ? 0 : 1, terms).map((term): Log => [index, term]))]
 
   /** What may come next, whether it is allowed or not, but for what the first three rules forbid at once. */
   const nexts = function*(f: Facts): Generator<Look> {
@@ -122,8 +125,8 @@ export const explore = ({ but, entries, servers: count, terms }: Bounds, onProgr
     }
   }
 
-  const start = new Facts(ids)
-  for (const id of ids) start.seen.set(id, lookOf(id, 0, undefined, false, empty))
+  const start = new Facts(ids, setting)
+  for (const id of ids) start.seen.set(id, lookOf(id, 0, undefined, false, bootstrap))
   /** Where each state comes from. */
   const states = new Map<string, readonly [from: string, look: Look] | undefined>([[textOf(start), undefined]])
   const aside = new Set<RuleName>([...consequences, ...but === undefined ? [] : [but]])
@@ -134,8 +137,8 @@ export const explore = ({ but, entries, servers: count, terms }: Bounds, onProgr
   }
   /** The same lines with names that stay: each was found from a state whose servers may have been renamed. */
   const runOf = (text: string, last: Look): ReadonlyArray<Look> => {
-    const f = new Facts(ids)
-    for (const id of ids) f.seen.set(id, lookOf(id, 0, undefined, false, empty))
+    const f = new Facts(ids, setting)
+    for (const id of ids) f.seen.set(id, lookOf(id, 0, undefined, false, bootstrap))
     return [...pathTo(text), last].map((look) => {
       const texts = orders.map((order) => textIn(f, order))
       const order = orders[texts.indexOf(textOf(f))]!
@@ -170,10 +173,18 @@ export const explore = ({ but, entries, servers: count, terms }: Bounds, onProgr
 
 if (import.meta.main) {
   const { values } = parseArgs({
-    options: { servers: { type: "string", default: "3" }, terms: { type: "string", default: "2" }, entries: { type: "string", default: "2" }, but: { type: "string" } }
+    options: {
+      servers: { type: "string", default: "3" },
+      terms: { type: "string", default: "2" },
+      entries: { type: "string", default: "2" },
+      bootstrap: { type: "string", default: "0,0" },
+      but: { type: "string" }
+    }
   })
   const bounds = { servers: Number(values.servers), terms: Number(values.terms), entries: Number(values.entries), but: values.but as RuleName | undefined }
-  const { broken, looks, states } = explore(bounds, (done) => console.error(grouped(done)))
+  const [index = 0, term = 0] = values.bootstrap.split(",").map(Number)
+  const onProgress = (done: number): void => console.error(grouped(done))
+  const { broken, looks, states } = explore({ ...bounds, bootstrap: [index, term] }, onProgress)
   for (const { commit, last, leader, node, term, vote } of broken ?? []) console.log(JSON.stringify({ node, term, vote, leader, last, commit }))
   console.log(`${grouped(states)} states, ${grouped(looks)} lines accepted, ${broken === undefined ? "none" : "the last of these"} against Figure 3`)
   if (broken !== undefined) process.exitCode = 1

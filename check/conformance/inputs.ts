@@ -1,5 +1,5 @@
-/** Files that can be read twice: what comes through the standard input is kept in one. */
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs"
+/** Files that can be read twice: what comes through a pipe is copied to a temporary file. */
+import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { blocksOf, nameOf, STANDARD_INPUT } from "../../src/linearizability/files/blocks.ts"
@@ -10,15 +10,17 @@ export interface Input {
   readonly name: string
 }
 
-const kept = async (folder: string, signal: AbortSignal | undefined): Promise<Input> => {
-  const path = join(folder, "stdin")
+const isPipe = (path: string): boolean =>
+  path === STANDARD_INPUT || statSync(path, { throwIfNoEntry: false })?.isFIFO() === true
+
+const kept = async (pipe: string, path: string, signal: AbortSignal | undefined): Promise<Input> => {
   const file = openSync(path, "w")
   try {
-    for await (const block of blocksOf(STANDARD_INPUT, signal)) writeSync(file, block)
+    for await (const block of blocksOf(pipe, signal)) writeSync(file, block)
   } finally {
     closeSync(file)
   }
-  return { path, name: nameOf(STANDARD_INPUT) }
+  return { path, name: nameOf(pipe) }
 }
 
 export const withInputs = async <A>(
@@ -26,11 +28,14 @@ export const withInputs = async <A>(
   signal: AbortSignal | undefined,
   use: (inputs: ReadonlyArray<Input>) => Promise<A>
 ): Promise<A> => {
-  if (!paths.includes(STANDARD_INPUT)) return use(paths.map((path) => ({ path, name: path })))
+  if (!paths.some(isPipe)) return use(paths.map((path) => ({ path, name: path })))
   const folder = mkdtempSync(join(tmpdir(), "lockstep-conform-"))
   try {
-    const input = await kept(folder, signal)
-    return await use(paths.map((path) => path === STANDARD_INPUT ? input : { path, name: path }))
+    const inputs: Array<Input> = []
+    for (const [n, path] of paths.entries()) {
+      inputs.push(isPipe(path) ? await kept(path, join(folder, String(n)), signal) : { path, name: path })
+    }
+    return await use(inputs)
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

@@ -1,42 +1,12 @@
 // Goal: a line that can't be Raft's is named, with its rule and the line against it, and nothing else is. Method: runs of a few
 // lines, most of them with one mistake.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, describe, expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { judge } from "./judge.ts"
-import type { Options } from "./judge.ts"
+import type { Fields } from "./lineText.ts"
+import { begun, see, start, temporaryRuns } from "./testRuns.ts"
 
-const folder = mkdtempSync(join(tmpdir(), "lockstep-conformance-"))
-afterAll(() => rmSync(folder, { recursive: true }))
-
-type Fields = Readonly<Record<string, unknown>>
-
-let files = 0
-const fileOf = (lines: ReadonlyArray<Fields | string>): string => {
-  const path = join(folder, `${++files}.ndjson`)
-  writeFileSync(path, lines.map((line) => typeof line === "string" ? line : `${JSON.stringify(line)}\n`).join(""))
-  return path
-}
-
-const see = (node: string, term: number, last: readonly [number, number], rest: Fields = {}): Fields => ({ node, term, last, ...rest })
-const start = ["s1", "s2", "s3"].map((node) => see(node, 0, [0, 0]))
-/** s1 leads in term 1, and has committed an entry that s2 has. */
-const begun = [
-  ...start,
-  see("s1", 1, [0, 0], { vote: "s1" }),
-  see("s2", 1, [0, 0], { vote: "s1" }),
-  see("s1", 1, [1, 1], { vote: "s1", leader: true }),
-  see("s2", 1, [1, 1], { vote: "s1" }),
-  see("s1", 1, [1, 1], { vote: "s1", leader: true, commit: 1 })
-]
-
-/** The rule that is broken, the line, and the one against it. */
-const found = async (lines: ReadonlyArray<Fields | string>, options: Options = {}) => {
-  const { broken, status } = await judge([fileOf(lines)], options)
-  return broken === undefined ? [status] : [broken.rule, broken.look.line, ...broken.against === undefined ? [] : [broken.against.line]]
-}
+const { fileOf, folder, found } = temporaryRuns()
 
 const sample = (name: string) => fileURLToPath(new URL(`samples/${name}.ndjson`, import.meta.url))
 

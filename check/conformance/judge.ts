@@ -1,13 +1,17 @@
 /** Whether files of one run can be a Raft's. Memory grows with terms and entries, not with lines. */
 import { statSync } from "node:fs"
 import { join } from "node:path"
+import { setImmediate } from "node:timers/promises"
 import { Facts } from "./Facts.ts"
 import { withInputs } from "./inputs.ts"
 import type { Input } from "./inputs.ts"
 import { BadFile, LineFile } from "./LineFile.ts"
 import type { Id, Look } from "./Look.ts"
+import { checkFieldNames, notesOf } from "./notes.ts"
 import { begin, isGuess, take } from "./Observed.ts"
 import type { Broken } from "./Observed.ts"
+import { survey } from "./Survey.ts"
+import type { Survey } from "./Survey.ts"
 
 export interface Options {
   /**
@@ -35,53 +39,14 @@ export interface Verdict {
   /** Lines of other files, of which one may be the mistake instead: they and that line wait for each other. */
   readonly others: ReadonlyArray<Wrong>
   readonly recent: ReadonlyArray<Look>
-  /** What doesn't lessen the verdict, and is to be known. */
+  /** What was not judged, and what was assumed. */
   readonly notes: ReadonlyArray<string>
-}
-
-/** How all servers began, and who is named without having a line. */
-interface Beginnings {
-  readonly first: ReadonlyMap<Id, Look>
-  readonly silent: ReadonlySet<Id>
-  readonly hasLeaders: boolean
-  readonly hasCommits: boolean
-  readonly hasEntries: boolean
-  readonly torn: ReadonlyArray<string>
 }
 
 const defaultAhead = 64
 
-const nobody: Look["members"] = [[]]
-
-/** The first reading: who is there. */
-const survey = async (inputs: ReadonlyArray<Input>, { onProgress, signal }: Options): Promise<Beginnings> => {
-  const first = new Map<Id, Look>()
-  const named = new Set<Id>()
-  const torn: Array<string> = []
-  let [hasLeaders, hasCommits, hasEntries, lines] = [false, false, false, 0]
-  for (const input of inputs) {
-    const file = new LineFile(input, signal)
-    let vote: Id | undefined
-    let members: Look["members"] = nobody
-    while (await file.fill()) {
-      for (let look = file.next(nobody); look !== undefined; look = file.next(nobody)) {
-        lines++
-        const known = first.get(look.node)
-        if (known === undefined) first.set(look.node, look)
-        else if (known.file !== look.file) throw new BadFile(`${look.file}:${look.line}: ${look.node} is in ${known.file}, too: files are of one run, and each server's lines in one of them`)
-        if (look.vote !== undefined && look.vote !== vote) named.add(vote = look.vote)
-        if (look.members !== nobody && look.members !== members) for (const id of (members = look.members).flat()) named.add(id)
-        hasLeaders ||= look.leader
-        hasCommits ||= look.commit > 0
-        hasEntries ||= look.written !== undefined
-      }
-      onProgress?.(lines)
-    }
-    for (const line of file.torn) torn.push(`${file.name}:${line} is torn, and left out`)
-    if (![...first.values()].some((look) => look.file === file.name)) throw new BadFile(`${file.name}: no lines`)
-  }
-  return { first, silent: new Set([...named].filter((id) => !first.has(id))), hasLeaders, hasCommits, hasEntries, torn }
-}
+/** After so many lines, a signal gets its turn. */
+const linesAtOnce = 256
 
 /** Whether no other line can mend it. */
 const isFinal = ({ awaits = [] }: Broken): boolean => awaits.length === 0
@@ -96,8 +61,7 @@ const mayNotLead: Broken = { rule: "Fig2.C2", why: "may have led" }
 class Source {
   readonly file: LineFile
   readonly #isAlone: boolean
-  readonly #members: Look["members"]
-  readonly #first: ReadonlyMap<Id, Look>
+  readonly #run: Survey
   readonly #ahead: number
   /** By server: its lines that wait, and why the first of them does. */
   readonly waiting = new Map<Id, { broken: Broken; readonly looks: Array<Look> }>()
@@ -106,37 +70,33 @@ class Source {
   #mayGuess = false
   readonly #recent: Recent
 
-  constructor(file: LineFile, isAlone: boolean, members: Look["members"], first: ReadonlyMap<Id, Look>, ahead: number, recent: Recent) {
+  constructor(file: LineFile, isAlone: boolean, run: Survey, ahead: number, recent: Recent) {
     this.file = file
     this.#isAlone = isAlone
-    this.#members = members
-    this.#first = first
+    this.#run = run
     this.#ahead = ahead
     this.#recent = recent
   }
 
   /** Takes what it can; returns a line that nothing can mend. `mayGuess`: no file goes on unless somebody led whom no line shows. */
-  async advance(f: Facts, mayGuess: boolean, onFill: () => void): Promise<Wrong | undefined> {
+  async advance(f: Facts, mayGuess: boolean, pause: () => Promise<void>): Promise<Wrong | undefined> {
     this.#mayGuess = mayGuess
     const final = this.#retry(f)
     if (final !== undefined) return final
     while (this.#count <= this.#ahead && await this.file.fill()) {
-      for (let look = this.file.next(this.#members); look !== undefined; look = this.file.next(this.#members)) {
-        const wrong = this.#take(f, look)
+      for (let n = 0; n < linesAtOnce; n++) {
+        const look = this.file.next(this.#run.members)
+        if (look === undefined) break
+        const wrong = this.#take(f, this.#run.meaningOf(look))
         if (wrong !== undefined) return wrong
         if (this.#count > this.#ahead) return undefined
       }
-      onFill()
+      await pause()
     }
     return undefined
   }
 
   #take(f: Facts, look: Look): Wrong | undefined {
-    const first = this.#first.get(look.node)!
-    if (first.line === look.line) {
-      this.#accept(look)
-      return undefined
-    }
     const queue = this.waiting.get(look.node)
     if (queue !== undefined) {
       queue.looks.push(look)
@@ -243,43 +203,47 @@ export const judge = async (paths: ReadonlyArray<string>, options: Options = {})
 
 const judgeInputs = async (inputs: ReadonlyArray<Input>, options: Options): Promise<Verdict> => {
   const { ahead = defaultAhead, onProgress, signal } = options
-  const { first, hasCommits, hasEntries, hasLeaders, silent, torn } = await survey(inputs, options)
-  const servers = [...first.keys()].sort()
-  const members = [[...servers, ...silent]]
-  const past = Math.max(...[...first.values()].map(({ term }) => term))
-  const f = new Facts(servers, silent, past)
-  for (const look of first.values()) begin(f, look.members === nobody ? { ...look, members } : look)
+  const run = await survey(inputs, options)
+  const { servers } = run
+  const f = new Facts(servers, run.setting)
+  for (const look of run.first.values()) begin(f, look)
   const recent = new Recent(options.recent ?? 0)
-  const sources = inputs.map((input) => new Source(new LineFile(input, signal), inputs.length === 1, members, first, ahead, recent))
+  const sources = inputs.map((input) => new Source(new LineFile(input, signal), inputs.length === 1, run, ahead, recent))
   const taken = () => sources.reduce((sum, source) => sum + source.taken, 0)
-  const verdict = (broken?: Wrong, ...others: ReadonlyArray<Wrong>): Verdict => ({
-    status: broken !== undefined ? "rejected" : f.leaders.size === 0 ? "nothing" : "accepted",
-    servers,
-    lines: taken(),
-    terms: f.leaders.size,
-    committed: f.committed.log[0],
-    broken,
-    others,
-    recent: recent.last,
-    notes: [
-      ...torn,
-      ...silent.size > 0 ? [`no lines of ${[...silent].join(", ")}: what they did is taken for granted`] : [],
-      ...f.leaders.size === 0 || hasLeaders ? [] : ["no line has a leader: who led is known by entries alone"],
-      ...f.leaders.size === 0 || hasCommits ? [] : ["no line has a commit: whether entries were rightly committed isn't known"],
-      ...f.leaders.size === 0 || hasEntries ? [] : ["no line has entries: a follower's log may differ below its last entry"]
-    ]
-  })
+  let paused = performance.now()
+  const pause = async (): Promise<void> => {
+    signal?.throwIfAborted()
+    if (performance.now() - paused < 50) return
+    onProgress?.(taken())
+    await setImmediate()
+    paused = performance.now()
+  }
+  const verdict = (broken?: Wrong, ...others: ReadonlyArray<Wrong>): Verdict => {
+    if (broken !== undefined) checkFieldNames(run, broken.rule, broken.look)
+    return {
+      status: broken !== undefined ? "rejected" : f.leaders.size === 0 ? "nothing" : "accepted",
+      servers,
+      lines: taken(),
+      terms: f.leaders.size,
+      committed: f.committed.log[0],
+      broken,
+      others,
+      recent: recent.last,
+      notes: notesOf(run, f.leaders.size > 0, broken === undefined ? 0 : run.lines - taken() - 1)
+    }
+  }
   try {
     for (let [goesOn, mayGuess] = [true, false]; goesOn || !mayGuess;) {
       mayGuess = !goesOn
       const before = taken()
       for (const source of sources) {
-        const wrong = await source.advance(f, mayGuess, () => onProgress?.(taken()))
+        const wrong = await source.advance(f, mayGuess, pause)
         if (wrong !== undefined) return verdict(wrong)
         // After a guess the others go on first.
         if (mayGuess && taken() > before) break
       }
       goesOn = taken() > before
+      await pause()
     }
     const waiting = sources.flatMap((source) => Array.from(source.waiting.values(), ({ broken, looks }): Wrong => ({ ...broken, look: looks[0]! })))
     return verdict(...waiting.length > 0 ? culprits(waiting) : [])

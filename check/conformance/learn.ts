@@ -1,7 +1,8 @@
 /** What a line tells of its server, for the rules to judge others by. Twins of the operators of these names in spec/Observed.tla. */
 import type { Term } from "../../src/raft/Server.ts"
+import { absent } from "./Facts.ts"
 import type { Facts } from "./Facts.ts"
-import { isQuorum, isSame } from "./Logs.ts"
+import { isQuorum, isSame, mayHaveLedUnseen } from "./Logs.ts"
 import type { Id, Log, Look } from "./Look.ts"
 
 export const told = (f: Facts, i: Id, a: Look, b: Look): void => {
@@ -19,19 +20,21 @@ export const deposed = (f: Facts, i: Id, a: Look, b: Look): void => {
 }
 
 /**
- * The term in which b shows that i leads, or has led since a: then entries of its term tell. 0: none. Who needs no other's vote may have
+ * The term in which b shows that i leads, or has led since a: then entries of its term tell; else `absent`. Who needs no other's vote may have
  * asked for it since a, too.
  */
 export const ledIn = (f: Facts, i: Id, a: Look, b: Look): Term => {
   const [, term] = b.last
   if (b.leader) return b.term
   const hasAsked = (term === a.term && a.vote === i) || (term === b.term && b.vote === i && isQuorum(a, b, new Set([i])))
-  return hasAsked && !isSame(a.last, b.last) && !f.leaders.has(term) ? term : 0
+  if (!hasAsked || isSame(a.last, b.last) || f.leaders.has(term)) return absent
+  // The entries may be those of a rival that no line shows.
+  return [...f.silent, ...f.servers].some((j) => j !== i && mayHaveLedUnseen(f, j, term)) ? absent : term
 }
 
 export const led = (f: Facts, i: Id, a: Look, b: Look): void => {
   const term = ledIn(f, i, a, b)
-  if (term === 0) return
+  if (term === absent) return
   const leader = f.leaders.get(term)
   if (leader === undefined) f.learnLeader(term, { id: i, base: a.last, log: b.last, more: !b.leader, look: b })
   else if (leader.id === i && !isSame(leader.log, b.last)) f.learnLeader(term, { ...leader, log: b.last })
@@ -62,7 +65,8 @@ export const held = (f: Facts, i: Id, from: Term, { last, saved }: Look): void =
     const stored = Math.min(index, saved)
     if ((f.held.get(term)?.get(i) ?? 0) >= stored) return
     f.learnIn(f.held, term, i, stored)
-    log = f.leaders.get(term)?.base
+    const base: Log | undefined = f.leaders.get(term)?.base
+    log = base !== undefined && base[1] < term ? base : undefined
   }
 }
 

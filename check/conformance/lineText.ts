@@ -1,5 +1,6 @@
 /** From the text of a line to what it tells; docs/conformance.md has the format. */
 import { whose } from "../../src/linearizability/files/formats/whose.ts"
+import { otherName } from "./fieldNames.ts"
 import type { Id, Look } from "./Look.ts"
 
 /** Why a text is no line of a server. */
@@ -24,7 +25,7 @@ const idOf = (field: string, value: unknown): Id =>
   (typeof value === "string" && value !== "") || (typeof value === "number" && Number.isInteger(value)) ? String(value) : wrong(field, "a server's name or number", value)
 
 /** Nobody, as Go, Java and Rust say it. */
-const isNobody = (value: unknown): boolean => value === undefined || value === null || value === "" || value === -1
+const isNobody = (value: unknown): boolean => value === undefined || value === null || value === "" || value === -1 || value === false
 
 const listOf = (field: string, value: unknown): ReadonlyArray<unknown> => (Array.isArray(value) ? value : wrong(field, "a list", value))
 
@@ -56,18 +57,35 @@ const writtenOf = (line: Readonly<Record<string, unknown>>): Look["written"] => 
   return { from: natural("from", line["from"]) || wrong("from", "an index from 1 on", 0), entries, snapshot: optional("snapshot", line["snapshot"]) }
 }
 
-/** What a line tells, but for the members where it doesn't say them: those that `members` has. Throws a `LineError`. */
-export const lookOf = (text: string, file: string, line: number, members: Look["members"]): Look => {
+/** A line as JSON has it. */
+export type Fields = Readonly<Record<string, unknown>>
+
+/** Throws a `SyntaxError` if the text isn't JSON, and a `LineError` if it isn't an object. */
+export const fieldsOf = (text: string): Fields => {
   const found: unknown = JSON.parse(text)
-  if (typeof found !== "object" || found === null || Array.isArray(found)) return wrong("the line", "a JSON object", found)
-  const it = found as Readonly<Record<string, unknown>>
+  const isObject = typeof found === "object" && found !== null && !Array.isArray(found)
+  return isObject ? found as Fields : wrong("the line", "a JSON object", found)
+}
+
+/** What a line tells, but for the members where it doesn't say them: those that `members` has. Throws a `LineError`. */
+export const lookOf = (text: string, file: string, line: number, members: Look["members"]): Look =>
+  lookFrom(fieldsOf(text), file, line, members)
+
+/** The same for a line that is already parsed. */
+export const lookFrom = (it: Fields, file: string, line: number, members: Look["members"]): Look => {
   const another = it["node"] === undefined ? whose(it, "conform") : ""
   if (another !== "") throw new LineError(`not a line of a server${another}`)
+  if (it["node"] === undefined || it["term"] === undefined || it["last"] === undefined) {
+    for (const field of ["node", "term", "last"] as const) {
+      const other = it[field] === undefined ? otherName(field, Object.keys(it)) : undefined
+      if (other !== undefined) throw new LineError(`the line has no "${field}", and "${other}" is ignored`)
+    }
+  }
   const node = idOf("node", it["node"])
   const [index, lastTerm] = pairOf("last", it["last"])
   const last = [natural("last", index), natural("last", lastTerm)] as const
   const term = natural("term", it["term"])
-  if ((last[0] === 0) !== (last[1] === 0)) wrong("last", "[0, 0] of an empty log, and else an index and a term from 1 on", last)
+  if (last[0] === 0 && last[1] !== 0) wrong("last", "[0, 0] of an empty log, and else an index from 1 on", last)
   const written = it["from"] === undefined && it["entries"] === undefined ? undefined : writtenOf(it)
   if (written !== undefined && written.from + written.entries.length - 1 > last[0]) {
     throw new LineError(`entries: ${written.entries.length} from index ${written.from} on, where the last one is ${last[0]}`)
@@ -80,6 +98,7 @@ export const lookOf = (text: string, file: string, line: number, members: Look["
     last,
     saved: it["saved"] === undefined || it["saved"] === null ? last[0] : Math.min(natural("saved", it["saved"]), last[0]),
     commit: optional("commit", it["commit"]),
+    applied: it["applied"] === undefined || it["applied"] === null ? undefined : natural("applied", it["applied"]),
     restart: flag("restart", it["restart"]),
     members: membersOf(it["members"]) ?? members,
     written,

@@ -27,8 +27,7 @@ export const brokenIn = (trace: Trace): (Broken & { readonly look: Look }) | und
   const firsts = new Map<string, Look>()
   for (const { before } of trace.steps) if (!firsts.has(before.id)) firsts.set(before.id, lookOf(before, false, trace.file, 1))
   const named = new Set(trace.steps.flatMap(({ after }) => [...after.votedFor === null ? [] : [after.votedFor], ...InForce(after).voters.flat()]))
-  const past = Math.max(...Array.from(firsts.values(), ({ term }) => term))
-  const f = new Facts([...firsts.keys()], new Set([...named].filter((id) => !firsts.has(id))), past)
+  const f = new Facts([...firsts.keys()], { silent: new Set([...named].filter((id) => !firsts.has(id))) })
   for (const look of firsts.values()) begin(f, look)
   for (const { action, after, line } of trace.steps) {
     const look = lookOf(after, action === "RestartAction", trace.file, line)

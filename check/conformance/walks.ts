@@ -6,11 +6,13 @@ import { parseArgs } from "node:util"
 import { grouped } from "../../src/pages/text.ts"
 import { Random } from "../Random.ts"
 import { Facts } from "./Facts.ts"
-import { begins, termAt } from "./Logs.ts"
+import type { Setting } from "./Facts.ts"
+import { begins, isBootstrap, termAt } from "./Logs.ts"
 import { empty } from "./Look.ts"
 import type { Log, Look } from "./Look.ts"
 import { begin, consequences, take } from "./Observed.ts"
 import type { RuleName } from "./Observed.ts"
+import type { Run } from "./Tlc.ts"
 
 export interface Walk {
   readonly accepted: number
@@ -20,8 +22,14 @@ export interface Walk {
 }
 
 /** What servers begin with. */
-const startOf = (servers: ReadonlyArray<string>): ReadonlyArray<Look> =>
-  servers.map((node) => ({ node, term: 0, vote: undefined, leader: false, last: empty, saved: 0, commit: 0, restart: false, members: [servers], written: undefined, file: "", line: 0 }))
+const startOf = (servers: ReadonlyArray<string>, last: Log): ReadonlyArray<Look> =>
+  servers.map((node) => ({ node, term: 0, vote: undefined, leader: false, last, saved: last[0], commit: 0, restart: false, members: [servers], written: undefined, file: "", line: 0 }))
+
+/** The logs that a walk may begin with: none, a placeholder of term 0, or bootstrap entries of term 1. */
+const beginnings: ReadonlyArray<Log> = [empty, empty, [1, 0], [2, 1]]
+
+const settingOf = (servers: ReadonlyArray<string>, last: Log): Setting =>
+  ({ bootstrap: last[0] === 0 ? [] : [last], members: [servers] })
 
 const nameServers = (count: number): ReadonlyArray<string> => Array.from({ length: count }, (_, n) => `s${n + 1}`)
 
@@ -65,12 +73,13 @@ const next = (random: Random, f: Facts, a: Look): Look => {
       case 7: {
         if (leaders.length === 0) return b
         const [term, { log }] = random.of(leaders.slice(-3))
-        return { ...b, term: Math.max(term, b.term), vote: term > b.term ? undefined : b.vote, leader: false, last: prefix(log) }
+        const last = prefix(random.below(6) === 0 ? b.last : log)
+        return { ...b, term: Math.max(term, b.term), vote: term > b.term ? undefined : b.vote, leader: false, last }
       }
       case 8:
       case 9:
       case 10:
-        return { ...b, commit: b.last[0] }
+        return { ...b, commit: random.below(3) === 0 ? Math.min(b.commit + 1, b.last[0]) : b.last[0] }
       default:
         return { ...b, restart: true, leader: false, commit: 0 }
     }
@@ -97,21 +106,23 @@ const next = (random: Random, f: Facts, a: Look): Look => {
 }
 
 /** No vote is of term 0, and no entry of a later term than its server's. */
-const isPossible = ({ last, leader, term, vote }: Look): boolean => (term > 0 || (vote === undefined && !leader)) && last[1] <= term
+const isPossible = (f: Facts, { last, leader, term, vote }: Look): boolean =>
+  (term > 0 || (vote === undefined && !leader)) && last[1] >= 0 && (last[1] <= term || isBootstrap(f, last))
 
 /** A walk of so many tries. `but`: a rule that is set aside. */
 export const walk = (seed: number, { but, servers: count = 3, tries = 300 }: { readonly but?: RuleName; readonly servers?: number; readonly tries?: number } = {}): Walk => {
   const random = new Random(seed)
   const servers = nameServers(count)
-  const f = new Facts(servers)
-  for (const look of startOf(servers)) begin(f, look)
+  const last = beginnings[seed % beginnings.length]!
+  const f = new Facts(servers, settingOf(servers, last))
+  for (const look of startOf(servers, last)) begin(f, look)
   const aside = new Set(but === undefined ? [] : [but])
   const lines: Array<Look> = []
   let commits = 0
   for (let line = 1; line <= tries; line++) {
     const guess = next(random, f, f.seen.get(random.of(servers))!)
     const b = { ...guess, saved: guess.last[0], line }
-    if (!isPossible(b)) continue
+    if (!isPossible(f, b)) continue
     const before = f.committed.log[0]
     const broken = take(f, b, aside)
     if (broken !== undefined) {
@@ -127,20 +138,23 @@ export const walk = (seed: number, { but, servers: count = 3, tries = 300 }: { r
 }
 
 /** Lines that the rules accept, so many of them, and the next one that they don't. */
-export const refusedAfter = (seed: number, accepted: number): ReadonlyArray<Look> => {
+export const refusedAfter = (seed: number, accepted: number): Run => {
   const random = new Random(seed)
   const servers = nameServers(3)
-  const f = new Facts(servers)
-  const lines = [...startOf(servers)]
-  for (const look of lines) begin(f, look)
+  const last = beginnings[seed % beginnings.length]!
+  const setting = settingOf(servers, last)
+  const f = new Facts(servers, setting)
+  const looks = [...startOf(servers, last)]
+  for (const look of looks) begin(f, look)
   for (;;) {
     const guess = next(random, f, f.seen.get(random.of(servers))!)
-    const b = { ...guess, saved: guess.last[0] }
-    if (!isPossible(b)) continue
+    const applied = random.of([undefined, guess.applied, guess.commit, guess.commit, guess.last[0]])
+    const b = { ...guess, saved: guess.last[0], applied }
+    if (!isPossible(f, b)) continue
     const isRefused = take(f, b) !== undefined
-    if (isRefused && lines.length < accepted) continue
-    lines.push(b)
-    if (isRefused) return lines
+    if (isRefused && looks.length < accepted) continue
+    looks.push(b)
+    if (isRefused) return { looks, setting }
   }
 }
 

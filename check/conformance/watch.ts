@@ -39,7 +39,8 @@ const textOf = (f: Facts): string =>
     sorted(f.moves).map(([id, moves]) => [id, moves.map((move) => [move.before, move.after].map(({ last, node, term, vote }) => ({ node, term, vote, last })))]),
     sorted(f.votes).map(([term, votes]) => [term, sorted(votes)]),
     sorted(f.held).map(([term, held]) => [term, sorted(held)]),
-    f.committed.log
+    f.committed.log,
+    f.committed.by
   ])
 
 type Texts = readonly [
@@ -47,17 +48,18 @@ type Texts = readonly [
   moves: ReadonlyArray<readonly [Id, ReadonlyArray<readonly [Look, Look]>]>,
   votes: ReadonlyArray<readonly [number, ReadonlyArray<readonly [Id, Id]>]>,
   held: ReadonlyArray<readonly [number, ReadonlyArray<readonly [Id, number]>]>,
-  committed: Log
+  committed: Log,
+  by: number
 ]
 
 const factsOf = (servers: ReadonlyArray<Id>, text: string): Facts => {
-  const [leaders, moves, votes, held, committed] = JSON.parse(text) as Texts
+  const [leaders, moves, votes, held, committed, by] = JSON.parse(text) as Texts
   const f = new Facts(servers)
   for (const [term, leader] of leaders) f.learnLeader(term, leader)
   for (const [id, those] of moves) f.moves.set(id, those.map(([before, after]): Move => ({ before, after })))
   for (const [term, those] of votes) f.votes.set(term, new Map(those))
   for (const [term, those] of held) f.held.set(term, new Map(those))
-  f.committed = { log: committed, look: undefined }
+  f.committed = { log: committed, by, look: undefined }
   return f
 }
 
