@@ -25,7 +25,7 @@ Start(servers, silent, bootstrap, members) ==
    bootstrap |-> bootstrap, \* the entries that no leader has made: the last one of each term
    members   |-> members,   \* groups of which a leader that no look shows needs majorities; {} if the members change
    first     |-> <<>>,      \* [id -> its first look]: what a server did before is unknown
-   leaders   |-> <<>>,      \* [term -> [id, base, log, more]]: who led; its log when it campaigned or at its first look,
+   leaders   |-> <<>>,      \* [term -> [id, base, log, more]]: who led; its log when it campaigned or began,
                             \* and as far as it is known; whether it may have sent more than looks show
    moves     |-> {},        \* [id, before, after]: looks between which a term or a vote changed
    votes     |-> {},        \* <<term, voter, candidate>>
@@ -137,7 +137,8 @@ voters(f, i, t) ==
      \/ <<t, j, i>> \in f.votes
      \/ /\ \A v \in f.votes : ~ (v[1] = t /\ v[2] = j)
         /\ \/ isUnseen(f, j, t)
-           \/ \E m \in f.moves : m.id = j /\ m.before.term <= t /\ t < m.after.term /\ mayVoteFor(f, logsIn(f, m, t), i, t)}
+           \/ \E m \in f.moves : m.id = j /\ m.before.term <= t /\ t < m.after.term
+                                /\ mayVoteFor(f, logsIn(f, m, t), i, t)}
 
 \* Who may have acknowledged an entry in its term. A server that did so before its first look still has it there.
 holders(f, log) ==
@@ -159,8 +160,8 @@ deposed(f, i, a, b) ==
       log == IF b.last[2] = a.term /\ b.last[1] > leader.log[1] THEN b.last ELSE leader.log
   IN [f EXCEPT !.leaders[a.term] = [leader EXCEPT !.log = log, !.more = @ \/ log # b.last]]
 
-\* The term in which b shows that i leads, or has led since a: then entries of its term tell; else Absent. Who needs no other's vote may
-\* have asked for it since a, too.
+\* The term in which b shows that i leads, or has led since a: then entries of its term tell; else Absent.
+\* A server that needs no other vote may have asked for it since a, too.
 ledIn(f, i, a, b) ==
   LET t == b.last[2]
       hasAsked == (t = a.term /\ a.vote = i) \/ (t = b.term /\ b.vote = i /\ isQuorum(a, b, {i}))
@@ -352,5 +353,6 @@ take(f, i, a, b) ==
 begin(f, i, b) ==
   [f EXCEPT !.first = (i :> b) @@ @,
             !.votes = IF b.vote = Nobody THEN @ ELSE @ \cup {<<b.term, i, b.vote>>},
-            !.leaders = IF b.leader THEN @ @@ (b.term :> [id |-> i, base |-> b.last, log |-> b.last, more |-> FALSE]) ELSE @]
+            !.leaders = IF ~ b.leader THEN @
+                        ELSE @ @@ (b.term :> [id |-> i, base |-> b.last, log |-> b.last, more |-> FALSE])]
 =============================================================================

@@ -61,7 +61,9 @@ export class LineFile {
       const text = done === true ? this.#decoder.decode() : this.#decoder.decode(value, { stream: true })
       const texts = text.split("\n")
       texts[0] = this.#rest + texts[0]!
-      if (texts[0].length > longestLine) throw this.#bad({ line: this.line + 1, reason: "the line is longer than 256 MiB" })
+      if (texts[0].length > longestLine) {
+        throw this.#bad({ line: this.line + 1, reason: "the line is longer than 256 MiB" })
+      }
       this.#rest = done === true ? undefined : texts.pop()!
       this.#texts = texts
       this.#next = 0

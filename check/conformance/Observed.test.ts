@@ -64,7 +64,7 @@ const refusedLine = ({ looks, setting }: Run): number => {
   return looks.findIndex((look) => take(f, look) !== undefined) + 1
 }
 
-it.skipIf(!hasJava)("TLC and the code agree on walks whose servers begin late or have no lines (needs Java)", async () => {
+it.skipIf(!hasJava)("TLC and the code agree where servers begin late or have no lines (needs Java)", async () => {
   const runs = Array.from({ length: 200 }, (_, seed): Run => {
     const random = new Random(seed)
     const { looks, setting } = refusedAfter(seed, 15 + seed % 20)

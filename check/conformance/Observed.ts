@@ -36,7 +36,7 @@ const Terms: Rule = (f, _i, a, b) =>
     ? { rule: "currentTerm", why: `was in term ${a.term}, and is in ${b.term}${lost(b)}`, against: a }
     : b.last[1] <= b.term || isBootstrap(f, b.last)
     ? undefined
-    : { rule: "Fig2.A2", why: `is in term ${b.term}, and has ${entry(b.last)}`, against: a.line === b.line ? undefined : a }
+    : { rule: "Fig2.A2", why: `is in term ${b.term}, and has ${entry(b.last)}`, against: a === b ? undefined : a }
 
 const upTo = (log: Log): string => log[0] === 0 ? entry(log) : `a log up to ${entry(log)}`
 
@@ -92,7 +92,7 @@ const Began: Rule = (f, i, _a, b) => {
   if (b !== f.first.get(i)) return undefined
   if (b.leader) {
     if (mayHaveLedUnseen(f, i, b.term)) return undefined
-    return { rule: "Fig2.C2", why: `begins as the leader of term ${b.term}, and no majority voted for it`, awaits: f.servers }
+    return { rule: "Fig2.C2", why: `begins as the leader of term ${b.term}, without a majority`, awaits: f.servers }
   }
   if (b.last[0] === 0 || isBootstrap(f, b.last) || isFromLeader(f, i, b.last, b.last[1], b.term)) return undefined
   return { rule: "Fig2.AE4", why: `begins with ${upTo(b.last)}, which no leader has had`, awaits: f.servers }
@@ -126,9 +126,10 @@ const Sent: Rule = (f, i, a, b) => {
   }
   const [term, { id, log, look }] = known
   const there: Log = [b.last[0], termAt(f, log, b.last[0])]
+  const theirs = there[1] === absent ? `ends with ${entry(log)}` : `has ${entry(there)} there`
   return {
     rule: "Fig2.AE2",
-    why: `now has ${upTo(b.last)}, and that of ${id}, who leads in term ${term}, ${there[1] === absent ? `ends with ${entry(log)}` : `has ${entry(there)} there`}`,
+    why: `now has ${upTo(b.last)}, and that of ${id}, who leads in term ${term}, ${theirs}`,
     against: look,
     awaits: f.servers
   }
@@ -229,7 +230,7 @@ const counted = (f: Facts, i: Id, a: Look, b: Look): Committed => {
 /** Whether a leader may have committed what b shows before that leader's first line. */
 const isCommittedUnseen = (f: Facts, a: Look, b: Look): boolean => {
   const [, term] = at(f, b.last, b.commit)
-  for (const first of f.first.values()) if (first.leader && first.term <= b.term && first.commit >= b.commit) return true
+  if ([...f.first.values()].some((it) => it.leader && it.term <= b.term && it.commit >= b.commit)) return true
   const hasOnlyLed = a.leader && b.leader && a.term === b.term
   return !hasOnlyLed && (term === unknown || hasUnknownLeader(f, term, b.term))
 }

@@ -48,7 +48,8 @@ const linesText = ({ looks }: Run): string =>
 
 const startText = ({ looks, setting: { bootstrap = [], members = [], silent = new Set() } }: Run): string => {
   const servers = set([...new Set(looks.map(({ node }) => node))])
-  return `Start(${servers},${set([...silent])},{${bootstrap.map((log) => `<<${log.join()}>>`).join()}},${groups(members)})`
+  const logs = bootstrap.map((log) => `<<${log.join()}>>`).join()
+  return `Start(${servers},${set([...silent])},{${logs}},${groups(members)})`
 }
 
 const moduleOf = (traces: ReadonlyArray<Run>): string => `---- MODULE CheckObserved ----

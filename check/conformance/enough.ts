@@ -37,7 +37,8 @@ const permutations = (items: ReadonlyArray<number>): ReadonlyArray<ReadonlyArray
 
 const range = (from: number, to: number): ReadonlyArray<number> => Array.from({ length: Math.max(0, to - from + 1) }, (_, n) => from + n)
 
-export const explore = ({ bootstrap = empty, but, entries, servers: count, terms }: Bounds, onProgress: (states: number) => void = () => {}): Found => {
+export const explore = (bounds: Bounds, onProgress: (states: number) => void = () => {}): Found => {
+  const { bootstrap = empty, but, entries, servers: count, terms } = bounds
   const ids = range(1, count).map((n) => `s${n}`)
   const members = [ids]
   const setting = { bootstrap: bootstrap[0] === 0 ? [] : [bootstrap] }
@@ -104,7 +105,9 @@ export const explore = ({ bootstrap = empty, but, entries, servers: count, terms
     return f
   }
 
-  const logs: ReadonlyArray<Log> = [empty, ...range(1, entries).flatMap((index) => range(index <= bootstrap[0] ? 0 : 1, terms).map((term): Log => [index, term]))]
+  const logs: ReadonlyArray<Log> = [empty, ...range(1, entries).flatMap((index) =>
+    range(index <= bootstrap[0] ? 0 : 1, terms).map((term): Log => [index, term])
+  )]
 
   /** What may come next, whether it is allowed or not, but for what the first three rules forbid at once. */
   const nexts = function*(f: Facts): Generator<Look> {

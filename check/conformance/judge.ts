@@ -208,7 +208,9 @@ const judgeInputs = async (inputs: ReadonlyArray<Input>, options: Options): Prom
   const f = new Facts(servers, run.setting)
   for (const look of run.first.values()) begin(f, look)
   const recent = new Recent(options.recent ?? 0)
-  const sources = inputs.map((input) => new Source(new LineFile(input, signal), inputs.length === 1, run, ahead, recent))
+  const sources = inputs.map((input) =>
+    new Source(new LineFile(input, signal), inputs.length === 1, run, ahead, recent)
+  )
   const taken = () => sources.reduce((sum, source) => sum + source.taken, 0)
   let paused = performance.now()
   const pause = async (): Promise<void> => {

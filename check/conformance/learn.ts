@@ -20,8 +20,8 @@ export const deposed = (f: Facts, i: Id, a: Look, b: Look): void => {
 }
 
 /**
- * The term in which b shows that i leads, or has led since a: then entries of its term tell; else `absent`. Who needs no other's vote may have
- * asked for it since a, too.
+ * The term in which b shows that i leads, or has led since a: then entries of its term tell; else `absent`.
+ * A server that needs no other vote may have asked for it since a, too.
  */
 export const ledIn = (f: Facts, i: Id, a: Look, b: Look): Term => {
   const [, term] = b.last

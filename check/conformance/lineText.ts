@@ -25,7 +25,8 @@ const idOf = (field: string, value: unknown): Id =>
   (typeof value === "string" && value !== "") || (typeof value === "number" && Number.isInteger(value)) ? String(value) : wrong(field, "a server's name or number", value)
 
 /** Nobody, as Go, Java and Rust say it. */
-const isNobody = (value: unknown): boolean => value === undefined || value === null || value === "" || value === -1 || value === false
+const isNobody = (value: unknown): boolean =>
+  value === undefined || value === null || value === "" || value === -1 || value === false
 
 const listOf = (field: string, value: unknown): ReadonlyArray<unknown> => (Array.isArray(value) ? value : wrong(field, "a list", value))
 

@@ -10,7 +10,9 @@ import { ruleTexts } from "./ruleTexts.ts"
 const place = ({ file, line }: Look): string => `${file}:${line}`
 
 /** `leads in term 5, log up to entry 13 of term 3, commitIndex 4`. */
-const stateWords = ({ applied = 0, commit, last: [index, term], leader, node, restart, term: current, vote }: Look): string => [
+const stateWords = (
+  { applied = 0, commit, last: [index, term], leader, node, restart, term: current, vote }: Look
+): string => [
   `${restart ? "restarts, " : ""}${leader ? "leads" : vote === node ? "campaigned" : "follows"} in term ${current}`,
   ...vote === undefined || vote === node ? [] : [`voted for ${vote}`],
   index === 0 ? "empty log" : `log up to entry ${index} of term ${term}`,

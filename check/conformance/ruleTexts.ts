@@ -4,7 +4,7 @@ export const ruleTexts = {
   votedFor: "Figure 2, State: \"candidateId that received vote in current term\", on disk: one vote a term",
   log: "Figure 2, State: log[] is \"updated on stable storage before responding to RPCs\"",
   commitIndex: "Figure 2, State: commitIndex \"increases monotonically\"; only a line with \"restart\": true may have less",
-  lastApplied: "Figure 2, State: lastApplied \"increases monotonically\"; only a line with \"restart\": true may have less",
+  lastApplied: "Figure 2, State: lastApplied \"increases monotonically\"; only a restart may lower it",
   "Fig2.A1": "Figure 2, All servers: apply the next entry only \"if commitIndex > lastApplied\"",
   "Fig2.A2": "Figure 2, All servers: \"If RPC request or response contains term T > currentTerm: set currentTerm = T\"; so no entry is of a later term. \"last\" is [index, term]",
   "Fig2.RV2": "Figure 2, RequestVote 2: grant the vote if \"candidate's log is at least as up-to-date as receiver's log\"",

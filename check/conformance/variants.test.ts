@@ -94,10 +94,10 @@ describe("votes for a name without lines", () => {
   })
 
   it("a candidate that receives entries isn't taken for the leader if its rival has no lines", async () => {
-    const members = ids
     const lines = [see("s1", 1, [0, 0], for1), see("s2", 1, [0, 0], for3), see("s1", 1, [2, 1], for1)]
     const commit = see("s2", 1, [3, 1], { ...for3, commit: 3 })
-    expect(await found([...start.slice(0, 2), ...lines, commit].map((line) => ({ ...line, members })))).toEqual(["nothing"])
+    const run = [...start.slice(0, 2), ...lines, commit].map((line) => ({ ...line, members: ids }))
+    expect(await found(run)).toEqual(["nothing"])
   })
 
   it("any name that servers begin with in term 0 is no vote", async () => {
@@ -135,7 +135,9 @@ describe("first lines", () => {
     expect(await found([...two, see("s3", 4, [1, 1], s3Leads)])).toEqual(["Fig2.C2", 8])
   })
 
-  const led = [see("s1", 5, [9, 5], { ...s1Leads, commit: 4 }), see("s2", 5, [8, 5]), see("s3", 5, [4, 3], { commit: 4 })]
+  const led = [
+    see("s1", 5, [9, 5], { ...s1Leads, commit: 4 }), see("s2", 5, [8, 5]), see("s3", 5, [4, 3], { commit: 4 })
+  ]
 
   it.for<readonly [string, Lines, string]>([
     ["loses the leader's entries", [see("s2", 5, [7, 5], { restart: true })], "log"],
@@ -182,6 +184,8 @@ describe("a second run in a file", () => {
     await expect(found([...begun, ...again, ...idle])).rejects.toThrow(":9: another run begins here")
     await expect(found([...idle, ...begun, ...again])).rejects.toThrow(":11: another run begins here")
     await expect(found([...begun, ...start.toReversed()])).rejects.toThrow(":9: another run begins here")
+    const late = see("s1", 1, [0, 0], { ...for1, restart: true })
+    await expect(found([...begun, ...again.slice(1, 3), late])).rejects.toThrow(":9: another run begins here")
     const files = ids.map((id) => fileOf([...begun, see("s3", 1, [0, 0]), ...begun].filter(({ node }) => node === id)))
     await expect(judge(files)).rejects.toThrow("another run begins here")
   })

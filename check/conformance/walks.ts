@@ -23,7 +23,10 @@ export interface Walk {
 
 /** What servers begin with. */
 const startOf = (servers: ReadonlyArray<string>, last: Log): ReadonlyArray<Look> =>
-  servers.map((node) => ({ node, term: 0, vote: undefined, leader: false, last, saved: last[0], commit: 0, restart: false, members: [servers], written: undefined, file: "", line: 0 }))
+  servers.map((node) => ({
+    node, term: 0, vote: undefined, leader: false, last, saved: last[0], commit: 0, restart: false,
+    members: [servers], written: undefined, file: "", line: 0
+  }))
 
 /** The logs that a walk may begin with: none, a placeholder of term 0, or bootstrap entries of term 1. */
 const beginnings: ReadonlyArray<Log> = [empty, empty, [1, 0], [2, 1]]
