@@ -1,4 +1,5 @@
 /** The kill matrix: who noticed which mistake, by what. */
+import { amount } from "../../src/pages/text.ts"
 
 /** The detectors, cheapest first; README.md says what each goes by. */
 export const columns = ["scenarios", "disk", "explorer", "graph", "fuzz", "runtime", "trace", "pair"] as const
@@ -70,6 +71,12 @@ export interface Matrix {
   readonly interrupted: boolean
 }
 
+/** Some detector noticed the mutant, and the explorer and TLC found all that is expected of them. */
+const isKilled = ({ cells, missing }: MutantRow): boolean =>
+  columns.some((column) => cells[column].status === "killed")
+  && missing.length === 0
+  && (cells.pair.status === "killed" || cells.pair.status === "absent")
+
 const cellText = (cell: Cell): string => {
   switch (cell.status) {
     case "killed":
@@ -120,13 +127,16 @@ export const matrixText = (matrix: Matrix): string => {
     ]))
   }
   if (matrix.skipped.length > 0) parts.push(matrix.skipped.map((line) => `not run: ${line}`))
-  const killed = matrix.rows.filter(({ cells }) => columns.some((column) => cells[column].status === "killed")).length
+  const killed = matrix.rows.filter(isKilled).length
+  const flaws = (matrix.faults.length === 0 ? "" : `, ${amount(matrix.faults.length, "fault")}`)
+    + (matrix.undecided.length === 0 ? "" : `, ${matrix.undecided.length} undecided`)
   const noticed = matrix.watchers.filter(({ notice }) => notice !== undefined).length
   const watched = matrix.watchers.filter(({ skipped }) => !skipped).length
   parts.push([
     ...matrix.faults,
     ...matrix.undecided.map((line) => `undecided: ${line}`),
-    `${killed} of ${matrix.rows.length} mutants killed${watched === 0 ? "" : `, ${noticed} of ${watched} watchers noticed`}, in ${matrix.seconds.toFixed(1)} s`
+    `${killed} of ${matrix.rows.length} mutants killed${watched === 0 ? "" : `, ${noticed} of ${watched} watchers noticed`}`
+    + `${flaws}, in ${matrix.seconds.toFixed(1)} s`
     + (matrix.interrupted ? " (interrupted)" : "")
   ])
   return parts.map((lines) => lines.join("\n")).join("\n\n")

@@ -420,6 +420,14 @@ const raftModels: ReadonlyArray<RaftSpec> = [
   },
   {
     ...defaults,
+    name: "zoo-two-in-flight",
+    about: "two servers: two entries are in flight to the follower, each in a message of its own",
+    servers: 2,
+    maxTerm: 1,
+    root: ["elect s1 by s2", "replicate s1 to s2", "lose", "propose s1 x", "propose s1 x"]
+  },
+  {
+    ...defaults,
     name: "zoo-uncommitted",
     about: "two servers: the leader has applied one entry, has another, and may take a snapshot",
     servers: 2,

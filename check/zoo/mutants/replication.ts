@@ -343,8 +343,8 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
       to: "Matched(s1, j, Max({m.matchIndex, s0.nextIndex[j] - 1}))"
     }],
     expected: [
-      { model: "replication", name: "CommittedIsDurable" },
-      { model: "replication", name: "MatchIndexIsTrue" }
+      { model: "zoo-two-in-flight", name: "CommittedIsDurable" },
+      { model: "zoo-two-in-flight", name: "MatchIndexIsTrue" }
     ]
   },
   {
