@@ -5,8 +5,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.SymbolNode;
 import tlc2.util.FP64;
+import tlc2.value.impl.Applicable;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
@@ -66,12 +68,15 @@ public final class Memo {
     return numberOf[at];
   }
 
+  /** The results of an operator so far, or null where they must not be kept. */
   private HashMap<Long, Value> resultsOf(OpLambdaValue operator) {
+    // Within an INSTANCE, the context replaces constants and variables: one definition then has several meanings.
+    if (operator.con.lookupName((name) -> name instanceof OpDeclNode) != null) return null;
     HashMap<Long, Value> known = results.get(operator.opDef);
     if (known == null) {
       Set<SymbolNode> others = new HashSet<>(operator.opDef.getBody().getAllParams());
       others.removeAll(Arrays.asList(operator.opDef.getParams()));
-      // Constants are none of these: of a model they are always the same.
+      // Constants are none of these: outside an INSTANCE they are always the same.
       others.removeIf((other) -> !(other instanceof FormalParamNode));
       if (operator.opDef.getBody().getLevel() > 0 || !others.isEmpty()) {
         throw new IllegalArgumentException(operator.opDef.getName() + " depends on more than its arguments");
@@ -82,13 +87,18 @@ public final class Memo {
   }
 
   /** `b` is null for an operator that takes one argument. */
+  private static Value evaluate(OpLambdaValue operator, Value a, Value b) {
+    return operator.apply(b == null ? new Value[] { a } : new Value[] { a, b }, 0);
+  }
+
   private Value apply(OpLambdaValue operator, HashMap<Long, Value> known, Value a, Value b) {
+    if (known == null) return evaluate(operator, a, b);
     int first = number(a), second = b == null ? 0 : number(b);
     // Different keys stay different when multiplied by an odd number, and spread.
     Long key = ((long) first << 32 | second) * 0x9E3779B97F4A7C15L;
     Value result = known.get(key);
     if (result == null) {
-      result = operator.apply(b == null ? new Value[] { a } : new Value[] { a, b }, 0);
+      result = evaluate(operator, a, b);
       result.deepNormalize();
       // One object for equal ones, whose number is found at once.
       if (result instanceof RecordValue) result = values.get(number(result));
@@ -146,9 +156,12 @@ public final class Memo {
     Memo memo = ofThread.get();
     OpLambdaValue operator = (OpLambdaValue) p;
     HashMap<Long, Value> known = memo.resultsOf(operator);
-    Value[] ofF = valuesOf(f), ofG = valuesOf(g);
-    if (ofF.length != ofG.length) throw new IllegalArgumentException("functions of different domains");
-    for (int i = 0; i < ofF.length; i++) if (!memo.holds(operator, known, ofF[i], ofG[i])) return truth(false);
+    Applicable left = (Applicable) f, right = (Applicable) g;
+    ValueVec domain = ((SetEnumValue) left.getDomain().toSetEnum().normalize()).elems;
+    for (int i = 0; i < domain.size(); i++) {
+      Value at = domain.elementAt(i);
+      if (!memo.holds(operator, known, left.apply(at, 0), right.apply(at, 0))) return truth(false);
+    }
     return truth(true);
   }
 

@@ -74,6 +74,47 @@ Same ==
     expect(found).toMatchObject({ outcome: "ok", distinct: 3 })
   })
 
+  test("an operator of a module with several instances is evaluated with the constants of each", async () => {
+    writeFileSync(join(dir, "Limit.tla"), `---- MODULE Limit ----
+EXTENDS Memo, Naturals
+CONSTANT Most
+Fits(n) == n <= Most
+Holds(n) == Memo1(Fits, n)
+AllHold(f) == Each(LAMBDA n : Fits(n), f)
+====
+`)
+    const found = await tlc(`
+Wide == INSTANCE Limit WITH Most <- 9
+Narrow == INSTANCE Limit WITH Most <- 1
+Moving == INSTANCE Limit WITH Most <- x
+UpTo(most) == INSTANCE Limit WITH Most <- most
+Same ==
+  /\\ Wide!Holds(2) /\\ ~ Narrow!Holds(2)
+  /\\ Wide!AllHold(<<1, 2>>) /\\ ~ Narrow!AllHold(<<1, 2>>)
+  /\\ Moving!Holds(1) = (1 <= x)
+  /\\ \\A most \\in 0 .. 3 : UpTo(most)!Holds(2) = (2 <= most)`, "INVARIANT Same")
+    expect(found).toMatchObject({ outcome: "ok", distinct: 3 })
+  })
+
+  test("Pointwise pairs values by their arguments", async () => {
+    const found = await tlc(`
+Equal(m, n) == m = n
+Same ==
+  /\\ Pointwise(Equal, [b |-> x], [a |-> 7, b |-> x])
+  /\\ Pointwise(Equal, [n \\in 2 .. 3 |-> n], <<1, 2, 3>>)
+  /\\ ~ Pointwise(Equal, [n \\in 2 .. 3 |-> n], <<2, 3, 4>>)
+  /\\ Pointwise(Equal, [a |-> 1, b |-> 2], [name \\in {"b", "a"} |-> IF name = "a" THEN 1 ELSE 2])`, "INVARIANT Same")
+    expect(found).toMatchObject({ outcome: "ok", distinct: 3 })
+  })
+
+  test.each([
+    "[a |-> x], [b |-> x]",
+    "<<x>>, [n \\in {2} |-> x]"
+  ])("Pointwise fails on %s, as its definition does", async (functions) => {
+    const found = await tlc(`Wrong == Pointwise(LAMBDA m, n : m = n, ${functions})`, "INVARIANT Wrong")
+    expect(found.outcome).toBe("error")
+  })
+
   test("what depends on more than its arguments is refused", async () => {
     const found = await tlc("Wrong == Memo1(LAMBDA n : n + x, 1) > 0", "INVARIANT Wrong")
     expect(found.outcome).toBe("error")
