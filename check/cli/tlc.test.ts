@@ -84,7 +84,7 @@ describe.skipIf(!java)("With Java", () => {
     }
   )
 
-  it("two workers that join find the pinned states", async () => {
+  it("two workers that join find the pinned states, and leave action properties undecided", async () => {
     const server = `127.0.0.1:${(await freePorts(1))[0]}`
     const serving = begin("unpruned", "--distributed", "--listen", server)
     const first = begin("--join", server, "--workers", "1")
@@ -96,8 +96,9 @@ describe.skipIf(!java)("With Java", () => {
     await serving.said(/a worker's thread has joined, 2 now/)
     process.kill(java, "SIGCONT")
     const { status, text } = await serving.ended
-    const distinct = / ok, ([\d,]+) distinct states/.exec(text)?.[1]?.replaceAll(",", "")
-    expect({ status, distinct }).toEqual({ status: 0, distinct: String(pinned("unpruned").distinct) })
+    const distinct = / undecided, ([\d,]+) distinct states/.exec(text)?.[1]?.replaceAll(",", "")
+    expect({ status, distinct }).toEqual({ status: 3, distinct: String(pinned("unpruned").distinct) })
+    expect(text).toMatch(/all invariants hold; .* to check .*RefinesReplicatedLog/)
     for (const { ended } of workers) expect(await ended).toMatchObject({ status: 0, text: expect.stringContaining(`the server at ${server} has ended`) })
   })
 

@@ -16,12 +16,11 @@ import { projectJar, tlcModel } from "../../../check/models/TlcModel.ts"
 import { storyPicture } from "../../../check/story/StoryPicture.ts"
 import { joinServer } from "../../../check/models/tlc/distributed/Join.ts"
 import { usualPort } from "../../../check/models/tlc/distributed/Main.ts"
-import type { News } from "../../../check/models/tlc/distributed/Serve.ts"
+import type { DistributedResult, News } from "../../../check/models/tlc/distributed/Serve.ts"
 import type { Progress } from "../../../check/models/tlc/Report.ts"
-import type { TlcResult } from "../../../check/models/tlc/Tlc.ts"
 import { addressOf, textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
-import { badInput, honouringInterrupts, interrupted, violated } from "../common/Ending.ts"
+import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { boundedModel, bounds, boundsLines } from "../common/bounds.ts"
 import type { Bounded } from "../common/bounds.ts"
 import { html, withPictures, writePage } from "../common/html.ts"
@@ -56,7 +55,7 @@ const joined = Flag.String("join").pipe(
 )
 
 /** The counterexample, told like one of ours. */
-const counterexample = (spec: ModelSpec, found: TlcResult): ReadonlyArray<Telling> => {
+const counterexample = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<Telling> => {
   if (found.counterexample === undefined) return []
   const layer = layerOf(spec)
   const worlds = found.counterexample.states.map(({ variables }) => layer.worldOf(variables))
@@ -64,7 +63,7 @@ const counterexample = (spec: ModelSpec, found: TlcResult): ReadonlyArray<Tellin
 }
 
 /** The last step, which is all that there is of a counterexample in the distributed mode: state by state. */
-const lastStep = (spec: ModelSpec, found: TlcResult): ReadonlyArray<Telling> => {
+const lastStep = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<Telling> => {
   const { worldLines, worldOf } = layerOf(spec)
   return (found.counterexample?.states ?? []).map(({ variables }, n) => ({
     text: [n === 0 ? "before" : "after", ...worldLines(worldOf(variables)).map((line) => `  ${line}`)].join("\n")
@@ -156,6 +155,7 @@ export const tlc = Command.make(
       yield* result(flags.json, { model: spec.name, ...found }, lines.join("\n"))
       yield* writePage(flags.html, () => storyPicture(`tlc ${spec.name}`, counted, told.flatMap(({ story }) => story ?? [])))
       if (wasInterrupted) return yield* interrupted
+      if (outcome === "undecided" || outcome === "stopped") return yield* undecided
       if (outcome !== "ok") return yield* violated
     })
 )

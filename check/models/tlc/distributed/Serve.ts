@@ -6,11 +6,13 @@ import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Runtime from "effect/Runtime"
 import { once } from "node:events"
+import { readFileSync } from "node:fs"
 import { createServer } from "node:net"
+import { resolve } from "node:path"
 import { textOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
 import { runTlc } from "../Tlc.ts"
-import type { TlcRun } from "../Tlc.ts"
+import type { TlcResult, TlcRun } from "../Tlc.ts"
 import { mainOf } from "./Main.ts"
 
 /** Nobody can listen there: the port is in use, or the address isn't one of this machine. */
@@ -41,6 +43,33 @@ const newsOf = (line: string): News | undefined =>
     ? "lost"
     : undefined
 
+/** A result in this mode. "undecided": no violation was found, but the properties in `unchecked` may have one. */
+export interface DistributedResult extends Omit<TlcResult, "outcome"> {
+  readonly outcome: TlcResult["outcome"] | "undecided"
+  readonly unchecked?: ReadonlyArray<string>
+}
+
+/** The words that begin a section of a configuration. */
+const sections = new RegExp(
+  "\\b(CONSTANTS?|INIT|NEXT|SPECIFICATION|INVARIANTS?|PROPERTY|PROPERTIES|(?:ACTION_)?CONSTRAINTS?|VIEW|SYMMETRY"
+    + "|CHECK_DEADLOCK|POSTCONDITIONS?|ALIAS)\\b"
+)
+
+/** The names under PROPERTY and PROPERTIES in a configuration. */
+const propertiesIn = (config: string): ReadonlyArray<string> => {
+  const parts = config.replace(/"[^"\n]*"|\\\*.*|\(\*[^]*?\*\)/g, " ").split(sections)
+  return parts.flatMap((part, n) => n % 2 === 0 && parts[n - 1]?.startsWith("PROPERT") ? part.match(/\S+/g) ?? [] : [])
+}
+
+/** Workers check action properties only on steps into new states, and temporal properties not at all. */
+const qualified = (found: TlcResult, { config, dir, module }: TlcRun): DistributedResult => {
+  const unchecked = propertiesIn(readFileSync(resolve(dir, config ?? `${module}.cfg`), "utf8"))
+  if (unchecked.length === 0) return found
+  const message = "all invariants hold; this mode skips steps into known states, so run without --distributed to check "
+    + unchecked.join(", ")
+  return { ...found, outcome: "undecided", unchecked, message }
+}
+
 /**
  * Runs TLC as `runTlc` does, with the work done by those who join. All modules must be in the run's folder. Fails as
  * `runTlc` does, and when nobody can listen there. In this mode TLC forgets how it got to a violation: a counterexample is its
@@ -58,7 +87,10 @@ export const serveTlc = Effect.fnUntraced(function*(run: TlcRun, listen: Address
       if (news !== undefined) onNews(news)
     }
   })
-  return found.outcome === "error" && found.counterexample !== undefined
+  const result: DistributedResult = found.outcome === "ok"
+    ? qualified(found, run)
+    : found.outcome === "error" && found.counterexample !== undefined
     ? { ...found, message: "the last step; what it violates, the worker that took it has said" }
     : found
+  return result
 }, Effect.scoped)

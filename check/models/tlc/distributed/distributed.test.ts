@@ -77,4 +77,33 @@ Small == n < 4
     expect(found.counterexample?.states.map(({ variables }) => variables["n"])).toEqual([3, 4])
     if (existsSync("/proc/net/tcp6")) expect(new Set(open)).toEqual(new Set(["0000000000000000FFFF00000100007F"]))
   })
+
+  /** A counter from 0 to 2, whose step back to 0 leads to a known state. */
+  const wheel = async (checked: string) => {
+    writeFileSync(join(dir, "Wheel.tla"), `---- MODULE Wheel ----
+EXTENDS Naturals
+VARIABLE n
+Spec == n = 0 /\\ [][n' = (n + 1) % 3]_n
+Small == n < 3
+Rises == [][n' > n]_n
+Rests == <>[](n = 0)
+====
+`)
+    writeFileSync(join(dir, "Wheel.cfg"), `SPECIFICATION Spec\n${checked}\n`)
+    const address = { host: "127.0.0.1", port: (await freePorts(1))[0]! }
+    return run(Effect.gen(function*() {
+      const jar = yield* findJar(root)
+      yield* Effect.forkChild(joinServer({ jar, server: address, threads: 1, onNews: () => {} }))
+      return yield* serveTlc({ jar, dir, module: "Wheel" }, address, () => {})
+    }))
+  }
+
+  test("violated properties that this mode cannot see are undecided, and named", async () => {
+    const found = await wheel("PROPERTIES\n  Rises \\* Small\nINVARIANT Small\nPROPERTY Rests")
+    expect(found).toMatchObject({ outcome: "undecided", distinct: 3, unchecked: ["Rises", "Rests"] })
+  })
+
+  test("invariants alone are decided", async () => {
+    expect(await wheel("INVARIANT Small")).toMatchObject({ outcome: "ok", distinct: 3 })
+  })
 })
