@@ -54,6 +54,7 @@ const mostShapes = 16
 /**
  * Numbers values 0, 1, 2, … in the order of their first appearance. Equal parts of them are kept once, as one object. So a
  * value that was made from another, as the next state of something large mostly is, costs only what is new in it.
+ * The values are frozen: a change in place would change every value that shares the part, under its old number.
  */
 export class Interner<T> {
   readonly values: Array<T> = []
@@ -108,13 +109,20 @@ export class Interner<T> {
     const list = Array.isArray(value) ? this.items(value) : this.fields(value)
     // (The empty list is number 0.)
     const part = this.lists.id(list) - 1
-    if (list.length > largeList) this.large.set(value, part)
+    if (list.length > largeList) this.large.set(this.frozen(value), part)
     if (part === this.objects.length) {
-      const copy = this.made(list)
+      const copy = Object.freeze(this.made(list))
       this.objects.push(copy)
       this.parts.set(copy, part)
     }
     return part
+  }
+
+  /** Freezes a value that is recognized by its identity from now on. Parts that are known are frozen already. */
+  private frozen<V>(value: V): V {
+    if (!isObject(value) || this.parts.has(value) || this.large.has(value)) return value
+    for (const part of Object.values(value)) if (part !== undefined) this.frozen(part)
+    return Object.freeze(value)
   }
 
   private items(value: ReadonlyArray<unknown>): ReadonlyArray<number> {

@@ -6,14 +6,23 @@
  */
 import { Interner } from "./Intern.ts"
 import type { Entry, Ledger } from "./Ledger.ts"
+import { changedInPlace } from "./Model.ts"
 import type { LocalStep, Model, Outcome, World } from "./Model.ts"
 import { absent, IntLists, Ints, PairMap, RowMap } from "./Tables.ts"
+
+/** What V8 says of a write to a frozen object. */
+const frozenWrite = /^Cannot (assign to read only|add|delete|remove|redefine|define) property/
+
+const reasonOf = (cause: unknown): string => {
+  const message = cause instanceof Error ? cause.message : String(cause)
+  return frozenWrite.test(message) ? `${message}: ${changedInPlace}` : message
+}
 
 /** A function of the model has thrown: `where` is the function's name, or the action's. */
 export class Crash extends Error {
   readonly where: string
   constructor(where: string, cause: unknown) {
-    super(cause instanceof Error ? cause.message : String(cause), { cause })
+    super(reasonOf(cause), { cause })
     this.where = where
   }
 }
@@ -256,7 +265,7 @@ export class Locals<A, M, G> {
   /** A step as properties see it; only of one that isn't a crash. */
   localStep(step: number): LocalStep<A, M> {
     const { after, before, label, message, sends } = this.steps[step]!
-    return { label, before: this.actorState(before), message, after: this.actorState(after), sends }
+    return Object.freeze({ label, before: this.actorState(before), message, after: this.actorState(after), sends })
   }
 
   /** Numbers of the messages that are pending in a cell. */
@@ -461,22 +470,23 @@ export class Locals<A, M, G> {
     result: () => Outcome<A, M>
   ): number {
     const position = this.actors.values[before]![0]
-    let outcome: Outcome<A, M> | undefined
     let crash: Crash | undefined
     let after = before
     const sends = this.model.actors.map((): Array<number> => [])
+    const sent: Array<M> = []
     try {
-      outcome = result()
+      const outcome = result()
       after = this.actorId(position, outcome.actor)
       for (const message of outcome.sends) {
         const id = this.messageId(message)
         sends[this.destinations.items[id]!]!.push(id)
+        sent.push(this.messages.values[id]!)
       }
     } catch (error) {
       crash = error instanceof Crash ? error : new Crash(label, error)
     }
     const step = this.steps.length
-    this.steps.push({ label, position, before, after, message, sends: outcome?.sends ?? [], crash })
+    this.steps.push({ label, position, before, after, message, sends: Object.freeze(sent), crash })
     const firstSend = this.sendFields.length
     sends.forEach((list, to) => {
       if (list.length === 0) return

@@ -7,6 +7,9 @@
  * strings, numbers, booleans, null); two values are the same when their canonical JSON is.
  */
 
+/** The reason given for a function that is not pure in this way. */
+export const changedInPlace = "a model must not change a value in place; return a changed copy"
+
 /** What one step of one actor does: its next state, and what it sends. */
 export interface Outcome<Actor, Message> {
   readonly actor: Actor

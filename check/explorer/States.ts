@@ -1,5 +1,5 @@
 /** Models whose state is one value that everybody sees: shared memory, a database, a procedure step by step. */
-import { silent } from "./Model.ts"
+import { changedInPlace, silent } from "./Model.ts"
 import type { Model } from "./Model.ts"
 
 export interface States<State> {
@@ -13,6 +13,35 @@ export interface States<State> {
   readonly sometimes?: Readonly<Record<string, (state: State) => boolean>>
 }
 
+/** A deep copy of a plain value that is not frozen. */
+const thawed = <T>(value: T): T => {
+  if (typeof value !== "object" || value === null) return value
+  if (Array.isArray(value)) return Array.from(value, thawed) as T
+  const copy = { ...value }
+  for (const key in copy) copy[key] = thawed(copy[key])
+  return copy
+}
+
+/** Whether a copy by `thawed` still equals its original. */
+const isIntact = (copy: unknown, original: unknown): boolean => {
+  if (typeof original !== "object" || original === null) return copy === original
+  if (typeof copy !== "object" || copy === null || Array.isArray(copy) !== Array.isArray(original)) return false
+  if (Array.isArray(original)) {
+    const items = copy as ReadonlyArray<unknown>
+    return items.length === original.length && original.every((item, k) => isIntact(items[k], item))
+  }
+  const keys = Object.keys(original) as Array<keyof object>
+  return Object.keys(copy).length === keys.length && keys.every((key) => isIntact(copy[key], original[key]))
+}
+
+/** Runs a step on a copy of the state. Freezing does not suffice: outside strict mode, a write fails silently. */
+const successors = <State>(step: States<State>["steps"][string], state: State): ReadonlyArray<State> => {
+  const copy = thawed(state)
+  const next = step(copy)
+  if (!isIntact(copy, state)) throw new TypeError(`the step changed its argument: ${changedInPlace}`)
+  return next
+}
+
 /** A model for `explore`: one actor, without messages, that is the state. */
 export const modelOfStates = <State>({ always, first, name, sometimes = {}, steps }: States<State>): Model<State, never, null> => {
   const predicates = (of: States<State>["always"]) =>
@@ -23,7 +52,7 @@ export const modelOfStates = <State>({ always, first, name, sometimes = {}, step
     root: { actors: [first], messages: [], left: {}, ghost: null },
     actions: Object.entries(steps).map(([name, next]) => ({
       name,
-      outcomes: (state: State) => next(state).map((actor) => ({ actor, sends: [] }))
+      outcomes: (state: State) => successors(next, state).map((actor) => ({ actor, sends: [] }))
     })),
     ...silent,
     properties: predicates(always),
