@@ -98,8 +98,8 @@ describe("Scenarios that can't go on, or can't be read", () => {
 describe("A missing tool: exit code 4", () => {
   it("no Java", () => oneLine(["tlc", "one-server"], 4, /no Java found/, noJava))
   it("no Java, and TLC required", () => oneLine(["check", "--require-tlc"], 4, /no Java found/, noJava))
-  it.skipIf(spawnSync("java", ["-version"]).status !== 0)("a jar with the wrong checksum (needs Java)", () =>
-    oneLine(["tlc", "one-server"], 4, /wrong checksum/, { TLA2TOOLS_JAR: join(root, "package.json") }))
+  it.skipIf(spawnSync("java", ["-version"]).status !== 0)("a jar without TLC (needs Java)", () =>
+    oneLine(["tlc", "one-server"], 4, /not a jar with TLC/, { TLA2TOOLS_JAR: join(root, "package.json") }))
 })
 
 describe("Results", () => {

@@ -4,7 +4,7 @@ import * as FileSystem from "effect/FileSystem"
 import { fileURLToPath } from "node:url"
 import { findProgram } from "../findProgram.ts"
 import { settled } from "../explorer/Naive.ts"
-import { findJar, NoJava } from "./tlc/Jar.ts"
+import { findJar, isUsualJar, NoJava } from "./tlc/Jar.ts"
 import { runTlc } from "./tlc/Tlc.ts"
 import type { TlcRun } from "./tlc/Tlc.ts"
 import { specDirectory } from "./load.ts"
@@ -21,6 +21,9 @@ export const projectJar = Effect.gen(function*() {
   if (findProgram(["java"]) === undefined) return yield* new NoJava()
   return yield* findJar(project)
 })
+
+/** Whether TLC is that of a user's own jar: it runs without Memo.java, and nothing is pinned with it. */
+export const hasOwnJar = Effect.map(Effect.flatMap(projectJar, isUsualJar), (isUsual) => !isUsual)
 
 /** Writes a module and its configuration into a temporary folder of the scope, beside nothing else. */
 const writeModule = Effect.fnUntraced(function*(module: Module) {
@@ -42,7 +45,8 @@ export const tlcModel = Effect.fnUntraced(function*(
   const jar = yield* projectJar
   const made = layerOf(spec).module
   const { dir, module } = yield* writeModule(made)
-  const shown = made.view === undefined || options.graph === undefined ? {} : { options: ["-view"] }
+  const isNumbered = made.view !== undefined && options.graph !== undefined && !(yield* hasOwnJar)
+  const shown = isNumbered ? { options: ["-view"] } : {}
   return yield* runTlc({ library: fileURLToPath(specDirectory), ...options, ...shown, jar, dir, module })
 }, Effect.scoped)
 

@@ -11,7 +11,7 @@ import { layerModule, layerOf, modelOf } from "./Layer.ts"
 import type { Module } from "./Module.ts"
 import type { ModelSpec, Pinned } from "./Table.ts"
 import { Legend } from "./Legend.ts"
-import { projectJar, tlcModel } from "./TlcModel.ts"
+import { hasOwnJar, projectJar, tlcModel } from "./TlcModel.ts"
 import { checksumOf, usualJar } from "./tlc/Jar.ts"
 import { tlcReads } from "./TlcReads.ts"
 
@@ -51,7 +51,7 @@ export const compareModel = Effect.fnUntraced(function*(
 ) {
   const { result: typescript, graph } = yield* exploreModel(spec)
   const layer = layerOf(spec)
-  const legend = layer.module.view && new Legend(layer.module.view)
+  const legend = (yield* hasOwnJar) ? undefined : layer.module.view && new Legend(layer.module.view)
   const dump = new TlcGraph(layer.stateReader(), legend)
   const brief = typescript.generated <= fewSteps(layer.module)
   const tlc = yield* tlcModel(spec, { ...options, workers: 1, brief, ...(edges ? { graph: dump, onLine: (line) => legend?.line(line) } : {}) })
@@ -76,8 +76,8 @@ export const pinnedFrom = ({ edges, made, tlc, typescript }: Comparison): Pinned
   ...made
 })
 
-/** The TypeScript graph against the numbers that TLC once gave. `jar`: the SHA-256 of the one at hand, or that would be. */
-export const comparePinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned: Pinned, jar: string = usualJar) {
+/** The TypeScript graph against the numbers that TLC once gave. Pins are of the usual jar, whichever is at hand. */
+export const comparePinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned: Pinned) {
   const { graph, result: typescript } = yield* exploreModel(spec)
   const comparison: Comparison = {
     model: spec.name,
@@ -85,7 +85,7 @@ export const comparePinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned
     tlc: undefined,
     edges: false,
     differences: differencesFromPinned(typescript, pinned),
-    made: { graph: digestOf(graph), reads: tlcReads(layerOf(spec).module, jar) }
+    made: { graph: digestOf(graph), reads: tlcReads(layerOf(spec).module, usualJar) }
   }
   return comparison
 })

@@ -48,14 +48,14 @@ describe("finding Java and the jar", () => {
     expect(await failure(findJava({ PATH: bin }))).toBe("JavaTooOld: Java 8 is too old: TLC needs Java 11 or newer")
   })
 
-  test("$TLA2TOOLS_JAR with an unknown checksum, or no file, is refused", async () => {
+  test("$TLA2TOOLS_JAR without TLC, or no file, is refused", async () => {
     const jar = join(folder, "other.jar")
     writeFileSync(jar, "not a jar")
     expect(await failure(findJar(folder, { TLA2TOOLS_JAR: jar }))).toMatch(
-      /^WrongChecksum: \$TLA2TOOLS_JAR: .*other\.jar has the wrong checksum [0-9a-f]{64}, it is none of: .*v1\.7\.4$/
+      /^NoTlcJar: \$TLA2TOOLS_JAR: .*other\.jar: not a jar with TLC/
     )
     expect(await failure(findJar(folder, { TLA2TOOLS_JAR: join(folder, "missing.jar") })))
-      .toMatch(/^WrongChecksum: \$TLA2TOOLS_JAR: .*missing\.jar: no such file$/)
+      .toMatch(/^NoTlcJar: \$TLA2TOOLS_JAR: .*missing\.jar: no such file$/)
   })
 
   test("a cached jar with an unknown checksum is refused", async () => {

@@ -13,7 +13,7 @@ import { availableParallelism } from "node:os"
 import { delimiter, join, resolve } from "node:path"
 import { DotReader } from "./Dot.ts"
 import type { GraphSink } from "./Dot.ts"
-import { NoJava } from "./Jar.ts"
+import { isUsualJar, NoJava } from "./Jar.ts"
 import { javaOptions, quickly } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
 import { ReportReader } from "./Report.ts"
@@ -94,10 +94,11 @@ export const runTlc = Effect.fnUntraced(function*(run: TlcRun): Effect.fn.Return
     }
     const options = tlcOptions(run, config, temporary, pipe?.path)
     // Whether TLC counts what it evaluates is settled when its classes are loaded.
-    const mayShare = run.brief === true && run.main === undefined && !options.includes("-coverage")
+    const withClasses = yield* isUsualJar(run.jar)
+    const mayShare = withClasses && run.brief === true && run.main === undefined && !options.includes("-coverage")
     const java = mayShare
       ? runResident(run.jar, run.library === undefined ? "" : resolve(run.dir, run.library), [...options, join(run.dir, run.module)], onLine)
-      : runJava(run, [...options, run.module], temporary, onLine)
+      : runJava(run, [...options, run.module], temporary, withClasses, onLine)
     const toItsEnd = Effect.gen(function*() {
       const ended = yield* java
       if (pipe) yield* pipe.finish
@@ -130,13 +131,14 @@ const runJava = Effect.fnUntraced(function*<E, R>(
   run: TlcRun,
   options: ReadonlyArray<string>,
   temporary: string,
+  withClasses: boolean,
   onLine: (line: string) => Effect.Effect<void, E, R>
 ) {
   const files = yield* FileSystem.FileSystem
   // In a folder of its own: TLC copies it to where it puts its standard modules.
   const classes = join(temporary, "classes")
   yield* files.makeDirectory(classes)
-  yield* files.writeFile(join(classes, "Memo.class"), memoClass)
+  if (withClasses) yield* files.writeFile(join(classes, "Memo.class"), memoClass)
   const shared = run.main === undefined ? yield* sharedClasses(run.jar) : []
   const java = yield* ChildProcess.make("java", [
     ...shared,

@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import { compareModel, comparePinned, fits, holds, pinnedFrom } from "../../models/checkModel.ts"
 import type { Comparison } from "../../models/checkModel.ts"
 import type { ModelSpec, Pinned } from "../../models/Table.ts"
+import { usualJar } from "../../models/tlc/Jar.ts"
 import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"
 import type { Outcome } from "./Row.ts"
@@ -38,8 +39,8 @@ const compared = (comparison: Comparison): Outcome => {
  * The explorer's result against TLC's, which is pinned. Undefined: the pin is of another specification, or of another graph with
  * the same numbers, so it is for TLC to say.
  */
-const asPinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned: Pinned, jar: string | undefined) {
-  const comparison = yield* comparePinned(spec, pinned, jar)
+const asPinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned: Pinned) {
+  const comparison = yield* comparePinned(spec, pinned)
   if (fits(comparison, pinned) && holds(comparison)) {
     return { status: "pinned", found: numbers(comparison.typescript) } satisfies Outcome
   }
@@ -57,7 +58,7 @@ export const modelRow = (spec: ModelSpec, options: SuiteOptions, jar: string | u
     const { deep, onPinned, onProgress, signal } = options
     const { pinned } = spec
     if (pinned !== undefined && (jar === undefined || !isForTlc(spec, options))) {
-      const outcome = yield* asPinned(spec, pinned, jar)
+      const outcome = yield* asPinned(spec, pinned)
       if (outcome !== undefined) return outcome
     }
     if (jar === undefined) {
@@ -69,7 +70,7 @@ export const modelRow = (spec: ModelSpec, options: SuiteOptions, jar: string | u
       onProgress: ({ distinct }) => Effect.sync(() => onProgress(`TLC on ${spec.name}: ${grouped(distinct)} states`))
     })
     if (signal.aborted) return { status: "stopped", found: "interrupted" }
-    const isNews = deep || pinned === undefined || !fits(comparison, pinned)
+    const isNews = jar === usualJar && (deep || pinned === undefined || !fits(comparison, pinned))
     if (onPinned !== undefined && isNews && holds(comparison)) yield* onPinned(spec.name, pinnedFrom(comparison))
     return compared(comparison)
   }))

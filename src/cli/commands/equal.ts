@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url"
 import { compareModel, holds, pinnedFrom } from "../../../check/models/checkModel.ts"
 import { loadModels, modelsFile } from "../../../check/models/load.ts"
 import type { KVSpec, RaftSpec } from "../../../check/models/Table.ts"
+import { hasOwnJar } from "../../../check/models/TlcModel.ts"
 import { badInput, honouringInterrupts, interrupted, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
@@ -31,6 +32,7 @@ export const equal = Command.make("equal", { model: modelName, bounds, edges, pi
     const bounded = yield* boundedModel(flags.model, flags.bounds)
     const { own, spec } = bounded
     if (own && flags.pin) return yield* badInput(`--pin: spec/models.json has the numbers of ${spec.name} with its own bounds`)
+    if (flags.pin && (yield* hasOwnJar)) return yield* badInput("--pin: pins need the default jar; unset TLA2TOOLS_JAR")
     const write = (to: Partial<RaftSpec> | Partial<KVSpec>) =>
       replaceFile(
         fileURLToPath(modelsFile),
