@@ -95,7 +95,8 @@ export class Checks<A, M, G> {
     tuples.addAll(rows, sums, 0, added.length)
     for (const tuple of tuples.added.subarray(0, tuples.addedCount)) {
       const at = tuple * tuples.stride
-      const states = Object.freeze(Array.from(tuples.arena.subarray(at, at + actors), (actor) => locals.actorState(actor)))
+      const states = Array.from(tuples.arena.subarray(at, at + actors), (actor) => locals.actorState(actor))
+      Object.freeze(states)
       const ghost = locals.ghosts.values[tuples.arena[at + actors]!]!
       this.each("actors", (predicate) => predicate.holds(states, ghost), tuples.arena[at + tuples.width]!, undefined)
     }

@@ -67,13 +67,14 @@ describe("in a model of actors", () => {
   }
   const spend = (till: Till): Till => Object.assign(till, { total: 1 })
   const reverse = (list: ReadonlyArray<Till>): boolean => (list as Array<Till>).reverse().length > 0
+  const relabel = (step: object): boolean => Object.assign(step, { label: "" }) === step
   const cases: ReadonlyArray<readonly [what: string, name: string, changed: Partial<Tills>]> = [
     ["an actor", "pay", { actions: [{ name: "pay", outcomes: (till) => [{ actor: spend(till), sends: [] }] }] }],
     ["a message", "handle", { handle: (actor, message) => ({ actor, sends: [spend(message)] }) }],
     ["the ghost", "remember", { remember: spend }],
     ["the list of actors", "P", { properties: [{ name: "P", reads: "actors", holds: reverse }] }],
     ["a world", "P", { properties: [{ name: "P", reads: "world", holds: ({ actors }) => reverse(actors) }] }],
-    ["a step", "P", { properties: [{ name: "P", reads: "step", holds: (step) => Object.assign(step, { label: "" }) === step }] }]
+    ["a step", "P", { properties: [{ name: "P", reads: "step", holds: relabel }] }]
   ]
   cases.forEach(([what, name, changed]) => {
     test(`a change to ${what} is reported`, async () => {

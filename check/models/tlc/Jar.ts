@@ -80,7 +80,7 @@ export const findJar = Effect.fnUntraced(function*(root: string, env: Environmen
     const refused = (why: string) => new NoTlcJar({ message: `$TLA2TOOLS_JAR: ${given}: ${why}` })
     const bytes = yield* files.readFile(given).pipe(Effect.mapError((error) => refused(reason(error))))
     // A zip archive has the names of its files uncompressed.
-    if (!Buffer.from(bytes).includes("tlc2/TLC.class")) return yield* refused("not a jar with TLC, such as tla2tools.jar")
+    if (!Buffer.from(bytes).includes("tlc2/TLC.class")) return yield* refused("not a jar with TLC")
     return resolve(given)
   }
   const cache = join(root, ".cache", "tlc")
@@ -113,7 +113,7 @@ export const checksumOf = Effect.fnUntraced(function*(path: string) {
   return createHash("sha256").update(yield* files.readFile(path)).digest("hex")
 })
 
-/** Whether this is the jar that pins are made with, and that Memo.java and Resident.java fit: they use TLC's internals. */
+/** Whether this is the jar of the pins, and of Memo.java and Resident.java, which use TLC's internals. */
 export const isUsualJar = (path: string): Effect.Effect<boolean, never, FileSystem.FileSystem> =>
   checksumOf(path).pipe(Effect.match({ onFailure: () => false, onSuccess: (checksum) => checksum === usualJar }))
 
