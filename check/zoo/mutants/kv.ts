@@ -110,7 +110,10 @@ export const kvMutants: ReadonlyArray<Mutant> = [
     id: "K06",
     rule: "KV.CacheReply",
     title: "that a command was executed is replicated, and its answer isn't: who asks again is told how it would end now",
-    edits: [{ ...cached, to: "response: execute(kv.data, operation).response }" }],
+    edits: [{
+      ...cached,
+      to: "response: executeAt(kv.time, kv.ends ?? Table.empty, kv.data, operation).response }"
+    }],
     spec: [{ ...specCached, to: "ok(done.response)" }],
     expected: [{ model: "kv-failover", name: "RefinesKV" }]
   },
