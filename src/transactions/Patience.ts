@@ -2,7 +2,7 @@
 export class OutOfTime extends Error {}
 
 /** So much work lies between two looks at the clock. */
-const OFTEN = 1 << 16
+const OFTEN = 1 << 12
 
 /** How long a check may take. Whoever works for long spends it, and is stopped when it is over. */
 export class Patience {

@@ -3,7 +3,7 @@
 import type { Digraph } from "./Digraph.ts"
 import { NONE } from "./Versions.ts"
 
-/** The path that a refused edge would close: its nodes from the last to the first, and the reasons of its added edges. */
+/** The path that a refused edge would close: its nodes in reverse, and the reasons of its added edges. */
 export interface Path {
   readonly nodes: ReadonlyArray<number>
   readonly reasons: ReadonlyArray<number>
@@ -63,7 +63,7 @@ export class TopologicalOrder {
     if (places[from]! >= places[to]!) {
       const later = this.#after(to, from)
       if (later === undefined) return this.#path(to, from)
-      this.#move([...this.#inOrder(this.#upTo(from, places[to]!)), ...this.#inOrder(later)], moved)
+      this.#move(this.#upTo(from, places[to]!), later, moved)
     }
     this.#edges.push({ from, to, reason, leaving: this.#leaving[from]!, reaching: this.#reaching[to]! })
     this.#leaving[from] = this.#reaching[to] = this.#edges.length - 1
@@ -133,16 +133,19 @@ export class TopologicalOrder {
     return found
   }
 
-  #inOrder(nodes: Array<number>): ReadonlyArray<number> {
-    return nodes.sort((a, b) => this.places[a]! - this.places[b]!)
-  }
-
-  /** Puts these nodes where they are together, in this order. */
-  #move(nodes: ReadonlyArray<number>, moved: (node: number) => void) {
-    const places = Int32Array.from(nodes, (node) => this.places[node]!).sort()
-    for (const [n, node] of nodes.entries()) {
-      this.#nodes[places[n]!] = node
-      this.places[node] = places[n]!
+  /** Reorders these nodes within the places that they hold: `earlier` first, and each group in its present order. */
+  #move(earlier: ReadonlyArray<number>, later: ReadonlyArray<number>, moved: (node: number) => void) {
+    const split = earlier.length
+    const old = new Int32Array(split + later.length)
+    for (let n = 0; n < old.length; n++) old[n] = this.places[n < split ? earlier[n]! : later[n - split]!]!
+    old.subarray(0, split).sort()
+    old.subarray(split).sort()
+    const nodes = old.map((place) => this.#nodes[place]!)
+    // Merging the two sorted runs gives all places in order.
+    for (let n = 0, a = 0, b = split; n < nodes.length; n++) {
+      const place = b === old.length || (a < split && old[a]! < old[b]!) ? old[a++]! : old[b++]!
+      this.#nodes[place] = nodes[n]!
+      this.places[nodes[n]!] = place
     }
     for (const node of nodes) moved(node)
   }

@@ -31,7 +31,7 @@ interface Cycle extends Conflict {
   readonly nodes: ReadonlyArray<number>
 }
 
-/** There must be no circle in what is known. */
+/** `known` must have no cycle. The windows of time are guesses: each one that a refutation uses is dropped. */
 export const arrange = (placement: Placement, known: Conclusions, loose: Loose, rung: Rung, steps = Infinity): Arranged => {
   const arrangement = new Arrangement(placement, known, loose, rung)
   const budget = { steps }
@@ -71,6 +71,7 @@ class Arrangement implements Meaning<Cycle> {
     const { length } = placement.history
     const required = graphOf(placement, known, rung)
     const { graph, latest } = scheduled(required, windowsOf(placement, rung))
+    placement.patience.look()
     this.#barriers = required.size
     this.#placement = placement
     this.#known = known
@@ -109,6 +110,7 @@ class Arrangement implements Meaning<Cycle> {
 
   next(): Literal | undefined {
     for (let chain = this.#open.at(-1); chain !== undefined; chain = this.#open.at(-1)) {
+      this.#placement.patience.spend()
       const row = this.#rows[this.#rowOf[chain]!]!
       const place = this.#places[chain]!
       const pair = this.#across(row, place - 1) ?? this.#across(row, place)
@@ -219,6 +221,7 @@ class Arrangement implements Meaning<Cycle> {
     }
     const { history, versions } = this.#placement
     const transaction = node < this.#commits ? node : node - this.#commits
+    this.#placement.patience.spend()
     for (let i = history.starts.at(transaction), end = history.endOf(transaction); i < end; i++) {
       const chain = history.kinds.at(i) === WRITE ? this.#known.numbers[versions[i]!]! : NONE
       if (chain !== NONE && this.#rowOf[chain] !== NONE) this.#toCompare(chain)

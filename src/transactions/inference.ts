@@ -112,8 +112,8 @@ class Inference {
     const order = Array.from(nodes.keys()).filter((number) => waiting[number] === 0)
     for (let n = 0; n < order.length; n++) {
       const number = order[n]!
-      this.#placement.patience.spend()
       this.#eachAfter(nodes[number]!, (next) => {
+        this.#placement.patience.spend()
         for (let w = 0, from = number * words, to = next * words; w < words; w++) before[to + w]! |= before[from + w]!
         if (number < this.#count) before[next * words + (number >> 5)]! |= 1 << (number & 31)
         if (--waiting[next]! === 0) order.push(next)
@@ -140,6 +140,7 @@ class Inference {
     for (const row of rows) {
       for (const second of row) {
         for (const first of row) {
+          this.#placement.patience.spend()
           if (first === second || !this.#mustFollow(second, this.#makers[first.chain]!)) continue
           const maker = this.#makers[second.chain]!
           const isNew = [this.#follow(first.writes, maker), this.#follow(first.reads, this.#commits + maker)]
@@ -160,7 +161,11 @@ class Inference {
   /** Says that a node comes after others; false if all that was known. */
   #follow(nodes: ReadonlyArray<number>, next: number): boolean {
     const late = nodes.filter((node) => node !== next && !this.#isBefore(node, next))
-    for (const node of late) this.#followers.set(node, [...(this.#followers.get(node) ?? []), next])
+    for (const node of late) {
+      const followers = this.#followers.get(node)
+      if (followers === undefined) this.#followers.set(node, [next])
+      else followers.push(next)
+    }
     return late.length > 0
   }
 }

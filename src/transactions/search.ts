@@ -1,11 +1,12 @@
-// Decides one set of dependencies where reads leave the order of writes open: either some order has no cycle, or all have one.
+// Decides a level where reads leave the order of writes open: some order has no cycle, or every order has one.
 import { arrange } from "./arrange.ts"
 import type { Arranged } from "./arrange.ts"
 import type { Chains } from "./Chains.ts"
 import { conclude, concluded } from "./conclusions.ts"
 import type { Conclusions } from "./conclusions.ts"
-import { cycleIn } from "./Dependencies.ts"
+import { cycleIn, graphOf } from "./Dependencies.ts"
 import type { Rung, Step } from "./Dependencies.ts"
+import { cyclicComponents } from "./Digraph.ts"
 import { infer } from "./inference.ts"
 import { looseIn } from "./loose.ts"
 import type { Loose } from "./loose.ts"
@@ -41,7 +42,7 @@ export const searchRegisters = (
   replayed: Replayed = replay(placement, rung.time)
 ): Refutation | "ok" => {
   if (replayed === "ok") return "ok"
-  const found = replayed === "unknown" ? "ok" : search(among(placement, replayed), rung)
+  const found = replayed === "unknown" ? "ok" : searchAmong(placement, replayed, rung)
   return found === "ok" ? search(placement, rung) : found
 }
 
@@ -57,24 +58,50 @@ export const search = (placement: Placement, rung: Rung): Refutation | "ok" => {
   if (commits !== undefined && verify(sorted(placement, known, loose, (t) => commits[t]!)) === "ok") return "ok"
 
   const { chains, core, isFound } = orderOf(placement, known, loose, rung)
-  if (core !== undefined && core.size < history.length && history.workload === "register") {
-    const local = search(among(placement, core), rung)
-    if (local !== "ok") return local
-  }
+  const local = core === undefined ? "ok" : searchAmong(placement, core, rung)
+  if (local !== "ok") return local
   const decision = verify(isFound === true ? chains : sorted(placement, known, loose, (t) => history.returns.at(t)))
   if (isFound !== (decision === "ok")) {
-    throw new Error(`the search for an order of writes is wrong: ${isFound === true ? "its order has a cycle" : "it missed one"}`)
+    const mistake = isFound === true ? "its order has a cycle" : "it missed one"
+    throw new Error(`the search for an order of writes is wrong: ${mistake}`)
   }
   return decision === "ok" ? "ok" : { ...decision, isOneOfMany: true }
 }
 
+/** Steps of the search for each transaction, before inference in real time and before any other inference. */
+const FEW_STEPS = 1
+const MANY_STEPS = 20
+
 const orderOf = (placement: Placement, known: Conclusions, loose: Loose, rung: Rung): Arranged => {
-  const first = arrange(placement, known, loose, rung, 3 * placement.history.length)
-  if (first.isFound !== undefined) return first
-  infer(placement, known, rung)
-  if (cycleIn(placement, known, rung) !== undefined) return { isFound: false, chains: known.chains }
-  return arrange(placement, known, loose, rung)
+  const { hasRealTime, length } = placement.history
+  const quick = arrange(placement, known, loose, rung, FEW_STEPS * length)
+  if (quick.isFound !== undefined) return quick
+  if (rung.time === "all") return afterInference(placement, known, loose, rung)
+  // Inference is far stronger with real time, and an order that respects real time is valid without it.
+  const timed = hasRealTime
+    ? afterInference(placement, conclude(placement), loose, { ...rung, time: "all" }, MANY_STEPS * length)
+    : undefined
+  if (timed?.isFound === true) return timed
+  const patient = arrange(placement, known, loose, rung, MANY_STEPS * length)
+  return patient.isFound === undefined ? afterInference(placement, known, loose, rung) : patient
 }
+
+/** Adds to `known`. */
+const afterInference = (
+  placement: Placement,
+  known: Conclusions,
+  loose: Loose,
+  rung: Rung,
+  steps: number = Infinity
+): Arranged => {
+  const none = { isFound: false, chains: known.chains }
+  if (hasCycle(placement, known, rung)) return none
+  infer(placement, known, rung)
+  return hasCycle(placement, known, rung) ? none : arrange(placement, known, loose, rung, steps)
+}
+
+const hasCycle = (placement: Placement, known: Conclusions, rung: Rung): boolean =>
+  cyclicComponents(graphOf(placement, known, rung), placement.patience) !== undefined
 
 /** The order of versions in which the loose ones follow the times of their transactions. */
 const sorted = (placement: Placement, { chains }: Conclusions, loose: Loose, timeOf: (t: number) => number): Chains => {
@@ -89,8 +116,9 @@ const sorted = (placement: Placement, { chains }: Conclusions, loose: Loose, tim
   return all
 }
 
-/** Committed transactions as a history of their own. A cycle in that history is a violation in the whole one. */
-const among = ({ history, patience }: Placement, transactions: ReadonlySet<number>): Placement => {
-  const placement = placeAgain(history.only(transactions), patience)
-  return { ...placement, committed: placement.committed.fill(1) }
+/** Searches committed transactions as a history of their own, if that is a smaller one. Its cycles are violations. */
+const searchAmong = ({ history, patience }: Placement, some: ReadonlySet<number>, rung: Rung): Refutation | "ok" => {
+  if (history.workload === "append" || some.size === history.length) return "ok"
+  const placement = placeAgain(history.only(some), patience)
+  return search({ ...placement, committed: placement.committed.fill(1) }, rung)
 }

@@ -38,7 +38,8 @@ export const transactionsAt = (level: Level, timeoutMs = Infinity, key?: string,
     const { anomalies, reason, strongest, undecidedLevels, verdict } = result.verdict === "ok" && doubt !== undefined
       ? { ...result, reason: doubt, strongest: undefined, verdict: "unknown" as const }
       : result
-    const notes = [...said, ...events.notes, ...options.notes ?? []]
+    const mismatch = result.timestampMismatch === undefined ? [] : [result.timestampMismatch]
+    const notes = [...said, ...events.notes, ...options.notes ?? [], ...mismatch]
     return {
       file,
       format,

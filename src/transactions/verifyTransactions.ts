@@ -2,7 +2,9 @@ import type { Verdict } from "../linearizability/history/Result.ts"
 import { checkTransactions } from "./check.ts"
 import { explainAll } from "./explain.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
+import { includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
+import { timestampNote } from "./timestamps.ts"
 import { transactionsOf } from "./Transaction.ts"
 import type { Transaction } from "./Transaction.ts"
 import { Transactions } from "./Transactions.ts"
@@ -19,6 +21,8 @@ export interface TransactionsVerdict {
   readonly anomalies: ReadonlyArray<ExplainedAnomaly>
   /** Why the verdict is `unknown`. */
   readonly reason?: string
+  /** Set if the history has timestamps that contradict its reads or writes. The verdict does not rest on them. */
+  readonly timestampMismatch?: string
 }
 
 /**
@@ -28,5 +32,8 @@ export interface TransactionsVerdict {
 export const verifyTransactions = (transactions: Iterable<Transaction> | Transactions, level?: Level, deadline?: number, memory?: number): TransactionsVerdict => {
   const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions)
   const { placement, ...result } = checkTransactions(history, level, deadline, memory)
-  return { ...result, anomalies: placement === undefined ? [] : explainAll(placement, result.anomalies, history) }
+  if (placement === undefined) return { ...result, anomalies: [] }
+  const anomalies = explainAll(placement, result.anomalies, history)
+  const timestampMismatch = includes(result.level, "snapshot-isolation") ? timestampNote(placement) : undefined
+  return { ...result, anomalies, ...(timestampMismatch === undefined ? {} : { timestampMismatch }) }
 }

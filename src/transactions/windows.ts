@@ -6,9 +6,10 @@ import { digraph, ON } from "./Digraph.ts"
 import type { Digraph } from "./Digraph.ts"
 import type { Placement } from "./Placement.ts"
 import { COMMITTED } from "./Transactions.ts"
+import { NONE } from "./Versions.ts"
 
 /** Later than all moments. */
-export const NEVER = 2147483647
+const NEVER = 2147483647
 
 /** For the nodes of transactions: the first and the last moment at which each one probably took effect. */
 export interface Windows {
@@ -16,14 +17,30 @@ export interface Windows {
   readonly latest: Int32Array
 }
 
-/** From the invocation to the completion. */
+/** By the database's timestamps if every acknowledged transaction has one; or else from invocation to completion. */
 export const windowsOf = ({ history }: Placement, { snapshots }: Rung): Windows => {
-  const { calls, length, outcomes, returns } = history
-  const nodes = { length: snapshots ? 2 * length : length }
-  return {
-    earliest: Int32Array.from(nodes, (_, node) => calls.at(node % length)),
-    latest: Int32Array.from(nodes, (_, node) => (outcomes.at(node % length) === COMMITTED ? returns.at(node % length) : NEVER))
+  const { calls, length, outcomes, returns, timestamps } = history
+  const isStamped = timestamps?.starts.every((start, t) =>
+    start !== NONE || timestamps.commits[t] !== NONE || outcomes.at(t) !== COMMITTED
+  )
+  const size = snapshots ? 2 * length : length
+  const [earliest, latest] = [new Int32Array(size), new Int32Array(size)]
+  const set = (node: number, first: number, last: number): void => {
+    earliest[node] = Math.max(first, 0)
+    latest[node] = last === NONE ? NEVER : last
   }
+  for (let t = 0; t < length; t++) {
+    if (timestamps === undefined || isStamped !== true) {
+      const end = outcomes.at(t) === COMMITTED ? returns.at(t) : NONE
+      for (let node = t; node < size; node += length) set(node, calls.at(t), end)
+      continue
+    }
+    const commit = timestamps.commits[t]!
+    const start = timestamps.starts[t] === NONE ? commit : timestamps.starts[t]!
+    set(t, start, snapshots ? start : commit)
+    if (snapshots) set(length + t, Math.max(start, commit), commit)
+  }
+  return { earliest, latest }
 }
 
 /**
