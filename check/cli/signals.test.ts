@@ -88,7 +88,7 @@ it.for(Object.entries(commands).map(([name, args], n) => [name, n % 2 === 0 ? "S
 it.concurrent.for([
   ["conform", "SIGTERM", "an endless loop", "for (;;);"],
   ["conform", "SIGINT", "a blocking read", `fs.readFileSync(${JSON.stringify(pipe)})`],
-  ["fuzz", "SIGTERM", "a blocking wait", "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"],
+  ["verify", "SIGTERM", "a blocking wait", "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"],
   ["get", "SIGTERM", "a blocking read", `fs.readFileSync(${JSON.stringify(pipe)})`],
   ["models", "SIGINT", "an endless loop", "for (;;);"]
 ] as const)("%s exits with 130 on %s during %s", options, async ([name, signal, , block], { expect }) => {
