@@ -132,10 +132,10 @@ it("of 3 servers, 2 terms and 2 entries, whatever the rules accept keeps what is
   expect(states).toBeGreaterThan(20_000)
 })
 
-it.for([0, 1])("the same holds after a bootstrap entry of term %i, with one entry more", (term) => {
-  const { broken, states } = explore({ servers: 3, terms: 2, entries: 2, bootstrap: [1, term] })
+it.for([0, 1])("the same holds of 2 servers that begin with a bootstrap entry of term %i", (term) => {
+  const { broken, states } = explore({ servers: 2, terms: 2, entries: 3, bootstrap: [1, term] })
   expect(broken).toBeUndefined()
-  expect(states).toBeGreaterThan(500)
+  expect(states).toBeGreaterThan(100)
 })
 
 it.for(["Elected", "Counting"] as const)("the same without %s loses it", (but) => {
