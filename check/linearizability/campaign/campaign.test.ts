@@ -17,6 +17,7 @@ const exercised: Readonly<Record<string, ReadonlyArray<string>>> = {
   queue: ["chosen", "fifo"],
   "unordered-queue": ["chosen"],
   versioned: ["chosen"],
+  "versioned-kv": ["chosen"],
   mutex: ["chosen", "toggles", "holders", "search"],
   lock: ["chosen", "holders", "search"],
   "fenced-lock": ["chosen", "fencing"],

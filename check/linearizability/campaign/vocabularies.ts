@@ -10,6 +10,7 @@ import { shard, shownBy } from "../../../src/linearizability/models/shard.ts"
 import type { Configurations } from "../../../src/linearizability/models/shard.ts"
 import { unorderedQueue } from "../../../src/linearizability/models/unorderedQueue.ts"
 import { versioned } from "../../../src/linearizability/models/versioned.ts"
+import { versionedKv } from "../../../src/linearizability/models/versionedKv.ts"
 import type { Random } from "../../Random.ts"
 import type { Vocabulary } from "./randomHistories.ts"
 import type { Json } from "../../../src/linearizability/history/Texts.ts"
@@ -88,6 +89,19 @@ const versionedWords: Vocabulary<Versioned> = {
     const [version, value] = output as readonly [number | null, Json]
     return random.percent(50) ? [(version ?? 0) + 1, value] : [version, random.below(4)]
   }
+}
+
+/** Styles: how often `ErrMaybe` hides the reply; gets are few or many. */
+const versionedKvWords: Vocabulary<typeof versionedKv.init> = {
+  model: versionedKv,
+  call: ({ value: there, version }, _, random, value, style) => {
+    if (random.percent(style % 2 === 0 ? 15 : 40)) return { op: "get", value: null, output: version === 0 ? null : [there, version] }
+    const named = Math.max(0, version + random.of([0, 0, 0, -1, -1, 1, 2]))
+    const reply = named === version ? "OK" : version === 0 && random.percent(50) ? "ErrNoKey" : "ErrVersion"
+    return { op: "put", value: [String(value()), named], output: random.percent(15 * style) ? "ErrMaybe" : reply }
+  },
+  wrong: ({ op }, random) =>
+    op === "put" ? random.of(["OK", "ErrVersion", "ErrNoKey", "ErrMaybe"]) : [random.of(["", "1", "2"]), random.below(4)]
 }
 
 /** Elements are few, whatever `value` says. Styles: answers or none; removals or none; whole reads or none. */
@@ -199,6 +213,7 @@ export const vocabularies: Readonly<Record<string, Vocabulary>> = {
   queue: queueWords,
   "unordered-queue": unorderedQueueWords,
   versioned: versionedWords,
+  "versioned-kv": versionedKvWords,
   mutex: mutexWords,
   lock: lockWords,
   "fenced-lock": fencedLockWords,

@@ -1,11 +1,17 @@
 // The versioned key-value store of MIT 6.5840 (labs since 2025): a put names the version that it replaces.
 import type { Model, ShapeOf } from "../history/Model.ts"
 import type { Json } from "../history/Texts.ts"
+import { versionChain } from "../procedures/versionChain.ts"
 import { sameCall } from "./calls.ts"
 import { nothing } from "./shapes.ts"
 
-/** A value and a version. A key that does not exist has version 0. */
-export type Entry = readonly [value: string, version: number]
+/** A key that does not exist has version 0. */
+interface Stored {
+  readonly value: string
+  readonly version: number
+}
+
+type Entry = readonly [value: string, version: number]
 
 const isEntry = (v: Json): boolean =>
   Array.isArray(v) && v.length === 2 && typeof v[0] === "string" && Number.isSafeInteger(v[1]) && v[1] >= 0
@@ -20,24 +26,23 @@ const reply: ShapeOf = { words: '"OK", "ErrVersion", "ErrNoKey" or "ErrMaybe"', 
  * increments the version if and only if the key has that version. `ErrMaybe` hides which of the two happened, but the
  * put was still executed between its call and its return, as in the labs' own model.
  */
-export const versionedKv: Model<Entry> = {
+export const versionedKv: Model<Stored> = {
   name: "versioned-kv",
   operations: { get: { value: nothing, output: entryOrNull }, put: { value: entry, output: reply } },
-  init: ["", 0],
+  init: { value: "", version: 0 },
   step: (state, { op, output, return: returned, value }) => {
-    const [current, version] = state
+    const { value: current, version } = state
     if (op === "get") {
       const [seen, seenVersion] = (output ?? ["", 0]) as Entry
       return returned === null || (seen === current && seenVersion === version) ? state : undefined
     }
     const [written, expected] = value as Entry
     const isHidden = returned === null || output === "ErrMaybe"
-    if (expected === version) return isHidden || output === "OK" ? [written, version + 1] : undefined
+    if (expected === version) return isHidden || output === "OK" ? { value: written, version: version + 1 } : undefined
     return isHidden || output === "ErrVersion" || (output === "ErrNoKey" && version === 0) ? state : undefined
   },
-  hash: ([value, version]) => `${version} ${value}`,
-  equal: (a, b) => a[0] === b[0] && a[1] === b[1],
   reads: ({ op, output }) => op === "get" || output === "ErrVersion" || output === "ErrNoKey",
   alike: sameCall,
-  describeState: ([value, version]) => (version === 0 ? "no key" : `${JSON.stringify(value)} in version ${version}`)
+  describeState: ({ value, version }) => (version === 0 ? "no key" : `${JSON.stringify(value)} in version ${version}`),
+  procedure: versionChain
 }

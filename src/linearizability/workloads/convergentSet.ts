@@ -55,7 +55,7 @@ const judge = (history: History, rows: ReadonlyArray<number>): Judgement => {
   if (first === undefined) return otherwise
   const [missing, ...others] = missingIn(first)
   const [element, proof] = missing!
-  const how = `${mention(history, proof)} ${reads.includes(proof) ? "returned" : "was acknowledged for"} before`
+  const how = `${mention(history, proof)} had ${reads.includes(proof) ? "returned" : "added"}`
   const listed = others.slice(0, LISTED).map(([other]) => texts.text(other)).join(", ")
   const more = others.length === 0 ? "" : `; it also lacks ${listed}${others.length > LISTED ? ` and ${others.length - LISTED} more` : ""}`
   const reason = `${mention(history, first)} is final and lacks ${texts.text(element)}, which ${how}${more}`

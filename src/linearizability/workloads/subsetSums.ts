@@ -12,17 +12,21 @@ export const subsetSums = (terms: ReadonlyArray<number>, budget: Budget): ((sum:
   // Taking a negative term is the same as taking it always and its absolute value optionally.
   const least = terms.reduce((sum, term) => sum + Math.min(term, 0), 0)
   const unit = terms.reduce((divisor, term) => gcd(divisor, Math.abs(term)), 0) || 1
+  const bySize = Map.groupBy(terms, (term) => Math.abs(term) / unit)
+  const steps = [...bySize].flatMap(([size, { length }]) => bundles(length).map((count) => count * size))
   let ranges: Ranges = [0, 0]
-  for (const [size, equal] of [...Map.groupBy(terms, (term) => Math.abs(term) / unit)].sort(([a], [b]) => a - b)) {
-    // Bundles of 1, 2, 4, … equal terms make every number of them.
-    for (let left = equal.length, bundle = 1; left > 0; left -= bundle, bundle *= 2) {
-      if (ranges.length * BYTES_EACH > Math.min(budget.bytes, 2 ** 30)) return "memory"
-      if (performance.now() > budget.deadline) return "time"
-      ranges = withShifted(ranges, size * Math.min(bundle, left))
-    }
+  // Small steps come first: they close the gaps between ranges.
+  for (const step of steps.sort((a, b) => a - b)) {
+    if (ranges.length * BYTES_EACH > Math.min(budget.bytes, 2 ** 30)) return "memory"
+    if (performance.now() > budget.deadline) return "time"
+    ranges = withShifted(ranges, step)
   }
   return (sum) => (sum - least) % unit === 0 && contains(ranges, (sum - least) / unit)
 }
+
+/** 1, 2, 4, … and the rest: their subsets make every number up to `count`. */
+const bundles = (count: number, next = 1): ReadonlyArray<number> =>
+  count <= next ? [count] : [next, ...bundles(count - next, 2 * next)]
 
 const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b))
 
