@@ -97,10 +97,10 @@ test("a Put with ErrMaybe writes if its version is current throughout; a Put tha
 
 test.each([
   ["ErrVersion", "ErrWrongLeader", /:4: the output of put must be "OK"/],
-  ["ErrNoKey", "ErrMaybe", /:2: the Err of a Get/],
-  ['"Op":1', '"Op":2', /:3: Op 2 is neither/],
-  ['"Op":1', '"Op":0', /:3: this Get \(Op 0\) is given a Value/],
-  ['"Op":1', '"Op":1,"Shard":3', /:3: .* no field "shard"/]
+  ["ErrNoKey", "ErrMaybe", /:2:1: the Err of a Get/],
+  ['"Op":1', '"Op":2', /:3:1: Op 2 is neither/],
+  ['"Op":1', '"Op":0', /:3:1: this Get \(Op 0\) is given a Value/],
+  ['"Op":1', '"Op":1,"Shard":3', /:3:1: .* no field "shard"/]
 ])("the labs' operations are refused with %s replaced by %s", async (from, to, message) => {
   await expect(verify(example("versioned-kv.json").replace(from, to))).rejects.toThrow(message)
 })
