@@ -10,6 +10,7 @@ import { objectsIn, partMaker } from "../history/parts.ts"
 import type { Objects } from "../history/parts.ts"
 import { OPEN } from "../history/Procedure.ts"
 import type { Budget, Part, Procedure } from "../history/Procedure.ts"
+import { uint8s } from "../history/scratch.ts"
 import { general } from "../procedures/race.ts"
 import { worst } from "../history/Result.ts"
 import type { CheckResult, KeyResult } from "../history/Result.ts"
@@ -103,7 +104,9 @@ export class Checker {
     if (found.verdict === "illegal") return "illegal"
     const fault = this.#fault(part, found.order)
     if (fault !== undefined) throw new Error(`the linearizability checker is wrong: ${fault}`)
-    return found.order.map((i) => part.rows[i]!)
+    const witness = new Int32Array(found.order.length)
+    for (let k = 0; k < witness.length; k++) witness[k] = part.rows[found.order[k]!]!
+    return witness
   }
 
   explain(object: number, budget: Budget) {
@@ -114,7 +117,7 @@ export class Checker {
   #fault(part: Part, order: Int32Array): string | undefined {
     const { calls, returns, rows } = part
     const operation = (i: number) => this.#history.operation(rows[i]!)
-    const placed = new Uint8Array(rows.length)
+    const placed = uint8s(rows.length)
     let latestCall = -1
     for (const i of order) {
       if (placed[i] === 1) return `${show(operation(i))} is placed twice`

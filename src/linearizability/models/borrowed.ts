@@ -15,6 +15,7 @@ const ofInit = ["procedure", "begins"] as const
  */
 export const withoutBorrowed = <S>(model: Model<S>): Model<S> => {
   if (typeof model?.step !== "function") throw new TypeError("not a model: expected an object with name, init and step")
+  if (isBuiltIn(model)) return model
   mustBegin(model)
   const isBorrowed = (name: (typeof ofStep)[number] | (typeof ofInit)[number], fits: (owner: Model) => boolean): boolean => {
     const owners = model[name] === undefined ? [] : Object.values(models).filter((owner) => owner[name] === model[name])
@@ -29,6 +30,8 @@ export const withoutBorrowed = <S>(model: Model<S>): Model<S> => {
   // What the model has may be its class's.
   return Object.create(model, Object.fromEntries(wrong.map((name) => [name, { value: undefined }]))) as Model<S>
 }
+
+const isBuiltIn = (model: Model): boolean => models[model.name] === model
 
 /** A built-in's `step` knows states of its own kind only: with others, such as 0 for "0", it would find everything illegal. */
 const mustBegin = ({ init, step }: Model) => {

@@ -2,6 +2,7 @@
 import { Kind } from "../procedures/Cell.ts"
 import type { Cells } from "../procedures/Cell.ts"
 import { cellProcedure } from "../procedures/cells.ts"
+import { int32Arrays } from "../history/arrays.ts"
 import { FAILED } from "../history/History.ts"
 import type { History, Operation } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
@@ -9,6 +10,7 @@ import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"
 import { sameCall } from "./calls.ts"
 import { anything, fromTo, nothing, truth } from "./shapes.ts"
+import { int32s, uint8s } from "../history/scratch.ts"
 
 const registerOperations = {
   read: { value: nothing, output: anything },
@@ -90,28 +92,28 @@ export const registerCells = (history: History, init: Json = null): Cells => {
 
 /** Columns for the operations of a history, all of which say nothing so far. */
 export const emptyCells = ({ length }: History, init: number): Omit<Cells, "values"> => ({
-  known: new Uint8Array(length),
-  open: new Uint8Array(length),
-  a: new Int32Array(length),
-  b: new Int32Array(length),
+  known: uint8s(length),
+  open: uint8s(length),
+  a: int32s(length),
+  b: int32s(length),
   init
 })
 
 /** Compiles compare-and-sets. Each pair of values is looked at once. Null stands for `absent`. */
 export const casPairs = ({ outputs, returns, texts, values }: History, absent: Json = null) => {
-  const froms = new Map<number, number>()
-  const tos = new Map<number, number>()
+  // By the number of a pair: those of its values, plus one.
+  const [froms, tos] = int32Arrays(texts.length, texts.length)
   const yes = texts.of(true)
   return {
     compile: (i: number, { a, b, known, open }: Omit<Cells, "values">) => {
       const pair = values[i]!
-      let from = froms.get(pair)
-      if (from === undefined) {
-        const [f, t] = texts.json(pair) as ReadonlyArray<Json>
-        froms.set(pair, (from = texts.of(f ?? absent)))
-        tos.set(pair, texts.of(t ?? absent))
+      if (froms[pair] === 0) {
+        const both = texts.json(pair) as ReadonlyArray<Json>
+        froms[pair] = texts.of(both[0] ?? absent) + 1
+        tos[pair] = texts.of(both[1] ?? absent) + 1
       }
-      const to = tos.get(pair)!
+      const from = froms[pair]! - 1
+      const to = tos[pair]! - 1
       a[i] = from
       b[i] = to
       if (returns[i] === FAILED) return

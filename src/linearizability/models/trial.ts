@@ -54,7 +54,8 @@ export const neverAllowed = (history: History, model: Model): ReadonlyArray<stri
   return [...byName].flatMap(([name, tried]) => (tried.every(({ after }) => after === undefined) ? [name] : []))
 }
 
-const isOwn = (model: Model): boolean => !("judge" in model) && !Object.values(models).some(({ step }) => step === model.step)
+const isOwn = (model: Model): boolean =>
+  models[model.name] !== model && !("judge" in model) && !Object.values(models).some(({ step }) => step === model.step)
 
 /** Different operations, of each name a few. */
 const samplesOf = (history: History): ReadonlyArray<Operation> => {

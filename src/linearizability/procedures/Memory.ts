@@ -1,4 +1,5 @@
 // A set of places, each a few integers, kept whole: no fingerprints, so no two places are ever taken for one.
+import { int32s } from "../history/scratch.ts"
 
 const nothing = new Int32Array(0)
 /** A table in which nothing is. */
@@ -29,8 +30,8 @@ export class Memory {
   /** Adds a key; false when there is no room for it. */
   add(key: Int32Array, length: number): boolean {
     if (this.#count === 0) {
-      this.#keys = new Int32Array(1 << 8)
-      this.#table = new Int32Array(1 << 6)
+      this.#keys = int32s(1 << 8)
+      this.#table = int32s(1 << 6)
     }
     const hash = hashOf(key, length)
     const place = this.#find(key, length, hash)
@@ -63,7 +64,7 @@ export class Memory {
 
   /** An array beside those there are, if the budget allows it. */
   #room(length: number): Int32Array<ArrayBuffer> | undefined {
-    return 4 * (this.#keys.length + this.#table.length + length) > this.#bytes || length > 2 ** 30 ? undefined : new Int32Array(length)
+    return 4 * (this.#keys.length + this.#table.length + length) > this.#bytes || length > 2 ** 30 ? undefined : int32s(length)
   }
 
   #find(key: Int32Array, length: number, hash: number): number {

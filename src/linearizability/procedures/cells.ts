@@ -13,6 +13,7 @@ import type { Budget, Found, Part, Procedure } from "../history/Procedure.ts"
 import { breadthFirst, bytesOfEach, race } from "./race.ts"
 import { search } from "./search.ts"
 import { toggles } from "./toggles.ts"
+import { uint8s } from "../history/scratch.ts"
 
 /** The procedure for a model whose objects are cells. `compile` says what its operations do. */
 export const cellProcedure = (history: History, model: Model, compile: (history: History) => Cells): Procedure => {
@@ -47,7 +48,9 @@ export const cellProcedure = (history: History, model: Model, compile: (history:
 export const complete = <F extends Found | undefined>(part: Part, found: F): F => {
   if (found?.verdict !== "ok") return found
   const isMissing = (i: number): boolean => part.returns[i] !== OPEN && part.answered[i] === 0
-  if (!part.answered.some((_, i) => isMissing(i))) return found
+  let unanswered = part.answered.indexOf(0)
+  while (unanswered !== -1 && !isMissing(unanswered)) unanswered = part.answered.indexOf(0, unanswered + 1)
+  if (unanswered === -1) return found
   const placed = new Set(found.order)
   const order = [...found.order, ...Array.from(part.rows.keys()).filter((i) => isMissing(i) && !placed.has(i))]
   return { ...found, order: Int32Array.from(order) }
@@ -59,14 +62,14 @@ const NOT_GROWN = -1
 const replayer = ({ a, b, init, known, open, texts }: Cells) => (part: Part, order: Int32Array): number | undefined => {
   let value = init
   // After an append the value is only there as bytes, of which so many are good; until then, `length` is NOT_GROWN.
-  let bytes = new Uint8Array(64)
+  let bytes = uint8s(64)
   let length = NOT_GROWN
   const is = (other: number): boolean =>
     length === NOT_GROWN ? value === other : texts!.isString(other) && texts!.hasContent(other, bytes, length)
   const append = (piece: number, at: number) => {
     length = texts!.writeContent(piece, bytes, at)
     if (length <= bytes.length) return
-    const larger = new Uint8Array(2 * length)
+    const larger = uint8s(2 * length)
     larger.set(bytes.subarray(0, at))
     bytes = larger
     texts!.writeContent(piece, bytes, at)
@@ -123,7 +126,7 @@ export const reader = ({ a, b, init, known, open }: Cells) => {
     if (part.rows.length > room) {
       room = Math.max(64, part.rows.length, 2 * room)
       ;[at, as, bs, calls, returns] = int32Arrays(room, room, room, room, room)
-      kind = new Uint8Array(room)
+      kind = uint8s(room)
     }
     let n = 0
     let kinds = 0

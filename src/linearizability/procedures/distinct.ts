@@ -12,6 +12,7 @@ import type { Cell } from "./Cell.ts"
 import { OPEN } from "../history/Procedure.ts"
 import type { Found } from "../history/Procedure.ts"
 import { Blocks } from "./zones.ts"
+import { float64s, int32s } from "../history/scratch.ts"
 
 /** No operation: nobody made the value at the beginning. */
 const NONE = -1
@@ -20,13 +21,13 @@ const applicable = (1 << Kind.READ) | (1 << Kind.NOT) | (1 << Kind.WRITE) | (1 <
 /** The procedure for values below `values`. It answers `undefined` for a cell that it cannot decide. */
 export const distinct = (values: number) => {
   // By value; what is there counts where `stamps` has the number of the cell.
-  const stamps = new Int32Array(values)
-  const makers = new Int32Array(values)
-  const firstReads = new Int32Array(values)
-  const lastReads = new Int32Array(values)
-  const swaps = new Int32Array(values)
+  const stamps = int32s(values)
+  const makers = int32s(values)
+  const firstReads = int32s(values)
+  const lastReads = int32s(values)
+  const swaps = int32s(values)
   /** A known operation that made or saw the value. */
-  const causes = new Int32Array(values)
+  const causes = int32s(values)
   let stamp = 0
 
   return (cell: Cell): Found | undefined => {
@@ -53,7 +54,7 @@ export const distinct = (values: number) => {
     })
 
     // Who reads what, and which operations of unknown outcome have therefore happened.
-    const nextReads = new Int32Array(n)
+    const nextReads = int32s(n)
     for (let i = 0; i < n; i++) {
       const k = kind[i]
       if (k === Kind.NOT || returns[i] === OPEN) continue
@@ -119,11 +120,11 @@ export const distinct = (values: number) => {
  * value that it must not meet is there once.
  */
 const withFailedSwaps = ({ a, at, b, calls, init, kind, n, returns }: Cell, order: Int32Array): Int32Array | undefined => {
-  const operationAt = new Int32Array(at[n - 1]! + 1)
+  const operationAt = int32s(at[n - 1]! + 1)
   for (let i = 0; i < n; i++) operationAt[at[i]!] = i
   const begins = new Map([[init, -1]])
   const ends = new Map<number, number>()
-  const times = new Float64Array(n)
+  const times = float64s(n)
   let value = init
   let time = -1
   for (const place of order) {
@@ -147,7 +148,7 @@ const withFailedSwaps = ({ a, at, b, calls, init, kind, n, returns }: Cell, orde
     failed.push(i)
   }
   failed.sort((x, y) => times[x]! - times[y]!)
-  const whole = new Int32Array(order.length + failed.length)
+  const whole = int32s(order.length + failed.length)
   let f = 0
   let placed = 0
   for (const place of order) {

@@ -26,6 +26,7 @@ import { Memory } from "./Memory.ts"
 import { OPEN } from "../history/Procedure.ts"
 import type { Found } from "../history/Procedure.ts"
 import { DEAD, simplifier } from "./simplify.ts"
+import { float64s, int32s, uint8s } from "../history/scratch.ts"
 
 const NONE = -1
 /** Of a choice point: the lengths of the trail before and after its reads went, value, whether it needs use, where its
@@ -36,6 +37,8 @@ const PATIENCE = 200
 const MORE_PATIENCE = 1.4
 /** So many events the search goes back then, times the number of the attempt. */
 const BACK = 96
+/** The search yields after so many steps. */
+const STEPS = 256
 /** How much preferences may change. */
 const NOISE = 8
 
@@ -91,10 +94,12 @@ export const search = (cells: Cells) => {
   let furthest = 0
   let attempt = 0
   let memory = new Memory(0)
+  /** The latest first return of the places in `memory`: no later place needs to be looked up. */
+  let lastFailure = NONE
   let key = NO_INTEGERS
   // Choices of choice points: an operation, or ~i to drop the hidden operation i; the best last.
-  let choices = NO_INTEGERS
-  let scores = new Float64Array(0)
+  let choices = int32s(64)
+  let scores = float64s(choices.length)
   let choiceCount = 0
   let frames = NO_INTEGERS
   let frameCount = 0
@@ -103,7 +108,7 @@ export const search = (cells: Cells) => {
   let usedCount = 0
 
   const enlarge = () => {
-    const room = Math.max(64, 2 * n)
+    const room = Math.max(64, n + 1, 2 * hidden.length)
     ;[events, following, preceding, callAt, returnAt, slots, openOnes, openFrom, openNext, trail, bestOfClass, usedClasses] = int32Arrays(
       2 * room + 2,
       2 * room + 2,
@@ -119,12 +124,14 @@ export const search = (cells: Cells) => {
       2 * room
     )
     bestOfClass.fill(NONE)
-    hidden = new Uint8Array(room)
+    // Each choice point takes an operation away.
+    frames = int32s(FRAME * room)
+    hidden = uint8s(room)
   }
 
   /** Sets up the lists and counts. */
   const begin = (init: number, bytes: number) => {
-    if (n > hidden.length) enlarge()
+    if (n >= hidden.length) enlarge()
     let lastRank = -1
     left = 0
     for (let i = 0; i < n; i++) {
@@ -133,7 +140,7 @@ export const search = (cells: Cells) => {
       left++
       if (returns[i]! > lastRank) lastRank = returns[i]!
     }
-    if (lastRank >= byRank.length) byRank = new Int32Array(2 * lastRank + 2)
+    if (lastRank >= byRank.length) byRank = int32s(2 * lastRank + 2)
     byRank.fill(OPEN, 0, lastRank + 1)
     for (let i = 0; i < n; i++) {
       if (returns[i] === OPEN) continue
@@ -179,7 +186,7 @@ export const search = (cells: Cells) => {
 
     if (valueCount > needed.length) {
       ;[needed, makers, reaching] = int32Arrays(2 * valueCount, 2 * valueCount, 2 * valueCount)
-      avoided = new Uint8Array(2 * valueCount)
+      avoided = uint8s(2 * valueCount)
     }
     needed.fill(0, 0, valueCount)
     makers.fill(0, 0, valueCount)
@@ -195,7 +202,8 @@ export const search = (cells: Cells) => {
     state = init
     needsUse = false
     memory = new Memory(bytes)
-    if (key.length < 2 + 2 * words + 2 * openClasses.length) key = new Int32Array(4 + 4 * words + 4 * openClasses.length)
+    lastFailure = NONE
+    if (key.length < 2 + 2 * words + 2 * openClasses.length) key = int32s(4 + 4 * words + 4 * openClasses.length)
     choiceCount = 0
     frameCount = 0
   }
@@ -353,7 +361,7 @@ export const search = (cells: Cells) => {
     const first = e
     const blocking = ~events[first]!
     if (first > furthest) furthest = first
-    if (memory.count > 0 && memory.has(key, place(first))) {
+    if (first <= lastFailure && memory.has(key, place(first))) {
       undo(before)
       return NOWHERE
     }
@@ -390,7 +398,6 @@ export const search = (cells: Cells) => {
       undo(before)
       return NOWHERE
     }
-    if (FRAME * (frameCount + 1) > frames.length) frames = longer(frames, 2 * frames.length + FRAME * 16)
     const frame = FRAME * frameCount++
     frames[frame] = before
     frames[frame + 1] = trailLength
@@ -528,9 +535,9 @@ export const search = (cells: Cells) => {
 
   /** The order that was found: what went, and what was dropped just before the write that hides it. */
   const finalOrder = (at: Int32Array): Int32Array => {
-    const dropped = new Uint8Array(n)
+    const dropped = uint8s(n)
     for (let k = 0; k < trailLength; k++) if ((trail[k]! & 3) === 1) dropped[trail[k]! >> 2] = 1
-    const order = new Int32Array(trailLength)
+    const order = int32s(trailLength)
     let length = 0
     for (let k = 0; k < trailLength; k++) {
       const i = trail[k]! >> 2
@@ -540,9 +547,16 @@ export const search = (cells: Cells) => {
     return order.subarray(0, length)
   }
 
-  return function* (cell: Cell, bytes: number): Generator<void, Found> {
+  let choice = NOWHERE
+  let steps = 0
+  /** The furthest place when the search last got further, and the step at which it tries other guesses. */
+  let reached = 0
+  let patience = 0
+
+  const start = (cell: Cell, bytes: number): Found | undefined => {
     ;({ a, b, calls, kind, returns } = cell)
-    const { init, ...simplified } = simplify(cell)
+    const simplified = simplify(cell)
+    const { init } = simplified
     ;({ avoids, classCount, classes, grown, n, valueCount } = simplified)
     begin(init, bytes)
     const orphan = readOfNothing(init)
@@ -552,10 +566,18 @@ export const search = (cells: Cells) => {
     }
     furthest = 0
     attempt = 0
-    let reached = 0
-    let patience = PATIENCE
-    let choice = enter()
-    for (let steps = 1; choice !== GOAL; steps++) {
+    reached = 0
+    steps = 0
+    patience = PATIENCE
+    choice = enter()
+    return undefined
+  }
+
+  /** Takes some steps; `undefined` if the search is not over. */
+  const advance = (at: Int32Array): Found | undefined => {
+    for (const pause = steps + STEPS; choice !== GOAL;) {
+      if (steps === pause) return undefined
+      steps++
       while (choice === NOWHERE) {
         if (frameCount === 0) return { verdict: "illegal" }
         const frame = FRAME * (frameCount - 1)
@@ -568,11 +590,11 @@ export const search = (cells: Cells) => {
         if (choiceCount > frames[frame + 4]!) choice = choices[--choiceCount]!
         else {
           if (!memory.add(key, place(first))) return { verdict: "unknown", reason: "memory" }
+          if (first > lastFailure) lastFailure = first
           frameCount--
           undo(frames[frame]!)
         }
       }
-      if ((steps & 255) === 0) yield
       if (furthest > reached) {
         reached = furthest
         attempt = 0
@@ -587,7 +609,17 @@ export const search = (cells: Cells) => {
       take(choice, ~events[frames[FRAME * (frameCount - 1) + 5]!]!)
       choice = enter()
     }
-    return { verdict: "ok", order: finalOrder(cell.at) }
+    return { verdict: "ok", order: finalOrder(at) }
+  }
+
+  return (cell: Cell, bytes: number): Generator<void, Found> => inSteps(() => start(cell, bytes), () => advance(cell.at))
+}
+
+/** Outside `search`, because V8 makes a new prototype for each generator function that is created. */
+function* inSteps(start: () => Found | undefined, advance: () => Found | undefined): Generator<void, Found> {
+  for (let found = start() ?? advance(); ; found = advance()) {
+    if (found !== undefined) return found
+    yield
   }
 }
 

@@ -6,11 +6,12 @@ import type { Cell, Cells } from "./Cell.ts"
 import { OPEN } from "../history/Procedure.ts"
 import { strings } from "./strings.ts"
 import type { Strings } from "./strings.ts"
+import { int32s } from "../history/scratch.ts"
 
 /** The number of all values that nobody sees into. */
 export const DEAD = 0
-/** Larger than any of its kind: names of pairs are made with it. */
-const MANY = 0x800000
+/** Larger than any kind. */
+const KINDS = 8
 
 /** What is left of a cell: its columns are written over, up to `n`. */
 export interface Simplified {
@@ -56,7 +57,7 @@ export const simplifier = ({ texts, values }: Cells) => {
 
     const init = numberOf(cell.init)
     classNumbers.clear()
-    if (classes.length < cell.n) classes = new Int32Array(2 * cell.n)
+    if (classes.length < cell.n) classes = int32s(2 * cell.n)
     let n = 0
     for (let i = 0; i < cell.n; i++) {
       const k = kind[i]!
@@ -65,7 +66,8 @@ export const simplifier = ({ texts, values }: Cells) => {
       if (returns[i] === OPEN && k !== Kind.APPEND && to === DEAD && !avoids) continue
       const from = isRead || k === Kind.SWAP ? numbers[a[i]!]! : DEAD
       if (!isRead) {
-        const name = (k * MANY + from) * MANY + to
+        // A small integer where values are few: maps are much faster with those.
+        const name = (to * valueCount + from) * KINDS + k
         let number = classNumbers.get(name)
         if (number === undefined) classNumbers.set(name, (number = classNumbers.size))
         classes[n] = number

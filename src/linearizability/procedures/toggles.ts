@@ -18,6 +18,7 @@ import { Heap } from "./Heap.ts"
 import { OPEN } from "../history/Procedure.ts"
 import type { Found } from "../history/Procedure.ts"
 import { timeline } from "./timeline.ts"
+import { int32s, uint8s } from "../history/scratch.ts"
 
 const applicable = (1 << Kind.READ) | (1 << Kind.NOT) | (1 << Kind.WRITE) | (1 << Kind.SWAP) | (1 << Kind.CHANGE)
 
@@ -32,27 +33,25 @@ export const toggles = ({ a, at, b, calls, init, kind, kinds, n, returns }: Cell
   }
   const lastCall = n === 0 ? -1 : calls[n - 1]!
   /** What an operation reads, or makes. */
-  const value = new Uint8Array(n)
-  const isRead = new Uint8Array(n)
-  const deadlines = returns.slice(0, n)
+  const value = uint8s(n)
+  const isRead = uint8s(n)
+  const deadlines = int32s(n)
   for (let i = 0; i < n; i++) {
     const k = kind[i]!
     const reads = k === Kind.READ || k === Kind.NOT || (k === Kind.SWAP && a[i] === b[i])
     if ((reads || k === Kind.SWAP) && isForeign(a[i]!)) return undefined
     if (!reads && isForeign(b[i]!)) return undefined
-    if (k === Kind.WRITE) {
-      if (returns[i]! < lastCall) return undefined
-      deadlines[i] = OPEN
-    }
+    if (k === Kind.WRITE && returns[i]! < lastCall) return undefined
+    deadlines[i] = k === Kind.WRITE ? OPEN : returns[i]!
     isRead[i] = reads ? 1 : 0
     value[i] = ((reads ? a[i] : b[i]) === init) === (k !== Kind.NOT) ? 0 : 1
   }
 
   const events = timeline(n, calls, deadlines)
 
-  const order = new Int32Array(n)
+  const order = int32s(n)
   let placed = 0
-  const isPlaced = new Uint8Array(n)
+  const isPlaced = uint8s(n)
   const place = (i: number) => {
     isPlaced[i] = 1
     order[placed++] = at[i]!
