@@ -95,13 +95,17 @@ const versionedWords: Vocabulary<Versioned> = {
 const versionedKvWords: Vocabulary<typeof versionedKv.init> = {
   model: versionedKv,
   call: ({ value: there, version }, _, random, value, style) => {
-    if (random.percent(style % 2 === 0 ? 15 : 40)) return { op: "get", value: null, output: version === 0 ? null : [there, version] }
+    if (random.percent(style % 2 === 0 ? 15 : 40)) {
+      return { op: "get", value: null, output: version === 0 ? null : [there, version] }
+    }
     const named = Math.max(0, version + random.of([0, 0, 0, -1, -1, 1, 2]))
     const reply = named === version ? "OK" : version === 0 && random.percent(50) ? "ErrNoKey" : "ErrVersion"
     return { op: "put", value: [String(value()), named], output: random.percent(15 * style) ? "ErrMaybe" : reply }
   },
   wrong: ({ op }, random) =>
-    op === "put" ? random.of(["OK", "ErrVersion", "ErrNoKey", "ErrMaybe"]) : [random.of(["", "1", "2"]), random.below(4)]
+    op === "put"
+      ? random.of(["OK", "ErrVersion", "ErrNoKey", "ErrMaybe"])
+      : [random.of(["", "1", "2"]), random.below(4)]
 }
 
 /** Elements are few, whatever `value` says. Styles: answers or none; removals or none; whole reads or none. */

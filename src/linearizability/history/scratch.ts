@@ -1,4 +1,4 @@
-// Typed arrays for the work on one history. To allocate a buffer for each takes longer than to check a small history, so
+// Typed arrays for the work on one history. A buffer for each takes longer than the check of a small history, so
 // small arrays are consecutive pieces of one buffer. No piece is given out twice. A piece keeps its whole buffer alive:
 // results, and arrays that go to other threads, are allocated in the usual way.
 

@@ -612,7 +612,8 @@ export const search = (cells: Cells) => {
     return { verdict: "ok", order: finalOrder(at) }
   }
 
-  return (cell: Cell, bytes: number): Generator<void, Found> => inSteps(() => start(cell, bytes), () => advance(cell.at))
+  return (cell: Cell, bytes: number): Generator<void, Found> =>
+    inSteps(() => start(cell, bytes), () => advance(cell.at))
 }
 
 /** Outside `search`, because V8 makes a new prototype for each generator function that is created. */

@@ -81,9 +81,11 @@ const byKey = ({ keys, verdict }: CheckResult) => ({
   undecided: keys.filter((k) => k.verdict === "unknown").map(({ key, reason }) => ({ key, reason }))
 })
 
+const isBudget = (reason: string): reason is "time" | "memory" => reason === "time" || reason === "memory"
+
 const reportOf = ({ keys, promise, verdict }: WorkloadResult): PromiseReport => {
   const unknown = keys.filter((k) => k.verdict === "unknown")
-  const [first, ...more] = unknown.filter(({ reason }) => reason !== "time" && reason !== "memory")
+  const [first, ...more] = unknown.filter(({ reason }) => !isBudget(reason))
   const where = keys.length === 1 ? "" : `key ${first?.key}${more.length === 0 ? "" : ` (and ${more.length} more)`}: `
   const notes = [...new Set(keys.flatMap((k) => k.notes ?? []))]
   return {
@@ -91,7 +93,7 @@ const reportOf = ({ keys, promise, verdict }: WorkloadResult): PromiseReport => 
     verdict,
     keys: keys.length,
     bad: keys.filter((k) => k.verdict === "illegal").map(({ key, reason }) => ({ key, reason })),
-    undecided: unknown.flatMap(({ key, reason }) => (reason === "time" || reason === "memory" ? [{ key, reason }] : [])),
+    undecided: unknown.flatMap(({ key, reason }) => (isBudget(reason) ? [{ key, reason }] : [])),
     ...(notes.length === 0 ? {} : { notes }),
     ...(first === undefined ? {} : { nothing: where + first.reason })
   }
