@@ -101,7 +101,7 @@ export const appends = ({ init, texts }: Cells) => (cell: Cell): Found | undefin
         appended.push(i)
         levels.set(from, appended.length)
       }
-      epoch = { put, longest: value, reader, appends: appended, reads: Array.from({ length: appended.length + 1 }, () => []), levels }
+      epoch = { put, longest: value, reader, appends: appended, reads: [[], ...appended.map(() => [])], levels }
       epochs.set(put, epoch)
     }
     const level = epoch.levels.get(length)

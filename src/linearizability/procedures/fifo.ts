@@ -94,11 +94,17 @@ const arrange = (
   open: ReadonlyArray<number>
 ): Found => {
   // Elements that were put in. Those that nobody is known to have got are taken by dequeues of unknown outcome.
-  const elements = Int32Array.from(allEnqueues.keys()).filter((e) => allDequeues[e] !== NONE || returns[allEnqueues[e]!] !== OPEN)
-  const enqueues = elements.map((e) => allEnqueues[e]!)
-  const dequeues = elements.map((e) => allDequeues[e]!)
-  const count = elements.length
-  const left = Array.from(elements.keys()).filter((e) => dequeues[e] === NONE)
+  const left: Array<number> = []
+  let count = 0
+  for (let e = 0; e < allEnqueues.length; e++) {
+    if (allDequeues[e] === NONE) {
+      if (returns[allEnqueues[e]!] === OPEN) continue
+      left.push(count)
+    }
+    allEnqueues[count] = allEnqueues[e]!
+    allDequeues[count++] = allDequeues[e]!
+  }
+  const [enqueues, dequeues] = [allEnqueues.subarray(0, count), allDequeues.subarray(0, count)]
   left.sort((x, y) => returns[enqueues[x]!]! - returns[enqueues[y]!]!)
   const taken = left.slice(0, open.length)
   taken.forEach((e, k) => (dequeues[e] = open[k]!))
