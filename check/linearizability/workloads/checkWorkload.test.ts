@@ -1,5 +1,5 @@
 // Goal: each workload is judged as its definition says, with a true reason. Method: random histories, examples.
-import { describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest"
 import {
   bank,
   bankOverdraft,
@@ -11,24 +11,24 @@ import {
   gSet,
   pnCounter,
   uniqueIds
-} from "../../../src/linearizability/index.ts";
-import type { Json, Operation, Workload } from "../../../src/linearizability/index.ts";
-import { subsetSums } from "../../../src/linearizability/workloads/subsetSums.ts";
-import { Random } from "../../Random.ts";
-import { bankDefinition, counterDefinition, setDefinition, subsets, uniqueIdsDefinition } from "./definitions.ts";
-import type { Definition } from "./definitions.ts";
+} from "../../../src/linearizability/index.ts"
+import type { Json, Operation, Workload } from "../../../src/linearizability/index.ts"
+import { subsetSums } from "../../../src/linearizability/workloads/subsetSums.ts"
+import { Random } from "../../Random.ts"
+import { bankDefinition, counterDefinition, setDefinition, subsets, uniqueIdsDefinition } from "./definitions.ts"
+import type { Definition } from "./definitions.ts"
 
-type Call = Pick<Operation, "op" | "value" | "output">;
+type Call = Pick<Operation, "op" | "value" | "output">
 /** The next call, given the operations before it and whether the history is near its end. */
-type Calls = (random: Random, before: ReadonlyArray<Operation>, isLate: boolean) => Call;
+type Calls = (random: Random, before: ReadonlyArray<Operation>, isLate: boolean) => Call
 
 /** Up to eight operations of three clients. Intervals overlap and touch; some outcomes are unknown, some failures. */
 const randomHistory = (random: Random, calls: Calls): ReadonlyArray<Operation> => {
-  const history: Array<Operation> = [];
-  const [length, hasMarks] = [1 + random.below(8), random.percent(50)];
+  const history: Array<Operation> = []
+  const [length, hasMarks] = [1 + random.below(8), random.percent(50)]
   for (let i = 0; i < length; i++) {
-    const isLate = i >= length - 2;
-    const { op, output, value } = calls(random, history, isLate);
+    const isLate = i >= length - 2
+    const { op, output, value } = calls(random, history, isLate)
     const outcome = random.of<Partial<Operation>>([
       {},
       {},
@@ -37,23 +37,23 @@ const randomHistory = (random: Random, calls: Calls): ReadonlyArray<Operation> =
       {},
       { return: null, output: null },
       { applied: false }
-    ]);
-    const mark = hasMarks && op === "read" && random.percent(isLate ? 80 : 10) ? { final: true as const } : {};
-    const times = { call: 2 * i, return: 2 * i + random.of([0, 1, 1, 1, 2, 5]) };
-    history.push({ client: random.below(3), op, key: "k", value, output, ...times, ...outcome, ...mark });
+    ])
+    const mark = hasMarks && op === "read" && random.percent(isLate ? 80 : 10) ? { final: true as const } : {}
+    const times = { call: 2 * i, return: 2 * i + random.of([0, 1, 1, 1, 2, 5]) }
+    history.push({ client: random.below(3), op, key: "k", value, output, ...times, ...outcome, ...mark })
   }
-  return history.toSorted(() => random.below(3) - 1);
-};
+  return history.toSorted(() => random.below(3) - 1)
+}
 
 /** The values of the updates that a read sees: most of those that did not fail. */
 const seen = (random: Random, before: ReadonlyArray<Operation>): ReadonlyArray<number> =>
   before.filter((x) => x.op !== "read" && random.percent(x.applied === false ? 10 : x.return === null ? 50 : 85))
-    .map((x) => x.value as number);
+    .map((x) => x.value as number)
 
 const setCalls = (add: string): Calls => (random, before, isLate) =>
   random.percent(isLate ? 10 : 70)
     ? { op: add, value: random.below(5), output: null }
-    : { op: "read", value: null, output: [...seen(random, before), ...random.percent(10) ? [random.below(5)] : []] };
+    : { op: "read", value: null, output: [...seen(random, before), ...random.percent(10) ? [random.below(5)] : []] }
 
 const counterCalls = (deltas: ReadonlyArray<number>): Calls => (random, before, isLate) =>
   random.percent(isLate ? 10 : 70)
@@ -62,25 +62,25 @@ const counterCalls = (deltas: ReadonlyArray<number>): Calls => (random, before, 
       op: "read",
       value: null,
       output: seen(random, before).reduce((a, b) => a + b, random.percent(15) ? random.of([-1, 1]) : 0)
-    };
+    }
 
 const bankCalls: Calls = (random) => {
-  if (random.percent(30)) return { op: "transfer", value: { from: 0, to: 1, amount: 1 }, output: null };
-  const first = random.below(5);
+  if (random.percent(30)) return { op: "transfer", value: { from: 0, to: 1, amount: 1 }, output: null }
+  const first = random.below(5)
   const odd: ReadonlyArray<Json> = [{ 0: 4 }, { 0: 5, 1: -1 }, { 0: 4, 1: null }, { 0: 2, 7: 2 }, [1, 2], {
     0: 3,
     1: 3
-  }];
-  return { op: "read", value: null, output: random.percent(25) ? random.of(odd) : { 0: first, 1: 4 - first } };
-};
+  }]
+  return { op: "read", value: null, output: random.percent(25) ? random.of(odd) : { 0: first, 1: 4 - first } }
+}
 
 const idCalls: Calls = (random) => ({
   op: "generate",
   value: null,
   output: random.of<Json>([1, 2, 3, 4, "1", "2", [1, 2], [2, 1], null])
-});
+})
 
-const initial = { 0: 4, 1: 0 };
+const initial = { 0: 4, 1: 0 }
 const cases: ReadonlyArray<readonly [string, Workload, Calls, Definition]> = [
   ["bank", bank, bankCalls, bankDefinition(false)],
   ["bank-overdraft", bankOverdraft, bankCalls, bankDefinition(true)],
@@ -90,36 +90,36 @@ const cases: ReadonlyArray<readonly [string, Workload, Calls, Definition]> = [
   ["broadcast", broadcast, setCalls("broadcast"), setDefinition],
   ["g-counter", gCounter, counterCalls([0, 1, 2, 2, 6]), counterDefinition],
   ["pn-counter", pnCounter, counterCalls([-4, -2, -1, 2, 2, 3]), counterDefinition]
-];
+]
 
 describe.each(cases)("%s", (_, workload, calls, definition) => {
   test("has the verdict of its definition, and a violation names an operation that is wrong", () => {
-    const random = new Random(1);
-    const counts = { ok: 0, illegal: 0, unknown: 0 };
+    const random = new Random(1)
+    const counts = { ok: 0, illegal: 0, unknown: 0 }
     for (let i = 0; i < 2000; i++) {
-      const history = randomHistory(random, calls);
-      const { keys: [found], verdict } = checkWorkload(history, workload);
-      if (verdict !== definition(history)) expect.fail(`${verdict} for ${JSON.stringify(history)}`);
-      counts[verdict]++;
-      if (found?.verdict !== "illegal") continue;
+      const history = randomHistory(random, calls)
+      const { keys: [found], verdict } = checkWorkload(history, workload)
+      if (verdict !== definition(history)) expect.fail(`${verdict} for ${JSON.stringify(history)}`)
+      counts[verdict]++
+      if (found?.verdict !== "illegal") continue
       // Without the replies of all other reads, the violation remains.
       const reduced = history.map((
         x,
         row
-      ) => (found.rows.includes(row) || x.op !== "read" ? x : { ...x, return: null }));
-      if (definition(reduced) !== "illegal") expect.fail(`${found.reason} for ${JSON.stringify(history)}`);
+      ) => (found.rows.includes(row) || x.op !== "read" ? x : { ...x, return: null }))
+      if (definition(reduced) !== "illegal") expect.fail(`${found.reason} for ${JSON.stringify(history)}`)
     }
-    expect(Math.min(counts.ok, counts.illegal, counts.unknown)).toBeGreaterThan(20);
-  });
+    expect(Math.min(counts.ok, counts.illegal, counts.unknown)).toBeGreaterThan(20)
+  })
 
   test("is not violated by a history that is linearizable for its sequential object", () => {
-    const random = new Random(2);
+    const random = new Random(2)
     const linearizable = Array.from({ length: 300 }, () => randomHistory(random, calls))
-      .filter((history) => checkLinearizable(history, workload, { explanations: false }).verdict === "ok");
-    expect(linearizable.length).toBeGreaterThan(30);
-    expect(linearizable.filter((history) => checkWorkload(history, workload).verdict === "illegal")).toEqual([]);
-  });
-});
+      .filter((history) => checkLinearizable(history, workload, { explanations: false }).verdict === "ok")
+    expect(linearizable.length).toBeGreaterThan(30)
+    expect(linearizable.filter((history) => checkWorkload(history, workload).verdict === "illegal")).toEqual([])
+  })
+})
 
 /** One call after the other, each by a client of its own. */
 const inTurn = (...calls: ReadonlyArray<readonly [op: string, value: Json, output: Json, more?: Partial<Operation>]>) =>
@@ -132,9 +132,9 @@ const inTurn = (...calls: ReadonlyArray<readonly [op: string, value: Json, outpu
     call: 2 * i,
     return: 2 * i + 1,
     ...more
-  }));
+  }))
 
-const [unknown, failed] = [{ return: null }, { applied: false }];
+const [unknown, failed] = [{ return: null }, { applied: false }]
 
 test.each<readonly [string, Workload, ReadonlyArray<Operation>]>([
   [
@@ -183,46 +183,46 @@ test.each<readonly [string, Workload, ReadonlyArray<Operation>]>([
     inTurn(["add", -3, null], ["read", null, 5], ["add", 8, null])
   ]
 ])("explains: %s", (reason, workload, history) => {
-  expect(checkWorkload(history, workload).keys).toMatchObject([{ verdict: "illegal", reason }]);
-});
+  expect(checkWorkload(history, workload).keys).toMatchObject([{ verdict: "illegal", reason }])
+})
 
 test("a key without a final read makes the history undecided, and an empty history is undecided", () => {
-  const history = inTurn(["add", 1, null], ["add", 1, null, { key: "other" }], ["read", null, [1]]);
+  const history = inTurn(["add", 1, null], ["add", 1, null, { key: "other" }], ["read", null, [1]])
   expect(checkWorkload(history, gSet)).toMatchObject({
     verdict: "unknown",
     keys: [{ verdict: "ok" }, { reason: "no read was answered" }]
-  });
-  expect(checkWorkload([], gSet).verdict).toBe("unknown");
-});
+  })
+  expect(checkWorkload([], gSet).verdict).toBe("unknown")
+})
 
 test("an operation that the workload does not have is a TypeError", () => {
-  expect(() => checkWorkload(inTurn(["add", -1, null]), gCounter)).toThrow(/not negative/);
-});
+  expect(() => checkWorkload(inTurn(["add", -1, null]), gCounter)).toThrow(/not negative/)
+})
 
 describe("subset sums", () => {
-  const budget = { deadline: Infinity, bytes: 2 ** 20 };
+  const budget = { deadline: Infinity, bytes: 2 ** 20 }
 
   test("are those that enumeration finds", () => {
-    const random = new Random(3);
+    const random = new Random(3)
     for (let i = 0; i < 300; i++) {
-      const unit = random.of([1, 1, 3]);
-      const terms = Array.from({ length: random.below(9) }, () => unit * random.of([-7, -2, 0, 1, 2, 2, 2, 9]));
-      const sums = new Set(subsets(terms).map((some) => some.reduce((a, b) => a + b, 0)));
-      const isSum = subsetSums(terms, budget) as (sum: number) => boolean;
-      expect(new Set(Array.from({ length: 441 }, (_, k) => k - 220).filter(isSum))).toEqual(sums);
+      const unit = random.of([1, 1, 3])
+      const terms = Array.from({ length: random.below(9) }, () => unit * random.of([-7, -2, 0, 1, 2, 2, 2, 9]))
+      const sums = new Set(subsets(terms).map((some) => some.reduce((a, b) => a + b, 0)))
+      const isSum = subsetSums(terms, budget) as (sum: number) => boolean
+      expect(new Set(Array.from({ length: 441 }, (_, k) => k - 220).filter(isSum))).toEqual(sums)
     }
-  });
+  })
 
   test("of 100,000 small terms fit into a megabyte", () => {
     const isSum = subsetSums(Array.from({ length: 100_000 }, (_, i) => [-4, 6][i % 2]!), budget) as (
       sum: number
-    ) => boolean;
-    expect([-200_000, -199_998, 2, 3, 300_000, 300_002].map(isSum)).toEqual([true, false, true, false, true, false]);
-  });
+    ) => boolean
+    expect([-200_000, -199_998, 2, 3, 300_000, 300_002].map(isSum)).toEqual([true, false, true, false, true, false])
+  })
 
   test("that exceed the memory leave the counter undecided", () => {
-    const adds = Array.from({ length: 25 }, (_, i) => ["add", 3 ** i, null, unknown] as const);
-    const { keys } = checkWorkload(inTurn(...adds, ["read", null, 4]), gCounter, { memoryBytes: 2 ** 16 });
-    expect(keys).toMatchObject([{ verdict: "unknown", reason: "memory" }]);
-  });
-});
+    const adds = Array.from({ length: 25 }, (_, i) => ["add", 3 ** i, null, unknown] as const)
+    const { keys } = checkWorkload(inTurn(...adds, ["read", null, 4]), gCounter, { memoryBytes: 2 ** 16 })
+    expect(keys).toMatchObject([{ verdict: "unknown", reason: "memory" }])
+  })
+})

@@ -5,6 +5,7 @@ import type { History } from "./History.ts"
 import type { Model } from "./Model.ts"
 import { OPEN } from "./Procedure.ts"
 import type { Found, Part } from "./Procedure.ts"
+import { float64s, int32s, uint8s } from "./scratch.ts"
 
 /** The operations of a history by object; those that failed are left out. */
 export interface Objects {
@@ -17,10 +18,10 @@ export interface Objects {
 
 export const objectsIn = (history: History, model: Model): Objects => {
   const { names, numbers } = numberObjects(history, model)
-  const starts = new Int32Array(names.length + 1)
+  const starts = int32s(names.length + 1)
   for (let i = 0; i < history.length; i++) if (history.returns[i] !== FAILED) starts[numbers[i]! + 1]!++
   for (let o = 0; o < names.length; o++) starts[o + 1]! += starts[o]!
-  const rows = new Int32Array(starts[names.length]!)
+  const rows = int32s(starts[names.length]!)
   const next = starts.slice(0, names.length)
   for (let i = 0; i < history.length; i++) if (history.returns[i] !== FAILED) rows[next[numbers[i]!]!++] = i
   return { names, starts, rows }
@@ -52,10 +53,10 @@ export const partMaker = (history: History, { rows, starts }: Objects): ((object
     const own = rows.subarray(starts[object], starts[object + 1])
     const n = own.length
     if (n > room) {
-      room = Math.max(64, 2 * n)
-      calls = new Int32Array(room)
-      returns = new Int32Array(room)
-      answered = new Uint8Array(room)
+      room = Math.max(64, n, 2 * room)
+      calls = int32s(room)
+      returns = int32s(room)
+      answered = uint8s(room)
       times = timesFor(room)
     }
     const part = { rows: own, calls: calls.subarray(0, n), returns: returns.subarray(0, n), answered: answered.subarray(0, n) }
@@ -73,15 +74,12 @@ interface Times {
   readonly sorted: Float64Array
 }
 
-const timesFor = (room: number): Times => {
-  const all = new Float64Array(3 * room)
-  return {
-    calls: all.subarray(0, room),
-    returns: all.subarray(room, 2 * room),
-    byReturn: new Int32Array(room),
-    sorted: all.subarray(2 * room)
-  }
-}
+const timesFor = (room: number): Times => ({
+  calls: float64s(room),
+  returns: float64s(room),
+  byReturn: int32s(room),
+  sorted: float64s(room)
+})
 
 /** Sorts the rows of a part by their calls, and gives calls and returns their ranks: calls first at equal times. */
 const rank = ({ answered, calls, returns, rows }: Part, history: History, times: Times) => {

@@ -52,7 +52,8 @@ export const checkSequential = (
   return {
     ...result,
     verdict: "illegal",
-    reason: `no order of all operations keeps each client's own; after the longest, client ${stuck.client} cannot go on with ${(model.describe ?? describeCall)(stuck)}`,
+    reason: `no order of all operations keeps each client's own; after the longest, `
+      + `client ${columns.clientName(stuck.client)} cannot go on with ${(model.describe ?? describeCall)(stuck)}`,
     order: rows(found.order),
     next: found.next.map(({ i, state }) => ({ row: problem.rows[i]!, why: whyNot(problem, i, state) }))
   }

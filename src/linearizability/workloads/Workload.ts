@@ -1,16 +1,16 @@
 // Workloads of Jepsen and Maelstrom: histories that are checked for one property, without a search for an order.
-import { APPLIED, FAILED } from "../history/History.ts";
-import type { History } from "../history/History.ts";
-import type { Model } from "../history/Model.ts";
-import type { Budget } from "../history/Procedure.ts";
+import { APPLIED, FAILED } from "../history/History.ts"
+import type { History } from "../history/History.ts"
+import type { Model } from "../history/Model.ts"
+import type { Budget } from "../history/Procedure.ts"
 
-export type WorkloadPromise = "the bank invariant" | "uniqueness" | "eventual consistency";
+export type WorkloadPromise = "the bank invariant" | "uniqueness" | "eventual consistency"
 
 /** A sequential object, together with the property that `checkWorkload` checks in place of linearizability. */
 export interface Workload<S = any> extends Model<S> {
-  readonly promise: WorkloadPromise;
+  readonly promise: WorkloadPromise
   /** Checks the operations on one key. `rows` are in the order of their calls, and include failed operations. */
-  readonly judge: (history: History, rows: ReadonlyArray<number>, budget: Budget) => Judgement;
+  readonly judge: (history: History, rows: ReadonlyArray<number>, budget: Budget) => Judgement
 }
 
 /** The result for one key. `notes` say what was assumed or not judged. */
@@ -22,22 +22,22 @@ export type Judgement =
     | { readonly verdict: "illegal"; readonly reason: string; readonly rows: ReadonlyArray<number> }
     /** `reason` is "time", "memory", or a sentence that says what the history lacks. */
     | { readonly verdict: "unknown"; readonly reason: string }
-  );
+  )
 
-export const isWorkload = (model: Model): model is Workload => "judge" in model && "promise" in model;
+export const isWorkload = (model: Model): model is Workload => "judge" in model && "promise" in model
 
 /** Did the operation return a reply? */
 export const isAnswered = ({ returns }: History, row: number): boolean =>
-  returns[row]! < APPLIED && returns[row] !== FAILED;
+  returns[row]! < APPLIED && returns[row] !== FAILED
 
 /** Those of `rows` that are operations of this name. */
 export const named = ({ opNames, ops }: History, rows: ReadonlyArray<number>, op: string): ReadonlyArray<number> =>
-  rows.filter((row) => opNames[ops[row]!] === op);
+  rows.filter((row) => opNames[ops[row]!] === op)
 
 /** `the read of line 7`, by the line of its call; `the read of row 6` where the history is not from a file. */
 export const mention = ({ lines, opNames, ops }: History, row: number): string =>
-  `the ${opNames[ops[row]!]} of ${lines[row] === 0 ? `row ${row}` : `line ${lines[row]}`}`;
+  `the ${opNames[ops[row]!]} of ${lines[row] === 0 ? `row ${row}` : `line ${lines[row]}`}`
 
 /** The end of a reason that names the first of several violations. */
 export const firstOf = (wrong: number, all: number, things: string): string =>
-  wrong === 1 ? "" : ` (the first of ${wrong} among ${all} ${things})`;
+  wrong === 1 ? "" : ` (the first of ${wrong} among ${all} ${things})`

@@ -1,69 +1,69 @@
 // Jepsen's bank workload: transfers move money between accounts, and each read returns all balances.
-import type { ShapeOf } from "../history/Model.ts";
-import type { Json } from "../history/Texts.ts";
-import { anything, nothing } from "../models/shapes.ts";
-import { firstOf, isAnswered, mention, named } from "./Workload.ts";
-import type { Judgement, Workload } from "./Workload.ts";
+import type { ShapeOf } from "../history/Model.ts"
+import type { Json } from "../history/Texts.ts"
+import { anything, nothing } from "../models/shapes.ts"
+import { firstOf, isAnswered, mention, named } from "./Workload.ts"
+import type { Judgement, Workload } from "./Workload.ts"
 
 /** By account; in a list, the accounts are the positions. */
-type Balances = Readonly<Record<string, number | null>>;
+type Balances = Readonly<Record<string, number | null>>
 
 interface Rules {
-  readonly allowsNegative: boolean;
+  readonly allowsNegative: boolean
   /** Unless given, the total that most reads have. */
-  readonly total?: number;
+  readonly total?: number
   /** Unless given, any account may exist. */
-  readonly accounts?: ReadonlySet<string>;
+  readonly accounts?: ReadonlySet<string>
 }
 
 const balances: ShapeOf = {
   words: "a map or a list of balances, which are integers",
   accepts: (v) =>
     typeof v === "object" && v !== null && Object.values(v).every((b) => b === null || Number.isSafeInteger(b))
-};
+}
 
 const totalOf = (read: Balances): number =>
-  Object.values(read).reduce<number>((sum, balance) => sum + (balance ?? 0), 0);
+  Object.values(read).reduce<number>((sum, balance) => sum + (balance ?? 0), 0)
 
 /** What is wrong with a read, or `undefined`. `source` says where the expected total comes from. */
 const faultOf = (read: Balances, { accounts, allowsNegative, total }: Rules, source = ""): string | undefined => {
   for (const account in read) {
-    if (accounts?.has(account) === false) return `has account ${account}, which does not exist`;
-    if (read[account] === null) return `has no balance for account ${account}`;
+    if (accounts?.has(account) === false) return `has account ${account}, which does not exist`
+    if (read[account] === null) return `has no balance for account ${account}`
   }
-  if (total !== undefined && totalOf(read) !== total) return `has a total of ${totalOf(read)}, not ${total}${source}`;
-  const overdrawn = allowsNegative ? undefined : Object.keys(read).find((account) => read[account]! < 0);
-  return overdrawn === undefined ? undefined : `has a negative balance of ${read[overdrawn]} in account ${overdrawn}`;
-};
+  if (total !== undefined && totalOf(read) !== total) return `has a total of ${totalOf(read)}, not ${total}${source}`
+  const overdrawn = allowsNegative ? undefined : Object.keys(read).find((account) => read[account]! < 0)
+  return overdrawn === undefined ? undefined : `has a negative balance of ${read[overdrawn]} in account ${overdrawn}`
+}
 
 const judge = (rules: Rules): Workload["judge"] => (history, rows): Judgement => {
-  const reads = named(history, rows, "read").filter((row) => isAnswered(history, row));
-  if (reads.length === 0) return { verdict: "unknown", reason: "no read was answered" };
-  const balancesOf = (row: number): Balances => history.texts.json(history.outputs[row]!) as Balances;
-  const byTotal = Map.groupBy(reads, (row) => totalOf(balancesOf(row)));
-  const [usual, agreeing] = [...byTotal].reduce((most, other) => (other[1].length > most[1].length ? other : most));
-  const isInferred = rules.total === undefined;
-  const all = { total: usual, ...rules };
-  const wrong = reads.filter((row) => faultOf(balancesOf(row), all) !== undefined);
-  const notes = isInferred ? [`the total of ${usual} is inferred from the reads; --init TOTAL states it`] : [];
-  const [first] = wrong;
+  const reads = named(history, rows, "read").filter((row) => isAnswered(history, row))
+  if (reads.length === 0) return { verdict: "unknown", reason: "no read was answered" }
+  const balancesOf = (row: number): Balances => history.texts.json(history.outputs[row]!) as Balances
+  const byTotal = Map.groupBy(reads, (row) => totalOf(balancesOf(row)))
+  const [usual, agreeing] = [...byTotal].reduce((most, other) => (other[1].length > most[1].length ? other : most))
+  const isInferred = rules.total === undefined
+  const all = { total: usual, ...rules }
+  const wrong = reads.filter((row) => faultOf(balancesOf(row), all) !== undefined)
+  const notes = isInferred ? [`the total of ${usual} is inferred from the reads; --init TOTAL states it`] : []
+  const [first] = wrong
   if (first === undefined) {
-    if (reads.length > 1 || !isInferred) return { verdict: "ok", notes };
+    if (reads.length > 1 || !isInferred) return { verdict: "ok", notes }
     return {
       verdict: "unknown",
       reason: "one read was answered, and no total to compare it with; --init TOTAL states one"
-    };
+    }
   }
-  const source = isInferred ? ` like ${mention(history, agreeing[0]!)}` : "";
-  const fault = faultOf(balancesOf(first), all, source)!;
-  const isOnlyNegative = wrong.every((row) => faultOf(balancesOf(row), { ...all, allowsNegative: true }) === undefined);
+  const source = isInferred ? ` like ${mention(history, agreeing[0]!)}` : ""
+  const fault = faultOf(balancesOf(first), all, source)!
+  const isOnlyNegative = wrong.every((row) => faultOf(balancesOf(row), { ...all, allowsNegative: true }) === undefined)
   return {
     verdict: "illegal",
     rows: isInferred && fault.endsWith(source) ? [first, agreeing[0]!] : [first],
     reason: `${mention(history, first)} ${fault}${firstOf(wrong.length, reads.length, "reads")}`,
     notes: isOnlyNegative ? [...notes, "all totals are right; --model bank-overdraft allows negative balances"] : notes
-  };
-};
+  }
+}
 
 /** A state is the total; null until a read tells it. */
 const bankWith = (name: string, rules: Rules): Workload<number | null> => ({
@@ -72,25 +72,25 @@ const bankWith = (name: string, rules: Rules): Workload<number | null> => ({
   operations: { transfer: { value: anything, output: anything }, read: { value: nothing, output: balances } },
   init: rules.total ?? null,
   step: (total, x) => {
-    if (x.op !== "read" || x.return === null) return total;
-    const expected = total ?? totalOf(x.output as Balances);
-    return faultOf(x.output as Balances, { ...rules, total: expected }) === undefined ? expected : undefined;
+    if (x.op !== "read" || x.return === null) return total
+    const expected = total ?? totalOf(x.output as Balances)
+    return faultOf(x.output as Balances, { ...rules, total: expected }) === undefined ? expected : undefined
   },
   from: (value: Json) => {
-    const { allowsNegative } = rules;
-    if (Number.isSafeInteger(value)) return bankWith(name, { allowsNegative, total: value as number });
-    if (!balances.accepts(value)) return undefined;
+    const { allowsNegative } = rules
+    if (Number.isSafeInteger(value)) return bankWith(name, { allowsNegative, total: value as number })
+    if (!balances.accepts(value)) return undefined
     return bankWith(name, {
       allowsNegative,
       total: totalOf(value as Balances),
       accounts: new Set(Object.keys(value!))
-    });
+    })
   },
   judge: judge(rules)
-});
+})
 
 /** Every read has the same total, and no balance is negative. It begins with a total, or with the balances. */
-export const bank: Workload<number | null> = bankWith("bank", { allowsNegative: false });
+export const bank: Workload<number | null> = bankWith("bank", { allowsNegative: false })
 
 /** The same with Jepsen's `:negative-balances? true`. */
-export const bankOverdraft: Workload<number | null> = bankWith("bank-overdraft", { allowsNegative: true });
+export const bankOverdraft: Workload<number | null> = bankWith("bank-overdraft", { allowsNegative: true })

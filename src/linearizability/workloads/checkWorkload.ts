@@ -1,22 +1,22 @@
 // Checks a history for the property of its workload, key by key.
-import { History } from "../history/History.ts";
-import type { Operation } from "../history/History.ts";
-import { mustFit } from "../history/misfits.ts";
-import { worst } from "../history/Result.ts";
-import type { Verdict } from "../history/Result.ts";
-import type { Judgement, Workload, WorkloadPromise } from "./Workload.ts";
+import { History } from "../history/History.ts"
+import type { Operation } from "../history/History.ts"
+import { mustFit } from "../history/misfits.ts"
+import { worst } from "../history/Result.ts"
+import type { Verdict } from "../history/Result.ts"
+import type { Judgement, Workload, WorkloadPromise } from "./Workload.ts"
 
 export interface WorkloadResult {
-  readonly promise: WorkloadPromise;
+  readonly promise: WorkloadPromise
   /** `unknown` also where a key has nothing to judge, such as no final read. */
-  readonly verdict: Verdict;
-  readonly keys: ReadonlyArray<Judgement & { readonly key: string }>;
+  readonly verdict: Verdict
+  readonly keys: ReadonlyArray<Judgement & { readonly key: string }>
 }
 
 /** The limits are those of `checkLinearizable`. Only counters with many large adds of unknown outcome reach them. */
 export interface WorkloadOptions {
-  readonly timeoutMs?: number;
-  readonly memoryBytes?: number;
+  readonly timeoutMs?: number
+  readonly memoryBytes?: number
 }
 
 /** Throws a TypeError at an operation that the workload does not have. */
@@ -25,17 +25,17 @@ export const checkWorkload = (
   workload: Workload,
   { memoryBytes = 2 ** 30, timeoutMs = 10_000 }: WorkloadOptions = {}
 ): WorkloadResult => {
-  const history = operations instanceof History ? operations : History.of(operations);
-  mustFit(history, workload);
-  const { calls, keyNames } = history;
-  const budget = { deadline: performance.now() + timeoutMs, bytes: memoryBytes };
+  const history = operations instanceof History ? operations : History.of(operations)
+  mustFit(history, workload)
+  const { calls, keyNames } = history
+  const budget = { deadline: performance.now() + timeoutMs, bytes: memoryBytes }
   const keys = Array.from(Map.groupBy(calls.keys(), (row) => history.keys[row]!), ([key, rows]) => ({
     key: keyNames[key]!,
     ...workload.judge(history, rows.sort((a, b) => calls[a]! - calls[b]!), budget)
-  }));
+  }))
   return {
     promise: workload.promise,
     verdict: keys.length === 0 ? "unknown" : worst(keys.map((k) => k.verdict)),
     keys
-  };
-};
+  }
+}

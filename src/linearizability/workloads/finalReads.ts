@@ -1,19 +1,19 @@
 // Final reads: those by which an eventually consistent object must have converged.
-import { FAILED } from "../history/History.ts";
-import type { History } from "../history/History.ts";
-import { isAnswered, named } from "./Workload.ts";
-import type { Judgement } from "./Workload.ts";
+import { FAILED } from "../history/History.ts"
+import type { History } from "../history/History.ts"
+import { isAnswered, named } from "./Workload.ts"
+import type { Judgement } from "./Workload.ts"
 
 /** The operations on an object that only converges. */
 export interface Phases {
   /** All but the reads, failed ones too. */
-  readonly updates: ReadonlyArray<number>;
+  readonly updates: ReadonlyArray<number>
   /** The reads that were answered. */
-  readonly reads: ReadonlyArray<number>;
+  readonly reads: ReadonlyArray<number>
   /** Those of them that are final. */
-  readonly finals: ReadonlyArray<number>;
+  readonly finals: ReadonlyArray<number>
   /** The judgement if no read is wrong. */
-  readonly otherwise: Judgement;
+  readonly otherwise: Judgement
 }
 
 /**
@@ -21,20 +21,18 @@ export interface Phases {
  * is called after all updates were called and all their acknowledgements arrived.
  */
 export const phasesOf = (history: History, rows: ReadonlyArray<number>): Phases => {
-  const { calls, clients, final: marked = new Set<number>(), opNames, ops, returns } = history as History & {
-    final?: ReadonlySet<number>;
-  };
-  const updates = rows.filter((row) => opNames[ops[row]!] !== "read");
-  const reads = named(history, rows, "read").filter((row) => isAnswered(history, row));
+  const { calls, clients, final: marked, opNames, ops, returns } = history
+  const updates = rows.filter((row) => opNames[ops[row]!] !== "read")
+  const reads = named(history, rows, "read").filter((row) => isAnswered(history, row))
   const quietFrom = updates.reduce((latest, row) => {
-    if (returns[row] === FAILED) return latest;
-    return Math.max(latest, isAnswered(history, row) ? returns[row]! : calls[row]!);
-  }, -Infinity);
-  const hasMarks = marked.size > 0;
-  const meant = hasMarks ? marked : new Set(new Map(rows.map((row) => [clients[row]!, row])).values());
-  const candidates = reads.filter((row) => meant.has(row));
-  const finals = candidates.filter((row) => calls[row]! > quietFrom);
-  const early = candidates.length - finals.length;
+    if (returns[row] === FAILED) return latest
+    return Math.max(latest, isAnswered(history, row) ? returns[row]! : calls[row]!)
+  }, -Infinity)
+  const hasMarks = marked.size > 0
+  const meant = hasMarks ? marked : new Set(new Map(rows.map((row) => [clients[row]!, row])).values())
+  const candidates = reads.filter((row) => meant.has(row))
+  const finals = candidates.filter((row) => calls[row]! > quietFrom)
+  const early = candidates.length - finals.length
   const notes = [
     ...!hasMarks && finals.length > 0
       ? ["no read is marked as final: a client's last read after all updates counts as final"]
@@ -42,12 +40,12 @@ export const phasesOf = (history: History, rows: ReadonlyArray<number>): Phases 
     ...hasMarks && early > 0
       ? [`marked final reads that began before the updates ended count as ordinary reads: ${early}`]
       : []
-  ];
-  const reason = reads.length === 0 ? "no read was answered" : "no final read was answered after the last update";
+  ]
+  const reason = reads.length === 0 ? "no read was answered" : "no final read was answered after the last update"
   return {
     updates,
     reads,
     finals,
     otherwise: finals.length > 0 ? { verdict: "ok", notes } : { verdict: "unknown", reason, notes }
-  };
-};
+  }
+}
