@@ -41,6 +41,13 @@ export class Decisions {
     return this.knowable("strict-serializable")
   }
 
+  /** Is this a history of registers whose replay has neither found nor refuted a strict order? */
+  get mayBeStrict(): boolean {
+    const { hasRealTime, workload } = this.#placement.history
+    const isOpen = this.#replayed === undefined || this.#replayed === "unknown"
+    return isOpen && hasRealTime && workload === "register" && this.#faults.length === 0
+  }
+
   /** Why no graph can be built, if one is needed. */
   get shortage(): string | undefined {
     return this.#replayed === "ok" ? undefined : shortageOf(this.#placement.history, DRAWN, this.#limits.memory)

@@ -39,6 +39,9 @@ export interface TransactionsResult {
 export const undecided = (level: Level, reason: string): TransactionsResult =>
   ({ verdict: "unknown", level, strongest: undefined, undecidedLevels: mainLevels, anomalies: [], reason })
 
+/** The share of the remaining time for a strict order, as a proof of a weaker level that is hard to decide. */
+const STRICT_SHARE = 2 / 3
+
 /** Decides the requested level, and then as much of the main levels as the limits allow. */
 export const judge = (
   placement: Placement,
@@ -50,14 +53,22 @@ export const judge = (
   const faults = allFaults.filter(({ breaks }) => includes(level, breaks))
   // The main levels of a projection for dirty reads say nothing about the history.
   const others = rungOf(level).reads ? mainLevels : []
-  const spareTime = (most: number): Patience => new Patience(performance.now() + Math.min(limits.spare, most))
+  const left = (): number => limits.deadline - performance.now()
+  const within = (ms: number): Patience => new Patience(performance.now() + ms)
+  const spareTime = (most: number): Patience => within(Math.min(limits.spare, most))
   // A strict order proves every level. It is tried first only where the requested level has no cheaper proof.
   if (includes(level, decisions.strictest) || decisions.shortage !== undefined) decisions.replay(placement.patience)
-  else if (rungOf(level).antidependencies) decisions.replay(spareTime((limits.deadline - performance.now()) / 4))
+  else if (rungOf(level).antidependencies) decisions.replay(spareTime(left() / 4))
   if (decisions.shortage !== undefined && faults.length === 0) return undecided(level, decisions.shortage)
 
+  // Real time constrains the search for an order of blind writes. If the requested level proves hard, a strict order
+  // may be the faster proof of it.
+  if (decisions.mayBeStrict && rungOf(level).antidependencies && !includes(level, decisions.strictest)) {
+    const first = decisions.of(decisions.knowable(level), spareTime(left() / 4))
+    if (first === "unknown") decisions.of(decisions.strictest, within(left() * STRICT_SHARE))
+  }
   const verdict = decisions.verdictOn(level)
-  const spare = spareTime(limits.deadline - performance.now())
+  const spare = spareTime(left())
   if (verdict === "ok" && others.length > 0) decisions.replay(spare)
   const undecidedLevels: Array<Level> = []
   let strongest = verdict === "ok" ? level : undefined
