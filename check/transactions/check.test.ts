@@ -121,6 +121,7 @@ describe("Elle's levels", () => {
     ["read-uncommitted", "thin-air-read breaks read-uncommitted", "aborted append x 1\nr x [1 7]"],
     ["read-uncommitted", "duplicate-elements breaks read-uncommitted", "aborted append x 1\nr x [1 1]"],
     ["read-uncommitted", "G0 breaks read-uncommitted", "append x 1, append x 2\naborted append x 3\nappend x 4\nr x [1 3 4 2]"],
+    ["read-uncommitted", "incompatible-order breaks read-uncommitted", "append x 1, append x 2\nr x [2], append x 1"],
     ["repeatable-read", "G2-item breaks repeatable-read", "r x nil, w y 1\nr y nil, w x 1"],
     ["strong-serializable", "G-single-realtime breaks strong-serializable", "w x 1\n> r x nil"],
     ["strong-snapshot-isolation", "ok", "r x nil, w y 1\nr y nil, w x 1"],

@@ -101,12 +101,13 @@ const checkUncommitted = (task: Task, level: Level): TransactionsResult => {
   }
   // An element with several appends may be from a committed one, or from any of them.
   const isRetried = ({ all, committed }: Writes): boolean => all > 1 && committed > 0
-  const certain = judgeDirty(placeAgain(projections.committed(isRetried), patience))
+  const isAmbiguous = projections.hasElement(isRetried)
+  const certain = judgeDirty(placeAgain(projections.committed((writes) => isAmbiguous && isRetried(writes)), patience))
   if (certain.verdict === "illegal") {
-    const isPartial = projections.hasElement((writes) => writes.committed === 0 || isRetried(writes))
+    const isPartial = isAmbiguous || projections.hasElement(({ committed }) => committed === 0)
     return isPartial ? { ...certain, reason: "the anomalies do not depend on elements that may be dirty reads" } : certain
   }
-  if (certain.verdict === "unknown" || (duplicate === undefined && !projections.hasElement(isRetried))) return certain
+  if (certain.verdict === "unknown" || (duplicate === undefined && !isAmbiguous)) return certain
   const hopeful = place(projections.committed(() => false), patience)
   const result = duplicate !== undefined || "repeated" in hopeful ? undefined : judgeDirty(hopeful)
   if (result?.verdict === "ok") return result
