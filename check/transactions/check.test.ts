@@ -120,7 +120,11 @@ describe("Elle's levels", () => {
     ["read-uncommitted", "ok", "aborted append x 1\nappend x 2\nr x [1 2]\nr x [2]"],
     ["read-uncommitted", "thin-air-read breaks read-uncommitted", "aborted append x 1\nr x [1 7]"],
     ["read-uncommitted", "duplicate-elements breaks read-uncommitted", "aborted append x 1\nr x [1 1]"],
-    ["read-uncommitted", "G0 breaks read-uncommitted", "append x 1, append x 2\naborted append x 3\nappend x 4\nr x [1 3 4 2]"],
+    [
+      "read-uncommitted",
+      "G0 breaks read-uncommitted",
+      "append x 1, append x 2\naborted append x 3\nappend x 4\nr x [1 3 4 2]"
+    ],
     ["read-uncommitted", "incompatible-order breaks read-uncommitted", "append x 1, append x 2\nr x [2], append x 1"],
     ["repeatable-read", "G2-item breaks repeatable-read", "r x nil, w y 1\nr y nil, w x 1"],
     ["strong-serializable", "G-single-realtime breaks strong-serializable", "w x 1\n> r x nil"],
@@ -143,7 +147,8 @@ describe("Elle's levels", () => {
   test("without real time, strict serializability is undecided unless a weaker level is violated", () => {
     const check = (text: string) => checkTransactions(Object.assign(transactionsOf(told(text)), { hasRealTime: false }))
     for (const text of ["w x 1\n> r x nil", "w x 1\n> r x 1"]) {
-      expect(check(text)).toMatchObject({ verdict: "unknown", strongest: "serializable", undecidedLevels: ["strict-serializable"] })
+      expect(check(text)).toMatchObject({ verdict: "unknown", strongest: "serializable" })
+      expect(check(text).undecidedLevels).toEqual(["strict-serializable"])
       expect(check(text).reason).toContain("needs invocations")
     }
     expect(check("r x nil, w y 1\nr y nil, w x 1").verdict).toBe("illegal")

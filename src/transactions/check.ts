@@ -56,8 +56,8 @@ const checkCommitted = ({ history, limits, patience, placed }: Task, level: Leve
     return nothing === undefined ? judge(placed, faults, level, limits) : undecided(level, nothing)
   }
   const projections = new Projections(history, patience)
-  const ways = history.workload === "append" ? (["withoutElements", "withoutReads"] as const) : ["withoutReads" as const]
-  for (const way of ways) {
+  for (const way of ["withoutElements", "withoutReads"] as const) {
+    if (way === "withoutElements" && history.workload !== "append") continue
     const placement = placeAgain(projections[way](isRepeated), patience)
     const result = judge(placement, faultsIn(placement), level, limits)
     if (result.verdict !== "illegal") continue
@@ -105,7 +105,8 @@ const checkUncommitted = (task: Task, level: Level): TransactionsResult => {
   const certain = judgeDirty(placeAgain(projections.committed((writes) => isAmbiguous && isRetried(writes)), patience))
   if (certain.verdict === "illegal") {
     const isPartial = isAmbiguous || projections.hasElement(({ committed }) => committed === 0)
-    return isPartial ? { ...certain, reason: "the anomalies do not depend on elements that may be dirty reads" } : certain
+    const reason = "the anomalies do not depend on elements that may be dirty reads"
+    return isPartial ? { ...certain, reason } : certain
   }
   if (certain.verdict === "unknown" || (duplicate === undefined && !isAmbiguous)) return certain
   const hopeful = place(projections.committed(() => false), patience)

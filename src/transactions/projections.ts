@@ -73,8 +73,9 @@ export class Projections {
   /** The history of registers with its writes and only the reads of values that nobody wrote. */
   unwrittenReads(): Transactions {
     const { keys, kinds, values } = this.#history
+    const isUnwritten = (i: number): boolean => this.#writesOf(keys.at(i), values.at(i)) === undefined
     return this.#project(
-      (i, outcome) => kinds.at(i) === WRITE || (outcome === COMMITTED && !this.#is(() => true, keys.at(i), values.at(i))),
+      (i, outcome) => kinds.at(i) === WRITE || (outcome === COMMITTED && isUnwritten(i)),
       () => true
     )
   }

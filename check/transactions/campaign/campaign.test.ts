@@ -32,7 +32,8 @@ test("a wrong verdict is found out, with a history that cannot be smaller", () =
     seed: 2,
     check: (history, level) => {
       const result = checkTransactions(history, level)
-      return level === "strict-serializable" && result.strongest === "serializable" ? { ...result, verdict: "ok" } : result
+      const isOnlyStale = level === "strict-serializable" && result.strongest === "serializable"
+      return isOnlyStale ? { ...result, verdict: "ok" } : result
     }
   })
   expect(disagreement!.reason).toBe("strict-serializable: ok, and there is no order")

@@ -78,7 +78,8 @@ const objection = (
     // A level beside the requested one is not reported if the requested one holds.
     const isReported = (other: Level): boolean =>
       undecidedLevels.includes(other) || (strongest !== undefined && includes(strongest, other))
-    const missed = mainLevels.find((other) => kept.has(other) && !isReported(other) && (!isKept || includes(other, level)))
+    const expected = mainLevels.filter((other) => kept.has(other) && (!isKept || includes(other, level)))
+    const missed = expected.find((other) => !isReported(other))
     if (missed !== undefined) return `${level}: ${missed} holds, and is neither reported nor undecided`
   }
   return undefined
