@@ -97,6 +97,10 @@ test("the labs' operations are read with their versions and errors", async () =>
   const text = example("versioned-kv.json")
   expect(await verify(text)).toMatchObject({ model: "versioned-kv", verdict: "ok" })
   expect((await verify(text.replace('"Value":"a","Version":1', '"Value":"a","Version":2'))).verdict).toBe("illegal")
+  const stale = await verify(
+    text.replace("ErrMaybe", "OK").replace('"a","Version":1,"Err":"OK"', '"","Version":0,"Err":"ErrNoKey"')
+  )
+  expect(stale.bad).toMatchObject([{ reason: expect.stringMatching(/get.* found version 0, but .*put.* version 1/) }])
   const twice = await verify(text.replace("ErrMaybe", "OK").replace("ErrVersion", "OK"))
   expect(twice.bad).toMatchObject([{ reason: expect.stringContaining("both replaced version 0") }])
 })

@@ -24,8 +24,6 @@ interface Version {
   latest: number
 }
 
-const noOrder: Found = { verdict: "illegal" }
-
 export const versionChain = ({ opNames, ops, outputs, texts, values }: History) => (part: Part): Found => {
   const { answered, calls, returns, rows } = part
   const isGet = (i: number): boolean => opNames[ops[rows[i]!]!] === "get"
@@ -33,6 +31,28 @@ export const versionChain = ({ opNames, ops, outputs, texts, values }: History) 
     (texts.json((isGet(i) ? outputs : values)[rows[i]!]!) ?? ["", 0]) as readonly [value: string, version: number]
   const replyOf = (i: number) => (answered[i] === 1 ? texts.json(outputs[rows[i]!]!) : "ErrMaybe")
   const relevant = Array.from(rows.keys()).filter((i) => answered[i] === 1 || !isGet(i))
+  /** Names the usual causes: a value that was never put with that version, and a version that was already replaced. */
+  const noOrder = (): Found => {
+    const written = new Set(relevant.filter((i) => !isGet(i)).map((i) => `${entryOf(i)[1] + 1} ${entryOf(i)[0]}`))
+    written.add("0 ")
+    const witnesses = relevant.filter((i) => isGet(i) || replyOf(i) === "OK")
+    const versionAfter = (i: number): number => entryOf(i)[1] + (isGet(i) ? 0 : 1)
+    const byReturn = witnesses.toSorted((a, b) => returns[a]! - returns[b]!)
+    let [next, newest] = [0, -1]
+    for (const i of witnesses) {
+      const [value, number] = entryOf(i)
+      if (isGet(i) && !written.has(`${number} ${value}`)) {
+        return illegal([i], `#${i} returned a value that no put wrote as version ${number}`)
+      }
+      for (; returns[byReturn[next]!]! < calls[i]!; next++) {
+        if (newest === -1 || versionAfter(byReturn[next]!) > versionAfter(newest)) newest = byReturn[next]!
+      }
+      if (newest === -1 || versionAfter(newest) <= number) continue
+      const reason = `#${i} found version ${number}, but #${newest} had shown version ${versionAfter(newest)} before`
+      return illegal([newest, i], reason)
+    }
+    return { verdict: "illegal" }
+  }
   // The last of these versions cannot be reached.
   const reachable = relevant.filter((i) => !isGet(i) && (replyOf(i) === "OK" || replyOf(i) === "ErrMaybe")).length
   const count = Math.min(reachable, relevant.reduce((most, i) => Math.max(most, entryOf(i)[1] + 1), 0)) + 2
@@ -51,9 +71,9 @@ export const versionChain = ({ opNames, ops, outputs, texts, values }: History) 
       }
       versions[1]!.earliest = Math.max(versions[1]!.earliest, calls[i]!)
     } else if (version === undefined || next === undefined) {
-      if (reply === undefined || reply === "OK") return noOrder
+      if (reply === undefined || reply === "OK") return noOrder()
     } else if (reply === undefined) {
-      if ((version.value ??= value) !== value) return noOrder
+      if ((version.value ??= value) !== value) return noOrder()
       version.latest = Math.min(version.latest, returns[i]! - 1)
       next.earliest = Math.max(next.earliest, calls[i]!)
     } else if (reply === "OK") {
@@ -84,7 +104,7 @@ export const versionChain = ({ opNames, ops, outputs, texts, values }: History) 
       moment = last
       made[number] = i
     }
-    if (moment < version.earliest) return noOrder
+    if (moment < version.earliest) return noOrder()
     if (moment === version.latest) continue
     version.latest = moment
     if (number > 1) toVisit.add(number - 1)
