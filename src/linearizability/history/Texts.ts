@@ -1,6 +1,7 @@
 // Values of a history as small integers: equal JSON values, and only those, have the same number. A million different
 // values are kept as bytes in one buffer, so that reading a file makes no string that nobody looks at.
 import { longer } from "./arrays.ts"
+import { viewOf } from "./viewOf.ts"
 import { inSharedMemory } from "./sharing.ts"
 
 /** Any JSON value. */
@@ -39,7 +40,7 @@ export class Texts {
   /** Text `id` lies from `#ends[id]` to `#ends[id + 1]`. */
   #ends: Float64Array = new Float64Array(1 << 8)
   #hashes: Int32Array = new Int32Array(1 << 8)
-  /** Open addressing; a place holds a number plus one. */
+  /** Open addressing; a place holds a number plus one, and above it the high bits of the hash: that saves a cache miss. */
   #table: Int32Array = new Int32Array(1 << 9)
   /** Numbers of values without parts that came as such: what `of` would otherwise encode anew each time. */
   readonly #scalars = new Map<string | number | boolean | null, number>()
@@ -111,11 +112,17 @@ export class Texts {
   ofBytes(bytes: Uint8Array, start: number, end: number): number {
     let hash = end - start
     let at = start
-    // Four bytes at a time: each multiplication waits for the one before.
-    for (; at + 4 <= end; at += 4) {
-      const word = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
-      hash = Math.imul(hash ^ word, 0x9e3779b1)
-      hash ^= hash >>> 15
+    if (end - start >= 8) {
+      // Eight bytes at a time, in two lanes: each multiplication waits for the one before.
+      const view = viewOf(bytes)
+      let other = 0
+      for (; at + 8 <= end; at += 8) {
+        hash = Math.imul(hash ^ view.getInt32(at, true), 0x9e3779b1)
+        other = Math.imul(other ^ view.getInt32(at + 4, true), 0x85ebca6b)
+        hash ^= hash >>> 15
+        other ^= other >>> 13
+      }
+      hash ^= other
     }
     for (; at < end; at++) hash = Math.imul(hash ^ bytes[at]!, 0x01000193)
     hash = Math.imul(hash ^ (hash >>> 13), 0x85ebca6b)
@@ -123,8 +130,9 @@ export class Texts {
     const mask = this.#table.length - 1
     let place = hash & mask
     for (; this.#table[place] !== 0; place = (place + 1) & mask) {
-      const id = this.#table[place]! - 1
-      if (this.#hashes[id] === hash && this.#equals(id, bytes, start, end)) return id
+      const entry = this.#table[place]!
+      const id = (entry & mask) - 1
+      if (((entry ^ hash) & ~mask) === 0 && this.#equals(id, bytes, start, end)) return id
     }
     return this.#add(hash, place, bytes, start, end)
   }
@@ -156,7 +164,7 @@ export class Texts {
     if (id + 1 > this.#hashes.length) this.#hashes = longer(this.#hashes, 2 * this.#hashes.length)
     this.#ends[id + 1] = to
     this.#hashes[id] = hash
-    this.#table[place] = id + 1
+    this.#table[place] = (hash & -this.#table.length) | (id + 1)
     if (2 * this.#length > this.#table.length) this.#rehash()
     return id
   }
@@ -167,7 +175,7 @@ export class Texts {
     for (let id = 0; id < this.#length; id++) {
       let place = this.#hashes[id]! & mask
       while (table[place] !== 0) place = (place + 1) & mask
-      table[place] = id + 1
+      table[place] = (this.#hashes[id]! & ~mask) | (id + 1)
     }
     this.#table = table
   }

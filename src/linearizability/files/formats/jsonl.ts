@@ -4,6 +4,7 @@
 // unusual about a line (escapes, nested values, a mistake) is left to strict.ts, which knows all of JSON.
 import { APPLIED, FAILED, HistoryWriter, UNKNOWN } from "../../history/History.ts"
 import { Texts } from "../../history/Texts.ts"
+import { viewOf } from "../../history/viewOf.ts"
 import { BACKSLASH, COLON, endOfLine, isDigit, LINE_FEED, QUOTE, SPACE, startsWith, TAB } from "./Format.ts"
 import type { FormatReader, Reading } from "./Format.ts"
 import type { StrictLines } from "./strict.ts"
@@ -21,6 +22,9 @@ const CARRIAGE_RETURN = 0x0d
 const fields = ["client", "op", "key", "value", "call", "return", "output", "applied", "stale"] as const
 const [CLIENT, OP, KEY, VALUE, CALL, RETURN, OUTPUT, APPLIES, STALE] = [0, 1, 2, 3, 4, 5, 6, 7, 8] as const
 const quoted = fields.map((name) => Buffer.from(`"${name}"`))
+const lengths = Int32Array.from(quoted, (name) => name.length)
+const firstWords = Int32Array.from(quoted, (name) => name.readInt32LE(0))
+const lastWords = Int32Array.from(quoted, (name) => name.readInt32LE(name.length - 4))
 /** All but `applied` and `stale`. */
 const REQUIRED = 0b0111_1111
 
@@ -106,7 +110,7 @@ export class JsonlReader implements FormatReader {
       if (field === UNUSUAL) return UNUSUAL
       // Of a field that is there twice the last counts, as in all of JavaScript.
       seen |= 1 << field
-      i = afterSpace(bytes, i + quoted[field]!.length)
+      i = afterSpace(bytes, i + lengths[field]!)
       if (bytes[i++] !== COLON) return UNUSUAL
       i = afterSpace(bytes, i)
       let end: number
@@ -207,6 +211,7 @@ class Names {
 }
 
 const afterSpace = (bytes: Uint8Array, at: number): number => {
+  if (bytes[at]! > SPACE) return at
   while (bytes[at] === SPACE || bytes[at] === TAB) at++
   return at
 }
@@ -235,7 +240,12 @@ const fieldAt = (bytes: Uint8Array, at: number): number => {
     default:
       field = APPLIES
   }
-  return startsWith(bytes, at, quoted[field]!) ? field : UNUSUAL
+  // The first and the last four bytes cover every quoted name but "applied".
+  const end = at + lengths[field]!
+  if (end > bytes.length) return UNUSUAL
+  const view = viewOf(bytes)
+  const isName = view.getInt32(at, true) === firstWords[field] && view.getInt32(end - 4, true) === lastWords[field]
+  return isName && (field !== APPLIES || startsWith(bytes, at, quoted[field]!)) ? field : UNUSUAL
 }
 
 // The rest finds the end of what begins at `at`: UNUSUAL unless it is written as `canonical` would.
@@ -255,10 +265,18 @@ const smallInteger = (bytes: Uint8Array, start: number, end: number): number => 
   return isNegative ? -n : n
 }
 
+/** Is none of four bytes a quote, a backslash or a control character? A subtraction sets the top bit of a smaller byte. */
+const isPlain = (word: number): boolean =>
+  ((((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101) | (word - 0x20202020)) & ~word & 0x80808080) === 0
+
 /** A string without escapes; its quotes belong to it. */
 const endOfString = (bytes: Uint8Array, at: number): number => {
   if (bytes[at] !== QUOTE) return UNUSUAL
-  for (let i = at + 1;; i++) {
+  const view = viewOf(bytes)
+  const last = bytes.length - 4
+  let i = at + 1
+  while (i <= last && isPlain(view.getInt32(i, true))) i += 4
+  for (;; i++) {
     const byte = bytes[i]!
     if (byte === QUOTE) return i + 1
     if (byte === BACKSLASH || byte < SPACE) return UNUSUAL
