@@ -91,6 +91,15 @@ test("plain operations among transactions are transactions of one step, whatever
   )
 })
 
+test("the library takes the initial value of registers", () => {
+  const transactions = [
+    { client: 0, operations: [["r", "x", 8], ["w", "x", 9]], call: 1, return: 2 },
+    { client: 1, operations: [["r", "x", 9]], call: 3, return: 4 }
+  ] as const
+  const verdicts = [undefined, 8].map((init) => verifyTransactions(transactions, undefined, undefined, undefined, init))
+  expect(verdicts.map(({ verdict }) => verdict)).toEqual(["illegal", "ok"])
+})
+
 test("each mistake is named with its line", async () => {
   const error = (...lines: ReadonlyArray<string>) => read(lines.join("\n")).catch((thrown: Error) => thrown.message)
   const event = (type: string, value: string, more = "") => `{:process 0, :type :${type}, :f :txn, :value ${value}${more}}`

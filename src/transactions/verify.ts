@@ -1,104 +1,117 @@
 // What `lockstep verify` does with a file of transactions.
-import type { Checkable } from "../linearizability/files/read.ts"
-import { notesOn } from "../linearizability/files/verify.ts"
-import type { HistoryReport, TransactionsReader } from "../linearizability/files/verify.ts"
-import { HistoryError } from "../linearizability/history/History.ts"
-import type { Json } from "../linearizability/history/Texts.ts"
-import { TransactionEvents } from "./events.ts"
-import type { ExplainedAnomaly } from "./explain.ts"
-import { promiseOf } from "./levels.ts"
-import type { Level } from "./levels.ts"
-import { verifyTransactions } from "./verifyTransactions.ts"
+import type { Checkable } from "../linearizability/files/read.ts";
+import { notesOn } from "../linearizability/files/verify.ts";
+import type { HistoryReport, TransactionsReader } from "../linearizability/files/verify.ts";
+import { HistoryError } from "../linearizability/history/History.ts";
+import type { Json } from "../linearizability/history/Texts.ts";
+import { TransactionEvents } from "./events.ts";
+import type { ExplainedAnomaly } from "./explain.ts";
+import { promiseOf } from "./levels.ts";
+import type { Level } from "./levels.ts";
+import { verifyTransactions } from "./verifyTransactions.ts";
 
 /** `operations` are transactions here. */
 export interface TransactionsReport extends HistoryReport {
-  readonly level: Level
+  readonly level: Level;
   /** The strongest level that holds; `undefined`: none does, or it is undecided. */
-  readonly strongest: Level | undefined
+  readonly strongest: Level | undefined;
   /** Main levels above `strongest` that may hold too: they were not decided. */
-  readonly undecidedLevels: ReadonlyArray<Level>
-  readonly anomalies: ReadonlyArray<ExplainedAnomaly>
+  readonly undecidedLevels: ReadonlyArray<Level>;
+  readonly anomalies: ReadonlyArray<ExplainedAnomaly>;
 }
 
 /** What else may be said of a check. */
 export interface TransactionsOptions {
   /** The initial value of every register. */
-  readonly init?: Json | undefined
+  readonly init?: Json | undefined;
   /** Notes for each report on transactions. */
-  readonly notes?: ReadonlyArray<string>
+  readonly notes?: ReadonlyArray<string>;
 }
 
 /** For `VerifyOptions.transactions`. `key`: only this one of independent tests. */
-export const transactionsAt = (level: Level, timeoutMs = Infinity, key?: string, memoryBytes = Infinity, options: TransactionsOptions = {}) =>
-(file: string, format: HistoryReport["format"]): TransactionsReader => {
-  const reportOn = (events: TransactionEvents, said: ReadonlyArray<string>, readSeconds: number): TransactionsReport => {
-    const start = performance.now()
-    const { doubt, history } = events
-    const result = verifyTransactions(history, level, start + timeoutMs, memoryBytes)
-    const { anomalies, reason, strongest, undecidedLevels, verdict } = result.verdict === "ok" && doubt !== undefined
-      ? { ...result, reason: doubt, strongest: undefined, verdict: "unknown" as const }
-      : result
-    const mismatch = result.timestampMismatch === undefined ? [] : [result.timestampMismatch]
-    const notes = [...said, ...events.notes, ...options.notes ?? [], ...mismatch]
+export const transactionsAt =
+  (level: Level, timeoutMs = Infinity, key?: string, memoryBytes = Infinity, options: TransactionsOptions = {}) =>
+  (file: string, format: HistoryReport["format"]): TransactionsReader => {
+    const reportOn = (
+      events: TransactionEvents,
+      said: ReadonlyArray<string>,
+      readSeconds: number
+    ): TransactionsReport => {
+      const start = performance.now();
+      const { doubt, history } = events;
+      const result = verifyTransactions(history, level, start + timeoutMs, memoryBytes);
+      const { anomalies, reason, strongest, undecidedLevels, verdict } = result.verdict === "ok" && doubt !== undefined
+        ? { ...result, reason: doubt, strongest: undefined, verdict: "unknown" as const }
+        : result;
+      const mismatch = result.timestampMismatch === undefined ? [] : [result.timestampMismatch];
+      const notes = [...said, ...events.notes, ...options.notes ?? [], ...mismatch];
+      return {
+        file,
+        format,
+        model: history.workload === "register" ? "rw-register" : "list-append",
+        operations: history.length,
+        promise: promiseOf(level),
+        level,
+        strongest,
+        undecidedLevels,
+        verdict,
+        keys: history.keyCount,
+        bad: anomalies.map(({ meaning, name }) => ({ key: "*", reason: `${name}: ${meaning}` })),
+        undecided: [],
+        ...(reason === undefined ? {} : { nothing: reason }),
+        ...(notes.length === 0 ? {} : { notes }),
+        anomalies,
+        readSeconds,
+        seconds: (performance.now() - start) / 1000
+      };
+    };
+
+    /** Linearizability is strict serializability of single operations, and so implies every level. */
+    const reportOfPlain = (plain: Checkable, own: HistoryReport): HistoryReport => {
+      const noted = (note: string): HistoryReport => ({
+        ...own,
+        notes: [...own.notes ?? [], `--level ${level}: ${note}`]
+      });
+      if (level === "strict-serializable") return noted("for transactions of one step, this level is linearizability");
+      if (own.verdict === "ok") return noted("the history is linearizable, which implies this level");
+      if (own.nothing !== undefined) return noted("the same holds for transactions of one step");
+      const { history, model, notes = [], passedOver = [] } = plain;
+      if (!registers.includes(model.name) || history.opNames.includes("append")) {
+        const found = `this history of ${model.name} is ${own.verdict} as to linearizability`;
+        const reason = `--level ${level} needs reads and writes of registers, or lists; ${found}`;
+        throw new HistoryError({ file, reason });
+      }
+      const events = new TransactionEvents(file, undefined, options.init ?? (model.name === "kv-empty" ? "" : null));
+      events.finish({ history, ...(plain.keyForms === undefined ? {} : { keyForms: plain.keyForms }) });
+      const report = reportOn(events, [...notes, ...notesOn(passedOver), ONE_STEP], own.readSeconds);
+      return { ...report, ...(own.id === undefined ? {} : { id: own.id }), seconds: own.seconds + report.seconds };
+    };
+
+    const events = new TransactionEvents(file, key, options.init);
+    let said: ReadonlyArray<string> = [];
     return {
-      file,
-      format,
-      model: history.workload === "register" ? "rw-register" : "list-append",
-      operations: history.length,
-      promise: promiseOf(level),
-      level,
-      strongest,
-      undecidedLevels,
-      verdict,
-      keys: history.keyCount,
-      bad: anomalies.map(({ meaning, name }) => ({ key: "*", reason: `${name}: ${meaning}` })),
-      undecided: [],
-      ...(reason === undefined ? {} : { nothing: reason }),
-      ...(notes.length === 0 ? {} : { notes }),
-      anomalies,
-      readSeconds,
-      seconds: (performance.now() - start) / 1000
-    }
-  }
+      get operations() {
+        return events.operations;
+      },
+      add: (event, line) => events.add(event, line),
+      end: () => events.end(),
+      scan: (bytes, at) => events.scan(bytes, at),
+      invoke: (event, client, clock, line) => events.invoke(event, client, clock, line),
+      complete: (row, outcome, event, clock) => events.complete(row, outcome, event, clock),
+      finish: (read) => {
+        said = [
+          ...read.notes ?? [],
+          ...notesOn(read.passedOver ?? []),
+          ...(read.history.length === 0 ? [] : [ONE_STEP])
+        ];
+        events.finish(read);
+      },
+      report: (readSeconds) => reportOn(events, said, readSeconds),
+      reportOfPlain
+    };
+  };
 
-  /** Linearizability is strict serializability of single operations, and so implies every level. */
-  const reportOfPlain = (plain: Checkable, own: HistoryReport): HistoryReport => {
-    const noted = (note: string): HistoryReport => ({ ...own, notes: [...own.notes ?? [], `--level ${level}: ${note}`] })
-    if (level === "strict-serializable") return noted("for transactions of one step, this level is linearizability")
-    if (own.verdict === "ok") return noted("the history is linearizable, which implies this level")
-    if (own.nothing !== undefined) return noted("the same holds for transactions of one step")
-    const { history, model, notes = [], passedOver = [] } = plain
-    if (!registers.includes(model.name) || history.opNames.includes("append")) {
-      const reason = `--level ${level} needs reads and writes of registers, or lists; this history of ${model.name} is ${own.verdict} as to linearizability`
-      throw new HistoryError({ file, reason })
-    }
-    const events = new TransactionEvents(file, undefined, options.init ?? (model.name === "kv-empty" ? "" : null))
-    events.finish({ history, ...(plain.keyForms === undefined ? {} : { keyForms: plain.keyForms }) })
-    const report = reportOn(events, [...notes, ...notesOn(passedOver), ONE_STEP], own.readSeconds)
-    return { ...report, ...(own.id === undefined ? {} : { id: own.id }), seconds: own.seconds + report.seconds }
-  }
-
-  const events = new TransactionEvents(file, key, options.init)
-  let said: ReadonlyArray<string> = []
-  return {
-    get operations() {
-      return events.operations
-    },
-    add: (event, line) => events.add(event, line),
-    end: () => events.end(),
-    scan: (bytes, at) => events.scan(bytes, at),
-    invoke: (event, client, clock, line) => events.invoke(event, client, clock, line),
-    complete: (row, outcome, event, clock) => events.complete(row, outcome, event, clock),
-    finish: (read) => {
-      said = [...read.notes ?? [], ...notesOn(read.passedOver ?? []), ...(read.history.length === 0 ? [] : [ONE_STEP])]
-      events.finish(read)
-    },
-    report: (readSeconds) => reportOn(events, said, readSeconds),
-    reportOfPlain
-  }
-}
-
-const ONE_STEP = "each plain operation is judged as a transaction of its own"
+const ONE_STEP = "each plain operation is judged as a transaction of its own";
 
 /** The models whose objects are registers. */
-const registers = ["register", "cas", "kv", "kv-empty"]
+const registers = ["register", "cas", "kv", "kv-empty"];

@@ -1,4 +1,5 @@
 import type { Verdict } from "../linearizability/history/Result.ts"
+import type { Json } from "../linearizability/history/Texts.ts"
 import { checkTransactions } from "./check.ts"
 import { explainAll } from "./explain.ts"
 import type { ExplainedAnomaly } from "./explain.ts"
@@ -28,9 +29,10 @@ export interface TransactionsVerdict {
 /**
  * Does the history keep the level (strict serializability unless told)? Throws a TypeError at the first that is no
  * transaction. What isn't decided at `deadline`, by the clock of `performance`, or takes more bytes than `memory`, is `unknown`.
+ * `init` is the initial value of every register.
  */
-export const verifyTransactions = (transactions: Iterable<Transaction> | Transactions, level?: Level, deadline?: number, memory?: number): TransactionsVerdict => {
-  const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions)
+export const verifyTransactions = (transactions: Iterable<Transaction> | Transactions, level?: Level, deadline?: number, memory?: number, init?: Json): TransactionsVerdict => {
+  const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions, init)
   const { placement, ...result } = checkTransactions(history, level, deadline, memory)
   if (placement === undefined) return { ...result, anomalies: [] }
   const anomalies = explainAll(placement, result.anomalies, history)

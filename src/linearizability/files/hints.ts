@@ -60,7 +60,7 @@ export const hintsFor = (history: History, format: Format, model: Model, { bad, 
 /** The values that the first reads of bad keys saw, if no operation has them; of a few keys. */
 const firstReadsOfNobodys = (history: History, model: Model, bad: ReadonlySet<string>): ReadonlyArray<{ readonly key: string; readonly value: string }> => {
   const { from, name } = model
-  if (from === undefined || !["register", "cas", "kv", "kv-empty"].includes(name)) return []
+  if (from === undefined || history.opNames.includes("append") || !["register", "cas", "kv", "kv-empty"].includes(name)) return []
   const { keyNames, keys, length, opNames, ops, outputs, returns, texts, values } = history
   const first = new Map<number, number>()
   for (let i = 0; i < length; i++) {

@@ -122,6 +122,7 @@ export class Events implements Sink<Event> {
     if (store === undefined) return refusalOf(event)
     this.#times.add(event, line)
     if (event.ignored !== undefined) for (const name of event.ignored) this.#ignored.add(name)
+    if (!isTransactional && (event.startTs ?? event.commitTs) !== undefined) this.#ignored.add(TIMESTAMPS)
 
     if (open === undefined) {
       if (type !== "invoke") return this.#completeAlone(store, type, event, client, clock, line)
@@ -130,12 +131,13 @@ export class Events implements Sink<Event> {
       this.#open.set(client, { store, row, f: event.f, line })
       return undefined
     }
-    const isOther = type === "ok" && store !== open.store && store !== this.#plain
-    if (type === "invoke" || isOther || (store === this.#plain && open.store === store && !this.#plain.fits(open.row, event))) {
-      const [now, before] = [this.#nameOf(store, event.f), this.#nameOf(open.store, open.f)]
-      if (type !== "invoke") return `process ${shown(process)} completes ${now}, but invoked ${before} in line ${open.line}`
+    const fits = open.store !== this.#plain || (store === this.#plain && this.#plain.fits(open.row, event))
+    if (type === "invoke" || !fits) {
+      const [who, now] = [`process ${shown(process)}`, this.#nameOf(store, event.f)]
+      const before = this.#nameOf(open.store, open.f)
+      if (type !== "invoke") return `${who} completes ${now}, but invoked ${before} in line ${open.line}`
       const its = open.store === this.#plain ? `its ${before}` : "that"
-      return `process ${shown(process)} invokes ${now} while ${its} of line ${open.line} is open`
+      return `${who} invokes ${now} while ${its} of line ${open.line} is open`
     }
     const wrong = open.store.complete(open.row, type, event, clock)
     if (wrong === undefined) this.#open.delete(client)
@@ -143,7 +145,14 @@ export class Events implements Sink<Event> {
   }
 
   /** A completion without an invocation is a whole operation whose call is unknown. */
-  #completeAlone(store: EventStore, outcome: Outcome, event: Event, client: number, clock: number, line: number): string | undefined {
+  #completeAlone(
+    store: EventStore,
+    outcome: Outcome,
+    event: Event,
+    client: number,
+    clock: number,
+    line: number
+  ): string | undefined {
     const { process = null } = event
     if (this.#uninvoked === undefined) {
       const reason = `process ${shown(process)} completes ${this.#nameOf(store, event.f)} without an invocation`
@@ -176,32 +185,33 @@ export class Events implements Sink<Event> {
     const disorder = uninvoked === undefined ? this.#times.disorder() : undefined
     if (disorder !== undefined) throw new HistoryError({ file, ...disorder })
     const { notes = [], ...plain } = this.#plain.end(this.#clients.names, hasTransactions)
+    const times = uninvoked === undefined
+      ? this.#times.notes()
+      : [`line ${uninvoked.line}: ${uninvoked.reason}, so real time is unknown`]
+    const ignored = [...this.#ignored]
+    if (ignored.length > MAX_FIELDS) ignored.splice(MAX_FIELDS, Infinity, "and more")
+    const events = [...this.#others]
+      .map(([name, count]) => `${count === 1 ? "an event" : `${count} events`} of ${name}, which is no client`)
     emit({
       ...plain,
       hasTransactions,
       hasRealTime: uninvoked === undefined,
       hasProcesses: this.#hasProcesses,
-      notes: [
-        ...notes,
-        ...(uninvoked === undefined ? this.#times.notes() : [`line ${uninvoked.line}: ${uninvoked.reason}, so real time is unknown`]),
-        ...(this.#ignored.size === 0 ? [] : [`ignored fields: ${[...this.#ignored].slice(0, MAX_FIELDS).join(", ")}${this.#ignored.size > MAX_FIELDS ? " and more" : ""}`])
-      ],
-      passedOver: [
-        ...others,
-        ...Array.from(this.#others, ([name, count]) => `${count === 1 ? "an event" : `${count} events`} of ${name}, which is no client`)
-      ]
+      notes: [...notes, ...times, ...(ignored.length === 0 ? [] : [`ignored fields: ${ignored.join(", ")}`])],
+      passedOver: [...others, ...events]
     })
   }
 }
 
 /** The name of a process that the file does not name. */
 const UNNAMED = "(unnamed)"
+const TIMESTAMPS = "the timestamps of plain operations"
 /** A note names at most so many ignored fields. */
 const MAX_FIELDS = 12
 
 const refusalOf = ({ f = null, value }: Event): string => {
   const isNamed = f === null || f === "txn" || f === ":txn"
-  const what = isNamed ? "transactions (f is txn) are" : `micro-operations (${JSON.stringify(value)}) are transactions, and`
+  const what = isNamed ? "transactions (f is txn) are" : `micro-operations (${shown(value ?? null)}) are transactions, and`
   return `${what} no operations on single objects: verifyTransactions is for them`
 }
 

@@ -265,9 +265,11 @@ const smallInteger = (bytes: Uint8Array, start: number, end: number): number => 
   return isNegative ? -n : n
 }
 
-/** Is none of four bytes a quote, a backslash or a control character? A subtraction sets the top bit of a smaller byte. */
-const isPlain = (word: number): boolean =>
-  ((((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101) | (word - 0x20202020)) & ~word & 0x80808080) === 0
+/** Is none of four bytes a quote, a backslash or a control character? Subtracting sets the top bit of such a byte. */
+const isPlain = (word: number): boolean => {
+  const borrows = ((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101) | (word - 0x20202020)
+  return (borrows & ~word & 0x80808080) === 0
+}
 
 /** A string without escapes; its quotes belong to it. */
 const endOfString = (bytes: Uint8Array, at: number): number => {
