@@ -1,4 +1,4 @@
-// Finds the operations that show an anomaly. The checker's data suggests claims; only claims that are true are returned.
+// Finds the operations that show an anomaly. The checker's data suggests claims; only true claims are returned.
 import { isTrue, operationsOf, ownWrites, valuesRead } from "./claims.ts"
 import type { Claim, Dependency, Finding, Miss, Ordered } from "./claims.ts"
 import { RW, TIME, WR } from "./Dependencies.ts"
@@ -93,7 +93,7 @@ export class Evidence {
     }
   }
 
-  /** Facts that point to the cause of a cycle: a lost append, a lost update, the commit of a transaction that timed out. */
+  /** Facts that point to the cause of a cycle: a lost append, a lost update, the commit of an open transaction. */
   remarks(steps: ReadonlyArray<Step>, reasons: ReadonlyArray<Dependency | undefined>): ReadonlyArray<Finding> {
     const lost = reasons.flatMap((claim): ReadonlyArray<Finding> => {
       if (claim?.is === "missed") return [{ ...claim, is: "lost" }]
@@ -104,8 +104,8 @@ export class Evidence {
       .map(([a, b]): Finding => ({ is: "sameBase", read: a.firstRead, other: b.firstRead }))
     const unconfirmed = steps.filter(({ from }, n) =>
       this.#history.outcomes.at(from) === OPEN && reasons[n]?.is !== "observed" && reasons[n]?.is !== "listed")
-    return [this.#first(lost), this.#first(sameBase), ...unconfirmed.map(({ from }) => this.#first(this.#commits(from)))]
-      .filter((finding) => finding !== undefined)
+    const candidates = [lost, sameBase, ...unconfirmed.map(({ from }) => this.#commits(from))]
+    return candidates.flatMap((findings) => this.#first<Finding>(findings) ?? [])
   }
 
   #first<const A extends Claim>(claims: Iterable<A>): A | undefined {
@@ -118,15 +118,18 @@ export class Evidence {
     const isList = this.#history.workload === "append"
     const pairs = this.#shared(from, to).filter(([a]) => a.firstRead !== NONE)
       .map(([a, b]) => ({ read: a.firstRead, write: b.lastWrite, base: b.firstRead }))
-    const direct = this.#first(pairs.flatMap(({ base, read, write }): ReadonlyArray<Miss> =>
-      [{ is: "missed", read, write }, ...isList || base === NONE ? [] : [{ is: "overwritten", read, base, write } as const]]))
+    const direct = this.#first(pairs.flatMap(({ base, read, write }): ReadonlyArray<Miss> => [
+      { is: "missed", read, write },
+      ...(isList || base === NONE ? [] : [{ is: "overwritten", read, base, write } as const])
+    ]))
     if (direct !== undefined || isList || depth === 0) return direct
     const foreign = pairs.filter(({ read }) => {
       const writer = this.#placement.owners[this.#writeOf(read)]
       return writer !== undefined && writer !== from && this.#among?.includes(writer) !== false
     })
     return this.#first(foreign.slice(0, TRIED).values().flatMap(({ read, write }) =>
-      this.#orders(this.#writeOf(read), write, depth - 1).map((order): Miss => ({ is: "outdated", read, write, order }))))
+      this.#orders(this.#writeOf(read), write, depth - 1)
+        .map((order): Miss => ({ is: "outdated", read, write, order }))))
   }
 
   /** Direct reasons why the write of `a` comes before the write of `b`. */
@@ -136,7 +139,8 @@ export class Evidence {
       const [first, second] = [a.firstWrite, b.lastWrite]
       // The earliest read with both elements, or else the latest read with the first.
       const isSeen = versions[second]! < firstUnseen
-      const reads = this.#readsOf(first).filter((read) => versions[read]! >= Math.max(versions[first]!, isSeen ? versions[second]! : 0))
+      const least = Math.max(versions[first]!, isSeen ? versions[second]! : 0)
+      const reads = this.#readsOf(first).filter((read) => versions[read]! >= least)
       const read = reads.at(isSeen ? 0 : -1)
       if (read !== undefined) yield { is: "listed", read, first, second }
     } else if (b.firstRead !== NONE) yield { is: "updated", read: b.firstRead, first: a.lastWrite, second: b.lastWrite }
@@ -214,7 +218,9 @@ export class Evidence {
   #unwritten(read: number): ReadonlyArray<number> {
     const { keys, kinds, values } = this.#history
     const rest = new Set(valuesRead(this.#history, read))
-    for (let i = 0; i < kinds.length; i++) if (keys.at(i) === keys.at(read) && kinds.at(i) === WRITE) rest.delete(values.at(i))
+    for (let i = 0; i < kinds.length; i++) {
+      if (keys.at(i) === keys.at(read) && kinds.at(i) === WRITE) rest.delete(values.at(i))
+    }
     return [...rest]
   }
 

@@ -13,7 +13,10 @@ const SHOWN = 12
 export const abbreviated = (items: ReadonlyArray<string>, positions: Iterable<number>): ReadonlyArray<string> => {
   if (items.length <= SHOWN) return items
   const kept = new Set([0, items.length - 2, ...positions].flatMap((n) => [n - 1, n, n + 1]))
-  return items.flatMap((item, n) => (kept.has(n) || (kept.has(n - 1) && kept.has(n + 1)) ? [item] : kept.has(n - 1) ? ["…"] : []))
+  return items.flatMap((item, n) => {
+    if (kept.has(n) || (kept.has(n - 1) && kept.has(n + 1))) return [item]
+    return kept.has(n - 1) ? ["…"] : []
+  })
 }
 
 export class Narrator {
@@ -46,7 +49,9 @@ export class Narrator {
   }
 
   /** All operations of a transaction, and the positions of those that were cited. */
-  operations(transaction: number): { readonly operations: ReadonlyArray<string>; readonly cited: ReadonlyArray<number> } {
+  operations(
+    transaction: number
+  ): { readonly operations: ReadonlyArray<string>; readonly cited: ReadonlyArray<number> } {
     const { kinds, workload } = this.history
     const all = operationsOf(this.history, transaction)
     return {
@@ -81,7 +86,8 @@ export class Narrator {
       const seen = valuesRead(history, read)
       return this.#read(read, about.flatMap((v) => [seen.indexOf(v), seen.indexOf(v, seen.indexOf(v) + 1)]))
     }
-    const sawOf = (read: number, ...writes: ReadonlyArray<number>) => saw(read, ...writes.map((i) => history.values.at(i)))
+    const sawOf = (read: number, ...writes: ReadonlyArray<number>) =>
+      saw(read, ...writes.map((i) => history.values.at(i)))
     const has = (read: number, write: number) => valuesRead(history, read).includes(history.values.at(write))
 
     switch (claim.is) {
@@ -99,41 +105,48 @@ export class Narrator {
         this.#cite(claim.base)
         return `${saw(claim.read)}, which ${by(claim.write)} also read and then overwrote with ${value(claim.write)}`
       case "outdated":
-        return `${saw(claim.read)}, which ${by(claim.order.first)} wrote, and not ${the(claim.write)} later${this.#why(claim.order)}`
+        return `${saw(claim.read)}, which ${by(claim.order.first)} wrote, and not ${the(claim.write)} `
+          + `later${this.#why(claim.order)}`
       case "listed":
         return `${sawOf(claim.read, claim.first, claim.second)}, with ${the(claim.first)} `
           + `${has(claim.read, claim.second) ? "before" : "but without"} ${the(claim.second)}`
       case "updated":
         return `${saw(claim.read)}, which ${by(claim.first)} wrote, and then overwrote it with ${value(claim.second)}`
       case "unaware":
-        return `${by(claim.first)} and ${by(claim.second)} both ${isList ? "appended to" : "wrote"} ${this.#object(claim.first)}, `
-          + `and ${by(claim.first)} did not see ${by(claim.second)}: ${this.#sentence(claim.miss)}`
+        return `${by(claim.first)} and ${by(claim.second)} both ${isList ? "appended to" : "wrote"} `
+          + `${this.#object(claim.first)}, and ${by(claim.first)} did not see ${by(claim.second)}: `
+          + this.#sentence(claim.miss)
       case "ordered":
         return `${by(claim.first)} ${wrote} ${value(claim.first)} to ${this.#object(claim.first)}, `
           + `and ${by(claim.second)} ${wrote} ${value(claim.second)} later${this.#why(claim)}`
       case "unwritten":
-        return `${saw(claim.read, claim.value)}, but no transaction ${wrote} ${this.#value(claim.value)} to ${this.#object(claim.read)}`
+        return `${saw(claim.read, claim.value)}, but no transaction ${wrote} ${this.#value(claim.value)} to `
+          + this.#object(claim.read)
       case "aborted":
-        return `${sawOf(claim.read, claim.write)}, but ${by(claim.write)}, which ${wrote} ${value(claim.write)}, was aborted`
+        return `${sawOf(claim.read, claim.write)}, but ${by(claim.write)}, which ${wrote} `
+          + `${value(claim.write)}, was aborted`
       case "duplicate":
-        return `${sawOf(claim.read, claim.write)}, with ${value(claim.write)} more than once, but ${by(claim.write)} appended it once`
+        return `${sawOf(claim.read, claim.write)}, with ${value(claim.write)} more than once, but `
+          + `${by(claim.write)} appended it once`
       case "future":
         return `${sawOf(claim.read, claim.write)} before it ${wrote} ${value(claim.write)} itself`
       case "committed":
-        return `${by(claim.write)} has an unknown outcome, but counts as committed: ${this.#sentence({ ...claim, is: "observed" })}`
+        return `${by(claim.write)} has an unknown outcome, but counts as committed: `
+          + this.#sentence({ ...claim, is: "observed" })
       case "lost":
         return `${by(claim.write)}'s append of ${value(claim.write)} to ${this.#object(claim.write)} looks lost: `
           + `it was acknowledged before ${by(claim.read)} began, and no read contains it`
       case "intermediate":
-        return `${sawOf(claim.read, claim.write)}, an intermediate state of ${by(claim.write)}, which ${wrote} ${value(claim.write)} `
-          + `and then ${value(claim.later)}`
+        return `${sawOf(claim.read, claim.write)}, an intermediate state of ${by(claim.write)}, which ${wrote} `
+          + `${value(claim.write)} and then ${value(claim.later)}`
       case "reordered":
         return `${sawOf(claim.read, claim.write, claim.later)}, with ${value(claim.later)} `
           + `${has(claim.read, claim.write) ? "before" : "but without"} ${value(claim.write)}, `
           + `although ${by(claim.write)} appended ${value(claim.write)} and then ${value(claim.later)}`
       case "diverged": {
         const at = firstDifference(valuesRead(history, claim.read), valuesRead(history, claim.other))
-        return `${this.#read(claim.read, [at])}, and ${this.#read(claim.other, [at])}: the lists differ at element ${at + 1}`
+        return `${this.#read(claim.read, [at])}, and ${this.#read(claim.other, [at])}: the lists differ at `
+          + `element ${at + 1}`
       }
       case "inconsistent": {
         const { other, read } = claim
@@ -165,9 +178,10 @@ export class Narrator {
     const history = this.history
     const at = firstDifference(valuesRead(history, first), valuesRead(history, second))
     const between = ownWrites(history, second).filter((i) => first < i && i < second).map((i) => this.#written(i))
+    const own = abbreviated(between, []).join(", ")
     this.#cite(second, [at])
     return `${this.#read(first, [at])} and then as ${this.#result(second)}, and in between it `
-      + (between.length === 0 ? `did not write ${this.#object(first)}` : `appended only ${between.join(", ")}`)
+      + (own === "" ? `did not write ${this.#object(first)}` : `appended only ${own}`)
   }
 
   #read(read: number, positions: ReadonlyArray<number>): string {
@@ -206,6 +220,7 @@ export class Narrator {
     const history = this.history
     if (history.values.at(read) === UNREAD || history.outcomes.at(history.ownerOf(read)) === ABORTED) return "?"
     const values = valuesRead(history, read).map((value) => this.#value(value))
-    return history.workload === "append" ? `[${abbreviated(values, this.#cited.get(read) ?? []).join(" ")}]` : values[0]!
+    if (history.workload !== "append") return values[0]!
+    return `[${abbreviated(values, this.#cited.get(read) ?? []).join(" ")}]`
   }
 }

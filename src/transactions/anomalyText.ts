@@ -7,7 +7,9 @@ const outcomes = { committed: "", aborted: ", aborted", unknown: ", outcome unkn
 const ASSUMPTION = "this cycle assumes one order of the writes; every other order has a cycle, too"
 
 /** The operations of a transaction. A long transaction is abbreviated to those that the explanation cites. */
-export const operationsShown = ({ cited, operations }: ExplainedAnomaly["transactions"][number]): ReadonlyArray<string> =>
+export const operationsShown = (
+  { cited, operations }: ExplainedAnomaly["transactions"][number]
+): ReadonlyArray<string> =>
   abbreviated(operations, cited)
 
 const stepLine = ({ basis, from, reason, to }: ExplainedAnomaly["steps"][number]): string =>

@@ -67,7 +67,8 @@ const isProven = ({ claims }: Argument): boolean => claims.every((claim) => clai
 
 const writePairs = ({ history, isPassing }: Placement, operations: ReadonlyArray<number>): ReadonlyArray<WritePair> => {
   const writes = operations.filter((i) => history.kinds.at(i) === WRITE && isPassing[i] === 0)
-  return writes.flatMap((a) => writes.filter((b) => a < b && history.keys.at(a) === history.keys.at(b)).map((b) => [a, b] as const))
+  return writes.flatMap((a) =>
+    writes.filter((b) => a < b && history.keys.at(a) === history.keys.at(b)).map((b) => [a, b] as const))
 }
 
 /** A shortest cycle that the level forbids, of steps for which there is evidence. */
@@ -90,13 +91,17 @@ const shortestCycle = (evidence: Evidence, level: Level, transactions: ReadonlyA
   return steps && argued(evidence, { steps })
 }
 
-/** A cycle may be of some transactions only. These are its steps, and its order of writes, in terms of the whole history. */
+/**
+ * A cycle may be of some transactions only. These are its steps, and its order of writes, in terms of the whole
+ * history.
+ */
 const inWholeHistory = (whole: Transactions, { chains, placement, steps }: Cycle): Steps => {
   const { history: part, versions } = placement
   const rowByCall = new Map(steps.map(({ from }) => [part.calls.at(from), NONE]))
   for (let t = 0; t < whole.length; t++) if (rowByCall.has(whole.calls.at(t))) rowByCall.set(whole.calls.at(t), t)
   const inWhole = (t: number) => rowByCall.get(part.calls.at(t))!
-  const offsets = new Map(steps.map(({ from }) => [inWhole(from), part.starts.at(from) - whole.starts.at(inWhole(from))]))
+  const offsets = new Map(steps.map(({ from }) =>
+    [inWhole(from), part.starts.at(from) - whole.starts.at(inWhole(from))]))
   const versionOf = (operation: number) => versions[operation + offsets.get(whole.ownerOf(operation))!]!
   return {
     steps: steps.map(({ from, kind, to }) => ({ from: inWhole(from), to: inWhole(to), kind })),

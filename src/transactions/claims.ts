@@ -1,5 +1,5 @@
-// The statements that an explanation makes, as data, and the check of each against the recorded history. The check reads
-// only what clients saw, and none of the checker's conclusions. Fields name operations, except `from` and `to`.
+// The statements of an explanation as data, and their check against the history. The check reads only what clients
+// saw, and none of the checker's conclusions. Numbers are operations, except in `from`, `to` and `value`.
 import { ABORTED, COMMITTED, INITIAL, READ, UNREAD, WRITE } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
@@ -11,7 +11,12 @@ interface Observed { readonly is: "observed"; readonly read: number; readonly wr
 /** The read returned the initial value, or a list without the appended element. */
 interface Missed { readonly is: "missed"; readonly read: number; readonly write: number }
 /** The writer read the same value of the register (`base`) before its write. */
-interface Overwritten { readonly is: "overwritten"; readonly read: number; readonly base: number; readonly write: number }
+interface Overwritten {
+  readonly is: "overwritten"
+  readonly read: number
+  readonly base: number
+  readonly write: number
+}
 /** The read returned the value of `order.first`, and `write` came later. */
 interface Outdated { readonly is: "outdated"; readonly read: number; readonly write: number; readonly order: Ordered }
 /** The list has the element of `first`, and not the element of `second` before it. */
@@ -41,7 +46,8 @@ export type Dependency = Ended | Observed | Miss | Listed | Updated | Unaware | 
 /** A read that no order of transactions explains, or a fact that points to the cause of a cycle. */
 export type Finding =
   | { readonly is: "unwritten"; readonly read: number; readonly value: number }
-  | { readonly is: "aborted" | "duplicate" | "future" | "lost" | "committed"; readonly read: number; readonly write: number }
+  | { readonly is: "aborted" | "duplicate" | "future"; readonly read: number; readonly write: number }
+  | { readonly is: "lost" | "committed"; readonly read: number; readonly write: number }
   | { readonly is: "intermediate" | "reordered"; readonly read: number; readonly write: number; readonly later: number }
   | { readonly is: "diverged" | "inconsistent" | "sameBase"; readonly read: number; readonly other: number }
 
@@ -80,7 +86,9 @@ export const valuesRead = ({ values, versions, workload }: Transactions, read: n
   if (value === UNREAD) return []
   if (workload !== "append") return [value]
   const elements: Array<number> = []
-  for (let v = value; v !== INITIAL && versions.before(v) !== NONE; v = versions.before(v)) elements.push(versions.value(v))
+  for (let v = value; v !== INITIAL && versions.before(v) !== NONE; v = versions.before(v)) {
+    elements.push(versions.value(v))
+  }
   return elements.reverse()
 }
 
@@ -116,7 +124,9 @@ export const isTrue = (history: Transactions, claim: Claim): boolean => {
     && new Set([...reads, ...writes].map((i) => keys.at(i))).size === 1
   const writesOf = (key: number, value: number) => {
     const found: Array<number> = []
-    for (let i = 0; i < kinds.length; i++) if (values.at(i) === value && keys.at(i) === key && kinds.at(i) === WRITE) found.push(i)
+    for (let i = 0; i < kinds.length; i++) {
+      if (values.at(i) === value && keys.at(i) === key && kinds.at(i) === WRITE) found.push(i)
+    }
     return found
   }
   const rivals = (write: number) =>
@@ -205,7 +215,9 @@ export const isTrue = (history: Transactions, claim: Claim): boolean => {
 
 const isInAnyList = ({ keys, values, versions }: Transactions, write: number): boolean => {
   for (let v = 0; v < versions.length; v++) {
-    if (versions.value(v) === values.at(write) && versions.key(v) === keys.at(write) && versions.before(v) !== NONE) return true
+    if (versions.value(v) === values.at(write) && versions.key(v) === keys.at(write) && versions.before(v) !== NONE) {
+      return true
+    }
   }
   return false
 }

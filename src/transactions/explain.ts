@@ -44,7 +44,10 @@ export interface ExplainedAnomaly {
     readonly kind: "ww" | "wr" | "rw" | "realtime" | "process"
     readonly key?: string
     readonly reason: string
-    /** `assumed`: the step holds in one order of the writes. `unconfirmed`: no reason passed the check, which is a bug. */
+    /**
+     * `assumed`: the step holds in one order of the writes. `unconfirmed`: no reason passed the check, which is a
+     * bug.
+     */
     readonly basis: "observed" | "assumed" | "unconfirmed"
   }>
   /** A step assumes an order of writes. Every other order has a cycle as well. */
@@ -75,7 +78,8 @@ const meanings: Readonly<Record<string, string>> = {
   internal: "a transaction that contradicts itself"
 }
 
-const meaningOf = (name: string): string => meanings[name] ?? meanings[name.replace(/-(?:process|realtime)$/, "")] ?? name
+const meaningOf = (name: string): string =>
+  meanings[name] ?? meanings[name.replace(/-(?:process|realtime)$/, "")] ?? name
 
 const UNCONFIRMED = "no reason for this was found in the history; please report that as a bug in Lockstep"
 
@@ -90,7 +94,8 @@ export const explainAll = (
   history: Transactions
 ): ReadonlyArray<ExplainedAnomaly> => {
   const all = anomalies.map((anomaly) => explain(placement, anomaly, history))
-  const identities = all.map(({ name, transactions }) => `${name} ${transactions.map(({ call }) => call).sort().join()}`)
+  const identities = all.map(({ name, transactions }) =>
+    `${name} ${transactions.map(({ call }) => call).sort().join()}`)
   return all.filter((_, n) => identities.indexOf(identities[n]!) === n)
 }
 

@@ -8,18 +8,26 @@ import type { TransactionsReport } from "./verify.ts"
 
 const verdictWords = { ok: "holds", illegal: "is broken", unknown: "is undecided" } as const
 
-export const transactionsPicture = ({ anomalies, file, keys, operations, promise, strongest, verdict }: TransactionsReport): Picture => ({
-  title: file,
+const weakerLevels = ({ anomalies, strongest }: TransactionsReport): string => {
+  if (strongest !== undefined) return `${strongest} holds`
+  return breakAll(anomalies) ? "so is read-committed" : "which weaker level holds is undecided"
+}
+
+export const transactionsPicture = (report: TransactionsReport): Picture => ({
+  title: report.file,
   about: [
-    `${promise} ${verdictWords[verdict]}`,
-    ...(verdict === "illegal" ? [strongest !== undefined ? `${strongest} holds` : breakAll(anomalies) ? "so is read-committed" : "which weaker level holds is undecided"] : []),
-    amount(operations, "transaction"),
-    amount(keys, "key")
+    `${report.promise} ${verdictWords[report.verdict]}`,
+    ...(report.verdict === "illegal" ? [weakerLevels(report)] : []),
+    amount(report.operations, "transaction"),
+    amount(report.keys, "key")
   ].join(" · "),
   texts: [],
-  operations: { clients: [], labels: [], names: [], values: [], outputs: [], calls: [], returns: [], outcomes: [], reads: [], lines: [] },
+  operations: {
+    clients: [], labels: [], names: [], values: [], outputs: [],
+    calls: [], returns: [], outcomes: [], reads: [], lines: []
+  },
   annotations: [],
-  sheets: anomalies.map(sheetOf)
+  sheets: report.anomalies.map(sheetOf)
 })
 
 const CYCLE = "each transaction must come before the next, and the last one before the first, so no order exists"

@@ -1,5 +1,5 @@
-// Shrinks a history of registers to a few transactions that violate a level by themselves. Leaving out a transaction also
-// leaves out the reads of its values, so a violation of the smaller history is a violation of the whole one.
+// Shrinks a history of registers to a few transactions that violate a level by themselves. Leaving out a transaction
+// also leaves out the reads of its values, so a violation of the smaller history is a violation of the whole one.
 import { checkTransactions } from "./check.ts"
 import type { Cycle } from "./check.ts"
 import { operationsOf } from "./claims.ts"
@@ -24,7 +24,11 @@ export interface Violation {
 }
 
 /** Searches near the suspects. `undefined`: no violation is there, or time ran out. */
-export const smallestViolation = (placement: Placement, level: Level, suspects: ReadonlyArray<number>): Violation | undefined => {
+export const smallestViolation = (
+  placement: Placement,
+  level: Level,
+  suspects: ReadonlyArray<number>
+): Violation | undefined => {
   const deadline = performance.now() + BUDGET
   const violation = (transactions: ReadonlyArray<number>): Violation | undefined => {
     placement.patience.look()
@@ -45,7 +49,10 @@ export const smallestViolation = (placement: Placement, level: Level, suspects: 
 }
 
 /** Leaves out ever shorter runs of transactions while the violation remains. */
-const shrunk = (start: Violation, violation: (transactions: ReadonlyArray<number>) => Violation | undefined): Violation => {
+const shrunk = (
+  start: Violation,
+  violation: (transactions: ReadonlyArray<number>) => Violation | undefined
+): Violation => {
   let best = start
   for (let size = 2 ** Math.floor(Math.log2(start.transactions.length / 2)); size >= 1; size /= 2) {
     for (let at = 0; at < best.transactions.length;) {

@@ -22,11 +22,31 @@ const list = (...parts: ReadonlyArray<number | ReadonlyArray<number>>) => `[${pa
 
 describe("the cause is named", () => {
   test.each([
-    ["half of a transaction", "r x 1, r y nil\nw x 1, w y 2", "T1 read y as nil, the initial value, without the 2 that T2 wrote"],
-    ["an element without its predecessor", "append x 4, append x 5\nr x [5]", "with 5 but without 4, although T2 appended 4 and then 5"],
-    ["two lists", "append x 1\nappend x 2\nr x [1 2]\nr x [2 1]", "T1 read x as [2 1], and T2 read x as [1 2]: the lists differ at element 1"],
-    ["the read behind a write cycle", "append x 1\n> append x 2\n> r x [2 1]", "T3 read x as [2 1], with the 2 that T2 appended before the 1"],
-    ["the order of two writes", "w x 1\n> w x 2\n> r x 1", "1 was written to x before 2, because T3 had ended before T1 began"],
+    [
+      "half of a transaction",
+      "r x 1, r y nil\nw x 1, w y 2",
+      "T1 read y as nil, the initial value, without the 2 that T2 wrote"
+    ],
+    [
+      "an element without its predecessor",
+      "append x 4, append x 5\nr x [5]",
+      "with 5 but without 4, although T2 appended 4 and then 5"
+    ],
+    [
+      "two lists",
+      "append x 1\nappend x 2\nr x [1 2]\nr x [2 1]",
+      "T1 read x as [2 1], and T2 read x as [1 2]: the lists differ at element 1"
+    ],
+    [
+      "the read behind a write cycle",
+      "append x 1\n> append x 2\n> r x [2 1]",
+      "T3 read x as [2 1], with the 2 that T2 appended before the 1"
+    ],
+    [
+      "the order of two writes",
+      "w x 1\n> w x 2\n> r x 1",
+      "1 was written to x before 2, because T3 had ended before T1 began"
+    ],
     ["a lost update", "w x 1\nr x 1, w x 2\nr x 1, w x 3", "T1 read x as 1, and so did T2; both then wrote x"],
     ["a commit that timed out", "open w x 1, w y 2\nr y 2\n> r x nil", "read y as 2, and T1 wrote the 2"],
     ["a possible initial value", "r x 0\nw x 1", "if registers start with this value, pass --init 0"]
@@ -53,7 +73,8 @@ describe("the cause is named", () => {
   test("an order of writes that no read shows is tried both ways", () => {
     const history = "w x 1, w y 1\nw y 2\nr x 1, r y 2\nw x 2, r y 1\nw x 3, r y 1"
     const [anomaly] = verifyTransactions(told(history), "snapshot-isolation").anomalies
-    const assumed = [anomaly!.steps, anomaly!.alternative!].map((steps) => steps.find(({ basis }) => basis === "assumed")!.reason)
+    const assumed = [anomaly!.steps, anomaly!.alternative!]
+      .map((steps) => steps.find(({ basis }) => basis === "assumed")!.reason)
     expect(assumed.map((reason) => /\(if.*/.exec(reason)![0]).sort()).toEqual([
       "(if 2 was written before 3)",
       "(if 3 was written before 2)"
@@ -77,17 +98,30 @@ describe("the cause is named", () => {
 
 describe("abbreviations keep what matters", () => {
   test.each([
-    ["an element that was never appended", `r x ${list(range(1, 19), 99, range(20, 40))}`, "[1 2 … 19 99 20 … 38 39 40]"],
-    ["both places of a duplicate", `r x ${list(range(1, 25), 9, range(26, 40))}`, "[1 2 … 8 9 10 … 25 9 26 … 38 39 40]"],
+    [
+      "an element that was never appended",
+      `r x ${list(range(1, 19), 99, range(20, 40))}`,
+      "[1 2 … 19 99 20 … 38 39 40]"
+    ],
+    [
+      "both places of a duplicate",
+      `r x ${list(range(1, 25), 9, range(26, 40))}`,
+      "[1 2 … 8 9 10 … 25 9 26 … 38 39 40]"
+    ],
     ["an aborted element", `aborted append x 99\nr x ${list(99, range(1, 40))}`, "[99 1 … 38 39 40]"],
-    ["the cited operations of a long transaction", `r x ${list(range(1, 19), range(21, 40))}`, "…, append x 19, append x 20,"]
+    [
+      "the cited operations of a long transaction",
+      `r x ${list(range(1, 19), range(21, 40))}`,
+      "…, append x 19, append x 20,"
+    ]
   ])("%s", (_, rest, expected) => {
     expect(text(`${appends}\n${rest}`)).toContain(expected)
   })
 })
 
 test("a step that the history does not bear out is not stated as a fact", () => {
-  const { anomalies: [found], placement } = checkTransactions(transactionsOf(told("r x [], append y 1\nr y [], append x 2")))
+  const history = transactionsOf(told("r x [], append y 1\nr y [], append x 2"))
+  const { anomalies: [found], placement } = checkTransactions(history)
   const cycle = found as Cycle
   const { steps } = explain(placement!, { ...cycle, steps: cycle.steps.map((step) => ({ ...step, kind: WR })) })
   expect(steps.map(({ basis }) => basis)).toEqual(["unconfirmed", "unconfirmed"])

@@ -1,5 +1,5 @@
 // Holds an explanation to the history as a reader would: each printed statement is looked up in the transactions, and
-// brute force must find that the cited reads alone violate the level. No code is shared with the explanation's own check.
+// brute force must find that the cited reads alone violate the level. The product's own check is not used.
 import type { Json } from "../../../src/linearizability/index.ts"
 import { anomalyLines } from "../../../src/transactions/anomalyText.ts"
 import type { ExplainedAnomaly } from "../../../src/transactions/explain.ts"
@@ -27,12 +27,18 @@ const T = "(T\\d+)"
 const WROTE = "(?:wrote|appended)"
 const READ = `${T} read (\\w+) as (\\[[^\\]]*\\]|\\w+)`
 
-const statementsAbout = (history: History, named: (name: string) => Transaction, init: Json): ReadonlyArray<Statement> => {
-  const reads = (x: Transaction, key: string) => x.operations.flatMap(([f, k, v]) => (f === "r" && k === key ? [v] : []))
+const statementsAbout = (
+  history: History,
+  named: (name: string) => Transaction,
+  init: Json
+): ReadonlyArray<Statement> => {
+  const reads = (x: Transaction, key: string) =>
+    x.operations.flatMap(([f, k, v]) => (f === "r" && k === key ? [v] : []))
   /** Did the transaction read that, and do the elements pass the test? */
   const read = (t: string, key: string, shown: string, test: (seen: ReadonlyArray<string>) => boolean = () => true) =>
     reads(named(t), key).some((value) => shows(shown, value) && test(elementsOf(value).map(textOf)))
-  const wrote = (t: string, key: string, ...values: ReadonlyArray<string>) => values.every((v) => writes(named(t), key, v))
+  const wrote = (t: string, key: string, ...values: ReadonlyArray<string>) =>
+    values.every((v) => writes(named(t), key, v))
   const inOrder = (a: string, relation: string, b: string) => (seen: ReadonlyArray<string>) =>
     seen.includes(a) && (relation === "before" ? seen.indexOf(a) < seen.indexOf(b) : !seen.includes(b))
   const ended = (a: string, b: string) => (named(a).return ?? Infinity) < named(b).call
@@ -44,11 +50,13 @@ const statementsAbout = (history: History, named: (name: string) => Transaction,
     [`${READ}, (?:the initial value, )?without the (\\w+) that ${T}`, (t, key, shown, v, u) =>
       read(t, key, shown, (seen) => !seen.includes(v)) && wrote(u, key, v)],
     [`${READ}, which ${T} wrote`, (_, key, shown, u) => wrote(u, key, shown)],
-    [`${READ}, which T\\d+ wrote, and not the (\\w+) that ${T}`, (_, key, shown, v, u) => v !== shown && wrote(u, key, v)],
+    [`${READ}, which T\\d+ wrote, and not the (\\w+) that ${T}`,
+      (_, key, shown, v, u) => v !== shown && wrote(u, key, v)],
     [`${READ}, which T\\d+ wrote, and then overwrote it with (\\w+)`, (t, key, _, v) => wrote(t, key, v)],
     [`${READ}, which ${T} also read and then overwrote with (\\w+)`, (_, key, shown, u, v) =>
       read(u, key, shown) && wrote(u, key, v)],
-    [`${READ}, with the (\\w+) that ${T} appended (before|but without) the (\\w+) that ${T}`, (t, key, shown, a, u, how, b, w) =>
+    [`${READ}, with the (\\w+) that ${T} appended (before|but without) the (\\w+) that ${T}`,
+      (t, key, shown, a, u, how, b, w) =>
       read(t, key, shown, inOrder(a, how, b)) && isShown(shown, a) && wrote(u, key, a) && wrote(w, key, b)],
     [`${READ}, with (\\w+) (before|but without) (\\w+), although ${T}`, (t, key, shown, a, how, b, u) =>
       read(t, key, shown, inOrder(a, how, b)) && wrote(u, key, a, b)],
@@ -64,7 +72,8 @@ const statementsAbout = (history: History, named: (name: string) => Transaction,
       wrote(t, key, v)],
     [`${READ} and then as (\\[[^\\]]*\\]|\\w+)`, (t, key, _, later) => read(t, key, later)],
     [`${READ}, and so did ${T}`, (_, key, shown, u) => read(u, key, shown)],
-    [`${T} wrote (\\w+) to (\\w+), and ${T} wrote (\\w+) later`, (t, a, key, u, b) => wrote(t, key, a) && wrote(u, key, b)],
+    [`${T} wrote (\\w+) to (\\w+), and ${T} wrote (\\w+) later`,
+      (t, a, key, u, b) => wrote(t, key, a) && wrote(u, key, b)],
     [`${T} and ${T} both (?:wrote|appended to) (\\w+)`, (t, u, key) =>
       [t, u].every((name) => named(name).operations.some(([f, k]) => f !== "r" && k === key))],
     [`${T} had ended before ${T} began`, ended],
@@ -84,7 +93,8 @@ const citedPart = (history: History, { isOneOfMany, alternative, transactions }:
   const isWriter = (x: Transaction) =>
     [...reads].some(([, key, value]) => elementsOf(value).some((element) => writes(x, key, textOf(element))))
   return history.filter((x, n) => isWriter(x) || transactions.some(({ line }) => line === n + 1))
-    .map((x) => ({ ...x, operations: x.operations.filter((operation) => operation[0] !== "r" || reads.has(operation)) }))
+    .map((x) =>
+      ({ ...x, operations: x.operations.filter((operation) => operation[0] !== "r" || reads.has(operation)) }))
 }
 
 /** What is false or missing in an explanation of `history`, whose keys are words; `undefined` if nothing is. */
@@ -99,7 +109,9 @@ export const objection = (history: History, anomaly: ExplainedAnomaly, init: Jso
   // The statements are about a projection then, and the explanation says so.
   if (text.includes("the operations above omit")) return undefined
   for (const { name, operations, process } of transactions) {
-    if (process !== named(name).client || operations.length !== named(name).operations.length) return `${name} is misquoted`
+    if (process !== named(name).client || operations.length !== named(name).operations.length) {
+      return `${name} is misquoted`
+    }
   }
   for (const [pattern, isTrue] of statementsAbout(history, named, init)) {
     for (const [statement, ...groups] of text.matchAll(new RegExp(pattern, "gm"))) {
