@@ -10,6 +10,8 @@ export interface Picture {
   readonly about: string
   readonly texts: ReadonlyArray<string>
   readonly operations: Operations
+  /** The file's name for each client that is not called by its number. */
+  readonly clientNames?: Readonly<Record<number, string | number>>
   /** What isn't an operation, such as a partition of the network; drawn on the sheets of a history. */
   readonly annotations: ReadonlyArray<Annotation>
   /** Those with something to see come first. */

@@ -7,7 +7,7 @@ import type { Fault } from "./faults.ts"
 import { definitionOf, includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import type { Placement } from "./Placement.ts"
-import { COMMITTED, OPEN, READ, WRITE } from "./Transactions.ts"
+import { OPEN, READ, WRITE } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
@@ -102,10 +102,14 @@ export class Evidence {
     const updates = steps.length === 2 ? this.#shared(steps[0]!.from, steps[0]!.to) : []
     const sameBase = updates.filter(([a, b]) => a.firstRead !== NONE && a.lastWrite !== NONE && b.firstRead !== NONE)
       .map(([a, b]): Finding => ({ is: "sameBase", read: a.firstRead, other: b.firstRead }))
-    const unconfirmed = steps.filter(({ from }, n) =>
-      this.#history.outcomes.at(from) === OPEN && reasons[n]?.is !== "observed" && reasons[n]?.is !== "listed")
-    const candidates = [lost, sameBase, ...unconfirmed.map(({ from }) => this.#commits(from))]
-    return candidates.flatMap((findings) => this.#first<Finding>(findings) ?? [])
+    const leftOpen = steps.filter((_, n) => reasons[n]?.is !== "observed" && reasons[n]?.is !== "listed")
+    return [this.#first(lost), this.#first(sameBase), ...leftOpen.map(({ from }) => this.commit(from))]
+      .filter((finding) => finding !== undefined)
+  }
+
+  /** For a transaction of unknown outcome: a read that shows its commit. */
+  commit(transaction: number): Finding | undefined {
+    return this.#history.outcomes.at(transaction) === OPEN ? this.#first(this.#commits(transaction)) : undefined
   }
 
   #first<const A extends Claim>(claims: Iterable<A>): A | undefined {
@@ -207,10 +211,10 @@ export class Evidence {
   }
 
   *#commits(transaction: number): Generator<Finding> {
-    const { history, versions } = this.#placement
+    const { history, owners, versions } = this.#placement
     for (const write of operationsOf(history, transaction).filter((i) => history.kinds.at(i) === WRITE)) {
-      const read = this.#readsOf(write).find((i) =>
-        history.workload === "append" ? versions[i]! >= versions[write]! : versions[i] === versions[write])
+      const read = this.#readsOf(write).find((i) => owners[i] !== transaction
+        && (history.workload === "append" ? versions[i]! >= versions[write]! : versions[i] === versions[write]))
       if (read !== undefined) yield { is: "committed", read, write }
     }
   }
@@ -231,10 +235,10 @@ export class Evidence {
 
   /** The committed reads of the key of an operation, in the order of their invocations. */
   #readsOf(operation: number): ReadonlyArray<number> {
-    const { history: { keys, kinds, outcomes }, owners } = this.#placement
+    const { committed, history: { keys, kinds }, owners } = this.#placement
     if (this.#reads.size === 0) {
       const operations = this.#among?.flatMap((t) => operationsOf(this.#history, t)).values() ?? owners.keys()
-      const reads = operations.filter((i) => kinds.at(i) === READ && outcomes.at(owners[i]!) === COMMITTED)
+      const reads = operations.filter((i) => kinds.at(i) === READ && committed[owners[i]!] === 1)
       for (const [key, some] of Map.groupBy(reads, (i) => keys.at(i))) this.#reads.set(key, some)
     }
     return this.#reads.get(keys.at(operation)) ?? []

@@ -108,7 +108,7 @@ export const explain = (
   const found = "steps" in anomaly ? argumentFor(placement, anomaly) : findingOf(placement, anomaly)
   const restated = recorded === placement.history ? <A>(claim: A) => claim : unprojected(recorded, placement.history)
   const isRecorded = (claim: Claim | undefined) => claim === undefined || isTrue(recorded, restated(claim))
-  const claims = "steps" in found ? [...found.claims, ...found.alternative?.claims ?? []] : [found.claim]
+  const claims = "steps" in found ? [...found.claims, ...found.alternative?.claims ?? []] : [found.claim, found.commit]
   const isWhole = claims.every(isRecorded)
   const history = isWhole ? recorded : placement.history
   const narrator = new Narrator(history, isWhole ? restated : undefined)
@@ -184,25 +184,29 @@ const kindOf = ({ processes }: Transactions, { from, kind, to }: Step): Explaine
 
 interface Found extends Fault {
   readonly claim: Finding | undefined
+  /** If the reader has an unknown outcome: why its read counts. */
+  readonly commit: Finding | undefined
 }
 
-const findingOf = (placement: Placement, fault: Fault): Found =>
-  ({ ...fault, claim: new Evidence(placement, fault.breaks).fault(fault) })
+const findingOf = (placement: Placement, fault: Fault): Found => {
+  const evidence = new Evidence(placement, fault.breaks)
+  return { ...fault, claim: evidence.fault(fault), commit: evidence.commit(placement.owners[fault.read]!) }
+}
 
-const ofFault = ({ owners }: Placement, { claim, name, read }: Found, narrator: Narrator): Account => {
+const ofFault = ({ owners }: Placement, { claim, commit, name, read }: Found, narrator: Narrator): Account => {
   narrator.name(owners[read]!)
   return {
     name,
     meaning: meaningOf(name),
     steps: [],
     reason: claim === undefined ? UNCONFIRMED : narrator.tell(claim),
-    notes: claim === undefined ? [] : initialValueHint(narrator.history, claim)
+    notes: commit === undefined ? initialValueHint(narrator.history, claim) : [narrator.tell(commit)]
   }
 }
 
 /** Where no register was ever read as nil, a value without a writer may be the initial value. */
-const initialValueHint = (history: Transactions, claim: Finding): ReadonlyArray<string> => {
-  if (claim.is !== "unwritten" || history.workload === "append" || history.initial !== INITIAL) return []
+const initialValueHint = (history: Transactions, claim: Finding | undefined): ReadonlyArray<string> => {
+  if (claim?.is !== "unwritten" || history.workload === "append" || history.initial !== INITIAL) return []
   if (history.values.whole().includes(INITIAL)) return []
   return [`if registers start with this value, pass --init ${JSON.stringify(history.valueOf(claim.value))}`]
 }

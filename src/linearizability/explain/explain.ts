@@ -4,6 +4,7 @@
 // *weakened*, in ways after which what had an order still has one: it is cut at some time (what returned later is of
 // unknown outcome, what was called later is not there); a read or a failed attempt is left out, or all that is about one
 // element; the outcome of anything else becomes unknown; or all is forgotten that was over at some time, and the object may be in any state then.
+import { abridgedCause } from "./abridgedCause.ts"
 import { coreOf, recentCore } from "./core.ts"
 import { describeCall, describeState } from "../history/describe.ts"
 import type { History, Operation } from "../history/History.ts"
@@ -66,15 +67,18 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
     () => recentCore(part, now, operations, isRead, model, budget)
   )
 
-  const words = (i: number): string => `client ${operations[i]!.client}'s ${(model.describe ?? describeCall)(operations[i]!)}`
+  const callWords = (x: Operation): string =>
+    `client ${history.clientName(x.client)}'s ${(model.describe ?? describeCall)(x)}`
+  const words = (i: number): string => callWords(operations[i]!)
   const said = forgets ? undefined : evidenceOf(decideSome(now, members))
   const core = [...members].sort((x, y) => part.calls[x]! - part.calls[y]!)
   const before = atReturn(fits)
   const row = (i: number): number => part.rows[i]!
   const reason = said?.reason.replaceAll(/#(\d+)/g, (_, i: string) => words(Number(i)))
     ?? `no order has a place for ${listed(core.map(words))}, ${forgets ? "whatever came before" : "whatever all others did"}`
+  const causes = abridgedCause(operations[blocked]!, core.map((i) => operations[i]!), operations, model.init)
   return {
-    reason: reason + failures(),
+    reason: [reason, ...causes].join("; ") + failures(),
     core: core.map(row),
     isMinimal,
     forgets,
@@ -90,7 +94,7 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
     return Array.from(failed, (i) => {
       const line = history.lines[i]!
       const x = history.operation(i)
-      return `; client ${x.client}'s ${(model.describe ?? describeCall)(x)}${line === 0 ? "" : ` (line ${line})`}`
+      return `; ${callWords(x)}${line === 0 ? "" : ` (line ${line})`}`
     }).join("")
   }
 
@@ -114,7 +118,7 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
     const others = Array.from(part.rows.keys()).filter((i) => i !== blocked && part.calls[i]! <= now && !placed.has(i) && !isRead[i]!)
     return {
       order: Array.from(order, row),
-      states: states.map((s) => describeState(model, s)),
+      states: states.map((s) => describeState(model, s, history.clientNames)),
       next: [blocked, ...others].map((i) => ({ row: row(i), why: whyNot(i, state, placed.has(i)) }))
     }
   }
@@ -122,7 +126,7 @@ export const explain = (history: History, model: Model, procedure: Procedure, pa
   function whyNot(i: number, state: unknown, isPlaced: boolean): string {
     if (isPlaced) return "takes effect in this order, but cannot have answered this there"
     return model.step(state, operations[i]!) === undefined
-      ? `not allowed in state ${describeState(model, state)}`
+      ? `not allowed in state ${describeState(model, state, history.clientNames)}`
       : `possible, but ${words(blocked)} still has no place then`
   }
 }

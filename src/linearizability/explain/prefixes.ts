@@ -2,7 +2,7 @@
 // which it stopped being so, an order that leads to each, and why nothing goes on from there.
 import { Breadth, follow, within } from "../procedures/breadth.ts"
 import { describeCall, describeState } from "../history/describe.ts"
-import type { History, Operation } from "../history/History.ts"
+import type { ClientNames, History, Operation } from "../history/History.ts"
 import { NOT_ALLOWED } from "../procedures/machine.ts"
 import type { Machine } from "../procedures/machine.ts"
 import { OPEN } from "../history/Procedure.ts"
@@ -37,7 +37,8 @@ export const prefixesBefore = (
     return then.answered[i] === 1 ? x : unanswered(x)
   }
   const known = history.operation(part.rows[blocked]!)
-  const prefixes = prefixesOf(search, Array.from(then.rows.keys()), operation, { i: blocked, known }, machine, budget)
+  const all = Array.from(then.rows.keys())
+  const prefixes = prefixesOf(search, all, operation, { i: blocked, known }, machine, budget, history.clientNames)
   const row = (i: number) => then.rows[i]!
   return prefixes?.map(({ next, order, states }) => ({
     order: order.map(row),
@@ -56,12 +57,14 @@ export const prefixesOf = (
   operation: (i: number) => Operation,
   blocked: { readonly i: number; readonly known: Operation },
   machine: Machine,
-  budget: Budget
+  budget: Budget,
+  names: ClientNames = new Map()
 ): ReadonlyArray<LatePrefix> | undefined => {
   const ways = within(budget, search.ways(MAX_PREFIXES, machine.kind(unanswered(blocked.known))))
   if (typeof ways === "string") return undefined
-  const describe = (s: number): string => describeState(machine.model, machine.state(s))
-  const words = `client ${blocked.known.client}'s ${(machine.model.describe ?? describeCall)(blocked.known)}`
+  const describe = (s: number): string => describeState(machine.model, machine.state(s), names)
+  const client = names.get(blocked.known.client) ?? blocked.known.client
+  const words = `client ${client}'s ${(machine.model.describe ?? describeCall)(blocked.known)}`
   return ways.map(({ done, from, order, state }) => {
     let s = from
     const states = order.map((i) => (s = machine.next(s, machine.kind(operation(i)))))

@@ -45,8 +45,8 @@ export interface Model<S = any> {
   readonly begins?: (operations: ReadonlyArray<Operation>) => ReadonlyArray<Beginning> | undefined
   /** `x` for people, such as `get() -> "a"`. */
   readonly describe?: (x: Operation) => string
-  /** A state for people. Unless told: its canonical JSON. */
-  readonly describeState?: (state: S) => string
+  /** A state for people. Unless told: its canonical JSON. `nameOf` gives the name of a client. */
+  readonly describeState?: (state: S, nameOf?: (client: number) => string) => string
   /** The operations by name; each says whether value and (known) output have the right shape. Unless told: anything goes. */
   readonly operations?: Readonly<Record<string, Shape>>
   /** The same object with this value at first; `undefined` if it can't have that. */

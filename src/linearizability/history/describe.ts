@@ -1,5 +1,5 @@
 // Operations and states in words.
-import type { Operation } from "./History.ts"
+import type { ClientNames, Operation } from "./History.ts"
 import type { Model } from "./Model.ts"
 import { canonical } from "./Texts.ts"
 import type { Json } from "./Texts.ts"
@@ -13,10 +13,14 @@ export const describeCall = ({ applied, op, output, return: returned, value }: O
 }
 
 /** A state as its model says it, or as JSON. */
-export const describeState = (model: Model, state: unknown): string =>
-  model.describeState?.(state) ?? (typeof state === "string" ? abridged(state) : short(state as Json))
+export const describeState = (model: Model, state: unknown, names: ClientNames = new Map()): string =>
+  model.describeState?.(state, (client) => String(names.get(client) ?? client))
+    ?? (typeof state === "string" ? abridged(state) : short(state as Json))
 
 const short = (value: Json): string => abridged(canonical(value))
 
+export const ABRIDGED_ABOVE = 64
+
 /** A long text without its middle: what was appended last is what one looks for. */
-const abridged = (text: string): string => (text.length <= 64 ? text : `${text.slice(0, 24)} … ${text.slice(-36)}`)
+const abridged = (text: string): string =>
+  text.length <= ABRIDGED_ABOVE ? text : `${text.slice(0, 24)} … ${text.slice(-36)}`

@@ -59,7 +59,7 @@ export const lock: Model<number | null> = {
   },
   reads: isRead,
   alike: sameClientsCall,
-  describeState: (holder) => (holder === null ? "free" : `held by client ${holder}`),
+  describeState: (holder, nameOf = String) => (holder === null ? "free" : `held by client ${nameOf(holder)}`),
   begins: (operations) => [
     [],
     ...[NOBODY, ...new Set(operations.map((x) => x.client))].map((client) => [{ op: "acquire", value: null, client, output: true }])
@@ -105,8 +105,8 @@ export const fencedLock: Model<Fence> = {
   },
   reads: isRead,
   alike: sameClientsCall,
-  describeState: ({ holder, token }) =>
-    holder === null ? "free" : `held by client ${holder}${token === null ? "" : ` with token ${token}`}`,
+  describeState: ({ holder, token }, nameOf = String) =>
+    holder === null ? "free" : `held by client ${nameOf(holder)}${token === null ? "" : ` with token ${token}`}`,
   procedure: (history, model) => orGeneral(history, model, fencing(history))
 }
 

@@ -87,6 +87,7 @@ export const historyPicture = (history: History, model: Model, result: CheckResu
     about: aboutOf(history, model, result),
     texts: texts.all,
     operations,
+    ...(history.clientNames.size === 0 ? {} : { clientNames: Object.fromEntries(history.clientNames) }),
     annotations: options.annotations ?? [],
     sheets
   }
@@ -189,6 +190,6 @@ const replayed = (history: History, model: Model, order: Iterable<number>): Read
   let state: unknown = model.init
   return Array.from(order, (row) => {
     state = model.step(state, history.operation(row))
-    return describeState(model, state)
+    return describeState(model, state, history.clientNames)
   })
 }

@@ -48,7 +48,7 @@ export const explanationText = (
   const more = explanation.prefixes.length - shown.length
   const words: Words = {
     of: (row) => shortened(operationWords(history, row, model), labelLength),
-    byClient: (row) => `${words.of(row)} by client ${history.clients[row]!}`,
+    byClient: (row) => `${words.of(row)} by client ${history.clientName(history.clients[row]!)}`,
     paragraph: (text, indent) => wrap(text.split(" "), width - indent.length).map((line) => indent + line),
     width
   }
@@ -140,7 +140,7 @@ const bars = (
   colour: boolean
 ): ReadonlyArray<string> => {
   const clients = [...new Set(rows.map((row) => history.clients[row]!))]
-  const gutter = Math.max(...clients.map((client) => `client ${client}`.length)) + 2
+  const gutter = Math.max(...clients.map((client) => `client ${history.clientName(client)}`.length)) + 2
   const { ends, starts, times } = columnsOf(
     rows.map((row) => history.calls[row]!),
     rows.map((row) => isOpen(history, row) ? Infinity : history.returns[row]!)
@@ -153,7 +153,7 @@ const bars = (
     words.width - gutter - 3
   )
   return clients.map((client) => {
-    let line = `client ${client}`.padEnd(gutter)
+    let line = `client ${history.clientName(client)}`.padEnd(gutter)
     let length = gutter
     rows.forEach((row, n) => {
       if (history.clients[row] !== client) return

@@ -16,6 +16,8 @@ const mostListed = 100
 /** Steps of an order that are listed before and after the one selected. */
 const stepsAround = 6
 
+const nameOf = ({ clientNames }: Picture, client: number): string => String(clientNames?.[client] ?? client)
+
 export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => {
   const { operations, texts } = picture
   const marks = new Map<number, Mark>()
@@ -32,7 +34,7 @@ export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => 
     const [value, output] = [texts[operations.values[item]!]!, texts[operations.outputs[item]!]!]
     const places = orders.flatMap(({ places }, n) => places.has(item) ? [`${places.get(item)! + 1} in order ${n + 1}`] : [])
     return [
-      ["client", String(operations.clients[item]!)],
+      ["client", nameOf(picture, operations.clients[item]!)],
       ["operation", texts[operations.names[item]!]!],
       ...(value === "null" ? [] : [["value", value] as const]),
       ...(outcome !== RETURNED || (output === "null" && value !== "null") ? [] : [["output", output] as const]),
@@ -44,7 +46,8 @@ export const objectDrawing = (picture: Picture, sheet: ObjectSheet): Drawing => 
     ]
   }
   const labelOf = (item: number) => item < 0 ? "an operation that is not in this page" : texts[operations.labels[item]!]!
-  const titleOf = (item: number) => item < 0 ? labelOf(item) : `${labelOf(item)} by client ${operations.clients[item]!}`
+  const titleOf = (item: number) =>
+    item < 0 ? labelOf(item) : `${labelOf(item)} by client ${nameOf(picture, operations.clients[item]!)}`
   const next = sheet.orders.flatMap((order) => order.next.map(({ operation }) => operation)).filter((item) => item >= 0)
   const vital = byCall(new Set([...marks.keys(), ...next]))
   const ends = orders.flatMap(({ operations }) => operations.slice(-stepsAround)).filter((item) => item >= 0)
@@ -164,14 +167,15 @@ interface Describe {
 }
 
 /** The scene of some operations, given in the order of their calls. */
-const sceneOf = ({ annotations, operations }: Picture, items: ReadonlyArray<number>, describe: Describe): Scene => {
+const sceneOf = (picture: Picture, items: ReadonlyArray<number>, describe: Describe): Scene => {
+  const { annotations, operations } = picture
   const { calls, clients, outcomes, reads, returns } = operations
   const found = columnsOf(items.map((item) => calls[item]!), items.map((item) => outcomes[item] === RETURNED ? returns[item]! : Infinity))
   const { starts, times } = found
   // Nobody knows when what failed came back; it matters to nobody either.
   const ends = found.ends.map((end, n) => outcomes[items[n]!] === HAD_NO_EFFECT ? starts[n]! + 0.75 : end)
   const columns = times.length
-  const { laneOf, lanes } = lanesOf(items, clients, starts, ends, describe)
+  const { laneOf, lanes } = lanesOf(picture, items, starts, ends, describe)
   const last = new Map<number, Bar & { drawnTo: number }>()
   const bars = items.map((item, n): Bar => {
     const lane = laneOf(clients[item]!)
@@ -222,12 +226,13 @@ const sceneOf = ({ annotations, operations }: Picture, items: ReadonlyArray<numb
 
 /** A lane for each client, or for clients one after the other. */
 const lanesOf = (
+  picture: Picture,
   items: ReadonlyArray<number>,
-  clientOf: ReadonlyArray<number>,
   starts: ReadonlyArray<number>,
   ends: ReadonlyArray<number>,
   { marked, near }: Describe
 ) => {
+  const clientOf = picture.operations.clients
   const spans = new Map<number, { from: number; to: number }>()
   items.forEach((item, n) => {
     const client = clientOf[item]!
@@ -259,7 +264,7 @@ const lanesOf = (
   const laneOf = new Map(lanes.flatMap(({ clients }, n) => clients.map((client) => [client, n])))
   return {
     laneOf: (client: number) => laneOf.get(client)!,
-    lanes: lanes.map(({ clients: [first, ...others] }) => ({
+    lanes: lanes.map((lane) => lane.clients.map((client) => nameOf(picture, client))).map(([first, ...others]) => ({
       name: others.length === 0 ? `client ${first}` : `client ${first} …`,
       hint: `${others.length === 0 ? "client" : "clients, one after the other:"} ${[first, ...others].join(", ")}`
     }))
