@@ -50,6 +50,6 @@ test("text, JSON and picture name processes as the file does", async () => {
 })
 
 test("the holder of a lock is named as the file does", async () => {
-  const text = await sentences([["first", "acquire", null], [0, "release", null]], { model: "owned-mutex" })
+  const text = await sentences([["first", "acquire", null], [0, "release", null]], { model: "lock" })
   expect(text).toContain("held by client first")
 })
