@@ -21,8 +21,8 @@ export const abridgedCause = (
   if (canonical(output).length <= ABRIDGED_ABOVE || !all.some(adds)) return []
   const added = core.filter(adds).map(({ value }) => value)
   const written = all.flatMap(({ value }) => value)
-  // Only the model knows what an initial state contains.
-  const beginsEmpty = init === null || init === "" || (Array.isArray(init) && init.length === 0)
+  // A state is a JSON text or a list. Only the model knows what other initial states contain.
+  const beginsEmpty = init === "null" || init === '""' || (Array.isArray(init) && init.length === 0)
   if (typeof output === "string") {
     const end = beginsEmpty ? composedUpTo(output, written.filter((value) => typeof value === "string")) : output.length
     const rest = canonical(output.slice(end, end + QUOTED))
