@@ -66,8 +66,8 @@ export class Checks<A, M, G> {
     if (this.pending("actors").length > 0) this.addedTuples(added)
     if (this.pending("world").length === 0) return
     for (const world of added) {
-      const value = Object.freeze(this.locals.decode(this.worlds.arena, world * this.worlds.stride))
-      for (const part of [value.actors, value.messages, value.left]) Object.freeze(part)
+      const value = this.locals.decode(this.worlds.arena, world * this.worlds.stride)
+      if (this.locals.freezes) for (const part of [value, value.actors, value.messages, value.left]) Object.freeze(part)
       this.each("world", (predicate) => predicate.holds(value), world, undefined)
     }
   }
@@ -96,7 +96,7 @@ export class Checks<A, M, G> {
     for (const tuple of tuples.added.subarray(0, tuples.addedCount)) {
       const at = tuple * tuples.stride
       const states = Array.from(tuples.arena.subarray(at, at + actors), (actor) => locals.actorState(actor))
-      Object.freeze(states)
+      if (locals.freezes) Object.freeze(states)
       const ghost = locals.ghosts.values[tuples.arena[at + actors]!]!
       this.each("actors", (predicate) => predicate.holds(states, ghost), tuples.arena[at + tuples.width]!, undefined)
     }

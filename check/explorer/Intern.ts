@@ -54,7 +54,7 @@ const mostShapes = 16
 /**
  * Numbers values 0, 1, 2, … in the order of their first appearance. Equal parts of them are kept once, as one object. So a
  * value that was made from another, as the next state of something large mostly is, costs only what is new in it.
- * The values are frozen: a change in place would change every value that shares the part, under its old number.
+ * A change in place would change every value that shares the part, under its old number: `freezes` prevents that.
  */
 export class Interner<T> {
   readonly values: Array<T> = []
@@ -71,6 +71,12 @@ export class Interner<T> {
   private missed: { readonly value: T; readonly part: number } | undefined
   /** By how many keys they have. */
   private readonly shapes: Array<Array<Shape>> = []
+
+  private readonly freezes: boolean
+
+  constructor(freezes = false) {
+    this.freezes = freezes
+  }
 
   /** Rough size of what is kept, in bytes: the lists, about as much again for the objects, and the entries of the maps. */
   get bytes(): number {
@@ -109,9 +115,10 @@ export class Interner<T> {
     const list = Array.isArray(value) ? this.items(value) : this.fields(value)
     // (The empty list is number 0.)
     const part = this.lists.id(list) - 1
-    if (list.length > largeList) this.large.set(this.frozen(value), part)
+    if (list.length > largeList) this.large.set(this.freezes ? this.frozen(value) : value, part)
     if (part === this.objects.length) {
-      const copy = Object.freeze(this.made(list))
+      const copy = this.made(list)
+      if (this.freezes) Object.freeze(copy)
       this.objects.push(copy)
       this.parts.set(copy, part)
     }

@@ -60,15 +60,17 @@ interface Step<Actor, Message> {
 
 export class Locals<A, M, G> {
   readonly model: Model<A, M, G>
+  /** Whether the functions of the model get frozen values. */
+  readonly freezes: boolean
   /** Names of the budgets. A world's budgets are one integer: their digits, the radix of each being root's value + 1. */
   readonly budgets: ReadonlyArray<string>
   private readonly radix: ReadonlyArray<number>
 
   /** States of actors with the actor's position: equal states of different actors are different. */
-  readonly actors = new Interner<readonly [position: number, state: A]>()
-  readonly messages = new Interner<M>()
+  readonly actors: Interner<readonly [position: number, state: A]>
+  readonly messages: Interner<M>
   readonly destinations = new Ints()
-  readonly ghosts = new Interner<G>()
+  readonly ghosts: Interner<G>
   private readonly mailboxes = new IntLists()
 
   // Per cell: its actor and mailbox; where its edges begin and end (begin = unknown: not expanded).
@@ -110,6 +112,10 @@ export class Locals<A, M, G> {
   constructor(model: Model<A, M, G>, ledger?: Ledger) {
     this.model = model
     this.ledger = ledger
+    this.freezes = model.isKnownPure !== true
+    this.actors = new Interner(this.freezes)
+    this.messages = new Interner(this.freezes)
+    this.ghosts = new Interner(this.freezes)
     this.budgets = Object.keys(model.root.left)
     let size = 1
     this.radix = this.budgets.map((name) => {
@@ -486,7 +492,7 @@ export class Locals<A, M, G> {
       crash = error instanceof Crash ? error : new Crash(label, error)
     }
     const step = this.steps.length
-    this.steps.push({ label, position, before, after, message, sends: Object.freeze(sent), crash })
+    this.steps.push({ label, position, before, after, message, sends: this.freezes ? Object.freeze(sent) : sent, crash })
     const firstSend = this.sendFields.length
     sends.forEach((list, to) => {
       if (list.length === 0) return

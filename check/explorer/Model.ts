@@ -86,6 +86,8 @@ export interface Model<Actor, Message, Ghost> {
    * Absent: nothing is dropped.
    */
   readonly dead?: (actor: Actor, message: Message) => boolean
+  /** True skips the freezing of values, which saves a tenth of the time. A change in place then goes unnoticed. */
+  readonly isKnownPure?: boolean
   /** Must hold always. */
   readonly properties: ReadonlyArray<Predicate<Actor, Message, Ghost>>
   /** Must hold somewhere ("sometimes"): a model that never gets there shows nothing. */

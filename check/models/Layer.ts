@@ -89,4 +89,6 @@ export const layerOf = (spec: ModelSpec): AnyLayer => {
 /** For threads that build a model themselves. */
 export const layerModule = import.meta.url
 
-export const modelOf = (spec: ModelSpec): Model<unknown, unknown, unknown> => layerOf(spec).model
+export const modelOf = (spec: ModelSpec): Model<unknown, unknown, unknown> =>
+  // The comparison with TLC would show a change in place.
+  ({ ...layerOf(spec).model, isKnownPure: true })
