@@ -12,8 +12,15 @@ const mutant = (id: string, title: string, ...edits: ReadonlyArray<Replaced>): M
   id, rule: "Runtime", title, edits: edits.map(([file, from, to]) => ({ file, from, to })), expected: []
 })
 
-const dismisses = "const deposed = led && server.role !== \"leader\" ? this.#options.deposed(this.#leader) : []"
-const dismissesNobody = "const deposed: ReadonlyArray<Told> = []"
+/** Both places in which a deposed leader dismisses its clients: either alone makes up for the other. */
+const dismissesNobody: ReadonlyArray<Replaced> = [
+  [
+    steps,
+    "const deposed = led && server.role !== \"leader\" ? this.#options.deposed(this.#leader) : []",
+    "const deposed: ReadonlyArray<Told> = []"
+  ],
+  [at("Loop"), "if (steps.server.role !== \"leader\") steps.aside(...requests.dismiss(steps.leader))", ""]
+]
 const beginsToCarryOut = "    const { afterwards, atOnce, record, saved } = together(this.#saved, steps)\n"
 
 const noneBefore = "saved === before || sequence === number && afterwards.steps.length === 0"
@@ -21,11 +28,11 @@ const noneBefore = "saved === before || sequence === number && afterwards.steps.
 export const runtimeMutants: ReadonlyArray<Mutant> = [
   // Who waits must outlive the leader's term for that, and hide, or it would be noticed as C12 is.
   mutant("C08", "whoever waits is answered by index, also when another leader's entry came there",
-    [steps, dismisses, dismissesNobody], [requests, "return this.#waiting.size + this.#asked.length", "return 0"],
+    ...dismissesNobody, [requests, "return this.#waiting.size + this.#asked.length", "return 0"],
     [requests, "client.term === entry.term && reply", "reply"]),
   mutant("C09", "a client is answered before the entry is known to be on disk",
     [writer, beginsToCarryOut, `    for (const { answers } of steps) for (const told of answers) told()\n${beginsToCarryOut}`]),
-  mutant("C12", "a leader that is deposed leaves its clients waiting", [steps, dismisses, dismissesNobody]),
+  mutant("C12", "a leader that is deposed leaves its clients waiting", ...dismissesNobody),
   mutant("X04", "a timer that was set anew runs out all the same",
     [timers, "if (timers[name].epoch !== epoch) return false\n", ""]),
   mutant("X10", "messages leave before what they promise is saved",
