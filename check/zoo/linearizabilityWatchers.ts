@@ -56,7 +56,7 @@ export const linearizabilityWatchers: ReadonlyArray<Watcher> = [
     ["procedures/toggles", "      if (isRead[event] === 0) changes[value[event]!]!.push(event)\n", "      if (isRead[event] === 0) { if (returns[event] !== OPEN) changes[value[event]!]!.push(event) }\n"]
   ]),
   mistake("W32", "two values: writes that need not change anything are taken for changes", "random, register", [
-    ["procedures/toggles", "      if (returns[i]! < lastCall) return undefined\n", ""]
+    ["procedures/toggles", "    if (k === Kind.WRITE && returns[i]! < lastCall) return undefined\n", ""]
   ]),
   mistake("W33", "sets: an element appears with the last of its adds", "random, set", [
     ["procedures/growOnly", "          if (elements.called[element] === NONE) elements.called[element] = i\n", "          elements.called[element] = i\n"]

@@ -6,14 +6,14 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os"
 import { join, relative } from "node:path"
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest"
-import type { SuiteOptions } from "../../suite/rows/Options.ts"
-import { modelRow } from "../../suite/rows/models.ts"
-import { compareModel, holds } from "../checkModel.ts"
-import { loadModels, modelsFile } from "../load.ts"
-import { tlcModel } from "../TlcModel.ts"
-import { checksumOf, findJar } from "./Jar.ts"
+import type { SuiteOptions } from "./rows/Options.ts"
+import { modelRow } from "./rows/models.ts"
+import { compareModel, holds } from "../models/checkModel.ts"
+import { loadModels, modelsFile } from "../models/load.ts"
+import { tlcModel } from "../models/TlcModel.ts"
+import { checksumOf, findJar } from "../models/tlc/Jar.ts"
 
-const root = join(import.meta.dirname, "../../..")
+const root = join(import.meta.dirname, "../..")
 const dir = mkdtempSync(join(tmpdir(), "lockstep-own-jar-test-"))
 const jar = join(dir, "tla2tools.jar")
 const spec = loadModels().find(({ name }) => name === "one-server")!
