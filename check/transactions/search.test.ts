@@ -74,6 +74,16 @@ test("an anomaly that only the search finds is shown among its own transactions"
   expect(found === "ok" ? found : found.placement.history.length).toBe(3)
 })
 
+test("a read that is hundreds of commits stale is refuted within ten steps for each transaction", () => {
+  const transactions = unstamped(simulate(3_000, 0))
+  const reads = ({ aborted, operations }: Transaction) => aborted !== true && operations.every(([name]) => name === "r")
+  const reader = transactions.findLastIndex((x) => reads(x) && x.operations.length === 3)
+  const [first, ...rest] = transactions[reader]!.operations
+  const old = transactions.slice(1_500).filter(reads).flatMap((x) => x.operations).find(([, key]) => key === first![1])!
+  const stale = transactions.with(reader, { ...transactions[reader]!, operations: [old, ...rest] })
+  expect(isArranged(placed(stale), 30_000)).toBe(false)
+})
+
 test.each(["snapshot-isolation", "serializable"] as const)("%s: random timestamps change no verdict", (level) => {
   const random = new Random(8)
   const found = { yes: 0, no: 0 }

@@ -3,9 +3,11 @@
 // first. Both ways are tried, unless what was learnt from earlier ones tells which it is.
 import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
 import type { Chains } from "./Chains.ts"
+import { conclude } from "./conclusions.ts"
 import type { Conclusions } from "./conclusions.ts"
 import { graphOf } from "./Dependencies.ts"
 import type { Rung } from "./Dependencies.ts"
+import { isRefutedNear } from "./inference.ts"
 import type { Loose } from "./loose.ts"
 import { makerOf } from "./Placement.ts"
 import type { Placement } from "./Placement.ts"
@@ -31,19 +33,54 @@ interface Cycle extends Conflict {
   readonly nodes: ReadonlyArray<number>
 }
 
+/** So many moves of nodes take about as long as one round of inference. */
+const MOVES_PER_ROUND = 100_000
+
 /** `known` must have no cycle. The windows of time are guesses: each one that a refutation uses is dropped. */
 export const arrange = (placement: Placement, known: Conclusions, loose: Loose, rung: Rung, steps = Infinity): Arranged => {
   const arrangement = new Arrangement(placement, known, loose, rung)
   const budget = { steps }
+  let rounds = 4
   for (;;) {
     const result = satisfy(arrangement, placement.patience, budget)
-    if (typeof result === "string") return { isFound: result === "ok" ? true : undefined, chains: arrangement.chains() }
-    if (!arrangement.relax(result)) return { isFound: false, chains: known.chains, core: arrangement.transactionsOn(result) }
+    if (result === "ok") return { isFound: true, chains: arrangement.chains() }
+    if (result === "unknown") return { isFound: undefined, chains: known.chains }
+    const suspects = arrangement.transactionsOn(result)
+    if (!arrangement.relax(result)) {
+      return { isFound: false, chains: known.chains, core: withChains(placement, known, suspects) }
+    }
+    // A very stale read contradicts guess after guess, and inference refutes it sooner. The two take turns.
+    if (arrangement.moves < rounds * Math.max(MOVES_PER_ROUND, placement.history.length)) continue
+    const middle = suspects[suspects.length >> 1]!
+    if (isRefutedNear(placement, conclude(placement), rung, middle, rounds)) {
+      return { isFound: false, chains: known.chains }
+    }
+    rounds *= 2
   }
+}
+
+/** These transactions, and the writers of every chain that they touch. */
+const withChains = (placement: Placement, known: Conclusions, some: Int32Array): ReadonlySet<number> => {
+  const { history, versions } = placement
+  const { chains, heads, numbers } = known
+  const touched = new Set<number>()
+  for (const t of some) {
+    for (const version of versions.subarray(history.starts.at(t), history.endOf(t))) {
+      if (version !== NONE && numbers[version] !== NONE) touched.add(numbers[version]!)
+    }
+  }
+  const transactions = new Set(some)
+  for (const chain of touched) {
+    for (let v = heads[chain]!; v !== NONE; v = chains.after[v]!) transactions.add(makerOf(placement, v))
+  }
+  transactions.delete(NONE)
+  return transactions
 }
 
 /** A literal says of two chains of an object which one comes first. */
 class Arrangement implements Meaning<Cycle> {
+  /** How often a node has changed its place: a measure of the work so far. */
+  moves: number = 0
   readonly #placement: Placement
   readonly #known: Conclusions
   readonly #order: TopologicalOrder
@@ -143,7 +180,7 @@ class Arrangement implements Meaning<Cycle> {
     let isGuessed = false
     for (const { nodes } of cycles) {
       for (let n = 1; n < nodes.length; n++) {
-        if (nodes[n]! < this.#barriers || nodes[n - 1]! >= this.#barriers) continue
+        if ((nodes[n]! < this.#barriers) === (nodes[n - 1]! < this.#barriers)) continue
         this.#order.remove(nodes[n]!, nodes[n - 1]!)
         isGuessed = true
       }
@@ -151,23 +188,10 @@ class Arrangement implements Meaning<Cycle> {
     return isGuessed
   }
 
-  /** The transactions on these cycles, and the writers of every chain that those transactions touch. */
-  transactionsOn(cycles: ReadonlyArray<Cycle>): ReadonlySet<number> {
-    const { history, versions } = this.#placement
-    const { chains, heads, numbers } = this.#known
+  /** The transactions on these cycles, in ascending order. */
+  transactionsOn(cycles: ReadonlyArray<Cycle>): Int32Array {
     const nodes = cycles.flatMap((cycle) => cycle.nodes.filter((node) => node < this.#ends))
-    const transactions = new Set(nodes.map((node) => node % history.length))
-    const touched = new Set<number>()
-    for (const t of transactions) {
-      for (const version of versions.subarray(history.starts.at(t), history.endOf(t))) {
-        if (version !== NONE && numbers[version] !== NONE) touched.add(numbers[version]!)
-      }
-    }
-    for (const chain of touched) {
-      for (let v = heads[chain]!; v !== NONE; v = chains.after[v]!) transactions.add(makerOf(this.#placement, v))
-    }
-    transactions.delete(NONE)
-    return transactions
+    return Int32Array.from(new Set(nodes.map((node) => node % this.#placement.history.length))).sort()
   }
 
   keep(count: number) {
@@ -214,6 +238,7 @@ class Arrangement implements Meaning<Cycle> {
   }
 
   readonly #moved = (node: number) => {
+    this.moves++
     if (node >= this.#ends) {
       const chain = (node - this.#ends) >> 1
       if (chain < this.#rowOf.length && this.#rowOf[chain] !== NONE) this.#toCompare(chain)

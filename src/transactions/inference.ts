@@ -16,9 +16,28 @@ const TOGETHER = 4096
 /** Adds to `known` which chains come before which others, until nothing more follows. There must be no circle; then there may be one. */
 export const infer = (placement: Placement, known: Conclusions, rung: Rung): void => {
   const inference = new Inference(placement, known, rung)
-  const transactions = Array.from(placement.committed.keys()).filter((t) => placement.committed[t] === 1)
-  for (let first = 0; first === 0 || first + TOGETHER / 2 < transactions.length; first += TOGETHER / 2) inference.among(transactions.slice(first, first + TOGETHER))
+  const transactions = committedIn(placement)
+  for (let first = 0; first === 0 || first + TOGETHER / 2 < transactions.length; first += TOGETHER / 2) {
+    if (!inference.among(transactions.slice(first, first + TOGETHER))) return
+  }
 }
+
+/** Do so many rounds of inference around one transaction lead to a cycle? The call adds to `known`. */
+export const isRefutedNear = (
+  placement: Placement,
+  known: Conclusions,
+  rung: Rung,
+  t: number,
+  rounds: number
+): boolean => {
+  const transactions = committedIn(placement)
+  const middle = transactions.findIndex((other) => other >= t)
+  const first = Math.max(0, Math.min(middle - TOGETHER / 2, transactions.length - TOGETHER))
+  return !new Inference(placement, known, rung).among(transactions.slice(first, first + TOGETHER), rounds)
+}
+
+const committedIn = ({ committed }: Placement): ReadonlyArray<number> =>
+  Array.from(committed.keys()).filter((t) => committed[t] === 1)
 
 /** What belongs to the last version of a chain: where it was read, and where made. */
 interface End {
@@ -56,11 +75,14 @@ class Inference {
     this.#numbers = new Int32Array(this.#graph.size).fill(NONE)
   }
 
-  among(transactions: ReadonlyArray<number>) {
+  /** False: these transactions have a cycle. */
+  among(transactions: ReadonlyArray<number>, rounds: number = Infinity): boolean {
     this.#gather(transactions)
     const rows = this.#ends(transactions)
-    while (this.#order() && this.#compare(rows)) this.#placement.patience.look()
+    let isAcyclic = this.#order()
+    for (let round = 0; isAcyclic && round < rounds && this.#compare(rows); round++) isAcyclic = this.#order()
     for (const node of this.#nodes) this.#numbers[node] = NONE
+    return isAcyclic
   }
 
   /** These transactions, and what stands between them in the graph. */
