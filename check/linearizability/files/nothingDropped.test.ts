@@ -123,6 +123,12 @@ test("an element of a queue may look like a step, and a plain operation does not
   );
 });
 
+test("--verdict-only names the anomalies of transactions without their steps", async () => {
+  const lines = [...transactions.slice(0, 2), ...call(1, "txn", "[[:r 1 nil]]")]
+  expect(await verify(lines)).toMatch(/G-single-realtime[^]*T1 before T2/)
+  expect(await verify(lines, "--verdict-only")).toMatch(/^illegal[^]*G-single-realtime.*$/)
+})
+
 test("the :key of a transaction names an independent test", async () => {
   const keyed = transactions.map((line, i) => line.replace("}", `, :key ${i < 2 ? 1 : 2}}`));
   expect(await verify(keyed)).toMatch(/^illegal[^]*thin-air-read/);

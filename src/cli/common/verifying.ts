@@ -12,6 +12,7 @@ import type { Consistency } from "../../linearizability/weaker/promises.ts"
 import type { Format } from "../../linearizability/files/read.ts"
 import { verifyFiles } from "../../linearizability/files/verify.ts"
 import type { Checked, HistoryReport, VerifyReport } from "../../linearizability/files/verify.ts"
+import type { ExplainedAnomaly } from "../../transactions/explain.ts"
 import { anomalyLines } from "../../transactions/anomalyText.ts"
 import { breakAll } from "../../transactions/levels.ts"
 import type { Level } from "../../transactions/levels.ts"
@@ -157,9 +158,11 @@ const valueOf = (text: string): Json => {
 const withoutSteps = (report: VerifyReport): VerifyReport => ({
   ...report,
   histories: report.histories.map((h) =>
-    "anomalies" in h ? { ...h, anomalies: (h as TransactionsReport).anomalies.map(({ breaks, meaning, name }) => ({ breaks, meaning, name, steps: [], transactions: [] })) } : h
-  )
+    "anomalies" in h ? { ...h, anomalies: (h as TransactionsReport).anomalies.map(nameOnly) } : h)
 })
+
+const nameOnly = ({ breaks, meaning, name }: ExplainedAnomaly): ExplainedAnomaly =>
+  ({ breaks, meaning, name, isOneOfMany: false, notes: [], steps: [], transactions: [] })
 
 type Shown = ReadonlyArray<Checked & { readonly report: HistoryReport }>
 
