@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { verifyHistories } from "../../../src/cli/common/verifying.ts";
-import { flagsOf } from "../../../src/cli/quickly.ts";
-import type { Checkable } from "../../../src/linearizability/files/read.ts";
-import { readHistories } from "../../../src/linearizability/index.ts";
-import { TransactionEvents } from "../../../src/transactions/events.ts";
+import { verifyHistories } from "../../src/cli/common/verifying.ts";
+import { flagsOf } from "../../src/cli/quickly.ts";
+import type { Checkable } from "../../src/linearizability/files/read.ts";
+import { readHistories } from "../../src/linearizability/index.ts";
+import { TransactionEvents } from "../../src/transactions/events.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-dropped-"));
 afterAll(() => rmSync(folder, { recursive: true }));
