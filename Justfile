@@ -22,7 +22,7 @@ check *ARGS: setup
 test *ARGS: setup
     @tsc -p . && tsc -p src/pages/browser
     @oxlint --ignore-path=.oxlintignore
-    @node check/Program.ts
+    @node test/support/Program.ts
     @vitest run "$@"
 
 # Any command: `just lockstep explore election`.
@@ -53,7 +53,7 @@ bench *ARGS: setup
 
 # Pictures of HTML pages, made by Chromium, to be looked at: of examples, and of files that --html wrote.
 screenshots FOLDER *PAGES: setup
-    @node check/pages/screenshots.ts "$@"
+    @node test/check/tools/pages/screenshots.ts "$@"
 
 # The linearizability checker against Porcupine, side by side in one run (Porcupine needs Go).
 [no-exit-message]

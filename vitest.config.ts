@@ -18,7 +18,7 @@ class InTurns extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    setupFiles: ["check/titles.ts"],
+    setupFiles: ["test/support/titles.ts"],
     sequence: { sequencer: InTurns },
     // One more than processors: many tests wait for others' disks, elections and answers.
     maxWorkers: availableParallelism() + 1,

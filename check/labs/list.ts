@@ -360,7 +360,7 @@ export const sections: ReadonlyArray<Section> = [
       ["J-7", "Maelstrom's workloads", not("our servers don't speak its protocol")],
       ["J-8", "the shape of a run"],
       ["J-9", "partitions"],
-      ["J-13", "packets; none is corrupt here: TCP and TLS answer for bits, check/shell/transport for frames that make no sense"],
+      ["J-13", "packets; none is corrupt here: TCP and TLS answer for bits, test/src/shell/transport for frames that make no sense"],
       ["J-14", "kill"],
       ["J-16", "clocks that jump", not("timeouts follow a clock that nobody sets; only sessions read the wall clock, and log time never falls (D-19)")],
       ["J-17", "membership"],

@@ -34,8 +34,8 @@ export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
     return [id, reason]
   }))
 
-const simulations = ["check/simulation/shards/*.test.ts", "check/simulation/system/Fuzz.test.ts"]
-const sharding = ["check/shards/!(Configs|Encoding).test.ts", "check/shell/shards/*.test.ts", ...simulations]
+const simulations = ["check/simulation/shards/*.test.ts", "test/check/runs/simulation/system/Fuzz.test.ts"]
+const sharding = ["check/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]
 
 const areas: ReadonlyArray<Area> = [
   {
@@ -47,11 +47,11 @@ const areas: ReadonlyArray<Area> = [
       "src/shards/Access.ts"
     ],
     tests: [
-      "check/shell/replica/{Read*,Tickets,Changes}.test.ts",
-      "check/shell/shards/Rout*.test.ts",
+      "test/src/shell/replica/{Read*,Tickets,Changes}.test.ts",
+      "test/src/shell/shards/Rout*.test.ts",
       "check/shards/{Ledger,Listing}.test.ts",
-      "check/client/Transactions.test.ts",
-      "check/shell/operating/{MapFront,reads}.test.ts",
+      "test/src/client/Transactions.test.ts",
+      "test/src/shell/operating/{MapFront,reads}.test.ts",
       "check/simulation/replicas/{Fuzz,World}.test.ts",
       ...simulations
     ]
@@ -68,22 +68,22 @@ const areas: ReadonlyArray<Area> = [
   {
     name: "routing",
     sources: ["src/shell/shards/*.ts", "src/shards/{shardOf,Listing}.ts", "src/shell/operating/Beside.ts"],
-    tests: [...sharding, "check/shell/operating/{Beside,shared}.test.ts"]
+    tests: [...sharding, "test/src/shell/operating/{Beside,shared}.test.ts"]
   },
   {
     name: "backup",
     sources: ["src/shell/backup/*.ts", "src/shell/replica/kept.ts"],
     tests: [
-      "check/shell/backup/*.test.ts",
-      "check/shell/replica/kept.test.ts",
-      "check/shell/operating/{backup,sharedBackup}.test.ts",
+      "test/src/shell/backup/*.test.ts",
+      "test/src/shell/replica/kept.test.ts",
+      "test/src/shell/operating/{backup,sharedBackup}.test.ts",
       ...simulations
     ]
   },
   {
     name: "client",
     sources: ["src/client/*.ts", "src/shards/Transactions.ts"],
-    tests: ["check/client/!(workloads).test.ts", "check/shell/shards/Routing.test.ts", ...simulations]
+    tests: ["test/src/client/!(workloads).test.ts", "test/src/shell/shards/Routing.test.ts", ...simulations]
   }
 ]
 

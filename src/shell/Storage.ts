@@ -1,7 +1,7 @@
 /**
  * Stable storage of one server: what Figure 2 calls persistent state, and the snapshot of Figure 13.
  *
- * The contract, which check/shell/storage holds every layer to:
+ * The contract, which test/src/shell/storage holds every layer to:
  * - `save` has succeeded only when its record is durable. After a crash at any moment the disk holds all of a record or
  *   nothing of it, and never one without those saved before it.
  * - Saves that arrive while others are being made durable share the next sync, in the order of their arrival. The event

@@ -13,7 +13,7 @@ import { dirname, join } from "node:path"
 import { promisify } from "node:util"
 import { execFile } from "node:child_process"
 import { lockstep } from "../../nemesis/Processes.ts"
-import { ServedCluster } from "../../shell/operating/ServedCluster.ts"
+import { ServedCluster } from "../../../test/support/ServedCluster.ts"
 import { positive, program, progress } from "./commandLine.ts"
 import { grouped } from "../../figures.ts"
 

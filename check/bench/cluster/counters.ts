@@ -6,7 +6,7 @@
  */
 import { Redis } from "ioredis"
 import { parseArgs } from "node:util"
-import { ServedCluster } from "../../shell/operating/ServedCluster.ts"
+import { ServedCluster } from "../../../test/support/ServedCluster.ts"
 
 const { values } = parseArgs({ options: { clients: { type: "string" }, seconds: { type: "string" } } })
 const clients = Number(values.clients ?? 64)

@@ -13,7 +13,7 @@ import { pulse } from "../../../src/kv/Expiry.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import type { Status } from "../../../src/shell/replica/Replica.ts"
 import { Sweeper } from "../../../src/shell/replica/Sweeper.ts"
-import { ServedCluster } from "../../shell/operating/ServedCluster.ts"
+import { ServedCluster } from "../../../test/support/ServedCluster.ts"
 
 const all = ["s1", "s2", "s3"]
 const sharded = { shards: 4, groups: { 1: all, 2: all } }

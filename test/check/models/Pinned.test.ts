@@ -1,0 +1,89 @@
+// Goal: nothing that changes hides behind a pinned result. Method: change a little of each thing that it was made for.
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath, pathToFileURL } from "node:url"
+import { afterAll, describe, expect, test } from "vitest"
+import { explore } from "../../../check/explorer/Explore.ts"
+import { digestOf } from "../../../check/models/GraphDigest.ts"
+import { layerOf, modelOf } from "../../../check/models/Layer.ts"
+import { loadModels, specDirectory } from "../../../check/models/load.ts"
+import type { ModelSpec } from "../../../check/models/Table.ts"
+import { usualJar } from "../../../check/models/tlc/Jar.ts"
+import { modulesOf, tlcReads } from "../../../check/models/TlcReads.ts"
+
+const named = (name: string): ModelSpec => loadModels().find((model) => model.name === name)!
+const raft = named("conflict")
+
+describe("What TLC reads of a model", () => {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-reads-"))
+  afterAll(() => rmSync(folder, { recursive: true }))
+  const { module } = layerOf(raft)
+  const usual = tlcReads(module, usualJar)
+
+  /** With one text of one module replaced. */
+  const edited = (file: string, from: string, to: string): string => {
+    cpSync(fileURLToPath(specDirectory), folder, { recursive: true })
+    const text = readFileSync(join(folder, file), "utf8")
+    expect(text).toContain(from)
+    writeFileSync(join(folder, file), text.replace(from, () => to))
+    return tlcReads(module, usualJar, new URL(`${pathToFileURL(folder).href}/`))
+  }
+
+  test("are the modules that the model's own extends or instantiates, and theirs", () => {
+    expect([...modulesOf(module).keys()].sort()).toEqual([
+      "Commit", "Election", "Membership", "Memo", "Message", "Properties", "Raft", "Read", "ReplicatedLog", "Replication", "Server",
+      "Snapshot", "Transfer", "World"
+    ])
+    expect([...modulesOf(layerOf(named("kv-retry")).module).keys()].sort()).toEqual([
+      "Client", "KV", "Map", "ReplicatedKV", "ReplicatedLog", "Sessions"
+    ])
+  })
+
+  test("another rule, property, bound, or jar is something else", () => {
+    expect(edited("Election.tla", "!.currentTerm = @ + 1", "!.currentTerm = @ + 2")).not.toBe(usual)
+    expect(edited("ReplicatedLog.tla", "Len(a) <= Len(b)", "TRUE")).not.toBe(usual)
+    expect(tlcReads({ ...module, cfg: module.cfg.replace(/MaxTerm = \d/, "MaxTerm = 9") }, usualJar)).not.toBe(usual)
+    expect(tlcReads(module, usualJar.replace("f", "0"))).not.toBe(usual)
+  })
+
+  test("a comment in other words, and a module that it doesn't read, are not", () => {
+    expect(edited("Election.tla", "\n\\* ", "\n\\* In other words: ")).toBe(usual)
+    expect(edited("KV.tla", "EXTENDS Map", "EXTENDS Map, Naturals")).toBe(usual)
+  })
+})
+
+// Else check would run TLC on all of them again, which takes long.
+test("Every pin was made for the specification as it is", () => {
+  const models = loadModels().filter(({ pinned }) => pinned !== undefined)
+  expect(models.length).toBeGreaterThan(50)
+  const outdated = models.filter((model) => model.pinned!.reads !== tlcReads(layerOf(model).module, usualJar))
+  expect(outdated.map(({ name }) => `lockstep equal ${name} --pin`)).toEqual([])
+})
+
+describe("The digest of a graph", () => {
+  const digest = async (change: (model: ReturnType<typeof modelOf>) => ReturnType<typeof modelOf> = (model) => model) => {
+    const { graph, result } = await explore({ ...change(modelOf(raft)), properties: [], mustReach: [] })
+    return { digest: digestOf(graph), distinct: result.distinct, generated: result.generated }
+  }
+
+  test("is the same however the graph is explored", async () => {
+    const backwards = await digest((model) => ({ ...model, actions: model.actions.toReversed() }))
+    expect(backwards).toEqual(await digest())
+  })
+
+  test("is another with one label, or one state's field, otherwise, though the numbers are the same", async () => {
+    const usual = await digest()
+    const label = await digest((model) => ({ ...model, receives: (m) => model.receives(m).replace("Response", "Answer") }))
+    const marked = (ghost: unknown) => ({ ...ghost as object, marked: true })
+    const field = await digest((model) => ({
+      ...model,
+      root: { ...model.root, ghost: marked(model.root.ghost) },
+      remember: (ghost, before, after) => marked(model.remember(ghost, before, after))
+    }))
+    for (const other of [label, field]) {
+      expect(other.digest).not.toBe(usual.digest)
+      expect(other).toMatchObject({ distinct: usual.distinct, generated: usual.generated })
+    }
+  })
+})

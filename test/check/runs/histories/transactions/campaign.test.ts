@@ -1,0 +1,41 @@
+// Goal: no verdict on any level is ever wrong. Method: random small histories, decided by brute force as well. These are a
+// start; `node check/transactions/campaign/campaign.ts` does as many as one likes.
+import { expect, test } from "vitest"
+import { checkTransactions } from "../../../../../src/transactions/check.ts"
+import { campaign } from "../../../../../check/transactions/campaign/campaign.ts"
+import type { CampaignOptions } from "../../../../../check/transactions/campaign/campaign.ts"
+
+test.each<Omit<CampaignOptions, "histories" | "seed">>([
+  { workload: "append" },
+  { workload: "register" },
+  { workload: "register", init: 0 },
+  { workload: "append", repeats: true },
+  { workload: "register", init: 0, repeats: true }
+])("%j: every level is decided as by brute force", (variant) => {
+  const { disagreement, histories, illegal, ok } = campaign({ ...variant, histories: 400, seed: 1 })
+  expect(disagreement).toBeUndefined()
+  expect(ok).toBeGreaterThan(4 * histories)
+  expect(illegal).toBeGreaterThan(histories / 2)
+})
+
+test("registers that more transactions write are decided as well", () => {
+  const { disagreement, illegal, ok } = campaign({ workload: "register", histories: 100, seed: 3, transactions: 7 })
+  expect(disagreement).toBeUndefined()
+  expect(ok).toBeGreaterThan(300)
+  expect(illegal).toBeGreaterThan(100)
+})
+
+test("a wrong verdict is found out, with a history that cannot be smaller", () => {
+  const { disagreement } = campaign({
+    workload: "append",
+    histories: 5_000,
+    seed: 2,
+    check: (history, level) => {
+      const result = checkTransactions(history, level)
+      const isOnlyStale = level === "strict-serializable" && result.strongest === "serializable"
+      return isOnlyStale ? { ...result, verdict: "ok" } : result
+    }
+  })
+  expect(disagreement!.reason).toBe("strict-serializable: ok, and there is no order")
+  expect(disagreement!.history).toHaveLength(2)
+})

@@ -1,0 +1,103 @@
+// Goal: a cluster that stands still for good is violated where the machine is in time, and undecided where it isn't; it never passes.
+// Method: deadlines on virtual time; and a cluster that is only told of, which stands still when it is struck.
+import { Duration, Effect, Fiber } from "effect"
+import * as TestClock from "effect/testing/TestClock"
+import { mkdtempSync, readdirSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { describe, expect, onTestFinished, test } from "vitest"
+import { Random } from "../../../../check/Random.ts"
+import { Deadlines, keepsTime, serversNeeds } from "../../../../check/nemesis/Deadlines.ts"
+import { all } from "../../../../check/nemesis/Faults.ts"
+import type { Fault, Scene } from "../../../../check/nemesis/Faults.ts"
+import { play } from "../../../../check/nemesis/Play.ts"
+import { ServerProcess } from "../../../../check/nemesis/Processes.ts"
+import { reportOf } from "../../../../check/nemesis/Report.ts"
+import { Watch } from "../../../../check/nemesis/Watch.ts"
+import type { Watched } from "../../../../check/nemesis/Watch.ts"
+
+const newFolder = () => {
+  const folder = mkdtempSync(join(tmpdir(), "nemesis-deadlines-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  return folder
+}
+
+describe("what must come within three minutes", () => {
+  /** `times`: milliseconds that the machine needs for what it is asked, the last of them again and again. */
+  const waitFor = (work: Effect.Effect<string>, ...times: ReadonlyArray<number>) => {
+    const rest = [...times]
+    const deadlines = new Deadlines(keepsTime(Effect.suspend(() => Effect.sleep(rest.length > 1 ? rest.shift()! : rest[0]!))))
+    return Effect.gen(function*() {
+      const waiting = yield* Effect.forkChild(deadlines.meets(work, 180_000, "no leader"))
+      yield* TestClock.adjust("1 hour")
+      return { found: yield* Fiber.join(waiting), missed: deadlines.missed, undecided: deadlines.undecided }
+    }).pipe(Effect.provide(TestClock.layer()), Effect.runPromise)
+  }
+  const late = ["no leader within 180 s, but the machine was too busy to say whose fault that is"]
+
+  test.each<readonly [machine: string, times: ReadonlyArray<number>, missed: ReadonlyArray<string>, undecided: ReadonlyArray<string>]>([
+    ["is in time", [20], ["no leader within 180 s"], []],
+    ["is in time after a while", [...Array<number>(300).fill(400), 20], ["no leader within 180 s"], []],
+    ["is always late", [400], [], late],
+    ["is late once a minute", Array.from({ length: 2_000 }, (_, n) => n % 100 === 0 ? 400 : 20), [], late]
+  ])("and never does, on a machine that %s", async (_, times, missed, undecided) => {
+    expect(await waitFor(Effect.never, ...times)).toEqual({ found: undefined, missed, undecided })
+  })
+
+  test("and does, is well, however late the machine makes it", async () => {
+    const after = (seconds: number) => Effect.as(Effect.sleep(1_000 * seconds), "s1")
+    expect(await waitFor(after(179), 20)).toEqual({ found: "s1", missed: [], undecided: [] })
+    expect(await waitFor(after(400), 400)).toEqual({ found: "s1", missed: [], undecided: [] })
+  })
+})
+
+test("a machine on which nothing can be saved is late", async () => {
+  const folder = newFolder()
+  await Effect.runPromise(serversNeeds(folder))
+  expect(readdirSync(folder)).toEqual([])
+  const [took] = await Effect.runPromise(Effect.timed(serversNeeds(join(folder, "none"))))
+  expect(Duration.toMillis(took)).toBeGreaterThan(150)
+})
+
+test.each([true, false])("a cluster that stands still when it is struck; the machine is in time: %s", async (isInTime) => {
+  const folder = newFolder()
+  let isStruck = false
+  const servers = new Map(["s1", "s2", "s3"].map((id) => [id, new ServerProcess(id, ["sleep", "600"], join(folder, id))]))
+  const watched = [...servers].map(([id, process]): [string, Watched] => [id, {
+    process,
+    ask: async () => ({ role: id === "s1" ? "leader" : "follower", term: 1, leader: isStruck ? null : "s1", commitIndex: 1 })
+  }])
+  const start = performance.now()
+  const now = () => performance.now() - start
+  /** Nothing comes any more: to wait for it would only take time. */
+  class Short extends Deadlines {
+    override meets<A>(work: Effect.Effect<A>, within: number, late: string) {
+      return super.meets(work, isStruck ? 10 : within, late)
+    }
+  }
+  const scene = {
+    servers,
+    watch: new Watch(new Map(watched), now),
+    clients: {
+      history: [], complaints: [], answered: 1, unknown: 0, work: Effect.void, finish: () => {}, lastReads: () => [],
+      during: () => ({ answered: 1, inVain: 0 })
+    },
+    random: new Random(1),
+    now: () => 1000 * now(),
+    deadlines: new Short(Effect.succeed(isInTime))
+  } as unknown as Scene
+  const freeze: Fault = {
+    name: "freeze",
+    kind: "stop",
+    lasts: 0,
+    strike: () => Effect.sync(() => {
+      isStruck = true
+      return { label: "all", bite: all, end: Effect.void }
+    })
+  }
+  const run = await Effect.runPromise(Effect.scoped(play(scene, { faults: [freeze], folder, seconds: 5, seed: 1, onProgress: () => {} })))
+  const { gaps, violations } = reportOf(run, "", [freeze], 5)
+  const line = /^at [\d.]+ s: not well again within 0.01 s/
+  expect([violations.filter((one) => line.test(one)).length, gaps.filter((one) => line.test(one)).length]).toEqual(isInTime ? [1, 0] : [0, 1])
+  expect([violations.length, run.struck.at(-1)!.recovered]).toEqual([isInTime ? 1 : 0, null])
+})

@@ -1,0 +1,41 @@
+// Goal: shards that move under torment keep the promises of a single map, and a run says whether any moved under load. Method: a
+// short run of real processes, and its report when nobody had asked for what moved.
+import { NodeServices } from "@effect/platform-node"
+import { Effect, Result } from "effect"
+import * as fs from "node:fs"
+import * as os from "node:os"
+import * as path from "node:path"
+import { expect, onTestFinished, test } from "vitest"
+import type { GroupStatus, SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
+import { lockstep } from "../../../support/Program.ts"
+import { firstWrong } from "../trace/rules.ts"
+import { shardedFaults } from "../../../../check/nemesis/Migrations.ts"
+import { torment } from "../../../../check/nemesis/Nemesis.ts"
+import { reportOf } from "../../../../check/nemesis/Report.ts"
+import { ShardCourse } from "../../../../check/nemesis/ShardCourse.ts"
+
+test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", "wipe"]])("shards that move while %s lose nothing, and every log is the specification's", async (_, name) => {
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "nemesis-"))
+  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  const faults = shardedFaults.filter((fault) => fault.name === name)
+  const options = { servers: 3, seconds: 5, seed: 1, faults, clerks: 6, plain: 1, folder, program: lockstep(), sharded: true, onProgress: () => {} }
+  const run = await Effect.runPromise(torment(options).pipe(Effect.provide(NodeServices.layer)))
+  expect(run.traces.map((trace) => firstWrong(Result.getOrThrow(trace)))).toEqual([undefined, undefined, undefined])
+  const { migrations, violations } = reportOf(run, "not asked", faults, 5)
+  expect([violations, run.late, migrations!.all >= 1]).toEqual([[], [], true])
+  const idle = { ...run.sharing!, migrations: run.sharing!.migrations.map((one) => ({ ...one, met: 0 })) }
+  expect(reportOf({ ...run, sharing: idle }, "not asked", faults, 5).gaps).toContain("no migration was under load")
+})
+
+test("the course of a shard has who served it, whatever servers tell late", () => {
+  const course = new ShardCourse(1)
+  const see = (time: number, group: number, config: number, lastApplied: number, has: ReadonlyArray<number>) =>
+    course.see(time, { groups: { [group]: { config, lastApplied, has } as GroupStatus } } as unknown as SharedStatus)
+  see(10, 1, 1, 5, [1])
+  see(20, 1, 2, 7, [])
+  see(25, 1, 1, 6, [1])
+  see(30, 2, 2, 4, [1])
+  see(40, 2, 2, 5, [])
+  see(45, 2, 2, 5, [1])
+  expect(course.bars(0, 50).map(({ from, label, to }) => [label, from, to])).toEqual([["group 1", 10, 20], ["group 2", 30, 50]])
+})

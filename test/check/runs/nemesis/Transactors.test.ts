@@ -1,0 +1,21 @@
+// Goal: transactions keep their promises whatever befalls the cluster. Method: a short run of real processes whose shards move.
+import { NodeServices } from "@effect/platform-node"
+import { Effect, Result } from "effect"
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, onTestFinished, test } from "vitest"
+import { lockstep } from "../../../support/Program.ts"
+import { firstWrong } from "../trace/rules.ts"
+import { shardedFaults } from "../../../../check/nemesis/Migrations.ts"
+import { torment } from "../../../../check/nemesis/Nemesis.ts"
+
+test("transfers between shards that move while the leader is killed keep the total", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "nemesis-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const faults = shardedFaults.slice(0, 1)
+  const options = { servers: 3, seconds: 5, seed: 1, faults, clerks: 6, plain: 2, folder, program: lockstep(), sharded: true, workload: "bank" as const, onProgress: () => {} }
+  const { late, linearizable, traces, transactions, wrong } = await Effect.runPromise(torment(options).pipe(Effect.provide(NodeServices.layer)))
+  expect([linearizable.verdict, transactions!.verdict, wrong, late]).toEqual(["ok", "ok", [], []])
+  expect(traces.map((trace) => firstWrong(Result.getOrThrow(trace)))).toEqual([undefined, undefined, undefined])
+})

@@ -1,0 +1,57 @@
+// Goal: databases of others are tormented like our own, and what they promise is told from what they don't. Method: a toy
+// that tells its servers late, and, where it is installed, etcd.
+import { NodeServices } from "@effect/platform-node"
+import { Effect } from "effect"
+import { spawnSync } from "node:child_process"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, onTestFinished, test } from "vitest"
+import { checkBoundedStaleness } from "../../../../../src/linearizability/weaker/staleness.ts"
+import { kv } from "../../../../../src/linearizability/models/kv.ts"
+import { findProgram } from "../../../../../check/findProgram.ts"
+import { main } from "../../../../support/Program.ts"
+import { faults } from "../../../../../check/nemesis/Faults.ts"
+import { etcd } from "../../../../../check/nemesis/targets/etcd.ts"
+import { target as example } from "../../../../../check/nemesis/targets/example.ts"
+import { loadTarget } from "../../../../../check/nemesis/targets/index.ts"
+import type { Reads, Target } from "../../../../../check/nemesis/targets/Target.ts"
+import { tormentTarget } from "../../../../../check/nemesis/targets/torment.ts"
+
+const tormented = async (target: Target, reads: Reads, seconds: number, ...names: ReadonlyArray<string>) => {
+  const folder = mkdtempSync(join(tmpdir(), "nemesis-target-"))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }))
+  const asked = names.map((name) => faults.find((fault) => fault.name === name)!)
+  const run = await Effect.runPromise(
+    tormentTarget({ target, reads, servers: 3, clients: 9, seconds, seed: 1, faults: asked, folder, onProgress: () => {} })
+      .pipe(Effect.provide(NodeServices.layer))
+  )
+  expect([run.wrong, run.late]).toEqual([[], []])
+  expect(run.struck.some(({ bit }) => bit)).toBe(true)
+  expect(readFileSync(join(folder, "history.jsonl"), "utf8").trim().split("\n")).toHaveLength(run.history.length)
+  return run
+}
+
+test("a database that tells its servers late answers with old values, but not with any", async () => {
+  const { history, linearizable } = await tormented(example, "serializable", 5, "stop-one")
+  expect(linearizable.verdict).toBe("illegal")
+  // In microseconds: longer than the whole run.
+  expect(checkBoundedStaleness(history, kv, 10 ** 9).verdict).toBe("ok")
+})
+
+test.skipIf(findProgram(["etcd"]) === undefined)("etcd's linearizable reads are what they say, whatever befalls it (needs etcd)", async () => {
+  const { linearizable } = await tormented(etcd, "linearizable", 12, "isolate-leader", "kill-leader", "stop-one")
+  expect(linearizable.verdict).toBe("ok")
+})
+
+test("without the database's program nothing begins: exit code 4, and one line", () => {
+  const { status, stderr, stdout } = spawnSync(process.execPath, [main(), "nemesis", "--target", "etcd"], { encoding: "utf8", env: { PATH: "" } })
+  expect({ status, stderr, stdout }).toEqual({ status: 4, stderr: "etcd isn't installed: there is no etcd on the PATH\n", stdout: "" })
+})
+
+test("a target is found by its name, or in a module; a module without one is refused", async () => {
+  expect(await loadTarget("etcd")).toBe(etcd)
+  expect(await loadTarget(join(import.meta.dirname, "../../../../../check/nemesis/targets/example.ts"))).toBe(example)
+  expect(await loadTarget("mysql")).toBeUndefined()
+  await expect(loadTarget(join(import.meta.dirname, "../../../../../check/nemesis/targets/Target.ts"))).rejects.toThrow("no target: expected a default export, or one named target")
+})

@@ -1,0 +1,97 @@
+// Goal: random runs of groups that share the keys out violate nothing, and notice mistakes in what hands shards on.
+// Method: run a few; and plant such mistakes, by the zoo's means.
+import * as Result from "effect/Result"
+import fc from "fast-check"
+import { spawnSync } from "node:child_process"
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { afterAll, describe, expect, it } from "vitest"
+import { readModes } from "../../../../../src/client/ReadMode.ts"
+import type { ReadMode } from "../../../../../src/client/ReadMode.ts"
+import { readTrace } from "../../../../../check/trace/TraceReader.ts"
+import { headerOf, linesOf, traceText } from "../../../../../check/trace/TraceWriter.ts"
+import { makeMutant } from "../../../../../check/zoo/mutants/Workshop.ts"
+import { duration } from "../../../../../check/simulation/replicas/Fuzz.ts"
+import type { RuntimeFuzzResult } from "../../../../../check/simulation/replicas/Fuzz.ts"
+import type { Conditions } from "../../../../../check/simulation/replicas/Network.ts"
+import { fuzzShards } from "../../../../../check/simulation/shards/Fuzz.ts"
+import { mistakes } from "../../../../../check/simulation/shards/mistakes.ts"
+import { sharedPlans } from "../../../../../check/simulation/shards/Plan.ts"
+import { gates, leastRuns, missedGates } from "../../../../../check/simulation/shards/Richness.ts"
+import type { SharedRun } from "../../../../../check/simulation/shards/Run.ts"
+
+const project = fileURLToPath(new URL("../../../../../", import.meta.url))
+
+describe("Random runs of groups that share the keys out", () => {
+  it("violate nothing, move shards, and leave a trace of each group", async () => {
+    const all: Array<SharedRun> = []
+    const { failure, richness } = await fuzzShards({ servers: 3, runs: 6, seed: 1, onRun: (run) => all.push(run) })
+    expect(failure).toBeUndefined()
+    expect(all).toHaveLength(6)
+    expect(richness["shardsMovedUnderLoad"]).toBeGreaterThan(0)
+    const reads = (mode: ReadMode) => all.reduce((sum, { counts }) => sum + (counts[`reads.${mode}`] ?? 0), 0)
+    for (const mode of readModes) expect(reads(mode), mode).toBeGreaterThan(0)
+    for (const { logs, settings } of all) {
+      expect([...logs.keys()]).toEqual(["controller", "1", "2", "3"])
+      for (const { ids, sent, steps } of logs.values()) {
+        const trace = Result.getOrThrow(readTrace(traceText(headerOf(ids, settings, 1, {}), linesOf(sent, steps)), "run"))
+        expect(trace.steps.length + trace.lost).toBe(steps.length)
+      }
+    }
+  })
+
+  it("in which servers lose disks, or what they have of one group, lose nothing else", async () => {
+    const { failure, richness } = await fuzzShards({ servers: 3, runs: 3, seed: 1, weather: "disks" })
+    expect(failure).toBeUndefined()
+    for (const what of ["disksReplaced", "disks.ofOneGroup"]) expect(richness[what], what).toBeGreaterThan(0)
+  })
+
+  it("are the same with the same seed", async () => {
+    const stories = async () => {
+      const found: Array<string> = []
+      await fuzzShards({ servers: 1, runs: 2, seed: 3, onRun: ({ story }) => found.push(story) })
+      return found
+    }
+    expect(await stories()).toEqual(await stories())
+  })
+
+  it("in which too little happens don't pass", () => {
+    const plenty = Object.fromEntries(Object.keys(gates).map((name) => [name, 1e6]))
+    expect(missedGates(plenty, 1000, 1e6)).toEqual([])
+    expect(missedGates({ ...plenty, retriesAfterMove: 0 }, 1000, 1e6)).toEqual([
+      `retriesAfterMove: 0.00 per 1,000 steps, at least ${gates["retriesAfterMove"]} expected`
+    ])
+  })
+})
+
+describe("Plans of runs", () => {
+  it("lose and repeat enough messages in every batch that is asked for it", () => {
+    // Each percent of the network's makes at least so many per 1,000 steps.
+    const perPercent = 7.5
+    for (let seed = 0; seed < 25; seed++) {
+      const networks = fc.sample(sharedPlans(3, duration), { seed, numRuns: leastRuns }).map(({ network }) => network)
+      const mean = (percent: (network: Conditions) => number) => networks.reduce((sum, network) => sum + percent(network), 0) / leastRuns
+      expect(perPercent * mean(({ lossPercent }) => lossPercent), `lost, seed ${seed}`).toBeGreaterThan(gates["lost"]!)
+      expect(perPercent * mean(({ repeatPercent }) => repeatPercent), `repeated, seed ${seed}`).toBeGreaterThan(gates["repeated"]!)
+    }
+  })
+})
+
+describe("A mistake is found", () => {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-shards-"))
+  afterAll(() => rmSync(folder, { recursive: true }))
+
+  for (const [n, [title, { edits, properties }]] of Object.entries(mistakes).entries()) {
+    it(title, () => {
+      const ran = spawnSync(
+        process.execPath,
+        ["--import", join(project, "check/zoo/hooks.ts"), join(project, "check/simulation/shards/unshrunk.ts")],
+        { encoding: "utf8", env: { ...process.env, LOCKSTEP_MUTANT: makeMutant(join(folder, String(n)), title, edits) } }
+      )
+      const { failure } = JSON.parse(ran.stdout) as RuntimeFuzzResult
+      expect(properties, ran.stderr).toContain(failure?.property)
+    })
+  }
+})

@@ -1,0 +1,34 @@
+// Goal: the served system violates nothing in a seeded batch that meets every kind of event, and each run replays.
+// Mutation testing uses this file to kill mutants, so it has only runs of the unchanged code.
+import * as net from "node:net"
+import { describe, expect, it } from "vitest"
+import { fuzzSystem } from "../../../../../check/simulation/system/Fuzz.ts"
+import { gates, leastRuns, missedGates } from "../../../../../check/simulation/system/Gates.ts"
+import type { SystemRun } from "../../../../../check/simulation/system/Run.ts"
+
+describe("The whole system in a simulation", () => {
+  it("violates nothing in two runs of each profile", { timeout: 900_000 }, async () => {
+    const { failure, richness, runs } = await fuzzSystem({ servers: 3, runs: leastRuns, seed: 1, shrink: false })
+    expect(failure).toBeUndefined()
+    expect(runs).toBe(leastRuns)
+    expect(missedGates(richness)).toEqual([])
+  })
+
+  it("gives the same run for the same seed, and leaves the process as it was", { timeout: 300_000 }, async () => {
+    const replaced = () => [net.connect, net.createServer, setTimeout, clearTimeout, queueMicrotask]
+    const before = replaced()
+    const runs: Array<SystemRun> = []
+    const onRun = (run: SystemRun): number => runs.push(run)
+    for (const seed of [2, 3, 2]) await fuzzSystem({ servers: 1, runs: 1, seed, profile: "conversion", onRun })
+    expect(runs[0]!.history.length).toBeGreaterThan(20)
+    expect(runs[2]).toEqual(runs[0])
+    expect(runs[1]!.history).not.toEqual(runs[0]!.history)
+    expect(replaced()).toEqual(before)
+  })
+
+  it("names each kind of event that a batch has not met", () => {
+    const plenty = Object.fromEntries(gates.map((name) => [name, 1]))
+    expect(missedGates({ ...plenty, restores: 0 })).toEqual(["restores"])
+    expect(missedGates({})).toEqual(gates)
+  })
+})

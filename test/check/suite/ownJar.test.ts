@@ -1,0 +1,59 @@
+// Goal: a user's own jar runs, without our classes, and pins nothing. Method: a jar that differs by one more file.
+import { NodeServices } from "@effect/platform-node"
+import { Effect } from "effect"
+import { spawnSync } from "node:child_process"
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join, relative } from "node:path"
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest"
+import type { SuiteOptions } from "../../../check/suite/rows/Options.ts"
+import { modelRow } from "../../../check/suite/rows/models.ts"
+import { compareModel, holds } from "../../../check/models/checkModel.ts"
+import { loadModels, modelsFile } from "../../../check/models/load.ts"
+import { tlcModel } from "../../../check/models/TlcModel.ts"
+import { checksumOf, findJar } from "../../../check/models/tlc/Jar.ts"
+
+const root = join(import.meta.dirname, "../../..")
+const dir = mkdtempSync(join(tmpdir(), "lockstep-own-jar-test-"))
+const jar = join(dir, "tla2tools.jar")
+const spec = loadModels().find(({ name }) => name === "one-server")!
+afterAll(() => rmSync(dir, { recursive: true }))
+
+const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>): Promise<A> =>
+  Effect.runPromise(Effect.provide(effect, NodeServices.layer))
+
+describe.skipIf(spawnSync("jar", ["--version"]).status !== 0)("With $TLA2TOOLS_JAR (needs a JDK)", () => {
+  beforeAll(async () => {
+    copyFileSync(await run(findJar(root, { ...process.env, TLA2TOOLS_JAR: undefined })), jar)
+    writeFileSync(join(dir, "NOTICE.txt"), "another build")
+    expect(spawnSync("jar", ["-uf", jar, "NOTICE.txt"], { cwd: dir }).status).toBe(0)
+    vi.stubEnv("TLA2TOOLS_JAR", relative(process.cwd(), jar))
+    return () => void vi.unstubAllEnvs()
+  })
+
+  test("TLC runs without Memo.java, which would print the numbers of values", async () => {
+    const found = await run(tlcModel(spec, { workers: 1, brief: true }))
+    expect(found).toMatchObject({ outcome: "ok", distinct: spec.pinned!.distinct })
+    expect(found.printed.filter((line) => line.startsWith("#"))).toEqual([])
+  })
+
+  test("states and edges are compared", async () => {
+    expect(holds(await run(compareModel(spec, true)))).toBe(true)
+  })
+
+  test("check pins nothing", async () => {
+    const onPinned = vi.fn(() => Effect.void)
+    const options = { deep: true, onPinned, onProgress: () => {}, signal: new AbortController().signal }
+    const row = modelRow(spec, options as unknown as SuiteOptions, await run(checksumOf(jar)))
+    expect(await run(row.run)).toMatchObject({ status: "ran" })
+    expect(onPinned).not.toHaveBeenCalled()
+  })
+
+  test("equal --pin is refused", () => {
+    const before = readFileSync(modelsFile, "utf8")
+    const command = [join(root, "src/cli/main.ts"), "equal", spec.name, "--pin"]
+    const { status, stderr } = spawnSync(process.execPath, command, { encoding: "utf8" })
+    expect([status, stderr]).toEqual([2, expect.stringContaining("unset TLA2TOOLS_JAR")])
+    expect(readFileSync(modelsFile, "utf8")).toBe(before)
+  })
+})

@@ -1,0 +1,80 @@
+// Goal: what others record is read as they mean it. Method: generated histories, written in each of their formats, are read
+// back as they were, and have the same verdict; public ones, where they are at hand, have the verdicts that are known.
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { describe, expect, test } from "vitest"
+import { eventFormats, inFormat } from "../../../../../check/histories/events.ts"
+import type { EventFormat } from "../../../../../check/histories/events.ts"
+import { simulate } from "../../../../../check/histories/objects/simulate.ts"
+import type { Settings } from "../../../../../check/histories/objects/simulate.ts"
+import { checkLinearizable } from "../../../../../src/linearizability/check/check.ts"
+import type { Operation } from "../../../../../src/linearizability/history/History.ts"
+import { readHistories } from "../../../../../src/linearizability/files/read.ts"
+import type { ReadOptions } from "../../../../../src/linearizability/files/read.ts"
+import { verifyFiles } from "../../../../../src/linearizability/files/verify.ts"
+
+const read = async (text: string, options: Partial<ReadOptions> = {}) => {
+  const [found, ...others] = await Array.fromAsync(readHistories([Buffer.from(text)], { file: "h", ...options }))
+  expect(others).toEqual([])
+  return found!
+}
+
+/** All but the times, of which only the order is kept. */
+const plain = (x: Operation, isKeyed: boolean) => ({ ...x, key: isKeyed ? x.key : "", call: 0, return: x.return === null ? null : 0 })
+
+const written: ReadonlyArray<{ readonly format: EventFormat; readonly settings: Partial<Settings>; readonly options?: Partial<ReadOptions> }> = [
+  { format: "porcupine", settings: { model: "append", keys: 5, fault: "lost" } },
+  { format: "porcupine", settings: { model: "kv", keys: 1, values: 3, fault: "stale" } },
+  { format: "jepsen-log", settings: { model: "cas", values: 5, fault: "badcas" } },
+  ...(["jepsen-edn", "jepsen-json"] as const).flatMap((format) => [
+    // Reads of nil are reads of anything there, so there are none.
+    { format, settings: { model: "cas" as const, keys: 4, values: 5, fault: "stale" as const }, options: { fail: "answered-no" as const } },
+    { format, settings: { model: "queue" as const, fault: "dup" as const } },
+    { format, settings: { model: "counter" as const } },
+    { format, settings: { model: "gset" as const, ops: 100 } }
+  ])
+]
+
+describe("a generated history, written in the format of others, is read as it was", () => {
+  test("in all of them", () => {
+    expect(new Set(written.map(({ format }) => format))).toEqual(new Set(eventFormats))
+  })
+
+  test.each(written)("$format, $settings.model", async ({ format, options = {}, settings }) => {
+    const verdicts = new Set<string>()
+    for (const fault of ["", settings.fault ?? ""] as const) {
+      const operations = [...simulate({ ops: 400, timeout: 0.03, seed: 3, faults: 20, at: 0.2, ...settings, fault })]
+        .filter((x) => !(x.op === "read" && x.output === null && x.return !== null))
+      const isKeyed = format === "porcupine" || (settings.keys ?? 1) > 1
+      const { format: found, history, model } = await read(inFormat(operations, format), options)
+      expect(found).toBe(format)
+      expect(history.operations().map((x) => plain(x, isKeyed))).toEqual(operations.map((x) => plain(x, isKeyed)))
+      const { verdict } = checkLinearizable(history, model, { explanations: false })
+      expect(verdict).toBe(checkLinearizable(operations, model, { explanations: false }).verdict)
+      verdicts.add(verdict)
+    }
+    expect([...verdicts]).toEqual(settings.fault === undefined ? ["ok"] : ["ok", "illegal"])
+  })
+})
+
+const folder = fileURLToPath(new URL("../../../../../../shared/histories/public", import.meta.url))
+
+describe.skipIf(!existsSync(folder))("public histories (../shared/histories/public)", () => {
+  test("have the verdicts that are known for them", async () => {
+    const [head, ...lines] = readFileSync(join(folder, "VERDICTS.tsv"), "utf8").trim().split("\n").map((line) => line.split("\t"))
+    expect([head![0], head![6]]).toEqual(["file", "verdict"])
+    const known = lines.filter(([file]) => existsSync(join(folder, file!)))
+    expect(known.length).toBeGreaterThan(100)
+    const wrong: Array<string> = []
+    for (const [file, , , , , , verdict] of known) {
+      const found = await verifyFiles([join(folder, file!)], { explanations: false }).then(
+        // Where nobody was answered any model would do, and that is said.
+        ({ histories, verdict }) => (histories.every(({ nothing }) => nothing !== undefined) ? "ok" : verdict),
+        (error: Error) => error.message
+      )
+      if (found !== verdict!.toLowerCase()) wrong.push(`${file}: ${found}, known: ${verdict}`)
+    }
+    expect(wrong).toEqual([])
+  })
+})

@@ -1,0 +1,228 @@
+// Goal: each workload is judged as its definition says, with a true reason. Method: random histories, examples.
+import { describe, expect, test } from "vitest"
+import {
+  bank,
+  bankOverdraft,
+  beginningWith,
+  broadcast,
+  checkLinearizable,
+  checkWorkload,
+  gCounter,
+  gSet,
+  pnCounter,
+  uniqueIds
+} from "../../../../../src/linearizability/index.ts"
+import type { Json, Operation, Workload } from "../../../../../src/linearizability/index.ts"
+import { subsetSums } from "../../../../../src/linearizability/workloads/subsetSums.ts"
+import { Random } from "../../../../../check/Random.ts"
+import { bankDefinition, counterDefinition, setDefinition, subsets, uniqueIdsDefinition } from "./definitions.ts"
+import type { Definition } from "./definitions.ts"
+
+type Call = Pick<Operation, "op" | "value" | "output">
+/** The next call, given the operations before it and whether the history is near its end. */
+type Calls = (random: Random, before: ReadonlyArray<Operation>, isLate: boolean) => Call
+
+/** Up to eight operations of three clients. Intervals overlap and touch; some outcomes are unknown, some failures. */
+const randomHistory = (random: Random, calls: Calls): ReadonlyArray<Operation> => {
+  const history: Array<Operation> = []
+  const [length, hasMarks] = [1 + random.below(8), random.percent(50)]
+  for (let i = 0; i < length; i++) {
+    const isLate = i >= length - 2
+    const { op, output, value } = calls(random, history, isLate)
+    const outcome = random.of<Partial<Operation>>([
+      {},
+      {},
+      {},
+      {},
+      {},
+      { return: null, output: null },
+      { applied: false }
+    ])
+    const mark = hasMarks && op === "read" && random.percent(isLate ? 80 : 10) ? { final: true as const } : {}
+    const times = { call: 2 * i, return: 2 * i + random.of([0, 1, 1, 1, 2, 5]) }
+    history.push({ client: random.below(3), op, key: "k", value, output, ...times, ...outcome, ...mark })
+  }
+  return history.toSorted(() => random.below(3) - 1)
+}
+
+/** The values of the updates that a read sees: most of those that did not fail. */
+const seen = (random: Random, before: ReadonlyArray<Operation>): ReadonlyArray<number> =>
+  before.filter((x) => x.op !== "read" && random.percent(x.applied === false ? 10 : x.return === null ? 50 : 85))
+    .map((x) => x.value as number)
+
+const setCalls = (add: string): Calls => (random, before, isLate) =>
+  random.percent(isLate ? 10 : 70)
+    ? { op: add, value: random.below(5), output: null }
+    : { op: "read", value: null, output: [...seen(random, before), ...random.percent(10) ? [random.below(5)] : []] }
+
+const counterCalls = (deltas: ReadonlyArray<number>): Calls => (random, before, isLate) =>
+  random.percent(isLate ? 10 : 70)
+    ? { op: "add", value: random.of(deltas), output: null }
+    : {
+      op: "read",
+      value: null,
+      output: seen(random, before).reduce((a, b) => a + b, random.percent(15) ? random.of([-1, 1]) : 0)
+    }
+
+const bankCalls: Calls = (random) => {
+  if (random.percent(30)) return { op: "transfer", value: { from: 0, to: 1, amount: 1 }, output: null }
+  const first = random.below(5)
+  const odd: ReadonlyArray<Json> = [{ 0: 4 }, { 0: 5, 1: -1 }, { 0: 4, 1: null }, { 0: 2, 7: 2 }, [1, 2], {
+    0: 3,
+    1: 3
+  }]
+  return { op: "read", value: null, output: random.percent(25) ? random.of(odd) : { 0: first, 1: 4 - first } }
+}
+
+const idCalls: Calls = (random) => ({
+  op: "generate",
+  value: null,
+  output: random.of<Json>([1, 2, 3, 4, "1", "2", [1, 2], [2, 1], null])
+})
+
+const initial = { 0: 4, 1: 0 }
+const cases: ReadonlyArray<readonly [string, Workload, Calls, Definition]> = [
+  ["bank", bank, bankCalls, bankDefinition(false)],
+  ["bank-overdraft", bankOverdraft, bankCalls, bankDefinition(true)],
+  ["bank with initial balances", beginningWith(bank, initial)!, bankCalls, bankDefinition(false, initial)],
+  ["unique-ids", uniqueIds, idCalls, uniqueIdsDefinition],
+  ["g-set", gSet, setCalls("add"), setDefinition],
+  ["broadcast", broadcast, setCalls("broadcast"), setDefinition],
+  ["g-counter", gCounter, counterCalls([0, 1, 2, 2, 6]), counterDefinition],
+  ["pn-counter", pnCounter, counterCalls([-4, -2, -1, 2, 2, 3]), counterDefinition]
+]
+
+describe.each(cases)("%s", (_, workload, calls, definition) => {
+  test("has the verdict of its definition, and a violation names an operation that is wrong", () => {
+    const random = new Random(1)
+    const counts = { ok: 0, illegal: 0, unknown: 0 }
+    for (let i = 0; i < 2000; i++) {
+      const history = randomHistory(random, calls)
+      const { keys: [found], verdict } = checkWorkload(history, workload)
+      if (verdict !== definition(history)) expect.fail(`${verdict} for ${JSON.stringify(history)}`)
+      counts[verdict]++
+      if (found?.verdict !== "illegal") continue
+      // Without the replies of all other reads, the violation remains.
+      const reduced = history.map((
+        x,
+        row
+      ) => (found.rows.includes(row) || x.op !== "read" ? x : { ...x, return: null }))
+      if (definition(reduced) !== "illegal") expect.fail(`${found.reason} for ${JSON.stringify(history)}`)
+    }
+    expect(Math.min(counts.ok, counts.illegal, counts.unknown)).toBeGreaterThan(20)
+  })
+
+  test("is not violated by a history that is linearizable for its sequential object", () => {
+    const random = new Random(2)
+    const linearizable = Array.from({ length: 300 }, () => randomHistory(random, calls))
+      .filter((history) => checkLinearizable(history, workload, { explanations: false }).verdict === "ok")
+    expect(linearizable.length).toBeGreaterThan(30)
+    expect(linearizable.filter((history) => checkWorkload(history, workload).verdict === "illegal")).toEqual([])
+  })
+})
+
+/** One call after the other, each by a client of its own. */
+const inTurn = (...calls: ReadonlyArray<readonly [op: string, value: Json, output: Json, more?: Partial<Operation>]>) =>
+  calls.map(([op, value, output, more], i): Operation => ({
+    client: i,
+    op,
+    key: "k",
+    value,
+    output,
+    call: 2 * i,
+    return: 2 * i + 1,
+    ...more
+  }))
+
+const [unknown, failed] = [{ return: null }, { applied: false }]
+
+test.each<readonly [string, Workload, ReadonlyArray<Operation>]>([
+  [
+    "the read of row 0 has a total of 9, not 10 like the read of row 1",
+    bank,
+    inTurn(["read", null, [4, 5]], ["read", null, [5, 5]], ["read", null, [2, 8]])
+  ],
+  ["the read of row 0 has a negative balance of -2 in account a", bank, inTurn(["read", null, { a: -2, b: 12 }])],
+  ["the read of row 0 has no balance for account b", bank, inTurn(["read", null, { a: 1, b: null }])],
+  ["the read of row 0 has a total of 3, not 7", beginningWith(bank, 7)!, inTurn(["read", null, [1, 2]])],
+  [
+    "the read of row 0 has account c, which does not exist",
+    beginningWith(bank, { a: 7 })!,
+    inTurn(["read", null, { c: 7 }])
+  ],
+  [
+    'the generate of row 1 returned "a", as the generate of row 0 did (the first of 2 among 3 IDs)',
+    uniqueIds,
+    inTurn(["generate", null, "a"], ["generate", null, "a"], ["generate", null, "a"])
+  ],
+  ["the read of row 1 has 7, which no client added", gSet, inTurn(["add", 1, null], ["read", null, [1, 7]])],
+  ["the read of row 1 has 1, but the add of row 0 failed", gSet, inTurn(["add", 1, null, failed], ["read", null, [1]])],
+  [
+    "the read of row 0 has 1, but the add of row 1 was called only after the read returned",
+    gSet,
+    inTurn(["read", null, [1]], ["add", 1, null])
+  ],
+  [
+    "the read of row 2 is final and lacks 1, which the broadcast of row 0 had added; it also lacks 2",
+    broadcast,
+    inTurn(["broadcast", 1, null], ["broadcast", 2, null], ["read", null, []])
+  ],
+  [
+    "the read of row 2 is final and lacks 1, which the read of row 1 had returned",
+    gSet,
+    inTurn(["add", 1, null, unknown], ["read", null, [1]], ["read", null, []])
+  ],
+  [
+    "the read of row 1 is final and returned 1, but the acknowledged adds sum to 2",
+    gCounter,
+    inTurn(["add", 2, null], ["read", null, 1])
+  ],
+  [
+    "the read of row 1 returned 5, but the adds called by then allow only -3 to 0",
+    pnCounter,
+    inTurn(["add", -3, null], ["read", null, 5], ["add", 8, null])
+  ]
+])("explains: %s", (reason, workload, history) => {
+  expect(checkWorkload(history, workload).keys).toMatchObject([{ verdict: "illegal", reason }])
+})
+
+test("a key without a final read makes the history undecided, and an empty history is undecided", () => {
+  const history = inTurn(["add", 1, null], ["add", 1, null, { key: "other" }], ["read", null, [1]])
+  expect(checkWorkload(history, gSet)).toMatchObject({
+    verdict: "unknown",
+    keys: [{ verdict: "ok" }, { reason: "no read was answered" }]
+  })
+  expect(checkWorkload([], gSet).verdict).toBe("unknown")
+})
+
+test("an operation that the workload does not have is a TypeError", () => {
+  expect(() => checkWorkload(inTurn(["add", -1, null]), gCounter)).toThrow(/not negative/)
+})
+
+describe("subset sums", () => {
+  const budget = { deadline: Infinity, bytes: 2 ** 20 }
+
+  test("are those that enumeration finds", () => {
+    const random = new Random(3)
+    for (let i = 0; i < 300; i++) {
+      const unit = random.of([1, 1, 3])
+      const terms = Array.from({ length: random.below(9) }, () => unit * random.of([-7, -2, 0, 1, 2, 2, 2, 9]))
+      const sums = new Set(subsets(terms).map((some) => some.reduce((a, b) => a + b, 0)))
+      const isSum = subsetSums(terms, budget) as (sum: number) => boolean
+      expect(new Set(Array.from({ length: 441 }, (_, k) => k - 220).filter(isSum))).toEqual(sums)
+    }
+  })
+
+  test("of 100,000 small terms fit into a megabyte", () => {
+    const isSum = subsetSums(Array.from({ length: 100_000 }, (_, i) => [-4, 6][i % 2]!), budget) as (
+      sum: number
+    ) => boolean
+    expect([-200_000, -199_998, 2, 3, 300_000, 300_002].map(isSum)).toEqual([true, false, true, false, true, false])
+  })
+
+  test("that exceed the memory leave the counter undecided", () => {
+    const adds = Array.from({ length: 25 }, (_, i) => ["add", 3 ** i, null, unknown] as const)
+    const { keys } = checkWorkload(inTurn(...adds, ["read", null, 4]), gCounter, { memoryBytes: 2 ** 16 })
+    expect(keys).toMatchObject([{ verdict: "unknown", reason: "memory" }])
+  })
+})

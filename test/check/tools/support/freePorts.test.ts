@@ -1,0 +1,14 @@
+// Goal: no two clusters of tests get the same port, whenever their servers start. Method: ask for more before anybody listens, here and in a
+// process that looks at the same ports.
+import { execFileSync } from "node:child_process"
+import { expect, test } from "vitest"
+import { freePorts } from "../../../../check/freePorts.ts"
+
+test("each port is given once, to this process or another", async () => {
+  const mine = [...await freePorts(3), ...await freePorts(3)]
+  const asAnother = `Object.defineProperty(process, "pid", { value: ${process.pid} })
+    const { freePorts } = await import("${new URL("../../../../check/freePorts.ts", import.meta.url)}")
+    console.log(JSON.stringify(await freePorts(3)))`
+  const others = JSON.parse(execFileSync(process.execPath, ["--input-type=module", "--eval", asAnother], { encoding: "utf8" })) as Array<number>
+  expect(new Set([...mine, ...others]).size).toBe(9)
+})

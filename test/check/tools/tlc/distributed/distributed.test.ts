@@ -1,0 +1,109 @@
+// Goal: TLC's distributed mode says what is violated, and is open to this machine only. Method: run it on a small module.
+import { NodeServices } from "@effect/platform-node"
+import { Effect, Fiber } from "effect"
+import { execFileSync, spawnSync } from "node:child_process"
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { createServer } from "node:net"
+import type { AddressInfo } from "node:net"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, describe, expect, test } from "vitest"
+import { freePorts } from "../../../../../check/freePorts.ts"
+import { findJar } from "../../../../../check/models/tlc/Jar.ts"
+import { classFile } from "../../../../../check/models/tlc/distributed/classFile.ts"
+import { joinServer } from "../../../../../check/models/tlc/distributed/Join.ts"
+import { serveTlc } from "../../../../../check/models/tlc/distributed/Serve.ts"
+
+const root = join(import.meta.dirname, "../../../../..")
+const dir = mkdtempSync(join(tmpdir(), "lockstep-distributed-test-"))
+afterAll(() => rmSync(dir, { recursive: true }))
+
+const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))
+const java = spawnSync("java", ["-version"]).status === 0
+
+/** Local addresses (hexadecimal) of what listens on the port, as the system has them. */
+const listeners = (port: number): ReadonlyArray<string> =>
+  ["/proc/net/tcp", "/proc/net/tcp6"].filter(existsSync).flatMap((file) =>
+    readFileSync(file, "utf8").split("\n").flatMap((line) => {
+      const [, address = "", , state] = line.trim().split(/\s+/)
+      return state === "0A" && address.endsWith(`:${port.toString(16).toUpperCase().padStart(4, "0")}`) ? [address.split(":")[0]!] : []
+    })
+  )
+
+const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
+
+test.skipIf(!javac.startsWith("javac 17"))("the class is that of ListenOn.java (needs the compiler that made it, javac 17)", () => {
+  execFileSync("javac", ["--release", "11", "-g:none", "-d", dir, join(import.meta.dirname, "../../../../../check/models/tlc/distributed/ListenOn.java")])
+  expect(readFileSync(join(dir, "ListenOn.class")).equals(classFile)).toBe(true)
+})
+
+test("a port in use is refused in a line", async () => {
+  const server = createServer().listen(0, "127.0.0.1")
+  await new Promise((resolve) => server.on("listening", resolve))
+  const { port } = server.address() as AddressInfo
+  const refused = await run(Effect.flip(serveTlc({ jar: "", dir, module: "Counter" }, { host: "127.0.0.1", port }, () => {})))
+  server.close()
+  expect(refused.message).toMatch(new RegExp(`^can't listen on 127.0.0.1:${port}: .*EADDRINUSE`))
+})
+
+describe.skipIf(!java)("With Java", () => {
+  test("the last step is the server's to tell, and what it violates the worker's; both on loopback only", async () => {
+    writeFileSync(join(dir, "Counter.tla"), `---- MODULE Counter ----
+EXTENDS Naturals
+VARIABLE n
+Init == n = 0
+Next == n' = n + 1
+Spec == Init /\\ [][Next]_n
+Small == n < 4
+====
+`)
+    writeFileSync(join(dir, "Counter.cfg"), "SPECIFICATION Spec\nINVARIANT Small\n")
+    const address = { host: "127.0.0.1", port: (await freePorts(1))[0]! }
+    const [ofServer, ofWorker] = [[] as Array<string>, [] as Array<string>]
+    const open: Array<string> = []
+    const found = await run(Effect.gen(function*() {
+      const jar = yield* findJar(root)
+      const worker = yield* Effect.forkChild(joinServer({ jar, server: address, threads: 1, onNews: (line) => ofWorker.push(line) }))
+      const found = yield* serveTlc({ jar, dir, module: "Counter" }, address, (news) => {
+        ofServer.push(news)
+        open.push(...listeners(address.port))
+      })
+      yield* Fiber.join(worker)
+      return found
+    }))
+    expect(ofServer.slice(0, 2)).toEqual(["ready", "joined"])
+    expect(ofWorker.slice(-2)).toEqual(["joined, with 1 thread", "Invariant Small is violated."])
+    expect(found).toMatchObject({ outcome: "error", message: "the last step; what it violates, the worker that took it has said" })
+    expect(found.counterexample?.states.map(({ variables }) => variables["n"])).toEqual([3, 4])
+    if (existsSync("/proc/net/tcp6")) expect(new Set(open)).toEqual(new Set(["0000000000000000FFFF00000100007F"]))
+  })
+
+  /** A counter from 0 to 2, whose step back to 0 leads to a known state. */
+  const wheel = async (checked: string) => {
+    writeFileSync(join(dir, "Wheel.tla"), `---- MODULE Wheel ----
+EXTENDS Naturals
+VARIABLE n
+Spec == n = 0 /\\ [][n' = (n + 1) % 3]_n
+Small == n < 3
+Rises == [][n' > n]_n
+Rests == <>[](n = 0)
+====
+`)
+    writeFileSync(join(dir, "Wheel.cfg"), `SPECIFICATION Spec\n${checked}\n`)
+    const address = { host: "127.0.0.1", port: (await freePorts(1))[0]! }
+    return run(Effect.gen(function*() {
+      const jar = yield* findJar(root)
+      yield* Effect.forkChild(joinServer({ jar, server: address, threads: 1, onNews: () => {} }))
+      return yield* serveTlc({ jar, dir, module: "Wheel" }, address, () => {})
+    }))
+  }
+
+  test("violated properties that this mode cannot see are undecided, and named", async () => {
+    const found = await wheel("PROPERTIES\n  Rises \\* Small\nINVARIANT Small\nPROPERTY Rests")
+    expect(found).toMatchObject({ outcome: "undecided", distinct: 3, unchecked: ["Rises", "Rests"] })
+  })
+
+  test("invariants alone are decided", async () => {
+    expect(await wheel("INVARIANT Small")).toMatchObject({ outcome: "ok", distinct: 3 })
+  })
+})

@@ -1,0 +1,51 @@
+/**
+ * Explanations of random small histories, held to the history and to brute force:
+ *
+ *     node test/check/tools/transactions/explain/campaign.ts --histories 100000 --seed 1
+ *
+ * Prints the counts, or the first explanation that is false or incomplete (exit code 1).
+ */
+import { parseArgs } from "node:util"
+import { anomalyLines } from "../../../../../src/transactions/anomalyText.ts"
+import { levels } from "../../../../../src/transactions/levels.ts"
+import { transactionsOf } from "../../../../../src/transactions/Transaction.ts"
+import { verifyTransactions } from "../../../../../src/transactions/verifyTransactions.ts"
+import { Random } from "../../../../../check/Random.ts"
+import { randomTransactions } from "../../../../../check/transactions/campaign/randomTransactions.ts"
+import { objection } from "./objection.ts"
+
+export interface ExplanationsReport {
+  readonly explanations: number
+  /** Explanations that assume an order of writes, and do not show the cycle of the opposite order. */
+  readonly assuming: number
+  readonly failure?: string
+}
+
+export const explanationsCampaign = (histories: number, seed: number): ExplanationsReport => {
+  const random = new Random(seed)
+  const counts = { explanations: 0, assuming: 0 }
+  for (let n = 0; n < histories; n++) {
+    const workload = random.of(["append", "register"] as const)
+    const init = workload === "register" && random.percent(30) ? 0 : null
+    const history = randomTransactions(random, workload, 3 + random.below(5), { init, repeats: random.percent(20) })
+    const level = random.percent(50) ? levels[0]! : random.of(levels)
+    for (const anomaly of verifyTransactions(transactionsOf(history, init), level).anomalies) {
+      counts.explanations++
+      if (anomaly.isOneOfMany && anomaly.alternative === undefined) counts.assuming++
+      const wrong = objection(history, anomaly, init)
+      if (wrong === undefined) continue
+      const lines = [`${level}: ${wrong}`, ...anomalyLines(anomaly), ...history.map((x) => JSON.stringify(x))]
+      return { ...counts, failure: lines.join("\n") }
+    }
+  }
+  return counts
+}
+
+if (import.meta.main) {
+  const { values } = parseArgs({
+    options: { histories: { type: "string", default: "100000" }, seed: { type: "string", default: "1" } }
+  })
+  const { failure, ...counts } = explanationsCampaign(Number(values.histories), Number(values.seed))
+  console.log(failure ?? JSON.stringify(counts))
+  if (failure !== undefined) process.exitCode = 1
+}

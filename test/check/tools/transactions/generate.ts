@@ -1,0 +1,121 @@
+/**
+ * Histories of transactions of any length, as a strictly serializable database answers, in Jepsen's EDN:
+ *
+ *     node test/check/tools/transactions/generate.ts --transactions 1000000 --workload register --clients 20 > /tmp/h.edn
+ *
+ * `--stale 0.001` is the share of transactions that read an old snapshot; `--open 0.01` that of unknown outcome.
+ * `--plant G2-item` has this anomaly when nine tenths are over; planted.ts has their names.
+ */
+import { writeSync } from "node:fs"
+import { parseArgs } from "node:util"
+import type { Workload } from "../../../../src/transactions/Transactions.ts"
+import { Random } from "../../../../check/Random.ts"
+import { planted } from "./planted.ts"
+
+export interface Shape {
+  readonly workload: Workload
+  readonly transactions: number
+  readonly clients: number
+  /** Objects in use at once; each is left for a new one after so many writes. */
+  readonly keys: number
+  readonly writes: number
+  /** Shares of transactions: that read as if the last hundred had not been, and that are of unknown outcome. */
+  readonly stale: number
+  readonly open: number
+  readonly seed: number
+  /** The name of an anomaly that is there when nine tenths are over. */
+  readonly plant?: string | undefined
+}
+
+export const usual: Shape = { workload: "append", transactions: 10_000, clients: 10, keys: 10, writes: 32, stale: 0, open: 0, seed: 1 }
+
+interface Pending {
+  readonly client: number
+  readonly kinds: ReadonlyArray<boolean>
+  readonly keys: ReadonlyArray<number>
+  readonly values: ReadonlyArray<number>
+  /** Once it has run. */
+  answer: string | undefined
+}
+
+/** The lines of the history, one event each. */
+export function* generate(shape: Partial<Shape>): Generator<string, void, undefined> {
+  const { clients, keys: keyCount, open, plant, seed, stale, transactions, workload, writes } = { ...usual, ...shape }
+  const random = new Random(seed)
+  const name = workload === "append" ? ":append" : ":w"
+  const state = new Map<number, Array<number>>()
+  const active = Array.from({ length: keyCount }, (_, key) => ({ key, writes: 0 }))
+  let nextKey = keyCount
+  const pending: Array<Pending> = []
+  const idle = Array.from({ length: clients }, (_, client) => client)
+  let nextClient = clients
+  let invoked = 0
+  const event = (client: number, type: string, value: string) => `{:process ${client}, :type :${type}, :f :txn, :value [${value}]}`
+
+  const run = (t: Pending) => {
+    // Before the writes of the last few transactions, where the reads are stale.
+    const back = random.fraction() < stale ? 1 + random.below(3) : 0
+    t.answer = t.kinds.map((isRead, n) => {
+      const key = t.keys[n]!
+      const values = state.get(key) ?? []
+      if (!isRead) {
+        state.set(key, values)
+        values.push(t.values[n]!)
+        return `[${name} ${key} ${t.values[n]}]`
+      }
+      const seen = back === 0 || t.kinds.includes(false) ? values : values.slice(0, -back)
+      return `[:r ${key} ${workload === "append" ? `[${seen.join(" ")}]` : seen.at(-1) ?? "nil"}]`
+    }).join(" ")
+  }
+
+  let isPlanted = plant === undefined
+  while (invoked < transactions || pending.length > 0) {
+    if (!isPlanted && invoked >= 0.9 * transactions) {
+      isPlanted = true
+      yield* planted(plant!, workload)
+    }
+    if (invoked < transactions && idle.length > 0 && (pending.length === 0 || random.percent(50))) {
+      const client = idle.splice(random.below(idle.length), 1)[0]!
+      const length = 1 + random.below(4)
+      const kinds = Array.from({ length }, () => random.percent(50))
+      const keys: Array<number> = []
+      const values = kinds.map((isRead, n) => {
+        const place = random.below(keyCount)
+        const object = active[place]!
+        keys[n] = object.key
+        if (isRead) return 0
+        if (object.writes + 1 === writes) active[place] = { key: nextKey++, writes: 0 }
+        return ++object.writes
+      })
+      pending.push({ client, kinds, keys, values, answer: undefined })
+      invoked++
+      yield event(client, "invoke", kinds.map((isRead, n) => (isRead ? `[:r ${keys[n]} nil]` : `[${name} ${keys[n]} ${values[n]}]`)).join(" "))
+      continue
+    }
+    const place = random.below(pending.length)
+    const t = pending[place]!
+    if (t.answer === undefined) {
+      run(t)
+      continue
+    }
+    pending.splice(place, 1)
+    const isOpen = random.fraction() < open
+    idle.push(isOpen ? nextClient++ : t.client)
+    yield event(t.client, isOpen ? "info" : "ok", isOpen ? "" : t.answer)
+  }
+}
+
+if (import.meta.main) {
+  const number = { type: "string" } as const
+  const { values } = parseArgs({ options: { workload: number, transactions: number, clients: number, keys: number, writes: number, stale: number, open: number, seed: number, plant: number } })
+  const { plant, workload = "append", ...numbers } = values
+  const shape = { workload: workload as Workload, plant, ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, Number(value)])) }
+  let text = ""
+  for (const line of generate(shape)) {
+    text += `${line}\n`
+    if (text.length < 1 << 20) continue
+    writeSync(1, text)
+    text = ""
+  }
+  writeSync(1, text)
+}

@@ -1,0 +1,57 @@
+// Goal: what is inferred about the order of writes is so in every order, and lets one be found where hundreds write blindly at once.
+// Method: random small histories, decided by brute force; and one of a database with 300 clients.
+import { Buffer } from "node:buffer"
+import { expect, test } from "vitest"
+import { readHistories } from "../../../../src/linearizability/index.ts"
+import { arrange } from "../../../../src/transactions/arrange.ts"
+import { conclude } from "../../../../src/transactions/conclusions.ts"
+import { cycleIn } from "../../../../src/transactions/Dependencies.ts"
+import type { Rung } from "../../../../src/transactions/Dependencies.ts"
+import { TransactionEvents } from "../../../../src/transactions/events.ts"
+import { faultsIn } from "../../../../src/transactions/faults.ts"
+import { infer } from "../../../../src/transactions/inference.ts"
+import { looseIn } from "../../../../src/transactions/loose.ts"
+import { Patience } from "../../../../src/transactions/Patience.ts"
+import { place } from "../../../../src/transactions/Placement.ts"
+import type { Placement } from "../../../../src/transactions/Placement.ts"
+import { transactionsOf } from "../../../../src/transactions/Transaction.ts"
+import type { Transactions } from "../../../../src/transactions/Transactions.ts"
+import { Random } from "../../../../check/Random.ts"
+import { holds } from "../../../../check/transactions/campaign/bruteForce.ts"
+import { randomTransactions } from "../../../../check/transactions/campaign/randomTransactions.ts"
+import { generate } from "./generate.ts"
+
+const placed = (history: Transactions) => place(history, new Patience(Infinity)) as Placement
+
+/** By inference first, and then by search. */
+const decide = (placement: Placement, time: Rung["time"], snapshots = false) => {
+  const rung: Rung = { reads: true, antidependencies: true, snapshots, time }
+  const known = conclude(placement)
+  const isCircle = () => cycleIn(placement, known, rung) !== undefined
+  if (isCircle()) return { isFound: false, inferred: 0 }
+  infer(placement, known, rung)
+  return { isFound: !isCircle() && arrange(placement, known, looseIn(placement, known, snapshots), rung).isFound === true, inferred: known.earlier.length }
+}
+
+test.each([["strict-serializable", "all"], ["serializable", "none"], ["snapshot-isolation", "none"]] as const)("%s: nothing wrong is inferred", (level, time) => {
+  const random = new Random(6)
+  const found = { yes: 0, no: 0, inferred: 0 }
+  for (let n = 0; n < 1_000; n++) {
+    const transactions = randomTransactions(random, "register", 4 + random.below(3))
+    const placement = placed(transactionsOf(transactions))
+    if (faultsIn(placement).length > 0) continue
+    const { inferred, isFound } = decide(placement, time, level === "snapshot-isolation")
+    if (isFound !== holds(level, transactions)) throw new Error(`${isFound ? "found an" : "found no"} order: ${JSON.stringify(transactions)}`)
+    found[isFound ? "yes" : "no"]++
+    found.inferred += inferred
+  }
+  expect(Math.min(found.yes, found.no, found.inferred)).toBeGreaterThan(30)
+})
+
+test("the writes of 300 clients to 30 registers are put in order", async () => {
+  const events = new TransactionEvents("h")
+  const lines = [...generate({ workload: "register", transactions: 1_000, clients: 300, keys: 30, writes: 1_000 })]
+  for await (const _ of readHistories([Buffer.from(lines.join("\n"))], { file: "h", transactions: () => events })) throw new Error("no transactions")
+  const { inferred, isFound } = decide(placed(events.history), "all")
+  expect([isFound, inferred > 1_000]).toEqual([true, true])
+})

@@ -1,0 +1,19 @@
+// Goal: the list of known bugs still fits the served code, and the search for one works.
+// `node check/simulation/system/findMistakes.ts` searches for all of them.
+import { describe, expect, it } from "vitest"
+import { mutate } from "../../../../check/zoo/mutants/Mutant.ts"
+import { source } from "../../../../check/zoo/mutants/Workshop.ts"
+import { searchFor } from "../../../../check/simulation/system/findMistakes.ts"
+import { mistakes } from "../../../../check/simulation/system/mistakes.ts"
+
+describe("A known bug", () => {
+  it.each(Object.entries(mistakes))("can be injected: %s", (name, { edits }) => {
+    for (const [file, text] of mutate(name, edits, source)) expect(text).not.toBe(source(file))
+  })
+
+  it.each(["clock-ahead", "no-carry", "no-epoch"])("is found, and replays: %s", { timeout: 600_000 }, (name) => {
+    const { failure } = searchFor(name)
+    expect(mistakes[name]!.properties).toContain(failure?.property)
+    expect(failure).toMatchObject({ isReproducible: true, path: expect.stringMatching(/^\d+$/) })
+  })
+})

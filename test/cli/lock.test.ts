@@ -1,0 +1,105 @@
+// Goal: `lockstep lock` runs its command only while it has the lock, and ends as its help says. Method: run it against servers without Raft.
+import { spawn } from "node:child_process"
+import { setTimeout as sleep } from "node:timers/promises"
+import { afterEach, beforeEach, expect, test } from "vitest"
+import { valueOf } from "../../src/kv/Map.ts"
+import { set, tableOf } from "../../src/kv/Table.ts"
+import { RespCluster } from "../src/client/RespCluster.ts"
+import { main } from "../support/Program.ts"
+import { until } from "../../check/until.ts"
+
+let cluster: RespCluster
+beforeEach(async () => {
+  cluster = await RespCluster.start()
+})
+afterEach(() => cluster.stop())
+
+/** Runs it to its end; the command is a program of Node. */
+const lock = (program: string, ...flags: ReadonlyArray<string>) => {
+  const child = spawn(process.execPath, [main(), "lock", "l", "--servers", cluster.servers[0]!.address, ...flags, "--", process.execPath, "-e", program, "--", "-x"])
+  let stdout = ""
+  let stderr = ""
+  child.stdout.setEncoding("utf8").on("data", (text: string) => stdout += text)
+  child.stderr.setEncoding("utf8").on("data", (text: string) => stderr += text)
+  const ended = new Promise<object>((resolve) => child.on("close", (status) => resolve({ status, stdout, stderr })))
+  return { child, ended, said: () => stdout }
+}
+
+const has = (key: string) => valueOf(cluster.kv.data, key)
+
+test("runs it with its token, ends with its exit code, and frees the lock", async () => {
+  cluster.kv = { ...cluster.kv, data: tableOf([["l:token", "7"]]) }
+  const program = "const { LOCKSTEP_LOCK, LOCKSTEP_TOKEN } = process.env; console.log(LOCKSTEP_LOCK, LOCKSTEP_TOKEN, ...process.argv.slice(1)); process.exit(9)"
+  expect(await lock(program).ended).toEqual({ status: 9, stdout: "l 8 -x\n", stderr: "" })
+  expect([has("l"), has("l:token")]).toEqual([null, "8"])
+})
+
+test("doesn't run it while somebody else has the lock", async () => {
+  cluster.kv = { ...cluster.kv, data: tableOf([["l", "7"], ["l:token", "7"]]) }
+  expect(await lock("console.log('runs')", "--wait", "0").ended).toEqual({ status: 3, stdout: "", stderr: "not done: somebody else has the lock l\n" })
+})
+
+test("tells it to end when the lock is lost", async () => {
+  const { ended, said } = lock("console.log('runs'); setInterval(() => {}, 1000)", "--lease", "0.3")
+  await until("the command to run", () => said() === "runs\n")
+  cluster.kv = { ...cluster.kv, data: set(cluster.kv.data, "l", "9") }
+  expect(await ended).toEqual({ status: 1, stdout: "runs\n", stderr: "the lock l was lost, and the command was told to end\n" })
+  expect(has("l")).toBe("9")
+})
+
+test("ends when it is told to, after the command has", async () => {
+  const { child, ended, said } = lock("process.on('SIGTERM', () => process.exit(5)); console.log('runs'); setInterval(() => {}, 1000)")
+  await until("the command to run", () => said() === "runs\n")
+  child.kill("SIGTERM")
+  expect(await ended).toEqual({ status: 5, stdout: "runs\n", stderr: "" })
+  expect(has("l")).toBe(null)
+})
+
+/**
+ * A command with a child that shares its stdout, so `ended` waits for the child too. The child runs `onSignal` when it is asked
+ * to end, and the command exits with code 7 on input.
+ */
+const withChild = (onSignal: string): string => {
+  const child = `for (const name of ["SIGTERM", "SIGHUP", "SIGINT"]) process.on(name, () => { ${onSignal} })
+    console.log(process.pid); setTimeout(() => { console.log("survived"); process.exit() }, 60_000)`
+  return `const stdio = ["ignore", "inherit", "inherit"]
+    require("node:child_process").spawn(process.execPath, ["-e", ${JSON.stringify(child)}], { stdio })
+    process.stdin.on("data", () => process.exit(7))`
+}
+
+test.each([["SIGTERM", 143], ["SIGHUP", 129], ["SIGINT", 130], ["the command's exit", 7]] as const)(
+  "after %s, the lock is held until the command's child has ended",
+  async (event, status) => {
+    const { child, ended, said } = lock(withChild("console.log('asked')"), "--grace", "600", "--lease", "600")
+    await until("the child to run", () => said().endsWith("\n"))
+    if (event === "the command's exit") child.stdin.write("input\n")
+    else child.kill(event)
+    await until("the child to be asked to end", () => said().includes("asked"))
+    // An early release needs some time to show. A slow machine can only hide it.
+    await sleep(200)
+    expect([has("l"), child.exitCode]).toEqual(["1", null])
+    process.kill(parseInt(said()), "SIGKILL")
+    expect(await ended).toMatchObject({ status, stderr: "" })
+    expect(has("l")).toBe(null)
+  }
+)
+
+test.each([["SIGTERM", 143], ["a lost lock", 1], ["SIGKILL", null]] as const)(
+  "after %s, a child that ignores signals is killed",
+  async (event, status) => {
+    const { child, ended, said } = lock(withChild(""), "--grace", "0.1", "--lease", event === "a lost lock" ? "3" : "600")
+    await until("the child to run", () => said().endsWith("\n"))
+    if (event === "a lost lock") cluster.kv = { ...cluster.kv, data: set(cluster.kv.data, "l", "9") }
+    else child.kill(event)
+    expect(await ended).toMatchObject({ status: event === "SIGTERM" ? expect.toBeOneOf([status, 137]) : status })
+    expect(said()).not.toContain("survived")
+  }
+)
+
+test.each([
+  [["--lease", "0"], 2, "--lease 0: expected more than 0\n"],
+  [["--grace", "-1"], 2, "--grace -1: expected 0 to 86400\n"],
+  [["--wait", "-1"], 2, "--wait -1: expected 0 or more\n"]
+])("%j: refused in a line", async (flags, status, stderr) => {
+  expect(await lock("", ...flags).ended).toEqual({ status, stdout: "", stderr })
+})

@@ -1,0 +1,40 @@
+// Goal: what the demonstration of locks shows is so, each time. Method: its processes, against servers without Raft, and the checkers' verdicts.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, beforeAll, expect, test } from "vitest"
+import { verifyHistories } from "../../src/cli/common/verifying.ts"
+import { flagsOf } from "../../src/cli/quickly.ts"
+import { RespCluster } from "../src/client/RespCluster.ts"
+import { pausedHolder } from "../../check/nemesis/PausedHolder.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-holder-"))
+let cluster: RespCluster
+beforeAll(async () => {
+  cluster = await RespCluster.start()
+})
+afterAll(async () => {
+  await cluster.stop()
+  rmSync(folder, { recursive: true })
+})
+
+/** What `lockstep verify` says of them. */
+const judged = async (name: string, lines: ReadonlyArray<object>): Promise<string> => {
+  const file = join(folder, name)
+  writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(""))
+  const { ending, text } = await verifyHistories(flagsOf([file])!, new AbortController().signal)
+  return `${ending ?? "holds"}: ${/lost-update|acquire\(\)/.exec(text ?? "")?.[0] ?? ""}`
+}
+
+test.each([
+  [false, "anna ", "violated: lost-update"],
+  [true, "bob ", "holds: "]
+])("a holder pauses; writes say the lock's token: %s", async (tokens, found, verdict) => {
+  const told: Array<string> = []
+  const histories = await pausedHolder(cluster.servers.map(({ address }) => address), tokens, (who, what) => void told.push(`${who} ${what}`))
+  expect(histories.found).toBe(found)
+  expect(told.includes("anna is refused: somebody else has taken the lock since")).toBe(tokens)
+  expect(await judged("list.jsonl", histories.list)).toBe(verdict)
+  // Either way both have the lock at once: no lock that ends can help that.
+  expect(await judged("lock.jsonl", histories.lock)).toBe("violated: acquire()")
+})

@@ -1,0 +1,71 @@
+// Goal: whoever follows a reference of a page or a comment arrives. Method: find references in the texts, and look.
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { beforeAll, expect, test } from "vitest"
+import { allFlags, commandsWithout, file as commandsPage, withFlags } from "./flags.ts"
+import { findDangling } from "./References.ts"
+import type { Project } from "./References.ts"
+
+const root = fileURLToPath(new URL("../../", import.meta.url))
+const folders = ["check", "docs", "examples", "spec", "src", "traces"]
+const files = [
+  ...readdirSync(root),
+  ...folders.flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)))
+]
+const texts = files.filter((file) => /\.(?:md|mjs|tla|ts|txt)$|^Justfile$/.test(file) && !file.endsWith("References.test.ts"))
+
+let project: Project
+beforeAll(async () => {
+  const flags = new Map<string, ReadonlyArray<string>>([["admin", []]])
+  for (const [name, those] of await allFlags()) flags.set(name, ["help", ...those.map((flag) => flag.name)])
+  const recipes = Array.from(readFileSync(join(root, "Justfile"), "utf8").matchAll(/^([a-z-]+)[^\n:=]*:(?!=)/gm), ([, name]) => name!)
+  project = { root, files, flags, recipes }
+})
+
+test("what pages and comments refer to is there", () => {
+  expect(texts.length).toBeGreaterThan(500)
+  expect(texts.flatMap(findDangling(project))).toEqual([])
+})
+
+test("a reference to what isn't there is noticed, with its line", () => {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-references-"))
+  try {
+    const page = [
+      "# A page", "## One's `own` heading", "[right](#ones-own-heading) [wrong](#another)", "[right](b.ts) [wrong](c.md)",
+      "`src/b.ts` `src/*.ts` `src/c.ts`, b.ts, c.ts, ./mine.ts", "`lockstep explore election --workers 2`, `lockstep explore --wrong`, `lockstep wrong`",
+      "```", "npx --yes rust-just test", "npx --yes rust-just wrong", "```"
+    ]
+    writeFileSync(join(folder, "a.md"), page.join("\n"))
+    writeFileSync(join(folder, "b.ts"), "// See a.md and docs/a.md#another.\nconst path = \"src/wrong.ts\"\n")
+    const find = findDangling({ ...project, root: folder, files: ["a.md", "b.ts", "src/b.ts"] })
+    expect([...find("a.md"), ...find("b.ts")].map(({ line, reference }) => `${line}: ${reference}`)).toEqual([
+      "3: #another", "4: c.md", "5: src/c.ts", "5: c.ts", "6: `lockstep explore --wrong", "6: `lockstep wrong", "9: rust-just wrong", "1: docs/a.md#another"
+    ])
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+})
+
+test("README.md has every page of docs/, and those about src/, check/ and spec/ have all that is there", () => {
+  const missing = (page: string, names: ReadonlyArray<string>) => {
+    const text = readFileSync(join(root, page), "utf8")
+    return names.filter((name) => !text.includes(name))
+  }
+  expect(missing("README.md", readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`))).toEqual([])
+  for (const top of ["src", "check"]) {
+    const folders = readdirSync(join(root, top), { withFileTypes: true }).filter((one) => one.isDirectory())
+    expect(missing(`${top}/README.md`, folders.map(({ name }) => `\`${name}\``))).toEqual([])
+  }
+  const guide = readFileSync(join(root, "docs/specification.md"), "utf8").split(/^## /m).find((part) => part.startsWith("Reading order"))!
+  const modules = Array.from(guide.matchAll(/^\| ([A-Z][^|]+) \|/gm), ([, names]) => names!.split(", ")).flat().sort()
+  expect(modules).toEqual(readdirSync(join(root, "spec")).filter((name) => name.endsWith(".tla")).map((name) => name.slice(0, -4)).sort())
+})
+
+test("docs/commands.md has the flags of all commands (if not: node test/correspondence/flags.ts)", async () => {
+  const page = readFileSync(commandsPage, "utf8")
+  expect(await commandsWithout(page)).toEqual([])
+  expect(page).toBe(await withFlags(page))
+  expect(await withFlags(page.replace("| `--deep` |", "| `--deeply` |"))).toBe(page)
+})

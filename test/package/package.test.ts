@@ -1,0 +1,181 @@
+// Goal: whoever installs the package has all of it, and nothing else. Method: a fresh clone is installed into empty projects,
+// from git and as a tarball, and used there, also with the oldest Node that will do, and with one that won't.
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { dirname, join } from "node:path"
+import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import packageJson from "../../package.json" with { type: "json" }
+import { blocksOf } from "../docs/Page.ts"
+import { freePorts } from "../../check/freePorts.ts"
+import { clone, endAll, folder, nodeOf, output, project, run, start } from "./Project.ts"
+import { until } from "../../check/until.ts"
+
+const oldest = /\d+\.\d+/.exec(packageJson.engines.node)![0]
+const here = folder()
+/** The project that the tests use. */
+let user = ""
+let fromGit = ""
+let oldestNode = ""
+let tooOld = ""
+
+beforeAll(() => {
+  const repository = clone(join(here, "clone"))
+  fromGit = project(join(here, "git"), `git+file://${repository}`)
+  output(repository, "npm", "pack", "--pack-destination", here)
+  const { dependencies, devDependencies, version } = packageJson
+  expect(Object.keys(dependencies)).not.toContain("typescript")
+  const tools = (["typescript", "vitest"] as const).map((name) => `${name}@${devDependencies[name]}`)
+  user = project(join(here, "tarball"), join(here, `lockstep-${version}.tgz`), ...tools)
+  oldestNode = nodeOf(here, `${oldest}.0`)
+  tooOld = nodeOf(here, "20.20.2")
+  const generator = new URL("../../check/histories/generate.ts", import.meta.url).pathname
+  write("large.jsonl", output(user, process.execPath, generator, "--model=kv", "--ops=200000", "--keys=20", "--clients=20"))
+})
+afterAll(() => {
+  endAll()
+  rmSync(here, { recursive: true })
+})
+
+const main = () => join(user, "node_modules/lockstep", packageJson.bin.lockstep)
+const write = (name: string, text: string): string => {
+  writeFileSync(join(user, name), text)
+  return name
+}
+/** The files of the installed package, each with its text. */
+const files = (project: string): ReadonlyMap<string, string> => {
+  const path = join(project, "node_modules/lockstep")
+  const names = readdirSync(path, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
+  return new Map(names.map((entry) => join(entry.parentPath, entry.name)).sort().map((name) => [name.slice(path.length + 1), readFileSync(name, "utf8")]))
+}
+const paths = Object.keys(packageJson.exports).map((path) => path.replace(".", "lockstep"))
+
+test("what git brings and what npm packs are the same files", () => {
+  const [git, tarball] = [files(fromGit), files(user)]
+  expect([...git.keys()]).toEqual([...tarball.keys()])
+  expect([...git].filter(([name, text]) => tarball.get(name) !== text).map(([name]) => name)).toEqual([])
+  expect(git.size).toBeGreaterThan(500)
+})
+
+test("it brings one Effect and one fast-check, and no Node", () => {
+  const { packages } = JSON.parse(readFileSync(join(fromGit, "node_modules/.package-lock.json"), "utf8")) as { packages: object }
+  const names = Object.keys(packages).map((path) => path.replace(/.*node_modules\//, ""))
+  expect(names.filter((name) => /^(effect|@effect\/.*|fast-check|node|node-(bin|linux|darwin|win).*)$/.test(name))).toEqual(["effect", "fast-check"])
+  expect(existsSync(join(fromGit, "node_modules/.bin/node"))).toBe(false)
+})
+
+test("the built files import only what is installed with them, and Effect in one version", () => {
+  const imported = new Set<string>()
+  for (const [name, text] of files(user)) {
+    // Declarations that an import path reaches are the type checker's to judge.
+    if (!/^dist\/.*\.js$/.test(name)) continue
+    for (const [, from] of text.matchAll(/^(?:import|export) (?:[^"';=]* from )?["']([^"'.][^"']*)["']/gm)) imported.add(/^(@[^/]+\/)?[^/]+/.exec(from!)![0])
+  }
+  const known = Object.keys({ ...packageJson.dependencies, ...packageJson.peerDependencies })
+  expect([...imported].filter((name) => !name.startsWith("node:") && !known.includes(name))).toEqual([])
+  expect(imported).toContain("effect")
+  expect(packageJson.dependencies.effect).toMatch(/^\d+\.\d+\.\d+$/)
+})
+
+test("each file that a built file imports is there", () => {
+  const all = files(user)
+  const imports = [...all].flatMap(([name, text]) => {
+    const found = /^dist\/.*\.[jt]s$/.test(name) ? text.matchAll(/\b(?:from|import)[ (]*["'](\.[^"']+)["']/g) : []
+    return Array.from(found, ([, path]) => [name, join(dirname(name), name.endsWith(".d.ts") ? path!.replace(/(\.d)?\.[jt]s$/, ".d.ts") : path!)])
+  })
+  expect(imports.length).toBeGreaterThan(1000)
+  expect(imports.filter(([, path]) => !all.has(path!))).toEqual([])
+})
+
+describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which) => {
+  const node = () => (which === `Node ${oldest}` ? oldestNode : process.execPath)
+  const lockstep = (...args: ReadonlyArray<string>) => run(user, node(), main(), ...args)
+
+  test("verify decides, over several threads, too", () => {
+    const operation = (client: number, op: string, value: string | null, call: number, output: string | null) =>
+      JSON.stringify({ client, op, key: "k", value, call, return: call + 1, output })
+    write("right.jsonl", `${operation(1, "put", "v", 0, null)}\n${operation(2, "get", null, 2, "v")}\n`)
+    write("wrong.jsonl", `${operation(1, "put", "v", 0, null)}\n${operation(2, "get", null, 2, "w")}\n`)
+    expect(lockstep("verify", "right.jsonl")).toMatchObject({ status: 0, stderr: "", stdout: expect.stringMatching(/^ok .* 2 operations, 1 key/) })
+    expect(lockstep("verify", "wrong.jsonl")).toMatchObject({ status: 1, stderr: "", stdout: expect.stringContaining("is not linearizable") })
+    expect(lockstep("verify", "--threads", "2", "large.jsonl")).toMatchObject({ status: 0, stderr: "", stdout: expect.stringContaining(" 200,000 operations, 20 keys") })
+  })
+
+  test("explore explores", () => {
+    expect(lockstep("explore", "election", "--workers", "2")).toMatchObject({ status: 0, stdout: expect.stringMatching(/^election: 21,771 distinct states/) })
+  })
+
+  test("check checks, and has a partial result when it is interrupted", async () => {
+    const check = start(user, node(), main(), "check", "--json")
+    await check.says("  holds  ")
+    const { status, stdout } = await check.end("SIGINT")
+    expect(status).toBe(130)
+    expect((JSON.parse(stdout) as { rows: ReadonlyArray<object> }).rows[0]).toMatchObject({ section: "scenarios", verdict: "holds" })
+  })
+
+  test("three servers serve, and are asked", async () => {
+    const ports = await freePorts(9)
+    const addresses = (n: number) => Object.fromEntries(["peers", "clients", "http"].map((use, k) => [use, `127.0.0.1:${ports[3 * n + k]}`]))
+    // Other programs may keep a server from running for a while.
+    const patient = { electionTimeout: { min: 2000, max: 4000 }, heartbeatInterval: 100 }
+    write("cluster.json", JSON.stringify({ cluster: "installed", servers: { s1: addresses(0), s2: addresses(1), s3: addresses(2) }, ...patient }))
+    const servers = ["s1", "s2", "s3"].map((id) =>
+      start(user, node(), main(), "serve", "--cluster", "cluster.json", "--id", id, "--data", join(user, which, id))
+    )
+    const asked = (...args: ReadonlyArray<string>) => lockstep(...args, "--cluster", "cluster.json")
+    await Promise.all(servers.map((server) => server.says("serves clients")))
+    expect(asked("put", "greeting", "hello", "--timeout", "300")).toMatchObject({ status: 0, stderr: "" })
+    expect(asked("get", "greeting", "--timeout", "300")).toEqual({ status: 0, stdout: "hello\n", stderr: "" })
+    await until("all servers to answer in time", () => asked("admin", "status").stdout.includes("3 of 3 servers answer"))
+    for (const { status, stderr } of await Promise.all(servers.map((server) => server.end("SIGTERM")))) {
+      expect(status).toBe(0)
+      expect(stderr).not.toContain("Warning")
+    }
+  })
+
+  test("all import paths can be used from JavaScript", async () => {
+    const [nobody] = await freePorts(1)
+    write("paths.js", `for (const path of ${JSON.stringify(paths)}) console.log(path, typeof await import(path))`)
+    write("use.js", `
+      import fc from "fast-check"
+      import { connect, Unavailable } from "lockstep/client"
+      import { checkLinearizable, kv } from "lockstep/linearizability"
+      import { linearizable } from "lockstep/linearizability/fast-check"
+      const command = { op: "get", key: "k", run: async (answer) => answer }
+      const fails = async (answer) => (await fc.check(linearizable(kv, { system: () => answer, commands: fc.constant(command) }), { numRuns: 5 })).failed
+      const client = connect({ servers: ["127.0.0.1:${nobody}"], patience: 100 })
+      console.log(checkLinearizable([], kv).verdict, await fails("v"), await fails(null), await client.get("k").catch((error) => error instanceof Unavailable))
+      await client.close()`)
+    // The matcher belongs into vitest.
+    expect(output(user, node(), "paths.js").split("\n")).toHaveLength(paths.length + 1)
+    expect(output(user, node(), "use.js")).toBe("ok true false true\n")
+  })
+})
+
+test("strict TypeScript knows all import paths, declarations checked, as Node and as bundlers resolve them", () => {
+  write("paths.ts", paths.map((path, n) => `import * as path${n} from "${path}"\nconsole.log(path${n})\n`).join(""))
+  const options = ["--ignoreConfig", "--noEmit", "--strict", "--skipLibCheck", "false", "--target", "es2023"]
+  for (const resolution of [["--module", "nodenext"], ["--module", "esnext", "--moduleResolution", "bundler"]]) {
+    expect(run(user, "node_modules/.bin/tsc", ...options, ...resolution, "paths.ts")).toEqual({ status: 0, stdout: "", stderr: "" })
+  }
+})
+
+test("the examples of its pages are well typed there, and those for vitest pass", () => {
+  const named = /^From \[examples\/(.+)\]/gm
+  const page = "src/linearizability/README.md"
+  const names = Array.from(readFileSync(join(user, "node_modules/lockstep", page), "utf8").matchAll(named), ([, name]) => name!)
+  const examples = blocksOf(page).filter(({ language }) => language === "ts")
+  expect(examples).toHaveLength(names.length)
+  const written = examples.map(({ text }, n) => write(names[n]!, text))
+  for (const { line, text } of blocksOf("docs/libraries.md").filter(({ language }) => language === "ts")) written.push(write(`libraries-${line}.ts`, text))
+  const options = ["--ignoreConfig", "--noEmit", "--strict", "--target", "esnext", "--module", "nodenext", "--allowImportingTsExtensions"]
+  expect(run(user, "node_modules/.bin/tsc", ...options, ...written)).toEqual({ status: 0, stdout: "", stderr: "" })
+  // Without a limit, as the examples are quick only on a quick machine.
+  expect(output(user, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Test Files +\d+ passed \(\d+\)/)
+})
+
+test("an older Node is told so in one line", () => {
+  const line = `Lockstep needs Node ${oldest} or newer, and this is Node 20.20.2`
+  expect(run(user, tooOld, main(), "models")).toEqual({ status: 4, stdout: "", stderr: `${line}\n` })
+  const refused = paths.filter((path) => run(user, tooOld, "--input-type=module", "--eval", `import "${path}"`).stderr.includes(`Error: ${line}\n`))
+  // Pure functions run anywhere.
+  expect(refused).toEqual(paths.filter((path) => !["lockstep/raft", "lockstep/kv"].includes(path)))
+})

@@ -1,0 +1,143 @@
+// Goal: a lock is one client's until its time is over, and what a holder writes that has lost it is refused, however late it learns of that.
+// Method: log time passes without the holder, by example and by chance, on virtual time; clients count under the lock.
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Fiber from "effect/Fiber"
+import * as Result from "effect/Result"
+import fc from "fast-check"
+import { describe, expect, test } from "vitest"
+import { makeClerk } from "../../../src/client/Clerk.ts"
+import { lock } from "../../../src/client/Lock.ts"
+import type { Servers } from "../../../src/client/Servers.ts"
+import { shardOf } from "../../../src/shards/shardOf.ts"
+import { plans } from "./Plans.ts"
+import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
+import { ShardedServers } from "./ShardedServers.ts"
+
+const run = <A, E>(work: Effect.Effect<A, E, Servers>, servers: ScriptedServers | ShardedServers = new ScriptedServers()): A => {
+  const exit = onVirtualTime(servers, work)
+  if (Exit.isSuccess(exit)) return exit.value
+  throw new Error(String(exit.cause))
+}
+
+/** The error's name, or the answer. */
+const outcome = <A, E extends { readonly _tag: string }>(effect: Effect.Effect<A, E>) =>
+  Effect.map(Effect.result(effect), (r) => Result.isSuccess(r) ? r.success : r.failure._tag)
+
+const lease = 5_000
+
+describe("a lock", () => {
+  test("is one client's at a time, and each has a greater token", () => {
+    expect(run(Effect.gen(function*() {
+      const [one, other] = [yield* makeClerk(), yield* makeClerk()]
+      const tokens: Array<number> = []
+      yield* Effect.scoped(Effect.gen(function*() {
+        tokens.push((yield* lock(one, "l")).token)
+        const refused = yield* outcome(Effect.scoped(lock(other, "l", { patience: 1_000 })))
+        expect(refused).toBe("Unavailable")
+      }))
+      for (const clerk of [other, one]) tokens.push((yield* Effect.scoped(lock(clerk, "l", { patience: 0 }))).token)
+      return [tokens, yield* one.get("l"), yield* one.get("l:token")]
+    }))).toEqual([[1, 2, 3], null, "3"])
+  })
+
+  test("lasts as long as its holder renews it, and is free in the time of a lease when that is gone", () => {
+    expect(run(Effect.gen(function*() {
+      const [one, other] = [yield* makeClerk(), yield* makeClerk()]
+      // Gone without a word: what a scope would release stays.
+      const holder = yield* Effect.forkChild(Effect.scoped(Effect.andThen(lock(one, "l", { lease }), Effect.never)))
+      yield* Effect.sleep(1_000)
+      const refused = yield* outcome(Effect.scoped(lock(other, "l", { patience: 10 * lease })))
+      yield* Fiber.interrupt(holder)
+      // Nobody renews this one.
+      yield* one.execute({ op: "swap", from: [], to: [["l", "7"], ["l:token", "7"]], lives: [["l", lease]] })
+      const { token } = yield* Effect.scoped(lock(other, "l", { patience: lease + 1_000 }))
+      return [refused, token]
+    }))).toEqual(["Unavailable", 8])
+  })
+
+  test("whose holder pauses goes to another; the holder's writes are refused from then on, and it hears that it lost it", () => {
+    const servers = new ScriptedServers()
+    expect(run(Effect.gen(function*() {
+      const [one, other] = [yield* makeClerk(), yield* makeClerk()]
+      return yield* Effect.scoped(Effect.gen(function*() {
+        const held = yield* lock(one, "l", { lease })
+        yield* held.put("k", "a")
+        // For the log much more time passes than for the holder.
+        servers.script.push({ passes: 2 * lease })
+        const late = yield* outcome(held.put("k", "b"))
+        const next = yield* Effect.scoped(Effect.gen(function*() {
+          const { put, token } = yield* lock(other, "l", { patience: 0 })
+          yield* put("k", "c")
+          return token
+        }))
+        const tooLate = yield* outcome(held.put("k", "d"))
+        const swapped = yield* outcome(held.swap([["k", "c"]], [["k", "e"]]))
+        yield* held.lost
+        return [late, next, tooLate, swapped, yield* one.get("k")]
+      }))
+    }), servers)).toEqual([undefined, 2, "LockLost", "LockLost", "c"])
+  })
+
+  test("guards a swap, which may be refused for its own conditions, too", () => {
+    expect(run(Effect.scoped(Effect.gen(function*() {
+      const { swap } = yield* lock(yield* makeClerk(), "l")
+      return [yield* swap([["k", null]], [["k", "a"]]), yield* swap([["k", null]], [["k", "b"]])]
+    })))).toEqual([true, false])
+  })
+
+  test("can't be taken where the key of its token has another value", () => {
+    expect(() => run(Effect.scoped(Effect.gen(function*() {
+      const clerk = yield* makeClerk()
+      yield* clerk.put("l:token", "x")
+      yield* lock(clerk, "l")
+    })))).toThrow("not done: l:token has a value that is no token")
+  })
+
+  test("works where its keys are in several shards", () => {
+    const servers = new ShardedServers(4)
+    servers.looks = true
+    const key = Array.from({ length: 20 }, (_, n) => `k${n}`).find((name) => new Set([name, "l", "l:token"].map((each) => shardOf(each, 4))).size === 3)!
+    expect(run(Effect.gen(function*() {
+      const clerk = yield* makeClerk()
+      const first = yield* Effect.scoped(Effect.flatMap(lock(clerk, "l"), ({ put, token }) => Effect.as(put(key, "a"), token)))
+      const second = yield* Effect.scoped(lock(clerk, "l"))
+      return [first, second.token, yield* clerk.get(key)]
+    }), servers)).toEqual([1, 2, "a"])
+  })
+})
+
+test("whatever becomes of their commands, no client undoes under the lock what another has counted", () => {
+  let [known, late] = [0, 0]
+  fc.assert(fc.property(plans, ({ departures, script, seed }) => {
+    const servers = new ScriptedServers()
+    servers.script.push(...script)
+    const told: Array<string | void> = []
+    const tokens: Array<number> = []
+    const count = Effect.fnUntraced(function*(pause: number, passes: number) {
+      const clerk = yield* makeClerk({ patience: 2_000 })
+      for (let n = 0; n < 3; n++) {
+        yield* Effect.ignore(Effect.scoped(Effect.gen(function*() {
+          const { put, token } = yield* lock(clerk, "l", { lease, patience: 10_000 })
+          tokens.push(token)
+          const before = Number(yield* clerk.get("n"))
+          // For the log, more time may pass than for the holder.
+          if (passes > 0) servers.script.unshift({ passes })
+          yield* Effect.sleep(pause)
+          told.push(yield* outcome(put("n", `${before + 1}`)))
+        })))
+      }
+    })
+    const found = onVirtualTime(servers, Effect.gen(function*() {
+      yield* Effect.all([count(0, 0), count(3 * lease, 0), count(1_000, 2 * lease)], { concurrency: "unbounded", discard: true })
+      servers.script.splice(0)
+      return Number(yield* (yield* makeClerk()).get("n"))
+    }), { seed, departures })
+    const [done, unknown] = [told.filter((one) => one === undefined).length, told.filter((one) => one === "OutcomeUnknown" || one === "SessionExpired").length]
+    known += done
+    late += told.filter((one) => one === "LockLost").length
+    expect(new Set(tokens).size).toBe(tokens.length)
+    expect(Exit.isSuccess(found) && found.value >= done && found.value <= done + unknown).toBe(true)
+  }), { numRuns: 100 })
+  expect([known > 0, late > 0]).toEqual([true, true])
+})

@@ -1,0 +1,70 @@
+// Goal: a server's plain clients see keys as they are at one moment, by the nearest server that can say it, and by the log only where
+// none can. Method: servers that follow a script, on virtual time.
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Result from "effect/Result"
+import { expect, test } from "vitest"
+import { layerClerks } from "../../../src/client/Clerks.ts"
+import { Gateway } from "../../../src/client/Gateway.ts"
+import type { ReadMode } from "../../../src/client/ReadMode.ts"
+import { isDoubted } from "../../../src/client/Servers.ts"
+import type { Answer, Values } from "../../../src/client/Servers.ts"
+import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
+
+/** What servers say to a look, `first` to the first, or nothing for ever; and whom the clerks of s1 ask. */
+const looking = (says: Readonly<Record<string, Answer<Values> | undefined>>, looks: ReadonlyArray<ReadonlyArray<string>>, first?: Answer<Values>, mode?: ReadMode) => {
+  const servers = new ScriptedServers()
+  const asked: Array<string> = []
+  servers.shardOf = () => 1
+  servers.look = (server, keys, mode) =>
+    Effect.suspend(() => {
+      asked.push(`${server} ${mode} ${keys.join(" ")}`)
+      if (first !== undefined && asked.length === 1) return Effect.succeed(first)
+      return says[server] === undefined ? Effect.never : Effect.succeed(says[server])
+    })
+  const exit = onVirtualTime(servers, Gateway.use((pool) =>
+    Effect.forEach(looks, (keys) =>
+      Effect.map(Effect.result(pool.look(keys, 1_500, mode)), (result) => Result.isSuccess(result) ? result.success : result.failure.message))
+  ).pipe(Effect.provide(layerClerks("s1"))))
+  return { asked, byLog: servers.decided.length, told: Exit.isSuccess(exit) ? exit.value : exit.cause }
+}
+
+const replied = (...reply: Values): Answer<Values> => ({ type: "replied", reply })
+const older: Answer<Values> = { type: "refused", reason: "its program is older" }
+
+test("their own server says it, each time", () => {
+  expect(looking({ s1: replied("a", null) }, [["k", "l"], ["k", "l"], []])).toEqual({
+    told: [["a", null], ["a", null], []],
+    asked: ["s1 linearizable k l", "s1 linearizable k l"],
+    byLog: 0
+  })
+})
+
+test("in the mode that they want, whoever is asked", () => {
+  const { asked, told } = looking({ s2: replied("a"), s3: replied("a") }, [["k"]], { type: "notLeader", leader: null }, "stale")
+  expect([told, new Set(asked.map((one) => one.slice(3)))]).toEqual([[["a"]], new Set(["stale k"])])
+})
+
+test("another one does while theirs can't", () => {
+  const cutOff: Answer<Values> = { type: "notLeader", leader: null }
+  const { asked, byLog, told } = looking({ s1: cutOff, s2: replied("a"), s3: replied("a") }, [["k"], ["k"]])
+  expect([told, byLog]).toEqual([[["a"], ["a"]], 0])
+  const [helper] = asked.filter((one) => !one.startsWith("s1"))
+  expect(asked.filter((one) => one === helper)).toHaveLength(2)
+})
+
+test("older servers have the log, which says what one key has", () => {
+  const { byLog, told } = looking({ s1: older, s2: older, s3: older }, [["k"], ["k", "l"]])
+  expect(told).toEqual([[null], "not done: its program is older"])
+  // A session, and the read.
+  expect(byLog).toBe(2)
+})
+
+test("the log says whether keys have ended, and then they can be seen", () => {
+  const { asked, byLog, told } = looking({ s1: replied("a", null) }, [["k", "l"]], { type: "refused", reason: isDoubted })
+  expect([told, byLog, asked.length]).toEqual([[["a", null]], 2, 2])
+})
+
+test("nobody says anything: refused in time", () => {
+  expect(looking({}, [["k", "l"]]).told).toEqual([expect.stringMatching(/^not done: /)])
+})

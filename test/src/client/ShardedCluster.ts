@@ -1,0 +1,49 @@
+/** Servers that share a map out, as processes have them: ports, clerks and connections are the real ones, the groups are a test's. */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Scope from "effect/Scope"
+import * as Exit from "effect/Exit"
+import { layerClerks } from "../../../src/client/Clerks.ts"
+import { Front } from "../../../src/client/Front.ts"
+import { patiently } from "../../../src/client/Servers.ts"
+import type { ServerId } from "../../../src/raft/Server.ts"
+import { layerBeside } from "../../../src/shell/operating/Beside.ts"
+import { Replica } from "../../../src/shell/replica/Replica.ts"
+import { RespServer } from "../../../src/shell/resp/RespServer.ts"
+import { freePorts } from "../../../check/freePorts.ts"
+import { memoryReplica } from "../shell/resp/fakes.ts"
+import { ShardedServers } from "./ShardedServers.ts"
+
+const host = "127.0.0.1"
+
+export interface ShardedCluster {
+  readonly groups: ShardedServers
+  /** By server. */
+  readonly ports: ReadonlyMap<ServerId, number>
+  readonly stop: () => Promise<void>
+}
+
+export const startSharded = async (hashTags = false, looks = false): Promise<ShardedCluster> => {
+  const groups = new ShardedServers()
+  groups.looks = looks
+  const free = await freePorts(groups.ids.length)
+  const ports = new Map(groups.ids.map((id, n) => [id, free[n]!]))
+  const addresses = new Map([...ports].map(([id, port]) => [id, `${host}:${port}`]))
+  const server = (id: ServerId) => {
+    const front = Layer.succeed(Front, {
+      id,
+      shards: groups.holder.length,
+      hashTags,
+      ask: (request, patience, shard) => patiently(groups.ask(id, request, shard), patience ?? 60_000),
+      ...groups.looks ? { look: (keys, mode) => patiently(groups.look(id, keys, mode), 60_000) } : {}
+    })
+    return RespServer.layer({ listen: { host, port: ports.get(id)! }, addresses, commandTimeout: 1_500 }).pipe(
+      Layer.provide(layerClerks(id, { patience: 1_500 })),
+      Layer.provide(layerBeside({ servers: new Map([...ports].map(([id, port]) => [id, { host, port }])) })),
+      Layer.provide(Layer.merge(front, Layer.succeed(Replica, memoryReplica())))
+    )
+  }
+  const scope = Scope.makeUnsafe()
+  for (const id of groups.ids) await Effect.runPromise(Layer.buildWithScope(server(id), scope))
+  return { groups, ports, stop: () => Effect.runPromise(Scope.close(scope, Exit.void)) }
+}

@@ -1,0 +1,130 @@
+// Goal: the library does what its documentation says. Method: its examples, and what a user may do wrong, against servers
+// without Raft (RespCluster.ts).
+import { spawn } from "node:child_process"
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest"
+import { connect, OutcomeUnknown, Unavailable } from "../../../src/client/index.ts"
+import { tableOf } from "../../../src/kv/Table.ts"
+import { until } from "../../../check/until.ts"
+import { RespCluster } from "./RespCluster.ts"
+
+const root = new URL("../../../", import.meta.url)
+const folder = mkdtempSync(join(tmpdir(), "lockstep-client-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+let cluster: RespCluster
+const addresses = () => cluster.servers.map(({ address }) => address)
+beforeEach(async () => {
+  cluster = await RespCluster.start()
+})
+afterEach(() => cluster.stop())
+
+/** Runs a program to its end, while the servers of this process answer it. */
+const run = (file: string): Promise<{ readonly status: number | null; readonly stdout: string; readonly stderr: string }> =>
+  new Promise((resolve) => {
+    const child = spawn(process.execPath, [file])
+    let stdout = ""
+    let stderr = ""
+    child.stdout.setEncoding("utf8").on("data", (text: string) => stdout += text)
+    child.stderr.setEncoding("utf8").on("data", (text: string) => stderr += text)
+    child.on("close", (status) => resolve({ status, stdout, stderr }))
+  })
+
+describe("lockstep/client and lockstep/clerk", () => {
+  const files: Readonly<Record<string, string>> = { client: "index", clerk: "withEffect" }
+  test.each(Object.values(files))("the example in src/client/%s.ts", async (name) => {
+    const source = readFileSync(new URL(`src/client/${name}.ts`, root), "utf8")
+    const example = /```ts\n([^]*?)```/.exec(source)![1]!.replaceAll(/^ \* ?/gm, "")
+    const outputs = Array.from(example.matchAll(/ \/\/ => (.*)$/gm), ([, output]) => output!)
+    expect(outputs.length).toBeGreaterThan(0)
+    const file = join(folder, `${name}.ts`)
+    writeFileSync(
+      file,
+      cluster.servers.reduce((text, { port }, n) => text.replaceAll(`700${n + 1}`, `${port}`), example)
+        .replaceAll(/"(lockstep|effect)\/(\w+)"/g, (_, from, module) =>
+          `"${from === "effect" ? import.meta.resolve(`effect/${module}`) : new URL(`src/client/${files[module]}.ts`, root).href}"`)
+    )
+    expect(await run(file)).toEqual({ status: 0, stdout: outputs.map((line) => `${line}\n`).join(""), stderr: "" })
+  })
+
+  test("promises are rejected with errors that can be told apart", async () => {
+    const client = connect({ servers: addresses(), patience: 2_000 })
+    await client.put("k", "a")
+    cluster.servers[0]!.next = "silence"
+    await expect(client.append("k", "b")).rejects.toThrow(OutcomeUnknown)
+    await cluster.stop()
+    // The connection was there when the command was put to it, or it wasn't.
+    await expect(client.get("k")).rejects.toThrow(/^(outcome unknown|not done): /)
+    await expect(client.get("k")).rejects.toThrow(/^not done: .*connection refused$/)
+    await client.close()
+    expect(() => connect({ servers: ["localhost"] })).toThrow(`"localhost" is no address, HOST:PORT`)
+    expect(() => connect({ servers: [] })).toThrow("no servers")
+  })
+
+  test("what can't be meant is said at once, not by servers or in the end", async () => {
+    const [servers, text] = [addresses(), "no certificate"]
+    expect(() => connect({ servers, patience: NaN })).toThrow("patience NaN: expected milliseconds")
+    expect(() => connect({ servers, sessionTimeout: 0.5 })).toThrow("sessionTimeout 0.5: expected milliseconds, 1 or more")
+    expect(() => connect({ servers, certificates: { ca: text, cert: text, key: text } })).toThrow(/^certificates: .*PEM/)
+    const client = connect({ servers })
+    const none = undefined as unknown as string
+    await expect(client.put("k", none)).rejects.toThrow("put: a key or value is undefined")
+    await expect(client.get(none)).rejects.toThrow("get: a key or value is undefined")
+    await expect(client.swap([["k", none]], [])).rejects.toThrow("swap: a key or value is undefined")
+    expect(cluster.asked).toEqual([])
+    await client.close()
+  })
+
+  test("a caller can give a command up, and the client goes on", async () => {
+    const client = connect({ servers: addresses() })
+    await client.put("k", "a")
+    cluster.servers[0]!.next = "silence"
+    const caller = new AbortController()
+    const underWay = client.append("k", "b", { signal: caller.signal })
+    await expect.poll(() => cluster.servers[0]!.next).toBeUndefined()
+    caller.abort()
+    await expect(underWay).rejects.toThrow(new OutcomeUnknown({ operation: { op: "append", key: "k", value: "b" }, reason: "given up by its caller" }))
+    await expect(client.get("k", { signal: caller.signal })).rejects.toThrow(Unavailable)
+    await client.close()
+  })
+
+  test("reads without the log: a lease is the leader's, and the rest stays with one server", async () => {
+    const client = connect({ servers: addresses() })
+    await client.put("ключ", "é")
+    const before = cluster.asked.length
+    cluster.reads = []
+    for (const read of ["linearizable", "lease", "follower", "stale"] as const) {
+      expect([read, await client.get("ключ", { read }), await client.get("none", { read })]).toEqual([read, "é", null])
+    }
+    const by = (mode: string) => cluster.reads!.filter((read) => read[1] === mode).map(([id]) => id)
+    expect(by("lease")).toEqual(["s1", "s1"])
+    expect(new Set([...by("linearizable"), ...by("follower"), ...by("stale")]).size).toBe(1)
+    expect(cluster.asked.length).toBe(before)
+    await client.close()
+  })
+
+  test("beside older servers linearizable reads go by the log, and the others say why they can't be", async () => {
+    const client = connect({ servers: addresses() })
+    await client.put("k", "a")
+    expect(await client.get("k", { read: "linearizable" })).toBe("a")
+    for (const read of ["lease", "follower", "stale"] as const) {
+      await expect(client.get("k", { read })).rejects.toThrow(/^not done: 127.*: its program is older, and reads only by the log$/)
+    }
+    await client.close()
+    await expect(client.get("k", { read: "stale" })).rejects.toThrow("the client is closed")
+  })
+
+  test("a client that is closed rejects what is under way, and all that follows", async () => {
+    const client = connect({ servers: addresses() })
+    await client.put("k", "a")
+    cluster.servers[0]!.next = "silence"
+    const underWay = client.append("k", "b")
+    await until("the server to have it", () => cluster.servers[0]!.next === undefined)
+    await client.close()
+    await expect(underWay).rejects.toThrow(OutcomeUnknown)
+    await expect(client.get("k")).rejects.toThrow(Unavailable)
+    expect(cluster.kv.data).toEqual(tableOf([["k", "ab"]]))
+  })
+})

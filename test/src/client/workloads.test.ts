@@ -1,0 +1,125 @@
+// Goal: clients that run transactions notice when these aren't what they should be, and find nothing wrong where they are. Method: the
+// workloads of the nemesis on virtual time, also with clients that lock nothing, or whose writes don't say the token of their lock.
+import * as Clock from "effect/Clock"
+import { Effect, Exit, Fiber } from "effect"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { describe, expect, onTestFinished, test } from "vitest"
+import { makeClerk } from "../../../src/client/Clerk.ts"
+import type { Clerk } from "../../../src/client/Clerk.ts"
+import { checkLinearizable } from "../../../src/linearizability/check/check.ts"
+import { History } from "../../../src/linearizability/history/History.ts"
+import { kv } from "../../../src/linearizability/models/kv.ts"
+import { onVirtualTime } from "./ScriptedServers.ts"
+import { ShardedServers } from "./ShardedServers.ts"
+import { Random } from "../../../check/Random.ts"
+import { byClerk } from "../../../check/nemesis/redisTransactors.ts"
+import { LockHolders } from "../../../check/nemesis/LockHolders.ts"
+import { Transactors } from "../../../check/nemesis/Transactors.ts"
+import { workloads } from "../../../check/nemesis/workloads.ts"
+import type { WorkloadName } from "../../../check/nemesis/workloads.ts"
+
+const newFolder = () => {
+  const folder = mkdtempSync(join(tmpdir(), "nemesis-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  return folder
+}
+
+/** What eight clients find out in three seconds. */
+const run = (name: WorkloadName, transactBy: (clerk: Clerk) => ReturnType<typeof byClerk>) => {
+  const servers = new ShardedServers()
+  servers.looks = true
+  const exit = onVirtualTime(servers, Effect.gen(function*() {
+    const clock = yield* Clock.Clock
+    const random = new Random(1)
+    const clients = yield* Effect.forEach(Array.from({ length: 8 }), () => Effect.map(makeClerk(), transactBy))
+    const transactors = new Transactors({
+      clients,
+      patient: transactBy(yield* makeClerk()),
+      workload: workloads[name](random),
+      random,
+      now: () => 1000 * clock.currentTimeMillisUnsafe()
+    })
+    const working = yield* Effect.forkChild(transactors.work)
+    yield* Effect.sleep(3_000)
+    transactors.finish()
+    yield* Fiber.join(working)
+    return { transactors, isRead: (yield* Effect.all(transactors.lastReads())).every((isRead) => isRead) }
+  }))
+  if (!Exit.isSuccess(exit)) throw new Error(String(exit.cause))
+  const { isRead, transactors } = exit.value
+  const file = join(newFolder(), "transactions.jsonl")
+  const judged = transactors.judge(file)
+  expect(readFileSync(file, "utf8").trim().split("\n")).toHaveLength(transactors.events.length)
+  const { verdict } = checkLinearizable(History.of(transactors.history), kv)
+  return { isRead, judged, linearizable: verdict, answered: transactors.answered, complaints: transactors.complaints }
+}
+
+/** Changes one key after the other. */
+const withoutLocks = ({ execute, get }: Clerk) =>
+  byClerk({
+    get,
+    execute: Effect.fnUntraced(function*(operation, patience) {
+      if (operation.op !== "swap") return yield* execute(operation, patience)
+      const from = new Map(operation.from)
+      for (const [key, to] of operation.to) if (!(yield* execute({ op: "cas", key, from: from.get(key)!, to }, patience))) return false
+      return true
+    })
+  })
+
+describe.each(["append", "bank"] as const)("%s", (name) => {
+  test("holds where transactions are what they should be", () => {
+    const { answered, judged, ...found } = run(name, byClerk)
+    expect([judged.verdict, judged.anomalies, found]).toEqual(["ok", [], { isRead: true, linearizable: "ok", complaints: [] }])
+    expect(answered).toBeGreaterThan(40)
+  })
+
+  test("is broken by clients that lock nothing", () => {
+    const { complaints, judged } = run(name, withoutLocks)
+    expect([judged.verdict, judged.anomalies.length > 0]).toEqual(["illegal", true])
+    if (name === "bank") expect(complaints[0]).toMatch(/^line \d+ of the transactions: all accounts together had \d+, not 600$/)
+  })
+})
+
+test.each(["append", "bank", "lock"] as const)("%s: somebody with patience is first, and tells how long an answer takes", async (name) => {
+  let time = 0
+  const told: Array<number> = []
+  const transactors: Transactors = new Transactors({
+    clients: [(_, patience) => Effect.sync(() => {
+      told.push(patience)
+      transactors.finish()
+      return { type: "none" }
+    })],
+    patient: ({ change, keys }) => Effect.sync(() => {
+      time += 1_000_000
+      const values = new Map(keys.map((key) => [key, null]))
+      return { type: "committed", values, changes: change(values) }
+    }),
+    workload: workloads[name](new Random(1)),
+    random: new Random(1),
+    now: () => time
+  })
+  await Effect.runPromise(transactors.work)
+  expect(told).toHaveLength(1)
+  expect(told[0]).toBeGreaterThan(1_000)
+})
+
+describe("lock", () => {
+  const holdersWith = (tokens: boolean, pauses?: number) => {
+    const holders = new LockHolders(new Random(2), tokens, pauses)
+    return { holders, ...run("lock", holders.kinds.clerk) }
+  }
+
+  test("holders that stand still for too long are refused, and nothing is wrong", () => {
+    const { answered, complaints, holders, isRead, judged, linearizable } = holdersWith(true)
+    expect([judged.verdict, linearizable, isRead, complaints]).toEqual(["ok", "ok", true, []])
+    expect([answered > 40, holders.refused > 0]).toEqual([true, true])
+  })
+
+  test("writes that don't say the token undo those of newer holders", () => {
+    const { complaints, judged, linearizable } = holdersWith(false, 20)
+    expect([judged.verdict, linearizable]).toEqual(["illegal", "illegal"])
+    expect(complaints[0]).toMatch(/^line \d+ of the transactions: lock\d\.\d+ was written with token \d+ after token \d+$/)
+  })
+})

@@ -1,0 +1,50 @@
+// Goal: a `restored` entry reaches every copy of every shard, also shards that the group creates later. Method: the
+// served machine, through its snapshots. The models `epochs` and `epochs-shards` check the numbers that follow.
+import { expect, test } from "vitest"
+import { epochOf, restoredEntry } from "../../../src/kv/Epochs.ts"
+import * as Table from "../../../src/kv/Table.ts"
+import { InitShard } from "../../../src/shards/Group.ts"
+import type { Content } from "../../../src/shards/Group.ts"
+import { EmptyLedger } from "../../../src/shards/Ledger.ts"
+import { groupMachine } from "../../../src/shards/Machine.ts"
+import type { GroupRequest, GroupState } from "../../../src/shards/Machine.ts"
+
+const machine = groupMachine(1, 3)
+
+const after = (state: GroupState, entry: string | GroupRequest): GroupState => {
+  const value = typeof entry === "string" ? entry : machine.encode(entry, 0, state)
+  const applied = machine.apply(state, 1, { term: 1, type: "command", value }).state
+  return machine.fromPieces([...machine.piecesOf(applied, 10)])
+}
+
+const numbersOf = ({ kv, ledger, opened }: Content) => ({ opened, epoch: epochOf(kv), barrier: ledger?.barrier })
+
+test("shards that are served, arrive and leave", () => {
+  const content: Content = { ...InitShard, opened: 5, ledger: EmptyLedger }
+  const { arriving, leaving, shards } = after({
+    ...machine.init,
+    config: { num: 2, groups: [1, 2], holder: [1, 1, 2] },
+    shards: Table.tableOf([[1, content]]),
+    arriving: Table.tableOf([[2, { copy: 1, pieces: 1, content }]]),
+    leaving: [{ shard: 3, num: 2, dest: 2, content }]
+  }, restoredEntry(1000))
+  expect([Table.get(shards, 1)!, Table.get(arriving, 2)!.content, leaving[0]!.content].map(numbersOf))
+    .toEqual(Array.from({ length: 3 }, () => ({ opened: 1000, epoch: 1000, barrier: 1000 })))
+})
+
+test("a group that was backed up before its first configuration", () => {
+  const join: GroupRequest = { type: "reconfigure", config: { num: 1, groups: [1], holder: [1, 1, 1] } }
+  const opened = after(after(after(machine.init, restoredEntry(1000)), join), {
+    type: "serve",
+    shard: 2,
+    request: { type: "open", timeout: 1 }
+  })
+  expect(numbersOf(Table.get(opened.shards, 1)!)).toEqual({ opened: 1000, epoch: 1000, barrier: undefined })
+  expect(Table.keys(Table.get(opened.shards, 2)!.kv.sessions)).toEqual([1001])
+  expect([...machine.piecesOf(after(machine.init, join), 1000)].join("")).not.toContain("restored")
+})
+
+test("a clock that is behind does not lower the ids", () => {
+  const shards = Table.tableOf([[1, { ...InitShard, opened: 5000 }]])
+  expect(Table.get(after({ ...machine.init, shards }, restoredEntry(1000)).shards, 1)!.opened).toBe(5000)
+})

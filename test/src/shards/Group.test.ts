@@ -1,0 +1,144 @@
+// Goal: a group serves what it has, hands on what is another's, and loses nothing on the way. Method: two groups and a shard
+// that moves from one to the other, entry by entry, in the order of the rules.
+import { describe, expect, it } from "vitest"
+import type { Operation } from "../../../src/kv/Map.ts"
+import type { Request } from "../../../src/kv/Sessions.ts"
+import * as Table from "../../../src/kv/Table.ts"
+import { Join, InitConfig, Leave } from "../../../src/shards/Configs.ts"
+import { awaited, Forget, InitGroup, InitShard, Install, joined, Look, Reconfigure, Serve, serves } from "../../../src/shards/Group.ts"
+import type { Change, Content, Group, Piece } from "../../../src/shards/Group.ts"
+import { partsOf } from "../../../src/shards/Changes.ts"
+import { lockOf } from "../../../src/shards/Transactions.ts"
+
+const first = Join(InitConfig(2), [1])!
+const second = Join(first, [2])!
+const third = Leave(second, [1])!
+
+const open: Request = { type: "open", timeout: 5 }
+const append: Request = { type: "command", session: 1, seq: 1, first: 1, operation: { op: "append", key: "k", value: "x" } }
+
+const served = (g: Group, i: number, ...requests: ReadonlyArray<Request>): Group =>
+  requests.reduce((group, request) => Serve(group, i, { shard: 2, time: 0, request }).group, g)
+
+/** Group 1 has both shards, and something in the second, which is group 2's by the next configuration. */
+const before = served(Reconfigure(InitGroup(2), 1, first).group, 1, open, append)
+const source = Reconfigure(before, 1, second).group
+const target = Reconfigure(Reconfigure(InitGroup(2), 2, first).group, 2, second).group
+const { content, num, shard } = source.leaving[0]!
+const change: Change = partsOf(InitShard, content, Infinity).next().value!.change
+const whole: Piece = { shard, num, copy: 1, offset: 0, done: true, change }
+
+/** The same in two pieces. */
+const pieces: readonly [Piece, Piece] = [
+  { ...whole, done: false, change: { ...change, sessions: Table.empty } },
+  { ...whole, offset: 1, change: { ...change, values: Table.empty } }
+]
+
+describe("a request", () => {
+  it("SKV.AtApply: is refused once the entry before it has given the shard away", () => {
+    expect(Serve(before, 1, { shard: 2, time: 0, request: append }).says).toMatchObject([{ status: "OK" }])
+    expect(Serve(source, 1, { shard: 2, time: 0, request: append }).says).toEqual([{ status: "WRONG_GROUP" }])
+  })
+
+  it("SKV.WrongGroup: leaves no trace where the shard isn't", () => {
+    for (const [g, i] of [[source, 1], [target, 2]] as const) expect(Serve(g, i, { shard: 2, time: 9, request: append }).group).toBe(g)
+  })
+
+  it("Txn.Locked: leaves no trace while somebody has locked its key, unless it names the lock", () => {
+    const key = "k"
+    const serve = (g: Group, operation: Operation) =>
+      Serve(g, 1, { shard: 2, time: 0, request: { type: "command", session: 1, seq: 2 + Number(g !== before), first: 2, operation } })
+    const { group: locked } = serve(before, { op: "put", key: lockOf(key), value: "t" })
+    for (const operation of [{ op: "get", key }, { op: "swap", from: [], to: [[key, "x"]] }] as const) {
+      expect(serve(locked, operation)).toEqual({ group: locked, says: [{ status: "LOCKED", by: [key] }] })
+    }
+    expect(serve(locked, { op: "swap", from: [], to: [[key, "x"], [lockOf(key), null]] }).says).toMatchObject([{ status: "OK" }])
+  })
+})
+
+describe("a read that is no entry", () => {
+  it("SKV.Look: sees what the group serves, and nothing of what it hands on or awaits", () => {
+    expect(Look(before, 1, 2)).toBe(Table.get(before.shards, 2)!.kv)
+    for (const [g, i] of [[before, 2], [source, 1], [target, 2]] as const) expect(Look(g, i, 2)).toBeUndefined()
+  })
+})
+
+describe("the next configuration", () => {
+  it("SKV.Freeze: takes away what is another's, and keeps it as it was", () => {
+    expect(Table.keys(source.shards)).toEqual([1])
+    expect(source.leaving).toEqual([{ shard: 2, num: 2, dest: 2, content: Table.get(before.shards, 2) }])
+  })
+
+  it("SKV.OneByOne: waits for what is under way to the group, and comes in its order", () => {
+    expect(awaited(target, 2)).toEqual([2])
+    expect(Reconfigure(target, 2, third).group).toBe(target)
+    expect(Reconfigure(before, 1, third).group).toBe(before)
+    const { group } = Install(target, 2, whole)
+    expect(Reconfigure(group, 2, third).group.config).toBe(third)
+    // What leaves holds nothing up.
+    expect(Reconfigure(source, 1, third).group.leaving).toHaveLength(2)
+  })
+})
+
+describe("a shard that arrives", () => {
+  it("SKV.EndsTravel: a key lasts as it does where it comes from, whatever was copied of it before", () => {
+    const lasting = (seq: number, life: number, time: number) =>
+      ({ shard: 2, time, request: { type: "command", session: 1, seq, first: 1, operation: { op: "swap", from: [], to: [], lives: [["k", life]] } } as const })
+    const one = Serve(before, 1, lasting(2, 3, 0)).group
+    const other = Serve(one, 1, lasting(3, 9, 2)).group
+    const later = Serve(other, 1, { shard: 2, time: 5, request: open }).group
+    const [first, last] = [one, later].map((g) => Table.get(g.shards, 2)!) as [Content, Content]
+    const copied = [[InitShard, first], [first, last]].reduce((sum, [from, to]) => joined(sum, partsOf(from!, to!, Infinity).next().value!.change), InitShard)
+    expect(copied).toEqual(last)
+    expect(Table.get(copied.kv.data, "k")).toBe("x")
+    expect(Table.entries(copied.kv.ends!)).toEqual([["k", 11]])
+  })
+
+  it("SKV.NotYet: may come ahead of its configuration, but for its last piece", () => {
+    const early = Reconfigure(InitGroup(2), 2, first).group
+    expect(Install(early, 2, whole)).toEqual({ group: early, says: [] })
+    const half = Install(early, 2, pieces[0]).group
+    expect(half.arriving.size).toBe(1)
+    expect(Install(half, 2, pieces[1])).toEqual({ group: half, says: [] })
+    expect(Install(Reconfigure(half, 2, second).group, 2, pieces[1])).toEqual(Install(target, 2, whole))
+  })
+
+  it("SKV.NewCopy: another leader of the source begins anew, and what the former has sent is of no use", () => {
+    const [one, two] = pieces
+    const half = Install(target, 2, one).group
+    const again = Install(half, 2, { ...one, copy: 2, change: { ...one.change, values: Table.empty } }).group
+    expect(Table.get(again.arriving, 2)).toMatchObject({ copy: 2, pieces: 1, content: { kv: { data: { size: 0 } } } })
+    for (const late of [{ ...one, offset: 1 }, two, one]) expect(Install(again, 2, late).group).toBe(again)
+    expect(Install(half, 2, { ...two, copy: 2 }).group).toBe(half)
+  })
+
+  it("SKV.InstallOnce: a late copy changes nothing, and is said to have arrived", () => {
+    const { group, says } = Install(target, 2, whole)
+    expect(says).toEqual([{ shard: 2, num: 2 }])
+    expect(serves(group, 2, 2)).toBe(true)
+    const later = served(group, 2, { ...append, seq: 2, first: 2 })
+    expect(Install(later, 2, whole)).toEqual({ group: later, says })
+  })
+
+  it("SKV.InOrder: its pieces make the same of it, whatever comes twice or too early", () => {
+    const [one, two] = pieces
+    expect(Install(target, 2, two)).toEqual({ group: target, says: [] })
+    const half = Install(target, 2, one)
+    expect(half.says).toEqual([])
+    expect(serves(half.group, 2, 2)).toBe(false)
+    expect(Install(half.group, 2, one).group).toBe(half.group)
+    expect(Install(half.group, 2, two)).toEqual(Install(target, 2, whole))
+  })
+
+  it("has its sessions: the same command again is the same", () => {
+    const { group } = Install(target, 2, whole)
+    const again = Serve(group, 2, { shard: 2, time: 0, request: append })
+    expect(again.says).toEqual([{ status: "OK", session: 1, seq: 1, response: null }])
+    expect(Table.get(Table.get(again.group.shards, 2)!.kv.data, "k")).toBe("x")
+  })
+
+  it("SKV.Forget: lets its copy go, of that configuration", () => {
+    expect(Forget(source, 2, 1).group).toEqual(source)
+    expect(Forget(source, 2, 2).group.leaving).toEqual([])
+  })
+})

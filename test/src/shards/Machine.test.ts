@@ -1,0 +1,56 @@
+// Goal: two groups hand a shard on by what their logs say alone. Method: entries as the machine encodes them, applied in order.
+import { describe, expect, it } from "vitest"
+import type { Command } from "../../../src/kv/Sessions.ts"
+import { InitConfig, Join } from "../../../src/shards/Configs.ts"
+import { groupMachine } from "../../../src/shards/Machine.ts"
+import type { GroupReply, GroupRequest, GroupState } from "../../../src/shards/Machine.ts"
+import { Copy, departuresOf } from "../../../src/shards/Pieces.ts"
+
+const first = Join(InitConfig(2), [1])!
+const second = Join(first, [2])!
+
+/** A group with its log. */
+class Log {
+  state: GroupState
+  #index = 0
+  readonly #machine: ReturnType<typeof groupMachine>
+
+  constructor(i: number) {
+    this.#machine = groupMachine(i, 2)
+    this.state = this.#machine.init
+  }
+
+  take(request: GroupRequest, elapsed = 0): GroupReply | undefined {
+    const value = this.#machine.encode(request, elapsed, this.state)
+    const { reply, state } = this.#machine.apply(this.state, ++this.#index, { type: "command", term: 1, value })
+    this.state = state
+    return reply
+  }
+}
+
+const put = (seq: number): GroupRequest => {
+  const request: Command = { type: "command", session: 1, seq, first: seq, operation: { op: "put", key: "k", value: `${seq}` } }
+  return { type: "serve", shard: 2, request }
+}
+
+describe("a group's machine", () => {
+  it("hands a shard on, with the sessions in it, however far the groups' clocks are apart", () => {
+    const [source, target] = [new Log(1), new Log(2)]
+    expect(source.take({ type: "reconfigure", config: first }, 1_000_000)).toEqual({ status: "IN", num: 1 })
+    expect(source.take({ type: "serve", shard: 2, request: { type: "open", timeout: 100 } })).toEqual({ status: "OPENED", session: 1 })
+    expect(source.take(put(1))).toMatchObject({ status: "OK" })
+    expect(source.take({ type: "reconfigure", config: second })).toEqual({ status: "IN", num: 2 })
+    expect(source.take(put(2))).toEqual({ status: "WRONG_GROUP" })
+
+    const piece = new Copy(1).next(departuresOf(source.state, 1)[0]!)!
+    expect(target.take({ type: "install", piece })).toEqual({ status: "NOT_YET" })
+    for (const config of [first, second]) target.take({ type: "reconfigure", config }, 10)
+    expect(target.take({ type: "install", piece: { ...piece, offset: 1 } })).toEqual({ status: "EXPECTS", shard: 2, num: 2, copy: 1, offset: 0 })
+    expect(target.take({ type: "install", piece })).toEqual({ status: "ARRIVED", shard: 2, num: 2 })
+    expect(target.take(put(2), 90)).toMatchObject({ status: "OK" })
+    expect(target.take(put(3), 101)).toMatchObject({ status: "SESSION_EXPIRED" })
+
+    expect(source.take({ type: "forget", arrival: { shard: 2, num: 2 } })).toEqual({ status: "FORGOTTEN" })
+    expect([source.state.bytes, target.state.bytes]).toEqual([0, 2])
+  })
+})

@@ -1,0 +1,50 @@
+/** A server as far as its disk matters: it starts, meets others as the transport lets it, and ends. */
+import { Effect, Exit, References, Scope } from "effect"
+import { keep } from "../../../../src/shell/identity/Keeper.ts"
+import type { Keeper, KeeperOptions } from "../../../../src/shell/identity/Keeper.ts"
+import { ForgetfulDisk } from "../../../../check/shell/storage/ForgetfulDisk.ts"
+
+export const three = ["s1", "s2", "s3"]
+
+export const silently = <A, E>(effect: Effect.Effect<A, E>): Promise<A> =>
+  Effect.runPromise(Effect.provideService(effect, References.MinimumLogLevel, "None"))
+
+/** A server's life with a disk; `file` tells the disk's file from copies of it. */
+export class Life {
+  readonly id: string
+  readonly disk: ForgetfulDisk
+  readonly standing: Keeper
+  readonly #scope: Scope.Closeable
+
+  private constructor(id: string, disk: ForgetfulDisk, standing: Keeper, scope: Scope.Closeable) {
+    this.id = id
+    this.disk = disk
+    this.standing = standing
+    this.#scope = scope
+  }
+
+  static async begin(id: string, disk = new ForgetfulDisk(), file = "its own", options: Partial<KeeperOptions> = {}): Promise<Life> {
+    const scope = Scope.makeUnsafe()
+    const keeper = keep(disk, () => Effect.succeed(file), { id, first: three, hasData: false, ...options })
+    return new Life(id, disk, await silently(Scope.provide(keeper, scope)), scope)
+  }
+
+  get counts(): boolean {
+    return !this.standing.own.blank
+  }
+
+  /** Dials the other one: why one of them refuses the other. */
+  async dial(other: Life): Promise<string | undefined> {
+    return await silently(other.standing.meet({ ...this.standing.own, id: this.id }))
+      ?? await silently(this.standing.welcomed({ ...other.standing.own, id: other.id }))
+  }
+
+  /** Starts with this folder of one of its groups, whose files have such a name: whether it may be used. */
+  holds(group: string, part: ForgetfulDisk, file = "its own"): Promise<boolean> {
+    return silently(Scope.provide(this.standing.holds(group, part, () => Effect.succeed(file)), this.#scope))
+  }
+
+  stop(): Promise<void> {
+    return Effect.runPromise(Scope.close(this.#scope, Exit.void))
+  }
+}

@@ -1,0 +1,45 @@
+// Goal: of two servers one can lose its disk, and nothing that was acknowledged is gone. Method: processes; whoever leads loses its disk
+// right after the last answer, so the other one has what counts in its log only. One line says what to do, and that is done.
+import { rmSync } from "node:fs"
+import { expect, onTestFinished, test } from "vitest"
+import { until } from "../../../../check/until.ts"
+import { ServedCluster } from "../../../support/ServedCluster.ts"
+
+test("one of two goes on alone, and lets the other one in again", async () => {
+  const cluster = await ServedCluster.make()
+  onTestFinished(() => cluster.remove())
+  const both = ["s1", "s2"]
+  for (const id of both) cluster.configure(id, { servers: { s1: cluster.ports.s1, s2: cluster.ports.s2 } })
+  for (const server of cluster.processes.slice(0, 2)) server.start()
+  const client = cluster.client()
+  onTestFinished(() => client.close())
+  for (let n = 0; n < 20; n++) await client.put("paid", `${n}`)
+  const gone = await cluster.leader(both)
+  const left = both.find((id) => id !== gone)!
+  const [lost, sound] = [gone, left].map((id) => cluster.processes[both.indexOf(id)]!) as [typeof cluster.processes[0], typeof cluster.processes[0]]
+  await client.put("paid", "100")
+  await lost.kill()
+  rmSync(cluster.folderOf(gone), { recursive: true })
+  lost.start()
+  await until(`${left} to refuse ${gone}`, () => cluster.logOf(left).includes(`${left} knows another disk of ${gone}`))
+  await until(`${gone} to answer`, async () => (await cluster.statusOf(gone)) !== undefined)
+
+  const data = ["--data", cluster.folderOf(left)]
+  const way = `too many of s1, s2 have lost their disks to let in a new one; stop ${left}, and let it go on alone: lockstep admin alone ${left} --data FOLDER\n`
+  let refused = await cluster.admin("replace", gone)
+  while (refused.stderr !== way) refused = await cluster.admin("replace", gone)
+  expect(refused.code).toBe(2)
+  expect(await cluster.admin("alone", left, ...data)).toMatchObject({ code: 2, stderr: expect.stringContaining("another process uses this folder") })
+  await sound.kill()
+  expect(await cluster.admin("alone", left, ...data)).toMatchObject({
+    code: 0,
+    stdout: `${left} votes alone: start it, and ${gone} with an empty folder; then lockstep admin replace ${gone}, and lockstep admin promote ${gone}\n`
+  })
+  expect(await cluster.admin("alone", left, ...data)).toMatchObject({ code: 2, stderr: expect.stringContaining(`who votes here is ${left}\n`) })
+
+  sound.start()
+  expect(await client.get("paid")).toBe("100")
+  for (const wish of ["replace", "promote"]) for (let code = -1; code !== 0;) ({ code } = await cluster.admin(wish, gone))
+  expect((await cluster.statusOf(left))!.configuration).toMatchObject({ voters: [[`${gone}.2`, left].sort()], learners: [] })
+  expect(await client.get("paid")).toBe("100")
+})

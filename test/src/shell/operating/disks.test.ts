@@ -1,0 +1,64 @@
+// Goal: what was acknowledged is never lost with a disk, nor by an older one. Method: processes; the write that counts is on two servers,
+// one of which comes back with another disk while the other is away. A server that counted for what it has forgotten would answer "absent".
+import { cpSync, renameSync, rmSync } from "node:fs"
+import { setTimeout as sleep } from "node:timers/promises"
+import { expect, onTestFinished, test } from "vitest"
+import { until } from "../../../../check/until.ts"
+import { ServedCluster } from "../../../support/ServedCluster.ts"
+
+const losses: Readonly<Record<string, (cluster: ServedCluster, folder: string) => Promise<void>>> = {
+  "an empty folder": async (cluster, folder) => {
+    await cluster.client().put("paid", "100")
+    await cluster.processes[1]!.kill()
+    rmSync(folder, { recursive: true })
+  },
+  "an older copy, made after an orderly stop": async (cluster, folder) => {
+    const s2 = cluster.processes[1]!
+    process.kill(s2.pid, "SIGTERM")
+    await until("s2 to stop", () => s2.condition === "down")
+    cpSync(folder, `${folder}.copy`, { recursive: true })
+    s2.start()
+    await cluster.leader(["s1", "s2"])
+    await cluster.client().put("paid", "100")
+    await s2.kill()
+    rmSync(folder, { recursive: true })
+    renameSync(`${folder}.copy`, folder)
+  },
+  "a copy that was made while it ran": async (cluster, folder) => {
+    cpSync(folder, `${folder}.copy`, { recursive: true })
+    await cluster.client().put("paid", "100")
+    await cluster.processes[1]!.kill()
+    rmSync(folder, { recursive: true })
+    renameSync(`${folder}.copy`, folder)
+  }
+}
+
+test.each(Object.keys(losses))("a server comes back with %s", async (loss) => {
+  const cluster = await ServedCluster.make()
+  onTestFinished(() => cluster.remove())
+  const [s1, s2, s3] = cluster.processes as [typeof cluster.processes[0], typeof cluster.processes[0], typeof cluster.processes[0]]
+  cluster.start()
+  const client = cluster.client()
+  onTestFinished(() => client.close())
+  await client.put("other", "1")
+  await s3.kill()
+  await cluster.leader(["s1", "s2"])
+  await losses[loss]!(cluster, cluster.folderOf("s2"))
+  await s1.kill()
+
+  s2.start()
+  s3.start()
+  const answer = client.get("paid")
+  await until("both to be there", async () => (await cluster.statusOf("s2") !== undefined) && (await cluster.statusOf("s3")) !== undefined)
+  // Time for an election, if there could be one.
+  await sleep(5000)
+  s1.start()
+  expect(await answer).toBe("100")
+  expect(await cluster.statusOf("s2")).toMatchObject({ waitsFor: expect.arrayContaining(["s1"]) })
+  await until("s1 to refuse it", () => cluster.logOf("s1").includes("s1 knows another disk of s2"))
+
+  for (let code = -1; code !== 0;) ({ code } = await cluster.admin("replace", "s2"))
+  expect((await cluster.statusOf("s1"))!.configuration.voters).toEqual([["s1", "s2.2", "s3"]])
+  await s1.kill()
+  expect(await client.get("paid")).toBe("100")
+})

@@ -1,0 +1,59 @@
+// Goal: a cluster gets a newer program, one server at a time, while clients write: nothing is lost, and who takes part can be changed once
+// all have it. Method: processes of version 0.1.0 (its modules for `serve`, joined into one file), replaced by today's.
+import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { setTimeout as sleep } from "node:timers/promises"
+import { gunzipSync } from "node:zlib"
+import { expect, onTestFinished, test } from "vitest"
+import { ServerProcess } from "../../../../check/nemesis/Processes.ts"
+import { main } from "../../../support/Program.ts"
+import { ServedCluster } from "../../../support/ServedCluster.ts"
+
+/** The file that Node runs; it finds Effect from where it lies. */
+const older = (): string => {
+  const file = join(main(), "../serve-0.1.0.mjs")
+  if (!existsSync(file)) writeFileSync(file, gunzipSync(readFileSync(join(import.meta.dirname, "serve-0.1.0.mjs.gz"))))
+  return file
+}
+
+test("servers of version 0.1.0 are upgraded one at a time, under load", async () => {
+  const cluster = await ServedCluster.make()
+  onTestFinished(() => cluster.remove())
+  const before = cluster.ids.map((id) => {
+    const folder = cluster.folderOf(id)
+    return new ServerProcess(id, [process.execPath, older(), "--cluster", `${folder}.json`, "--id", id, "--data", folder], `${folder}.log`)
+  })
+  onTestFinished(async () => void await Promise.all(before.map((server) => server.kill())))
+  for (const server of before) server.start()
+  await cluster.leader()
+
+  const client = cluster.client()
+  let isOver = false
+  const keys = ["a", "b", "c"]
+  const writing = Promise.all(keys.map(async (key) => {
+    let written = 0
+    // (Not at full speed: the servers need the machine, too.)
+    for (; !isOver; written++, await sleep(10)) await client.append(key, `${written},`)
+    return written
+  }))
+  /** On a busy machine a leader may be late. */
+  const add = async (): Promise<string> => {
+    const { code, stderr, stdout } = await cluster.admin("add", "s4", ...cluster.placeOf("s4"))
+    return /nobody leads|no server answers/.test(stderr) ? add() : code === 0 ? stdout : stderr
+  }
+  await cluster.join("s4")
+  for (const [n, server] of before.entries()) {
+    expect(await add()).toMatch(/: upgrade all servers first\n$/)
+    await server.end()
+    cluster.processes[n]!.start()
+    await cluster.leader()
+  }
+  expect(await add()).toBe("s1, s2, s3, s4 vote\n")
+
+  isOver = true
+  const counts = await writing
+  for (const [n, key] of keys.entries()) {
+    expect(await client.get(key)).toBe(Array.from({ length: counts[n]! }, (_, own) => `${own},`).join(""))
+  }
+  await client.close()
+})

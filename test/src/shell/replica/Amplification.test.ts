@@ -1,0 +1,60 @@
+// Goal: what a byte taken in costs on the disk doesn't grow with the state. Method: count what a server alone writes for new values.
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, onTestFinished, test } from "vitest"
+import { mapMachine } from "../../../../src/kv/Machine.ts"
+import type { Request } from "../../../../src/kv/Sessions.ts"
+import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
+import { replicate } from "../../../../src/shell/replica/Replica.ts"
+import { Storage } from "../../../../src/shell/Storage.ts"
+import { realDisk } from "../../../../src/shell/storage/Disk.ts"
+import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
+import { Transport } from "../../../../src/shell/Transport.ts"
+
+/** Bytes written for each byte of 32 MB of new values, with snapshots from 1 MB of log on. */
+const cost = async (snapshotRatio: number): Promise<number> => {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-amplification-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  let written = 0
+  const storage = Layer.effect(Storage, Effect.flatMap(realDisk(folder), (disk) =>
+    fileLog({
+      ...disk,
+      write: (name, offset, bytes) => {
+        written += bytes.length
+        return disk.write(name, offset, bytes)
+      }
+    }, 16 * 2 ** 20)))
+  const configuration = {
+    servers: ["s1"], electionTimeout: { min: 20, max: 30 }, heartbeatInterval: 10, maxRaftStateBytes: 1_000_000, snapshotRatio, settings: servedSettings
+  }
+  const [values, size] = [320, 100_000]
+  await Effect.runPromise(
+    replicate(mapMachine, "s1", configuration).pipe(
+      Effect.flatMap((replica) =>
+        Effect.gen(function*() {
+          const open: Request = { type: "open", timeout: 600_000 }
+          let opened = yield* replica.ask(open)
+          while (opened.type !== "replied") opened = yield* Effect.delay(replica.ask(open), 5)
+          const { session } = opened.reply
+          for (let seq = 1; seq <= values; seq++) {
+            const operation = { op: "put", key: `k${seq}`, value: "x".repeat(size) } as const
+            expect(yield* replica.ask({ type: "command", session, seq, first: seq, operation })).toMatchObject({ type: "replied" })
+            // Each snapshot that is due counts, also where the disk takes its time: the next one begins only when this one is saved.
+            while (snapshotRatio === 0 && (yield* replica.status).logBytes >= configuration.maxRaftStateBytes) yield* Effect.sleep(1)
+          }
+        })),
+      Effect.scoped,
+      Effect.provide(Layer.mergeAll(storage, Layer.succeed(Transport, { send: () => Effect.void, receive: Effect.never }), Logger.layer([])))
+    )
+  )
+  return written / (values * size)
+}
+
+test("with the usual ratio, less than 4 bytes are written for each; with a fixed limit, more and more", async () => {
+  expect(await cost(2)).toBeLessThan(4)
+  expect(await cost(0)).toBeGreaterThan(12)
+})

@@ -1,0 +1,92 @@
+// Goal: a replica runs any machine, not the map alone. Method: the smallest machine there is, through a snapshot and a restart.
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
+import * as Option from "effect/Option"
+import { expect, test } from "vitest"
+import type { Answer } from "../../../../src/client/Servers.ts"
+import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
+import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import { replicate } from "../../../../src/shell/replica/Replica.ts"
+import type { Replicated } from "../../../../src/shell/replica/Replica.ts"
+import { Storage } from "../../../../src/shell/Storage.ts"
+import type { StorageRecord } from "../../../../src/shell/Storage.ts"
+import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
+import { Transport } from "../../../../src/shell/Transport.ts"
+import { counter } from "./Counter.ts"
+
+/** A cluster of one, which leads itself. */
+const configuration: Configuration = {
+  servers: ["s1"],
+  electionTimeout: { min: 20, max: 30 },
+  heartbeatInterval: 10,
+  maxRaftStateBytes: -1,
+  settings: servedSettings
+}
+const alone = Layer.succeed(Transport, { send: () => Effect.void, receive: Effect.never })
+
+type Counting = Replicated<number, number, "sum">
+
+/** One life of the server, on this disk. */
+const life = <A>(platter: Array<StorageRecord>, story: (replica: Counting) => Effect.Effect<A>): Promise<A> =>
+  Effect.runPromise(
+    replicate(counter, "s1", configuration).pipe(
+      Effect.flatMap(story),
+      Effect.scoped,
+      Effect.provide(Layer.mergeAll(layerMemory(platter), alone, Logger.layer([])))
+    )
+  )
+
+/** Adds to the sum, as soon as there is a leader. */
+const add = (replica: Counting, summand: number): Effect.Effect<number> =>
+  Effect.flatMap(replica.ask(summand), (answer: Answer<number>) =>
+    answer.type === "replied" ? Effect.succeed(answer.reply) : Effect.delay(Effect.suspend(() => add(replica, summand)), 5))
+
+test("a counter is replicated, and found again in its snapshot and in the log behind it", async () => {
+  const platter: Array<StorageRecord> = []
+  const first = await life(platter, (replica) =>
+    Effect.gen(function*() {
+      const sums = [yield* add(replica, 3), yield* add(replica, 4)]
+      const snapshot = yield* replica.snapshot
+      return { sums, snapshot, later: yield* add(replica, 5), status: yield* replica.status }
+    }))
+  expect(first).toMatchObject({ sums: [3, 7], snapshot: 3, later: 12, status: { sum: 12, snapshotIndex: 3, lastApplied: 4 } })
+  expect(platter.findLast(({ snapshot }) => snapshot !== undefined)?.snapshot?.data).toEqual(["7"])
+
+  expect(await life(platter, (replica) => add(replica, 1))).toBe(13)
+})
+
+test("an ended replica still says what the state was", async () => {
+  const ended = await Effect.runPromise(
+    Effect.scoped(Effect.tap(replicate(counter, "s1", configuration), (replica) => add(replica, 3))).pipe(
+      Effect.provide(Layer.mergeAll(layerMemory([]), alone, Logger.layer([])))
+    )
+  )
+  const said = await Effect.runPromise(Effect.timeoutOption(ended.applied, "5 minutes"))
+  expect(Option.getOrUndefined(said)).toMatchObject({ state: 3 })
+})
+
+test("the state that others go by is on the disk", async () => {
+  const platter: Array<StorageRecord> = []
+  const disk = Latch.makeUnsafe(true)
+  const slow = Layer.effect(Storage, Effect.map(Storage, (storage) => ({
+    ...storage,
+    save: (record: StorageRecord) => Effect.andThen(disk.await, storage.save(record))
+  }))).pipe(Layer.provide(layerMemory(platter)))
+  const look = Effect.gen(function*() {
+    const replica = yield* replicate(counter, "s1", configuration)
+    yield* add(replica, 3)
+    disk.closeUnsafe()
+    const answer = yield* Effect.forkChild(replica.ask(4), { startImmediately: true })
+    while ((yield* replica.status).sum < 7) yield* Effect.sleep(1)
+    const applied = yield* Effect.forkChild(replica.applied, { startImmediately: true })
+    yield* Effect.sleep(20)
+    const early = applied.pollUnsafe()
+    disk.openUnsafe()
+    return { early, answer: yield* Fiber.join(answer), applied: yield* Fiber.join(applied) }
+  })
+  const found = await Effect.runPromise(look.pipe(Effect.scoped, Effect.provide(Layer.mergeAll(slow, alone, Logger.layer([])))))
+  expect(found).toEqual({ early: undefined, answer: { type: "replied", reply: 7 }, applied: { state: 7, index: 3, term: 1, leader: "s1" } })
+})

@@ -1,0 +1,338 @@
+// Goal: reads cost no entry, and show all that was committed when they began. Method: stories in the simulation.
+import * as Clock from "effect/Clock"
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Result from "effect/Result"
+import { expect, it } from "vitest"
+import { valueOf } from "../../../../src/kv/Map.ts"
+import { Timeout } from "../../../../src/raft/Election.ts"
+import type { Step } from "../../../../src/raft/Message.ts"
+import { figure2, InitServer } from "../../../../src/raft/Server.ts"
+import { readConfiguration } from "../../../../src/shell/Configuration.ts"
+import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import { readModes } from "../../../../src/client/ReadMode.ts"
+import type { ReadMode } from "../../../../src/client/ReadMode.ts"
+import { reading } from "../../../../src/shell/replica/Reading.ts"
+import type { ReadingOptions } from "../../../../src/shell/replica/Reading.ts"
+import { Reads } from "../../../../src/shell/replica/Reads.ts"
+import type { Look, Question } from "../../../../src/shell/replica/Reads.ts"
+import type { Disk } from "../../../../src/shell/storage/Disk.ts"
+import { Cluster, serverIds } from "../../../../check/cluster/Cluster.ts"
+import { Choices } from "../../../../check/simulation/replicas/Choices.ts"
+import { calm } from "../../../../check/simulation/replicas/Network.ts"
+import type { Conditions } from "../../../../check/simulation/replicas/Network.ts"
+import { World } from "../../../../check/simulation/replicas/World.ts"
+import { Chance } from "../../../../check/simulation/rules/Chance.ts"
+import { runCommand } from "../../../../check/story/Script.ts"
+
+const configuration: Configuration = {
+  servers: ["s1", "s2", "s3"],
+  electionTimeout: { min: 150, max: 300 },
+  heartbeatInterval: 50,
+  maxRaftStateBytes: -1,
+  settings: { ...figure2, preVote: true, checkQuorum: true, lease: 1000 }
+}
+
+/** A world in which a sync can take longer than usual. */
+class SlowDisks extends World {
+  /** By so many milliseconds. */
+  longer = 0
+
+  protected override diskOf(...of: Parameters<World["diskOf"]>): Disk {
+    const disk = super.diskOf(...of)
+    return { ...disk, sync: (name) => Effect.delay(disk.sync(name), this.longer) }
+  }
+}
+
+const tell = (story: (world: SlowDisks) => Effect.Effect<void, unknown>, conditions: Conditions = calm, more: Partial<Configuration> = {}): void => {
+  const world = new SlowDisks({ configuration: { ...configuration, ...more }, conditions, chance: new Chance(1), choices: new Choices([]) })
+  expect(world.run(() => story(world), 60_000), world.story).toBeUndefined()
+}
+
+const read = (world: World, id: string, mode: ReadMode) => world.replica(id)!.read!(mode, ({ data }) => valueOf(data, "k"))
+
+it("a hundred reads together take one round, and no entry of the log", () => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      yield* clerk.put("k", "v")
+      const leader = yield* world.leader
+      const before = yield* world.replica(leader)!.status
+      const answers = yield* Effect.all(Array.from({ length: 100 }, () => read(world, leader, "linearizable")), { concurrency: "unbounded" })
+      expect(new Set(answers.map((answer) => JSON.stringify(answer)))).toEqual(new Set([`{"type":"replied","reply":"v"}`]))
+      const after = yield* world.replica(leader)!.status
+      expect(after.lastIndex).toBe(before.lastIndex)
+      expect(after.sent - before.sent).toBeLessThanOrEqual(6)
+    }))
+})
+
+it("a leader that is cut off answers no linearizable read, though another one has written; a stale one it does", () => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      yield* clerk.put("k", "old")
+      const leader = yield* world.leader
+      yield* world.until(() => world.server(leader).lastApplied === world.server(leader).commitIndex)
+      world.disconnect(leader)
+      const late = yield* Effect.forkChild(read(world, leader, "linearizable"), { startImmediately: true })
+      expect(yield* read(world, leader, "stale")).toEqual({ type: "replied", reply: "old" })
+      yield* clerk.put("k", "new")
+      expect((yield* Fiber.join(late)).type).toBe("notLeader")
+      world.connect(leader)
+    }))
+})
+
+it("at a glance a server sees the same, or says that it can't", () => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      yield* clerk.put("k", "old")
+      const leader = yield* world.leader
+      const glance = (id: string, mode: ReadMode) =>
+        Effect.callback<string | null | undefined>((resume) =>
+          world.replica(id)!.glance!(mode, ({ data }) => valueOf(data, "k"), (seen) => resume(Effect.succeed(seen))))
+      for (const mode of readModes) expect(yield* glance(leader, mode)).toBe("old")
+      const others = world.ids.filter((id) => id !== leader)
+      for (const id of others) {
+        expect(yield* glance(id, "linearizable")).toBe(undefined)
+        // It has a word from the leader.
+        expect(yield* glance(id, "follower")).toBe("old")
+      }
+      world.disconnect(others[0]!)
+      expect(yield* glance(others[0]!, "follower")).toBe(undefined)
+      world.connect(others[0]!)
+      world.disconnect(leader)
+      const late = yield* Effect.forkChild(glance(leader, "linearizable"), { startImmediately: true })
+      yield* clerk.put("k", "new")
+      expect(yield* Fiber.join(late)).toBe(undefined)
+      world.connect(leader)
+    }))
+})
+
+it("with a lease the leader answers at once, and without it after a round; others say who leads", () => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      yield* clerk.put("k", "v")
+      const leader = yield* world.leader
+      // Two rounds of heartbeats.
+      yield* Effect.sleep(120)
+      const { sent } = yield* world.replica(leader)!.status
+      expect(yield* read(world, leader, "lease")).toEqual({ type: "replied", reply: "v" })
+      expect((yield* world.replica(leader)!.status).sent).toBe(sent)
+      const other = world.ids.find((id) => id !== leader)!
+      expect(yield* read(world, other, "lease")).toEqual({ type: "notLeader", leader })
+    }))
+})
+
+it("a follower answers by what its leader has committed; cut off from it, it says so", () => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      const leader = yield* world.leader
+      const other = world.ids.find((id) => id !== leader)!
+      yield* world.until(() => world.server(other).leaderContact)
+      for (let n = 0; n < 20; n++) {
+        yield* clerk.put("k", `${n}`)
+        expect(yield* read(world, other, "follower")).toEqual({ type: "replied", reply: `${n}` })
+      }
+      world.disconnect(other)
+      yield* clerk.put("k", "new")
+      expect((yield* read(world, other, "follower")).type).toBe("notLeader")
+      world.connect(other)
+    }))
+})
+
+it("a lease that another leader could fall into is refused at the start", () => {
+  const problems = (lease: number, more: object = {}) => {
+    const read = readConfiguration({ ...configuration, clockDrift: 10, ...more, settings: { ...configuration.settings, lease } })
+    return Result.isFailure(read) ? read.failure.problems.map(({ reason }) => reason) : []
+  }
+  expect(problems(1299)).toEqual([])
+  expect(problems(1300)).toEqual(["130 ms is more than is safe: electionTimeout.min less twice the clockDrift, 129.9 ms"])
+  expect(problems(1299, { clockDrift: 80 })).toEqual(["129.9 ms is more than is safe: electionTimeout.min less twice the clockDrift, 0 ms"])
+})
+
+it("beside an older program, which answers no rounds, only what is stale is read, and the others are told at once", () => {
+  const ask = (older: ReadonlyArray<string>) => {
+    const options = { steps: { leader: "s2", server: { role: "follower" } }, isOver: () => false, elapsed: () => 0 }
+    const reads = {
+      answers: () => true,
+      ask: ({ see }: Look<undefined>) => {
+        see(undefined, 0)()
+        return false
+      }
+    }
+    const { read } = reading({ ...options, reads, older: () => older } as unknown as ReadingOptions<unknown>)
+    return Effect.runSync(Effect.forEach(readModes, (mode) => Effect.map(read(mode, () => "seen"), ({ type }) => type)))
+  }
+  expect(ask([])).toEqual(["replied", "replied", "replied", "replied"])
+  expect(ask(["s2"])).toEqual(["refused", "refused", "refused", "replied"])
+})
+
+it("a round asks no more than a majority, and finds another one when a server is gone", () => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      yield* clerk.put("k", "v")
+      const leader = yield* world.leader
+      yield* Effect.sleep(120)
+      const sent = () => Effect.map(world.replica(leader)!.status, (status) => status.sent)
+      // The first one is asked in both ways: its program may be older, and vouch for nobody.
+      for (const messages of [1, 0, 0]) {
+        const before = yield* sent()
+        expect(yield* read(world, leader, "linearizable")).toEqual({ type: "replied", reply: "v" })
+        expect((yield* sent()) - before).toBe(messages)
+        yield* Effect.sleep(5)
+      }
+      for (const other of world.ids.filter((id) => id !== leader)) {
+        world.disconnect(other)
+        expect(yield* read(world, leader, "linearizable")).toEqual({ type: "replied", reply: "v" })
+        world.connect(other)
+        yield* Effect.sleep(120)
+      }
+    }))
+})
+
+it("a read waits for no disk, while its leader saves a write and while the others do", () => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      yield* clerk.put("k", "old")
+      const leader = yield* world.leader
+      yield* read(world, leader, "linearizable")
+      world.longer = 60
+      const writing = yield* Effect.forkChild(clerk.put("k", "new"), { startImmediately: true })
+      for (let n = 0; n < 8; n++) {
+        yield* Effect.sleep(10)
+        const [took, answer] = yield* Effect.timed(read(world, leader, "linearizable"))
+        expect(answer).toEqual({ type: "replied", reply: "old" })
+        expect(Duration.toMillis(took)).toBeLessThan(5)
+      }
+      yield* Fiber.join(writing)
+      expect(yield* read(world, leader, "linearizable")).toEqual({ type: "replied", reply: "new" })
+    }))
+})
+
+it("who reads at a follower waits for one exchange with the leader, since the follower vouches for it", () => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      yield* clerk.put("k", "v")
+      const leader = yield* world.leader
+      yield* Effect.sleep(120)
+      for (const other of world.ids.filter((id) => id !== leader)) {
+        const [took, answer] = yield* Effect.timed(read(world, other, "follower"))
+        expect(answer).toEqual({ type: "replied", reply: "v" })
+        expect(Duration.toMillis(took)).toBeLessThan(25)
+      }
+    }), { ...calm, delay: [10, 10] })
+})
+
+it.each([3, 5])("a follower of %i servers waits for no heartbeat to learn that a write is committed, and is told once", (size) => {
+  tell((world) =>
+    Effect.gen(function*() {
+      const clerk = yield* world.clerk()
+      yield* clerk.put("k", "first")
+      const leader = yield* world.leader
+      const sent = Effect.map(world.replica(leader)!.status, (status) => status.sent)
+      const others = world.ids.filter((id) => id !== leader)
+      for (const other of others) yield* read(world, leader, "linearizable").pipe(Effect.andThen(read(world, other, "follower")))
+      const [began, before] = [yield* Clock.currentTimeMillis, yield* sent]
+      for (const other of others) {
+        yield* clerk.put("k", other)
+        for (let n = 0; n < 10; n++) {
+          const [took, answer] = yield* Effect.timed(read(world, other, "follower"))
+          expect(answer).toEqual({ type: "replied", reply: other })
+          expect(Duration.toMillis(took)).toBeLessThan(10)
+        }
+      }
+      const heartbeats = Math.ceil(((yield* Clock.currentTimeMillis) - began) / 100)
+      // To each: all writes, the heartbeats that were due, and one word more.
+      expect((yield* sent) - before).toBeLessThanOrEqual(others.length * (others.length + heartbeats + 1))
+    }), { ...calm, delay: [1, 1] }, { servers: serverIds(size), heartbeatInterval: 100 })
+})
+
+it("who vouched for a leader before a read had begun is no witness of it (etcd #20418)", () => {
+  const cluster = new Cluster(serverIds(3), figure2)
+  for (const command of ["elect s1 by s2 s3", "replicate s1 to s2 s3"]) runCommand(cluster, command)
+  const steps = { server: cluster.servers.get("s1")!, state: "", leader: "s1", aside: () => {}, take: () => true }
+  const reads = new Reads({ steps: { ...steps, server: { ...steps.server, lastApplied: steps.server.commitIndex } }, elapsed: () => 1, patience: 100, saved: () => 9, asksLeader: false })
+  let answered = 0
+  const ask = () => {
+    reads.ask({ mode: "linearizable", see: () => () => answered++, refuse: () => () => {} })
+    reads.proceed()
+    return reads.questions()[0]!
+  }
+  const vouched = ({ round, term, to }: Question) => {
+    const counts = reads.vouched(to, term, round)
+    reads.proceed()
+    return [counts, answered]
+  }
+  const first = ask()
+  expect(vouched(first)).toEqual([true, 1])
+  const second = ask()
+  expect(vouched(first)).toEqual([false, 1])
+  expect(vouched({ ...second, term: 0 })).toEqual([false, 1])
+  expect(vouched(second)).toEqual([true, 2])
+})
+
+it("reads of a follower share a question to its leader, and wait until as much is applied as the answer says", () => {
+  const server = { ...InitServer("s2", serverIds(3), figure2), currentTerm: 1, lastApplied: 3 }
+  const answered: Array<string> = []
+  const steps = { server, state: "", leader: "s1", aside: () => {}, take: () => true }
+  const reads = new Reads({ steps, elapsed: () => 1, patience: 100, saved: () => 9, asksLeader: true })
+  const ask = (...names: ReadonlyArray<string>) => {
+    for (const name of names) reads.ask({ mode: "follower", see: () => () => answered.push(name), refuse: () => () => {} })
+    reads.proceed()
+    return reads.questions()
+  }
+  const told = (round: number, index: number) => {
+    const counts = reads.told(round, index)
+    reads.proceed()
+    return [counts, answered.join("")]
+  }
+  expect(ask("a", "b")).toEqual([{ asks: "index", to: "s1", term: 1, round: 1 }])
+  expect(ask("c")).toEqual([])
+  expect(told(1, 3)).toEqual([true, "ab"])
+  expect(ask()).toEqual([{ asks: "index", to: "s1", term: 1, round: 2 }])
+  // Late, or repeated: "c" may have begun after that.
+  expect(told(1, 3)).toEqual([false, "ab"])
+  expect(told(2, 4)).toEqual([true, "ab"])
+  steps.server = { ...server, lastApplied: 4 }
+  reads.proceed()
+  expect(answered.join("")).toBe("abc")
+})
+
+it("the round of many reads begins when no more come, or after 1 ms", () => {
+  const alone = InitServer("s1", ["s1"], figure2)
+  const elected = Timeout(alone)!.server
+  let now = 1
+  const answered: Array<string> = []
+  const steps = {
+    server: { ...elected, lastApplied: elected.commitIndex },
+    state: "",
+    leader: "s1",
+    aside: (...told: ReadonlyArray<() => void>) => told.forEach((tell) => tell()),
+    take: (_: string, step: Step | undefined) => {
+      if (step !== undefined) steps.server = step.server
+      return step !== undefined
+    }
+  }
+  const reads = new Reads({ steps, elapsed: () => now, patience: 100, saved: () => 1, asksLeader: false })
+  const ask = (...names: ReadonlyArray<string>) => {
+    for (const name of names) reads.ask({ mode: "linearizable", see: () => () => answered.push(name), refuse: () => () => {} })
+    reads.proceed()
+    return [reads.gathers, answered.join("")]
+  }
+  // The first ones know of nobody else.
+  expect(ask("a", "b")).toEqual([false, "ab"])
+  expect([ask("c"), ask("d"), ask()]).toEqual([[true, "ab"], [true, "ab"], [false, "abcd"]])
+  expect(ask("e")).toEqual([true, "abcd"])
+  now += 10
+  expect(ask("f")).toEqual([false, "abcdef"])
+  expect([ask("g"), ask()]).toEqual([[true, "abcdef"], [false, "abcdefg"]])
+  // Whoever has been alone waits for nobody.
+  expect(ask("h")).toEqual([false, "abcdefgh"])
+})

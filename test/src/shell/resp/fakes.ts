@@ -1,0 +1,186 @@
+/** What a RESP server needs of a cluster, in memory: a map that answers at once, and a leader that has only itself. */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { lastingText } from "../../../../src/kv/ends.ts"
+import { executeAt } from "../../../../src/kv/Map.ts"
+import type { Data, Operation, Response } from "../../../../src/kv/Map.ts"
+import { Advance, apply, InitKV } from "../../../../src/kv/Sessions.ts"
+import type { KV } from "../../../../src/kv/Sessions.ts"
+import { empty } from "../../../../src/kv/Table.ts"
+import { Replica, type Status } from "../../../../src/shell/replica/Replica.ts"
+import { atFirst, type Client, type Limits, type Surroundings } from "../../../../src/shell/resp/Command.ts"
+import { Conversation, type Fork } from "../../../../src/shell/resp/Conversation.ts"
+import { Turns } from "../../../../src/shell/resp/Turns.ts"
+import { Front } from "../../../../src/client/Front.ts"
+import type { WholeMap } from "../../../../src/client/Front.ts"
+import { Gateway, type Refusal } from "../../../../src/client/Gateway.ts"
+import type { Bytes } from "../../../../src/wire/Resp.ts"
+import type { Answer } from "../../../../src/client/Servers.ts"
+
+/** A map. `before` is what happens first, with each operation: it may take its time, or refuse. */
+export class MemoryGateway {
+  kv: KV = InitKV
+  readonly operations: Array<Operation> = []
+  readonly service: Gateway["Service"]
+
+  constructor(before: (operation: Operation) => Effect.Effect<void, Refusal> = () => Effect.void) {
+    const execute = (operation: Operation) => Effect.map(before(operation), () => this.execute(operation))
+    this.service = Gateway.of({
+      execute,
+      look: (keys, _, mode) => Effect.forEach(keys, (key) =>
+        Effect.map(execute({ op: "get", key }) as Effect.Effect<string | null, Refusal>, (value) => mode === "ends" ? lastingText(this.kv, this.kv.time, key) : value)),
+      free: () => Effect.void
+    })
+  }
+
+  execute(operation: Operation): Response {
+    this.operations.push(operation)
+    const now = Advance(this.kv, this.kv.time)
+    const { data, ends, response } = executeAt(now.time, now.ends ?? empty, now.data, operation)
+    this.kv = { data, time: now.time, sessions: now.sessions, ...ends.size === 0 ? {} : { ends } }
+    return response
+  }
+
+  get data(): Data {
+    return this.kv.data
+  }
+
+  set data(data: Data) {
+    this.kv = { ...this.kv, data }
+  }
+
+  /** Time passes. */
+  pass(milliseconds: number): void {
+    this.kv = Advance(this.kv, this.kv.time + milliseconds)
+  }
+}
+
+export const status: Status = {
+  id: "s1",
+  role: "leader",
+  term: 3,
+  leader: "s1",
+  commitIndex: 7,
+  lastApplied: 7,
+  lastIndex: 8,
+  snapshotIndex: 2,
+  logBytes: 100,
+  keys: 1,
+  sessions: 0, bytes: 0,
+  configuration: { voters: [["s1"]], learners: [] },
+  changing: false,
+  caughtUp: [],
+  matchIndex: {},
+  waiting: 0,
+  steps: 9,
+  saves: 4,
+  sent: 5,
+  received: 6
+}
+
+/** A leader whose entries are committed as they come. `answerInstead`: what it says without taking the request. */
+export const memoryReplica = (
+  answerInstead: () => Answer | undefined = () => undefined,
+  before: Effect.Effect<void> = Effect.void
+): Replica["Service"] => {
+  let kv: KV = InitKV
+  let index = 0
+  return Replica.of({
+    id: "s1",
+    ask: (request) =>
+      Effect.map(before, (): Answer => {
+        const instead = answerInstead()
+        if (instead !== undefined) return instead
+        const applied = apply(kv, ++index, { time: 0, request })
+        kv = applied.kv
+        return { type: "replied", reply: applied.reply }
+      }),
+    status: Effect.succeed(status),
+    snapshot: Effect.succeed(0),
+    reconfigure: () => Effect.succeed({ type: "refused", reason: "there is only one" }),
+    transfer: () => Effect.succeed({ type: "refused", reason: "there is only one" }),
+    removed: Effect.never,
+    failed: Effect.never
+  })
+}
+
+export const testLimits: Limits = { key: 64, value: 256 }
+
+export const testClient = (id = 1): Client => ({
+  id,
+  address: `127.0.0.1:${50_000 + id}`,
+  since: 0,
+  role: "administrator",
+  ...atFirst,
+  library: { name: "", version: "" },
+  leaving: false
+})
+
+/** A server that nobody can connect to, of the whole map that the gateway has. */
+export const serverOf = (gateway: MemoryGateway): Surroundings => {
+  const replica = memoryReplica()
+  const map = Effect.sync((): Answer<WholeMap> => ({ type: "replied", reply: gateway.kv }))
+  return testServer(gateway.service, replica, { ...replica, map })
+}
+
+/** A server that nobody can connect to. */
+export const testServer = (
+  gateway = new MemoryGateway().service,
+  replica = memoryReplica(),
+  front: Front["Service"] = replica,
+  now = () => 5000
+): Surroundings => ({
+  gateway,
+  front,
+  replica,
+  addresses: new Map([["s1", "127.0.0.1:7001"], ["s2", "127.0.0.1:7002"]]),
+  limits: testLimits,
+  commandTimeout: 1000,
+  turns: new Turns({ gateway, now, commandTimeout: 1000 }),
+  scripts: new Map(),
+  clients: () => [testClient()],
+  maxClients: 10,
+  now,
+  startedAt: 1000
+})
+
+export const layerFakes = (gateway: Gateway["Service"], replica: Replica["Service"]) =>
+  Layer.mergeAll(Layer.succeed(Gateway, gateway), Layer.succeed(Front, replica), Layer.succeed(Replica, replica))
+
+/** A client without a socket, who takes all that is written. */
+export class Terminal {
+  /** All that was written. */
+  output: Bytes = ""
+  /** In so many pieces. */
+  writes = 0
+  ended = false
+  paused = false
+  /** Whether what is written leaves at once. */
+  takes = true
+  readonly conversation: Conversation
+
+  constructor(server: Surroundings, client = testClient(), fork: Fork = Effect.runFork) {
+    this.conversation = new Conversation(client, server, {
+      write: (bytes) => {
+        this.output += bytes
+        this.writes++
+        return this.takes
+      },
+      end: () => this.ended = true,
+      pause: () => this.paused = true,
+      resume: () => this.paused = false
+    }, fork)
+  }
+
+  send(bytes: Bytes): void {
+    this.conversation.receive(Buffer.from(bytes, "latin1"))
+  }
+
+  /** What is written from now on, until nothing more comes of what is sent (in so many turns of the event loop). */
+  async hear(bytes: Bytes, turns = 10): Promise<Bytes> {
+    const before = this.output.length
+    this.send(bytes)
+    for (let turn = 0; turn < turns; turn++) await new Promise((resolve) => setImmediate(resolve))
+    return this.output.slice(before)
+  }
+}

@@ -1,0 +1,31 @@
+// Goal: patterns of keys mean what they mean in Redis. Method: by example, and against regular expressions.
+import fc from "fast-check"
+import { expect, test } from "vitest"
+import { fits } from "../../../../src/shell/resp/glob.ts"
+
+test.each([
+  ["*", ["", "a"], []],
+  ["h?llo", ["hello", "h?llo"], ["hllo", "heello"]],
+  ["h*llo", ["hllo", "heeello"], ["hllo!"]],
+  ["h[ae]llo", ["hello", "hallo"], ["hillo"]],
+  ["h[^e]llo", ["hallo"], ["hello", "hllo"]],
+  ["h[a-b]llo", ["hallo", "hbllo"], ["hcllo"]],
+  ["h[b-a\\]]llo", ["hallo", "h]llo"], ["h-llo"]],
+  ["\\*\\", ["*\\"], ["**", "a\\"]],
+  ["", [""], ["a"]]
+])("%s", (pattern, yes, no) => {
+  expect([yes.map(fits(pattern)), no.map(fits(pattern))]).toEqual([yes.map(() => true), no.map(() => false)])
+})
+
+test("stars and question marks are regular expressions", () => {
+  const pattern = fc.string({ unit: fc.constantFrom("a", "b", "*", "?"), maxLength: 8 })
+  fc.assert(fc.property(pattern, fc.string({ unit: fc.constantFrom("a", "b"), maxLength: 10 }), (pattern, key) => {
+    const expression = new RegExp(`^${pattern.replaceAll("*", ".*").replaceAll("?", ".")}$`)
+    expect(fits(pattern)(key)).toBe(expression.test(key))
+  }))
+})
+
+test("many stars take no longer than the key is long, times the pattern", () => {
+  expect(fits("a*".repeat(1000))("a".repeat(20_000) + "b")).toBe(true)
+  expect(fits(`${"a*".repeat(1000)}c`)("a".repeat(20_000))).toBe(false)
+})

@@ -1,0 +1,49 @@
+// Goal: no command runs for a role that lacks it. Method: every command that the server lists, under every role.
+import * as Effect from "effect/Effect"
+import { expect, test } from "vitest"
+import { isDoubted } from "../../../../src/client/Servers.ts"
+import type { Answer, Values } from "../../../../src/client/Servers.ts"
+import { roleForCommand } from "../../../../src/wire/Access.ts"
+import type { Role } from "../../../../src/wire/Access.ts"
+import { MemoryGateway, memoryReplica, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
+
+const terminalOf = (role: Role, gateway = new MemoryGateway()): Terminal =>
+  new Terminal(serverOf(gateway), { ...testClient(), role })
+
+/** Each command's name and its flag: `write`, `readonly` or `fast`. */
+const listed = [...(await terminalOf("administrator").hear("COMMAND\r\n"))
+  .matchAll(/\$\d+\r\n(\S+)\r\n:-?\d+\r\n\*1\r\n\+(\w+)/g)].map(([, name, flag]) => ({ name: name!, flag }))
+
+const deniedTo = async (role: Role): Promise<ReadonlyArray<string>> => {
+  const replies = await Promise.all(listed.map(({ name }) => terminalOf(role).hear(`${name}\r\n`)))
+  return listed.filter((_, n) => replies[n]!.startsWith("-NOPERM")).map(({ name }) => name)
+}
+
+test("each role is denied exactly the commands above it", async () => {
+  expect(await terminalOf("administrator").hear("COMMAND COUNT\r\n")).toBe(`:${listed.length}\r\n`)
+  const writes = listed.filter(({ flag }) => flag === "write").map(({ name }) => name)
+  expect(await deniedTo("none")).toEqual(listed.map(({ name }) => name))
+  expect(new Set(await deniedTo("read-only"))).toEqual(new Set([...writes, "script", "lockstep.open", "lockstep.txn"]))
+  expect(await deniedTo("read-write")).toEqual(["flushdb", "flushall"])
+  expect(await deniedTo("administrator")).toEqual([])
+  expect(roleForCommand("A.NEW.COMMAND")).toBe("administrator")
+})
+
+test("a read-only client writes neither in a transaction nor after RESET", async () => {
+  const gateway = new MemoryGateway()
+  const terminal = terminalOf("read-only", gateway)
+  expect(await terminal.hear("MULTI\r\nSET k v\r\nEXEC\r\n")).toMatch(/^\+OK\r\n-NOPERM .*\r\n-EXECABORT/)
+  expect(await terminal.hear("RESET\r\nSET k v\r\n")).toMatch(/^\+RESET\r\n-NOPERM SET .* read-write; .* read-only/)
+  expect(gateway.operations).toEqual([])
+})
+
+test("the server settles a doubtful expiry for a read-only client, which has no session to do so", async () => {
+  const gateway = new MemoryGateway()
+  const look = (): Effect.Effect<Answer<Values>> =>
+    Effect.sync(() =>
+      gateway.operations.length === 0 ? { type: "refused", reason: isDoubted } : { type: "replied", reply: [null] })
+  const server = testServer(gateway.service, memoryReplica(), { ...memoryReplica(), look })
+  const terminal = new Terminal(server, { ...testClient(), role: "read-only" })
+  expect(await terminal.hear("LOCKSTEP.READ linearizable k\r\n")).toBe("$-1\r\n")
+  expect(gateway.operations).toEqual([{ op: "get", key: "k" }])
+})

@@ -1,0 +1,60 @@
+// Goal: a request gets to the group that has its shard, also while groups are configurations apart. Method: what one process knows.
+import * as Effect from "effect/Effect"
+import { expect, test } from "vitest"
+import { change } from "../../../../src/shards/Configs.ts"
+import type { GroupId, Wish } from "../../../../src/shards/Configs.ts"
+import { Catalogue } from "../../../../src/shell/shards/Catalogue.ts"
+import { route, whereIs } from "../../../../src/shell/shards/Router.ts"
+import { LogInMemory, shards } from "./Groups.ts"
+
+/** Shard 4 goes from group 1 to 3, to 2, and back to 3. */
+const history: ReadonlyArray<Wish> = [
+  { type: "join", groups: [1] },
+  { type: "join", groups: [2, 3] },
+  { type: "move", shard: 4, group: 2 },
+  { type: "move", shard: 4, group: 3 }
+]
+const catalogue = new Catalogue(shards)
+for (const wish of history) catalogue.learn([change(catalogue.latest, wish)!])
+
+/** Where shard 4 is, for a process with these groups, which are in these configurations and have got whatever they await. */
+const where = (...here: ReadonlyArray<readonly [GroupId, num: number]>): GroupId | null =>
+  whereIs({
+    catalogue,
+    groups: new Map(),
+    here: new Map(here.map(([g, num]) => {
+      const log = new LogInMemory(g, "s1")
+      for (let n = 1; n <= num; n++) log.enter({ type: "reconfigure", config: catalogue.at(n)! })
+      return [g, { replica: log.replicaOf("s1"), seen: () => ({ state: log.state, index: 0, term: 1, leader: "s1" }) }]
+    }))
+  }, 4)
+
+test("the configurations", () => {
+  expect(Array.from({ length: 5 }, (_, n) => catalogue.at(n)!.holder[3])).toEqual([null, 1, 3, 2, 3])
+})
+
+test.each<readonly [string, expected: GroupId, here: ReadonlyArray<readonly [GroupId, num: number]>]>([
+  ["without groups: as the latest configuration says", 3, []],
+  ["with its group, which is behind: that one still serves it", 1, [[1, 1]]],
+  ["with a group that waits for it: whoever had it before", 1, [[3, 2]]],
+  ["with a group that is to get it later: whoever has it by the group's configuration", 1, [[3, 1]]],
+  ["with a group that has handed it on: as the latest configuration says", 3, [[1, 2]]]
+])("%s", (_, expected, here) => {
+  expect(where(...here)).toBe(expected)
+})
+
+test("at a glance a process sees what its leading group has, and of all else nothing", () => {
+  const log = new LogInMemory(1, "s1")
+  log.enter({ type: "reconfigure", config: catalogue.at(1)! })
+  const { session } = log.enter({ type: "serve", shard: 4, request: { type: "open", timeout: 1000 } }) as { readonly session: number }
+  log.enter({ type: "serve", shard: 4, request: { type: "command", session, seq: 1, first: 1, operation: { op: "put", key: "k", value: "v" } } })
+  const glance = (id: string, shard: number) => {
+    const seen: Array<unknown> = []
+    const here = new Map([[1, { replica: log.replicaOf(id), seen: () => ({ state: log.state, index: 0, term: 1, leader: "s1" }) }]])
+    Effect.runSync(route({ catalogue, groups: new Map(), here })).glance(["k", "none"], "linearizable", (values) => seen.push(values), shard)
+    return seen
+  }
+  expect(glance("s1", 4)).toEqual([["v", null]])
+  expect(glance("s2", 4)).toEqual([undefined])
+  expect(glance("s1", 99)).toEqual([undefined])
+})

@@ -1,0 +1,32 @@
+// Goal: what earlier programs have stored opens whole, as the data of the default group. Method: folders that they have left:
+// `format-4/file` after a kill (without the zeros behind its frames), `format-4/sqlite` after an orderly end.
+import * as Effect from "effect/Effect"
+import { cpSync, mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, onTestFinished, test } from "vitest"
+import { mapMachine } from "../../../../src/kv/Machine.ts"
+import { valueOf } from "../../../../src/kv/Map.ts"
+import { entryAt, lastIndex } from "../../../../src/raft/Server.ts"
+import { layerData } from "../../../../src/shell/operating/Data.ts"
+import { Storage } from "../../../../src/shell/Storage.ts"
+
+test.each(["file", "sqlite"] as const)("format 4, %s", async (storage) => {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-formats-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  cpSync(join(import.meta.dirname, "format-4", storage), folder, { recursive: true })
+
+  const { log, snapshot } = (await Effect.runPromise(
+    Storage.use(({ load }) => load).pipe(Effect.provide(layerData({ cluster: "old", id: "s1", folder, storage })))
+  ))!
+  expect(snapshot).not.toBeNull()
+  let state = mapMachine.fromPieces(snapshot!.data)
+  for (let n = log.lastIncludedIndex + 1; n <= lastIndex(log); n++) ({ state } = mapMachine.apply(state, n, entryAt(log, n)))
+
+  const expected = new Map(Array.from({ length: 20 }, (_, n) => [`k${n}`, `value ${n + 20}`]))
+  expected.set("text", "é中\0").set("empty", "").set("log", "ab").delete("k3")
+  // Keys and values are bytes inside.
+  const bytes = (text: string) => Buffer.from(text).toString("latin1")
+  for (const [key, value] of expected) expect(valueOf(state.data, key)).toBe(bytes(value))
+  expect(state.data.size).toBe(expected.size)
+})

@@ -1,0 +1,142 @@
+import { describe, expect, test } from "vitest"
+import { agreementOf, fingerprint } from "../../../../src/shell/Agreement.ts"
+import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
+import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import {
+  decodeAnswer,
+  decodeHello,
+  encodeHello,
+  encodeRefusal,
+  encodeWelcome,
+  type Hello,
+  longestHello,
+  protocolVersion,
+  refusal
+} from "../../../../src/shell/transport/Handshake.ts"
+import { Peers } from "../../../../src/shell/transport/Peers.ts"
+
+const another = protocolVersion + 1
+const hello: Hello = {
+  version: protocolVersion,
+  cluster: "demo",
+  configuration: "1f2e",
+  id: "s2",
+  dest: "s1",
+  incarnation: "one"
+}
+const peersOf = (id: string) => new Peers(id, ["s1", "s2", "s3"], new Map())
+const read = (text: string) => decodeHello(Buffer.from(text))
+const answer = (text: string) => decodeAnswer(Buffer.from(text))
+
+describe("the dialler's frame", () => {
+  test("says who it is", () => expect(read(encodeHello(hello))).toEqual(hello))
+
+  test("in another version says its version, and its id if it is where ours is", () => {
+    const other = { protocol: "lockstep-peer", version: another, id: "s2", cluster: { new: true } }
+    expect(read(JSON.stringify(other))).toMatchObject({ version: another, id: "s2", cluster: "" })
+    expect(read(JSON.stringify({ ...other, id: 2 }))).toMatchObject({ version: another, id: "" })
+  })
+
+  test.each<[title: string, text: string, reason: string]>([
+    ["nothing", "", "what it says first isn't this protocol"],
+    ["HTTP", "GET / HTTP/1.1", "what it says first isn't this protocol"],
+    ["null", "null", "what it says first isn't this protocol"],
+    ["another protocol", JSON.stringify({ ...hello, protocol: "other" }), "what it says first isn't this protocol"],
+    ["no version", JSON.stringify({ protocol: "lockstep-peer" }), "what it says first has no version"],
+    ["half a version", JSON.stringify({ protocol: "lockstep-peer", ...hello, version: 1.5 }), "what it says first has no version"],
+    ...(["cluster", "configuration", "id", "dest", "incarnation"] as const).flatMap((field) =>
+      [undefined, 1, ["s1"], "x".repeat(201)].map((value): [string, string, string] => [
+        `${field} ${JSON.stringify(value)?.slice(0, 10)}`,
+        JSON.stringify({ protocol: "lockstep-peer", ...hello, [field]: value }),
+        "what it says first doesn't say who it is"
+      ])
+    )
+  ])("isn't %s", (_, text, reason) => expect(read(text)).toBe(reason))
+
+  test("fits, however long the names are", () => {
+    const long = "\u0001".repeat(100)
+    const wordy = { ...hello, cluster: long, configuration: long, incarnation: long }
+    expect(encodeHello(wordy).length).toBeLessThan(longestHello)
+  })
+})
+
+describe("refused", () => {
+  const self = { cluster: "demo", configuration: "1f2e", id: "s1" }
+  const why = (other: Partial<Hello>) => refusal(self, peersOf("s1"), { ...hello, ...other })?.reason
+
+  test("not when all is as it should be", () => expect(why({})).toBeUndefined())
+  test("another protocol version", () => expect(why({ version: another })).toBe(`protocol version ${another}, here it is ${protocolVersion}`))
+  test("another cluster", () => expect(why({ cluster: "prod" })).toBe(`of cluster "prod", this is cluster "demo"`))
+  test("an unknown server", () => expect(why({ id: "s4" })).toBe(`"s4" isn't a server of this cluster`))
+  test("itself", () => expect(why({ id: "s1" })).toBe("says that it is s1, but this is s1"))
+  test("who looks for another one", () => expect(why({ dest: "s3" })).toBe(`looks for "s3", but this is s1`))
+  test("another configuration", () => expect(why({ configuration: "0" })).toBe(`configuration "0", here it is "1f2e"`))
+  test("in one line of the log", () => expect(why({ cluster: "a\nINFO b" })).not.toContain("\n"))
+})
+
+describe("what must agree is compared by field,", () => {
+  const configuration: Configuration = {
+    servers: ["s1", "s2", "s3"],
+    electionTimeout: { min: 300, max: 600 },
+    heartbeatInterval: 60,
+    maxRaftStateBytes: 4_000_000,
+    settings: servedSettings
+  }
+  const identity = (more: Partial<Configuration>, id = "s1") => {
+    const own = { ...configuration, ...more }
+    return { cluster: "demo", id, configuration: fingerprint(own), agreement: agreementOf(own) }
+  }
+  /** What `s1` says to an `s2` that is configured otherwise: what has come over the wire. */
+  const why = (more: Partial<Configuration>) => {
+    const said = encodeHello({ ...identity(more, "s2"), version: protocolVersion, dest: "s1", incarnation: "one" })
+    return refusal(identity({}), peersOf("s1"), read(said) as Hello)?.reason
+  }
+  const settings = (more: Partial<Configuration["settings"]>) => ({ settings: { ...servedSettings, ...more } })
+
+  test.each<[string, Partial<Configuration>, string]>([
+    ["the servers", { servers: ["s1", "s2"] }, `servers ["s1","s2"], here it is ["s1","s2","s3"]`],
+    ["PreVote", settings({ preVote: false }), "settings.preVote false, here it is true"],
+    ["a number", settings({ maxInflight: 7 }), "settings.maxInflight 7, here it is 4096"],
+    ["heartbeats that come too late", { heartbeatInterval: 300, electionTimeout: { min: 900, max: 950 } },
+      "heartbeatInterval 300, here electionTimeout.min is 300"],
+    ["elections that come too soon", { heartbeatInterval: 10, electionTimeout: { min: 50, max: 99 } },
+      "electionTimeout.min 50, here heartbeatInterval is 60"]
+  ])("%s", (_, more, line) => expect(why(more)).toBe(line))
+
+  test.each<[string, Partial<Configuration>]>([
+    ["when snapshots are taken", { maxRaftStateBytes: -1 }],
+    ["timeouts that go together", { heartbeatInterval: 100, electionTimeout: { min: 200, max: 400 } }]
+  ])("but not %s", (_, more) => expect(why(more)).toBeUndefined())
+
+  test("or, with a program that names no fields, as a whole: this is what one has said", () => {
+    const said = `{"protocol":"lockstep-peer","cluster":"demo","id":"s1","configuration":"ea7f65403eae1ca2","version":2,"dest":"s2",`
+      + `"incarnation":"28034b1f-557f-43e3-9883-ef8bfcd054b3"}`
+    const heard = (more: Partial<Configuration>) => refusal(identity(more, "s2"), peersOf("s2"), read(said) as Hello)?.reason
+    expect(heard({})).toBeUndefined()
+    expect(heard({ maxRaftStateBytes: 1 })).toMatch(/^configuration "ea7f65403eae1ca2", here it is "[0-9a-f]{16}"$/)
+  })
+})
+
+describe("the answer", () => {
+  test("is welcome, and says what the peer takes", () => {
+    const disk = { disk: "a1b2", starts: 3, blank: false }
+    expect(answer(encodeWelcome(disk))).toEqual({ takes: new Set(["mail", "parts", "members", "groups", "until", "notes", "intents"]), ...disk })
+  })
+  test("is welcome by an older program, or a newer one", () => {
+    const said = { protocol: "lockstep-peer", version: protocolVersion, welcome: true }
+    expect(answer(JSON.stringify(said))).toEqual({ takes: new Set() })
+    expect(answer(JSON.stringify({ ...said, takes: "mail" }))).toEqual({ takes: new Set() })
+    expect(answer(JSON.stringify({ ...said, takes: ["pigeons", "mail", 1] }))).toEqual({ takes: new Set(["mail"]) })
+  })
+  test("or the reason", () => expect(answer(encodeRefusal({ reason: "no such cluster" }))).toEqual({ reason: "refused: no such cluster" }))
+  test("in one line", () => expect(answer(encodeRefusal({ reason: "a\nb\u2028c" }))).toEqual({ reason: "refused: a?b?c" }))
+  test("or of something else", () => {
+    for (const text of ["", "SSH-2.0", "[]", "{}", `{"welcome":true,"version":${protocolVersion}}`]) {
+      expect(answer(text)).toEqual({ reason: "what answers doesn't speak this protocol" })
+    }
+  })
+  test("isn't welcome in another version", () => {
+    const said = encodeWelcome({ disk: "", starts: 1, blank: false }).replace(`"version":${protocolVersion}`, `"version":${another}`)
+    expect(answer(said)).toEqual({ reason: "refused: no reason given" })
+  })
+})

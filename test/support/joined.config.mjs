@@ -1,0 +1,9 @@
+/** For `rolldown -c`: the command line as tests start it (Program.ts). What it starts itself runs the sources. */
+import { nodeUnseen, places } from "../../rolldown.config.mjs"
+
+export default {
+  input: "src/cli/main.ts",
+  platform: "node",
+  plugins: [places("."), nodeUnseen],
+  output: { chunkFileNames: "[name].js", keepNames: true }
+}
