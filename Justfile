@@ -32,15 +32,15 @@ lockstep *ARGS: setup
 
 # Three servers on this machine; the leader is killed while a client writes.
 demo: setup
-    @node check/nemesis/demo.ts
+    @node examples/demos/demo.ts
 
 # Two groups on three servers; shards move between them while a client writes.
 demo-shards: setup
-    @node check/nemesis/demoShards.ts
+    @node examples/demos/demoShards.ts
 
 # A lock whose holder is stopped for too long: without tokens, and with them.
 demo-locks: setup
-    @node check/nemesis/demoLocks.ts
+    @node examples/demos/demoLocks.ts
 
 # Mutation testing: inject a seeded sample of bugs into the served code, and run the tests that reach each.
 [no-exit-message]

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest"
 import { verifyHistories } from "../../src/cli/common/verifying.ts"
 import { flagsOf } from "../../src/cli/quickly.ts"
 import { RespCluster } from "../src/client/RespCluster.ts"
-import { pausedHolder } from "../../check/nemesis/PausedHolder.ts"
+import { pausedHolder } from "../../examples/demos/PausedHolder.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-holder-"))
 let cluster: RespCluster

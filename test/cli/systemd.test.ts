@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import { exitCodes } from "../../src/cli/common/exitCodes.ts"
 
-const unit = readFileSync(new URL("../../examples/lockstep.service", import.meta.url), "utf8")
+const unit = readFileSync(new URL("../../examples/systemd/lockstep.service", import.meta.url), "utf8")
 const service = unit.split(/^(?=\[)/m).find((section) => section.startsWith("[Service]"))!
 const setting = (name: string): ReadonlyArray<string> =>
   Array.from(service.matchAll(new RegExp(`^${name}=(.*)$`, "gm")), ([, value]) => value!)

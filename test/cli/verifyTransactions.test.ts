@@ -4,7 +4,7 @@ import { expect, test } from "vitest"
 import { verifyHistories } from "../../src/cli/common/verifying.ts"
 import type { VerifyFlags } from "../../src/cli/common/verifying.ts"
 
-const example = fileURLToPath(new URL("../../check/transactions/examples/write-skew.edn", import.meta.url))
+const example = fileURLToPath(new URL("../../examples/transactions/write-skew.edn", import.meta.url))
 
 test("flags about operations on single objects are refused", async () => {
   const flags = { paths: [example], consistency: "linearizable", level: "serializable", timeout: 10, memory: 100, threads: 1, verdictOnly: false, json: false } as const

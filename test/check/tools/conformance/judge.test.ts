@@ -8,7 +8,7 @@ import { begun, see, start, temporaryRuns } from "../../../../check/conformance/
 
 const { fileOf, folder, found } = temporaryRuns()
 
-const sample = (name: string) => fileURLToPath(new URL(`../../../../check/conformance/samples/${name}.ndjson`, import.meta.url))
+const sample = (name: string) => fileURLToPath(new URL(`../../../../examples/conformance/${name}.ndjson`, import.meta.url))
 
 it("a run with Figure 8 in it is accepted, and rejected where an old entry is committed by counting", async () => {
   expect(await judge([sample("raft")])).toMatchObject({ status: "accepted", lines: 33, terms: 4, committed: 3 })

@@ -9,7 +9,7 @@ import { transactionsPicture } from "../../../../src/transactions/picture.ts"
 import { transactionsAt } from "../../../../src/transactions/verify.ts"
 import type { TransactionsReport } from "../../../../src/transactions/verify.ts"
 
-const example = fileURLToPath(new URL("../../../../check/transactions/examples/write-skew.edn", import.meta.url))
+const example = fileURLToPath(new URL("../../../../examples/transactions/write-skew.edn", import.meta.url))
 const verify = async (file: string, level: Level) => {
   const { exitCode, histories: [report] } = await verifyFiles([file], { transactions: transactionsAt(level) })
   return { exitCode, report: report as TransactionsReport }

@@ -25,7 +25,7 @@ const root = fileURLToPath(new URL("../../../../", import.meta.url))
 const read = (file: string): string => readFileSync(`${root}${file}`, "utf8")
 const all = (source: string, pattern: RegExp): Array<string> =>
   [...new Set(Array.from(source.matchAll(pattern), (match) => match.slice(1).join(" ")))].sort()
-const [reference, rules] = [read("docs/monitoring.md"), read("examples/alerts.yml")]
+const [reference, rules] = [read("docs/monitoring.md"), read("examples/monitoring/alerts.yml")]
 
 const promtool = (args: string, input = ""): { status: number | null; output: string } => {
   const { status, stderr, stdout } = spawnSync("promtool", args.split(" "), { cwd: root, encoding: "utf8", input })
@@ -85,14 +85,14 @@ test("awaited, arriving and leaving shards each count as one migration", () => {
 })
 
 test(`the alert rules pass promtool's check and their unit tests${unlessMissing}`, { skip: noPromtool }, () => {
-  expect(promtool("check rules --lint-fatal examples/alerts.yml")).toMatchObject({ status: 0 })
-  expect(promtool("test rules examples/alerts.test.yml")).toMatchObject({ status: 0 })
+  expect(promtool("check rules --lint-fatal examples/monitoring/alerts.yml")).toMatchObject({ status: 0 })
+  expect(promtool("test rules examples/monitoring/alerts.test.yml")).toMatchObject({ status: 0 })
 })
 
 test("each alert has a unit test and a row in the reference", () => {
   const alerts = all(rules, /alert: (\w+)/g)
   expect(alerts).toContain("LockstepNoLeader")
-  expect(all(read("examples/alerts.test.yml"), /alertname: (\w+)/g)).toEqual(alerts)
+  expect(all(read("examples/monitoring/alerts.test.yml"), /alertname: (\w+)/g)).toEqual(alerts)
   expect(all(reference, /^\| `(Lockstep\w+)`/gm)).toEqual(alerts)
 })
 

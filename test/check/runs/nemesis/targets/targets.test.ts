@@ -13,7 +13,7 @@ import { findProgram } from "../../../../../check/findProgram.ts"
 import { main } from "../../../../support/Program.ts"
 import { faults } from "../../../../../check/nemesis/Faults.ts"
 import { etcd } from "../../../../../check/nemesis/targets/etcd.ts"
-import { target as example } from "../../../../../check/nemesis/targets/example.ts"
+import { target as example } from "../../../../../examples/nemesis-target/example.ts"
 import { loadTarget } from "../../../../../check/nemesis/targets/index.ts"
 import type { Reads, Target } from "../../../../../check/nemesis/targets/Target.ts"
 import { tormentTarget } from "../../../../../check/nemesis/targets/torment.ts"
@@ -51,7 +51,7 @@ test("without the database's program nothing begins: exit code 4, and one line",
 
 test("a target is found by its name, or in a module; a module without one is refused", async () => {
   expect(await loadTarget("etcd")).toBe(etcd)
-  expect(await loadTarget(join(import.meta.dirname, "../../../../../check/nemesis/targets/example.ts"))).toBe(example)
+  expect(await loadTarget(join(import.meta.dirname, "../../../../../examples/nemesis-target/example.ts"))).toBe(example)
   expect(await loadTarget("mysql")).toBeUndefined()
   await expect(loadTarget(join(import.meta.dirname, "../../../../../check/nemesis/targets/Target.ts"))).rejects.toThrow("no target: expected a default export, or one named target")
 })

@@ -1,8 +1,8 @@
 // Goal: every helper tells a right server from wrong ones. Method: the toy servers of the examples, with a program and a
 // schedule that show what is wrong; the same program against the right one.
 import { expect, test } from "vitest"
-import { lostUpdate, rightServer, staleCache } from "../../../../../src/linearizability/examples/servers.ts"
-import type { Server } from "../../../../../src/linearizability/examples/servers.ts"
+import { lostUpdate, rightServer, staleCache } from "../../../../../examples/linearizability/servers.ts"
+import type { Server } from "../../../../../examples/linearizability/servers.ts"
 import { kv } from "../../../../../src/linearizability/models/kv.ts"
 import { OnlineChecker } from "../../../../../src/linearizability/check/online.ts"
 import type { Violation } from "../../../../../src/linearizability/check/online.ts"

@@ -9,9 +9,9 @@ import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { connect, OutcomeUnknown } from "../../src/client/index.ts"
 import type { Status } from "../../src/shell/replica/Replica.ts"
-import { freePorts } from "../freePorts.ts"
-import { until } from "../until.ts"
-import { lockstep, processes, ServerProcess } from "./Processes.ts"
+import { freePorts } from "../../check/freePorts.ts"
+import { until } from "../../check/until.ts"
+import { lockstep, processes, ServerProcess } from "../../check/nemesis/Processes.ts"
 
 const ids = ["s1", "s2", "s3"]
 const start = performance.now()

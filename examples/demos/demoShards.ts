@@ -11,11 +11,11 @@ import { connect, OutcomeUnknown } from "../../src/client/index.ts"
 import { page } from "../../src/pages/Page.ts"
 import type { CourseBar, Picture } from "../../src/pages/Picture.ts"
 import type { Shard, Wish } from "../../src/shards/Configs.ts"
-import { grouped } from "../figures.ts"
-import { keyIn } from "./keyIn.ts"
-import { ShardCourse } from "./ShardCourse.ts"
-import { sharedCluster } from "./SharedCluster.ts"
-import type { SharedCluster } from "./SharedCluster.ts"
+import { grouped } from "../../check/figures.ts"
+import { keyIn } from "../../check/nemesis/keyIn.ts"
+import { ShardCourse } from "../../check/nemesis/ShardCourse.ts"
+import { sharedCluster } from "../../check/nemesis/SharedCluster.ts"
+import type { SharedCluster } from "../../check/nemesis/SharedCluster.ts"
 
 const shards = 6
 const all = Array.from({ length: shards }, (_, n) => n + 1)

@@ -1,4 +1,4 @@
-# Run with: promtool test rules examples/alerts.test.yml
+# Run with: promtool test rules examples/monitoring/alerts.test.yml
 # Each test has one series that must fire the alert, and at least one that must not.
 rule_files: [alerts.yml]
 evaluation_interval: 1m
