@@ -49,7 +49,7 @@ mutate *ARGS: setup
 
 # Figures as ratios, side by side in one run.
 bench *ARGS: setup
-    @node check/bench/bench.ts "$@"
+    @node bench/bench.ts "$@"
 
 # Pictures of HTML pages, made by Chromium, to be looked at: of examples, and of files that --html wrote.
 screenshots FOLDER *PAGES: setup
@@ -58,13 +58,13 @@ screenshots FOLDER *PAGES: setup
 # The linearizability checker against Porcupine, side by side in one run (Porcupine needs Go).
 [no-exit-message]
 bench-verify *ARGS: build
-    @node check/bench/verify.ts "$@"
+    @node bench/verify.ts "$@"
 
 # A cluster of ours against one of etcd's, side by side in one run (needs etcd, as Debian's etcd-server has it, and Go).
 [no-exit-message]
 bench-cluster *ARGS: build
-    @node check/bench/cluster/bench.ts "$@"
+    @node bench/cluster/bench.ts "$@"
 
 # The library as JavaScript with declarations, in dist/.
 build: setup
-    @node check/package/build.mjs
+    @node scripts/build.mjs

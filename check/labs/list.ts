@@ -271,7 +271,7 @@ export const sections: ReadonlyArray<Section> = [
       ["D-27", "with different logs"],
       ["D-29", "the leader writes while it sends", not("we save before we send, also as leader")],
       ["D-30", "batches and pipelining"],
-      ["D-31", "throughput", not("a comparison with other machines, not a claim: check/bench/cluster measures ours")]
+      ["D-31", "throughput", not("a comparison with other machines, not a claim: bench/cluster measures ours")]
     ]
   },
   {

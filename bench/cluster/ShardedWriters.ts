@@ -1,0 +1,60 @@
+/** Clients that write to a cluster whose groups share the keys out, and when each write was called and acknowledged. */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { makeClerk } from "../../src/client/Clerk.ts"
+import { layer } from "../../src/client/RemoteServers.ts"
+import { addressOf } from "../../src/wire/Address.ts"
+import type { SharedCluster } from "../../check/nemesis/SharedCluster.ts"
+
+/** No move should take so long that a client gives up. */
+const patience = 120_000
+
+const value = "x".repeat(256)
+export const largeValue = "x".repeat(16 * 1024)
+/** Commands that are under way together in one session, at most. */
+const together = 32
+
+const clerkOf = ({ clients }: SharedCluster) =>
+  Effect.flatMap(
+    Layer.build(layer({ servers: new Map(clients.map((address) => [address, addressOf(address)!])) })),
+    (remote) => Effect.provide(makeClerk({ patience }), remote)
+  )
+
+/** Milliseconds, as `performance.now()` has them. */
+interface Write {
+  readonly called: number
+  readonly returned: number
+}
+
+export class Writers {
+  readonly #writes: Array<Write> = []
+
+  /** So many, each with one write after the other to one of the keys after the other, for as long as the scope is open. */
+  static readonly start = Effect.fnUntraced(function*(cluster: SharedCluster, count: number, keys: ReadonlyArray<string>) {
+    const writers = new Writers()
+    const clerk = yield* clerkOf(cluster)
+    let turn = 0
+    const write = Effect.suspend(() => {
+      const called = performance.now()
+      return Effect.map(clerk.put(keys[turn++ % keys.length]!, value), () => void writers.#writes.push({ called, returned: performance.now() }))
+    })
+    for (let n = 0; n < count; n++) yield* Effect.forkScoped(Effect.forever(Effect.orDie(write)))
+    return writers
+  })
+
+  /** Acknowledged writes per second. */
+  rate(from: number, to: number): number {
+    return 1000 * this.#writes.filter(({ returned }) => returned >= from && returned < to).length / (to - from)
+  }
+
+  /** Milliseconds that the longest write took of those that were under way then. */
+  longest(from: number, to: number): number {
+    return this.#writes.reduce((most, { called, returned }) => called < to && returned >= from ? Math.max(most, returned - called) : most, 0)
+  }
+}
+
+/** Gives each of these keys a value of 16 KiB. */
+export const fill = Effect.fnUntraced(function*(cluster: SharedCluster, keys: ReadonlyArray<string>) {
+  const clerk = yield* clerkOf(cluster)
+  yield* Effect.forEach(keys, (key) => clerk.put(key, largeValue), { concurrency: together, discard: true })
+}, Effect.scoped)

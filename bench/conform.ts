@@ -1,0 +1,44 @@
+/** How many lines of other people's Rafts are judged in a second, reading included: `node bench/conform.ts`. */
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { judge } from "../check/conformance/judge.ts"
+import { grouped } from "../check/figures.ts"
+
+/** A run of three servers: each leads for a hundred entries, and has each of them stored and committed by all. */
+const run = function*(terms: number): Generator<string> {
+  const nodes = ["s1", "s2", "s3"]
+  const line = (node: string, term: number, vote: string | null, rest: object) => `${JSON.stringify({ node, term, vote, ...rest })}\n`
+  for (const node of nodes) yield line(node, 0, null, { last: [0, 0], commit: 0 })
+  for (let [term, index] = [1, 0]; term <= terms; term++) {
+    const leader = nodes[term % 3]!
+    const before = { last: [index, index === 0 ? 0 : term - 1], commit: index }
+    yield line(leader, term, leader, before)
+    const others = nodes.filter((node) => node !== leader)
+    for (const node of others) yield line(node, term, leader, before)
+    for (let n = 0; n < 100; n++) {
+      const written = { last: [++index, term], commit: index - 1, from: index, entries: [[term, index * 7919]] }
+      yield line(leader, term, leader, { leader: true, ...written })
+      for (const node of others) yield line(node, term, leader, written)
+      yield line(leader, term, leader, { leader: true, last: written.last, commit: index })
+    }
+    for (const node of others) yield line(node, term, leader, { last: [index, term], commit: index })
+  }
+}
+
+export const conformance = async (): Promise<string> => {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-bench-"))
+  try {
+    const file = join(folder, "run.ndjson")
+    writeFileSync(file, [...run(1500)].join(""))
+    const start = process.cpuUsage()
+    const { lines, status } = await judge([file])
+    const { system, user } = process.cpuUsage(start)
+    const seconds = (system + user) / 1e6
+    return `Lines of any Raft: ${grouped(lines)} (${(statSync(file).size / 1e6).toFixed(0)} MB) ${status} in ${seconds.toFixed(1)} s of processor time: ${grouped(Math.round(lines / seconds))} lines/s`
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
+if (import.meta.main) console.log(await conformance())

@@ -1,0 +1,43 @@
+/**
+ * Builds the package into dist/, without a shell. npm runs this with the user's Node, which may be as old as Node 20; the tools
+ * run with the Node that comes with the dependencies.
+ */
+import { execFileSync } from "node:child_process"
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
+
+// npm also runs `prepare` after an install in a checkout, which needs no build. It sets this variable only when it packs.
+if (process.argv.includes("--prepare") && !process.env.npm_package_resolved) process.exit(0)
+
+process.chdir(fileURLToPath(new URL("../", import.meta.url)))
+
+const run = (program, ...args) => execFileSync(program, args, { stdio: ["ignore", 2, 2] })
+const copy = (path) => cpSync(path, `dist/${path}`, { recursive: true })
+
+// `npm pack` in a fresh clone installs nothing.
+if (!existsSync("node_modules/.package-lock.json")) {
+  run(process.execPath, process.env.npm_execpath, "ci", "--ignore-scripts")
+}
+
+const node = Object.keys(JSON.parse(readFileSync(".ci/node/package.json", "utf8")).optionalDependencies)
+  .map((name) => `node_modules/${name}/bin/node${process.platform === "win32" ? ".exe" : ""}`)
+  .find((path) => existsSync(path)) ?? process.execPath
+if (node === process.execPath && parseInt(process.versions.node) < 24) {
+  console.error("The build needs Node 24 or newer, and npm has no package of it for this system: install it")
+  process.exit(1)
+}
+
+const tsc = "node_modules/typescript/bin/tsc"
+rmSync("dist", { recursive: true, force: true })
+run(node, tsc, "-p", "tsconfig.build.json")
+run(node, tsc, "-p", "src/pages/browser", "--noEmit", "false", "--outDir", "dist", "--rootDir", ".")
+execFileSync(node, ["node_modules/rolldown/bin/cli.mjs", "-c"], { stdio: ["ignore", "ignore", 2] })
+run(node, "scripts/prune.mjs")
+
+const scoped = readdirSync("node_modules/@effect").sort().map((name) => `@effect/${name}`)
+const licenses = ["effect", ...scoped, "fast-check", "pure-rand", "ws"].map((name) => `node_modules/${name}/LICENSE`)
+writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync(path))))
+
+for (const path of ["spec", "check/scenarios"]) copy(path)
+for (const name of readdirSync("src/pages/browser")) if (name.startsWith("page.")) copy(`src/pages/browser/${name}`)
+for (const name of ["README.md", "bundles", "etcd"]) copy(`check/histories/${name}`)
