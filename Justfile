@@ -45,7 +45,7 @@ demo-locks: setup
 # Mutation testing: inject a seeded sample of bugs into the served code, and run the tests that reach each.
 [no-exit-message]
 mutate *ARGS: setup
-    @nice node check/mutation/mutate.ts "$@"
+    @nice node check/zoo/mutation/mutate.ts "$@"
 
 # Figures as ratios, side by side in one run.
 bench *ARGS: setup

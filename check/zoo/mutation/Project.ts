@@ -88,7 +88,7 @@ const areas: ReadonlyArray<Area> = [
 ]
 
 export const lockstepProject = (): Project => ({
-  root: join(import.meta.dirname, "../.."),
+  root: join(import.meta.dirname, "../../.."),
   areas,
   // The zoo's mutants do not apply to instrumented sources. A test of determinism would make its file run as a whole.
   skippedTests: /^A mistake |in another process$/,

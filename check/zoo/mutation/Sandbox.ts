@@ -28,7 +28,7 @@ export class Sandbox {
 
   constructor(project: string) {
     fs.cpSync(project, this.root, { recursive: true, filter: (path) => !notCopied.has(basename(path)) })
-    fs.symlinkSync(join(import.meta.dirname, "../../node_modules"), join(this.root, "node_modules"))
+    fs.symlinkSync(join(import.meta.dirname, "../../../node_modules"), join(this.root, "node_modules"))
   }
 
   read(file: string): string {

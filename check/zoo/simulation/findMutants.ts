@@ -1,15 +1,15 @@
 /**
  * Injects each bug of `mistakes.ts` into the served code, and searches for it:
- * `node check/simulation/system/findMistakes.ts [NAME ...]`. The exit code is 1 unless all are found.
+ * `node check/zoo/simulation/findMutants.ts [NAME ...]`. The exit code is 1 unless all are found.
  */
 import { execFileSync } from "node:child_process"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { makeMutant } from "../../zoo/mutants/Workshop.ts"
-import type { RuntimeFuzzResult } from "../replicas/Fuzz.ts"
-import type { SystemFuzzOptions } from "./Fuzz.ts"
-import { mistakes } from "./mistakes.ts"
+import type { RuntimeFuzzResult } from "../../simulation/replicas/Fuzz.ts"
+import type { SystemFuzzOptions } from "../../simulation/system/Fuzz.ts"
+import { mistakes } from "./systemMutants.ts"
 
 const mostRuns = 30
 

@@ -2,9 +2,9 @@
  * Mistakes that stop progress, or make it slow, and violate no safety property: what shows that `progress` notices.
  * They are planted as those of the zoo are (check/zoo/README.md).
  */
-import type { Mutant, Variant } from "../zoo/mutants/Mutant.ts"
-import { livenessMutants } from "../zoo/mutants/liveness.ts"
-import { election } from "../zoo/mutants/places.ts"
+import type { Mutant, Variant } from "../mutants/Mutant.ts"
+import { livenessMutants } from "../mutants/liveness.ts"
+import { election } from "../mutants/places.ts"
 
 /** As in the zoo; `given`: another way to do it, right by itself, in which alone the mistake does harm. */
 export type Control = Pick<Mutant, "id" | "title" | "edits"> & { readonly given?: Pick<Variant, "code"> }
