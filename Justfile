@@ -16,7 +16,7 @@ setup:
 
 # The main job: every check at a scope of minutes, with a summary table.
 check *ARGS: setup
-    @node src/cli/main.ts check "$@"
+    @node cli/main.ts check "$@"
 
 # The test suite, after the type checker and the linter (which leaves the files in .oxlintignore as they are).
 test *ARGS: setup
@@ -28,7 +28,7 @@ test *ARGS: setup
 # Any command: `just lockstep explore election`.
 [no-exit-message]
 lockstep *ARGS: setup
-    @node src/cli/main.ts "$@"
+    @node cli/main.ts "$@"
 
 # Three servers on this machine; the leader is killed while a client writes.
 demo: setup

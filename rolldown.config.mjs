@@ -49,7 +49,7 @@ export const nodeUnseen = {
  */
 const commands = {
   input: Object.fromEntries(
-    ["src/cli/lockstep", "src/cli/quickly", "src/cli/askingQuickly", "src/linearizability/check/worker", "src/shell/storage/sqliteWorker", "check/suite/worker"]
+    ["cli/lockstep", "cli/quickly", "cli/askingQuickly", "src/linearizability/check/worker", "src/shell/storage/sqliteWorker", "check/suite/worker"]
       .map((name) => [name, `dist/${name}.js`])
   ),
   platform: "node",
@@ -60,7 +60,7 @@ const commands = {
 /** A server starts beside others at work, and even to find a few dozen files takes time: one has it all. */
 const serving = {
   ...commands,
-  input: { "src/cli/servingQuickly": "dist/src/cli/servingQuickly.js" },
+  input: { "cli/servingQuickly": "dist/cli/servingQuickly.js" },
   output: { ...commands.output, codeSplitting: false }
 }
 

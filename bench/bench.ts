@@ -26,7 +26,7 @@ const repeats = 5
 const range = (values: ReadonlyArray<number>): string =>
   `${median(values).toFixed(2)} s (${Math.min(...values).toFixed(2)} to ${Math.max(...values).toFixed(2)})`
 
-const main = fileURLToPath(new URL("../src/cli/main.ts", import.meta.url))
+const main = fileURLToPath(new URL("../cli/main.ts", import.meta.url))
 const say = (line: string) => console.log(line)
 
 /** Wall time of one `lockstep explore bench`, from outside and by its own clock. */

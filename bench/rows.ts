@@ -31,7 +31,7 @@ type Measure = (contest: Contest) => Promise<ReadonlyArray<Row>>
 
 const root = fileURLToPath(new URL("..", import.meta.url))
 
-const verifying = (args: ReadonlyArray<string>) => [join(root, "dist/src/cli/main.js"), "verify", ...args]
+const verifying = (args: ReadonlyArray<string>) => [join(root, "dist/cli/main.js"), "verify", ...args]
 /** Runs the built command as its user does. */
 const verifyCommand = (...args: ReadonlyArray<string>) => wholeProcess(process.execPath, verifying(args))
 /** The same, and how much memory it took. */

@@ -28,7 +28,7 @@ export const etcd: Kind = {
 }
 
 /** The built package, as its user starts it. */
-export const lockstepProgram = fileURLToPath(new URL("../../dist/src/cli/main.js", import.meta.url))
+export const lockstepProgram = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url))
 
 /** The file that all servers and the command line are given. */
 export const clusterFile = (folder: string): string => join(folder, "cluster.json")

@@ -7,7 +7,7 @@ import { closeSync, openSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import type { ServerId } from "../../src/raft/Server.ts"
 
-const main = fileURLToPath(new URL(`../../src/cli/main${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`, import.meta.url))
+const main = fileURLToPath(new URL(`../../cli/main${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`, import.meta.url))
 
 /** A command of ours: its program and arguments. */
 export const lockstep = (...args: ReadonlyArray<string>): ReadonlyArray<string> => [process.execPath, main, ...args]

@@ -12,7 +12,7 @@ import { RespCluster } from "../src/client/RespCluster.ts"
 import { startSharded } from "../src/client/ShardedCluster.ts"
 import { freePorts } from "../../check/freePorts.ts"
 import { main } from "../support/Program.ts"
-import { asked } from "../../src/cli/askingQuickly.ts"
+import { asked } from "../../cli/askingQuickly.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-asking-"))
 afterAll(() => rmSync(folder, { recursive: true }))

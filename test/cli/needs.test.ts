@@ -1,8 +1,8 @@
 // Goal: who wants to replace a disk hears what a group needs first, before anything is changed. Method: groups of all sorts, as their servers
 // tell of themselves.
 import { expect, test } from "vitest"
-import type { Found } from "../../src/cli/common/finding.ts"
-import { needOf, wayOut } from "../../src/cli/common/needs.ts"
+import type { Found } from "../../cli/common/finding.ts"
+import { needOf, wayOut } from "../../cli/common/needs.ts"
 import { blank } from "../../src/shell/operating/Waiting.ts"
 
 type Health = "well" | "lost" | "away"

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { verifyHistories } from "../../src/cli/common/verifying.ts";
-import type { VerifyFlags } from "../../src/cli/common/verifying.ts";
-import { flagsOf } from "../../src/cli/quickly.ts";
+import { verifyHistories } from "../../cli/common/verifying.ts";
+import type { VerifyFlags } from "../../cli/common/verifying.ts";
+import { flagsOf } from "../../cli/quickly.ts";
 import type { VerifyReport } from "../../src/linearizability/files/verify.ts";
 import type { Json } from "../../src/linearizability/index.ts";
 

@@ -5,8 +5,8 @@ import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { main } from "../support/Program.ts"
 import { interrupted } from "./interrupted.ts"
-import { flagsOf, options } from "../../src/cli/quickly.ts"
-import { defaults } from "../../src/cli/common/verifying.ts"
+import { flagsOf, options } from "../../cli/quickly.ts"
+import { defaults } from "../../cli/common/verifying.ts"
 
 const verify = (...args: ReadonlyArray<string>) => spawnSync(process.execPath, [main(), "verify", ...args], { encoding: "utf8" })
 

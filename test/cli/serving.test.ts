@@ -3,7 +3,7 @@ import * as Option from "effect/Option"
 import { spawnSync } from "node:child_process"
 import { expect, it } from "vitest"
 import { main } from "../support/Program.ts"
-import { options, servingFlags } from "../../src/cli/servingQuickly.ts"
+import { options, servingFlags } from "../../cli/servingQuickly.ts"
 
 const none = { trace: Option.none(), peers: Option.none(), clients: Option.none(), http: Option.none() }
 const words = (line: string) => line.split(" ").filter((word) => word !== "")

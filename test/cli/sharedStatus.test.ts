@@ -1,6 +1,6 @@
 // Goal: `admin status` tells which group can't serve, and who is in it. Method: what servers of two groups say, made up.
 import { expect, test } from "vitest"
-import { sharedStatusOf } from "../../src/cli/common/sharedStatus.ts"
+import { sharedStatusOf } from "../../cli/common/sharedStatus.ts"
 import type { GroupStatus, SharedStatus } from "../../src/shell/operating/SharedHttp.ts"
 import type { Sharing } from "../../src/shell/Sharing.ts"
 import { status } from "../src/shell/resp/fakes.ts"

@@ -1,7 +1,7 @@
 // Goal: `admin status` says what an operator can do next. Method: what servers say, made up.
 import { expect, test } from "vitest"
-import { silenceIn } from "../../src/cli/common/finding.ts"
-import { statusOf } from "../../src/cli/common/status.ts"
+import { silenceIn } from "../../cli/common/finding.ts"
+import { statusOf } from "../../cli/common/status.ts"
 import { status } from "../src/shell/resp/fakes.ts"
 
 test("when one of two has lost its disk, nobody leads, and the way out is named", () => {

@@ -2,7 +2,7 @@
 // settings with the exit codes.
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { exitCodes } from "../../src/cli/common/exitCodes.ts"
+import { exitCodes } from "../../cli/common/exitCodes.ts"
 
 const unit = readFileSync(new URL("../../examples/systemd/lockstep.service", import.meta.url), "utf8")
 const service = unit.split(/^(?=\[)/m).find((section) => section.startsWith("[Service]"))!

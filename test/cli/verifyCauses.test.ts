@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
-import { defaults, verifyHistories } from "../../src/cli/common/verifying.ts"
-import type { VerifyFlags } from "../../src/cli/common/verifying.ts"
+import { defaults, verifyHistories } from "../../cli/common/verifying.ts"
+import type { VerifyFlags } from "../../cli/common/verifying.ts"
 import { historyPicture } from "../../src/linearizability/pictures/HistoryPicture.ts"
 
 type Call = readonly [process: string | number, f: string, value: unknown, output?: unknown]

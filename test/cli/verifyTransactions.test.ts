@@ -1,8 +1,8 @@
 // Goal: no flag of `lockstep verify` is passed over in silence where a file has transactions.
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
-import { verifyHistories } from "../../src/cli/common/verifying.ts"
-import type { VerifyFlags } from "../../src/cli/common/verifying.ts"
+import { verifyHistories } from "../../cli/common/verifying.ts"
+import type { VerifyFlags } from "../../cli/common/verifying.ts"
 
 const example = fileURLToPath(new URL("../../examples/transactions/write-skew.edn", import.meta.url))
 

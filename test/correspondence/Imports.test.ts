@@ -18,7 +18,7 @@ const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; re
   "src/linearizability": { rooms: ["src/pages", "src/node.ts"], packages: true },
   "src/transactions": { rooms: ["src/linearizability", "src/pages", "src/node.ts"], packages: false },
   "check": { rooms: ["src"], packages: true },
-  "src/cli": { rooms: ["src", "check"], packages: true }
+  "cli": { rooms: ["src", "check"], packages: true }
 }
 
 const roomOf = (file: string): string => Object.keys(rooms).find((room) => file.startsWith(`${room}/`)) ?? file
@@ -42,7 +42,7 @@ const isWrong = ({ file, target }: Import): boolean => {
   const to = roomOf(target)
   if (to === from || target.endsWith(".json")) return false
   // A test of the command line may call it.
-  if (to === "src/cli") return !file.startsWith("test/cli/")
+  if (to === "cli") return !file.startsWith("test/cli/")
   return !rooms[from]!.rooms.some((room) => room === to || to.startsWith(`${room}/`))
 }
 

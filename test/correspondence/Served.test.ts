@@ -7,8 +7,8 @@ import { operators } from "./Correspondence.ts"
 import { ReferenceGraph } from "./ReferenceGraph.ts"
 import type { Declaration } from "./ReferenceGraph.ts"
 
-const serve = "src/cli/commands/serve.ts#serve"
-const models = "src/cli/commands/equal.ts#equal"
+const serve = "cli/commands/serve.ts#serve"
+const models = "cli/commands/equal.ts#equal"
 
 /** Functions of twin modules that no server calls, by the entry point that does call them. */
 const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>> = {
@@ -23,7 +23,7 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
     "src/shards/shardOf.ts#shardOf"
   ],
   // `lockstep admin`, on the data directory of a stopped server.
-  "src/cli/commands/admin.ts#admin": ["src/raft/Alone.ts#IsIndispensable", "src/raft/Alone.ts#GoOnAlone"],
+  "cli/commands/admin.ts#admin": ["src/raft/Alone.ts#IsIndispensable", "src/raft/Alone.ts#GoOnAlone"],
   // An export of `lockstep/kv`: the array of what the served `piecesOf` yields.
   "src/kv/index.ts#*": ["src/kv/Encoding.ts#toPieces"],
   [models]: [

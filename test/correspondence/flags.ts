@@ -5,7 +5,7 @@ import type { FlagDoc, HelpDoc } from "effect/cli/HelpDoc"
 import { readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 
-const commands = new URL("../../src/cli/commands/", import.meta.url)
+const commands = new URL("../../cli/commands/", import.meta.url)
 export const file = fileURLToPath(new URL("../../docs/commands.md", import.meta.url))
 
 /** Said once on the page, for all commands that have them. */

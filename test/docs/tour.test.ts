@@ -27,7 +27,7 @@ test.for<readonly [command: string, violated: string, Edit]>([
 ])("%s violates %s when the rule is broken", ([command, violated, edit]) => {
   using scratch = folder()
   const mutant = makeMutant(join(scratch.path, "mutant"), "tour", [edit])
-  const args = ["--import", hooks, join(root, "src/cli/main.ts"), ...command.split(" ")]
+  const args = ["--import", hooks, join(root, "cli/main.ts"), ...command.split(" ")]
   const { status, stdout } = spawnSync(process.execPath, args, { cwd: root, encoding: "utf8", env: { ...process.env, LOCKSTEP_MUTANT: mutant } })
   expect(status).toBe(1)
   expect(stdout).toContain(`violates ${violated}`)

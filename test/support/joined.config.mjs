@@ -2,7 +2,7 @@
 import { nodeUnseen, places } from "../../rolldown.config.mjs"
 
 export default {
-  input: "src/cli/main.ts",
+  input: "cli/main.ts",
   platform: "node",
   plugins: [places("."), nodeUnseen],
   output: { chunkFileNames: "[name].js", keepNames: true }

@@ -51,7 +51,7 @@ describe.skipIf(spawnSync("jar", ["--version"]).status !== 0)("With $TLA2TOOLS_J
 
   test("equal --pin is refused", () => {
     const before = readFileSync(modelsFile, "utf8")
-    const command = [join(root, "src/cli/main.ts"), "equal", spec.name, "--pin"]
+    const command = [join(root, "cli/main.ts"), "equal", spec.name, "--pin"]
     const { status, stderr } = spawnSync(process.execPath, command, { encoding: "utf8" })
     expect([status, stderr]).toEqual([2, expect.stringContaining("unset TLA2TOOLS_JAR")])
     expect(readFileSync(modelsFile, "utf8")).toBe(before)

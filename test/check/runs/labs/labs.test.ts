@@ -160,7 +160,7 @@ describe("A mistake in the core", () => {
       [
         "--import",
         new URL("../../../../check/zoo/hooks.ts", import.meta.url).href,
-        fileURLToPath(new URL("../../../../src/cli/main.ts", import.meta.url)),
+        fileURLToPath(new URL("../../../../cli/main.ts", import.meta.url)),
         "labs",
         ...flags
       ],

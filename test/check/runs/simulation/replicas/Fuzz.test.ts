@@ -67,7 +67,7 @@ const fuzzMutant = (folder: string, id: string, ...more: ReadonlyArray<string>) 
   const ran = spawnSync(
     process.execPath,
     [
-      ...["--import", join(project, "check/zoo/hooks.ts"), join(project, "src/cli/main.ts")],
+      ...["--import", join(project, "check/zoo/hooks.ts"), join(project, "cli/main.ts")],
       ...["fuzz", "--level", "runtime", "--runs", "60", "--json", ...more]
     ],
     { encoding: "utf8", env: { ...process.env, LOCKSTEP_MUTANT: makeMutant(folder, id, edits) } }

@@ -1,0 +1,113 @@
+/** `lockstep admin`: what the servers of a running cluster say of themselves, and what they can be told. */
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { grouped } from "../../src/pages/text.ts"
+import type { GroupId, Shard, Wish } from "../../src/shards/Configs.ts"
+import { readClusterFile } from "../../src/shell/ClusterFile.ts"
+import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
+import { meant } from "../../src/shell/operating/Plan.ts"
+import { clusterFlag } from "../common/clusterFlag.ts"
+import { alone } from "../common/aloneCommand.ts"
+import { backup } from "../common/backupCommand.ts"
+import { convert } from "../common/convertCommand.ts"
+import { badInput, violated } from "../common/Ending.ts"
+import { findPlaces, findServers } from "../common/finding.ts"
+import { askAll } from "../common/overHttp.ts"
+import type { Asked } from "../common/overHttp.ts"
+import { json, result } from "../common/results.ts"
+import { configText, lookAtShards, sharedStatusOf } from "../common/sharedStatus.ts"
+import { statusOf } from "../common/status.ts"
+import type { Shown } from "../common/status.ts"
+import { configOf, wishFor } from "../common/wishing.ts"
+import { add, promote, remove, replace, transfer } from "../common/memberCommands.ts"
+
+const cluster = clusterFlag("the cluster file, of whose servers it asks the http addresses")
+
+/** What the servers say, and what to make of that. */
+const look = ({ addresses, sharing }: ClusterFile): Effect.Effect<Shown & { readonly servers: ReadonlyArray<Asked<unknown>> }> =>
+  sharing === undefined
+    ? Effect.map(findServers(addresses), (found) => ({ servers: found.servers, ...statusOf(found) }))
+    : Effect.map(lookAtShards(addresses), (servers) => ({ servers, ...sharedStatusOf(servers, sharing) }))
+
+const status = Command.make("status", { cluster, json }, (flags) =>
+  Effect.gen(function*() {
+    const { servers, text, works } = yield* look(yield* readClusterFile(flags.cluster))
+    yield* result(flags.json, { servers, works }, text)
+    if (!works) return yield* violated
+  })).pipe(Command.withDescription("All servers in a table; exit code 1 if the cluster or one of its shards is unavailable"))
+
+const id = Flag.String("id").pipe(Flag.withDescription("only this server (may be repeated; default: all)"), Flag.between(0, Infinity))
+
+/** A server answers when its snapshot is on the disk, and gigabytes take minutes. Milliseconds. */
+const snapshotPatience = 5 * 60_000
+
+/** What the snapshots of a server stand for, or those of its groups. */
+type Snapshots = { readonly index: number } | { readonly groups: Readonly<Record<string, number>> }
+
+const snapshotsText = (id: string, found: Snapshots): string =>
+  "index" in found
+    ? `${id}: its snapshot stands for the log up to ${grouped(found.index)}`
+    : `${id}: snapshots stand for the logs up to ${Object.entries(found.groups).map(([name, index]) => `${grouped(index)} (${name})`).join(", ")}`
+
+const snapshot = Command.make("snapshot", { cluster, id, json }, (flags) =>
+  Effect.gen(function*() {
+    const { addresses, sharing } = yield* readClusterFile(flags.cluster)
+    const places = yield* findPlaces(addresses, sharing !== undefined)
+    const meantBy = (name: string) => meant(name, [...places.keys()])
+    const unknown = flags.id.find((name) => meantBy(name).length === 0)
+    if (unknown !== undefined) return yield* badInput(`${flags.cluster}: no server ${unknown} (there are ${[...places.keys()].join(", ")})`)
+    const wanted = new Map([...places].filter(([one]) => flags.id.length === 0 || flags.id.some((name) => meantBy(name).includes(one))))
+    const servers = yield* askAll<Snapshots>(wanted, { method: "POST", path: "/snapshot", patience: snapshotPatience })
+    const lines = servers.map((one) => "answer" in one ? snapshotsText(one.id, one.answer) : `${one.id}: unreachable: ${one.unreachable}`)
+    yield* result(flags.json, { servers }, lines.join("\n"))
+    if (servers.some((one) => "unreachable" in one)) return yield* violated
+  })).pipe(Command.withDescription("Lets servers take a snapshot now; exit code 1 if one can't be reached"))
+
+/** The file of a cluster whose groups share the keys out, with these groups. */
+const sharedFile = Effect.fnUntraced(function*(file: string, groups: ReadonlyArray<GroupId> = [], shard: Shard = 1) {
+  const { addresses, sharing } = yield* readClusterFile(file)
+  if (sharing === undefined) return yield* badInput(`${file}: has no groups, so all servers have all keys`)
+  const unknown = groups.find((g) => !sharing.groups.has(g))
+  if (unknown !== undefined) return yield* badInput(`${file}: no group ${unknown} (there are ${[...sharing.groups.keys()].join(", ")})`)
+  if (shard < 1 || shard > sharing.shards) return yield* badInput(`${file}: no shard ${shard} (there are 1 to ${sharing.shards})`)
+  return addresses
+})
+
+/** Makes the next configuration, and shows it. */
+const change = Effect.fnUntraced(function*(flags: { readonly cluster: string; readonly json: boolean; readonly force: boolean }, wish: Wish) {
+  const addresses = yield* wish.type === "move" ? sharedFile(flags.cluster, [wish.group], wish.shard) : sharedFile(flags.cluster, wish.groups)
+  const config = yield* wishFor(addresses, wish, flags.force)
+  yield* result(flags.json, config, configText(config))
+})
+
+const force = Flag.Boolean("force").pipe(
+  Flag.withDescription("make the change even if a group that gets shards does not run"),
+  Flag.withDefault(false)
+)
+
+const groups = Argument.Int("group").pipe(Argument.withDescription("its number in the cluster file"), Argument.variadic({ min: 1 }))
+
+const join = Command.make("join", { cluster, json, force, groups }, ({ groups, ...flags }) => change(flags, { type: "join", groups }))
+  .pipe(Command.withDescription("Lets groups take part: they get their share of the shards"))
+
+const leave = Command.make("leave", { cluster, json, force, groups }, ({ groups, ...flags }) => change(flags, { type: "leave", groups }))
+  .pipe(Command.withDescription("Lets groups go: the others get their shards"))
+
+const shard = Argument.Int("shard")
+const group = Argument.Int("group").pipe(Argument.withDescription("the group that is to have it"))
+
+const move = Command.make("move", { cluster, json, force, shard, group }, ({ group, shard, ...flags }) => change(flags, { type: "move", shard, group }))
+  .pipe(Command.withDescription("Gives a shard to a group, until the next join or leave"))
+
+const num = Argument.Int("number").pipe(Argument.withDescription("default: the latest"), Argument.optional)
+
+const config = Command.make("config", { cluster, json, num }, ({ num, ...flags }) =>
+  Effect.gen(function*() {
+    const found = yield* configOf(yield* sharedFile(flags.cluster), Option.getOrUndefined(num))
+    yield* result(flags.json, found, configText(found))
+  })).pipe(Command.withDescription("Which group is to have which shards"))
+
+export const admin = Command.make("admin").pipe(Command.withSubcommands([status, snapshot, backup, add, promote, remove, replace, alone, transfer, join, leave, move, config, convert]))

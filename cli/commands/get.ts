@@ -1,0 +1,19 @@
+/** `lockstep get`: a key's value. */
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { readModes } from "../../src/client/ReadMode.ts"
+import { askAndTell, flags } from "../common/askingCommand.ts"
+
+const key = Argument.String("key")
+const read = Flag.Literals("read", readModes).pipe(
+  Flag.withDescription("how to read, without an entry of the log; docs/cluster.md says what each promises (default: linearizable)"),
+  Flag.optional
+)
+const raw = Flag.Boolean("raw").pipe(Flag.withDescription("print no newline after the value"), Flag.withDefault(false))
+
+export const get = Command.make(
+  "get",
+  { key, read, raw, ...flags },
+  ({ key, ...given }) => askAndTell({ op: "get", key }, given)
+)

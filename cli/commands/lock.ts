@@ -1,0 +1,81 @@
+/** `lockstep lock`: runs a command while it has a lock, as `flock` does on one machine. */
+import * as Data from "effect/Data"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Runtime from "effect/Runtime"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { makeClerk } from "../../src/client/Clerk.ts"
+import { lock as take, usualLease } from "../../src/client/Lock.ts"
+import { layer } from "../../src/client/RemoteServers.ts"
+import { defaultTimeout, whom } from "../common/asking.ts"
+import { flags } from "../common/askingCommand.ts"
+import { badInput, Ending, missingTool } from "../common/Ending.ts"
+import { startJob } from "../common/Job.ts"
+
+/** The command has ended, and so does this one, with its exit code. */
+class Ended extends Data.TaggedError("Ended")<{ readonly code: number }> {
+  override readonly message = ""
+  override readonly [Runtime.errorExitCode] = this.code
+}
+
+/** The command's exit code, once its process group has ended. An interrupt ends the group, and waits for it. */
+const run = (
+  words: ReadonlyArray<string>,
+  variables: Readonly<Record<string, string>>,
+  grace: number
+): Effect.Effect<number, Ending> =>
+  Effect.callback((resume) => {
+    const { ended, terminate } = startJob(words, { ...process.env, ...variables }, grace)
+    const reported = ended.then(
+      (code) => resume(Effect.succeed(code)),
+      ({ message }: Error) => resume(missingTool(`${words[0]}: ${message}`))
+    )
+    return Effect.promise(() => {
+      terminate()
+      return reported
+    })
+  })
+
+/** Seconds. */
+const defaultGrace = 10
+const maxGrace = 86_400
+
+const name = Argument.String("name")
+const words = Argument.String("command").pipe(
+  Argument.withDescription("after --: what to run, with LOCKSTEP_LOCK and LOCKSTEP_TOKEN in its environment"),
+  Argument.variadic({ min: 1 })
+)
+const lease = Flag.Finite("lease").pipe(
+  Flag.withDescription(`seconds that the lock lasts when this machine is gone (default ${usualLease / 1000})`),
+  Flag.withDefault(usualLease / 1000)
+)
+const wait = Flag.Finite("wait").pipe(Flag.withDescription("seconds to wait until the lock is free (default: as long as it takes)"), Flag.optional)
+const grace = Flag.Finite("grace").pipe(
+  Flag.withDescription(`seconds between asking the command's processes to end and SIGKILL (default ${defaultGrace})`),
+  Flag.withDefault(defaultGrace)
+)
+const { cluster, servers } = flags
+
+export const lock = Command.make("lock", { name, words, lease, wait, grace, servers, cluster }, Effect.fnUntraced(function*(given) {
+  const patience = Option.getOrElse(given.wait, () => Infinity)
+  if (!(given.lease >= 0.001)) return yield* badInput(`--lease ${given.lease}: expected more than 0`)
+  if (!(patience >= 0)) return yield* badInput(`--wait ${patience}: expected 0 or more`)
+  if (!(given.grace >= 0 && given.grace <= maxGrace)) {
+    return yield* badInput(`--grace ${given.grace}: expected 0 to ${maxGrace}`)
+  }
+  const options = yield* whom({ servers: Option.getOrUndefined(given.servers), cluster: Option.getOrUndefined(given.cluster), timeout: defaultTimeout, json: false })
+  if ("message" in options) return yield* badInput(options.message)
+  const code = yield* Effect.scoped(Effect.gen(function*() {
+    const clerk = yield* makeClerk()
+    const { lost, token } = yield* Effect.mapError(
+      take(clerk, given.name, { lease: Math.round(1000 * given.lease), patience: 1000 * patience }),
+      ({ message }) => new Ending({ ending: "undecided", message })
+    )
+    const isLost = new Ending({ ending: "violated", message: `the lock ${given.name} was lost, and the command was told to end` })
+    const job = run(given.words, { LOCKSTEP_LOCK: given.name, LOCKSTEP_TOKEN: `${token}` }, 1000 * given.grace)
+    return yield* Effect.raceFirst(job, Effect.andThen(lost, isLost))
+  })).pipe(Effect.provide(layer(options)))
+  if (code !== 0) return yield* new Ended({ code })
+}))

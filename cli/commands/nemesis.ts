@@ -1,0 +1,228 @@
+/** `lockstep nemesis`: a cluster of real processes under torment, ours or another database, and whether it keeps its promises. */
+import * as Effect from "effect/Effect"
+import * as FileSystem from "effect/FileSystem"
+import * as Option from "effect/Option"
+import * as Result from "effect/Result"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { mkdirSync, readdirSync } from "node:fs"
+import { findProgram } from "../../check/findProgram.ts"
+import { clockFaults } from "../../check/nemesis/clockFaults.ts"
+import { findFaketime } from "../../check/nemesis/Clocks.ts"
+import { plainFaults } from "../../check/nemesis/Faults.ts"
+import { ownFaults } from "../../check/nemesis/Members.ts"
+import { torment } from "../../check/nemesis/Nemesis.ts"
+import type { Tormented } from "../../check/nemesis/Nemesis.ts"
+import { shardedFaults } from "../../check/nemesis/Migrations.ts"
+import { nemesisPicture } from "../../check/nemesis/picture.ts"
+import { reportOf } from "../../check/nemesis/Report.ts"
+import type { Report } from "../../check/nemesis/Report.ts"
+import { loadTarget, targets } from "../../check/nemesis/targets/index.ts"
+import { readKinds } from "../../check/nemesis/targets/Target.ts"
+import type { Target } from "../../check/nemesis/targets/Target.ts"
+import { tormentTarget } from "../../check/nemesis/targets/torment.ts"
+import { validateRun } from "../../check/nemesis/validateRun.ts"
+import type { Validated } from "../../check/nemesis/validateRun.ts"
+import { workloads } from "../../check/nemesis/workloads.ts"
+import type { WorkloadName } from "../../check/nemesis/workloads.ts"
+import { aborted } from "../../check/suite/rows/Interrupt.ts"
+import { isReadMode, readModes } from "../../src/client/ReadMode.ts"
+import { kv } from "../../src/linearizability/models/kv.ts"
+import { explanationText } from "../../src/linearizability/pictures/Timeline.ts"
+import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
+import { html, writePage } from "../common/html.ts"
+import { json, result } from "../common/results.ts"
+import { transactionLines } from "../common/verifying.ts"
+import { progress } from "../common/progress.ts"
+import { amount, grouped, table } from "../../src/pages/text.ts"
+
+const seconds = Flag.Int("seconds").pipe(Flag.withDescription("how long it is tormented (default 15)"), Flag.withDefault(15))
+const servers = Flag.Int("servers").pipe(Flag.withDescription("3 to 7 (default 3)"), Flag.withDefault(3))
+const seed = Flag.Int("seed").pipe(
+  Flag.withDescription("chooses faults, victims and operations; the rest is up to the machine (default 1)"),
+  Flag.withDefault(1)
+)
+const only = Flag.String("faults").pipe(
+  Flag.withDescription(`some of ${ownFaults.map(({ name }) => name).join(",")} (default: all, the first one first); and, if faketime is installed, of ${clockFaults.map(({ name }) => name).join(",")}`),
+  Flag.optional
+)
+const clients = Flag.Int("clients").pipe(
+  Flag.withDescription("how many, 2 to 64; every fifth is a plain Redis client (default 18)"),
+  Flag.withDefault(18)
+)
+const sharded = Flag.Boolean("sharded").pipe(
+  Flag.withDescription("groups share the keys out, and shards move whenever something befalls the cluster; one more fault is migrate"),
+  Flag.withDefault(false)
+)
+const groups = Flag.Int("groups").pipe(Flag.withDescription("with --sharded, how many groups, 2 to 5 (default 2)"), Flag.optional)
+const workload = Flag.Literals("workload", ["map", ...Object.keys(workloads) as Array<WorkloadName>]).pipe(
+  Flag.withDescription("what clients do: operations on one key (map), or transactions on several: lists (append), accounts (bank), or lists that are written under locks (lock) (default map)"),
+  Flag.withDefault("map")
+)
+const target = Flag.String("target").pipe(
+  Flag.withDescription(`another database: ${Object.keys(targets).join(", ")}, or a module such as ./mine.ts (default: a cluster of Lockstep)`),
+  Flag.optional
+)
+const reads = Flag.String("reads").pipe(
+  Flag.withDescription(`how clients read, besides by plain commands: some of ${readModes.join(",")} (default: all but stale); of another database serializable (from one server, as it is) or linearizable (default serializable)`),
+  Flag.optional
+)
+const data = Flag.String("data").pipe(
+  Flag.withDescription("an empty or new folder for all that happens: data, logs, traces, the history (default: a temporary one)"),
+  Flag.optional
+)
+
+/** The folder that was asked for, or one that is removed in the end. */
+const folderFor = Effect.fnUntraced(function*(asked: Option.Option<string>) {
+  if (Option.isNone(asked)) {
+    const files = yield* FileSystem.FileSystem
+    return yield* files.makeTempDirectoryScoped({ prefix: "lockstep-nemesis-" })
+  }
+  const folder = asked.value
+  const found = Result.try(() => {
+    mkdirSync(folder, { recursive: true })
+    return readdirSync(folder).length
+  })
+  if (Result.isFailure(found)) return yield* badInput(`--data: ${(found.failure as Error).message}`)
+  return found.success === 0 ? folder : yield* badInput(`--data: ${folder} isn't empty`)
+})
+
+const within = (flag: string, n: number, least: number, most: number) =>
+  n >= least && n <= most ? Effect.void : Effect.fail(badInput(`--${flag}: expected ${least} to ${most}, got ${n}`))
+
+const faultsNamed = (names: Option.Option<string>, known: typeof ownFaults) =>
+  Option.isNone(names)
+    ? Effect.succeed(known)
+    : Effect.forEach(names.value.split(","), (name) => {
+      const fault = known.find((one) => one.name === name)
+      return fault === undefined
+        ? Effect.fail(badInput(`--faults: no fault ${name} (there are ${known.map(({ name }) => name).join(", ")})`))
+        : Effect.succeed(fault)
+    })
+
+/** What another database calls serializable is `stale` here. */
+const readsNamed = (names: Option.Option<string>) =>
+  Option.isNone(names)
+    ? Effect.succeed(undefined)
+    : Effect.forEach(names.value.split(","), (name) => {
+      const mode = name === "serializable" ? "stale" : name
+      return isReadMode(mode) ? Effect.succeed(mode) : Effect.fail(badInput(`--reads: expected some of ${readModes.join(", ")}, got ${name}`))
+    })
+
+const readsOfOthers = (name: string) => {
+  const kind = readKinds.find((one) => one === name)
+  return kind === undefined ? Effect.fail(badInput(`--reads: expected ${readKinds.join(" or ")}, got ${name}`)) : Effect.succeed(kind)
+}
+
+/** Another database, whose program is installed. */
+const targetNamed = Effect.fnUntraced(function*(name: string) {
+  const found = yield* Effect.tryPromise({ try: () => loadTarget(name), catch: (error) => badInput((error as Error).message) })
+  if (found === undefined) return yield* badInput(`--target: expected ${Object.keys(targets).join(", ")} or a module such as ./mine.ts, got ${name}`)
+  return found
+})
+
+/** Nothing is started before it is clear that the program is there. */
+const withProgram = ({ command, name }: Target) => {
+  const nowhere = { id: "s1", data: "", clientPort: 0, peerPort: 0, dialPort: 0 }
+  const [program = ""] = command(nowhere, [nowhere])
+  return findProgram([program]) === undefined ? Effect.fail(missingTool(`${name} isn't installed: there is no ${program} on the PATH`)) : Effect.void
+}
+
+interface Found {
+  readonly run: Tormented
+  /** Servers of others have no traces. */
+  readonly validated?: Validated
+}
+
+export const nemesis = Command.make("nemesis", { seconds, servers, seed, faults: only, clients, sharded, groups, workload, target, reads, data, html, json }, (flags) =>
+  Effect.scoped(Effect.gen(function*() {
+    yield* within("seconds", flags.seconds, 5, 86_400)
+    yield* within("servers", flags.servers, 3, 7)
+    yield* within("clients", flags.clients, 2, 64)
+    const groups = Option.getOrElse(flags.groups, () => 2)
+    yield* within("groups", groups, 2, 5)
+    if (Option.isSome(flags.groups) && !flags.sharded) return yield* badInput("--groups is about a cluster whose groups share the keys out: --sharded")
+    const other = Option.isNone(flags.target) ? undefined : yield* targetNamed(flags.target.value)
+    if (other !== undefined && flags.sharded) return yield* badInput("--sharded is about a cluster of Lockstep, not about another database")
+    if (other !== undefined && flags.workload !== "map") return yield* badInput("--workload is about a cluster of Lockstep, not about another database")
+    const usual = other !== undefined ? plainFaults : flags.sharded ? shardedFaults : ownFaults
+    const asked = yield* faultsNamed(flags.faults, Option.isNone(flags.faults) || other !== undefined ? usual : [...usual, ...clockFaults])
+    const lying = asked.find(({ clock }) => clock !== undefined)
+    if (lying !== undefined && findFaketime() === undefined) return yield* missingTool(`${lying.name} needs libfaketime: install faketime`)
+    if (flags.workload !== "map" && Option.isSome(flags.reads)) return yield* badInput(`--reads is about --workload map, not about ${flags.workload}`)
+    const [modes, kind] = other === undefined
+      ? [yield* readsNamed(flags.reads), undefined]
+      : [undefined, yield* readsOfOthers(Option.getOrElse(flags.reads, () => "serializable"))]
+    if (other !== undefined) yield* withProgram(other)
+    const folder = yield* folderFor(flags.data)
+    const { clients, seconds, seed, servers, sharded } = flags
+    const options = { servers, seconds, seed, thorough: true, faults: asked, folder, onProgress: progress }
+    const plain = Math.floor(clients / 5)
+    const work = other === undefined
+      ? Effect.gen(function*() {
+        const run = yield* torment({ ...options, clerks: clients - plain, plain, sharded, groups, reads: modes, workload: flags.workload === "map" ? undefined : flags.workload })
+        return { run, validated: yield* validateRun(run, progress) } as Found
+      })
+      : Effect.map(tormentTarget({ ...options, target: other, clients, reads: kind! }), (run): Found => ({ run }))
+    const { value } = yield* honouringInterrupts((signal) => Effect.raceFirst(work, Effect.as(aborted(signal), undefined)))
+    progress("")
+    if (value === undefined) return yield* interrupted
+    const { run, validated } = value
+    const report = reportOf(run, validated?.verdict ?? "", asked, seconds)
+    const { duration, leaders, linearizable, started, struck, wrong } = run
+    const facts = { seed, servers: run.servers, started, duration, struck, leaders, wrong }
+    const what = other === undefined ? {} : { target: other.name, reads: kind }
+    yield* result(
+      flags.json,
+      { ...what, ...facts, linearizable: linearizable.verdict, ...run.transactions && { transactions: run.transactions }, ...validated === undefined ? {} : { trace: validated }, ...report },
+      text(run, validated, report)
+    )
+    yield* writePage(flags.html, () => nemesisPicture(run, report))
+    if (report.violations.length > 0) return yield* violated
+    if (report.gaps.length > 0) return yield* undecided
+  })))
+
+const verdictWords = { ok: "linearizable", illegal: "NOT LINEARIZABLE", unknown: "undecided" } as const
+
+const text = (run: Tormented, validated: Validated | undefined, { failovers, felt, gaps, migrations, operations, violations }: Report): string => {
+  const seconds = (ms: number) => (ms / 1000).toFixed(1)
+  const { all, answered, median, overlap, refused, slow, unknown } = operations
+  const { keys, verdict } = run.linearizable
+  return [
+    table(
+      ["from s", "to s", "well s", "fault", "", "felt"],
+      run.struck.map(({ bit, evidence, from, label, name, recovered, to }) => [
+        seconds(from),
+        seconds(to),
+        recovered === null ? "never" : seconds(recovered),
+        name,
+        label,
+        bit ? evidence : `NOT FELT: ${evidence}`
+      ])
+    ),
+    "",
+    ...firstViolation(run),
+    `${amount(run.servers.length, "server")}, ${seconds(run.duration)} s, seed ${run.seed}: `
+    + `${amount(run.struck.length, "fault")}, ${amount(failovers, "failover")}`,
+    `felt: ${Object.entries(felt).map(([name, times]) => `${name} ${times}`).join(", ") || "nothing"}`,
+    ...migrations === undefined ? [] : [`shards moved ${amount(migrations.all, "time")}, ${migrations.underLoad} of them under load`],
+    `${amount(all, "operation")}: ${grouped(answered)} answered (median ${median.toFixed(1)} ms, 99 % within ${slow.toFixed(0)} ms), `
+    + `${grouped(refused)} without effect, ${grouped(unknown)} unknown (${(100 * unknown / all).toFixed(1)} %); the median one met ${amount(overlap, "other")} on its key`,
+    `history: ${verdictWords[verdict]}, ${amount(keys.length, "key")}, all read again in the end`,
+    ...run.reads === undefined ? [] : [`reads: ${run.reads.map(([mode, count]) => `${grouped(count)} ${mode}`).join(", ")}`],
+    ...run.refused === undefined ? [] : [`locks: ${amount(run.refused, "write")} refused, since somebody else had taken the lock`],
+    ...run.transactions === undefined ? [] : transactionLines(run.transactions),
+    ...validated === undefined ? [] : [`traces: ${validated.text}`],
+    ...violations.map((line) => `VIOLATED  ${line}`),
+    ...gaps.map((line) => `TOO LITTLE  ${line}`)
+  ].join("\n")
+}
+
+/** Of the keys that are not linearizable the first one is explained. */
+const firstViolation = ({ history, linearizable }: Tormented): ReadonlyArray<string> => {
+  for (const { key, operations, ...found } of linearizable.keys) {
+    if (found.verdict !== "illegal" || found.explanation === undefined) continue
+    return [explanationText(history, kv, { key, operations, explanation: found.explanation }), ""]
+  }
+  return []
+}

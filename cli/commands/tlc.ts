@@ -1,0 +1,161 @@
+/** `lockstep tlc`: the same model by TLC, here or on many machines; or its files, for others to run. */
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { availableParallelism } from "node:os"
+import { join } from "node:path"
+import { aborted } from "../../check/suite/rows/Interrupt.ts"
+import { layerOf } from "../../check/models/Layer.ts"
+import type { Telling } from "../../check/models/Layer.ts"
+import { saveModel } from "../../check/models/SaveModel.ts"
+import { serveModel } from "../../check/models/ServeModel.ts"
+import type { ModelSpec } from "../../check/models/Table.ts"
+import { projectJar, tlcModel } from "../../check/models/TlcModel.ts"
+import { storyPicture } from "../../check/story/StoryPicture.ts"
+import { joinServer } from "../../check/models/tlc/distributed/Join.ts"
+import { usualPort } from "../../check/models/tlc/distributed/Main.ts"
+import type { DistributedResult, News } from "../../check/models/tlc/distributed/Serve.ts"
+import type { Progress } from "../../check/models/tlc/Report.ts"
+import { addressOf, textOf } from "../../src/wire/Address.ts"
+import type { Address } from "../../src/wire/Address.ts"
+import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
+import { boundedModel, bounds, boundsLines } from "../common/bounds.ts"
+import type { Bounded } from "../common/bounds.ts"
+import { html, withPictures, writePage } from "../common/html.ts"
+import { modelName } from "../common/models.ts"
+import { progress } from "../common/progress.ts"
+import { json, result } from "../common/results.ts"
+import { grouped, seconds } from "../../src/pages/text.ts"
+
+const workers = Flag.Int("workers").pipe(
+  Flag.withDescription("TLC's threads (default 1: with more, the depth may differ; with --join one for each core)"),
+  Flag.optional
+)
+
+const save = Flag.String("save").pipe(
+  Flag.withDescription("writes the model's module, its configuration and all that they need into this folder, and runs nothing"),
+  Flag.optional
+)
+
+const distributed = Flag.Boolean("distributed").pipe(
+  Flag.withDescription("leaves the work to others, on any machine: lockstep tlc --join"),
+  Flag.withDefault(false)
+)
+
+const listen = Flag.String("listen").pipe(
+  Flag.withDescription(`HOST[:PORT] for --distributed: where they find it (default 127.0.0.1:${usualPort}); whoever reaches it can join`),
+  Flag.optional
+)
+
+const joined = Flag.String("join").pipe(
+  Flag.withDescription("HOST[:PORT] of a --distributed to work for; without a model"),
+  Flag.optional
+)
+
+/** The counterexample, told like one of ours. */
+const counterexample = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<Telling> => {
+  if (found.counterexample === undefined) return []
+  const layer = layerOf(spec)
+  const worlds = found.counterexample.states.map(({ variables }) => layer.worldOf(variables))
+  return [layer.told(worlds, `${spec.name} violates ${found.violated ?? (found.outcome === "error" ? "nothing: TLC could not go on" : "a property")} in TLC`)]
+}
+
+/** The last step, which is all that there is of a counterexample in the distributed mode: state by state. */
+const lastStep = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<Telling> => {
+  const { worldLines, worldOf } = layerOf(spec)
+  return (found.counterexample?.states ?? []).map(({ variables }, n) => ({
+    text: [n === 0 ? "before" : "after", ...worldLines(worldOf(variables)).map((line) => `  ${line}`)].join("\n")
+  }))
+}
+
+const addressIn = (flag: string, text: string) => {
+  const address = addressOf(text) ?? addressOf(`${text}:${usualPort}`)
+  return address === undefined ? Effect.fail(badInput(`--${flag} ${text}: expected HOST or HOST:PORT`)) : Effect.succeed(address)
+}
+
+/** `lockstep tlc --join`. */
+const work = Effect.fnUntraced(function*(server: Address, threads: number, asJson: boolean) {
+  const jar = yield* projectJar
+  const { wasInterrupted } = yield* honouringInterrupts((signal) =>
+    Effect.raceFirst(joinServer({ jar, server, threads, onNews: (line) => console.error(line) }), aborted(signal))
+  )
+  if (wasInterrupted) return yield* interrupted
+  yield* result(asJson, { server: textOf(server), threads }, `the server at ${textOf(server)} has ended, and has what was found`)
+})
+
+/** `lockstep tlc MODEL --save`. */
+const saveFiles = Effect.fnUntraced(function*({ spec }: Bounded, dir: string, asJson: boolean) {
+  const module = yield* saveModel(spec, dir).pipe(
+    Effect.catchTag("PlatformError", (error) => Effect.fail(badInput(`${dir}: cannot be written: ${error.message}`)))
+  )
+  const written = `wrote ${join(dir, module)}.tla, its configuration ${module}.cfg, and the modules that it needs`
+  const command = `java -cp tla2tools.jar tlc2.TLC -config ${module}.cfg ${module}.tla`
+  yield* result(asJson, { model: spec.name, dir, module }, `${written}\nto run it in that folder, with TLC's jar: ${command}`)
+})
+
+/** What a server of the distributed mode says of its workers. */
+const newsFor = (spec: ModelSpec, address: Address) => {
+  let workers = 0
+  return (news: News) => {
+    if (news !== "ready") workers += news === "joined" ? 1 : -1
+    console.error(
+      news === "ready"
+        ? `${spec.name}: waiting for workers: lockstep tlc --join ${textOf(address)}`
+        : `${spec.name}: a worker's thread has ${news === "joined" ? "joined" : "gone"}, ${workers} now`
+    )
+  }
+}
+
+export const tlc = Command.make(
+  "tlc",
+  { model: modelName.pipe(Argument.optional), bounds, workers, save, distributed, listen, join: joined, html, json },
+  (flags) =>
+    Effect.gen(function*() {
+      const threads = Option.getOrUndefined(flags.workers)
+      if (threads !== undefined && threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)
+      if (Option.isSome(flags.join)) {
+        if (Option.isSome(flags.model)) return yield* badInput("--join: the server there has the model; give none")
+        return yield* work(yield* addressIn("join", flags.join.value), threads ?? availableParallelism(), flags.json)
+      }
+      if (Option.isNone(flags.model)) return yield* badInput("which model? lockstep models lists them")
+      const bounded = yield* boundedModel(flags.model.value, flags.bounds)
+      const { spec } = bounded
+      if (Option.isSome(flags.save)) return yield* saveFiles(bounded, flags.save.value, flags.json)
+      yield* withPictures(spec, flags.html)
+      if (Option.isSome(flags.listen) && !flags.distributed) return yield* badInput("--listen goes with --distributed")
+      if (threads !== undefined && flags.distributed) return yield* badInput("--workers: with --distributed, those who join say how many")
+      const address = yield* addressIn("listen", Option.getOrElse(flags.listen, () => "127.0.0.1"))
+      const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) => {
+        const options = {
+          stop: aborted(signal),
+          onProgress: ({ depth, distinct, generated, queue }: Progress) =>
+            Effect.sync(() =>
+              progress(
+                `${spec.name}: level ${depth}, ${grouped(distinct)} states, ${grouped(generated)} generated, ${grouped(queue)} to go`
+              )
+            )
+        }
+        return flags.distributed
+          ? serveModel(spec, address, { ...options, onNews: newsFor(spec, address) })
+          : tlcModel(spec, { ...options, workers: threads ?? 1 })
+      })
+      progress("")
+      const { depth, distinct, generated, outcome } = found
+      const told = flags.distributed ? lastStep(spec, found) : counterexample(spec, found)
+      const counted = `${spec.name}: ${outcome}${found.violated === undefined ? "" : ` ${found.violated}`}, ${grouped(distinct)} distinct states, `
+        + `${grouped(generated)} generated, depth ${depth}, ${seconds(found.seconds)}`
+      const lines = [
+        counted,
+        ...boundsLines(bounded),
+        ...(found.message === undefined ? [] : [found.message]),
+        ...told.map(({ text }) => text)
+      ]
+      yield* result(flags.json, { model: spec.name, ...found }, lines.join("\n"))
+      yield* writePage(flags.html, () => storyPicture(`tlc ${spec.name}`, counted, told.flatMap(({ story }) => story ?? [])))
+      if (wasInterrupted) return yield* interrupted
+      if (outcome === "undecided" || outcome === "stopped") return yield* undecided
+      if (outcome !== "ok") return yield* violated
+    })
+)

@@ -1,0 +1,107 @@
+/** `lockstep verify`: are these histories linearizable? */
+import * as Console from "effect/Console"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { failMeanings, keyPlaces, nilMeanings } from "../../src/linearizability/files/formats/Format.ts"
+import { formatNames, models, workloads } from "../../src/linearizability/index.ts"
+import { consistencies } from "../../src/linearizability/weaker/promises.ts"
+import { historyPicture } from "../../src/linearizability/pictures/HistoryPicture.ts"
+import { levels } from "../../src/transactions/levels.ts"
+import { transactionsPicture } from "../../src/transactions/picture.ts"
+import { Ending, honouringInterrupts } from "../common/Ending.ts"
+import { html, writePage } from "../common/html.ts"
+import { json } from "../common/results.ts"
+import { boundIn, defaults, verifyHistories } from "../common/verifying.ts"
+
+const paths = Argument.String("history").pipe(
+  Argument.withDescription("files, also packed by gzip; folders of them; - for the standard input"),
+  Argument.variadic({ min: 1 })
+)
+const model = Flag.String("model").pipe(
+  Flag.withDescription(`the sequential object: ${Object.keys(models).join(", ")}; a workload: ${Object.keys(workloads).join(", ")}; or a module such as ./mine.ts (default: by content)`),
+  Flag.optional
+)
+const format = Flag.Literals("format", formatNames).pipe(
+  Flag.withDescription("how the file is written (default: by content)"),
+  Flag.optional
+)
+const fail = Flag.Literals("fail", failMeanings).pipe(
+  Flag.withDescription("what :fail means for a compare-and-set: that it had no effect, or that the value was another (default: by format)"),
+  Flag.optional
+)
+const nil = Flag.Literals("nil", nilMeanings).pipe(
+  Flag.withDescription("what a read of nil means in events: that nothing was there, or that it may have read anything (default: by format)"),
+  Flag.optional
+)
+const keys = Flag.Literals("keys", keyPlaces).pipe(
+  Flag.withDescription("whether the values of events are [key value] (default: by content)"),
+  Flag.optional
+)
+const init = Flag.String("init").pipe(
+  Flag.withDescription("what each key has at first: JSON, or a string as it is (default: as the model says)"),
+  Flag.optional
+)
+const consistency = Flag.Literals("consistency", consistencies).pipe(
+  Flag.withDescription("what is asked for; sequential: each client's order is kept, whatever the clocks say (all keys together: small histories)"),
+  Flag.withDefault(defaults.consistency)
+)
+const level = Flag.Literals("level", levels).pipe(
+  Flag.withDescription(`isolation level of transactions (default ${defaults.level}); plain operations become transactions of one step`),
+  Flag.optional
+)
+const key = Flag.String("key").pipe(Flag.withDescription("check only this key (default: all)"), Flag.optional)
+const staleBound = Flag.String("stale-bound").pipe(
+  Flag.withDescription(
+    'how old answers of reads marked "stale":true may be, in units of the history\'s clock, or unbounded (default: no older than any)'
+  ),
+  Flag.withMetavar("bound"),
+  Flag.optional
+)
+const timeout = Flag.Finite("timeout").pipe(
+  Flag.withDescription(`seconds for one history, before it is undecided (default ${defaults.timeout})`),
+  Flag.withDefault(defaults.timeout)
+)
+const memory = Flag.Int("memory").pipe(
+  Flag.withDescription(`MiB for the search, before it is undecided (default ${defaults.memory})`),
+  Flag.withDefault(defaults.memory)
+)
+
+const threads = Flag.Int("threads").pipe(
+  Flag.withDescription(`threads for a large history of several keys (default ${defaults.threads})`),
+  Flag.optional
+)
+const verdictOnly = Flag.Boolean("verdict-only").pipe(
+  Flag.withDescription("no explanations, which take longer than verdicts"),
+  Flag.withDefault(false)
+)
+
+const flags = { paths, model, format, fail, nil, keys, init, consistency, level, key, staleBound, timeout, memory, threads, verdictOnly, html, json }
+
+export const verify = Command.make("verify", flags, (flags) =>
+  Effect.gen(function*() {
+    const { fail, format, init, key, keys, model, nil, staleBound } = flags
+    const given = {
+      model: Option.getOrUndefined(model),
+      format: Option.getOrUndefined(format),
+      fail: Option.getOrUndefined(fail),
+      nil: Option.getOrUndefined(nil),
+      keys: Option.getOrUndefined(keys),
+      init: Option.getOrUndefined(init),
+      level: Option.getOrUndefined(flags.level),
+      threads: Option.getOrUndefined(flags.threads),
+      key: Option.getOrUndefined(key),
+      staleBound: Option.getOrUndefined(Option.map(staleBound, boundIn))
+    }
+    const { value } = yield* honouringInterrupts((signal) => Effect.promise(() => verifyHistories({ ...flags, ...given, hasPage: Option.isSome(flags.html) }, signal)))
+    if (value.text !== undefined) yield* Console.log(value.text)
+    const { checked, transactions } = value
+    if (transactions !== undefined) yield* writePage(flags.html, () => transactionsPicture(transactions))
+    if (checked?.result !== undefined) {
+      const { file, history, model, result } = checked
+      yield* writePage(flags.html, () => historyPicture(history, model, result, { title: file }))
+    }
+    if (value.ending !== undefined) return yield* new Ending({ ending: value.ending, message: value.message })
+  }))

@@ -1,0 +1,59 @@
+/** `lockstep admin alone`: one of two servers goes on without the other one, which has lost its disk. */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { existsSync } from "node:fs"
+import type { ServerId } from "../../src/raft/Server.ts"
+import { readClusterFile } from "../../src/shell/ClusterFile.ts"
+import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
+import { goOnAlone } from "../../src/shell/operating/alone.ts"
+import { folderOf, layerData } from "../../src/shell/operating/Data.ts"
+import { openFolder } from "../../src/shell/operating/GroupData.ts"
+import { isFor, presentId } from "../../src/shell/operating/Identity.ts"
+import { controllerName } from "../../src/shell/Roster.ts"
+import type { Storage } from "../../src/shell/Storage.ts"
+import { seatOf } from "../../src/wire/Place.ts"
+import { clusterFlag } from "./clusterFlag.ts"
+import { badInput } from "./Ending.ts"
+import { json, result } from "./results.ts"
+
+const cluster = clusterFlag("the cluster file")
+const data = Flag.String("data").pipe(Flag.withDescription("the server's data folder; it must have stopped"))
+const group = Flag.String("group").pipe(
+  Flag.withDescription("where groups share the keys out, which of them has lost the other server: a number, or controller"),
+  Flag.optional
+)
+const server = Argument.String("server").pipe(Argument.withDescription("the one that still has its disk"))
+
+/** The first servers of the group that is meant, and its data. */
+const opened = Effect.fnUntraced(function*(file: ClusterFile, folder: string, id: ServerId, group: string | undefined) {
+  const { cluster, configuration, sharing, storage } = file
+  if (sharing === undefined) {
+    yield* isFor(folder, "one")
+    const own: Context.Context<Storage> = yield* Layer.build(layerData({ cluster, id, folder, storage }))
+    return { first: configuration.servers, own }
+  }
+  const first = group === controllerName ? sharing.controller : sharing.groups.get(Number(group))
+  if (first === undefined) return yield* badInput(`say with --group which has lost the other server (there are ${[...sharing.groups.keys(), controllerName].join(", ")})`)
+  const all = yield* openFolder({ file, folder, id })
+  if (!existsSync(folderOf(folder, group!))) return yield* badInput(`${folder}: ${id} has no data of group ${group}`)
+  return { first, own: (yield* all.open(group!)).storage }
+})
+
+export const alone = Command.make("alone", { cluster, data, group, json, server }, (flags) =>
+  Effect.gen(function*() {
+    const file = yield* readClusterFile(flags.cluster)
+    if (!existsSync(flags.data)) return yield* badInput(`${flags.data}: there is no such folder`)
+    const id = yield* presentId(flags.data, flags.server)
+    const { first, own } = yield* opened(file, flags.data, id, Option.getOrUndefined(flags.group))
+    const beginning = { first: id === seatOf(id) ? first : [], settings: file.configuration.settings }
+    const found: Effect.Success<ReturnType<typeof goOnAlone>> = yield* goOnAlone(id, beginning).pipe(Effect.provideContext(own))
+    if (typeof found === "string") return yield* badInput(`${flags.data}: ${found}`)
+    const others = found.learners.map(seatOf)
+    const next = `start it, and ${others.join(", ")} with an empty folder; then ${["replace", "promote"].map((wish) => `lockstep admin ${wish} ${others[0]}`).join(", and ")}`
+    yield* result(flags.json, found, `${id} votes alone: ${next}`)
+  }).pipe(Effect.scoped)).pipe(Command.withDescription("Lets one of two servers go on when the other one has lost its disk; nothing that was acknowledged is lost"))

@@ -1,0 +1,108 @@
+/** `lockstep admin backup`: all that a running cluster has, in one file. */
+import * as Effect from "effect/Effect"
+import { rm, stat } from "node:fs/promises"
+import * as path from "node:path"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { Members } from "../../src/raft/Server.ts"
+import { grouped } from "../../src/pages/text.ts"
+import { checkBackup } from "../../src/shell/backup/BackupFile.ts"
+import type { About } from "../../src/shell/backup/BackupFile.ts"
+import { readClusterFile } from "../../src/shell/ClusterFile.ts"
+import { meant } from "../../src/shell/operating/Plan.ts"
+import { realDisk } from "../../src/shell/storage/Disk.ts"
+import type { Address } from "../../src/wire/Address.ts"
+import { backupOfGroups } from "./backupOfGroups.ts"
+import { backupOfSurvivors, lossesOfOneLog } from "./backupOfSurvivors.ts"
+import { clusterFlag } from "./clusterFlag.ts"
+import { download } from "./download.ts"
+import { badInput } from "./Ending.ts"
+import { findServers, placeIn } from "./finding.ts"
+import { progress } from "./progress.ts"
+import { json, result } from "./results.ts"
+
+const cluster = clusterFlag("the cluster file, of whose servers it asks the http addresses")
+const from = Flag.String("from").pipe(
+  Flag.withDescription("a running server, whose log is used without a quorum; repeatable (default: the leader)"),
+  Flag.atLeast(0)
+)
+const data = Flag.String("data").pipe(
+  Flag.withDescription("the data directory of a stopped server, which is only read; repeatable"),
+  Flag.atLeast(0)
+)
+const without = Flag.String("without").pipe(
+  Flag.withDescription("a group's number, or controller: give up its data if none is found; repeatable"),
+  Flag.atLeast(0)
+)
+const file = Argument.String("file").pipe(Argument.withDescription("what is there by this name is replaced once the backup is whole"))
+
+/** How far it goes. */
+export const aboutText = ({ groups, index }: About): string =>
+  `up to index ${groups === undefined ? grouped(index) : Object.entries(groups).map(([name, { index }]) => `${grouped(index)} (${name})`).join(", ")}`
+
+/** What the backup may lack, a line each. */
+export const caveatsOf = ({ caveats, unconfirmed }: About): ReadonlyArray<string> =>
+  (caveats ?? (unconfirmed === true ? [`the backup has one server's log: ${lossesOfOneLog}`] : []))
+    .map((caveat) => `warning: ${caveat}`)
+
+const discard = (file: string) => Effect.promise(() => rm(file, { force: true }))
+
+/** A whole backup takes its name, and no power cut takes that back. */
+const nameIt = (unfinished: string, file: string) =>
+  Effect.scoped(Effect.flatMap(realDisk(path.dirname(file)), ({ rename, syncFolder }) =>
+    Effect.andThen(rename(path.basename(unfinished), path.basename(file)), syncFolder)
+  )).pipe(Effect.tapError(() => discard(unfinished)))
+
+/** A server's answer in a file, each byte of which was looked at. If that fails, there is none. */
+const fetched = Effect.fnUntraced(function*(http: Address, path: string, source: string, file: string) {
+  const bytes = yield* download(http, path, file, (bytes) => progress(`${grouped(Math.round(bytes / 2 ** 20))} MiB`)).pipe(
+    Effect.tapError(() => discard(file)),
+    Effect.catch(({ message }) => badInput(`no backup from ${source}: ${message}`))
+  )
+  progress(`${file}: looks at every byte`)
+  return { bytes, about: yield* Effect.tapError(checkBackup(file), () => discard(file)) }
+})
+
+export const backup = Command.make("backup", { cluster, from, data, without, json, file }, (flags) =>
+  Effect.gen(function*() {
+    const clusterFile = yield* readClusterFile(flags.cluster)
+    const { addresses, sharing } = clusterFile
+    const unfinished = `${flags.file}.new`
+    if (sharing === undefined && flags.without.length > 0) return yield* badInput("--without needs a sharded cluster")
+    if (flags.data.length + flags.without.length > 0 || flags.from.length > (sharing === undefined ? 1 : 0)) {
+      const { about, sources } = yield* backupOfSurvivors({ ...flags, cluster: clusterFile, file: unfinished, fetched })
+      const { size } = yield* Effect.promise(() => stat(unfinished))
+      yield* nameIt(unfinished, flags.file)
+      progress("")
+      const lines = [`${flags.file}: ${grouped(size)} bytes, ${aboutText(about)}`, ...caveatsOf(about)]
+      return yield* result(flags.json, { file: flags.file, bytes: size, sources, ...about }, lines.join("\n"))
+    }
+    if (sharing !== undefined) {
+      const about = yield* backupOfGroups({ addresses, sharing, file: unfinished, fetched })
+      const { size } = yield* Effect.promise(() => stat(unfinished))
+      yield* nameIt(unfinished, flags.file)
+      progress("")
+      return yield* result(flags.json, { file: flags.file, bytes: size, ...about }, `${flags.file}: ${grouped(size)} bytes, ${aboutText(about)}`)
+    }
+    const { configuration, leader } = yield* findServers(addresses)
+    const named = flags.from.map((id) =>
+      meant(id, configuration === undefined ? [] : Members(configuration)).at(-1) ?? id)
+    const source = named[0] ?? leader?.id
+    if (source === undefined) {
+      return yield* badInput("no server leads: name a survivor with --from, or a data directory with --data")
+    }
+    const http = placeIn(source, configuration, addresses)?.http
+    if (http === undefined) return yield* badInput(`nobody knows the http address of ${source}`)
+    const { about, bytes } = yield* fetched(http, "/backup", source, unfinished)
+    if (about.unconfirmed === true && flags.from.length === 0) {
+      yield* discard(unfinished)
+      return yield* badInput(`no server leads: no quorum confirms ${source}; use --from to back up one server's log`)
+    }
+    yield* nameIt(unfinished, flags.file)
+    progress("")
+    const text = `${flags.file}: ${grouped(bytes)} bytes, ${aboutText(about)}, from ${source}`
+    const caveat = about.unconfirmed === true ? " (its whole log: no quorum has confirmed it)" : ""
+    const lines = [text + caveat, ...caveatsOf(about)]
+    yield* result(flags.json, { file: flags.file, bytes, server: source, ...about }, lines.join("\n"))
+  })).pipe(Command.withDescription("Writes all that the cluster has into a file, for lockstep restore; the cluster serves meanwhile"))

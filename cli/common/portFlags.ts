@@ -1,0 +1,10 @@
+/** Flags that say where a server is, which the cluster file may not have. */
+import * as Flag from "effect/cli/Flag"
+import type { Place } from "../../src/wire/Place.ts"
+
+const port = (name: keyof Place, what: string) => Flag.String(name).pipe(Flag.withDescription(`where ${what}, HOST:PORT`), Flag.optional)
+export const ports = {
+  peers: port("peers", "the other servers reach it (default: as in the cluster file)"),
+  clients: port("clients", "clients reach it"),
+  http: port("http", "it is looked after")
+}

@@ -1,0 +1,107 @@
+/** The servers of a cluster in a table, and whether they serve anybody. */
+import { grouped, table } from "../../src/pages/text.ts"
+import { Members } from "../../src/raft/Server.ts"
+import type { ServerId } from "../../src/raft/Server.ts"
+import { seatOf } from "../../src/wire/Place.ts"
+import { whatFor } from "../../src/shell/operating/Waiting.ts"
+import type { ServerStatus } from "../../src/shell/operating/Waiting.ts"
+import type { ReplicaStatus, Status } from "../../src/shell/replica/Replica.ts"
+import type { Found } from "./finding.ts"
+import type { Asked } from "./overHttp.ts"
+
+export interface Shown {
+  readonly works: boolean
+  readonly text: string
+}
+
+const columns: ReadonlyArray<readonly [string, (s: Status) => string]> = [
+  ["role", (s) => s.configuration?.learners.includes(s.id) === true ? "learner" : s.role],
+  ["term", (s) => grouped(s.term)],
+  ["leader", (s) => s.leader ?? "-"],
+  ["commit", (s) => grouped(s.commitIndex)],
+  ["applied", (s) => grouped(s.lastApplied)],
+  ["last", (s) => grouped(s.lastIndex)],
+  ["snapshot", (s) => grouped(s.snapshotIndex)],
+  ["log bytes", (s) => grouped(s.logBytes)],
+  ["keys", (s) => grouped(s.keys)],
+  ["sessions", (s) => grouped(s.sessions)],
+  ["waiting", (s) => grouped(s.waiting)]
+]
+
+/** One that was cut off may still think that it leads. */
+export const leaderOf = <S extends ReplicaStatus>(answers: ReadonlyArray<S>): S | undefined =>
+  answers.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]
+
+/**
+ * Whether the cluster serves clients, and what is to be known besides; `answers`: of some of its servers. `voters`: two groups while they
+ * change, and it takes a majority of each.
+ */
+export const summaryOf = (
+  answers: ReadonlyArray<ReplicaStatus>,
+  voters: ReadonlyArray<ReadonlyArray<ServerId>>,
+  servers = new Set(voters.flat()).size
+): { readonly works: boolean; readonly line: string } => {
+  const leader = leaderOf(answers)
+  if (leader === undefined) return { works: false, line: "it can't serve anybody: nobody leads" }
+  const strays = answers.filter((one) => one.leader !== leader.id)
+  const follow = answers.filter((one) => !strays.includes(one)).map(({ id }) => id)
+  const works = voters.every((group) => 2 * group.filter((id) => follow.includes(id)).length > group.length)
+  if (!works) return { works, line: `it can't serve anybody: no majority ${strays.length === 0 ? "answers" : `follows ${leader.id}`}` }
+  const line = `${leader.id} leads term ${leader.term}; ${answers.length} of ${servers} servers answer`
+  const astray = strays.map((one) => `${one.id} follows ${one.leader ?? "nobody"}`)
+  return { works, line: astray.length === 0 ? line : `${line}, but ${astray.join(", ")}: see what its log says` }
+}
+
+export const unreachableIn = (servers: ReadonlyArray<Asked<unknown>>): ReadonlyArray<string> =>
+  servers.flatMap((one) => "answer" in one ? [] : [`${one.id} is unreachable: ${one.unreachable}`])
+
+/** One line, or none if no server replies. */
+export const versionsIn = (answers: ReadonlyArray<Pick<ServerStatus, "id" | "version">>): ReadonlyArray<string> => {
+  const versions = [...Map.groupBy(answers, ({ version }) => version ?? "earlier")]
+    .map(([version, servers]) => `${version} (${servers.map(({ id }) => id).join(" ")})`)
+  return versions.length === 0 ? [] : [`versions: ${versions.join(", ")}`]
+}
+
+export const awaitingText = (id: ServerId, others: ReadonlyArray<ServerId>): string =>
+  others.length === 0
+    ? `${whatFor(id, others)}: lockstep admin add ${seatOf(id)}`
+    : `${whatFor(id, others)}. If it has lost its disk: lockstep admin replace ${seatOf(id)}`
+
+/** If every server waits for the others, no leader can replace a disk. */
+export const recoveryHint = (answers: ReadonlyArray<Pick<ServerStatus, "waitsFor">>): ReadonlyArray<string> =>
+  answers.length > 0 && answers.every(({ waitsFor = [] }) => waitsFor.length > 0)
+    ? ["if their directories were copied after a crash, stop the servers: lockstep admin backup FILE --data DIR"]
+    : []
+
+/** What is to be known of who takes part. */
+const membersIn = ({ configuration, leader, servers }: Found): ReadonlyArray<string> => {
+  if (configuration === undefined) return []
+  const answers = servers.flatMap((one) => "answer" in one ? [one.answer] : [])
+  const learnerText = (id: ServerId): string =>
+    leader?.unresponsive?.includes(id) === true ? `${id} (does not respond)`
+      : leader?.caughtUp?.includes(id) === true ? id
+      : `${id} (catches up)`
+  return [
+    ...answers.flatMap(({ id, waitsFor }) =>
+      waitsFor === undefined ? [] : [
+        leader !== undefined && Members(configuration).includes(id)
+          ? `${id} hasn't got the disk that the others know: lockstep admin replace ${seatOf(id)}`
+          : awaitingText(id, waitsFor)
+      ]),
+    ...configuration.voters.length < 2 ? [] : [`a change is under way: from ${configuration.voters.map((group) => group.join(" ")).join(" to ")}`],
+    ...configuration.learners.length === 0 ? [] : [`without a vote: ${configuration.learners.map(learnerText).join(", ")}`],
+    ...answers.filter(({ id, waitsFor }) => waitsFor === undefined && !Members(configuration).includes(id)).map(({ id }) => `${id} doesn't take part`)
+  ]
+}
+
+export const statusOf = (found: Found): Shown => {
+  const { configuration, servers } = found
+  const rows = servers.map((one) =>
+    [one.id, ..."answer" in one ? columns.map(([, show]) => show(one.answer)) : ["unreachable"]]
+  )
+  const answers = servers.flatMap((one) => "answer" in one ? [one.answer] : [])
+  const { line, works } = answers.length === 0
+    ? { line: "no server answers: the cluster is down, or others have taken the places of all in the cluster file", works: false }
+    : summaryOf(answers, configuration?.voters ?? [servers.map(({ id }) => id)], servers.length)
+  return { works, text: [table(["server", ...columns.map(([name]) => name)], rows), "", ...versionsIn(answers), ...unreachableIn(servers), ...membersIn(found), ...recoveryHint(answers), line].join("\n") }
+}

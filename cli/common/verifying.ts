@@ -1,0 +1,256 @@
+/**
+ * What `lockstep verify` does, once its flags are known. There is no Effect here: to load it takes longer than to read and
+ * check a hundred histories.
+ */
+import { HistoryError } from "../../src/linearizability/history/History.ts"
+import type { FailMeans, KeyPlace, NilMeans } from "../../src/linearizability/files/formats/Format.ts"
+import type { History } from "../../src/linearizability/history/History.ts"
+import type { Explanation } from "../../src/linearizability/history/Result.ts"
+import type { Json } from "../../src/linearizability/history/Texts.ts"
+import type { Explained } from "../../src/linearizability/pictures/Explained.ts"
+import type { Consistency } from "../../src/linearizability/weaker/promises.ts"
+import type { Format } from "../../src/linearizability/files/read.ts"
+import { verifyFiles } from "../../src/linearizability/files/verify.ts"
+import type { Checked, HistoryReport, VerifyReport } from "../../src/linearizability/files/verify.ts"
+import type { ExplainedAnomaly } from "../../src/transactions/explain.ts"
+import { anomalyLines } from "../../src/transactions/anomalyText.ts"
+import { breakAll } from "../../src/transactions/levels.ts"
+import type { Level } from "../../src/transactions/levels.ts"
+import { transactionsAt } from "../../src/transactions/verify.ts"
+import type { TransactionsReport } from "../../src/transactions/verify.ts"
+import type { EndingName } from "./exitCodes.ts"
+import { workloads } from "../../src/linearizability/workloads/index.ts"
+import { progress } from "./progress.ts"
+import { amount, grouped, seconds } from "../../src/pages/text.ts"
+
+// As an import it takes longer to load.
+const { availableParallelism } = process.getBuiltinModule("node:os")
+
+export interface VerifyFlags {
+  readonly paths: ReadonlyArray<string>
+  readonly model: string | undefined
+  readonly format: Format | undefined
+  readonly fail: FailMeans | undefined
+  readonly nil: NilMeans | undefined
+  readonly keys: KeyPlace | undefined
+  /** JSON, or a string as it is. */
+  readonly init: string | undefined
+  readonly consistency: Consistency
+  /** What is asked of transactions. If it is given, plain operations are judged as transactions of one step. */
+  readonly level: Level | undefined
+  /** Only this one is checked. */
+  readonly key: string | undefined
+  /** In units of the history's clock, as `boundIn` reads it. */
+  readonly staleBound: number | undefined
+  /** In seconds. */
+  readonly timeout: number
+  /** In MiB. */
+  readonly memory: number
+  readonly threads: number | undefined
+  /** A page is to be made of the result: only of one history, and only of linearizability. */
+  readonly hasPage?: boolean
+  /** No explanations. */
+  readonly verdictOnly: boolean
+  readonly json: boolean
+}
+
+export const defaults = { consistency: "linearizable", level: "strict-serializable", timeout: 10, memory: 2048, threads: availableParallelism() } as const
+
+/** So many bad keys are shown each with a timeline; more of them, with a line. */
+const TIMELINES = 3
+
+/** How the command ends: what goes to stdout; and, unless all is well, the ending, with a line for stderr. */
+export interface Verified {
+  readonly text?: string
+  /** Linearizable or not, what was checked; only where it was one history. */
+  readonly checked?: Checked & { readonly file: string }
+  /** The same of a history of transactions. */
+  readonly transactions?: TransactionsReport
+  readonly ending?: EndingName
+  readonly message: string
+}
+
+export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): Promise<Verified> => {
+  const { consistency, fail, format, hasPage = false, init, json, key, keys, level, memory, model, nil, paths, staleBound, threads = defaults.threads, timeout, verdictOnly } = flags
+  const badInput = (message: string): Verified => ({ ending: "badInput", message })
+  if (!(timeout > 0)) return badInput(`--timeout ${timeout}: expected more than 0`)
+  if (!(memory >= 1)) return badInput(`--memory ${memory}: expected at least 1`)
+  if (!(threads >= 1)) return badInput(`--threads ${threads}: expected at least 1`)
+  if (Number.isNaN(staleBound)) return badInput("--stale-bound: expected a whole number, at least 0, or unbounded")
+  if (staleBound !== undefined && consistency === "sequential") {
+    return badInput("--stale-bound goes with --consistency linearizable: sequential consistency knows no time")
+  }
+  if (hasPage && (consistency !== "linearizable" || staleBound !== undefined)) {
+    return badInput("--html shows linearizability, and goes with neither --consistency nor --stale-bound")
+  }
+  if (level !== undefined && (consistency !== "linearizable" || staleBound !== undefined)) {
+    return badInput("--level goes with neither --consistency nor --stale-bound: each says what is asked for")
+  }
+  const initial = init === undefined ? undefined : valueOf(init)
+  const notes = flags.threads !== undefined && threads > 1 ? ["--threads is ignored: transactions are checked on one thread"] : []
+  const given = { "--model": model, "--consistency": consistency === "linearizable" ? undefined : consistency, "--stale-bound": staleBound }
+  const forOperations = Object.entries(given).find(([, value]) => value !== undefined)?.[0]
+  // The first history; and of those that are not linearizable, as many as may be shown with timelines.
+  const shown: Array<Checked & { readonly report: HistoryReport }> = []
+  const explanations = new Map<HistoryReport, ReadonlyMap<string, Explained>>()
+  // Loaded where it is needed only.
+  const explained = json && !verdictOnly ? (await import("../../src/linearizability/pictures/Explained.ts")).explained : undefined
+  try {
+    const report = await verifyFiles(paths, {
+      model,
+      format,
+      fail,
+      nil,
+      keys,
+      init: initial,
+      asTransactions: level !== undefined,
+      consistency,
+      transactions: (file, format) => {
+        const reader = transactionsAt(level ?? defaults.level, timeout * 1000, key, memory * 2 ** 20, { init: initial, notes })(file, format)
+        if (forOperations === undefined) return reader
+        const refuse = () => {
+          throw new HistoryError({ file, reason: `has transactions, and ${forOperations} is for operations on single objects; --level says what is asked of transactions` })
+        }
+        return { ...reader, invoke: refuse, finish: refuse }
+      },
+      key,
+      staleBound,
+      signal,
+      threads,
+      explanations: !verdictOnly,
+      onlyOneFor: hasPage ? "--html" : undefined,
+      timeoutMs: timeout * 1000,
+      memoryBytes: memory * 2 ** 20,
+      onRead: (file, operations) => progress(`${file}: ${amount(operations, "operation")} read`),
+      onChecked: (h, checked) => {
+        if (shown.length === 0 || (h.verdict === "illegal" && shown.length <= TIMELINES)) shown.push({ ...checked, report: h })
+        if (explained !== undefined) explanations.set(h, explainedKeys(checked, explained))
+        progress(`${h.verdict} ${h.file} ${h.id ?? ""}`)
+      }
+    })
+    const text = json ? JSON.stringify(asData(report, explanations), null, 2) : await asText(verdictOnly ? withoutSteps(report) : report, shown)
+    const [one] = shown
+    const [first] = report.histories
+    const checked = report.histories.length !== 1 ? {} : one === undefined ? { transactions: first as TransactionsReport } : { checked: { ...one, file: one.report.file } }
+    if (report.verdict === "illegal") return { text, ...checked, ending: "violated", message: "" }
+    if (signal.aborted) return { text, ending: "interrupted", message: "interrupted: the result is partial" }
+    return report.verdict === "unknown" ? { text, ...checked, ending: "undecided", message: "" } : { text, ...checked, message: "" }
+  } catch (error) {
+    if (error instanceof HistoryError) return badInput(error.message)
+    throw error
+  } finally {
+    progress("")
+  }
+}
+
+/** How old stale reads may be; NaN: it doesn't say. */
+export const boundIn = (word: string): number => word === "unbounded" ? Infinity : /^\d+$/.test(word) ? Number(word) : NaN
+
+const valueOf = (text: string): Json => {
+  try {
+    return JSON.parse(text) as Json
+  } catch {
+    return text
+  }
+}
+
+/** The report with only the names of anomalies. */
+const withoutSteps = (report: VerifyReport): VerifyReport => ({
+  ...report,
+  histories: report.histories.map((h) =>
+    "anomalies" in h ? { ...h, anomalies: (h as TransactionsReport).anomalies.map(nameOnly) } : h)
+})
+
+const nameOnly = ({ breaks, meaning, name }: ExplainedAnomaly): ExplainedAnomaly =>
+  ({ breaks, meaning, name, isOneOfMany: false, notes: [], steps: [], transactions: [] })
+
+type Shown = ReadonlyArray<Checked & { readonly report: HistoryReport }>
+
+/** Of the folders, the files that are no histories: nobody should think that they were checked. */
+const passedOver = ({ skipped, traces }: VerifyReport): ReadonlyArray<string> => {
+  const some = (files: ReadonlyArray<string>) => `${files.slice(0, 3).join(", ")}${files.length > 3 ? ` and ${grouped(files.length - 3)} more` : ""}`
+  const others = skipped.filter((file) => !traces.includes(file))
+  return [
+    ...others.length === 0 ? [] : [`(passed over: ${some(others)})`],
+    ...traces.length === 0 ? [] : [`(traces, which lockstep validate checks: ${some(traces)})`]
+  ]
+}
+
+const badKeys = (shown: Checked) => shown.result?.keys.filter((k) => k.verdict === "illegal") ?? []
+
+/** A line for each history and bad key, and for a few bad keys the whole explanation. */
+const asText = async (report: VerifyReport, shown: Shown): Promise<string> => {
+  const explainable = shown.flatMap((one) =>
+    badKeys(one).flatMap(({ explanation, key, operations }) => (explanation === undefined ? [] : [{ one, key, operations, explanation }]))
+  )
+  const bad = report.histories.reduce((count, h) => count + h.bad.length, 0)
+  if (explainable.length === 0) return [...report.histories.flatMap((h) => lines(h)), ...passedOver(report)].join("\n")
+  if (bad > TIMELINES) {
+    const hint = "a history alone, or one key of it with --key KEY, is shown with a timeline"
+    return [...report.histories.flatMap((h) => lines(h)), ...passedOver(report), `(${grouped(bad)} keys are not linearizable: ${hint})`].join("\n")
+  }
+  // Loaded where it is needed only.
+  const { explanationText } = await import("../../src/linearizability/pictures/Timeline.ts")
+  const width = Math.min(Math.max(process.stdout.columns ?? 100, 60), 160)
+  const told = explainable.map(({ one, ...of }) => explanationText(one.history, one.model, of, { width, colour: process.stdout.isTTY }))
+  return [...report.histories.map((h) => lines(h, false).join("\n")), ...told, ...passedOver(report)].join("\n\n")
+}
+
+const explainedKeys = (checked: Checked, explained: (history: History, explanation: Explanation) => Explained) =>
+  new Map(badKeys(checked).flatMap(({ explanation, key }) => (explanation === undefined ? [] : [[key, explained(checked.history, explanation)]])))
+
+/** The report, where bad keys have their explanations with them. */
+const asData = (report: VerifyReport, explanations: ReadonlyMap<HistoryReport, ReadonlyMap<string, Explained>>) => ({
+  ...report,
+  histories: report.histories.map((h) => ({
+    ...h,
+    // JSON has no word for it.
+    ...(h.staleBound === Infinity ? { staleBound: "unbounded" } : {}),
+    bad: h.bad.map((b) => {
+      const explanation = explanations.get(h)?.get(b.key)
+      return explanation === undefined ? b : { ...b, explanation }
+    })
+  }))
+})
+
+const lines = (h: HistoryReport, withReasons = true): ReadonlyArray<string> => "anomalies" in h ? transactionLines(h as TransactionsReport) : [
+  `${h.verdict.padEnd(7)}  ${h.id === undefined ? h.file : `${h.file} ${h.id}`}: ${amount(h.operations, "operation")}, `
+  + `${amount(h.keys, "key")}, ${h.model}, ${promised(h)}read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}`,
+  ...(withReasons ? h.bad.map(({ key, reason }) => `         ${broken(h, key)}${reason === "" ? "" : `: ${reason}`}`) : []),
+  ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
+  ...(h.notes ?? []).map((note) => `         ${note}`),
+  ...h.undecided.map(({ key, reason }) => `         key ${key} is undecided: ${reason}`)
+]
+
+/** A promise that isn't the usual one is named. */
+const promised = ({ promise, staleBound }: HistoryReport): string => {
+  if (promise === "linearizability") return ""
+  if (staleBound === Infinity) return "stale reads of any age, "
+  return `${promise}${staleBound === undefined ? "" : ` of ${grouped(staleBound)}`}, `
+}
+
+const broken = ({ keys, model, promise }: HistoryReport, key: string): string => {
+  if (Object.hasOwn(workloads, model)) return `${keys === 1 ? "" : `key ${key} `}violates ${promise}`
+  return promise === "sequential consistency" ? "not sequentially consistent" : `key ${key} is not linearizable`
+}
+
+/** A history of transactions, and each anomaly. */
+export const transactionLines = (h: TransactionsReport): ReadonlyArray<string> => [
+  `${h.verdict.padEnd(7)}  ${h.id === undefined ? h.file : `${h.file} ${h.id}`}: ${amount(h.operations, "transaction")}, ${amount(h.keys, "key")}, ${h.model}, ${h.promise}, `
+  + `read in ${seconds(h.readSeconds)}, checked in ${seconds(h.seconds)}`,
+  ...(h.nothing === undefined ? [] : [`         ${h.nothing}`]),
+  ...(h.notes ?? []).map((note) => `         ${note}`),
+  ...levelLines(h).map((line) => `         ${line}`),
+  ...h.anomalies.flatMap(anomalyLines).map((line) => `         ${line}`.trimEnd())
+]
+
+const levelLines = ({ anomalies, strongest, undecidedLevels, verdict }: TransactionsReport): Array<string> => {
+  const undecided = undecidedLevels.length === 0 ? [] : [`undecided levels: ${undecidedLevels.join(", ")}`]
+  if (verdict !== "illegal") return verdict === "ok" ? undecided : []
+  if (strongest !== undefined) return [`the strongest level that holds: ${strongest}`, ...undecided]
+  if (!breakAll(anomalies)) return ["the strongest level that holds: undecided", ...undecided]
+  const weakest = anomalies.some(({ breaks }) => breaks === "read-uncommitted")
+    ? "read-uncommitted"
+    : "read-committed (read-uncommitted was not checked)"
+  return [`the strongest level that holds: none, not even ${weakest}`]
+}
