@@ -20,7 +20,7 @@ check *ARGS: setup
 
 # The test suite, after the type checker and the linter (which leaves the files in .oxlintignore as they are).
 test *ARGS: setup
-    @tsc -p . && tsc -p src/pages/browser
+    @tsc -p . && tsc -p check/tools/pages/browser
     @oxlint --ignore-path=.oxlintignore
     @node test/support/Program.ts
     @vitest run "$@"

@@ -49,7 +49,7 @@ export const nodeUnseen = {
  */
 const commands = {
   input: Object.fromEntries(
-    ["cli/lockstep", "cli/quickly", "cli/askingQuickly", "src/linearizability/check/worker", "src/shell/storage/sqliteWorker", "check/suite/worker"]
+    ["cli/lockstep", "cli/quickly", "cli/askingQuickly", "check/tools/linearizability/check/worker", "src/shell/storage/sqliteWorker", "check/suite/worker"]
       .map((name) => [name, `dist/${name}.js`])
   ),
   platform: "node",

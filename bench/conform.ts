@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { judge } from "../check/conformance/judge.ts"
-import { grouped } from "../check/figures.ts"
+import { judge } from "../check/tools/conformance/judge.ts"
+import { grouped } from "../check/tools/support/figures.ts"
 
 /** A run of three servers: each leads for a hundred entries, and has each of them stored and committed by all. */
 const run = function*(terms: number): Generator<string> {

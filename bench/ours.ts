@@ -3,8 +3,8 @@
  * from the standard input, and answers each, one JSON document a line.
  */
 import { createInterface } from "node:readline"
-import { blocksOf } from "../src/linearizability/files/blocks.ts"
-import { checkLinearizable, readHistories, Threads } from "../src/linearizability/index.ts"
+import { blocksOf } from "../check/tools/linearizability/files/blocks.ts"
+import { checkLinearizable, readHistories, Threads } from "../check/tools/linearizability/index.ts"
 import type { Answer, Request } from "./Checker.ts"
 
 type Check = (request: Request) => Promise<Pick<Answer, "verdict" | "bad" | "cores">>

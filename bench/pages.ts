@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
-import { kvEmpty } from "../src/linearizability/models/kv.ts"
+import { kvEmpty } from "../check/tools/linearizability/models/kv.ts"
 import { findChromium, goToDrawn, openChromium } from "../test/support/Chromium.ts"
 import { simulated } from "../test/support/fixtures.ts"
-import { historyPicture } from "../src/linearizability/pictures/HistoryPicture.ts"
-import { page } from "../src/pages/Page.ts"
+import { historyPicture } from "../check/tools/linearizability/pictures/HistoryPicture.ts"
+import { page } from "../check/tools/pages/Page.ts"
 
 const repeats = 3
 

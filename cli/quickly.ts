@@ -1,8 +1,8 @@
 /** `lockstep verify` for those who know its flags, at once: to load a command line with all of its help takes a while. */
-import { failMeanings, keyPlaces, nilMeanings } from "../src/linearizability/files/formats/Format.ts"
-import { consistencies } from "../src/linearizability/weaker/promises.ts"
-import { formatNames } from "../src/linearizability/files/read.ts"
-import { levels } from "../src/transactions/levels.ts"
+import { failMeanings, keyPlaces, nilMeanings } from "../check/tools/linearizability/files/formats/Format.ts"
+import { consistencies } from "../check/tools/linearizability/weaker/promises.ts"
+import { formatNames } from "../check/tools/linearizability/files/read.ts"
+import { levels } from "../check/tools/transactions/levels.ts"
 import { exitCodes, ourMistake } from "./common/exitCodes.ts"
 import { onInterrupt } from "./common/signals.ts"
 import { boundIn, defaults, verifyHistories } from "./common/verifying.ts"

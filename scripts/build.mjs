@@ -30,7 +30,7 @@ if (node === process.execPath && parseInt(process.versions.node) < 24) {
 const tsc = "node_modules/typescript/bin/tsc"
 rmSync("dist", { recursive: true, force: true })
 run(node, tsc, "-p", "tsconfig.build.json")
-run(node, tsc, "-p", "src/pages/browser", "--noEmit", "false", "--outDir", "dist", "--rootDir", ".")
+run(node, tsc, "-p", "check/tools/pages/browser", "--noEmit", "false", "--outDir", "dist", "--rootDir", ".")
 execFileSync(node, ["node_modules/rolldown/bin/cli.mjs", "-c"], { stdio: ["ignore", "ignore", 2] })
 run(node, "scripts/prune.mjs")
 
@@ -39,5 +39,5 @@ const licenses = ["effect", ...scoped, "fast-check", "pure-rand", "ws"].map((nam
 writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync(path))))
 
 for (const path of ["spec", "check/scenarios"]) copy(path)
-for (const name of readdirSync("src/pages/browser")) if (name.startsWith("page.")) copy(`src/pages/browser/${name}`)
+for (const name of readdirSync("check/tools/pages/browser")) if (name.startsWith("page.")) copy(`check/tools/pages/browser/${name}`)
 for (const name of ["README.md", "bundles", "etcd"]) copy(`check/histories/${name}`)

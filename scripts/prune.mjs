@@ -22,6 +22,6 @@ for (const { default: module, types } of Object.values(packageJson.exports)) {
   reach(join(module))
   reach(join(types))
 }
-// What a browser runs is read as text (src/pages/Page.ts).
-for (const file of globSync("dist/src/pages/**/*.js")) reach(file)
+// What a browser runs is read as text (check/tools/pages/Page.ts).
+for (const file of globSync("dist/check/tools/pages/**/*.js")) reach(file)
 for (const file of globSync("dist/{check,src}/**/*.{js,d.ts}")) if (!reached.has(file)) rmSync(file)

@@ -1,7 +1,7 @@
 -------------------------------- MODULE Memo --------------------------------
 (* What TLC needn't evaluate again for arguments that it has met. All this  *)
 (* is said in full here; TLC as this project runs it takes the same from    *)
-(* check/models/tlc/Memo.java, which remembers. An operator handed to  *)
+(* check/tools/tlc/Memo.java, which remembers. An operator handed to  *)
 (* it must depend on nothing but its arguments and constants, or it says so.*)
 
 Memo1(F(_), a) == F(a)

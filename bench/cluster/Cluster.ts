@@ -10,7 +10,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { endWithUs, removeWithUs } from "./leftovers.ts"
-import { freePorts } from "../../check/freePorts.ts"
+import { freePorts } from "../../check/tools/support/freePorts.ts"
 
 export interface Member {
   readonly id: string

@@ -8,7 +8,7 @@ import { progress } from "./commandLine.ts"
 import { clusterFile, lockstepProgram } from "./kinds.ts"
 import { buildLoad, runLoad } from "./load.ts"
 import type { Alone } from "./rows.ts"
-import { median } from "../../check/statistics.ts"
+import { median } from "../../check/tools/support/statistics.ts"
 
 const execute = promisify(execFile)
 

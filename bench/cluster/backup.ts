@@ -15,7 +15,7 @@ import { execFile } from "node:child_process"
 import { lockstep } from "../../check/nemesis/Processes.ts"
 import { ServedCluster } from "../../test/support/ServedCluster.ts"
 import { positive, program, progress } from "./commandLine.ts"
-import { grouped } from "../../check/figures.ts"
+import { grouped } from "../../check/tools/support/figures.ts"
 
 const valueOf = (n: number): string => `${n} `.padEnd(100_000, `${n}.`)
 /** Of those that are looked at in the end. */

@@ -4,8 +4,8 @@
  * no more. A server is one thread: so where each has a core, the busiest of them sets the limit, by the processor time that it takes.
  * Servers that V8 only interprets are slow beside their clients, which leave them most of the cores.
  */
-import { grouped } from "../../check/figures.ts"
-import { median } from "../../check/statistics.ts"
+import { grouped } from "../../check/tools/support/figures.ts"
+import { median } from "../../check/tools/support/statistics.ts"
 import { Cluster } from "./Cluster.ts"
 import { columns, progress, thisMachine } from "./commandLine.ts"
 import { lockstep } from "./kinds.ts"

@@ -1,5 +1,5 @@
 /** Whether what is measured again and again over a long run grows. */
-import { mean } from "../../check/statistics.ts"
+import { mean } from "../../check/tools/support/statistics.ts"
 
 /** Of a server, in MB; seconds since it started. */
 export interface Sample {

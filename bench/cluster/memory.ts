@@ -19,8 +19,8 @@ import { growth } from "./growth.ts"
 import type { Sample } from "./growth.ts"
 import { lockstep } from "./kinds.ts"
 import { buildLoad, runLoad } from "./load.ts"
-import { grouped } from "../../check/figures.ts"
-import { chart, colours, ticksTo } from "../../check/plot.ts"
+import { grouped } from "../../check/tools/support/figures.ts"
+import { chart, colours, ticksTo } from "../../check/tools/support/plot.ts"
 
 interface Server {
   readonly id: string

@@ -1,7 +1,7 @@
 /** One run of load on one side: what its clients saw, and what it cost the servers and the disk. */
 import type { ReadMode } from "../../src/client/ReadMode.ts"
 import type { Cluster } from "./Cluster.ts"
-import { median } from "../../check/statistics.ts"
+import { median } from "../../check/tools/support/statistics.ts"
 import { flushesOf } from "./flushes.ts"
 import { runLoad } from "./load.ts"
 import type { Load } from "./load.ts"

@@ -5,10 +5,10 @@ import { join } from "node:path"
 import { toTla } from "../models/Encode.ts"
 import { layerOf } from "../models/Layer.ts"
 import type { RaftSpec } from "../models/Table.ts"
-import { runTlc } from "../models/tlc/Tlc.ts"
-import { parseValue } from "../models/tlc/Value.ts"
-import type { Setting } from "./Facts.ts"
-import type { Look } from "./Look.ts"
+import { runTlc } from "../tools/tlc/Tlc.ts"
+import { parseValue } from "../tools/tlc/Value.ts"
+import type { Setting } from "../tools/conformance/Facts.ts"
+import type { Look } from "../tools/conformance/Look.ts"
 
 const spec = join(import.meta.dirname, "../../spec")
 

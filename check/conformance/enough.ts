@@ -6,12 +6,12 @@
  * leader may commit; and servers are alike.
  */
 import { parseArgs } from "node:util"
-import { grouped } from "../../src/pages/text.ts"
-import { Facts } from "./Facts.ts"
-import { empty } from "./Look.ts"
-import type { Id, Log, Look } from "./Look.ts"
-import { consequences, take } from "./Observed.ts"
-import type { RuleName } from "./Observed.ts"
+import { grouped } from "../tools/pages/text.ts"
+import { Facts } from "../tools/conformance/Facts.ts"
+import { empty } from "../tools/conformance/Look.ts"
+import type { Id, Log, Look } from "../tools/conformance/Look.ts"
+import { consequences, take } from "../tools/conformance/Observed.ts"
+import type { RuleName } from "../tools/conformance/Observed.ts"
 
 export interface Bounds {
   readonly servers: number

@@ -2,10 +2,10 @@
 import { InForce, lastIndex, lastTerm } from "../../src/raft/Server.ts"
 import type { Server } from "../../src/raft/Server.ts"
 import type { Trace } from "../trace/Format.ts"
-import { Facts } from "./Facts.ts"
-import type { Look } from "./Look.ts"
-import { begin, take } from "./Observed.ts"
-import type { Broken } from "./Observed.ts"
+import { Facts } from "../tools/conformance/Facts.ts"
+import type { Look } from "../tools/conformance/Look.ts"
+import { begin, take } from "../tools/conformance/Observed.ts"
+import type { Broken } from "../tools/conformance/Observed.ts"
 
 export const lookOf = (s: Server, restart = false, file = "", line = 0): Look => ({
   node: s.id,

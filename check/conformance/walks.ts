@@ -3,15 +3,15 @@
  * accepted what no Raft can do. `node check/conformance/walks.ts --walks 100000`
  */
 import { parseArgs } from "node:util"
-import { grouped } from "../../src/pages/text.ts"
-import { Random } from "../Random.ts"
-import { Facts } from "./Facts.ts"
-import type { Setting } from "./Facts.ts"
-import { begins, isBootstrap, termAt } from "./Logs.ts"
-import { empty } from "./Look.ts"
-import type { Log, Look } from "./Look.ts"
-import { begin, consequences, take } from "./Observed.ts"
-import type { RuleName } from "./Observed.ts"
+import { grouped } from "../tools/pages/text.ts"
+import { Random } from "../tools/support/Random.ts"
+import { Facts } from "../tools/conformance/Facts.ts"
+import type { Setting } from "../tools/conformance/Facts.ts"
+import { begins, isBootstrap, termAt } from "../tools/conformance/Logs.ts"
+import { empty } from "../tools/conformance/Look.ts"
+import type { Log, Look } from "../tools/conformance/Look.ts"
+import { begin, consequences, take } from "../tools/conformance/Observed.ts"
+import type { RuleName } from "../tools/conformance/Observed.ts"
 import type { Run } from "./Tlc.ts"
 
 export interface Walk {

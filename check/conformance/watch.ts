@@ -2,21 +2,21 @@
  * Do the rules raise an alarm about a correct Raft? Lockstep's own, in all that can happen in its models, as its lines tell it: one
  * before messages leave, and of other steps one or none. `node check/conformance/watch.ts`, or with names of models.
  */
-import { grouped, table } from "../../src/pages/text.ts"
+import { grouped, table } from "../tools/pages/text.ts"
 import type { Message } from "../../src/raft/Message.ts"
 import type { Server } from "../../src/raft/Server.ts"
-import { explore } from "../explorer/Explore.ts"
-import type { Model, Outcome } from "../explorer/Model.ts"
-import type { Result } from "../explorer/Result.ts"
-import { violationText } from "../explorer/violationText.ts"
+import { explore } from "../tools/explorer/Explore.ts"
+import type { Model, Outcome } from "../tools/explorer/Model.ts"
+import type { Result } from "../tools/explorer/Result.ts"
+import { violationText } from "../tools/explorer/violationText.ts"
 import { loadModels } from "../models/load.ts"
 import { raftModel, rootOf } from "../models/RaftModel.ts"
 import type { RaftModel } from "../models/RaftModel.ts"
 import type { RaftSpec } from "../models/Table.ts"
-import { Facts } from "./Facts.ts"
-import type { Leader, Move } from "./Facts.ts"
-import type { Id, Log, Look } from "./Look.ts"
-import { begin, take } from "./Observed.ts"
+import { Facts } from "../tools/conformance/Facts.ts"
+import type { Leader, Move } from "../tools/conformance/Facts.ts"
+import type { Id, Log, Look } from "../tools/conformance/Look.ts"
+import { begin, take } from "../tools/conformance/Observed.ts"
 import { lookOf } from "./ours.ts"
 
 /** A server, and what its last line has told. */

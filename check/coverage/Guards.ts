@@ -11,7 +11,7 @@
  * evaluated equally often, or never, TLC shows the whole only: that says nothing here, so what is found did happen, and
  * more may have. Each context in which an operator is applied is counted by itself; a guard's counts are their sums.
  */
-import type { Evaluated, Place } from "../models/tlc/Report.ts"
+import type { Evaluated, Place } from "../tools/tlc/Report.ts"
 
 /** How often a guard was true and false. */
 export interface Outcomes {

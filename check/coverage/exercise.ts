@@ -1,6 +1,6 @@
 /** Executions of the core, of every kind: run in a process of its own, whose coverage is recorded (CodeCoverage.ts). */
 import { readdirSync, readFileSync } from "node:fs"
-import { explore } from "../explorer/index.ts"
+import { explore } from "../tools/explorer/index.ts"
 import { fuzz } from "../fuzz/Fuzz.ts"
 import { modelOf } from "../models/Layer.ts"
 import { loadModels } from "../models/load.ts"

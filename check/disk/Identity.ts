@@ -5,7 +5,7 @@
 import type { ServerId } from "../../src/raft/Server.ts"
 import { Begin, Blank, CanVouch, Enough, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "../../src/shell/identity/Rules.ts"
 import type { Folder, Known } from "../../src/shell/identity/Rules.ts"
-import type { Predicate } from "../explorer/Model.ts"
+import type { Predicate } from "../tools/explorer/Model.ts"
 
 /** The fields are explained in `InitSeat` of the specification. */
 export interface Seat {

@@ -5,7 +5,7 @@
  * Up to two steps of a server are under way to its disk when it crashes. The others have everything durable then: what
  * they have under way themselves nobody has seen, so it is as if it were still to happen.
  */
-import { Interner } from "../explorer/Intern.ts"
+import { Interner } from "../tools/explorer/Intern.ts"
 import { raftModel } from "../models/RaftModel.ts"
 import type { RaftSpec } from "../models/Table.ts"
 import { stateProperties, stepProperties } from "../raft/Properties.ts"

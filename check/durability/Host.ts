@@ -1,5 +1,5 @@
 /** A server with its disk: what of its steps is durable, what may leave, and what a crash may make of it. */
-import { canonical } from "../explorer/Intern.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
 import type { Message, Step } from "../../src/raft/Message.ts"
 import { Restart } from "../../src/raft/Raft.ts"
 import { lastIndex } from "../../src/raft/Server.ts"

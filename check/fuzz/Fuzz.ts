@@ -2,7 +2,7 @@
 import type { Message } from "../../src/raft/Message.ts"
 import type { ServerId, Settings } from "../../src/raft/Server.ts"
 import type { Taken } from "../cluster/Cluster.ts"
-import type { Operation } from "../../src/linearizability/history/History.ts"
+import type { Operation } from "../tools/linearizability/history/History.ts"
 import { planOf, runSchedule } from "./Execution.ts"
 import { firstFailure } from "./firstFailure.ts"
 import { record } from "./Replay.ts"

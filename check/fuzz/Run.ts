@@ -13,7 +13,7 @@ import { entryAt, lastIndex, termAt } from "../../src/raft/Server.ts"
 import type { Index, Server, ServerId, Settings, Term } from "../../src/raft/Server.ts"
 import { Cluster, serverIds } from "../cluster/Cluster.ts"
 import type { Event, Taken } from "../cluster/Cluster.ts"
-import { checkLinearizable, kv, misfit, show } from "../../src/linearizability/index.ts"
+import { checkLinearizable, kv, misfit, show } from "../tools/linearizability/index.ts"
 import type { Act } from "../story/Act.ts"
 import { firstDifference } from "../raft/Log.ts"
 import type { Change } from "./Change.ts"
@@ -23,7 +23,7 @@ import { HistoryProperties, keepsToLeader } from "./HistoryProperties.ts"
 import { Refinement } from "./Refinement.ts"
 import { Counter } from "./Richness.ts"
 import { StateProperties, violatedByStep, violatedNow } from "./StateProperties.ts"
-import { amount } from "../../src/pages/text.ts"
+import { amount } from "../tools/pages/text.ts"
 
 /** What a run is made of. Tests put a faulty one in its place, to see it found. */
 export interface Parts {

@@ -1,5 +1,5 @@
 /** Histories in the formats of others, which have an event for each call and each return. */
-import type { Json, Operation } from "../../src/linearizability/index.ts"
+import type { Json, Operation } from "../tools/linearizability/index.ts"
 
 export const eventFormats = ["jepsen-edn", "jepsen-json", "jepsen-log", "porcupine"] as const
 export type EventFormat = (typeof eventFormats)[number]

@@ -10,7 +10,7 @@ import { Advance, InitKV } from "../../src/kv/Sessions.ts"
 import type { KV } from "../../src/kv/Sessions.ts"
 import { withEnds } from "../../src/kv/ends.ts"
 import * as Table from "../../src/kv/Table.ts"
-import type { LocalStep, Predicate } from "../explorer/Model.ts"
+import type { LocalStep, Predicate } from "../tools/explorer/Model.ts"
 
 const name = "lock"
 const guarded = "guarded"

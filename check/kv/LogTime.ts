@@ -15,7 +15,7 @@ import type { Config } from "../../src/shards/Configs.ts"
 import { withCarriedTime } from "../../src/shards/Expiry.ts"
 import { groupMachine } from "../../src/shards/Machine.ts"
 import type { GroupRequest, GroupState } from "../../src/shards/Machine.ts"
-import type { Predicate } from "../explorer/Model.ts"
+import type { Predicate } from "../tools/explorer/Model.ts"
 
 export interface Bounds {
   readonly ttl: number

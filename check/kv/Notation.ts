@@ -9,7 +9,7 @@ import type { Client, Outcome } from "../../src/kv/Client.ts"
 import type { Operation, Response, Said } from "../../src/kv/Map.ts"
 import type { KV, Reply, Request, Stamped } from "../../src/kv/Sessions.ts"
 import * as Table from "../../src/kv/Table.ts"
-import { canonical } from "../explorer/Intern.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
 import type { KVServer, KVWorld, Mail } from "./ReplicatedKV.ts"
 
 const response = (value: Response): string => JSON.stringify(value)

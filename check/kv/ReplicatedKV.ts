@@ -9,7 +9,7 @@ import { apply, InitKV, Reading } from "../../src/kv/Sessions.ts"
 import type { KV, Reply, Request, Stamped, Time } from "../../src/kv/Sessions.ts"
 import * as Table from "../../src/kv/Table.ts"
 import type { Index, ServerId } from "../../src/raft/Server.ts"
-import { canonical } from "../explorer/Intern.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
 
 export type ClientId = string
 

@@ -1,7 +1,7 @@
 /** What a model must reach ("sometimes"), so that no property holds for want of anything happening. */
 import type { Applied, Command } from "../../src/kv/Sessions.ts"
 import * as Table from "../../src/kv/Table.ts"
-import type { LocalStep, Predicate } from "../explorer/Model.ts"
+import type { LocalStep, Predicate } from "../tools/explorer/Model.ts"
 import { actionBetween, actions } from "./KV.ts"
 import { foldOf, promised } from "./Properties.ts"
 import type { KVServer, KVWorld } from "./ReplicatedKV.ts"

@@ -7,7 +7,7 @@ import { Chance } from "../simulation/rules/Chance.ts"
 import type { Process } from "../simulation/rules/Clock.ts"
 import { Failure, Harness } from "../simulation/rules/Harness.ts"
 import { configuration } from "./Lab.ts"
-import { percentile } from "../statistics.ts"
+import { percentile } from "../tools/support/statistics.ts"
 
 /** How long each took after the trouble was over, in election timeouts (the longest that a server waits). */
 export interface Recovery {

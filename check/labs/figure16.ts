@@ -1,7 +1,7 @@
 /** Figure 16 of the paper as a picture, of our own trials. `node check/labs/figure16.ts` writes it. */
 import { writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { chart } from "../plot.ts"
+import { chart } from "../tools/support/plot.ts"
 import { figure16, figure16Timeouts } from "./statistics.ts"
 
 /** Milliseconds: where the picture begins and ends. */

@@ -5,7 +5,7 @@ import { logOf } from "../raft/Log.ts"
 import { Chance } from "../simulation/rules/Chance.ts"
 import { Simulation } from "../simulation/rules/Simulation.ts"
 import { serverIds } from "../cluster/Cluster.ts"
-import { mean, percentile } from "../statistics.ts"
+import { mean, percentile } from "../tools/support/statistics.ts"
 import type { Lab } from "./Lab.ts"
 import { statistic } from "./Lab.ts"
 

@@ -4,7 +4,7 @@
  */
 import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"
-import { successors } from "../explorer/Naive.ts"
+import { successors } from "../tools/explorer/Naive.ts"
 import { modelOf } from "./Layer.ts"
 import type { ClocksSpec, ControllerSpec, DiskSpec, EpochsSpec, IdentitySpec, KVSpec, LocksSpec, LogTimeSpec, ModelSpec, OneOfTwoSpec, RaftSpec, ReadsSpec, SavingSpec, ShardsSpec, TransactionsSpec } from "./Table.ts"
 

@@ -1,7 +1,7 @@
 /** Models of leases and the clocks that they rest on, for tools that take any. */
-import { silent } from "../explorer/Model.ts"
-import type { Model, World } from "../explorer/Model.ts"
-import { settled } from "../explorer/Naive.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
+import { settled } from "../tools/explorer/Naive.ts"
 import { ClockedActions, ClockedInit, clockedProperties, clockedSometimes, mail } from "../raft/Clocks.ts"
 import type { ClockedWorld } from "../raft/Clocks.ts"
 import { contents, stateLine } from "../story/Notation.ts"
@@ -18,8 +18,8 @@ import type { RaftWorld } from "./RaftModel.ts"
 import { stateReader } from "./RaftLayer.ts"
 import { moduleOf } from "./RaftModule.ts"
 import type { ClocksSpec, WorldSpec } from "./Table.ts"
-import { parseValue } from "./tlc/Value.ts"
-import type { Value } from "./tlc/Value.ts"
+import { parseValue } from "../tools/tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 import { mustReach } from "./mustReach.ts"
 
 /** The world of Raft that something is added to. */

@@ -1,6 +1,6 @@
 /** Models of administrators who change the configuration of shards, for tools that take any. */
-import { silent } from "../explorer/Model.ts"
-import type { Model, World } from "../explorer/Model.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
 import { configLine } from "../shards/Notation.ts"
 import { Actions, InitWorld, properties, sometimes } from "../shards/ShardController.ts"
 import type { ControllerWorld } from "../shards/ShardController.ts"
@@ -11,7 +11,7 @@ import { checked, edgeLabel, nextOf, stringSet } from "./Module.ts"
 import type { Module } from "./Module.ts"
 import { oneActorLayer } from "./OneActor.ts"
 import type { ControllerSpec } from "./Table.ts"
-import type { Value } from "./tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 import { mustReach } from "./mustReach.ts"
 
 const controllerModel = (spec: ControllerSpec): Model<ControllerWorld, never, null> => ({

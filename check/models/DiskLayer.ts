@@ -1,6 +1,6 @@
 /** The model of a log on its disk, for tools that take any. */
 import type { Disk } from "../disk/Disk.ts"
-import { canonical } from "../explorer/Intern.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
 import { plain } from "./Decode.ts"
 import { diskModel, sometimes } from "./DiskModel.ts"
 import type { DiskModelWorld } from "./DiskModel.ts"
@@ -11,8 +11,8 @@ import type { Module } from "./Module.ts"
 import { labelsOf, refuted } from "./OneActor.ts"
 import { reduced } from "./reduced.ts"
 import type { DiskSpec } from "./Table.ts"
-import { parseValue } from "./tlc/Value.ts"
-import type { Value } from "./tlc/Value.ts"
+import { parseValue } from "../tools/tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 
 /** The constant of spec/Disk.tla, and what is checked. */
 const diskModule = (spec: DiskSpec): Module => {

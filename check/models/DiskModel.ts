@@ -1,6 +1,6 @@
 /** A model of one server's log on its disk, for the explorer, from its line in the table. */
-import { silent } from "../explorer/Model.ts"
-import type { Model, Predicate, World } from "../explorer/Model.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, Predicate, World } from "../tools/explorer/Model.ts"
 import {
   AcknowledgedIsDurable,
   DiskActions,

@@ -1,7 +1,7 @@
 /** Models of session ids and tokens through restores, for tools that take any model. */
-import { canonical } from "../explorer/Intern.ts"
-import { silent } from "../explorer/Model.ts"
-import type { Model, World } from "../explorer/Model.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
 import { clientActions, InitWorld, properties, restoreAction, sometimes } from "../shards/Epochs.ts"
 import type { Action, EpochsWorld } from "../shards/Epochs.ts"
 import { variableOf } from "./Decode.ts"
@@ -12,7 +12,7 @@ import type { Module } from "./Module.ts"
 import { mustReach } from "./mustReach.ts"
 import { oneActorLayer } from "./OneActor.ts"
 import type { EpochsSpec } from "./Table.ts"
-import type { Value } from "./tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 
 /** The clients, and each backup by its number, with their actions. */
 const actorsOf = ({ left }: EpochsSpec): ReadonlyArray<readonly [id: string | number, ReadonlyArray<Action>]> => [

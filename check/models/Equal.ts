@@ -2,9 +2,9 @@
  * Whether the state graph of the TypeScript core and that of the specification are the same: the same numbers and, when
  * TLC writes its graph out, the same states and the same labelled edges, looked for both ways.
  */
-import type { Graph } from "../explorer/Graph.ts"
-import type { GraphSink, StateTexts } from "./tlc/Dot.ts"
-import type { World } from "../explorer/Model.ts"
+import type { Graph } from "../tools/explorer/Graph.ts"
+import type { GraphSink, StateTexts } from "../tools/tlc/Dot.ts"
+import type { World } from "../tools/explorer/Model.ts"
 import type { Layer } from "./Layer.ts"
 import type { Legend } from "./Legend.ts"
 

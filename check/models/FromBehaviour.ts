@@ -2,10 +2,10 @@
  * From a behaviour, the worlds of a counterexample by the explorer or by TLC, to a scenario that replays it: each next
  * world is looked up among the successors that the TypeScript core gives, so a step that it lacks comes to light.
  */
-import { canonical } from "../explorer/Intern.ts"
-import type { LocalStep, World } from "../explorer/Model.ts"
-import { settled, successors } from "../explorer/Naive.ts"
-import type { Successor } from "../explorer/Naive.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
+import type { LocalStep, World } from "../tools/explorer/Model.ts"
+import { settled, successors } from "../tools/explorer/Naive.ts"
+import type { Successor } from "../tools/explorer/Naive.ts"
 import type { Cluster, Event } from "../cluster/Cluster.ts"
 import { raftModel, rootOf } from "./RaftModel.ts"
 import type { RaftWorld } from "./RaftModel.ts"

@@ -3,7 +3,7 @@
  * as one state or labelled edge is another. A pinned result keeps it, since equal numbers alone could be those of another graph.
  */
 import { createHash } from "node:crypto"
-import type { Graph } from "../explorer/Graph.ts"
+import type { Graph } from "../tools/explorer/Graph.ts"
 import { toTla } from "./Encode.ts"
 
 /** Spreads the bits of a 32-bit integer over all of it. */

@@ -2,8 +2,8 @@
  * A model of clients with sessions and the servers that answer them, for the explorer, from its line in the table. The
  * whole world is one actor, for a decision is a step of the log that all servers share.
  */
-import { silent } from "../explorer/Model.ts"
-import type { Model, World } from "../explorer/Model.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
 import { serverIds } from "../cluster/Cluster.ts"
 import { properties } from "../kv/Properties.ts"
 import { Actions, InitWorld } from "../kv/ReplicatedKV.ts"

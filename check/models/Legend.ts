@@ -1,6 +1,6 @@
 /** The numbers that TLC shows in the place of values (`Numbered` in spec/Memo.tla), read back. */
-import type { StateTexts } from "./tlc/Dot.ts"
-import { elements, fields } from "./tlc/Slices.ts"
+import type { StateTexts } from "../tools/tlc/Dot.ts"
+import { elements, fields } from "../tools/tlc/Slices.ts"
 
 export class Legend {
   readonly #values = new Map<string, string>()

@@ -1,9 +1,9 @@
 /** Models of locks that end, for tools that take any. */
 import { withEnds } from "../../src/kv/ends.ts"
 import * as Table from "../../src/kv/Table.ts"
-import { canonical } from "../explorer/Intern.ts"
-import { silent } from "../explorer/Model.ts"
-import type { Model, World } from "../explorer/Model.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
 import { actionsOf, InitWorld, keys, properties, sometimes, timeActions } from "../kv/Locks.ts"
 import type { Holder, LocksWorld } from "../kv/Locks.ts"
 import { variableOf } from "./Decode.ts"
@@ -13,7 +13,7 @@ import { checked, edgeLabel, nextOf, stringSet } from "./Module.ts"
 import type { Module } from "./Module.ts"
 import { oneActorLayer } from "./OneActor.ts"
 import type { LocksSpec } from "./Table.ts"
-import type { Value } from "./tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 import { mustReach } from "./mustReach.ts"
 
 /** The edges of these actions, of somebody whose they can be. */

@@ -1,7 +1,7 @@
 /** Models of spec/LogTime.tla: expiry in real time. */
-import { canonical } from "../explorer/Intern.ts"
-import { silent } from "../explorer/Model.ts"
-import type { Model, World } from "../explorer/Model.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
 import { actions, InitWorld, properties, sometimes } from "../kv/LogTime.ts"
 import type { Summary, TimeWorld } from "../kv/LogTime.ts"
 import { variableOf } from "./Decode.ts"
@@ -12,7 +12,7 @@ import type { Module } from "./Module.ts"
 import { mustReach } from "./mustReach.ts"
 import { oneActorLayer } from "./OneActor.ts"
 import type { LogTimeSpec } from "./Table.ts"
-import type { Value } from "./tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 
 const timeModel = (spec: LogTimeSpec): Model<TimeWorld, never, null> => ({
   name: spec.name,

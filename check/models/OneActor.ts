@@ -1,12 +1,12 @@
 /** Models whose whole world is one actor: what TLC's behaviours mean in them. */
-import type { LocalStep, Model, Predicate, World } from "../explorer/Model.ts"
-import { successors } from "../explorer/Naive.ts"
+import type { LocalStep, Model, Predicate, World } from "../tools/explorer/Model.ts"
+import { successors } from "../tools/explorer/Naive.ts"
 import { behaviourText, differingLines } from "../kv/Notation.ts"
 import { textOf } from "./FromBehaviour.ts"
 import type { Layer } from "./Layer.ts"
 import type { Module } from "./Module.ts"
 import { reduced } from "./reduced.ts"
-import { parseValue } from "./tlc/Value.ts"
+import { parseValue } from "../tools/tlc/Value.ts"
 
 /** An action by the label of its edges: the worlds that one may become by it. */
 interface Labelled<W> {

@@ -2,7 +2,7 @@
 import { behaviourText } from "../kv/Notation.ts"
 import { GoOnAloneAction, oneOfTwoProperties, oneOfTwoSometimes } from "../raft/OneOfTwo.ts"
 import { worldActions } from "../raft/Actions.ts"
-import { settled } from "../explorer/Naive.ts"
+import { settled } from "../tools/explorer/Naive.ts"
 import type { Message } from "../../src/raft/Message.ts"
 import type { Server } from "../../src/raft/Server.ts"
 import type { Ghost } from "../../src/raft/World.ts"

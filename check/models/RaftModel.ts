@@ -1,5 +1,5 @@
 /** A model of Raft, for the explorer, from its line in the table. */
-import type { Model, World } from "../explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
 import { Cluster, serverIds } from "../cluster/Cluster.ts"
 import type { Taken } from "../cluster/Cluster.ts"
 import { runCommand } from "../story/Script.ts"

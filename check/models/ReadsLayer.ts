@@ -1,7 +1,7 @@
 /** Models of linearizable reads as servers serve them (spec/ServedReads.tla), for tools that take any model. */
 import type { Message } from "../../src/raft/Message.ts"
-import { silent } from "../explorer/Model.ts"
-import type { Model, World } from "../explorer/Model.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
 import { mail } from "../raft/Clocks.ts"
 import { ReadsActions, ReadsInit, readsProperties, readsSometimes } from "../raft/ServedReads.ts"
 import type { ReadsWorld } from "../raft/ServedReads.ts"
@@ -17,7 +17,7 @@ import { leftOf, worldBounds } from "./RaftModel.ts"
 import type { RaftWorld } from "./RaftModel.ts"
 import { moduleOf } from "./RaftModule.ts"
 import type { ReadsSpec } from "./Table.ts"
-import type { Value } from "./tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 
 const readsModel = (spec: ReadsSpec, { actors, ghost, messages }: RaftWorld): Model<ReadsWorld, never, null> => {
   const left = leftOf(spec)

@@ -1,6 +1,6 @@
 /** Models of servers whose memory is ahead of their disks, for tools that take any. */
-import { silent } from "../explorer/Model.ts"
-import type { Model, World } from "../explorer/Model.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
 import { mail } from "../raft/Clocks.ts"
 import { SavingActions, SavingInit, savingProperties, savingSometimes } from "../raft/Saving.ts"
 import type { SavingWorld } from "../raft/Saving.ts"
@@ -17,7 +17,7 @@ import { leftOf, worldBounds } from "./RaftModel.ts"
 import type { RaftWorld } from "./RaftModel.ts"
 import { moduleOf } from "./RaftModule.ts"
 import type { SavingSpec } from "./Table.ts"
-import type { Value } from "./tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 import { mustReach } from "./mustReach.ts"
 
 const savingModel = (spec: SavingSpec, { actors, ghost, messages }: RaftWorld): Model<SavingWorld, never, null> => {

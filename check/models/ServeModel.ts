@@ -5,9 +5,9 @@ import type { Address } from "../../src/wire/Address.ts"
 import { saveModel } from "./SaveModel.ts"
 import type { ModelSpec } from "./Table.ts"
 import { projectJar } from "./TlcModel.ts"
-import { serveTlc } from "./tlc/distributed/Serve.ts"
-import type { News } from "./tlc/distributed/Serve.ts"
-import type { TlcRun } from "./tlc/Tlc.ts"
+import { serveTlc } from "../tools/tlc/distributed/Serve.ts"
+import type { News } from "../tools/tlc/distributed/Serve.ts"
+import type { TlcRun } from "../tools/tlc/Tlc.ts"
 
 /** Waits for workers at the address, and gives them all that there is to explore. Fails as `findJar` and `serveTlc` do. */
 export const serveModel = Effect.fnUntraced(function*(

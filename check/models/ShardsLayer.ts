@@ -9,7 +9,7 @@ import { oneActorLayer } from "./OneActor.ts"
 import { shardsModel } from "./ShardsModel.ts"
 import { shardsModule, withLocks } from "./ShardsModule.ts"
 import type { ShardsSpec } from "./Table.ts"
-import type { Value } from "./tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 
 export const shardsLayer = (spec: ShardsSpec): Layer<ShardedWorld, never, null> => {
   const model = shardsModel(spec)

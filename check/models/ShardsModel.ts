@@ -2,8 +2,8 @@
  * A model of clients and the groups that share the keys out among them, for the explorer, from its line in the table. The
  * whole world is one actor, for what a group makes of a message depends on those of all others.
  */
-import { silent } from "../explorer/Model.ts"
-import type { Model, World } from "../explorer/Model.ts"
+import { silent } from "../tools/explorer/Model.ts"
+import type { Model, World } from "../tools/explorer/Model.ts"
 import { properties } from "../shards/Properties.ts"
 import { Actions, InitWorld } from "../shards/ShardedKV.ts"
 import type { Bounds, Left, ShardedWorld } from "../shards/ShardedKV.ts"

@@ -9,7 +9,7 @@ import type { Module } from "./Module.ts"
 import { boundsOf } from "./ShardsModel.ts"
 import type { ShardsModelWorld } from "./ShardsModel.ts"
 import type { ShardsSpec } from "./Table.ts"
-import type { Value } from "./tlc/Value.ts"
+import type { Value } from "../tools/tlc/Value.ts"
 
 /** The world as a record of the specification's variables. */
 export const tlaOfWorld = ({ shardOf }: ShardsSpec, { actors: [world], left }: ShardsModelWorld): string => {

@@ -1,9 +1,9 @@
 /** One model, explored by both and compared: what `lockstep equal` and `lockstep check` do. */
 import * as Effect from "effect/Effect"
-import { explore } from "../explorer/Explore.ts"
-import { exploreInParallel } from "../explorer/Parallel.ts"
-import type { Options, Result } from "../explorer/Result.ts"
-import type { TlcResult, TlcRun } from "./tlc/Tlc.ts"
+import { explore } from "../tools/explorer/Explore.ts"
+import { exploreInParallel } from "../tools/explorer/Parallel.ts"
+import type { Options, Result } from "../tools/explorer/Result.ts"
+import type { TlcResult, TlcRun } from "../tools/tlc/Tlc.ts"
 import { compareGraphs, compareNumbers, TlcGraph } from "./Equal.ts"
 import type { Difference } from "./Equal.ts"
 import { digestOf } from "./GraphDigest.ts"
@@ -12,7 +12,7 @@ import type { Module } from "./Module.ts"
 import type { ModelSpec, Pinned } from "./Table.ts"
 import { Legend } from "./Legend.ts"
 import { hasOwnJar, projectJar, tlcModel } from "./TlcModel.ts"
-import { checksumOf, usualJar } from "./tlc/Jar.ts"
+import { checksumOf, usualJar } from "../tools/tlc/Jar.ts"
 import { tlcReads } from "./TlcReads.ts"
 
 /** Of a model of any layer; its worlds are read by that layer. */

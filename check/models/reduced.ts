@@ -1,4 +1,4 @@
-import type { Model, Predicate } from "../explorer/Model.ts"
+import type { Model, Predicate } from "../tools/explorer/Model.ts"
 
 /** The model with nothing to find but this: a property, or a predicate to be reached. */
 export const reduced = <A, M, G>(

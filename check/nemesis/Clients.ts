@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import type { ReadMode } from "../../src/client/ReadMode.ts"
 import type { KeyOperation, Response } from "../../src/kv/Map.ts"
-import type { Operation as Recorded } from "../../src/linearizability/history/History.ts"
+import type { Operation as Recorded } from "../tools/linearizability/history/History.ts"
 import { lastPatience, Pace, recovery } from "./Pace.ts"
 import type { PaceOptions } from "./Pace.ts"
 

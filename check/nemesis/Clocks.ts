@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import type { ServerId } from "../../src/raft/Server.ts"
-import { findProgram } from "../findProgram.ts"
+import { findProgram } from "../tools/support/findProgram.ts"
 
 /** The library that comes with the program `faketime`; `undefined`: it isn't installed. */
 export const findFaketime = (): string | undefined => {

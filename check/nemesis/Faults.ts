@@ -4,7 +4,7 @@
  */
 import * as Effect from "effect/Effect"
 import type { ServerId, Term } from "../../src/raft/Server.ts"
-import type { Random } from "../Random.ts"
+import type { Random } from "../tools/support/Random.ts"
 import type { Load } from "./Clients.ts"
 import type { Clocks } from "./Clocks.ts"
 import type { Deadlines } from "./Deadlines.ts"

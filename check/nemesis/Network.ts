@@ -1,7 +1,7 @@
 /** The network between servers: a link for each direction of each pair, all of which can go wrong. */
 import * as Effect from "effect/Effect"
 import type { ServerId } from "../../src/raft/Server.ts"
-import { Random } from "../Random.ts"
+import { Random } from "../tools/support/Random.ts"
 import { fine, Link, noToll } from "./Proxy.ts"
 import type { Conditions, LinkOptions, Toll } from "./Proxy.ts"
 

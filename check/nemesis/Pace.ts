@@ -5,8 +5,8 @@
  * long to be validated. All are written down by one process on one clock.
  */
 import * as Effect from "effect/Effect"
-import type { Operation as Recorded } from "../../src/linearizability/history/History.ts"
-import type { Random } from "../Random.ts"
+import type { Operation as Recorded } from "../tools/linearizability/history/History.ts"
+import type { Random } from "../tools/support/Random.ts"
 
 /** Milliseconds from one beginning to the next, for each step that an operation takes. */
 const round = 120

@@ -9,7 +9,7 @@ import { createServer, connect } from "node:net"
 import type { AddressInfo, Server, Socket } from "node:net"
 import { FrameSplitter, longestFrame } from "../../src/shell/transport/Frames.ts"
 import { isNote } from "../../src/shell/transport/Notes.ts"
-import type { Random } from "../Random.ts"
+import type { Random } from "../tools/support/Random.ts"
 
 /** How the wire is. */
 export interface Conditions {

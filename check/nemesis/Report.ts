@@ -1,7 +1,7 @@
 /** What came of a run, in figures: what it has shown, and whether it was enough of a torment to show anything. */
 import * as Result from "effect/Result"
-import type { History } from "../../src/linearizability/history/History.ts"
-import { median, percentile } from "../statistics.ts"
+import type { History } from "../tools/linearizability/history/History.ts"
+import { median, percentile } from "../tools/support/statistics.ts"
 import type { Verdict } from "../trace/validate.ts"
 import type { Fault } from "./Faults.ts"
 import { missing } from "./Missing.ts"

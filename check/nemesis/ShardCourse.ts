@@ -1,5 +1,5 @@
 /** Which group served which shard, and when, as the servers said. */
-import type { CourseBar } from "../../src/pages/Picture.ts"
+import type { CourseBar } from "../tools/pages/Picture.ts"
 import type { GroupId, Shard } from "../../src/shards/Configs.ts"
 import type { GroupStatus, SharedStatus } from "../../src/shell/operating/SharedHttp.ts"
 

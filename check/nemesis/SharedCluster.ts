@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import type { ServerId } from "../../src/raft/Server.ts"
 import type { GroupId, Shard } from "../../src/shards/Configs.ts"
-import { freePorts } from "../freePorts.ts"
+import { freePorts } from "../tools/support/freePorts.ts"
 import { Administrator } from "./Administrator.ts"
 import { lockstep, processes, ServerProcess } from "./Processes.ts"
 

@@ -2,16 +2,16 @@
  * A run as a page: first its course, with faults, servers and what clients got out of them; then, object by object, what
  * the clients saw, with the faults over it.
  */
-import { kv } from "../../src/linearizability/models/kv.ts"
-import type { History } from "../../src/linearizability/history/History.ts"
-import { historyPicture } from "../../src/linearizability/pictures/HistoryPicture.ts"
-import type { CourseBar, CourseSheet, Picture } from "../../src/pages/Picture.ts"
-import { transactionsPicture } from "../../src/transactions/picture.ts"
-import { median, percentile } from "../statistics.ts"
+import { kv } from "../tools/linearizability/models/kv.ts"
+import type { History } from "../tools/linearizability/history/History.ts"
+import { historyPicture } from "../tools/linearizability/pictures/HistoryPicture.ts"
+import type { CourseBar, CourseSheet, Picture } from "../tools/pages/Picture.ts"
+import { transactionsPicture } from "../tools/transactions/picture.ts"
+import { median, percentile } from "../tools/support/statistics.ts"
 import type { Tormented } from "./Nemesis.ts"
 import type { Report } from "./Report.ts"
 import type { Sighting } from "./Watch.ts"
-import { amount } from "../../src/pages/text.ts"
+import { amount } from "../tools/pages/text.ts"
 
 export const nemesisPicture = (run: Tormented, { failovers }: Report): Picture => {
   const { history, linearizable, seed, struck, transactions } = run

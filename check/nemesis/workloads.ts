@@ -1,7 +1,7 @@
 /** What clients may run as transactions: of each, which keys it reads, and what it makes of them. */
 import type { Said } from "../../src/kv/Map.ts"
-import type { MicroOperation } from "../../src/transactions/Transaction.ts"
-import type { Random } from "../Random.ts"
+import type { MicroOperation } from "../tools/transactions/Transaction.ts"
+import type { Random } from "../tools/support/Random.ts"
 
 /** What keys have at one moment. */
 export type Values = ReadonlyMap<string, string | null>

@@ -1,5 +1,5 @@
 /** What must hold of configurations that change: of spec/Properties.tla, which says in words what each means. */
-import type { Predicate } from "../explorer/Model.ts"
+import type { Predicate } from "../tools/explorer/Model.ts"
 import type { Message } from "../../src/raft/Message.ts"
 import { configurationAt, configurationOf, entryAt, lastIndex } from "../../src/raft/Server.ts"
 import type { Configuration, Server, ServerId } from "../../src/raft/Server.ts"

@@ -2,11 +2,11 @@
  * Progress under partial synchrony: what happens when the chaos ends. Twin of spec/Liveness.tla, where the assumptions
  * are. The chaos is any world of a model; here is the calm that may follow it, as a graph.
  */
-import { canonical, Interner } from "../explorer/Intern.ts"
-import { lassoMissing, stemTo } from "../explorer/Liveness.ts"
-import type { FairGraph, Lasso } from "../explorer/Liveness.ts"
-import type { LocalStep } from "../explorer/Model.ts"
-import { Ints } from "../explorer/Tables.ts"
+import { canonical, Interner } from "../tools/explorer/Intern.ts"
+import { lassoMissing, stemTo } from "../tools/explorer/Liveness.ts"
+import type { FairGraph, Lasso } from "../tools/explorer/Liveness.ts"
+import type { LocalStep } from "../tools/explorer/Model.ts"
+import { Ints } from "../tools/explorer/Tables.ts"
 import { Apply } from "../../src/raft/Commit.ts"
 import { Eligible, LeaderContactLost, Timeout } from "../../src/raft/Election.ts"
 import { FinishChange } from "../../src/raft/Membership.ts"

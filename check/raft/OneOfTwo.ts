@@ -1,5 +1,5 @@
 /** One of two servers goes on alone, in the world of Raft. Twin of spec/OneOfTwo.tla, where comments say what is assumed. */
-import type { Action, Predicate } from "../explorer/Model.ts"
+import type { Action, Predicate } from "../tools/explorer/Model.ts"
 import { GoOnAlone, IsIndispensable } from "../../src/raft/Alone.ts"
 import type { Message } from "../../src/raft/Message.ts"
 import { entryAt, InForce, lastIndex, Voters } from "../../src/raft/Server.ts"

@@ -2,7 +2,7 @@
  * What must hold: Figure 3 and the invariants behind it, of states and of steps. Twin of spec/Properties.tla, where
  * each says in words what it means; here each also says what it reads.
  */
-import type { Predicate } from "../explorer/Model.ts"
+import type { Predicate } from "../tools/explorer/Model.ts"
 import { HasLeases } from "../../src/raft/Election.ts"
 import type { Message } from "../../src/raft/Message.ts"
 import { Confirmed } from "../../src/raft/Read.ts"

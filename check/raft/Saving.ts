@@ -2,8 +2,8 @@
  * Save, then send: the world of servers whose memory is ahead of their disks. Twin of spec/Saving.tla, where comments say what is
  * assumed. An action is a function from a world to the worlds that it may become.
  */
-import type { Predicate } from "../explorer/Model.ts"
-import { canonical } from "../explorer/Intern.ts"
+import type { Predicate } from "../tools/explorer/Model.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
 import { Timeout } from "../../src/raft/Election.ts"
 import type { Message, Step } from "../../src/raft/Message.ts"
 import { Dead, Handle, Restart } from "../../src/raft/Raft.ts"

@@ -11,7 +11,7 @@ import type { Index, Server, ServerId, Term } from "../../src/raft/Server.ts"
 import { Ticket, Vouches } from "../../src/raft/Vouch.ts"
 import { Actions, Remember, Settle } from "../../src/raft/World.ts"
 import type { Bounds, Ghost, Left } from "../../src/raft/World.ts"
-import type { Predicate } from "../explorer/Model.ts"
+import type { Predicate } from "../tools/explorer/Model.ts"
 import { mail } from "./Clocks.ts"
 
 interface Reply {

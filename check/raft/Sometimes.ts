@@ -2,7 +2,7 @@
  * What a model must reach ("sometimes"), so that no property holds for want of anything happening. A model names
  * those that it has in its scope.
  */
-import type { Predicate } from "../explorer/Model.ts"
+import type { Predicate } from "../tools/explorer/Model.ts"
 import type { Message } from "../../src/raft/Message.ts"
 import { Full } from "../../src/raft/Replication.ts"
 import { Confirmed } from "../../src/raft/Read.ts"

@@ -19,7 +19,7 @@ import { InitShard, joined } from "../../src/shards/Group.ts"
 import type { Content } from "../../src/shards/Group.ts"
 import { groupMachine } from "../../src/shards/Machine.ts"
 import type { GroupState } from "../../src/shards/Machine.ts"
-import type { LocalStep, Predicate } from "../explorer/Model.ts"
+import type { LocalStep, Predicate } from "../tools/explorer/Model.ts"
 
 /** The fields are explained in the specification. */
 export interface State {

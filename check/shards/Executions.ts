@@ -16,7 +16,7 @@ import type { GroupReply, GroupRequest, GroupState } from "../../src/shards/Mach
 import { Copy, departuresOf } from "../../src/shards/Pieces.ts"
 import type { Departure } from "../../src/shards/Pieces.ts"
 import { sizesOf } from "../../src/shards/Sizes.ts"
-import { Random } from "../Random.ts"
+import { Random } from "../tools/support/Random.ts"
 
 const groups = 3
 const shards = 3

@@ -16,7 +16,7 @@ import { obstacleTo } from "../../src/shards/Access.ts"
 import { awaited, InitShard, Look } from "../../src/shards/Group.ts"
 import type { Content } from "../../src/shards/Group.ts"
 import { lockedBy } from "../../src/shards/Transactions.ts"
-import type { Predicate } from "../explorer/Model.ts"
+import type { Predicate } from "../tools/explorer/Model.ts"
 import { Actions } from "./ShardedKV.ts"
 import type { Bounds, ClientId, ShardedWorld } from "./ShardedKV.ts"
 

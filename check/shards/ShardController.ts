@@ -10,7 +10,7 @@ import { InitConfig, shardsOf } from "../../src/shards/Configs.ts"
 import type { Config, GroupId, Wish } from "../../src/shards/Configs.ts"
 import { Begin, configIn, Step, Wanted } from "../../src/shards/Controller.ts"
 import type { Task, TaskEvent } from "../../src/shards/Controller.ts"
-import type { Predicate } from "../explorer/Model.ts"
+import type { Predicate } from "../tools/explorer/Model.ts"
 
 export type AdminId = string
 

@@ -16,7 +16,7 @@ import { Forget, InitGroup, InitShard, Install, Reconfigure, Serve } from "../..
 import type { Arrival, Change, Content, Group, Leaving, Piece } from "../../src/shards/Group.ts"
 import { partsOf } from "../../src/shards/Changes.ts"
 import { departuresOf } from "../../src/shards/Pieces.ts"
-import { canonical } from "../explorer/Intern.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
 
 export type ClientId = string
 

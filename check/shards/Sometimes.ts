@@ -2,7 +2,7 @@
 import * as Table from "../../src/kv/Table.ts"
 import { awaited } from "../../src/shards/Group.ts"
 import { lockedBy } from "../../src/shards/Transactions.ts"
-import type { LocalStep, Predicate } from "../explorer/Model.ts"
+import type { LocalStep, Predicate } from "../tools/explorer/Model.ts"
 import { actionBetween, actions } from "../kv/KV.ts"
 import { promised } from "./Properties.ts"
 import type { ShardedWorld } from "./ShardedKV.ts"

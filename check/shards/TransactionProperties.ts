@@ -5,7 +5,7 @@ import type { Swap } from "../../src/kv/Map.ts"
 import * as Table from "../../src/kv/Table.ts"
 import type { Outcome } from "../../src/shards/Coordinator.ts"
 import { homeOf } from "../../src/shards/Ledger.ts"
-import type { LocalStep, Predicate } from "../explorer/Model.ts"
+import type { LocalStep, Predicate } from "../tools/explorer/Model.ts"
 import { Absent, byName, Cells, Deliver, wantedBy, writtenCell } from "./Transactions.ts"
 import type { Bounds, Cell, TransactionsWorld as World } from "./Transactions.ts"
 

@@ -20,7 +20,7 @@ import type { TransactionRequest, Vote } from "../../src/shards/Intents.ts"
 import { EmptyLedger, homeOf, slotOf, transactionId } from "../../src/shards/Ledger.ts"
 import type { Store, TransactionId } from "../../src/shards/Ledger.ts"
 import { ServeTransaction } from "../../src/shards/Machine.ts"
-import { canonical } from "../explorer/Intern.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
 
 export interface Cell {
   readonly value: string | null

@@ -5,8 +5,8 @@ import { keysOf } from "../../src/kv/Map.ts"
 import type { Add, KeyOperation, Operation as Asked, Response } from "../../src/kv/Map.ts"
 import type { Reply, Request } from "../../src/kv/Sessions.ts"
 import * as Table from "../../src/kv/Table.ts"
-import type { Operation } from "../../src/linearizability/history/History.ts"
-import type { Json } from "../../src/linearizability/history/Texts.ts"
+import type { Operation } from "../tools/linearizability/history/History.ts"
+import type { Json } from "../tools/linearizability/history/Texts.ts"
 
 /** A session expires that isn't used so long. (Random executions count decisions for milliseconds.) */
 const timeout = 300

@@ -1,7 +1,7 @@
 /** A story as a space-time diagram: a column a server, time runs down, an arrow where a message arrives. */
 import type { Message } from "../../src/raft/Message.ts"
 import { actionWords, changeWords, maxWidth, sendersOf, stateWords } from "./Story.ts"
-import { wrap } from "../../src/pages/text.ts"
+import { wrap } from "../tools/pages/text.ts"
 import type { Story } from "./Story.ts"
 
 const stepWidth = 5

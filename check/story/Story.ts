@@ -2,7 +2,7 @@
  * An execution as it is shown: a counterexample of the explorer or of TLC, a random execution or a scenario, all alike.
  */
 import type { Cluster, Taken } from "../cluster/Cluster.ts"
-import type { LocalStep } from "../explorer/Model.ts"
+import type { LocalStep } from "../tools/explorer/Model.ts"
 import { sameEntry } from "../raft/Entry.ts"
 import type { Message } from "../../src/raft/Message.ts"
 import { entriesFrom, entryAt, lastIndex, Peers } from "../../src/raft/Server.ts"

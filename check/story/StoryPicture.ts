@@ -1,7 +1,7 @@
 /** Stories as a picture: lanes are servers, and time is the number of the step. */
 import { contents } from "./Notation.ts"
 import type { Message } from "../../src/raft/Message.ts"
-import type { Picture, StorySheet } from "../../src/pages/Picture.ts"
+import type { Picture, StorySheet } from "../tools/pages/Picture.ts"
 import { actionWords, changeWords, sendersOf, stateWords } from "./Story.ts"
 import type { Story } from "./Story.ts"
 

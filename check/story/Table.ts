@@ -1,7 +1,7 @@
 /** A story as a table: a row a step; in the acting server's column what it has become, with what changed. */
 import type { Server } from "../../src/raft/Server.ts"
 import { actionWords, changeWords, maxWidth, stateWords } from "./Story.ts"
-import { wrap } from "../../src/pages/text.ts"
+import { wrap } from "../tools/pages/text.ts"
 import type { Story } from "./Story.ts"
 
 const stepWidth = 5

@@ -1,5 +1,5 @@
 /** What `lockstep check` says at its end, for people. */
-import { seconds, table, wrap } from "../../src/pages/text.ts"
+import { seconds, table, wrap } from "../tools/pages/text.ts"
 import { verdicts } from "./rows/Row.ts"
 import type { Row } from "./rows/Row.ts"
 

@@ -2,8 +2,8 @@
 import type { Message } from "../../src/raft/Message.ts"
 import type { Server } from "../../src/raft/Server.ts"
 import { toTla } from "../models/Encode.ts"
-import { isFunction, isModelValue, isSet, parseValue, tlaSet, toTla as show } from "../models/tlc/Value.ts"
-import type { TlaRecord, TlaSet, Value } from "../models/tlc/Value.ts"
+import { isFunction, isModelValue, isSet, parseValue, tlaSet, toTla as show } from "../tools/tlc/Value.ts"
+import type { TlaRecord, TlaSet, Value } from "../tools/tlc/Value.ts"
 import type { Trace, TraceStep } from "./Format.ts"
 import { valueText } from "./TraceModule.ts"
 

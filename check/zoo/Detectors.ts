@@ -6,9 +6,9 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { crashPoints, crashSpec } from "../durability/CrashPoints.ts"
 import { refine } from "../durability/Refinement.ts"
-import { explore } from "../explorer/Explore.ts"
-import { canonical } from "../explorer/Intern.ts"
-import type { Outcome } from "../explorer/Model.ts"
+import { explore } from "../tools/explorer/Explore.ts"
+import { canonical } from "../tools/explorer/Intern.ts"
+import type { Outcome } from "../tools/explorer/Model.ts"
 import { fuzz } from "../fuzz/Fuzz.ts"
 import type { FinishedRun } from "../fuzz/Fuzz.ts"
 import { isUndecided } from "../fuzz/Run.ts"
@@ -25,7 +25,7 @@ import { ScenarioError } from "../story/Parse.ts"
 import { runScenario } from "../story/Scenario.ts"
 import { allModels, modelNamed, raftModelNamed } from "./models.ts"
 import type { Expected } from "./mutants/Mutant.ts"
-import { amount } from "../../src/pages/text.ts"
+import { amount } from "../tools/pages/text.ts"
 
 /** A verdict: `name` is what was violated or differs, `where` says where, in one line. */
 export interface Notice {

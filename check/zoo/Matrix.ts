@@ -1,5 +1,5 @@
 /** The kill matrix: who noticed which mistake, by what. */
-import { amount } from "../../src/pages/text.ts"
+import { amount } from "../tools/pages/text.ts"
 
 /** The detectors, cheapest first; README.md says what each goes by. */
 export const columns = ["scenarios", "disk", "explorer", "graph", "fuzz", "runtime", "trace", "pair"] as const

@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import { fileURLToPath } from "node:url"
-import { explore } from "../explorer/Explore.ts"
+import { explore } from "../tools/explorer/Explore.ts"
 import { specDirectory } from "../models/load.ts"
 import { endlessOf, exploreLiveness } from "../models/checkLiveness.ts"
 import { layerOf } from "../models/Layer.ts"
@@ -14,11 +14,11 @@ import type { Module } from "../models/Module.ts"
 import { projectJar, tlcLiveness } from "../models/TlcModel.ts"
 import { livenessNames } from "../raft/Liveness.ts"
 import { fromEndless } from "../models/FromEndless.ts"
-import { runTlc } from "../models/tlc/Tlc.ts"
+import { runTlc } from "../tools/tlc/Tlc.ts"
 import type { Detection } from "./Detectors.ts"
 import { modelNamed, raftModelNamed } from "./models.ts"
 import type { Expected } from "./mutants/Mutant.ts"
-import { amount } from "../../src/pages/text.ts"
+import { amount } from "../tools/pages/text.ts"
 
 /** The module with nothing to check but this property. */
 const onlyProperty = ({ model, module }: AnyLayer, name: string): Module => {

@@ -4,7 +4,7 @@
  */
 import type { Edit, Watcher } from "./mutants/Mutant.ts"
 
-/** `edits`: file below src/linearizability, what to replace, and by what. */
+/** `edits`: file below check/tools/linearizability, what to replace, and by what. */
 const mistake = (
   id: string,
   title: string,
@@ -14,7 +14,7 @@ const mistake = (
 ): Watcher => ({
   id,
   title,
-  edits: edits.map(([file, from, to]): Edit => ({ file: `src/linearizability/${file}.ts`, from, to })),
+  edits: edits.map(([file, from, to]): Edit => ({ file: `check/tools/linearizability/${file}.ts`, from, to })),
   noticedBy: `history: ${noticedBy}`,
   needsTlc: false,
   scope

@@ -86,7 +86,7 @@ export const watchers: ReadonlyArray<Watcher> = [
     id: "W07",
     title: "the linearizability checker drops operations of unknown outcome",
     edits: [{
-      file: "src/linearizability/procedures/cells.ts",
+      file: "check/tools/linearizability/procedures/cells.ts",
       from: "if (k === Kind.NOTHING) continue",
       to: "if (k === Kind.NOTHING || part.answered[i] === 0) continue"
     }],
@@ -98,7 +98,7 @@ export const watchers: ReadonlyArray<Watcher> = [
     title: "the explorer takes worlds for one that differ in a vote",
     edits: [
       {
-        file: "check/explorer/Intern.ts",
+        file: "check/tools/explorer/Intern.ts",
         from: "const field = value[key]",
         to: `const field = key === "votedFor" ? null : value[key]`
       }

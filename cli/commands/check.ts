@@ -12,7 +12,7 @@ import { honouringInterrupts, interrupted, missingTool, undecided, violated } fr
 import { progress } from "../common/progress.ts"
 import { replaceFile } from "../common/replaceFile.ts"
 import { json, result } from "../common/results.ts"
-import { seconds } from "../../src/pages/text.ts"
+import { seconds } from "../../check/tools/pages/text.ts"
 
 const deep = Flag.Boolean("deep").pipe(
   Flag.withDescription("everything, for hours"),

@@ -15,7 +15,7 @@ import { equalProgress, liveness, withProgress } from "../common/liveness.ts"
 import { modelName, shown } from "../common/models.ts"
 import { replaceFile } from "../common/replaceFile.ts"
 import { json, result } from "../common/results.ts"
-import { grouped, seconds } from "../../src/pages/text.ts"
+import { grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const edges = Flag.Boolean("edges").pipe(
   Flag.withDescription("compare states and labelled edges, too (the default where spec/models.json says so)"),

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
-import type { Options } from "../../check/explorer/Result.ts"
+import type { Options } from "../../check/tools/explorer/Result.ts"
 import { exploreModel, exploreModelInParallel } from "../../check/models/checkModel.ts"
 import { boundsOf } from "../../check/models/Bounds.ts"
 import { modelOf } from "../../check/models/Layer.ts"
@@ -14,7 +14,7 @@ import { exploreProgress, liveness, withProgress } from "../common/liveness.ts"
 import { modelName, shown, summary, tell } from "../common/models.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
-import { amount, grouped, seconds } from "../../src/pages/text.ts"
+import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const workers = Flag.Int("workers").pipe(
   Flag.withDescription("threads (default 1; more pay from about a million states)"),

@@ -10,7 +10,7 @@ import type { FinishedRun } from "../../check/fuzz/Fuzz.ts"
 import { replay as replayText } from "../../check/fuzz/Replay.ts"
 import { isUndecided } from "../../check/fuzz/Run.ts"
 import type { Violation } from "../../check/fuzz/Run.ts"
-import type { Operation } from "../../src/linearizability/history/History.ts"
+import type { Operation } from "../../check/tools/linearizability/history/History.ts"
 import { fuzzRuntime } from "../../check/simulation/replicas/Fuzz.ts"
 import type { FinishedRun as RuntimeRun } from "../../check/simulation/replicas/Run.ts"
 import type { FuzzOptions, RuntimeFuzzResult } from "../../check/simulation/replicas/Fuzz.ts"
@@ -30,7 +30,7 @@ import type { Ending } from "../common/Ending.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
-import { amount, grouped, table } from "../../src/pages/text.ts"
+import { amount, grouped, table } from "../../check/tools/pages/text.ts"
 
 const level = Flag.Literals("level", ["core", "runtime", "shards", "system"]).pipe(
   Flag.withDescription("core: the rules (default); runtime: replicas as they are served, in a simulation; shards: three groups of them that share the keys out; system: a sharded cluster with Redis and library clients, TTLs, backups and restores"),

@@ -6,7 +6,7 @@ import { labs as allLabs, runLabs } from "../../check/labs/run.ts"
 import { badInput, honouringInterrupts, interrupted, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
-import { seconds, table } from "../../src/pages/text.ts"
+import { seconds, table } from "../../check/tools/pages/text.ts"
 
 const only = Flag.String("only").pipe(
   Flag.withDescription("the id of one scenario; may be repeated (default: all)"),

@@ -5,7 +5,7 @@ import { boundsOf } from "../../check/models/Bounds.ts"
 import { loadModels } from "../../check/models/load.ts"
 import type { ModelSpec } from "../../check/models/Table.ts"
 import { json, result } from "../common/results.ts"
-import { table } from "../../src/pages/text.ts"
+import { table } from "../../check/tools/pages/text.ts"
 
 const count = (n: number | undefined) => n === undefined ? "-" : n.toLocaleString("en")
 

@@ -13,7 +13,7 @@ import { badInput, honouringInterrupts, interrupted, violated } from "../common/
 import { progress } from "../common/progress.ts"
 import { readFile } from "../common/readFile.ts"
 import { json, result } from "../common/results.ts"
-import { amount, grouped } from "../../src/pages/text.ts"
+import { amount, grouped } from "../../check/tools/pages/text.ts"
 
 const files = Argument.String("trace").pipe(
   Argument.withDescription("trace files (traces/README.md has the format)"),

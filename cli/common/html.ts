@@ -1,9 +1,9 @@
-/** `--html FILE`: what was found as a page (src/pages/Page.ts). */
+/** `--html FILE`: what was found as a page (check/tools/pages/Page.ts). */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Flag from "effect/cli/Flag"
-import { page } from "../../src/pages/Page.ts"
-import type { Picture } from "../../src/pages/Picture.ts"
+import { page } from "../../check/tools/pages/Page.ts"
+import type { Picture } from "../../check/tools/pages/Picture.ts"
 import type { ModelSpec } from "../../check/models/Table.ts"
 import { badInput } from "./Ending.ts"
 import { replaceFile } from "./replaceFile.ts"

@@ -20,7 +20,7 @@ import { badInput, honouringInterrupts, interrupted, undecided, violated } from 
 import { writePage } from "./html.ts"
 import { progress } from "./progress.ts"
 import { result } from "./results.ts"
-import { amount, grouped, seconds } from "../../src/pages/text.ts"
+import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
 export const liveness = Flag.Boolean("liveness").pipe(
   Flag.withDescription("progress: what must come, and stay, once the network is reliable again"),

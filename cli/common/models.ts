@@ -6,7 +6,7 @@ import { layerOf } from "../../check/models/Layer.ts"
 import type { Telling } from "../../check/models/Layer.ts"
 import type { ModelSpec } from "../../check/models/Table.ts"
 import type { ModelResult } from "../../check/models/checkModel.ts"
-import { amount } from "../../src/pages/text.ts"
+import { amount } from "../../check/tools/pages/text.ts"
 import { badInput } from "./Ending.ts"
 
 export const modelName = Argument.String("model").pipe(Argument.withDescription("a name that `lockstep models` lists"))

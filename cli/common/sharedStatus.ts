@@ -1,7 +1,7 @@
 /** The groups of a cluster in a table: who leads them, which shards they have, and what is under way. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { table } from "../../src/pages/text.ts"
+import { table } from "../../check/tools/pages/text.ts"
 import { Configuration, Members } from "../../src/raft/Server.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
 import type { Config, GroupId, Shard } from "../../src/shards/Configs.ts"

@@ -1,5 +1,5 @@
 /** The servers of a cluster in a table, and whether they serve anybody. */
-import { grouped, table } from "../../src/pages/text.ts"
+import { grouped, table } from "../../check/tools/pages/text.ts"
 import { Members } from "../../src/raft/Server.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
 import { seatOf } from "../../src/wire/Place.ts"

@@ -1,7 +1,7 @@
 /** `lockstep restore --check`: whether the servers could load a backup, and whether it has every shard. */
 import * as Effect from "effect/Effect"
 import { mapMachine } from "../../src/kv/Machine.ts"
-import { grouped } from "../../src/pages/text.ts"
+import { grouped } from "../../check/tools/pages/text.ts"
 import { groupMachine } from "../../src/shards/Machine.ts"
 import { storedPieces } from "../../src/shell/backup/BackupFile.ts"
 import type { About } from "../../src/shell/backup/BackupFile.ts"

@@ -2,26 +2,26 @@
  * What `lockstep verify` does, once its flags are known. There is no Effect here: to load it takes longer than to read and
  * check a hundred histories.
  */
-import { HistoryError } from "../../src/linearizability/history/History.ts"
-import type { FailMeans, KeyPlace, NilMeans } from "../../src/linearizability/files/formats/Format.ts"
-import type { History } from "../../src/linearizability/history/History.ts"
-import type { Explanation } from "../../src/linearizability/history/Result.ts"
-import type { Json } from "../../src/linearizability/history/Texts.ts"
-import type { Explained } from "../../src/linearizability/pictures/Explained.ts"
-import type { Consistency } from "../../src/linearizability/weaker/promises.ts"
-import type { Format } from "../../src/linearizability/files/read.ts"
-import { verifyFiles } from "../../src/linearizability/files/verify.ts"
-import type { Checked, HistoryReport, VerifyReport } from "../../src/linearizability/files/verify.ts"
-import type { ExplainedAnomaly } from "../../src/transactions/explain.ts"
-import { anomalyLines } from "../../src/transactions/anomalyText.ts"
-import { breakAll } from "../../src/transactions/levels.ts"
-import type { Level } from "../../src/transactions/levels.ts"
-import { transactionsAt } from "../../src/transactions/verify.ts"
-import type { TransactionsReport } from "../../src/transactions/verify.ts"
+import { HistoryError } from "../../check/tools/linearizability/history/History.ts"
+import type { FailMeans, KeyPlace, NilMeans } from "../../check/tools/linearizability/files/formats/Format.ts"
+import type { History } from "../../check/tools/linearizability/history/History.ts"
+import type { Explanation } from "../../check/tools/linearizability/history/Result.ts"
+import type { Json } from "../../check/tools/linearizability/history/Texts.ts"
+import type { Explained } from "../../check/tools/linearizability/pictures/Explained.ts"
+import type { Consistency } from "../../check/tools/linearizability/weaker/promises.ts"
+import type { Format } from "../../check/tools/linearizability/files/read.ts"
+import { verifyFiles } from "../../check/tools/linearizability/files/verify.ts"
+import type { Checked, HistoryReport, VerifyReport } from "../../check/tools/linearizability/files/verify.ts"
+import type { ExplainedAnomaly } from "../../check/tools/transactions/explain.ts"
+import { anomalyLines } from "../../check/tools/transactions/anomalyText.ts"
+import { breakAll } from "../../check/tools/transactions/levels.ts"
+import type { Level } from "../../check/tools/transactions/levels.ts"
+import { transactionsAt } from "../../check/tools/transactions/verify.ts"
+import type { TransactionsReport } from "../../check/tools/transactions/verify.ts"
 import type { EndingName } from "./exitCodes.ts"
-import { workloads } from "../../src/linearizability/workloads/index.ts"
+import { workloads } from "../../check/tools/linearizability/workloads/index.ts"
 import { progress } from "./progress.ts"
-import { amount, grouped, seconds } from "../../src/pages/text.ts"
+import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
 // As an import it takes longer to load.
 const { availableParallelism } = process.getBuiltinModule("node:os")
@@ -94,7 +94,7 @@ export const verifyHistories = async (flags: VerifyFlags, signal: AbortSignal): 
   const shown: Array<Checked & { readonly report: HistoryReport }> = []
   const explanations = new Map<HistoryReport, ReadonlyMap<string, Explained>>()
   // Loaded where it is needed only.
-  const explained = json && !verdictOnly ? (await import("../../src/linearizability/pictures/Explained.ts")).explained : undefined
+  const explained = json && !verdictOnly ? (await import("../../check/tools/linearizability/pictures/Explained.ts")).explained : undefined
   try {
     const report = await verifyFiles(paths, {
       model,
@@ -190,7 +190,7 @@ const asText = async (report: VerifyReport, shown: Shown): Promise<string> => {
     return [...report.histories.flatMap((h) => lines(h)), ...passedOver(report), `(${grouped(bad)} keys are not linearizable: ${hint})`].join("\n")
   }
   // Loaded where it is needed only.
-  const { explanationText } = await import("../../src/linearizability/pictures/Timeline.ts")
+  const { explanationText } = await import("../../check/tools/linearizability/pictures/Timeline.ts")
   const width = Math.min(Math.max(process.stdout.columns ?? 100, 60), 160)
   const told = explainable.map(({ one, ...of }) => explanationText(one.history, one.model, of, { width, colour: process.stdout.isTTY }))
   return [...report.histories.map((h) => lines(h, false).join("\n")), ...told, ...passedOver(report)].join("\n\n")

@@ -9,8 +9,8 @@ import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { connect, OutcomeUnknown } from "../../src/client/index.ts"
 import type { Status } from "../../src/shell/replica/Replica.ts"
-import { freePorts } from "../../check/freePorts.ts"
-import { until } from "../../check/until.ts"
+import { freePorts } from "../../check/tools/support/freePorts.ts"
+import { until } from "../../check/tools/support/until.ts"
 import { lockstep, processes, ServerProcess } from "../../check/nemesis/Processes.ts"
 
 const ids = ["s1", "s2", "s3"]

@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { freePorts } from "../../check/freePorts.ts"
+import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { pausedHolder } from "./PausedHolder.ts"
 import { lockstep, processes, ServerProcess } from "../../check/nemesis/Processes.ts"
 

@@ -1,5 +1,5 @@
 /** Two clients add one to a number that they share: each reads it, and writes what it has read and one more. */
-import { explore, modelOfStates, violationText } from "../../check/explorer/index.ts"
+import { explore, modelOfStates, violationText } from "../../check/tools/explorer/index.ts"
 
 const clients = ["alice", "bob"] as const
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { checkLinearizable, explanationText, History, register } from "../../src/linearizability/index.ts"
+import { checkLinearizable, explanationText, History, register } from "../../check/tools/linearizability/index.ts"
 
 test("an explanation as text", () => {
   const history = History.of([

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
-import { checkLinearizable } from "../../src/linearizability/index.ts"
-import type { Model } from "../../src/linearizability/index.ts"
+import { checkLinearizable } from "../../check/tools/linearizability/index.ts"
+import type { Model } from "../../check/tools/linearizability/index.ts"
 
 /** A bank account: `deposit` n, and `withdraw` n, which answers whether there was enough. */
 const account: Model<number> = {

@@ -3,15 +3,15 @@ import { readdirSync, readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 
 const here = new URL(".", import.meta.url)
-const readme = readFileSync(new URL("../../src/linearizability/README.md", here), "utf8")
+const readme = readFileSync(new URL("../../check/tools/linearizability/README.md", here), "utf8")
 const blocks = [...readme.matchAll(/^From \[examples\/(.+)\]\(examples\/\1\):\n\n```ts\n([^]*?)\n```$/gm)].map(([, name, code]) => [name!, code!] as const)
 
 /** What users import in the place of our own files. */
 const packages: ReadonlyArray<readonly [string, string]> = [
-  ["../../src/linearizability/index.ts", "lockstep/linearizability"],
-  ["../../src/linearizability/testing/vitest.ts", "lockstep/linearizability/vitest"],
-  ["../../src/linearizability/testing/concurrently.ts", "lockstep/linearizability/fast-check"],
-  ["../../src/linearizability/testing/Schedule.ts", "lockstep/linearizability/fast-check"]
+  ["../../check/tools/linearizability/index.ts", "lockstep/linearizability"],
+  ["../../check/tools/linearizability/testing/vitest.ts", "lockstep/linearizability/vitest"],
+  ["../../check/tools/linearizability/testing/concurrently.ts", "lockstep/linearizability/fast-check"],
+  ["../../check/tools/linearizability/testing/Schedule.ts", "lockstep/linearizability/fast-check"]
 ]
 
 test("README.md shows all examples", () => {

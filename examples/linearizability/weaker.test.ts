@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { checkBoundedStaleness, checkLinearizable, checkSequential, register } from "../../src/linearizability/index.ts"
+import { checkBoundedStaleness, checkLinearizable, checkSequential, register } from "../../check/tools/linearizability/index.ts"
 
 test("weaker promises have names", () => {
   const history = [

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { checkWorkload, gSet } from "../../src/linearizability/index.ts"
+import { checkWorkload, gSet } from "../../check/tools/linearizability/index.ts"
 
 test("a set that does not converge", () => {
   const { keys, verdict } = checkWorkload([

@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest"
 import { tableOf } from "../../src/kv/Table.ts"
 import { RespCluster } from "../src/client/RespCluster.ts"
 import { startSharded } from "../src/client/ShardedCluster.ts"
-import { freePorts } from "../../check/freePorts.ts"
+import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { main } from "../support/Program.ts"
 import { asked } from "../../cli/askingQuickly.ts"
 

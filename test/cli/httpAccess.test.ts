@@ -22,7 +22,7 @@ import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { layerHttp } from "../../src/shell/operating/Http.ts"
 import { layerServer } from "../../src/shell/operating/Server.ts"
 import { layerSharedServer } from "../../src/shell/operating/SharedServer.ts"
-import { freePorts } from "../../check/freePorts.ts"
+import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { certificates, hasOpenssl } from "../src/shell/transport/certificates.ts"
 import { HowToCertificates } from "../src/shell/operating/howToCertificates.ts"
 

@@ -12,7 +12,7 @@ import { layerBytes } from "../../src/client/RemoteServers.ts"
 import { noCluster } from "../../cli/common/localCluster.ts"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import { main } from "../support/Program.ts"
-import { until } from "../../check/until.ts"
+import { until } from "../../check/tools/support/until.ts"
 
 let cwd = ""
 beforeEach(() => {

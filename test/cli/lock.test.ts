@@ -6,7 +6,7 @@ import { valueOf } from "../../src/kv/Map.ts"
 import { set, tableOf } from "../../src/kv/Table.ts"
 import { RespCluster } from "../src/client/RespCluster.ts"
 import { main } from "../support/Program.ts"
-import { until } from "../../check/until.ts"
+import { until } from "../../check/tools/support/until.ts"
 
 let cluster: RespCluster
 beforeEach(async () => {

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { verifyHistories } from "../../cli/common/verifying.ts";
 import { flagsOf } from "../../cli/quickly.ts";
-import type { Checkable } from "../../src/linearizability/files/read.ts";
-import { readHistories } from "../../src/linearizability/index.ts";
-import { TransactionEvents } from "../../src/transactions/events.ts";
+import type { Checkable } from "../../check/tools/linearizability/files/read.ts";
+import { readHistories } from "../../check/tools/linearizability/index.ts";
+import { TransactionEvents } from "../../check/tools/transactions/events.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-dropped-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -7,8 +7,8 @@ import { afterAll, expect, test } from "vitest";
 import { verifyHistories } from "../../cli/common/verifying.ts";
 import type { VerifyFlags } from "../../cli/common/verifying.ts";
 import { flagsOf } from "../../cli/quickly.ts";
-import type { VerifyReport } from "../../src/linearizability/files/verify.ts";
-import type { Json } from "../../src/linearizability/index.ts";
+import type { VerifyReport } from "../../check/tools/linearizability/files/verify.ts";
+import type { Json } from "../../check/tools/linearizability/index.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-one-reader-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { constants, tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
-import { freePorts } from "../../check/freePorts.ts"
+import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { main } from "../support/Program.ts"
 
 const directory = mkdtempSync(join(tmpdir(), "lockstep-signals-"))

@@ -9,7 +9,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { main } from "../support/Program.ts"
-import { freePorts } from "../../check/freePorts.ts"
+import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { loadModels } from "../../check/models/load.ts"
 import { projectJar } from "../../check/models/TlcModel.ts"
 

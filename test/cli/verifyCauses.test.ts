@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { defaults, verifyHistories } from "../../cli/common/verifying.ts"
 import type { VerifyFlags } from "../../cli/common/verifying.ts"
-import { historyPicture } from "../../src/linearizability/pictures/HistoryPicture.ts"
+import { historyPicture } from "../../check/tools/linearizability/pictures/HistoryPicture.ts"
 
 type Call = readonly [process: string | number, f: string, value: unknown, output?: unknown]
 

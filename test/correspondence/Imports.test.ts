@@ -14,9 +14,9 @@ const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; re
   "src/wire": { rooms: [], packages: true },
   "src/client": { rooms: ["src/raft", "src/kv", "src/shards", "src/wire", "src/node.ts"], packages: true },
   "src/shell": { rooms: ["src/raft", "src/kv", "src/shards", "src/wire", "src/client"], packages: true },
-  "src/pages": { rooms: [], packages: true },
-  "src/linearizability": { rooms: ["src/pages", "src/node.ts"], packages: true },
-  "src/transactions": { rooms: ["src/linearizability", "src/pages", "src/node.ts"], packages: false },
+  "check/tools/pages": { rooms: [], packages: true },
+  "check/tools/linearizability": { rooms: ["check/tools/pages", "src/node.ts"], packages: true },
+  "check/tools/transactions": { rooms: ["check/tools/linearizability", "check/tools/pages", "src/node.ts"], packages: false },
   "check": { rooms: ["src"], packages: true },
   "cli": { rooms: ["src", "check"], packages: true }
 }

@@ -46,8 +46,8 @@ const detachedWorlds: ReadonlyArray<string> = [
   // A model of the log's files. check/durability/Refinement.ts compares the served log with it, operation by operation.
   "check/disk/Disk.ts",
   // The rules by which `lockstep conform` judges traces of other Raft implementations.
-  "check/conformance/Observed.ts",
-  "check/conformance/learn.ts"
+  "check/tools/conformance/Observed.ts",
+  "check/tools/conformance/learn.ts"
 ]
 
 const root = join(import.meta.dirname, "../..")

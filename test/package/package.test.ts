@@ -5,9 +5,9 @@ import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import packageJson from "../../package.json" with { type: "json" }
 import { blocksOf } from "../docs/Page.ts"
-import { freePorts } from "../../check/freePorts.ts"
+import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { clone, endAll, folder, nodeOf, output, project, run, start } from "./Project.ts"
-import { until } from "../../check/until.ts"
+import { until } from "../../check/tools/support/until.ts"
 
 const oldest = /\d+\.\d+/.exec(packageJson.engines.node)![0]
 const here = folder()
@@ -160,7 +160,7 @@ test("strict TypeScript knows all import paths, declarations checked, as Node an
 
 test("the examples of its pages are well typed there, and those for vitest pass", () => {
   const named = /^From \[examples\/(.+)\]/gm
-  const page = "src/linearizability/README.md"
+  const page = "check/tools/linearizability/README.md"
   const names = Array.from(readFileSync(join(user, "node_modules/lockstep", page), "utf8").matchAll(named), ([, name]) => name!)
   const examples = blocksOf(page).filter(({ language }) => language === "ts")
   expect(examples).toHaveLength(names.length)

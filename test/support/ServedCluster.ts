@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { connect } from "../../src/client/index.ts"
 import type { Client } from "../../src/client/index.ts"
 import type { Status } from "../../src/shell/replica/Replica.ts"
-import { freePorts } from "../../check/freePorts.ts"
+import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { ServerProcess } from "../../check/nemesis/Processes.ts"
 import { lockstep } from "./Program.ts"
 

@@ -1,10 +1,10 @@
 /** Histories and results for tests, the bench and pictures to look at: a few operations by hand, or any number simulated. */
-import { History } from "../../src/linearizability/history/History.ts"
-import type { Operation } from "../../src/linearizability/history/History.ts"
-import type { CheckResult, KeyResult, Prefix } from "../../src/linearizability/history/Result.ts"
-import { canonical } from "../../src/linearizability/history/Texts.ts"
-import { Random } from "../../check/Random.ts"
-import type { Explainable } from "../../src/linearizability/pictures/Timeline.ts"
+import { History } from "../../check/tools/linearizability/history/History.ts"
+import type { Operation } from "../../check/tools/linearizability/history/History.ts"
+import type { CheckResult, KeyResult, Prefix } from "../../check/tools/linearizability/history/Result.ts"
+import { canonical } from "../../check/tools/linearizability/history/Texts.ts"
+import { Random } from "../../check/tools/support/Random.ts"
+import type { Explainable } from "../../check/tools/linearizability/pictures/Timeline.ts"
 
 interface Given {
   readonly client: number

@@ -33,7 +33,7 @@ const plant = (folder: string, module: string, changes: NonNullable<Mistake["cha
 export const build = (name: Program, folder: string, { changes }: Partial<Mistake> = name === "hashicorp" ? repaired : {}): string => {
   mkdirSync(folder, { recursive: true })
   cpSync(fileURLToPath(new URL(name, import.meta.url)), folder, { recursive: true })
-  const emitter = (file: string) => fileURLToPath(new URL(`../emitters/${file}`, import.meta.url))
+  const emitter = (file: string) => fileURLToPath(new URL(`../../tools/conformance/emitters/${file}`, import.meta.url))
   if (name === "raft-rs") {
     cpSync(emitter("raft_rs.rs"), join(folder, "src/emitter.rs"))
     run(folder, "cargo", "build", "--quiet", "--locked")

@@ -7,7 +7,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
-import { judge } from "../judge.ts"
+import { judge } from "../../tools/conformance/judge.ts"
 import { build } from "./build.ts"
 import { mistakes } from "./mistakes.ts"
 

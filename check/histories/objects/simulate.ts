@@ -6,8 +6,8 @@
  * The same settings give the same history, for ever: verdicts are known for histories of which only the settings are
  * kept (shapes.ts). So the order in which random numbers are drawn, and the rounding of sums, is fixed; a test pins bytes.
  */
-import type { Json, Operation } from "../../../src/linearizability/index.ts"
-import { Random } from "../../Random.ts"
+import type { Json, Operation } from "../../tools/linearizability/index.ts"
+import { Random } from "../../tools/support/Random.ts"
 import { objects } from "./objects.ts"
 import type { ObjectName } from "./objects.ts"
 import type { Fault, ObjectKind, SimulatedObject } from "./SimulatedObject.ts"

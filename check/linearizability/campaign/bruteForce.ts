@@ -1,8 +1,8 @@
 // The definition of linearizability, tried out in full: what every procedure is compared with. It knows nothing of a
 // model but `init` and `step`, and remembers only, for a set of placed operations and a state, that it has been there.
-import { APPLIED, FAILED } from "../../../src/linearizability/history/History.ts"
-import type { History, Operation } from "../../../src/linearizability/history/History.ts"
-import type { Model } from "../../../src/linearizability/history/Model.ts"
+import { APPLIED, FAILED } from "../../tools/linearizability/history/History.ts"
+import type { History, Operation } from "../../tools/linearizability/history/History.ts"
+import type { Model } from "../../tools/linearizability/history/Model.ts"
 
 /** `next`: the operation is not allowed in this state. */
 const NOT_ALLOWED = -1

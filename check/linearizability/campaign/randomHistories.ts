@@ -1,11 +1,11 @@
 // Random small histories, many at a time: what procedures are compared with brute force on. Operations take effect on
 // the model at a random moment between call and return, so without a fault the history is linearizable; then something
 // is put wrong.
-import { APPLIED, FAILED, HistoryWriter, UNKNOWN } from "../../../src/linearizability/history/History.ts"
-import type { History } from "../../../src/linearizability/history/History.ts"
-import type { Model } from "../../../src/linearizability/history/Model.ts"
-import type { Random } from "../../Random.ts"
-import type { Json } from "../../../src/linearizability/history/Texts.ts"
+import { APPLIED, FAILED, HistoryWriter, UNKNOWN } from "../../tools/linearizability/history/History.ts"
+import type { History } from "../../tools/linearizability/history/History.ts"
+import type { Model } from "../../tools/linearizability/history/Model.ts"
+import type { Random } from "../../tools/support/Random.ts"
+import type { Json } from "../../tools/linearizability/history/Texts.ts"
 
 /** What a client does, and what it is answered. */
 export interface Call {

@@ -1,5 +1,5 @@
 /** The databases that the nemesis knows, and those of the user's own, from a file. */
-import { isPath, loadExport } from "../../../src/linearizability/files/loadModel.ts"
+import { isPath, loadExport } from "../../tools/linearizability/files/loadModel.ts"
 import { etcd } from "./etcd.ts"
 import type { Target } from "./Target.ts"
 

@@ -25,7 +25,7 @@ import { HistoryProperties, keepsToLeader } from "../../fuzz/HistoryProperties.t
 import type { Violation } from "../../fuzz/Run.ts"
 import { StateProperties, violatedByStep, violatedNow } from "../../fuzz/StateProperties.ts"
 import { sameEntry } from "../../raft/Entry.ts"
-import { amount } from "../../../src/pages/text.ts"
+import { amount } from "../../tools/pages/text.ts"
 
 /** A step that counts, or one that a crash has undone: nobody has heard of it. */
 export type Recorded = Taken & { readonly number: number; readonly lost: boolean }

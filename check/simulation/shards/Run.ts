@@ -3,7 +3,7 @@
  * well again: every migration ends, each group has what it is to have and nothing else, and everybody who asks has an answer.
  */
 import * as Effect from "effect/Effect"
-import type { Operation } from "../../../src/linearizability/index.ts"
+import type { Operation } from "../../tools/linearizability/index.ts"
 import type { Message } from "../../../src/raft/Message.ts"
 import type { ServerId, Settings } from "../../../src/raft/Server.ts"
 import type { GroupId } from "../../../src/shards/Configs.ts"

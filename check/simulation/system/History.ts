@@ -1,6 +1,6 @@
 /** What the clients of a run have asked and heard, in the form that the linearizability checker takes. */
 import * as Effect from "effect/Effect"
-import type { Json, Operation } from "../../../src/linearizability/index.ts"
+import type { Json, Operation } from "../../tools/linearizability/index.ts"
 import { isKey, isRead, never } from "./Model.ts"
 import type { Request, TimedRequest } from "./Model.ts"
 import type { SystemWorld } from "./SystemWorld.ts"

@@ -1,6 +1,6 @@
 /** The verdict on what the clients of a run have seen. */
-import { checkLinearizable } from "../../../src/linearizability/index.ts"
-import type { Operation, Verdict } from "../../../src/linearizability/index.ts"
+import { checkLinearizable } from "../../tools/linearizability/index.ts"
+import type { Operation, Verdict } from "../../tools/linearizability/index.ts"
 import { searchGivenUp } from "../../fuzz/Run.ts"
 import type { Violation } from "../../fuzz/Run.ts"
 import type { Grant } from "./History.ts"

@@ -1,6 +1,6 @@
 /** One run of a plan, and its verdict. */
 import * as Effect from "effect/Effect"
-import type { Operation } from "../../../src/linearizability/index.ts"
+import type { Operation } from "../../tools/linearizability/index.ts"
 import { shardOf } from "../../../src/shards/shardOf.ts"
 import { servedSettings } from "../../../src/shell/ClusterFile.ts"
 import type { Sharing } from "../../../src/shell/Sharing.ts"

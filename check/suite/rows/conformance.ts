@@ -1,9 +1,9 @@
 /** Our own servers, judged as those of any Raft are (docs/conformance.md). */
 import * as Effect from "effect/Effect"
-import { grouped } from "../../figures.ts"
+import { grouped } from "../../tools/support/figures.ts"
 import { brokenIn } from "../../conformance/ours.ts"
 import { alarmOf, watched } from "../../conformance/watch.ts"
-import { explore } from "../../explorer/Explore.ts"
+import { explore } from "../../tools/explorer/Explore.ts"
 import { loadModels } from "../../models/load.ts"
 import type { RaftSpec } from "../../models/Table.ts"
 import type { Trace } from "../../trace/Format.ts"

@@ -9,7 +9,7 @@ import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"
 import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"
-import { grouped } from "../../figures.ts"
+import { grouped } from "../../tools/support/figures.ts"
 
 export const codeCoverageRow = ({ signal }: SuiteOptions) =>
   row("coverage", "branches of src/raft and src/kv", Effect.gen(function*() {

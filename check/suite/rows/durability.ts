@@ -5,7 +5,7 @@ import { enough, refine } from "../../durability/Refinement.ts"
 import type { Counts } from "../../durability/Refinement.ts"
 import { row } from "./Row.ts"
 import type { SuiteOptions } from "./Options.ts"
-import { grouped } from "../../figures.ts"
+import { grouped } from "../../tools/support/figures.ts"
 
 /** Of the log of our own on a disk that forgets. */
 export const refinementRow = ({ deep, seed, signal }: SuiteOptions) =>

@@ -15,7 +15,7 @@ import { readTrace } from "../../trace/TraceReader.ts"
 import { headerOf, linesOf, traceText } from "../../trace/TraceWriter.ts"
 import { row } from "./Row.ts"
 import type { SuiteOptions } from "./Options.ts"
-import { grouped } from "../../figures.ts"
+import { grouped } from "../../tools/support/figures.ts"
 import { runtimeTraceLines, traceLines } from "./traces.ts"
 
 /** The trace of a run, through the text of its file: what is validated is what others would read. */

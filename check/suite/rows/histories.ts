@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import { setImmediate } from "node:timers/promises"
 import { campaign } from "../../linearizability/campaign/campaign.ts"
-import { disagreements, fixtures, show, verifyFiles } from "../../../src/linearizability/index.ts"
+import { disagreements, fixtures, show, verifyFiles } from "../../tools/linearizability/index.ts"
 import { isQuick, proceduresOf } from "../../linearizability/campaign/procedures.ts"
 import { vocabularies } from "../../linearizability/campaign/vocabularies.ts"
 import { campaign as transactionCampaign } from "../../transactions/campaign/campaign.ts"

@@ -6,7 +6,7 @@ import { labs, runLabs } from "../../labs/run.ts"
 import { row } from "./Row.ts"
 import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"
-import { grouped } from "../../figures.ts"
+import { grouped } from "../../tools/support/figures.ts"
 
 /** What each kind is called, and with how many seeds it runs. */
 const kinds = {

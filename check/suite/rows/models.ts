@@ -3,12 +3,12 @@ import * as Effect from "effect/Effect"
 import { compareModel, comparePinned, fits, holds, pinnedFrom } from "../../models/checkModel.ts"
 import type { Comparison } from "../../models/checkModel.ts"
 import type { ModelSpec, Pinned } from "../../models/Table.ts"
-import { usualJar } from "../../models/tlc/Jar.ts"
+import { usualJar } from "../../tools/tlc/Jar.ts"
 import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"
 import type { Outcome } from "./Row.ts"
 import type { Scale, SuiteOptions } from "./Options.ts"
-import { grouped, numbers } from "../../figures.ts"
+import { grouped, numbers } from "../../tools/support/figures.ts"
 
 /** Steps that TLC generates in seconds: `check` lets it do so on these models, and takes its pinned result on others. */
 const quickly = 5_000

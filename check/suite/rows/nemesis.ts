@@ -9,11 +9,11 @@ import { shardedFaults } from "../../nemesis/Migrations.ts"
 import { torment } from "../../nemesis/Nemesis.ts"
 import { reportOf } from "../../nemesis/Report.ts"
 import { validateRun } from "../../nemesis/validateRun.ts"
-import { grouped } from "../../figures.ts"
+import { grouped } from "../../tools/support/figures.ts"
 import { aborted } from "./Interrupt.ts"
 import type { SuiteOptions } from "./Options.ts"
 import { row } from "./Row.ts"
-import { amount } from "../../../src/pages/text.ts"
+import { amount } from "../../tools/pages/text.ts"
 
 const clients = { clerks: 15, plain: 3 }
 

@@ -7,7 +7,7 @@ import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"
 import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"
-import { grouped } from "../../figures.ts"
+import { grouped } from "../../tools/support/figures.ts"
 
 /** The models in which it is looked for: by TLC, too, and by the explorer alone. */
 export const progressModels = (specs: ReadonlyArray<RaftSpec>, options: SuiteOptions, withTlc: boolean) => {

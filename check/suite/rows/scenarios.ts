@@ -8,7 +8,7 @@ import { replayInTlc } from "../../models/TlcReplay.ts"
 import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"
 import type { SuiteOptions } from "./Options.ts"
-import { grouped } from "../../figures.ts"
+import { grouped } from "../../tools/support/figures.ts"
 
 const scenarios = fileURLToPath(new URL("../../scenarios/", import.meta.url))
 

@@ -15,7 +15,7 @@ import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"
 import { scaled } from "./Options.ts"
 import type { Scale, SuiteOptions } from "./Options.ts"
-import { grouped } from "../../figures.ts"
+import { grouped } from "../../tools/support/figures.ts"
 
 /** How many servers the random executions have that leave them. */
 export const sizes = [3, 4, 5, 7]

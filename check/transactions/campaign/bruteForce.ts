@@ -1,8 +1,8 @@
 // The levels by their definition in states (Crooks, Pu, Alvisi & Clement 2017), tried out in full. Transactions are put in
 // a row, each making a state of the one before; a level says from which of these states a transaction may have read.
-import type { Json } from "../../../src/linearizability/index.ts"
-import type { Level } from "../../../src/transactions/levels.ts"
-import type { Transaction } from "../../../src/transactions/Transaction.ts"
+import type { Json } from "../../tools/linearizability/index.ts"
+import type { Level } from "../../tools/transactions/levels.ts"
+import type { Transaction } from "../../tools/transactions/Transaction.ts"
 
 /** By object, what it has; a list as the text of its elements. */
 type State = ReadonlyMap<string, string>

@@ -1,6 +1,6 @@
-import type { MicroOperation, Transaction } from "../../../src/transactions/Transaction.ts"
-import type { Workload } from "../../../src/transactions/Transactions.ts"
-import type { Random } from "../../Random.ts"
+import type { MicroOperation, Transaction } from "../../tools/transactions/Transaction.ts"
+import type { Workload } from "../../tools/transactions/Transactions.ts"
+import type { Random } from "../../tools/support/Random.ts"
 
 /** Where transactions read from: the state before them, one earlier state, any earlier state each time, or anything. */
 const manners = ["serially", "snapshots", "loosely", "wildly"] as const

@@ -1,6 +1,6 @@
 // Goal: one of two servers can go on alone, and lacks nothing. Method: in models of other changes, too, it may do so at any moment, once.
 import { expect, test } from "vitest"
-import { explore } from "../../../check/explorer/index.ts"
+import { explore } from "../../../check/tools/explorer/index.ts"
 import { oneOfTwoLayer } from "../../../check/models/OneOfTwoLayer.ts"
 import { loadModels, raftModels } from "../../../check/models/load.ts"
 import type { OneOfTwoSpec } from "../../../check/models/Table.ts"

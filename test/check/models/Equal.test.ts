@@ -1,7 +1,7 @@
 // Goal: two graphs pass for equal only if they are. Method: a graph written as TLC would write it, then spoilt.
 import { beforeAll, describe, expect, it } from "vitest"
-import { explore } from "../../../check/explorer/Explore.ts"
-import type { Exploration } from "../../../check/explorer/Explore.ts"
+import { explore } from "../../../check/tools/explorer/Explore.ts"
+import type { Exploration } from "../../../check/tools/explorer/Explore.ts"
 import type { Message } from "../../../src/raft/Message.ts"
 import type { Server } from "../../../src/raft/Server.ts"
 import type { Ghost } from "../../../src/raft/World.ts"

@@ -10,12 +10,12 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, test } from "vitest"
-import { until } from "../../../check/until.ts"
+import { until } from "../../../check/tools/support/until.ts"
 import { layerOf } from "../../../check/models/Layer.ts"
 import { loadModels, specDirectory } from "../../../check/models/load.ts"
 import { projectJar } from "../../../check/models/TlcModel.ts"
-import { findJava } from "../../../check/models/tlc/Jar.ts"
-import { runTlc } from "../../../check/models/tlc/Tlc.ts"
+import { findJava } from "../../../check/tools/tlc/Jar.ts"
+import { runTlc } from "../../../check/tools/tlc/Tlc.ts"
 
 const dir = mkdtempSync(join(tmpdir(), "lockstep-resident-test-"))
 afterAll(() => rmSync(dir, { recursive: true }))

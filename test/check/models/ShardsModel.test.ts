@@ -1,12 +1,12 @@
 // Goal: what the models of shards rest on holds. Method: every world and edge of small ones.
 import { describe, expect, it } from "vitest"
-import { explore } from "../../../check/explorer/Explore.ts"
+import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { decodeShardedWorld } from "../../../check/models/Decode.ts"
 import { shardsModels } from "../../../check/models/load.ts"
 import { shardsModel } from "../../../check/models/ShardsModel.ts"
 import { tlaOfWorld } from "../../../check/models/ShardsModule.ts"
-import { parseValue } from "../../../check/models/tlc/Value.ts"
-import type { TlaRecord } from "../../../check/models/tlc/Value.ts"
+import { parseValue } from "../../../check/tools/tlc/Value.ts"
+import type { TlaRecord } from "../../../check/tools/tlc/Value.ts"
 import { actions } from "../../../check/kv/KV.ts"
 import { worldLines } from "../../../check/shards/Notation.ts"
 

@@ -11,7 +11,7 @@ import { modelRow } from "../../../check/suite/rows/models.ts"
 import { compareModel, holds } from "../../../check/models/checkModel.ts"
 import { loadModels, modelsFile } from "../../../check/models/load.ts"
 import { tlcModel } from "../../../check/models/TlcModel.ts"
-import { checksumOf, findJar } from "../../../check/models/tlc/Jar.ts"
+import { checksumOf, findJar } from "../../../check/tools/tlc/Jar.ts"
 
 const root = join(import.meta.dirname, "../../..")
 const dir = mkdtempSync(join(tmpdir(), "lockstep-own-jar-test-"))

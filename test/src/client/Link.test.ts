@@ -10,7 +10,7 @@ import * as net from "node:net"
 import { setImmediate as nextTurn } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import { link } from "../../../src/client/Link.ts"
-import { freePorts } from "../../../check/freePorts.ts"
+import { freePorts } from "../../../check/tools/support/freePorts.ts"
 
 const setUp = async () => {
   const [port] = await freePorts(1)

@@ -10,7 +10,7 @@ import type { ServerId } from "../../../src/raft/Server.ts"
 import { layerBeside } from "../../../src/shell/operating/Beside.ts"
 import { Replica } from "../../../src/shell/replica/Replica.ts"
 import { RespServer } from "../../../src/shell/resp/RespServer.ts"
-import { freePorts } from "../../../check/freePorts.ts"
+import { freePorts } from "../../../check/tools/support/freePorts.ts"
 import { memoryReplica } from "../shell/resp/fakes.ts"
 import { ShardedServers } from "./ShardedServers.ts"
 

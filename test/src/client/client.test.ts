@@ -7,7 +7,7 @@ import { join } from "node:path"
 import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest"
 import { connect, OutcomeUnknown, Unavailable } from "../../../src/client/index.ts"
 import { tableOf } from "../../../src/kv/Table.ts"
-import { until } from "../../../check/until.ts"
+import { until } from "../../../check/tools/support/until.ts"
 import { RespCluster } from "./RespCluster.ts"
 
 const root = new URL("../../../", import.meta.url)

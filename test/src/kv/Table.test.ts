@@ -4,7 +4,7 @@ import fc from "fast-check"
 import { isDeepStrictEqual as equal } from "node:util"
 import { describe, expect, it } from "vitest"
 import * as Table from "../../../src/kv/Table.ts"
-import { canonical } from "../../../check/explorer/Intern.ts"
+import { canonical } from "../../../check/tools/explorer/Intern.ts"
 import { text } from "./arbitraries.ts"
 
 type Change<K extends Table.Key> =

@@ -4,10 +4,10 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
 import { expect, it } from "vitest"
-import { Random } from "../../../../check/Random.ts"
-import { judge } from "../../../../check/conformance/judge.ts"
-import type { Fields } from "../../../../check/conformance/lineText.ts"
-import { temporaryRuns } from "../../../../check/conformance/testRuns.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
+import { judge } from "../../../../check/tools/conformance/judge.ts"
+import type { Fields } from "../../../../check/tools/conformance/lineText.ts"
+import { temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
 
 const { fileOf } = temporaryRuns()
 const folder = join(import.meta.dirname, "../../../../check/conformance/traces")

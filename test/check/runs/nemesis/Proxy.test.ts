@@ -4,8 +4,8 @@ import type { AddressInfo, Socket } from "node:net"
 import { setTimeout as pause } from "node:timers/promises"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
-import { Random } from "../../../../check/Random.ts"
-import { until } from "../../../../check/until.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { fine, Link } from "../../../../check/nemesis/Proxy.ts"
 
 /** A receiver that welcomes who comes, and what has reached it. */

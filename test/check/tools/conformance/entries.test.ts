@@ -1,11 +1,11 @@
 // Goal: the rules about entries and members are needed, too. Method: runs that are accepted without one of them, and in which servers
 // then apply different entries, or a leader lacks what is committed.
 import { expect, it } from "vitest"
-import { Facts } from "../../../../check/conformance/Facts.ts"
-import { lookOf } from "../../../../check/conformance/lineText.ts"
-import type { Look } from "../../../../check/conformance/Look.ts"
-import { begin, take } from "../../../../check/conformance/Observed.ts"
-import type { RuleName } from "../../../../check/conformance/Observed.ts"
+import { Facts } from "../../../../check/tools/conformance/Facts.ts"
+import { lookOf } from "../../../../check/tools/conformance/lineText.ts"
+import type { Look } from "../../../../check/tools/conformance/Look.ts"
+import { begin, take } from "../../../../check/tools/conformance/Observed.ts"
+import type { RuleName } from "../../../../check/tools/conformance/Observed.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 

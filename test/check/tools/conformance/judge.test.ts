@@ -2,9 +2,9 @@
 // lines, most of them with one mistake.
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { judge } from "../../../../check/conformance/judge.ts"
-import type { Fields } from "../../../../check/conformance/lineText.ts"
-import { begun, see, start, temporaryRuns } from "../../../../check/conformance/testRuns.ts"
+import { judge } from "../../../../check/tools/conformance/judge.ts"
+import type { Fields } from "../../../../check/tools/conformance/lineText.ts"
+import { begun, see, start, temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
 
 const { fileOf, folder, found } = temporaryRuns()
 

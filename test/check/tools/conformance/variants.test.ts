@@ -1,10 +1,10 @@
 // Goal: the ways in which correct Rafts differ raise no alarm, and excuse no bug. Method: each variant as a correct
 // run, and with a bug close to it.
 import { describe, expect, it } from "vitest"
-import { judge } from "../../../../check/conformance/judge.ts"
-import type { Fields } from "../../../../check/conformance/lineText.ts"
-import { begun, see, start, temporaryRuns } from "../../../../check/conformance/testRuns.ts"
-import type { Lines } from "../../../../check/conformance/testRuns.ts"
+import { judge } from "../../../../check/tools/conformance/judge.ts"
+import type { Fields } from "../../../../check/tools/conformance/lineText.ts"
+import { begun, see, start, temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
+import type { Lines } from "../../../../check/tools/conformance/testRuns.ts"
 
 const { fileOf, found } = temporaryRuns()
 const ids = ["s1", "s2", "s3"]

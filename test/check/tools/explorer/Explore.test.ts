@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest"
-import { explore } from "../../../../check/explorer/Explore.ts"
-import type { Model } from "../../../../check/explorer/Model.ts"
+import { explore } from "../../../../check/tools/explorer/Explore.ts"
+import type { Model } from "../../../../check/tools/explorer/Model.ts"
 import { grid, heard, lossyCounter, model, tokenRing } from "./toys.ts"
 
 const resultOf = async <A, M, G>(toy: Model<A, M, G>) => (await explore(toy)).result

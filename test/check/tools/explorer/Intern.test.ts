@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
-import { canonical, Interner } from "../../../../check/explorer/Intern.ts"
+import { canonical, Interner } from "../../../../check/tools/explorer/Intern.ts"
 
 describe("canonical JSON", () => {
   test("the order of keys doesn't matter, that of arrays does", () => {

@@ -2,8 +2,8 @@
 // an enumeration of all their loops.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { components, lassoMissing } from "../../../../check/explorer/Liveness.ts"
-import type { FairGraph, Lasso } from "../../../../check/explorer/Liveness.ts"
+import { components, lassoMissing } from "../../../../check/tools/explorer/Liveness.ts"
+import type { FairGraph, Lasso } from "../../../../check/tools/explorer/Liveness.ts"
 
 type Edge = readonly [from: number, to: number, fair?: number]
 

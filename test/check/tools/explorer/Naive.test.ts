@@ -1,8 +1,8 @@
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
-import { explore } from "../../../../check/explorer/Explore.ts"
-import { canonical } from "../../../../check/explorer/Intern.ts"
-import type { Model, World } from "../../../../check/explorer/Model.ts"
+import { explore } from "../../../../check/tools/explorer/Explore.ts"
+import { canonical } from "../../../../check/tools/explorer/Intern.ts"
+import type { Model, World } from "../../../../check/tools/explorer/Model.ts"
 import { model } from "./toys.ts"
 
 // Goal: the explorer's tables and memos change nothing. Method: random models of a few hundred worlds, given as

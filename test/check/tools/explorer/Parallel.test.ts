@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest"
-import { explore } from "../../../../check/explorer/Explore.ts"
-import type { Model } from "../../../../check/explorer/Model.ts"
-import { modelFrom, type ModelRef } from "../../../../check/explorer/ModelRef.ts"
-import { exploreInParallel } from "../../../../check/explorer/Parallel.ts"
+import { explore } from "../../../../check/tools/explorer/Explore.ts"
+import type { Model } from "../../../../check/tools/explorer/Model.ts"
+import { modelFrom, type ModelRef } from "../../../../check/tools/explorer/ModelRef.ts"
+import { exploreInParallel } from "../../../../check/tools/explorer/Parallel.ts"
 import { grid, lossyCounter, soonViolated, tokenRing } from "./toys.ts"
 
 const toy = (name: string, args: unknown): ModelRef => ({ module: new URL("toys.ts", import.meta.url).href, export: name, args })

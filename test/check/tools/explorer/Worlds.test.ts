@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest"
-import { Ledger, ledgerBuffers } from "../../../../check/explorer/Ledger.ts"
-import { Locals } from "../../../../check/explorer/Locals.ts"
+import { Ledger, ledgerBuffers } from "../../../../check/tools/explorer/Ledger.ts"
+import { Locals } from "../../../../check/tools/explorer/Locals.ts"
 import { lossyCounter } from "./toys.ts"
-import { emptyTables, ints, sharedInts, SharedWorlds, Worlds } from "../../../../check/explorer/Worlds.ts"
+import { emptyTables, ints, sharedInts, SharedWorlds, Worlds } from "../../../../check/tools/explorer/Worlds.ts"
 
 /** Adds vectors, all with the same hash. */
 const addClashing = (worlds: Worlds, vectors: ReadonlyArray<ReadonlyArray<number>>): ReadonlyArray<number> => {

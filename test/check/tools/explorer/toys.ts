@@ -1,5 +1,5 @@
 /** Small models for the tests of the explorer. */
-import type { Model, Predicate } from "../../../../check/explorer/Model.ts"
+import type { Model, Predicate } from "../../../../check/tools/explorer/Model.ts"
 
 /** A model without actions, messages, budgets or properties, to be completed. */
 export const model = <A, M, G>(

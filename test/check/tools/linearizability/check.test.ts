@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest"
 import { BruteForce } from "../../../../check/linearizability/campaign/bruteForce.ts"
-import { checkLinearizable, refute } from "../../../../src/linearizability/check/check.ts"
-import { History } from "../../../../src/linearizability/history/History.ts"
-import type { Operation } from "../../../../src/linearizability/history/History.ts"
-import type { Model } from "../../../../src/linearizability/history/Model.ts"
-import { kv, kvEmpty } from "../../../../src/linearizability/models/kv.ts"
-import { lock } from "../../../../src/linearizability/models/lock.ts"
-import { queue } from "../../../../src/linearizability/models/queue.ts"
-import { cas, register } from "../../../../src/linearizability/models/register.ts"
-import type { Json } from "../../../../src/linearizability/history/Texts.ts"
+import { checkLinearizable, refute } from "../../../../check/tools/linearizability/check/check.ts"
+import { History } from "../../../../check/tools/linearizability/history/History.ts"
+import type { Operation } from "../../../../check/tools/linearizability/history/History.ts"
+import type { Model } from "../../../../check/tools/linearizability/history/Model.ts"
+import { kv, kvEmpty } from "../../../../check/tools/linearizability/models/kv.ts"
+import { lock } from "../../../../check/tools/linearizability/models/lock.ts"
+import { queue } from "../../../../check/tools/linearizability/models/queue.ts"
+import { cas, register } from "../../../../check/tools/linearizability/models/register.ts"
+import type { Json } from "../../../../check/tools/linearizability/history/Texts.ts"
 
 /** One operation; `[call, return]`, where a return of null is an unknown outcome. */
 const op = (name: string, value: Json, times: readonly [number, number | null], output: Json = null, more = {}): Operation => ({

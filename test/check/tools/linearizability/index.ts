@@ -1,2 +1,2 @@
 /** The library at another path, which models in a checkout may import. */
-export * from "../../../../src/linearizability/index.ts"
+export * from "../../../../check/tools/linearizability/index.ts"

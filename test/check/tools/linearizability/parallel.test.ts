@@ -1,10 +1,10 @@
 import { afterAll, expect, test } from "vitest"
-import { Random } from "../../../../check/Random.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
 import { randomHistories } from "../../../../check/linearizability/campaign/randomHistories.ts"
 import { vocabularies } from "../../../../check/linearizability/campaign/vocabularies.ts"
-import { checkLinearizable } from "../../../../src/linearizability/check/check.ts"
-import { kv } from "../../../../src/linearizability/models/kv.ts"
-import { Threads } from "../../../../src/linearizability/check/parallel.ts"
+import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
+import { kv } from "../../../../check/tools/linearizability/models/kv.ts"
+import { Threads } from "../../../../check/tools/linearizability/check/parallel.ts"
 
 const threads = new Threads(3)
 afterAll(() => threads.close())

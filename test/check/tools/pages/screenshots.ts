@@ -5,14 +5,14 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
-import { kvEmpty } from "../../../../src/linearizability/models/kv.ts"
+import { kvEmpty } from "../../../../check/tools/linearizability/models/kv.ts"
 import { runScenario } from "../../../../check/story/Scenario.ts"
 import { findChromium, goToDrawn, openChromium, settled } from "../../../support/Chromium.ts"
 import { simulated, staleRead } from "../../../support/fixtures.ts"
 import type { Simulation } from "../../../support/fixtures.ts"
-import { historyPicture } from "../../../../src/linearizability/pictures/HistoryPicture.ts"
-import { page as pageOf } from "../../../../src/pages/Page.ts"
-import type { Picture } from "../../../../src/pages/Picture.ts"
+import { historyPicture } from "../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
+import { page as pageOf } from "../../../../check/tools/pages/Page.ts"
+import type { Picture } from "../../../../check/tools/pages/Picture.ts"
 import { storyPicture } from "../../../../check/story/StoryPicture.ts"
 
 const many = (title: string, simulation: Simulation): Picture => {

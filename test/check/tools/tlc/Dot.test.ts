@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { expect, test } from "vitest"
-import { DotReader, DotSyntaxError } from "../../../../check/models/tlc/Dot.ts"
+import { DotReader, DotSyntaxError } from "../../../../check/tools/tlc/Dot.ts"
 
 const dump = [
   "strict digraph DiskGraph {", "nodesep=0.35;", "subgraph cluster_graph {", "color=\"white\";",

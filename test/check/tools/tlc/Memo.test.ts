@@ -6,10 +6,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
-import { findJar } from "../../../../check/models/tlc/Jar.ts"
-import { runTlc } from "../../../../check/models/tlc/Tlc.ts"
-import { memoClass } from "../../../../check/models/tlc/memoClass.ts"
-import { residentClass } from "../../../../check/models/tlc/residentClass.ts"
+import { findJar } from "../../../../check/tools/tlc/Jar.ts"
+import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
+import { memoClass } from "../../../../check/tools/tlc/memoClass.ts"
+import { residentClass } from "../../../../check/tools/tlc/residentClass.ts"
 
 const root = join(import.meta.dirname, "../../../..")
 const dir = mkdtempSync(join(tmpdir(), "lockstep-memo-test-"))

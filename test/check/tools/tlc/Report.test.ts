@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { ReportReader } from "../../../../check/models/tlc/Report.ts"
+import { ReportReader } from "../../../../check/tools/tlc/Report.ts"
 
 const readerOf = (code: number, text: string): ReportReader => {
   const reader = new ReportReader("MC", "MC.cfg")

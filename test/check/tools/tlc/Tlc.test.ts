@@ -7,10 +7,10 @@ import type { AddressInfo } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest"
-import { findJar, findJava, mirrorOfCentral } from "../../../../check/models/tlc/Jar.ts"
-import { sharedClasses } from "../../../../check/models/tlc/SharedClasses.ts"
-import { runTlc } from "../../../../check/models/tlc/Tlc.ts"
-import type { TlcRun } from "../../../../check/models/tlc/Tlc.ts"
+import { findJar, findJava, mirrorOfCentral } from "../../../../check/tools/tlc/Jar.ts"
+import { sharedClasses } from "../../../../check/tools/tlc/SharedClasses.ts"
+import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
+import type { TlcRun } from "../../../../check/tools/tlc/Tlc.ts"
 
 const root = join(import.meta.dirname, "../../../..")
 const folder = mkdtempSync(join(tmpdir(), "lockstep-tlc-test-"))

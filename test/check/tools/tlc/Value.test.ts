@@ -1,9 +1,9 @@
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
-import { parseVariables, parseCounterexample } from "../../../../check/models/tlc/Counterexample.ts"
-import { elements, fields } from "../../../../check/models/tlc/Slices.ts"
-import { parseValue, tlaFunction, tlaSet, toTla, ValueSyntaxError } from "../../../../check/models/tlc/Value.ts"
-import type { Value } from "../../../../check/models/tlc/Value.ts"
+import { parseVariables, parseCounterexample } from "../../../../check/tools/tlc/Counterexample.ts"
+import { elements, fields } from "../../../../check/tools/tlc/Slices.ts"
+import { parseValue, tlaFunction, tlaSet, toTla, ValueSyntaxError } from "../../../../check/tools/tlc/Value.ts"
+import type { Value } from "../../../../check/tools/tlc/Value.ts"
 
 const name = fc.stringMatching(/^[A-Za-z][A-Za-z0-9_]{0,5}$/).filter((name) => name !== "TRUE" && name !== "FALSE")
 const text = fc.string({ unit: fc.constantFrom(..."ab1 \"\\\n\t,|->:@{}[]()<>=/") })

@@ -1,10 +1,10 @@
 // Goal: whatever way a history of transactions is written, it is read as what it is, or refused with its place.
 import { Buffer } from "node:buffer"
 import { expect, test } from "vitest"
-import { readHistories } from "../../../../src/linearizability/index.ts"
-import { TransactionEvents } from "../../../../src/transactions/events.ts"
-import type { Transactions } from "../../../../src/transactions/Transactions.ts"
-import { verifyTransactions } from "../../../../src/transactions/verifyTransactions.ts"
+import { readHistories } from "../../../../check/tools/linearizability/index.ts"
+import { TransactionEvents } from "../../../../check/tools/transactions/events.ts"
+import type { Transactions } from "../../../../check/tools/transactions/Transactions.ts"
+import { verifyTransactions } from "../../../../check/tools/transactions/verifyTransactions.ts"
 import { generate } from "./generate.ts"
 
 const read = async (text: string): Promise<Transactions> => {

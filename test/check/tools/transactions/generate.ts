@@ -8,8 +8,8 @@
  */
 import { writeSync } from "node:fs"
 import { parseArgs } from "node:util"
-import type { Workload } from "../../../../src/transactions/Transactions.ts"
-import { Random } from "../../../../check/Random.ts"
+import type { Workload } from "../../../../check/tools/transactions/Transactions.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
 import { planted } from "./planted.ts"
 
 export interface Shape {

@@ -1,7 +1,7 @@
 // The smallest histories that show each anomaly, to be planted in long ones.
-import { eventsOf } from "../../../../src/transactions/Transaction.ts"
-import type { Workload } from "../../../../src/transactions/Transactions.ts"
-import type { Json } from "../../../../src/linearizability/index.ts"
+import { eventsOf } from "../../../../check/tools/transactions/Transaction.ts"
+import type { Workload } from "../../../../check/tools/transactions/Transactions.ts"
+import type { Json } from "../../../../check/tools/linearizability/index.ts"
 import { told } from "./told.ts"
 
 /** On lists, as told.ts reads them; registers have no G0, for no read tells that writes went round in a circle. */

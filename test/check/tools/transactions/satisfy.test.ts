@@ -1,11 +1,11 @@
 // Goal: the search that learns finds a way exactly where there is one. Method: random clauses and random arrows between a few
 // nodes, small enough to try everything.
 import { expect, test } from "vitest"
-import { Patience } from "../../../../src/transactions/Patience.ts"
-import { contraryOf, satisfy } from "../../../../src/transactions/satisfy.ts"
-import type { Literal } from "../../../../src/transactions/satisfy.ts"
-import { TopologicalOrder } from "../../../../src/transactions/TopologicalOrder.ts"
-import { Random } from "../../../../check/Random.ts"
+import { Patience } from "../../../../check/tools/transactions/Patience.ts"
+import { contraryOf, satisfy } from "../../../../check/tools/transactions/satisfy.ts"
+import type { Literal } from "../../../../check/tools/transactions/satisfy.ts"
+import { TopologicalOrder } from "../../../../check/tools/transactions/TopologicalOrder.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
 
 const assignments = (variables: number) =>
   Array.from({ length: 2 ** variables }, (_, bits) => (literal: Literal) => ((bits >> (literal >> 1)) & 1) === (literal & 1))

@@ -1,6 +1,6 @@
 // Small histories of transactions, written shortly.
-import type { Json } from "../../../../src/linearizability/index.ts"
-import type { MicroOperation, Transaction } from "../../../../src/transactions/Transaction.ts"
+import type { Json } from "../../../../check/tools/linearizability/index.ts"
+import type { MicroOperation, Transaction } from "../../../../check/tools/transactions/Transaction.ts"
 
 /**
  * One transaction a line, all at once unless `>` begins the line: then it begins after all before it have ended. What is

@@ -3,11 +3,11 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
-import { verifyFiles } from "../../../../src/linearizability/files/verify.ts"
-import type { Level } from "../../../../src/transactions/levels.ts"
-import { transactionsPicture } from "../../../../src/transactions/picture.ts"
-import { transactionsAt } from "../../../../src/transactions/verify.ts"
-import type { TransactionsReport } from "../../../../src/transactions/verify.ts"
+import { verifyFiles } from "../../../../check/tools/linearizability/files/verify.ts"
+import type { Level } from "../../../../check/tools/transactions/levels.ts"
+import { transactionsPicture } from "../../../../check/tools/transactions/picture.ts"
+import { transactionsAt } from "../../../../check/tools/transactions/verify.ts"
+import type { TransactionsReport } from "../../../../check/tools/transactions/verify.ts"
 
 const example = fileURLToPath(new URL("../../../../examples/transactions/write-skew.edn", import.meta.url))
 const verify = async (file: string, level: Level) => {

@@ -2,7 +2,7 @@
 // disks are wiped, copied, moved, put back and replaced; a promise is a number that is stored beside what the keeper stores.
 import { Effect, Exit } from "effect"
 import { expect, test } from "vitest"
-import { Random } from "../../../../check/Random.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
 import { ForgetfulDisk } from "../../../../check/shell/storage/ForgetfulDisk.ts"
 import { Life, silently } from "./Life.ts"
 

@@ -2,7 +2,7 @@
 // right after the last answer, so the other one has what counts in its log only. One line says what to do, and that is done.
 import { rmSync } from "node:fs"
 import { expect, onTestFinished, test } from "vitest"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 test("one of two goes on alone, and lets the other one in again", async () => {

@@ -5,7 +5,7 @@ import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { keyIn } from "../../../../check/nemesis/keyIn.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import type { Ask } from "../resp/redis/Redis.ts"
 import { malformedLock, unpack } from "./recordedTransactions.ts"
 import { interruptMsets } from "./interruptedMsets.ts"

@@ -3,7 +3,7 @@
 import { cpSync, renameSync, rmSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 const losses: Readonly<Record<string, (cluster: ServedCluster, folder: string) => Promise<void>>> = {

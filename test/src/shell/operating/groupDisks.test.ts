@@ -9,7 +9,7 @@ import type { Config } from "../../../../src/shards/Configs.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
 import type { ServerProcess } from "../../../../check/nemesis/Processes.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 const all = ["s1", "s2", "s3"]

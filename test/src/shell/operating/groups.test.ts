@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from "vitest"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import type { Reply, Request } from "../../../../src/kv/Sessions.ts"
 import type { Status } from "../../../../src/shell/replica/Replica.ts"
-import { freePorts } from "../../../../check/freePorts.ts"
+import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import type { GroupsOptions, Question } from "./groupsServer.ts"
 
 interface Statuses {

@@ -3,7 +3,7 @@
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { network } from "../../../../check/nemesis/Network.ts"
-import { Random } from "../../../../check/Random.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 const megabyte = 2 ** 20

@@ -5,8 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import { connect } from "../../../../src/client/index.ts"
 import type { ServerProcess } from "../../../../check/nemesis/Processes.ts"
-import { freePorts } from "../../../../check/freePorts.ts"
-import { until } from "../../../../check/until.ts"
+import { freePorts } from "../../../../check/tools/support/freePorts.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 /** What `lockstep admin` prints. On a busy machine a leader may be late: the same command again goes on. */

@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers"
 import { expect, test } from "vitest"
 import { connect } from "../../../../src/client/index.ts"
 import { readModes } from "../../../../src/client/ReadMode.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 /** What a plain Redis client is answered that sends so many commands at once. */

@@ -2,7 +2,7 @@
 // processes with four shards in two groups get recorded commands, and new ones if a Redis is installed.
 import { afterAll, beforeAll, expect, test } from "vitest"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
-import { Random } from "../../../../check/Random.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { joinGroups, layout, redisAt, shards } from "./sharded.ts"
 import { differencesFrom, exchangesWith, recordedIn } from "../resp/redis/compare.ts"

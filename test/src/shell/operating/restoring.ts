@@ -5,7 +5,7 @@ import { connect } from "node:net"
 import { dirname, join } from "node:path"
 import { promisify } from "node:util"
 import { lockstep } from "../../../support/Program.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 
 export const backupFileOf = (cluster: ServedCluster): string => join(dirname(cluster.folderOf("s1")), "backup")

@@ -10,9 +10,9 @@ import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, test } from "vitest"
 import { connect, Unavailable } from "../../../../src/client/index.ts"
 import type { Status } from "../../../../src/shell/replica/Replica.ts"
-import { freePorts } from "../../../../check/freePorts.ts"
+import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { main } from "../../../support/Program.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 
 let folder = ""
 let ports: ReadonlyArray<number> = []

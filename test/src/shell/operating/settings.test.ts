@@ -2,7 +2,7 @@
 // Method: three processes, each with a cluster file of its own.
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 test("under load, when snapshots are taken, and the timeouts", async () => {

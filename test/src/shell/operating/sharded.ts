@@ -5,7 +5,7 @@ import { once } from "node:events"
 import * as net from "node:net"
 import type { ConversionStatus } from "../../../../src/shell/operating/ConvertHttp.ts"
 import { Administrator } from "../../../../check/nemesis/Administrator.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { type Ask, askBy } from "../resp/redis/Redis.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 

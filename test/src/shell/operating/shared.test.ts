@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 test("join, move, kill a server, leave: every write is there, once, and no transfer between shards is half done", async () => {

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest"
 import { connect } from "../../../../src/client/index.ts"
 import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
 import type { ServerProcess } from "../../../../check/nemesis/Processes.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 const all = ["s1", "s2", "s3"]

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from "vitest"
 import { receiversOf } from "../../../../src/shell/shards/GroupProbe.ts"
 import type { Outcome } from "../../../../src/shell/shards/Wishes.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 test("the groups that must run are those that join or gain a shard", () => {

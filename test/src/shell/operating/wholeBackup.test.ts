@@ -2,7 +2,7 @@
 // date, a group that has left, and the last survivor of a cluster.
 import { expect, onTestFinished, test } from "vitest"
 import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { administer, backupFileOf, restoreEach } from "./restoring.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 

@@ -25,7 +25,7 @@ import type { RespError, RespServerOptions } from "../../../../src/shell/resp/Re
 import { bulk, nil, simple } from "../../../../src/wire/Resp.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
-import { until } from "../../../../check/until.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { layerFakes, memoryReplica, MemoryGateway } from "./fakes.ts"
 
 const scopes: Array<Scope.Closeable> = []

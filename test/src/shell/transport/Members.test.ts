@@ -7,8 +7,8 @@ import { Standing } from "../../../../src/shell/identity/Standing.ts"
 import type { Introduction, Participants } from "../../../../src/shell/identity/Standing.ts"
 import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
-import { freePorts } from "../../../../check/freePorts.ts"
-import { until } from "../../../../check/until.ts"
+import { freePorts } from "../../../../check/tools/support/freePorts.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { optionsFor, type Running, start as startOne, vote } from "./transports.ts"
 
 const running = new Set<Running>()

@@ -12,10 +12,10 @@ import { whileAway, whileConnected } from "../../../../src/shell/transport/Outbo
 import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import { mostOnTheirWay } from "../../../../src/shell/transport/Parts.ts"
 import { layerTcp, type TcpOptions } from "../../../../src/shell/transport/Tcp.ts"
-import { freePorts } from "../../../../check/freePorts.ts"
+import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { fine, Link } from "../../../../check/nemesis/Proxy.ts"
-import { Random } from "../../../../check/Random.ts"
-import { until } from "../../../../check/until.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { append, optionsFor, Raw, type Running, start as startOne, vote } from "./transports.ts"
 
 const running = new Set<Running>()

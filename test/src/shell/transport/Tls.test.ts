@@ -7,8 +7,8 @@ import { Standing } from "../../../../src/shell/identity/Standing.ts"
 import { layerTcp, type TcpOptions } from "../../../../src/shell/transport/Tcp.ts"
 import type { Certificates } from "../../../../src/wire/Certificates.ts"
 import { certificates, hasOpenssl } from "./certificates.ts"
-import { freePorts } from "../../../../check/freePorts.ts"
-import { until } from "../../../../check/until.ts"
+import { freePorts } from "../../../../check/tools/support/freePorts.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { optionsFor, Raw, type Running, start, vote } from "./transports.ts"
 
 const running: Array<Running> = []

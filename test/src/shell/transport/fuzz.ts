@@ -26,10 +26,10 @@ import { areLetters, decodeLetters, encodeLetters } from "../../../../src/shell/
 import { decodeParcels, encodeParcels, type Way } from "../../../../src/shell/transport/Parcels.ts"
 import { Peers } from "../../../../src/shell/transport/Peers.ts"
 import { Cutter, isPart, Joiner } from "../../../../src/shell/transport/Parts.ts"
-import { Random } from "../../../../check/Random.ts"
-import { until } from "../../../../check/until.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
+import { until } from "../../../../check/tools/support/until.ts"
 import { sentParcels } from "./messages.ts"
-import { freePorts } from "../../../../check/freePorts.ts"
+import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { optionsFor, Raw, start, vote } from "./transports.ts"
 
 const members = ["s1", "s2", "s3"]

@@ -2,7 +2,7 @@
 import { figure2 } from "../../../../src/raft/Server.ts"
 import type { Settings } from "../../../../src/raft/Server.ts"
 import type { Parcel } from "../../../../src/shell/Transport.ts"
-import { Random } from "../../../../check/Random.ts"
+import { Random } from "../../../../check/tools/support/Random.ts"
 import { randomRun } from "../../../../check/trace/randomRun.ts"
 
 const settings: ReadonlyArray<Settings> = [

@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { findProgram } from "../../../../../check/findProgram.ts"
-import { judge } from "../../../../../check/conformance/judge.ts"
+import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
+import { judge } from "../../../../../check/tools/conformance/judge.ts"
 import { build } from "../../../../../check/conformance/campaign/build.ts"
 
 describe.skipIf(findProgram(["go"]) === undefined)("the lab emitter (needs go)", () => {

@@ -1,6 +1,6 @@
 // Goal: the judge accepts what a correct cluster may reply, and names the property that a wrong reply violates.
 import { describe, expect, it } from "vitest"
-import type { Json, Operation } from "../../../../../src/linearizability/index.ts"
+import type { Json, Operation } from "../../../../../check/tools/linearizability/index.ts"
 import { Delays } from "../../../../../check/simulation/system/Delays.ts"
 import type { Grant } from "../../../../../check/simulation/system/History.ts"
 import { judgeHistory, judgeLocks } from "../../../../../check/simulation/system/Judge.ts"

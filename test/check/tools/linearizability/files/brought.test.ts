@@ -5,10 +5,10 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, test } from "vitest"
-import { beginningWith, checkLinearizable, cas, counter, kv, register } from "../../../../../src/linearizability/index.ts"
-import type { Json } from "../../../../../src/linearizability/index.ts"
-import { verifyFiles } from "../../../../../src/linearizability/files/verify.ts"
-import type { VerifyOptions } from "../../../../../src/linearizability/files/verify.ts"
+import { beginningWith, checkLinearizable, cas, counter, kv, register } from "../../../../../check/tools/linearizability/index.ts"
+import type { Json } from "../../../../../check/tools/linearizability/index.ts"
+import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
+import type { VerifyOptions } from "../../../../../check/tools/linearizability/files/verify.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-brought-"))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -254,7 +254,7 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
   })
 
   test("an own model that begins otherwise than the built-in one that it is made of", async () => {
-    const library = fileURLToPath(new URL("../../../../../src/linearizability/index.ts", import.meta.url))
+    const library = fileURLToPath(new URL("../../../../../check/tools/linearizability/index.ts", import.meta.url))
     const model = join(folder, "from0.ts")
     writeFileSync(model, `import { register } from ${JSON.stringify(library)}\nexport const model = { ...register, name: "register from 0", init: "0" }`)
     const events = (first: string) => edn("0 invoke read nil", `0 ok read ${first}`, "0 invoke write 72", "0 ok write 72", "1 invoke read nil", "1 ok read 72")

@@ -8,11 +8,11 @@ import { eventFormats, inFormat } from "../../../../../check/histories/events.ts
 import type { EventFormat } from "../../../../../check/histories/events.ts"
 import { simulate } from "../../../../../check/histories/objects/simulate.ts"
 import type { Settings } from "../../../../../check/histories/objects/simulate.ts"
-import { checkLinearizable } from "../../../../../src/linearizability/check/check.ts"
-import type { Operation } from "../../../../../src/linearizability/history/History.ts"
-import { readHistories } from "../../../../../src/linearizability/files/read.ts"
-import type { ReadOptions } from "../../../../../src/linearizability/files/read.ts"
-import { verifyFiles } from "../../../../../src/linearizability/files/verify.ts"
+import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
+import { readHistories } from "../../../../../check/tools/linearizability/files/read.ts"
+import type { ReadOptions } from "../../../../../check/tools/linearizability/files/read.ts"
+import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 
 const read = async (text: string, options: Partial<ReadOptions> = {}) => {
   const [found, ...others] = await Array.fromAsync(readHistories([Buffer.from(text)], { file: "h", ...options }))

@@ -1,9 +1,9 @@
 import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
-import { UNKNOWN } from "../../../../../src/linearizability/history/History.ts"
-import { formatOf, readHistories } from "../../../../../src/linearizability/files/read.ts"
-import type { Checkable, Format, ReadOptions } from "../../../../../src/linearizability/files/read.ts"
-import type { Json } from "../../../../../src/linearizability/history/Texts.ts"
+import { UNKNOWN } from "../../../../../check/tools/linearizability/history/History.ts"
+import { formatOf, readHistories } from "../../../../../check/tools/linearizability/files/read.ts"
+import type { Checkable, Format, ReadOptions } from "../../../../../check/tools/linearizability/files/read.ts"
+import type { Json } from "../../../../../check/tools/linearizability/history/Texts.ts"
 
 const bytesOf = (lines: ReadonlyArray<string>): Buffer => Buffer.from(lines.join("\n"))
 

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
-import { whose } from "../../../../../src/linearizability/files/formats/whose.ts"
+import { whose } from "../../../../../check/tools/linearizability/files/formats/whose.ts"
 
 const samples = {
   verify: "histories/etcd/linearizable-reads.jsonl",

@@ -1,7 +1,7 @@
 /** The table of models in docs/histories.md, made of the models themselves: `node test/check/tools/linearizability/models/table.ts` writes it. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { models } from "../../../../../src/linearizability/index.ts"
+import { models } from "../../../../../check/tools/linearizability/index.ts"
 
 export const file = fileURLToPath(new URL("../../../../../docs/histories.md", import.meta.url))
 

@@ -1,10 +1,10 @@
 // Goal: a mistake in an own model is named, and no verdict is given. Method: each kind in a register, on a history that is
 // right and on one that isn't; and models that do the like for a reason.
 import { describe, expect, test } from "vitest"
-import { checkLinearizable, checkSequential } from "../../../../../src/linearizability/index.ts"
-import type { Json, Model, Operation } from "../../../../../src/linearizability/index.ts"
-import { hintsFor } from "../../../../../src/linearizability/files/hints.ts"
-import { History } from "../../../../../src/linearizability/history/History.ts"
+import { checkLinearizable, checkSequential } from "../../../../../check/tools/linearizability/index.ts"
+import type { Json, Model, Operation } from "../../../../../check/tools/linearizability/index.ts"
+import { hintsFor } from "../../../../../check/tools/linearizability/files/hints.ts"
+import { History } from "../../../../../check/tools/linearizability/history/History.ts"
 
 type Call = readonly [op: string, value: Json, output: Json, client?: number]
 type Step = (state: any, x: Operation) => unknown

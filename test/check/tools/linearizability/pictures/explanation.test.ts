@@ -1,16 +1,16 @@
 // Goal: an explanation says why there is no order, in a terminal, as data and as a picture, and each says the same.
 // Method: one small violation word for word; larger ones, simulated, by what must hold in them.
 import { describe, expect, test } from "vitest"
-import { History } from "../../../../../src/linearizability/history/History.ts"
-import { kvEmpty as kv } from "../../../../../src/linearizability/models/kv.ts"
-import { objectDrawing } from "../../../../../src/pages/browser/ObjectScene.ts"
-import { columnsOf } from "../../../../../src/pages/Columns.ts"
-import { explained } from "../../../../../src/linearizability/pictures/Explained.ts"
+import { History } from "../../../../../check/tools/linearizability/history/History.ts"
+import { kvEmpty as kv } from "../../../../../check/tools/linearizability/models/kv.ts"
+import { objectDrawing } from "../../../../../check/tools/pages/browser/ObjectScene.ts"
+import { columnsOf } from "../../../../../check/tools/pages/Columns.ts"
+import { explained } from "../../../../../check/tools/linearizability/pictures/Explained.ts"
 import { firstBad, operation, simulated, staleRead } from "../../../../support/fixtures.ts"
-import { historyPicture } from "../../../../../src/linearizability/pictures/HistoryPicture.ts"
-import type { ObjectSheet } from "../../../../../src/pages/Picture.ts"
-import { explanationText } from "../../../../../src/linearizability/pictures/Timeline.ts"
-import { operationWords, shortened } from "../../../../../src/linearizability/pictures/Words.ts"
+import { historyPicture } from "../../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
+import type { ObjectSheet } from "../../../../../check/tools/pages/Picture.ts"
+import { explanationText } from "../../../../../check/tools/linearizability/pictures/Timeline.ts"
+import { operationWords, shortened } from "../../../../../check/tools/linearizability/pictures/Words.ts"
 
 const small = staleRead()
 const text = (options?: Parameters<typeof explanationText>[3]) => explanationText(small.history, kv, firstBad(small.result), options)

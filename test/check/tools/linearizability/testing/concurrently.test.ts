@@ -1,11 +1,11 @@
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
-import { linearizable, NotLinearizable } from "../../../../../src/linearizability/testing/concurrently.ts"
-import type { Command } from "../../../../../src/linearizability/testing/concurrently.ts"
+import { linearizable, NotLinearizable } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
+import type { Command } from "../../../../../check/tools/linearizability/testing/concurrently.ts"
 import { lostUpdate, rightServer, staleCache } from "../../../../../examples/linearizability/servers.ts"
 import type { Server } from "../../../../../examples/linearizability/servers.ts"
-import { kv } from "../../../../../src/linearizability/models/kv.ts"
-import { Schedule } from "../../../../../src/linearizability/testing/Schedule.ts"
+import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
+import { Schedule } from "../../../../../check/tools/linearizability/testing/Schedule.ts"
 
 const key = fc.constantFrom("x", "y")
 const value = fc.constantFrom("a", "b")

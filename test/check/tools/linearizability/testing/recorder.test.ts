@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../src/linearizability/check/check.ts"
-import { register } from "../../../../../src/linearizability/models/register.ts"
-import { OperationTimeout, Recorder } from "../../../../../src/linearizability/testing/recorder.ts"
+import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import { register } from "../../../../../check/tools/linearizability/models/register.ts"
+import { OperationTimeout, Recorder } from "../../../../../check/tools/linearizability/testing/recorder.ts"
 
 interface Client {
   readonly name: string

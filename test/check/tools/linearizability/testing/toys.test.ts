@@ -3,12 +3,12 @@
 import { expect, test } from "vitest"
 import { lostUpdate, rightServer, staleCache } from "../../../../../examples/linearizability/servers.ts"
 import type { Server } from "../../../../../examples/linearizability/servers.ts"
-import { kv } from "../../../../../src/linearizability/models/kv.ts"
-import { OnlineChecker } from "../../../../../src/linearizability/check/online.ts"
-import type { Violation } from "../../../../../src/linearizability/check/online.ts"
-import { Recorder } from "../../../../../src/linearizability/testing/recorder.ts"
-import { Schedule } from "../../../../../src/linearizability/testing/Schedule.ts"
-import "../../../../../src/linearizability/testing/vitest.ts"
+import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
+import { OnlineChecker } from "../../../../../check/tools/linearizability/check/online.ts"
+import type { Violation } from "../../../../../check/tools/linearizability/check/online.ts"
+import { Recorder } from "../../../../../check/tools/linearizability/testing/recorder.ts"
+import { Schedule } from "../../../../../check/tools/linearizability/testing/Schedule.ts"
+import "../../../../../check/tools/linearizability/testing/vitest.ts"
 
 /** Two clients append at the same time; then one reads, appends and reads again. */
 const run = async (make: (schedule: Schedule) => Server) => {

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest"
-import type { Operation } from "../../../../../src/linearizability/history/History.ts"
-import { History } from "../../../../../src/linearizability/history/History.ts"
-import { queue } from "../../../../../src/linearizability/models/queue.ts"
-import { register } from "../../../../../src/linearizability/models/register.ts"
-import "../../../../../src/linearizability/testing/vitest.ts"
+import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
+import { History } from "../../../../../check/tools/linearizability/history/History.ts"
+import { queue } from "../../../../../check/tools/linearizability/models/queue.ts"
+import { register } from "../../../../../check/tools/linearizability/models/register.ts"
+import "../../../../../check/tools/linearizability/testing/vitest.ts"
 
 const op = (name: string, value: number | null, call: number, output: number | null = null): Operation =>
   ({ client: 1, op: name, key: "x", value, call, return: call + 1, output })

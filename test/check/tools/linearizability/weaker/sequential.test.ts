@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../src/linearizability/check/check.ts"
-import type { Operation } from "../../../../../src/linearizability/history/History.ts"
-import type { Model } from "../../../../../src/linearizability/history/Model.ts"
-import { kv } from "../../../../../src/linearizability/models/kv.ts"
-import { queue } from "../../../../../src/linearizability/models/queue.ts"
-import { cas, register } from "../../../../../src/linearizability/models/register.ts"
-import { Random } from "../../../../../check/Random.ts"
-import { checkSequential } from "../../../../../src/linearizability/weaker/sequential.ts"
-import type { Json } from "../../../../../src/linearizability/history/Texts.ts"
+import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
+import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
+import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
+import { queue } from "../../../../../check/tools/linearizability/models/queue.ts"
+import { cas, register } from "../../../../../check/tools/linearizability/models/register.ts"
+import { Random } from "../../../../../check/tools/support/Random.ts"
+import { checkSequential } from "../../../../../check/tools/linearizability/weaker/sequential.ts"
+import type { Json } from "../../../../../check/tools/linearizability/history/Texts.ts"
 
 const op = (client: number, name: string, key: string, value: Json, times: readonly [number, number | null], output: Json = null): Operation =>
   ({ client, op: name, key, value, call: times[0], return: times[1], output })

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest"
-import { checkLinearizable } from "../../../../../src/linearizability/check/check.ts"
-import type { Operation } from "../../../../../src/linearizability/history/History.ts"
-import type { Model } from "../../../../../src/linearizability/history/Model.ts"
-import { kv } from "../../../../../src/linearizability/models/kv.ts"
-import { cas, register } from "../../../../../src/linearizability/models/register.ts"
-import { Random } from "../../../../../check/Random.ts"
-import { checkBoundedStaleness } from "../../../../../src/linearizability/weaker/staleness.ts"
-import type { Json } from "../../../../../src/linearizability/history/Texts.ts"
+import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
+import type { Operation } from "../../../../../check/tools/linearizability/history/History.ts"
+import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
+import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
+import { cas, register } from "../../../../../check/tools/linearizability/models/register.ts"
+import { Random } from "../../../../../check/tools/support/Random.ts"
+import { checkBoundedStaleness } from "../../../../../check/tools/linearizability/weaker/staleness.ts"
+import type { Json } from "../../../../../check/tools/linearizability/history/Texts.ts"
 
 const op = (client: number, name: string, value: Json, times: readonly [number, number | null], output: Json = null): Operation =>
   ({ client, op: name, key: "x", value, call: times[0], return: times[1], output })

@@ -11,10 +11,10 @@ import {
   gSet,
   pnCounter,
   uniqueIds
-} from "../../../../../src/linearizability/index.ts"
-import type { Json, Operation, Workload } from "../../../../../src/linearizability/index.ts"
-import { subsetSums } from "../../../../../src/linearizability/workloads/subsetSums.ts"
-import { Random } from "../../../../../check/Random.ts"
+} from "../../../../../check/tools/linearizability/index.ts"
+import type { Json, Operation, Workload } from "../../../../../check/tools/linearizability/index.ts"
+import { subsetSums } from "../../../../../check/tools/linearizability/workloads/subsetSums.ts"
+import { Random } from "../../../../../check/tools/support/Random.ts"
 import { bankDefinition, counterDefinition, setDefinition, subsets, uniqueIdsDefinition } from "./definitions.ts"
 import type { Definition } from "./definitions.ts"
 

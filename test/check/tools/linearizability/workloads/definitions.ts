@@ -1,5 +1,5 @@
 // The workloads by their definitions, as slow and plain as possible: every pair, every total, every subset.
-import type { Json, Operation, Verdict } from "../../../../../src/linearizability/index.ts"
+import type { Json, Operation, Verdict } from "../../../../../check/tools/linearizability/index.ts"
 
 export type Definition = (history: ReadonlyArray<Operation>) => Verdict
 

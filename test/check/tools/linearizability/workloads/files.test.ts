@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
-import { verifyFiles } from "../../../../../src/linearizability/index.ts"
-import type { HistoryReport, VerifyOptions } from "../../../../../src/linearizability/index.ts"
+import { verifyFiles } from "../../../../../check/tools/linearizability/index.ts"
+import type { HistoryReport, VerifyOptions } from "../../../../../check/tools/linearizability/index.ts"
 
 const directory = mkdtempSync(join(tmpdir(), "lockstep-workloads-"))
 afterAll(() => rmSync(directory, { recursive: true }))

@@ -8,11 +8,11 @@ import type { AddressInfo } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
-import { freePorts } from "../../../../../check/freePorts.ts"
-import { findJar } from "../../../../../check/models/tlc/Jar.ts"
-import { classFile } from "../../../../../check/models/tlc/distributed/classFile.ts"
-import { joinServer } from "../../../../../check/models/tlc/distributed/Join.ts"
-import { serveTlc } from "../../../../../check/models/tlc/distributed/Serve.ts"
+import { freePorts } from "../../../../../check/tools/support/freePorts.ts"
+import { findJar } from "../../../../../check/tools/tlc/Jar.ts"
+import { classFile } from "../../../../../check/tools/tlc/distributed/classFile.ts"
+import { joinServer } from "../../../../../check/tools/tlc/distributed/Join.ts"
+import { serveTlc } from "../../../../../check/tools/tlc/distributed/Serve.ts"
 
 const root = join(import.meta.dirname, "../../../../..")
 const dir = mkdtempSync(join(tmpdir(), "lockstep-distributed-test-"))
@@ -33,7 +33,7 @@ const listeners = (port: number): ReadonlyArray<string> =>
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
 
 test.skipIf(!javac.startsWith("javac 17"))("the class is that of ListenOn.java (needs the compiler that made it, javac 17)", () => {
-  execFileSync("javac", ["--release", "11", "-g:none", "-d", dir, join(import.meta.dirname, "../../../../../check/models/tlc/distributed/ListenOn.java")])
+  execFileSync("javac", ["--release", "11", "-g:none", "-d", dir, join(import.meta.dirname, "../../../../../check/tools/tlc/distributed/ListenOn.java")])
   expect(readFileSync(join(dir, "ListenOn.class")).equals(classFile)).toBe(true)
 })
 

@@ -6,11 +6,11 @@
  * Prints the counts, or the first explanation that is false or incomplete (exit code 1).
  */
 import { parseArgs } from "node:util"
-import { anomalyLines } from "../../../../../src/transactions/anomalyText.ts"
-import { levels } from "../../../../../src/transactions/levels.ts"
-import { transactionsOf } from "../../../../../src/transactions/Transaction.ts"
-import { verifyTransactions } from "../../../../../src/transactions/verifyTransactions.ts"
-import { Random } from "../../../../../check/Random.ts"
+import { anomalyLines } from "../../../../../check/tools/transactions/anomalyText.ts"
+import { levels } from "../../../../../check/tools/transactions/levels.ts"
+import { transactionsOf } from "../../../../../check/tools/transactions/Transaction.ts"
+import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"
+import { Random } from "../../../../../check/tools/support/Random.ts"
 import { randomTransactions } from "../../../../../check/transactions/campaign/randomTransactions.ts"
 import { objection } from "./objection.ts"
 

@@ -1,7 +1,7 @@
 // Commands on keys as clients send them, and as they should not: options that exclude each other, numbers that are none, words too many
 // or too few. What docs/redis-clients.md says to be otherwise than in Redis isn't among them.
 import type { Bytes } from "../../../../../src/wire/Resp.ts"
-import type { Random } from "../../../../../check/Random.ts"
+import type { Random } from "../../../../../check/tools/support/Random.ts"
 
 /** With four shards, each shard has one of them at least. */
 const keys = ["a", "b", "c", "{t}d", "", "a*b"]

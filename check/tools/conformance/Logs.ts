@@ -1,5 +1,5 @@
 /** What follows from what is known: of logs, which are known by their last entries, of leaders and of votes. */
-import type { Index, Term } from "../../src/raft/Server.ts"
+import type { Index, Term } from "../../../src/raft/Server.ts"
 import { absent, unknown } from "./Facts.ts"
 import type { Facts, Leader, Move } from "./Facts.ts"
 import type { Id, Log, Look } from "./Look.ts"

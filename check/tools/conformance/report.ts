@@ -1,8 +1,8 @@
 /** What `lockstep conform` says: in words, and as a picture. */
 import { basename } from "node:path"
-import { nameOf } from "../../src/linearizability/files/blocks.ts"
-import type { Picture, StoryStep } from "../../src/pages/Picture.ts"
-import { amount } from "../../src/pages/text.ts"
+import { nameOf } from "../linearizability/files/blocks.ts"
+import type { Picture, StoryStep } from "../pages/Picture.ts"
+import { amount } from "../pages/text.ts"
 import type { Verdict, Wrong } from "./judge.ts"
 import type { Look } from "./Look.ts"
 import { ruleTexts } from "./ruleTexts.ts"

@@ -1,5 +1,5 @@
 /** What a verdict does not cover: fields that are missing or ignored, servers and terms without lines. */
-import { amount } from "../../src/pages/text.ts"
+import { amount } from "../pages/text.ts"
 import { isField, otherName } from "./fieldNames.ts"
 import type { Field } from "./fieldNames.ts"
 import { BadFile } from "./LineFile.ts"

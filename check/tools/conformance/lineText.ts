@@ -1,5 +1,5 @@
 /** From the text of a line to what it tells; docs/conformance.md has the format. */
-import { whose } from "../../src/linearizability/files/formats/whose.ts"
+import { whose } from "../linearizability/files/formats/whose.ts"
 import { otherName } from "./fieldNames.ts"
 import type { Id, Look } from "./Look.ts"
 

@@ -60,7 +60,7 @@ export interface Sink<Item> {
   readonly end: () => void
 }
 
-/** Stores the transactions of a history (src/transactions has it). */
+/** Stores the transactions of a history (check/tools/transactions has it). */
 export interface TransactionSink extends EventStore {
   /** Reads the event that begins at `at` from the bytes, if it is a transaction on one line, written in the usual way. */
   readonly scan: (bytes: Uint8Array, at: number) => (Event & { readonly end: number }) | undefined

@@ -1,5 +1,5 @@
 // The library's checker of transactions (`lockstep/transactions`).
-import "../node.ts"
+import "../../../src/node.ts"
 export type { ExplainedAnomaly } from "./explain.ts"
 export { levels } from "./levels.ts"
 export type { Level } from "./levels.ts"

@@ -1,5 +1,5 @@
 /** The exhaustive explorer of any model (`lockstep/explorer`). */
-import "../../src/node.ts"
+import "../../../src/node.ts"
 export { explore } from "./Explore.ts"
 export type { Exploration } from "./Explore.ts"
 export { exploreInParallel } from "./Parallel.ts"

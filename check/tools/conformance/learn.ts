@@ -1,5 +1,5 @@
 /** What a line tells of its server, for the rules to judge others by. Twins of the operators of these names in spec/Observed.tla. */
-import type { Term } from "../../src/raft/Server.ts"
+import type { Term } from "../../../src/raft/Server.ts"
 import { absent } from "./Facts.ts"
 import type { Facts } from "./Facts.ts"
 import { isQuorum, isSame, mayHaveLedUnseen } from "./Logs.ts"

@@ -1,5 +1,5 @@
 /** The first reading of a run's files: its servers, where they begin, and the conventions that its lines follow. */
-import type { Index, Term } from "../../src/raft/Server.ts"
+import type { Index, Term } from "../../../src/raft/Server.ts"
 import type { Setting } from "./Facts.ts"
 import type { Input } from "./inputs.ts"
 import { BadFile, LineFile } from "./LineFile.ts"

@@ -1,5 +1,5 @@
 /** What one can see of a server of a Raft, any Raft: a line of a file, as docs/conformance.md tells. */
-import type { Index, Term } from "../../src/raft/Server.ts"
+import type { Index, Term } from "../../../src/raft/Server.ts"
 
 /** Any name. */
 export type Id = string

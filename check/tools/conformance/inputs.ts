@@ -2,7 +2,7 @@
 import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { blocksOf, nameOf, STANDARD_INPUT } from "../../src/linearizability/files/blocks.ts"
+import { blocksOf, nameOf, STANDARD_INPUT } from "../linearizability/files/blocks.ts"
 
 export interface Input {
   readonly path: string

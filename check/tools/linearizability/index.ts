@@ -1,5 +1,5 @@
 // The library's linearizability checker (`lockstep/linearizability`).
-import "../node.ts"
+import "../../../src/node.ts"
 export { checkLinearizable, refute } from "./check/check.ts"
 export type { CheckOptions } from "./check/check.ts"
 export { disagreements, fixtures } from "./fixtures.ts"

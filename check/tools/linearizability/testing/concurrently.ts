@@ -1,6 +1,6 @@
 // `lockstep/linearizability/fast-check`: concurrent clients against a system under test. Random programs and schedules,
 // made small when the history that comes of them is not linearizable.
-import "../../node.ts"
+import "../../../../src/node.ts"
 import fc from "fast-check"
 import type { CheckOptions } from "../check/check.ts"
 import { judge } from "./judge.ts"

@@ -2,7 +2,7 @@
  * What is known of all servers: facts, which only grow. So whatever is allowed once stays allowed, and the files of several
  * servers need neither clocks nor a common order.
  */
-import type { Index, Term } from "../../src/raft/Server.ts"
+import type { Index, Term } from "../../../src/raft/Server.ts"
 import { empty } from "./Look.ts"
 import type { Id, Log, Look } from "./Look.ts"
 

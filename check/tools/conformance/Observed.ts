@@ -4,7 +4,7 @@
  * Several steps may lie between two lines of a server. So a rule forbids only what no steps can do, from what server i was
  * (`a`) to what it is (`b`), given what is known of the others (`f`).
  */
-import type { Index, Term } from "../../src/raft/Server.ts"
+import type { Index, Term } from "../../../src/raft/Server.ts"
 import { absent, unknown } from "./Facts.ts"
 import type { Committed, Facts } from "./Facts.ts"
 import { deposed, held, led, ledIn, logged, told, written } from "./learn.ts"

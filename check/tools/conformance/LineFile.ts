@@ -1,6 +1,6 @@
 /** The lines of a file, as they come: packed or not, in any encoding that programs save texts in. */
-import { asUtf8 } from "../../src/linearizability/files/utf8.ts"
-import { blocksOf } from "../../src/linearizability/files/blocks.ts"
+import { asUtf8 } from "../linearizability/files/utf8.ts"
+import { blocksOf } from "../linearizability/files/blocks.ts"
 import type { Input } from "./inputs.ts"
 import { fieldsOf, LineError, lookFrom } from "./lineText.ts"
 import type { Fields } from "./lineText.ts"

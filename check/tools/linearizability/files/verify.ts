@@ -71,7 +71,7 @@ export interface VerifyOptions extends PromiseOptions, Pick<ReadOptions, "format
   readonly threads?: number
   /** Refuses several histories, if possible before the first one is checked: says who can't have more. */
   readonly onlyOneFor?: string | undefined
-  /** Takes histories of transactions, which otherwise are refused (src/transactions has it). */
+  /** Takes histories of transactions, which otherwise are refused (check/tools/transactions has it). */
   readonly transactions?: ((file: string, format: Format) => TransactionsReader) | undefined
   /** Judges plain operations as transactions of one step; it needs `transactions`. */
   readonly asTransactions?: boolean | undefined

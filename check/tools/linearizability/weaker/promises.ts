@@ -22,7 +22,7 @@ export interface PromiseOptions extends CheckOptions {
   readonly staleBound?: number | undefined
 }
 
-/** What is asked of a history of transactions (src/transactions). */
+/** What is asked of a history of transactions (check/tools/transactions). */
 export type TransactionPromise =
   | "strict serializability"
   | "repeatable read"

@@ -1,7 +1,7 @@
 // `import "lockstep/linearizability/vitest"`: a matcher for vitest.
 //
 //     expect(recorder.history()).toBeLinearizable(kv)
-import "../../node.ts"
+import "../../../../src/node.ts"
 import { expect } from "vitest"
 import type { CheckOptions } from "../check/check.ts"
 import type { History, Operation } from "../history/History.ts"

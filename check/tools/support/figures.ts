@@ -1,5 +1,5 @@
 /** How rows write figures. */
-import { grouped } from "../src/pages/text.ts"
+import { grouped } from "../pages/text.ts"
 
 export { grouped }
 
