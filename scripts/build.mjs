@@ -38,6 +38,6 @@ const scoped = readdirSync("node_modules/@effect").sort().map((name) => `@effect
 const licenses = ["effect", ...scoped, "fast-check", "pure-rand", "ws"].map((name) => `node_modules/${name}/LICENSE`)
 writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync(path))))
 
-for (const path of ["spec", "check/scenarios"]) copy(path)
+for (const path of ["spec", "check/models/scenarios"]) copy(path)
 for (const name of readdirSync("check/tools/pages/browser")) if (name.startsWith("page.")) copy(`check/tools/pages/browser/${name}`)
 for (const name of ["README.md", "bundles", "etcd"]) copy(`check/histories/${name}`)

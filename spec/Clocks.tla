@@ -4,7 +4,7 @@
 (* are never more than Drift ticks, which is what one clock can gain on     *)
 (* another while a lease lasts. The rules know no time: a reading is handed *)
 (* to them, and it is the world that lets timers run out.                   *)
-(* Twin of check/raft/Clocks.ts.                                            *)
+(* Twin of check/models/raft/Clocks.ts.                                            *)
 EXTENDS Properties
 
 CONSTANTS ElectionTimeout,   \* the least one, in ticks: who has heard a leader is silent for so long

@@ -1,7 +1,7 @@
 -------------------------------- MODULE Disk --------------------------------
 (* One server's log on its disk: what is written, what is durable, what a   *)
 (* crash leaves, and what is read after it. Twin of                         *)
-(* check/disk/Disk.ts. A state is the sequence of the records that it       *)
+(* check/models/disk/Disk.ts. A state is the sequence of the records that it       *)
 (* is made of, by their numbers: whatever their content adds up to, a       *)
 (* prefix of them adds up to a state that was once saved.                   *)
 EXTENDS Naturals, Sequences

@@ -3,7 +3,7 @@
 (* twice, and of an older backup after a newer one. Each step is an entry   *)
 (* or a read of one log. The old cluster has stopped before the restored    *)
 (* one reads the clock. Twin of src/kv/Epochs.ts and src/shards/Epochs.ts,  *)
-(* which have the rules, and of check/shards/Epochs.ts, which has the steps. *)
+(* which have the rules, and of check/models/shards/Epochs.ts, which has the steps. *)
 EXTENDS Integers, Sequences
 
 CONSTANTS Sharded,  \* whether the state is a shard, which counts its sessions itself

@@ -61,7 +61,7 @@ WriteDown(f, j, known) == [f EXCEPT !.book[j] = known]
 Enough(f, many, others) ==
   IF f.standing = "moved" THEN others = many - 1 ELSE 2 * others >= many - 1 + (many - 1) \div 2
 
-(* The servers. Twin of check/disk/Identity.ts. There is one folder where the others look for a server; who starts another one   *)
+(* The servers. Twin of check/models/disk/Identity.ts. There is one folder where the others look for a server; who starts another one   *)
 (* elsewhere isn't asked anything there. Raft itself isn't here: a promise is whatever the others rely on.                      *)
 
 InitSeat ==

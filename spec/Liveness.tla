@@ -9,7 +9,7 @@
 (* way. Time shows as periods, one election timeout each: in each period    *)
 (* every leader's heartbeat comes first, then runs out every election timer *)
 (* that nothing has started anew. Which of them first is left open.         *)
-(* Twin of check/raft/Liveness.ts.                                          *)
+(* Twin of check/models/raft/Liveness.ts.                                          *)
 EXTENDS World
 
 VARIABLES calm,      \* whether the calm has begun

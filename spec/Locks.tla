@@ -4,7 +4,7 @@
 (* had the lock. So each taking of the lock has a greater number, the       *)
 (* token, and a write that says an older one is refused. Each step is one   *)
 (* operation of Map. Twin of src/kv/Locks.ts, which has these operations,   *)
-(* and of check/kv/Locks.ts, which has who takes the lock.                  *)
+(* and of check/models/kv/Locks.ts, which has who takes the lock.                  *)
 EXTENDS Sessions
 
 CONSTANTS Client,  \* ids

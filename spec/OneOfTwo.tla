@@ -1,6 +1,6 @@
 ------------------------------ MODULE OneOfTwo ------------------------------
 (* World with an operator, who lets one of two servers go on alone.         *)
-(* Twin of check/raft/OneOfTwo.ts.                                          *)
+(* Twin of check/models/raft/OneOfTwo.ts.                                          *)
 EXTENDS Properties, Alone
 
 \* Whichever server it is, whatever the other one has, and though that one may live on. But only once: two servers would each go

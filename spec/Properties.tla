@@ -1,6 +1,6 @@
 ----------------------------- MODULE Properties -----------------------------
 (* What must hold: Figure 3 and the invariants behind it, of states and of  *)
-(* steps. Twin of check/raft/Properties.ts.                                 *)
+(* steps. Twin of check/models/raft/Properties.ts.                                 *)
 EXTENDS World
 
 (* Of states. *)

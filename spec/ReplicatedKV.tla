@@ -3,7 +3,7 @@
 (* refines KV. Who leads, and how the log comes about, is ReplicatedLog's   *)
 (* affair: here a request that a server takes is decided at once, for one   *)
 (* that waits to be decided, or is lost, is a request under way.            *)
-(* Twin of check/kv/ReplicatedKV.ts.                                        *)
+(* Twin of check/models/kv/ReplicatedKV.ts.                                        *)
 EXTENDS Client
 
 CONSTANTS Server,      \* ids, as strings

@@ -3,7 +3,7 @@
 (* is ahead of its disk, and a crash takes back what isn't saved. What a    *)
 (* step sends waits until the disk has all that the server remembers; what  *)
 (* servers say when they vouch for a leader doesn't. Twin of                *)
-(* check/raft/Saving.ts.                                                    *)
+(* check/models/raft/Saving.ts.                                                    *)
 EXTENDS Properties, Vouch
 
 VARIABLES disk,      \* [Server -> what a crash would make of it]

@@ -2,7 +2,7 @@
 (* Linearizable reads as servers serve them: World, plus rounds of reads at *)
 (* leaders and followers, while leaders and members change. Replies stay    *)
 (* for ever, so they may be lost, late or repeated. Twin of                 *)
-(* check/raft/ServedReads.ts.                                               *)
+(* check/models/raft/ServedReads.ts.                                               *)
 EXTENDS Properties, ReadRound
 
 CONSTANT Reader      \* the servers at which clients read

@@ -1,6 +1,6 @@
 -------------------------- MODULE ShardController ---------------------------
 (* Concurrent admin requests, each a task of Controller, against one        *)
-(* linearizable store. Twin of check/shards/ShardController.ts.             *)
+(* linearizable store. Twin of check/models/shards/ShardController.ts.             *)
 EXTENDS Controller
 
 CONSTANTS Admin,    \* ids, as strings

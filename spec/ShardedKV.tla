@@ -4,7 +4,7 @@
 (* amounts to: that its servers agree on it is ReplicatedKV's affair, and   *)
 (* what one of them says late is a message under way. So an entry is        *)
 (* decided, applied and answered in one step. Twin of                       *)
-(* check/shards/ShardedKV.ts.                                               *)
+(* check/models/shards/ShardedKV.ts.                                               *)
 EXTENDS Group, Client
 
 CONSTANTS Group,       \* numbers, from 1

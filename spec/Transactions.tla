@@ -2,7 +2,7 @@
 (* The world around Intents and Coordinator: clients that each make one     *)
 (* call, a server that recovers transactions, a reader of all keys, expiry, *)
 (* and a restore. It has no rule of the protocol. The same world around the *)
-(* served functions is in check/shards/Transactions.ts.                     *)
+(* served functions is in check/models/shards/Transactions.ts.                     *)
 (*                                                                          *)
 (* A shard is what its log amounts to. A request that was sent stays in     *)
 (* `net`, and may take effect at any time and any number of times. A client *)

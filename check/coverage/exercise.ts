@@ -4,7 +4,7 @@ import { explore } from "../tools/explorer/index.ts"
 import { fuzz } from "../fuzz/Fuzz.ts"
 import { modelOf } from "../models/Layer.ts"
 import { loadModels } from "../models/load.ts"
-import { runScenario } from "../story/Scenario.ts"
+import { runScenario } from "../models/story/Scenario.ts"
 import { decode, encode, toPieces } from "../../src/kv/Encoding.ts"
 import { isDoubtful, lastingFrom, lastingText } from "../../src/kv/ends.ts"
 import { epochFrom, epochKey, epochOf, restoredEntry } from "../../src/kv/Epochs.ts"
@@ -26,7 +26,7 @@ import { Ticket, Vouches } from "../../src/raft/Vouch.ts"
 import { Actions, BeginRead, InitGhost, Remember } from "../../src/raft/World.ts"
 import * as Table from "../../src/kv/Table.ts"
 
-const scenarios = new URL("../scenarios/", import.meta.url)
+const scenarios = new URL("../models/scenarios/", import.meta.url)
 for (const file of readdirSync(scenarios).filter((name) => name.endsWith(".txt"))) {
   runScenario(readFileSync(new URL(file, scenarios), "utf8"), file)
 }

@@ -8,7 +8,7 @@
 import { Interner } from "../tools/explorer/Intern.ts"
 import { raftModel } from "../models/RaftModel.ts"
 import type { RaftSpec } from "../models/Table.ts"
-import { stateProperties, stepProperties } from "../raft/Properties.ts"
+import { stateProperties, stepProperties } from "../models/raft/Properties.ts"
 import type { Message, Step } from "../../src/raft/Message.ts"
 import { Dead, Handle } from "../../src/raft/Raft.ts"
 import { figure2 } from "../../src/raft/Server.ts"

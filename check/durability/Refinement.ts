@@ -14,8 +14,8 @@ import { type Durable, type Storage, StorageError, type StorageRecord } from "..
 import { fileLog } from "../../src/shell/storage/FileLog.ts"
 import { type Choose, type DiskFault, ForgetfulDisk, type Operation } from "../shell/storage/ForgetfulDisk.ts"
 import { after, nothing } from "../shell/storage/records.ts"
-import { Damage, DiskActions, InitDisk, IsPrefix, Mended, PowerCut, Torn } from "../disk/Disk.ts"
-import type { Checkpoint, Disk, Frame } from "../disk/Disk.ts"
+import { Damage, DiskActions, InitDisk, IsPrefix, Mended, PowerCut, Torn } from "../models/disk/Disk.ts"
+import type { Checkpoint, Disk, Frame } from "../models/disk/Disk.ts"
 
 /** A property that doesn't hold, and what was seen. */
 export interface DiskViolation {

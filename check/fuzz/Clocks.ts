@@ -2,7 +2,7 @@
  * Time in random executions, as far as leases rest on it: what spec/Clocks.tla says of clocks. Each server has one that shows whole ticks, and
  * whoever has heard a leader is silent for an election timeout of its own clock. What can't happen so doesn't, also where acts are left out.
  */
-import type { Cluster, Event, Taken } from "../cluster/Cluster.ts"
+import type { Cluster, Event, Taken } from "../models/cluster/Cluster.ts"
 import { HoldsLease } from "../../src/raft/Read.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
 

@@ -3,9 +3,9 @@
  * by what it says, or else by how many others went the same way since.
  */
 import type { Message } from "../../src/raft/Message.ts"
-import type { Cluster } from "../cluster/Cluster.ts"
-import type { Act } from "../story/Act.ts"
-import { sameEntry } from "../raft/Entry.ts"
+import type { Cluster } from "../models/cluster/Cluster.ts"
+import type { Act } from "../models/story/Act.ts"
+import { sameEntry } from "../models/raft/Entry.ts"
 
 export type Planned =
   | { readonly type: "act"; readonly act: Act }

@@ -8,9 +8,9 @@ import { InitKV } from "../../src/kv/Sessions.ts"
 import type { apply, KV, SessionId, Stamped, Time } from "../../src/kv/Sessions.ts"
 import * as Table from "../../src/kv/Table.ts"
 import type { Ghost } from "../../src/raft/World.ts"
-import { actionBetween } from "../kv/KV.ts"
-import type { Call, Promised } from "../kv/KV.ts"
-import { callsOf, mortalIn } from "../kv/Properties.ts"
+import { actionBetween } from "../models/kv/KV.ts"
+import type { Call, Promised } from "../models/kv/KV.ts"
+import { callsOf, mortalIn } from "../models/kv/Properties.ts"
 
 export class Refinement {
   readonly #apply: typeof apply

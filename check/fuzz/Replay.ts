@@ -12,9 +12,9 @@
  *     client 1 put k0 "v1" at s1
  */
 import { figure2 } from "../../src/raft/Server.ts"
-import { ScriptError } from "../story/Script.ts"
-import { settingCommands, withSetting } from "../story/Setup.ts"
-import { actsOf, textOf } from "../story/Act.ts"
+import { ScriptError } from "../models/story/Script.ts"
+import { settingCommands, withSetting } from "../models/story/Setup.ts"
+import { actsOf, textOf } from "../models/story/Act.ts"
 import { runSchedule } from "./Execution.ts"
 import { realParts, Run } from "./Run.ts"
 import type { Parts, Setup, Violation } from "./Run.ts"

@@ -1,14 +1,14 @@
 /**
- * The properties of check/raft/Properties.ts after every step, at the cost of what the step changed: what could have
+ * The properties of check/models/raft/Properties.ts after every step, at the cost of what the step changed: what could have
  * become false is looked at, the rest held before and is as it was. `violatedNow` evaluates the definitions themselves,
  * and the two must agree.
  */
 import { Confirmed } from "../../src/raft/Read.ts"
 import { lastIndex, lastTerm, termAt } from "../../src/raft/Server.ts"
 import type { Index, Server, ServerId, Term } from "../../src/raft/Server.ts"
-import { areMajority } from "../raft/Configurations.ts"
-import { entryOf } from "../raft/Log.ts"
-import type { Known } from "../cluster/Cluster.ts"
+import { areMajority } from "../models/raft/Configurations.ts"
+import { entryOf } from "../models/raft/Log.ts"
+import type { Known } from "../models/cluster/Cluster.ts"
 import {
   contactIsOfTerm,
   fitsItsRole,
@@ -16,8 +16,8 @@ import {
   snapshotIsCommitted,
   stateProperties,
   stepProperties
-} from "../raft/Properties.ts"
-import { sameEntry } from "../raft/Entry.ts"
+} from "../models/raft/Properties.ts"
+import { sameEntry } from "../models/raft/Entry.ts"
 import type { Change } from "./Change.ts"
 
 /** A definition that looks for an entry which isn't there doesn't hold, either. */

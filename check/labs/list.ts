@@ -243,7 +243,7 @@ export const sections: ReadonlyArray<Section> = [
       ["P-14", "Figure 13: installing one"],
       ["P-15", "reads", reads],
       ["P-16", "Figure 16: election times"],
-      ["P-18", "Figure 3", always("all properties of check/raft/Properties.ts, after every step of every scenario")]
+      ["P-18", "Figure 3", always("all properties of check/models/raft/Properties.ts, after every step of every scenario")]
     ]
   },
   {

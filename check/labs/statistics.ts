@@ -1,10 +1,10 @@
 /** How long elections take: many cheap trials, as in the paper's Figure 16 and in chapter 9 of the dissertation. */
 import { figure2 } from "../../src/raft/Server.ts"
 import type { Entry } from "../../src/raft/Server.ts"
-import { logOf } from "../raft/Log.ts"
+import { logOf } from "../models/raft/Log.ts"
 import { Chance } from "../simulation/rules/Chance.ts"
 import { Simulation } from "../simulation/rules/Simulation.ts"
-import { serverIds } from "../cluster/Cluster.ts"
+import { serverIds } from "../models/cluster/Cluster.ts"
 import { mean, percentile } from "../tools/support/statistics.ts"
 import type { Lab } from "./Lab.ts"
 import { statistic } from "./Lab.ts"

@@ -1,9 +1,9 @@
 /** Models of administrators who change the configuration of shards, for tools that take any. */
 import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"
-import { configLine } from "../shards/Notation.ts"
-import { Actions, InitWorld, properties, sometimes } from "../shards/ShardController.ts"
-import type { ControllerWorld } from "../shards/ShardController.ts"
+import { configLine } from "./shards/Notation.ts"
+import { Actions, InitWorld, properties, sometimes } from "./shards/ShardController.ts"
+import type { ControllerWorld } from "./shards/ShardController.ts"
 import { variableOf } from "./Decode.ts"
 import { toTla } from "./Encode.ts"
 import type { Layer } from "./Layer.ts"

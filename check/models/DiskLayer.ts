@@ -1,5 +1,5 @@
 /** The model of a log on its disk, for tools that take any. */
-import type { Disk } from "../disk/Disk.ts"
+import type { Disk } from "./disk/Disk.ts"
 import { canonical } from "../tools/explorer/Intern.ts"
 import { plain } from "./Decode.ts"
 import { diskModel, sometimes } from "./DiskModel.ts"

@@ -8,8 +8,8 @@ import {
   OnlyDamageIsRefused,
   RecoveredIsAPrefix,
   ReleasedIsCovered
-} from "../disk/Disk.ts"
-import type { Disk } from "../disk/Disk.ts"
+} from "./disk/Disk.ts"
+import type { Disk } from "./disk/Disk.ts"
 import type { DiskSpec } from "./Table.ts"
 
 export type DiskModel = Model<Disk, never, null>

@@ -3,8 +3,8 @@ import type { Endless } from "./checkLiveness.ts"
 import type { RaftSpec } from "./Table.ts"
 import { eventOf, fromBehaviour } from "./FromBehaviour.ts"
 import type { Told } from "./FromBehaviour.ts"
-import { runScenario } from "../story/Scenario.ts"
-import { commandOf } from "../story/Script.ts"
+import { runScenario } from "./story/Scenario.ts"
+import { commandOf } from "./story/Script.ts"
 
 /** The behaviour told as `fromBehaviour` does: the chaos, the calm, and what repeats in it, once. */
 export const fromEndless = (spec: RaftSpec, { chaos, gone, loop, name, stem }: Endless): Told => {

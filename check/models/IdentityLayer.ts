@@ -1,7 +1,7 @@
 /** Models of servers whose folders are wiped, copied and put back, for tools that take any. */
 import type { ServerId } from "../../src/raft/Server.ts"
-import { Actions, InitWorld, markOf, properties, sometimes } from "../disk/Identity.ts"
-import type { IdentityWorld } from "../disk/Identity.ts"
+import { Actions, InitWorld, markOf, properties, sometimes } from "./disk/Identity.ts"
+import type { IdentityWorld } from "./disk/Identity.ts"
 import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"
 import { canonical } from "../tools/explorer/Intern.ts"

@@ -1,7 +1,7 @@
 /** Models of clients with sessions, for tools that take any. */
-import { worldLines } from "../kv/Notation.ts"
-import type { KVWorld } from "../kv/ReplicatedKV.ts"
-import { sometimes } from "../kv/Sometimes.ts"
+import { worldLines } from "./kv/Notation.ts"
+import type { KVWorld } from "./kv/ReplicatedKV.ts"
+import { sometimes } from "./kv/Sometimes.ts"
 import { decodeKVWorld } from "./Decode.ts"
 import { kvModel } from "./KVModel.ts"
 import { kvModule } from "./KVModule.ts"

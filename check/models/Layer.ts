@@ -1,7 +1,7 @@
 /** What tools need of a model, whatever its layer: how it is explored, by us and by TLC, and how it is shown. */
 import type { Model, World } from "../tools/explorer/Model.ts"
 import type { Value } from "../tools/tlc/Value.ts"
-import type { Told } from "../story/StoryPicture.ts"
+import type { Told } from "./story/StoryPicture.ts"
 import type { StateTexts } from "../tools/tlc/Dot.ts"
 import { clocksLayer } from "./ClocksLayer.ts"
 import { controllerLayer } from "./ControllerLayer.ts"

@@ -1,7 +1,7 @@
 /** Models whose whole world is one actor: what TLC's behaviours mean in them. */
 import type { LocalStep, Model, Predicate, World } from "../tools/explorer/Model.ts"
 import { successors } from "../tools/explorer/Naive.ts"
-import { behaviourText, differingLines } from "../kv/Notation.ts"
+import { behaviourText, differingLines } from "./kv/Notation.ts"
 import { textOf } from "./FromBehaviour.ts"
 import type { Layer } from "./Layer.ts"
 import type { Module } from "./Module.ts"

@@ -1,7 +1,7 @@
 /** Models in which one of two servers goes on alone, for tools that take any. */
-import { behaviourText } from "../kv/Notation.ts"
-import { GoOnAloneAction, oneOfTwoProperties, oneOfTwoSometimes } from "../raft/OneOfTwo.ts"
-import { worldActions } from "../raft/Actions.ts"
+import { behaviourText } from "./kv/Notation.ts"
+import { GoOnAloneAction, oneOfTwoProperties, oneOfTwoSometimes } from "./raft/OneOfTwo.ts"
+import { worldActions } from "./raft/Actions.ts"
 import { settled } from "../tools/explorer/Naive.ts"
 import type { Message } from "../../src/raft/Message.ts"
 import type { Server } from "../../src/raft/Server.ts"

@@ -1,9 +1,9 @@
 /** Models of Raft, for tools that take any. */
 import { settled } from "../tools/explorer/Naive.ts"
-import { sometimes } from "../raft/Sometimes.ts"
-import { contents, stateLine } from "../story/Notation.ts"
-import { spaceTime } from "../story/SpaceTime.ts"
-import { storyTable } from "../story/Table.ts"
+import { sometimes } from "./raft/Sometimes.ts"
+import { contents, stateLine } from "./story/Notation.ts"
+import { spaceTime } from "./story/SpaceTime.ts"
+import { storyTable } from "./story/Table.ts"
 import { fromBehaviour } from "./FromBehaviour.ts"
 import type { Told } from "./FromBehaviour.ts"
 import type { StateTexts } from "../tools/tlc/Dot.ts"

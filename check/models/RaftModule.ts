@@ -1,9 +1,9 @@
 /** A model of Raft as TLC takes it: the constants of spec/World.tla, and what is checked. */
-import { entriesOf } from "../raft/Log.ts"
+import { entriesOf } from "./raft/Log.ts"
 import type { RaftWorld } from "./RaftModel.ts"
-import { worldActions } from "../raft/Actions.ts"
-import { withinHorizon } from "../raft/Liveness.ts"
-import { stateProperties, stepProperties } from "../raft/Properties.ts"
+import { worldActions } from "./raft/Actions.ts"
+import { withinHorizon } from "./raft/Liveness.ts"
+import { stateProperties, stepProperties } from "./raft/Properties.ts"
 import type { RaftSpec, WorldSpec } from "./Table.ts"
 import { settingsText, toTla } from "./Encode.ts"
 import { nextOf, numbered, section, stringSet } from "./Module.ts"

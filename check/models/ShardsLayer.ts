@@ -1,8 +1,8 @@
 /** Models of the map in shards, for tools that take any. */
 import { isReserved } from "../../src/shards/Transactions.ts"
-import { worldLines } from "../shards/Notation.ts"
-import type { ShardedWorld } from "../shards/ShardedKV.ts"
-import { sometimes } from "../shards/Sometimes.ts"
+import { worldLines } from "./shards/Notation.ts"
+import type { ShardedWorld } from "./shards/ShardedKV.ts"
+import { sometimes } from "./shards/Sometimes.ts"
 import { decodeShardedWorld } from "./Decode.ts"
 import type { Layer } from "./Layer.ts"
 import { oneActorLayer } from "./OneActor.ts"

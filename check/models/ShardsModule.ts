@@ -1,6 +1,6 @@
 /** A model of the map in shards as TLC takes it: the constants of spec/ShardedKV.tla, and what is checked. */
-import { properties } from "../shards/Properties.ts"
-import { Actions } from "../shards/ShardedKV.ts"
+import { properties } from "./shards/Properties.ts"
+import { Actions } from "./shards/ShardedKV.ts"
 import { lockOf } from "../../src/shards/Transactions.ts"
 import { toTla } from "./Encode.ts"
 import { complete } from "./KVModule.ts"

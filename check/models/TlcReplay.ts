@@ -2,20 +2,20 @@
  * Stories as TLC replays them: World.tla, held to one course step by step, with every property checked on the way. What the
  * TypeScript did must be what the specification does, or TLC gets stuck there.
  */
-import { entriesOf } from "../raft/Log.ts"
+import { entriesOf } from "./raft/Log.ts"
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import { fileURLToPath } from "node:url"
 import { settingsText, toTla } from "./Encode.ts"
 import { specDirectory } from "./load.ts"
 import { bytesOf } from "./RaftModule.ts"
-import { stateProperties, stepProperties } from "../raft/Properties.ts"
+import { stateProperties, stepProperties } from "./raft/Properties.ts"
 import { runTlc, TlcCrashed } from "../tools/tlc/Tlc.ts"
 import { parseValue } from "../tools/tlc/Value.ts"
-import { requested } from "../raft/Actions.ts"
+import { requested } from "./raft/Actions.ts"
 import { InForce, InitServer, NoConfiguration } from "../../src/raft/Server.ts"
 import { InitGhost } from "../../src/raft/World.ts"
-import type { Course } from "../story/Scenario.ts"
+import type { Course } from "./story/Scenario.ts"
 
 /** Where TLC could not follow, or what doesn't hold. */
 export interface Stuck {

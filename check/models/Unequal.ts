@@ -1,6 +1,6 @@
-/** What two worlds differ in, for people: in the notation of scenarios (check/story/Notation.ts). */
+/** What two worlds differ in, for people: in the notation of scenarios (check/models/story/Notation.ts). */
 import { canonical } from "../tools/explorer/Intern.ts"
-import { boxes, contents, progressLines, stateLine } from "../story/Notation.ts"
+import { boxes, contents, progressLines, stateLine } from "./story/Notation.ts"
 import type { Server } from "../../src/raft/Server.ts"
 import type { RaftWorld } from "./RaftModel.ts"
 

@@ -1,8 +1,8 @@
 /** A server's state in a trace: as a whole, or as what differs from the state before. */
-import { sameEntry } from "../raft/Entry.ts"
+import { sameEntry } from "../models/raft/Entry.ts"
 import type { Server, ServerId, Settings } from "../../src/raft/Server.ts"
 import { entriesFrom, entryAt, InitServer, lastIndex, NoConfiguration, replaceAfter } from "../../src/raft/Server.ts"
-import { entriesOf, logOf } from "../raft/Log.ts"
+import { entriesOf, logOf } from "../models/raft/Log.ts"
 import type { Change, Header, State } from "./Format.ts"
 
 /** Fields that are compared as JSON; ids and settings never change, and the log has a form of its own. */

@@ -6,7 +6,7 @@ import * as Runtime from "effect/Runtime"
 import * as Schema from "effect/Schema"
 import type { Server, ServerId } from "../../src/raft/Server.ts"
 import type { Message } from "../../src/raft/Message.ts"
-import { worldActions } from "../raft/Actions.ts"
+import { worldActions } from "../models/raft/Actions.ts"
 import { SettingsSchema } from "../../src/shell/Configuration.ts"
 import { isServerId } from "../../src/wire/Place.ts"
 

@@ -1,7 +1,7 @@
 /** Random runs for the tests of traces: each number is one choice of what happens next. */
 import type { Settings } from "../../src/raft/Server.ts"
-import { Cluster, serverIds } from "../cluster/Cluster.ts"
-import type { Event, Taken } from "../cluster/Cluster.ts"
+import { Cluster, serverIds } from "../models/cluster/Cluster.ts"
+import type { Event, Taken } from "../models/cluster/Cluster.ts"
 import type { Header, Line } from "./Format.ts"
 import { headerOf, linesOf } from "./TraceWriter.ts"
 

@@ -18,11 +18,11 @@ import { layerOf, modelOf } from "../models/Layer.ts"
 import type { AnyLayer } from "../models/Layer.ts"
 import type { ModelResult } from "../models/checkModel.ts"
 import type { ModelSpec, RaftSpec } from "../models/Table.ts"
-import { livenessNames } from "../raft/Liveness.ts"
-import { execute } from "../shards/Executions.ts"
+import { livenessNames } from "../models/raft/Liveness.ts"
+import { execute } from "../models/shards/Executions.ts"
 import { fuzzRuntime } from "../simulation/replicas/Fuzz.ts"
-import { ScenarioError } from "../story/Parse.ts"
-import { runScenario } from "../story/Scenario.ts"
+import { ScenarioError } from "../models/story/Parse.ts"
+import { runScenario } from "../models/story/Scenario.ts"
 import { allModels, modelNamed, raftModelNamed } from "./models.ts"
 import type { Expected } from "./mutants/Mutant.ts"
 import { amount } from "../tools/pages/text.ts"
@@ -265,7 +265,7 @@ export const byDisk = async (signal: AbortSignal): Promise<Detection> => {
   return { notices: violation === undefined ? [] : [{ name: violation.property, where: violation.detail }] }
 }
 
-const scenarios = new URL("../scenarios/", import.meta.url)
+const scenarios = new URL("../models/scenarios/", import.meta.url)
 
 /** The stories, whose output is given. */
 export const byScenarios = (): Detection => {

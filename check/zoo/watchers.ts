@@ -110,9 +110,9 @@ export const watchers: ReadonlyArray<Watcher> = [
     id: "W14",
     title: "the mapping to the map that clients are promised stands still, whatever happens",
     edits: [
-      { file: "check/kv/Properties.ts", from: "data: ghost.kv.data,", to: "data: InitKV.data," },
-      { file: "check/kv/Properties.ts", from: "calls: Object.fromEntries(each.map(([id, c]) => [id, callsOf(c, answerInLog)])),", to: "calls: {}," },
-      { file: "check/kv/Properties.ts", from: "heard: Object.fromEntries(each.map(([id, { heard }]) => [id, heard]))", to: "heard: {}" }
+      { file: "check/models/kv/Properties.ts", from: "data: ghost.kv.data,", to: "data: InitKV.data," },
+      { file: "check/models/kv/Properties.ts", from: "calls: Object.fromEntries(each.map(([id, c]) => [id, callsOf(c, answerInLog)])),", to: "calls: {}," },
+      { file: "check/models/kv/Properties.ts", from: "heard: Object.fromEntries(each.map(([id, { heard }]) => [id, heard]))", to: "heard: {}" }
     ],
     noticedBy: "refinement: every action of KV",
     needsTlc: false
@@ -127,7 +127,7 @@ export const vacuous = {
     id: "W10",
     title: "an invariant of the TypeScript says nothing",
     edits: [{
-      file: "check/raft/Properties.ts",
+      file: "check/models/raft/Properties.ts",
       from: "throughout(s.log.lastIncludedIndex + 1, s.commitIndex, (k) =>",
       to: "throughout(s.log.lastIncludedIndex + 1, s.log.lastIncludedIndex, (k) =>"
     }]

@@ -5,12 +5,12 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { basename } from "node:path"
-import { storyPicture } from "../../check/story/StoryPicture.ts"
-import type { Told } from "../../check/story/StoryPicture.ts"
-import { isSameLine } from "../../check/story/Notation.ts"
-import { ScenarioError, Stuck } from "../../check/story/Parse.ts"
-import { runScenario } from "../../check/story/Scenario.ts"
-import type { Difference } from "../../check/story/Scenario.ts"
+import { storyPicture } from "../../check/models/story/StoryPicture.ts"
+import type { Told } from "../../check/models/story/StoryPicture.ts"
+import { isSameLine } from "../../check/models/story/Notation.ts"
+import { ScenarioError, Stuck } from "../../check/models/story/Parse.ts"
+import { runScenario } from "../../check/models/story/Scenario.ts"
+import type { Difference } from "../../check/models/story/Scenario.ts"
 import { html, writePage } from "../common/html.ts"
 import { readFile } from "../common/readFile.ts"
 import { replaceFile } from "../common/replaceFile.ts"
@@ -18,7 +18,7 @@ import { badInput, violated } from "../common/Ending.ts"
 import { json, result } from "../common/results.ts"
 
 const files = Argument.String("file").pipe(
-  Argument.withDescription("scenario files (check/scenarios has some)"),
+  Argument.withDescription("scenario files (check/models/scenarios has some)"),
   Argument.variadic({ min: 1 })
 )
 const rewrite = Flag.Boolean("rewrite").pipe(

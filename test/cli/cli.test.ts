@@ -120,7 +120,7 @@ describe("Results", () => {
   it("are also written as a page, with --html", () => {
     const [none, one] = [join(dir, "none.html"), join(dir, "one.html")]
     expect(lockstep(["explore", "one-server", "--html", none]).status).toBe(0)
-    expect(lockstep(["scenario", join(root, "check/scenarios/figure-8.txt"), "--html", one]).status).toBe(0)
+    expect(lockstep(["scenario", join(root, "check/models/scenarios/figure-8.txt"), "--html", one]).status).toBe(0)
     const title = (path: string) => /<title>(.*)<\/title>/.exec(readFileSync(path, "utf8"))?.[1]
     expect([title(none), title(one)]).toEqual(["explore one-server", "scenario"])
     const { status, stderr, stdout } = lockstep(["explore", "one-server", "--html", join(dir, "no-folder/x.html")])

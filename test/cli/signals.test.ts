@@ -25,7 +25,7 @@ const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   tlc: ["bench"],
   equal: ["bench"],
   fuzz: ["--runs", "1000000"],
-  scenario: [join(import.meta.dirname, "../../check/scenarios")],
+  scenario: [join(import.meta.dirname, "../../check/models/scenarios")],
   labs: [],
   zoo: [],
   validate: [join(import.meta.dirname, "../../traces/request.ndjson")],

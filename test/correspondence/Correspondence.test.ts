@@ -1,20 +1,20 @@
 // Goal: whoever knows the specification knows the code. Method: compare what the two texts define.
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { ClockedActions, clockedProperties } from "../../check/raft/Clocks.ts"
-import { oneOfTwoProperties } from "../../check/raft/OneOfTwo.ts"
-import { SavingActions, savingProperties } from "../../check/raft/Saving.ts"
-import { ReadsActions, readsProperties } from "../../check/raft/ServedReads.ts"
-import { stateProperties, stepProperties } from "../../check/raft/Properties.ts"
-import { actions } from "../../check/kv/KV.ts"
-import { clientActions, properties as locksProperties, timeActions } from "../../check/kv/Locks.ts"
-import { properties as kvProperties } from "../../check/kv/Properties.ts"
-import { Actions as kvActions, InitServer as InitKVServer } from "../../check/kv/ReplicatedKV.ts"
-import { properties as shardsProperties } from "../../check/shards/Properties.ts"
-import { Actions as controllerActions, InitAdmin, properties as controllerProperties } from "../../check/shards/ShardController.ts"
-import { Actions as shardsActions } from "../../check/shards/ShardedKV.ts"
-import { properties as transactionsProperties } from "../../check/shards/TransactionProperties.ts"
-import { Actions as transactionsActions } from "../../check/shards/Transactions.ts"
+import { ClockedActions, clockedProperties } from "../../check/models/raft/Clocks.ts"
+import { oneOfTwoProperties } from "../../check/models/raft/OneOfTwo.ts"
+import { SavingActions, savingProperties } from "../../check/models/raft/Saving.ts"
+import { ReadsActions, readsProperties } from "../../check/models/raft/ServedReads.ts"
+import { stateProperties, stepProperties } from "../../check/models/raft/Properties.ts"
+import { actions } from "../../check/models/kv/KV.ts"
+import { clientActions, properties as locksProperties, timeActions } from "../../check/models/kv/Locks.ts"
+import { properties as kvProperties } from "../../check/models/kv/Properties.ts"
+import { Actions as kvActions, InitServer as InitKVServer } from "../../check/models/kv/ReplicatedKV.ts"
+import { properties as shardsProperties } from "../../check/models/shards/Properties.ts"
+import { Actions as controllerActions, InitAdmin, properties as controllerProperties } from "../../check/models/shards/ShardController.ts"
+import { Actions as shardsActions } from "../../check/models/shards/ShardedKV.ts"
+import { properties as transactionsProperties } from "../../check/models/shards/TransactionProperties.ts"
+import { Actions as transactionsActions } from "../../check/models/shards/Transactions.ts"
 import { InitConfig } from "../../src/shards/Configs.ts"
 import { InitGroup, InitShard } from "../../src/shards/Group.ts"
 import { InitClient } from "../../src/kv/Client.ts"
@@ -84,7 +84,7 @@ describe("Operators and exported functions correspond one to one", () => {
     })
   }
 
-  it("spec/ShardedKV.tla and check/shards/ShardedKV.ts: messages, every action of the world, and what must hold", () => {
+  it("spec/ShardedKV.tla and check/models/shards/ShardedKV.ts: messages, every action of the world, and what must hold", () => {
     const text = read("spec/ShardedKV.tla")
     const [model, claims] = text.split("(* What must hold. *)").map(operators) as [ReadonlyArray<Definition>, ReadonlyArray<Definition>]
     const isAction = ({ name }: Definition) => name.endsWith("Action")
@@ -92,31 +92,31 @@ describe("Operators and exported functions correspond one to one", () => {
     expect([...next.matchAll(/\\\/ (\w+Action)\(/g)].map(([, name]) => name)).toEqual(shardsActions.map(({ name }) => name))
     expect(model.filter(isAction).map(({ name }) => name)).toEqual(shardsActions.map(({ name }) => name))
     const lifting = ["vars", "InitLeader", "Handing", "Apply", "Possible", "Learn", "TakeRequest", "Init", "Next", "Spec"]
-    expect(core(functions(read("check/shards/ShardedKV.ts")), ["InitWorld", "inOrder"])).toEqual(core(model.filter((d) => !isAction(d)), lifting))
+    expect(core(functions(read("check/models/shards/ShardedKV.ts")), ["InitWorld", "inOrder"])).toEqual(core(model.filter((d) => !isAction(d)), lifting))
     const helpers = ["ContentOf", "AnswerGiven", "Settled"]
     const bounds = { groups: 1, shards: 1, operations: {}, shardOf: {}, timeout: 0, clock: [], plan: [], pieces: 1, down: [] } as const
     const names = claims.map(({ name }) => name).filter((name) => name !== "Promise" && !helpers.includes(name))
     expect(shardsProperties(bounds).map(({ name }) => name)).toEqual(names)
-    for (const helper of helpers) expect(read("check/shards/Properties.ts")).toContain(`const ${helper} = (`)
+    for (const helper of helpers) expect(read("check/models/shards/Properties.ts")).toContain(`const ${helper} = (`)
   })
 
-  it("spec/ShardController.tla and check/shards/ShardController.ts: every action, and what must hold", () => {
+  it("spec/ShardController.tla and check/models/shards/ShardController.ts: every action, and what must hold", () => {
     const text = read("spec/ShardController.tla")
     const [model, claims] = text.split("(* What must hold. *)").map((part) => operators(part).map(({ name }) => name)) as [Array<string>, Array<string>]
     expect(model.filter((name) => name.endsWith("Action"))).toEqual(controllerActions.map(({ name }) => name))
     const helpers = ["Moves", "IsEven"]
     expect(claims.filter((name) => name !== "Log" && !helpers.includes(name))).toEqual(controllerProperties.map(({ name }) => name))
-    for (const helper of helpers) expect(read("check/shards/ShardController.ts")).toContain(`const ${helper} = (`)
+    for (const helper of helpers) expect(read("check/models/shards/ShardController.ts")).toContain(`const ${helper} = (`)
   })
 
-  it("spec/Transactions.tla and check/shards/Transactions.ts: every action, and what must hold", () => {
+  it("spec/Transactions.tla and check/models/shards/Transactions.ts: every action, and what must hold", () => {
     const text = read("spec/Transactions.tla")
     const [model, claims] = text.split("(* What must hold. *)").map((part) => operators(part).map(({ name }) => name)) as [Array<string>, Array<string>]
     expect(model.filter((name) => name.endsWith("Action"))).toEqual(transactionsActions.map(({ name }) => name))
     expect(claims.filter((name) => /^[A-Z]/.test(name))).toEqual(transactionsProperties({ operations: {}, shardOf: {}, initial: {} }).map(({ name }) => name))
   })
 
-  it("spec/Locks.tla, src/kv/Locks.ts and check/kv/Locks.ts: operations and rules, every action, and what must hold", () => {
+  it("spec/Locks.tla, src/kv/Locks.ts and check/models/kv/Locks.ts: operations and rules, every action, and what must hold", () => {
     const text = read("spec/Locks.tla")
     const [before, clients] = text.split("(* Clients that count") as [string, string]
     const [model, claims] = clients.split("(* What must hold. *)").map((part) => operators(part).map(({ name }) => name)) as [Array<string>, Array<string>]
@@ -128,7 +128,7 @@ describe("Operators and exported functions correspond one to one", () => {
     expect(claims).toEqual(locksProperties({ clients: [], lease: 0, pause: [] }).map(({ name }) => name))
   })
 
-  it("spec/ReplicatedKV.tla and check/kv/ReplicatedKV.ts: rules of servers, every action of the world, and what must hold", () => {
+  it("spec/ReplicatedKV.tla and check/models/kv/ReplicatedKV.ts: rules of servers, every action of the world, and what must hold", () => {
     const text = read("spec/ReplicatedKV.tla")
     const [model, claims] = text.split("(* What must hold. *)").map(operators) as [ReadonlyArray<Definition>, ReadonlyArray<Definition>]
     const isAction = ({ name }: Definition) => name.endsWith("Action")
@@ -137,23 +137,23 @@ describe("Operators and exported functions correspond one to one", () => {
     expect(model.filter(isAction).map(({ name }) => name).sort()).toEqual(kvActions.map(({ name }) => name).sort())
     // The rest lifts one server's step to the world.
     const lifting = ["vars", "Step", "Take", "Init", "Next", "Spec", ...onlySpec["ReplicatedKV"]!]
-    expect(core(functions(read("check/kv/ReplicatedKV.ts")), ["InitWorld"]))
+    expect(core(functions(read("check/models/kv/ReplicatedKV.ts")), ["InitWorld"]))
       .toEqual(core(model.filter((d) => !isAction(d)), lifting))
     const names = claims.map(({ name }) => name)
     expect(names.filter((name) => kvProperties.some((property) => property.name === name))).toEqual(kvProperties.map(({ name }) => name))
     const beside = ["Log", "RefinesReplicatedLog", "RefinesReplicatedLogSteps", "AnswerInLog", "Promise", "BeginsAsKV"]
     const helpers = ["MachineAt", "LogTime", "LastUse", "Alive"]
     expect(names.filter((name) => ![...beside, ...kvProperties.map((property) => property.name)].includes(name))).toEqual(helpers)
-    for (const helper of helpers) expect(read("check/kv/Properties.ts")).toContain(`const ${helper} = (`)
+    for (const helper of helpers) expect(read("check/models/kv/Properties.ts")).toContain(`const ${helper} = (`)
   })
 
-  it("spec/KV.tla and check/kv/KV.ts: the same actions", () => {
+  it("spec/KV.tla and check/models/kv/KV.ts: the same actions", () => {
     const next = /^Next == (.*)$/m.exec(read("spec/KV.tla"))![1]!
     expect([...next.matchAll(/\b([A-Z][a-z]\w*)(?=\(c\)| \\\/)/g)].map(([, name]) => name)).toEqual(actions)
-    for (const action of actions) expect(read("check/kv/KV.ts")).toContain(`\nconst ${action} = (p: Promised`)
+    for (const action of actions) expect(read("check/models/kv/KV.ts")).toContain(`\nconst ${action} = (p: Promised`)
   })
 
-  it("spec/Clocks.tla and check/raft/Clocks.ts: every action, and what must hold", () => {
+  it("spec/Clocks.tla and check/models/raft/Clocks.ts: every action, and what must hold", () => {
     const text = read("spec/Clocks.tla")
     const next = /^ClockedNext ==\n([\s\S]*?)\n\n/m.exec(text)![1]!
     expect([...next.matchAll(/\\\/ (\w+)\(i\)/g)].map(([, name]) => name)).toEqual(ClockedActions.map(({ name }) => name))
@@ -161,7 +161,7 @@ describe("Operators and exported functions correspond one to one", () => {
     expect(operators(text).map(({ name }) => name)).toEqual([...beside, clockedProperties.at(-1)!.name])
   })
 
-  it("spec/Saving.tla and check/raft/Saving.ts: every action, and what must hold", () => {
+  it("spec/Saving.tla and check/models/raft/Saving.ts: every action, and what must hold", () => {
     const text = read("spec/Saving.tla")
     const next = /^SavingNext ==\n([\s\S]*?)\n\n/m.exec(text)![1]!
     const actions = SavingActions.map(({ name }) => name)
@@ -170,7 +170,7 @@ describe("Operators and exported functions correspond one to one", () => {
     expect(operators(text).map(({ name }) => name)).toEqual([...beside, ...savingProperties.slice(-2).map(({ name }) => name)])
   })
 
-  it("spec/ServedReads.tla and check/raft/ServedReads.ts: every action, and what must hold", () => {
+  it("spec/ServedReads.tla and check/models/raft/ServedReads.ts: every action, and what must hold", () => {
     const text = read("spec/ServedReads.tla")
     const next = /^ReadsNext ==\n([\s\S]*?)\n\n/m.exec(text)![1]!
     const actions = ReadsActions.map(({ name }) => name)
@@ -179,10 +179,10 @@ describe("Operators and exported functions correspond one to one", () => {
     expect(operators(text).map(({ name }) => name)).toEqual([...beside, ...readsProperties.map(({ name }) => name)])
   })
 
-  it("spec/OneOfTwo.tla and check/raft/OneOfTwo.ts: its action, and what must hold", () => {
+  it("spec/OneOfTwo.tla and check/models/raft/OneOfTwo.ts: its action, and what must hold", () => {
     const { name } = oneOfTwoProperties.at(-1)!
     expect(operators(read("spec/OneOfTwo.tla")).map((operator) => operator.name)).toEqual(["GoOnAloneAction", "OneOfTwoNext", "OneOfTwoSpec", name])
-    expect(read("check/raft/OneOfTwo.ts")).toContain("export const GoOnAloneAction = (")
+    expect(read("check/models/raft/OneOfTwo.ts")).toContain("export const GoOnAloneAction = (")
   })
 
   it("spec/World.tla and src/raft/World.ts: the ghost, and every action of the world", () => {
@@ -202,7 +202,7 @@ describe("Operators and exported functions correspond one to one", () => {
     )
   })
 
-  it("spec/Properties.tla and check/raft/Properties.ts: the same properties in the same order", () => {
+  it("spec/Properties.tla and check/models/raft/Properties.ts: the same properties in the same order", () => {
     const spec = operators(read("spec/Properties.tla")).map(({ name }) => name)
     const beside = ["CommittedMachine", "areMajority", "sent", "leads", "Log", "RefinesReplicatedLog", "RefinesReplicatedLogSteps"]
     expect([...stateProperties, ...stepProperties].map(({ name }) => name)).toEqual(

@@ -1,7 +1,7 @@
 // Goal: spec/Epochs.tla and its TypeScript side name the same rules, actions and properties. Method: read the sources.
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { clientActions, properties, restoreAction } from "../../check/shards/Epochs.ts"
+import { clientActions, properties, restoreAction } from "../../check/models/shards/Epochs.ts"
 import { functions, operators } from "./Correspondence.ts"
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8")

@@ -1,12 +1,12 @@
 // Goal: spec/LogTime.tla and its TypeScript side have the same rules, actions and properties. Method: read the texts.
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { actions, properties } from "../../check/kv/LogTime.ts"
+import { actions, properties } from "../../check/models/kv/LogTime.ts"
 import { functions, operators } from "./Correspondence.ts"
 
 const read = (file: string): string => readFileSync(new URL(`../../${file}`, import.meta.url), "utf8")
 
-it("spec/LogTime.tla, src/kv/LogTime.ts and check/kv/LogTime.ts: rules, actions, and what must hold", () => {
+it("spec/LogTime.tla, src/kv/LogTime.ts and check/models/kv/LogTime.ts: rules, actions, and what must hold", () => {
   const [rules, model, claims] = read("spec/LogTime.tla").split(/\(\* (?:The model|What must hold)/).map(operators)
   const names = (all: ReadonlyArray<{ readonly name: string }>): ReadonlyArray<string> => all.map(({ name }) => name)
   expect(functions(read("src/kv/LogTime.ts"))).toEqual(rules)

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
 import { makeMutant } from "../../check/zoo/mutants/Workshop.ts"
 import type { Edit } from "../../check/zoo/mutants/Mutant.ts"
-import { runScenario } from "../../check/story/Scenario.ts"
+import { runScenario } from "../../check/models/story/Scenario.ts"
 import { blocksOf, folder, root } from "./Page.ts"
 
 const hooks = fileURLToPath(new URL("../../check/zoo/hooks.ts", import.meta.url))
@@ -19,7 +19,7 @@ const guard = "({ ...swap, from: [[tokenKey(name), `${token}`], ...swap.from] })
 
 test.for<readonly [command: string, violated: string, Edit]>([
   ["explore figure-8", "LeaderCompleteness", { file: "src/raft/Commit.ts", from: rule, to: "" }],
-  ["scenario check/scenarios/figure-8.txt", "StateMachineSafety", { file: "src/raft/Commit.ts", from: rule, to: "" }],
+  ["scenario check/models/scenarios/figure-8.txt", "StateMachineSafety", { file: "src/raft/Commit.ts", from: rule, to: "" }],
   ["explore election", "VoteOnce", { file: "src/raft/Election.ts", from: `voteFree = ${vote}`, to: "voteFree = true" }],
   ["explore one-to-three", "CommittedIsDurable", { file: "src/raft/Server.ts", from: "InForce(s).voters.every(", to: "InForce(s).voters.some(" }],
   ["explore read-new-leader", "ReadsAreFresh", { file: "src/raft/Read.ts", from: "|| !KnowsCommitted(s)", to: "" }],

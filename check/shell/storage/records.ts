@@ -2,7 +2,7 @@
 import fc from "fast-check"
 import { lastIndex, replaceAfter, termAt } from "../../../src/raft/Server.ts"
 import type { Snapshot } from "../../../src/raft/Server.ts"
-import { entriesOf, logOf } from "../../raft/Log.ts"
+import { entriesOf, logOf } from "../../models/raft/Log.ts"
 import type { Durable, SnapshotChange, StorageRecord } from "../../../src/shell/Storage.ts"
 
 /** Of no record at all. */

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import { compareLiveness, exploreLiveness, livenessFaults, livenessViolations } from "../../models/checkLiveness.ts"
 import type { RaftSpec } from "../../models/Table.ts"
-import { livenessProperties } from "../../raft/Liveness.ts"
+import { livenessProperties } from "../../models/raft/Liveness.ts"
 import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"
 import { scaled } from "./Options.ts"

@@ -3,14 +3,14 @@ import * as Effect from "effect/Effect"
 import { readdirSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { projectJar } from "../../models/TlcModel.ts"
-import { runScenario } from "../../story/Scenario.ts"
+import { runScenario } from "../../models/story/Scenario.ts"
 import { replayInTlc } from "../../models/TlcReplay.ts"
 import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"
 import type { SuiteOptions } from "./Options.ts"
 import { grouped } from "../../tools/support/figures.ts"
 
-const scenarios = fileURLToPath(new URL("../../scenarios/", import.meta.url))
+const scenarios = fileURLToPath(new URL("../../models/scenarios/", import.meta.url))
 
 export const scenarioRow = row("scenarios", "stories with golden output", Effect.sync(() => {
   const files = readdirSync(scenarios).filter((file) => file.endsWith(".txt"))

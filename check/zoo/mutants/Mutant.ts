@@ -14,7 +14,7 @@ export interface Edit {
 /** What an exploration must find: the property violated, or the predicate never reached, in this model. */
 export interface Expected {
   readonly model: string
-  /** A property of check/raft/Properties.ts, a predicate of the model's must-reach list, or `Dead`. */
+  /** A property of check/models/raft/Properties.ts, a predicate of the model's must-reach list, or `Dead`. */
   readonly name: string
 }
 

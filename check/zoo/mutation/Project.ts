@@ -35,7 +35,7 @@ export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
   }))
 
 const simulations = ["check/simulation/shards/*.test.ts", "test/check/runs/simulation/system/Fuzz.test.ts"]
-const sharding = ["check/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]
+const sharding = ["check/models/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]
 
 const areas: ReadonlyArray<Area> = [
   {
@@ -49,7 +49,7 @@ const areas: ReadonlyArray<Area> = [
     tests: [
       "test/src/shell/replica/{Read*,Tickets,Changes}.test.ts",
       "test/src/shell/shards/Rout*.test.ts",
-      "check/shards/{Ledger,Listing}.test.ts",
+      "check/models/shards/{Ledger,Listing}.test.ts",
       "test/src/client/Transactions.test.ts",
       "test/src/shell/operating/{MapFront,reads}.test.ts",
       "check/simulation/replicas/{Fuzz,World}.test.ts",

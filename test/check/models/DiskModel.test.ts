@@ -10,8 +10,8 @@ import { afterAll, describe, expect, test } from "vitest"
 import { functions, operators } from "../../correspondence/Correspondence.ts"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { mutate } from "../../../check/zoo/mutants/Mutant.ts"
-import { DiskActions, Frames, Recover, Release, Sound, Torn } from "../../../check/disk/Disk.ts"
-import type { Disk } from "../../../check/disk/Disk.ts"
+import { DiskActions, Frames, Recover, Release, Sound, Torn } from "../../../check/models/disk/Disk.ts"
+import type { Disk } from "../../../check/models/disk/Disk.ts"
 import { compareModel, holds } from "../../../check/models/checkModel.ts"
 import { diskModel } from "../../../check/models/DiskModel.ts"
 import { loadModels, specDirectory } from "../../../check/models/load.ts"
@@ -25,11 +25,11 @@ const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8")
 
-test("spec/Disk.tla and check/disk/Disk.ts define the same, in the same order", () => {
+test("spec/Disk.tla and check/models/disk/Disk.ts define the same, in the same order", () => {
   // What TypeScript has in its library, has as a constant (which this finds no function), or lifts in DiskModel.ts.
   const beside = new Set(["vars", "Last", "Front", "Flatten", "Torn", "InitDisk", "Take", "Init", "Next", "Spec"])
   const specified = operators(read("spec/Disk.tla")).map(({ name }) => name)
-  const ours = functions(read("check/disk/Disk.ts")).map(({ name }) => name)
+  const ours = functions(read("check/models/disk/Disk.ts")).map(({ name }) => name)
   expect(ours).toEqual(specified.filter((name) => !beside.has(name) && !name.endsWith("Action")))
   expect(DiskActions.map(({ name }) => name)).toEqual(specified.filter((name) => name.endsWith("Action")))
 })

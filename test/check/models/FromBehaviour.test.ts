@@ -10,7 +10,7 @@ import type { RaftModel, RaftWorld } from "../../../check/models/RaftModel.ts"
 import { parseValue } from "../../../check/tools/tlc/Value.ts"
 import type { TlaRecord } from "../../../check/tools/tlc/Value.ts"
 import { fromBehaviour } from "../../../check/models/FromBehaviour.ts"
-import { runScenario } from "../../../check/story/Scenario.ts"
+import { runScenario } from "../../../check/models/story/Scenario.ts"
 
 const models = raftModels()
 

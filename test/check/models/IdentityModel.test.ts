@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
 import { functions, operators } from "../../correspondence/Correspondence.ts"
-import { Actions } from "../../../check/disk/Identity.ts"
-import type { IdentityWorld } from "../../../check/disk/Identity.ts"
+import { Actions } from "../../../check/models/disk/Identity.ts"
+import type { IdentityWorld } from "../../../check/models/disk/Identity.ts"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { Begin } from "../../../src/shell/identity/Rules.ts"
 import { identityModel } from "../../../check/models/IdentityLayer.ts"
@@ -14,7 +14,7 @@ import type { IdentitySpec } from "../../../check/models/Table.ts"
 const models = loadModels().filter((model): model is IdentitySpec => model.layer === "identity")
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8")
 
-test("spec/Identity.tla, the rules of the shell, and check/disk/Identity.ts define the same, in the same order", () => {
+test("spec/Identity.tla, the rules of the shell, and check/models/disk/Identity.ts define the same, in the same order", () => {
   const [rules, world] = read("spec/Identity.tla").split("(* The servers.").map((part) => operators(part).map(({ name }) => name)) as [Array<string>, Array<string>]
   // Constants, which this finds no functions.
   const specified = rules.filter((name) => !["vars", "Unknown", "Used", "Blank"].includes(name))

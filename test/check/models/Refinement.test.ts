@@ -14,11 +14,11 @@ import { kvModels } from "../../../check/models/load.ts"
 import type { KVSpec } from "../../../check/models/Table.ts"
 import { parseValue } from "../../../check/tools/tlc/Value.ts"
 import type { TlaRecord } from "../../../check/tools/tlc/Value.ts"
-import { actionBetween, actions } from "../../../check/kv/KV.ts"
-import type { Call, Promised } from "../../../check/kv/KV.ts"
-import { worldLines } from "../../../check/kv/Notation.ts"
-import { properties } from "../../../check/kv/Properties.ts"
-import type { KVWorld } from "../../../check/kv/ReplicatedKV.ts"
+import { actionBetween, actions } from "../../../check/models/kv/KV.ts"
+import type { Call, Promised } from "../../../check/models/kv/KV.ts"
+import { worldLines } from "../../../check/models/kv/Notation.ts"
+import { properties } from "../../../check/models/kv/Properties.ts"
+import type { KVWorld } from "../../../check/models/kv/ReplicatedKV.ts"
 
 const modelNamed = (name: string): KVSpec => kvModels().find((spec) => spec.name === name)!
 

@@ -9,8 +9,8 @@ import { findJava } from "../../../check/tools/tlc/Jar.ts"
 import { specDirectory } from "../../../check/models/load.ts"
 import { projectJar } from "../../../check/models/TlcModel.ts"
 import { entryAt, lastIndex } from "../../../src/raft/Server.ts"
-import { runScenario } from "../../../check/story/Scenario.ts"
-import type { Course } from "../../../check/story/Scenario.ts"
+import { runScenario } from "../../../check/models/story/Scenario.ts"
+import type { Course } from "../../../check/models/story/Scenario.ts"
 import { replayInTlc } from "../../../check/models/TlcReplay.ts"
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
@@ -21,7 +21,7 @@ const replay = (courses: ReadonlyArray<Course>, library?: string) =>
   run(Effect.flatMap(projectJar, (jar) => replayInTlc(courses, jar, library)))
 
 const told = (file: string) => {
-  const path = new URL(`../../../check/scenarios/${file}`, import.meta.url)
+  const path = new URL(`../../../check/models/scenarios/${file}`, import.meta.url)
   return runScenario(readFileSync(path, "utf8"), file)
 }
 

@@ -1,7 +1,7 @@
 // Goal: progress is checked in every model, of both. Method: explore each, and compare with what TLC gave.
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { livenessNames } from "../../../check/raft/Liveness.ts"
+import { livenessNames } from "../../../check/models/raft/Liveness.ts"
 import { fromEndless } from "../../../check/models/FromEndless.ts"
 import { exploreLiveness, livenessViolations } from "../../../check/models/checkLiveness.ts"
 import { raftModels, specDirectory } from "../../../check/models/load.ts"

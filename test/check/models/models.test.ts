@@ -7,7 +7,7 @@ import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { Actions } from "../../../src/raft/World.ts"
 import { compareModel, comparePinned, holds } from "../../../check/models/checkModel.ts"
 import { loadModels, modelsIn, raftModels, specDirectory } from "../../../check/models/load.ts"
-import { worldActions } from "../../../check/raft/Actions.ts"
+import { worldActions } from "../../../check/models/raft/Actions.ts"
 import { raftModel } from "../../../check/models/RaftModel.ts"
 import { readFileSync } from "node:fs"
 

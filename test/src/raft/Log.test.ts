@@ -2,7 +2,7 @@
 import { expect, test } from "vitest"
 import { lastIndex, replaceAfter } from "../../../src/raft/Server.ts"
 import type { Entry, Log } from "../../../src/raft/Server.ts"
-import { entriesOf, firstDifference, logOf } from "../../../check/raft/Log.ts"
+import { entriesOf, firstDifference, logOf } from "../../../check/models/raft/Log.ts"
 
 const entries = (count: number, term = 1): ReadonlyArray<Entry> => Array.from({ length: count }, () => ({ term, type: "command", value: "v" }))
 const copy = (log: Log): Log => logOf(log.lastIncludedIndex, log.lastIncludedTerm, entriesOf(log))

@@ -4,7 +4,7 @@ import fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { compact, entriesFrom, entryAt, lastIndex, lastTerm, replaceAfter, Size, sizeOf, termAt } from "../../../src/raft/Server.ts"
 import type { Entry, Log } from "../../../src/raft/Server.ts"
-import { entriesOf, logOf } from "../../../check/raft/Log.ts"
+import { entriesOf, logOf } from "../../../check/models/raft/Log.ts"
 
 const valued = (value: string): Entry => ({ term: 1, type: "command", value })
 

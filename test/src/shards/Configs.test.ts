@@ -4,7 +4,7 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { change, holderOf, InitConfig, Join, Leave, Move, Rebalance, shardsOf } from "../../../src/shards/Configs.ts"
 import type { Config, GroupId } from "../../../src/shards/Configs.ts"
-import { assignments, IsEven, Moves } from "../../../check/shards/ShardController.ts"
+import { assignments, IsEven, Moves } from "../../../check/models/shards/ShardController.ts"
 
 type Holder = Config["holder"]
 

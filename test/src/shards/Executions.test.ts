@@ -1,7 +1,7 @@
 // Goal: clients see one map, whatever becomes of groups, their servers and what is under way. Method: random executions, which must
 // be rich; that they notice mistakes the zoo shows.
 import { expect, it } from "vitest"
-import { execute, noRichness } from "../../../check/shards/Executions.ts"
+import { execute, noRichness } from "../../../check/models/shards/Executions.ts"
 
 it("groups answer as a single map does, and shards arrive as they were", () => {
   const rich = noRichness()

@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { afterEach, describe, expect, test, vi } from "vitest"
-import { ScenarioError } from "../../../../check/story/Parse.ts"
-import { runScenario } from "../../../../check/story/Scenario.ts"
+import { ScenarioError } from "../../../../check/models/story/Parse.ts"
+import { runScenario } from "../../../../check/models/story/Scenario.ts"
 import type { Server } from "../../../../src/raft/Server.ts"
 
-const stories = new URL("../../../../check/scenarios/", import.meta.url)
+const stories = new URL("../../../../check/models/scenarios/", import.meta.url)
 
 for (const name of readdirSync(stories).filter((name) => name.endsWith(".txt")).sort()) {
   test(`Scenario ${name.replace(/\.txt$/, "")}`, () => {
     const text = readFileSync(new URL(name, stories), "utf8")
-    const { text: now, violations } = runScenario(text, `check/scenarios/${name}`)
+    const { text: now, violations } = runScenario(text, `check/models/scenarios/${name}`)
     expect(now).toBe(text)
     expect(violations).toEqual([])
   })
@@ -234,7 +234,7 @@ describe("A rule that is broken shows:", () => {
       const forget = (s: Server): Server => ({ ...s, votedFor: null })
       return { ...raft, Restart: (s: Server) => ({ ...raft.Restart(s), server: forget(raft.Restart(s).server) }) }
     })
-    const { runScenario: run } = await import("../../../../check/story/Scenario.ts")
+    const { runScenario: run } = await import("../../../../check/models/story/Scenario.ts")
     const text = "servers 3\ntimeout s3\nelect s1 by s2\nrestart s2\n----\n\n" +
       "deliver RequestVoteRequest s3->s2\ndeliver RequestVoteResponse s2->s3\n----\n"
     const { text: now, violations } = run(text, "story.txt")
@@ -254,7 +254,7 @@ describe("A rule that is broken shows:", () => {
         throw new RangeError("no entry at 2")
       }
     }))
-    const { runScenario: run } = await import("../../../../check/story/Scenario.ts")
+    const { runScenario: run } = await import("../../../../check/models/story/Scenario.ts")
     expect(() => run("servers 3\nelect s1 by s2\n", "story.txt")).toThrow("story.txt:2: RangeError: no entry at 2")
   })
 })

@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { expect, test } from "vitest"
 import { figure2 } from "../../../../src/raft/Server.ts"
 import type { Settings } from "../../../../src/raft/Server.ts"
-import { settingCommands, settingVerbs, withSetting } from "../../../../check/story/Setup.ts"
+import { settingCommands, settingVerbs, withSetting } from "../../../../check/models/story/Setup.ts"
 
 const number = fc.integer({ min: 1, max: 999_999_999 })
 const settings: fc.Arbitrary<Settings> = fc.record({

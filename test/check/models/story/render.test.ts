@@ -1,22 +1,22 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
-import { runScenario } from "../../../../check/story/Scenario.ts"
+import { runScenario } from "../../../../check/models/story/Scenario.ts"
 import { storyDrawing } from "../../../../check/tools/pages/browser/StoryScene.ts"
-import { contents, stateLine } from "../../../../check/story/Notation.ts"
+import { contents, stateLine } from "../../../../check/models/story/Notation.ts"
 import type { StorySheet } from "../../../../check/tools/pages/Picture.ts"
-import { spaceTime } from "../../../../check/story/SpaceTime.ts"
-import { changeWords, maxWidth, sendersOf, stateWords } from "../../../../check/story/Story.ts"
+import { spaceTime } from "../../../../check/models/story/SpaceTime.ts"
+import { changeWords, maxWidth, sendersOf, stateWords } from "../../../../check/models/story/Story.ts"
 import { wrap } from "../../../../check/tools/pages/text.ts"
-import type { Story } from "../../../../check/story/Story.ts"
-import { storyPicture } from "../../../../check/story/StoryPicture.ts"
-import { storyTable } from "../../../../check/story/Table.ts"
+import type { Story } from "../../../../check/models/story/Story.ts"
+import { storyPicture } from "../../../../check/models/story/StoryPicture.ts"
+import { storyTable } from "../../../../check/models/story/Table.ts"
 
 const storyOf = (text: string, title: string): Story => {
   const { servers, steps } = runScenario(text, title)
   return { title, servers, steps }
 }
 
-const stories = new URL("../../../../check/scenarios/", import.meta.url)
+const stories = new URL("../../../../check/models/scenarios/", import.meta.url)
 const told = readdirSync(stories).filter((name) => name.endsWith(".txt"))
   .map((name) => storyOf(readFileSync(new URL(name, stories), "utf8"), name))
 
@@ -250,7 +250,7 @@ timeout s2
   expect(open({})).toEqual([[[2]], [["Step 3: Timeout at s3", "The last step: t."], ["After step 3", ""]]])
 })
 
-describe("Every story of check/scenarios", () => {
+describe("Every story of check/models/scenarios", () => {
   test.each(told)("$title fits into a terminal, with every step", (story) => {
     for (const text of [storyTable(story), spaceTime(story)]) {
       const lines = text.split("\n")

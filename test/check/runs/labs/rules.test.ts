@@ -16,9 +16,9 @@ import { Handle, Restart } from "../../../../src/raft/Raft.ts"
 import { ClientRequest, HeartbeatTimeout } from "../../../../src/raft/Replication.ts"
 import { entryAt, figure2, InitServer, lastIndex, termAt } from "../../../../src/raft/Server.ts"
 import type { Entry, Log, Server, Term } from "../../../../src/raft/Server.ts"
-import { entriesOf, logOf } from "../../../../check/raft/Log.ts"
+import { entriesOf, logOf } from "../../../../check/models/raft/Log.ts"
 import { TakeSnapshot } from "../../../../src/raft/Snapshot.ts"
-import { serverIds } from "../../../../check/cluster/Cluster.ts"
+import { serverIds } from "../../../../check/models/cluster/Cluster.ts"
 
 const entries = (...terms: ReadonlyArray<Term>): ReadonlyArray<Entry> =>
   terms.map((term, n) => ({ term, type: "command", value: `${term}.${n}` }))

@@ -10,13 +10,13 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { History } from "../../../../check/tools/linearizability/history/History.ts"
 import { kvEmpty as kv } from "../../../../check/tools/linearizability/models/kv.ts"
 import type { CheckResult } from "../../../../check/tools/linearizability/history/Result.ts"
-import { runScenario } from "../../../../check/story/Scenario.ts"
+import { runScenario } from "../../../../check/models/story/Scenario.ts"
 import { findChromium, goToDrawn, openChromium, settled } from "../../../support/Chromium.ts"
 import { firstBad, operation, simulated, staleRead } from "../../../support/fixtures.ts"
 import { historyPicture } from "../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { page as pageOf } from "../../../../check/tools/pages/Page.ts"
 import type { Annotation, Picture } from "../../../../check/tools/pages/Picture.ts"
-import { storyPicture } from "../../../../check/story/StoryPicture.ts"
+import { storyPicture } from "../../../../check/models/story/StoryPicture.ts"
 
 interface Drawn {
   readonly text: string

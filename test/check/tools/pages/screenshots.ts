@@ -6,14 +6,14 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import { kvEmpty } from "../../../../check/tools/linearizability/models/kv.ts"
-import { runScenario } from "../../../../check/story/Scenario.ts"
+import { runScenario } from "../../../../check/models/story/Scenario.ts"
 import { findChromium, goToDrawn, openChromium, settled } from "../../../support/Chromium.ts"
 import { simulated, staleRead } from "../../../support/fixtures.ts"
 import type { Simulation } from "../../../support/fixtures.ts"
 import { historyPicture } from "../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { page as pageOf } from "../../../../check/tools/pages/Page.ts"
 import type { Picture } from "../../../../check/tools/pages/Picture.ts"
-import { storyPicture } from "../../../../check/story/StoryPicture.ts"
+import { storyPicture } from "../../../../check/models/story/StoryPicture.ts"
 
 const many = (title: string, simulation: Simulation): Picture => {
   const { history, result } = simulated(simulation)
@@ -21,7 +21,7 @@ const many = (title: string, simulation: Simulation): Picture => {
 }
 
 const story = (name: string): Picture => {
-  const { courses } = runScenario(readFileSync(new URL(`../../../../check/scenarios/${name}.txt`, import.meta.url), "utf8"), name)
+  const { courses } = runScenario(readFileSync(new URL(`../../../../check/models/scenarios/${name}.txt`, import.meta.url), "utf8"), name)
   return storyPicture(name, "a scenario", courses.map(({ servers, steps, words }) => ({ story: { title: name, servers, steps }, words })))
 }
 

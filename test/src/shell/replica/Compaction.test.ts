@@ -4,7 +4,7 @@ import { ChangeMembers } from "../../../../src/raft/Membership.ts"
 import { ClientRequest } from "../../../../src/raft/Replication.ts"
 import { compact, figure2, InitServer, lastIndex, replaceAfter } from "../../../../src/raft/Server.ts"
 import type { Server } from "../../../../src/raft/Server.ts"
-import { logOf } from "../../../../check/raft/Log.ts"
+import { logOf } from "../../../../check/models/raft/Log.ts"
 import { LogMeter, logLimit, logSize, snapshotIsDue } from "../../../../src/shell/replica/Compaction.ts"
 import { Snapshots } from "../../../../src/shell/replica/Snapshots.ts"
 

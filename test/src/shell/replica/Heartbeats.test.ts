@@ -4,7 +4,7 @@ import { figure2, InitServer } from "../../../../src/raft/Server.ts"
 import type { Server } from "../../../../src/raft/Server.ts"
 import { AppendEntries } from "../../../../src/raft/Message.ts"
 import { Heartbeats } from "../../../../src/shell/replica/Heartbeats.ts"
-import { logOf } from "../../../../check/raft/Log.ts"
+import { logOf } from "../../../../check/models/raft/Log.ts"
 
 const entry = { term: 1, type: "command", value: "x" } as const
 const noop = { term: 1, type: "noop", value: "" } as const

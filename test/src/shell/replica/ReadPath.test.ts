@@ -11,8 +11,8 @@ import { Reads } from "../../../../src/shell/replica/Reads.ts"
 import type { Told } from "../../../../src/shell/replica/Requests.ts"
 import { askAll } from "../../../../src/shell/replica/Tickets.ts"
 import type { Letter, Mail } from "../../../../src/shell/Transport.ts"
-import { Cluster, serverIds } from "../../../../check/cluster/Cluster.ts"
-import { runCommand } from "../../../../check/story/Script.ts"
+import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
+import { runCommand } from "../../../../check/models/story/Script.ts"
 
 /** In tenths of milliseconds, as the server's clock counts. */
 const timeout = 1_000

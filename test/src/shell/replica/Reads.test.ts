@@ -18,13 +18,13 @@ import type { ReadingOptions } from "../../../../src/shell/replica/Reading.ts"
 import { Reads } from "../../../../src/shell/replica/Reads.ts"
 import type { Look, Question } from "../../../../src/shell/replica/Reads.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
-import { Cluster, serverIds } from "../../../../check/cluster/Cluster.ts"
+import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
 import { Choices } from "../../../../check/simulation/replicas/Choices.ts"
 import { calm } from "../../../../check/simulation/replicas/Network.ts"
 import type { Conditions } from "../../../../check/simulation/replicas/Network.ts"
 import { World } from "../../../../check/simulation/replicas/World.ts"
 import { Chance } from "../../../../check/simulation/rules/Chance.ts"
-import { runCommand } from "../../../../check/story/Script.ts"
+import { runCommand } from "../../../../check/models/story/Script.ts"
 
 const configuration: Configuration = {
   servers: ["s1", "s2", "s3"],

@@ -8,7 +8,7 @@ import { describe, expect, test } from "vitest"
 import { type Storage, StorageError, type StorageRecord } from "../../../../src/shell/Storage.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
 import { changingVersion, fileHeaderLength, frame, frameHeaderLength, framesOf, version, versionIn } from "../../../../src/shell/storage/Frame.ts"
-import { entriesOf } from "../../../../check/raft/Log.ts"
+import { entriesOf } from "../../../../check/models/raft/Log.ts"
 import { type Choose, chooser, ForgetfulDisk, type Operation } from "../../../../check/shell/storage/ForgetfulDisk.ts"
 import { command, commands, compaction, recordsArbitrary, states } from "../../../../check/shell/storage/records.ts"
 

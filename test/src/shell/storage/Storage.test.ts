@@ -12,7 +12,7 @@ import { Storage, type StorageError, type StorageRecord } from "../../../../src/
 import { layerFile } from "../../../../src/shell/storage/FileLog.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { layerSqlite } from "../../../../src/shell/storage/Sqlite.ts"
-import { logOf } from "../../../../check/raft/Log.ts"
+import { logOf } from "../../../../check/models/raft/Log.ts"
 import { command, commands, compaction, eventful, recordsArbitrary, states } from "../../../../check/shell/storage/records.ts"
 
 const temporary = fs.mkdtempSync(path.join(os.tmpdir(), "storage-"))

@@ -1,0 +1,204 @@
+/**
+ * Servers whose folders are wiped, copied and put back. Twin of the second part of spec/Identity.tla, where comments say what is
+ * left out, and why. An action is a function from a world to the worlds that it may become: none when it isn't enabled.
+ */
+import type { ServerId } from "../../../src/raft/Server.ts"
+import { Begin, Blank, CanVouch, Enough, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "../../../src/shell/identity/Rules.ts"
+import type { Folder, Known } from "../../../src/shell/identity/Rules.ts"
+import type { Predicate } from "../../tools/explorer/Model.ts"
+
+/** The fields are explained in `InitSeat` of the specification. */
+export interface Seat {
+  readonly up: boolean
+  readonly folder: Folder
+  readonly promises: number
+  readonly vouched: ReadonlyArray<ServerId>
+  readonly starts: number
+  readonly promised: number
+}
+
+/** Of nobody's: `NoCopy`. */
+export type Copy = Pick<Seat, "folder" | "promises"> & { readonly of: ServerId }
+
+export interface IdentityWorld {
+  readonly servers: Readonly<Record<ServerId, Seat>>
+  /** Of whose folder there is a copy, and the copy. */
+  readonly copy: Copy
+}
+
+export const InitSeat: Seat = { up: false, folder: Blank, promises: 0, vouched: [], starts: 0, promised: 0 }
+
+export const NoCopy: Copy = { of: "", folder: Blank, promises: 0 }
+
+/** The mark of a start: nobody else has it. */
+export const markOf = (start: number): string => String(start).padStart(markLength, "0")
+
+export const InitWorld = (servers: ReadonlyArray<ServerId>, restored: boolean): IdentityWorld => {
+  const known = KnownOf({ starts: 1, marks: markOf(1) })
+  const restoredSeat = (s: ServerId): Seat => ({
+    ...InitSeat,
+    up: true,
+    starts: 1,
+    folder: {
+      ...Blank,
+      starts: 1,
+      marks: markOf(1),
+      standing: "counts",
+      book: Object.fromEntries(servers.filter((j) => j !== s).map((j) => [j, known]))
+    }
+  })
+  return { servers: Object.fromEntries(servers.map((s) => [s, restored ? restoredSeat(s) : InitSeat])), copy: NoCopy }
+}
+
+type Action = (w: IdentityWorld, s: ServerId) => ReadonlyArray<IdentityWorld>
+
+const withSeat = (w: IdentityWorld, s: ServerId, changed: Partial<Seat>): IdentityWorld => ({
+  ...w,
+  servers: { ...w.servers, [s]: { ...w.servers[s]!, ...changed } }
+})
+
+const othersOf = (w: IdentityWorld, s: ServerId): ReadonlyArray<ServerId> => Object.keys(w.servers).filter((j) => j !== s)
+
+const isKnown = (known: Known | undefined, of: Folder): boolean => known?.starts === of.starts && known.mark === KnownOf(of).mark
+
+const StartAction: Action = (w, s) => {
+  const { folder, starts, up } = w.servers[s]!
+  return up ? [] : [withSeat(w, s, { up: true, starts: starts + 1, vouched: [], folder: Begin(folder, markOf(starts + 1)) })]
+}
+
+const StopAction: Action = (w, s) => {
+  const { folder, up } = w.servers[s]!
+  return up ? [withSeat(w, s, { up: false, vouched: [], folder: { ...folder, stopped: true } })] : []
+}
+
+const KillAction: Action = (w, s) => w.servers[s]!.up ? [withSeat(w, s, { up: false, vouched: [] })] : []
+
+const MeetAction: Action = (w, s) => {
+  const { folder, up } = w.servers[s]!
+  if (!up) return []
+  return othersOf(w, s).flatMap((j) => {
+    const other = w.servers[j]!
+    const known = other.folder.book[s] ?? Unknown
+    if (!other.up || isKnown(known, folder) || MayHaveForgotten(folder, known) || !CanVouch(other.folder, known)) return []
+    return [withSeat(w, j, { folder: WriteDown(other.folder, s, KnownOf(folder)) })]
+  })
+}
+
+const WelcomeAction: Action = (w, s) => {
+  const { folder, up, vouched } = w.servers[s]!
+  if (!up || folder.standing === "counts") return []
+  return othersOf(w, s).flatMap((j) => {
+    const other = w.servers[j]!
+    if (!other.up || vouched.includes(j) || !isKnown(other.folder.book[s], folder)) return []
+    const known = folder.book[j] ?? Unknown
+    if (MayHaveForgotten(other.folder, known) || !CanVouch(folder, known)) return []
+    const all = [...vouched, j].sort()
+    const counts = Enough(folder, Object.keys(w.servers).length, all.length)
+    return [withSeat(w, s, {
+      vouched: counts ? [] : all,
+      folder: { ...WriteDown(folder, j, KnownOf(other.folder)), standing: counts ? "counts" : folder.standing }
+    })]
+  })
+}
+
+const PromiseAction: Action = (w, s) => {
+  const { folder, promised, promises, up } = w.servers[s]!
+  const isHeard = othersOf(w, s).some((j) => w.servers[j]!.up && isKnown(w.servers[j]!.folder.book[s], folder))
+  return up && folder.standing === "counts" && isHeard ? [withSeat(w, s, { promised: promised + 1, promises: promises + 1 })] : []
+}
+
+const WipeAction: Action = (w, s) => {
+  const { folder, up } = w.servers[s]!
+  return up || folder.starts === 0 ? [] : [withSeat(w, s, { folder: Blank, promises: 0 })]
+}
+
+const CopyAction: Action = (w, s) => {
+  const { folder, promises } = w.servers[s]!
+  return folder.starts === 0 ? [] : [{ ...w, copy: { of: s, folder: { ...folder, copied: true }, promises } }]
+}
+
+const PutBackAction: Action = (w, s) => {
+  const { folder, of, promises } = w.copy
+  return w.servers[s]!.up || of !== s ? [] : [{ ...withSeat(w, s, { folder, promises }), copy: NoCopy }]
+}
+
+const ReplaceAction: Action = (w, s) => {
+  const { folder, up } = w.servers[s]!
+  if (!up || folder.standing === "counts") return []
+  const used = Object.fromEntries(othersOf(w, s).map((j) => [j, Used]))
+  const seats = Object.fromEntries(Object.entries(w.servers).map(([j, seat]): [ServerId, Seat] => {
+    if (j === s) return [j, { ...seat, promises: 0, promised: 0, vouched: [], folder: { ...folder, book: used } }]
+    const { [s]: _, ...book } = seat.folder.book
+    return [j, { ...seat, folder: { ...seat.folder, book } }]
+  }))
+  return [{ servers: seats, copy: w.copy.of === s ? NoCopy : w.copy }]
+}
+
+/** What may still happen, in a model; the budgets of the actions. */
+export interface Left {
+  readonly starts: number
+  readonly promises: number
+  readonly wipes: number
+  readonly clones: number
+  readonly replacements: number
+}
+
+/** The actions by the names that they have in the specification's `Next`, and the budgets that they use up. */
+export const Actions: ReadonlyArray<{
+  readonly name: string
+  readonly spends?: keyof Left
+  /** Only of servers that promise, stop, and lose or copy their folders. */
+  readonly restless?: true
+  readonly outcomes: Action
+}> = [
+  { name: "StartAction", spends: "starts", outcomes: StartAction },
+  { name: "StopAction", restless: true, outcomes: StopAction },
+  { name: "KillAction", restless: true, outcomes: KillAction },
+  { name: "MeetAction", outcomes: MeetAction },
+  { name: "WelcomeAction", outcomes: WelcomeAction },
+  { name: "PromiseAction", spends: "promises", restless: true, outcomes: PromiseAction },
+  { name: "WipeAction", spends: "wipes", restless: true, outcomes: WipeAction },
+  { name: "CopyAction", spends: "clones", restless: true, outcomes: CopyAction },
+  { name: "PutBackAction", outcomes: PutBackAction },
+  { name: "ReplaceAction", spends: "replacements", restless: true, outcomes: ReplaceAction }
+]
+
+// What must hold.
+
+type Property = Predicate<IdentityWorld, never, null>
+
+const state = (name: string, holds: (w: IdentityWorld) => boolean): Property => ({ name, reads: "actors", holds: ([w]) => holds(w!) })
+
+/** `budgets`: what could happen at first. */
+export const properties = (budgets: Left): ReadonlyArray<Property> => [
+  state("NothingIsForgotten", ({ servers }) =>
+    Object.values(servers).every(({ folder, promised, promises, up }) => !up || folder.standing !== "counts" || promises === promised)),
+  {
+    name: "OnlyLossIsRefused",
+    reads: "world",
+    holds: ({ actors: [w], left }) =>
+      (["wipes", "clones", "replacements"] as const).some((budget) => left[budget] !== budgets[budget])
+      || Object.entries(w!.servers).every(([s, { folder, up }]) =>
+        !up || Object.values(w!.servers).every((other) => !MayHaveForgotten(folder, other.folder.book[s] ?? Unknown)))
+  }
+]
+
+/** What a model must reach ("sometimes"), by name. */
+export const sometimes: ReadonlyMap<string, Property> = new Map(([
+  state("AllCount", ({ servers }) => Object.values(servers).every(({ folder }) => folder.standing === "counts")),
+  state("WipedIsRefused", ({ servers }) =>
+    Object.entries(servers).some(([s, { folder, promised, up }]) =>
+      up && promised > 0 && folder.starts === 1 && Object.values(servers).some((other) => MayHaveForgotten(folder, other.folder.book[s] ?? Unknown)))),
+  {
+    name: "MovedCounts",
+    reads: "step",
+    holds: ({ after, before, label }) =>
+      label.startsWith("WelcomeAction")
+      && Object.entries(after.servers).some(([s, { folder }]) => folder.standing === "counts" && before.servers[s]!.folder.standing === "moved")
+  },
+  {
+    name: "ReplacedCounts",
+    reads: "world",
+    holds: ({ actors: [w], left }) => left["replacements"] === 0 && Object.values(w!.servers).every(({ folder, up }) => up && folder.standing === "counts")
+  }
+] as const satisfies ReadonlyArray<Property>).map((predicate) => [predicate.name, predicate]))

@@ -1,0 +1,206 @@
+/**
+ * Clients that count under a lock, and don't notice when its time is over. Twin of spec/Locks.tla. An action is a function from a world to
+ * the world that it becomes; `undefined` when it isn't enabled. What changes the map is done by the operations that servers are sent.
+ */
+import { isDeepStrictEqual } from "node:util"
+import { Guarded, Keep, ownerKey, Release, Renew, Take, TakeFor, tokenAfter, tokenKey } from "../../../src/kv/Locks.ts"
+import { endsAfter, execute, valueOf } from "../../../src/kv/Map.ts"
+import type { Data, Swap } from "../../../src/kv/Map.ts"
+import { Advance, InitKV } from "../../../src/kv/Sessions.ts"
+import type { KV } from "../../../src/kv/Sessions.ts"
+import { withEnds } from "../../../src/kv/ends.ts"
+import * as Table from "../../../src/kv/Table.ts"
+import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
+
+const name = "lock"
+const guarded = "guarded"
+
+/** All keys that there are, by the names that they have in the specification. */
+export const keys: Readonly<Record<string, string>> = { lock: name, token: tokenKey(name), owner: ownerKey(name), guarded }
+
+/** The fields are explained in `InitHolder` of the specification. */
+export interface Holder {
+  readonly seen: readonly [] | readonly [string | null]
+  readonly token: number
+  readonly value: readonly [] | readonly [string | null]
+}
+
+export const InitHolder: Holder = { seen: [], token: 0, value: [] }
+
+export interface LocksWorld {
+  readonly kv: KV
+  readonly clients: Readonly<Record<string, Holder>>
+  readonly writes: number
+}
+
+/** What bounds a model; the constants of the same names in the specification. */
+export interface Bounds {
+  readonly clients: ReadonlyArray<string>
+  /** Those of them who ask for the lock by their names; the others look, and take it. */
+  readonly asking?: ReadonlyArray<string>
+  readonly lease: number
+  readonly pause: ReadonlyArray<number>
+}
+
+export const InitWorld = ({ clients }: Bounds): LocksWorld =>
+  ({ kv: InitKV, clients: Object.fromEntries(clients.map((c) => [c, InitHolder])), writes: 0 })
+
+const Become = (w: LocksWorld, c: string, changed: Partial<Holder>): LocksWorld =>
+  ({ ...w, clients: { ...w.clients, [c]: { ...w.clients[c]!, ...changed } } })
+
+const Holds = ({ token }: Holder): boolean => token > 0
+
+interface After {
+  readonly kv: KV
+  readonly isDone: boolean
+}
+
+/** What the operation leaves of the map, and how it was answered. */
+const after = (kv: KV, operation: Swap): After => {
+  const { data, response } = execute(kv.data, operation)
+  return { kv: withEnds({ ...kv, data }, endsAfter(kv.ends ?? Table.empty, kv.data, operation, kv.time)), isDone: response === true }
+}
+
+type Action<Of> = (bounds: Bounds, w: LocksWorld, of: Of) => LocksWorld | undefined
+
+const LookAction: Action<string> = (_, w, c) => {
+  const { seen, token } = w.clients[c]!
+  return token > 0 || seen.length > 0 ? undefined : Become(w, c, { seen: [valueOf(w.kv.data, tokenKey(name))] })
+}
+
+const TakeAction: Action<string> = ({ lease }, w, c) => {
+  const [greatest] = w.clients[c]!.seen
+  if (greatest === undefined) return undefined
+  const { isDone, kv } = after(w.kv, Take(name, greatest, lease))
+  return { ...Become(w, c, isDone ? { ...InitHolder, token: tokenAfter(greatest) } : InitHolder), kv }
+}
+
+const AskAction: Action<string> = ({ lease }, w, c) => {
+  const greatest = valueOf(w.kv.data, tokenKey(name))
+  const [kept, taken] = [Keep, TakeFor].map((ask) => after(w.kv, ask(name, c, greatest, lease))) as [After, After]
+  const token = kept.isDone ? Number(greatest) : taken.isDone ? tokenAfter(greatest) : 0
+  return { ...Become(w, c, token === w.clients[c]!.token ? {} : { ...InitHolder, token }), kv: (kept.isDone ? kept : taken).kv }
+}
+
+const ForgetAction: Action<string> = (_, w, c) => Holds(w.clients[c]!) ? Become(w, c, InitHolder) : undefined
+
+const RenewAction: Action<string> = ({ lease }, w, c) => {
+  const client = w.clients[c]!
+  if (!Holds(client)) return undefined
+  const { isDone, kv } = after(w.kv, Renew(name, client.token, lease))
+  return { ...Become(w, c, isDone ? client : InitHolder), kv }
+}
+
+const ReadAction: Action<string> = (_, w, c) => Holds(w.clients[c]!) ? Become(w, c, { value: [valueOf(w.kv.data, guarded)] }) : undefined
+
+const WriteAction: Action<string> = (_, w, c) => {
+  const { token, value: [value] } = w.clients[c]!
+  if (value === undefined) return undefined
+  const more: Swap = { op: "swap", from: [], to: [[guarded, `${tokenAfter(value)}`]] }
+  const { isDone, kv } = after(w.kv, Guarded(name, token, more))
+  return { ...Become(w, c, isDone ? { value: [] } : InitHolder), kv, writes: isDone ? w.writes + 1 : w.writes }
+}
+
+const ReleaseAction: Action<string> = (_, w, c) => {
+  const client = w.clients[c]!
+  return Holds(client) ? { ...Become(w, c, InitHolder), kv: after(w.kv, Release(name, client.token)).kv } : undefined
+}
+
+const PassAction: Action<number> = (_, w, pause) => ({ ...w, kv: Advance(w.kv, w.kv.time + pause) })
+
+/** The actions by the names that they have in the specification's `Next`, and the budgets that they use up. `asking`: only of clients that do, or don't. */
+export const clientActions: ReadonlyArray<{
+  readonly name: string
+  readonly asking?: boolean
+  readonly spends?: "takes" | "writes"
+  readonly outcome: Action<string>
+}> = [
+  { name: "LookAction", asking: false, outcome: LookAction },
+  { name: "TakeAction", asking: false, spends: "takes", outcome: TakeAction },
+  { name: "AskAction", asking: true, spends: "takes", outcome: AskAction },
+  { name: "ForgetAction", asking: true, outcome: ForgetAction },
+  { name: "RenewAction", outcome: RenewAction },
+  { name: "ReadAction", outcome: ReadAction },
+  { name: "WriteAction", spends: "writes", outcome: WriteAction },
+  { name: "ReleaseAction", outcome: ReleaseAction }
+]
+
+/** What this client may do. */
+export const actionsOf = ({ asking = [] }: Bounds, c: string) => clientActions.filter((action) => (action.asking ?? asking.includes(c)) === asking.includes(c))
+
+export const timeActions: ReadonlyArray<{ readonly name: string; readonly spends: "passes"; readonly outcome: Action<number> }> = [
+  { name: "PassAction", spends: "passes", outcome: PassAction }
+]
+
+// What must hold.
+
+type Property = Predicate<LocksWorld, never, null>
+
+const greatestIn = (data: Data): string | null => valueOf(data, tokenKey(name))
+
+export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
+  {
+    name: "OneHolder",
+    reads: "actors",
+    holds: ([world]) => {
+      const tokens = Object.values(world!.clients).filter(Holds).map(({ token }) => token)
+      return new Set(tokens).size === tokens.length
+    }
+  },
+  {
+    name: "LocksEnd",
+    reads: "actors",
+    holds: ([world]) => {
+      const { data, ends = Table.empty, time } = world!.kv
+      const end = Table.get<string, number>(ends, name)
+      return valueOf(data, name) === null || (end !== undefined && end >= time && end <= time + lease)
+    }
+  },
+  { name: "NoUpdateIsLost", reads: "actors", holds: ([world]) => Number(valueOf(world!.kv.data, guarded) ?? 0) === world!.writes },
+  {
+    name: "TokensGrow",
+    reads: "step",
+    holds: ({ after, before }) => {
+      const [greatest, next] = [greatestIn(before.kv.data), greatestIn(after.kv.data)]
+      return next === greatest || next === `${tokenAfter(greatest)}`
+    }
+  },
+  {
+    name: "KeptUntilItsTime",
+    reads: "step",
+    holds: ({ after, before }) => {
+      const token = valueOf(before.kv.data, name)
+      return token === null || valueOf(after.kv.data, name) === token || after.kv.time > Table.get<string, number>(before.kv.ends ?? Table.empty, name)!
+        || Object.entries(before.clients).some(([c, client]) => `${client.token}` === token && after.clients[c]!.token === 0)
+    }
+  },
+  {
+    name: "AskedAgainIsTheSame",
+    reads: "step",
+    holds: ({ after, before, label }) => {
+      const held = valueOf(before.kv.data, name)
+      const owner = valueOf(before.kv.data, ownerKey(name))
+      return held === null || Object.entries(after.clients).every(([c, { token }]) => label !== `AskAction_${c}` || owner !== `${held} ${c}` || `${token}` === held)
+    }
+  },
+  {
+    name: "OldTokensAreRefused",
+    reads: "step",
+    holds: ({ after, before }) =>
+      after.writes === before.writes
+      || Object.entries(before.clients).some(([c, client]) => !isDeepStrictEqual(client, after.clients[c]) && `${client.token}` === greatestIn(before.kv.data))
+  }
+]
+
+const step = (name: string, holds: (s: LocalStep<LocksWorld, never>) => boolean): Property => ({ name, reads: "step", holds })
+
+/** What a model must reach ("sometimes"), by name. */
+export const sometimes: ReadonlyMap<string, Property> = new Map([
+  step("LateWriteIsRefused", ({ after, before, label }) => label.startsWith("WriteAction") && after.writes === before.writes),
+  step("LostUnnoticed", ({ after, label }) => label.startsWith("TakeAction") && Object.values(after.clients).filter(Holds).length > 1),
+  step("TakenByAnother", ({ after, label }) => label.startsWith("TakeAction") && !Object.values(after.clients).some(Holds)),
+  step("AskedInVain", ({ after, before, label }) => label.startsWith("AskAction") && isDeepStrictEqual(after.kv, before.kv)),
+  step("AskedAgain", ({ after, before, label }) =>
+    label.startsWith("AskAction") && !Object.values(before.clients).some(Holds) && valueOf(before.kv.data, name) !== null && Object.values(after.clients).some(Holds)),
+  step("Renewed", ({ after, before, label }) => label.startsWith("RenewAction") && !isDeepStrictEqual(after.kv, before.kv))
+].map((predicate) => [predicate.name, predicate]))

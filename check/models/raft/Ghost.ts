@@ -1,0 +1,9 @@
+/** What a proof remembers of a step, whichever it was. */
+import { ReadIndex } from "../../../src/raft/Read.ts"
+import type { Server } from "../../../src/raft/Server.ts"
+import { BeginRead, Remember } from "../../../src/raft/World.ts"
+import type { Ghost } from "../../../src/raft/World.ts"
+
+/** The ghost after a server has become `after` by this action of spec/World.tla. */
+export const remembered = (ghost: Ghost, after: Server, action: string | undefined): Ghost =>
+  action === "ReadAction" ? BeginRead(ghost, ReadIndex(after)!) : Remember(ghost, after)

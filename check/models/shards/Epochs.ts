@@ -1,0 +1,225 @@
+/**
+ * Session ids and fencing tokens through restores. Twin of spec/Epochs.tla. The world holds numbers; each step turns
+ * them into the state of a served machine, applies an entry or a served rule, and reads the numbers back.
+ */
+import { isDeepStrictEqual } from "node:util"
+import { withRestore } from "../../../src/kv/ends.ts"
+import * as Epochs from "../../../src/kv/Epochs.ts"
+import { ownerKey, tokenKey } from "../../../src/kv/Locks.ts"
+import { mapMachine } from "../../../src/kv/Machine.ts"
+import { execute, valueOf } from "../../../src/kv/Map.ts"
+import type { Swap } from "../../../src/kv/Map.ts"
+import { InitKV } from "../../../src/kv/Sessions.ts"
+import type { KV } from "../../../src/kv/Sessions.ts"
+import * as Table from "../../../src/kv/Table.ts"
+import type { Machine } from "../../../src/raft/Machine.ts"
+import { partsOf } from "../../../src/shards/Changes.ts"
+import { pieceIn, pieceText } from "../../../src/shards/Encoding.ts"
+import { InitShard, joined } from "../../../src/shards/Group.ts"
+import type { Content } from "../../../src/shards/Group.ts"
+import { groupMachine } from "../../../src/shards/Machine.ts"
+import type { GroupState } from "../../../src/shards/Machine.ts"
+import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
+
+/** The fields are explained in the specification. */
+export interface State {
+  readonly count: number
+  readonly epoch: number
+  readonly offset: number
+  readonly keys: { readonly lock: number; readonly greatest: number; readonly owner: number }
+}
+
+type Kind = "session" | "token"
+
+export interface EpochsWorld {
+  readonly state: State
+  readonly backups: ReadonlyArray<State>
+  readonly now: number
+  readonly seen: readonly [] | readonly [greatest: number, epoch: number]
+  readonly taken: number
+  /** In ascending order. */
+  readonly issued: Readonly<Record<Kind, ReadonlyArray<number>>>
+  readonly ceiling: Readonly<Record<Kind, number>>
+  readonly repeated: boolean
+}
+
+export const InitWorld: EpochsWorld = {
+  state: { count: 0, epoch: 0, offset: 0, keys: { lock: 0, greatest: 0, owner: 0 } },
+  backups: [],
+  now: 0,
+  seen: [],
+  taken: 0,
+  issued: { session: [], token: [] },
+  ceiling: { session: 0, token: 0 },
+  repeated: false
+}
+
+// Between the numbers and the served state.
+
+const name = "lock"
+const owner = "owner"
+const leaseMs = 1
+
+const textOf = (token: number): string | null => token === 0 ? null : `${token}`
+
+const kvOf = ({ epoch, keys, offset }: State): KV => {
+  const values = [
+    [name, keys.lock, ""],
+    [tokenKey(name), keys.greatest, ""],
+    [ownerKey(name), keys.owner, ` ${owner}`]
+  ] as const
+  const data = Table.tableOf(values.flatMap(([key, token, rest]) => token === 0 ? [] : [[key, token + rest] as const]))
+  return withRestore({ ...InitKV, data }, epoch === 0 ? undefined : { epoch, offset })
+}
+
+const stateOf = (kv: KV, count: number): State => {
+  const tokenAt = (key: string): number => Number.parseInt(valueOf(kv.data, key) ?? "0", 10)
+  return {
+    count,
+    epoch: Epochs.epochFrom(Epochs.readValue(kv, Epochs.epochKey(name))),
+    offset: kv.restored?.offset ?? 0,
+    keys: { lock: tokenAt(name), greatest: tokenAt(tokenKey(name)), owner: tokenAt(ownerKey(name)) }
+  }
+}
+
+const contentOf = (state: State): Content => ({ opened: state.count, kv: kvOf(state) })
+
+const group = groupMachine(1, 1)
+
+const groupOf = (state: State): GroupState =>
+  ({ ...group.init, config: { num: 1, groups: [1], holder: [1] }, shards: Table.tableOf([[1, contentOf(state)]]) })
+
+/** An entry, applied to the state as a snapshot or a backup stores it. */
+const appliedBy = <S, R, Reply>(machine: Machine<S, R, Reply>, state: S, index: number, value: string) =>
+  machine.apply(machine.fromPieces([...machine.piecesOf(state, 1000)]), index, { term: 1, type: "command", value })
+
+/** The state after the next entry, and the id of the session that the entry opens. */
+const applied = (isSharded: boolean, before: State, value: string): readonly [state: State, session: number] => {
+  const index = before.count + 1
+  if (!isSharded) {
+    const { reply, state } = appliedBy(mapMachine, { ...kvOf(before), bytes: 0 }, index, value)
+    return [stateOf(state, index), reply?.session ?? 0]
+  }
+  const { reply, state } = appliedBy(group, groupOf(before), index, value)
+  const { kv, opened } = Table.get(state.shards, 1)!
+  return [stateOf(kv, opened), reply?.status === "OPENED" ? reply.session : 0]
+}
+
+/** The state after the swap; `undefined` if the swap fails. */
+const after = (state: State, swap: Swap): State | undefined => {
+  const kv = kvOf(state)
+  const { data, response } = execute(kv.data, swap)
+  return response === true ? stateOf({ ...kv, data }, state.count) : undefined
+}
+
+// The steps.
+
+const Tell = (w: EpochsWorld, kind: Kind, n: number): EpochsWorld =>
+  ({ ...w, issued: { ...w.issued, [kind]: [...new Set([...w.issued[kind], n])].toSorted((a, b) => a - b) } })
+
+const Issue = (w: EpochsWorld, kind: Kind, n: number): EpochsWorld =>
+  ({ ...Tell(w, kind, n), repeated: w.repeated || w.issued[kind].includes(n) })
+
+/** `undefined`: the action is not enabled. */
+type Outcome = (w: EpochsWorld, isSharded: boolean) => EpochsWorld | undefined
+
+const OpenAction: Outcome = (w, isSharded) => {
+  const request = { type: "open", timeout: 1 } as const
+  const value = isSharded
+    ? group.encode({ type: "serve", shard: 1, request }, 0, group.init)
+    : mapMachine.encode(request, 0, mapMachine.init)
+  const [state, session] = applied(isSharded, w.state, value)
+  return Issue({ ...w, state }, "session", session)
+}
+
+const ReadAction: Outcome = (w) =>
+  w.seen.length > 0 || w.taken > 0 ? undefined : { ...w, seen: [w.state.keys.greatest, w.state.epoch] }
+
+const TakeAction: Outcome = (w) => {
+  if (w.seen.length === 0) return undefined
+  const [greatest, epoch] = w.seen
+  const state = after(w.state, Epochs.TakeAbove(name, textOf(greatest), epoch, leaseMs))
+  return state === undefined ? { ...w, seen: [] } : { ...w, seen: [], state, taken: state.keys.lock }
+}
+
+const CheckAction: Outcome = (w) => {
+  if (w.taken === 0) return undefined
+  return { ...Epochs.isCurrent(w.taken, w.state.epoch) ? Issue(w, "token", w.taken) : w, taken: 0 }
+}
+
+const AskAction: Outcome = (w) => {
+  for (const { swap, token } of Epochs.Claims(name, owner, textOf(w.state.keys.greatest), w.state.epoch, leaseMs)) {
+    const state = after(w.state, swap)
+    if (state !== undefined) return (isDeepStrictEqual(state, w.state) ? Tell : Issue)({ ...w, state }, "token", token)
+  }
+  return w
+}
+
+const FreeAction: Outcome = (w) =>
+  w.state.keys.lock === 0 ? undefined : { ...w, state: { ...w.state, keys: { ...w.state.keys, lock: 0, owner: 0 } } }
+
+const BackupAction: Outcome = (w) => ({ ...w, backups: [...w.backups, w.state] })
+
+const MigrateAction: Outcome = (w, isSharded) => {
+  if (!isSharded) return undefined
+  let content = InitShard
+  for (const { change, last } of partsOf(InitShard, contentOf(w.state), 1)) {
+    content = joined(content, pieceIn(pieceText({ shard: 1, num: 2, copy: 1, offset: 0, done: last, change }))!.change)
+  }
+  return { ...w, state: stateOf(content.kv, content.opened) }
+}
+
+const RestoreAction = (n: number): Outcome => (w, isSharded) => {
+  const backup = w.backups[n - 1]
+  if (backup === undefined) return undefined
+  const now = w.now + 1
+  const [state] = applied(isSharded, backup, Epochs.restoredEntry(Epochs.epochAt(now)))
+  const top = (kind: Kind): number => Math.max(w.ceiling[kind], ...w.issued[kind])
+  return { ...w, state, now, issued: InitWorld.issued, ceiling: { session: top("session"), token: top("token") } }
+}
+
+export interface Action {
+  readonly name: string
+  readonly spends?: "opens" | "takes" | "asks" | "backups" | "restores"
+  readonly outcome: Outcome
+}
+
+/** By their names in the specification, with the budgets that they use up. */
+export const clientActions: ReadonlyArray<Action> = [
+  { name: "OpenAction", spends: "opens", outcome: OpenAction },
+  { name: "ReadAction", outcome: ReadAction },
+  { name: "TakeAction", spends: "takes", outcome: TakeAction },
+  { name: "CheckAction", outcome: CheckAction },
+  { name: "AskAction", spends: "asks", outcome: AskAction },
+  { name: "FreeAction", outcome: FreeAction },
+  { name: "BackupAction", spends: "backups", outcome: BackupAction },
+  { name: "MigrateAction", outcome: MigrateAction }
+]
+
+/** Restores the `n`-th backup. */
+export const restoreAction = (n: number): Action =>
+  ({ name: "RestoreAction", spends: "restores", outcome: RestoreAction(n) })
+
+// What must hold, and what a model must reach.
+
+type Property = Predicate<EpochsWorld, never, null>
+
+export const properties: ReadonlyArray<Property> = [{
+  name: "NeverAgain",
+  reads: "actors",
+  holds: ([w]) =>
+    !w!.repeated && (["session", "token"] as const).every((kind) => w!.issued[kind].every((n) => n > w!.ceiling[kind]))
+}]
+
+const step = (name: string, action: string, holds: (s: LocalStep<EpochsWorld, never>) => boolean): Property =>
+  ({ name, reads: "step", holds: (s) => s.label.startsWith(action) && holds(s) })
+
+export const sometimes: ReadonlyMap<string, Property> = new Map([
+  step("OpenedAfterTwoRestores", "OpenAction", ({ before }) => before.now === 2 && before.ceiling.session > 100),
+  step("TakenAfterTwoRestores", "CheckAction", ({ after }) =>
+    after.ceiling.token > 100 && after.issued.token.length > 0),
+  step("TakenByAnOldToken", "TakeAction", ({ after }) => after.taken > 0 && after.taken <= after.ceiling.token),
+  step("Reissued", "AskAction", ({ after, before }) =>
+    before.state.keys.owner > 0 && after.state.keys.owner > before.state.keys.owner),
+  step("OlderAfterNewer", "RestoreAction_1", ({ before }) => (before.backups[1]?.epoch ?? 0) > 0)
+].map((predicate) => [predicate.name, predicate]))

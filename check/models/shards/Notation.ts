@@ -1,0 +1,63 @@
+/**
+ * Worlds of clients and groups, for people: a line for each group, each client's session with a shard, and each message.
+ *
+ *     group 1 in 2; hands on 1 to 2 since 2: @0 {k1=x} session 1 used@0 {1: null}
+ *     group 2 in 2; waits for 1
+ *     c1 with 1 in 1, at 1; waits for 1 append k1 x
+ */
+import * as Table from "../../../src/kv/Table.ts"
+import type { Config } from "../../../src/shards/Configs.ts"
+import { awaited } from "../../../src/shards/Group.ts"
+import type { Change, Content, Group } from "../../../src/shards/Group.ts"
+import { clientLine, mapText, replyText, requestText } from "../kv/Notation.ts"
+import type { Leader, Mail, ShardedWorld } from "./ShardedKV.ts"
+
+const contentText = ({ kv, opened }: Content): string => `${mapText(kv)}, ${opened} opened`
+
+/** `k1=x, k2 gone; session 1 …`. */
+const changeText = ({ opened, sessions, time, values }: Change): string => {
+  const { present, gone } = Object.groupBy(Table.entries(values), ([, value]) => value === null ? "gone" : "present")
+  const data = Table.tableOf((present ?? []).map(([key, value]) => [key, value!] as const))
+  return [contentText({ opened, kv: { time, data, sessions } }), ...(gone ?? []).map(([key]) => `${key} gone`)].join(", ")
+}
+
+const groupLine = (g: Group, i: number): string =>
+  [
+    `group ${i} in ${g.config.num}`,
+    ...Table.entries(g.shards).map(([s, content]) => `has ${s}: ${contentText(content)}`),
+    ...awaited(g, i).map((s) => `waits for ${s}`),
+    ...Table.entries(g.arriving).map(([s, { content, copy, pieces }]) => `has ${pieces} of ${s} from leader ${copy}: ${contentText(content)}`),
+    ...g.leaving.map((l) => `hands on ${l.shard} to ${l.dest} since ${l.num}: ${contentText(l.content)}`)
+  ].join("; ")
+
+const mailLine = (m: Mail): string => {
+  switch (m.type) {
+    case "Request":
+      return `${m.source} asks for ${m.shard}: ${requestText(m.request)}`
+    case "Reply":
+      return `${m.dest} is told of ${m.shard}: ${replyText(m.reply)}`
+    case "Offer":
+      return `leader ${m.copy} offers group ${m.dest} ${m.shard} of ${m.num} from piece ${m.offset}${m.done ? " to the end" : ""}: ${changeText(m.change)}`
+    case "Arrived":
+      return `${m.shard} of ${m.num} has arrived`
+  }
+}
+
+/** `configuration 2: groups 1 2; holders 1 2`. */
+export const configLine = ({ groups, holder, num }: Config): string =>
+  `configuration ${num}: groups ${groups.join(" ") || "none"}; holders ${holder.map((g) => g ?? "-").join(" ")}`
+
+const leaderLines = (i: number, leaders: ReadonlyArray<Leader>): ReadonlyArray<string> =>
+  leaders.map((leader, n) =>
+    [`leader ${n + 1} of group ${i}`, ...leader.sent.map(({ content, num, pieces, shard }) =>
+      `has sent ${pieces} pieces of ${shard} for ${num}: ${contentText(content)}`)].join("; ")
+  )
+
+/** Each configuration, group, client and message. */
+export const worldLines = ({ clients, configs, groups, messages, terms }: ShardedWorld): ReadonlyArray<string> => [
+  ...configs.map(configLine),
+  ...groups.map((g, n) => groupLine(g, n + 1)),
+  ...terms.flatMap((leaders, n) => leaderLines(n + 1, leaders)),
+  ...Object.entries(clients).flatMap(([c, all]) => all.map((client, n) => clientLine(`${c} with ${n + 1}`, client))),
+  ...messages.map(mailLine)
+]

@@ -1,0 +1,94 @@
+/** What must hold in the models of spec/Transactions.tla, where each property is explained, and what they must reach. */
+import { isDeepStrictEqual } from "node:util"
+import { livesOf } from "../../../src/kv/Map.ts"
+import type { Swap } from "../../../src/kv/Map.ts"
+import * as Table from "../../../src/kv/Table.ts"
+import type { Outcome } from "../../../src/shards/Coordinator.ts"
+import { homeOf } from "../../../src/shards/Ledger.ts"
+import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
+import { Absent, byName, Cells, Deliver, wantedBy, writtenCell } from "./Transactions.ts"
+import type { Bounds, Cell, TransactionsWorld as World } from "./Transactions.ts"
+
+type Property = Predicate<World, never, null>
+
+const ofStep = (name: string, holds: (step: LocalStep<World, never>) => boolean): Property => ({ name, reads: "step", holds })
+
+const ofWorld = (name: string, holds: (w: World) => boolean): Property => ({ name, reads: "actors", holds: ([w]) => holds(w!) })
+
+const fits = (cells: Readonly<Record<string, Cell>>, swap: Swap): boolean =>
+  swap.from.every(([key, value]) => cells[key]!.value === value)
+  && livesOf(swap).every(([key]) => writtenCell(cells[key]!, swap, key).value !== null)
+
+const isAtomicStep = (bounds: Bounds, before: World, after: World): boolean => {
+  const [old, now] = [Cells(bounds, before), Cells(bounds, after)]
+  const keys = Object.keys(old)
+  if (before.restored !== after.restored) return isDeepStrictEqual(now, Cells(bounds, { ...after, stores: before.backup!.stores }))
+  const changed = Object.keys(before.results).filter((c) => before.results[c] !== after.results[c])
+  if (changed.length === 0) {
+    return keys.every((key) => isDeepStrictEqual(now[key], old[key]) || (old[key]!.expires && isDeepStrictEqual(now[key], Absent)))
+  }
+  return changed.every((c) => {
+    const [swap, isDone] = [after.calls[c]!, after.results[c] === "yes"]
+    return before.results[c] === "none" && fits(old, swap) === isDone
+      && isDeepStrictEqual(now, isDone ? byName(keys, (key) => writtenCell(old[key]!, swap, key)) : old)
+  })
+}
+
+const TellsTruth = ({ machines, restored, results }: World): boolean =>
+  Object.entries(results).every(([c, result]) => {
+    const outcome = machines[c]?.outcome
+    if (outcome === "committed") return restored || result === "yes"
+    if (outcome === "mismatch") return restored ? result !== "yes" : result === "no"
+    return outcome !== "aborted" || result !== "yes"
+  })
+
+const hasRead = ({ reader, stores }: World): boolean => reader?.checked.length === stores.length
+
+const ReadsOneMoment = (w: World): boolean => {
+  if (!hasRead(w)) return true
+  const values = Object.fromEntries(w.reader!.got.flatMap((got) => Object.entries(got!.values)))
+  return w.reader!.moments.some((moment) => isDeepStrictEqual(moment, values))
+}
+
+const endsRecovery = ({ after, label }: LocalStep<World, never>): boolean =>
+  label === "HearAction_recovery" && after.machines["recovery"] === null
+
+const RecoveryCleans = (step: LocalStep<World, never>): boolean => {
+  if (!endsRecovery(step)) return true
+  const { id, knowsAll, participants } = step.before.machines["recovery"]!
+  const { stores } = step.after
+  return knowsAll
+    ? Table.get(stores[homeOf(id) - 1]!.ledger.records, id) === undefined
+    : Table.get(stores[participants[0]! - 1]!.ledger.intents, id) === undefined
+}
+
+export const properties = (bounds: Bounds): ReadonlyArray<Property> => [
+  ofStep("Atomic", ({ after, before }) => isAtomicStep(bounds, before, after)),
+  ofWorld("TellsTruth", TellsTruth),
+  ofWorld("ReadsOneMoment", ReadsOneMoment),
+  ofWorld("RecoveryNeverWaits", (w) => wantedBy(w.machines["recovery"]!).every((sent) => Deliver(bounds, w, sent).reply !== "locked")),
+  ofStep("RecoveryCleans", RecoveryCleans)
+]
+
+const isTold = ({ machines, results }: World, outcome: Outcome, result?: string): boolean =>
+  Object.keys(results).some((c) => machines[c]?.outcome === outcome && (result === undefined || results[c] === result))
+
+const recoversBy = (phase: string) => (step: LocalStep<World, never>): boolean =>
+  endsRecovery(step) && step.before.machines["recovery"]!.phase === phase
+  && !isDeepStrictEqual(step.before.stores, step.after.stores)
+
+/** What a model must reach ("sometimes"), by name. */
+export const sometimes: ReadonlyMap<string, Property> = new Map([
+  ofWorld("CommittedAcrossShards", (w) => isTold(w, "committed")),
+  ofWorld("RefusedAcrossShards", (w) => isTold(w, "mismatch")),
+  ofWorld("CommittedButUnknown", (w) => isTold(w, "unknown", "yes")),
+  ofStep("Fenced", ({ after, before, label }) => label.startsWith("HearAction") && isTold(after, "aborted") && !isTold(before, "aborted")),
+  ofStep("CommittedByRecovery", recoversBy("commit")),
+  ofStep("AbortedByRecovery", recoversBy("abort")),
+  ofStep("ForgottenByRecovery", recoversBy("forget")),
+  ofStep("RecoveredAfterRestore", (step) => step.after.restored && recoversBy("commit")(step)),
+  ofWorld("OutlivedItsExpiry", ({ stores }) =>
+    stores.some(({ kv, ledger }) =>
+      kv.time > 0 && Table.entries(ledger.intents).some(([, { held }]) => held.some(([, end]) => end === 0)))),
+  ofWorld("ReadBesideWrites", (w) => hasRead(w) && w.reader!.moments.length > 1)
+].map((predicate) => [predicate.name, predicate]))
