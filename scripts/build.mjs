@@ -40,4 +40,4 @@ writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync
 
 for (const path of ["spec", "check/models/scenarios"]) copy(path)
 for (const name of readdirSync("check/tools/pages/browser")) if (name.startsWith("page.")) copy(`check/tools/pages/browser/${name}`)
-for (const name of ["README.md", "bundles", "etcd"]) copy(`check/histories/${name}`)
+for (const name of ["README.md", "bundles", "etcd"]) copy(`check/runs/histories/${name}`)

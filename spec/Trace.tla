@@ -1,7 +1,7 @@
 ------------------------------- MODULE Trace --------------------------------
 (* Whether recorded executions are behaviours of the specification: each    *)
 (* line must be the very step that the rules of Raft.tla yield, with all of *)
-(* its contents. Tables.tla is made by check/trace/TraceModule.ts; it lists *)
+(* its contents. Tables.tla is made by check/runs/trace/TraceModule.ts; it lists *)
 (* equal values once, and names them by their position:                     *)
 (*   Sizes      <<value, its length>>                                       *)
 (*   Configurations                                                         *)

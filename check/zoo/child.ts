@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import { writeFileSync } from "node:fs"
 import { Worker } from "node:worker_threads"
 import { isTheMachines } from "../tools/support/machine.ts"
-import type { FinishedRun } from "../fuzz/Fuzz.ts"
+import type { FinishedRun } from "../runs/fuzz/Fuzz.ts"
 import type { Detection } from "./Detectors.ts"
 import type { Expected } from "./mutants/Mutant.ts"
 
@@ -80,14 +80,14 @@ const mutant = async ({ batches, columns, expected, story, trace }: Extract<Job,
     })
   }
   if (trace !== undefined && story !== undefined) {
-    const [{ story: told }, { traceText }] = [await import("../trace/samples.ts"), await import("../trace/TraceWriter.ts")]
+    const [{ story: told }, { traceText }] = [await import("../runs/trace/samples.ts"), await import("../runs/trace/TraceWriter.ts")]
     const { header, lines } = told(story)
     writeFileSync(trace, traceText(header, lines))
   }
 }
 
 const writeTrace = async (file: string, { ids, sent, settings, taken }: FinishedRun): Promise<void> => {
-  const { headerOf, linesOf, traceText } = await import("../trace/TraceWriter.ts")
+  const { headerOf, linesOf, traceText } = await import("../runs/trace/TraceWriter.ts")
   writeFileSync(file, traceText(headerOf(ids, settings, null, {}), linesOf(sent, taken)))
 }
 

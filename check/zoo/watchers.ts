@@ -10,13 +10,13 @@ export const watchers: ReadonlyArray<Watcher> = [
     id: "W01",
     title: "the trace checker never looks at the last line",
     edits: [
-      { file: "check/trace/TraceModule.ts", from: "row([first, taken.length, ", to: "row([first, taken.length - 1, " },
+      { file: "check/runs/trace/TraceModule.ts", from: "row([first, taken.length, ", to: "row([first, taken.length - 1, " },
       {
-        file: "check/trace/validate.ts",
+        file: "check/runs/trace/validate.ts",
         from: `word === "ACCEPTED" && n === trace.steps.length`,
         to: `word === "ACCEPTED"`
       },
-      { file: "check/trace/validate.ts", from: "lines: n - earlier }", to: "lines: n - earlier + 1 }" }
+      { file: "check/runs/trace/validate.ts", from: "lines: n - earlier }", to: "lines: n - earlier + 1 }" }
     ],
     noticedBy: "trace: last line altered",
     needsTlc: true
@@ -25,7 +25,7 @@ export const watchers: ReadonlyArray<Watcher> = [
     id: "W02",
     title: "the trace checker passes an empty trace",
     edits: [{
-      file: "check/trace/TraceReader.ts",
+      file: "check/runs/trace/TraceReader.ts",
       from: `  if (drafts.length === 0) fail(1, "no steps after the header")\n`,
       to: ""
     }],

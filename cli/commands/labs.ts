@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
-import { labs as allLabs, runLabs } from "../../check/labs/run.ts"
+import { labs as allLabs, runLabs } from "../../check/runs/labs/run.ts"
 import { badInput, honouringInterrupts, interrupted, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"

@@ -45,7 +45,7 @@ const ofGroup = (file: string, group: string): string => {
 /** Most servers write none, and start sooner without what that takes. */
 const layerTrace = (file: string, servers: ReadonlyArray<ServerId>, settings: Settings) =>
   Layer.unwrap(Effect.promise(async () => {
-    const [{ layerTraceFile }, { headerOf }] = await Promise.all([import("../../check/trace/TraceFile.ts"), import("../../check/trace/TraceWriter.ts")])
+    const [{ layerTraceFile }, { headerOf }] = await Promise.all([import("../../check/runs/trace/TraceFile.ts"), import("../../check/runs/trace/TraceWriter.ts")])
     return layerTraceFile(file, headerOf(servers, settings, null, { lockstep: packageJson.version, node: process.version }))
   }))
 

@@ -11,7 +11,7 @@ import { connect, OutcomeUnknown } from "../../src/client/index.ts"
 import type { Status } from "../../src/shell/replica/Replica.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { until } from "../../check/tools/support/until.ts"
-import { lockstep, processes, ServerProcess } from "../../check/nemesis/Processes.ts"
+import { lockstep, processes, ServerProcess } from "../../check/runs/nemesis/Processes.ts"
 
 const ids = ["s1", "s2", "s3"]
 const start = performance.now()

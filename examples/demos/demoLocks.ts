@@ -9,7 +9,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { pausedHolder } from "./PausedHolder.ts"
-import { lockstep, processes, ServerProcess } from "../../check/nemesis/Processes.ts"
+import { lockstep, processes, ServerProcess } from "../../check/runs/nemesis/Processes.ts"
 
 const start = performance.now()
 const tell = (who: string, what: string) => console.log(`${((performance.now() - start) / 1000).toFixed(2).padStart(6)} s  ${who.padEnd(5)} ${what}`)

@@ -12,10 +12,10 @@ import { page } from "../../check/tools/pages/Page.ts"
 import type { CourseBar, Picture } from "../../check/tools/pages/Picture.ts"
 import type { Shard, Wish } from "../../src/shards/Configs.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
-import { keyIn } from "../../check/nemesis/keyIn.ts"
-import { ShardCourse } from "../../check/nemesis/ShardCourse.ts"
-import { sharedCluster } from "../../check/nemesis/SharedCluster.ts"
-import type { SharedCluster } from "../../check/nemesis/SharedCluster.ts"
+import { keyIn } from "../../check/runs/nemesis/keyIn.ts"
+import { ShardCourse } from "../../check/runs/nemesis/ShardCourse.ts"
+import { sharedCluster } from "../../check/runs/nemesis/SharedCluster.ts"
+import type { SharedCluster } from "../../check/runs/nemesis/SharedCluster.ts"
 
 const shards = 6
 const all = Array.from({ length: shards }, (_, n) => n + 1)

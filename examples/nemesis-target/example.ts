@@ -1,6 +1,6 @@
 /** How the nemesis is told of a database: `lockstep nemesis --target ./example.ts --faults stop-one`. */
 import { fileURLToPath } from "node:url"
-import type { Target } from "../../check/nemesis/targets/Target.ts"
+import type { Target } from "../../check/runs/nemesis/targets/Target.ts"
 
 const server = fileURLToPath(new URL("exampleServer.ts", import.meta.url))
 

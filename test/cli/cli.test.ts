@@ -129,7 +129,7 @@ describe("Results", () => {
   })
 
   it("violated: exit code 1", () => {
-    const { status, stdout } = lockstep(["verify", join(root, "check/histories/etcd/serializable-reads.jsonl")])
+    const { status, stdout } = lockstep(["verify", join(root, "check/runs/histories/etcd/serializable-reads.jsonl")])
     expect(status).toBe(1)
     expect(stdout).toMatch(/^illegal .*not linearizable/s)
   })

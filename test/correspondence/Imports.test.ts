@@ -92,7 +92,7 @@ it("a wrong import is noticed", () => {
   expect(wrong("src/raft/X.ts", "const Y = await import(\"node:fs\")\n")).toHaveLength(1)
   expect(wrong("src/kv/X.ts", "import type { Y } from \"../raft/Y.ts\"\n")).toHaveLength(0)
   expect(wrong("src/client/X.ts", "import \"../shell/Y.ts\"\n")).toHaveLength(1)
-  expect(wrong("check/fuzz/X.ts", "import { Y } from \"../../src/cli/Y.ts\"\n")).toHaveLength(1)
+  expect(wrong("check/runs/fuzz/X.ts", "import { Y } from \"../../src/cli/Y.ts\"\n")).toHaveLength(1)
   expect(wrong("test/cli/X.test.ts", "import { Y } from \"../../src/cli/Y.ts\"\n")).toHaveLength(0)
 })
 

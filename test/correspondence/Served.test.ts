@@ -43,7 +43,7 @@ const calledElsewhere: Readonly<Record<Declaration, ReadonlyArray<Declaration>>>
 
 /** Twins in `check` that call no served twin. Their models say nothing about served code by themselves. */
 const detachedWorlds: ReadonlyArray<string> = [
-  // A model of the log's files. check/durability/Refinement.ts compares the served log with it, operation by operation.
+  // A model of the log's files. check/runs/durability/Refinement.ts compares the served log with it, operation by operation.
   "check/models/disk/Disk.ts",
   // The rules by which `lockstep conform` judges traces of other Raft implementations.
   "check/tools/conformance/Observed.ts",

@@ -27,7 +27,7 @@ beforeAll(() => {
   user = project(join(here, "tarball"), join(here, `lockstep-${version}.tgz`), ...tools)
   oldestNode = nodeOf(here, `${oldest}.0`)
   tooOld = nodeOf(here, "20.20.2")
-  const generator = new URL("../../check/histories/generate.ts", import.meta.url).pathname
+  const generator = new URL("../../check/runs/histories/generate.ts", import.meta.url).pathname
   write("large.jsonl", output(user, process.execPath, generator, "--model=kv", "--ops=200000", "--keys=20", "--clients=20"))
 })
 afterAll(() => {

@@ -8,7 +8,7 @@ import { connect } from "../../src/client/index.ts"
 import type { Client } from "../../src/client/index.ts"
 import type { Status } from "../../src/shell/replica/Replica.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
-import { ServerProcess } from "../../check/nemesis/Processes.ts"
+import { ServerProcess } from "../../check/runs/nemesis/Processes.ts"
 import { lockstep } from "./Program.ts"
 
 /** Other programs may keep a server from running for a while. */

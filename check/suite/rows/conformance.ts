@@ -1,12 +1,12 @@
 /** Our own servers, judged as those of any Raft are (docs/conformance.md). */
 import * as Effect from "effect/Effect"
 import { grouped } from "../../tools/support/figures.ts"
-import { brokenIn } from "../../conformance/ours.ts"
-import { alarmOf, watched } from "../../conformance/watch.ts"
+import { brokenIn } from "../../runs/conformance/ours.ts"
+import { alarmOf, watched } from "../../runs/conformance/watch.ts"
 import { explore } from "../../tools/explorer/Explore.ts"
 import { loadModels } from "../../models/load.ts"
 import type { RaftSpec } from "../../models/Table.ts"
-import type { Trace } from "../../trace/Format.ts"
+import type { Trace } from "../../runs/trace/Format.ts"
 import type { SuiteOptions } from "./Options.ts"
 import { row } from "./Row.ts"
 
@@ -23,7 +23,7 @@ export const watchRow = ({ deep, onProgress, signal }: SuiteOptions) =>
       const { result } = await explore(watched(spec), { signal })
       if (signal.aborted) return { status: "stopped" as const, found: "interrupted" }
       const alarm = alarmOf(result)
-      if (alarm !== undefined) return { status: "failed" as const, found: `${spec.name}: ${alarm}`, detail: `node check/conformance/watch.ts ${spec.name}` }
+      if (alarm !== undefined) return { status: "failed" as const, found: `${spec.name}: ${alarm}`, detail: `node check/runs/conformance/watch.ts ${spec.name}` }
       states += result.distinct
     }
     return { status: "ran" as const, found: `${grouped(states)} states of ${grouped(models.length)} models, also with lines left out` }

@@ -1,7 +1,7 @@
 /** Coverage: every branch of the code, every guard of the specification. */
 import * as Effect from "effect/Effect"
-import { codeCoverage, sourcesAreHere } from "../../coverage/CodeCoverage.ts"
-import { specCoverage } from "../../coverage/SpecCoverage.ts"
+import { codeCoverage, sourcesAreHere } from "../../runs/coverage/CodeCoverage.ts"
+import { specCoverage } from "../../runs/coverage/SpecCoverage.ts"
 import { raftModels } from "../../models/load.ts"
 import type { RaftSpec } from "../../models/Table.ts"
 import { projectJar } from "../../models/TlcModel.ts"

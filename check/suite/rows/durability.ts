@@ -1,8 +1,8 @@
 /** Durability: the log on disk against its specification, and crashes everywhere. */
 import * as Effect from "effect/Effect"
-import { crashPoints, crashSpec } from "../../durability/CrashPoints.ts"
-import { enough, refine } from "../../durability/Refinement.ts"
-import type { Counts } from "../../durability/Refinement.ts"
+import { crashPoints, crashSpec } from "../../runs/durability/CrashPoints.ts"
+import { enough, refine } from "../../runs/durability/Refinement.ts"
+import type { Counts } from "../../runs/durability/Refinement.ts"
 import { row } from "./Row.ts"
 import type { SuiteOptions } from "./Options.ts"
 import { grouped } from "../../tools/support/figures.ts"

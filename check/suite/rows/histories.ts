@@ -1,11 +1,11 @@
 /** Linearizability of recorded and generated histories. */
 import * as Effect from "effect/Effect"
 import { setImmediate } from "node:timers/promises"
-import { campaign } from "../../linearizability/campaign/campaign.ts"
+import { campaign } from "../../runs/histories/linearizability/campaign.ts"
 import { disagreements, fixtures, show, verifyFiles } from "../../tools/linearizability/index.ts"
-import { isQuick, proceduresOf } from "../../linearizability/campaign/procedures.ts"
-import { vocabularies } from "../../linearizability/campaign/vocabularies.ts"
-import { campaign as transactionCampaign } from "../../transactions/campaign/campaign.ts"
+import { isQuick, proceduresOf } from "../../runs/histories/linearizability/procedures.ts"
+import { vocabularies } from "../../runs/histories/linearizability/vocabularies.ts"
+import { campaign as transactionCampaign } from "../../runs/histories/transactions/campaign.ts"
 import { row } from "./Row.ts"
 import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"
@@ -24,7 +24,7 @@ export const historyRow = ({ signal }: SuiteOptions) =>
       }
   }))
 
-/** Random small histories per model. `check/linearizability/campaign/campaign.ts` does as many as one likes. */
+/** Random small histories per model. `check/runs/histories/linearizability/campaign.ts` does as many as one likes. */
 const each = { minutes: 3_000, ci: 8_000, hours: 1_000_000 }
 
 export const bruteForceRow = (options: SuiteOptions) =>
@@ -48,7 +48,7 @@ export const bruteForceRow = (options: SuiteOptions) =>
     return { status: "ran", found: `${models.length} models, ${ok + illegal}: ${ok} linearizable, ${illegal} not, procedures agree` }
   }))
 
-/** Of each kind. `check/transactions/campaign/campaign.ts` does as many as one likes. */
+/** Of each kind. `check/runs/histories/transactions/campaign.ts` does as many as one likes. */
 const transactions = { minutes: 5_000, ci: 20_000, hours: 1_000_000 }
 
 export const transactionsRow = (options: SuiteOptions) =>

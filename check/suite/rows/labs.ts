@@ -1,8 +1,8 @@
 /** Scenarios of the labs and papers, on virtual time. */
 import * as Effect from "effect/Effect"
-import { distribution, progress } from "../../labs/Progress.ts"
-import type { Lab } from "../../labs/Lab.ts"
-import { labs, runLabs } from "../../labs/run.ts"
+import { distribution, progress } from "../../runs/labs/Progress.ts"
+import type { Lab } from "../../runs/labs/Lab.ts"
+import { labs, runLabs } from "../../runs/labs/run.ts"
 import { row } from "./Row.ts"
 import { scaled } from "./Options.ts"
 import type { SuiteOptions } from "./Options.ts"

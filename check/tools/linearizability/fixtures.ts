@@ -1,11 +1,11 @@
-// The histories in this repository (check/histories) and what is known about them.
+// The histories in this repository (check/runs/histories) and what is known about them.
 import { relative, sep } from "node:path"
 import { fileURLToPath } from "node:url"
-import verdicts from "../../histories/verdicts.json" with { type: "json" }
+import verdicts from "../../runs/histories/verdicts.json" with { type: "json" }
 import type { HistoryReport, VerifyReport } from "./files/verify.ts"
 
 /** The folder of the histories: recorded ones, and bundles of generated ones. */
-export const fixtures = fileURLToPath(new URL("../../histories", import.meta.url))
+export const fixtures = fileURLToPath(new URL("../../runs/histories", import.meta.url))
 
 const known: Readonly<Record<string, { readonly verdict: string; readonly bad: ReadonlyArray<string> }>> = verdicts
 

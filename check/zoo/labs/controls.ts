@@ -32,7 +32,7 @@ export const controls: ReadonlyArray<Control> = [
   {
     id: "E15",
     title: "all election timeouts are the same",
-    edits: [{ file: "check/simulation/rules/Simulation.ts", from: "this.#timing.between(min, max)", to: "max" }]
+    edits: [{ file: "check/runs/simulation/rules/Simulation.ts", from: "this.#timing.between(min, max)", to: "max" }]
   },
   {
     id: "E19",

@@ -18,7 +18,7 @@ export const specReferences = (folder: string): ReadonlyArray<Edit> => [
     to: `new URL(${JSON.stringify(`${pathToFileURL(folder).href}/`)})`
   },
   {
-    file: "check/trace/validate.ts",
+    file: "check/runs/trace/validate.ts",
     from: `join(import.meta.dirname, "../../spec")`,
     to: JSON.stringify(folder)
   }

@@ -7,7 +7,7 @@ const client = "src/kv/Client.ts"
 const encoding = "src/kv/Encoding.ts"
 const world = "check/models/kv/ReplicatedKV.ts"
 /** The clients and machines of random executions. */
-const run = "check/fuzz/Run.ts"
+const run = "check/runs/fuzz/Run.ts"
 const clients = "check/models/story/Clients.ts"
 const specMap = "spec/Map.tla"
 const specSessions = "spec/Sessions.tla"

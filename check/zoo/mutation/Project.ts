@@ -34,7 +34,7 @@ export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
     return [id, reason]
   }))
 
-const simulations = ["check/simulation/shards/*.test.ts", "test/check/runs/simulation/system/Fuzz.test.ts"]
+const simulations = ["check/runs/simulation/shards/*.test.ts", "test/check/runs/simulation/system/Fuzz.test.ts"]
 const sharding = ["check/models/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]
 
 const areas: ReadonlyArray<Area> = [
@@ -52,7 +52,7 @@ const areas: ReadonlyArray<Area> = [
       "check/models/shards/{Ledger,Listing}.test.ts",
       "test/src/client/Transactions.test.ts",
       "test/src/shell/operating/{MapFront,reads}.test.ts",
-      "check/simulation/replicas/{Fuzz,World}.test.ts",
+      "check/runs/simulation/replicas/{Fuzz,World}.test.ts",
       ...simulations
     ]
   },

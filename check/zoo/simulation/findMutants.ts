@@ -7,8 +7,8 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { makeMutant } from "../../zoo/mutants/Workshop.ts"
-import type { RuntimeFuzzResult } from "../../simulation/replicas/Fuzz.ts"
-import type { SystemFuzzOptions } from "../../simulation/system/Fuzz.ts"
+import type { RuntimeFuzzResult } from "../../runs/simulation/replicas/Fuzz.ts"
+import type { SystemFuzzOptions } from "../../runs/simulation/system/Fuzz.ts"
 import { mistakes } from "./systemMutants.ts"
 
 const mostRuns = 30

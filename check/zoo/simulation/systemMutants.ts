@@ -1,6 +1,6 @@
 /** Bugs that the served code once had, and their kin, as textual mutants. The simulation must find each of them. */
 import type { Edit } from "../../zoo/mutants/Mutant.ts"
-import type { Profile } from "../../simulation/system/Plan.ts"
+import type { Profile } from "../../runs/simulation/system/Plan.ts"
 
 export interface Mistake {
   readonly title: string

@@ -1,7 +1,7 @@
 // Goal: the rules that judge any Raft raise no alarm about ours. Method: the rows of `check`, with few runs.
 import * as Effect from "effect/Effect"
 import { expect, it } from "vitest"
-import type { Trace } from "../../../check/trace/Format.ts"
+import type { Trace } from "../../../check/runs/trace/Format.ts"
 import { conformanceRow } from "../../../check/suite/rows/conformance.ts"
 import { fuzzRow, runtimeRow } from "../../../check/suite/rows/executions.ts"
 

@@ -104,7 +104,7 @@ test("a mutated specification is a copy, and the checkers are pointed at it", ()
     expect(readFileSync(join(spec, "Raft.tla"), "utf8")).toBe(source("spec/Raft.tla"))
     expect(text(commit)).not.toBe(source(commit))
     expect(text("check/models/load.ts")).toContain(`new URL("${pathToFileURL(spec).href}/")`)
-    expect(text("check/trace/validate.ts")).toContain(`const library = "${spec}"`)
+    expect(text("check/runs/trace/validate.ts")).toContain(`const library = "${spec}"`)
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -31,7 +31,7 @@ export interface Plan {
   /** Of each caller: its calls one after the other, each after a pause in milliseconds. */
   readonly callers: ReadonlyArray<ReadonlyArray<{ readonly pause: number; readonly op: KeyOperation["op"] }>>
   readonly seed: number
-  /** See check/simulation/replicas/Choices.ts. */
+  /** See check/runs/simulation/replicas/Choices.ts. */
   readonly departures: ReadonlyArray<number>
 }
 const call = fc.record({

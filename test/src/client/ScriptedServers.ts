@@ -13,10 +13,10 @@ import { patiently, Servers } from "../../../src/client/Servers.ts"
 import type { LookMode } from "../../../src/client/ReadMode.ts"
 import type { Answer } from "../../../src/client/Servers.ts"
 import { ShardedServers } from "./ShardedServers.ts"
-import { Choices } from "../../../check/simulation/replicas/Choices.ts"
-import { Host } from "../../../check/simulation/replicas/Host.ts"
-import { Simulator } from "../../../check/simulation/replicas/Simulator.ts"
-import { Chance } from "../../../check/simulation/rules/Chance.ts"
+import { Choices } from "../../../check/runs/simulation/replicas/Choices.ts"
+import { Host } from "../../../check/runs/simulation/replicas/Host.ts"
+import { Simulator } from "../../../check/runs/simulation/replicas/Simulator.ts"
+import { Chance } from "../../../check/runs/simulation/rules/Chance.ts"
 
 /** What becomes of one attempt; an empty one: what becomes of it where all is well. */
 export interface Fate {

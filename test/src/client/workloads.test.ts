@@ -14,11 +14,11 @@ import { kv } from "../../../check/tools/linearizability/models/kv.ts"
 import { onVirtualTime } from "./ScriptedServers.ts"
 import { ShardedServers } from "./ShardedServers.ts"
 import { Random } from "../../../check/tools/support/Random.ts"
-import { byClerk } from "../../../check/nemesis/redisTransactors.ts"
-import { LockHolders } from "../../../check/nemesis/LockHolders.ts"
-import { Transactors } from "../../../check/nemesis/Transactors.ts"
-import { workloads } from "../../../check/nemesis/workloads.ts"
-import type { WorkloadName } from "../../../check/nemesis/workloads.ts"
+import { byClerk } from "../../../check/runs/nemesis/redisTransactors.ts"
+import { LockHolders } from "../../../check/runs/nemesis/LockHolders.ts"
+import { Transactors } from "../../../check/runs/nemesis/Transactors.ts"
+import { workloads } from "../../../check/runs/nemesis/workloads.ts"
+import type { WorkloadName } from "../../../check/runs/nemesis/workloads.ts"
 
 const newFolder = () => {
   const folder = mkdtempSync(join(tmpdir(), "nemesis-"))

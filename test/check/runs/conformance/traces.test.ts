@@ -10,7 +10,7 @@ import type { Fields } from "../../../../check/tools/conformance/lineText.ts"
 import { temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
 
 const { fileOf } = temporaryRuns()
-const folder = join(import.meta.dirname, "../../../../check/conformance/traces")
+const folder = join(import.meta.dirname, "../../../../check/runs/conformance/traces")
 const recorded = readFileSync(join(folder, "verdicts.tsv"), "utf8").trimEnd().split("\n").map((row) => row.split("\t") as [string, string, string?, string?])
 
 it("there are runs of four implementations, and most mistakes", () => {

@@ -11,10 +11,10 @@ import { raftModels, specDirectory } from "../../../../check/models/load.ts"
 import { projectJar } from "../../../../check/models/TlcModel.ts"
 import { findJava } from "../../../../check/tools/tlc/Jar.ts"
 import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
-import { claimsOfExecutions, claimsOfModel, varied } from "../../../../check/coverage/Claims.ts"
-import { faults, unexecuted } from "../../../../check/coverage/CodeCoverage.ts"
-import { guardsOf, Source } from "../../../../check/coverage/Guards.ts"
-import { evaluate, missingFrom, sourcesOf } from "../../../../check/coverage/SpecCoverage.ts"
+import { claimsOfExecutions, claimsOfModel, varied } from "../../../../check/runs/coverage/Claims.ts"
+import { faults, unexecuted } from "../../../../check/runs/coverage/CodeCoverage.ts"
+import { guardsOf, Source } from "../../../../check/runs/coverage/Guards.ts"
+import { evaluate, missingFrom, sourcesOf } from "../../../../check/runs/coverage/SpecCoverage.ts"
 
 type Services = NodeServices.NodeServices
 const run = <A, E>(effect: Effect.Effect<A, E, Services>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest"
 import type { Effect } from "../../../../src/shell/replica/Perform.ts"
 import { perform } from "../../../../src/shell/replica/Perform.ts"
-import { crashPoints, crashSpec } from "../../../../check/durability/CrashPoints.ts"
+import { crashPoints, crashSpec } from "../../../../check/runs/durability/CrashPoints.ts"
 
 test("every run of up to 8 events with a crash at every point: 15,538 crash states, of every kind", async () => {
   const found = await crashPoints(crashSpec, 8)

@@ -1,8 +1,8 @@
 // Goal: the log of our own does to its disk what spec/Disk.tla says, and nothing else. Method: random lives of a server on
 // a disk that forgets; and mistakes, planted by a disk that lies, to see that they are noticed.
 import { describe, expect, test } from "vitest"
-import { enough, refine } from "../../../../check/durability/Refinement.ts"
-import type { Counts } from "../../../../check/durability/Refinement.ts"
+import { enough, refine } from "../../../../check/runs/durability/Refinement.ts"
+import type { Counts } from "../../../../check/runs/durability/Refinement.ts"
 
 const seeds = Array.from({ length: 300 }, (_, k) => k + 1)
 

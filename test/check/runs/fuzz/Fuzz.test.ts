@@ -3,7 +3,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
-import { planOf, runSchedule } from "../../../../check/fuzz/Execution.ts"
+import { planOf, runSchedule } from "../../../../check/runs/fuzz/Execution.ts"
 import {
   acknowledgesFirst,
   careless,
@@ -25,20 +25,20 @@ import {
   throwing,
   unfaithful
 } from "./faulty.ts"
-import { firstFailure } from "../../../../check/fuzz/firstFailure.ts"
-import { firstViolation, fuzz } from "../../../../check/fuzz/Fuzz.ts"
-import type { FinishedRun } from "../../../../check/fuzz/Fuzz.ts"
-import { Planner } from "../../../../check/fuzz/Plan.ts"
-import { record, replay } from "../../../../check/fuzz/Replay.ts"
-import { add, gates, gatesOfKinds, kindOf, kinds, missedGates } from "../../../../check/fuzz/Richness.ts"
-import { realParts } from "../../../../check/fuzz/Run.ts"
-import type { Parts } from "../../../../check/fuzz/Run.ts"
-import { safeLease } from "../../../../check/fuzz/Clocks.ts"
-import { withLeases } from "../../../../check/fuzz/Schedule.ts"
-import type { Schedule } from "../../../../check/fuzz/Schedule.ts"
+import { firstFailure } from "../../../../check/runs/fuzz/firstFailure.ts"
+import { firstViolation, fuzz } from "../../../../check/runs/fuzz/Fuzz.ts"
+import type { FinishedRun } from "../../../../check/runs/fuzz/Fuzz.ts"
+import { Planner } from "../../../../check/runs/fuzz/Plan.ts"
+import { record, replay } from "../../../../check/runs/fuzz/Replay.ts"
+import { add, gates, gatesOfKinds, kindOf, kinds, missedGates } from "../../../../check/runs/fuzz/Richness.ts"
+import { realParts } from "../../../../check/runs/fuzz/Run.ts"
+import type { Parts } from "../../../../check/runs/fuzz/Run.ts"
+import { safeLease } from "../../../../check/runs/fuzz/Clocks.ts"
+import { withLeases } from "../../../../check/runs/fuzz/Schedule.ts"
+import type { Schedule } from "../../../../check/runs/fuzz/Schedule.ts"
 import { figure2 } from "../../../../src/raft/Server.ts"
-import { violatedNow } from "../../../../check/fuzz/StateProperties.ts"
-import { weathers } from "../../../../check/fuzz/Weather.ts"
+import { violatedNow } from "../../../../check/runs/fuzz/StateProperties.ts"
+import { weathers } from "../../../../check/runs/fuzz/Weather.ts"
 
 /** Schedules as fast-check would draw them, one of each weather. */
 const schedules = (servers: number, length: number): ReadonlyArray<Schedule> =>

@@ -9,7 +9,7 @@ import type { ServerId } from "../../../../src/raft/Server.ts"
 import { Cluster } from "../../../../check/models/cluster/Cluster.ts"
 import type { Event } from "../../../../check/models/cluster/Cluster.ts"
 import type { Persistent } from "../../../../src/shell/Storage.ts"
-import type { Parts } from "../../../../check/fuzz/Run.ts"
+import type { Parts } from "../../../../check/runs/fuzz/Run.ts"
 
 /** Something else is found on the disk than was saved. */
 export const disksThat = (spoil: (saved: Persistent) => Persistent): Partial<Parts> => ({

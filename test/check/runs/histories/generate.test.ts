@@ -8,16 +8,16 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { gunzipSync } from "node:zlib"
 import { afterAll, describe, expect, test } from "vitest"
-import { BruteForce } from "../../../../check/linearizability/campaign/bruteForce.ts"
+import { BruteForce } from "../../../../check/runs/histories/linearizability/bruteForce.ts"
 import { cas, counter, fencedLock, History, kvEmpty, lock, mutex, queue, register, set, shard } from "../../../../check/tools/linearizability/index.ts"
 import type { Model, Operation } from "../../../../check/tools/linearizability/index.ts"
-import { writeHistory } from "../../../../check/histories/generate.ts"
-import { objects } from "../../../../check/histories/objects/objects.ts"
-import type { ObjectName } from "../../../../check/histories/objects/objects.ts"
-import type { Fault } from "../../../../check/histories/objects/SimulatedObject.ts"
-import { medium } from "../../../../check/histories/shapes.ts"
-import { simulate } from "../../../../check/histories/objects/simulate.ts"
-import type { Settings } from "../../../../check/histories/objects/simulate.ts"
+import { writeHistory } from "../../../../check/runs/histories/generate.ts"
+import { objects } from "../../../../check/runs/histories/objects/objects.ts"
+import type { ObjectName } from "../../../../check/runs/histories/objects/objects.ts"
+import type { Fault } from "../../../../check/runs/histories/objects/SimulatedObject.ts"
+import { medium } from "../../../../check/runs/histories/shapes.ts"
+import { simulate } from "../../../../check/runs/histories/objects/simulate.ts"
+import type { Settings } from "../../../../check/runs/histories/objects/simulate.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-generate-"))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -118,7 +118,7 @@ describe("files", () => {
 })
 
 describe("the command", () => {
-  const command = fileURLToPath(new URL("../../../../check/histories/generate.ts", import.meta.url))
+  const command = fileURLToPath(new URL("../../../../check/runs/histories/generate.ts", import.meta.url))
   const generate = (...args: ReadonlyArray<string>) => {
     const { status, stderr, stdout } = spawnSync(process.execPath, [command, ...args], { encoding: "utf8" })
     return { status, stdout, stderr: stderr.trim() }

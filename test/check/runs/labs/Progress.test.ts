@@ -6,7 +6,7 @@ import { afterAll, describe, expect, test } from "vitest"
 import { makeMutant } from "../../../../check/zoo/mutants/Workshop.ts"
 import type { Edit } from "../../../../check/zoo/mutants/Mutant.ts"
 import { controls } from "../../../../check/zoo/labs/controls.ts"
-import { distribution, progress, progressRun } from "../../../../check/labs/Progress.ts"
+import { distribution, progress, progressRun } from "../../../../check/runs/labs/Progress.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-progress-"))
 afterAll(() => rmSync(folder, { recursive: true }))

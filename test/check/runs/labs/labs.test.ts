@@ -8,10 +8,10 @@ import { afterAll, describe, expect, test } from "vitest"
 import { main } from "../../../support/Program.ts"
 import { mutants } from "../../../../check/zoo/mutants/mutants.ts"
 import { makeMutant } from "../../../../check/zoo/mutants/Workshop.ts"
-import { scenario } from "../../../../check/labs/Lab.ts"
-import type { Lab } from "../../../../check/labs/Lab.ts"
-import { labs, runLabs } from "../../../../check/labs/run.ts"
-import { service } from "../../../../check/labs/Service.ts"
+import { scenario } from "../../../../check/runs/labs/Lab.ts"
+import type { Lab } from "../../../../check/runs/labs/Lab.ts"
+import { labs, runLabs } from "../../../../check/runs/labs/run.ts"
+import { service } from "../../../../check/runs/labs/Service.ts"
 
 /** Each combination of PreVote and CheckQuorum (Lab.ts): with replicas by turns, or where the story asks for both. */
 const seedsFor = ({ id, kind }: Lab, n: number): ReadonlyArray<number> => {

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { faults, file, idsOf, page } from "../../../../check/labs/table.ts"
+import { faults, file, idsOf, page } from "../../../../check/runs/labs/table.ts"
 
 test("What the labs and papers ask for has a test or a reason each", () => {
   expect(faults()).toEqual([])
 })
 
 test("The page says what is so", () => {
-  expect(readFileSync(file, "utf8"), "node check/labs/table.ts writes it").toBe(page())
+  expect(readFileSync(file, "utf8"), "node check/runs/labs/table.ts writes it").toBe(page())
 })
 
 test("An id with neither test nor reason is noticed, and one with both, one that is listed twice, a story that isn't there", () => {

@@ -8,9 +8,9 @@ import { join } from "node:path"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { lockstep } from "../../../support/Program.ts"
 import { firstWrong } from "../trace/rules.ts"
-import { clockFaults } from "../../../../check/nemesis/clockFaults.ts"
-import { findFaketime } from "../../../../check/nemesis/Clocks.ts"
-import { torment } from "../../../../check/nemesis/Nemesis.ts"
+import { clockFaults } from "../../../../check/runs/nemesis/clockFaults.ts"
+import { findFaketime } from "../../../../check/runs/nemesis/Clocks.ts"
+import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
 
 const runWith = async (...names: ReadonlyArray<string>) => {
   const folder = mkdtempSync(join(tmpdir(), "nemesis-clocks-"))

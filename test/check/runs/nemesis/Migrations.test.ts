@@ -9,10 +9,10 @@ import { expect, onTestFinished, test } from "vitest"
 import type { GroupStatus, SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { firstWrong } from "../trace/rules.ts"
-import { shardedFaults } from "../../../../check/nemesis/Migrations.ts"
-import { torment } from "../../../../check/nemesis/Nemesis.ts"
-import { reportOf } from "../../../../check/nemesis/Report.ts"
-import { ShardCourse } from "../../../../check/nemesis/ShardCourse.ts"
+import { shardedFaults } from "../../../../check/runs/nemesis/Migrations.ts"
+import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
+import { reportOf } from "../../../../check/runs/nemesis/Report.ts"
+import { ShardCourse } from "../../../../check/runs/nemesis/ShardCourse.ts"
 
 test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", "wipe"]])("shards that move while %s lose nothing, and every log is the specification's", async (_, name) => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "nemesis-"))

@@ -20,12 +20,12 @@ import { page } from "../../../../check/tools/pages/Page.ts"
 import { lockstep, main } from "../../../support/Program.ts"
 import { firstWrong } from "../trace/rules.ts"
 import { until } from "../../../../check/tools/support/until.ts"
-import type { Fault, Scene } from "../../../../check/nemesis/Faults.ts"
-import { ownFaults } from "../../../../check/nemesis/Members.ts"
-import { torment } from "../../../../check/nemesis/Nemesis.ts"
-import type { NemesisOptions, NemesisRun } from "../../../../check/nemesis/Nemesis.ts"
-import { nemesisPicture } from "../../../../check/nemesis/picture.ts"
-import { reportOf } from "../../../../check/nemesis/Report.ts"
+import type { Fault, Scene } from "../../../../check/runs/nemesis/Faults.ts"
+import { ownFaults } from "../../../../check/runs/nemesis/Members.ts"
+import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
+import type { NemesisOptions, NemesisRun } from "../../../../check/runs/nemesis/Nemesis.ts"
+import { nemesisPicture } from "../../../../check/runs/nemesis/picture.ts"
+import { reportOf } from "../../../../check/runs/nemesis/Report.ts"
 
 const newFolder = () => fs.mkdtempSync(path.join(os.tmpdir(), "nemesis-"))
 const named = (...names: ReadonlyArray<string>) => names.map((name) => ownFaults.find((fault) => fault.name === name)!)

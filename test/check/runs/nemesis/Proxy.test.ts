@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test } from "vitest"
 import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { until } from "../../../../check/tools/support/until.ts"
-import { fine, Link } from "../../../../check/nemesis/Proxy.ts"
+import { fine, Link } from "../../../../check/runs/nemesis/Proxy.ts"
 
 /** A receiver that welcomes who comes, and what has reached it. */
 const receiver = async () => {

@@ -7,8 +7,8 @@ import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { lockstep } from "../../../support/Program.ts"
 import { firstWrong } from "../trace/rules.ts"
-import { shardedFaults } from "../../../../check/nemesis/Migrations.ts"
-import { torment } from "../../../../check/nemesis/Nemesis.ts"
+import { shardedFaults } from "../../../../check/runs/nemesis/Migrations.ts"
+import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
 
 test("transfers between shards that move while the leader is killed keep the total", async () => {
   const folder = mkdtempSync(join(tmpdir(), "nemesis-"))

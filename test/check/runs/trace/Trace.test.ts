@@ -4,11 +4,11 @@ import fc from "fast-check"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import type { Header, Line, Trace } from "../../../../check/trace/Format.ts"
-import { randomRun } from "../../../../check/trace/randomRun.ts"
-import { readTrace } from "../../../../check/trace/TraceReader.ts"
-import { samples, story } from "../../../../check/trace/samples.ts"
-import { traceText } from "../../../../check/trace/TraceWriter.ts"
+import type { Header, Line, Trace } from "../../../../check/runs/trace/Format.ts"
+import { randomRun } from "../../../../check/runs/trace/randomRun.ts"
+import { readTrace } from "../../../../check/runs/trace/TraceReader.ts"
+import { samples, story } from "../../../../check/runs/trace/samples.ts"
+import { traceText } from "../../../../check/runs/trace/TraceWriter.ts"
 
 const read = (text: string) => {
   const result = readTrace(text, "t.ndjson")

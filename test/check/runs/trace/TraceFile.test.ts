@@ -13,12 +13,12 @@ import { persistent } from "../../../../src/shell/replica/Perform.ts"
 import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
 import type { Taken } from "../../../../check/models/cluster/Cluster.ts"
 import { runCommand } from "../../../../check/models/story/Script.ts"
-import { mergeTraces } from "../../../../check/trace/merge.ts"
+import { mergeTraces } from "../../../../check/runs/trace/merge.ts"
 import { firstWrong } from "./rules.ts"
-import { chunked, plain, samples } from "../../../../check/trace/samples.ts"
-import { layerTraceFile } from "../../../../check/trace/TraceFile.ts"
-import { readTrace } from "../../../../check/trace/TraceReader.ts"
-import { headerOf, linesOf, traceText } from "../../../../check/trace/TraceWriter.ts"
+import { chunked, plain, samples } from "../../../../check/runs/trace/samples.ts"
+import { layerTraceFile } from "../../../../check/runs/trace/TraceFile.ts"
+import { readTrace } from "../../../../check/runs/trace/TraceReader.ts"
+import { headerOf, linesOf, traceText } from "../../../../check/runs/trace/TraceWriter.ts"
 
 const newFolder = () => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "trace-file-"))

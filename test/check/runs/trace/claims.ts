@@ -1,9 +1,9 @@
 /** What TLC must say of which trace: good ones, and ones that differ from them in one thing each. */
-import type { Trace, TraceStep } from "../../../../check/trace/Format.ts"
-import { altered, read, without } from "../../../../check/trace/alter.ts"
-import type { Json } from "../../../../check/trace/alter.ts"
-import { plain, samples, story } from "../../../../check/trace/samples.ts"
-import { traceText } from "../../../../check/trace/TraceWriter.ts"
+import type { Trace, TraceStep } from "../../../../check/runs/trace/Format.ts"
+import { altered, read, without } from "../../../../check/runs/trace/alter.ts"
+import type { Json } from "../../../../check/runs/trace/alter.ts"
+import { plain, samples, story } from "../../../../check/runs/trace/samples.ts"
+import { traceText } from "../../../../check/runs/trace/TraceWriter.ts"
 const { header, lines } = story([
   "elect s1 by s2",
   "propose s1 x",

@@ -10,7 +10,7 @@ import { CheckQuorum, ClientRequest, HeartbeatTimeout } from "../../../../src/ra
 import { InForce } from "../../../../src/raft/Server.ts"
 import { TakeSnapshot } from "../../../../src/raft/Snapshot.ts"
 import { TransferLeadership } from "../../../../src/raft/Transfer.ts"
-import type { Trace, TraceStep } from "../../../../check/trace/Format.ts"
+import type { Trace, TraceStep } from "../../../../check/runs/trace/Format.ts"
 /** Where the TypeScript rules first disagree with the trace: an oracle independent of TLC. */
 export const firstWrong = ({ steps }: Trace): number | undefined => steps.find((step) => !isStep(step))?.line
 

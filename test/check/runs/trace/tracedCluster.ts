@@ -16,8 +16,8 @@ import { Replica } from "../../../../src/shell/replica/Replica.ts"
 import { layerFile } from "../../../../src/shell/storage/FileLog.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
 import type { Parcel } from "../../../../src/shell/Transport.ts"
-import { layerTraceFile } from "../../../../check/trace/TraceFile.ts"
-import { headerOf } from "../../../../check/trace/TraceWriter.ts"
+import { layerTraceFile } from "../../../../check/runs/trace/TraceFile.ts"
+import { headerOf } from "../../../../check/runs/trace/TraceWriter.ts"
 
 const folder = process.argv[2]!
 const configuration: Configuration = {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { BruteForce } from "../../../../check/linearizability/campaign/bruteForce.ts"
+import { BruteForce } from "../../../../check/runs/histories/linearizability/bruteForce.ts"
 import { checkLinearizable, refute } from "../../../../check/tools/linearizability/check/check.ts"
 import { History } from "../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../check/tools/linearizability/history/History.ts"

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { BruteForce } from "../../../../check/linearizability/campaign/bruteForce.ts"
+import { BruteForce } from "../../../../check/runs/histories/linearizability/bruteForce.ts"
 import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
 import { History } from "../../../../check/tools/linearizability/history/History.ts"
 import type { Operation } from "../../../../check/tools/linearizability/history/History.ts"
@@ -7,8 +7,8 @@ import { cas, register } from "../../../../check/tools/linearizability/models/re
 import { OnlineChecker, OnlineFeed } from "../../../../check/tools/linearizability/check/online.ts"
 import type { OnlineOptions, Violation } from "../../../../check/tools/linearizability/check/online.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
-import { randomHistories } from "../../../../check/linearizability/campaign/randomHistories.ts"
-import { vocabularies } from "../../../../check/linearizability/campaign/vocabularies.ts"
+import { randomHistories } from "../../../../check/runs/histories/linearizability/randomHistories.ts"
+import { vocabularies } from "../../../../check/runs/histories/linearizability/vocabularies.ts"
 
 describe("the online checker", () => {
   const read = { client: 2, op: "read", key: "x", value: null }

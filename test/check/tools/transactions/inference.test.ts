@@ -17,8 +17,8 @@ import type { Placement } from "../../../../check/tools/transactions/Placement.t
 import { transactionsOf } from "../../../../check/tools/transactions/Transaction.ts"
 import type { Transactions } from "../../../../check/tools/transactions/Transactions.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
-import { holds } from "../../../../check/transactions/campaign/bruteForce.ts"
-import { randomTransactions } from "../../../../check/transactions/campaign/randomTransactions.ts"
+import { holds } from "../../../../check/runs/histories/transactions/bruteForce.ts"
+import { randomTransactions } from "../../../../check/runs/histories/transactions/randomTransactions.ts"
 import { generate } from "./generate.ts"
 
 const placed = (history: Transactions) => place(history, new Patience(Infinity)) as Placement

@@ -10,8 +10,8 @@ import { replay } from "../../../../check/tools/transactions/replay.ts"
 import type { Transaction } from "../../../../check/tools/transactions/Transaction.ts"
 import { transactionsOf } from "../../../../check/tools/transactions/Transaction.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
-import { holds } from "../../../../check/transactions/campaign/bruteForce.ts"
-import { randomTransactions } from "../../../../check/transactions/campaign/randomTransactions.ts"
+import { holds } from "../../../../check/runs/histories/transactions/bruteForce.ts"
+import { randomTransactions } from "../../../../check/runs/histories/transactions/randomTransactions.ts"
 
 const placed = (transactions: ReadonlyArray<Transaction>) => place(transactionsOf(transactions), new Patience(Infinity)) as Placement
 

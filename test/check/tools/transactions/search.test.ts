@@ -15,8 +15,8 @@ import { transactionsOf } from "../../../../check/tools/transactions/Transaction
 import type { MicroOperation, Transaction } from "../../../../check/tools/transactions/Transaction.ts"
 import { verifyTransactions } from "../../../../check/tools/transactions/verifyTransactions.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
-import { holds } from "../../../../check/transactions/campaign/bruteForce.ts"
-import { randomTransactions } from "../../../../check/transactions/campaign/randomTransactions.ts"
+import { holds } from "../../../../check/runs/histories/transactions/bruteForce.ts"
+import { randomTransactions } from "../../../../check/runs/histories/transactions/randomTransactions.ts"
 
 const SNAPSHOTS = rungOf("snapshot-isolation")
 

@@ -2,7 +2,7 @@
 // introduced to each other as the transport does it; the power cut after every operation.
 import { Effect, Exit } from "effect"
 import { describe, expect, test } from "vitest"
-import { ForgetfulDisk } from "../../../../check/shell/storage/ForgetfulDisk.ts"
+import { ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
 import { Life, three } from "./Life.ts"
 
 const allMeet = async (lives: ReadonlyArray<Life>) => {

@@ -2,7 +2,7 @@
 import { Effect, Exit, References, Scope } from "effect"
 import { keep } from "../../../../src/shell/identity/Keeper.ts"
 import type { Keeper, KeeperOptions } from "../../../../src/shell/identity/Keeper.ts"
-import { ForgetfulDisk } from "../../../../check/shell/storage/ForgetfulDisk.ts"
+import { ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
 
 export const three = ["s1", "s2", "s3"]
 

@@ -3,7 +3,7 @@
 import { Effect, Exit } from "effect"
 import { expect, test } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"
-import { ForgetfulDisk } from "../../../../check/shell/storage/ForgetfulDisk.ts"
+import { ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
 import { Life, silently } from "./Life.ts"
 
 /** Where servers are looked for. */

@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process"
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
-import { ServerProcess } from "../../../../check/nemesis/Processes.ts"
+import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 
 const commit = "dcf1bf7"

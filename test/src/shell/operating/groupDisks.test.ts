@@ -8,7 +8,7 @@ import { holderOf } from "../../../../src/shards/Configs.ts"
 import type { Config } from "../../../../src/shards/Configs.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
-import type { ServerProcess } from "../../../../check/nemesis/Processes.ts"
+import type { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 

@@ -2,7 +2,7 @@
 // than followers wait for a word of their leader, and than its client waits before it asks again.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
-import { network } from "../../../../check/nemesis/Network.ts"
+import { network } from "../../../../check/runs/nemesis/Network.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import type { Client, connect } from "../../../../src/client/index.ts"
-import { keyIn } from "../../../../check/nemesis/keyIn.ts"
+import { keyIn } from "../../../../check/runs/nemesis/keyIn.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { hasRelease, releaseFile, releaseServers } from "./Release.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"

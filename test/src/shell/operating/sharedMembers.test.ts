@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import { connect } from "../../../../src/client/index.ts"
 import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
-import type { ServerProcess } from "../../../../check/nemesis/Processes.ts"
+import type { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 

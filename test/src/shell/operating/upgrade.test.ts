@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { gunzipSync } from "node:zlib"
 import { expect, onTestFinished, test } from "vitest"
-import { ServerProcess } from "../../../../check/nemesis/Processes.ts"
+import { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { main } from "../../../support/Program.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 

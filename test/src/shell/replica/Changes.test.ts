@@ -6,9 +6,9 @@ import { figure2 } from "../../../../src/raft/Server.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import type { Changed, Wish } from "../../../../src/shell/replica/Members.ts"
-import { Chance } from "../../../../check/simulation/rules/Chance.ts"
-import { Choices } from "../../../../check/simulation/replicas/Choices.ts"
-import { World } from "../../../../check/simulation/replicas/World.ts"
+import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
+import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
+import { World } from "../../../../check/runs/simulation/replicas/World.ts"
 
 const configuration: Configuration = {
   servers: ["s1", "s2", "s3"],

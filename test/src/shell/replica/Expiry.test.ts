@@ -11,11 +11,11 @@ import { figure2 } from "../../../../src/raft/Server.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
-import { Choices } from "../../../../check/simulation/replicas/Choices.ts"
-import { World } from "../../../../check/simulation/replicas/World.ts"
-import { Chance } from "../../../../check/simulation/rules/Chance.ts"
-import { wish } from "../../../../check/simulation/shards/Administrator.ts"
-import { SharedWorld } from "../../../../check/simulation/shards/SharedWorld.ts"
+import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
+import { World } from "../../../../check/runs/simulation/replicas/World.ts"
+import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
+import { wish } from "../../../../check/runs/simulation/shards/Administrator.ts"
+import { SharedWorld } from "../../../../check/runs/simulation/shards/SharedWorld.ts"
 
 const configuration: Configuration = {
   servers: ["s1", "s2", "s3"],

@@ -4,9 +4,9 @@ import { expect, test } from "vitest"
 import { figure2 } from "../../../../src/raft/Server.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Readable } from "../../../../src/shell/replica/Replica.ts"
-import { Choices } from "../../../../check/simulation/replicas/Choices.ts"
-import { World } from "../../../../check/simulation/replicas/World.ts"
-import { Chance } from "../../../../check/simulation/rules/Chance.ts"
+import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
+import { World } from "../../../../check/runs/simulation/replicas/World.ts"
+import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
 
 const servers = ["s1", "s2", "s3"]
 

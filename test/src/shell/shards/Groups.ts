@@ -20,10 +20,10 @@ import { decodeWord, encodeWord } from "../../../../src/shell/shards/Words.ts"
 import type { Word } from "../../../../src/shell/shards/Words.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
 import type { Letter } from "../../../../src/shell/Transport.ts"
-import { Choices } from "../../../../check/simulation/replicas/Choices.ts"
-import { Host } from "../../../../check/simulation/replicas/Host.ts"
-import { Simulator } from "../../../../check/simulation/replicas/Simulator.ts"
-import { Chance } from "../../../../check/simulation/rules/Chance.ts"
+import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
+import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
+import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
+import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
 
 export const shards = 4
 

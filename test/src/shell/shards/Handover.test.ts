@@ -6,7 +6,7 @@ import { expect, test } from "vitest"
 import type { Request } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { GroupRequest } from "../../../../src/shards/Machine.ts"
-import { Chance } from "../../../../check/simulation/rules/Chance.ts"
+import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
 import { Groups, shards } from "./Groups.ts"
 import type { LogInMemory } from "./Groups.ts"
 

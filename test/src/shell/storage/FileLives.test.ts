@@ -6,8 +6,8 @@ import { isDeepStrictEqual } from "node:util"
 import { expect, test } from "vitest"
 import type { Durable, Storage } from "../../../../src/shell/Storage.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
-import { chooser, ForgetfulDisk } from "../../../../check/shell/storage/ForgetfulDisk.ts"
-import { after, nothing, plan, recordAfter } from "../../../../check/shell/storage/records.ts"
+import { chooser, ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
+import { after, nothing, plan, recordAfter } from "../../../../check/runs/simulation/disk/records.ts"
 
 /** Short, so that there are many segments. */
 const longest = 400

@@ -9,8 +9,8 @@ import { type Storage, StorageError, type StorageRecord } from "../../../../src/
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
 import { changingVersion, fileHeaderLength, frame, frameHeaderLength, framesOf, version, versionIn } from "../../../../src/shell/storage/Frame.ts"
 import { entriesOf } from "../../../../check/models/raft/Log.ts"
-import { type Choose, chooser, ForgetfulDisk, type Operation } from "../../../../check/shell/storage/ForgetfulDisk.ts"
-import { command, commands, compaction, recordsArbitrary, states } from "../../../../check/shell/storage/records.ts"
+import { type Choose, chooser, ForgetfulDisk, type Operation } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
+import { command, commands, compaction, recordsArbitrary, states } from "../../../../check/runs/simulation/disk/records.ts"
 
 /** Short, so that there are many segments. */
 const longest = 400

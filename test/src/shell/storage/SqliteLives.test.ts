@@ -11,7 +11,7 @@ import type { Durable, StorageRecord } from "../../../../src/shell/Storage.ts"
 import { durable } from "../../../../src/shell/storage/Image.ts"
 import { openSqlite } from "../../../../src/shell/storage/SqliteStore.ts"
 import type { SqliteStore } from "../../../../src/shell/storage/SqliteStore.ts"
-import { after, command, nothing, plan, recordAfter, states } from "../../../../check/shell/storage/records.ts"
+import { after, command, nothing, plan, recordAfter, states } from "../../../../check/runs/simulation/disk/records.ts"
 
 /** In memory, where there is such a folder: a sync of a disk takes longer than all else here. */
 const temporary = fs.mkdtempSync(path.join(fs.existsSync("/dev/shm") ? "/dev/shm" : os.tmpdir(), "sqlite-lives-"))

@@ -11,7 +11,7 @@ import { durable } from "../../../../src/shell/storage/Image.ts"
 import { layerSqlite } from "../../../../src/shell/storage/Sqlite.ts"
 import { openSqlite, StoreFault } from "../../../../src/shell/storage/SqliteStore.ts"
 import { walFault } from "../../../../src/shell/storage/Wal.ts"
-import { command, compaction, states } from "../../../../check/shell/storage/records.ts"
+import { command, compaction, states } from "../../../../check/runs/simulation/disk/records.ts"
 
 const temporary = fs.mkdtempSync(path.join(os.tmpdir(), "sqlite-"))
 afterAll(() => fs.rmSync(temporary, { recursive: true, force: true }))

@@ -13,7 +13,7 @@ import { layerFile } from "../../../../src/shell/storage/FileLog.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
 import { layerSqlite } from "../../../../src/shell/storage/Sqlite.ts"
 import { logOf } from "../../../../check/models/raft/Log.ts"
-import { command, commands, compaction, eventful, recordsArbitrary, states } from "../../../../check/shell/storage/records.ts"
+import { command, commands, compaction, eventful, recordsArbitrary, states } from "../../../../check/runs/simulation/disk/records.ts"
 
 const temporary = fs.mkdtempSync(path.join(os.tmpdir(), "storage-"))
 afterAll(() => fs.rmSync(temporary, { recursive: true, force: true }))

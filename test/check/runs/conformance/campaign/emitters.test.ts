@@ -7,8 +7,8 @@ import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
 import { judge } from "../../../../../check/tools/conformance/judge.ts"
-import { build } from "../../../../../check/conformance/campaign/build.ts"
-import type { Program } from "../../../../../check/conformance/campaign/build.ts"
+import { build } from "../../../../../check/runs/conformance/campaign/build.ts"
+import type { Program } from "../../../../../check/runs/conformance/campaign/build.ts"
 
 const programs: ReadonlyArray<readonly [Program, ...ReadonlyArray<string>]> = [
   ["lab", "-for", "3s"], ["etcd", "-events", "500"], ["hashicorp", "-for", "4s"], ["raft-rs", "-events", "500"],

@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
 import { judge } from "../../../../../check/tools/conformance/judge.ts"
-import { build } from "../../../../../check/conformance/campaign/build.ts"
+import { build } from "../../../../../check/runs/conformance/campaign/build.ts"
 
 describe.skipIf(findProgram(["go"]) === undefined)("the lab emitter (needs go)", () => {
   let directory = ""

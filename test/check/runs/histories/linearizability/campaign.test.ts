@@ -1,10 +1,10 @@
 // Goal: no procedure is ever wrong. Method: random small histories, decided by brute force as well. These are a start;
-// `node check/linearizability/campaign/campaign.ts` does as many as one likes.
+// `node check/runs/histories/linearizability/campaign.ts` does as many as one likes.
 import { describe, expect, test } from "vitest"
-import { campaign } from "../../../../../check/linearizability/campaign/campaign.ts"
-import type { Attempt } from "../../../../../check/linearizability/campaign/procedures.ts"
-import { isQuick, isSlow, proceduresOf } from "../../../../../check/linearizability/campaign/procedures.ts"
-import { vocabularies } from "../../../../../check/linearizability/campaign/vocabularies.ts"
+import { campaign } from "../../../../../check/runs/histories/linearizability/campaign.ts"
+import type { Attempt } from "../../../../../check/runs/histories/linearizability/procedures.ts"
+import { isQuick, isSlow, proceduresOf } from "../../../../../check/runs/histories/linearizability/procedures.ts"
+import { vocabularies } from "../../../../../check/runs/histories/linearizability/vocabularies.ts"
 
 /** Those that each model must bring into play. */
 const exercised: Readonly<Record<string, ReadonlyArray<string>>> = {

@@ -1,9 +1,9 @@
 // Goal: no verdict on any level is ever wrong. Method: random small histories, decided by brute force as well. These are a
-// start; `node check/transactions/campaign/campaign.ts` does as many as one likes.
+// start; `node check/runs/histories/transactions/campaign.ts` does as many as one likes.
 import { expect, test } from "vitest"
 import { checkTransactions } from "../../../../../check/tools/transactions/check.ts"
-import { campaign } from "../../../../../check/transactions/campaign/campaign.ts"
-import type { CampaignOptions } from "../../../../../check/transactions/campaign/campaign.ts"
+import { campaign } from "../../../../../check/runs/histories/transactions/campaign.ts"
+import type { CampaignOptions } from "../../../../../check/runs/histories/transactions/campaign.ts"
 
 test.each<Omit<CampaignOptions, "histories" | "seed">>([
   { workload: "append" },

@@ -11,12 +11,12 @@ import { checkBoundedStaleness } from "../../../../../check/tools/linearizabilit
 import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
 import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
 import { main } from "../../../../support/Program.ts"
-import { faults } from "../../../../../check/nemesis/Faults.ts"
-import { etcd } from "../../../../../check/nemesis/targets/etcd.ts"
+import { faults } from "../../../../../check/runs/nemesis/Faults.ts"
+import { etcd } from "../../../../../check/runs/nemesis/targets/etcd.ts"
 import { target as example } from "../../../../../examples/nemesis-target/example.ts"
-import { loadTarget } from "../../../../../check/nemesis/targets/index.ts"
-import type { Reads, Target } from "../../../../../check/nemesis/targets/Target.ts"
-import { tormentTarget } from "../../../../../check/nemesis/targets/torment.ts"
+import { loadTarget } from "../../../../../check/runs/nemesis/targets/index.ts"
+import type { Reads, Target } from "../../../../../check/runs/nemesis/targets/Target.ts"
+import { tormentTarget } from "../../../../../check/runs/nemesis/targets/torment.ts"
 
 const tormented = async (target: Target, reads: Reads, seconds: number, ...names: ReadonlyArray<string>) => {
   const folder = mkdtempSync(join(tmpdir(), "nemesis-target-"))
@@ -53,5 +53,5 @@ test("a target is found by its name, or in a module; a module without one is ref
   expect(await loadTarget("etcd")).toBe(etcd)
   expect(await loadTarget(join(import.meta.dirname, "../../../../../examples/nemesis-target/example.ts"))).toBe(example)
   expect(await loadTarget("mysql")).toBeUndefined()
-  await expect(loadTarget(join(import.meta.dirname, "../../../../../check/nemesis/targets/Target.ts"))).rejects.toThrow("no target: expected a default export, or one named target")
+  await expect(loadTarget(join(import.meta.dirname, "../../../../../check/runs/nemesis/targets/Target.ts"))).rejects.toThrow("no target: expected a default export, or one named target")
 })

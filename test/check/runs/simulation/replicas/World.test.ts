@@ -7,11 +7,11 @@ import * as Ref from "effect/Ref"
 import { describe, expect, it } from "vitest"
 import { figure2, lastIndex } from "../../../../../src/raft/Server.ts"
 import type { Configuration } from "../../../../../src/shell/Configuration.ts"
-import { Chance } from "../../../../../check/simulation/rules/Chance.ts"
-import { Choices, departures } from "../../../../../check/simulation/replicas/Choices.ts"
-import { Host } from "../../../../../check/simulation/replicas/Host.ts"
-import { Simulator } from "../../../../../check/simulation/replicas/Simulator.ts"
-import { World } from "../../../../../check/simulation/replicas/World.ts"
+import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
+import { Choices, departures } from "../../../../../check/runs/simulation/replicas/Choices.ts"
+import { Host } from "../../../../../check/runs/simulation/replicas/Host.ts"
+import { Simulator } from "../../../../../check/runs/simulation/replicas/Simulator.ts"
+import { World } from "../../../../../check/runs/simulation/replicas/World.ts"
 
 const configuration: Configuration = {
   servers: ["s1", "s2", "s3"],

@@ -1,8 +1,8 @@
 /** All that some runs did, as one number: printed when this file is run, so that two processes can be compared. */
 import fc from "fast-check"
 import { createHash } from "node:crypto"
-import { plans } from "../../../../../check/simulation/replicas/Plan.ts"
-import { runPlan } from "../../../../../check/simulation/replicas/Run.ts"
+import { plans } from "../../../../../check/runs/simulation/replicas/Plan.ts"
+import { runPlan } from "../../../../../check/runs/simulation/replicas/Run.ts"
 
 export const fingerprint = (seed: number): string => {
   const hash = createHash("sha256")

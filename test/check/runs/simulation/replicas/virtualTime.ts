@@ -5,10 +5,10 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
 import { now } from "../../../../../src/wire/Timer.ts"
-import { Choices } from "../../../../../check/simulation/replicas/Choices.ts"
-import { Host } from "../../../../../check/simulation/replicas/Host.ts"
-import { Simulator } from "../../../../../check/simulation/replicas/Simulator.ts"
-import { Chance } from "../../../../../check/simulation/rules/Chance.ts"
+import { Choices } from "../../../../../check/runs/simulation/replicas/Choices.ts"
+import { Host } from "../../../../../check/runs/simulation/replicas/Host.ts"
+import { Simulator } from "../../../../../check/runs/simulation/replicas/Simulator.ts"
+import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
 
 const limitMs = 3_600_000
 

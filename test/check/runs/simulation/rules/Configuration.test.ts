@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest"
 import { figure2 } from "../../../../../src/raft/Server.ts"
 import { ConfigurationError, readConfiguration } from "../../../../../src/shell/Configuration.ts"
 import type { Configuration } from "../../../../../src/shell/Configuration.ts"
-import { Simulation } from "../../../../../check/simulation/rules/Simulation.ts"
+import { Simulation } from "../../../../../check/runs/simulation/rules/Simulation.ts"
 
 const good: Configuration = {
   servers: ["s1", "s2", "s3"],

@@ -3,11 +3,11 @@ import { describe, expect, test } from "vitest"
 import { figure2 } from "../../../../../src/raft/Server.ts"
 import type { Message } from "../../../../../src/raft/Message.ts"
 import type { Configuration } from "../../../../../src/shell/Configuration.ts"
-import { Chance } from "../../../../../check/simulation/rules/Chance.ts"
-import { Clock } from "../../../../../check/simulation/rules/Clock.ts"
-import { inOrder, Network, reliable, unreliable } from "../../../../../check/simulation/rules/Network.ts"
-import type { Conditions } from "../../../../../check/simulation/rules/Network.ts"
-import { Simulation } from "../../../../../check/simulation/rules/Simulation.ts"
+import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
+import { Clock } from "../../../../../check/runs/simulation/rules/Clock.ts"
+import { inOrder, Network, reliable, unreliable } from "../../../../../check/runs/simulation/rules/Network.ts"
+import type { Conditions } from "../../../../../check/runs/simulation/rules/Network.ts"
+import { Simulation } from "../../../../../check/runs/simulation/rules/Simulation.ts"
 
 /** Two servers; s2 answers each request it gets. */
 const pair = (conditions: Conditions, seed = 1) => {

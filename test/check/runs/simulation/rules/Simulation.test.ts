@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest"
 import { figure2 } from "../../../../../src/raft/Server.ts"
 import type { Configuration } from "../../../../../src/shell/Configuration.ts"
 import { serverIds } from "../../../../../check/models/cluster/Cluster.ts"
-import { Simulation } from "../../../../../check/simulation/rules/Simulation.ts"
+import { Simulation } from "../../../../../check/runs/simulation/rules/Simulation.ts"
 
 const configuration = (servers: number): Configuration => ({
   servers: serverIds(servers),

@@ -3,13 +3,13 @@
 import * as Effect from "effect/Effect"
 import { expect, it } from "vitest"
 import { figure2 } from "../../../../../src/raft/Server.ts"
-import { Chance } from "../../../../../check/simulation/rules/Chance.ts"
-import { Choices } from "../../../../../check/simulation/replicas/Choices.ts"
-import { loseDisk } from "../../../../../check/simulation/replicas/Disks.ts"
-import { inOrder } from "../../../../../check/simulation/replicas/Network.ts"
-import { configurationOf } from "../../../../../check/simulation/replicas/Run.ts"
-import { wish } from "../../../../../check/simulation/shards/Administrator.ts"
-import { IdentifiedSharedWorld } from "../../../../../check/simulation/shards/IdentifiedSharedWorld.ts"
+import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
+import { Choices } from "../../../../../check/runs/simulation/replicas/Choices.ts"
+import { loseDisk } from "../../../../../check/runs/simulation/replicas/Disks.ts"
+import { inOrder } from "../../../../../check/runs/simulation/replicas/Network.ts"
+import { configurationOf } from "../../../../../check/runs/simulation/replicas/Run.ts"
+import { wish } from "../../../../../check/runs/simulation/shards/Administrator.ts"
+import { IdentifiedSharedWorld } from "../../../../../check/runs/simulation/shards/IdentifiedSharedWorld.ts"
 
 it("A server that has lost what it had of one group stops in order", () => {
   const servers = ["s1", "s2", "s3"]

@@ -10,17 +10,17 @@ import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { readModes } from "../../../../../src/client/ReadMode.ts"
 import type { ReadMode } from "../../../../../src/client/ReadMode.ts"
-import { readTrace } from "../../../../../check/trace/TraceReader.ts"
-import { headerOf, linesOf, traceText } from "../../../../../check/trace/TraceWriter.ts"
+import { readTrace } from "../../../../../check/runs/trace/TraceReader.ts"
+import { headerOf, linesOf, traceText } from "../../../../../check/runs/trace/TraceWriter.ts"
 import { makeMutant } from "../../../../../check/zoo/mutants/Workshop.ts"
-import { duration } from "../../../../../check/simulation/replicas/Fuzz.ts"
-import type { RuntimeFuzzResult } from "../../../../../check/simulation/replicas/Fuzz.ts"
-import type { Conditions } from "../../../../../check/simulation/replicas/Network.ts"
-import { fuzzShards } from "../../../../../check/simulation/shards/Fuzz.ts"
+import { duration } from "../../../../../check/runs/simulation/replicas/Fuzz.ts"
+import type { RuntimeFuzzResult } from "../../../../../check/runs/simulation/replicas/Fuzz.ts"
+import type { Conditions } from "../../../../../check/runs/simulation/replicas/Network.ts"
+import { fuzzShards } from "../../../../../check/runs/simulation/shards/Fuzz.ts"
 import { mistakes } from "../../../../../check/zoo/simulation/shardMutants.ts"
-import { sharedPlans } from "../../../../../check/simulation/shards/Plan.ts"
-import { gates, leastRuns, missedGates } from "../../../../../check/simulation/shards/Richness.ts"
-import type { SharedRun } from "../../../../../check/simulation/shards/Run.ts"
+import { sharedPlans } from "../../../../../check/runs/simulation/shards/Plan.ts"
+import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/shards/Richness.ts"
+import type { SharedRun } from "../../../../../check/runs/simulation/shards/Run.ts"
 
 const project = fileURLToPath(new URL("../../../../../", import.meta.url))
 
@@ -87,7 +87,7 @@ describe("A mistake is found", () => {
     it(title, () => {
       const ran = spawnSync(
         process.execPath,
-        ["--import", join(project, "check/zoo/hooks.ts"), join(project, "check/simulation/shards/unshrunk.ts")],
+        ["--import", join(project, "check/zoo/hooks.ts"), join(project, "check/runs/simulation/shards/unshrunk.ts")],
         { encoding: "utf8", env: { ...process.env, LOCKSTEP_MUTANT: makeMutant(join(folder, String(n)), title, edits) } }
       )
       const { failure } = JSON.parse(ran.stdout) as RuntimeFuzzResult

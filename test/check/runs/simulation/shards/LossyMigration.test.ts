@@ -1,8 +1,8 @@
 // Goal: migrations finish promptly, and lose no write, under steady writes while 10 % of all messages are lost.
 // Method: seeded simulations of two groups of three servers, on virtual time.
 import { expect, test } from "vitest"
-import { calm } from "../../../../../check/simulation/replicas/Network.ts"
-import type { Conditions } from "../../../../../check/simulation/replicas/Network.ts"
+import { calm } from "../../../../../check/runs/simulation/replicas/Network.ts"
+import type { Conditions } from "../../../../../check/runs/simulation/replicas/Network.ts"
 import { migrate } from "./LossyMigration.ts"
 
 const lossy: Conditions = { ...calm, delay: [0.5, 5], lossPercent: 10 }

@@ -1,14 +1,14 @@
 /** One migration between two groups of three servers, under steady writes, on a network that loses messages. */
 import * as Effect from "effect/Effect"
 import { figure2 } from "../../../../../src/raft/Server.ts"
-import type { Violation } from "../../../../../check/fuzz/Run.ts"
-import { Choices } from "../../../../../check/simulation/replicas/Choices.ts"
-import { calm } from "../../../../../check/simulation/replicas/Network.ts"
-import type { Conditions } from "../../../../../check/simulation/replicas/Network.ts"
-import { configurationOf } from "../../../../../check/simulation/replicas/Run.ts"
-import { Chance } from "../../../../../check/simulation/rules/Chance.ts"
-import { wish } from "../../../../../check/simulation/shards/Administrator.ts"
-import { SharedWorld } from "../../../../../check/simulation/shards/SharedWorld.ts"
+import type { Violation } from "../../../../../check/runs/fuzz/Run.ts"
+import { Choices } from "../../../../../check/runs/simulation/replicas/Choices.ts"
+import { calm } from "../../../../../check/runs/simulation/replicas/Network.ts"
+import type { Conditions } from "../../../../../check/runs/simulation/replicas/Network.ts"
+import { configurationOf } from "../../../../../check/runs/simulation/replicas/Run.ts"
+import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
+import { wish } from "../../../../../check/runs/simulation/shards/Administrator.ts"
+import { SharedWorld } from "../../../../../check/runs/simulation/shards/SharedWorld.ts"
 
 export interface Migration {
   readonly violation: Violation | undefined

@@ -2,9 +2,9 @@
 // Mutation testing uses this file to kill mutants, so it has only runs of the unchanged code.
 import * as net from "node:net"
 import { describe, expect, it } from "vitest"
-import { fuzzSystem } from "../../../../../check/simulation/system/Fuzz.ts"
-import { gates, leastRuns, missedGates } from "../../../../../check/simulation/system/Gates.ts"
-import type { SystemRun } from "../../../../../check/simulation/system/Run.ts"
+import { fuzzSystem } from "../../../../../check/runs/simulation/system/Fuzz.ts"
+import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/system/Gates.ts"
+import type { SystemRun } from "../../../../../check/runs/simulation/system/Run.ts"
 
 describe("The whole system in a simulation", () => {
   it("violates nothing in two runs of each profile", { timeout: 900_000 }, async () => {

@@ -1,10 +1,10 @@
 // Goal: the judge accepts what a correct cluster may reply, and names the property that a wrong reply violates.
 import { describe, expect, it } from "vitest"
 import type { Json, Operation } from "../../../../../check/tools/linearizability/index.ts"
-import { Delays } from "../../../../../check/simulation/system/Delays.ts"
-import type { Grant } from "../../../../../check/simulation/system/History.ts"
-import { judgeHistory, judgeLocks } from "../../../../../check/simulation/system/Judge.ts"
-import { aborted, never, watchName } from "../../../../../check/simulation/system/Model.ts"
+import { Delays } from "../../../../../check/runs/simulation/system/Delays.ts"
+import type { Grant } from "../../../../../check/runs/simulation/system/History.ts"
+import { judgeHistory, judgeLocks } from "../../../../../check/runs/simulation/system/Judge.ts"
+import { aborted, never, watchName } from "../../../../../check/runs/simulation/system/Model.ts"
 
 const drift = 0.05
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { BruteForce } from "../../../../../check/linearizability/campaign/bruteForce.ts"
+import { BruteForce } from "../../../../../check/runs/histories/linearizability/bruteForce.ts"
 import { checkLinearizable } from "../../../../../check/tools/linearizability/check/check.ts"
 import { beginning } from "../../../../../check/tools/linearizability/explain/core.ts"
 import { History } from "../../../../../check/tools/linearizability/history/History.ts"
@@ -8,9 +8,9 @@ import type { Model } from "../../../../../check/tools/linearizability/history/M
 import { kv } from "../../../../../check/tools/linearizability/models/kv.ts"
 import { register } from "../../../../../check/tools/linearizability/models/register.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
-import { randomHistories } from "../../../../../check/linearizability/campaign/randomHistories.ts"
+import { randomHistories } from "../../../../../check/runs/histories/linearizability/randomHistories.ts"
 import type { Explanation } from "../../../../../check/tools/linearizability/history/Result.ts"
-import { vocabularies } from "../../../../../check/linearizability/campaign/vocabularies.ts"
+import { vocabularies } from "../../../../../check/runs/histories/linearizability/vocabularies.ts"
 
 const op = (client: number, name: string, value: string | number | null, times: readonly [number, number], output: string | number | null = null): Operation =>
   ({ client, op: name, key: "x", value, call: times[0], return: times[1], output })

@@ -5,8 +5,8 @@ import type { Operation } from "../../../../../check/tools/linearizability/histo
 import type { Model } from "../../../../../check/tools/linearizability/history/Model.ts"
 import { register } from "../../../../../check/tools/linearizability/models/register.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
-import { randomHistories } from "../../../../../check/linearizability/campaign/randomHistories.ts"
-import { vocabularies } from "../../../../../check/linearizability/campaign/vocabularies.ts"
+import { randomHistories } from "../../../../../check/runs/histories/linearizability/randomHistories.ts"
+import { vocabularies } from "../../../../../check/runs/histories/linearizability/vocabularies.ts"
 
 const op = (client: number, name: string, value: number | null, times: readonly [number, number], output: number | null = null): Operation =>
   ({ client, op: name, key: "x", value, call: times[0], return: times[1], output })

@@ -11,7 +11,7 @@ import { levels } from "../../../../../check/tools/transactions/levels.ts"
 import { transactionsOf } from "../../../../../check/tools/transactions/Transaction.ts"
 import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
-import { randomTransactions } from "../../../../../check/transactions/campaign/randomTransactions.ts"
+import { randomTransactions } from "../../../../../check/runs/histories/transactions/randomTransactions.ts"
 import { objection } from "./objection.ts"
 
 export interface ExplanationsReport {

@@ -4,7 +4,7 @@ import type { Json } from "../../../../../check/tools/linearizability/index.ts"
 import { anomalyLines } from "../../../../../check/tools/transactions/anomalyText.ts"
 import type { ExplainedAnomaly } from "../../../../../check/tools/transactions/explain.ts"
 import type { MicroOperation, Transaction } from "../../../../../check/tools/transactions/Transaction.ts"
-import { holds } from "../../../../../check/transactions/campaign/bruteForce.ts"
+import { holds } from "../../../../../check/runs/histories/transactions/bruteForce.ts"
 
 type History = ReadonlyArray<Transaction>
 

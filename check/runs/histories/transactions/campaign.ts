@@ -1,0 +1,130 @@
+/**
+ * The checker of transactions against brute force on random small histories, as many as one likes:
+ *
+ *     node check/runs/histories/transactions/campaign.ts --histories 1000000 --seed 1
+ *
+ * `--transactions 7` makes them longer, `--workload register` leaves out lists, `--init 0` gives registers an initial
+ * value, and `--repeats` repeats values. Prints the counts, or the first disagreement, shrunk (exit code 1).
+ */
+import { parseArgs } from "node:util"
+import { checkTransactions } from "../../../tools/transactions/check.ts"
+import { explain } from "../../../tools/transactions/explain.ts"
+import { includes, levels, mainLevels } from "../../../tools/transactions/levels.ts"
+import type { Level } from "../../../tools/transactions/levels.ts"
+import { transactionsOf } from "../../../tools/transactions/Transaction.ts"
+import type { Transaction } from "../../../tools/transactions/Transaction.ts"
+import type { Workload } from "../../../tools/transactions/Transactions.ts"
+import { Random } from "../../../tools/support/Random.ts"
+import { holds } from "./bruteForce.ts"
+import { randomTransactions } from "./randomTransactions.ts"
+import type { Variant } from "./randomTransactions.ts"
+
+export interface CampaignOptions extends Variant {
+  readonly workload: Workload
+  readonly histories: number
+  readonly seed: number
+  /** In each history; 3 to 5 unless told. */
+  readonly transactions?: number | undefined
+  readonly signal?: AbortSignal | undefined
+  /** What is compared with brute force: the checker unless told. */
+  readonly check?: typeof checkTransactions
+}
+
+export interface CampaignReport {
+  readonly histories: number
+  /** Verdicts, of all levels. */
+  readonly ok: number
+  readonly illegal: number
+  readonly unknown: number
+  readonly disagreement?: { readonly reason: string; readonly history: ReadonlyArray<Transaction> }
+}
+
+type Counts = Record<"ok" | "illegal" | "unknown", number>
+
+export const campaign = (options: CampaignOptions): CampaignReport => {
+  const { histories, seed, signal, transactions, workload } = options
+  const random = new Random(seed)
+  const counts = { histories: 0, ok: 0, illegal: 0, unknown: 0 }
+  for (; counts.histories < histories && signal?.aborted !== true; counts.histories++) {
+    const history = randomTransactions(random, workload, transactions, options)
+    const reason = objection(history, options, counts)
+    if (reason !== undefined) return { ...counts, disagreement: shrink(history, reason, options) }
+  }
+  return counts
+}
+
+const objection = (
+  transactions: ReadonlyArray<Transaction>,
+  { check = checkTransactions, init = null, repeats = false }: CampaignOptions,
+  counts?: Counts
+): string | undefined => {
+  const history = transactionsOf(transactions, init)
+  const kept = new Set(levels.filter((level) => holds(level, transactions, init)))
+  for (const level of levels) {
+    const { anomalies, placement, reason = "", strongest, undecidedLevels, verdict } = check(history, level)
+    for (const anomaly of anomalies) explain(placement!, anomaly)
+    if (counts !== undefined) counts[verdict]++
+    if (verdict === "unknown") {
+      const isExcused = /nothing to check$|dirty read/.test(reason) || (repeats && reason.endsWith("whose it was"))
+      if (!isExcused) return `${level}: unknown of a small history: ${reason}`
+      continue
+    }
+    const isKept = kept.has(level)
+    if (isKept !== (verdict === "ok")) return `${level}: ${verdict}, and there is ${isKept ? "an" : "no"} order`
+    if (isKept !== (anomalies.length === 0)) return `${level}: ${verdict} with ${anomalies.length} anomalies`
+    const harmless = anomalies.find(({ breaks }) => kept.has(breaks) || !includes(level, breaks))
+    if (harmless !== undefined) return `${level}: ${harmless.name} is said to break ${harmless.breaks}`
+    if (strongest !== undefined && !kept.has(strongest)) return `${level}: ${strongest} is said to hold`
+    // A level beside the requested one is not reported if the requested one holds.
+    const isReported = (other: Level): boolean =>
+      undecidedLevels.includes(other) || (strongest !== undefined && includes(strongest, other))
+    const expected = mainLevels.filter((other) => kept.has(other) && (!isKept || includes(other, level)))
+    const missed = expected.find((other) => !isReported(other))
+    if (missed !== undefined) return `${level}: ${missed} holds, and is neither reported nor undecided`
+  }
+  return undefined
+}
+
+/** Leaves out transactions and operations as long as the checker is wrong about the rest. */
+const shrink = (
+  history: ReadonlyArray<Transaction>,
+  reason: string,
+  options: CampaignOptions
+): NonNullable<CampaignReport["disagreement"]> => {
+  const smaller = [
+    ...history.map((x) => history.filter((y) => y !== x)),
+    ...history.flatMap((x) => x.operations.map((o) => history.map((y) => (y === x ? { ...x, operations: x.operations.filter((p) => p !== o) } : y))))
+  ]
+  for (const rest of smaller) {
+    const still = objection(rest, options)
+    if (still !== undefined) return shrink(rest, still, options)
+  }
+  return { reason, history }
+}
+
+if (import.meta.main) {
+  const text = { type: "string" } as const
+  const { values } = parseArgs({
+    options: {
+      histories: { ...text, default: "1000000" },
+      seed: { ...text, default: "1" },
+      workload: text,
+      transactions: text,
+      init: text,
+      repeats: { type: "boolean", default: false }
+    }
+  })
+  const transactions = values.transactions === undefined ? undefined : Number(values.transactions)
+  for (const workload of ["append", "register"] as const) {
+    if (values.workload !== undefined && values.workload !== workload) continue
+    const start = performance.now()
+    const init = workload === "register" && values.init !== undefined ? Number(values.init) : null
+    const [histories, seed, repeats] = [Number(values.histories), Number(values.seed), values.repeats]
+    const { disagreement, ...report } = campaign({ workload, histories, seed, transactions, init, repeats })
+    console.log(JSON.stringify({ workload, ...report, seconds: Math.round((performance.now() - start) / 1000) }))
+    if (disagreement === undefined) continue
+    console.log(disagreement.reason)
+    for (const x of disagreement.history) console.log(JSON.stringify(x))
+    process.exitCode = 1
+  }
+}

@@ -1,0 +1,15 @@
+/** The databases that the nemesis knows, and those of the user's own, from a file. */
+import { isPath, loadExport } from "../../../tools/linearizability/files/loadModel.ts"
+import { etcd } from "./etcd.ts"
+import type { Target } from "./Target.ts"
+
+export const targets: Readonly<Record<string, Target>> = { etcd }
+
+/** A target by its name or the path of a module; `undefined`: there is none of this name. */
+export const loadTarget = async (nameOrPath: string): Promise<Target | undefined> =>
+  isPath(nameOrPath)
+    ? await loadExport(nameOrPath, "target", isTarget, "name, command, status and connect")
+    : Object.hasOwn(targets, nameOrPath) ? targets[nameOrPath] : undefined
+
+const isTarget = (x: unknown): x is Target =>
+  typeof x === "object" && x !== null && ["command", "status", "connect"].every((name) => typeof (x as Record<string, unknown>)[name] === "function")

@@ -1,0 +1,143 @@
+/** Backups by the served coordinator, and restores of them onto new disks. The history records both. */
+import * as Effect from "effect/Effect"
+import type { ServerId } from "../../../../src/raft/Server.ts"
+import { takeCut, vacantGroup } from "../../../../src/shell/backup/Cut.ts"
+import type { Cut, CutServers } from "../../../../src/shell/backup/Cut.ts"
+import type { Moments, Taken } from "../../../../src/shell/backup/Moment.ts"
+import { restoreFiles } from "../../../../src/shell/backup/restore.ts"
+import { defaultGroup } from "../../../../src/shell/Transport.ts"
+import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
+import { folderOf } from "../replicas/SimulatedDisk.ts"
+import type { History, Outcome } from "./History.ts"
+import type { Words } from "./Model.ts"
+import type { SystemWorld } from "./SystemWorld.ts"
+import type { Family } from "./Workload.ts"
+
+const requestTimeoutMs = 1000
+
+interface Backup {
+  readonly cut: Cut
+  /** The real times of the administrator's command. */
+  readonly from: number
+  readonly to: number
+  /** When the backup was restored. */
+  readonly restores: Array<number>
+}
+
+export class Backups {
+  readonly #world: SystemWorld
+  readonly #all: Array<Backup> = []
+
+  constructor(world: SystemWorld) {
+    this.#world = world
+  }
+
+  /** Whether the latest backup has yet to be restored. */
+  get isUntried(): boolean {
+    return this.#all.at(-1)?.restores.length === 0
+  }
+
+  /** Returns why the backup was refused, if it was. `omitted`: a group that the administrator's file lacks. */
+  readonly take = Effect.fnUntraced({ self: this }, function*(timeoutMs: number, omitted?: string) {
+    const world = this.#world
+    const from = world.now
+    const taken = world.sharing === undefined
+      ? this.#takeWhole(world.leaderOf(defaultGroup))
+      : takeCut(this.#servers(omitted), timeoutMs)
+    return this.#keep(yield* Effect.catch(taken, Effect.succeed), from)
+  })
+
+  /** A cluster without shards loses all servers but the follower with the longest log, which makes a backup. */
+  readonly takeFromSurvivor = Effect.fnUntraced({ self: this }, function*() {
+    const world = this.#world
+    const from = world.now
+    const survivor = world.statusesOf(defaultGroup).find(({ role }) => role === "follower")?.id
+    if (survivor === undefined) return
+    for (const id of world.ids) if (id !== survivor) world.crash(id)
+    if (this.#keep(yield* this.#takeWhole(survivor), from) === undefined) world.happens("backupsOfSurvivor")
+  })
+
+  /** The backup of a cluster without shards, by this server. */
+  #takeWhole(id: ServerId | undefined): Effect.Effect<Cut | string> {
+    const backup = id === undefined ? undefined : this.#world.program(id)?.unsharded?.backup
+    if (backup === undefined) return Effect.succeed("no server can make it")
+    return Effect.match(Effect.timeout(this.#world.within(id!, backup), 10 * requestTimeoutMs), {
+      onSuccess: (taken) => new Map([[defaultGroup, taken]]),
+      onFailure: () => `${id} does not reply`
+    })
+  }
+
+  #keep(cut: Cut | string, from: number): string | undefined {
+    const world = this.#world
+    world.tell("adm", typeof cut === "string" ? `no backup: ${cut}` : `backs up ${[...cut.keys()].join(", ")}`)
+    world.happens(typeof cut === "string" ? "backupsRefused" : "backups")
+    if (typeof cut === "string") return cut
+    // A backup that spans a restore belongs to neither cluster for certain.
+    if (world.restores.every((at) => at < from)) this.#all.push({ cut, from, to: world.now, restores: [] })
+    return undefined
+  }
+
+  #servers(omitted: string | undefined): CutServers<Taken, string> {
+    const world = this.#world
+    /** A request to a server's admin endpoint. */
+    const ask = <A>(id: ServerId, request: (moments: Moments) => Effect.Effect<A>): Effect.Effect<A, string> => {
+      const delay = Effect.suspend(() => Effect.sleep(world.chance.between(0, 15)))
+      const reply = Effect.suspend(() => {
+        const moments = world.program(id)?.sharded?.moments
+        return moments === undefined ? Effect.never : world.within(id, Effect.suspend(() => request(moments)))
+      })
+      const timed = Effect.timeout(Effect.andThen(delay, reply), requestTimeoutMs)
+      return Effect.mapError(timed, () => `${id} does not reply`)
+    }
+    return {
+      leaders: Effect.sync(() =>
+        new Map([...world.logs.keys()].flatMap((log) => {
+          const leader = log === omitted ? undefined : world.leaderOf(log)
+          return leader === undefined ? [] : [[log, leader] as const]
+        }))),
+      tell: (server, step, id, groups) =>
+        Effect.catch(ask(server, (moments) => moments[step](id, groups)), Effect.succeed),
+      fetch: (server, id, group) =>
+        Effect.flatMap(ask(server, ({ hand }) => Effect.sync(() => hand(id, group))), (taken) =>
+          taken === undefined ? Effect.fail(`${server} has lost the backup`) : Effect.succeed(taken))
+    }
+  }
+
+  /** Replaces the cluster by a new one at the same addresses, made of the latest backup. Clients live on. */
+  readonly restore = Effect.fnUntraced({ self: this }, function*() {
+    const world = this.#world
+    const backup = this.#all.at(-1)
+    if (backup === undefined) return
+    const disks = new Map(world.ids.map((id) => [id, new ForgetfulDisk()]))
+    for (const [log, members] of world.logs) {
+      const { index, pieces, term } = backup.cut.get(log) ?? vacantGroup(backup.cut, Number(log), world.shards)
+      const restored = { index, term, members, pieces }
+      for (const id of members) {
+        yield* Effect.orDie(Effect.scoped(restoreFiles(folderOf(disks.get(id)!, log), restored)))
+      }
+    }
+    world.tell("adm", `restores the backup of ${backup.to.toFixed(0)}`)
+    world.happens(backup.restores.push(world.now) === 1 ? "restores" : "restoresAgain")
+    world.discardCluster()
+    for (const [id, disk] of disks) world.giveDisk(id, disk)
+    yield* Effect.sleep(world.chance.between(50, 200))
+    for (const id of world.ids) world.start(id)
+  })
+
+  /**
+   * Adds the backups and restores to the history of each family. A backup has each key as it was at some moment of the
+   * command, and keys that are only written together as they were at one moment.
+   */
+  record(history: History, families: ReadonlyArray<Family>): void {
+    const done = (commands: ReadonlyArray<Words>): Outcome => ({ type: "done", output: commands.map(() => "OK") })
+    for (const { from, restores, to } of this.#all.filter((backup) => backup.restores.length > 0)) {
+      const name = from.toFixed(0)
+      for (const { keys, kind } of families) {
+        const commands = (kind === "twins" ? [keys] : keys.map((key) => [key])).map((some) => ["BACKUP", name, ...some])
+        history.add(0, { commands }, from, done(commands), to)
+        const restore = [["RESTORE", name, ...keys]]
+        for (const at of restores) history.add(0, { commands: restore }, at, done(restore), at)
+      }
+    }
+  }
+}

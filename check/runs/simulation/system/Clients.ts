@@ -1,0 +1,183 @@
+/** The clients of a run: processes that come, work, and vanish in the middle of a request. */
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import type * as Scope from "effect/Scope"
+import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
+import type { Chance } from "../rules/Chance.ts"
+import type { History, Outcome } from "./History.ts"
+import { LibraryClient } from "./LibraryClient.ts"
+import type { Words } from "./Model.ts"
+import { RedisClient } from "./RedisClient.ts"
+import { Process } from "./Sockets.ts"
+import type { SystemWorld } from "./SystemWorld.ts"
+import type { Workload } from "./Workload.ts"
+
+/** A request of a client that vanishes gets this long, at most: about what a cross-shard transaction takes. */
+const vanishWithinMs = 30
+const thinkMs = 25
+const reconnectMs = 40
+const lockName = "lock"
+export const lockKeys: ReadonlyArray<string> = [lockName, tokenKey(lockName), ownerKey(lockName), `${lockName} data`]
+const reservedNames = ["\0lock x", "\0record 1.0.x", "\0record x", "\0record 999.0.x"]
+
+export class Clients {
+  readonly #world: SystemWorld
+  readonly #history: History
+  readonly #workload: Workload
+  readonly #chance: Chance
+  #started = 0
+
+  constructor(world: SystemWorld, history: History, workload: Workload, chance: Chance) {
+    this.#world = world
+    this.#history = history
+    this.#workload = workload
+    this.#chance = chance
+  }
+
+  /** Runs a program in a new process. `kill` ends it at once: nothing more leaves it, and its connections break. */
+  #process<A, E>(program: (number: number, kill: () => void) => Effect.Effect<A, E, Scope.Scope>): Effect.Effect<A, E> {
+    return Effect.suspend(() => {
+      const number = ++this.#started
+      let isAlive = true
+      const kill = (): void => {
+        isAlive = false
+        this.#world.sockets.reap()
+      }
+      const process = Process.of({ address: `c${number}`, isAlive: () => isAlive, run: (callback) => callback() })
+      return Effect.provideService(Effect.scoped(program(number, kill)), Process, process)
+    })
+  }
+
+  /** Connects a Redis client to some server; `undefined` if that fails. */
+  withRedis<A>(use: (client: RedisClient) => Effect.Effect<A>): Effect.Effect<A | undefined> {
+    const world = this.#world
+    return this.#process((number) =>
+      Effect.flatMap(RedisClient.connect(world, this.#history, number, this.#chance.pick(world.ids)), use)
+    ).pipe(Effect.catch(() => Effect.as(Effect.sleep(reconnectMs), undefined)))
+  }
+
+  withLibrary<A>(use: (client: LibraryClient, kill: () => void) => Effect.Effect<A>): Effect.Effect<A> {
+    return this.#process((number, kill) =>
+      Effect.flatMap(LibraryClient.start(this.#world, this.#history, number), (client) => use(client, kill)))
+  }
+
+  /** Keeps clients of each kind at work until the real time `end`. */
+  work(end: number, vanishPercent: number): Effect.Effect<void> {
+    const redis = this.withRedis((client) => this.#redisWork(client, end, vanishPercent))
+    const library = this.withLibrary((client, kill) => this.#libraryWork(client, kill, end, vanishPercent))
+    const chance = this.#chance
+    const redisLocks = this.withRedis((client) =>
+      this.#repeat(() => this.#world.now < end && !client.isBroken, () =>
+        Effect.andThen(client.lock(lockName, chance.pick([30, 100, 400])), Effect.sleep(chance.between(50, 300)))))
+    const libraryLocks = this.withLibrary((client) =>
+      this.#repeat(() => this.#world.now < end, () =>
+        Effect.andThen(client.lock(lockName, 300, chance.between(0, 80)), Effect.sleep(chance.between(50, 400)))))
+    return Effect.forEach(
+      [redis, redis, redis, library, redisLocks, libraryLocks],
+      (life) => this.#repeat(() => this.#world.now < end, () => life),
+      { concurrency: "unbounded", discard: true }
+    )
+  }
+
+  /** One client at a time, on keys of its own, so that no request waits and none hides the effect of another. */
+  workAlone(): Effect.Effect<void> {
+    return Effect.forEach([1, 2], () => Effect.andThen(this.#interruptWrites(), this.#raceExpiry()), { discard: true })
+  }
+
+  /** Cuts transactions short at random points. */
+  readonly #interruptWrites = Effect.fnUntraced({ self: this }, function*() {
+    const { keys } = this.#workload.newFamily("twins", 2)
+    for (let n = 0; n < 8; n++) {
+      const commands = [["MSET", ...keys.flatMap((key) => [key, this.#workload.value(key)])]]
+      yield* this.withRedis((client) =>
+        this.#perhapsVanishing(client.perform({ commands }), 100, () => this.#world.happens("vanished.redis")))
+      yield* Effect.sleep(vanishWithinMs)
+      yield* this.each([["MGET", ...keys]])
+    }
+  })
+
+  /** Runs transactions on a key that is absent, or whose TTL is about as long as the previous such transaction took. */
+  readonly #raceExpiry = Effect.fnUntraced({ self: this }, function*() {
+    const [chance, workload, world] = [this.#chance, this.#workload, this.#world]
+    const { keys } = workload.newFamily("expiring", 2)
+    const set = (key: string, ...options: Words): Words => ["SET", key, workload.value(key), ...options]
+    yield* this.withRedis(Effect.fnUntraced(function*(client) {
+      for (let n = 0, tookMs = 20; n < 8; n++) {
+        const [key, other] = chance.shuffled(keys) as [string, string]
+        const ttlMs = Math.ceil(tookMs * chance.between(0.6, 1.3)) + 4
+        yield* client.perform({ commands: [n % 4 === 3 ? ["DEL", key] : set(key, "PX", `${ttlMs}`)] })
+        const from = world.now
+        yield* client.perform({ commands: [set(other), n % 4 < 2 ? ["PEXPIRE", key, "2000"] : set(key, "KEEPTTL")] })
+        tookMs = world.now - from
+        yield* client.perform({ commands: [["GET", key]] })
+      }
+    }))
+  })
+
+  /** One client sends these commands, one after the other. */
+  each(commands: ReadonlyArray<Words>): Effect.Effect<void> {
+    return this.withRedis((client) =>
+      Effect.forEach(commands, (words) => client.perform({ commands: [words] }), { discard: true }))
+  }
+
+  /** Writers that keep changing keys in all shards, until they are interrupted. */
+  readonly writeSteadily: Effect.Effect<void> = Effect.forEach([0, 1, 2], (writer) => {
+    let writes = 0
+    const write = (client: RedisClient): Effect.Effect<Outcome> =>
+      client.send([["SET", `steady ${writer} ${++writes % 8}`, `${writes}`.padEnd(30)]])
+    return Effect.forever(Effect.suspend(() => this.withRedis((client) =>
+      this.#repeat(() => !client.isBroken, () => Effect.andThen(write(client), Effect.sleep(20))))))
+  }, { concurrency: "unbounded", discard: true })
+
+  #repeat(goesOn: () => boolean, step: () => Effect.Effect<unknown>): Effect.Effect<void> {
+    return Effect.whileLoop({ while: goesOn, body: step, step: () => {} })
+  }
+
+  readonly #redisWork = Effect.fnUntraced(
+    { self: this },
+    function*(client: RedisClient, end: number, vanishPercent: number) {
+      const [chance, workload, world] = [this.#chance, this.#workload, this.#world]
+      while (world.now < end && !client.isBroken) {
+        if (chance.percent(1.5)) yield* client.listKeys(workload.families.slice(-2).flatMap(({ keys }) => keys))
+        const request = client.perform(workload.next(false))
+        // Leaving closes the scope, which resets the connection.
+        const outcome = yield* this.#perhapsVanishing(request, vanishPercent, () => world.happens("vanished.redis"))
+        if (outcome === undefined) return
+        const isFull = outcome.type === "refused" && outcome.reason.includes("OOM")
+        if (isFull && chance.percent(40)) yield* client.perform(workload.cleanUp())
+        yield* Effect.sleep(chance.between(0, thinkMs))
+      }
+    }
+  )
+
+  readonly #libraryWork = Effect.fnUntraced(
+    { self: this },
+    function*(client: LibraryClient, kill: () => void, end: number, vanishPercent: number) {
+      const [chance, world] = [this.#chance, this.#world]
+      const began = world.now
+      while (world.now < end) {
+        if (world.sharing !== undefined && chance.percent(4)) yield* client.writeReserved(chance.pick(reservedNames))
+        // Either the process dies, or the program only interrupts the call.
+        const dies = chance.percent(50)
+        const outcome = yield* this.#perhapsVanishing(client.perform(this.#workload.next(true)), vanishPercent, () => {
+          world.happens(dies ? "vanished.library" : "interrupted.library")
+          if (dies) kill()
+        })
+        if (outcome === undefined && dies) return
+        if (outcome?.type === "done" && world.restores.some((at) => at > began)) world.happens("outlivedRestore")
+        yield* Effect.sleep(chance.between(0, 2 * thinkMs))
+      }
+    }
+  )
+
+  /** The request's outcome; `undefined` if the client has given up first, right after `vanish`. */
+  #perhapsVanishing(
+    request: Effect.Effect<Outcome>,
+    percent: number,
+    vanish: () => void
+  ): Effect.Effect<Outcome | undefined> {
+    if (!this.#chance.percent(percent)) return request
+    const leave = Effect.map(Effect.sleep(this.#chance.between(0, vanishWithinMs)), vanish)
+    return Effect.map(Effect.raceFirst(Effect.asSome(request), Effect.as(leave, Option.none())), Option.getOrUndefined)
+  }
+}

@@ -1,0 +1,237 @@
+/** The plan of a run: the cluster, and what happens to it when. Each run has one of a few profiles. */
+import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
+import { tape } from "../replicas/Choices.ts"
+import type { Tape } from "../replicas/Choices.ts"
+import { faultOf } from "../replicas/Faults.ts"
+import type { Fault, FaultType } from "../replicas/Faults.ts"
+import { calm } from "../replicas/Network.ts"
+import type { Conditions } from "../replicas/Network.ts"
+import type { Chance } from "../rules/Chance.ts"
+
+/** `at`: milliseconds from the moment at which the cluster first serves all shards. */
+export type Event = { readonly at: number } & (
+  /** Clients of all kinds work for a while, and vanish in so many of 100 requests. */
+  | { readonly type: "work"; readonly forMs: number; readonly vanishPercent: number }
+  | { readonly type: "workAlone" }
+  /** A client gives a new key in each shard this TTL; a client reads all such keys. */
+  | { readonly type: "setTtls"; readonly ttlMs: number }
+  | { readonly type: "readTtls" }
+  | { readonly type: "fault"; readonly fault: Fault }
+  /** Servers, by their places, lose power and start again. */
+  | { readonly type: "restart"; readonly servers: ReadonlyArray<number>; readonly downMs: number }
+  /** The server takes over the leadership of all its groups. */
+  | { readonly type: "lead"; readonly server: number }
+  /** The shard moves to the other group; the group leaves, or joins again. */
+  | { readonly type: "move"; readonly shard: Shard }
+  | { readonly type: "turn"; readonly group: GroupId }
+  /** Group 1 leaves under steady writes, which must take no longer than `migrationLimitMs`. */
+  | { readonly type: "drain" }
+  /** Group 2 leaves and stops; then a backup must succeed. */
+  | { readonly type: "retire" }
+  /** `isFileStale`: the first attempt is made with a cluster file that lacks group 2. */
+  | { readonly type: "backup"; readonly isFileStale: boolean }
+  | { readonly type: "restore" }
+  /** Right after a write, all servers but a follower are lost. Its backup is restored. */
+  | { readonly type: "disaster" }
+  | { readonly type: "convert" }
+)
+
+export interface SystemPlan {
+  readonly profile: Profile
+  /** Of each of the two groups. The controller has the servers of the first. */
+  readonly servers: number
+  /** Whether the groups have no server in common; otherwise they have all but one. */
+  readonly areDisjoint: boolean
+  /** 0: the cluster is one group without shards. */
+  readonly shards: number
+  /** Whether the cluster starts with intents, or with the lock protocol of earlier versions. */
+  readonly isConverted: boolean
+  readonly network: Conditions
+  readonly maxStateBytes?: number
+  readonly maxRaftStateBytes: number
+  readonly pieceSize: number
+  readonly events: ReadonlyArray<Event>
+  readonly tape: Tape
+  /** Of all other randomness: timeouts, delays, requests. */
+  readonly seed: number
+}
+
+export const machinesOf = ({ areDisjoint, servers, shards }: Base): number =>
+  shards === 0 ? servers : areDisjoint ? 2 * servers : servers + 1
+
+type Base = Omit<SystemPlan, "events" | "profile">
+type Variation = Partial<Base> & Pick<SystemPlan, "events">
+
+/** Some replies are slow, and none is lost. */
+const jittery: Conditions = { ...calm, slowPercent: 5, slowest: 25 }
+const lossy: Conditions = { delay: [0.5, 3], slowPercent: 5, slowest: 40, lossPercent: 10, repeatPercent: 3 }
+
+const work = (at: number, forMs: number, vanishPercent = 12): Event => ({ at, type: "work", forMs, vanishPercent })
+
+/** Events at random times before `endMs`, `everyMs` apart on average. */
+const scattered = (chance: Chance, endMs: number, everyMs: number, make: (at: number) => Event): Array<Event> => {
+  const events: Array<Event> = []
+  for (let at = chance.below(everyMs); at < endMs; at += chance.below(2 * everyMs)) events.push(make(at))
+  return events
+}
+
+const migration = (chance: Chance, { shards }: Base) => (at: number): Event =>
+  chance.percent(75)
+    ? { at, type: "move", shard: 1 + chance.below(shards) }
+    : { at, type: "turn", group: 1 + chance.below(2) }
+
+const faultTypes: ReadonlyArray<FaultType> =
+  ["crash", "crash", "crash", "stop", "pause", "divide", "divide", "disk", "snapshot", "transfer", "transfer"]
+
+const fault = (chance: Chance, base: Base) => (at: number): Event =>
+  ({ at, type: "fault", fault: faultOf(chance.pick(faultTypes), 0, machinesOf(base), chance) })
+
+const crashOfLeader = (chance: Chance): Fault =>
+  ({ type: "crash", at: 0, lasts: chance.below(500), whom: "leader", kind: "power", moment: "now" })
+
+/** An operator sets a server's wall clock, which no TTL and no timeout may depend on. Only a restore reads it. */
+const wallClockJump = (chance: Chance, base: Base) => (at: number): Event => {
+  const trouble = { kind: "day", by: chance.pick([-100_000, 100_000]) } as const
+  return { at, type: "fault", fault: { type: "clock", at: 0, lasts: 0, whom: chance.below(machinesOf(base)), trouble } }
+}
+
+const backup = (at: number, isFileStale = false): Event => ({ at, type: "backup", isFileStale })
+
+const variations = {
+  /** No server fails, so clients meet often and vanish often. */
+  contention: (chance, base) => ({
+    events: [
+      work(0, 1500, 20),
+      { at: 0, type: "workAlone" },
+      ...scattered(chance, 1500, 1500, migration(chance, base)),
+      backup(chance.below(1500))
+    ]
+  }),
+
+  faults: (chance, base) => ({
+    network: chance.pick([jittery, jittery, { ...lossy, lossPercent: 3 }]),
+    events: [
+      work(0, 3000),
+      { at: chance.below(2500), type: "fault", fault: crashOfLeader(chance) },
+      ...scattered(chance, 3000, 500, fault(chance, base)),
+      ...scattered(chance, 3000, 700, migration(chance, base)),
+      backup(chance.below(3000))
+    ]
+  }),
+
+  /** Keys wait for their expiry in an idle cluster, which restarts or moves its shards shortly before that. */
+  idle: (chance, base, round) => {
+    const everyone = Array.from({ length: machinesOf(base) }, (_, n) => n)
+    const moves = (at: number): ReadonlyArray<Event> => [{ at, type: "turn", group: 1 + chance.below(2) }]
+    const restart = (at: number): ReadonlyArray<Event> => [{ at, type: "restart", servers: everyone, downMs: 200 }]
+    const [ttlMs, before] = ([[4000, moves], [13_000, restart], [4000, moves], [4000, restart]] as const)[round % 4]!
+    // After a restart, a key may be late by a checkpoint period.
+    const endMs = before === moves ? ttlMs + 2000 : 2 * ttlMs + 1000
+    return {
+      network: calm,
+      events: [
+        { at: 0, type: "setTtls", ttlMs },
+        ...before(ttlMs - 1000),
+        ...chance.percent(50) ? [{ at: ttlMs + 1200, type: "readTtls" } as const] : [],
+        { at: endMs, type: "readTtls" }
+      ]
+    }
+  },
+
+  /** A server restarts in an idle cluster, so that its log time is behind. It leads for a while, and then another. */
+  failover: (chance, base) => {
+    const server = Math.min(1, base.servers - 1)
+    const idleMs = 2500 + chance.below(1500)
+    return {
+      areDisjoint: false,
+      events: [
+        { at: idleMs, type: "restart", servers: [server], downMs: 100 },
+        { at: idleMs + 700, type: "lead", server },
+        { at: idleMs + 1000, type: "setTtls", ttlMs: 2000 },
+        work(idleMs + 1000, 1000),
+        { at: idleMs + 1400, type: "lead", server: server + 1 },
+        { at: idleMs + 1800, type: "readTtls" }
+      ]
+    }
+  },
+
+  quota: (chance, base) => ({
+    maxStateBytes: 250 + chance.below(250),
+    events: [
+      work(0, 2000),
+      ...scattered(chance, 2000, 2000, migration(chance, base)),
+      ...scattered(chance, 2000, 500, wallClockJump(chance, base))
+    ]
+  }),
+
+  migration: (chance) => ({
+    network: lossy,
+    pieceSize: 100,
+    events: [work(0, 1000), { at: 500 + chance.below(500), type: "drain" }]
+  }),
+
+  /** Clients live through one or two restores of one backup. */
+  restore: (chance, base, round) => {
+    const retires = round % 3 === 1
+    const start = retires ? 1000 : 0
+    const restores = (round % 3 === 0 ? [1300, 2300] : [1500]).map((at): Event => ({ at: start + at, type: "restore" }))
+    return {
+      areDisjoint: retires,
+      events: [
+        work(start, 3000),
+        ...retires
+          ? [{ at: 0, type: "retire" } as const, backup(start + 400)]
+          : [backup(300, round % 3 === 0), migration(chance, base)(round % 3 === 0 ? 400 : 200 + chance.below(100))],
+        ...restores
+      ]
+    }
+  },
+
+  /** The operator converts the cluster to intents under load. */
+  conversion: (chance, base) => ({
+    isConverted: false,
+    events: [
+      work(0, 2000, 20),
+      { at: 500 + chance.below(700), type: "convert" },
+      ...scattered(chance, 2000, 1500, fault(chance, base)),
+      ...scattered(chance, 2000, 1000, migration(chance, base)),
+      backup(chance.below(2000))
+    ]
+  }),
+
+  /** A cluster without shards: faults and a restore, or the loss of its quorum. */
+  unsharded: (chance, sharded, round) => {
+    const faults = scattered(chance, 2500, 700, fault(chance, { ...sharded, shards: 0 }))
+    const events: ReadonlyArray<Event> = round % 2 === 0
+      ? [work(0, 2500), ...faults, backup(500), { at: 1500, type: "restore" }]
+      : [work(0, 1000), { at: 1200, type: "disaster" }, work(1300, 1500)]
+    return { shards: 0, events }
+  }
+} satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>
+
+export type Profile = keyof typeof variations
+
+export const profiles = Object.keys(variations) as ReadonlyArray<Profile>
+
+/** `round`: how many runs of this profile come before. It selects the variants that each batch must have. */
+export const planOf = (profile: Profile, round: number, servers: number, chance: Chance): SystemPlan => {
+  const base: Base = {
+    servers,
+    areDisjoint: chance.percent(30),
+    shards: 2 + chance.below(3),
+    isConverted: (profiles.indexOf(profile) + round + (round >> 2)) % 2 === 0,
+    network: chance.pick([calm, jittery]),
+    maxRaftStateBytes: chance.pick([-1, 3000, 20_000]),
+    pieceSize: chance.pick([100, 100_000]),
+    tape: chance.percent(30) ? [] : tape(chance, 200, 2500),
+    seed: chance.below(2 ** 31)
+  }
+  const { events, ...variation }: Variation = variations[profile](chance, base, round)
+  return { profile, ...base, ...variation, events: events.toSorted((a, b) => a.at - b.at) }
+}
+
+export const planText = ({ events, tape: departures, ...cluster }: SystemPlan): string =>
+  [
+    `${JSON.stringify(cluster)}; ${departures.length} departures from the usual schedule`,
+    ...events.map(({ at, type, ...details }) => `at ${at}: ${type} ${JSON.stringify(details)}`)
+  ].join("\n")

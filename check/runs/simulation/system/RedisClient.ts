@@ -1,0 +1,167 @@
+/** A plain Redis client: it sends the workload's commands as RESP, and never retries one. */
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import { connect } from "../../../../src/client/RespConnection.ts"
+import type { ConnectionLost, RespConnection } from "../../../../src/client/RespConnection.ts"
+import type { Json } from "../../../tools/linearizability/index.ts"
+import type { ServerId } from "../../../../src/raft/Server.ts"
+import { shardOf } from "../../../../src/shards/shardOf.ts"
+import type { RespValue } from "../../../../src/wire/Resp.ts"
+import { keysOf, unknown } from "./History.ts"
+import type { History, Outcome } from "./History.ts"
+import { aborted, isKey, normalized, watchName } from "./Model.ts"
+import type { Words } from "./Model.ts"
+import { addressOf, commandTimeoutMs, limits } from "./Server.ts"
+import type { SystemWorld } from "./SystemWorld.ts"
+import type { Task } from "./Workload.ts"
+
+const release = `if redis.call("get",KEYS[1]) == ARGV[1] then return redis.call("del",KEYS[1]) else return 0 end`
+
+/** The scripts that the model has as commands. */
+const scripts: Readonly<Record<string, string>> = {
+  RELEASE: release,
+  // The extend script of redis-py, with other names.
+  EXTEND: `local token = redis.call('get', KEYS[1]) if not token or token ~= ARGV[1] then return 0 end
+    local expiration = redis.call('pttl', KEYS[1]) if not expiration then expiration = 0 end
+    if expiration < 0 then return 0 end
+    local newttl = ARGV[2] if ARGV[3] == "0" then newttl = ARGV[2] + expiration end
+    if tonumber(newttl) <= 0 then return 1 end
+    redis.call('pexpire', KEYS[1], newttl) return 1`,
+  DISABLED: `--[[ off ]] if false then\n${release}\n--[[ off ]] end`
+}
+
+const onTheWire = ([name, ...words]: Words): Words => {
+  const script = scripts[name!]
+  return script === undefined ? [name!, ...words] : ["EVAL", script, "1", ...words, ...name === "EXTEND" ? ["0"] : []]
+}
+
+const jsonOf = (reply: RespValue): Json => {
+  switch (reply.type) {
+    case "bulk":
+      return normalized(reply.value)
+    case "integer":
+      return reply.value
+    case "null":
+      return null
+    case "array":
+      return reply.items.map(jsonOf)
+    default:
+      return "text" in reply ? reply.text : reply.type
+  }
+}
+
+const replyTimeoutMs = 2 * commandTimeoutMs
+const oversized = "x".repeat(3 * limits.value)
+
+export class RedisClient {
+  /** A reply has not come, so the connection is of no more use. */
+  isBroken = false
+  readonly #world: SystemWorld
+  readonly #history: History
+  readonly #number: number
+  readonly #connection: RespConnection
+  #watches = 0
+
+  constructor(world: SystemWorld, history: History, number: number, connection: RespConnection) {
+    this.#world = world
+    this.#history = history
+    this.#number = number
+    this.#connection = connection
+  }
+
+  static connect(
+    world: SystemWorld,
+    history: History,
+    number: number,
+    server: ServerId
+  ): Effect.Effect<RedisClient, ConnectionLost, Scope.Scope> {
+    const connection = connect({ ...addressOf(server), connectTimeout: 1000 })
+    return Effect.map(connection, (opened) => new RedisClient(world, history, number, opened))
+  }
+
+  /** Sends the commands in one pipeline; the outcome of the last one. `refusal`: an error that is in order for it. */
+  send(pipeline: ReadonlyArray<Words>, refusal?: string): Effect.Effect<Outcome> {
+    return Effect.suspend(() => {
+      for (const words of pipeline.slice(0, -1)) this.#connection.send(words, () => {})
+      return this.#connection.command(pipeline.at(-1)!)
+    }).pipe(
+      Effect.timeout(replyTimeoutMs),
+      Effect.match({
+        onFailure: () => {
+          this.isBroken = true
+          return unknown
+        },
+        onSuccess: (reply): Outcome => {
+          if (reply.type !== "error") return { type: "done", output: jsonOf(reply) }
+          const [kind] = reply.text.split(" ")
+          if (reply.text.includes("internal error") || !["UNKNOWN", "BUSY", "OOM", refusal].includes(kind)) {
+            this.#world.violate("RepliesFit", `${pipeline.join("; ").slice(0, 200)}: ${reply.text}`)
+          }
+          return kind === "UNKNOWN" ? unknown : { type: "refused", reason: reply.text }
+        }
+      })
+    )
+  }
+
+  readonly perform = Effect.fnUntraced({ self: this }, function*(task: Task): Effect.fn.Return<Outcome> {
+    const { commands, isOversized, watched } = task
+    const world = this.#world
+    if (isOversized === true) return yield* this.#oversized(commands)
+    const watch = watched === undefined ? {} : { watch: watchName(watched, 1000 * this.#number + ++this.#watches) }
+    if (watched !== undefined) {
+      const command = ["WATCH", watched]
+      const outcome = yield* this.#history.record(this.#number, { commands: [command], ...watch }, this.send([command]))
+      if (outcome.type !== "done") return outcome
+    }
+    const [first] = commands as [Words]
+    const sent = commands.length === 1
+      ? mapOutput(this.send([onTheWire(first)], first[0] === "DISABLED" ? "ERR" : undefined), (reply) => [reply])
+      : mapOutput(this.send([["MULTI"], ...commands, ["EXEC"]]), (replies) => replies ?? aborted)
+    const outcome = yield* this.#history.record(this.#number, { commands, ...watch }, sent)
+    if (first[0] === "DISABLED" && outcome.type !== "unknown") world.happens("disabledScripts")
+    if (outcome.type !== "done") return outcome
+    for (const [name] of commands) world.happens(`done.${name}`)
+    if (watched !== undefined) world.happens(outcome.output === aborted ? "watchAborts" : "watchCommits")
+    if (new Set(keysOf(task).map((key) => shardOf(key, world.shards))).size > 1) world.happens("crossShard")
+    return outcome
+  })
+
+  #oversized(commands: ReadonlyArray<Words>): Effect.Effect<Outcome> {
+    const pipeline = [["MULTI"], ...commands, ["SET", "oversized", oversized], ["EXEC"]]
+    return Effect.tap(this.send(pipeline, "EXECABORT"), (outcome) =>
+      Effect.sync(() => {
+        if (outcome.type === "refused") this.#world.happens("oversizedCommands")
+        if (outcome.type !== "done") return
+        this.#world.violate("AllOrNothing", `EXEC ran ${commands.join("; ")}, although a command was refused`)
+      }))
+  }
+
+  /** KEYS is a read of each key at a moment of its own. Returns all names, or `undefined` without a reply. */
+  readonly listKeys = Effect.fnUntraced({ self: this }, function*(known: ReadonlyArray<string>) {
+    const world = this.#world
+    const from = world.now
+    const outcome = yield* this.send([["KEYS", "*"]])
+    if (outcome.type !== "done" || world.restores.some((at) => at >= from)) return undefined
+    const names = outcome.output as ReadonlyArray<string>
+    world.happens("done.KEYS")
+    const foreign = names.find((name) => !isKey(name) && !/^(lock|steady)/.test(name))
+    if (foreign !== undefined) world.violate("RepliesFit", `KEYS lists ${JSON.stringify(foreign)}`)
+    for (const key of known) {
+      const output = [Number(names.includes(key))]
+      this.#history.add(this.#number, { commands: [["EXISTS", key]] }, from, { type: "done", output })
+    }
+    return names
+  })
+
+  /** Takes a lock for a new owner, and lets it expire. */
+  readonly lock = Effect.fnUntraced({ self: this }, function*(name: string, ttlMs: number) {
+    const askedAt = this.#world.now
+    const outcome = yield* this.send([["LOCKSTEP.LOCK", name, `c${this.#number}@${askedAt}`, `${ttlMs}`]])
+    if (outcome.type !== "done" || outcome.output === null) return
+    const token = outcome.output as number
+    this.#history.grants.push({ name, token, askedAt, grantedAt: this.#world.now, ttlMs, releasedAt: Infinity })
+  })
+}
+
+const mapOutput = (sent: Effect.Effect<Outcome>, change: (output: Json) => Json): Effect.Effect<Outcome> =>
+  Effect.map(sent, (outcome) => outcome.type === "done" ? { type: "done", output: change(outcome.output) } : outcome)

@@ -1,0 +1,174 @@
+/**
+ * The program of one server, put together as `src/shell/operating` does it: from the RESP port down to the log files.
+ * The simulation supplies the disk and the peer transport, and leaves out the disks' identities and the admin endpoint.
+ */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Scope from "effect/Scope"
+import { layerClerks } from "../../../../src/client/Clerks.ts"
+import type { Answer } from "../../../../src/client/Servers.ts"
+import { mapMachine } from "../../../../src/kv/Machine.ts"
+import type { KV } from "../../../../src/kv/Sessions.ts"
+import type { ServerId } from "../../../../src/raft/Server.ts"
+import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
+import { piecesOf } from "../../../../src/shell/backup/BackupFile.ts"
+import type { Taken } from "../../../../src/shell/backup/Moment.ts"
+import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import { Standing } from "../../../../src/shell/identity/Standing.ts"
+import { layerBeside } from "../../../../src/shell/operating/Beside.ts"
+import { serveGroup } from "../../../../src/shell/operating/Group.ts"
+import * as MapFront from "../../../../src/shell/operating/MapFront.ts"
+import { participate } from "../../../../src/shell/operating/Participation.ts"
+import { SharedGroups } from "../../../../src/shell/operating/SharedGroups.ts"
+import { layerFront, layerLocks, layerReplica } from "../../../../src/shell/operating/SharedServer.ts"
+import { backupState } from "../../../../src/shell/replica/kept.ts"
+import { Replica } from "../../../../src/shell/replica/Replica.ts"
+import type { Replicated } from "../../../../src/shell/replica/Replica.ts"
+import type { Limits } from "../../../../src/shell/resp/Command.ts"
+import { RespServer } from "../../../../src/shell/resp/RespServer.ts"
+import { controllerName, Roster } from "../../../../src/shell/Roster.ts"
+import type { GroupReplica } from "../../../../src/shell/shards/Handover.ts"
+import { serveShards } from "../../../../src/shell/shards/Shards.ts"
+import type { Shards } from "../../../../src/shell/shards/Shards.ts"
+import { groupsOf } from "../../../../src/shell/Sharing.ts"
+import type { Sharing } from "../../../../src/shell/Sharing.ts"
+import { Storage } from "../../../../src/shell/Storage.ts"
+import type { StorageError } from "../../../../src/shell/Storage.ts"
+import type { Disk } from "../../../../src/shell/storage/Disk.ts"
+import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
+import { defaultGroup, Mail, SharedTransport } from "../../../../src/shell/Transport.ts"
+import type { Transport } from "../../../../src/shell/Transport.ts"
+import { sortMail } from "../../../../src/shell/transport/GroupMail.ts"
+import { TransportCounts } from "../../../../src/shell/transport/Tcp.ts"
+import { textOf } from "../../../../src/wire/Address.ts"
+import type { Address } from "../../../../src/wire/Address.ts"
+
+/** Small, so that an oversized command is cheap. */
+export const limits: Limits = { key: 256, value: 4096 }
+export const commandTimeoutMs = 1500
+/** Of a log file; small, so that a log has several. */
+const segmentBytes = 20_000
+
+/** A simulated listener is found by its host alone. */
+export const addressOf = (id: ServerId): Address => ({ host: id, port: 1 })
+
+/** What the simulation gives a server. A log is named as its group is. */
+export interface Surroundings {
+  readonly id: ServerId
+  readonly configuration: Configuration
+  readonly disk: (log: string) => Disk
+  readonly peers: (log: string) => Transport["Service"]
+  readonly mail: Mail["Service"]
+  /** Sees each reply to a request of a session, and passes it on. */
+  readonly watch: (answer: Answer, shard?: Shard) => Answer
+}
+
+export type LogReplica = Omit<Replicated<never, unknown>, "ask">
+
+export interface Server {
+  readonly replicaOf: (log: string) => LogReplica | undefined
+  readonly failed: Effect.Effect<never, StorageError>
+  readonly sharded?: SharedGroups["Service"] & { readonly replicas: ReadonlyMap<GroupId, GroupReplica> }
+  readonly unsharded?: {
+    /** Calls back with the applied state, if the server can tell it at once. */
+    readonly glance: (see: (kv: KV, index: number) => void) => void
+    /** What `GET /backup` sends. */
+    readonly backup: Effect.Effect<Taken>
+  }
+}
+
+const clientPort = ({ configuration: { servers: ids }, id }: Surroundings) => {
+  const servers = new Map(ids.map((other) => [other, addressOf(other)]))
+  const addresses = new Map(ids.map((other) => [other, textOf(addressOf(other))]))
+  const options = { listen: addressOf(id), insecure: true, addresses, limits, commandTimeout: commandTimeoutMs }
+  return RespServer.layer(options).pipe(
+    Layer.provideMerge(layerClerks(id, { patience: commandTimeoutMs })),
+    Layer.provide(layerBeside({ servers, directory: addresses }))
+  )
+}
+
+export const startUnsharded = Effect.fnUntraced(function*(
+  surroundings: Surroundings
+): Effect.fn.Return<Server, StorageError, Scope.Scope> {
+  const { configuration, disk, id, mail, peers, watch } = surroundings
+  const replica = yield* serveGroup(mapMachine, id, configuration).pipe(
+    Effect.provideServiceEffect(Storage, fileLog(disk(defaultGroup), segmentBytes)),
+    Effect.provideService(SharedTransport, { of: (log) => Effect.sync(() => ({ ...peers(log), mail })) })
+  )
+  const watched = Replica.of({
+    ...replica,
+    ask: (request, patience) => Effect.map(replica.ask(request, patience), (answer) => watch(answer))
+  })
+  yield* Effect.orDie(Layer.build(clientPort(surroundings).pipe(
+    Layer.provide(MapFront.layerFront),
+    Layer.provide(Layer.succeed(Replica, watched))
+  )))
+  return {
+    replicaOf: () => replica,
+    failed: replica.failed,
+    unsharded: {
+      glance: (see) => replica.glance("stale", (kv, index) => [kv, index] as const, (seen) => seen && see(...seen)),
+      backup: Effect.map(backupState(replica), ({ index, state, term }) =>
+        ({ index: Math.max(index, 1), term, pieces: piecesOf(mapMachine, state) }))
+    }
+  }
+})
+
+export interface ShardedOptions {
+  readonly sharing: Sharing
+  readonly pieceSize: number
+  /** Whether shards may be converted to intents by now. */
+  readonly converts: () => boolean
+}
+
+export const startSharded = Effect.fnUntraced(function*(
+  surroundings: Surroundings,
+  { converts, pieceSize, sharing }: ShardedOptions
+): Effect.fn.Return<Server, StorageError, Scope.Scope> {
+  const { configuration, id, peers, watch } = surroundings
+  const scope = yield* Effect.scope
+  const roster = new Roster(sharing)
+  const mail = sortMail(surroundings.mail)
+  const served = yield* Effect.provideService(serveShards({ sharing: roster, pieceSize, converts }), Mail, mail.own)
+  const replicas = new Map<GroupId, GroupReplica>()
+  const shards: Shards = {
+    ...served,
+    router: {
+      ...served.router,
+      ask: (request, patience, shard) =>
+        Effect.map(served.router.ask(request, patience, shard), (answer) => watch(answer, shard))
+    },
+    serve: (group, replica) => {
+      replicas.set(group, replica)
+      return served.serve(group, replica)
+    }
+  }
+  const open = Effect.fnUntraced(function*(log: string) {
+    const [own, disk] = [yield* Scope.fork(scope), surroundings.disk(log)]
+    const storage = yield* Scope.provide(fileLog(disk, segmentBytes), own)
+    return { disk, fileName: Effect.succeed, storage: Context.make(Storage, storage), scope: own }
+  })
+  const first = [...groupsOf(sharing, id).map(String), ...sharing.controller.includes(id) ? [controllerName] : []]
+  const trusting = Context.get(yield* Layer.build(Standing.trusting), Standing)
+  const standing = { ...trusting, holds: () => Effect.succeed(true) }
+  const transport = Context.make(SharedTransport, {
+    of: (log) => Effect.sync(() => ({ ...peers(log), mail: mail.of(log) }))
+  })
+  const part = yield* participate<never>(
+    { file: { addresses: new Map(), configuration }, id, sharing, observer: () => Layer.empty },
+    { data: { first, open, opened: new Map(), standing, used: [] }, roster, shards, transport }
+  )
+  const groups = SharedGroups.of({ ...part, sharing: roster, shards })
+  yield* Effect.orDie(Layer.build(layerLocks.pipe(
+    Layer.provide(clientPort(surroundings)),
+    Layer.provide(Layer.merge(layerFront, layerReplica)),
+    Layer.provide(Layer.succeed(SharedGroups, groups)),
+    Layer.provide(Layer.succeed(TransportCounts, Effect.succeed(new Map())))
+  )))
+  return {
+    replicaOf: (log) => log === controllerName ? part.controller() : part.groups.get(Number(log)),
+    failed: part.failed,
+    sharded: { ...groups, replicas }
+  }
+})

@@ -1,0 +1,212 @@
+/** A cluster of whole servers on simulated machines. Raft's own properties are left to the other simulations. */
+import * as Effect from "effect/Effect"
+import * as Scope from "effect/Scope"
+import type { Answer } from "../../../../src/client/Servers.ts"
+import * as Table from "../../../../src/kv/Table.ts"
+import type { ServerId } from "../../../../src/raft/Server.ts"
+import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
+import { serves } from "../../../../src/shards/Group.ts"
+import type { Content } from "../../../../src/shards/Group.ts"
+import type { GroupState } from "../../../../src/shards/Machine.ts"
+import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import { controllerName } from "../../../../src/shell/Roster.ts"
+import type { Sharing } from "../../../../src/shell/Sharing.ts"
+import type { StorageError } from "../../../../src/shell/Storage.ts"
+import { defaultGroup } from "../../../../src/shell/Transport.ts"
+import type { Parcel, Transport } from "../../../../src/shell/Transport.ts"
+import type { Violation } from "../../fuzz/Run.ts"
+import { Machines } from "../replicas/Machines.ts"
+import type { CrashKind, Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
+import { Port } from "../replicas/Port.ts"
+import { ofLeaders } from "../shards/SharedWorld.ts"
+import { startSharded, startUnsharded } from "./Server.ts"
+import type { LogReplica, Server, Surroundings } from "./Server.ts"
+import { Process, Sockets } from "./Sockets.ts"
+
+export interface SystemOptions extends MachinesOptions {
+  /** Absent: the cluster is one group without shards. */
+  readonly sharing: Sharing | undefined
+  readonly configuration: Configuration
+  readonly pieceSize: number
+  readonly isConverted: boolean
+}
+
+/** A shard that a group serves. A cluster without shards counts as shard 1 of group 1. */
+export interface Served {
+  readonly group: GroupId
+  readonly content: Content
+}
+
+type Program = Server & Serving
+
+export class SystemWorld extends Machines<Program> {
+  readonly sharing: Sharing | undefined
+  readonly shards: number
+  /** The servers of each log, by its name. */
+  readonly logs: ReadonlyMap<string, ReadonlyArray<ServerId>>
+  readonly sockets: Sockets
+  /** The real times at which the cluster was replaced by a restored one. */
+  readonly restores: Array<number> = []
+  /** Whether the cluster has started with intents, or the operator has asked for them. */
+  converts: boolean
+  readonly #options: SystemOptions
+  readonly #sessions = new Set<string>()
+  /** The latest applied states that any replica has shown since the last restore. */
+  readonly #groups = new Map<GroupId, { readonly index: number; readonly state: GroupState }>()
+  #map: { readonly index: number; readonly content: Content } | undefined
+
+  constructor(options: SystemOptions) {
+    super(options.configuration.servers, options)
+    const { network, simulator } = this
+    const { sharing } = options
+    this.#options = options
+    this.sharing = sharing
+    this.shards = sharing?.shards ?? 1
+    this.converts = options.isConverted
+    this.logs = sharing === undefined
+      ? new Map([[defaultGroup, this.ids]])
+      : new Map([...sharing.groups].map(([g, ids]) => [`${g}`, ids])).set(controllerName, sharing.controller)
+    const happens = (what: string): void => this.happens(what)
+    this.sockets = new Sockets({ simulator, network, chance: this.chance.branch(), happens })
+  }
+
+  /** Starts all servers and runs the scenario; returns the first violation. */
+  run(scenario: Effect.Effect<void, unknown>, limitMs: number): Violation | undefined {
+    try {
+      return this.sockets.during(() => this.tellStory(scenario, limitMs))
+    } catch (defect) {
+      // An exception in a callback ends a real process.
+      this.violate("Exception", defect instanceof Error ? defect.stack ?? defect.message : String(defect))
+      return this.violation
+    }
+  }
+
+  get now(): number {
+    return this.simulator.now
+  }
+
+  /** The replicas of a log that run, with the furthest first. */
+  statusesOf(log: string): ReadonlyArray<Effect.Success<LogReplica["status"]>> {
+    return this.ids
+      .flatMap((id) => this.program(id)?.replicaOf(log) ?? [])
+      .map(({ status }) => Effect.runSync(status))
+      .sort((a, b) => b.term - a.term || b.lastIndex - a.lastIndex)
+  }
+
+  leaderOf(log: string): ServerId | undefined {
+    return this.statusesOf(log).find(({ role }) => role === "leader")?.id
+  }
+
+  override get leading(): ServerId | undefined {
+    return this.leaderOf(this.chance.pick([...this.logs.keys()].filter((log) => log !== controllerName)))
+  }
+
+  /** The latest applied state of each group of a sharded cluster. */
+  get groups(): ReadonlyMap<GroupId, GroupState> {
+    for (const id of this.ids) {
+      for (const [g, replica] of this.program(id)?.sharded?.replicas ?? []) {
+        replica.glance("stale", (state, index) => ({ index, state }), (seen) => {
+          if (seen !== undefined && seen.index > (this.#groups.get(g)?.index ?? -1)) this.#groups.set(g, seen)
+        })
+      }
+    }
+    return new Map([...this.#groups].map(([g, { state }]) => [g, state]))
+  }
+
+  get served(): ReadonlyMap<Shard, Served> {
+    for (const id of this.ids) {
+      this.program(id)?.unsharded?.glance((kv, index) => {
+        if (index > (this.#map?.index ?? -1)) this.#map = { index, content: { opened: 0, kv } }
+      })
+    }
+    if (this.#map !== undefined) return new Map([[1, { group: 1, content: this.#map.content }]])
+    return new Map([...this.groups].flatMap(([group, state]) =>
+      Table.entries(state.shards)
+        .filter(([shard]) => serves(state, group, shard))
+        .map(([shard, content]) => [shard, { group, content }] as const)))
+  }
+
+  /** All servers lose power; their data is about to be replaced. */
+  discardCluster(): void {
+    for (const id of this.ids) this.crash(id)
+    this.#groups.clear()
+    this.#map = undefined
+    this.restores.push(this.now)
+  }
+
+  override crash(id: ServerId, kind?: CrashKind): void {
+    super.crash(id, kind)
+    this.sockets.reap()
+  }
+
+  override stop(id: ServerId): Effect.Effect<void> {
+    return Effect.map(super.stop(id), () => this.sockets.reap())
+  }
+
+  protected override begin(id: ServerId, life: Life<Program>): Effect.Effect<never, StorageError> {
+    const { configuration, pieceSize, sharing } = this.#options
+    const surroundings: Surroundings = {
+      id,
+      configuration,
+      disk: (log) => this.diskOf(id, life, log),
+      peers: (log) => this.#peers(id, life, log),
+      mail: this.mail(id, life),
+      watch: (answer, shard) => life.over ? answer : this.#watchSessions(answer, shard)
+    }
+    const started = sharing === undefined
+      ? startUnsharded(surroundings)
+      : startSharded(surroundings, { sharing, pieceSize, converts: () => this.converts })
+    return Effect.flatMap(started, (server) => {
+      const all = (): ReadonlyArray<LogReplica> => [...this.logs.keys()].flatMap((log) => server.replicaOf(log) ?? [])
+      return this.serves(life, {
+        ...server,
+        ask: () => Effect.die("the clients of this simulation connect to the RESP port"),
+        snapshot: Effect.suspend(() => Effect.forEach(all(), ({ snapshot }) => snapshot)),
+        transfer: (to) => ofLeaders(all()).transfer(to)
+      })
+    }).pipe(
+      Effect.provideService(Scope.Scope, life.scope),
+      Effect.provideService(Process, {
+        address: id,
+        isAlive: () => !life.over,
+        run: (callback) => this.does(id, life, Effect.sync(callback))
+      })
+    )
+  }
+
+  /** Messages travel as JSON: sender and receiver share nothing. */
+  #peers(id: ServerId, life: Life<Program>, log: string): Transport["Service"] {
+    const port = new Port<Parcel>()
+    life.ports.set(log, port)
+    const send = (parcel: Parcel): void => {
+      const text = JSON.stringify(parcel)
+      this.happens("messages")
+      this.deliver(id, parcel.message.dest, ({ ports }) => ports.get(log)?.put(JSON.parse(text) as Parcel))
+    }
+    return { send: (parcels) => Effect.sync(() => life.over || parcels.forEach(send)), receive: port.receive }
+  }
+
+  /** NeverAgain: no shard issues a session id twice, across any restores. */
+  #watchSessions(answer: Answer, shard: Shard = 1): Answer {
+    if (answer.type !== "replied" || answer.reply.status !== "OPENED") return answer
+    const name = `session ${answer.reply.session} of shard ${shard}`
+    if (this.#sessions.has(name)) this.violate("NeverAgain", `${name} is opened twice`)
+    this.#sessions.add(name)
+    if (this.restores.length > 0) this.happens("sessionsAfterRestore")
+    return answer
+  }
+
+  // The clients' history is judged instead of single steps and requests.
+
+  protected override underWay(): number {
+    return 0
+  }
+
+  protected override finish(): void {}
+
+  protected override asks(): void {}
+
+  protected override hears(): void {}
+
+  protected override answers(): void {}
+}
