@@ -8,7 +8,7 @@ import { dirname, join, relative } from "node:path"
  */
 const platform = {
   input: Object.fromEntries(
-    globSync("dist/{src,check}/**/*.js")
+    globSync("dist/{src,check,cli}/**/*.js")
       .filter((file) => readFileSync(file, "utf8").includes(`from "@effect/platform-node`))
       .map((file) => [file.replace(/^dist.(.*)\.js$/, "$1"), file])
   ),

@@ -4,7 +4,7 @@ import { BaseSequencer } from "vitest/node"
 import type { TestSpecification } from "vitest/node"
 
 /** Their tests wait for processes most of the time. */
-const waits = /\/check\/(package|nemesis|cli|docs|shell\/operating|bench)\//
+const waits = /\/test\/(package|check\/runs\/nemesis|cli|docs|src\/shell\/operating|bench)\//
 
 /** Takes turns between what waits and what computes, so that the processors always have something to do, also in the end. */
 class InTurns extends BaseSequencer {

@@ -169,9 +169,9 @@ const variant: Mutant = { id: "variant", rule: "", title: emptyHeartbeats.title,
 export const zooIds: ReadonlyArray<string> = [...allMutants, ...allWatchers, vacuous.code, vacuous.spec].map(({ id }) => id)
 
 /** Or about locks, or log time: models of their own, too. */
-const aboutShards = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check)\/(shards\/|kv\/Epochs|kv\/Locks|kv\/LogTime|kv\/Reads)/.test(file))
+const aboutShards = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check\/models)\/(shards\/|kv\/Epochs|kv\/Locks|kv\/LogTime|kv\/Reads)/.test(file))
 
-const aboutKV = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src|check)\/(kv|fuzz)\//.test(file))
+const aboutKV = ({ edits }: Mutant): boolean => edits.some(({ file }) => /^(src\/kv|check\/models\/kv|check\/runs\/fuzz)\//.test(file))
 
 /** What runs a server, or asks one: only those who run it, too, can notice. */
 const isAtWork = (file: string): boolean => /^src\/(shell\/(identity|replica)|wire|client)\//.test(file) && !file.endsWith("/Perform.ts")

@@ -128,7 +128,7 @@ describe("Operators and exported functions correspond one to one", () => {
     expect(claims).toEqual(locksProperties({ clients: [], lease: 0, pause: [] }).map(({ name }) => name))
   })
 
-  it("spec/ReplicatedKV.tla and check/models/kv/ReplicatedKV.ts: rules of servers, every action of the world, and what must hold", () => {
+  it("spec/ReplicatedKV.tla and check/models/kv/ReplicatedKV.ts: rules of servers, every action, and what must hold", () => {
     const text = read("spec/ReplicatedKV.tla")
     const [model, claims] = text.split("(* What must hold. *)").map(operators) as [ReadonlyArray<Definition>, ReadonlyArray<Definition>]
     const isAction = ({ name }: Definition) => name.endsWith("Action")
@@ -246,7 +246,7 @@ describe("Operators and exported functions correspond one to one", () => {
 
   it("each rule of sessions, clients and shards has a test with its id in the title", () => {
     for (const module of ["kv/Map", "kv/Sessions", "kv/Client", "shards/Configs", "shards/Group"]) {
-      const titles = [...read(`check/${module}.test.ts`).matchAll(/\bit\("([^"]+)"/g)].map(([, title]) => title!)
+      const titles = [...read(`test/src/${module}.test.ts`).matchAll(/\bit\("([^"]+)"/g)].map(([, title]) => title!)
       expect(ruleIds(read(`src/${module}.ts`)).filter((id) => !titles.some((title) => title.startsWith(`${id}:`)))).toEqual([])
     }
   })

@@ -1,27 +1,41 @@
-// Goal: whoever opens a folder need not know those above it. Method: read every import of the sources.
-import { readdirSync, readFileSync } from "node:fs"
+// Goal: imports point one way, so that a reader of one directory need not know those above it. Method: read every import.
+import { globSync, readFileSync } from "node:fs"
 import { dirname, join, posix, sep } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
 
 const root = fileURLToPath(new URL("../../", import.meta.url))
 
-/** What each room may import, besides itself: other rooms, and whether packages and `node:`. */
+const pure = ["src/raft", "src/kv", "src/shards"]
+const tools = ["check/tools"]
+const checks = ["src", "check"]
+
+/** What each directory may import besides itself: other directories, and whether packages and `node:`. The first match counts. */
 const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; readonly packages: boolean }>> = {
   "src/raft": { rooms: [], packages: false },
   "src/kv": { rooms: ["src/raft"], packages: false },
   "src/shards": { rooms: ["src/raft", "src/kv"], packages: false },
   "src/wire": { rooms: [], packages: true },
-  "src/client": { rooms: ["src/raft", "src/kv", "src/shards", "src/wire", "src/node.ts"], packages: true },
-  "src/shell": { rooms: ["src/raft", "src/kv", "src/shards", "src/wire", "src/client"], packages: true },
+  "src/client": { rooms: [...pure, "src/wire", "src/node.ts"], packages: true },
+  "src/shell": { rooms: [...pure, "src/wire", "src/client"], packages: true },
+  "src/node.ts": { rooms: [], packages: true },
   "check/tools/pages": { rooms: [], packages: true },
   "check/tools/linearizability": { rooms: ["check/tools/pages", "src/node.ts"], packages: true },
   "check/tools/transactions": { rooms: ["check/tools/linearizability", "check/tools/pages", "src/node.ts"], packages: false },
-  "check": { rooms: ["src"], packages: true },
-  "cli": { rooms: ["src", "check"], packages: true }
+  "check/tools": { rooms: ["src", ...tools], packages: true },
+  "check/models": { rooms: ["src", ...tools], packages: true },
+  "check/runs": { rooms: ["src", ...tools, "check/models"], packages: true },
+  "check/zoo": { rooms: ["src", ...tools, "check/models", "check/runs"], packages: true },
+  "check/suite": { rooms: checks, packages: true },
+  "cli": { rooms: checks, packages: true },
+  "examples": { rooms: checks, packages: true },
+  "bench": { rooms: [...checks, "cli", "test/support"], packages: true },
+  "test": { rooms: [...checks, "cli", "examples", "bench"], packages: true }
 }
+const tops = ["src", "check", "cli", "examples", "bench", "test"]
 
-const roomOf = (file: string): string => Object.keys(rooms).find((room) => file.startsWith(`${room}/`)) ?? file
+const isIn = (file: string, room: string): boolean => `${file}/`.startsWith(`${room}/`)
+const isOurs = (target: string): boolean => tops.some((top) => isIn(target, top))
 
 interface Import {
   readonly file: string
@@ -36,22 +50,19 @@ const importsOf = (file: string, text: string): ReadonlyArray<Import> =>
   }))
 
 const isWrong = ({ file, target }: Import): boolean => {
-  const from = roomOf(file)
-  const isOurs = /^(src|check)\//.test(target)
-  if (!isOurs) return !rooms[from]!.packages && !target.endsWith(".json")
-  const to = roomOf(target)
-  if (to === from || target.endsWith(".json")) return false
-  // A test of the command line may call it.
-  if (to === "cli") return !file.startsWith("test/cli/")
-  return !rooms[from]!.rooms.some((room) => room === to || to.startsWith(`${room}/`))
+  const from = Object.keys(rooms).find((room) => isIn(file, room))
+  if (from === undefined) return true
+  if (target.endsWith(".json")) return from.startsWith("src/") && isOurs(target) && !isIn(target, "src")
+  if (!isOurs(target)) return !rooms[from]!.packages
+  return ![from, ...rooms[from]!.rooms].some((room) => isIn(target, room))
 }
 
-/** Folders that need each other, each with an import that closes the circle; a folder is the files right in it. */
+/** Directories that need each other, each with an import that closes the cycle; a directory is the files right in it. */
 const circles = (imports: ReadonlyArray<Import>): ReadonlyArray<string> => {
   const needs = new Map<string, Map<string, Import>>()
   for (const one of imports) {
     const [from, to] = [dirname(one.file), dirname(one.target)]
-    if (from === to || !/^(src|check)\//.test(one.target) || one.target.endsWith(".json")) continue
+    if (from === to || !isOurs(one.target) || one.target.endsWith(".json")) continue
     needs.set(from, (needs.get(from) ?? new Map<string, Import>()).set(to, one))
   }
   const found: Array<string> = []
@@ -69,16 +80,13 @@ const circles = (imports: ReadonlyArray<Import>): ReadonlyArray<string> => {
   return found
 }
 
-const all: ReadonlyArray<Import> = ["src", "check"].flatMap((top) =>
-  readdirSync(join(root, top), { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".ts"))
-    .map((name) => `${top}/${name.split(sep).join("/")}`)
-    .flatMap((file) => importsOf(file, readFileSync(join(root, file), "utf8")))
-)
+const files = globSync(`{${tops.join(",")}}/**/*.{ts,tsx}`, { cwd: root }).map((name) => name.split(sep).join("/"))
+const all: ReadonlyArray<Import> = files.flatMap((file) => importsOf(file, readFileSync(join(root, file), "utf8")))
 
 it("imports point one way, and the pure rooms import no package", () => {
   expect(all.length).toBeGreaterThan(1000)
   expect(all.filter(isWrong).map(({ file, target }) => `${file}: ${target}`)).toEqual([])
+  expect(files.filter((file) => file.endsWith(".test.ts") && !isIn(file, "test") && !isIn(file, "examples"))).toEqual([])
 })
 
 it("no folders import each other in a circle", () => {
@@ -86,14 +94,21 @@ it("no folders import each other in a circle", () => {
 })
 
 it("a wrong import is noticed", () => {
-  const wrong = (file: string, text: string) => importsOf(file, text).filter(isWrong)
-  expect(wrong("src/raft/X.ts", "import { Y } from \"../kv/Y.ts\"\n")).toHaveLength(1)
-  expect(wrong("src/raft/X.ts", "import fs from \"node:fs\"\n")).toHaveLength(1)
-  expect(wrong("src/raft/X.ts", "const Y = await import(\"node:fs\")\n")).toHaveLength(1)
-  expect(wrong("src/kv/X.ts", "import type { Y } from \"../raft/Y.ts\"\n")).toHaveLength(0)
-  expect(wrong("src/client/X.ts", "import \"../shell/Y.ts\"\n")).toHaveLength(1)
-  expect(wrong("check/runs/fuzz/X.ts", "import { Y } from \"../../src/cli/Y.ts\"\n")).toHaveLength(1)
-  expect(wrong("test/cli/X.test.ts", "import { Y } from \"../../src/cli/Y.ts\"\n")).toHaveLength(0)
+  const wrong = (file: string, target: string) =>
+    importsOf(file, `import { Y } from "${target.includes("/") ? `./${posix.relative(posix.dirname(file), target)}` : target}"\n`).some(isWrong)
+  expect(wrong("src/raft/X.ts", "src/kv/Y.ts")).toBe(true)
+  expect(wrong("src/raft/X.ts", "node:fs")).toBe(true)
+  expect(importsOf("src/raft/X.ts", "const Y = await import(\"node:fs\")\n").filter(isWrong)).toHaveLength(1)
+  expect(importsOf("src/client/X.ts", "import \"../shell/Y.ts\"\n").filter(isWrong)).toHaveLength(1)
+  expect(wrong("src/kv/X.ts", "src/raft/Y.ts")).toBe(false)
+  const order = ["src/shell", "check/tools/explorer", "check/models", "check/runs", "check/zoo", "check/suite", "cli", "bench", "test"]
+  for (const [n, lower] of order.entries()) {
+    for (const higher of order.slice(n + 1)) {
+      expect(wrong(`${lower}/X.ts`, `${higher}/Y.ts`), `${lower} imports ${higher}`).toBe(true)
+      expect(wrong(`${higher}/X.ts`, `${lower}/Y.ts`), `${higher} imports ${lower}`).toBe(false)
+    }
+  }
+  expect(wrong("check/X.ts", "src/raft/Y.ts")).toBe(true)
 })
 
 it("a circle is noticed, also one of three", () => {

@@ -9,7 +9,7 @@ import { findDangling } from "./References.ts"
 import type { Project } from "./References.ts"
 
 const root = fileURLToPath(new URL("../../", import.meta.url))
-const folders = ["check", "docs", "examples", "spec", "src", "traces"]
+const folders = ["bench", "check", "cli", "docs", "examples", "scripts", "spec", "src", "test", "traces"]
 const files = [
   ...readdirSync(root),
   ...folders.flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)))

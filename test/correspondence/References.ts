@@ -27,9 +27,9 @@ const anchorsOf = (page: string): ReadonlySet<string> =>
   new Set(Array.from(page.replaceAll(/^```[^]*?^```$/gm, "").matchAll(/^#+ (.*)$/gm), ([, heading]) => anchorOf(heading!)))
 
 /** From the top of the project; a `*` stands for any name. */
-const paths = /(?<![\w/.@-])(?:check|docs|spec|src|traces)\/[\w*./-]*[\w*](?:#[\w-]+)?/g
+const paths = /(?<![\w/.@-])(?:bench|check|cli|docs|examples|spec|src|test|traces)\/[\w*./-]*[\w*](?:#[\w-]+)?/g
 /** On pages also files by their last names, such as Network.test.ts; not those of the reader (./mine.ts). */
-const names = /(?<![\w./*-])(?!(?:check|docs|spec|src|traces)\/)\w[\w.-]*(?:\/[\w.-]+)*\.(?:tla|ts)\b/g
+const names = /(?<![\w./*-])(?!(?:bench|check|cli|docs|examples|spec|src|test|traces)\/)\w[\w.-]*(?:\/[\w.-]+)*\.(?:tla|ts)\b/g
 const links = /\]\((?!https?:)([^)\s]+)\)/g
 const commands = /(?:^|`|rust-just )lockstep ((?:admin )?[a-z]+)([^`]*)/g
 const recipes = /(?:`just|rust-just) ([a-z-]+)/g

@@ -5,7 +5,8 @@ import { sections } from "./list.ts"
 import type { Answer, Section } from "./list.ts"
 import { labs } from "./run.ts"
 
-const check = fileURLToPath(new URL("../../", import.meta.url))
+const tests = fileURLToPath(new URL("../../../test/", import.meta.url))
+const scenarios = fileURLToPath(new URL("../../models/scenarios/", import.meta.url))
 export const file = fileURLToPath(new URL("README.md", import.meta.url))
 
 /** The ids that a title begins with. */
@@ -22,9 +23,9 @@ export const testsById = (): ReadonlyMap<string, ReadonlyArray<string>> => {
     }
   }
   for (const { id, title } of labs) add(`${id} ${title}`, `\`lockstep labs --only ${id}\``)
-  for (const name of readdirSync(check, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".test.ts"))) {
-    const text = readFileSync(check + name, "utf8")
-    for (const [, title] of text.matchAll(/\b(?:test|describe)\(\s*["`](.*?)["`],/g)) add(title!, name.replaceAll("\\", "/"))
+  for (const name of readdirSync(tests, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".test.ts"))) {
+    const text = readFileSync(tests + name, "utf8")
+    for (const [, title] of text.matchAll(/\b(?:test|describe)\(\s*["`](.*?)["`],/g)) add(title!, `test/${name.replaceAll("\\", "/")}`)
   }
   return found
 }
@@ -50,7 +51,7 @@ export const faults = (
     ...rows.flatMap(([id, , answer]) => {
       if (answer === undefined && !tests.has(id)) return [`${id} has neither test nor reason`]
       if (answer !== undefined && "not" in answer && tests.has(id)) return [`${id} has a test, and a reason why not`]
-      return storiesOf(answer).filter((name) => !existsSync(`${check}scenarios/${name}.txt`)).map((name) => `${id}: there is no story ${name}`)
+      return storiesOf(answer).filter((name) => !existsSync(`${scenarios}${name}.txt`)).map((name) => `${id}: there is no story ${name}`)
     }),
     ...[...tests.keys()].filter((id) => /^(N|R[A-D]|K[SAB]|KV1|LK|SM|C|S5?|HR|W|PF|P|D|E|RP|HC|J)-/.test(id) && !ids.includes(id))
       .map((id) => `${id} is tested, but not in the list`)
@@ -92,7 +93,7 @@ curve is labelled with: how many of the elections are over after which time (Fig
 | indices | commands are numbered, not entries | a leader opens its term with an entry of its own, which the labs forbid because their tests count indices |
 | RPCs | two messages, one each way; nothing passes between two lives of a server | nobody waits for an answer, so calls to dead servers (N-5, N-6) need no test. Duplicates and one-way cuts are the business of random executions |
 | RD-1 | links keep the order | otherwise a batch is rejected now and then, and what is repeated may have been compacted |
-| RC-4 | an entry a message, and 300 leaders instead of 60 | with whole batches and the usual timeouts, 40 seeds don't notice the mistake that Figure 8 is about (C01 of the [zoo](../zoo/README.md)); so the 18th does |
+| RC-4 | an entry a message, and 300 leaders instead of 60 | with whole batches and the usual timeouts, 40 seeds don't notice the mistake that Figure 8 is about (C01 of the [zoo](../../zoo/README.md)); so the 18th does |
 | P-16 | requests take 0.5 to 5.5 ms, answers 5 to 12 | the paper only says that a broadcast takes 15 ms. Medians are within 15 % of the paper's |
 | D-27 | "nearly the same" is within 25 % | where two of four servers can win, they split the votes |
 | progress | 6 election timeouts of 600 ms at most, and 2 in nine of ten runs | the slowest of 10,000 seeds takes 4.3; mistakes that only stop progress take longer |

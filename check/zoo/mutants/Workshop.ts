@@ -19,7 +19,7 @@ export const specReferences = (folder: string): ReadonlyArray<Edit> => [
   },
   {
     file: "check/runs/trace/validate.ts",
-    from: `join(import.meta.dirname, "../../spec")`,
+    from: `join(import.meta.dirname, "../../../spec")`,
     to: JSON.stringify(folder)
   }
 ]

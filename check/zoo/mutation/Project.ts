@@ -34,8 +34,8 @@ export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
     return [id, reason]
   }))
 
-const simulations = ["check/runs/simulation/shards/*.test.ts", "test/check/runs/simulation/system/Fuzz.test.ts"]
-const sharding = ["check/models/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]
+const simulations = ["test/check/runs/simulation/shards/*.test.ts", "test/check/runs/simulation/system/Fuzz.test.ts"]
+const sharding = ["test/src/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]
 
 const areas: ReadonlyArray<Area> = [
   {
@@ -49,10 +49,10 @@ const areas: ReadonlyArray<Area> = [
     tests: [
       "test/src/shell/replica/{Read*,Tickets,Changes}.test.ts",
       "test/src/shell/shards/Rout*.test.ts",
-      "check/models/shards/{Ledger,Listing}.test.ts",
+      "test/src/shards/{Ledger,Listing}.test.ts",
       "test/src/client/Transactions.test.ts",
       "test/src/shell/operating/{MapFront,reads}.test.ts",
-      "check/runs/simulation/replicas/{Fuzz,World}.test.ts",
+      "test/check/runs/simulation/replicas/{Fuzz,World}.test.ts",
       ...simulations
     ]
   },

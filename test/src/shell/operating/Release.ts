@@ -30,7 +30,7 @@ export const releaseFile = (path: string): string => {
 
 /** A command of the release: its program and arguments. */
 export const releaseCommand = (...args: ReadonlyArray<string>): ReadonlyArray<string> =>
-  [process.execPath, releaseFile("cli/main.ts"), ...args]
+  [process.execPath, releaseFile("src/cli/main.ts"), ...args]
 
 /** The cluster's servers as processes of the release, not yet started. */
 export const releaseServers = (cluster: ServedCluster): ReadonlyArray<ServerProcess> =>

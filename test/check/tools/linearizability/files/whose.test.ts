@@ -5,14 +5,14 @@ import { expect, it } from "vitest"
 import { whose } from "../../../../../check/tools/linearizability/files/formats/whose.ts"
 
 const samples = {
-  verify: "histories/etcd/linearizable-reads.jsonl",
-  validate: "../traces/request.ndjson",
-  conform: "conformance/samples/raft.ndjson"
+  verify: "check/runs/histories/etcd/linearizable-reads.jsonl",
+  validate: "traces/request.ndjson",
+  conform: "examples/conformance/raft.ndjson"
 } as const
 const commands = Object.keys(samples) as ReadonlyArray<keyof typeof samples>
 
 it.for(commands)("what is for %s is told so, whatever it is given to", (command) => {
-  const [first] = readFileSync(join(import.meta.dirname, "../../../../../check", samples[command]), "utf8").split("\n")
+  const [first] = readFileSync(join(import.meta.dirname, "../../../../..", samples[command]), "utf8").split("\n")
   for (const given of commands) {
     const said = whose(JSON.parse(first!), given)
     if (given === command) expect(said).toBe("")
