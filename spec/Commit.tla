@@ -3,8 +3,8 @@
 (* Twin of src/raft/Commit.ts.                                              *)
 EXTENDS Message
 
-\* Fig2.L4: "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and log[N].term ==
-\* currentTerm: set commitIndex = N". Entries of earlier terms are never committed by counting (Figure 8).
+\* Fig2.L4: the leader advances commitIndex to an entry of its own term that a majority has stored (5.3, 5.4).
+\* Entries of earlier terms are never committed by counting (Figure 8).
 AdvanceCommitIndex(s) ==
   LET stored(n) == {j \in s.members : s.matchIndex[j] >= n}
       committed == {n \in s.commitIndex + 1 .. lastIndex(s.log) :
@@ -15,7 +15,7 @@ AdvanceCommitIndex(s) ==
 \* Whether the leader s knows of everything that is committed: it does once an entry of its own term is (8, diss. 6.4).
 KnowsCommitted(s) == termAt(s.log, s.commitIndex) = s.currentTerm
 
-\* Fig2.A1: "If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to state machine".
+\* Fig2.A1: a server applies the next committed entry that it has not applied yet (5.3).
 Apply(s) ==
   IF s.lastApplied >= s.commitIndex THEN None ELSE
   Step([s EXCEPT !.lastApplied = @ + 1], {}, FALSE)

@@ -12,7 +12,7 @@ StepDown(s) ==
 \* Whether leaders answer reads from a lease, for which they count on the silence of others.
 HasLeases(s) == Settings.lease > 0
 
-\* Fig2.A2: "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower".
+\* Fig2.A2: a server that sees a later term in a message adopts that term and becomes a follower (5.1).
 \* The one place where a term is learnt from others; every handler does so first, unless it ignores the message. A new term
 \* has no vote yet, nor any part of its leader's snapshot. With leases, who hears a leader goes on being silent: the term may
 \* have come with a late answer, and that leader still counts on the silence (diss. 6.4.1).
@@ -21,15 +21,15 @@ UpdateTerm(s, term) ==
   [StepDown(s) EXCEPT !.currentTerm = term, !.votedFor = Nil, !.leaderContact = s.leaderContact /\ HasLeases(s),
                       !.partial = NoPartial]
 
-\* Fig2.C3: "If AppendEntries RPC received from new leader: convert to follower". Anything of a leader of its own term
-\* does so.
+\* Fig2.C3: a candidate follows once another server has won its term (5.2). Any message from that leader
+\* has this effect.
 Follow(s) ==
   [s EXCEPT !.role = "follower", !.votesGranted = {}, !.leaderContact = Settings.preVote \/ Settings.checkQuorum]
 
 \* Diss. 4.2.3: whether s hears a leader, or is one. Such a server helps nobody to campaign.
 HearsLeader(s) == s.role = "leader" \/ s.leaderContact
 
-\* Fig2.RV2: "candidate's log is at least as up-to-date as receiver's log" (5.4.1): the later last term wins, and between
+\* Fig2.RV2: the candidate's log must not be behind the voter's (5.4.1): the later last term wins, and between
 \* equal ones the longer log.
 UpToDate(s, m) ==
   \/ m.lastLogTerm > lastTerm(s.log)
@@ -93,11 +93,11 @@ HandleRequestVoteRequest(s0, m) ==
   \* Diss. 4.2.3: with CheckQuorum, who hears a leader ignores the request and its term, unless the leader wants it.
   IF Settings.checkQuorum /\ HearsLeader(s0) /\ ~ m.transfer THEN None ELSE
   LET s == UpdateTerm(s0, m.term)
-      \* Fig2.RV1: "Reply false if term < currentTerm".
+      \* Fig2.RV1: a request from an older term gets no vote (5.1).
       termOk == m.term = s.currentTerm
-      \* Fig2.RV2: "If votedFor is null or candidateId, ...
+      \* Fig2.RV2: the vote of this term must be unused, or already this candidate's, ...
       voteFree == s.votedFor = Nil \/ s.votedFor = m.source
-      \* ... and candidate's log is at least as up-to-date as receiver's log, grant vote".
+      \* ... and the candidate's log must not be behind the voter's (5.2, 5.4).
       voteGranted == termOk /\ voteFree /\ UpToDate(s, m)
       v == IF voteGranted THEN [s EXCEPT !.votedFor = m.source] ELSE s
   IN \* Fig2.F2: only a vote that is granted keeps the voter quiet.

@@ -5,12 +5,12 @@ EXTENDS World
 
 (* Of states. *)
 
-\* Figure 3: "At most one leader can be elected in a given term" (5.2), at the same time or not.
+\* Figure 3: no term has two leaders (5.2), at the same time or not.
 ElectionSafety ==
   \A a, b \in ghost.leaders : a.term = b.term => a.leader = b.leader
 
-\* Figure 3: "If two logs contain an entry with the same index and term, then the logs are identical in all entries up
-\* through the given index" (5.3).
+\* Figure 3: two logs that have the same term at some index are equal from their start
+\* to that index (5.3).
 LogMatching ==
   Pairwise(LAMBDA s, t :
     LET a == s.log
@@ -20,15 +20,15 @@ LogMatching ==
        \A k \in shared : termAt(a, k) = termAt(b, k) =>
          entryAt(a, k) = entryAt(b, k) /\ (k - 1 \in shared => termAt(a, k - 1) = termAt(b, k - 1)), servers)
 
-\* Figure 3: "If a log entry is committed in a given term, then that entry will be present in the logs of the leaders for
-\* all higher-numbered terms" (5.4): the term in which it was committed, not the one in which it was written.
+\* Figure 3: every leader holds all entries that were committed in earlier terms (5.4). The term that counts is
+\* the one in which an entry was committed, not the one in which it was written.
 LeaderCompleteness ==
   EachWith(LAMBDA s, committed : s.role = "leader" =>
     \A k \in DOMAIN committed : (committed[k].term < s.currentTerm /\ k > s.log.lastIncludedIndex) =>
       k <= lastIndex(s.log) /\ entryAt(s.log, k) = committed[k].entry, servers, ghost.committed)
 
-\* Figure 3: "If a server has applied a log entry at a given index to its state machine, no other server will ever apply
-\* a different log entry for the same index" (5.4.3); here already of what a server counts committed.
+\* Figure 3: no two servers ever apply different entries at one index (5.4.3).
+\* Here this already holds for the entries that a server counts as committed.
 StateMachineSafety ==
   EachWith(LAMBDA s, committed :
     \A k \in s.log.lastIncludedIndex + 1 .. s.commitIndex :
@@ -159,7 +159,7 @@ VoteOnce ==
   [][changes(LAMBDA before, after :
        (after.currentTerm = before.currentTerm /\ before.votedFor # Nil) => after.votedFor = before.votedFor)]_vars
 
-\* Figure 3: "A leader never overwrites or deletes entries in its log; it only appends new entries" (5.3).
+\* Figure 3: while a server leads, its log only grows, and its existing entries stay unchanged (5.3).
 LeaderAppendOnly ==
   [][changes(LAMBDA before, after : leads(before, after) =>
        /\ lastIndex(after.log) >= lastIndex(before.log)

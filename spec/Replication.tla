@@ -14,8 +14,8 @@ Probe(s, j) ==
   IN IF next <= s.log.lastIncludedIndex THEN InstallSnapshot(s, j)
      ELSE AppendEntries(s, j, next, IF j \in s.pipelined THEN next - 1 ELSE batchEnd(s, next, last))
 
-\* Fig2.L3: "If last log index >= nextIndex for a follower: send AppendEntries RPC with log entries starting at
-\* nextIndex". j, whose log is known to agree up to matchIndex, is sent batches ahead of its answers, as many as the
+\* Fig2.L3: the leader sends a follower the entries from its nextIndex on, if there are any (5.3).
+\* j, whose log is known to agree up to matchIndex, is sent batches ahead of its answers, as many as the
 \* window lets through (diss. 10.2.2).
 RECURSIVE Replicate(_, _)
 Replicate(s, j) ==
@@ -41,14 +41,14 @@ Extend(s, log) ==
                     !.nextIndex = [j \in DOMAIN l.nextIndex |-> IF j \in pipelined THEN sent[j].nextIndex ELSE l.nextIndex[j]]],
           UNION {sent[j].sends : j \in pipelined} \cup {Probe(l, j) : j \in Peers(l) \ s.members}, FALSE)
 
-\* Fig2.L2: "If command received from client: append entry to local log"; commands that have come together are appended
+\* Fig2.L2: the leader adds a client's command to its own log (5.3); commands that have come together are appended
 \* together. Only a leader takes commands, and only as long as it gets rid of them.
 ClientRequest(s, values) ==
   LET entries == [n \in DOMAIN values |-> [term |-> s.currentTerm, type |-> "command", value |-> values[n]]]
       log == replaceAfter(s.log, lastIndex(s.log), entries)
   IN IF s.role # "leader" \/ Full(s, log) THEN None ELSE Extend(s, log)
 
-\* Fig2.L1: the leader's timer: AppendEntries to everyone, repeated "to prevent election timeouts"; it also finds out
+\* Fig2.L1: the leader's timer: AppendEntries to everyone, repeated so that no follower campaigns; it also finds out
 \* what was lost. With `now`, a later reading of the leader's clock than the last, a new round begins.
 HeartbeatTimeout(s, now) ==
   LET l == [s EXCEPT !.round = Max({s.round, now})]
@@ -80,11 +80,11 @@ HandleAppendEntriesRequest(s0, m) ==
   LET lastNew == m.prevLogIndex + Len(m.entries)
       first == firstNew(s.log, m.prevLogIndex, m.entries)
       f == Meet([s EXCEPT
-             \* Fig2.AE3: "If an existing entry conflicts with a new one (same index but different terms), delete the
-             \* existing entry and all that follow it"; Fig2.AE4: "Append any new entries not already in the log".
+             \* Fig2.AE3: the follower truncates its log at the first index where the request has another term.
+             \* Fig2.AE4: the follower then adds the entries that it lacks (5.3).
              !.log = IF first > lastNew THEN @
                      ELSE replaceAfter(@, first - 1, SubSeq(m.entries, first - m.prevLogIndex, Len(m.entries))),
-             \* Fig2.AE5: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)".
+             \* Fig2.AE5: commitIndex rises to leaderCommit, but not past the request's last entry.
              !.commitIndex = Max({@, Min({m.leaderCommit, lastNew})})])
   IN Step(f, {Accept(f, m.source, lastNew, m.round)}, TRUE)
 
@@ -103,15 +103,15 @@ Answered(s, j, round) ==
   IN IF round <= latest THEN l ELSE
      [l EXCEPT !.answered = [i \in DOMAIN s.answered \cup {j} |-> IF i = j THEN round ELSE s.answered[i]]]
 
-\* Diss. 6.2: an election timeout has passed at a leader: "a leader ... steps down if an election timeout elapses without a
-\* successful round of heartbeats to a majority of its cluster".
+\* Diss. 6.2: an election timeout has passed at a leader. The leader gives up leadership unless a majority has
+\* answered it during that time.
 CheckQuorum(s) ==
   IF s.role # "leader" \/ ~ Settings.checkQuorum THEN None ELSE
   IF IsQuorum(s, s.recentActive \cup {s.id})
   THEN IF s.recentActive = {} THEN None ELSE Step([s EXCEPT !.recentActive = {}], {}, FALSE)
   ELSE Step(StepDown(s), {}, TRUE)
 
-\* Fig2.L3a: "If successful: update nextIndex and matchIndex for follower": j's log is known to agree with the leader's up
+\* Fig2.L3a: a success advances j's matchIndex and nextIndex (5.3): j's log is known to agree with the leader's up
 \* to matchIndex, and what follows is sent at once.
 Matched(s0, j, matchIndex) ==
   LET next == Max({s0.nextIndex[j], matchIndex + 1})

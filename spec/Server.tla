@@ -105,8 +105,8 @@ configurationAt(s, k) ==
   LET n == configurationIndex(s.log, k)
   IN IF n = s.log.lastIncludedIndex THEN s.snapshot.configuration ELSE entryAt(s.log, n).value
 
-\* The configuration that s goes by: "a server always uses the latest configuration in its log, regardless of whether the
-\* entry is committed" (6).
+\* The configuration that s goes by: the newest one that its log holds. A configuration takes effect when it is
+\* appended, without waiting for its commit (6).
 InForce(s) == configurationAt(s, lastIndex(s.log))
 
 \* Everyone else in the configuration that s goes by.

@@ -2,8 +2,8 @@
 (* Log compaction (7, Figure 13). Twin of src/raft/Snapshot.ts.             *)
 EXTENDS Replication
 
-\* A server's own snapshot of what it has applied: `data` is the state machine's at `index`, in pieces. "Each server takes
-\* snapshots independently, covering just the committed entries in its log" (7). A leader begins to send it from its start.
+\* A server's own snapshot of what it has applied: `data` is the state machine's at `index`, in pieces. Servers compact
+\* on their own, and never past commitIndex (7). A leader begins to send the snapshot from its start.
 \* Not by a server that was added and hasn't got as far as a configuration, which would belong to it.
 TakeSnapshot(s, index, data) ==
   IF index <= s.log.lastIncludedIndex \/ index > s.lastApplied THEN None ELSE
@@ -16,16 +16,16 @@ TakeSnapshot(s, index, data) ==
 \* Fig13.IS5 to Fig13.IS8: the snapshot has arrived. What it says is committed, and more than s knew to be.
 Install(s, m, data) ==
   Meet([s EXCEPT
-    \* Fig13.IS6: "If existing log entry has same index and term as snapshot's last included entry, retain log entries
-    \* following it"; Fig13.IS7: else "discard the entire log".
+    \* Fig13.IS6: a log that holds the entry at which the snapshot ends, with the same term, keeps its later entries.
+    \* Fig13.IS7: any other log is emptied.
     !.log = IF m.lastIncludedIndex <= lastIndex(@) /\ termAt(@, m.lastIncludedIndex) = m.lastIncludedTerm
             THEN compact(@, m.lastIncludedIndex)
             ELSE [lastIncludedIndex |-> m.lastIncludedIndex, lastIncludedTerm |-> m.lastIncludedTerm, entries |-> <<>>],
-    \* Fig13.IS8: "Reset state machine using snapshot contents (and load snapshot's cluster configuration)".
+    \* Fig13.IS8: the snapshot replaces the state machine and brings its configuration.
     !.snapshot = [configuration |-> m.configuration, data |-> data],
     !.commitIndex = m.lastIncludedIndex,
     !.lastApplied = m.lastIncludedIndex,
-    \* Fig13.IS5: "discard any existing or partial snapshot with a smaller index".
+    \* Fig13.IS5: older snapshots, complete or not, are dropped.
     !.partial = NoPartial])
 
 \* InstallSnapshot RPC, receiver. Chunks may be lost, come twice or out of order: the answer says how many pieces are here,
@@ -36,16 +36,16 @@ HandleInstallSnapshotRequest(s0, m) ==
      IF m.term < s1.currentTerm THEN Step(s1, {Received(s1, m.source, 0, 0, FALSE, m.round)}, FALSE) ELSE
   LET s == Follow(s1)
       index == m.lastIncludedIndex
-      \* Fig13.IS2: "Create new snapshot file if first chunk (offset is 0)".
+      \* Fig13.IS2: the chunk at offset 0 starts a partial snapshot.
       held == IF index = s.partial.lastIncludedIndex THEN s.partial.data ELSE <<>>
-      \* Fig13.IS3: "Write data into snapshot file at given offset".
+      \* Fig13.IS3: the chunk is stored at its offset.
       data == held \o m.data
   IN \* A snapshot of what is known to be committed says nothing new: it must not roll anything back.
      IF index <= s.commitIndex THEN Step(s, {Received(s, m.source, index, 0, TRUE, m.round)}, TRUE) ELSE
      \* Not the chunk that is needed, or of a snapshot that a newer one has replaced.
      IF m.offset # Len(held) \/ index < s.partial.lastIncludedIndex
      THEN Step(s, {Received(s, m.source, index, Len(held), FALSE, m.round)}, TRUE) ELSE
-     \* Fig13.IS4: "Reply and wait for more data chunks if done is false".
+     \* Fig13.IS4: a chunk before the last is only acknowledged.
      IF ~ m.done
      THEN Step([s EXCEPT !.partial = [lastIncludedIndex |-> index, data |-> data]],
                {Received(s, m.source, index, Len(data), FALSE, m.round)}, TRUE)

@@ -1,4 +1,4 @@
-/** One of two servers goes on without the other one, whose disk is lost. Twin of spec/Alone.tla. */
+/** Recovery of a two-server cluster: one server continues after the other's disk is lost. Twin of spec/Alone.tla. */
 import type { Step } from "./Message.ts"
 import { Configuration, InForce, IsQuorum, lastIndex, Meet, replaceAfter, Voters } from "./Server.ts"
 import type { Server } from "./Server.ts"

@@ -4,8 +4,8 @@ import { IsQuorum, termAt } from "./Server.ts"
 import type { Server } from "./Server.ts"
 
 /**
- * Fig2.L4: "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and log[N].term ==
- * currentTerm: set commitIndex = N" (5.3, 5.4).
+ * Fig2.L4: the leader advances commitIndex to an entry of its own term that a majority has stored, as matchIndex
+ * shows (5.3, 5.4).
  *
  * Entries of earlier terms are never committed by counting (Figure 8: they can still be overwritten); they commit
  * along with the first of this term. The largest N that a majority holds is somebody's matchIndex; and when its term is
@@ -24,7 +24,7 @@ export const AdvanceCommitIndex = (s: Server): Server => {
 export const KnowsCommitted = (s: Server): boolean => termAt(s.log, s.commitIndex) === s.currentTerm
 
 /**
- * Fig2.A1: "If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to state machine" (5.3).
+ * Fig2.A1: a server applies the next committed entry that it has not applied yet (5.3).
  *
  * One entry at a time, in order; the layer above reads `entryAt(log, lastApplied)` and applies it.
  */

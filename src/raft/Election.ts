@@ -32,7 +32,7 @@ export const StepDown = (s: Server): Server => ({
 })
 
 /**
- * Fig2.A2: "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower" (5.1).
+ * Fig2.A2: a server that sees a later term in a message adopts that term and becomes a follower (5.1).
  *
  * The one place where a term is learnt from others; every handler does so first, unless it ignores the message. A new term
  * has no vote yet, nor any part of its leader's snapshot. With leases, who hears a leader goes on being silent: the term may
@@ -50,8 +50,8 @@ export const UpdateTerm = (s: Server, term: Term): Server =>
     }
 
 /**
- * Fig2.C3: "If AppendEntries RPC received from new leader: convert to follower" (5.2). Anything of a leader of its own term
- * does so.
+ * Fig2.C3: a candidate follows once another server has won its term (5.2). Any message from that leader
+ * has this effect.
  */
 export const Follow = (s: Server): Server => ({
   ...s,
@@ -67,7 +67,7 @@ export const HasLeases = (s: Server): boolean => (s.settings.lease ?? 0) > 0
 export const HearsLeader = (s: Server): boolean => s.role === "leader" || s.leaderContact
 
 /**
- * Fig2.RV2: "candidate's log is at least as up-to-date as receiver's log" (5.4.1): the later last term wins, and between
+ * Fig2.RV2: the candidate's log must not be behind the voter's (5.4.1): the later last term wins, and between
  * equal ones the longer log.
  */
 export const UpToDate = (s: Server, m: RequestVoteRequest | PreVoteRequest): boolean =>
@@ -149,11 +149,11 @@ export const HandleRequestVoteRequest = (s0: Server, m: RequestVoteRequest): Ste
   // Diss. 4.2.3: with CheckQuorum, who hears a leader ignores the request and its term, unless the leader wants it.
   if (s0.settings.checkQuorum && HearsLeader(s0) && m.transfer !== true) return undefined
   const s = UpdateTerm(s0, m.term)
-  // Fig2.RV1: "Reply false if term < currentTerm" (5.1).
+  // Fig2.RV1: a request from an older term gets no vote (5.1).
   const termOk = m.term === s.currentTerm
-  // Fig2.RV2: "If votedFor is null or candidateId, …
+  // Fig2.RV2: the vote of this term must be unused, or already this candidate's, …
   const voteFree = s.votedFor === null || s.votedFor === m.source
-  // … and candidate's log is at least as up-to-date as receiver's log, grant vote" (5.2, 5.4).
+  // … and the candidate's log must not be behind the voter's (5.2, 5.4).
   const voteGranted = termOk && voteFree && UpToDate(s, m)
   const v: Server = voteGranted ? { ...s, votedFor: m.source } : s
   return {
@@ -172,7 +172,7 @@ export const HandleRequestVoteResponse = (s0: Server, m: RequestVoteResponse): S
   // Votes are a set: the same one may arrive twice.
   if (s0.votesGranted.includes(m.source)) return undefined
   const s: Server = { ...s0, votesGranted: [...s0.votesGranted, m.source].sort() }
-  // Fig2.C2: "If votes received from majority of servers: become leader" (5.2).
+  // Fig2.C2: a candidate wins once a majority has voted for it (5.2).
   if (IsQuorum(s, s.votesGranted)) return BecomeLeader(s)
   return { server: s, sends: [], resetElectionTimer: false }
 }

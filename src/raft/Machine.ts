@@ -1,4 +1,4 @@
-/** What a log replicates: a state, and what entries make of it. Every server applies the same entries in the same order. */
+/** The interface of a replicated state machine. Every server applies the same log entries in the same order. */
 import type { Entry, Index } from "./Server.ts"
 
 /** A number that a state can be asked for, such as how many keys it has. */

@@ -1,4 +1,4 @@
-/** Changes of the configuration, by joint consensus (6, diss. 4.3). Twin of spec/Membership.tla. */
+/** Membership changes by joint consensus (6, diss. 4.3). Twin of spec/Membership.tla. */
 import { StepDown } from "./Election.ts"
 import type { Step } from "./Message.ts"
 import { Extend } from "./Replication.ts"

@@ -1,6 +1,6 @@
 /**
- * Reads that are no entries of the log (8, diss. 6.4). A server keeps nothing of them: who answers clients keeps what `ReadIndex`
- * gave, and asks here when the answer may leave. Twin of spec/Read.tla.
+ * Linearizable reads that bypass the log (8, diss. 6.4). The Raft core stores no read state: the caller keeps the
+ * result of `ReadIndex`, and checks here when it may reply. Twin of spec/Read.tla.
  */
 import { KnowsCommitted } from "./Commit.ts"
 import { IsQuorum } from "./Server.ts"

@@ -26,7 +26,7 @@ export const Probe = (s: Server, j: ServerId): Message => {
 }
 
 /**
- * Fig2.L3: "If last log index >= nextIndex for a follower: send AppendEntries RPC with log entries starting at nextIndex"
+ * Fig2.L3: the leader sends a follower the entries from its nextIndex on, if there are any
  * (5.3). `j`, whose log is known to agree up to matchIndex, is sent batches ahead of its answers, as many as the window lets
  * through (diss. 10.2.2).
  */
@@ -70,7 +70,7 @@ export const Extend = (s: Server, log: Log): Step => {
 }
 
 /**
- * Fig2.L2: "If command received from client: append entry to local log, respond after entry applied to state machine"
+ * Fig2.L2: the leader adds a client's command to its own log, and replies once it has applied the command
  * (5.3). Commands that have come together are appended together (diss. 10.2.2). The answer to each is due when the entry at
  * its index *and term* is applied.
  *
@@ -84,7 +84,7 @@ export const ClientRequest = (s: Server, values: ReadonlyArray<string>): Step | 
 }
 
 /**
- * Fig2.L1: the leader's timer: AppendEntries to everyone, repeated "during idle periods to prevent election timeouts"; it
+ * Fig2.L1: the leader's timer: AppendEntries to everyone, repeated so that no follower campaigns (5.2); it
  * also finds out what was lost. With `now`, a later reading of the leader's clock than the last, a new round begins.
  */
 export const HeartbeatTimeout = (s: Server, now = 0): Step | undefined => {
@@ -118,10 +118,10 @@ export const firstOfTerm = (log: Log, k: Index): Index => {
  */
 export const HandleAppendEntriesRequest = (s0: Server, m: AppendEntriesRequest): Step | undefined => {
   const s1 = UpdateTerm(s0, m.term)
-  // Fig2.AE1: "Reply false if term < currentTerm" (5.1).
+  // Fig2.AE1: a request from an older term is rejected (5.1).
   if (m.term < s1.currentTerm) return { server: s1, sends: [Refuse(s1, m.source)], resetElectionTimer: false }
   const s = Follow(s1)
-  // Fig2.AE2: "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm" (5.3).
+  // Fig2.AE2: the follower rejects entries unless it holds the one before them, with the same term (5.3).
   if (m.prevLogIndex > lastIndex(s.log)) {
     return {
       server: s,
@@ -149,10 +149,10 @@ export const HandleAppendEntriesRequest = (s0: Server, m: AppendEntriesRequest):
   const first = firstNew(s.log, m.prevLogIndex, m.entries)
   const f = Meet({
     ...s,
-    // Fig2.AE3: "If an existing entry conflicts with a new one (same index but different terms), delete the existing
-    // entry and all that follow it"; Fig2.AE4: "Append any new entries not already in the log" (5.3).
+    // Fig2.AE3: the follower truncates its log at the first index where the request has another term.
+    // Fig2.AE4: the follower then adds the entries that it lacks (5.3).
     log: first > lastNew ? s.log : replaceAfter(s.log, first - 1, m.entries.slice(first - m.prevLogIndex - 1)),
-    // Fig2.AE5: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)": what
+    // Fig2.AE5: commitIndex rises to leaderCommit, but not past the request's last entry: what
     // lies beyond that entry isn't known to agree with the leader's log.
     commitIndex: Math.max(s.commitIndex, Math.min(m.leaderCommit, lastNew))
   })
@@ -181,8 +181,8 @@ export const Answered = (s: Server, j: ServerId, round = 0): Server => {
 }
 
 /**
- * Diss. 6.2: an election timeout has passed at a leader: "a leader … steps down if an election timeout elapses without a
- * successful round of heartbeats to a majority of its cluster".
+ * Diss. 6.2: an election timeout has passed at a leader. The leader gives up leadership unless a majority has
+ * answered it during that time.
  */
 export const CheckQuorum = (s: Server): Step | undefined => {
   if (s.role !== "leader" || !s.settings.checkQuorum) return undefined
@@ -195,7 +195,7 @@ export const CheckQuorum = (s: Server): Step | undefined => {
 }
 
 /**
- * Fig2.L3a: "If successful: update nextIndex and matchIndex for follower" (5.3): `j`'s log is known to agree with the
+ * Fig2.L3a: a success advances `j`'s matchIndex and nextIndex (5.3): `j`'s log is known to agree with the
  * leader's up to `matchIndex`, and what follows is sent at once.
  */
 export const Matched = (s0: Server, j: ServerId, matchIndex: Index): Step => {
@@ -232,7 +232,7 @@ export const HandleAppendEntriesResponse = (s0: Server, m: AppendEntriesResponse
     // Answers may overtake each other: what is known to match never shrinks.
     return m.matchIndex <= s0.matchIndex[j]! ? heard : Matched(s1, j, m.matchIndex)
   }
-  // Fig2.L3b: "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry" (5.3). A rejection of
+  // Fig2.L3b: after a log mismatch, the leader lowers nextIndex and sends again (5.3). A rejection of
   // anything but the latest probe, or one of the batches under way, is old news. With the others of them the window is free
   // again.
   const next = s0.nextIndex[j]!

@@ -289,8 +289,8 @@ export const configurationAt = (s: Server, k: Index): Configuration => {
 }
 
 /**
- * The configuration that `s` goes by: "a server always uses the latest configuration in its log, regardless of whether the
- * entry is committed" (6).
+ * The configuration that `s` goes by: the newest one that its log holds. A configuration takes effect when it is
+ * appended, without waiting for its commit (6).
  */
 export const InForce = (s: Server): Configuration => configurationAt(s, lastIndex(s.log))
 

@@ -17,8 +17,8 @@ import {
 import type { Index, Server } from "./Server.ts"
 
 /**
- * A server's own snapshot of what it has applied: `data` is the state machine's at `index`, in pieces. "Each server takes
- * snapshots independently, covering just the committed entries in its log" (7). A leader begins to send it from its start.
+ * A server's own snapshot of what it has applied: `data` is the state machine's at `index`, in pieces. Servers compact
+ * on their own, and never past commitIndex (7). A leader begins to send the snapshot from its start.
  * When is up to the layer above; `undefined`: nothing is applied up to `index`, there is a snapshot of it already, or a server
  * that was added hasn't got as far as a configuration, which would belong to it.
  */
@@ -42,16 +42,16 @@ export const TakeSnapshot = (s: Server, index: Index, data: ReadonlyArray<string
 /** Fig13.IS5 to Fig13.IS8: the snapshot has arrived. What it says is committed, and more than `s` knew to be. */
 export const Install = (s: Server, m: InstallSnapshotRequest, data: ReadonlyArray<string>): Server => Meet({
   ...s,
-  // Fig13.IS6: "If existing log entry has same index and term as snapshot's last included entry, retain log entries
-  // following it"; Fig13.IS7: else "discard the entire log".
+  // Fig13.IS6: a log that holds the entry at which the snapshot ends, with the same term, keeps its later entries.
+  // Fig13.IS7: any other log is emptied.
   log: m.lastIncludedIndex <= lastIndex(s.log) && termAt(s.log, m.lastIncludedIndex) === m.lastIncludedTerm
     ? compact(s.log, m.lastIncludedIndex)
     : { lastIncludedIndex: m.lastIncludedIndex, lastIncludedTerm: m.lastIncludedTerm, pages: [] },
-  // Fig13.IS8: "Reset state machine using snapshot contents (and load snapshot's cluster configuration)".
+  // Fig13.IS8: the snapshot replaces the state machine and brings its configuration.
   snapshot: { ...namedBy(configurationOf(m)), data },
   commitIndex: m.lastIncludedIndex,
   lastApplied: m.lastIncludedIndex,
-  // Fig13.IS5: "discard any existing or partial snapshot with a smaller index".
+  // Fig13.IS5: older snapshots, complete or not, are dropped.
   partial: NoPartial
 })
 
@@ -62,7 +62,7 @@ export const Install = (s: Server, m: InstallSnapshotRequest, data: ReadonlyArra
  */
 export const HandleInstallSnapshotRequest = (s0: Server, m: InstallSnapshotRequest): Step | undefined => {
   const s1 = UpdateTerm(s0, m.term)
-  // Fig13.IS1: "Reply immediately if term < currentTerm".
+  // Fig13.IS1: a chunk from an older term is rejected.
   if (m.term < s1.currentTerm) {
     return { server: s1, sends: [Received(s1, m.source, 0, 0, false, m.round)], resetElectionTimer: false }
   }
@@ -72,15 +72,15 @@ export const HandleInstallSnapshotRequest = (s0: Server, m: InstallSnapshotReque
   if (index <= s.commitIndex) {
     return { server: s, sends: [Received(s, m.source, index, 0, true, m.round)], resetElectionTimer: true }
   }
-  // Fig13.IS2: "Create new snapshot file if first chunk (offset is 0)".
+  // Fig13.IS2: the chunk at offset 0 starts a partial snapshot.
   const held = index === s.partial.lastIncludedIndex ? s.partial.data : []
   // Not the chunk that is needed, or of a snapshot that a newer one has replaced.
   if (m.offset !== held.length || index < s.partial.lastIncludedIndex) {
     return { server: s, sends: [Received(s, m.source, index, held.length, false, m.round)], resetElectionTimer: true }
   }
-  // Fig13.IS3: "Write data into snapshot file at given offset".
+  // Fig13.IS3: the chunk is stored at its offset.
   const data = [...held, ...m.data]
-  // Fig13.IS4: "Reply and wait for more data chunks if done is false".
+  // Fig13.IS4: a chunk before the last is only acknowledged.
   if (!m.done) {
     return {
       server: { ...s, partial: { lastIncludedIndex: index, data } },

@@ -1,4 +1,4 @@
-/** Handing leadership on (diss. 3.10). Twin of spec/Transfer.tla. */
+/** Leadership transfer (diss. 3.10). Twin of spec/Transfer.tla. */
 import { Campaign, Electors, Eligible } from "./Election.ts"
 import { TimeoutNow } from "./Message.ts"
 import type { Step, TimeoutNowRequest } from "./Message.ts"

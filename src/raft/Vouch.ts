@@ -1,6 +1,6 @@
 /**
- * Reads for which others vouch (diss. 6.4): they say that they have helped nobody to lead a later term. To ask and to answer changes no
- * server. Twin of spec/Vouch.tla.
+ * Leadership confirmation for reads (diss. 6.4): a server confirms that it has helped elect no leader of a later term.
+ * Neither the request nor the reply changes a server's state. Twin of spec/Vouch.tla.
  */
 import { ReadIndex } from "./Read.ts"
 import type { Read } from "./Read.ts"
