@@ -109,6 +109,6 @@ HandleRequestVoteResponse(s0, m) ==
   IF m.term < s0.currentTerm \/ s0.role # "candidate" \/ ~ m.voteGranted THEN None ELSE
   IF m.source \in s0.votesGranted THEN None ELSE
   LET s == [s0 EXCEPT !.votesGranted = @ \cup {m.source}]
-  IN \* Fig2.C2: "If votes received from majority of servers: become leader".
+  IN \* Fig2.C2: a candidate wins once a majority has voted for it (5.2).
      IF IsQuorum(s, s.votesGranted) THEN BecomeLeader(s) ELSE Step(s, {}, FALSE)
 =============================================================================

@@ -68,10 +68,10 @@ firstOfTerm(log, k) ==
 \* AppendEntries RPC, receiver. A request may be old: it must never undo what a later one did.
 HandleAppendEntriesRequest(s0, m) ==
   LET s1 == UpdateTerm(s0, m.term)
-  IN \* Fig2.AE1: "Reply false if term < currentTerm".
+  IN \* Fig2.AE1: a request from an older term is rejected (5.1).
      IF m.term < s1.currentTerm THEN Step(s1, {Refuse(s1, m.source)}, FALSE) ELSE
   LET s == Follow(s1)
-  IN \* Fig2.AE2: "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm".
+  IN \* Fig2.AE2: the follower rejects entries unless it holds the one before them, with the same term (5.3).
      IF m.prevLogIndex > lastIndex(s.log)
      THEN Step(s, {Conflict(s, m.source, m.prevLogIndex, 0, lastIndex(s.log) + 1, m.round)}, TRUE) ELSE
      IF m.prevLogIndex > s.log.lastIncludedIndex /\ termAt(s.log, m.prevLogIndex) # m.prevLogTerm
@@ -133,7 +133,7 @@ HandleAppendEntriesResponse(s0, m) ==
   IN IF m.success
      THEN \* Answers may overtake each other: what is known to match never shrinks.
           IF m.matchIndex <= s0.matchIndex[j] THEN heard ELSE Matched(s1, j, m.matchIndex)
-     ELSE \* Fig2.L3b: "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry". A rejection
+     ELSE \* Fig2.L3b: after a log mismatch, the leader lowers nextIndex and sends again (5.3). A rejection
           \* of anything but the latest probe, or one of the batches under way, is old news. With the others of them the
           \* window is free again.
           IF \/ m.rejectedIndex <= s0.matchIndex[j]

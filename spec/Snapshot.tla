@@ -32,7 +32,7 @@ Install(s, m, data) ==
 \* which is where to go on.
 HandleInstallSnapshotRequest(s0, m) ==
   LET s1 == UpdateTerm(s0, m.term)
-  IN \* Fig13.IS1: "Reply immediately if term < currentTerm".
+  IN \* Fig13.IS1: a chunk from an older term is rejected.
      IF m.term < s1.currentTerm THEN Step(s1, {Received(s1, m.source, 0, 0, FALSE, m.round)}, FALSE) ELSE
   LET s == Follow(s1)
       index == m.lastIncludedIndex
