@@ -48,15 +48,15 @@ test("a reference to what isn't there is noticed, with its line", () => {
   }
 })
 
-test("README.md has every page of docs/, and those about src/, check/ and spec/ have all that is there", () => {
+test("README.md lists every page of docs/, layout.md every directory, and specification.md every module", () => {
   const missing = (page: string, names: ReadonlyArray<string>) => {
     const text = readFileSync(join(root, page), "utf8")
     return names.filter((name) => !text.includes(name))
   }
   expect(missing("README.md", readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`))).toEqual([])
-  for (const top of ["src", "check"]) {
+  for (const top of ["src", "check", "check/tools", "check/runs"]) {
     const folders = readdirSync(join(root, top), { withFileTypes: true }).filter((one) => one.isDirectory())
-    expect(missing(`${top}/README.md`, folders.map(({ name }) => `\`${name}\``))).toEqual([])
+    expect(missing("docs/layout.md", folders.map(({ name }) => `\`${top}/${name}\``))).toEqual([])
   }
   const guide = readFileSync(join(root, "docs/specification.md"), "utf8").split(/^## /m).find((part) => part.startsWith("Reading order"))!
   const modules = Array.from(guide.matchAll(/^\| ([A-Z][^|]+) \|/gm), ([, names]) => names!.split(", ")).flat().sort()
