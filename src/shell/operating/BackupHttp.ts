@@ -1,6 +1,6 @@
 /**
- * `GET /backup`: the state of a server without groups, as a file for `lockstep restore`, made while it is sent. Where groups share the keys
- * out, their leaders are told when to look at it (`Moment.ts`), and each state is a file.
+ * `GET /backup` streams the state of an unsharded server as a file for `lockstep restore`. In a sharded cluster,
+ * further routes tell the group leaders when to capture their state (`Moment.ts`), and each state is one file.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

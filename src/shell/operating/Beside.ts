@@ -1,4 +1,6 @@
-/** The cluster as one of its servers sees it: requests to itself stay in the process, all others over the network. */
+/**
+ * A server's client connection to its own cluster: requests to itself stay in the process, all others use the network.
+ */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Front } from "../../client/Front.ts"

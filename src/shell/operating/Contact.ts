@@ -1,6 +1,6 @@
 /**
- * Whether a server has to do with the others. One that they can't reach, though it reaches them, learns nothing of it from its
- * connections: those are well. It is never told who leads, and its clients wait in vain.
+ * Detects a server that is cut off from its peers. A server that reaches its peers but is unreachable itself has
+ * healthy connections, yet never learns the leader, and its clients wait in vain.
  */
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
@@ -18,7 +18,7 @@ export interface Contact {
 /** In moments, a second apart: longer than any election of a cluster that is well. */
 const patience = 5
 
-/** What is wrong if it was so all the time; `undefined`: nothing. `at`: where the others look for the server. */
+/** Describes the problem if this state persists; `undefined` if there is none. `at`: the address that peers dial. */
 export const troubleIn = (moments: ReadonlyArray<Contact>, at: string): string | undefined => {
   const first = moments[0]!
   const last = moments.at(-1)!
@@ -29,7 +29,7 @@ export const troubleIn = (moments: ReadonlyArray<Contact>, at: string): string |
   return moments.every(({ leader }) => leader === null) ? "knows no leader: no client can be served here" : undefined
 }
 
-/** Says what is wrong, once, and when it is over; `look` tells of this moment. */
+/** Logs a connectivity problem once, and again when it is over. `look` returns the current state. */
 export const watchContact = (look: Effect.Effect<Contact>, at: string): Effect.Effect<unknown> => {
   let moments: ReadonlyArray<Contact> = []
   let said: string | undefined

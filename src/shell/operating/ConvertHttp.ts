@@ -1,4 +1,7 @@
-/** `GET /convert`: which shards of this server's groups are converted to intents. `POST /convert` converts those that it leads. */
+/**
+ * `GET /convert` lists the shards of this server's groups that are converted to intents. `POST /convert` converts the
+ * shards of the groups that the server leads.
+ */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as HttpRouter from "effect/http/HttpRouter"

@@ -1,6 +1,6 @@
 /**
- * A server's data folder. What the default group stores lies right in it, as for a process of one group; every other group has
- * a folder of its own below, `groups/NAME`, which is built alike.
+ * The layout of a server's data directory. The default group stores its files at the top, as in a process with one
+ * group. Every other group has a subdirectory `groups/NAME` with the same layout.
  */
 import * as Layer from "effect/Layer"
 import * as path from "node:path"
@@ -19,10 +19,10 @@ export interface DataOptions extends Owner {
   readonly storage: ClusterFile["storage"]
 }
 
-/** What one group stores lies there. */
+/** The directory of one group's storage. */
 export const folderOf = (folder: string, group: GroupId): string => group === defaultGroup ? folder : path.join(folder, "groups", group)
 
-/** The storage of one group. Fails, and changes nothing, if the data there is somebody else's. */
+/** The storage of one group. The layer fails, and changes nothing, if the data belongs to another owner. */
 export const layerData = ({ cluster, folder, group = defaultGroup, hashTags, id, storage }: DataOptions): Layer.Layer<Storage, StorageError> => {
   const own = folderOf(folder, group)
   return Layer.effectDiscard(identify(own, group === defaultGroup ? { cluster, id } : { cluster, id, group, ...hashTags === true ? { hashTags } : {} })).pipe(

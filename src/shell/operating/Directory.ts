@@ -1,4 +1,4 @@
-/** Where clients reach each server: the configuration in the log says so, and at first the cluster file. */
+/** The client address of each server, from the configuration in the log, or initially from the cluster file. */
 import * as Effect from "effect/Effect"
 import { Members } from "../../raft/Server.ts"
 import type { Configuration, Index, ServerId } from "../../raft/Server.ts"
@@ -41,8 +41,8 @@ export class Directory extends Map<ServerId, string> {
 }
 
 /**
- * Where the configuration that counts isn't what the cluster file has, in one line; `undefined`: it is. A file is for the very first start, and
- * for what the log doesn't say.
+ * One line on how the configuration in force differs from the cluster file; `undefined` if they agree. The file is used
+ * only for the bootstrap, and for settings that the log lacks.
  */
 export const differenceFrom = (file: ClusterFile["addresses"], configuration: Configuration): string | undefined => {
   const members = Members(configuration)
@@ -58,7 +58,7 @@ export const differenceFrom = (file: ClusterFile["addresses"], configuration: Co
   return moved === undefined ? undefined : `the cluster file has another address of ${moved} than the log, which counts: ${configuration.places![moved]}`
 }
 
-/** Says so once, in the log, when the first committed configuration is known. */
+/** Logs that difference once, when the first committed configuration is known. */
 export const tellDifference = (file: ClusterFile["addresses"], id: ServerId): (heeded: Heeded) => Effect.Effect<void> => {
   let isCompared = false
   return ({ committed, configuration, index }) =>

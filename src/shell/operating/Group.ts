@@ -1,4 +1,4 @@
-/** One group of those that a process serves: its messages share the process' connections, and its storage is its own. */
+/** One Raft group of a process. The group shares the process's connections and has its own storage. */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Machine } from "../../raft/Machine.ts"
@@ -20,9 +20,9 @@ export interface Heeded {
 }
 
 /**
- * Starts the group's replica, which runs until the scope closes. Its storage (`layerData`) should be open before the shared
- * transport is: a process that comes upon another's data must not have spoken to anybody in its name. `heed` is told whenever its
- * members change.
+ * Starts the group's replica, which runs until the scope closes. Open its storage (`layerData`) before the shared
+ * transport: a process that finds another server's data must not have sent messages under that identity. `heed` is
+ * called on every membership change.
  */
 export const serveGroup = <State, Request, Reply, Gauges extends string>(
   machine: Machine<State, Request, Reply, Gauges>,

@@ -1,6 +1,6 @@
 /**
- * The data of a process of several groups: its disk, as others know it, and on that a folder for each group. Whatever is there is known to
- * be the server's own before it speaks to anybody.
+ * The storage of a process with several groups: its disk identity, as peers know it, and one directory per group. The
+ * server verifies that it owns all of this data before it sends any message.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -100,7 +100,7 @@ export interface GroupDataOptions {
   readonly joins: boolean
 }
 
-/** `first`: the groups that the server is in from the beginning; `used`: those of which it has data. */
+/** Opens the storage. `first`: the server's initial groups; `used`: the groups for which it has data. */
 export const openData = Effect.fnUntraced(function*({ id, joins, sharing }: GroupDataOptions, roster: Roster, own: ServerFolder) {
   const isFirst = !joins && id === seatOf(id)
   const first = !isFirst ? [] : [...groupsOf(sharing, id).map(String), ...sharing.controller.includes(id) ? [controllerName] : []]

@@ -1,6 +1,6 @@
 /**
- * What a server does that is told to stop, while its ports are open. A leader hands leadership on: its clients then wait for a few
- * messages, and not until the others notice that it is gone (diss. 3.10). And each leaves a snapshot, if it starts sooner with that.
+ * Graceful shutdown, while the ports are still open. A leader transfers leadership, so its clients wait for a few
+ * messages instead of an election timeout (diss. 3.10). Every server takes a snapshot if that speeds up its restart.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -17,7 +17,7 @@ const patience = "5 seconds"
 
 type Standing = Pick<ReplicaStatus, "configuration" | "id" | "lastIndex" | "matchIndex" | "role">
 
-/** Whether the others can go on at once, as far as they ever could. */
+/** Whether the other servers can continue without delay, as far as they could before. */
 export const canGo = ({ configuration: { voters }, id, lastIndex, matchIndex, role }: Standing): boolean =>
   role !== "leader" || voters.every((ids) => {
     const others = ids.filter((j) => j !== id)
@@ -35,11 +35,11 @@ const leave = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, status,
   return Effect.interruptible(Effect.raceFirst(Effect.andThen(handOn, condense), Effect.exit(failed)))
 }
 
-/** To be built last, so that it ends first. */
+/** Build this layer last, so that it is released first. */
 export const layerHandsOn = (configuration: Configuration) =>
   Layer.effectDiscard(Replica.use((replica) => Effect.addFinalizer(() => leave(configuration, replica))))
 
-/** The same of each group that shares the keys out with others. */
+/** Graceful shutdown for every group of a sharded server. */
 export const layerHandsOnAll = (configuration: Configuration) => Layer.effectDiscard(SharedGroups.use(({ controller, groups }) =>
   Effect.addFinalizer(() => {
     const one = controller()

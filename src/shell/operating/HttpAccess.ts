@@ -1,4 +1,6 @@
-/** Which requests the HTTP port refuses before any route sees them: those of web pages, and those without the role. */
+/**
+ * Access control of the HTTP port, before routing: requests from web pages or without the required role are refused.
+ */
 import type { IncomingMessage } from "node:http"
 import type { Http2ServerRequest } from "node:http2"
 import { isIP } from "node:net"

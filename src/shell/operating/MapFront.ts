@@ -1,4 +1,4 @@
-/** Where no groups share the keys out, a server's replica serves its clients. */
+/** The client front end of an unsharded server: its one replica serves all requests. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Front } from "../../client/Front.ts"

@@ -1,6 +1,6 @@
 /**
- * What those who look after a server ask it, over HTTP: is it well (`/health`), what does it do (`/status`, as JSON), its
- * numbers over time (`/metrics`, for Prometheus), and to take a snapshot now (`POST /snapshot`).
+ * The admin endpoints of a server: `/health`, `/status` (JSON), `/metrics` (Prometheus), and `POST /snapshot`, which
+ * takes a snapshot now.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -18,7 +18,7 @@ export const statusRoute = (status: Effect.Effect<object>) =>
 export const metricsRoute = (metrics: Effect.Effect<string>) =>
   HttpRouter.add("GET", "/metrics", Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" })))
 
-/** Of a server whose only group has all keys. */
+/** The routes of an unsharded server. */
 export const mapRoutes = Layer.unwrap(Effect.gen(function*() {
   const replica = yield* Replica
   const measured = [{ status: replica.status, gauges: mapMachine.gauges }]

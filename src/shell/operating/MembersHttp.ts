@@ -1,6 +1,6 @@
 /**
- * What those who look after a cluster tell its leader, over HTTP: who is to take part (`POST /members`), and that another server is to
- * lead (`POST /transfer`). One that doesn't lead says who does.
+ * The leader's admin endpoints for membership changes (`POST /members`) and leadership transfer (`POST /transfer`). Any
+ * other server replies with the leader's id.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -55,7 +55,7 @@ const answering = <A>(schema: Schema.Codec<A>, grant: (wish: A) => Effect.Effect
 
 export type Changing = Pick<Replicated<never, unknown>, "reconfigure" | "status" | "transfer">
 
-/** What the replica answers to each wish. `addresses`: the cluster file's. */
+/** The replica's reply to each admin request. `addresses` come from the cluster file. */
 export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, status, transfer }: Changing) => {
   /** With the first servers' places, which the cluster file has: from the first change on, the log has them all. */
   const places = (ids: ReadonlyArray<ServerId>, { places: known = {} }: Configuration, own: Readonly<Record<ServerId, string>>) =>

@@ -1,4 +1,4 @@
-/** Names of hosts that nobody knows yet: a container starts before the network has heard of it. */
+/** Waits for host names to resolve: a container may start before DNS has its name. */
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
 import { lookup } from "node:dns/promises"
@@ -6,7 +6,7 @@ import { lookup } from "node:dns/promises"
 /** Then whoever listens there fails, and says why. */
 const longest = "1 minute"
 
-/** Waits until all of these hosts have an address. Says so if that takes a while; never fails. */
+/** Waits until all of these hosts resolve, and logs a warning if that is delayed. It never fails. */
 export const whenKnown = (hosts: ReadonlyArray<string>, find: (host: string) => Promise<unknown> = lookup): Effect.Effect<void> =>
   Effect.forEach(new Set(hosts), (host) => {
     const found = Effect.tryPromise(() => find(host))

@@ -1,7 +1,8 @@
 /**
- * While servers are upgraded one at a time, some of them don't know operations that are newer than the protocol: to delete a
- * key if it has a value, to add to a number, and to swap the values of several keys, maybe only if they end when they should. They refuse
- * messages with its entry (`src/shell/Packed.ts`) and would get no more of the log, so no such entry is made while they are there.
+ * The version gate for rolling upgrades. Older versions lack the operations that were added after the protocol:
+ * conditional delete, increment, and multi-key swap, optionally conditional on expiry times. Such a server rejects
+ * messages with these entries (`src/shell/Packed.ts`) and would receive no more of the log, so none is proposed while
+ * an older server is present.
  */
 import * as Effect from "effect/Effect"
 import type { Answer } from "../../client/Servers.ts"
@@ -21,7 +22,9 @@ const refusal = (request: Request) =>
     ? { type: "refused", reason: `the program of a server is older, and can't ${request.operation.op === "add" ? "add to a number" : "swap several keys"}: upgrade all first` } as const
     : { type: "busy" } as const
 
-/** The replica, which doesn't take what others wouldn't understand. `areThere`: whether one of them has an older program. */
+/**
+ * Wraps the replica to refuse operations that a peer cannot decode. `areThere`: whether a peer runs an older version.
+ */
 export const mindful = (replica: Replica["Service"], areThere: Effect.Effect<boolean>): Replica["Service"] => ({
   ...replica,
   ask: (request, patience) =>
@@ -34,7 +37,7 @@ const wantsEnds = (request: Request): boolean => request.type === "command" && u
 
 const unknownEnds: Answer = { type: "refused", reason: "the program of a server is older, and can't tell when keys end: upgrade all first" }
 
-/** Asks for no swap that says when keys are to end while the program of a peer, as far as it is known, hasn't learnt that. */
+/** Proposes no swap with expiry times while a peer is known to run a version without them. */
 export const mindfulOfEnds = <Rest extends ReadonlyArray<unknown>>(
   ask: (request: Request, ...rest: Rest) => Effect.Effect<Answer>,
   peers: Effect.Effect<ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>>

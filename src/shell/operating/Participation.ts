@@ -1,6 +1,6 @@
 /**
- * What a process does in a cluster whose groups share the keys out: it has a replica of each group that this server is in, and of the
- * controller. Which those are, the groups' logs say; and none of them starts before the server's disk counts.
+ * The replicas that a process hosts in a sharded cluster: one for each group of which the server is a member, including
+ * the controller. The groups' logs determine the membership. No replica starts before the server's disk is admitted.
  */
 import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
@@ -48,7 +48,7 @@ export interface ParticipationOptions<E> {
 type GroupReplicas = Map<GroupId, Watched<ReturnType<typeof groupMachine>>>
 type OwnData = Effect.Success<ReturnType<typeof openData>>
 
-/** Does the server's part until the scope closes. */
+/** Runs the server's replicas until the scope closes. */
 export const participate = Effect.fnUntraced(function*<E>(
   { file, id, observer, sharing }: ParticipationOptions<E>,
   { data: { first, open, opened, standing, used }, roster, shards, transport }: {

@@ -1,6 +1,6 @@
 /**
- * Which change of the members comes next, on the way to what an administrator wants. Each is looked up anew in the configuration that
- * the leader has, so whoever asks again, after any failure, goes on where the cluster is; and ends at once if it is there.
+ * Plans the next membership change towards an administrator's goal. Each step is derived from the leader's current
+ * configuration, so a retry after any failure resumes where the cluster is, and returns at once if the goal is reached.
  */
 import type { ServerId } from "../../raft/Server.ts"
 import { diskOf, seatOf } from "../../wire/Place.ts"
@@ -29,7 +29,7 @@ const refused = (reason: string): Next => ({ type: "refused", reason })
 const without = (ids: ReadonlyArray<ServerId>, some: ReadonlyArray<ServerId>) => ids.filter((id) => !some.includes(id))
 const withAll = (ids: ReadonlyArray<ServerId>, some: ReadonlyArray<ServerId>) => [...new Set([...ids, ...some])].sort()
 
-/** Those whom a person means by `s2`: whichever disks it has in the cluster; by `s2.2` only that one. */
+/** The ids that a name refers to: `s2` means every disk of that server in the cluster, `s2.2` only that disk. */
 export const meant = (name: ServerId, members: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> =>
   members.filter((id) => id === name || seatOf(id) === name)
 
@@ -98,6 +98,8 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
   }
 }
 
-/** What a server is called that has lost the last of these disks, all of its seat: the rules never see an id come back empty. */
+/**
+ * The new id of a server that has lost the last of these disks, all of one seat: Raft never sees an id return empty.
+ */
 export const successorOf = (disks: ReadonlyArray<ServerId>): ServerId =>
   `${seatOf(disks[0]!)}.${Math.max(...disks.map(diskOf)) + 1}`

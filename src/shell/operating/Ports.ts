@@ -1,4 +1,4 @@
-/** What every server has of its cluster file: its ports, how they are secured, and the clients' one. */
+/** The setup that every server derives from its cluster file: listen addresses, their security, and the client port. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { layerClerks } from "../../client/Clerks.ts"

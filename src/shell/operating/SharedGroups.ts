@@ -1,4 +1,4 @@
-/** What a process has of its cluster, when groups share the keys out. */
+/** The service that gives a process its view of a sharded cluster. */
 import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
 import type { mapMachine } from "../../kv/Machine.ts"

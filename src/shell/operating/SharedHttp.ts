@@ -1,6 +1,6 @@
 /**
- * What those who look after a server ask it over HTTP where groups share the keys out: `MapHttp.ts` for each of the server's groups,
- * and of the controller's servers the configurations (`GET /config`, `/config/N`) and the next one (`POST /wish`).
+ * The admin endpoints of a sharded server: those of `MapHttp.ts` for each of its groups. The controller's servers also
+ * serve shard configurations (`GET /config`, `/config/N`) and accept requests for the next one (`POST /wish`).
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -78,7 +78,7 @@ const codes: Readonly<Record<Outcome["type"], number>> = { done: 200, refused: 4
 const told = (outcome: Outcome) => HttpServerResponse.jsonUnsafe(outcome, { status: codes[outcome.type] })
 const refused = (reason: string) => told({ type: "refused", reason })
 
-/** `addresses`: the cluster file's. */
+/** The routes of a sharded server. `addresses` come from the cluster file. */
 export const sharedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwrap(Effect.gen(function*() {
   const { controller, groups, id, lost, shards: { catalogue, handovers, objection, wishes }, waitingFor } = yield* SharedGroups
   const all = () => {

@@ -1,4 +1,4 @@
-/** One server of a cluster whose groups share the keys out: a replica of each group that it is in, and maybe of the controller. */
+/** One server of a sharded cluster: a replica of each of its groups, and possibly of the controller. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -75,7 +75,7 @@ const start = <E>(options: SharedServerOptions<E>, directory: Directory) => Effe
 
 const ofGroups: Changed = { type: "refused", reason: "groups share the keys out, and each has members and a leader of its own" }
 
-/** Of the process, for clients that ask what it is (`INFO`): there is no single log, so it tells of one that the server is in. */
+/** The replica that `INFO` describes. The process has no single log, so one of its groups stands in. */
 export const layerReplica = Layer.effect(Replica, SharedGroups.use(({ controller, failed, groups, id, removed }) => {
   const sum = (numbers: ReadonlyArray<number>) => numbers.reduce((total, n) => total + n, 0)
   const one = () => [...groups.values()][0] ?? controller()
@@ -122,7 +122,7 @@ export const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
 /** Says when others don't get here. */
 const layerContact = (file: ClusterFile, id: ServerId) => Layer.effectDiscard(watch(file, id, Effect.succeed(id)))
 
-/** Starts the server. Fails, in one line, with whatever keeps it from starting. */
+/** Starts the server, or fails with a one-line reason. */
 export const layerSharedServer = <E>(options: SharedServerOptions<E>) => {
   const { file, id } = options
   const directory = new Directory(file.addresses)

@@ -1,6 +1,6 @@
 /**
- * A server whose disk doesn't count yet. Its ports are open, so that whoever asks is told what it waits for, or is served by the
- * others; its replica starts when the disk counts.
+ * A server whose disk is not admitted yet. Its ports are open, so a caller learns what the server waits for, or is
+ * served by the other servers. The replica starts once the disk is admitted.
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -58,7 +58,7 @@ export interface WaitingOptions<R> {
   readonly start: Effect.Effect<Replica["Service"], StorageError, R>
 }
 
-/** The replica, and until it has started, somebody who speaks for it. */
+/** The replica, with a placeholder that replies until the replica has started. */
 export const awaited = Effect.fnUntraced(function*<R>({ id, start, waitingFor }: WaitingOptions<R>): Effect.fn.Return<
   Replica["Service"],
   never,

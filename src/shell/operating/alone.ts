@@ -1,6 +1,7 @@
 /**
- * The way out for two servers of which one has lost its disk. The other one is no majority, so nobody can let the new disk in. But whatever
- * was acknowledged is on both disks: the one that is left lacks nothing, and may go on alone.
+ * Recovery of a two-server cluster after one server has lost its disk. The survivor is no majority, so the new disk
+ * cannot be admitted. But every acknowledged entry was on both disks, so the survivor has them all and may continue
+ * alone.
  */
 import * as Effect from "effect/Effect"
 import { GoOnAlone } from "../../raft/Alone.ts"
@@ -16,8 +17,8 @@ export interface Beginning {
 }
 
 /**
- * The configuration that the log of this server has last from now on, in a term of its own. The other one keeps its place without a vote,
- * so that it can be replaced. A string says why this can't be; then nothing has changed.
+ * Appends, in a new term, the configuration in which this server is the only voter. The other server stays as a
+ * learner, so that it can be replaced. A string result is the reason for a refusal; nothing has changed then.
  */
 export const goOnAlone = Effect.fnUntraced(function*(
   id: ServerId,

@@ -1,6 +1,6 @@
 /**
- * What administrators want of a leader, until it is so: other members (6), or another leader (diss. 3.10). While leadership is handed
- * on, requests wait: each more entry would be one that the next leader has yet to get.
+ * A leader's pending admin requests: membership changes (6) and leadership transfer (diss. 3.10). Client requests wait
+ * during a transfer, because the next leader would have to catch up on every further entry.
  */
 import type * as Deferred from "effect/Deferred"
 import { Electors } from "../../raft/Election.ts"

@@ -1,4 +1,4 @@
-/** By which configurations a server goes: the transport dials their members. */
+/** Tracks a server's active configurations, whose members the transport dials. */
 import { configurationAt, configurationIndex, lastIndex, termAt } from "../../raft/Server.ts"
 import type { Configuration, Index, Server, Term } from "../../raft/Server.ts"
 

@@ -1,7 +1,7 @@
 /**
- * Heartbeats that wait for nothing. A leader's latest one is behind a large batch that is on its way to a disk, or to the peer, and
- * meanwhile the peer would campaign. So the peer is sent an earlier one once more, whose answer says nothing new: a message may
- * come twice, and late. The answer says to the leader, too, that the peer is there.
+ * Heartbeats that bypass the queues. A leader's latest heartbeat may be stuck behind a large batch on its way to a disk
+ * or to the peer, which would then start an election. So the leader resends an earlier heartbeat. That is safe, because
+ * messages may be duplicated and delayed. The reply shows the leader only that the peer is alive.
  */
 import { lastIndex } from "../../raft/Server.ts"
 import type { Server, ServerId } from "../../raft/Server.ts"

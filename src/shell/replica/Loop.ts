@@ -1,6 +1,6 @@
 /**
- * What has come in, one thing after the other: each is an event for the rules, which take a step in memory. Steps and answers
- * gather in `steps` and `requests`; what leaves the server is the writer's.
+ * The replica's event loop. Each input, in order, is an event for the Raft core, which takes a step in memory. Steps
+ * and replies accumulate in `steps` and `requests`; the writer handles all output.
  */
 import type * as Deferred from "effect/Deferred"
 import type { Answer } from "../../client/Servers.ts"

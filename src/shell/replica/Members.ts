@@ -1,4 +1,4 @@
-/** Who takes part, as those see it who look after a cluster; and what becomes of their wishes. */
+/** Membership as administrators see it, and the outcomes of their change requests. */
 import { ConfigurationIsCommitted } from "../../raft/Membership.ts"
 import { InForce, lastIndex, Voters } from "../../raft/Server.ts"
 import type { Configuration, Index, Places, Server, ServerId } from "../../raft/Server.ts"

@@ -1,6 +1,6 @@
 /**
- * Large questions, asked once. Until a peer has answered where its log is, each heartbeat asks it again, with the whole batch that it
- * needs next, or a chunk of the snapshot. While that is likely to be on its way, it isn't sent again: a message may get lost.
+ * Throttles large probes. Until a peer has reported its log position, every heartbeat would resend the whole next batch
+ * or snapshot chunk. Such a message is dropped while an earlier copy is probably in flight; Raft tolerates the loss.
  */
 import type { Message } from "../../raft/Message.ts"
 import type { ServerId } from "../../raft/Server.ts"

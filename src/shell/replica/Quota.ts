@@ -1,4 +1,4 @@
-/** How large the state may get: a server whose memory is full ends, and so would all of them, for good. */
+/** The limit on the size of the state. A server that runs out of memory exits, and all replicas would, permanently. */
 import type { Machine } from "../../raft/Machine.ts"
 
 /** The part of the quota that is worth a warning. */

@@ -1,4 +1,4 @@
-/** By which way a read gets its answer: here, or with a word from the leader. */
+/** Chooses the path of a read: served locally, or after a confirmation from the leader. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import { HeartbeatTimeout } from "../../raft/Replication.ts"

@@ -1,8 +1,8 @@
 /**
- * Reads that are no entries of the log (diss. 6.4). The leader takes down what is committed, and answers once a majority has shown that it
- * still led then: they vouch for it when they are asked, or have answered a later heartbeat. Any other server asks the leader how much was
- * committed, and answers once it has applied that. Reads that come while a round of questions is under way wait for the next one, which all
- * of them share: who joined a round that had begun before could be told what another leader has changed since.
+ * ReadIndex: reads that bypass the log (diss. 6.4). The leader records its commit index, and replies once a majority
+ * has confirmed its leadership, on request or by replying to a later heartbeat. Any other server asks the leader for
+ * the commit index, and replies once it has applied that index. Reads that arrive during a confirmation round wait for
+ * the next round and share it: a read that joined an earlier round could miss the writes of a newer leader.
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"

@@ -1,10 +1,10 @@
 /**
- * One server at work: the rules of src/raft, a machine that the log replicates, and around them what they need to run: a
- * mailbox, timers, a disk, peers, and clients that wait for answers.
+ * One running server: the Raft core of src/raft, a replicated state machine, and their runtime: a mailbox, timers, a
+ * disk, peers, and clients that wait for replies.
  *
- * Two fibers. The *loop* (`Loop.ts`) takes what has come into the mailbox and lets the rules take steps in memory, one for each
- * event. The *writer* (`Writer.ts`) takes the steps that have gathered meanwhile, saves them under one sync, and only then
- * sends what they send and answers whom they answer.
+ * A replica has two fibers. The *loop* (`Loop.ts`) takes events from the mailbox and steps the Raft core in memory,
+ * once per event. The *writer* (`Writer.ts`) persists the accumulated steps with one fsync, and only then sends their
+ * messages and replies.
  */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -68,7 +68,7 @@ export interface OfMap {
   readonly glance?: Readable<MeasuredKV, Request, Reply>["glance"] | undefined
 }
 
-/** A replica of the map, which is what clients are served from. */
+/** A replica of the key-value store, from which clients are served. */
 export class Replica extends Context.Service<Replica, Replicated<Request, Reply, MapGauges> & OfMap>()("lockstep/shell/Replica") {
   static readonly layer = (id: ServerId, configuration: Configuration) =>
     Layer.effect(Replica, replicate(mapMachine, id, configuration))
@@ -78,8 +78,8 @@ export class Replica extends Context.Service<Replica, Replicated<Request, Reply,
 const mailboxLimit = 4096
 
 /**
- * Starts a server from what the disk holds. When the scope closes, what was taken is saved, sent and answered, and nothing
- * more taken.
+ * Starts a server from its persisted state. When the scope closes, the server accepts no more input, and persists,
+ * sends and replies to what it has accepted.
  */
 export const replicate = <State, Request, Reply, Gauges extends string>(
   machine: Machine<State, Request, Reply, Gauges>,

@@ -1,4 +1,4 @@
-/** A replica as others in its process use it. */
+/** The interface of a replica to the rest of its process. */
 import type * as Effect from "effect/Effect"
 import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"

@@ -1,4 +1,4 @@
-/** Clients that wait for an answer: first for a place in the log, then for their entry to be applied. */
+/** Pending client requests: each waits first for a log index, then for its entry to be applied. */
 import type * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"

@@ -1,6 +1,6 @@
 /**
- * Snapshots, made piece by piece, with a turn for everything else in between: a machine's state is a value, and doesn't change
- * meanwhile (7).
+ * Builds snapshots chunk by chunk, and yields to other work in between. The state machine's state is an immutable
+ * value, so it does not change meanwhile (7).
  */
 import type * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"

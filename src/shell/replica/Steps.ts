@@ -1,4 +1,7 @@
-/** The server in memory: the rules take its steps here, ahead of the disk, and entries change its machine's state. */
+/**
+ * The server's in-memory state: the Raft core steps here, ahead of the disk, and entries are applied to the state
+ * machine.
+ */
 import type { Machine } from "../../raft/Machine.ts"
 import type { Message, Step } from "../../raft/Message.ts"
 import type { Index, Server, ServerId } from "../../raft/Server.ts"

@@ -1,7 +1,7 @@
 /**
- * What servers say to each other of reads (diss. 6.4). A leader asks who vouches for it; any other server asks its leader how much of the
- * log was committed when the read had begun, and whoever has applied as much may answer. No such word is a step of a server: so it waits for
- * no disk, and no turn of the loop.
+ * The ReadIndex messages between servers (diss. 6.4). A leader asks its peers to confirm its leadership. Any other
+ * server asks the leader for the commit index as of the start of the read, and may reply once it has applied that
+ * index. These messages are not Raft steps, so they wait neither for the disk nor for the event loop.
  */
 import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
 import { Vouches } from "../../raft/Vouch.ts"
@@ -46,14 +46,14 @@ const wordsIn = (text: string): Words => {
   }
 }
 
-/** Puts the questions of a server in this life. */
+/** Sends the ReadIndex requests of this incarnation of the server. */
 export const askAll = ({ post, ask = post }: Mail["Service"], life: string, questions: ReadonlyArray<Question>): void => {
   for (const { asks, round, term, to } of questions) {
     ask(to, asks === "vouch" ? ofRound("vouch", term, round) : JSON.stringify({ question: `${life} ${round}`, term } satisfies Words))
   }
 }
 
-/** Answers others, and hears their answers. */
+/** Replies to the peers' ReadIndex requests, and receives their replies. */
 export const hearOthers = ({ announce, index: ownIndex, life, mail, proceed, reads, server }: TicketsOptions) => (letter: Letter): void => {
   const { source, text, reply = (answer) => mail.post(source, answer) } = letter
   const found = aboutRound.exec(text)

@@ -1,4 +1,4 @@
-/** The four timers of a server, and what its steps mean for them. */
+/** The four timers of a server, and how Raft steps affect them. */
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type * as Random from "effect/Random"

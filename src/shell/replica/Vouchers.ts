@@ -1,4 +1,4 @@
-/** Whom a leader asks whether it still leads. */
+/** Chooses the peers that a leader asks to confirm its leadership. */
 import { IsQuorum, Peers } from "../../raft/Server.ts"
 import type { Server, ServerId } from "../../raft/Server.ts"
 
@@ -16,7 +16,7 @@ const fewest = (s: Server, vouchers: ReadonlyArray<ServerId>): ReadonlyArray<Ser
   return asked
 }
 
-/** Servers that vouch when they are asked. Older programs don't, nor those that are gone. */
+/** The servers that confirm leadership on request. Older versions and servers that are down do not. */
 export class Vouchers {
   readonly #ids: ReadonlyArray<ServerId>
   /** Reads change no server, so most rounds ask the same. */

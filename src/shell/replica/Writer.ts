@@ -1,6 +1,6 @@
 /**
- * The writer takes the steps that have gathered, saves them under one sync, and only then sends their messages and answers
- * their clients. So memory may run ahead of the disk, and no other process hears of it.
+ * The writer persists the accumulated steps with one fsync, and only then sends their messages and client replies.
+ * Memory may therefore run ahead of the disk, but no other process can observe that.
  */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

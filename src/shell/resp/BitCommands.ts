@@ -1,4 +1,4 @@
-/** Values as rows of bits: the first one is the highest of the first byte. */
+/** Redis commands on values as bit arrays. Bit 0 is the most significant bit of the first byte. */
 import { Buffer } from "node:buffer"
 import { numberIn } from "../../kv/Map.ts"
 import type { Command } from "./Command.ts"

@@ -1,6 +1,6 @@
 /**
- * Keys that don't last for ever. They end by the time of the log, on all servers at the same entry, so a client is told how long they last and
- * not until when: moments of the calendar are turned into that by the server that is asked.
+ * Redis commands for key expiry. Keys expire by log time, at the same entry on all servers, so a client is told a TTL
+ * and not a deadline. The server that receives a command converts absolute timestamps to TTLs.
  */
 import * as Effect from "effect/Effect"
 import type { Refusal } from "../../client/Gateway.ts"

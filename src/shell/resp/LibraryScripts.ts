@@ -1,6 +1,6 @@
 /**
- * Scripts that libraries have for more than one command: those that limit rates, and some of locks. Each is a transaction of the commands that
- * it calls. They are known by their tokens, as `Scripts.ts` says.
+ * The multi-command Lua scripts of client libraries: rate limiters and some locks. Each runs as a transaction of the
+ * commands that it calls. Scripts are recognized by their tokens: see `Scripts.ts`.
  */
 import { endCommands } from "./EndCommands.ts"
 import type { Limits } from "./Command.ts"
@@ -28,7 +28,7 @@ class Failed extends Error {
   }
 }
 
-/** What the script answers by what it sees of the map, and makes of that. */
+/** Runs the script on a view of the store: returns its reply and records its writes. */
 export const carriedOut = (script: LibraryScript, view: View, limits: Limits, key: Bytes, args: ReadonlyArray<Bytes>): RespValue => {
   const call: Call = (...words) => {
     const answer = commands[words[0]!]!.does!(words, view, limits)
@@ -95,7 +95,7 @@ const extend: LibraryScript = {
   }
 }
 
-/** By their fingerprints. */
+/** The known scripts, by fingerprint. */
 export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string, LibraryScript>([
   ["929af6b5d6bbcaa6809b36652641093dcda56a38", consume],
   ["25c3c60e3952eebe3191872eb4e947642502c4e0", { arguments: 1, does: (call, key, life) => hit(call, key, life!, false) }],

@@ -1,4 +1,4 @@
-/** A lock with a fencing token for clients in any language. It is taken and kept by the rules of src/kv/Locks.ts. */
+/** Commands for a lock with a fencing token, for clients in any language. src/kv/Locks.ts has the locking rules. */
 import { Claims, epochFrom, epochKey } from "../../kv/Epochs.ts"
 import { isToken, tokenKey } from "../../kv/Locks.ts"
 import type { Swap } from "../../kv/Map.ts"

@@ -1,4 +1,4 @@
-/** Commands on all keys. They look at the map as it is at one moment, and let others go on while they go through it. */
+/** Commands on the whole keyspace. Each reads one snapshot of the store, and yields to other work while it iterates. */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import type { Refusal } from "../../client/Gateway.ts"

@@ -1,4 +1,4 @@
-/** Values that are numbers. */
+/** Redis commands on numeric values. */
 import * as Effect from "effect/Effect"
 import type { Refusal } from "../../client/Gateway.ts"
 import { numberIn } from "../../kv/Map.ts"

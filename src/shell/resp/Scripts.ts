@@ -1,9 +1,9 @@
 /**
- * What libraries have scripts for, whatever they are written like: take locks, release them and let them last longer, if they are still the
- * own ones; and what `LibraryScripts.ts` has. There is no interpreter: such a script is known by its tokens, and any other is refused before it
- * does anything.
+ * The scripting commands, for the known Lua scripts of client libraries, however they are formatted: acquiring a lock,
+ * releasing or extending it if the caller still owns it, and those of `LibraryScripts.ts`. There is no interpreter: a
+ * script is recognized by its tokens, and an unknown script is refused before it has any effect.
  *
- * A client that can take a lock must be able to release it: `SET key token NX` can't be told from any other SET.
+ * A client that can acquire a lock must be able to release it: `SET key token NX` looks like any other SET.
  */
 import * as Effect from "effect/Effect"
 import { createHash } from "node:crypto"

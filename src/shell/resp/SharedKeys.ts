@@ -1,6 +1,6 @@
 /**
- * Commands on all keys where groups share them out: shard by shard, in parts that are each as they are at a moment of their own. What a
- * shard has is told wherever it is, so none is missed because it moves.
+ * Keyspace commands in a sharded cluster. They read shard by shard, in pages that are each a snapshot of their own. A
+ * shard is read wherever it currently is, so a migration causes no missed keys.
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
@@ -20,7 +20,7 @@ const atOnce = 10_000
 const partOf = ({ gateway }: Surroundings, shard: Shard, from: number, count: number): Effect.Effect<Part, Refusal> =>
   Effect.map(gateway.look([partName(shard, from, count)], undefined, "scan"), partIn)
 
-/** Some keys, and the cursor for those that follow; 0: there are none. The cursor says the shard and the place there. */
+/** A page of keys and the next cursor, which is 0 at the end. A cursor encodes a shard and a position in it. */
 export const scanShared = Effect.fnUntraced(function*(server: Surroundings, cursor: number, count: number): Effect.fn.Return<{
   readonly keys: ReadonlyArray<Bytes>
   readonly next: number
@@ -37,7 +37,7 @@ export const scanShared = Effect.fnUntraced(function*(server: Surroundings, curs
   return { keys, next: at < server.front.shards! * places ? at : 0 }
 })
 
-/** Each part of all keys, one after the other. */
+/** Iterates over all keys, page by page. */
 export const eachPart = Effect.fnUntraced(function*<E>(
   server: Surroundings,
   use: (keys: ReadonlyArray<Bytes>) => Effect.Effect<unknown, E>
@@ -59,14 +59,14 @@ const sizeOf = Effect.fnUntraced(function*(server: Surroundings, shard: Shard): 
   return (yield* partOf(server, shard, 0, 0)).size
 })
 
-/** How many keys there are, in each shard at a moment of its own. */
+/** The number of keys. Each shard is counted at a different moment. */
 export const sizeShared = (server: Surroundings): Effect.Effect<number, Refusal> =>
   Effect.map(
     Effect.forEach(Array.from({ length: server.front.shards! }, (_, n) => n + 1), (shard) => sizeOf(server, shard), { concurrency: 16 }),
     (sizes) => sizes.reduce((sum, size) => sum + size, 0)
   )
 
-/** Some key, if there is one. */
+/** A random key, if any exists. */
 export const randomShared = Effect.fnUntraced(function*(server: Surroundings): Effect.fn.Return<Bytes | undefined, Refusal> {
   const all = server.front.shards! * places
   const cursor = yield* Random.nextIntBetween(0, all, { halfOpen: true })

@@ -1,10 +1,10 @@
 /**
- * Between MULTI and EXEC commands are kept, and take effect at one moment then: nobody sees some of them done. If one was refused, none
- * is. So it is when a watched key has another value than when WATCH saw it; what a key had in between doesn't matter.
+ * Redis transactions. Commands between MULTI and EXEC are queued, and then take effect atomically. None takes effect if
+ * one was refused, or if a watched key's value differs from the value at WATCH; intermediate values do not matter.
  *
- * MULTI itself is always answered with OK. Clients send it together with the commands after it; a client that waits, and hears
- * that it was refused, says neither EXEC nor DISCARD, and what it says next on this connection, perhaps for somebody else,
- * couldn't be told from what belongs to the transaction.
+ * MULTI always replies OK. Clients pipeline it with the following commands. A client that waits and sees MULTI refused
+ * sends neither EXEC nor DISCARD, so its next commands on the connection, perhaps for another caller, could not be told
+ * apart from those of the transaction.
  */
 import * as Effect from "effect/Effect"
 import { createHash } from "node:crypto"
@@ -20,7 +20,7 @@ const besides = new Set(["PING", "ECHO", "UNWATCH"])
 
 const queued = simple("QUEUED")
 
-/** Keeps a command of a transaction, or refuses it; `undefined`: it isn't part of one. */
+/** Queues or refuses a command inside a transaction; `undefined` if the command is not part of one. */
 export const keep = (words: ReadonlyArray<Bytes>, command: Command, { transaction }: Client, server: Surroundings): RespValue | undefined => {
   const name = words[0]!.toUpperCase()
   if (transaction === undefined || within.has(name)) return undefined

@@ -1,9 +1,9 @@
 /**
- * Commands that change keys by what they see there: look, decide, and change what was seen by one operation, unless somebody came between;
- * then again. They take effect at one moment, that of the operation, or if they change nothing, that of the look.
+ * Optimistic concurrency for read-modify-write commands: read, decide, and write with one conditional operation; retry
+ * on a conflict. A command takes effect atomically at that operation, or at the read if it writes nothing.
  *
- * Those of one server that meet on a key would only be in each other's way. So they take turns, and all that wait for a key have the next
- * one together: as many as there are cost no more than one.
+ * Commands on the same server and key would only conflict with each other. So they are queued, and all that wait for a
+ * key run in the next batch, which costs as much as a single command.
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"

@@ -1,6 +1,6 @@
 /**
- * What commands see of the map, and what they make of it. Nothing has happened then: it will, at one moment, if all that they have
- * looked at is still as they saw it.
+ * The reads and buffered writes of commands on the store. The writes take effect later, atomically, and only if
+ * everything that was read is unchanged.
  */
 import { lastingFrom } from "../../kv/ends.ts"
 import type { Operation, Said } from "../../kv/Map.ts"

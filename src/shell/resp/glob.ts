@@ -1,4 +1,7 @@
-/** Redis' patterns of keys: `*` any bytes, `?` one, `[abc]`, `[^a]` and `[a-z]` one of these, `\` before what is meant as it is. */
+/**
+ * Redis glob patterns: `*` matches any bytes, `?` one byte, `[abc]`, `[^a]` and `[a-z]` one byte of a class, and `\`
+ * escapes the next byte.
+ */
 import type { Bytes } from "../../wire/Resp.ts"
 
 type One = (byte: Bytes) => boolean
@@ -40,7 +43,7 @@ const tokensOf = (pattern: Bytes): ReadonlyArray<Token> => {
   return tokens
 }
 
-/** Whether a key fits the pattern. It takes at most as long as both are long, one times the other. */
+/** Whether a key matches the pattern, in O(key length × pattern length) time. */
 export const fits = (pattern: Bytes): (key: Bytes) => boolean => {
   const tokens = tokensOf(pattern)
   return (key) => {

@@ -1,4 +1,4 @@
-/** How long a key is to last, in the words of Redis. */
+/** Parses the TTL arguments of Redis commands: EX, PX, EXAT and PXAT. */
 import { type Bytes, error, type RespValue } from "../../wire/Resp.ts"
 import { readPlace } from "./places.ts"
 
@@ -20,7 +20,7 @@ const longest = 2 ** 45
 
 const invalid = (command: string): RespValue => error(`ERR invalid expire time in '${command}' command`)
 
-/** Milliseconds from now on, or what is wrong with them. */
+/** The TTL in milliseconds from now, or an error reply. */
 export const lifeOf = ({ isMoment, milliseconds }: Unit, word: Bytes, command: string): number | RespValue => {
   const n = readPlace(word)
   if (n === undefined) return error("ERR value is not an integer or out of range")
@@ -28,7 +28,7 @@ export const lifeOf = ({ isMoment, milliseconds }: Unit, word: Bytes, command: s
   return Math.abs(life) > longest ? invalid(command) : life
 }
 
-/** The same of what is given with a value: a duration or moment above 0. What is over already lasts for 0. */
+/** The TTL that accompanies a value: the duration or timestamp must be positive. A past timestamp gives a TTL of 0. */
 export const lifeGiven = (unit: Unit, word: Bytes, command: string): number | RespValue => {
   const life = lifeOf(unit, word, command)
   if (typeof life !== "number") return life

@@ -1,8 +1,10 @@
-/** Commands on keys, by what they do to the map as they see it: by themselves, and as part of a transaction. */
+/** Defines a key command by its effect on a view of the store, so that it runs both alone and inside a transaction. */
 import { alone, type Command, keysIn, seen } from "./Command.ts"
 import { View } from "./View.ts"
 
-/** `run`: where there is a shorter way to do the same. `looksAtEnds`: of a command that changes nothing, whether it tells when keys end. */
+/**
+ * `run`: an optional fast path with the same effect. `looksAtEnds`: whether a read-only command reports expiry times.
+ */
 export const onKeys = (
   { looksAtEnds = false, ...command }: Omit<Command, "run"> & Required<Pick<Command, "does">> & Partial<Pick<Command, "run">> & { readonly looksAtEnds?: boolean }
 ): Command => ({

@@ -1,16 +1,16 @@
-/** Places in values, as Redis counts them. */
+/** Offsets and ranges within values, as Redis counts them. */
 import { numberIn } from "../../kv/Map.ts"
 import type { Bytes } from "../../wire/Resp.ts"
 
-/** Any integer of 64 bits. Large ones aren't exact, but no value is as long. */
+/** Parses any 64-bit integer. Large ones lose precision, but no value is that long. */
 export const readPlace = (word: Bytes): number | undefined => {
   const n = numberIn(word)
   return n === null ? undefined : Number(n)
 }
 
 /**
- * Where a part begins, and the place behind it. Both ends are included, and negative ones are counted from the end of the value; what
- * would be before its beginning is its first place.
+ * Converts an inclusive range to a half-open one. Negative offsets count from the end of the value, and offsets before
+ * its start are clamped to 0.
  */
 export const partOf = (first: bigint, last: bigint, length: number): readonly [begin: number, end: number] => {
   if (first < 0 && last < 0 && first > last) return [0, 0]

@@ -1,6 +1,6 @@
 /**
- * The configurations that a process knows. They never change, so one that is known is known for good. The controller's servers
- * find them in the map that its log replicates; the others ask these servers.
+ * A process's cache of shard configurations. They are immutable, so an entry never becomes stale. The controller's
+ * servers read them from the controller's replicated store; all other servers fetch them from the controller's servers.
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
@@ -57,7 +57,10 @@ const learnFrom = (catalogue: Catalogue, { data }: KV): void => {
   }
 }
 
-/** Keeps up with the controller: with its replica in this process while there is one, else by asking its servers, one after the other. */
+/**
+ * Keeps the cache current: from the local controller replica while there is one, otherwise by polling the controller's
+ * servers in turn.
+ */
 export const keepUp = (
   catalogue: Catalogue,
   /** Those of the controller at this moment, and its replica here. What the servers answer is to be told to `hear`. */
@@ -75,7 +78,10 @@ export const keepUp = (
     return yield* Effect.repeat(look, Schedule.spaced(interval))
   })
 
-/** What there is to answer. Who asks is told that there is nothing new, too: a server of no common group knows by that that it is heard. */
+/**
+ * Replies to a configuration request, even if there is nothing new: the reply shows a server that shares no group with
+ * this one that it is connected.
+ */
 export const hear = (catalogue: Catalogue, word: Extract<Word, { readonly type: "configs" | "configsAfter" }>): Word | undefined => {
   if (word.type === "configsAfter") return { type: "configs", configs: catalogue.after(word.num) }
   catalogue.learn(word.configs)

@@ -1,7 +1,8 @@
 /**
- * What one group does so that shards move, on one of its servers. If that one leads, it puts into the log what has to be there:
- * the next configuration, pieces that come for the group, and the news that what it hands on has arrived. All of that may be
- * done twice, or by two servers that both believe to lead: the entries say what they are about (`src/shards/Group.ts`).
+ * Drives shard migration for one group on one of its servers. The leader proposes the necessary entries: the next
+ * configuration, incoming chunks, and the confirmation that an outgoing shard has arrived. A proposal may be repeated,
+ * or made by two servers that both believe they lead, because each entry identifies its subject
+ * (`src/shards/Group.ts`).
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -63,7 +64,7 @@ export interface Handover {
   readonly hear: (source: ServerId, word: GroupWord) => Effect.Effect<void>
 }
 
-/** Does the group's part for as long as the scope is open. */
+/** Drives the group's migrations until the scope closes. */
 export const handOver = Effect.fnUntraced(function*(
   { catalogue, group, groups, pieceSize, replica, traffic = new ClientTraffic() }: HandoverOptions
 ): Effect.fn.Return<Handover, never, Mail | Scope.Scope> {

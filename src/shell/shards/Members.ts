@@ -1,6 +1,6 @@
 /**
- * How processes hear who takes part in groups that they aren't in: each tells another one, in turn, how much it knows. Whoever knows more
- * says so, and whoever knows less asks.
+ * Gossip by which a process learns the membership of groups that it is not in. Each process tells its peers, in turn,
+ * how much it knows. A peer that knows more sends an update, and a peer that knows less requests one.
  */
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
@@ -17,7 +17,7 @@ type MembersWord = Extract<Word, { readonly type: "members" | "membersAfter" }>
 
 const question = ({ indices }: Roster): MembersWord => ({ type: "membersAfter", indices })
 
-/** Asks the others, one after the other; all of them when there is news here. */
+/** Polls the peers in turn, and all at once after a local change. */
 export const askForMembers = Effect.fnUntraced(function*(roster: Roster, id: ServerId): Effect.fn.Return<unknown, never, Mail> {
   const mail = yield* Mail
   let asked: string | undefined
@@ -32,7 +32,7 @@ export const askForMembers = Effect.fnUntraced(function*(roster: Roster, id: Ser
   }), Schedule.spaced(interval))
 })
 
-/** What there is to answer. */
+/** Handles a gossip message and replies if necessary. */
 export const hearOfMembers = (roster: Roster, word: MembersWord): Word | undefined => {
   if (word.type === "members") {
     for (const [name, enrolled] of word.groups) roster.learn(name, enrolled)

@@ -1,4 +1,7 @@
-/** To which group a client's request for a shard goes, and what the client hears when that one isn't in this process. */
+/**
+ * Routes a client's request to the group that owns its shard, and decides the reply if that group is not in this
+ * process.
+ */
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
@@ -42,8 +45,8 @@ const holderBefore = (catalogue: Catalogue, shard: Shard, g: GroupId, num: numbe
 }
 
 /**
- * The group that has the shard, as far as this process knows; `null`: none has. A group may be configurations behind, and serve
- * what it is to hand on, so those in this process are believed before the latest configuration.
+ * The group that owns the shard, as far as this process knows; `null` if none does. A group may lag by several
+ * configurations and still serve an outgoing shard, so local groups take precedence over the latest configuration.
  */
 export const whereIs = ({ catalogue, here }: RouterOptions, shard: Shard): GroupId | null => {
   // Every request comes this way.

@@ -1,4 +1,4 @@
-/** All that a process does so that groups share the keys out: its part in each of its groups, and in the controller. */
+/** The sharding runtime of a process: its tasks in each of its groups and in the controller. */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
@@ -57,7 +57,7 @@ const startingConverted = (replica: GroupReplica, converts: () => boolean): Grou
   }
 })
 
-/** Runs for as long as the scope is open. */
+/** Runs the sharding tasks until the scope closes. */
 export const serveShards = Effect.fnUntraced(function*(
   { converts = () => true, id, pieceSize, roster, sharing }: ShardsOptions
 ): Effect.fn.Return<Shards, never, Mail | Scope.Scope> {

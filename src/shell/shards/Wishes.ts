@@ -38,7 +38,7 @@ const patience = 3000
 
 const list = (numbers: Iterable<number>): string => [...numbers].join(", ")
 
-/** Why this configuration has no next one as it is wished. */
+/** Why the admin request cannot be applied to this configuration. */
 export const reasonAgainst = (config: Config, wish: Wish): string => {
   switch (wish.type) {
     case "join":

@@ -1,4 +1,4 @@
-/** What processes say to each other, by mail, so that shards move. A word may be lost, late or repeated. */
+/** The control messages between processes for shard migration. A message may be lost, delayed or duplicated. */
 import type { Config, GroupId } from "../../shards/Configs.ts"
 import { pieceIn, pieceText } from "../../shards/Encoding.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
@@ -47,11 +47,11 @@ export type Word =
   /** Group `to` says so to group `from`. */
   | { readonly type: "opinion"; readonly from: GroupId; readonly to: GroupId; readonly arrival: Arrival; readonly opinion: Opinion }
 
-/** A piece is written as the log has it, for it may be long; everything else as JSON. */
+/** Encodes a chunk in the log's format, because it may be large, and every other message as JSON. */
 export const encodeWord = (word: Word): string =>
   word.type === "piece" ? `piece ${word.from} ${word.to} ${pieceText(word.piece)}` : JSON.stringify(word)
 
-/** Only servers of the cluster send mail. `undefined`: it is of a newer program. */
+/** Decodes a message, which only a server of the cluster can have sent; `undefined` if it is from a newer version. */
 export const decodeWord = (text: string): Word | undefined => {
   const [head, from, to] = /^piece (\d+) (\d+) /.exec(text) ?? []
   if (head === undefined) {
