@@ -1,4 +1,7 @@
-/** How many lines of other people's Rafts are judged in a second, reading included: `node bench/conform.ts`. */
+/**
+ * Benchmark of `conform`: trace lines of other Raft implementations checked per second, including parsing. Run `node
+ * bench/conform.ts`.
+ */
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"

@@ -1,4 +1,4 @@
-/** Clients that write and read all the time, and the history of what they see. */
+/** Clients that write and read continuously, and record their history. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { makeClerk } from "../../src/client/Clerk.ts"

@@ -1,4 +1,4 @@
-/** Clients that write to a cluster whose groups share the keys out, and when each write was called and acknowledged. */
+/** Clients that write to a sharded cluster, and record when each write was called and acknowledged. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { makeClerk } from "../../src/client/Clerk.ts"

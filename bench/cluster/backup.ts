@@ -1,12 +1,13 @@
 /**
- * What it takes to save a cluster and to bring it back: `node bench/cluster/backup.ts`.
+ * Benchmark of backup and restore: `node bench/cluster/backup.ts`.
  *
  *     --megabytes N   of values, 100 kB each (1,000; servers then need some 3 GB of memory each)
  *     --json          one JSON document on the standard output
  *
- * Three servers are filled, and saved while a client reads. Then their folders are removed, restored, and the servers started again.
+ * Three servers are filled, and backed up while a client reads. Then their directories are removed and restored, and
+ * the servers restart.
  *
- * Exit codes: 0 all that was looked at is there again; 1 it isn't; 2 bad usage; 3 not measured.
+ * Exit codes: 0 all checked values are restored; 1 some are not; 2 bad usage; 3 not measured.
  */
 import { readFileSync, rmSync, statSync } from "node:fs"
 import { dirname, join } from "node:path"

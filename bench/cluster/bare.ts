@@ -1,6 +1,7 @@
 /**
- * What a read takes at the least when another server has to be asked: a client's message to one process, from there to another one, and
- * back the same way. Both are in Node, and do nothing else. They stand beside the servers, for the same client.
+ * A baseline for the latency of a read that involves a second server. A client's message passes through one process to
+ * another, and returns the same way. Both are Node processes that do nothing else. They run beside the servers, for the
+ * same client.
  */
 import { spawn } from "node:child_process"
 import { once } from "node:events"

@@ -1,6 +1,6 @@
 /**
- * Many clients that count on one key, spread over three servers: how many increments a second, and whether some clients have less than
- * their part.
+ * Benchmark of a contended counter: many clients on three servers increment one key. It reports increments per second,
+ * and whether some clients get less than their fair share.
  *
  *     node bench/cluster/counters.ts [--clients 64] [--seconds 5]
  */

@@ -1,8 +1,9 @@
 /**
- * What it brings when more servers answer reads: `just bench-cluster --followers`. Plain Redis clients, whose reads are linearizable at any
- * server, ask the leader alone, or followers, too. Servers and load share this machine, and once its cores are busy more servers answer
- * no more. A server is one thread: so where each has a core, the busiest of them sets the limit, by the processor time that it takes.
- * Servers that V8 only interprets are slow beside their clients, which leave them most of the cores.
+ * Benchmark of follower reads: `just bench-cluster --followers`. Plain Redis clients, whose reads are linearizable at
+ * any server, read from the leader alone, or from followers too. Servers and load share this machine, so once its cores
+ * are busy, more servers add no throughput. A server is one thread: with a core for each, the CPU time of the busiest
+ * server sets the limit. Servers that V8 only interprets are slow compared with their clients, which leave them most of
+ * the cores.
  */
 import { grouped } from "../../check/tools/support/figures.ts"
 import { median } from "../../check/tools/support/statistics.ts"

@@ -1,15 +1,13 @@
 /**
- * What it costs clients when the servers of a cluster change: `just bench-cluster --members`.
+ * Benchmark of the cost of membership changes to clients: `just bench-cluster --members`.
  *
- * 64 clients write and read all the time. Meanwhile all servers are restarted, one after the other; three servers become five; and two
- * of those that were there go, so that the cluster has other servers than it began with. That is done several times, and the one in the
- * middle counts. What the clients saw must be linearizable.
+ * 64 clients write and read continuously during a rolling restart, a change from three servers to five, and the removal
+ * of two original servers. The sequence runs several times, and the median counts. The history must be linearizable.
  *
- * All servers share this machine, and five of them cost more for each write than three. So what a change costs is told beside what the
- * cluster does before it and after it, with nothing else under way; and once more of clients that rest between their operations, so that
- * they leave processor time for what they don't ask for. How much of it is only that processes start on the same processors, the servers
- * of an idle cluster tell, which are restarted beside the one that has the clients. What is left where each server has a machine of its
- * own, the simulation tells.
+ * All servers share this machine, and a write costs more with five servers than with three. So each change is reported
+ * beside the steady state before and after it, and again with clients that pause between operations and leave spare CPU
+ * time. Restarting the servers of a second, idle cluster shows how much of the cost is only process startup on the same
+ * cores. The simulation shows the cost that remains with a machine for each server.
  */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

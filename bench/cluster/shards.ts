@@ -1,8 +1,8 @@
 /**
- * What shards cost and what they bring, on this machine: `just bench-cluster --shards`.
+ * Benchmark of the costs and gains of sharding on this machine: `just bench-cluster --shards`.
  *
- * Servers are processes of this machine, and share its cores with each other and with the load. So more groups can't write more
- * here than one that uses all cores, and what a migration takes is missing elsewhere: the table says who has used how much.
+ * The server processes share the cores with each other and with the load. So several groups cannot write more than one
+ * group that uses all cores, and a migration takes CPU time from other work. The table shows who used how much.
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

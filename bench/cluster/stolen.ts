@@ -1,4 +1,4 @@
-/** The time for which the host of a virtual machine has given its cores to others, while it had work for them: that holds up whoever is woken. */
+/** CPU steal time: how long the host ran other guests while this virtual machine had work. Steal delays wakeups. */
 import { readFileSync } from "node:fs"
 
 /** Ticks of all cores so far. */

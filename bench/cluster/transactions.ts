@@ -1,8 +1,9 @@
 /**
- * Writes of two keys at one moment, as ratios to writes of one, beside those of etcd: `just bench-cluster --transactions`.
+ * Benchmark of atomic two-key writes, as ratios to one-key writes, beside etcd: `just bench-cluster --transactions`.
  *
- * Ours are `MSET` of plain Redis clients on a cluster whose keys two groups share out, with the same three servers each: two keys of one
- * shard, and one of each group. etcd's are a `Txn` with two puts. Clients talk to all servers alike. Rows take turns.
+ * Plain Redis clients send `MSET` to a sharded cluster of two groups on the same three servers: with two keys of one
+ * shard, and with one key of each group. etcd gets a `Txn` with two puts. Clients use all servers equally. The rows are
+ * measured in turns.
  */
 import * as Effect from "effect/Effect"
 import { mkdtempSync, rmSync } from "node:fs"

@@ -1,4 +1,4 @@
-// Elle in a process of its own, which is asked one history after the other.
+// Elle in a child process, which checks one history after the other.
 import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"

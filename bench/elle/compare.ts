@@ -1,11 +1,12 @@
 /**
- * The checker of transactions beside Elle, on random small histories, and on files:
+ * A comparison of the transaction checker with Elle, on random small histories or on files:
  *
  *     node bench/elle/compare.ts --classpath elle-cli-standalone.jar --histories 10000 --seed 1
  *     node bench/elle/compare.ts --classpath elle-cli-standalone.jar history.edn
  *
- * The class path must have Elle 0.2 and all that it needs, as the jar of elle-cli does. Where the two disagree on a random
- * history, the levels' definition says who is right; exit code 1: it was Elle, or they disagree on a file.
+ * The class path must contain Elle 0.2 and its dependencies, as the jar of elle-cli does. If the checkers disagree on a
+ * random history, the definition of the isolation level decides. Exit code 1: Elle was right, or the checkers disagree
+ * on a file.
  */
 import { resolve } from "node:path"
 import { parseArgs } from "node:util"

@@ -1,6 +1,6 @@
 /**
- * Two processes add their names to a list under one lock. The first is stopped (SIGSTOP) when it has read the list, for longer than its lock
- * lasts, and goes on when the second has written. What both did becomes two histories: of the lock, and of the list.
+ * Two processes append their names to a list under one lock. The first reads the list, is paused (SIGSTOP) until its
+ * lock has expired, and resumes after the second has written. The run yields two histories: the lock's and the list's.
  */
 import { spawn } from "node:child_process"
 import type { ChildProcess } from "node:child_process"

@@ -1,6 +1,6 @@
 /**
- * `just demo-locks`: why a lock that ends needs tokens. A holder is stopped for longer than its lock lasts, and goes on as if nothing had
- * happened; first without tokens, then with them. What the clients did is judged as any other history.
+ * `just demo-locks` shows why a lock that expires needs fencing tokens. A holder is paused until its lock has expired,
+ * and resumes unaware: first without tokens, then with them. The clients' histories are checked like any other.
  */
 import * as Effect from "effect/Effect"
 import { spawnSync } from "node:child_process"

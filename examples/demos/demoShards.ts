@@ -1,6 +1,6 @@
 /**
- * `just demo-shards`: three servers, two groups that share the keys out, and a client that writes to every shard while the
- * shards move. Prints what happened when, reads everything back, and leaves a page with the course of it.
+ * `just demo-shards` runs a sharded cluster of three servers and two groups, and a client that writes to every shard
+ * while the shards migrate. The demo prints the events, reads everything back, and writes a page with the timeline.
  */
 import * as Effect from "effect/Effect"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"

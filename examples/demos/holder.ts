@@ -1,7 +1,7 @@
 /**
- * Somebody who adds a name to a list under a lock: reads the list, says so, and writes it when told to.
+ * A client that appends a name to a list under a lock. It reads the list, reports the read, and writes on command.
  *
- *     node holder.ts SERVERS NAME tokens|none       tokens: the write says the lock's
+ *     node holder.ts SERVERS NAME tokens|none       tokens: the write carries the lock's fencing token
  */
 import { once } from "node:events"
 import { connect, LockLost } from "../../src/client/index.ts"

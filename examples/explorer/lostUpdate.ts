@@ -1,4 +1,4 @@
-/** Two clients add one to a number that they share: each reads it, and writes what it has read and one more. */
+/** A lost update: two clients increment a shared counter. Each reads the value, then writes that value plus one. */
 import { explore, modelOfStates, violationText } from "../../check/tools/explorer/index.ts"
 
 const clients = ["alice", "bob"] as const

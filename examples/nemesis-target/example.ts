@@ -1,4 +1,4 @@
-/** How the nemesis is told of a database: `lockstep nemesis --target ./example.ts --faults stop-one`. */
+/** A nemesis target, which describes a database: `lockstep nemesis --target ./example.ts --faults stop-one`. */
 import { fileURLToPath } from "node:url"
 import type { Target } from "../../check/runs/nemesis/targets/Target.ts"
 

@@ -1,7 +1,7 @@
 /**
- * A toy database, to be tormented: the first server takes all writes, and tells the others a little later. Each answers
- * reads with what it has. `node exampleServer.ts CLIENT_PORT PEER_PORT OTHER…`: the first one's others are those that it tells;
- * the only other one of the rest is the first.
+ * A toy database for fault injection. The first server takes all writes and replicates them after a short delay. Each
+ * server serves reads from its local state. Usage: `node exampleServer.ts CLIENT_PORT PEER_PORT OTHER…`. For the first
+ * server, OTHER lists its replicas; for a replica, OTHER is the first server.
  */
 import { createServer } from "node:http"
 

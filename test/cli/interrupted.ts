@@ -3,8 +3,8 @@ import { once } from "node:events"
 import { main } from "../support/Program.ts"
 
 /**
- * Runs `lockstep` and interrupts it at work, as Ctrl-C does. A process that the signal itself has ended hadn't begun to
- * listen for it: the next one has twice the time.
+ * Runs `lockstep` and interrupts its work, as Ctrl-C does. A process that the signal kills had not yet installed its
+ * handler, so the next attempt waits twice as long.
  */
 export const interrupted = async (args: ReadonlyArray<string>, input = "") => {
   for (let timeMs = 1500;; timeMs *= 2) {

@@ -1,4 +1,4 @@
-/** What pages and comments refer to: files, headings, commands with their flags. All of it must be there. */
+/** A check for dangling references in pages and comments: files, headings, and commands with their flags. */
 import { readFileSync } from "node:fs"
 import { dirname, join, normalize } from "node:path"
 

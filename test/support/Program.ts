@@ -1,6 +1,6 @@
 /**
- * `lockstep` as tests start it: joined into a few files, as the installed package has it. From hundreds of them a start takes three times the
- * processor time, and tests start it hundreds of times.
+ * `lockstep` as tests start it: bundled into a few files, like the installed package. A start from hundreds of source
+ * files takes three times the CPU time, and tests start the program hundreds of times.
  */
 import { execFileSync } from "node:child_process"
 import { createHash } from "node:crypto"

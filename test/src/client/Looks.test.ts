@@ -1,5 +1,5 @@
-// Goal: a server's plain clients see keys as they are at one moment, by the nearest server that can say it, and by the log only where
-// none can. Method: servers that follow a script, on virtual time.
+// Goal: a server's plain clients read keys at one point in time, from the nearest server that can serve the read, and
+// through the log only if none can. Method: scripted servers, on virtual time.
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Result from "effect/Result"

@@ -1,4 +1,4 @@
-// Goal: every kind of client finds every key where groups share the map out. Method: real ports, connections and clerks, over
+// Goal: every kind of client finds every key in a sharded cluster. Method: real ports, connections and clerks, over
 // groups in memory.
 import * as Effect from "effect/Effect"
 import { afterEach, beforeEach, expect, test } from "vitest"

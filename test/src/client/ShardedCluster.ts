@@ -1,4 +1,4 @@
-/** Servers that share a map out, as processes have them: ports, clerks and connections are the real ones, the groups are a test's. */
+/** A sharded cluster with real ports, clerks and connections, and fake groups. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"

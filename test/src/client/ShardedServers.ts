@@ -1,6 +1,7 @@
 /**
- * Groups of servers that share a map out, as their clients see them: who leads, which group has which shard, what is under way,
- * and who is dead is as a test says. Each shard is a machine of src/kv/Sessions.ts, which takes its sessions along.
+ * Fake groups of a sharded cluster, as clients see them. The test sets the leaders, the owner of each shard, the
+ * migrations in flight and the dead servers. Each shard is a state machine of src/kv/Sessions.ts, and migrates with its
+ * sessions.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

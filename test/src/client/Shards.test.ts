@@ -1,5 +1,5 @@
-// Goal: where groups share the map out, a client's command takes effect once wherever its shard goes meanwhile, and whatever is
-// wrong with one shard holds up none of the others. Method: groups that a test moves shards between, on virtual time.
+// Goal: in a sharded cluster, a command takes effect once wherever its shard migrates, and a fault of one shard delays
+// no other shard. Method: the test moves shards between fake groups, on virtual time.
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

@@ -1,4 +1,4 @@
-// The smallest histories that show each anomaly, to be planted in long ones.
+// The smallest history for each anomaly, for injection into long histories.
 import { eventsOf } from "../../../../check/tools/transactions/Transaction.ts"
 import type { Workload } from "../../../../check/tools/transactions/Transactions.ts"
 import type { Json } from "../../../../check/tools/linearizability/index.ts"

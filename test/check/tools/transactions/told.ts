@@ -1,4 +1,4 @@
-// Small histories of transactions, written shortly.
+// A shorthand notation for small histories of transactions.
 import type { Json } from "../../../../check/tools/linearizability/index.ts"
 import type { MicroOperation, Transaction } from "../../../../check/tools/transactions/Transaction.ts"
 

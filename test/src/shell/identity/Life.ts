@@ -1,4 +1,4 @@
-/** A server as far as its disk matters: it starts, meets others as the transport lets it, and ends. */
+/** A fake server, reduced to its disk identity: it starts, meets peers as the transport permits, and exits. */
 import { Effect, Exit, References, Scope } from "effect"
 import { keep } from "../../../../src/shell/identity/Keeper.ts"
 import type { Keeper, KeeperOptions } from "../../../../src/shell/identity/Keeper.ts"

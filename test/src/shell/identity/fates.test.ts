@@ -1,5 +1,6 @@
-// Goal: whatever happens to the folders of a minority, who counts has all that it has promised. Method: random runs of keepers, whose
-// disks are wiped, copied, moved, put back and replaced; a promise is a number that is stored beside what the keeper stores.
+// Goal: whatever happens to the directories of a minority, a server that counts in a quorum has all that it promised.
+// Method: random runs of identity stores whose disks are wiped, copied, moved, rolled back and replaced. A promise is a
+// number stored beside the identity.
 import { Effect, Exit } from "effect"
 import { expect, test } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"

@@ -1,5 +1,5 @@
-// Goal: a cluster that an earlier program has left goes on with all it had. Method: its folders, as that program left them (format 4;
-// s1 was killed, the others had stopped in order), opened by three servers, twice.
+// Goal: a cluster keeps all the data that an older version stored. Method: three servers open that version's
+// directories twice (format 4; s1 was killed, the others shut down cleanly).
 import { spawnSync } from "node:child_process"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"

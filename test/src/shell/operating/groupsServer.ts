@@ -1,6 +1,6 @@
 /**
- * One process of two groups over one transport: the default group has the map, `sums` a counter. It is asked by the process
- * that has started it: `node groupsServer.ts OPTIONS`, over their channel.
+ * A server process with two groups on one transport: the default group runs the key-value store, and `sums` a counter.
+ * The parent starts `node groupsServer.ts OPTIONS`, and sends requests over the IPC channel.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

@@ -1,5 +1,5 @@
-// Goal: a backup of groups that share the keys out is of one moment: a shard that moves is there once and whole, and so is what clients change in
-// several shards. Method: processes; transfers between accounts of all shards go on, and shards move, while the backup is made.
+// Goal: a backup of a sharded cluster is a consistent cut: it has each migrating shard and cross-shard write once and
+// whole. Method: processes; transfers between accounts of all shards and migrations continue during the backup.
 import { spawnSync } from "node:child_process"
 import { readdirSync, rmSync } from "node:fs"
 import { dirname, join } from "node:path"

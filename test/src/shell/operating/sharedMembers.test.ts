@@ -1,5 +1,6 @@
-// Goal: where groups share the keys out, servers come, go and are replaced while clients write and shards move, and nothing is lost or done
-// twice. Method: processes, and an administrator who has only the cluster file of the first three.
+// Goal: servers of a sharded cluster are added, removed and replaced while clients write and shards migrate, and no
+// write is lost or applied twice. Method: processes, and an administrator with only the first three servers' cluster
+// file.
 import { rmSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"

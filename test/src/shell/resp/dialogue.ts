@@ -1,3 +1,4 @@
+/** Helpers that send a sequence of Redis commands to a new server, and check the replies. */
 import { expect } from "vitest"
 import { Terminal, testServer } from "./fakes.ts"
 

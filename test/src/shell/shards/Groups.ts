@@ -1,6 +1,6 @@
 /**
- * Groups whose logs are lists in memory, and mail that takes its time and gets lost: what moves shards runs as it is served, on
- * virtual time. Whoever leads a group decides at once; another server tells who leads.
+ * Fake groups with logs in memory, whose control messages are delayed and lost. The production migration code runs on
+ * them, on virtual time. A group's leader commits at once; any other server names the leader.
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"

@@ -1,5 +1,5 @@
-// Goal: nothing that one life of a server leaves of its log does harm in a later one: torn commits and checkpoints, pieces written ahead and
-// given up. Method: many short lives with one simulated disk; each record follows what was found.
+// Goal: nothing that a server leaves in its log does harm after a restart: torn commits and checkpoints, or chunks
+// written ahead and abandoned. Method: many restarts on one simulated disk; each record follows the recovered state.
 import { Effect, Result } from "effect"
 import fc from "fast-check"
 import { isDeepStrictEqual } from "node:util"

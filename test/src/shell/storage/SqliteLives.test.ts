@@ -1,5 +1,6 @@
-// Goal: nothing that one life of a server leaves in its database does harm in a later one: pieces given up or left over, empty snapshots,
-// commits that failed or that a power cut has torn. Method: many short lives, by plain calls; each record follows what was found.
+// Goal: nothing that a server leaves in its database does harm after a restart: abandoned or leftover chunks, empty
+// snapshots, or commits that failed or were torn by a power cut. Method: many restarts, by plain calls; each record
+// follows the recovered state.
 import fc from "fast-check"
 import * as fs from "node:fs"
 import { DatabaseSync } from "node:sqlite"

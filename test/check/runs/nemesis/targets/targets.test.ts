@@ -1,5 +1,5 @@
-// Goal: databases of others are tormented like our own, and what they promise is told from what they don't. Method: a toy
-// that tells its servers late, and, where it is installed, etcd.
+// Goal: the nemesis injects faults into other databases as into ours, and distinguishes what they guarantee from what
+// they do not. Method: a toy database with delayed replication, and etcd if it is installed.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
 import { spawnSync } from "node:child_process"

@@ -1,5 +1,5 @@
-// Goal: what people bring gets the right verdict, or is refused with the cause, and is never passed over in silence.
-// Method: a small file of each kind, as its program writes it.
+// Goal: a file from another tool gets the right verdict or is refused with the cause, and is never silently skipped.
+// Method: a small file of each kind, as its tool writes it.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"

@@ -1,4 +1,7 @@
-/** The table of models in docs/histories.md, made of the models themselves: `node test/check/tools/linearizability/models/table.ts` writes it. */
+/**
+ * The table of models in docs/histories.md, generated from the models. To write it, run `node
+ * test/check/tools/linearizability/models/table.ts`.
+ */
 import { readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { models } from "../../../../../check/tools/linearizability/index.ts"

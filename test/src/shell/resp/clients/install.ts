@@ -1,10 +1,10 @@
 /**
- * Redis clients of other people, as `Clients.test.ts` tries them: which, where they are, and how one starts.
+ * The third-party Redis clients that `Clients.test.ts` runs: their list, locations and start commands.
  *
  *     node test/src/shell/resp/clients/install.ts
  *
- * installs them by the package managers of their languages, as far as those are there, into a folder for all checkouts
- * (`$REDIS_CLIENTS`, or one in the user's cache). ioredis comes with the dependencies.
+ * installs the clients with those of their package managers that are available, into a directory shared by all
+ * checkouts (`$REDIS_CLIENTS`, or one in the user's cache). ioredis comes with the dependencies.
  */
 import { execFileSync } from "node:child_process"
 import { existsSync, mkdirSync } from "node:fs"

@@ -1,3 +1,4 @@
+/** A real Redis server and a raw client, for differential tests. */
 import { spawn, spawnSync } from "node:child_process"
 import type { ChildProcess } from "node:child_process"
 import { once } from "node:events"

@@ -1,5 +1,5 @@
-// Commands on keys as clients send them, and as they should not: options that exclude each other, numbers that are none, words too many
-// or too few. What docs/redis-clients.md says to be otherwise than in Redis isn't among them.
+// Random key commands, valid and invalid: conflicting options, malformed numbers, too many or too few arguments. The
+// differences from Redis that docs/redis-clients.md lists are left out.
 import type { Bytes } from "../../../../../src/wire/Resp.ts"
 import type { Random } from "../../../../../check/tools/support/Random.ts"
 
