@@ -1,6 +1,6 @@
 /**
- * A model's bounds by name, as commands print them and take them as flags: `--servers 3 --terms 2` on a model of the
- * table is a model of one's own.
+ * The named bounds of a model, as commands print them and accept them as flags. `--servers 3 --terms 2` turns a model
+ * of the table into a custom model.
  */
 import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"

@@ -1,4 +1,4 @@
-/** Models of leases and the clocks that they rest on, for tools that take any. */
+/** The models of leases and their clocks, behind the interface that all model tools use. */
 import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"
 import { settled } from "../tools/explorer/Naive.ts"

@@ -1,4 +1,4 @@
-/** Models of administrators who change the configuration of shards, for tools that take any. */
+/** The models of admin requests that change the shard configuration, behind the interface that all model tools use. */
 import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"
 import { configLine } from "./shards/Notation.ts"

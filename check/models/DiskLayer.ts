@@ -1,4 +1,4 @@
-/** The model of a log on its disk, for tools that take any. */
+/** The model of a log on disk, behind the interface that all model tools use. */
 import type { Disk } from "./disk/Disk.ts"
 import { canonical } from "../tools/explorer/Intern.ts"
 import { plain } from "./Decode.ts"

@@ -1,4 +1,4 @@
-/** A model of one server's log on its disk, for the explorer, from its line in the table. */
+/** The explorer's model of one server's log on disk, built from a row of the model table. */
 import { silent } from "../tools/explorer/Model.ts"
 import type { Model, Predicate, World } from "../tools/explorer/Model.ts"
 import {

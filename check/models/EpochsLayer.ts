@@ -1,4 +1,4 @@
-/** Models of session ids and tokens through restores, for tools that take any model. */
+/** The models of session ids and tokens across restores, behind the interface that all model tools use. */
 import { canonical } from "../tools/explorer/Intern.ts"
 import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"

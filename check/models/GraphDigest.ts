@@ -1,6 +1,6 @@
 /**
- * A state graph in one short text: equal for equal graphs, whatever the order in which they were explored, and another as soon
- * as one state or labelled edge is another. A pinned result keeps it, since equal numbers alone could be those of another graph.
+ * The digest of a state graph. Equal graphs have equal digests in any exploration order, and one different state or
+ * labelled edge changes the digest. A pinned result stores the digest, because different graphs can have equal counts.
  */
 import { createHash } from "node:crypto"
 import type { Graph } from "../tools/explorer/Graph.ts"

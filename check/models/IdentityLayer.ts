@@ -1,4 +1,4 @@
-/** Models of servers whose folders are wiped, copied and put back, for tools that take any. */
+/** The models of wiped, copied and restored data directories, behind the interface that all model tools use. */
 import type { ServerId } from "../../src/raft/Server.ts"
 import { Actions, InitWorld, markOf, properties, sometimes } from "./disk/Identity.ts"
 import type { IdentityWorld } from "./disk/Identity.ts"

@@ -1,4 +1,4 @@
-/** The numbers that TLC shows in the place of values (`Numbered` in spec/Memo.tla), read back. */
+/** Decodes the numbers that TLC prints in place of values (`Numbered` in spec/Memo.tla). */
 import type { StateTexts } from "../tools/tlc/Dot.ts"
 import { elements, fields } from "../tools/tlc/Slices.ts"
 

@@ -1,4 +1,4 @@
-/** Models of locks that end, for tools that take any. */
+/** The models of expiring locks, behind the interface that all model tools use. */
 import { withEnds } from "../../src/kv/ends.ts"
 import * as Table from "../../src/kv/Table.ts"
 import { canonical } from "../tools/explorer/Intern.ts"

@@ -1,4 +1,4 @@
-/** Models whose whole world is one actor: what TLC's behaviours mean in them. */
+/** Models whose global state is a single actor, and the replay of TLC's behaviours in those models. */
 import type { LocalStep, Model, Predicate, World } from "../tools/explorer/Model.ts"
 import { successors } from "../tools/explorer/Naive.ts"
 import { behaviourText, differingLines } from "./kv/Notation.ts"

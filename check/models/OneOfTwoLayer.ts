@@ -1,4 +1,4 @@
-/** Models in which one of two servers goes on alone, for tools that take any. */
+/** The models in which one of two servers continues alone, behind the interface that all model tools use. */
 import { behaviourText } from "./kv/Notation.ts"
 import { GoOnAloneAction, oneOfTwoProperties, oneOfTwoSometimes } from "./raft/OneOfTwo.ts"
 import { worldActions } from "./raft/Actions.ts"

@@ -1,4 +1,4 @@
-/** Models of linearizable reads as servers serve them (spec/ServedReads.tla), for tools that take any model. */
+/** The models of served linearizable reads (spec/ServedReads.tla), behind the interface that all model tools use. */
 import type { Message } from "../../src/raft/Message.ts"
 import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"

@@ -1,4 +1,4 @@
-/** A model as files that TLC, an editor or the TLA+ Toolbox takes without this project. */
+/** Exports a model as standalone files for TLC, an editor or the TLA+ Toolbox. */
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"

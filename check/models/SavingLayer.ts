@@ -1,4 +1,4 @@
-/** Models of servers whose memory is ahead of their disks, for tools that take any. */
+/** The models of servers with state that is not yet on disk, behind the interface that all model tools use. */
 import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"
 import { mail } from "./raft/Clocks.ts"

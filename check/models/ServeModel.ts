@@ -1,4 +1,4 @@
-/** A model explored by TLC's distributed mode: the server's side. */
+/** The server side of a model check in TLC's distributed mode. */
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import type { Address } from "../../src/wire/Address.ts"

@@ -1,4 +1,4 @@
-/** Models of the map in shards, for tools that take any. */
+/** The models of the sharded key-value store, behind the interface that all model tools use. */
 import { isReserved } from "../../src/shards/Transactions.ts"
 import { worldLines } from "./shards/Notation.ts"
 import type { ShardedWorld } from "./shards/ShardedKV.ts"

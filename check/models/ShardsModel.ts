@@ -1,6 +1,6 @@
 /**
- * A model of clients and the groups that share the keys out among them, for the explorer, from its line in the table. The
- * whole world is one actor, for what a group makes of a message depends on those of all others.
+ * The explorer's model of a sharded cluster and its clients, built from a row of the model table. The global state is a
+ * single actor, because a group's handling of a message depends on the messages of all other groups.
  */
 import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"

@@ -1,4 +1,4 @@
-/** A model of the map in shards as TLC takes it: the constants of spec/ShardedKV.tla, and what is checked. */
+/** The TLC module for a model of the sharded store: the constants of spec/ShardedKV.tla and the properties to check. */
 import { properties } from "./shards/Properties.ts"
 import { Actions } from "./shards/ShardedKV.ts"
 import { lockOf } from "../../src/shards/Transactions.ts"

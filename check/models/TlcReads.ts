@@ -1,6 +1,6 @@
 /**
- * What a pinned result of TLC was made for: the modules that it read, the configuration, and the jar. As soon as one of them is
- * another, the pin says nothing, so that no changed rule hides behind it.
+ * The inputs of a pinned TLC result: the modules, the configuration and the jar. A change to any input invalidates the
+ * pin, so a pin cannot hide a changed rule.
  */
 import { createHash } from "node:crypto"
 import { existsSync, readFileSync } from "node:fs"

@@ -1,4 +1,4 @@
-/** Models of cross-shard transactions, for tools that take any. */
+/** The models of cross-shard transactions, behind the interface that all model tools use. */
 import type { Swap } from "../../src/kv/Map.ts"
 import type { KV } from "../../src/kv/Sessions.ts"
 import * as Table from "../../src/kv/Table.ts"

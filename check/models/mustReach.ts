@@ -1,4 +1,4 @@
-/** What a model must reach, by its names: of those that `sometimes` has. */
+/** Selects by name, from `sometimes`, the predicates that a model must reach. */
 export const mustReach = <Predicate>(model: string, names: ReadonlyArray<string>, sometimes: ReadonlyMap<string, Predicate>): ReadonlyArray<Predicate> =>
   names.map((name) => {
     const predicate = sometimes.get(name)

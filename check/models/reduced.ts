@@ -1,3 +1,4 @@
+/** Restricts a model to a single check. */
 import type { Model, Predicate } from "../tools/explorer/Model.ts"
 
 /** The model with nothing to find but this: a property, or a predicate to be reached. */

@@ -1,4 +1,4 @@
-/** What `lockstep check` says at its end, for people. */
+/** The human-readable summary at the end of `lockstep check`. */
 import { seconds, table, wrap } from "../tools/pages/text.ts"
 import { verdicts } from "./rows/Row.ts"
 import type { Row } from "./rows/Row.ts"

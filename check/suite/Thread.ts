@@ -1,4 +1,4 @@
-/** Checks by threads of their own, so that the one that all others share is free. */
+/** Runs checks in worker threads, so that the main thread stays free for all other checks. */
 import * as Effect from "effect/Effect"
 import { Worker } from "node:worker_threads"
 import { computed } from "./rows/computed.ts"

@@ -1,4 +1,4 @@
-/** A thread that does one check after the other; see `Thread.ts`. */
+/** A worker thread that runs one check at a time; see `Thread.ts`. */
 import * as Effect from "effect/Effect"
 import { parentPort } from "node:worker_threads"
 import { computed } from "./rows/computed.ts"

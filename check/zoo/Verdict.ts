@@ -1,4 +1,4 @@
-/** What keeps the zoo from passing: faults, and what couldn't be found out. */
+/** The verdict of the zoo: the failures and undecided results that prevent a pass. */
 import { columns } from "./Matrix.ts"
 import type { Cell, Column, Matrix, MutantRow, WatcherRow } from "./Matrix.ts"
 

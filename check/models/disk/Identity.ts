@@ -1,6 +1,6 @@
 /**
- * Servers whose folders are wiped, copied and put back. Twin of the second part of spec/Identity.tla, where comments say what is
- * left out, and why. An action is a function from a world to the worlds that it may become: none when it isn't enabled.
+ * The model of wiped, copied and restored data directories. Twin of the second part of spec/Identity.tla, whose
+ * comments explain the omissions. An action maps a state to its successors; a disabled action has none.
  */
 import type { ServerId } from "../../../src/raft/Server.ts"
 import { Begin, Blank, CanVouch, Enough, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "../../../src/shell/identity/Rules.ts"

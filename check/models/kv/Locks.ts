@@ -1,6 +1,7 @@
 /**
- * Clients that count under a lock, and don't notice when its time is over. Twin of spec/Locks.tla. An action is a function from a world to
- * the world that it becomes; `undefined` when it isn't enabled. What changes the map is done by the operations that servers are sent.
+ * The model of clients that increment a counter under a lock and do not notice its expiry. Twin of spec/Locks.tla. An
+ * action maps a state to its successor, or to `undefined` when disabled. The store is changed by the same operations
+ * that clients send to servers.
  */
 import { isDeepStrictEqual } from "node:util"
 import { Guarded, Keep, ownerKey, Release, Renew, Take, TakeFor, tokenAfter, tokenKey } from "../../../src/kv/Locks.ts"

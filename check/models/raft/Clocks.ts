@@ -1,6 +1,6 @@
 /**
- * Time, as far as leases rest on it: the world of servers, each with a clock. Twin of spec/Clocks.tla, where comments say what is
- * assumed. An action is a function from a world to the worlds that it may become.
+ * The model of time for leases: the Raft model with a clock for each server. Twin of spec/Clocks.tla, whose comments
+ * state the assumptions. An action maps a state to its successors.
  */
 import type { Predicate } from "../../tools/explorer/Model.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"

@@ -1,4 +1,4 @@
-/** What must hold of configurations that change: of spec/Properties.tla, which says in words what each means. */
+/** The invariants of membership changes. The comments of spec/Properties.tla explain each invariant. */
 import type { Predicate } from "../../tools/explorer/Model.ts"
 import type { Message } from "../../../src/raft/Message.ts"
 import { configurationAt, configurationOf, entryAt, lastIndex } from "../../../src/raft/Server.ts"

@@ -1,4 +1,4 @@
-/** What a proof remembers of a step, whichever it was. */
+/** Ghost state: the history that a proof records for a step of any kind. */
 import { ReadIndex } from "../../../src/raft/Read.ts"
 import type { Server } from "../../../src/raft/Server.ts"
 import { BeginRead, Remember } from "../../../src/raft/World.ts"

@@ -1,4 +1,7 @@
-/** One of two servers goes on alone, in the world of Raft. Twin of spec/OneOfTwo.tla, where comments say what is assumed. */
+/**
+ * The Raft model in which one of two servers continues alone. Twin of spec/OneOfTwo.tla, whose comments state the
+ * assumptions.
+ */
 import type { Action, Predicate } from "../../tools/explorer/Model.ts"
 import { GoOnAlone, IsIndispensable } from "../../../src/raft/Alone.ts"
 import type { Message } from "../../../src/raft/Message.ts"

@@ -1,6 +1,6 @@
 /**
- * Save, then send: the world of servers whose memory is ahead of their disks. Twin of spec/Saving.tla, where comments say what is
- * assumed. An action is a function from a world to the worlds that it may become.
+ * The model of "persist, then send": servers with state that is not yet on disk. Twin of spec/Saving.tla, whose
+ * comments state the assumptions. An action maps a state to its successors.
  */
 import type { Predicate } from "../../tools/explorer/Model.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"

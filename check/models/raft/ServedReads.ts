@@ -1,6 +1,6 @@
 /**
- * Linearizable reads as servers serve them, while leaders and members change. Twin of spec/ServedReads.tla, whose
- * comments explain each action. An action is a function from a world to the worlds that it may become.
+ * The model of served linearizable reads during leader and membership changes. Twin of spec/ServedReads.tla, whose
+ * comments explain each action. An action maps a state to its successors.
  */
 import type { Message, Step } from "../../../src/raft/Message.ts"
 import { Dead, Handle } from "../../../src/raft/Raft.ts"

@@ -1,7 +1,8 @@
 /**
- * Random executions of groups that hand shards to each other, by what their servers run: entries of a log, snapshots, pieces. Any
- * request may come to any group at any time, and again; pieces are lost, doubled and late; leaders change and don't know it; servers
- * restart from snapshots. A single map, asked the same in the same order, says what each answer must be.
+ * Random executions of shard migration on the served code: log entries, snapshots and chunks. Any request may reach any
+ * group at any time, and repeatedly. Chunks are lost, duplicated and delayed, leaders are deposed without noticing, and
+ * servers restart from snapshots. An unsharded store that receives the same requests in the same order gives the
+ * expected replies.
  */
 import { isDeepStrictEqual } from "node:util"
 import { apply } from "../../../src/kv/Sessions.ts"

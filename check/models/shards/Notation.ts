@@ -1,5 +1,6 @@
 /**
- * Worlds of clients and groups, for people: a line for each group, each client's session with a shard, and each message.
+ * The text form of a sharded model's state: one line for each group, each client's session with a shard, and each
+ * message.
  *
  *     group 1 in 2; hands on 1 to 2 since 2: @0 {k1=x} session 1 used@0 {1: null}
  *     group 2 in 2; waits for 1

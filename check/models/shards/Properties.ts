@@ -1,6 +1,6 @@
 /**
- * What must hold of groups and the shards between them, and what that has to do with the map that clients are promised. Twin
- * of the second half of spec/ShardedKV.tla, where each says in words what it means.
+ * The invariants of groups and shards, and the refinement mapping to the key-value store that clients see.
+ * Twin of the second half of spec/ShardedKV.tla, whose comments explain each invariant.
  */
 import { isDeepStrictEqual } from "node:util"
 import type { Call, Promised } from "../kv/KV.ts"

@@ -1,6 +1,6 @@
 /**
- * Clients with sessions, and groups that share the keys out among them: refines KV. Twin of spec/ShardedKV.tla, where
- * comments say what is left out, and why. An action is a function from a world to the worlds that it may become.
+ * The model of a sharded cluster and of clients with sessions, which refines KV. Twin of spec/ShardedKV.tla, whose
+ * comments explain the omissions. An action maps a state to its successors.
  */
 import { isDeepStrictEqual } from "node:util"
 import { commandOf, Hear, InitClient, Invoke } from "../../../src/kv/Client.ts"

@@ -1,4 +1,4 @@
-/** What a model must reach ("sometimes"), so that no property holds for want of anything happening. */
+/** The predicates that a model must reach ("sometimes"), so that no property holds vacuously. */
 import * as Table from "../../../src/kv/Table.ts"
 import { awaited } from "../../../src/shards/Group.ts"
 import { lockedBy } from "../../../src/shards/Transactions.ts"

@@ -1,4 +1,4 @@
-/** What must hold in the models of spec/Transactions.tla, where each property is explained, and what they must reach. */
+/** The invariants and reachability predicates for the models of spec/Transactions.tla, which explains each property. */
 import { isDeepStrictEqual } from "node:util"
 import { livesOf } from "../../../src/kv/Map.ts"
 import type { Swap } from "../../../src/kv/Map.ts"

@@ -1,4 +1,4 @@
-/** The same question to TLC, by spec/Observed.tla: traces as a module that it checks. */
+/** Checks conformance with TLC and spec/Observed.tla, by translating traces into a TLA+ module. */
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import { join } from "node:path"

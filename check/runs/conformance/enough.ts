@@ -1,9 +1,12 @@
 /**
- * Are the rules enough? Every run of a few servers, terms and entries that Figure 2's rules accept, until Figure 3's object: then the
- * first have accepted what no Raft can do. `node check/runs/conformance/enough.ts --servers 3 --terms 2 --entries 2`
+ * An exhaustive check that the conformance rules are sufficient. The search covers every run with a few servers, terms
+ * and entries that Figure 2's rules accept. A violation of Figure 3 means that the rules accept a run that no Raft can
+ * produce.
  *
- * States that no rule can tell apart are one: what is known of a term counts only while somebody may come to lead in it, or its
- * leader may commit; and servers are alike.
+ *     node check/runs/conformance/enough.ts --servers 3 --terms 2 --entries 2
+ *
+ * States that no rule can distinguish are merged: facts about a term matter only while a server may still become its
+ * leader or its leader may still commit, and servers are symmetric.
  */
 import { parseArgs } from "node:util"
 import { grouped } from "../../tools/pages/text.ts"

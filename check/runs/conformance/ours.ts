@@ -1,4 +1,4 @@
-/** Lockstep's own servers, as others see them: the steps of a trace, for the rules that judge any Raft. */
+/** Converts the steps of a Lockstep trace into observations for the conformance rules, which apply to any Raft. */
 import { InForce, lastIndex, lastTerm } from "../../../src/raft/Server.ts"
 import type { Server } from "../../../src/raft/Server.ts"
 import type { Trace } from "../trace/Format.ts"

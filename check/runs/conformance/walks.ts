@@ -1,6 +1,8 @@
 /**
- * Are the rules enough? Random lines, and of them whatever Figure 2's rules accept, until Figure 3's object: then the first have
- * accepted what no Raft can do. `node check/runs/conformance/walks.ts --walks 100000`
+ * A random check that the conformance rules are sufficient. A walk generates trace lines and keeps those that Figure
+ * 2's rules accept. A violation of Figure 3 means that the rules accept a run that no Raft can produce.
+ *
+ *     node check/runs/conformance/walks.ts --walks 100000
  */
 import { parseArgs } from "node:util"
 import { grouped } from "../../tools/pages/text.ts"

@@ -1,6 +1,8 @@
 /**
- * Do the rules raise an alarm about a correct Raft? Lockstep's own, in all that can happen in its models, as its lines tell it: one
- * before messages leave, and of other steps one or none. `node check/runs/conformance/watch.ts`, or with names of models.
+ * Searches for false alarms of the conformance rules in all behaviours of Lockstep's own models. A server emits one
+ * trace line before it sends messages, and one or none for any other step.
+ *
+ *     node check/runs/conformance/watch.ts [MODEL ...]
  */
 import { grouped, table } from "../../tools/pages/text.ts"
 import type { Message } from "../../../src/raft/Message.ts"

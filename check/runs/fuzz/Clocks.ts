@@ -1,6 +1,7 @@
 /**
- * Time in random executions, as far as leases rest on it: what spec/Clocks.tla says of clocks. Each server has one that shows whole ticks, and
- * whoever has heard a leader is silent for an election timeout of its own clock. What can't happen so doesn't, also where acts are left out.
+ * The lease clocks of random executions, as specified in spec/Clocks.tla. Each server's clock counts whole ticks. A
+ * server that has heard from a leader stays silent for an election timeout on its own clock. Steps that contradict
+ * these rules never occur, even when other steps are removed.
  */
 import type { Cluster, Event, Taken } from "../../models/cluster/Cluster.ts"
 import { HoldsLease } from "../../../src/raft/Read.ts"

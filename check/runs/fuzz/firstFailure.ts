@@ -1,4 +1,4 @@
-/** The loop that random executions of all kinds share: run after run until one violates something, which is then shrunk. */
+/** The search loop of all fuzzers: executes runs until the first violation, then shrinks the failing run. */
 import fc from "fast-check"
 import type { Violation } from "./Run.ts"
 

@@ -1,4 +1,4 @@
-/** Histories in the formats of others, which have an event for each call and each return. */
+/** Converts histories to third-party formats, which have one event for each call and each return. */
 import type { Json, Operation } from "../../tools/linearizability/index.ts"
 
 export const eventFormats = ["jepsen-edn", "jepsen-json", "jepsen-log", "porcupine"] as const

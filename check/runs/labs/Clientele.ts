@@ -1,6 +1,6 @@
 /**
- * Clients of simulated servers, the history of all that they saw, and what their stories are held to: every property after every
- * step, and the verdict on the history, which must be definite (W-2).
+ * The clients of simulated servers, their history, and the checks of a lab scenario: every property after every step,
+ * and a verdict on the history, which must be definite (W-2).
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"

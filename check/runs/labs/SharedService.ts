@@ -1,6 +1,6 @@
 /**
- * The vocabulary of the labs' sharded suites, on a world of real groups, their controller and sharded clerks
- * (check/runs/simulation/shards): who joins and leaves, which groups are down, and what everybody reads.
+ * The operations of the sharded lab suites, on a simulation of real groups, their controller and sharded clerks
+ * (check/runs/simulation/shards): joins, leaves, group outages and reads.
  */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

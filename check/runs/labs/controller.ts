@@ -1,4 +1,4 @@
-/** The shard controller: who takes part, and who has which shard (MIT 6.824, lab 4A; 6.5840, lab 5A). */
+/** Lab tests of the shard controller: group membership and shard assignment (MIT 6.824, lab 4A; 6.5840, lab 5A). */
 import * as Effect from "effect/Effect"
 import { isDeepStrictEqual } from "node:util"
 import { shardsOf } from "../../../src/shards/Configs.ts"

@@ -1,4 +1,4 @@
-/** Groups that share the keys out, as MIT 6.5840 has asked for it since 2025 (lab 5): a change is over when all shards have moved. */
+/** Lab tests of sharding as in MIT 6.5840 since 2025 (lab 5): a change completes when all shards have migrated. */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { Lab } from "./Lab.ts"

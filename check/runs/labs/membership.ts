@@ -1,4 +1,4 @@
-/** Changes of members under the eyes of clients: what the dissertation, etcd/raft and hashicorp/raft ask of them. */
+/** Tests of membership changes as clients see them: the cases of the dissertation, etcd/raft and hashicorp/raft. */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { InForce, Members } from "../../../src/raft/Server.ts"

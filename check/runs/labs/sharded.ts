@@ -1,4 +1,4 @@
-/** Groups that share the keys out, as MIT 6.824 asked for it until 2024 (lab 4B, later 5B). */
+/** Lab tests of sharding as in MIT 6.824 until 2024 (lab 4B, later 5B). */
 import * as Effect from "effect/Effect"
 import type { Lab } from "./Lab.ts"
 import { sharedService } from "./SharedService.ts"

@@ -1,4 +1,4 @@
-/** Leadership handed on (diss. 3.10), while clients write: etcd/raft's and hashicorp/raft's cases. */
+/** Tests of leadership transfer (diss. 3.10) while clients write: the cases of etcd/raft and hashicorp/raft. */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { ServerId } from "../../../src/raft/Server.ts"

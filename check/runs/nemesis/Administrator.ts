@@ -1,4 +1,4 @@
-/** Whoever tells a cluster of real processes which group is to have which shard, as `lockstep admin` does. */
+/** An admin client that assigns shards to groups in a cluster of real processes, as `lockstep admin` does. */
 import * as Effect from "effect/Effect"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import { InitConfig } from "../../../src/shards/Configs.ts"

@@ -1,6 +1,6 @@
 /**
- * Clocks of real processes that lie: libfaketime stands between a server and its machine's clocks, also the one that nobody sets. A file
- * says what the clock shows when it is read next, and how fast it goes on from there. It never goes back, as no such clock does.
+ * Faulty clocks for real processes. libfaketime intercepts a server's clocks, including the monotonic clock. A file
+ * sets the time of the next reading and the rate from then on. Like a real monotonic clock, the clock never goes back.
  */
 import { existsSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"

@@ -1,6 +1,6 @@
 /**
- * What a cluster must do in time. Whether it does is up to its machine, too: who is late makes a mistake only where the machine did in time
- * what servers need of it, for long enough in a row. Otherwise nobody knows.
+ * The liveness deadlines of a cluster. A missed deadline is a violation only if the machine met the servers' timing
+ * needs for long enough without interruption. Otherwise the result is undecided.
  */
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"

@@ -1,7 +1,7 @@
 /**
- * Disks that are lost, as what befalls a cluster: a server comes back with an empty folder, with an older copy of its own, or with a copy
- * of another one's. It must be refused by name, until it is replaced; its clients notice nothing. Where groups share the keys out, it
- * may be the folder of one group only.
+ * Disk-loss faults: a server restarts with an empty directory, an older copy of its own, or a copy of another server's.
+ * The cluster must refuse that server by name until it is replaced, and clients must notice nothing. In a sharded
+ * cluster, the fault may affect the directory of a single group.
  */
 import * as Effect from "effect/Effect"
 import * as fs from "node:fs"

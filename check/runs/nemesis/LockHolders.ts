@@ -1,7 +1,7 @@
 /**
- * Clients that write under locks (docs/locks.md), by the library's own. Some of them stand still for longer than their lock lasts, as a process
- * does that is stopped, and know nothing of it. Others write again by a token that they had before, and don't ask whether that still is the
- * greatest. If somebody else has had the lock since, what they write must be refused.
+ * Clients that write under the client library's locks (docs/locks.md). Some clients pause beyond the lock's TTL without
+ * noticing, like a stopped process. Other clients reuse an earlier fencing token without checking that it is still the
+ * greatest. Such writes must be rejected if another client has held the lock since.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"

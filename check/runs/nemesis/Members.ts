@@ -1,4 +1,4 @@
-/** Changes of who takes part and of who leads, as what befalls a cluster: its clients are to notice nothing but a moment's delay. */
+/** Membership changes and leadership transfers as faults. Clients must notice only a short delay. */
 import * as Effect from "effect/Effect"
 import { Members as Configured } from "../../../src/raft/Server.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"

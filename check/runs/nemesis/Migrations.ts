@@ -1,6 +1,6 @@
 /**
- * Shards that move while a cluster is tormented: every fault strikes while an administrator shares the keys out anew, again and again.
- * What moves, and what clients asked for there meanwhile, is written down.
+ * Shard migrations during fault injection: every fault occurs while an admin client repeatedly reassigns shards. The
+ * run records each migration and the client requests for that shard during the migration.
  */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

@@ -1,4 +1,7 @@
-/** What a run must have seen to say much: `Play.ts` goes on until it has, and `Report.ts` says what it hasn't. */
+/**
+ * The events that a meaningful run must include. `Play.ts` continues until all have occurred, and `Report.ts` lists the
+ * missing ones.
+ */
 import { owed } from "./Faults.ts"
 import type { Bite, Fault } from "./Faults.ts"
 

@@ -1,8 +1,8 @@
 /**
- * When the clients of a cluster under torment ask, and how long they wait for an answer.
+ * The request pacing and the timeouts of clients during fault injection.
  *
- * They begin together, again and again, and then rest: so operations on a key overlap, without a log that would be too
- * long to be validated. All are written down by one process on one clock.
+ * Clients repeatedly start together and then rest, so operations on a key overlap while the log stays short enough to
+ * validate. One process records all operations on one clock.
  */
 import * as Effect from "effect/Effect"
 import type { Operation as Recorded } from "../../tools/linearizability/history/History.ts"

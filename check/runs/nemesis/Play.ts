@@ -1,4 +1,4 @@
-/** Strikes a cluster with faults, one after the other, while its clients go on, and waits after each until all is well again. */
+/** The fault loop: injects one fault at a time while clients run, and waits for the cluster to recover after each. */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as fs from "node:fs"

@@ -1,4 +1,7 @@
-/** The clients of our own cluster: clerks, with sessions, and plain Redis clients, each of which talks to one server as long as that answers. */
+/**
+ * The clients of a Lockstep cluster: clerks with sessions, and plain Redis clients. A Redis client stays with one
+ * server for as long as that server replies.
+ */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"

@@ -1,4 +1,4 @@
-/** Which group served which shard, and when, as the servers said. */
+/** The timeline of shard ownership: which group served which shard and when, as reported by the servers. */
 import type { CourseBar } from "../../tools/pages/Picture.ts"
 import type { GroupId, Shard } from "../../../src/shards/Configs.ts"
 import type { GroupStatus, SharedStatus } from "../../../src/shell/operating/SharedHttp.ts"

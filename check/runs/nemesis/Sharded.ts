@@ -1,4 +1,4 @@
-/** What a cluster under torment has more than others when groups share its keys out. */
+/** The additional parts of a fault injection run on a sharded cluster. */
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { GroupId } from "../../../src/shards/Configs.ts"
 import type { SharedStatus } from "../../../src/shell/operating/SharedHttp.ts"

@@ -1,4 +1,4 @@
-/** A cluster of real processes whose groups share the keys out, for demonstrations and measurements. */
+/** A sharded cluster of real processes, for demonstrations and benchmarks. */
 import * as Effect from "effect/Effect"
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"

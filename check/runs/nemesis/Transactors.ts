@@ -1,6 +1,6 @@
 /**
- * Clients that run transactions on a cluster under torment. What each one did to a key is an operation of that key's history; what it was
- * as a whole is told as Jepsen does, for `lockstep verify`.
+ * Clients that run transactions during fault injection. A transaction's effect on a key is recorded in that key's
+ * history. The whole transaction is recorded in Jepsen's format, for `lockstep verify`.
  */
 import * as Effect from "effect/Effect"
 import { writeFileSync } from "node:fs"

@@ -1,4 +1,4 @@
-/** What those who look after a cluster of real processes ask its servers, over HTTP. */
+/** HTTP requests to the admin endpoint of a server in a cluster of real processes. */
 import * as Effect from "effect/Effect"
 
 /** `address`: HOST:PORT; with a `body` it is a wish. `undefined`: no answer within `patience` milliseconds. */

@@ -1,4 +1,4 @@
-/** Clocks that lie, as what befalls a cluster. Whether a server has felt it, its clock says itself, so it doesn't matter how fast the machine is. */
+/** Clock faults. The clock itself reports whether the server observed a fault, so the machine's speed is irrelevant. */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { ServerId } from "../../../src/raft/Server.ts"

@@ -1,3 +1,4 @@
+/** Finds a key that belongs to a given shard. */
 import type { Shard } from "../../../src/shards/Configs.ts"
 import { shardOf } from "../../../src/shards/shardOf.ts"
 

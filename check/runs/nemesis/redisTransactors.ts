@@ -1,4 +1,7 @@
-/** Clients of our own cluster that run transactions: clerks by swaps, wherever the keys are, and plain Redis clients by WATCH and EXEC. */
+/**
+ * The transaction clients of a Lockstep cluster: clerks use swaps on keys in any shards, and plain Redis clients use
+ * WATCH and EXEC.
+ */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

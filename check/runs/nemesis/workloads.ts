@@ -1,4 +1,4 @@
-/** What clients may run as transactions: of each, which keys it reads, and what it makes of them. */
+/** Transaction workloads: the keys that each transaction reads, and the writes that it derives from their values. */
 import type { Said } from "../../../src/kv/Map.ts"
 import type { MicroOperation } from "../../tools/transactions/Transaction.ts"
 import type { Random } from "../../tools/support/Random.ts"

@@ -1,4 +1,4 @@
-/** What `lockstep check` is asked for, and whom it tells. */
+/** The options and the reporting callbacks of `lockstep check`. */
 import type * as Effect from "effect/Effect"
 import type { Pinned } from "../../models/Table.ts"
 import type { Row } from "./Row.ts"

@@ -1,4 +1,4 @@
-/** Checks that only compute, and share nothing with others: any thread can run them. */
+/** CPU-bound checks without shared state, which can run in any thread. */
 import { watchRow } from "./conformance.ts"
 import { crashRow, refinementRow } from "./durability.ts"
 import { bruteForceRow, transactionsRow } from "./histories.ts"

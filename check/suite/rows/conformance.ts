@@ -1,4 +1,4 @@
-/** Our own servers, judged as those of any Raft are (docs/conformance.md). */
+/** The rows that check Lockstep's servers against the conformance rules for any Raft (docs/conformance.md). */
 import * as Effect from "effect/Effect"
 import { grouped } from "../../tools/support/figures.ts"
 import { brokenIn } from "../../runs/conformance/ours.ts"

@@ -1,4 +1,4 @@
-/** Locks that end by log time: what their tokens are for. */
+/** Mutants of locks that expire by log time. These mutants show why fencing tokens are needed. */
 import type { Mutant } from "./Mutant.ts"
 
 const rules = "src/kv/Locks.ts"

@@ -1,4 +1,4 @@
-/** Changes of members: both majorities, one change after the other, and by the last configuration in the log. */
+/** Mutants of membership changes: both majorities, one change at a time, and use of the log's latest configuration. */
 import type { Edit, Mutant } from "./Mutant.ts"
 import {
   alone,

@@ -1,4 +1,4 @@
-/** Reads that cost no entry of the log: who confirms them, what a lease rests on, and how leadership is handed on. */
+/** Mutants of reads that bypass the log: leadership confirmation (ReadIndex), leases and leadership transfer. */
 import type { Mutant } from "./Mutant.ts"
 import {
   clocks,

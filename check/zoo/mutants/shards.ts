@@ -1,4 +1,4 @@
-/** Groups that hand shards to each other: who serves when, what goes along, and how it is decided who has what. */
+/** Mutants of shard migration: which group serves when, which state migrates, and how shards are assigned. */
 import type { Mutant } from "./Mutant.ts"
 
 const group = "src/shards/Group.ts"

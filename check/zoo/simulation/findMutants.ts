@@ -1,5 +1,5 @@
 /**
- * Injects each bug of `mistakes.ts` into the served code, and searches for it:
+ * Injects each bug of `systemMutants.ts` into the served code, and searches for it:
  * `node check/zoo/simulation/findMutants.ts [NAME ...]`. The exit code is 1 unless all are found.
  */
 import { execFileSync } from "node:child_process"

@@ -1,4 +1,4 @@
-/** Mistakes in what hands shards on, as databases have made them, to be planted in the sources (check/zoo/hooks.ts). */
+/** Shard migration bugs known from real databases, as mutants to inject into the sources (check/zoo/hooks.ts). */
 import type { Edit } from "../../zoo/mutants/Mutant.ts"
 
 const handover = "src/shell/shards/Handover.ts"

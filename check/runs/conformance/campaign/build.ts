@@ -1,4 +1,4 @@
-/** Builds the programs that run other people's Rafts, with the emitters that docs/emitters.md names. */
+/** Builds the programs that run third-party Raft implementations, with the emitters of docs/emitters.md. */
 import { execFileSync } from "node:child_process"
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"

@@ -1,7 +1,10 @@
 /**
- * Many runs of other people's Rafts, judged: `node check/runs/conformance/campaign/campaign.ts etcd --runs 10000`, or `raft-rs`: the same
- * seed gives the same run; `lab` and `hashicorp` run in real time. `mistakes --runs 100` plants each mistake in etcd's raft,
- * `published` those that others had. Needs Go, and Rust for raft-rs.
+ * Checks many runs of third-party Raft implementations. Go is required, and Rust for raft-rs.
+ *
+ *     node check/runs/conformance/campaign/campaign.ts etcd --runs 10000
+ *
+ * `etcd` and `raft-rs` are deterministic for a seed; `lab` and `hashicorp` run in real time. `mistakes --runs 100`
+ * injects each bug into etcd's raft, and `published` injects the bugs that other implementations have had.
  */
 import { execFile, execFileSync } from "node:child_process"
 import { mkdtempSync, readdirSync, rmSync } from "node:fs"

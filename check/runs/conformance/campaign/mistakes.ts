@@ -1,4 +1,4 @@
-/** Mistakes that are planted in etcd's raft, as changes of its text; and one of hashicorp/raft's own, repaired. */
+/** Bugs to inject into etcd's raft, as text replacements, and the fix for one real bug of hashicorp/raft. */
 
 export interface Mistake {
   readonly name: string

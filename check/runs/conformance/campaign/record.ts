@@ -1,6 +1,8 @@
 /**
- * Records the runs in `check/runs/conformance/traces`, so that their test needs no Go: correct ones of each implementation, and of each
- * mistake one that is noticed. `verdicts.tsv` says what is to be found: `node check/runs/conformance/campaign/record.ts`
+ * Records the traces in `check/runs/conformance/traces`, so that their test needs no Go: correct runs of each
+ * implementation, and one detected run for each bug. `verdicts.tsv` lists the expected verdicts.
+ *
+ *     node check/runs/conformance/campaign/record.ts
  */
 import { execFileSync } from "node:child_process"
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"

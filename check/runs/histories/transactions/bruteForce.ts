@@ -1,5 +1,8 @@
-// The levels by their definition in states (Crooks, Pu, Alvisi & Clement 2017), tried out in full. Transactions are put in
-// a row, each making a state of the one before; a level says from which of these states a transaction may have read.
+/**
+ * A brute-force checker for the state-based definitions of isolation levels (Crooks, Pu, Alvisi & Clement 2017).
+ * Transactions are ordered, and each produces a state from the previous state. An isolation level defines the states
+ * from which a transaction may read.
+ */
 import type { Json } from "../../../tools/linearizability/index.ts"
 import type { Level } from "../../../tools/transactions/levels.ts"
 import type { Transaction } from "../../../tools/transactions/Transaction.ts"

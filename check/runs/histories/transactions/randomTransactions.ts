@@ -1,3 +1,4 @@
+/** Generates random histories of transactions. */
 import type { MicroOperation, Transaction } from "../../../tools/transactions/Transaction.ts"
 import type { Workload } from "../../../tools/transactions/Transactions.ts"
 import type { Random } from "../../../tools/support/Random.ts"

@@ -1,6 +1,6 @@
 /**
- * A database of others, as the nemesis wants to have it: how a server is started, what it says of itself, and how a client
- * asks. All of it on loopback, in the foreground. `etcd.ts` is an example; docs/histories.md says more.
+ * The nemesis's interface to a third-party database: how to start a server, read its status and send a client request.
+ * Servers run on loopback, in the foreground. `etcd.ts` is an example; see docs/histories.md.
  */
 
 /** One server of a cluster. */

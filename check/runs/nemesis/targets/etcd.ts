@@ -1,4 +1,4 @@
-/** etcd 3.4 or newer, by its JSON gateway. A serializable read is answered by one server, with what that knows. */
+/** The target for etcd 3.4 or newer, through its JSON gateway. A serializable read uses one server's local state. */
 import { createHash } from "node:crypto"
 import type { Place, Target } from "./Target.ts"
 

@@ -1,4 +1,4 @@
-/** The databases that the nemesis knows, and those of the user's own, from a file. */
+/** The built-in target databases of the nemesis, and the loader for a user's target file. */
 import { isPath, loadExport } from "../../../tools/linearizability/files/loadModel.ts"
 import { etcd } from "./etcd.ts"
 import type { Target } from "./Target.ts"

@@ -1,4 +1,4 @@
-/** Torments a database of others, as Nemesis.ts does with our own cluster; what its servers do inside nobody can check. */
+/** Fault injection for a third-party database, as Nemesis.ts does for Lockstep. Server internals are not checked. */
 import * as Effect from "effect/Effect"
 import { join } from "node:path"
 import type { KeyOperation, Response } from "../../../../src/kv/Map.ts"

@@ -1,4 +1,4 @@
-/** A client of the simulation asks a server: over the network, there and back, unless either end is gone meanwhile. */
+/** A simulated client's request and reply over the network. The call is lost if either end goes down meanwhile. */
 import * as Effect from "effect/Effect"
 import { patiently } from "../../../../src/client/Servers.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"

@@ -1,6 +1,6 @@
 /**
- * What machines go by: a clock that nobody sets, but which runs at a speed of its own, and the time of day, which people do set. Leases count on
- * clocks that keep together (`clockDrift`); nothing counts on the time of day.
+ * The clocks of simulated machines: a monotonic clock with its own rate, and a wall clock that can be set. Leases rely
+ * on bounded drift (`clockDrift`); nothing relies on the wall clock.
  */
 import type { ReadMode } from "../../../../src/client/ReadMode.ts"
 import type { Settings } from "../../../../src/raft/Server.ts"

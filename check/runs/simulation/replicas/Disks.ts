@@ -1,7 +1,7 @@
 /**
- * Disks that are lost, as faults: a server comes back with an empty one, with an older copy of its own, or with a copy of another
- * server's. It must be refused, until an administrator lets it take part anew. Where groups share the keys out, it may be what the server
- * has of one group only.
+ * Disk-loss faults: a server restarts with an empty disk, an older copy of its own, or a copy of another server's. The
+ * cluster must refuse that server until an administrator lets it rejoin. In a sharded cluster, the fault may affect the
+ * data of a single group.
  */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

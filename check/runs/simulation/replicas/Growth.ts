@@ -1,6 +1,7 @@
 /**
- * What a change of members costs clients where each server has a machine of its own: three servers become five, and then three others,
- * under load, on virtual time. Messages and syncs take their time there and computing takes none, so this is what the protocol itself costs.
+ * Measures the cost of membership changes to clients, with one machine for each server. Under load and in virtual time,
+ * three servers become five, and then three others. Messages and fsyncs take time and computation takes none, so the
+ * result is the cost of the protocol alone.
  */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"

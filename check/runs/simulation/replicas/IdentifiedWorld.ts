@@ -1,4 +1,4 @@
-/** A world whose servers know each other's disks, and may lose them. */
+/** A simulated cluster whose servers track each other's disk identities and may lose their disks. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"

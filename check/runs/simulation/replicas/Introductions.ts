@@ -1,7 +1,7 @@
 /**
- * Servers of a simulation that know each other's disks. Before a first message passes between two lives of servers, they are introduced to
- * each other, as src/shell/transport does it over sockets; and who hasn't the disk that the others know counts for nothing, and is
- * refused (src/shell/identity).
+ * The identity handshake of simulated servers. Two server incarnations exchange disk identities before their first
+ * message, as src/shell/transport does over sockets. A server without the disk that its peers know is not counted and
+ * is refused (src/shell/identity).
  */
 import * as Effect from "effect/Effect"
 import type { ServerId } from "../../../../src/raft/Server.ts"

@@ -1,6 +1,6 @@
 /**
- * The machines of a simulation: disks that forget, a network that loses, and lives of servers, which begin, end in the middle of
- * whatever they do, stand still or can't write any more. What a server runs is said by who extends this (`World.ts`: a replica).
+ * Simulated machines: disks that lose writes, a lossy network, and server processes that start, crash at any point,
+ * pause or fail to write. A subclass defines the server's program (`World.ts`: a replica).
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"

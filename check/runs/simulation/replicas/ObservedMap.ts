@@ -1,4 +1,4 @@
-/** Replicas of the map, as they have shown themselves: what they answer, and their snapshots, are compared with a machine of our own. */
+/** The observer of key-value replicas: compares their replies and snapshots with a reference state machine. */
 import type { ReadMode } from "../../../../src/client/ReadMode.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import { Hear, InitClient } from "../../../../src/kv/Client.ts"

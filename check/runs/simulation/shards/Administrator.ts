@@ -1,4 +1,4 @@
-/** Who changes the configuration, as `lockstep admin` does: asks one of the controller's servers after the other. */
+/** An admin client that changes the configuration as `lockstep admin` does, trying the controller's servers in turn. */
 import * as Effect from "effect/Effect"
 import type { Wish } from "../../../../src/shards/Configs.ts"
 import type { Change } from "./Plan.ts"

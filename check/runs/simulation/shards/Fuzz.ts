@@ -1,4 +1,4 @@
-/** Random runs of groups that share the keys out: `fuzz --level shards`. */
+/** Random runs of a sharded cluster: `fuzz --level shards`. */
 import { duration, fuzzKind } from "../replicas/Fuzz.ts"
 import type { FuzzOptions, RuntimeFuzzResult } from "../replicas/Fuzz.ts"
 import { sharedPlans } from "./Plan.ts"

@@ -1,6 +1,7 @@
 /**
- * Groups that share the keys out, whose servers know each other's disks, and may lose them, or what they have of one group. Each server
- * does what a process does (`src/shell/operating/Participation.ts`), so replaced ones take part anew in all of their groups.
+ * A simulated sharded cluster whose servers track each other's disk identities, and may lose a disk or one group's
+ * data. Each server behaves like a real process (`src/shell/operating/Participation.ts`), so a replaced server rejoins
+ * all of its groups.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"

@@ -1,6 +1,6 @@
 /**
- * Replicas of a group's shards, as they have shown themselves. The group is what its committed entries amount to: they are applied
- * here by a machine of our own, with which all snapshots are compared.
+ * The observer of a shard group's replicas. A reference state machine applies the group's committed entries, and every
+ * snapshot is compared with that machine.
  */
 import type { Index, ServerId, Settings } from "../../../../src/raft/Server.ts"
 import type { GroupId } from "../../../../src/shards/Configs.ts"

@@ -1,4 +1,4 @@
-/** What fast-check draws for a run of groups that share the keys out: what a single group's plan has, and an administrator's wishes. */
+/** The plan that fast-check generates for a run of a sharded cluster: a single group's plan, plus admin requests. */
 import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import type { Chance } from "../rules/Chance.ts"
 import { withLeases } from "../replicas/Clocks.ts"

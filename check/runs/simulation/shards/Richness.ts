@@ -1,4 +1,4 @@
-/** What happens in runs of several groups at the least: a run in which little happens shows little. */
+/** The minimum event counts for runs of a sharded cluster: a run with few events is weak evidence. */
 
 /** The fewest of each per 1,000 steps, in the runs of groups of three servers: half or less of what any of 4 batches of 60 runs had. */
 export const gates: Readonly<Record<string, number>> = {

@@ -1,6 +1,6 @@
 /**
- * One run of a plan: groups that share the keys out, clients, an administrator and faults. When the faults are over, all must be
- * well again: every migration ends, each group has what it is to have and nothing else, and everybody who asks has an answer.
+ * One run of a plan: a sharded cluster, clients, an administrator and faults. After the last fault the cluster must
+ * recover: every migration completes, each group holds exactly its assigned shards, and every request gets a reply.
  */
 import * as Effect from "effect/Effect"
 import type { Operation } from "../../../tools/linearizability/index.ts"

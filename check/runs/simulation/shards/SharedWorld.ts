@@ -1,7 +1,7 @@
 /**
- * Groups that share the keys out, in a simulation: real replicas of each group and of their controller (src/shell/replica), what
- * hands shards on between them (src/shell/shards), clients with sharded clerks, and machines that fail. Each group is
- * observed by itself, as a single one is (`../replicas/World.ts`); besides, what must hold between groups is checked with each entry.
+ * A simulated sharded cluster: real replicas of each group and of the controller (src/shell/replica), shard migration
+ * (src/shell/shards), clients with sharded clerks, and failing machines. Each group is observed like an unsharded
+ * cluster (`../replicas/World.ts`). Cross-group invariants are checked at each entry.
  */
 import * as Effect from "effect/Effect"
 import * as Scope from "effect/Scope"

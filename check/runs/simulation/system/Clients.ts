@@ -1,4 +1,4 @@
-/** The clients of a run: processes that come, work, and vanish in the middle of a request. */
+/** The clients of a run: processes that start, send requests, and crash in the middle of a request. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"

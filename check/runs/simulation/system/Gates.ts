@@ -1,4 +1,4 @@
-/** What a batch of runs must have met: a batch that never met a kind of event says nothing about it. */
+/** The events that a batch of runs must cover: a batch is no evidence about a kind of event that never occurred. */
 import { profiles } from "./Plan.ts"
 
 export const gates: ReadonlyArray<string> = [

@@ -1,4 +1,4 @@
-/** What the clients of a run have asked and heard, in the form that the linearizability checker takes. */
+/** The requests and replies of a run's clients, in the input format of the linearizability checker. */
 import * as Effect from "effect/Effect"
 import type { Json, Operation } from "../../../tools/linearizability/index.ts"
 import { isKey, isRead, never } from "./Model.ts"

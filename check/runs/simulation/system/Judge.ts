@@ -1,4 +1,4 @@
-/** The verdict on what the clients of a run have seen. */
+/** Checks the client history of a run. */
 import { checkLinearizable } from "../../../tools/linearizability/index.ts"
 import type { Operation, Verdict } from "../../../tools/linearizability/index.ts"
 import { searchGivenUp } from "../../fuzz/Run.ts"
