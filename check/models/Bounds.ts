@@ -8,7 +8,7 @@ import { successors } from "../tools/explorer/Naive.ts"
 import { modelOf } from "./Layer.ts"
 import type { ClocksSpec, ControllerSpec, DiskSpec, EpochsSpec, IdentitySpec, KVSpec, LocksSpec, LogTimeSpec, ModelSpec, OneOfTwoSpec, RaftSpec, ReadsSpec, SavingSpec, ShardsSpec, TransactionsSpec } from "./Table.ts"
 
-/** Bounds that no model can have, or this one can't. */
+/** The error for bounds that are invalid, for every model or for this one. */
 export class BoundsRefused extends Data.TaggedError("BoundsRefused")<{ readonly message: string }> {
   override readonly [Runtime.errorExitCode] = 2
 }

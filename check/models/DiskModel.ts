@@ -33,7 +33,7 @@ export const sometimes: ReadonlyMap<string, Predicate<Disk, never, null>> = new 
   { name: "TwoCrashes", reads: "world", holds: ({ actors: [disk], left }) => left["crashes"] === 0 && disk!.status === "up" }
 ] as const satisfies ReadonlyArray<Predicate<Disk, never, null>>).map((predicate) => [predicate.name, predicate]))
 
-/** One disk and nothing else. Other actions are for tests, to see them violate something. */
+/** The model of a single disk. Tests pass other actions to provoke a violation. */
 export const diskModel = ({ left: budgets, mustReach, name }: DiskSpec, actions = DiskActions): DiskModel => ({
   name,
   actors: ["disk"],

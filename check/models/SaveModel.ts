@@ -46,8 +46,8 @@ export class FileInTheWay extends Data.TaggedError("FileInTheWay")<{ readonly me
 }
 
 /**
- * Writes a model's files into a folder, which is made if need be; gives the name of its module. Several models can share a
- * folder. Fails as the file system does, and writes nothing when a file would get another text.
+ * Writes a model's files into a directory, creating it if needed, and returns the module's name. Several models can
+ * share a directory. File system errors propagate. Nothing is written if an existing file would change.
  */
 export const saveModel = Effect.fnUntraced(function*(spec: ModelSpec, dir: string) {
   const files = yield* FileSystem.FileSystem

@@ -9,7 +9,7 @@ import { serveTlc } from "../tools/tlc/distributed/Serve.ts"
 import type { News } from "../tools/tlc/distributed/Serve.ts"
 import type { TlcRun } from "../tools/tlc/Tlc.ts"
 
-/** Waits for workers at the address, and gives them all that there is to explore. Fails as `findJar` and `serveTlc` do. */
+/** Waits for workers at the address and distributes the search among them. Fails as `findJar` and `serveTlc` do. */
 export const serveModel = Effect.fnUntraced(function*(
   spec: ModelSpec,
   listen: Address,

@@ -33,7 +33,7 @@ export const modulesOf = ({ tla }: Module, directory: URL = specDirectory): Read
   return texts
 }
 
-/** A short text for all of it. `jar`: the jar's SHA-256. */
+/** A short digest of all inputs. `jar` is the jar's SHA-256. */
 export const tlcReads = (module: Module, jar: string, directory?: URL): string => {
   const hash = createHash("sha256")
   const parts = [...modulesOf(module, directory)].sort(([a], [b]) => a < b ? -1 : 1).map(([, text]) => text)

@@ -1,7 +1,7 @@
 /** Restricts a model to a single check. */
 import type { Model, Predicate } from "../tools/explorer/Model.ts"
 
-/** The model with nothing to find but this: a property, or a predicate to be reached. */
+/** The model with only one check: a property, or a predicate to reach. */
 export const reduced = <A, M, G>(
   model: Model<A, M, G>,
   sometimes: ReadonlyMap<string, Predicate<A, M, G>>,

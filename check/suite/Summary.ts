@@ -38,7 +38,7 @@ const pinnedMeans = (width: number): ReadonlyArray<string> =>
     width
   )
 
-/** `width`: the most columns that a line of the table has. */
+/** The summary's text. `width` is the maximum number of columns in a line of the table. */
 export const summary = (rows: ReadonlyArray<Row>, total: number, width: number): string => {
   const of = (...statuses: ReadonlyArray<Row["status"]>) => rows.filter(({ status }) => statuses.includes(status))
   const open = of("undecided")

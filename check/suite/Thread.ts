@@ -20,7 +20,7 @@ export type News = { readonly line: string } | { readonly row: Row }
 /** Beside this module, as TypeScript or as what it was built to. */
 const worker = new URL(import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js", import.meta.url)
 
-/** A thread that has done its check takes the next one: its modules are loaded, and compiled where it matters. */
+/** A pool of worker threads. Threads are reused, because their modules are already loaded and JIT-compiled. */
 export class Threads {
   readonly #idle: Array<Worker> = []
 

@@ -78,7 +78,10 @@ const vacuous = (properties: Matrix["properties"], rows: ReadonlyArray<MutantRow
     return [rows.some(({ cells }) => isOpen(cells[column])) ? unknown(line) : fault(line)]
   })
 
-/** `controls`: rows without a mistake. `alarms` and `open`: negative checks that fail there, and of which nothing is known. */
+/**
+ * The zoo's verdict. `controls` are the rows without a bug. `alarms` are the negative checks that fail in those rows,
+ * and `open` are the undecided ones.
+ */
 export const verdictOf = (
   { properties, rows, watchers }: Pick<Matrix, "properties" | "rows" | "watchers">,
   controls: ReadonlyArray<MutantRow>,

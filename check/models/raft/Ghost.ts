@@ -4,6 +4,6 @@ import type { Server } from "../../../src/raft/Server.ts"
 import { BeginRead, Remember } from "../../../src/raft/World.ts"
 import type { Ghost } from "../../../src/raft/World.ts"
 
-/** The ghost after a server has become `after` by this action of spec/World.tla. */
+/** The ghost state after this action of spec/World.tla has changed a server to `after`. */
 export const remembered = (ghost: Ghost, after: Server, action: string | undefined): Ghost =>
   action === "ReadAction" ? BeginRead(ghost, ReadIndex(after)!) : Remember(ghost, after)

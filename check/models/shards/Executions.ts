@@ -26,7 +26,7 @@ const servers = 2
 /** Units of a piece: few, so that a shard has many. */
 const pieceSize = 12
 
-/** Something that must not be, by name. */
+/** A violation of a named property. */
 export class Violation extends Error {
   constructor(name: string, detail: string) {
     super(detail)

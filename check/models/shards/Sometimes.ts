@@ -45,5 +45,5 @@ const all: ReadonlyArray<Sometimes> = [
     groups.every((g, n) => g.config.num === groups[0]!.config.num && g.config.num > 1 && g.leaving.length === 0 && awaited(g, n + 1).length === 0))
 ]
 
-/** By name. */
+/** The reachability predicates, by name. */
 export const sometimes: ReadonlyMap<string, Sometimes> = new Map(all.map((predicate) => [predicate.name, predicate]))

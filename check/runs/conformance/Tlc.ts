@@ -100,7 +100,10 @@ CHECK_DEADLOCK FALSE
   return traces.map((_, n) => verdicts.get(n + 1)!)
 }, Effect.scoped)
 
-/** Whether the specification accepts Lockstep's own Raft, in every state of a model; `lazy`: also where looks are left out. */
+/**
+ * Checks that the specification accepts Lockstep's Raft in every state of a model. With `lazy`, observations may also
+ * be omitted.
+ */
 export const watchModel = Effect.fnUntraced(function*(jar: string, model: RaftSpec, lazy: boolean) {
   const files = yield* FileSystem.FileSystem
   const dir = yield* files.makeTempDirectoryScoped({ prefix: "lockstep-watched-" })

@@ -22,7 +22,7 @@ export const lookOf = (s: Server, restart = false, file = "", line = 0): Look =>
   line
 })
 
-/** Why a trace isn't one of a Raft, and at which line; `undefined` if it is. */
+/** The reason and the line at which a trace fails to conform; `undefined` if the trace conforms. */
 export const brokenIn = (trace: Trace): (Broken & { readonly look: Look }) | undefined => {
   const firsts = new Map<string, Look>()
   for (const { before } of trace.steps) if (!firsts.has(before.id)) firsts.set(before.id, lookOf(before, false, trace.file, 1))

@@ -116,7 +116,7 @@ export const watched = (spec: RaftSpec, model: RaftModel = raftModel(spec)): Mod
 
 export type Seen = Result<Watched, Message, Known>
 
-/** Why an alarm was raised; `undefined`: none was. */
+/** The reason for an alarm; `undefined` if there was no alarm. */
 export const alarmOf = ({ violations: [violation] }: Seen): string | undefined =>
   violation === undefined ? undefined : "trace" in violation && violation.kind === "property" ? violation.trace.at(-1)!.world.ghost.why : violation.name
 

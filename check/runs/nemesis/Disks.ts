@@ -12,7 +12,7 @@ import type { Bite, Fault, Scene } from "./Faults.ts"
 import type { ServerProcess } from "./Processes.ts"
 import { recoveryOf } from "./recovery.ts"
 
-/** What the servers leave: a folder of data, a log, and a trace of each of its groups. */
+/** The files of the servers: a data directory, a log, and one trace for each of a server's groups. */
 export class Disks {
   readonly #folder: string
   /** What the groups are called; `undefined`: there is one, without a name. */

@@ -21,7 +21,7 @@ const pause = 50
 /** Within so many a change must be over. */
 const longest = 180_000
 
-/** Whoever looks after the cluster. */
+/** The admin client that changes the cluster's membership and leader. */
 export class Members {
   /** HOST:PORT of each server. */
   readonly #http: ReadonlyMap<ServerId, string>

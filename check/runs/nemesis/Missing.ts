@@ -24,7 +24,7 @@ const fewestInShort = 0.5
 /** Most transactions are given up before anything is decided, and clocks that lie keep nobody from being answered. */
 const fewestAmongOthers = 0.5
 
-/** Each in a line. */
+/** The missing events, one line each. */
 export const missing = ({ all, areTransactions, refused, struck, underLoad, ...seen }: Seen, asked: ReadonlyArray<Fault>, seconds: number): ReadonlyArray<string> => {
   const felt = new Set(struck.filter(({ bit }) => bit).map(({ name }) => name))
   const unstruck = asked.filter(({ name }) => !struck.some((one) => one.name === name))

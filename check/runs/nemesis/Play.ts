@@ -75,7 +75,7 @@ const answersEach = 20
 /** Between two faults. */
 const rest = 300
 
-/** Starts the servers, torments them, and ends them. */
+/** Starts the servers, injects the faults, and stops the servers. */
 export const play = Effect.fnUntraced(function*(scene: Scene, { faults, folder, onProgress, seconds, seed, thorough = false }: PlayOptions) {
   const { clients, deadlines, random, seen, servers, staleBound = 0, watch } = scene
   const now = () => scene.now() / 1000

@@ -40,7 +40,7 @@ export interface Numbers {
   readonly shards?: Shard | undefined
 }
 
-/** So many of each, and a clerk more, which has patience, until the scope is closed. */
+/** The given number of clients of each kind, plus one clerk with a long timeout. All last until the scope closes. */
 export const redisClients = Effect.fnUntraced(function*<A>(servers: ReadonlyMap<ServerId, Address>, { clerks, plain, shards = 0 }: Numbers, kinds: Kinds<A>) {
   const remote = yield* Layer.build(layerRemote({ servers }))
   const newClerk = (patience?: number) => Effect.provide(makeClerk({ patience, sessionTimeout: 120_000 }), remote)

@@ -29,7 +29,7 @@ export interface SharedCluster {
   readonly administrator: Administrator
 }
 
-/** Starts it; no group takes part yet. Its processes are gone when the scope is closed. */
+/** Starts the cluster, with no group joined yet. The processes exit when the scope closes. */
 export const sharedCluster = Effect.fnUntraced(function*({ folder, groups, more, program = lockstep(), shards }: SharedOptions) {
   const ids = [...new Set(Object.values(groups).flat())]
   const ports = yield* Effect.promise(() => freePorts(3 * ids.length))

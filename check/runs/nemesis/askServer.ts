@@ -1,7 +1,10 @@
 /** HTTP requests to the admin endpoint of a server in a cluster of real processes. */
 import * as Effect from "effect/Effect"
 
-/** `address`: HOST:PORT; with a `body` it is a wish. `undefined`: no answer within `patience` milliseconds. */
+/**
+ * Sends a request to `address` (HOST:PORT); a `body` makes it an admin request. The result is `undefined` if no reply
+ * arrives within the timeout, `patience` milliseconds.
+ */
 export const askServer = <A>(address: string, path: string, patience: number, body?: unknown): Effect.Effect<A | undefined> => {
   const posted = body === undefined
     ? {}

@@ -56,7 +56,7 @@ const clocks = (name: string, clock: "keeps" | "lies", lies: (scene: Scene) => R
   })
 })
 
-/** The leader takes its lease for longer than it is; the others end their silence too early. */
+/** The leader overestimates its lease, or the followers end their silent period too early. */
 export const clockFaults: ReadonlyArray<Fault> = [
   clocks("slow-clock", "lies", (scene) => [[leaderOf(scene), { speed: 0.1 }]]),
   clocks("stopped-clock", "lies", (scene) => [[leaderOf(scene), { speed: 0.001 }]]),

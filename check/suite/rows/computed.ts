@@ -6,7 +6,7 @@ import { labsRow } from "./labs.ts"
 import type { SuiteOptions } from "./Options.ts"
 import type { Check } from "./Row.ts"
 
-/** By a name that can be sent to a thread. */
+/** The checks, by a name that can be sent to a thread. */
 export const computed = {
   replicas: (options) => labsRow("replicas", options),
   rules: (options) => labsRow("rules", options),

@@ -29,7 +29,7 @@ export const watchRow = ({ deep, onProgress, signal }: SuiteOptions) =>
     return { status: "ran" as const, found: `${grouped(states)} states of ${grouped(models.length)} models, also with lines left out` }
   }))
 
-/** Random executions. */
+/** The row that checks the conformance of random executions. */
 export const conformanceRow = (traces: () => ReadonlyArray<Trace>) =>
   row("traces", "seen as any Raft's", Effect.sync(() => {
     const all = traces()

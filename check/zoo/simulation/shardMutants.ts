@@ -3,7 +3,7 @@ import type { Edit } from "../../zoo/mutants/Mutant.ts"
 
 const handover = "src/shell/shards/Handover.ts"
 
-/** Each by what it does, with the properties that it may violate. */
+/** The bugs, keyed by their behaviour, with the properties that each may violate. */
 export const mistakes: Readonly<Record<string, { readonly edits: ReadonlyArray<Edit>; readonly properties: ReadonlyArray<string> }>> = {
   "a server that lags hands a shard on, too": {
     edits: [{ file: handover, from: "if (leader !== replica.id) return stepDown()", to: "" }],

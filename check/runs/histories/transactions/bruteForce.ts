@@ -22,7 +22,7 @@ const precedes = (level: Level, x: Transaction, y: Transaction): boolean => {
   return isOver && (level.startsWith("strong-session-") ? x.client === y.client : /^(?:strict|strong)-/.test(level))
 }
 
-/** Is there a row of the committed transactions, and of some whose outcome is unknown, that the level allows? */
+/** Whether the level allows some order of the committed transactions and a subset of those with unknown outcome. */
 export const holds = (level: Level, transactions: ReadonlyArray<Transaction>, init: Json = null): boolean => {
   const committed = transactions.filter((x) => x.aborted !== true)
   const isDirty = level.endsWith("read-uncommitted")

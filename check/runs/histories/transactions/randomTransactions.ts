@@ -15,7 +15,7 @@ export interface Variant {
   readonly repeats?: boolean
 }
 
-/** A few transactions, run one after the other by a database that keeps some promises and not others. */
+/** A few transactions, executed serially by a database that keeps only some of its guarantees. */
 export const randomTransactions = (
   random: Random,
   workload: Workload,

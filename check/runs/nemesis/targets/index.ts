@@ -5,7 +5,7 @@ import type { Target } from "./Target.ts"
 
 export const targets: Readonly<Record<string, Target>> = { etcd }
 
-/** A target by its name or the path of a module; `undefined`: there is none of this name. */
+/** Loads a target by name or module path; `undefined` if no target has this name. */
 export const loadTarget = async (nameOrPath: string): Promise<Target | undefined> =>
   isPath(nameOrPath)
     ? await loadExport(nameOrPath, "target", isTarget, "name, command, status and connect")

@@ -25,7 +25,7 @@ export interface TargetOptions extends PlayOptions {
   readonly reads: Reads
 }
 
-/** Runs it. When the effect ends in any way, its processes are gone. */
+/** Runs the fault injection. The processes exit however the effect ends. */
 export const tormentTarget = (options: TargetOptions) => Effect.scoped(tormentIn(options))
 
 const tormentIn = Effect.fnUntraced(function*({ clients, reads, target, ...options }: TargetOptions) {

@@ -24,7 +24,7 @@ export interface Asked<Program> {
   readonly life: () => Life<Program> | undefined
 }
 
-/** Puts the question, and waits for the answer. */
+/** Sends the request and waits for the reply. */
 export const call = <Program, Found, R>(
   { network, simulator }: { readonly network: Network; readonly simulator: Simulator },
   client: Address,

@@ -52,7 +52,7 @@ interface Sleeper {
   due: Due | undefined
 }
 
-/** One machine's, in milliseconds from 0. */
+/** The clock of one machine, in milliseconds from 0. */
 export class OwnClock {
   readonly #time: Clock
   readonly #usual: number

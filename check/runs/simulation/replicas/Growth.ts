@@ -103,7 +103,9 @@ const oneRun = (clients: number, seed: number): Growth => {
 /** A change takes a dozen syncs, which chance makes short or long. */
 const seeds = [1, 2, 3, 4, 5]
 
-/** Of several runs: the means, and the longest of all writes. Throws if a property is violated; all are checked after each step. */
+/**
+ * The means over several runs, and the longest write. All properties are checked after each step; a violation throws.
+ */
 export const growth = (clients: number): Growth => {
   const runs = seeds.map((seed) => oneRun(clients, seed))
   const ofAll = (change: keyof Growth): Cost => {

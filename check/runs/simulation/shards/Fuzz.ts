@@ -14,7 +14,7 @@ const changesOf = ({ changes, controller, pieceSize, shards }: SharedPlan): Read
   ...changes.map(({ at, type, ...what }) => `change at ${at.toFixed(3)}: ${type} ${JSON.stringify(what)}`)
 ]
 
-/** `servers`: of each group. */
+/** Fuzzes a sharded cluster. `servers` is the size of each group. */
 export const fuzzShards = (options: FuzzOptions<SharedRun> & { readonly weather?: string | undefined }): Promise<RuntimeFuzzResult> =>
   fuzzKind({
     plans: (servers) => sharedPlans(servers, duration, options.weather),

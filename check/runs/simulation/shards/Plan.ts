@@ -50,7 +50,10 @@ export const weathersOfGroups = weathers.filter(({ faults }) => faults.clock ===
 const inParts = (fault: Fault, chance: Chance): Fault =>
   (fault.type === "wipe" || fault.type === "restore" || fault.type === "swap") && chance.percent(50) ? { ...fault, part: chance.below(2) } : fault
 
-/** Groups of so many servers each. `weather`: the only one, by its name; absent: any of those in which servers needn't know their disks. */
+/**
+ * Plans for groups of the given size. `weather` names the only fault profile to use; the default is any profile that
+ * needs no disk identities.
+ */
 export const sharedPlans = (servers: number, duration: number, weather?: string): Plans<SharedPlan> =>
   new Plans((chance): SharedPlan => {
     const all = weathersOfGroups.filter(({ identified, name }) => weather === undefined ? identified === undefined : name === weather)
