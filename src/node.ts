@@ -1,4 +1,7 @@
-/** The first import of every import path that needs it: an old Node is told in one line, and doesn't fail later, or worse, pass. */
+/**
+ * The Node.js version check, imported first by every entry point that needs it. An unsupported version gets a one-line
+ * error, instead of a later failure or a false pass.
+ */
 const [oldestMajor, oldestMinor] = [22, 19]
 
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number)

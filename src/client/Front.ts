@@ -1,4 +1,7 @@
-/** Whom the clients of a server are served by: its replica, or where groups share the map out, whichever has the shard. */
+/**
+ * The service through which a server serves its clients: the local replica or, in a sharded cluster, the group that
+ * owns the shard.
+ */
 import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
 import type { KV, Request } from "../kv/Sessions.ts"

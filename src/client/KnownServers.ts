@@ -1,6 +1,6 @@
 /**
- * The servers that a client knows: those that it was given, and those of the latest configuration that it has heard of. So it finds a
- * cluster that has moved to other servers meanwhile, as long as one that it knows is still there.
+ * Server discovery. A client knows the servers that it was given and those of the latest configuration that it has
+ * seen. The client can therefore follow a cluster to new servers, as long as one known server is still reachable.
  */
 import type { ServerId } from "../raft/Server.ts"
 import { addressOf, textOf } from "../wire/Address.ts"

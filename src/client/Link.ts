@@ -1,4 +1,4 @@
-/** The connection to a server: made when it is needed, and again when it is lost, after a pause. */
+/** The connection to one server. The connection is opened on demand, and reopened after a delay when it is lost. */
 import type * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"

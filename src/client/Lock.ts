@@ -1,9 +1,10 @@
 /**
- * Locks that end when their holder is gone, with fencing tokens. What is done to the map is in src/kv/Locks.ts, and why that is enough in
- * spec/Locks.tla; here is who asks when.
+ * Distributed locks with leases and fencing tokens: a lock expires when its holder is gone. This file schedules the
+ * requests; src/kv/Locks.ts has the operations on the store, and spec/Locks.tla shows why they suffice.
  *
- * A holder renews its lock, and is told when it has lost it. That may be too late: between a look at the clock and a write anything may
- * pass. So nothing rests on what a holder knows of the time. What it writes by its lock is refused once somebody else has taken that.
+ * A holder renews its lock and is notified when the lock is lost. The notice may be too late, because any time can pass
+ * between a clock reading and a write. Safety therefore never depends on the holder's clock: a write under the lock is
+ * rejected once another client has acquired the lock.
  */
 import * as Clock from "effect/Clock"
 import * as Data from "effect/Data"

@@ -1,4 +1,4 @@
-/** A lock for callers with promises. */
+/** The Promise API of a distributed lock. */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"

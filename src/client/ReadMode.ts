@@ -1,11 +1,12 @@
 import type { ReadKind } from "../shards/Access.ts"
 
 /**
- * By which way a read gets its answer, where it is no entry of the log (diss. 6.4).
- * - `linearizable`: what was committed when the read began, whatever the clocks do.
- * - `lease`: the same as long as clocks keep together (`clockDrift`), and then without a message; else as `linearizable`.
- * - `follower`: as `linearizable`, by any server: it asks the leader for no more than how far it has to be.
- * - `stale`: what this server has applied, which may be old.
+ * The mode of a read that bypasses the log (diss. 6.4).
+ * - `linearizable`: the read sees all that was committed when it began, regardless of clocks.
+ * - `lease`: the same guarantee without a message, if clock drift stays within `clockDrift`. Without a valid lease,
+ *   the read runs as `linearizable`.
+ * - `follower`: as `linearizable`, on any server. The server asks the leader only for the read index.
+ * - `stale`: the read sees the state that this server has applied, which may be out of date.
  */
 export type ReadMode = (typeof readModes)[number]
 

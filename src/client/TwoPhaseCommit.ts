@@ -1,6 +1,6 @@
 /**
- * The driver of src/shards/Coordinator.ts: it sends the requests that the coordinator wants, and reports what became of
- * them. Every decision is the coordinator's.
+ * The driver of src/shards/Coordinator.ts. The driver sends the coordinator's requests and reports their outcomes; the
+ * coordinator makes every decision.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

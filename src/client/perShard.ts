@@ -1,7 +1,7 @@
 import type { Shard } from "../shards/Configs.ts"
 import type { Servers } from "./Servers.ts"
 
-/** What a client has for each shard, or for the whole map: made when it is first needed. */
+/** A client's resource for each shard, or for the whole unsharded store, created on first use. */
 export const perShard = <A>(make: (shard: Shard | undefined) => A): (shard: Shard | undefined) => A => {
   const all = new Map<Shard | undefined, A>()
   return (shard) => {

@@ -1,10 +1,10 @@
 /**
- * A swap in the words of LOCKSTEP.DO, any number of times each:
+ * The encoding of a swap as arguments of LOCKSTEP.DO. Each clause may occur any number of times:
  *
- *     is <key> <value>   absent <key>     what must be so
- *     put <key> <value>  delete <key>     what becomes so then
- *     last <key> <ms>    keep <key>       how long the key lasts from now on; as long as it would have
- *     until <key> <ms>   ever <key>       when the key is to end, in log time; never
+ *     is <key> <value>   absent <key>     preconditions
+ *     put <key> <value>  delete <key>     writes, applied if the preconditions hold
+ *     last <key> <ms>    keep <key>       set the key's TTL; keep its current TTL
+ *     until <key> <ms>   ever <key>       set the key's expiry, in log time; remove its expiry
  */
 import type { Said, Swap } from "../kv/Map.ts"
 import { readInteger } from "../wire/Resp.ts"

@@ -1,5 +1,6 @@
 /**
- * A transaction request in the words of LOCKSTEP.TXN, after the shard. `<swap>` is as in `swapWords.ts`.
+ * The encoding of a transaction request as the arguments of LOCKSTEP.TXN that follow the shard. `swapWords.ts` defines
+ * `<swap>`.
  *
  *     prepare <id> <session> <seq> <timeout ms> <swap>...
  *     decide <id> <shard>,<shard>... <swap>...

@@ -1,4 +1,4 @@
-/** Expiry in one map: the entry that only lets time pass, and the removal of many expired keys in slices. */
+/** Key expiry in one store: the log entry that only advances log time, and the batched removal of expired keys. */
 import { withEnds } from "./ends.ts"
 import type { KV, Request, Time } from "./Sessions.ts"
 import * as Table from "./Table.ts"

@@ -1,8 +1,10 @@
 /**
- * Locks that end by log time, with fencing tokens, as operations on the map. Twin of spec/Locks.tla, which says what they promise.
+ * Locks with fencing tokens that expire by log time, as operations on the key-value store. Twin of spec/Locks.tla,
+ * which states their guarantees.
  *
- * Who has the lock `name` has the key of that name, which ends unless it is renewed, and whose value is the token: a number greater than
- * that of anybody before. A holder that pauses doesn't notice that its time is over, so what it writes says the token (`Guarded`).
+ * The lock `name` is the key of that name. The key expires unless the holder renews it, and its value is the fencing
+ * token: a number greater than that of any earlier holder. A paused holder does not notice that its lease has expired,
+ * so each of its writes carries the token (`Guarded`).
  */
 import type { Said, Swap } from "./Map.ts"
 

@@ -1,4 +1,4 @@
-/** The map with its sessions, as a log replicates it. */
+/** The replicated state machine of the key-value store with its client sessions. */
 import type { Machine } from "../raft/Machine.ts"
 import { encode, fromPieces, piecesOf, requestIn } from "./Encoding.ts"
 import { BeginEpoch, epochIn } from "./Epochs.ts"

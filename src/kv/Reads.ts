@@ -1,4 +1,4 @@
-/** What a read without a log entry sees of the map. Sharded and unsharded servers both call this. */
+/** The values that a read without a log entry returns. Sharded and unsharded servers both use this module. */
 import { isDoubtful, lastingText } from "./ends.ts"
 import { readValue } from "./Epochs.ts"
 import type { KV, Time } from "./Sessions.ts"

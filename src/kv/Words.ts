@@ -1,6 +1,6 @@
 /**
- * Words, each with a space behind it. A text is written with its length in UTF-16 units before it, `5:hello`, as netstrings are: so
- * it may be anything, and is neither escaped nor looked at.
+ * A text encoding of tokens, each followed by a space. A string is prefixed with its length in UTF-16 code units, as in
+ * a netstring (`5:hello`), so its content is arbitrary and is neither escaped nor scanned.
  */
 
 export const netstring = (text: string): string => `${text.length}:${text} `

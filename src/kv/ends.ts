@@ -1,4 +1,4 @@
-/** Keys that don't last for ever. */
+/** Helpers for keys that have an expiry time. */
 import type { Ends } from "./Map.ts"
 import type { KV, Time } from "./Sessions.ts"
 import * as Table from "./Table.ts"

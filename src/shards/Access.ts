@@ -1,4 +1,4 @@
-/** Whether a command or a read may touch keys of a shard, and what a read without a log entry sees. */
+/** The check whether a command or a read may access keys of a shard, and the result of a read without a log entry. */
 import { isDoubtful } from "../kv/ends.ts"
 import { valuesAt } from "../kv/Reads.ts"
 import type { Detail } from "../kv/Reads.ts"

@@ -1,7 +1,7 @@
 /**
- * Which group has which shard. Configurations are numbered and never change; what an administrator asks for makes the next
- * one, or none. Everything here is a function of its arguments, so whoever computes it gets the same. Twin of
- * spec/Configs.tla, which says by sets what is counted here.
+ * Shard configurations: the assignment of shards to groups. Configurations are numbered and immutable; an admin request
+ * produces the next configuration, or none. All functions are deterministic, so every caller computes the same result.
+ * Twin of spec/Configs.tla, which defines with sets what this file computes by counting.
  */
 
 /** Any positive number. */

@@ -1,5 +1,5 @@
 /**
- * Entries of a group's log, and its state as the pieces of a snapshot, in words (`../kv/Words.ts`):
+ * The encoding of a group's log entries, and of its state as snapshot chunks, in tokens (`../kv/Words.ts`):
  *
  *     entry     = shard request                        a client's, as `../kv/Encoding.ts` has it; its "**" comes before the shard
  *               | "config" time config

@@ -1,4 +1,7 @@
-/** Expiry in a group's shards: their pulses, their removal of many keys in slices, and the time they take along. */
+/**
+ * Key expiry in a group's shards: the entries that advance log time, the batched removal of expired keys, and the log
+ * time that a migrating shard carries.
+ */
 import { withEnds } from "../kv/ends.ts"
 import { pulse, slicesOf } from "../kv/Expiry.ts"
 import { Carried } from "../kv/LogTime.ts"

@@ -1,7 +1,7 @@
 /**
- * The replicated state of a group: the shards that it has, those that are arriving, and those that it hands on. A shard is a
- * map with sessions of its own (`../kv/Sessions.ts`): what makes a command take effect once goes wherever its keys go. Twin
- * of spec/Group.tla.
+ * The replicated state of a group: the shards that it owns, its incoming shards and its outgoing shards. A shard is a
+ * key-value store with its own sessions (`../kv/Sessions.ts`), so the state for exactly-once execution migrates with
+ * the keys. Twin of spec/Group.tla.
  */
 import type { Term } from "../raft/Server.ts"
 import { keysOf } from "../kv/Map.ts"

@@ -1,5 +1,5 @@
 /**
- * Transaction requests and ledgers in words (`../kv/Words.ts`):
+ * The encoding of transaction requests and ledgers in tokens (`../kv/Words.ts`):
  *
  *     transaction = "prepare" id session seq timeout swap | "decide" id shards swap
  *                 | ("settle" | "commit" | "abort" | "forget") id | "convert"

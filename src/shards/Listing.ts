@@ -1,6 +1,6 @@
 /**
- * Keys of a shard, for those who go through all of them. They are told in parts. Each has a name, as locks and records have: so it is looked
- * at as values are, wherever its shard is (`scan` of src/client/ReadMode.ts).
+ * The key listing of a shard, in pages, for scans. Each page has a reserved name, as locks and records do, so a client
+ * reads a page like a value, from whichever group owns the shard (`scan` of src/client/ReadMode.ts).
  */
 import { valueOf } from "../kv/Map.ts"
 import type { Data, Said } from "../kv/Map.ts"

@@ -1,4 +1,4 @@
-/** A group's shards, as its log replicates them. */
+/** The replicated state machine of a group and its shards. */
 import type { Machine } from "../raft/Machine.ts"
 import type { Term } from "../raft/Server.ts"
 import { keptReply, writes } from "../kv/Machine.ts"

@@ -1,7 +1,7 @@
 /**
- * What a leader sends of a shard that goes to another group. It begins while its own group still serves the shard: first all that
- * there is, then what has changed since, again and again. So when the group stops to serve the shard, little is left, however
- * large the shard is.
+ * The chunks that a leader sends to migrate a shard to another group. The migration starts while the source group still
+ * serves the shard: a full copy first, then repeated rounds of changes. Little data therefore remains when the group
+ * stops serving the shard, regardless of the shard's size.
  */
 import * as Table from "../kv/Table.ts"
 import type { Term } from "../raft/Server.ts"

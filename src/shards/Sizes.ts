@@ -1,6 +1,6 @@
 /**
- * What a group's keys and values measure: by shard, and for each shard that it hands on by configuration, too. Counted on the way,
- * since to add them up takes as long as a snapshot.
+ * The size in bytes of a group's keys and values: per shard, and for outgoing shards also per configuration. The sizes
+ * are updated incrementally, because a full count takes as long as a snapshot.
  */
 import { bytesOf, grown, touched } from "../kv/Machine.ts"
 import * as Table from "../kv/Table.ts"

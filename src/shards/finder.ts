@@ -1,6 +1,6 @@
 import type { Data } from "../kv/Map.ts"
 
-/** Tables with fewer entries are looked through anew each time. */
+/** Tables with fewer entries than this are scanned on every call instead of cached. */
 const remembered = 100
 
 /**

@@ -1,4 +1,4 @@
-/** Shards and the groups that have them, as pure functions. */
+/** Shards, their configurations and replica groups, as pure functions. */
 export * from "./Changes.ts"
 export * from "./Configs.ts"
 export * from "./Group.ts"

@@ -1,4 +1,4 @@
-/** The constant ShardOf of the specification. */
+/** The mapping from a key to its shard: the constant ShardOf of the specification. */
 import type { Shard } from "./Configs.ts"
 import { isReserved, placeOf } from "./Transactions.ts"
 

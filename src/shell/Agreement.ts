@@ -1,6 +1,7 @@
 /**
- * What the servers of a cluster must have alike: what the specification takes to be the same for all of them, and no
- * heartbeat so rare that another server would campaign meanwhile. Everything else can be changed one server at a time.
+ * The settings on which all servers of a cluster must agree: the values that the specification assumes to be equal, and
+ * a heartbeat interval short enough that no other server starts an election. All other settings can be changed one
+ * server at a time.
  */
 import { createHash } from "node:crypto"
 import type { ServerId } from "../raft/Server.ts"

@@ -1,6 +1,7 @@
 /**
- * Who takes part in each group, where groups share the keys out, as far as a process knows: at first as the cluster file says, and from
- * the first change on as the group's log does. Processes tell each other what is committed (`shards/Members.ts`).
+ * The membership of each group of a sharded cluster, as known to one process. The cluster file gives the initial
+ * members; after the first membership change, the group's log does. Processes exchange the committed configurations
+ * (`shards/Members.ts`).
  */
 import { Configuration, Members, Voters } from "../raft/Server.ts"
 import type { Index, ServerId } from "../raft/Server.ts"

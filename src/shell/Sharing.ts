@@ -1,4 +1,4 @@
-/** Which servers make up which group, where the cluster file shares the keys out among groups. */
+/** The sharding section of the cluster file: the servers that make up each group. */
 import type { ServerId } from "../raft/Server.ts"
 import type { GroupId, Shard } from "../shards/Configs.ts"
 import { textOf } from "../wire/Address.ts"

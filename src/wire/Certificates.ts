@@ -1,4 +1,4 @@
-/** Who a process is, to those who have the same authority. */
+/** TLS certificates, which identify a process to others that trust the same certificate authority. */
 import { X509Certificate } from "node:crypto"
 import type { PeerCertificate } from "node:tls"
 import { isServerId } from "./Place.ts"

@@ -1,4 +1,4 @@
-/** How long each waits for an answer: one timer for all, since one for each would cost more than the rest of an answer. */
+/** Reply timeouts with one shared timer. A timer per request would cost more than the rest of a reply's handling. */
 import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { keepTimer, now } from "./Timer.ts"

@@ -1,6 +1,6 @@
 /**
- * Where a server is reached. A configuration of the log has each server's place as a text, so whoever has the log, or asks who has
- * it, finds all servers.
+ * The addresses of a server. A configuration in the log stores each server's addresses as a string, so a process that
+ * has the log, or asks a server that has it, can find all servers.
  */
 import { addressOf, textOf } from "./Address.ts"
 import type { Address } from "./Address.ts"

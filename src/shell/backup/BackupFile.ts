@@ -1,8 +1,8 @@
 /**
- * A backup: the state that a cluster's log amounts to at an index, in one file; or that of each group, one after the other, where groups
- * share the keys out. It is built as the log's own files are (`Frame.ts`):
- * frames of about 1 MiB have the state's pieces, and the last one says what they belong to, so a file that ends before it is torn.
- * Nobody ever holds all of it.
+ * The backup file format. A backup holds the state of a cluster at a log index or, for a sharded cluster, the state of
+ * each group in sequence. The file is framed like the log files (`Frame.ts`): frames of about 1 MiB hold the chunks of
+ * the state, and the last frame holds their metadata, so a file without that frame is truncated. Backups are streamed
+ * and never held in memory as a whole.
  */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"

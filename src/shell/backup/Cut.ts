@@ -1,6 +1,7 @@
 /**
- * The coordinator of a sharded backup. It takes a consistent cut (`Moment.ts`) of the controller and of every group
- * that has a leader, and accepts the cut only if it is whole (`whole.ts`). The caller supplies transport and storage.
+ * The coordinator of a sharded backup. The coordinator takes a consistent cut (`Moment.ts`) of the controller and of
+ * every group that has a leader, and accepts only a complete cut (`whole.ts`). The caller supplies transport and
+ * storage.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

@@ -1,11 +1,13 @@
 /**
- * One moment of several groups, each of which has a log of its own. While whoever makes the backup takes what they have, none of their
- * leaders takes anything from clients or from other groups. So whatever one group shows to have happened elsewhere, the others show, too:
- * a shard that moves is there once, and a transaction is whole, or can still be finished or undone.
+ * A consistent cut across groups, each of which has its own log. While a backup captures their states, no leader
+ * accepts requests from clients or from other groups. Every event that one group's state reflects is therefore
+ * reflected in the others: a migrating shard occurs once, and a transaction is complete or can still be committed or
+ * aborted.
  *
- * 1. `hold`, on all servers that lead a group: requests wait from then on.
- * 2. `take`, on all: what the group has. States are values, so that takes no time.
- * 3. `release`, on all: whether each has led its group all the while, since another leader would hold nothing up.
+ * 1. `hold`, on every group leader: new requests are queued.
+ * 2. `take`, on every leader: the group's state is captured. States are immutable values, so this step is instant.
+ * 3. `release`, on every leader: the reply tells whether the server led its group throughout, because another leader
+ *    would not have queued requests.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"

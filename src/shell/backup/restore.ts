@@ -1,4 +1,7 @@
-/** The folders of a new cluster, made of a backup. Their servers know each other's disks, so nobody with an empty folder gets in. */
+/**
+ * Restore: creates the data directories of a new cluster from a backup. The restored servers know each other's disk
+ * identities, so a server with an empty directory cannot join.
+ */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { createHash } from "node:crypto"

@@ -1,8 +1,8 @@
 /**
- * Recovery from quorum loss: makes a whole cut (`whole.ts`) of states that are not of one moment. A survivor's log may
- * be behind the other groups, so a shard may be there twice or not at all, and the controller may lack configurations.
- * The result has the latest configuration that any state knows, with the newest copy of each shard at its holder, and
- * no migration in flight.
+ * Recovery from quorum loss: builds a complete cut (`whole.ts`) from states of different points in time. A survivor's
+ * log may be behind the other groups, so a shard may be duplicated or missing, and the controller may lack
+ * configurations. The result has the latest configuration that any state knows, the newest copy of each shard at its
+ * owner, and no migration in flight.
  */
 import { mapMachine } from "../../kv/Machine.ts"
 import * as Table from "../../kv/Table.ts"

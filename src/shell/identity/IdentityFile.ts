@@ -1,6 +1,6 @@
 /**
- * The file `identity` of a data folder: whose it is, and what its server and others know of its disk. It is replaced as a whole, so
- * after a crash it is as it was before a change or after it.
+ * The file `identity` of a data directory: the directory's owner, and what the server and its peers know about the
+ * disk. The file is replaced atomically, so a crash leaves either the old or the new content.
  */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"

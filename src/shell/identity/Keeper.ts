@@ -1,4 +1,7 @@
-/** What a server knows of its disk and of those of others, kept in its folder: each change is durable before anyone acts on it. */
+/**
+ * The store of a server's own disk identity and those of its peers, kept in the data directory. Each change is durable
+ * before the server acts on it.
+ */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"

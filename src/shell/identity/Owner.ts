@@ -1,4 +1,6 @@
-/** Whose data a disk has: a server that came upon another's log would vote in its name. */
+/**
+ * The ownership check of a data directory. A server that opened another server's log would vote in that server's name.
+ */
 import * as Effect from "effect/Effect"
 import * as path from "node:path"
 import type { ServerId } from "../../raft/Server.ts"

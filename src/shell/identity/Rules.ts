@@ -1,7 +1,7 @@
 /**
- * Whose disk is whose. What a server has promised is on its disk, so another disk must not count for it. Each start with a disk
- * adds a mark to it, which is chance. Others write down the last one: a disk that lacks it is another one, or an older copy.
- * Twin of the first part of spec/Identity.tla.
+ * The rules of disk identity. A server's promises are stored on its disk, so no other disk may count for that server.
+ * Each start appends a random token (a mark) to the disk, and peers record the latest token. A disk that lacks this
+ * token is a different disk or an older copy. Twin of the first part of spec/Identity.tla.
  */
 import type { ServerId } from "../../raft/Server.ts"
 

@@ -1,7 +1,7 @@
 /**
- * Whether this server counts, and whose disks it knows. What a server has promised is on its disk: one that comes back with
- * another disk has forgotten it, and must not count for what it promised before. So servers tell each other whose disks they
- * have, and write that down before they take a first message.
+ * The service that tracks whether this server may participate, and which disk identities it knows. A server that
+ * returns with a different disk has lost its promises, and must not be counted for them. Servers therefore exchange
+ * their disk identities, and persist them before they accept a first message.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"

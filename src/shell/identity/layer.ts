@@ -1,4 +1,4 @@
-/** The standing of a server whose data is in a real folder. */
+/** The layer that provides `Standing` for a server with a data directory on disk. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type { ServerId } from "../../raft/Server.ts"

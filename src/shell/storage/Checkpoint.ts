@@ -1,6 +1,6 @@
 /**
- * Checkpoints, written and read part by part: with a large state they take longer, but no moment of it does, and no buffer or
- * string is as large as all of them.
+ * Checkpoints, written and read incrementally. A larger state takes more steps but no longer ones, and no buffer or
+ * string holds a whole checkpoint.
  */
 import * as Effect from "effect/Effect"
 import type { StorageError } from "../Storage.ts"

@@ -1,4 +1,6 @@
-/** SQLite as Node has it. Node 22 warns that it is new there, between the lines of the server's log. */
+/**
+ * The built-in SQLite of Node.js, loaded without the experimental warning that Node 22 prints into the server's log.
+ */
 import type * as sqlite from "node:sqlite"
 
 const { emitWarning } = process

@@ -1,4 +1,7 @@
-/** The pieces of a snapshot, written ahead of its record: those of one snapshot at a time, the latest. */
+/**
+ * The staging area for the chunks of a snapshot, which are written before its record. Only the latest snapshot is
+ * staged.
+ */
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
 import type { Snapshot } from "../../raft/Server.ts"

@@ -1,4 +1,7 @@
-/** The modes of the data directories, data files and backups that the program creates. Existing ones keep theirs. */
+/**
+ * The permissions of the data directories, data files and backups that the program creates. Existing files and
+ * directories keep their permissions.
+ */
 import * as fs from "node:fs"
 
 export const directoryMode = 0o700

@@ -1,7 +1,8 @@
 /**
- * What goes to a peer next. What keeps its order waits in a lane of its own: what a leader says to a follower, for each group; the
- * mail; and answers, votes and repeated heartbeats, which are small and wait for nothing else. Lanes take turns, a frame each. A
- * large message goes in parts, so that the other lanes overtake it; one at a time, so that the peer has to keep only one.
+ * The send queue for one peer. Ordered traffic has separate lanes: one per group for a leader's messages to a follower;
+ * one for control messages; and one for replies, votes and repeated heartbeats, which are small and wait for nothing
+ * else. Lanes are served round-robin, one frame each. A large message is sent in fragments, so that other lanes can
+ * overtake it. Only one message is fragmented at a time, so the peer buffers only one.
  */
 import { defaultGroup, large, weight } from "../Transport.ts"
 import type { Extension, GroupId, Parcel } from "../Transport.ts"

@@ -1,4 +1,7 @@
-/** The mail of a process whose groups have some, too. A letter of a group begins with its name; all others are the process' own. */
+/**
+ * The routing of control messages between a process and its groups. A group's message starts with the group's name; all
+ * other messages belong to the process.
+ */
 import { Mail } from "../Transport.ts"
 import type { GroupId, Letter } from "../Transport.ts"
 import { Inbox } from "./Inboxes.ts"

@@ -1,7 +1,7 @@
 /**
- * What has arrived, by group, until the group's replica receives it. What waits is bounded. A replica that takes its time holds up
- * the connections that bring it more, if they bring nothing to others: then nothing is lost. Where several groups share the
- * connections, what comes for one that has enough is lost for that group alone, and Raft asks again.
+ * Bounded receive queues, one per group, that hold messages until the group's replica receives them. If a connection
+ * serves only one group, a slow replica applies backpressure and no message is lost. If groups share the connections,
+ * messages for a full queue are dropped for that group alone, and Raft retries.
  */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"

@@ -1,6 +1,6 @@
 /**
- * Mail as the body of a frame: packed, with the head `{"mail": [length, …]}`. So it differs from parcels, whose head is a list, in
- * its first byte.
+ * The encoding of control messages as a frame body: packed, with the header `{"mail": [length, …]}`. The first byte
+ * distinguishes such a frame from parcels, whose header is a list.
  */
 import { pack, unpack } from "../Packed.ts"
 

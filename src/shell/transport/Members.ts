@@ -1,4 +1,7 @@
-/** Configurations as others say them: the rules count on their being ones that a leader can have made. */
+/**
+ * The validation of configurations received from peers. The Raft core assumes that every configuration is one that a
+ * leader could have created.
+ */
 import { Configuration, Members, namedBy } from "../../raft/Server.ts"
 import type { Named, Places, ServerId } from "../../raft/Server.ts"
 import { isServerId } from "../../wire/Place.ts"

@@ -1,9 +1,10 @@
 /**
- * Letters of a few words that a client waits for. Each is a frame of its own, which waits in no lane and goes either way on a connection:
- * an answer takes the one on which its question came, and so acknowledges it to TCP, which would take a packet for that otherwise.
+ * Priority frames: short control messages that a client is waiting for. Each message is a frame of its own, bypasses
+ * the send queue, and may travel in either direction of a connection. A reply uses the connection of its request, and
+ * so carries the TCP acknowledgement that would otherwise need a separate packet.
  *
  *     note = mark text     mark: 2
- *                          text: a byte for each character
+ *                          text: one byte per character
  */
 import type { Writable } from "node:stream"
 import type { ServerId } from "../../raft/Server.ts"

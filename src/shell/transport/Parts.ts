@@ -1,11 +1,11 @@
 /**
- * A long frame in parts, between which other frames overtake it. Each part is the body of a frame:
+ * The fragmentation of a long frame, which lets other frames overtake it. Each fragment is the body of a frame:
  *
- *     part = mark number bytes     mark: 0 of the first part of a frame, 1 of all others
- *                                  number: one more than that of the part before it; of 32 bits
+ *     part = mark number bytes     mark: 0 in the first fragment of a frame, 1 in all others
+ *                                  number: the previous fragment's number plus one; 32 bits
  *
- * The bytes of all parts together are the frame. The receiver says a word for each part that it has taken, and only so many are on
- * their way: so no more than that is ever in the way of the others, wherever it waits.
+ * The concatenated bytes of all fragments are the frame. Flow control: the receiver acknowledges each fragment, and the
+ * number of fragments in flight is limited. This limit bounds the data ahead of other frames, in any buffer.
  */
 import { FrameSplitter, headerOf, longestFrame } from "./Frames.ts"
 

@@ -1,4 +1,4 @@
-/** Who takes part, as far as this server knows: whom it dials, and who may dial it. */
+/** The cluster members known to this server: the peers that it dials, and the peers that may dial it. */
 import * as Latch from "effect/Latch"
 import type * as Effect from "effect/Effect"
 import { Configuration, Members } from "../../raft/Server.ts"

@@ -1,6 +1,6 @@
 /**
- * Busy polling. A process that sleeps until a near peer has answered takes as long to be woken as the peer does to answer. So for a moment
- * the event loop goes round instead, and does whatever else comes. Where answers take longer than that, it is tried ever more seldom.
+ * Busy polling. Waking a sleeping process takes as long as a nearby peer takes to reply, so the event loop spins
+ * briefly instead, and handles other events meanwhile. Polling backs off when replies take longer than that.
  */
 
 /** Milliseconds for which an answer is looked for. */

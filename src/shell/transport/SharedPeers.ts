@@ -1,6 +1,6 @@
 /**
- * `Peers` where groups share the keys out: each has members of its own, and all processes have to do with each other, since shards move
- * between groups.
+ * `Peers` for a sharded cluster. Each group has its own members, but all processes connect to each other, because
+ * shards migrate between groups.
  */
 import type { ServerId } from "../../raft/Server.ts"
 import type { Address } from "../../wire/Address.ts"
