@@ -11,7 +11,7 @@ import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { LookMode } from "./ReadMode.ts"
 import type { Answer, Values } from "./Servers.ts"
 
-/** What all keys have, and when they end, at this moment of the log's time. */
+/** All values and expiry times, at the current log time. */
 export type WholeMap = Pick<KV, "data" | "ends" | "time">
 
 export class Front extends Context.Service<Front, {

@@ -54,8 +54,8 @@ const longestPause = 250
 const renewedAfter = 1 / 3
 
 /**
- * Takes the lock as soon as it is free. It is released with the scope. `Unavailable`: somebody else had it all the time. After another error
- * it may be taken by nobody, until its time is over.
+ * Acquires the lock as soon as it is free, and releases it with the scope. `Unavailable` means that another client held
+ * the lock throughout. After any other error, the lock may stay acquired without a holder until its lease expires.
  */
 export const lock = Effect.fnUntraced(function*(
   clerk: Clerk,

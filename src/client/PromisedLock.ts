@@ -24,7 +24,7 @@ export interface Lock {
 /** How the client carries out what takes a while; it is rejected when the client is closed. */
 export type Run = <A>(effect: Effect.Effect<A, ClerkError | LockLost>) => Promise<A>
 
-/** `scope`: the client's. */
+/** Acquires a lock for a caller that uses promises. `scope` is the client's scope. */
 export const promisedLock = async (clerk: Clerk, scope: Scope.Scope, run: Run, name: string, options?: LockOptions): Promise<Lock> => {
   const own = Scope.forkUnsafe(scope)
   const release = () => Effect.runPromise(Scope.close(own, Exit.void))

@@ -8,7 +8,7 @@ export const netstring = (text: string): string => `${text.length}:${text} `
 /** As many units as a number can have, and what ends it. */
 const longestNumber = 17
 
-/** Takes what was written, word by word. Throws at anything else. */
+/** Reads encoded text token by token, and throws on malformed input. */
 export class Reader {
   #text: string
   #at = 0

@@ -6,18 +6,18 @@ import * as Table from "./Table.ts"
 /** The state with its latest restore, if there was one. */
 export const withRestore = (kv: KV, restored: KV["restored"]): KV => restored === undefined ? kv : { ...kv, restored }
 
-/** The state with these ends. */
+/** The state with these expiry times. */
 export const withEnds = ({ data, restored, sessions, time }: KV, ends: Ends): KV =>
   withRestore(ends.size === 0 ? { time, data, sessions } : { time, data, ends, sessions }, restored)
 
 /**
- * Whether one of these keys has ended by this reading. Then only an entry can tell whether it is there: another clock may say otherwise, and
- * nobody is to see a key that somebody has missed before.
+ * Whether one of these keys has expired by this clock reading. Only a log entry can then decide whether the key exists:
+ * another clock may disagree, and no client may see a key that an earlier read found absent.
  */
 export const isDoubtful = ({ ends }: KV, reading: Time, keys: ReadonlyArray<string>): boolean =>
   ends !== undefined && ends.least < reading && keys.some((key) => (Table.get(ends, key) ?? Infinity) < reading)
 
-/** A key that is there, as it is told with its end. */
+/** An existing key, as reported with its expiry time. */
 export interface Lasting {
   readonly value: string
   /** Its last moment; null: it lasts for ever. */

@@ -148,7 +148,7 @@ const sum = (g: Group, of: (kv: KV) => { readonly size: number }): number =>
 const migrations = (g: Group, i: GroupId): number =>
   new Set([...awaited(g, i), ...Table.entries(g.arriving).map(([shard]) => shard)]).size + g.leaving.length
 
-/** The machine of group `i`, of so many shards. */
+/** The state machine of group `i`, in a cluster with this number of shards. */
 export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, GroupRequest, GroupReply, Gauges> => ({
   init: { ...InitGroup(shards), time: 0, ahead: Table.empty, sizes: Table.empty, bytes: 0 },
   encode: (request, elapsed, { time }) => encodeRequest({ time: time + elapsed, request }),

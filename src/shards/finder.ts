@@ -1,11 +1,12 @@
+/** An incremental search for keys in a table, with results cached per subtree. */
 import type { Data } from "../kv/Map.ts"
 
-/** Tables with fewer entries than this are scanned on every call instead of cached. */
+/** Subtrees with fewer entries than this are not cached. */
 const remembered = 100
 
 /**
- * Finds the keys of tables that are meant. What a table shares with one that was looked through before isn't looked at again, so it takes
- * as long as there are changes.
+ * Returns a function that finds the matching keys of a table. Subtrees shared with an earlier table are not scanned
+ * again, so the cost is proportional to the number of changes.
  */
 export const finder = (isMeant: (key: string) => boolean): (data: Data) => ReadonlyArray<string> => {
   const found = new WeakMap<Data, ReadonlyArray<string>>()

@@ -10,7 +10,7 @@ import type { Roster } from "./Roster.ts"
 import { groupsOf } from "./Sharing.ts"
 import type { Sharing } from "./Sharing.ts"
 
-/** Of a server's configuration, what others want to know, by field. */
+/** The fields of a server's configuration that its peers compare with their own. */
 export type Agreement = Readonly<Record<string, unknown>>
 
 export const agreementOf = ({ electionTimeout, heartbeatInterval, servers, settings }: Configuration): Agreement => ({
@@ -21,8 +21,8 @@ export const agreementOf = ({ electionTimeout, heartbeatInterval, servers, setti
 })
 
 /**
- * Of a server of several groups. It names the members of its own ones: so two servers of a group have the same of them, and a
- * group can be added while the others are served.
+ * The agreement of a server in a sharded cluster. The result lists the members of the server's own groups only, so two
+ * servers of a group agree on that group, and a new group can be added while the others keep serving.
  */
 export const sharedAgreementOf = (configuration: Configuration, sharing: Sharing, id: ServerId): Agreement => ({
   ...agreementOf(configuration),

@@ -85,6 +85,6 @@ export const sharingOf = ({ controller, groups = {}, hashTags = false, shards = 
 export const groupsOf = ({ groups }: Sharing, id: ServerId): ReadonlyArray<GroupId> =>
   [...groups].flatMap(([g, members]) => members.includes(id) ? [g] : [])
 
-/** How many groups have to make do with the memory of one process. */
+/** The maximum number of groups that share the memory of one process. */
 export const mostGroupsOfOne = (sharing: Sharing | undefined): number =>
   sharing === undefined ? 1 : Math.max(...[...sharing.groups.values()].flat().map((id) => groupsOf(sharing, id).length))

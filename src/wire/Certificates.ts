@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto"
 import type { PeerCertificate } from "node:tls"
 import { isServerId } from "./Place.ts"
 
-/** PEM texts, all of the same authority. */
+/** PEM texts, all from the same certificate authority. */
 export interface Certificates {
   /** The authority: whose certificates count. */
   readonly ca: string

@@ -6,7 +6,7 @@ import { keepTimer, now } from "./Timer.ts"
 /** Keys that a cluster reads or writes in a millisecond, at the least: on a busy machine, by way of another server. */
 const slowestKeys = 20
 
-/** Milliseconds that a request may take longer for the number of its keys. */
+/** The extra time that a request is allowed for its number of keys, in milliseconds. */
 export const keysTime = (keys: number): number => Math.floor(keys / slowestKeys)
 
 export interface Patience<Waiting> {
@@ -18,7 +18,7 @@ export interface Patience<Waiting> {
   readonly run: Effect.Effect<never>
 }
 
-/** `giveUp`: after so many milliseconds. */
+/** Creates the shared timer. `giveUp` is called for each request that times out; times are in milliseconds. */
 export const keepPatience = <Waiting>(
   clock: Clock.Clock,
   giveUp: (waiting: Waiting, milliseconds: number) => void

@@ -5,7 +5,7 @@
 import { addressOf, textOf } from "./Address.ts"
 import type { Address } from "./Address.ts"
 
-/** By its peers, by clients, and by who looks after it. */
+/** The addresses of a server for its peers, its clients and its administrators. */
 export interface Place {
   readonly peers: Address
   readonly clients: Address
@@ -36,8 +36,8 @@ export const placeOf = (text: string): Place | undefined => {
 }
 
 /**
- * Whose place an id has: `s2.3` is the third disk of `s2`. Certificates and cluster files name places, the log names disks, since a
- * server without its disk is another one to the rules.
+ * The server name of an id: `s2.3` is the third disk of `s2`. Certificates and cluster files name servers. The log
+ * names disks, because the Raft core treats a server with a new disk as a different server.
  */
 export const seatOf = (id: string): string => id.replace(/\..*$/, "")
 

@@ -101,7 +101,7 @@ export function* framesOfGroups(
   yield* framesOf(payloads(), about)
 }
 
-/** The bytes of a backup, made as they are taken. A state is a value: it doesn't change meanwhile. */
+/** The bytes of a backup, produced on demand. The state is an immutable value, so it cannot change meanwhile. */
 export const backupOf = (pieces: Pieces, about: About): Stream.Stream<Uint8Array> =>
   Stream.mapEffect(Stream.fromIterable(framesOfState(pieces, about), { chunkSize: 1 }), (bytes) =>
     Effect.as(Effect.yieldNow, bytes))

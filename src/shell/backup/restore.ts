@@ -114,7 +114,10 @@ const make = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Disk, Sto
   return disk
 })
 
-/** Makes one server's folder. It is its owner's only when all of it is durable: what a crash leaves is refused. */
+/**
+ * Creates one server's data directory. The directory gets its owner only once all of its content is durable, so a
+ * directory left incomplete by a crash is rejected.
+ */
 export const restore = Effect.fnUntraced(function*(options: RestoreOptions): Effect.fn.Return<void, StorageError, Scope.Scope> {
   const { about, cluster: { cluster, groups, servers, storage }, file, folder, id } = options
   const found = yield* Effect.try({

@@ -29,7 +29,10 @@ export interface KeeperOptions {
   readonly hasData: boolean
 }
 
-/** The server's standing, and whose word the folders of its groups have: each is to this disk what a disk is to other servers. */
+/**
+ * The server's `Standing`, and the identities of its groups' directories. Each such directory relates to this disk as a
+ * disk relates to other servers.
+ */
 export type Keeper = Standing["Service"] & {
   /**
    * Another start with a group's folder, until the scope closes; only once the server counts. False: it lacks what the server has promised
@@ -55,7 +58,7 @@ const wayOut = (directory: string): string =>
 const newMark = Effect.map(Random.nextIntBetween(0, 2 ** (6 * markLength)), (chance) =>
   Buffer.from([chance >> 16, chance >> 8, chance]).toString("base64url"))
 
-/** Another start with this folder, until the scope closes. The folder must be ours alone. */
+/** Registers a new start with this directory, until the scope closes. The caller must have exclusive access. */
 export const keep = Effect.fnUntraced(function*(
   disk: Disk,
   fileName: FileName,

@@ -50,8 +50,8 @@ export const checkOwner = Effect.fnUntraced(function*(
 })
 
 /**
- * Writes the owner on a new disk; fails with `foreign` if it is somebody else's, or has data and no owner. The disk is ours alone by
- * then (`claim`), so nobody writes between the two.
+ * Records the owner on a new disk. Fails with `foreign` if the disk has another owner, or has data but no owner. The
+ * caller already has exclusive access (`claim`), so no other process writes between the check and the write.
  */
 export const own = Effect.fnUntraced(function*(disk: Disk, fileName: FileName, expected: Owner): Effect.fn.Return<void, StorageError, Storage> {
   const foreign = (reason: string) => new StorageError({ kind: "foreign", file: disk.folder, reason })

@@ -14,7 +14,7 @@ export interface GroupMail {
 
 const ofGroup = /^@([a-z0-9-]+) /
 
-/** Sorts what `mail` brings: nobody else may receive from it. */
+/** Routes the messages of `mail` by group. No other consumer may receive from `mail`. */
 export const sortMail = (mail: Mail["Service"]): GroupMail => {
   const own = new Inbox<Letter>()
   const inboxes = new Map<GroupId, Inbox<Letter>>()

@@ -17,7 +17,7 @@ const fits = /^[^\u0100-\uffff]{0,254}$/
 
 export const isNote = (body: Buffer): boolean => body[0] === mark.charCodeAt(0)
 
-/** The notes of one connection. */
+/** The priority channel of one connection. */
 export interface Line {
   /** What can't leave as a note at once goes as any letter. */
   readonly say: (text: string) => void
@@ -25,10 +25,10 @@ export interface Line {
   readonly take: (body: Buffer) => void
 }
 
-/** Of a connection on which one of the two has welcomed the other. */
+/** Opens the priority channel of a connection whose handshake is complete. */
 export type Notes = (peer: ServerId, socket: Writable) => Line
 
-/** `letters`: where notes arrive; `post`: how any letter leaves. */
+/** Creates priority channels. `letters` receives their messages; `post` sends an ordinary control message. */
 export const notesFor = (letters: Inbox<Letter>, post: (dest: ServerId, text: string) => void): Notes => (peer, socket) => {
   const say = (text: string): void => {
     if (!socket.writable || socket.writableNeedDrain || !fits.test(text)) post(peer, text)

@@ -9,15 +9,15 @@
  */
 import { FrameSplitter, headerOf, longestFrame } from "./Frames.ts"
 
-/** Bytes of a frame in a part: as many as a socket is read by. */
+/** The number of frame bytes in a fragment: the size of one socket read. */
 export const partLength = 2 ** 16
 
-/** Parts that may be on their way, 1 MiB. On a link of 10 MB a second they take a tenth of a second. */
+/** The maximum number of fragments in flight: 1 MiB, which takes 0.1 s on a link of 10 MB/s. */
 export const mostOnTheirWay = 16
 
 const partHeader = 5
 
-/** Of one connection: cuts bodies into parts, one after the other. */
+/** Splits the frame bodies of one connection into fragments, one body at a time. */
 export class Cutter {
   readonly #length: number
   #number = 0
@@ -57,7 +57,7 @@ export class Cutter {
 
 export const isPart = (body: Buffer): boolean => body[0] === 0 || body[0] === 1
 
-/** Of one connection: makes frames of their parts. One that lacks a part is lost, as a message may be. */
+/** Reassembles the frames of one connection. A frame that lacks a fragment is dropped, as any message may be. */
 export class Joiner {
   #splitter = new FrameSplitter(longestFrame)
   /** Of the part that goes on with what has come. */

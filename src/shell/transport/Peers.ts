@@ -40,7 +40,7 @@ interface Known {
   readonly point: Point
 }
 
-/** What the transport asks of whoever knows who takes part. */
+/** The transport's view of the cluster's membership. */
 export interface Acquaintances {
   /** Where the configuration in force is; of several groups, which each have their own, `Beginning`. */
   readonly point: Point

@@ -3,7 +3,7 @@
  * briefly instead, and handles other events meanwhile. Polling backs off when replies take longer than that.
  */
 
-/** Milliseconds for which an answer is looked for. */
+/** The maximum time to poll for a reply, in milliseconds. */
 export const longestPoll = 0.2
 /** Questions between two tries, at most. */
 export const mostSkipped = 1024
@@ -17,7 +17,7 @@ export interface EventLoop {
 
 const node: EventLoop = { now: () => performance.now(), nextTurn: (go) => void setImmediate(go) }
 
-/** What is called after a question has left. `isAwaited`: whether its answer has yet to come. */
+/** Returns the function to call after a request is sent. `isAwaited` tells whether the reply is still pending. */
 export const polling = ({ nextTurn, now }: EventLoop = node): (isAwaited: () => boolean) => void => {
   let latest: { readonly isAwaited: () => boolean; readonly until: number } | undefined
   /** How many questions go without after the latest try, and how many of them are left. */
