@@ -27,7 +27,7 @@ export class Disks {
     this.#logs = logs
   }
 
-  /** Who may lose a disk. Of three servers whose groups share the keys out, the last two are a group (`Sharded.ts`), which needs both. */
+  /** Who may lose a disk. Of three servers whose groups share the keys out, the last two are a group (`ShardedRun.ts`), which needs both. */
   spare(ids: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> {
     return this.#logs.length > 1 && ids.length === 3 ? ids.slice(0, 1) : ids
   }

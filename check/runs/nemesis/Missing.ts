@@ -1,6 +1,6 @@
 /**
- * The events that a meaningful run must include. `Play.ts` continues until all have occurred, and `Report.ts` lists the
- * missing ones.
+ * The events that a meaningful run must include. `FaultLoop.ts` continues until all have occurred, and `Report.ts`
+ * lists the missing ones.
  */
 import { owed } from "./Faults.ts"
 import type { Bite, Fault } from "./Faults.ts"

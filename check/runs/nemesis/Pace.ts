@@ -23,7 +23,7 @@ const weight = 0.05
 export const recovery = 300
 /** Who asks before the torment begins has more patience. */
 export const firstPatience = 120_000
-/** At the end, when all is healed, nobody gives up: `Play.ts` says when it is too late. */
+/** At the end, when all is healed, nobody gives up: `FaultLoop.ts` says when it is too late. */
 export const lastPatience = 3_600_000
 
 export interface PaceOptions {

@@ -17,7 +17,7 @@ import type { Sighting } from "./Watch.ts"
 export interface PlayOptions {
   /** Of torment, at least: on a busy machine it takes longer until enough of it is felt (`owed`). */
   readonly seconds: number
-  /** Whether it takes longer, too, until the run has seen all that its report asks for (`Missing.ts`). */
+  /** Whether it takes longer, too, until the run has seen all that its report asks for (`MissingEvents.ts`). */
   readonly thorough?: boolean
   /** Chooses the faults and whom they strike, and what the clients ask. The rest is up to the machine. */
   readonly seed: number
