@@ -1,4 +1,4 @@
-/** `serve` for those who know its flags, at once; see quickly.ts. */
+/** The fast start-up path of `lockstep serve`, for arguments that need no help or error message; see quickly.ts. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { exitCodeOf } from "./common/exitCodeOf.ts"
@@ -31,7 +31,7 @@ export const servingFlags = (args: ReadonlyArray<string>): ServingFlags | undefi
   }
 }
 
-/** Does it all, if the arguments are plain; returns whether they were. */
+/** Runs the server if the arguments are plain, and returns whether they were. */
 export const serveQuickly = async (args: ReadonlyArray<string>): Promise<boolean> => {
   const flags = servingFlags(args)
   if (flags === undefined) return false

@@ -1,4 +1,4 @@
-/** `lockstep conform`: can what servers of any Raft have logged be a Raft's? */
+/** `lockstep conform`: checks the state logs of any Raft implementation against the Raft protocol. */
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

@@ -1,4 +1,4 @@
-/** `lockstep lock`: runs a command while it has a lock, as `flock` does on one machine. */
+/** `lockstep lock`: runs a command while holding a distributed lock, as `flock` does on one machine. */
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

@@ -1,4 +1,4 @@
-/** `lockstep restore`: the folders of a new cluster, from a backup of any other. */
+/** `lockstep restore`: creates the data directories of a new cluster from a backup of any cluster. */
 import * as Clock from "effect/Clock"
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"

@@ -1,4 +1,4 @@
-/** `lockstep admin alone`: one of two servers goes on without the other one, which has lost its disk. */
+/** `lockstep admin alone`: lets one of two servers continue without the other, which has lost its disk. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

@@ -1,4 +1,4 @@
-/** `lockstep admin backup`: all that a running cluster has, in one file. */
+/** `lockstep admin backup`: writes the whole state of a running cluster to one file. */
 import * as Effect from "effect/Effect"
 import { rm, stat } from "node:fs/promises"
 import * as path from "node:path"
@@ -37,7 +37,7 @@ const without = Flag.String("without").pipe(
 )
 const file = Argument.String("file").pipe(Argument.withDescription("what is there by this name is replaced once the backup is whole"))
 
-/** How far it goes. */
+/** A description of how much of the cluster's history the backup covers. */
 export const aboutText = ({ groups, index }: About): string =>
   `up to index ${groups === undefined ? grouped(index) : Object.entries(groups).map(([name, { index }]) => `${grouped(index)} (${name})`).join(", ")}`
 

@@ -1,4 +1,7 @@
-/** A backup of a sharded cluster: a whole cut (`src/shell/backup/Cut.ts`), taken over HTTP and written to one file. */
+/**
+ * A backup of a sharded cluster: a consistent cut (`src/shell/backup/Cut.ts`), downloaded over HTTP and written to one
+ * file.
+ */
 import * as Effect from "effect/Effect"
 import { open, rm } from "node:fs/promises"
 import { epochField, joined, storedPieces } from "../../src/shell/backup/BackupFile.ts"

@@ -1,4 +1,4 @@
-/** `--servers 3 --terms 2 …`: a model of the table with bounds of one's own. */
+/** Custom bounds for a model of the model table: `--servers 3 --terms 2 …`. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Flag from "effect/cli/Flag"
@@ -7,7 +7,7 @@ import type { BoundsRefused } from "../../check/models/Bounds.ts"
 import type { ModelSpec } from "../../check/models/Table.ts"
 import { modelNamed } from "./models.ts"
 
-/** A flag for each bound of any model. */
+/** One flag for each bound that any model has. */
 export const bounds = Object.fromEntries(
   Object.entries(boundNames).map(([name, about]) => [
     name,

@@ -1,6 +1,6 @@
 /**
- * Changes of who takes part, and of who leads. The cluster is looked at before each step, so it doesn't matter which answer got lost:
- * what has been done isn't done twice, and the same command again goes on.
+ * Membership changes and leadership transfer. The cluster's status is read before each step, so a lost reply does no
+ * harm: no step is done twice, and running the same command again resumes the change.
  */
 import * as Clock from "effect/Clock"
 import * as Console from "effect/Console"
@@ -108,7 +108,7 @@ const heirOf = ({ leader: { configuration, id }, servers }: Led, { voters }: Wis
   voters.includes(id) ? undefined : voters.find((one) =>
     configuration.voters[0]!.includes(one) && servers.some((server) => server.id === one && !("unreachable" in server)))
 
-/** Steps towards the aim, until it is so; the configuration then. */
+/** Takes steps until the target membership is reached, and returns the resulting configuration. */
 export const carryOut = Effect.fnUntraced(function*({ addresses: first, force, group }: Whose, aim: Aim): Effect.fn.Return<Configuration, Ending> {
   const say = teller(group)
   const refused = (reason: string) => badInput(`${nameOf(group)}${reason}`)
@@ -161,7 +161,7 @@ export const carryOut = Effect.fnUntraced(function*({ addresses: first, force, g
   }
 })
 
-/** Lets another server lead: this one, or whoever can take over soonest. Who leads then. */
+/** Transfers leadership to the given server, or to the one that can take over soonest. Returns the new leader. */
 export const handOver = Effect.fnUntraced(function*(whose: Whose, to: ServerId | undefined): Effect.fn.Return<ServerId, Ending> {
   const { leader: first, addresses } = yield* led(whose, false)
   const known = { ...whose, addresses }

@@ -1,4 +1,4 @@
-/** Gets something long from a server's http address, bit by bit. */
+/** Streams a large response from a server's HTTP endpoint. */
 import * as Effect from "effect/Effect"
 import { open, rm } from "node:fs/promises"
 import { text } from "node:stream/consumers"

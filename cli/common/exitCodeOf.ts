@@ -1,4 +1,4 @@
-/** How the program ends that has run a command. */
+/** Maps the outcome of a command to the exit code of the process. */
 import * as Cause from "effect/Cause"
 import * as Exit from "effect/Exit"
 import * as Runtime from "effect/Runtime"

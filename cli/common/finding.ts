@@ -1,4 +1,7 @@
-/** All servers of a cluster, wherever it has moved since its cluster file was written: those that answer say who else there is. */
+/**
+ * Server discovery. The servers that reply name the other members, so discovery finds all servers even if the
+ * membership has changed since the cluster file was written.
+ */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { Members } from "../../src/raft/Server.ts"
@@ -86,7 +89,7 @@ export const configurationsIn = (answers: ReadonlyArray<SharedStatus>): Readonly
   }))
 }
 
-/** All servers of a cluster whose groups share the keys out. */
+/** Discovers all servers of a sharded cluster. */
 export const findShared = (addresses: ClusterFile["addresses"]): Effect.Effect<ReadonlyArray<Asked<SharedStatus>>> =>
   askEverybody<SharedStatus>(addresses, (answers) => [...configurationsIn(answers).values()])
 
@@ -103,7 +106,7 @@ const asOf = (status: SharedStatus, name: GroupName): ServerStatus => {
   return { ...blank, ...groupIn(status, name), id: status.id, ...waitsFor === undefined ? {} : { waitsFor } }
 }
 
-/** `group`: where groups share the keys out, the one that is meant. */
+/** Discovers the servers. In a sharded cluster, `group` selects the group. */
 export const findServers = Effect.fnUntraced(function*(addresses: ClusterFile["addresses"], group?: GroupName): Effect.fn.Return<Found> {
   const answers: ReadonlyArray<Asked<ServerStatus>> = group === undefined
     ? yield* askEverybody<ServerStatus>(addresses, (answers) => [latestIn(answers)])

@@ -1,4 +1,7 @@
-/** `lockstep admin add`, `promote`, `remove`, `replace` and `transfer`: who takes part in a running cluster, and who leads it. */
+/**
+ * `lockstep admin add`, `promote`, `remove`, `replace` and `transfer`: membership changes and leadership transfer in a
+ * running cluster.
+ */
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

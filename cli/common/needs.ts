@@ -1,9 +1,12 @@
-/** What a group needs to let one of its servers have another disk: the others, without it, must be a majority. */
+/** The precondition for replacing a server's disk: the other servers of its group must form a quorum. */
 import { seatOf } from "../../src/wire/Place.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
 import type { Found } from "./finding.ts"
 
-/** What to do first; `undefined`: the others are a majority, and there. `name`: the group's. */
+/**
+ * What the operator must do first, or `undefined` if the other servers are a running quorum. `name` is the group's
+ * name.
+ */
 export const needOf = (server: ServerId, name: string, { configuration, servers }: Pick<Found, "configuration" | "servers">): string | undefined => {
   const isThere = (id: ServerId) => servers.some((one) => one.id === id && "answer" in one && one.answer.waitsFor === undefined)
   for (const voters of configuration?.voters ?? []) {

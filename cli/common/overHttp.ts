@@ -1,4 +1,4 @@
-/** What `lockstep admin` asks the servers of a cluster, at their http addresses. */
+/** The HTTP client with which `lockstep admin` queries the servers of a cluster. */
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import { request as ask } from "node:http"
@@ -104,7 +104,7 @@ export const request = <A>({ http }: Pick<Place, "http">, question: Question) =>
 
 export type Asked<A> = { readonly id: ServerId; readonly answer: A } | { readonly id: ServerId; readonly unreachable: string }
 
-/** Asks all of them; what keeps one from answering is an answer, too. */
+/** Sends the request to all servers. A server that fails to reply yields the reason as its result. */
 export const askAll = <A>(addresses: ReadonlyMap<ServerId, Pick<Place, "http">>, question: Question): Effect.Effect<ReadonlyArray<Asked<A>>> =>
   Effect.forEach(addresses, ([id, where]) =>
     Effect.match(request<A>(where, question), {

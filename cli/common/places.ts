@@ -1,4 +1,4 @@
-/** Where a server is, as flags say that the cluster file may not have. */
+/** A server's address from command-line flags, for servers that the cluster file may not list. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { addressOf } from "../../src/wire/Address.ts"
@@ -8,7 +8,7 @@ import { badInput } from "./Ending.ts"
 /** As `ports` (portFlags.ts) are given. */
 export type Ports = Readonly<Record<keyof Place, Option.Option<string>>>
 
-/** As the flags say; `undefined`: they say nothing. */
+/** The address that the flags specify, or `undefined` if no such flag is given. */
 export const placeFrom = Effect.fnUntraced(function*(given: Ports) {
   const found: Partial<Record<keyof Place, Place["peers"]>> = {}
   for (const name of ["peers", "clients", "http"] as const) {

@@ -1,4 +1,4 @@
-/** Flags that say where a server is, which the cluster file may not have. */
+/** The flags for the address of a server that the cluster file may not list. */
 import * as Flag from "effect/cli/Flag"
 import type { Place } from "../../src/wire/Place.ts"
 

@@ -1,4 +1,4 @@
-/** How a command's results are written. */
+/** The output of a command's result, as text or JSON. */
 import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import * as Flag from "effect/cli/Flag"

@@ -1,4 +1,4 @@
-/** What `serve` does, for whoever has read its flags. */
+/** The implementation of `lockstep serve`, called with flags that are already parsed. */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"

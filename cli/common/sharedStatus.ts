@@ -1,4 +1,4 @@
-/** The groups of a cluster in a table: who leads them, which shards they have, and what is under way. */
+/** The status table of a sharded cluster: each group's leader and shards, and the changes in flight. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { table } from "../../check/tools/pages/text.ts"

@@ -1,4 +1,4 @@
-/** The servers of a cluster in a table, and whether they serve anybody. */
+/** The status table of a cluster: its servers, and whether the cluster serves clients. */
 import { grouped, table } from "../../check/tools/pages/text.ts"
 import { Members } from "../../src/raft/Server.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
@@ -28,7 +28,7 @@ const columns: ReadonlyArray<readonly [string, (s: Status) => string]> = [
   ["waiting", (s) => grouped(s.waiting)]
 ]
 
-/** One that was cut off may still think that it leads. */
+/** The current leader. A partitioned server may still report itself as leader. */
 export const leaderOf = <S extends ReplicaStatus>(answers: ReadonlyArray<S>): S | undefined =>
   answers.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]
 

@@ -1,6 +1,6 @@
 /**
- * What an administrator asks of the controller's leader. A wish is put to a server again only when it is known that nothing came of
- * it: a lost answer never makes a change twice.
+ * Admin requests to the leader of the shard controller. A request is retried only if it is known to have had no effect,
+ * so a lost reply never applies a change twice.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"

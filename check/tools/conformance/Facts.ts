@@ -1,6 +1,6 @@
 /**
- * What is known of all servers: facts, which only grow. So whatever is allowed once stays allowed, and the files of several
- * servers need neither clocks nor a common order.
+ * The known facts about all servers. Facts only accumulate, so a line that is allowed once stays allowed, and the files
+ * of several servers need neither clocks nor a common order.
  */
 import type { Index, Term } from "../../../src/raft/Server.ts"
 import { empty } from "./Look.ts"

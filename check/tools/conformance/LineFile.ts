@@ -1,4 +1,4 @@
-/** The lines of a file, as they come: packed or not, in any encoding that programs save texts in. */
+/** Streams the lines of a file, compressed or not, in any common text encoding. */
 import { asUtf8 } from "../linearizability/files/utf8.ts"
 import { blocksOf } from "../linearizability/files/blocks.ts"
 import type { Input } from "./inputs.ts"

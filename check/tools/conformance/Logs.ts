@@ -1,4 +1,4 @@
-/** What follows from what is known: of logs, which are known by their last entries, of leaders and of votes. */
+/** Deductions from the known facts about logs, leaders and votes. A log is identified by its last entry. */
 import type { Index, Term } from "../../../src/raft/Server.ts"
 import { absent, unknown } from "./Facts.ts"
 import type { Facts, Leader, Move } from "./Facts.ts"

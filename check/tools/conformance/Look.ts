@@ -1,4 +1,6 @@
-/** What one can see of a server of a Raft, any Raft: a line of a file, as docs/conformance.md tells. */
+/**
+ * The observable state of a server of any Raft implementation: one line of a file, as described in docs/conformance.md.
+ */
 import type { Index, Term } from "../../../src/raft/Server.ts"
 
 /** Any name. */

@@ -1,8 +1,9 @@
 /**
- * Whether what one can see of the servers of a Raft, any Raft, is what Figure 2 allows. Twin of spec/Observed.tla.
+ * Checks that the observed states of any Raft implementation's servers are allowed by Figure 2.
+ * Twin of spec/Observed.tla.
  *
- * Several steps may lie between two lines of a server. So a rule forbids only what no steps can do, from what server i was
- * (`a`) to what it is (`b`), given what is known of the others (`f`).
+ * A server may take several steps between two lines. So a rule forbids only what no sequence of steps can do, from the
+ * previous state of server i (`a`) to its current state (`b`), given the facts about the other servers (`f`).
  */
 import type { Index, Term } from "../../../src/raft/Server.ts"
 import { absent, unknown } from "./Facts.ts"

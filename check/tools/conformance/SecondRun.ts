@@ -1,4 +1,4 @@
-/** Tells a second run in the same files from servers that have lost their disks. */
+/** Distinguishes a second run in the same files from servers that have lost their disks. */
 import { isSame } from "./Logs.ts"
 import type { Id, Look } from "./Look.ts"
 

@@ -1,4 +1,4 @@
-/** The first reading of a run's files: its servers, where they begin, and the conventions that its lines follow. */
+/** The first pass over a run's files: finds the servers, their initial states, and the conventions of the lines. */
 import type { Index, Term } from "../../../src/raft/Server.ts"
 import type { Setting } from "./Facts.ts"
 import type { Input } from "./inputs.ts"
@@ -165,7 +165,7 @@ const surveyOf = (tally: Tally, torn: ReadonlyArray<string>): Survey => {
   return { servers, setting, members, first, lines, fields, noVotes, has, torn, meaningOf }
 }
 
-/** Throws a `BadFile`. */
+/** Runs the first pass. Throws a `BadFile`. */
 export const survey = async (
   inputs: ReadonlyArray<Input>,
   { onProgress, signal }: { readonly signal?: AbortSignal; readonly onProgress?: (lines: number) => void }

@@ -1,4 +1,4 @@
-/** Files that can be read twice: what comes through a pipe is copied to a temporary file. */
+/** Input files that can be read twice. Input from a pipe is copied to a temporary file. */
 import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"

@@ -1,4 +1,4 @@
-/** Whether files of one run can be a Raft's. Memory grows with terms and entries, not with lines. */
+/** Checks whether the files of one run conform to Raft. Memory grows with terms and entries, not with lines. */
 import { statSync } from "node:fs"
 import { join } from "node:path"
 import { setImmediate } from "node:timers/promises"

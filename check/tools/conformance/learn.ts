@@ -1,4 +1,7 @@
-/** What a line tells of its server, for the rules to judge others by. Twins of the operators of these names in spec/Observed.tla. */
+/**
+ * Records the facts that a line reveals about its server; the rules check other lines against them. Twins of the
+ * operators of these names in spec/Observed.tla.
+ */
 import type { Term } from "../../../src/raft/Server.ts"
 import { absent } from "./Facts.ts"
 import type { Facts } from "./Facts.ts"

@@ -1,4 +1,4 @@
-/** From the text of a line to what it tells; docs/conformance.md has the format. */
+/** Parses the text of a line into an observation; docs/conformance.md defines the format. */
 import { whose } from "../linearizability/files/formats/whose.ts"
 import { otherName } from "./fieldNames.ts"
 import type { Id, Look } from "./Look.ts"

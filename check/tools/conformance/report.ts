@@ -1,4 +1,4 @@
-/** What `lockstep conform` says: in words, and as a picture. */
+/** The output of `lockstep conform`, as text and as a picture. */
 import { basename } from "node:path"
 import { nameOf } from "../linearizability/files/blocks.ts"
 import type { Picture, StoryStep } from "../pages/Picture.ts"

@@ -1,4 +1,4 @@
-/** Models whose state is one value that everybody sees: shared memory, a database, a procedure step by step. */
+/** Models with a single global state, such as shared memory, a database, or a step-by-step procedure. */
 import { changedInPlace, silent } from "./Model.ts"
 import type { Model } from "./Model.ts"
 
@@ -42,7 +42,7 @@ const successors = <State>(step: States<State>["steps"][string], state: State): 
   return next
 }
 
-/** A model for `explore`: one actor, without messages, that is the state. */
+/** A model for `explore` with one actor, which holds the state, and no messages. */
 export const modelOfStates = <State>({ always, first, name, sometimes = {}, steps }: States<State>): Model<State, never, null> => {
   const predicates = (of: States<State>["always"]) =>
     Object.entries(of).map(([name, holds]) => ({ name, reads: "actors" as const, holds: ([state]: ReadonlyArray<State>) => holds(state!) }))

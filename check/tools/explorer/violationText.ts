@@ -1,3 +1,4 @@
+// Formats violations as text.
 import type { TraceStep, Violation } from "./Result.ts"
 
 /** Who did what, and what each actor was then that it wasn't before. */
@@ -6,7 +7,7 @@ const stepLines = <A, M, G>({ actor, label, message, world }: TraceStep<A, M, G>
   ...world.actors.map((state) => JSON.stringify(state)).filter((text, n) => text !== JSON.stringify(before?.world.actors[n])).map((text) => `  ${text}`)
 ]
 
-/** A violation for people: what is wrong, and the shortest way there. */
+/** A readable description of a violation, with the shortest trace that reaches it. */
 export const violationText = <A, M, G>(violation: Violation<A, M, G>): string => {
   switch (violation.kind) {
     case "unreached":

@@ -1,3 +1,4 @@
+// Finds executables on the PATH.
 import { accessSync, constants } from "node:fs"
 import { delimiter, join } from "node:path"
 

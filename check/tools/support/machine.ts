@@ -1,7 +1,7 @@
-/** Errors that say nothing about what is checked: then it is undecided, neither right nor wrong. */
+/** Errors of the environment. They reveal nothing about the checked system, so the result is undecided. */
 import * as Runtime from "effect/Runtime"
 
-/** Whether an error is the machine's: no memory or disk left, a tool that isn't there or ended too early. */
+/** Whether the environment caused an error: memory or disk ran out, or a tool is missing or exited early. */
 export const isTheMachines = (error: unknown): boolean =>
   typeof error === "object" && error !== null && (
     // (So commands end for want of a tool.)

@@ -1,6 +1,6 @@
-/** What many values say together, in whatever order they come; of none: 0. */
+/** Summary statistics of values in any order. Each statistic of no values is 0. */
 
-/** The one that `percent` out of 100 aren't greater than. */
+/** The value that `percent` percent of the values do not exceed. */
 export const percentile = (values: ReadonlyArray<number>, percent: number): number =>
   values.toSorted((a, b) => a - b)[Math.ceil(values.length * percent / 100) - 1] ?? 0
 

@@ -1,9 +1,9 @@
-/** Minutes: for what never comes, not for a busy machine. */
+/** The timeout of `until`. It is 15 minutes, so that a busy machine does not reach it. */
 const limitMs = 900_000
 
 /**
- * Waits in real time until it `holds`, however long the machine takes; in the end it fails and says what never came. Looks after so many
- * milliseconds again, and then ever more rarely: to look takes time from what it waits for.
+ * Polls until `holds` is true, and fails with a message that names `what` after the timeout. The first interval is
+ * `again` milliseconds. Intervals then grow, because polling takes CPU time from the awaited work.
  */
 export const until = async (what: string, holds: () => boolean | Promise<boolean>, again = 5): Promise<void> => {
   for (const start = performance.now(); !await holds(); again = Math.max(again, Math.min(1.2 * again, 50))) {

@@ -1,6 +1,6 @@
 /**
- * Javas that stay (Resident.java): one runs TLC after the other, and need not compile again what it has compiled. Each is left to
- * one run at a time, and ends with this process, or with a run that doesn't come to its end.
+ * Long-lived JVMs (Resident.java). Each runs TLC repeatedly and reuses the code that it has compiled. A JVM serves one
+ * run at a time, and exits with this process or when a run does not finish.
  */
 import * as NodeStream from "@effect/platform-node/NodeStream"
 import * as Effect from "effect/Effect"

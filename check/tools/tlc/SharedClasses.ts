@@ -1,6 +1,6 @@
 /**
- * A third of a small model's time Java takes to read TLC's classes. It can keep them as it has read them once ("class data
- * sharing"): an archive, made by a tiny run, that belongs to one Java and one jar. Where there is none, all works, only slower.
+ * Class data sharing for TLC. Loading TLC's classes takes a third of a small model's run time, so a tiny run stores the
+ * loaded classes in an archive, which is valid for one JVM and one jar. Without the archive, TLC is only slower.
  */
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"

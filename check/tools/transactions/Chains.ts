@@ -1,8 +1,9 @@
+// Version chains: the known parts of each object's version order.
 import { NONE } from "./Versions.ts"
 
 /**
- * Which versions follow each other directly. What an object has at first begins a chain; versions of which nobody knows
- * what they followed begin others, which all come later, in some order.
+ * Sequences of versions that follow each other directly. An object's initial version begins one chain. Each version
+ * with an unknown predecessor begins another; those chains all come later, in an unknown order.
  */
 export class Chains {
   readonly before: Int32Array

@@ -1,6 +1,7 @@
+// A column of the history, stored in a typed array.
 import { longer } from "../linearizability/history/arrays.ts"
 
-/** Integers of 32 bits, as many as come. */
+/** A growable array of 32-bit integers. */
 export class Column {
   #integers = new Int32Array(1 << 6)
   #length = 0

@@ -1,4 +1,4 @@
-// The graph of dependencies (Adya 1999): who must come before whom, and why.
+// The dependency graph of transactions (Adya 1999): each edge orders two transactions and is labelled with its reason.
 import { cyclicComponents, digraph, ON, shortestCycle } from "./Digraph.ts"
 import type { Digraph, Emit } from "./Digraph.ts"
 import type { Conclusions } from "./conclusions.ts"
@@ -32,7 +32,7 @@ export interface Rung {
   readonly time: Time
 }
 
-/** The first nodes are the transactions. */
+/** Builds the dependency graph. Its first nodes are the transactions. */
 export const graphOf = (placement: Placement, conclusions: Conclusions, rung: Rung): Digraph => {
   const { length } = placement.history
   const commits = rung.snapshots ? length : 0

@@ -1,4 +1,4 @@
-// Directed graphs with labelled edges, in arrays: of a million transactions they have many millions of edges.
+// Directed graphs with labelled edges, stored in arrays: a million transactions yield many millions of edges.
 
 import type { Patience } from "./Patience.ts"
 

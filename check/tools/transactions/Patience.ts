@@ -1,10 +1,12 @@
-/** Thrown where time ran out. */
+// The time limit of a check.
+
+/** Thrown when the deadline has passed. */
 export class OutOfTime extends Error {}
 
 /** So much work lies between two looks at the clock. */
 const OFTEN = 1 << 12
 
-/** How long a check may take. Whoever works for long spends it, and is stopped when it is over. */
+/** The time budget of a check. Long computations charge their work to it, and are stopped when it runs out. */
 export class Patience {
   /** By the clock of `performance`. */
   readonly #deadline: number

@@ -1,4 +1,5 @@
-// Which version each operation has read or made, and who made each version. The graph of dependencies is drawn from this.
+// The version that each operation read or wrote, and the writer of each version. The dependency graph is built from
+// this mapping.
 import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
 import { Chains } from "./Chains.ts"
 import type { Patience } from "./Patience.ts"

@@ -1,5 +1,5 @@
-// Most events are written alike, with small integers: these are read from the bytes at once, which takes a tenth of the time
-// that forms take. Whatever is written otherwise is left to the forms.
+// A fast parser for events in the common layout with small integers. It reads the bytes directly, in a tenth of the
+// time that parsing into forms takes. Events in any other layout fall back to forms.
 import { COLON, isDigit, QUOTE, SPACE, startsWith } from "../linearizability/files/formats/Format.ts"
 import type { Event } from "../linearizability/files/formats/events.ts"
 import { Column } from "./Column.ts"
@@ -25,7 +25,7 @@ const NIL = word("nil")
 const NULL = word("null")
 const names = { process: word("process"), type: word("type"), f: word("f"), value: word("value"), index: word("index"), time: word("time"), txn: word("txn"), r: word("r"), append: word("append"), w: word("w") }
 const types = (["invoke", "ok", "fail", "info"] as const).map((name) => ({ name, text: word(name) }))
-/** Each one read takes the place of the one before. */
+/** Holds one event: each parsed event overwrites the previous one. */
 export class QuickEvent implements Event {
   readonly f = "txn"
   /** The steps are in the columns below. */

@@ -1,5 +1,5 @@
-// An order of the nodes of a graph in which all edges go forward, kept while edges come and go (Pearce & Kelly 2006): only
-// what lies between the ends of a new edge has to move.
+// A topological order that is maintained while edges are added and removed (Pearce & Kelly 2006). Only the nodes
+// between the endpoints of a new edge have to move.
 import type { Digraph } from "./Digraph.ts"
 import { NONE } from "./Versions.ts"
 

@@ -1,3 +1,4 @@
+// The library's types for transactions, and their conversion to a history.
 import type { Event } from "../linearizability/files/formats/events.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
 import { TransactionEvents } from "./events.ts"

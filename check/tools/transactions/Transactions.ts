@@ -1,4 +1,4 @@
-// A history of transactions: what each one asked for and was answered, in columns, so that a million of them are a few
+// A history of transactions: the requests and replies of each. Storage is columnar, so a million transactions are a few
 // arrays of numbers.
 import { Texts } from "../linearizability/history/Texts.ts"
 import type { Json } from "../linearizability/history/Texts.ts"

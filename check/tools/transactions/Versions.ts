@@ -1,3 +1,4 @@
+// The version forest of a history.
 import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
 import { Column } from "./Column.ts"
 
@@ -5,9 +6,9 @@ import { Column } from "./Column.ts"
 export const NONE = -1
 
 /**
- * The versions of all objects, as a forest: each version follows the one that it was made from. A list that was read names
- * all versions before it, for each has one element more. Where the reads of a list agree, its versions are a chain, and a
- * million reads of long lists take no more room than the longest ones.
+ * The versions of all objects, as a forest: a version's parent is the version that it was derived from. A read of a
+ * list identifies all earlier versions, because each version adds one element. If the reads of a list agree, its
+ * versions form a chain, so a million reads of long lists need no more memory than the longest of them.
  */
 export class Versions {
   readonly #initial = new Column()

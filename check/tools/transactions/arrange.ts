@@ -1,6 +1,6 @@
-// Registers that were written blindly: reads don't say in which order. Here one is looked for: the transactions are put in a
-// row that keeps all that is known, and wherever two chains of versions lie across each other in it, one of them must come
-// first. Both ways are tried, unless what was learnt from earlier ones tells which it is.
+// Searches for a version order of registers with blind writes, whose order the reads do not reveal. The transactions
+// are sorted in an order that respects all known constraints. Where two version chains overlap in that order, one must
+// come first: the search tries both choices, unless a learned clause decides.
 import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
 import type { Chains } from "./Chains.ts"
 import { conclude } from "./conclusions.ts"

@@ -1,4 +1,4 @@
-// What is known of the order of versions: by the reads of lists, and by what follows for all promises that know snapshots.
+// The known version order: from the reads of lists, and from what all snapshot-based isolation levels imply.
 import type { Chains } from "./Chains.ts"
 import { Column } from "./Column.ts"
 import { makerOf } from "./Placement.ts"

@@ -1,4 +1,4 @@
-// What single reads give away: no order of transactions could mend it.
+// Anomalies that single reads reveal, and that no order of transactions can explain.
 import { includes } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import type { Placement } from "./Placement.ts"
@@ -17,7 +17,7 @@ export interface Fault {
   readonly other: number
 }
 
-/** The first fault of each kind, of those that break most. */
+/** The first anomaly of each kind, among the most severe ones. */
 export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
   const { chains, committed, history, isPassing, owners, patience, previous, versions, writers } = placement
   const { kinds, outcomes, values } = history

@@ -1,6 +1,6 @@
-// What follows from reads and time about the order in which registers were written. All that belongs to a version, its write and
-// its reads, lies between two other writes of the object: if one version's write must come before anything of another version, then
-// so must all of the first (Biswas & Enea 2019; PolySI, 2023, prunes its search by it).
+// Infers the order of register writes from reads and time. A version's write and all of its reads lie between two other
+// writes of the object. So if a version's write must precede any operation on another version, all operations on the
+// first version must too (Biswas & Enea 2019; PolySI, 2023, prunes its search with this rule).
 import type { Conclusions } from "./conclusions.ts"
 import { graphOf } from "./Dependencies.ts"
 import type { Rung } from "./Dependencies.ts"

@@ -1,4 +1,4 @@
-// Where reads don't tell which of two writes came first.
+// Finds the writes whose order the reads do not determine.
 import type { Conclusions } from "./conclusions.ts"
 import type { Placement } from "./Placement.ts"
 import { WRITE } from "./Transactions.ts"
@@ -7,7 +7,7 @@ import { NONE } from "./Versions.ts"
 /** Of objects with several chains that have no place yet, the versions that begin these chains. */
 export type Loose = ReadonlyMap<number, ReadonlyArray<number>>
 
-/** What is open. `snapshots`: it matters also where nobody has read any of these versions. */
+/** The unordered writes. With `snapshots`, the order matters even if none of the versions was read. */
 export const looseIn = (placement: Placement, { chains }: Conclusions, snapshots: boolean): Loose => {
   const { committed, history, isPassing, owners, versions } = placement
   const found = new Map<number, Array<number>>()

@@ -1,4 +1,4 @@
-// The names of circles of dependencies: Adya's (1999), and Elle's for those that go through time.
+// The names of dependency cycles: Adya's (1999), and Elle's for cycles with time edges.
 import { RW, TIME, WR } from "./Dependencies.ts"
 import type { Step } from "./Dependencies.ts"
 import type { Placement } from "./Placement.ts"

@@ -1,4 +1,4 @@
-/** The picture of a history of transactions: a sheet for each anomaly. */
+/** The visualization of a history of transactions, with one sheet for each anomaly. */
 import type { CircleSheet, Picture } from "../pages/Picture.ts"
 import { amount } from "../pages/text.ts"
 import { closingLines, operationsShown } from "./anomalyText.ts"

@@ -1,6 +1,6 @@
-// Runs the transactions of a history once more, one after the other, as a database would that wants to serve all reads: each
-// as soon as those that it depends on have run, and nobody still has to read what it overwrites. Of those that may run, the
-// one comes first that was over first. Where nobody may, one of them runs all the same: the row is a good guess, no proof.
+// Guesses a serial order by re-executing the transactions one at a time, trying to satisfy all reads. A transaction is
+// ready once its dependencies have run and no pending read needs a value that it overwrites. The ready transaction that
+// completed first runs next; if none is ready, one runs anyway. The order is a heuristic, not a proof.
 import { Heap } from "../linearizability/procedures/Heap.ts"
 import type { Digraph } from "./Digraph.ts"
 import type { Placement } from "./Placement.ts"

@@ -1,7 +1,7 @@
-// Runs a history once more: one transaction after the other, and each reads what is there. If that goes well, the history is
-// serializable, and strictly so if each runs between its call and its return; and nobody has to draw a graph. A transaction runs
-// when it was over, behind those that it needs. Where some need each other, one of them has overwritten something too late: then
-// all goes back to there, and who comes first is remembered.
+// Replays a history serially, each read against the current state. If the replay succeeds, the history is serializable,
+// and strictly so if each transaction runs between its call and its return; no dependency graph is needed. A
+// transaction runs at its completion time, after its dependencies. If transactions depend on each other, one of them
+// overwrote a value too late: the replay then backtracks to that point and records which comes first.
 import { sessions } from "./Dependencies.ts"
 import type { Rung } from "./Dependencies.ts"
 import { makerOf } from "./Placement.ts"

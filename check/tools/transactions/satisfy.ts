@@ -1,5 +1,5 @@
-// A search that learns from its mistakes (conflict-driven clause learning; Marques-Silva & Sakallah 1999). What literals mean
-// is known elsewhere: there they are assumed one after the other, until some contradict each other or nothing is left to say.
+// A SAT solver with conflict-driven clause learning (Marques-Silva & Sakallah 1999). The caller supplies the theory
+// that interprets the literals: it assumes them one by one, until they conflict or no decision is left.
 
 import type { Patience } from "./Patience.ts"
 

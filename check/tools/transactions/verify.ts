@@ -1,4 +1,4 @@
-// What `lockstep verify` does with a file of transactions.
+// The implementation of `lockstep verify` for a file of transactions.
 import type { Checkable } from "../linearizability/files/read.ts";
 import { notesOn } from "../linearizability/files/verify.ts";
 import type { HistoryReport, TransactionsReader } from "../linearizability/files/verify.ts";

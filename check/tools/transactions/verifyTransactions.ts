@@ -1,3 +1,4 @@
+// The library function that checks a history of transactions for an isolation level.
 import type { Verdict } from "../linearizability/history/Result.ts"
 import type { Json } from "../linearizability/history/Texts.ts"
 import { checkTransactions } from "./check.ts"
@@ -27,9 +28,9 @@ export interface TransactionsVerdict {
 }
 
 /**
- * Does the history keep the level (strict serializability unless told)? Throws a TypeError at the first that is no
- * transaction. What isn't decided at `deadline`, by the clock of `performance`, or takes more bytes than `memory`, is `unknown`.
- * `init` is the initial value of every register.
+ * Checks whether the history satisfies the level (default: strict serializability). Throws a TypeError at the first
+ * item that is not a transaction. The verdict is `unknown` if the check is undecided at `deadline` (on the clock of
+ * `performance`) or needs more than `memory` bytes. `init` is the initial value of every register.
  */
 export const verifyTransactions = (transactions: Iterable<Transaction> | Transactions, level?: Level, deadline?: number, memory?: number, init?: Json): TransactionsVerdict => {
   const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions, init)

@@ -1,8 +1,9 @@
-// A value that was seen though its write had failed: the write isn't in the part, but who reads an explanation looks for it.
+// Finds the failed write whose value was read. That write is not in the explained part of the history, but a reader of
+// the explanation looks for it.
 import { FAILED } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 
-/** The failed operation that would have made what the one in row `row` saw, where none of `rows` did. */
+/** The failed operation that would have produced the value seen in row `row`, if none of `rows` produced it. */
 export const failedMaker = (history: History, rows: Int32Array, row: number): number | undefined => {
   const { keys, length, outputs, returns, texts, values } = history
   const seen = outputs[row]!

@@ -1,4 +1,4 @@
-// Reconciles what the events of a history bring with what its model knows.
+// Adapts the values and outputs of a history's events to its model.
 import type { History } from "../history/History.ts";
 import type { Model } from "../history/Model.ts";
 import type { Read } from "./formats/Format.ts";

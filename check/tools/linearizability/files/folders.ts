@@ -1,4 +1,4 @@
-// Which files of a folder are histories: what tests and programs leave beside them isn't read.
+// Selects the history files of a directory, and skips other files that tests and programs leave there.
 import { basename, dirname, join } from "node:path"
 import { HistoryError } from "../history/History.ts"
 import { blocksOf, STANDARD_INPUT } from "./blocks.ts"

@@ -1,4 +1,5 @@
-// What may mend a verdict, by the name of its option: where the model was a guess, or began otherwise, or too little is known.
+// Hints that name an option which may change a verdict: when the model was guessed, the initial value differs, or
+// information is missing.
 import { UNKNOWN } from "../history/History.ts"
 import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
@@ -8,7 +9,7 @@ import { allowsEverything, neverAllowed } from "../models/trial.ts"
 import type { Format } from "./read.ts"
 import type { PromiseReport } from "../weaker/promises.ts"
 
-/** What somebody has said, and so is no guess. */
+/** The options that the user gave explicitly, and that are therefore not guesses. */
 export interface Told {
   readonly model?: string | undefined
   readonly fail?: string | undefined

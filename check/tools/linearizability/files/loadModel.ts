@@ -1,4 +1,4 @@
-// Models by name, and models of the user's own, from a file.
+// Loads a built-in model by name, or a custom model from a file.
 import { resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import { HistoryError } from "../history/History.ts"

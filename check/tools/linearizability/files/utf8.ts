@@ -1,4 +1,4 @@
-// Files that programs on Windows save are often UTF-16: read as UTF-8, block by block.
+// Converts text to UTF-8 block by block, because Windows programs often save UTF-16.
 import { LINE_FEED } from "./formats/Format.ts"
 
 /** The encoding of a text that begins with these bytes: with a byte-order mark, or, since histories begin with ASCII, without. */
@@ -8,7 +8,7 @@ const isUtf16 = ([a, b]: Uint8Array): "utf-16le" | "utf-16be" | undefined => {
   return (a === 0xfe && b === 0xff) || a === 0 ? "utf-16be" : undefined
 }
 
-/** The same text in UTF-8, with lines that end as elsewhere where they end in carriage returns alone. */
+/** The same text in UTF-8. Line endings that are a lone carriage return are normalized. */
 export async function* asUtf8(blocks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   let isOld: boolean | undefined
   for await (const block of decoded(blocks)) {

@@ -1,4 +1,4 @@
-// Whether the operations of a history are those of a model, looked at in columns: each value once.
+// Checks that a history's operations belong to a model. The check runs over the columns, once for each value.
 import { APPLIED, FAILED, show } from "./History.ts"
 import type { History } from "./History.ts"
 import { misfit } from "./Model.ts"
@@ -15,7 +15,7 @@ export const firstMisfit = (history: History, model: Model): number | undefined 
   return found
 }
 
-/** Throws a TypeError, in one sentence, where an operation isn't one of the model. */
+/** Throws a TypeError with a one-sentence message if an operation does not belong to the model. */
 export const mustFit = (history: History, model: Model) => {
   const row = firstMisfit(history, model)
   if (row !== undefined) throw new TypeError(`${show(history.operation(row))}: ${misfit(model, history.operation(row))}`)

@@ -1,7 +1,8 @@
-// What a program gives as an operation is checked here, since JavaScript has no types and a wrong field gives a wrong verdict.
+// Validates the operations that a program passes in: JavaScript has no static types, and a wrong field would cause a
+// wrong verdict.
 import type { Operation } from "./History.ts"
 
-/** Why this is no operation, in words, or `undefined` when it is one. */
+/** The reason why the value is not an operation, or `undefined` if it is one. */
 export const malformation = ({ call, client, op, output, return: returned, value }: Operation): string | undefined => {
   if (typeof op !== "string") return "op must be a string"
   if ((client | 0) !== client) return "client must be an integer of 32 bits"

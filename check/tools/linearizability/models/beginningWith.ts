@@ -1,4 +1,4 @@
-// Objects that don't begin as their models say.
+// Models with a custom initial value.
 import type { Model } from "../history/Model.ts"
 import type { Json } from "../history/Texts.ts"
 import { models } from "./index.ts"

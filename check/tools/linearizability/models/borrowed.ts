@@ -1,5 +1,5 @@
-// Models made of built-in ones: `{ ...register, init: "0" }`. What makes checking fast was made for the built-in's states
-// and steps; with others it would give wrong verdicts, so it is left away.
+// Models derived from built-in ones, such as `{ ...register, init: "0" }`. A built-in model's optimizations assume its
+// own states and steps. With others they would cause wrong verdicts, so they are removed.
 import type { Model } from "../history/Model.ts"
 import { canonical } from "../history/Texts.ts"
 import type { Json } from "../history/Texts.ts"

@@ -1,5 +1,6 @@
-// Own models are tried out before they are believed, since a mistake in one gives wrong verdicts. A few operations of the
-// history are done in a few states, with their answers and with others; what a model says of its operations must be true there.
+// Tests a custom model before use, because a bug in a model causes wrong verdicts. A few operations of the history are
+// applied in a few states, with their own outputs and with others. The properties that the model declares for its
+// operations must hold in those cases.
 import type { History, Operation } from "../history/History.ts"
 import { mustFit } from "../history/misfits.ts"
 import { misshapen } from "../history/Model.ts"
@@ -19,7 +20,9 @@ const STATES = 6
 /** Larger states aren't tried, in bytes: they are copied a thousand times. */
 const LARGE = 2 ** 14
 
-/** Throws a TypeError, in one sentence, where an operation isn't one of the model, or the model can't be right. */
+/**
+ * Throws a TypeError with a one-sentence message if an operation does not belong to the model, or the model is invalid.
+ */
 export const mustServe = (history: History, given: Model) => {
   const model = withoutBorrowed(given)
   const misshape = misshapen(model)

@@ -1,5 +1,5 @@
-// A cell as the search wants it. Values that no operation sees into are one, which is dead. (An appended string is dead when it is
-// no beginning of a string that somebody sees into.) What nobody could tell from what never happened is left out.
+// Simplifies a cell for the search. All values that no operation observes are merged into one dead value. (An appended
+// string is dead if it is not a prefix of an observed string.) Operations without an observable effect are dropped.
 import { int32Arrays, NO_INTEGERS } from "../history/arrays.ts"
 import { Kind } from "./Cell.ts"
 import type { Cell, Cells } from "./Cell.ts"
@@ -27,7 +27,7 @@ export interface Simplified {
   readonly avoids: boolean
 }
 
-/** For any cell of a history, one at a time. */
+/** A function that simplifies the cells of a history, one at a time. */
 export const simplifier = ({ texts, values }: Cells) => {
   const text = (value: number): string | null => texts!.json(value) as string | null
   // Numbers of values that somebody sees into, where `numbered` has the number of the cell.

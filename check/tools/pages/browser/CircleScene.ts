@@ -1,5 +1,5 @@
-// Transactions that contradict each other as a scene: a bar each, from beginning to end, and an arrow to the one that must
-// come after it.
+// Draws a dependency cycle: a bar for each transaction from start to end, and an arrow to the transaction that must
+// follow it.
 import type { CircleSheet } from "../Picture.ts"
 import type { Drawing, Fact, Scene } from "./Scene.ts"
 

@@ -1,4 +1,4 @@
-/** A worker of TLC's distributed mode: it finds successors of the states that its server (Serve.ts) gives it. */
+/** A worker of TLC's distributed mode: computes the successors of the states that its server (Serve.ts) sends. */
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
@@ -50,7 +50,7 @@ const newsOf = (line: string): string | undefined => {
   return /WorkerException: (?:Error: )?(.*)/.exec(line)?.[1]
 }
 
-/** Works for a server, which need not be there yet, until it ends its workers. */
+/** Runs a worker until the server stops its workers. The server may start later than the worker. */
 export const joinServer = Effect.fnUntraced(function*({ jar, onNews, server, threads }: WorkerOptions) {
   let host = yield* Effect.promise(() => ownAddressTowards(server))
   if (host === undefined) onNews(`waiting for a server at ${textOf(server)}`)

@@ -1,4 +1,4 @@
-/** What the server and the workers of TLC's distributed mode have in common: Java's arguments to run either. */
+/** The Java arguments that the server and the workers of TLC's distributed mode share. */
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import { delimiter } from "node:path"

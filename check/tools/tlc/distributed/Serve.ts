@@ -1,6 +1,6 @@
 /**
- * The server of TLC's distributed mode: it keeps the states found, and workers on any machine find their successors
- * (Join.ts). They reach each other by Java's remote calls, without encryption or passwords.
+ * The server of TLC's distributed mode. The server stores the states found, and workers on any machine compute their
+ * successors (Join.ts). They communicate by Java RMI, without encryption or authentication.
  */
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"

@@ -1,3 +1,6 @@
+// The compiled class of ListenOn.java, for Java installations without a compiler. After changing that file, run
+// `javac --release 11 -g:none ListenOn.java && base64 -w 110 ListenOn.class`.
+
 /**
  * The class of ListenOn.java, for those whose Java has no compiler. After a change there:
  * `javac --release 11 -g:none ListenOn.java && base64 -w 110 ListenOn.class`.

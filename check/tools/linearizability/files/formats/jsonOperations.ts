@@ -1,4 +1,5 @@
-// Operations of Lockstep's own format that don't stand on a line each: in a JSON array, or with their fields on several lines.
+// Parses operations in Lockstep's own format that are not one per line: in a JSON array, or with their fields on
+// several lines.
 import { HistoryWriter } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import { Times } from "./exact.ts"

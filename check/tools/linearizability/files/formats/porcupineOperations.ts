@@ -1,5 +1,6 @@
-// Operations of Porcupine as encoding/json writes them: `{"ClientId":0,"Input":{"Op":1,"Key":"x","Value":"a"},"Call":10,
-// "Output":{"Value":""},"Return":20}`. What Input and Output hold is up to the program; those of the labs' map are known.
+// Parses Porcupine operations as encoding/json writes them:
+// `{"ClientId":0,"Input":{"Op":1,"Key":"x","Value":"a"},"Call":10,"Output":{"Value":""},"Return":20}`. Each program
+// defines its own Input and Output; those of the labs' key-value store are supported.
 import { HistoryWriter, UNKNOWN } from "../../history/History.ts";
 import type { Operation } from "../../history/History.ts";
 import type { Json } from "../../history/Texts.ts";

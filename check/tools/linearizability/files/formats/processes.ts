@@ -1,11 +1,11 @@
-// Who acts in a history of events.
+// The processes of an event history: clients and the nemesis.
 import type { ClientNames } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 
-/** Who breaks things is no client. */
+/** Whether a process is the nemesis, which injects faults and is not a client. */
 export const isNemesis = (process: Json): boolean => process === ":nemesis" || process === "nemesis"
 
-/** Numbers of processes: their own; of those that have names, the next that is free. */
+/** Numbers the processes. A numbered process keeps its number; a named process gets the next free one. */
 export class Clients {
   /** By name; and by number, where a name had got that already. */
   readonly #numbers = new Map<Json, number>()

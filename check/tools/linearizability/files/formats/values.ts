@@ -1,5 +1,5 @@
-// What the values of events mean, which is told once all are there: in print, `[0 1]` may be an element, a key with its
-// value, a version with its value, or a set of two. What isn't certain is refused, or said.
+// Interprets the values of events once all are read: the text `[0 1]` may be an element, a key with its value, a
+// version with its value, or a set of two. An ambiguous value is rejected or reported.
 import { APPLIED, FAILED, History, HistoryError } from "../../history/History.ts"
 import type { Json } from "../../history/Texts.ts"
 import type { KeyPlace } from "./Format.ts"
@@ -55,7 +55,7 @@ export interface Told {
   readonly model: string | undefined
 }
 
-/** `history` has as outputs whatever `:ok` brought. */
+/** Interprets the values. The outputs of `history` are the raw values of its `:ok` events. */
 export const meant = (history: History, { file, keys, model }: Told): Meant => {
   const notes: Array<string> = []
   const place = keys ?? keyPlaceOf(history, file)

@@ -1,4 +1,4 @@
-/** Files of JSON lines are of several kinds, and each has its command. */
+/** Recognizes JSON lines that are meant for another command: each kind of JSON Lines file has its own command. */
 
 const kinds = [
   { has: ["op", "call"], command: "verify", are: "what clients saw" },
