@@ -4,7 +4,7 @@ import * as Layer from "effect/Layer"
 import { makeClerk } from "../../src/client/Clerk.ts"
 import { layer } from "../../src/client/RemoteServers.ts"
 import { addressOf } from "../../src/wire/Address.ts"
-import type { SharedCluster } from "../../check/runs/nemesis/SharedCluster.ts"
+import type { ShardedProcesses } from "../../check/runs/nemesis/SharedCluster.ts"
 
 /** No move should take so long that a client gives up. */
 const patience = 120_000
@@ -14,7 +14,7 @@ export const largeValue = "x".repeat(16 * 1024)
 /** Commands that are under way together in one session, at most. */
 const together = 32
 
-const clerkOf = ({ clients }: SharedCluster) =>
+const clerkOf = ({ clients }: ShardedProcesses) =>
   Effect.flatMap(
     Layer.build(layer({ servers: new Map(clients.map((address) => [address, addressOf(address)!])) })),
     (remote) => Effect.provide(makeClerk({ patience }), remote)
@@ -30,7 +30,7 @@ export class Writers {
   readonly #writes: Array<Write> = []
 
   /** So many, each with one write after the other to one of the keys after the other, for as long as the scope is open. */
-  static readonly start = Effect.fnUntraced(function*(cluster: SharedCluster, count: number, keys: ReadonlyArray<string>) {
+  static readonly start = Effect.fnUntraced(function*(cluster: ShardedProcesses, count: number, keys: ReadonlyArray<string>) {
     const writers = new Writers()
     const clerk = yield* clerkOf(cluster)
     let turn = 0
@@ -54,7 +54,7 @@ export class Writers {
 }
 
 /** Gives each of these keys a value of 16 KiB. */
-export const fill = Effect.fnUntraced(function*(cluster: SharedCluster, keys: ReadonlyArray<string>) {
+export const fill = Effect.fnUntraced(function*(cluster: ShardedProcesses, keys: ReadonlyArray<string>) {
   const clerk = yield* clerkOf(cluster)
   yield* Effect.forEach(keys, (key) => clerk.put(key, largeValue), { concurrency: together, discard: true })
 }, Effect.scoped)

@@ -2,7 +2,7 @@
 import { execFile, execFileSync } from "node:child_process"
 import { promisify } from "node:util"
 import { wholeProcess } from "../wholeProcess.ts"
-import { bareMessages } from "./bare.ts"
+import { relayBaseline } from "./bare.ts"
 import type { Cluster } from "./Cluster.ts"
 import { progress } from "./commandLine.ts"
 import { clusterFile, lockstepProgram } from "./kinds.ts"
@@ -53,7 +53,7 @@ const bareRow = "bare messages, 1 client"
 
 /** What one client's linearizable reads are to be compared with. */
 const bare = async (): Promise<Alone> => {
-  const { ops, p50Ms, p99Ms, seconds } = await bareMessages(3)
+  const { ops, p50Ms, p99Ms, seconds } = await relayBaseline(3)
   return { row: bareRow, found: `${Math.round(ops / seconds).toLocaleString("en")} a second, p50 ${p50Ms.toFixed(2)} ms, p99 ${p99Ms.toFixed(2)} ms`, goal: "-", missed: undefined }
 }
 

@@ -37,7 +37,7 @@ const asked = (port: number, otherPort: number): void =>
   })
 
 /** One client, for so many seconds. */
-export const bareMessages = async (seconds: number): Promise<LoadResult> => {
+export const relayBaseline = async (seconds: number): Promise<LoadResult> => {
   const [port, otherPort] = await freePorts(2) as [number, number]
   const processes = []
   try {

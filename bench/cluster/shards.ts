@@ -15,8 +15,8 @@ import { holderOf } from "../../src/shards/Configs.ts"
 import { shardOf } from "../../src/shards/shardOf.ts"
 import { table } from "../../check/tools/pages/text.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
-import { sharedCluster } from "../../check/runs/nemesis/SharedCluster.ts"
-import type { SharedCluster, SharedOptions } from "../../check/runs/nemesis/SharedCluster.ts"
+import { startShardedProcesses } from "../../check/runs/nemesis/SharedCluster.ts"
+import type { ShardedProcesses, SharedOptions } from "../../check/runs/nemesis/SharedCluster.ts"
 import { chart, colours, ticksTo } from "../../check/tools/support/plot.ts"
 import type { Axis, Curve, Panel } from "../../check/tools/support/plot.ts"
 import { progress, thisMachine } from "./commandLine.ts"
@@ -51,7 +51,7 @@ const cluster = Effect.fnUntraced(function*(groups: SharedOptions["groups"]) {
     (folder) => Effect.sync(() => rmSync(folder, { recursive: true, force: true }))
   )
   removeWithUs(folder)
-  return yield* sharedCluster({ shards, groups, folder, program, more: { storage: "file" } })
+  return yield* startShardedProcesses({ shards, groups, folder, program, more: { storage: "file" } })
 })
 
 /** So many keys of these shards. */
@@ -77,7 +77,7 @@ const clusterWith = Effect.fnUntraced(function*(megabytes: number, groups: Share
 const betweenLooks = 250
 
 /** The shard goes to the other group; from when to when that was. */
-const move = Effect.fnUntraced(function*({ administrator }: SharedCluster) {
+const move = Effect.fnUntraced(function*({ administrator }: ShardedProcesses) {
   const from = performance.now()
   yield* administrator.change({ type: "move", shard: moving, group: holderOf(administrator.config, moving) === 1 ? 2 : 1 })
   yield* administrator.settles(betweenLooks)
@@ -85,7 +85,7 @@ const move = Effect.fnUntraced(function*({ administrator }: SharedCluster) {
 })
 
 /** Processor time so far, in milliseconds, of the servers and of this process. As Linux tells it, in ticks of 10 ms. */
-const used = ({ servers }: SharedCluster) => {
+const used = ({ servers }: ShardedProcesses) => {
   const ticks = [...servers.values()].map(({ pid }) => {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8")
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ")

@@ -11,7 +11,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { table } from "../../check/tools/pages/text.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
-import { sharedCluster } from "../../check/runs/nemesis/SharedCluster.ts"
+import { startShardedProcesses } from "../../check/runs/nemesis/SharedCluster.ts"
 import { median } from "../../check/tools/support/statistics.ts"
 import { Cluster } from "./Cluster.ts"
 import { progress, thisMachine } from "./commandLine.ts"
@@ -47,7 +47,7 @@ const ours = Effect.gen(function*() {
     (folder) => Effect.sync(() => rmSync(folder, { recursive: true, force: true }))
   )
   removeWithUs(folder)
-  const one = yield* sharedCluster({ shards, groups: { 1: servers, 2: servers }, folder, program: [process.execPath, lockstepProgram], more: { storage: "file" } })
+  const one = yield* startShardedProcesses({ shards, groups: { 1: servers, 2: servers }, folder, program: [process.execPath, lockstepProgram], more: { storage: "file" } })
   yield* one.administrator.change({ type: "join", groups: [1, 2] })
   yield* one.administrator.settled
   return one.clients

@@ -41,7 +41,7 @@ export const filesOf = (spec: ModelSpec): ReadonlyMap<string, string> => {
 }
 
 /** Another file has such a name already: whoever wrote it may want to keep it. */
-export class FileInTheWay extends Data.TaggedError("FileInTheWay")<{ readonly message: string }> {
+export class ConflictingFile extends Data.TaggedError("FileInTheWay")<{ readonly message: string }> {
   override readonly [Runtime.errorExitCode] = 2
 }
 
@@ -55,7 +55,7 @@ export const saveModel = Effect.fnUntraced(function*(spec: ModelSpec, dir: strin
   const texts = [...filesOf(spec)].map(([name, text]) => ({ path: join(dir, name), text }))
   for (const { path, text } of texts) {
     if ((yield* files.exists(path)) && (yield* files.readFileString(path)) !== text) {
-      return yield* new FileInTheWay({ message: `${path} is there already, and is another: take another folder, or remove it` })
+      return yield* new ConflictingFile({ message: `${path} is there already, and is another: take another folder, or remove it` })
     }
   }
   for (const { path, text } of texts) yield* files.writeFileString(path, text)

@@ -34,7 +34,7 @@ export const modulesOf = ({ tla }: Module, directory: URL = specDirectory): Read
 }
 
 /** A short digest of all inputs. `jar` is the jar's SHA-256. */
-export const tlcReads = (module: Module, jar: string, directory?: URL): string => {
+export const tlcInputsDigest = (module: Module, jar: string, directory?: URL): string => {
   const hash = createHash("sha256")
   const parts = [...modulesOf(module, directory)].sort(([a], [b]) => a < b ? -1 : 1).map(([, text]) => text)
   for (const part of [jar, module.cfg, module.tla, ...parts]) hash.update(`${withoutComments(part)}\0`)

@@ -13,7 +13,7 @@ import type { ModelSpec, Pinned } from "./Table.ts"
 import { Legend } from "./Legend.ts"
 import { hasOwnJar, projectJar, tlcModel } from "./TlcModel.ts"
 import { checksumOf, usualJar } from "../tools/tlc/Jar.ts"
-import { tlcReads } from "./TlcReads.ts"
+import { tlcInputsDigest } from "./TlcReads.ts"
 
 /** Of a model of any layer; its worlds are read by that layer. */
 export type ModelResult = Result<unknown, unknown, unknown>
@@ -59,7 +59,7 @@ export const compareModel = Effect.fnUntraced(function*(
   const whole = typescript.complete && tlc.outcome === "ok"
   const differences = whole ? [...compareNumbers(tlc, typescript)] : []
   if (whole && edges) differences.push(...compareGraphs(dump, graph, layer))
-  const made = { graph: digestOf(graph), reads: tlcReads(layer.module, yield* checksumOf(yield* projectJar)) }
+  const made = { graph: digestOf(graph), reads: tlcInputsDigest(layer.module, yield* checksumOf(yield* projectJar)) }
   const comparison: Comparison = { model: spec.name, typescript, tlc, edges, differences, made }
   return comparison
 })
@@ -85,7 +85,7 @@ export const comparePinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned
     tlc: undefined,
     edges: false,
     differences: differencesFromPinned(typescript, pinned),
-    made: { graph: digestOf(graph), reads: tlcReads(layerOf(spec).module, usualJar) }
+    made: { graph: digestOf(graph), reads: tlcInputsDigest(layerOf(spec).module, usualJar) }
   }
   return comparison
 })

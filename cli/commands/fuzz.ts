@@ -16,8 +16,8 @@ import type { FinishedRun as RuntimeRun } from "../../check/runs/simulation/repl
 import type { FuzzOptions, RuntimeFuzzResult } from "../../check/runs/simulation/replicas/Fuzz.ts"
 import { weathers } from "../../check/runs/simulation/replicas/Weather.ts"
 import { fuzzShards } from "../../check/runs/simulation/shards/Fuzz.ts"
-import { weathersOfGroups } from "../../check/runs/simulation/shards/Plan.ts"
-import type { SharedRun } from "../../check/runs/simulation/shards/Run.ts"
+import { shardedFaultProfiles } from "../../check/runs/simulation/shards/Plan.ts"
+import type { ShardedRunResult } from "../../check/runs/simulation/shards/Run.ts"
 import { fuzzSystem } from "../../check/runs/simulation/system/Fuzz.ts"
 import { profiles } from "../../check/runs/simulation/system/Plan.ts"
 import type { SystemRun } from "../../check/runs/simulation/system/Run.ts"
@@ -54,7 +54,7 @@ const weather = Flag.Literals("weather", [...weathers.map(({ name }) => name), .
 /** The fault profiles of each simulated level. */
 const weathersOf = {
   runtime: weathers.map(({ name }) => name),
-  shards: weathersOfGroups.map(({ name }) => name),
+  shards: shardedFaultProfiles.map(({ name }) => name),
   system: profiles as ReadonlyArray<string>
 }
 const replay = Flag.String("replay").pipe(
@@ -190,7 +190,7 @@ const runtime = (asked: Asked, signal: AbortSignal) =>
   ], asked, signal)
 
 const shards = (asked: Asked, signal: AbortSignal) =>
-  simulated("shards", (options: FuzzOptions<SharedRun>) => fuzzShards({ ...options, weather: asked.weather }), ({ history, logs, settings }, number, folder) => [
+  simulated("shards", (options: FuzzOptions<ShardedRunResult>) => fuzzShards({ ...options, weather: asked.weather }), ({ history, logs, settings }, number, folder) => [
     ...[...logs].map(([name, { ids, sent, steps }]) =>
       traceFile(folder, number, headerOf(ids, settings, asked.seed, tools), linesOf(sent, steps), name)),
     historyFile(folder, number, history)

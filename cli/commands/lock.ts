@@ -7,7 +7,7 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { makeClerk } from "../../src/client/Clerk.ts"
-import { lock as take, usualLease } from "../../src/client/Lock.ts"
+import { lock as take, defaultLeaseMs } from "../../src/client/Lock.ts"
 import { layer } from "../../src/client/RemoteServers.ts"
 import { defaultTimeout, whom } from "../common/asking.ts"
 import { flags } from "../common/askingCommand.ts"
@@ -48,8 +48,8 @@ const words = Argument.String("command").pipe(
   Argument.variadic({ min: 1 })
 )
 const lease = Flag.Finite("lease").pipe(
-  Flag.withDescription(`seconds that the lock lasts when this machine is gone (default ${usualLease / 1000})`),
-  Flag.withDefault(usualLease / 1000)
+  Flag.withDescription(`seconds that the lock lasts when this machine is gone (default ${defaultLeaseMs / 1000})`),
+  Flag.withDefault(defaultLeaseMs / 1000)
 )
 const wait = Flag.Finite("wait").pipe(Flag.withDescription("seconds to wait until the lock is free (default: as long as it takes)"), Flag.optional)
 const grace = Flag.Finite("grace").pipe(

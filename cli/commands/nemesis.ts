@@ -20,7 +20,7 @@ import type { Report } from "../../check/runs/nemesis/Report.ts"
 import { loadTarget, targets } from "../../check/runs/nemesis/targets/index.ts"
 import { readKinds } from "../../check/runs/nemesis/targets/Target.ts"
 import type { Target } from "../../check/runs/nemesis/targets/Target.ts"
-import { tormentTarget } from "../../check/runs/nemesis/targets/torment.ts"
+import { runTarget } from "../../check/runs/nemesis/targets/torment.ts"
 import { validateRun } from "../../check/runs/nemesis/validateRun.ts"
 import type { Validated } from "../../check/runs/nemesis/validateRun.ts"
 import { workloads } from "../../check/runs/nemesis/workloads.ts"
@@ -163,7 +163,7 @@ export const nemesis = Command.make("nemesis", { seconds, servers, seed, faults:
         const run = yield* torment({ ...options, clerks: clients - plain, plain, sharded, groups, reads: modes, workload: flags.workload === "map" ? undefined : flags.workload })
         return { run, validated: yield* validateRun(run, progress) } as Found
       })
-      : Effect.map(tormentTarget({ ...options, target: other, clients, reads: kind! }), (run): Found => ({ run }))
+      : Effect.map(runTarget({ ...options, target: other, clients, reads: kind! }), (run): Found => ({ run }))
     const { value } = yield* honouringInterrupts((signal) => Effect.raceFirst(work, Effect.as(aborted(signal), undefined)))
     progress("")
     if (value === undefined) return yield* interrupted

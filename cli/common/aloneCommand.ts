@@ -10,13 +10,13 @@ import { existsSync } from "node:fs"
 import type { ServerId } from "../../src/raft/Server.ts"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
-import { goOnAlone } from "../../src/shell/operating/alone.ts"
+import { forceSingleVoter } from "../../src/shell/operating/alone.ts"
 import { folderOf, layerData } from "../../src/shell/operating/Data.ts"
 import { openFolder } from "../../src/shell/operating/GroupData.ts"
 import { isFor, presentId } from "../../src/shell/operating/Identity.ts"
 import { controllerName } from "../../src/shell/Roster.ts"
 import type { Storage } from "../../src/shell/Storage.ts"
-import { seatOf } from "../../src/wire/Place.ts"
+import { serverNameOf } from "../../src/wire/Place.ts"
 import { clusterFlag } from "./clusterFlag.ts"
 import { badInput } from "./Ending.ts"
 import { json, result } from "./results.ts"
@@ -50,10 +50,10 @@ export const alone = Command.make("alone", { cluster, data, group, json, server 
     if (!existsSync(flags.data)) return yield* badInput(`${flags.data}: there is no such folder`)
     const id = yield* presentId(flags.data, flags.server)
     const { first, own } = yield* opened(file, flags.data, id, Option.getOrUndefined(flags.group))
-    const beginning = { first: id === seatOf(id) ? first : [], settings: file.configuration.settings }
-    const found: Effect.Success<ReturnType<typeof goOnAlone>> = yield* goOnAlone(id, beginning).pipe(Effect.provideContext(own))
+    const beginning = { first: id === serverNameOf(id) ? first : [], settings: file.configuration.settings }
+    const found: Effect.Success<ReturnType<typeof forceSingleVoter>> = yield* forceSingleVoter(id, beginning).pipe(Effect.provideContext(own))
     if (typeof found === "string") return yield* badInput(`${flags.data}: ${found}`)
-    const others = found.learners.map(seatOf)
+    const others = found.learners.map(serverNameOf)
     const next = `start it, and ${others.join(", ")} with an empty folder; then ${["replace", "promote"].map((wish) => `lockstep admin ${wish} ${others[0]}`).join(", and ")}`
     yield* result(flags.json, found, `${id} votes alone: ${next}`)
   }).pipe(Effect.scoped)).pipe(Command.withDescription("Lets one of two servers go on when the other one has lost its disk; nothing that was acknowledged is lost"))

@@ -8,7 +8,7 @@ import * as Flag from "effect/cli/Flag"
 import { Members } from "../../src/raft/Server.ts"
 import { grouped } from "../../check/tools/pages/text.ts"
 import { checkBackup } from "../../src/shell/backup/BackupFile.ts"
-import type { About } from "../../src/shell/backup/BackupFile.ts"
+import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import { meant } from "../../src/shell/operating/Plan.ts"
 import { realDisk } from "../../src/shell/storage/Disk.ts"
@@ -38,11 +38,11 @@ const without = Flag.String("without").pipe(
 const file = Argument.String("file").pipe(Argument.withDescription("what is there by this name is replaced once the backup is whole"))
 
 /** A description of how much of the cluster's history the backup covers. */
-export const aboutText = ({ groups, index }: About): string =>
+export const aboutText = ({ groups, index }: BackupMetadata): string =>
   `up to index ${groups === undefined ? grouped(index) : Object.entries(groups).map(([name, { index }]) => `${grouped(index)} (${name})`).join(", ")}`
 
 /** What the backup may lack, a line each. */
-export const caveatsOf = ({ caveats, unconfirmed }: About): ReadonlyArray<string> =>
+export const caveatsOf = ({ caveats, unconfirmed }: BackupMetadata): ReadonlyArray<string> =>
   (caveats ?? (unconfirmed === true ? [`the backup has one server's log: ${lossesOfOneLog}`] : []))
     .map((caveat) => `warning: ${caveat}`)
 

@@ -5,14 +5,14 @@
 import * as Effect from "effect/Effect"
 import { open, rm } from "node:fs/promises"
 import { epochField, joined, storedPieces } from "../../src/shell/backup/BackupFile.ts"
-import type { About } from "../../src/shell/backup/BackupFile.ts"
+import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { controllerIn, groupsAmong, takeCut } from "../../src/shell/backup/Cut.ts"
 import type { Cut, CutServers } from "../../src/shell/backup/Cut.ts"
 import type { Taken } from "../../src/shell/backup/Moment.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { MomentWish } from "../../src/shell/operating/BackupHttp.ts"
 import { controllerName } from "../../src/shell/Roster.ts"
-import type { Sharing } from "../../src/shell/Sharing.ts"
+import type { Sharding } from "../../src/shell/Sharing.ts"
 import type { StorageError } from "../../src/shell/Storage.ts"
 import { diskFailure } from "../../src/shell/storage/Disk.ts"
 import { fileMode } from "../../src/shell/storage/ownerOnly.ts"
@@ -20,14 +20,14 @@ import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
 import { badInput } from "./Ending.ts"
 import type { Ending } from "./Ending.ts"
-import { findShared, leadersIn } from "./finding.ts"
+import { findShardedServers, leadersIn } from "./finding.ts"
 import { request } from "./overHttp.ts"
 
-export interface GroupsBackupOptions {
+export interface ShardedBackupOptions {
   /** Where the search for the leaders begins. */
   readonly addresses: ClusterFile["addresses"]
   /** The cluster file's. It counts only for servers of earlier versions, which do not report theirs. */
-  readonly sharing: Sharing
+  readonly sharing: Sharding
   readonly file: string
   /** Downloads a group's state from its leader into a file, and checks the file. */
   readonly fetched: (
@@ -35,23 +35,23 @@ export interface GroupsBackupOptions {
     path: string,
     source: string,
     file: string
-  ) => Effect.Effect<{ readonly about: About }, Ending | StorageError>
+  ) => Effect.Effect<{ readonly about: BackupMetadata }, Ending | StorageError>
 }
 
 /** A group's state in a temporary file. */
 export interface Download extends Taken {
   readonly file: string
-  readonly about: About
+  readonly about: BackupMetadata
 }
 
 /** The names of the temporary files are added to `files`. */
 export const overHttp = (
-  { addresses, fetched, file }: GroupsBackupOptions,
+  { addresses, fetched, file }: ShardedBackupOptions,
   files: Set<string>
 ): CutServers<Download, Ending | StorageError> => {
   const known = new Map<string, Address>()
   return {
-    leaders: Effect.map(findShared(addresses), (asked) => {
+    leaders: Effect.map(findShardedServers(addresses), (asked) => {
       const leaders = new Map<string, string>()
       for (const [name, place] of leadersIn(asked.flatMap((one) => "answer" in one ? [one.answer] : []), addresses)) {
         if (place?.http === undefined) continue
@@ -79,9 +79,9 @@ export const overHttp = (
 /** `about`: what the controller's server has reported. */
 export const aboutOf = (
   cut: Cut,
-  about: Pick<About, "cluster" | "date" | "hashTags" | "shards">,
-  sharing: Sharing
-): About => {
+  about: Pick<BackupMetadata, "cluster" | "date" | "hashTags" | "shards">,
+  sharing: Sharding
+): BackupMetadata => {
   const { hashTags, shards } = about.shards === undefined ? sharing : { ...about, shards: about.shards }
   const groups = Object.fromEntries([...cut].map(([name, { index, placement, term }]) =>
     [name, { index, term, ...placement === undefined ? {} : { placement } }]))
@@ -112,7 +112,7 @@ export const write = (file: string, bytes: Iterable<Uint8Array>): Effect.Effect<
     catch: (cause) => diskFailure(file, "write", cause)
   }).pipe(Effect.tapError(() => Effect.promise(() => rm(file, { force: true }))))
 
-export const backupOfGroups = (options: GroupsBackupOptions): Effect.Effect<About, Ending | StorageError> => {
+export const backupOfGroups = (options: ShardedBackupOptions): Effect.Effect<BackupMetadata, Ending | StorageError> => {
   const files = new Set<string>()
   return Effect.gen(function*() {
     const cut = yield* takeCut(overHttp(options, files))

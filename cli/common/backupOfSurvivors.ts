@@ -4,7 +4,7 @@ import * as fs from "node:fs"
 import * as path from "node:path"
 import { mapMachine } from "../../src/kv/Machine.ts"
 import { epochField, framesOfGroups, framesOfState, storedPieces } from "../../src/shell/backup/BackupFile.ts"
-import type { About } from "../../src/shell/backup/BackupFile.ts"
+import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { takeLeaders } from "../../src/shell/backup/Cut.ts"
 import type { Taken } from "../../src/shell/backup/Moment.ts"
 import { mostUpToDate, salvage } from "../../src/shell/backup/salvage.ts"
@@ -13,19 +13,19 @@ import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { ownLog } from "../../src/shell/operating/BackupHttp.ts"
 import { logsIn } from "../../src/shell/operating/StoppedData.ts"
 import { controllerName } from "../../src/shell/Roster.ts"
-import type { Sharing } from "../../src/shell/Sharing.ts"
+import type { Sharding } from "../../src/shell/Sharing.ts"
 import { diskFailure } from "../../src/shell/storage/Disk.ts"
 import { defaultGroup } from "../../src/shell/Transport.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
 import type { Address } from "../../src/wire/Address.ts"
-import { seatOf } from "../../src/wire/Place.ts"
+import { serverNameOf } from "../../src/wire/Place.ts"
 import { aboutOf, overHttp, write } from "./backupOfGroups.ts"
-import type { GroupsBackupOptions } from "./backupOfGroups.ts"
+import type { ShardedBackupOptions } from "./backupOfGroups.ts"
 import { badInput } from "./Ending.ts"
-import { findPlaces, findShared } from "./finding.ts"
+import { findPlaces, findShardedServers } from "./finding.ts"
 import { progress } from "./progress.ts"
 
-export interface SurvivorsOptions extends Pick<GroupsBackupOptions, "fetched" | "file"> {
+export interface SurvivorsOptions extends Pick<ShardedBackupOptions, "fetched" | "file"> {
   readonly cluster: Pick<ClusterFile, "addresses" | "cluster" | "sharing">
   /** Running servers. */
   readonly from: ReadonlyArray<string>
@@ -36,7 +36,7 @@ export interface SurvivorsOptions extends Pick<GroupsBackupOptions, "fetched" | 
 }
 
 export interface Recovered {
-  readonly about: About
+  readonly about: BackupMetadata
   /** The source of each state. */
   readonly sources: Readonly<Record<GroupName, string>>
 }
@@ -53,7 +53,7 @@ interface Candidate extends Taken, LogEnd {
 const nameOf = (group: GroupName): string =>
   group === defaultGroup ? "the cluster" : group === controllerName ? "the controller" : `group ${group}`
 
-const candidateOf = (group: GroupName, source: string, file: string, about: About): Candidate => ({
+const candidateOf = (group: GroupName, source: string, file: string, about: BackupMetadata): Candidate => ({
   group,
   source,
   cluster: about.cluster,
@@ -85,11 +85,11 @@ const fromServers = Effect.fnUntraced(function*(
   const found: Array<Candidate> = []
   if (from.length === 0) return found
   const places = [...yield* findPlaces(addresses, sharing !== undefined), ...addresses]
-  const statuses = (sharing === undefined ? [] : yield* findShared(addresses)).filter((one) => "answer" in one)
+  const statuses = (sharing === undefined ? [] : yield* findShardedServers(addresses)).filter((one) => "answer" in one)
   for (const source of from) {
-    const http: Address | undefined = places.find(([id]) => seatOf(id) === seatOf(source))?.[1].http
+    const http: Address | undefined = places.find(([id]) => serverNameOf(id) === serverNameOf(source))?.[1].http
     if (http === undefined) return yield* badInput(`the http address of ${source} is unknown`)
-    const status = statuses.find(({ answer }) => seatOf(answer.id) === seatOf(source))?.answer
+    const status = statuses.find(({ answer }) => serverNameOf(answer.id) === serverNameOf(source))?.answer
     const running = [...Object.keys(status?.groups ?? {}), ...status?.controller ? [controllerName] : []]
     const names = sharing === undefined ? [defaultGroup] : running
     if (names.length === 0) {
@@ -106,7 +106,7 @@ const fromServers = Effect.fnUntraced(function*(
 })
 
 /** A consistent cut of the groups that have a leader. */
-const fromLeaders = Effect.fnUntraced(function*(options: SurvivorsOptions, sharing: Sharing, scratch: string) {
+const fromLeaders = Effect.fnUntraced(function*(options: SurvivorsOptions, sharing: Sharding, scratch: string) {
   const { cluster: { addresses }, fetched } = options
   const servers = overHttp({ addresses, fetched, sharing, file: path.join(scratch, "leader") }, new Set())
   const cut = yield* takeLeaders(servers)
@@ -132,7 +132,7 @@ const caveatOf = ({ group, source }: Candidate, all: ReadonlyArray<Candidate>): 
 }
 
 const writeUnsharded = Effect.fnUntraced(function*(file: string, found: Candidate, caveats: ReadonlyArray<string>) {
-  const about: About = {
+  const about: BackupMetadata = {
     cluster: found.cluster,
     index: found.index,
     term: found.term,
@@ -146,7 +146,7 @@ const writeUnsharded = Effect.fnUntraced(function*(file: string, found: Candidat
 
 const writeSharded = Effect.fnUntraced(function*(
   { cluster: { cluster }, file, without }: SurvivorsOptions,
-  sharing: Sharing,
+  sharing: Sharding,
   chosen: ReadonlyMap<GroupName, Candidate>,
   ofLogs: ReadonlyArray<string>
 ) {
@@ -167,7 +167,7 @@ const writeSharded = Effect.fnUntraced(function*(
     ...emptyShards.length === 0 ? [] : [`no copy was found of these shards, which are empty: ${emptyShards.join(", ")}`]
   ]
   if (caveats.length > 0) caveats.push("a cross-shard transaction that has lost a write may be restored in part")
-  const about: About = {
+  const about: BackupMetadata = {
     ...aboutOf(cut, { cluster, date: new Date().toISOString() }, sharing),
     ...caveats.length === 0 ? {} : { unconfirmed: true, caveats }
   }

@@ -7,7 +7,7 @@ import * as Console from "effect/Console"
 import * as Effect from "effect/Effect"
 import { Members } from "../../src/raft/Server.ts"
 import type { Configuration, ServerId } from "../../src/raft/Server.ts"
-import { seatOf } from "../../src/wire/Place.ts"
+import { serverNameOf } from "../../src/wire/Place.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { Answered } from "../../src/shell/operating/MembersHttp.ts"
 import { meant, nextStep } from "../../src/shell/operating/Plan.ts"
@@ -17,7 +17,7 @@ import type { ServerStatus } from "../../src/shell/operating/Waiting.ts"
 import { controllerName } from "../../src/shell/Roster.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
 import { badInput, Ending } from "./Ending.ts"
-import { findingTime, findServers, pause, placeIn, silenceIn } from "./finding.ts"
+import { discoveryTimeoutMs, findServers, pause, placeIn, silenceIn } from "./finding.ts"
 import type { Found } from "./finding.ts"
 import { request } from "./overHttp.ts"
 import type { Question } from "./overHttp.ts"
@@ -59,7 +59,7 @@ interface Led extends Found {
 
 /** The cluster, once it has a leader. `began`: whether something may be under way already. */
 const led = Effect.fnUntraced(function*({ addresses, group }: Whose, began: boolean): Effect.fn.Return<Led, Ending> {
-  const deadline = (yield* Clock.currentTimeMillis) + findingTime
+  const deadline = (yield* Clock.currentTimeMillis) + discoveryTimeoutMs
   for (;;) {
     const { leader, ...found } = yield* findServers(addresses, group)
     if (leader !== undefined && found.configuration !== undefined) {
@@ -96,7 +96,7 @@ const troubleOf = (id: ServerId, { addresses, configuration, servers }: Led): st
   const one = servers.find((one) => one.id === id)
   if (one === undefined || placeIn(id, configuration, addresses)?.http === undefined) return undefined
   if ("unreachable" in one) return `${id} can't be reached: ${one.unreachable}`
-  return one.answer.waitsFor === undefined ? undefined : `${id} hasn't got the disk that the others know: if it has lost that, lockstep admin replace ${seatOf(id)}`
+  return one.answer.waitsFor === undefined ? undefined : `${id} hasn't got the disk that the others know: if it has lost that, lockstep admin replace ${serverNameOf(id)}`
 }
 
 /** What a person can look at who waits for a learner that nobody can ask. */
@@ -109,7 +109,7 @@ const heirOf = ({ leader: { configuration, id }, servers }: Led, { voters }: Wis
     configuration.voters[0]!.includes(one) && servers.some((server) => server.id === one && !("unreachable" in server)))
 
 /** Takes steps until the target membership is reached, and returns the resulting configuration. */
-export const carryOut = Effect.fnUntraced(function*({ addresses: first, force, group }: Whose, aim: Aim): Effect.fn.Return<Configuration, Ending> {
+export const changeMembership = Effect.fnUntraced(function*({ addresses: first, force, group }: Whose, aim: Aim): Effect.fn.Return<Configuration, Ending> {
   const say = teller(group)
   const refused = (reason: string) => badInput(`${nameOf(group)}${reason}`)
   let whose: Whose = { addresses: first, ...group === undefined ? {} : { group } }
@@ -162,7 +162,7 @@ export const carryOut = Effect.fnUntraced(function*({ addresses: first, force, g
 })
 
 /** Transfers leadership to the given server, or to the one that can take over soonest. Returns the new leader. */
-export const handOver = Effect.fnUntraced(function*(whose: Whose, to: ServerId | undefined): Effect.fn.Return<ServerId, Ending> {
+export const transferLeadershipTo = Effect.fnUntraced(function*(whose: Whose, to: ServerId | undefined): Effect.fn.Return<ServerId, Ending> {
   const { leader: first, addresses } = yield* led(whose, false)
   const known = { ...whose, addresses }
   const name = nameOf(whose.group)

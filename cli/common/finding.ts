@@ -7,10 +7,10 @@ import * as Effect from "effect/Effect"
 import { Members } from "../../src/raft/Server.ts"
 import type { Configuration, ServerId } from "../../src/raft/Server.ts"
 import { textOf } from "../../src/wire/Address.ts"
-import { placeOf, seatOf } from "../../src/wire/Place.ts"
+import { placeOf, serverNameOf } from "../../src/wire/Place.ts"
 import type { Place } from "../../src/wire/Place.ts"
 import type { Addresses, ClusterFile } from "../../src/shell/ClusterFile.ts"
-import type { SharedStatus } from "../../src/shell/operating/SharedHttp.ts"
+import type { ShardedStatus } from "../../src/shell/operating/SharedHttp.ts"
 import { blank } from "../../src/shell/operating/Waiting.ts"
 import type { ServerStatus } from "../../src/shell/operating/Waiting.ts"
 import type { ReplicaStatus } from "../../src/shell/replica/Replica.ts"
@@ -30,7 +30,7 @@ export interface Found {
 
 /** Where a member is reached: as the log says, else the cluster file. */
 export const placeIn = (id: ServerId, configuration: Configuration | undefined, addresses: ClusterFile["addresses"]): Place | undefined =>
-  placeOf(configuration?.places?.[id] ?? "") ?? addresses.get(id) ?? addresses.get(seatOf(id))
+  placeOf(configuration?.places?.[id] ?? "") ?? addresses.get(id) ?? addresses.get(serverNameOf(id))
 
 /** Of whoever knows most. */
 const latestIn = (answers: ReadonlyArray<ReplicaStatus>): Configuration | undefined =>
@@ -43,12 +43,12 @@ export const silenceIn = ({ servers }: Pick<Found, "servers">): string => {
 }
 
 /** Milliseconds: for so long somebody is looked for, and so long it rests between two looks. */
-export const findingTime = 10_000
+export const discoveryTimeoutMs = 10_000
 export const pause = 250
 
 /** Looks again until it has found enough: a busy machine answers late. */
-export const lookFor = Effect.fnUntraced(function*<A>(look: Effect.Effect<A>, suffices: (found: A) => boolean): Effect.fn.Return<A> {
-  const deadline = (yield* Clock.currentTimeMillis) + findingTime
+export const discoverUntil = Effect.fnUntraced(function*<A>(look: Effect.Effect<A>, suffices: (found: A) => boolean): Effect.fn.Return<A> {
+  const deadline = (yield* Clock.currentTimeMillis) + discoveryTimeoutMs
   for (;;) {
     const found = yield* look
     if (suffices(found) || (yield* Clock.currentTimeMillis) > deadline) return found
@@ -77,11 +77,11 @@ const askEverybody = Effect.fnUntraced(function*<A>(
   return answers
 })
 
-const groupIn = ({ controller, groups }: SharedStatus, name: GroupName): ReplicaStatus | undefined =>
+const groupIn = ({ controller, groups }: ShardedStatus, name: GroupName): ReplicaStatus | undefined =>
   name === controllerName ? controller : groups?.[Number(name)]
 
 /** The latest of each group, by its name. */
-export const configurationsIn = (answers: ReadonlyArray<SharedStatus>): ReadonlyMap<GroupName, Configuration> => {
+export const configurationsIn = (answers: ReadonlyArray<ShardedStatus>): ReadonlyMap<GroupName, Configuration> => {
   const names = new Set(answers.flatMap(({ controller, groups = {} }) => [...Object.keys(groups), ...controller === undefined ? [] : [controllerName]]))
   return new Map([...names].flatMap((name) => {
     const configuration = latestIn(answers.flatMap((one) => groupIn(one, name) ?? []))
@@ -90,18 +90,18 @@ export const configurationsIn = (answers: ReadonlyArray<SharedStatus>): Readonly
 }
 
 /** Discovers all servers of a sharded cluster. */
-export const findShared = (addresses: ClusterFile["addresses"]): Effect.Effect<ReadonlyArray<Asked<SharedStatus>>> =>
-  askEverybody<SharedStatus>(addresses, (answers) => [...configurationsIn(answers).values()])
+export const findShardedServers = (addresses: ClusterFile["addresses"]): Effect.Effect<ReadonlyArray<Asked<ShardedStatus>>> =>
+  askEverybody<ShardedStatus>(addresses, (answers) => [...configurationsIn(answers).values()])
 
 /** Who leads each group, and where it is reached. */
-export const leadersIn = (answers: ReadonlyArray<SharedStatus>, addresses: ClusterFile["addresses"]): ReadonlyMap<GroupName, Place | undefined> =>
+export const leadersIn = (answers: ReadonlyArray<ShardedStatus>, addresses: ClusterFile["addresses"]): ReadonlyMap<GroupName, Place | undefined> =>
   new Map([...configurationsIn(answers)].flatMap(([name, configuration]) => {
     const leader = leaderOf(answers.flatMap((one) => groupIn(one, name) ?? []))
     return leader === undefined ? [] : [[name, placeIn(leader.id, configuration, addresses)] as const]
   }))
 
 /** What a server says, as one that has only this group: if it isn't in it, it has no log. Who has lost that waits for a new disk. */
-const asOf = (status: SharedStatus, name: GroupName): ServerStatus => {
+const asOf = (status: ShardedStatus, name: GroupName): ServerStatus => {
   const waitsFor = status.waitsFor ?? (status.lost?.includes(name) === true ? [] : undefined)
   return { ...blank, ...groupIn(status, name), id: status.id, ...waitsFor === undefined ? {} : { waitsFor } }
 }
@@ -110,7 +110,7 @@ const asOf = (status: SharedStatus, name: GroupName): ServerStatus => {
 export const findServers = Effect.fnUntraced(function*(addresses: ClusterFile["addresses"], group?: GroupName): Effect.fn.Return<Found> {
   const answers: ReadonlyArray<Asked<ServerStatus>> = group === undefined
     ? yield* askEverybody<ServerStatus>(addresses, (answers) => [latestIn(answers)])
-    : (yield* findShared(addresses)).map((one) => "answer" in one ? { id: one.id, answer: asOf(one.answer, group) } : one)
+    : (yield* findShardedServers(addresses)).map((one) => "answer" in one ? { id: one.id, answer: asOf(one.answer, group) } : one)
   const told = answers.filter((one) => "answer" in one)
   const configuration = latestIn(told.map(({ answer }) => answer))
   const members = configuration === undefined || Members(configuration).length === 0 ? [...addresses.keys()] : Members(configuration)
@@ -120,7 +120,7 @@ export const findServers = Effect.fnUntraced(function*(addresses: ClusterFile["a
       ...members.map((id) => {
         const own = told.find(({ answer }) => answer.id === id)
         if (own !== undefined) return { id, answer: own.answer }
-        const silent = answers.find((one) => "unreachable" in one && seatOf(one.id) === seatOf(id))
+        const silent = answers.find((one) => "unreachable" in one && serverNameOf(one.id) === serverNameOf(id))
         const other = told.find((one) => one.id === id)?.answer.id ?? "another disk"
         return { id, unreachable: silent !== undefined && "unreachable" in silent ? silent.unreachable : `${other} answers there` }
       }),
@@ -135,7 +135,7 @@ export const findServers = Effect.fnUntraced(function*(addresses: ClusterFile["a
 export const findPlaces = (addresses: ClusterFile["addresses"], shared = false): Effect.Effect<ReadonlyMap<ServerId, Pick<Place, "http">>> =>
   Effect.map(
     shared
-      ? Effect.map(findShared(addresses), (all) => [...configurationsIn(all.flatMap((one) => "answer" in one ? [one.answer] : [])).values()])
+      ? Effect.map(findShardedServers(addresses), (all) => [...configurationsIn(all.flatMap((one) => "answer" in one ? [one.answer] : [])).values()])
       : Effect.map(findServers(addresses), ({ configuration }) => configuration === undefined ? [] : [configuration]),
     (configurations) => {
       const members = configurations.flatMap((one) => Members(one).map((id) => [id, placeIn(id, one, addresses) ?? {}] as const))

@@ -15,22 +15,22 @@ import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile, ClusterFileError } from "../../src/shell/ClusterFile.ts"
 import { meant, successorOf } from "../../src/shell/operating/Plan.ts"
 import type { Aim } from "../../src/shell/operating/Plan.ts"
-import type { SharedStatus } from "../../src/shell/operating/SharedHttp.ts"
+import type { ShardedStatus } from "../../src/shell/operating/SharedHttp.ts"
 import type { ServerStatus } from "../../src/shell/operating/Waiting.ts"
 import { controllerName } from "../../src/shell/Roster.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
 import { textOf } from "../../src/wire/Address.ts"
-import { diskOf, isServerId, placeText, seatOf } from "../../src/wire/Place.ts"
+import { diskOf, isServerId, placeText, serverNameOf } from "../../src/wire/Place.ts"
 import type { Place } from "../../src/wire/Place.ts"
 import { clusterFlag } from "./clusterFlag.ts"
-import { carryOut, handOver, nameOf } from "./changing.ts"
+import { changeMembership, transferLeadershipTo, nameOf } from "./changing.ts"
 import type { Whose } from "./changing.ts"
 import { badInput } from "./Ending.ts"
 import type { Ending } from "./Ending.ts"
-import { configurationsIn, findServers, findShared, lookFor, placeIn, silenceIn } from "./finding.ts"
-import { needOf, wayOut } from "./needs.ts"
+import { configurationsIn, findServers, findShardedServers, discoverUntil, placeIn, silenceIn } from "./finding.ts"
+import { replacementBlocker, quorumLossAdvice } from "./needs.ts"
 import { request } from "./overHttp.ts"
-import { placeFrom } from "./places.ts"
+import { addressFromFlags } from "./places.ts"
 import { ports } from "./portFlags.ts"
 import { json, result } from "./results.ts"
 import { lookAtShards, lossText, lostShards } from "./sharedStatus.ts"
@@ -87,11 +87,11 @@ type Configurations = ReadonlyMap<GroupName | undefined, Configuration>
 const known = ({ addresses, groups }: Named): Effect.Effect<Configurations> =>
   groups === undefined
     ? Effect.map(
-      lookFor(findServers(addresses), ({ servers }) => servers.some((one) => "answer" in one)),
+      discoverUntil(findServers(addresses), ({ servers }) => servers.some((one) => "answer" in one)),
       ({ configuration }) => new Map(configuration === undefined ? [] : [[undefined, configuration]])
     )
-    : lookFor(
-      Effect.map(findShared(addresses), (all) => configurationsIn(all.flatMap((one) => "answer" in one ? [one.answer] : []))),
+    : discoverUntil(
+      Effect.map(findShardedServers(addresses), (all) => configurationsIn(all.flatMap((one) => "answer" in one ? [one.answer] : []))),
       (found) => groups.every((name) => found.has(name))
     )
 
@@ -119,7 +119,7 @@ const membersText = (configuration: Configuration): string => {
 /** One group after the other: if one refuses, the same command again goes on with it. */
 const change = Effect.fnUntraced(function*(flags: Common, addresses: ClusterFile["addresses"], names: ReadonlyArray<GroupName | undefined>, aim: Aim) {
   const done: Array<readonly [GroupName | undefined, Configuration]> = []
-  for (const name of names) done.push([name, yield* carryOut({ ...whose(addresses, name), force: flags.force === true }, aim)])
+  for (const name of names) done.push([name, yield* changeMembership({ ...whose(addresses, name), force: flags.force === true }, aim)])
   const json = names[0] === undefined ? done[0]![1] : { groups: Object.fromEntries(done) }
   yield* result(flags.json, json, done.map(([name, configuration]) => `${nameOf(name)}${membersText(configuration)}`).join("\n"))
 })
@@ -150,9 +150,9 @@ const move = Effect.fnUntraced(function*(server: ServerId, to: Place, all: Confi
   if (names.length === 0) return
   // Else a mistyped id would take another server's place away.
   const there = to.http === undefined ? undefined : yield* Effect.result(request<ServerStatus>(to, { method: "GET", path: "/status" }))
-  const trouble = there === undefined ? undefined : Result.isFailure(there) ? there.failure.message : seatOf(there.success.answer.id) === seatOf(server) ? undefined : `${there.success.answer.id} is there`
+  const trouble = there === undefined ? undefined : Result.isFailure(there) ? there.failure.message : serverNameOf(there.success.answer.id) === serverNameOf(server) ? undefined : `${there.success.answer.id} is there`
   if (trouble !== undefined) return yield* badInput(`${server} takes part already, and isn't reached at ${textOf(to.http!)}: ${trouble}`)
-  for (const name of names) yield* carryOut(whose(addresses, name), { type: "move", id: server, place })
+  for (const name of names) yield* changeMembership(whose(addresses, name), { type: "move", id: server, place })
 })
 
 export const add = Command.make("add", { ...common, force, server, learner, ...ports }, ({ clients, http, learner, peers, server, ...flags }) =>
@@ -161,9 +161,9 @@ export const add = Command.make("add", { ...common, force, server, learner, ...p
     const all = yield* named(flags)
     const { addresses, areAll, groups } = all
     if (groups !== undefined && areAll) return yield* badInput(`say with --group what ${server} is to be in (there are ${groups.join(", ")})`)
-    const given = yield* placeFrom({ peers, clients, http })
+    const given = yield* addressFromFlags({ peers, clients, http })
     const configurations = yield* known(all)
-    const place = given ?? addresses.get(seatOf(server)) ?? placeAmong(server, configurations, addresses)
+    const place = given ?? addresses.get(serverNameOf(server)) ?? placeAmong(server, configurations, addresses)
     if (place === undefined) return yield* badInput(`${flags.cluster}: no server ${server}: say where it is with --peers and --clients`)
     if (given !== undefined) yield* move(server, given, configurations, addresses)
     const id = groups === undefined ? server : presentDisk(server, configurations)
@@ -200,9 +200,9 @@ export const replace = Command.make("replace", { cluster, json, force, server, .
     const flags = { ...rest, group: [] }
     const all = yield* named(flags)
     const { addresses } = all
-    const elsewhere = yield* placeFrom({ peers, clients, http })
+    const elsewhere = yield* addressFromFlags({ peers, clients, http })
     const found = yield* present(all)
-    const disksOf = (configuration: Configuration) => meant(seatOf(server), Members(configuration))
+    const disksOf = (configuration: Configuration) => meant(serverNameOf(server), Members(configuration))
     const disks = [...new Set([...found.values()].flatMap(disksOf))].sort((a, b) => diskOf(a) - diskOf(b))
     const latest = disks.at(-1)
     const everybody = [...new Set([...found.values()].flatMap(Members))].sort()
@@ -213,16 +213,16 @@ export const replace = Command.make("replace", { cluster, json, force, server, .
     const isUnderWay = disks.length > 1 && server !== latest
     const names = [...found].flatMap(([name, configuration]) => disksOf(configuration).length === 0 ? [] : [name])
     if (!isUnderWay && place.http !== undefined) {
-      const there = yield* Effect.result(request<ServerStatus & Pick<SharedStatus, "lost">>(place, { method: "GET", path: "/status" }))
+      const there = yield* Effect.result(request<ServerStatus & Pick<ShardedStatus, "lost">>(place, { method: "GET", path: "/status" }))
       if (Result.isFailure(there)) return yield* badInput(`${server} can't be reached: ${there.failure.message}. Start it first, with an empty folder`)
       const { id, lost, waitsFor } = there.success.answer
       for (const name of lost === undefined && waitsFor === undefined ? [] : names) {
-        const out = wayOut(name, yield* findServers(addresses, name))
+        const out = quorumLossAdvice(name, yield* findServers(addresses, name))
         if (out !== undefined) return yield* badInput(`${nameOf(name)}${out}`)
       }
       // The groups of which it has lost nothing have to do without it for a moment.
       for (const name of lost === undefined ? [] : names) {
-        const need = lost!.includes(name!) ? undefined : needOf(id, name!, yield* findServers(addresses, name))
+        const need = lost!.includes(name!) ? undefined : replacementBlocker(id, name!, yield* findServers(addresses, name))
         if (need !== undefined) return yield* badInput(`${nameOf(name)}${need}`)
       }
       if (waitsFor === undefined && lost === undefined && disks.includes(id)) {
@@ -244,11 +244,11 @@ export const transfer = Command.make("transfer", { ...common, server: Argument.o
     yield* checked(to === undefined ? [] : [to])
     const all = yield* named(flags)
     if (all.groups === undefined) {
-      const leader = yield* handOver({ addresses: all.addresses }, to)
+      const leader = yield* transferLeadershipTo({ addresses: all.addresses }, to)
       return yield* result(flags.json, { leader }, `${leader} leads`)
     }
     const names = to === undefined || !all.areAll ? all.groups : withAny(yield* present(all), [to])
     const leaders: Array<readonly [GroupName, ServerId]> = []
-    for (const name of names) leaders.push([name!, yield* handOver(whose(all.addresses, name), to)])
+    for (const name of names) leaders.push([name!, yield* transferLeadershipTo(whose(all.addresses, name), to)])
     yield* result(flags.json, { groups: Object.fromEntries(leaders) }, leaders.map(([name, leader]) => `${nameOf(name)}${leader} leads`).join("\n"))
   })).pipe(Command.withDescription("Lets another server lead: this one, or whoever can take over soonest"))

@@ -1,5 +1,5 @@
 /** The precondition for replacing a server's disk: the other servers of its group must form a quorum. */
-import { seatOf } from "../../src/wire/Place.ts"
+import { serverNameOf } from "../../src/wire/Place.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
 import type { Found } from "./finding.ts"
 
@@ -7,23 +7,23 @@ import type { Found } from "./finding.ts"
  * What the operator must do first, or `undefined` if the other servers are a running quorum. `name` is the group's
  * name.
  */
-export const needOf = (server: ServerId, name: string, { configuration, servers }: Pick<Found, "configuration" | "servers">): string | undefined => {
+export const replacementBlocker = (server: ServerId, name: string, { configuration, servers }: Pick<Found, "configuration" | "servers">): string | undefined => {
   const isThere = (id: ServerId) => servers.some((one) => one.id === id && "answer" in one && one.answer.waitsFor === undefined)
   for (const voters of configuration?.voters ?? []) {
-    const others = voters.filter((id) => seatOf(id) !== seatOf(server))
+    const others = voters.filter((id) => serverNameOf(id) !== serverNameOf(server))
     if (others.length === voters.length || 2 * others.filter(isThere).length > voters.length) continue
     const first = 2 * others.length > voters.length
       ? `start ${others.filter((id) => !isThere(id)).join(", ")}`
       : others.length === 0
       ? "add another server to it"
-      : `lockstep admin remove ${seatOf(server)} --group ${name}, and add it again afterwards`
+      : `lockstep admin remove ${serverNameOf(server)} --group ${name}, and add it again afterwards`
     return `${server} still counts there, and the others are no majority without it; first ${first}`
   }
   return undefined
 }
 
 /** Too many have lost their disks: nobody can let a new one in. What can be done; `undefined`: a majority may be there. */
-export const wayOut = (name: string | undefined, { configuration, leader, servers }: Found): string | undefined => {
+export const quorumLossAdvice = (name: string | undefined, { configuration, leader, servers }: Found): string | undefined => {
   if (leader !== undefined) return undefined
   const hasLost = (id: ServerId) => servers.some((one) => one.id === id && "answer" in one && one.answer.waitsFor !== undefined)
   for (const voters of configuration?.voters ?? []) {

@@ -9,7 +9,7 @@ import { badInput } from "./Ending.ts"
 export type Ports = Readonly<Record<keyof Place, Option.Option<string>>>
 
 /** The address that the flags specify, or `undefined` if no such flag is given. */
-export const placeFrom = Effect.fnUntraced(function*(given: Ports) {
+export const addressFromFlags = Effect.fnUntraced(function*(given: Ports) {
   const found: Partial<Record<keyof Place, Place["peers"]>> = {}
   for (const name of ["peers", "clients", "http"] as const) {
     const option = given[name]

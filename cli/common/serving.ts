@@ -10,13 +10,13 @@ import type { ServerId, Settings } from "../../src/raft/Server.ts"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import { presentId } from "../../src/shell/operating/Identity.ts"
 import { layerServer } from "../../src/shell/operating/Server.ts"
-import type { SharedServerOptions } from "../../src/shell/operating/SharedServer.ts"
+import type { ShardedServerOptions } from "../../src/shell/operating/SharedServer.ts"
 import { Standing } from "../../src/shell/identity/Standing.ts"
 import { Replica } from "../../src/shell/replica/Replica.ts"
 import { textOf } from "../../src/wire/Address.ts"
-import { isServerId, seatOf } from "../../src/wire/Place.ts"
+import { isServerId, serverNameOf } from "../../src/wire/Place.ts"
 import { badInput, Ending } from "./Ending.ts"
-import { placeFrom } from "./places.ts"
+import { addressFromFlags } from "./places.ts"
 import type { Ports } from "./places.ts"
 
 export interface ServingFlags extends Ports {
@@ -50,13 +50,13 @@ const layerTrace = (file: string, servers: ReadonlyArray<ServerId>, settings: Se
   }))
 
 /** So it is with groups. */
-const layerShared = <E>(options: SharedServerOptions<E>) =>
-  Layer.unwrap(Effect.promise(async () => (await import("../../src/shell/operating/SharedServer.ts")).layerSharedServer(options)))
+const layerShared = <E>(options: ShardedServerOptions<E>) =>
+  Layer.unwrap(Effect.promise(async () => (await import("../../src/shell/operating/SharedServer.ts")).layerShardedServer(options)))
 
 /** The file, and where the server is in it. */
 const fileFor = Effect.fnUntraced(function*(flags: Ports & { readonly cluster: string; readonly id: ServerId; readonly join: boolean }) {
   const file = yield* readClusterFile(flags.cluster)
-  const place = yield* placeFrom(flags)
+  const place = yield* addressFromFlags(flags)
   if (place !== undefined) {
     if (!flags.join) return yield* badInput("--peers, --clients and --http make sense only with --join")
     if (!isServerId(flags.id)) return yield* badInput(`--id ${flags.id}: expected an id like s1`)
@@ -95,7 +95,7 @@ export const serving = (flags: ServingFlags) =>
         serves = true
         const { failed, removed } = yield* Replica
         const { adopted } = yield* Standing
-        const { clients } = file.addresses.get(seatOf(id))!
+        const { clients } = file.addresses.get(serverNameOf(id))!
         yield* log(id, `serves clients on ${textOf(clients)}`)
         return yield* Effect.raceAllFirst([
           failed,

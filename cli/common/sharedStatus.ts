@@ -7,15 +7,15 @@ import type { ServerId } from "../../src/raft/Server.ts"
 import type { Config, GroupId, Shard } from "../../src/shards/Configs.ts"
 import { shardsOf } from "../../src/shards/Configs.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
-import type { GroupStatus, SharedStatus } from "../../src/shell/operating/SharedHttp.ts"
+import type { GroupStatus, ShardedStatus } from "../../src/shell/operating/SharedHttp.ts"
 import { whatIsLost } from "../../src/shell/operating/Waiting.ts"
 import type { ReplicaStatus } from "../../src/shell/replica/Replica.ts"
 import { controllerName } from "../../src/shell/Roster.ts"
-import type { Sharing } from "../../src/shell/Sharing.ts"
+import type { Sharding } from "../../src/shell/Sharing.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
-import { seatOf } from "../../src/wire/Place.ts"
+import { serverNameOf } from "../../src/wire/Place.ts"
 import { nameOf } from "./changing.ts"
-import { configurationsIn, findShared, pause } from "./finding.ts"
+import { configurationsIn, findShardedServers, pause } from "./finding.ts"
 import type { Asked } from "./overHttp.ts"
 import { awaitingText, leaderOf, recoveryHint, summaryOf, unreachableIn, versionsIn } from "./status.ts"
 import type { Shown } from "./status.ts"
@@ -38,15 +38,15 @@ const underWay = ({ awaits, hands }: GroupStatus): string =>
       `hands ${ranges(hands.flatMap((one) => one.to === to ? [one.shard] : []))} on to group ${to}`)
   ].join(", ")
 
-const waitingText = ({ id, lost, waitsFor }: SharedStatus): ReadonlyArray<string> => [
+const waitingText = ({ id, lost, waitsFor }: ShardedStatus): ReadonlyArray<string> => [
   ...waitsFor === undefined ? [] : [awaitingText(id, waitsFor)],
-  ...lost === undefined ? [] : [`${whatIsLost(id, lost)}. lockstep admin replace ${seatOf(id)}`]
+  ...lost === undefined ? [] : [`${whatIsLost(id, lost)}. lockstep admin replace ${serverNameOf(id)}`]
 ]
 
-type Servers = ReadonlyArray<Asked<SharedStatus>>
+type Servers = ReadonlyArray<Asked<ShardedStatus>>
 
 /** One that still runs with a file of before has no groups. */
-const answersIn = (servers: Servers): ReadonlyArray<SharedStatus> =>
+const answersIn = (servers: Servers): ReadonlyArray<ShardedStatus> =>
   servers.flatMap((one) => "answer" in one && one.answer.groups !== undefined ? [one.answer] : [])
 
 const latestIn = (servers: Servers): Config | undefined =>
@@ -93,7 +93,7 @@ export const lookAtShards = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Servers> {
   const deadline = (yield* Clock.currentTimeMillis) + 2000
   for (;;) {
-    const servers = yield* findShared(addresses)
+    const servers = yield* findShardedServers(addresses)
     if (unservedShards(servers).length === 0 || (yield* Clock.currentTimeMillis) > deadline) return servers
     yield* Effect.sleep(pause)
   }
@@ -121,7 +121,7 @@ const shardTroubles = (servers: Servers, groups: ReadonlyArray<GroupId>): Readon
   ]
 }
 
-export const sharedStatusOf = (servers: Servers, { controller, groups }: Sharing): Shown => {
+export const sharedStatusOf = (servers: Servers, { controller, groups }: Sharding): Shown => {
   const answers = answersIn(servers)
   const latest = latestIn(servers)
   const troubles = [...shardTroubles(servers, [...groups.keys()])]
@@ -147,9 +147,9 @@ export const sharedStatusOf = (servers: Servers, { controller, groups }: Sharing
     const found = leader === undefined ? ["-"] : [leader.id, String(leader.term), String(leader.config), String(leader.keys), ranges(leader.has), underWay(leader)]
     return [String(g), voters, ...found]
   })
-  const members = new Set([...configurations.values()].flatMap(Members).map(seatOf))
+  const members = new Set([...configurations.values()].flatMap(Members).map(serverNameOf))
   // The cluster file may name some that have gone, or have moved.
-  const awaited = members.size === 0 ? servers : servers.filter(({ id }) => members.has(seatOf(id)) && !answers.some((one) => seatOf(one.id) === seatOf(id)))
+  const awaited = members.size === 0 ? servers : servers.filter(({ id }) => members.has(serverNameOf(id)) && !answers.some((one) => serverNameOf(one.id) === serverNameOf(id)))
   const first = leaderOf(controls)
   const head = ["group", "servers", "leader", "term", "configuration", "keys", "shards", "under way"]
   const verdict = latest?.groups.length === 0 ? "no group takes part, so no client is served: lockstep admin join" : "all groups that take part can serve"

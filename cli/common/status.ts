@@ -2,7 +2,7 @@
 import { grouped, table } from "../../check/tools/pages/text.ts"
 import { Members } from "../../src/raft/Server.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
-import { seatOf } from "../../src/wire/Place.ts"
+import { serverNameOf } from "../../src/wire/Place.ts"
 import { whatFor } from "../../src/shell/operating/Waiting.ts"
 import type { ServerStatus } from "../../src/shell/operating/Waiting.ts"
 import type { ReplicaStatus, Status } from "../../src/shell/replica/Replica.ts"
@@ -64,8 +64,8 @@ export const versionsIn = (answers: ReadonlyArray<Pick<ServerStatus, "id" | "ver
 
 export const awaitingText = (id: ServerId, others: ReadonlyArray<ServerId>): string =>
   others.length === 0
-    ? `${whatFor(id, others)}: lockstep admin add ${seatOf(id)}`
-    : `${whatFor(id, others)}. If it has lost its disk: lockstep admin replace ${seatOf(id)}`
+    ? `${whatFor(id, others)}: lockstep admin add ${serverNameOf(id)}`
+    : `${whatFor(id, others)}. If it has lost its disk: lockstep admin replace ${serverNameOf(id)}`
 
 /** If every server waits for the others, no leader can replace a disk. */
 export const recoveryHint = (answers: ReadonlyArray<Pick<ServerStatus, "waitsFor">>): ReadonlyArray<string> =>
@@ -85,7 +85,7 @@ const membersIn = ({ configuration, leader, servers }: Found): ReadonlyArray<str
     ...answers.flatMap(({ id, waitsFor }) =>
       waitsFor === undefined ? [] : [
         leader !== undefined && Members(configuration).includes(id)
-          ? `${id} hasn't got the disk that the others know: lockstep admin replace ${seatOf(id)}`
+          ? `${id} hasn't got the disk that the others know: lockstep admin replace ${serverNameOf(id)}`
           : awaitingText(id, waitsFor)
       ]),
     ...configuration.voters.length < 2 ? [] : [`a change is under way: from ${configuration.voters.map((group) => group.join(" ")).join(" to ")}`],

@@ -4,7 +4,7 @@ import { mapMachine } from "../../src/kv/Machine.ts"
 import { grouped } from "../../check/tools/pages/text.ts"
 import { groupMachine } from "../../src/shards/Machine.ts"
 import { storedPieces } from "../../src/shell/backup/BackupFile.ts"
-import type { About } from "../../src/shell/backup/BackupFile.ts"
+import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { groupsAmong, whyCutIsNotWhole } from "../../src/shell/backup/Cut.ts"
 import { cutIn } from "../../src/shell/backup/restore.ts"
 import { aboutText, caveatsOf } from "./backupCommand.ts"
@@ -19,7 +19,7 @@ interface Contents {
 }
 
 /** Decodes each state, one at a time. Throws if a state cannot be decoded. */
-const contentsOf = (file: string, about: About): Contents => {
+const contentsOf = (file: string, about: BackupMetadata): Contents => {
   if (about.groups === undefined) {
     return { keys: mapMachine.fromPieces([...storedPieces(file)()]).data.size, fault: undefined }
   }
@@ -35,7 +35,7 @@ const contentsOf = (file: string, about: About): Contents => {
 /** `about`: the result of `checkBackup`, which has verified the checksums. */
 export const verifyBackup = Effect.fnUntraced(function*(
   { file, json }: { readonly file: string; readonly json: boolean },
-  about: About
+  about: BackupMetadata
 ) {
   const { fault, keys } = yield* Effect.try({
     try: () => contentsOf(file, about),

@@ -12,14 +12,14 @@ import { page } from "../../check/tools/pages/Page.ts"
 import type { CourseBar, Picture } from "../../check/tools/pages/Picture.ts"
 import type { Shard, Wish } from "../../src/shards/Configs.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
-import { keyIn } from "../../check/runs/nemesis/keyIn.ts"
-import { ShardCourse } from "../../check/runs/nemesis/ShardCourse.ts"
-import { sharedCluster } from "../../check/runs/nemesis/SharedCluster.ts"
-import type { SharedCluster } from "../../check/runs/nemesis/SharedCluster.ts"
+import { keyInShard } from "../../check/runs/nemesis/keyIn.ts"
+import { ShardTimeline } from "../../check/runs/nemesis/ShardCourse.ts"
+import { startShardedProcesses } from "../../check/runs/nemesis/SharedCluster.ts"
+import type { ShardedProcesses } from "../../check/runs/nemesis/SharedCluster.ts"
 
 const shards = 6
 const all = Array.from({ length: shards }, (_, n) => n + 1)
-const keys = new Map(all.map((shard) => [shard, keyIn(shard, shards, "numbers")]))
+const keys = new Map(all.map((shard) => [shard, keyInShard(shard, shards, "numbers")]))
 const wishes: ReadonlyArray<Wish> = [
   { type: "join", groups: [2] },
   { type: "move", shard: 1, group: 2 },
@@ -42,7 +42,7 @@ interface Write {
 }
 
 /** Looks at the servers until `isOver`. */
-const watch = async ({ administrator }: SharedCluster, course: ShardCourse, isOver: () => boolean): Promise<void> => {
+const watch = async ({ administrator }: ShardedProcesses, course: ShardTimeline, isOver: () => boolean): Promise<void> => {
   while (!isOver()) {
     for (const status of await Effect.runPromise(administrator.statuses)) course.see(now(), status)
     await sleep(25)
@@ -50,15 +50,15 @@ const watch = async ({ administrator }: SharedCluster, course: ShardCourse, isOv
 }
 
 /** Makes the change, and waits until all shards are where they are to be. */
-const change = ({ administrator }: SharedCluster, wish: Wish): Promise<void> =>
+const change = ({ administrator }: ShardedProcesses, wish: Wish): Promise<void> =>
   Effect.runPromise(Effect.andThen(administrator.change(wish), administrator.settled))
 
-const demo = async (cluster: SharedCluster): Promise<void> => {
+const demo = async (cluster: ShardedProcesses): Promise<void> => {
   console.log(`Three servers start, each in groups 1 and 2: ${cluster.file}`)
   await change(cluster, { type: "join", groups: [1] })
   start = performance.now()
   tell("admin", `join 1: group 1 serves all ${shards} shards`)
-  const course = new ShardCourse(shards)
+  const course = new ShardTimeline(shards)
   let isOver = false
   const watching = watch(cluster, course, () => isOver)
 
@@ -114,13 +114,13 @@ const demo = async (cluster: SharedCluster): Promise<void> => {
 }
 
 /** A line for each shard, and on it the group that served it, four times a second. */
-const timeline = (course: ShardCourse): string =>
+const timeline = (course: ShardTimeline): string =>
   all.map((shard) => {
     const groups = Array.from({ length: Math.floor(now() / 250) }, (_, n) => course.at(shard, n * 250) ?? "·")
     return `shard ${shard}  ${groups.join("")}`
   }).join("\n")
 
-const pictureOf = (course: ShardCourse, changes: ReadonlyArray<CourseBar>, writes: ReadonlyArray<Write>): Picture => {
+const pictureOf = (course: ShardTimeline, changes: ReadonlyArray<CourseBar>, writes: ReadonlyArray<Write>): Picture => {
   const end = now()
   const inSecond = Array.from({ length: Math.floor(end / 1000) }, (_, n) => writes.filter(({ to }) => Math.floor(to / 1000) === n))
   return {
@@ -158,7 +158,7 @@ const folder = mkdtempSync(join(tmpdir(), "lockstep-demo-"))
 const groups = { 1: ["s1", "s2", "s3"], 2: ["s1", "s2", "s3"] }
 try {
   await Effect.runPromise(Effect.scoped(
-    Effect.flatMap(sharedCluster({ shards, groups, folder }), (cluster) => Effect.promise(() => demo(cluster)))
+    Effect.flatMap(startShardedProcesses({ shards, groups, folder }), (cluster) => Effect.promise(() => demo(cluster)))
   ))
 } finally {
   rmSync(folder, { recursive: true, force: true })

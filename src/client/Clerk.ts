@@ -28,7 +28,7 @@ import * as Table from "../kv/Table.ts"
 import { leaders, transferTime } from "./Leader.ts"
 import type { Asked, Leader } from "./Leader.ts"
 import { perShard, shardOfAll } from "./perShard.ts"
-import type { LookMode, ReadMode } from "./ReadMode.ts"
+import type { InternalReadMode, ReadMode } from "./ReadMode.ts"
 import { isDoubted, Servers } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
@@ -229,7 +229,7 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
   /** Any server answers most reads, so they stay with the one that did, whoever leads. */
   const nearestOf = perShard((shard) => makeLeader(null, shard))
 
-  const lookAt = (keys: ReadonlyArray<string>, deadline: number, mode: LookMode = "linearizable"): Effect.Effect<Values, ClerkError> =>
+  const lookAt = (keys: ReadonlyArray<string>, deadline: number, mode: InternalReadMode = "linearizable"): Effect.Effect<Values, ClerkError> =>
     Effect.suspend(() => {
       const shard = servers.shardOf!(keys[0]!)
       const operation = { op: "get", key: keys[0]! } as const

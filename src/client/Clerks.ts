@@ -19,11 +19,11 @@ import { Gateway } from "./Gateway.ts"
 import type { Refusal } from "./Gateway.ts"
 import { perShard, shardOfAll } from "./perShard.ts"
 import { isReadMode } from "./ReadMode.ts"
-import type { LookMode } from "./ReadMode.ts"
+import type { InternalReadMode } from "./ReadMode.ts"
 import { isConverted, isDoubted, Servers } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
-import { keysTime } from "../wire/Patience.ts"
+import { extraTimeoutMs } from "../wire/Patience.ts"
 import { now } from "../wire/Timer.ts"
 
 /** Commands under way at a time, on each shard where the map is shared out; more of them wait. Each has a session, which all servers keep. */
@@ -67,12 +67,12 @@ const make = Effect.fnUntraced(function*(
   /** Whom to ask when the nearest server can't say. */
   const othersOf = perShard((shard) => makeLeader(null, shard))
 
-  const lookElsewhere = (keys: ReadonlyArray<string>, shard: Shard | undefined, deadline: number, mode: LookMode): Effect.Effect<Values, Refusal> =>
+  const lookElsewhere = (keys: ReadonlyArray<string>, shard: Shard | undefined, deadline: number, mode: InternalReadMode): Effect.Effect<Values, Refusal> =>
     Effect.flatMap(othersOf(shard).look(keys, mode, deadline), ({ reply, trouble }) =>
       reply === undefined ? lookInLog(keys, deadline, trouble, mode) : Effect.succeed(reply))
 
   /** Beside older programs the log says the same, of one key at a time. So it does when a key may have ended; then all can be seen. */
-  const lookInLog = (keys: ReadonlyArray<string>, deadline: number, trouble: string, mode: LookMode): Effect.Effect<Values, Refusal> => {
+  const lookInLog = (keys: ReadonlyArray<string>, deadline: number, trouble: string, mode: InternalReadMode): Effect.Effect<Values, Refusal> => {
     const left = deadline - now(clock)
     const isPlain = keys.length === 1 && isReadMode(mode) && !trouble.includes(isConverted)
     if (left <= 0 || (!isPlain && !trouble.includes(isDoubted))) return Effect.fail(refusal(trouble))
@@ -86,9 +86,9 @@ const make = Effect.fnUntraced(function*(
     keys: ReadonlyArray<string>,
     shard: Shard | undefined,
     deadline: number,
-    mode: LookMode = "linearizable"
+    mode: InternalReadMode = "linearizable"
   ): Effect.Effect<Values, Refusal> => {
-    const near = servers.look?.(first, keys, mode, Math.min(deadline - now(clock), attemptTimeout + keysTime(keys.length)))
+    const near = servers.look?.(first, keys, mode, Math.min(deadline - now(clock), attemptTimeout + extraTimeoutMs(keys.length)))
     return Effect.flatMap(near ?? Effect.succeed<Answer<Values>>({ type: "refused", reason: "reads only by its log" }), (answer) => {
       switch (answer.type) {
         case "replied":

@@ -6,7 +6,7 @@ import type { Shard } from "../shards/Configs.ts"
 import { firstHoldMs } from "../shards/Transactions.ts"
 import type { Refusal } from "./Gateway.ts"
 import type { Leader } from "./Leader.ts"
-import type { LookMode } from "./ReadMode.ts"
+import type { InternalReadMode } from "./ReadMode.ts"
 import type { Values } from "./Servers.ts"
 
 /** A client's access to single shards. Deadlines are times of the clock in Timer.ts. */
@@ -14,7 +14,7 @@ export interface OneShard<E extends Refusal> {
   /** Takes effect once. */
   readonly execute: (operation: Operation, deadline: number) => Effect.Effect<Response, E>
   /** The values of these keys at one moment. */
-  readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: LookMode) => Effect.Effect<Values, E>
+  readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, E>
   readonly shardOf: (key: string) => Shard
   /** Absent: the servers take no transaction requests, so only the lock protocol runs. */
   readonly leaderOf: ((shard: Shard) => Leader) | undefined

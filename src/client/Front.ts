@@ -8,7 +8,7 @@ import type { KV, Request } from "../kv/Sessions.ts"
 import type { ServerId } from "../raft/Server.ts"
 import type { Shard } from "../shards/Configs.ts"
 import type { TransactionRequest, Vote } from "../shards/Intents.ts"
-import type { LookMode } from "./ReadMode.ts"
+import type { InternalReadMode } from "./ReadMode.ts"
 import type { Answer, Values } from "./Servers.ts"
 
 /** All values and expiry times, at the current log time. */
@@ -31,9 +31,9 @@ export class Front extends Context.Service<Front, {
    * What these keys have, without an entry of the log; answered after an election timeout at the latest, or little more. `shard`: whose
    * keys they are, as with `ask`. Not there: reads are requests.
    */
-  readonly look?: (keys: ReadonlyArray<string>, mode: LookMode, shard?: Shard) => Effect.Effect<Answer<Values>>
+  readonly look?: (keys: ReadonlyArray<string>, mode: InternalReadMode, shard?: Shard) => Effect.Effect<Answer<Values>>
   /** The same without a fiber, which costs as much as the rest of a read; `undefined`: `look` knows more. */
-  readonly glanceAt?: (keys: ReadonlyArray<string>, mode: LookMode, tell: (values: Values | undefined) => void, shard?: Shard) => void
+  readonly glanceAt?: (keys: ReadonlyArray<string>, mode: InternalReadMode, tell: (values: Values | undefined) => void, shard?: Shard) => void
   /** The whole map at one moment, without an entry of the log. Not there: groups share it out. */
   readonly map?: Effect.Effect<Answer<WholeMap>>
 }>()("lockstep/client/Front") {}

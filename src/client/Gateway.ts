@@ -3,7 +3,7 @@ import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
 import type { Operation, Response } from "../kv/Map.ts"
 import type { Coordinator } from "../shards/Coordinator.ts"
-import type { LookMode } from "./ReadMode.ts"
+import type { InternalReadMode } from "./ReadMode.ts"
 import type { Values } from "./Servers.ts"
 
 /**
@@ -23,7 +23,7 @@ export class Gateway extends Context.Service<Gateway, {
    * `linearizable`. It costs no entry of the log, unless the keys are in several shards and writes keep disturbing the read, or the
    * shards are not converted. Keys of several shards are always read linearizably.
    */
-  readonly look: (keys: ReadonlyArray<string>, patience?: number, mode?: LookMode) => Effect.Effect<Values, Refusal>
+  readonly look: (keys: ReadonlyArray<string>, patience?: number, mode?: InternalReadMode) => Effect.Effect<Values, Refusal>
   /** Waits for whoever has locked this key, or undoes what it has begun. */
   readonly free: (key: string) => Effect.Effect<void, Refusal>
   /** Runs the recovery of a transaction to its end. Not there: there are no shards. */

@@ -5,7 +5,7 @@
 import type { ServerId } from "../raft/Server.ts"
 import { addressOf, textOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
-import { seatOf } from "../wire/Place.ts"
+import { serverNameOf } from "../wire/Place.ts"
 
 /** A server, and where it answers clients, as HOST:PORT. */
 export type Located = readonly [id: ServerId, at: string]
@@ -45,7 +45,7 @@ export class KnownServers<Link extends { readonly fails: boolean }> {
   named([id, at = ""]: readonly [id: ServerId, at?: string | undefined]): ServerId | null {
     const there = this.names.find((name) => this.#known.get(name)!.at === at)
     if (there !== undefined) return there
-    const known = [id, seatOf(id)].find((name) => this.#known.has(name))
+    const known = [id, serverNameOf(id)].find((name) => this.#known.has(name))
     const address = addressOf(at)
     if (address === undefined || (known !== undefined && !this.linkOf(known)!.fails)) return known ?? null
     return this.#add(this.#hasIds && !this.#known.has(id) ? id : at, address, id, false)

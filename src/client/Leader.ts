@@ -14,10 +14,10 @@ import type { Operation } from "../kv/Map.ts"
 import type { Reply, Request } from "../kv/Sessions.ts"
 import type { Shard } from "../shards/Configs.ts"
 import type { TransactionRequest, Vote } from "../shards/Intents.ts"
-import type { LookMode } from "./ReadMode.ts"
+import type { InternalReadMode } from "./ReadMode.ts"
 import { Servers } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
-import { keysTime } from "../wire/Patience.ts"
+import { extraTimeoutMs } from "../wire/Patience.ts"
 import { now } from "../wire/Timer.ts"
 
 export interface Asked<R = Reply> {
@@ -36,7 +36,7 @@ export interface Leader {
    */
   readonly ask: (request: () => Request, deadline: number) => Effect.Effect<Asked>
   /** In the same way, what keys have, without an entry of the log. Other servers than the leader may say it, too. */
-  readonly look: (keys: ReadonlyArray<string>, mode: LookMode, deadline: number) => Effect.Effect<Asked<Values>>
+  readonly look: (keys: ReadonlyArray<string>, mode: InternalReadMode, deadline: number) => Effect.Effect<Asked<Values>>
   /** In the same way, a coordinator's request. Only where the servers have `transact`. */
   readonly transact: (request: TransactionRequest, deadline: number) => Effect.Effect<Asked<Vote>>
 }
@@ -64,7 +64,7 @@ const untried = "no time left"
 export const transferTime = (operation: Operation): number => {
   if (operation.op === "swap") {
     const said = [...operation.from, ...operation.to]
-    return Math.floor(said.reduce((sum, [, value]) => sum + (value?.length ?? 0), 0) / slowestTransfer) + keysTime(said.length + livesOf(operation).length + untilOf(operation).length)
+    return Math.floor(said.reduce((sum, [, value]) => sum + (value?.length ?? 0), 0) / slowestTransfer) + extraTimeoutMs(said.length + livesOf(operation).length + untilOf(operation).length)
   }
   const value = operation.op === "cas" ? operation.to : "value" in operation ? operation.value : null
   return value === null ? 0 : Math.floor(value.length / slowestTransfer)
@@ -201,7 +201,7 @@ const leaderOf = (
       }, deadline),
     look: (keys, mode, deadline) =>
       put((server, left) =>
-        servers.look?.(server, keys, mode, Math.min(left, attemptTimeout + keysTime(keys.length)))
+        servers.look?.(server, keys, mode, Math.min(left, attemptTimeout + extraTimeoutMs(keys.length)))
           ?? Effect.succeed({ type: "refused", reason: "reads only by its log" }), deadline),
     transact: (request, deadline) =>
       put((server, left, silences) => {

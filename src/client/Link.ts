@@ -6,7 +6,7 @@ import * as Scope from "effect/Scope"
 import type { ServerId } from "../raft/Server.ts"
 import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
-import { seatOf } from "../wire/Place.ts"
+import { serverNameOf } from "../wire/Place.ts"
 import { now } from "../wire/Timer.ts"
 import { connect, ConnectionLost } from "./RespConnection.ts"
 import type { RespConnection } from "./RespConnection.ts"
@@ -34,7 +34,7 @@ export interface Link {
 }
 
 export const link = ({ address, certificates, server }: LinkOptions, scope: Scope.Scope, clock: Clock.Clock): Link => {
-  const tls = certificates && { ...certificates, ...server === undefined ? {} : { server: seatOf(server) } }
+  const tls = certificates && { ...certificates, ...server === undefined ? {} : { server: serverNameOf(server) } }
   let present: RespConnection | undefined
   let attempted: Deferred.Deferred<RespConnection, ConnectionLost> | undefined
   let pause = shortestPause

@@ -45,7 +45,7 @@ export interface Lock {
   readonly swap: (from: Iterable<Said>, to: Iterable<Said>) => Effect.Effect<boolean, ClerkError | LockLost>
 }
 
-export const usualLease = 10_000
+export const defaultLeaseMs = 10_000
 
 /** Milliseconds between two looks at a lock that somebody else has, at most. */
 const longestPause = 250
@@ -60,7 +60,7 @@ const renewedAfter = 1 / 3
 export const lock = Effect.fnUntraced(function*(
   clerk: Clerk,
   name: string,
-  { lease = usualLease, patience = usualPatience }: LockOptions = {}
+  { lease = defaultLeaseMs, patience = usualPatience }: LockOptions = {}
 ): Effect.fn.Return<Lock, ClerkError, Scope.Scope> {
   if (!Number.isSafeInteger(lease) || lease < 1) return yield* Effect.die(new TypeError(`lease ${lease}: expected milliseconds, 1 or more`))
   const clock = yield* Clock.Clock

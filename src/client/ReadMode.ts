@@ -17,10 +17,10 @@ export const isReadMode = (word: string): word is ReadMode => readModes.some((mo
 /** Linearizable reads that return more than values, or other things (`ReadKind` of src/shards/Access.ts). */
 export const specialModes = ["ends", "scan", "version", "versioned", "versioned-ends"] as const
 
-export type LookMode = ReadMode | (typeof specialModes)[number]
+export type InternalReadMode = ReadMode | (typeof specialModes)[number]
 
 /** Where a server reads what it has applied: whoever doesn't lead has linearizable reads by a word from the leader, too. */
-export const readModeOf = (mode: LookMode): ReadMode => mode === "lease" || mode === "stale" ? mode : "follower"
+export const readModeOf = (mode: InternalReadMode): ReadMode => mode === "lease" || mode === "stale" ? mode : "follower"
 
 /** What a read in this mode wants to see. */
-export const kindOf = (mode: LookMode): ReadKind => mode === "linearizable" || mode === "lease" || mode === "follower" ? "values" : mode
+export const kindOf = (mode: InternalReadMode): ReadKind => mode === "linearizable" || mode === "lease" || mode === "follower" ? "values" : mode

@@ -17,7 +17,7 @@ import type { Certificates } from "../wire/Certificates.ts"
 import { KnownServers } from "./KnownServers.ts"
 import type { Located } from "./KnownServers.ts"
 import { link } from "./Link.ts"
-import type { LookMode } from "./ReadMode.ts"
+import type { InternalReadMode } from "./ReadMode.ts"
 import { ConnectionLost } from "./RespConnection.ts"
 import type { RespConnection } from "./RespConnection.ts"
 import type { Shard } from "../shards/Configs.ts"
@@ -28,9 +28,9 @@ import { readInteger } from "../wire/Resp.ts"
 import type { Bytes, RespValue } from "../wire/Resp.ts"
 import { patiently, Servers, silent } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
-import { swapWords } from "./swapWords.ts"
-import { transactionWords } from "./transactionWords.ts"
-import { keepPatience } from "../wire/Patience.ts"
+import { swapArguments } from "./swapWords.ts"
+import { transactionArguments } from "./transactionWords.ts"
+import { makeReplyTimeouts } from "../wire/Patience.ts"
 import { now } from "../wire/Timer.ts"
 
 export interface RemoteOptions {
@@ -65,7 +65,7 @@ const utf8: Text = {
 }
 
 const operationWords = (o: Operation, { toBytes }: Text): ReadonlyArray<Bytes> => {
-  if (o.op === "swap") return ["swap", ...swapWords(o, toBytes)]
+  if (o.op === "swap") return ["swap", ...swapArguments(o, toBytes)]
   const key = toBytes(o.key)
   if (o.op === "cas" && o.to === null) return ["delete", key, toBytes(o.from)]
   switch (o.op) {
@@ -122,7 +122,7 @@ const refusalOf = ({ seq, session }: Command, status: "SESSION_EXPIRED" | "STALE
 })
 
 /** How many values a read of so many keys returns; `undefined`: any number. */
-const countOf = (mode: LookMode, keys: number): number | undefined =>
+const countOf = (mode: InternalReadMode, keys: number): number | undefined =>
   mode === "scan" ? undefined : mode === "version" ? 1 : mode === "versioned" || mode === "versioned-ends" ? keys + 1 : keys
 
 // Servers.
@@ -225,7 +225,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
   }
 
   /** What waits for an answer, by what goes on with it. */
-  const patience = keepPatience<(answer: Effect.Effect<Answer<never>>) => void>(clock, (resume, milliseconds) =>
+  const patience = makeReplyTimeouts<(answer: Effect.Effect<Answer<never>>) => void>(clock, (resume, milliseconds) =>
     resume(Effect.succeed(silent(milliseconds))))
   yield* Effect.forkScoped(patience.run)
   /** What frees a transaction's keys has no caller that could give it up: it would ask until its patience ends, and keep the process alive. */
@@ -284,7 +284,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
       Effect.suspend(() =>
         putTo(server, () => ["LOCKSTEP.READ", mode, ...keys.map(text.toBytes)], (said) => valuesIn(said, countOf(mode, keys.length)), milliseconds)),
     transact: (server, request, milliseconds, shard) =>
-      Effect.suspend(() => putTo(server, () => ["LOCKSTEP.TXN", `${shard}`, ...transactionWords(request, text.toBytes)], voteIn, milliseconds))
+      Effect.suspend(() => putTo(server, () => ["LOCKSTEP.TXN", `${shard}`, ...transactionArguments(request, text.toBytes)], voteIn, milliseconds))
   })
   return { servers: service, known }
 })

@@ -5,7 +5,7 @@ import type { ServerId } from "../raft/Server.ts"
 import type { Reply, Request } from "../kv/Sessions.ts"
 import type { Shard } from "../shards/Configs.ts"
 import type { TransactionRequest, Vote } from "../shards/Intents.ts"
-import type { LookMode } from "./ReadMode.ts"
+import type { InternalReadMode } from "./ReadMode.ts"
 
 /**
  * What a server says to a request.
@@ -51,7 +51,7 @@ export class Servers extends Context.Service<Servers, {
    */
   readonly ask: (server: ServerId, request: Request, patience: number, shard?: Shard) => Effect.Effect<Answer>
   /** Asks the server what these keys have, without an entry of the log. Not there: reads are requests. */
-  readonly look?: (server: ServerId, keys: ReadonlyArray<string>, mode: LookMode, patience: number) => Effect.Effect<Answer<Values>>
+  readonly look?: (server: ServerId, keys: ReadonlyArray<string>, mode: InternalReadMode, patience: number) => Effect.Effect<Answer<Values>>
   /** Puts a coordinator's request to the server once, as `ask` does. Not there: cross-shard transactions use the lock protocol. */
   readonly transact?: (server: ServerId, request: TransactionRequest, patience: number, shard: Shard) => Effect.Effect<Answer<Vote>>
 }>()("lockstep/shell/Servers") {}

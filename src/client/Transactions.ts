@@ -9,7 +9,7 @@ import type { Coordinator } from "../shards/Coordinator.ts"
 import type { OneShard } from "./CrossShard.ts"
 import type { Refusal } from "./Gateway.ts"
 import { lockProtocol } from "./LockProtocol.ts"
-import type { LookMode } from "./ReadMode.ts"
+import type { InternalReadMode } from "./ReadMode.ts"
 import { isConverted, knowsNoMode } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
 import { twoPhaseCommit } from "./TwoPhaseCommit.ts"
@@ -18,7 +18,7 @@ export interface Transactions<E> {
   /** All or nothing, at one moment, wherever the keys are. */
   readonly swap: (swap: Swap, deadline: number) => Effect.Effect<boolean, E>
   /** The values of these keys at one moment, wherever they are. */
-  readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: LookMode) => Effect.Effect<Values, E>
+  readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, E>
   /** Waits for the transaction of the lock protocol that has locked this key, or aborts it. */
   readonly free: (key: string, deadline: number) => Effect.Effect<void, E>
   /** Runs a recovery (`RecoverIntent`, `RecoverRecord`) to its end. */
@@ -29,7 +29,7 @@ export interface Transactions<E> {
 const optimisticReads = 3
 
 /** A swap that writes nothing, and succeeds if the keys still are as they were read. */
-const unchanged = (seen: ReadonlyMap<string, string | null>, mode: LookMode | undefined): Swap => {
+const unchanged = (seen: ReadonlyMap<string, string | null>, mode: InternalReadMode | undefined): Swap => {
   if (mode !== "ends") return { op: "swap", from: [...seen], to: [] }
   const lasting = [...seen].map(([key, text]) => [key, text === null ? null : lastingFrom(text)] as const)
   return {
@@ -63,7 +63,7 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
         : unlessConverted(locks.swap(operation, deadline), () => intents!.swap(operation, deadline)))
 
   /** The version of one shard's keys, and then their values. A shard that is not converted has no version. */
-  const versioned = (keys: ReadonlyArray<string>, deadline: number, mode: LookMode | undefined): Effect.Effect<Values, E> => {
+  const versioned = (keys: ReadonlyArray<string>, deadline: number, mode: InternalReadMode | undefined): Effect.Effect<Values, E> => {
     const plain = Effect.suspend(() => Effect.map(shards.look(keys, deadline, mode), (values) => [null, ...values]))
     if (intents === undefined) return plain
     return Effect.catch(shards.look(keys, deadline, mode === "ends" ? "versioned-ends" : "versioned"), (error) =>
@@ -73,7 +73,7 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
   const look = Effect.fnUntraced(function*(
     keys: ReadonlyArray<string>,
     deadline: number,
-    mode?: LookMode
+    mode?: InternalReadMode
   ): Effect.fn.Return<Values, E> {
     const parts = [...Map.groupBy(new Set(keys), shardOf).values()]
     const ofEach = (read: (part: ReadonlyArray<string>) => Effect.Effect<Values, E>): Effect.Effect<Array<Values>, E> =>

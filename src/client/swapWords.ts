@@ -18,7 +18,7 @@ const said = (all: ReadonlyArray<Said>, present: string, absent: string, toBytes
 const numbers = (all: Numbers, some: string, none: string, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> =>
   all.flatMap(([key, number]) => number === null ? [none, toBytes(key)] : [some, toBytes(key), `${number}`])
 
-export const swapWords = ({ from, lives = [], to, until = [] }: Swap, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> => [
+export const swapArguments = ({ from, lives = [], to, until = [] }: Swap, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> => [
   ...said(from, "is", "absent", toBytes),
   ...said(to, "put", "delete", toBytes),
   ...numbers(lives, "last", "keep", toBytes),

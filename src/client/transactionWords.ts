@@ -10,15 +10,15 @@
 import type { TransactionRequest } from "../shards/Intents.ts"
 import { readInteger } from "../wire/Resp.ts"
 import type { Bytes } from "../wire/Resp.ts"
-import { swapIn, swapWords } from "./swapWords.ts"
+import { swapIn, swapArguments } from "./swapWords.ts"
 
-export const transactionWords = (request: TransactionRequest, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> => {
+export const transactionArguments = (request: TransactionRequest, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> => {
   if (request.type === "convert") return [request.type]
   const head = [request.type, toBytes(request.id)]
-  if (request.type === "decide") return [...head, request.participants.join(","), ...swapWords(request.swap, toBytes)]
+  if (request.type === "decide") return [...head, request.participants.join(","), ...swapArguments(request.swap, toBytes)]
   if (request.type !== "prepare") return head
   const { slot, swap, timeoutMs } = request
-  return [...head, `${slot.session}`, `${slot.seq}`, `${timeoutMs}`, ...swapWords(swap, toBytes)]
+  return [...head, `${slot.session}`, `${slot.seq}`, `${timeoutMs}`, ...swapArguments(swap, toBytes)]
 }
 
 /** `undefined`: one of the words is no number of 1 or more. */

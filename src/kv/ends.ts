@@ -18,7 +18,7 @@ export const isDoubtful = ({ ends }: KV, reading: Time, keys: ReadonlyArray<stri
   ends !== undefined && ends.least < reading && keys.some((key) => (Table.get(ends, key) ?? Infinity) < reading)
 
 /** An existing key, as reported with its expiry time. */
-export interface Lasting {
+export interface ValueWithExpiry {
   readonly value: string
   /** Its last moment; null: it lasts for ever. */
   readonly end: Time | null
@@ -32,7 +32,7 @@ export const lastingText = ({ data, ends }: Pick<KV, "data" | "ends">, time: Tim
   return value === undefined ? null : `${time} ${ends === undefined ? "" : Table.get(ends, key) ?? ""} ${value}`
 }
 
-export const lastingFrom = (text: string): Lasting => {
+export const lastingFrom = (text: string): ValueWithExpiry => {
   const [time, end] = text.split(" ", 2) as [string, string]
   return { value: text.slice(time.length + end.length + 2), end: end === "" ? null : Number(end), time: Number(time) }
 }

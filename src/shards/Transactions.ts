@@ -7,7 +7,7 @@ import { keysOf, livesOf, valueOf, written } from "../kv/Map.ts"
 import type { Data, Operation, Said, Swap } from "../kv/Map.ts"
 import type { KV } from "../kv/Sessions.ts"
 import type { Shard } from "./Configs.ts"
-import { finder } from "./finder.ts"
+import { cachedScan } from "./finder.ts"
 
 /** How long a transaction may block others at its first attempt, in either protocol. Each retry doubles it. */
 export const firstHoldMs = 200
@@ -106,7 +106,7 @@ export interface StoredLock {
   readonly lock: Lock
 }
 
-export const reservedIn = finder(isReserved)
+export const reservedIn = cachedScan(isReserved)
 
 /** The well-formed locks in a map. */
 export const locksIn = (data: Data): ReadonlyArray<StoredLock> =>

@@ -8,7 +8,7 @@ const remembered = 100
  * Returns a function that finds the matching keys of a table. Subtrees shared with an earlier table are not scanned
  * again, so the cost is proportional to the number of changes.
  */
-export const finder = (isMeant: (key: string) => boolean): (data: Data) => ReadonlyArray<string> => {
+export const cachedScan = (isMeant: (key: string) => boolean): (data: Data) => ReadonlyArray<string> => {
   const found = new WeakMap<Data, ReadonlyArray<string>>()
   const none: ReadonlyArray<string> = []
   const find = (data: Data): ReadonlyArray<string> => {

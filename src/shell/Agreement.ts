@@ -6,9 +6,9 @@
 import { createHash } from "node:crypto"
 import type { ServerId } from "../raft/Server.ts"
 import type { Configuration } from "./Configuration.ts"
-import type { Roster } from "./Roster.ts"
+import type { GroupMembership } from "./Roster.ts"
 import { groupsOf } from "./Sharing.ts"
-import type { Sharing } from "./Sharing.ts"
+import type { Sharding } from "./Sharing.ts"
 
 /** The fields of a server's configuration that its peers compare with their own. */
 export type Agreement = Readonly<Record<string, unknown>>
@@ -24,7 +24,7 @@ export const agreementOf = ({ electionTimeout, heartbeatInterval, servers, setti
  * The agreement of a server in a sharded cluster. The result lists the members of the server's own groups only, so two
  * servers of a group agree on that group, and a new group can be added while the others keep serving.
  */
-export const sharedAgreementOf = (configuration: Configuration, sharing: Sharing, id: ServerId): Agreement => ({
+export const shardedAgreementOf = (configuration: Configuration, sharing: Sharding, id: ServerId): Agreement => ({
   ...agreementOf(configuration),
   servers: "in groups",
   // One field: programs that know no hash tags compare it, too.
@@ -34,7 +34,7 @@ export const sharedAgreementOf = (configuration: Configuration, sharing: Sharing
 })
 
 /** What of it still has to agree: files say only who a group has begun with. */
-export const lastingIn = ({ indices }: Pick<Roster, "indices">, agreement: Agreement): Agreement =>
+export const lastingIn = ({ indices }: Pick<GroupMembership, "indices">, agreement: Agreement): Agreement =>
   Object.fromEntries(Object.entries(agreement).filter(([field]) => !((indices[field.replace(/^groups\./, "")] ?? 0) > 0)))
 
 /** A field of theirs that doesn't go with one of ours, as a rule the same one. */

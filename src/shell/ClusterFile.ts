@@ -18,11 +18,11 @@ import { addressOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 import { decodeText } from "../wire/decodeText.ts"
-import { isServerId, seatOf } from "../wire/Place.ts"
+import { isServerId, serverNameOf } from "../wire/Place.ts"
 import { readConfiguration, SettingsSchema } from "./Configuration.ts"
 import type { Configuration } from "./Configuration.ts"
-import { mostGroupsOfOne, sharingOf, sharingProblem } from "./Sharing.ts"
-import type { Sharing } from "./Sharing.ts"
+import { maxGroupsPerProcess, shardingOf, shardingProblem } from "./Sharing.ts"
+import type { Sharding } from "./Sharing.ts"
 
 /** Where a server is reached by its peers, by clients, and by who looks after it (metrics, health, status). */
 export interface Addresses {
@@ -40,7 +40,7 @@ export interface ClusterFile {
   /** Of all servers: a group has only its own. */
   readonly configuration: Configuration
   /** Absent: all servers are one group, which has all keys. */
-  readonly sharing?: Sharing
+  readonly sharing?: Sharding
   readonly storage: "file" | "sqlite"
   /** Milliseconds after which a plain command is answered, whatever has become of it. */
   readonly commandTimeout: number
@@ -107,7 +107,7 @@ const File = Schema.Struct({
       }))
     })
   ).check(Schema.makeFilter((servers) => {
-    const odd = Object.keys(servers).find((id) => !isServerId(id) || seatOf(id) !== id)
+    const odd = Object.keys(servers).find((id) => !isServerId(id) || serverNameOf(id) !== id)
     return odd === undefined || `${odd}: expected an id like s1`
   })),
   shards: Schema.optionalKey(Schema.Number),
@@ -223,13 +223,13 @@ export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect
       ...listen === undefined ? {} : { listen: located(listen) }
     }])
   )
-  const problem = sharingProblem({ controller, groups, hashTags, shards }, addresses)
+  const problem = shardingProblem({ controller, groups, hashTags, shards }, addresses)
   if (problem !== undefined) return yield* bad(problem)
-  const sharing = groups === undefined ? undefined : sharingOf({ controller, groups, hashTags, shards })
+  const sharing = groups === undefined ? undefined : shardingOf({ controller, groups, hashTags, shards })
   const configuration = readConfiguration({
     ...usual,
     snapshotRatio: timing.maxRaftStateBytes === undefined ? usualSnapshotRatio : 0,
-    maxStateBytes: Math.floor(usualMaxStateBytes() / mostGroupsOfOne(sharing)),
+    maxStateBytes: Math.floor(usualMaxStateBytes() / maxGroupsPerProcess(sharing)),
     ...timing,
     servers: [...addresses.keys()].sort(),
     settings: { ...servedSettings, ...settings }

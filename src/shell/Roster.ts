@@ -6,7 +6,7 @@
 import { Configuration, Members, Voters } from "../raft/Server.ts"
 import type { Index, ServerId } from "../raft/Server.ts"
 import type { GroupId, Shard } from "../shards/Configs.ts"
-import type { Sharing } from "./Sharing.ts"
+import type { Sharding } from "./Sharing.ts"
 import type { GroupId as GroupName } from "./Transport.ts"
 
 /** The controller's group, by the name that its messages and its folder have; those of the others are their numbers. */
@@ -18,7 +18,7 @@ export interface Enrolled {
   readonly index: Index
 }
 
-export class Roster implements Sharing {
+export class GroupMembership implements Sharding {
   readonly shards: Shard
   readonly hashTags: boolean
   /** Those that vote. The map stays the same one, and what it has doesn't. */
@@ -30,7 +30,7 @@ export class Roster implements Sharing {
   readonly #inForce = new Map<GroupName, Enrolled>()
   readonly #heard: Array<() => void> = []
 
-  constructor({ controller, groups, hashTags = false, shards }: Sharing) {
+  constructor({ controller, groups, hashTags = false, shards }: Sharding) {
     this.shards = shards
     this.hashTags = hashTags
     const first = [...groups].map(([g, ids]) => [String(g), ids] as const)

@@ -4,7 +4,7 @@ import type { GroupId, Shard } from "../shards/Configs.ts"
 import { textOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 
-export interface Sharing {
+export interface Sharding {
   /** How many. */
   readonly shards: Shard
   /** Whether keys with the same hash tag are in one (`tagOf`); absent: no. Data stays where it is, so this never changes. */
@@ -16,7 +16,7 @@ export interface Sharing {
 }
 
 /** As the cluster file has it. */
-export interface SharingFields {
+export interface ShardingFields {
   readonly shards?: number | undefined
   readonly hashTags?: boolean | undefined
   readonly groups?: Readonly<Record<string, ReadonlyArray<string>>> | undefined
@@ -54,7 +54,7 @@ const sharedAddress = (servers: ReadonlyMap<ServerId, Reached>): string | undefi
 }
 
 /** The first mistake in the fields, in one line; `undefined`: none. */
-export const sharingProblem = ({ controller, groups, hashTags, shards }: SharingFields, addresses: ReadonlyMap<ServerId, Reached>): string | undefined => {
+export const shardingProblem = ({ controller, groups, hashTags, shards }: ShardingFields, addresses: ReadonlyMap<ServerId, Reached>): string | undefined => {
   const servers = [...addresses.keys()]
   if (groups === undefined) {
     const [alone] = Object.entries({ shards, hashTags, controller }).filter(([, value]) => value !== undefined)
@@ -74,7 +74,7 @@ export const sharingProblem = ({ controller, groups, hashTags, shards }: Sharing
 }
 
 /** What fields without a mistake say. */
-export const sharingOf = ({ controller, groups = {}, hashTags = false, shards = usualShards }: SharingFields): Sharing => {
+export const shardingOf = ({ controller, groups = {}, hashTags = false, shards = usualShards }: ShardingFields): Sharding => {
   const sorted = Object.entries(groups)
     .map(([name, ids]): [GroupId, ReadonlyArray<ServerId>] => [Number(name), [...ids].sort()])
     .sort(([g], [h]) => g - h)
@@ -82,9 +82,9 @@ export const sharingOf = ({ controller, groups = {}, hashTags = false, shards = 
 }
 
 /** The groups that a server has a replica of. */
-export const groupsOf = ({ groups }: Sharing, id: ServerId): ReadonlyArray<GroupId> =>
+export const groupsOf = ({ groups }: Sharding, id: ServerId): ReadonlyArray<GroupId> =>
   [...groups].flatMap(([g, members]) => members.includes(id) ? [g] : [])
 
 /** The maximum number of groups that share the memory of one process. */
-export const mostGroupsOfOne = (sharing: Sharing | undefined): number =>
+export const maxGroupsPerProcess = (sharing: Sharding | undefined): number =>
   sharing === undefined ? 1 : Math.max(...[...sharing.groups.values()].flat().map((id) => groupsOf(sharing, id).length))

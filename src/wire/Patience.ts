@@ -7,9 +7,9 @@ import { keepTimer, now } from "./Timer.ts"
 const slowestKeys = 20
 
 /** The extra time that a request is allowed for its number of keys, in milliseconds. */
-export const keysTime = (keys: number): number => Math.floor(keys / slowestKeys)
+export const extraTimeoutMs = (keys: number): number => Math.floor(keys / slowestKeys)
 
-export interface Patience<Waiting> {
+export interface ReplyTimeouts<Waiting> {
   /** It is given up so many milliseconds from now, unless it is forgotten before. */
   readonly wait: (waiting: Waiting, milliseconds: number) => void
   /** Nobody waits there any more. */
@@ -19,10 +19,10 @@ export interface Patience<Waiting> {
 }
 
 /** Creates the shared timer. `giveUp` is called for each request that times out; times are in milliseconds. */
-export const keepPatience = <Waiting>(
+export const makeReplyTimeouts = <Waiting>(
   clock: Clock.Clock,
   giveUp: (waiting: Waiting, milliseconds: number) => void
-): Patience<Waiting> => {
+): ReplyTimeouts<Waiting> => {
   const patients = new Map<Waiting, { readonly until: number; readonly milliseconds: number }>()
   /** When the first of them gives up. */
   let first = Infinity

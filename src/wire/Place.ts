@@ -39,7 +39,7 @@ export const placeOf = (text: string): Place | undefined => {
  * The server name of an id: `s2.3` is the third disk of `s2`. Certificates and cluster files name servers. The log
  * names disks, because the Raft core treats a server with a new disk as a different server.
  */
-export const seatOf = (id: string): string => id.replace(/\..*$/, "")
+export const serverNameOf = (id: string): string => id.replace(/\..*$/, "")
 
 /** Which of its server's disks an id names: 1 for `s2`. */
 export const diskOf = (id: string): number => Number(/\.(\d+)$/.exec(id)?.[1] ?? 1)

@@ -21,7 +21,7 @@ import { CurrentCluster, readClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { layerHttp } from "../../src/shell/operating/Http.ts"
 import { layerServer } from "../../src/shell/operating/Server.ts"
-import { layerSharedServer } from "../../src/shell/operating/SharedServer.ts"
+import { layerShardedServer } from "../../src/shell/operating/SharedServer.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { certificates, hasOpenssl } from "../src/shell/transport/certificates.ts"
 import { HowToCertificates } from "../src/shell/operating/howToCertificates.ts"
@@ -60,7 +60,7 @@ const serve = async (fields: object): Promise<{ readonly port: number; readonly 
   const { sharing } = file
   const server: Layer.Layer<never, unknown> = sharing === undefined
     ? layerServer(options)
-    : layerSharedServer({ ...options, sharing, observer: () => Layer.empty })
+    : layerShardedServer({ ...options, sharing, observer: () => Layer.empty })
   // Layers are memoized, so the server adds its routes to this router.
   const registered: Array<string> = []
   const recording = Layer.tap(HttpRouter.layer, (context) =>

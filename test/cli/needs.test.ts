@@ -2,7 +2,7 @@
 // tell of themselves.
 import { expect, test } from "vitest"
 import type { Found } from "../../cli/common/finding.ts"
-import { needOf, wayOut } from "../../cli/common/needs.ts"
+import { replacementBlocker, quorumLossAdvice } from "../../cli/common/needs.ts"
 import { blank } from "../../src/shell/operating/Waiting.ts"
 
 type Health = "well" | "lost" | "away"
@@ -24,7 +24,7 @@ test.each<readonly [health: Readonly<Record<string, Health>>, need: string | und
   [{ s1: "well", s2: "well" }, "lockstep admin remove s2 --group 1, and add it again afterwards"],
   [{ s2: "well" }, "add another server to it"]
 ])("%j may have to do without s2 for a moment", (health, need) => {
-  expect(needOf("s2", "1", groupOf(health)))
+  expect(replacementBlocker("s2", "1", groupOf(health)))
     .toBe(need === undefined ? undefined : `s2 still counts there, and the others are no majority without it; first ${need}`)
 })
 
@@ -35,6 +35,6 @@ test.each<readonly [health: Readonly<Record<string, Health>>, way: string | unde
   [{ s1: "well", s2: "lost" }, "s1, s2 have lost their disks to let in a new one; stop s1, and let it go on alone: lockstep admin alone s1 --data FOLDER --group 1"],
   [{ s1: "well", s2: "lost", s3: "lost" }, "s1, s2, s3 have lost their disks to let in a new one; restore a backup: lockstep restore"]
 ])("%j without a leader", (health, way) => {
-  expect(wayOut("1", groupOf(health, false))).toBe(way === undefined ? undefined : `too many of ${way}`)
-  expect(wayOut("1", groupOf(health))).toBeUndefined()
+  expect(quorumLossAdvice("1", groupOf(health, false))).toBe(way === undefined ? undefined : `too many of ${way}`)
+  expect(quorumLossAdvice("1", groupOf(health))).toBeUndefined()
 })

@@ -1,14 +1,14 @@
 // Goal: `admin status` tells which group can't serve, and who is in it. Method: what servers of two groups say, made up.
 import { expect, test } from "vitest"
 import { sharedStatusOf } from "../../cli/common/sharedStatus.ts"
-import type { GroupStatus, SharedStatus } from "../../src/shell/operating/SharedHttp.ts"
-import type { Sharing } from "../../src/shell/Sharing.ts"
+import type { GroupStatus, ShardedStatus } from "../../src/shell/operating/SharedHttp.ts"
+import type { Sharding } from "../../src/shell/Sharing.ts"
 import { status } from "../src/shell/resp/fakes.ts"
 
-const sharing: Sharing = { shards: 2, groups: new Map([[1, ["s1"]], [2, ["s2", "s3"]]]), controller: ["s1"] }
+const sharing: Sharding = { shards: 2, groups: new Map([[1, ["s1"]], [2, ["s2", "s3"]]]), controller: ["s1"] }
 
 /** `s1` leads the controller and the first group; `s4` is what is left of the second one, which has other members by now. */
-const said = (groups: ReadonlyArray<number>, { awaits = [], has = [] }: Partial<Pick<GroupStatus, "awaits" | "has">>): ReadonlyArray<{ id: string; answer: SharedStatus }> => {
+const said = (groups: ReadonlyArray<number>, { awaits = [], has = [] }: Partial<Pick<GroupStatus, "awaits" | "has">>): ReadonlyArray<{ id: string; answer: ShardedStatus }> => {
   const config = { num: 3, groups, holder: [1, groups.at(-1) ?? 1] }
   const left = { ...status, id: "s4", role: "follower", leader: null, configuration: { voters: [["s4", "s5"]], learners: [] } } as const
   return [

@@ -12,7 +12,7 @@ import { mapMachine } from "../../src/kv/Machine.ts"
 import { valueOf } from "../../src/kv/Map.ts"
 import { checkBackup, storedPieces } from "../../src/shell/backup/BackupFile.ts"
 import { openFolder } from "../../src/shell/operating/GroupData.ts"
-import type { Sharing } from "../../src/shell/Sharing.ts"
+import type { Sharding } from "../../src/shell/Sharing.ts"
 import { claim } from "../../src/shell/storage/Claim.ts"
 import { fingerprints } from "../src/shell/storage/fingerprints.ts"
 
@@ -27,7 +27,7 @@ const backUp = (
   root: string,
   data: ReadonlyArray<string>,
   cluster: string,
-  sharing?: Sharing,
+  sharing?: Sharding,
   without: ReadonlyArray<string> = []
 ) =>
   backupOfSurvivors({
@@ -56,7 +56,7 @@ const verified = async (file: string): Promise<readonly [string, boolean]> => {
 describe.each(["file", "sqlite"] as const)("storage %s", (storage) => {
   const unsharded = `storage/format-4/cluster-${storage}.tgz`
   const all = ["s1", "s2", "s3"]
-  const sharing: Sharing = { shards: 4, hashTags: true, controller: all, groups: new Map([[1, all], [2, all]]) }
+  const sharing: Sharding = { shards: 4, hashTags: true, controller: all, groups: new Map([[1, all], [2, all]]) }
 
   test("the directories of a killed and two stopped servers are read and not changed", async () => {
     const root = unpacked(unsharded)

@@ -8,21 +8,21 @@ import type { RaftSpec } from "../../models/Table.ts"
 import { runTlc } from "../../tools/tlc/Tlc.ts"
 import { parseValue } from "../../tools/tlc/Value.ts"
 import type { Setting } from "../../tools/conformance/Facts.ts"
-import type { Look } from "../../tools/conformance/Look.ts"
+import type { Observation } from "../../tools/conformance/Look.ts"
 
 const spec = join(import.meta.dirname, "../../../spec")
 
 const set = (ids: ReadonlyArray<string>): string => `{${ids.map((id) => toTla(id)).join(",")}}`
 
-const groups = (members: Look["members"]): string => `{${members.map(set).join(",")}}`
+const groups = (members: Observation["members"]): string => `{${members.map(set).join(",")}}`
 
 /** The lines of a run, and what is known before them. */
 export interface Run {
-  readonly looks: ReadonlyArray<Look>
+  readonly looks: ReadonlyArray<Observation>
   readonly setting: Setting
 }
 
-const lookText = (look: Look, isFirst: boolean): string => {
+const lookText = (look: Observation, isFirst: boolean): string => {
   const { applied = -1, commit, last, leader, members, node, restart, saved, term, vote, written } = look
   const entries = (written?.entries ?? []).map(({ changesMembers, term, value }) =>
     `[term|->${term},value|->${toTla(value ?? "")},changesMembers|->${toTla(changesMembers)}]`

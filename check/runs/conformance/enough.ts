@@ -12,7 +12,7 @@ import { parseArgs } from "node:util"
 import { grouped } from "../../tools/pages/text.ts"
 import { Facts } from "../../tools/conformance/Facts.ts"
 import { empty } from "../../tools/conformance/Look.ts"
-import type { Id, Log, Look } from "../../tools/conformance/Look.ts"
+import type { Id, Log, Observation } from "../../tools/conformance/Look.ts"
 import { consequences, take } from "../../tools/conformance/Observed.ts"
 import type { RuleName } from "../../tools/conformance/Observed.ts"
 
@@ -30,7 +30,7 @@ export interface Found {
   readonly states: number
   readonly looks: number
   /** The lines that Figure 2's rules accept, the last of them against Figure 3. */
-  readonly broken: ReadonlyArray<Look> | undefined
+  readonly broken: ReadonlyArray<Observation> | undefined
 }
 
 const follows = new Set(consequences)
@@ -48,7 +48,7 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
   const numbers = new Map<Id | undefined, number>([[undefined, 0], ...ids.map((id, n) => [id, n + 1] as const)])
   const nameOf = (number: number): Id | undefined => number === 0 ? undefined : ids[number - 1]
   const orders = permutations(range(1, count)).map((order) => [0, ...order])
-  const lookOf = (node: Id, term: number, vote: Id | undefined, leader: boolean, last: Log, commit = 0): Look =>
+  const lookOf = (node: Id, term: number, vote: Id | undefined, leader: boolean, last: Log, commit = 0): Observation =>
     ({ node, term, vote, leader, last, saved: last[0], commit, restart: false, members, written: undefined, file: "", line: 0 })
 
   /** All that is known, with the servers renamed, as text. */
@@ -113,7 +113,7 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
   )]
 
   /** What may come next, whether it is allowed or not, but for what the first three rules forbid at once. */
-  const nexts = function*(f: Facts): Generator<Look> {
+  const nexts = function*(f: Facts): Generator<Observation> {
     const [committed] = f.committed.log
     for (const a of f.seen.values()) {
       for (let term = Math.max(1, a.term); term <= terms; term++) {
@@ -134,15 +134,15 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
   const start = new Facts(ids, setting)
   for (const id of ids) start.seen.set(id, lookOf(id, 0, undefined, false, bootstrap))
   /** Where each state comes from. */
-  const states = new Map<string, readonly [from: string, look: Look] | undefined>([[textOf(start), undefined]])
+  const states = new Map<string, readonly [from: string, look: Observation] | undefined>([[textOf(start), undefined]])
   const aside = new Set<RuleName>([...consequences, ...but === undefined ? [] : [but]])
   const asked = new Set<RuleName>(but === undefined ? [] : [but])
-  const pathTo = (text: string): ReadonlyArray<Look> => {
+  const pathTo = (text: string): ReadonlyArray<Observation> => {
     const from = states.get(text)
     return from === undefined ? [] : [...pathTo(from[0]), from[1]]
   }
   /** The same lines with names that stay: each was found from a state whose servers may have been renamed. */
-  const runOf = (text: string, last: Look): ReadonlyArray<Look> => {
+  const runOf = (text: string, last: Observation): ReadonlyArray<Observation> => {
     const f = new Facts(ids, setting)
     for (const id of ids) f.seen.set(id, lookOf(id, 0, undefined, false, bootstrap))
     return [...pathTo(text), last].map((look) => {

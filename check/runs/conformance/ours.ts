@@ -3,11 +3,11 @@ import { InForce, lastIndex, lastTerm } from "../../../src/raft/Server.ts"
 import type { Server } from "../../../src/raft/Server.ts"
 import type { Trace } from "../trace/Format.ts"
 import { Facts } from "../../tools/conformance/Facts.ts"
-import type { Look } from "../../tools/conformance/Look.ts"
+import type { Observation } from "../../tools/conformance/Look.ts"
 import { begin, take } from "../../tools/conformance/Observed.ts"
 import type { Broken } from "../../tools/conformance/Observed.ts"
 
-export const lookOf = (s: Server, restart = false, file = "", line = 0): Look => ({
+export const lookOf = (s: Server, restart = false, file = "", line = 0): Observation => ({
   node: s.id,
   term: s.currentTerm,
   vote: s.votedFor ?? undefined,
@@ -23,8 +23,8 @@ export const lookOf = (s: Server, restart = false, file = "", line = 0): Look =>
 })
 
 /** The reason and the line at which a trace fails to conform; `undefined` if the trace conforms. */
-export const brokenIn = (trace: Trace): (Broken & { readonly look: Look }) | undefined => {
-  const firsts = new Map<string, Look>()
+export const firstViolationIn = (trace: Trace): (Broken & { readonly look: Observation }) | undefined => {
+  const firsts = new Map<string, Observation>()
   for (const { before } of trace.steps) if (!firsts.has(before.id)) firsts.set(before.id, lookOf(before, false, trace.file, 1))
   const named = new Set(trace.steps.flatMap(({ after }) => [...after.votedFor === null ? [] : [after.votedFor], ...InForce(after).voters.flat()]))
   const f = new Facts([...firsts.keys()], { silent: new Set([...named].filter((id) => !firsts.has(id))) })

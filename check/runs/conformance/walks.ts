@@ -11,7 +11,7 @@ import { Facts } from "../../tools/conformance/Facts.ts"
 import type { Setting } from "../../tools/conformance/Facts.ts"
 import { begins, isBootstrap, termAt } from "../../tools/conformance/Logs.ts"
 import { empty } from "../../tools/conformance/Look.ts"
-import type { Log, Look } from "../../tools/conformance/Look.ts"
+import type { Log, Observation } from "../../tools/conformance/Look.ts"
 import { begin, consequences, take } from "../../tools/conformance/Observed.ts"
 import type { RuleName } from "../../tools/conformance/Observed.ts"
 import type { Run } from "./Tlc.ts"
@@ -20,11 +20,11 @@ export interface Walk {
   readonly accepted: number
   readonly commits: number
   /** The lines that Figure 2's rules accept, the last of them against Figure 3; `undefined` where there is none. */
-  readonly broken: ReadonlyArray<Look> | undefined
+  readonly broken: ReadonlyArray<Observation> | undefined
 }
 
 /** What servers begin with. */
-const startOf = (servers: ReadonlyArray<string>, last: Log): ReadonlyArray<Look> =>
+const startOf = (servers: ReadonlyArray<string>, last: Log): ReadonlyArray<Observation> =>
   servers.map((node) => ({
     node, term: 0, vote: undefined, leader: false, last, saved: last[0], commit: 0, restart: false,
     members: [servers], written: undefined, file: "", line: 0
@@ -41,19 +41,19 @@ const nameServers = (count: number): ReadonlyArray<string> => Array.from({ lengt
 const follows = new Set(consequences)
 
 /** Figure 3, asked of the lines themselves: a term has one leader, and all apply the same entries. */
-const isAgainst = (f: Facts, b: Look, lines: ReadonlyArray<Look>): boolean =>
+const isAgainst = (f: Facts, b: Observation, lines: ReadonlyArray<Observation>): boolean =>
   (b.leader && lines.some(({ leader, node, term }) => leader && term === b.term && node !== b.node)) ||
   !begins(f, [b.commit, termAt(f, b.last, b.commit)], f.committed.log)
 
 /** Whether a second leader of a term is elected as the first was, by votes that lines show: then who votes has voted twice. */
-const isElectedTwice = (f: Facts, b: Look, lines: ReadonlyArray<Look>): boolean =>
+const isElectedTwice = (f: Facts, b: Observation, lines: ReadonlyArray<Observation>): boolean =>
   [b.node, f.leaders.get(b.term)?.id].every((id) => {
     const voters = new Set([...lines, b].filter(({ term, vote }) => term === b.term && vote === id).map(({ node }) => node))
     return voters.size * 2 > f.servers.length
   })
 
 /** What may come next of a server: mostly what a Raft would do, and sometimes anything. Two steps may lie between two lines. */
-const next = (random: Random, f: Facts, a: Look): Look => {
+const next = (random: Random, f: Facts, a: Observation): Observation => {
   const looks = [...f.seen.values()]
   const newest = Math.max(...looks.map(({ term }) => term))
   const leaders = [...f.leaders]
@@ -61,7 +61,7 @@ const next = (random: Random, f: Facts, a: Look): Look => {
     const k = Math.max(0, log[0] - random.below(3))
     return k === 0 ? empty : [k, termAt(f, log, k)]
   }
-  const step = (b: Look): Look => {
+  const step = (b: Observation): Observation => {
     switch (random.below(12)) {
       case 0:
         return { ...b, term: random.below(3) === 0 ? newest + 1 : b.term + 1, vote: b.node, leader: false }
@@ -111,7 +111,7 @@ const next = (random: Random, f: Facts, a: Look): Look => {
 }
 
 /** No vote is of term 0, and no entry of a later term than its server's. */
-const isPossible = (f: Facts, { last, leader, term, vote }: Look): boolean =>
+const isPossible = (f: Facts, { last, leader, term, vote }: Observation): boolean =>
   (term > 0 || (vote === undefined && !leader)) && last[1] >= 0 && (last[1] <= term || isBootstrap(f, last))
 
 /** A walk of so many tries. `but`: a rule that is set aside. */
@@ -122,7 +122,7 @@ export const walk = (seed: number, { but, servers: count = 3, tries = 300 }: { r
   const f = new Facts(servers, settingOf(servers, last))
   for (const look of startOf(servers, last)) begin(f, look)
   const aside = new Set(but === undefined ? [] : [but])
-  const lines: Array<Look> = []
+  const lines: Array<Observation> = []
   let commits = 0
   for (let line = 1; line <= tries; line++) {
     const guess = next(random, f, f.seen.get(random.of(servers))!)

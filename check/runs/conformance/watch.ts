@@ -17,14 +17,14 @@ import type { RaftModel } from "../../models/RaftModel.ts"
 import type { RaftSpec } from "../../models/Table.ts"
 import { Facts } from "../../tools/conformance/Facts.ts"
 import type { Leader, Move } from "../../tools/conformance/Facts.ts"
-import type { Id, Log, Look } from "../../tools/conformance/Look.ts"
+import type { Id, Log, Observation } from "../../tools/conformance/Look.ts"
 import { begin, take } from "../../tools/conformance/Observed.ts"
 import { lookOf } from "./ours.ts"
 
 /** A server, and what its last line has told. */
 export interface Watched {
   readonly server: Server
-  readonly look: Look
+  readonly look: Observation
 }
 
 /** What is known of all, as text: so it takes the place of a model's ghost. Then, why a line can't be. */
@@ -47,7 +47,7 @@ const textOf = (f: Facts): string =>
 
 type Texts = readonly [
   leaders: ReadonlyArray<readonly [number, Leader]>,
-  moves: ReadonlyArray<readonly [Id, ReadonlyArray<readonly [Look, Look]>]>,
+  moves: ReadonlyArray<readonly [Id, ReadonlyArray<readonly [Observation, Observation]>]>,
   votes: ReadonlyArray<readonly [number, ReadonlyArray<readonly [Id, Id]>]>,
   held: ReadonlyArray<readonly [number, ReadonlyArray<readonly [Id, number]>]>,
   committed: Log,
@@ -69,8 +69,8 @@ const restarts = "RestartAction"
 
 /** A model of Raft whose servers are watched. */
 export const watched = (spec: RaftSpec, model: RaftModel = raftModel(spec)): Model<Watched, Message, Known> => {
-  const firsts = new Map<Id, Look>()
-  const looks: Array<Look> = []
+  const firsts = new Map<Id, Observation>()
+  const looks: Array<Observation> = []
   const { cluster } = rootOf(spec, ({ action, before, step }) => {
     if (!firsts.has(before.id)) firsts.set(before.id, lookOf(before))
     looks.push(lookOf(step.server, action === restarts))

@@ -22,7 +22,7 @@ const patience = 60_000
 
 const argumentOf = (o: Asked): Json => o.op === "cas" ? [o.from, o.to] : "value" in o ? o.value : null
 
-export class Clientele<World extends Machines<Serving>> {
+export class LabClients<World extends Machines<Serving>> {
   readonly world: World
   /** What clients have asked and heard, by call. */
   readonly history: Array<Operation> = []
@@ -77,12 +77,12 @@ export class Clientele<World extends Machines<Serving>> {
 export class Client {
   /** In the network: clients are c1, c2, …, in the order of their making. */
   readonly address: Address
-  readonly #service: Clientele<Machines<Serving>>
+  readonly #service: LabClients<Machines<Serving>>
   readonly #clerk: Clerk
   /** Places in the history that are free again. */
   readonly #idle: Array<number> = []
 
-  constructor(service: Clientele<Machines<Serving>>, address: Address, clerk: Clerk) {
+  constructor(service: LabClients<Machines<Serving>>, address: Address, clerk: Clerk) {
     this.#service = service
     this.address = address
     this.#clerk = clerk
@@ -130,7 +130,7 @@ export class Client {
 }
 
 /** Lets `run` tell a story to the servers and their clients; what the story measured. Throws a `LabFailure`. */
-export const telling = <C extends Clientele<Machines<Serving>>>(
+export const telling = <C extends LabClients<Machines<Serving>>>(
   lab: Pick<Lab, "id" | "title">,
   seed: number,
   s: C,

@@ -11,7 +11,7 @@ import { Choices, departures } from "../simulation/replicas/Choices.ts"
 import type { Conditions } from "../simulation/replicas/Network.ts"
 import { World } from "../simulation/replicas/World.ts"
 import { Chance } from "../simulation/rules/Chance.ts"
-import { Clientele, telling } from "./Clientele.ts"
+import { LabClients, telling } from "./Clientele.ts"
 import type { Client } from "./Clientele.ts"
 import { usualConfiguration } from "./Lab.ts"
 import type { Lab, Options } from "./Lab.ts"
@@ -44,7 +44,7 @@ export interface ServiceOptions {
   readonly joining?: ReadonlyArray<ServerId>
 }
 
-export class Service extends Clientele<World> {
+export class Service extends LabClients<World> {
   readonly configuration: Configuration
   readonly #watched: Map<string, (stepped: ServerId) => boolean>
   readonly #logSizes = new WeakMap<object, number>()

@@ -13,8 +13,8 @@ import type { Configuration } from "../../../src/shell/Configuration.ts"
 import type { Outcome } from "../../../src/shell/shards/Wishes.ts"
 import { wish } from "../simulation/shards/Administrator.ts"
 import { inOrder } from "../simulation/replicas/Network.ts"
-import { SharedWorld } from "../simulation/shards/SharedWorld.ts"
-import { Clientele, telling } from "./Clientele.ts"
+import { ShardedSimulation } from "../simulation/shards/SharedWorld.ts"
+import { LabClients, telling } from "./Clientele.ts"
 import type { Client } from "./Clientele.ts"
 import { usualConfiguration } from "./Lab.ts"
 import type { Lab } from "./Lab.ts"
@@ -48,10 +48,10 @@ const keysOfShards = (times: number, prefix = "k"): ReadonlyArray<string> => {
   return Array.from({ length: times }, (_, n) => found.map((keys) => keys[n]!)).flat()
 }
 
-export class SharedService extends Clientele<SharedWorld> {
+export class ShardedService extends LabClients<ShardedSimulation> {
   constructor(configuration: Configuration, seed: number, { groups: sizes, pieceSize = 100, unreliable: isUnreliable }: SharedOptions) {
     const groups = groupsOf(sizes)
-    super(new SharedWorld({
+    super(new ShardedSimulation({
       ...chanceOf(seed),
       sharing: { shards, groups, controller },
       pieceSize,
@@ -67,7 +67,7 @@ export class SharedService extends Clientele<SharedWorld> {
   // The administrator.
 
   /** Who doesn't hear what has become of it wishes again: then it can only be refused if it was done. */
-  readonly #wish = Effect.fnUntraced({ self: this }, function*(this: SharedService, wished: Wish) {
+  readonly #wish = Effect.fnUntraced({ self: this }, function*(this: ShardedService, wished: Wish) {
     let outcome: Outcome | undefined
     let mayBeDone = false
     while ((outcome = yield* wish(this.world, wished, 30_000))?.type === "unknown") mayBeDone = true
@@ -153,7 +153,7 @@ export class SharedService extends Clientele<SharedWorld> {
   }
 
   /** While these groups are down, keys are read that are not theirs, within 2 s, and no others. */
-  readonly downCheck = Effect.fnUntraced({ self: this }, function*(this: SharedService, values: ReadonlyMap<string, string>, ...groups: ReadonlyArray<GroupId>) {
+  readonly downCheck = Effect.fnUntraced({ self: this }, function*(this: ShardedService, values: ReadonlyMap<string, string>, ...groups: ReadonlyArray<GroupId>) {
     this.down(...groups)
     const readers = yield* this.clients(values.size, { patience: 2000 })
     const read = new Set<string>()
@@ -173,7 +173,7 @@ export class SharedService extends Clientele<SharedWorld> {
   })
 
   /** Somebody for each shard, who appends to a key of it again and again; the result ends that, and checks what has come of it. */
-  readonly appenders = Effect.fnUntraced({ self: this }, function*(this: SharedService, pause: number) {
+  readonly appenders = Effect.fnUntraced({ self: this }, function*(this: ShardedService, pause: number) {
     let goesOn = true
     const clients = yield* this.clients(shards)
     const fibers = yield* Effect.forEach(keysOfShards(1, "a"), (key, n) =>
@@ -210,10 +210,10 @@ export class SharedService extends Clientele<SharedWorld> {
 }
 
 /** A story told to groups that share the keys out, and their clients; what it returns was measured. */
-export const sharedService = (
+export const shardedService = (
   id: string,
   title: string,
-  story: (s: SharedService) => Effect.fn.Return<string | void, unknown>,
+  story: (s: ShardedService) => Effect.fn.Return<string | void, unknown>,
   options: SharedOptions = { groups: [3, 3, 3] }
 ): Lab => ({
   id,
@@ -223,7 +223,7 @@ export const sharedService = (
     const configuration = usualConfiguration(3, seed, {
       configuration: (usual) => ({ ...usual, maxRaftStateBytes: options.maxRaftStateBytes ?? -1 })
     })
-    const s = new SharedService(configuration, seed, options)
+    const s = new ShardedService(configuration, seed, options)
     return telling({ id, title }, seed, s, story, (told, limit) => s.world.run(() => told, limit))
   }
 })

@@ -4,11 +4,11 @@ import { isDeepStrictEqual } from "node:util"
 import { shardsOf } from "../../../src/shards/Configs.ts"
 import type { Config, GroupId } from "../../../src/shards/Configs.ts"
 import type { Lab } from "./Lab.ts"
-import { sharedService } from "./SharedService.ts"
-import type { SharedService } from "./SharedService.ts"
+import { shardedService } from "./SharedService.ts"
+import type { ShardedService } from "./SharedService.ts"
 
 /** These take part, and have the shards evenly. */
-const isEven = (s: SharedService, config: Config, ...groups: ReadonlyArray<GroupId>): void => {
+const isEven = (s: ShardedService, config: Config, ...groups: ReadonlyArray<GroupId>): void => {
   s.expect(isDeepStrictEqual(config.groups, [...groups].sort((a, b) => a - b)), `${groups.join(" ")} take part, not ${config.groups.join(" ")}`)
   if (groups.length === 0) return
   const loads = groups.map((g) => shardsOf(config.holder, g).length)
@@ -17,14 +17,14 @@ const isEven = (s: SharedService, config: Config, ...groups: ReadonlyArray<Group
 }
 
 /** No shard has moved between groups that take part in both. */
-const isMinimal = (s: SharedService, before: Config, after: Config): void => {
+const isMinimal = (s: ShardedService, before: Config, after: Config): void => {
   const both = before.groups.filter((g) => after.groups.includes(g))
   const moved = before.holder.filter((g, n) => both.includes(g!) && both.includes(after.holder[n]!) && g !== after.holder[n])
   s.expect(moved.length === 0, `no shard moves without need: ${before.holder.join(" ")} becomes ${after.holder.join(" ")}`)
 }
 
 /** As each of the controller's servers has it that is up. */
-const known = Effect.fnUntraced(function*(s: SharedService, num: number) {
+const known = Effect.fnUntraced(function*(s: ShardedService, num: number) {
   yield* s.world.until(() => s.world.sharing.controller.every((id) => !s.world.isUp(id) || s.world.program(id)?.shards.catalogue.at(num) !== undefined))
   return s.world.sharing.controller.flatMap((id) => s.world.program(id)?.shards.catalogue.at(num) ?? [])
 })
@@ -33,7 +33,7 @@ const ten: ReadonlyArray<GroupId> = Array.from({ length: 10 }, (_, n) => n + 1)
 const alone = (count: number) => ({ groups: Array.from({ length: count }, () => 1) })
 
 export const controllerLabs: ReadonlyArray<Lab> = [
-  sharedService("C-1", "C-2 C-12 LeaveJoin: shards are shared out evenly, and old configurations stay as they were, whoever is down", function*(s) {
+  shardedService("C-1", "C-2 C-12 LeaveJoin: shards are shared out evenly, and old configurations stay as they were, whoever is down", function*(s) {
     const all = [yield* s.join(1), yield* s.join(2), yield* s.leave(1), yield* s.leave(2)]
     for (const [n, groups] of [[1], [1, 2], [2], []].entries()) isEven(s, all[n]!, ...groups)
     for (const id of s.world.sharing.controller) {
@@ -46,7 +46,7 @@ export const controllerLabs: ReadonlyArray<Lab> = [
     }
   }, alone(2)),
 
-  sharedService("C-3", "Move: shards go where they are told to, and the next group that joins evens that out", function*(s) {
+  shardedService("C-3", "Move: shards go where they are told to, and the next group that joins evens that out", function*(s) {
     yield* s.join(1, 2)
     let last = 0
     for (let shard = 1; shard <= 10; shard++) {
@@ -63,7 +63,7 @@ export const controllerLabs: ReadonlyArray<Lab> = [
     isEven(s, yield* s.join(3), 1, 2, 3)
   }, alone(3)),
 
-  sharedService("C-4", "C-9 ConcurrentLeaveJoin: of ten administrators at once each has what it asked for, also several groups at a time", function*(s) {
+  shardedService("C-4", "C-9 ConcurrentLeaveJoin: of ten administrators at once each has what it asked for, also several groups at a time", function*(s) {
     yield* Effect.forEach(ten, (g) =>
       Effect.gen(function*() {
         yield* s.join(g + 10, ...g % 2 === 0 ? [g] : [])
@@ -74,7 +74,7 @@ export const controllerLabs: ReadonlyArray<Lab> = [
     s.expect(s.config.num === 25, `each change is made once: 25, not ${s.config.num}`)
   }, alone(20)),
 
-  sharedService("C-5", "C-6 C-8 C-10 MinimalTransfer: who joins or leaves, alone or with others, moves no shard between those who stay", function*(s) {
+  shardedService("C-5", "C-6 C-8 C-10 MinimalTransfer: who joins or leaves, alone or with others, moves no shard between those who stay", function*(s) {
     let before = yield* s.join(1, 2, 3, 4, 5)
     for (const next of [s.join(6), s.join(7, 8), s.leave(1), s.leave(2, 8), s.join(1, 9), s.leave(3, 4, 5)]) {
       const after = yield* next

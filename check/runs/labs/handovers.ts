@@ -2,20 +2,20 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { Lab } from "./Lab.ts"
-import { sharedService } from "./SharedService.ts"
-import type { SharedService } from "./SharedService.ts"
+import { shardedService } from "./SharedService.ts"
+import type { ShardedService } from "./SharedService.ts"
 
 const four = { groups: [3, 3, 1, 1] }
 
 /** Groups 2 to 4 join, and leave again. */
-const joinAndLeave = Effect.fnUntraced(function*(s: SharedService, pause: number) {
+const joinAndLeave = Effect.fnUntraced(function*(s: ShardedService, pause: number) {
   for (const change of [s.join(2), s.join(3), s.join(4), s.leave(2), s.leave(3), s.leave(4)]) {
     yield* change
     yield* Effect.sleep(pause)
   }
 })
 
-const manyJoinLeave = function*(s: SharedService): Effect.fn.Return<void, unknown> {
+const manyJoinLeave = function*(s: ShardedService): Effect.fn.Return<void, unknown> {
   const client = yield* s.client()
   yield* s.join(1)
   const values = yield* s.fill(client)
@@ -25,7 +25,7 @@ const manyJoinLeave = function*(s: SharedService): Effect.fn.Return<void, unknow
   yield* s.settled()
 }
 
-const clerksMeanwhile = (count: number) => function*(s: SharedService): Effect.fn.Return<string, unknown> {
+const clerksMeanwhile = (count: number) => function*(s: ShardedService): Effect.fn.Return<string, unknown> {
   yield* s.join(1)
   let goesOn = true
   const clients = yield* s.clients(count)
@@ -47,7 +47,7 @@ const clerksMeanwhile = (count: number) => function*(s: SharedService): Effect.f
 }
 
 /** Several administrators at once, each with its own group. */
-const concurrent = function*(s: SharedService): Effect.fn.Return<string, unknown> {
+const concurrent = function*(s: ShardedService): Effect.fn.Return<string, unknown> {
   const client = yield* s.client()
   yield* s.join(1)
   const values = yield* s.fill(client)
@@ -69,7 +69,7 @@ const concurrent = function*(s: SharedService): Effect.fn.Return<string, unknown
 }
 
 /** Whoever leads the controller is cut off in the middle of a change, and comes back when another one has gone on. */
-const partitions = (rounds: number, withClients: boolean) => function*(s: SharedService): Effect.fn.Return<string, unknown> {
+const partitions = (rounds: number, withClients: boolean) => function*(s: ShardedService): Effect.fn.Return<string, unknown> {
   const client = yield* s.client()
   yield* s.join(1)
   const values = yield* s.fill(client)
@@ -90,7 +90,7 @@ const partitions = (rounds: number, withClients: boolean) => function*(s: Shared
 }
 
 export const handovers: ReadonlyArray<Lab> = [
-  sharedService("S5-1", "S5-2 S5-3 S5-5 JoinLeaveBasic: the first group has all, a second one its half, and the last one all again", function*(s) {
+  shardedService("S5-1", "S5-2 S5-3 S5-5 JoinLeaveBasic: the first group has all, a second one its half, and the last one all again", function*(s) {
     const client = yield* s.client()
     const { holder, num } = yield* s.join(1)
     s.expect(num === 1 && holder.every((g) => g === 1), "the first configuration gives all shards to group 1")
@@ -115,10 +115,10 @@ export const handovers: ReadonlyArray<Lab> = [
     yield* s.downCheck(values, 2)
   }, { groups: [3, 3] }),
 
-  sharedService("S5-6", "ManyJoinLeaveReliable: groups join and leave every 200 ms", manyJoinLeave, four),
-  sharedService("S5-7", "ManyJoinLeaveUnreliable: the same on a network that loses", manyJoinLeave, { ...four, unreliable: true }),
+  shardedService("S5-6", "ManyJoinLeaveReliable: groups join and leave every 200 ms", manyJoinLeave, four),
+  shardedService("S5-7", "ManyJoinLeaveUnreliable: the same on a network that loses", manyJoinLeave, { ...four, unreliable: true }),
 
-  sharedService("S5-8", "S5-9 ProgressShutdown: all groups crash; then two are down, and the keys of the others are read", function*(s) {
+  shardedService("S5-8", "S5-9 ProgressShutdown: all groups crash; then two are down, and the keys of the others are read", function*(s) {
     const client = yield* s.client()
     yield* s.join(1, 2, 3, 4)
     const values = yield* s.fill(client, 2)
@@ -129,11 +129,11 @@ export const handovers: ReadonlyArray<Lab> = [
     yield* s.downCheck(values, 1, 3)
   }, four),
 
-  sharedService("S5-11", "OneConcurrentClerkReliable: what one client sees while groups join and leave", clerksMeanwhile(1), four),
-  sharedService("S5-12", "ManyConcurrentClerkReliable: what ten clients see", clerksMeanwhile(10), four),
-  sharedService("S5-13", "ConcurrentClerkUnreliable: the same on a network that loses", clerksMeanwhile(5), { ...four, unreliable: true }),
+  shardedService("S5-11", "OneConcurrentClerkReliable: what one client sees while groups join and leave", clerksMeanwhile(1), four),
+  shardedService("S5-12", "ManyConcurrentClerkReliable: what ten clients see", clerksMeanwhile(10), four),
+  shardedService("S5-13", "ConcurrentClerkUnreliable: the same on a network that loses", clerksMeanwhile(5), { ...four, unreliable: true }),
 
-  sharedService("S5-15", "W-7 JoinLeave: shards wait for a group that is down, for 2 s and more, and are there 2 s after it is up", function*(s) {
+  shardedService("S5-15", "W-7 JoinLeave: shards wait for a group that is down, for 2 s and more, and are there 2 s after it is up", function*(s) {
     const client = yield* s.client()
     yield* s.join(1)
     const values = yield* s.fill(client)
@@ -150,10 +150,10 @@ export const handovers: ReadonlyArray<Lab> = [
     yield* s.check(client, values)
   }, { groups: [3, 3] }),
 
-  sharedService("S5-17", "ConcurrentReliable: several administrators at once; each number has one winner", concurrent, four),
-  sharedService("S5-18", "ConcurrentUnreliable: the same on a network that loses", concurrent, { ...four, unreliable: true }),
+  shardedService("S5-17", "ConcurrentReliable: several administrators at once; each number has one winner", concurrent, four),
+  shardedService("S5-18", "ConcurrentUnreliable: the same on a network that loses", concurrent, { ...four, unreliable: true }),
 
-  sharedService("S5-20", "PartitionRecoveryReliableNoClerk: another server of the controller goes on where the last one was cut off", partitions(4, false), { groups: [3, 3] }),
-  sharedService("S5-21", "PartitionRecoveryUnreliableNoClerk: the same on a network that loses", partitions(2, false), { groups: [3, 3], unreliable: true }),
-  sharedService("S5-22", "PartitionRecoveryReliableClerks: the same while clients append", partitions(4, true), { groups: [3, 3] })
+  shardedService("S5-20", "PartitionRecoveryReliableNoClerk: another server of the controller goes on where the last one was cut off", partitions(4, false), { groups: [3, 3] }),
+  shardedService("S5-21", "PartitionRecoveryUnreliableNoClerk: the same on a network that loses", partitions(2, false), { groups: [3, 3], unreliable: true }),
+  shardedService("S5-22", "PartitionRecoveryReliableClerks: the same while clients append", partitions(4, true), { groups: [3, 3] })
 ]

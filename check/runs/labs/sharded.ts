@@ -1,11 +1,11 @@
 /** Lab tests of sharding as in MIT 6.824 until 2024 (lab 4B, later 5B). */
 import * as Effect from "effect/Effect"
 import type { Lab } from "./Lab.ts"
-import { sharedService } from "./SharedService.ts"
-import type { SharedService } from "./SharedService.ts"
+import { shardedService } from "./SharedService.ts"
+import type { ShardedService } from "./SharedService.ts"
 
 /** Logs stay within so many times their limit. */
-const logsAreBounded = (s: SharedService, limit: number): void => {
+const logsAreBounded = (s: ShardedService, limit: number): void => {
   for (const [g, { ids }] of s.world.groups) {
     for (const id of ids) {
       const { log } = s.storedBytes(g, id)
@@ -15,11 +15,11 @@ const logsAreBounded = (s: SharedService, limit: number): void => {
 }
 
 /** Everything that all servers keep of shards: logs and snapshots. */
-const storedInAll = (s: SharedService): number =>
+const storedInAll = (s: ShardedService): number =>
   [...s.world.groups].reduce((sum, [g, { ids }]) => sum + ids.reduce((more, id) => more + s.storedBytes(g, id).log + s.storedBytes(g, id).snapshot, 0), 0)
 
 export const sharded: ReadonlyArray<Lab> = [
-  sharedService("S-1", "StaticShards: while a group is down, the keys of the other are read, and no others", function*(s) {
+  shardedService("S-1", "StaticShards: while a group is down, the keys of the other are read, and no others", function*(s) {
     const client = yield* s.client()
     yield* s.join(1, 2)
     const values = yield* s.fill(client)
@@ -30,7 +30,7 @@ export const sharded: ReadonlyArray<Lab> = [
     yield* s.check(client, values)
   }, { groups: [3, 3] }),
 
-  sharedService("S-3", "JoinLeave: what a group had when it left is at the other, also when the first is down", function*(s) {
+  shardedService("S-3", "JoinLeave: what a group had when it left is at the other, also when the first is down", function*(s) {
     const client = yield* s.client()
     yield* s.join(1)
     let values = yield* s.fill(client)
@@ -43,7 +43,7 @@ export const sharded: ReadonlyArray<Lab> = [
     yield* s.check(client, values)
   }, { groups: [3, 3] }),
 
-  sharedService("S-4", "Snapshot: shards are found in snapshots after all servers were down, and logs stay short", function*(s) {
+  shardedService("S-4", "Snapshot: shards are found in snapshots after all servers were down, and logs stay short", function*(s) {
     const client = yield* s.client()
     yield* s.join(1)
     let values = yield* s.fill(client, 3)
@@ -60,7 +60,7 @@ export const sharded: ReadonlyArray<Lab> = [
     yield* s.check(client, values)
   }, { groups: [3, 3, 3], maxRaftStateBytes: 1000 }),
 
-  sharedService("S-6", "Concurrent1: appends take effect once while groups join, leave and crash one after the other", function*(s) {
+  shardedService("S-6", "Concurrent1: appends take effect once while groups join, leave and crash one after the other", function*(s) {
     yield* s.join(1)
     const end = yield* s.appenders(10)
     yield* Effect.sleep(150)
@@ -82,7 +82,7 @@ export const sharded: ReadonlyArray<Lab> = [
     return `${yield* end} appends`
   }, { groups: [3, 3, 3], maxRaftStateBytes: 100 }),
 
-  sharedService("S-7", "Concurrent2: a group gets its shards from several others, two of which were down", function*(s) {
+  shardedService("S-7", "Concurrent2: a group gets its shards from several others, two of which were down", function*(s) {
     yield* s.join(1)
     const end = yield* s.appenders(50)
     yield* s.join(2, 3)
@@ -98,7 +98,7 @@ export const sharded: ReadonlyArray<Lab> = [
     return `${yield* end} appends`
   }),
 
-  sharedService("S-8", "S-13 Concurrent3: all groups crash again and again in the middle of their migrations", function*(s) {
+  shardedService("S-8", "S-13 Concurrent3: all groups crash again and again in the middle of their migrations", function*(s) {
     yield* s.join(1)
     const end = yield* s.appenders(20)
     for (let round = 0; round < 4; round++) {
@@ -113,7 +113,7 @@ export const sharded: ReadonlyArray<Lab> = [
     return `${yield* end} appends`
   }, { groups: [3, 3, 3], maxRaftStateBytes: 300 }),
 
-  sharedService("S-9", "S-10 Unreliable1, Unreliable2: the same values, and appends once, on a network that loses, repeats and reorders", function*(s) {
+  shardedService("S-9", "S-10 Unreliable1, Unreliable2: the same values, and appends once, on a network that loses, repeats and reorders", function*(s) {
     const client = yield* s.client()
     yield* s.join(1)
     let values = yield* s.fill(client, 2)
@@ -128,7 +128,7 @@ export const sharded: ReadonlyArray<Lab> = [
     return `${yield* end} appends`
   }, { groups: [3, 3, 3], maxRaftStateBytes: 100, unreliable: true }),
 
-  sharedService("S-12", "Challenge1Delete: shards are deleted where they have left, so all servers together keep what they have to", function*(s) {
+  shardedService("S-12", "Challenge1Delete: shards are deleted where they have left, so all servers together keep what they have to", function*(s) {
     const client = yield* s.client()
     yield* s.join(1)
     const values = yield* s.fill(client, 3, (key) => key.padEnd(1000, "."))
@@ -146,7 +146,7 @@ export const sharded: ReadonlyArray<Lab> = [
     return `${stored} bytes`
   }, { groups: [3, 3, 3], maxRaftStateBytes: 1, pieceSize: 10_000 }),
 
-  sharedService("S-14", "Challenge2Unaffected: shards that stay are served, though their group waits for another one that is down", function*(s) {
+  shardedService("S-14", "Challenge2Unaffected: shards that stay are served, though their group waits for another one that is down", function*(s) {
     const client = yield* s.client()
     yield* s.join(1, 2)
     const values = yield* s.fill(client)
@@ -162,7 +162,7 @@ export const sharded: ReadonlyArray<Lab> = [
     yield* s.check(client, new Map([...values, ...longer]))
   }, { groups: [3, 3] }),
 
-  sharedService("S-15", "Challenge2Partial: a shard is served as soon as it is there, though others are awaited from a group that is down", function*(s) {
+  shardedService("S-15", "Challenge2Partial: a shard is served as soon as it is there, though others are awaited from a group that is down", function*(s) {
     const client = yield* s.client()
     yield* s.join(1, 2, 3)
     const values = yield* s.fill(client)

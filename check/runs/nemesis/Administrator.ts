@@ -3,16 +3,16 @@ import * as Effect from "effect/Effect"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import { InitConfig } from "../../../src/shards/Configs.ts"
 import type { Config, Shard, Wish } from "../../../src/shards/Configs.ts"
-import type { SharedStatus } from "../../../src/shell/operating/SharedHttp.ts"
+import type { ShardedStatus } from "../../../src/shell/operating/SharedHttp.ts"
 import type { Outcome } from "../../../src/shell/shards/Wishes.ts"
-import { askServer } from "./askServer.ts"
+import { adminRequest } from "./askServer.ts"
 
 /** Milliseconds for a look at a server, for what goes through the controller's log, and between two attempts. */
 const lookTime = 1_000
 const wishTime = 5_000
 const pause = 20
 
-export class Administrator {
+export class ShardAdmin {
   /** HOST:PORT of each server. */
   readonly #http: ReadonlyMap<ServerId, string>
   /** The latest configuration, unless somebody else makes some. */
@@ -24,9 +24,9 @@ export class Administrator {
   }
 
   /** What the servers say that answer. */
-  readonly statuses: Effect.Effect<ReadonlyArray<SharedStatus>> = Effect.suspend(() =>
+  readonly statuses: Effect.Effect<ReadonlyArray<ShardedStatus>> = Effect.suspend(() =>
     Effect.map(
-      Effect.forEach(this.#http.keys(), (id) => this.#ask<SharedStatus>(id, "/status", lookTime), { concurrency: "unbounded" }),
+      Effect.forEach(this.#http.keys(), (id) => this.#ask<ShardedStatus>(id, "/status", lookTime), { concurrency: "unbounded" }),
       (all) => all.flatMap((status) => status ?? [])
     )
   )
@@ -59,10 +59,10 @@ export class Administrator {
   }
 
   #ask<A>(id: ServerId, path: string, patience: number, body?: unknown): Effect.Effect<A | undefined> {
-    return askServer(this.#http.get(id)!, path, patience, body)
+    return adminRequest(this.#http.get(id)!, path, patience, body)
   }
 }
 
 /** Whether all groups of a server have reached this configuration, and nothing is under way. */
-export const isSettled = ({ groups }: SharedStatus, { num }: Config): boolean =>
+export const isSettled = ({ groups }: ShardedStatus, { num }: Config): boolean =>
   Object.values(groups).every(({ awaits, config, hands }) => config >= num && awaits.length === 0 && hands.length === 0)

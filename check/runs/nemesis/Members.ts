@@ -4,11 +4,11 @@ import { Members as Configured } from "../../../src/raft/Server.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { Answered } from "../../../src/shell/operating/MembersHttp.ts"
 import { meant, nextStep, successorOf } from "../../../src/shell/operating/Plan.ts"
-import type { SharedStatus } from "../../../src/shell/operating/SharedHttp.ts"
+import type { ShardedStatus } from "../../../src/shell/operating/SharedHttp.ts"
 import type { Wish } from "../../../src/shell/replica/Members.ts"
 import type { Status } from "../../../src/shell/replica/Replica.ts"
 import { controllerName } from "../../../src/shell/Roster.ts"
-import { askServer } from "./askServer.ts"
+import { adminRequest } from "./askServer.ts"
 import type { Deadlines } from "./Deadlines.ts"
 import { diskFaults } from "./Disks.ts"
 import { deposed, faults, leaderOf } from "./Faults.ts"
@@ -78,11 +78,11 @@ export class Members {
   #askOf(log: string | undefined, next: (status: Status) => Wish | "wait" | undefined): Effect.Effect<true> {
     const attempt: Effect.Effect<true> = Effect.gen({ self: this }, function*() {
       for (const address of this.#http.values()) {
-        const status = statusIn(yield* askServer<Status | SharedStatus>(address, "/status", lookTime), log)
+        const status = statusIn(yield* adminRequest<Status | ShardedStatus>(address, "/status", lookTime), log)
         if (status?.role !== "leader") continue
         const wish = next(status)
         if (wish === undefined) return true
-        if (wish !== "wait") yield* askServer<Answered>(address, `${pathOf(log)}/members`, wishTime, { ...wish, force: true })
+        if (wish !== "wait") yield* adminRequest<Answered>(address, `${pathOf(log)}/members`, wishTime, { ...wish, force: true })
       }
       yield* Effect.sleep(pause)
       return yield* attempt
@@ -92,13 +92,13 @@ export class Members {
 
   /** Asks the leader to hand leadership on, of all that it leads, to a certain server or any. */
   transfer(leader: ServerId, to?: ServerId): Effect.Effect<unknown> {
-    return Effect.forEach(this.#logs, (log) => askServer<Answered>(this.#http.get(leader)!, `${pathOf(log)}/transfer`, wishTime, { to }))
+    return Effect.forEach(this.#logs, (log) => adminRequest<Answered>(this.#http.get(leader)!, `${pathOf(log)}/transfer`, wishTime, { to }))
   }
 }
 
 const pathOf = (log: string | undefined): string => log === undefined ? "" : `/groups/${log}`
 
-const statusIn = (status: Status | SharedStatus | undefined, log: string | undefined): Status | undefined =>
+const statusIn = (status: Status | ShardedStatus | undefined, log: string | undefined): Status | undefined =>
   status === undefined || !("groups" in status) ? status : log === controllerName ? status.controller : status.groups[Number(log)]
 
 /** A voter, now and then the leader, has no vote for a while; what is left decides without it. */

@@ -14,7 +14,7 @@ import { mergeTraces } from "../trace/merge.ts"
 import { readTrace } from "../trace/TraceReader.ts"
 import type { Trace } from "../trace/Format.ts"
 import type { TransactionsReport } from "../../tools/transactions/verify.ts"
-import type { SharedStatus } from "../../../src/shell/operating/SharedHttp.ts"
+import type { ShardedStatus } from "../../../src/shell/operating/SharedHttp.ts"
 import { readModes } from "../../../src/client/ReadMode.ts"
 import type { ReadMode } from "../../../src/client/ReadMode.ts"
 import { safeLease } from "../../../src/shell/Configuration.ts"
@@ -28,19 +28,19 @@ import { Deadlines, keepsTime, serversNeeds } from "./Deadlines.ts"
 import { Disks } from "./Disks.ts"
 import { doors, network } from "./Network.ts"
 import { play } from "./Play.ts"
-import type { Played, PlayOptions } from "./Play.ts"
+import type { FaultLoopResult, FaultLoopOptions } from "./Play.ts"
 import { lockstep, processes, ServerProcess } from "./Processes.ts"
 import { mapKinds, redisClients } from "./RedisClients.ts"
 import { transactKinds } from "./redisTransactors.ts"
-import type { ShardCourse } from "./ShardCourse.ts"
+import type { ShardTimeline } from "./ShardCourse.ts"
 import { Sharded } from "./Sharded.ts"
-import { Transactors } from "./Transactors.ts"
+import { TransactionClients } from "./Transactors.ts"
 import { Watch } from "./Watch.ts"
 import type { Standing, Watched } from "./Watch.ts"
 import { workloads } from "./workloads.ts"
 import type { WorkloadName } from "./workloads.ts"
 
-export interface NemesisOptions extends PlayOptions {
+export interface NemesisOptions extends FaultLoopOptions {
   /** 3 or more. */
   readonly servers: number
   readonly clerks: number
@@ -57,7 +57,7 @@ export interface NemesisOptions extends PlayOptions {
   readonly program?: ReadonlyArray<string>
 }
 
-export interface NemesisRun extends Played {
+export interface NemesisRun extends FaultLoopResult {
   /** How many reads were answered in each way, besides those that were operations like others. */
   readonly reads?: ReadonlyArray<readonly [ReadMode, number]>
   /** Where clients ran some: whether they are strictly serializable. */
@@ -66,11 +66,11 @@ export interface NemesisRun extends Played {
   readonly refused?: number
   /** All that the servers did, log by log, or why that can't be read. */
   readonly traces: ReadonlyArray<Result.Result<Trace, { readonly message: string }>>
-  readonly sharing?: { readonly course: ShardCourse; readonly migrations: ReadonlyArray<Migration> }
+  readonly sharing?: { readonly course: ShardTimeline; readonly migrations: ReadonlyArray<Migration> }
 }
 
 /** A run of ours, or of another database, of which less is known. */
-export type Tormented = Played & Partial<Pick<NemesisRun, "reads" | "refused" | "sharing" | "traces" | "transactions">>
+export type Tormented = FaultLoopResult & Partial<Pick<NemesisRun, "reads" | "refused" | "sharing" | "traces" | "transactions">>
 
 const timing = {
   electionTimeout: { min: 200, max: 400 },
@@ -127,14 +127,14 @@ const tormentIn = Effect.fnUntraced(function*({ clerks, plain, sharded = false, 
     process: servers.get(id)!,
     ask: async (signal) => {
       const status = await (await fetch(`http://127.0.0.1:${port(id, 2)}/status`, { signal })).json()
-      return shared === undefined ? status as Standing : shared.see(status as SharedStatus)
+      return shared === undefined ? status as Standing : shared.see(status as ShardedStatus)
     }
   }])
   const addresses = ids.map((id): [ServerId, Address] => [id, { host: "127.0.0.1", port: port(id, 1) }])
   const numbers = { clerks, plain, shards: shared?.shards }
   const clock = { random: new Random(seed + 2), now: microseconds }
   const holders = workload === "lock" ? new LockHolders(new Random(seed + 4)) : undefined
-  const transactors = workload === undefined ? undefined : new Transactors({
+  const transactors = workload === undefined ? undefined : new TransactionClients({
     ...yield* redisClients(new Map(addresses), numbers, holders?.kinds ?? transactKinds),
     ...clock,
     workload: workloads[workload](clock.random)

@@ -22,7 +22,7 @@ const weight = 0.05
 /** Who has given up rests for so long: each unknown outcome doubles what the check has to think of, at worst. */
 export const recovery = 300
 /** Who asks before the torment begins has more patience. */
-export const firstPatience = 120_000
+export const firstTimeoutMs = 120_000
 /** At the end, when all is healed, nobody gives up: `FaultLoop.ts` says when it is too late. */
 export const lastPatience = 3_600_000
 

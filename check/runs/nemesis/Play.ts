@@ -14,7 +14,7 @@ import type { Bite, Fault, Scene } from "./Faults.ts"
 import { missing } from "./Missing.ts"
 import type { Sighting } from "./Watch.ts"
 
-export interface PlayOptions {
+export interface FaultLoopOptions {
   /** Of torment, at least: on a busy machine it takes longer until enough of it is felt (`owed`). */
   readonly seconds: number
   /** Whether it takes longer, too, until the run has seen all that its report asks for (`MissingEvents.ts`). */
@@ -29,7 +29,7 @@ export interface PlayOptions {
 }
 
 /** A fault that struck; times in milliseconds of the run. */
-export interface Struck extends Bite {
+export interface InjectedFault extends Bite {
   readonly name: string
   readonly kind: Fault["kind"]
   readonly label: string
@@ -39,13 +39,13 @@ export interface Struck extends Bite {
   readonly recovered: number | null
 }
 
-export interface Played {
+export interface FaultLoopResult {
   readonly seed: number
   readonly servers: ReadonlyArray<ServerId>
   /** The first operation, in milliseconds of the run; and how long it was from there to the last one's answer. */
   readonly started: number
   readonly duration: number
-  readonly struck: ReadonlyArray<Struck>
+  readonly struck: ReadonlyArray<InjectedFault>
   readonly sightings: ReadonlyArray<Sighting>
   /** Terms with a leader that was seen. */
   readonly leaders: ReadonlyArray<readonly [term: number, leader: ServerId]>
@@ -76,7 +76,7 @@ const answersEach = 20
 const rest = 300
 
 /** Starts the servers, injects the faults, and stops the servers. */
-export const play = Effect.fnUntraced(function*(scene: Scene, { faults, folder, onProgress, seconds, seed, thorough = false }: PlayOptions) {
+export const play = Effect.fnUntraced(function*(scene: Scene, { faults, folder, onProgress, seconds, seed, thorough = false }: FaultLoopOptions) {
   const { clients, deadlines, random, seen, servers, staleBound = 0, watch } = scene
   const now = () => scene.now() / 1000
   const wrong: Array<string> = []
@@ -91,7 +91,7 @@ export const play = Effect.fnUntraced(function*(scene: Scene, { faults, folder, 
 
   for (const server of servers.values()) server.start()
   yield* Effect.forkScoped(watch.look)
-  const struck: Array<Struck> = []
+  const struck: Array<InjectedFault> = []
   onProgress("nemesis: the cluster starts")
   yield* watch.until(() => watch.isWell || ended().length > 0, recoveryLimit)
   const first = now()
@@ -164,7 +164,7 @@ export const play = Effect.fnUntraced(function*(scene: Scene, { faults, folder, 
     linearizable: checkBoundedStaleness(history, kv, staleBound, { timeoutMs: 60_000 }),
     wrong: [...wrong, ...deadlines.missed, ...new Set(clients.complaints)],
     late: deadlines.undecided
-  } satisfies Played
+  } satisfies FaultLoopResult
 })
 
 /** The first one, then all the others in an order of chance, and so on, all of them. */

@@ -8,7 +8,7 @@
 import { createServer, connect } from "node:net"
 import type { AddressInfo, Server, Socket } from "node:net"
 import { FrameSplitter, longestFrame } from "../../../src/shell/transport/Frames.ts"
-import { isNote } from "../../../src/shell/transport/Notes.ts"
+import { isPriorityFrame } from "../../../src/shell/transport/Notes.ts"
 import type { Random } from "../../tools/support/Random.ts"
 
 /** How the wire is. */
@@ -248,7 +248,7 @@ class Flow {
     // Nothing that servers send; the receiver may not be trusted to hang up.
     if (typeof bodies === "string") return this.#passage.close()
     for (const body of bodies) {
-      if (this.#way === "there" || isNote(body)) this.#enqueue(withLength(body))
+      if (this.#way === "there" || isPriorityFrame(body)) this.#enqueue(withLength(body))
       else this.#spare(withLength(body))
     }
   }

@@ -16,8 +16,8 @@ import { connect } from "../../../src/client/RespConnection.ts"
 import type { ConnectionLost, RespConnection } from "../../../src/client/RespConnection.ts"
 import type { RespValue } from "../../../src/wire/Resp.ts"
 import type { Shard } from "../../../src/shards/Configs.ts"
-import { keyIn } from "./keyIn.ts"
-import { firstPatience, patience } from "./Pace.ts"
+import { keyInShard } from "./keyIn.ts"
+import { firstTimeoutMs, patience } from "./Pace.ts"
 import type { Client, Outcome, Party } from "./Clients.ts"
 
 /** Asks the server to which it talks; `lost`: what is known when there is no answer any more, or none in time. Without a connection: `none`. */
@@ -51,14 +51,14 @@ export const redisClients = Effect.fnUntraced(function*<A>(servers: ReadonlyMap<
     clients.push(kinds.clerk(clerk))
   }
   for (let n = 0; n < plain; n++) clients.push(kinds.plain(visitor([...servers.values()], n % servers.size)))
-  return { clients, patient: kinds.clerk(yield* newClerk(firstPatience)) }
+  return { clients, patient: kinds.clerk(yield* newClerk(firstTimeoutMs)) }
 })
 
 /** With each shard, in advance: with little patience a clerk would never get beyond that on a busy machine. */
 const openSessions = ({ execute }: Clerk, shards: Shard) =>
   Effect.forEach(
-    Array.from({ length: shards }, (_, n) => keyIn(n + 1, shards)),
-    (key) => Effect.ignore(execute({ op: "get", key }, firstPatience)),
+    Array.from({ length: shards }, (_, n) => keyInShard(n + 1, shards)),
+    (key) => Effect.ignore(execute({ op: "get", key }, firstTimeoutMs)),
     { concurrency: "unbounded", discard: true }
   )
 

@@ -1,7 +1,7 @@
 /** The timeline of shard ownership: which group served which shard and when, as reported by the servers. */
 import type { CourseBar } from "../../tools/pages/Picture.ts"
 import type { GroupId, Shard } from "../../../src/shards/Configs.ts"
-import type { GroupStatus, SharedStatus } from "../../../src/shell/operating/SharedHttp.ts"
+import type { GroupStatus, ShardedStatus } from "../../../src/shell/operating/SharedHttp.ts"
 
 /** From then on it was served by this group; `null`: on its way, or nobody's. */
 interface Change {
@@ -10,7 +10,7 @@ interface Change {
   readonly group: GroupId | null
 }
 
-export class ShardCourse {
+export class ShardTimeline {
   readonly #changes: ReadonlyArray<Array<Change>>
   /** The furthest that any server has told of each group. */
   readonly #latest = new Map<GroupId, GroupStatus>()
@@ -22,7 +22,7 @@ export class ShardCourse {
     this.#changes = this.shards.map(() => [])
   }
 
-  see(time: number, { groups }: SharedStatus): void {
+  see(time: number, { groups }: ShardedStatus): void {
     for (const [g, status] of Object.entries(groups)) {
       const known = this.#latest.get(Number(g))
       if (known === undefined || status.lastApplied >= known.lastApplied) this.#latest.set(Number(g), status)

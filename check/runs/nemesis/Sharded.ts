@@ -1,9 +1,9 @@
 /** The additional parts of a fault injection run on a sharded cluster. */
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { GroupId } from "../../../src/shards/Configs.ts"
-import type { SharedStatus } from "../../../src/shell/operating/SharedHttp.ts"
-import { Administrator, isSettled } from "./Administrator.ts"
-import { ShardCourse } from "./ShardCourse.ts"
+import type { ShardedStatus } from "../../../src/shell/operating/SharedHttp.ts"
+import { ShardAdmin, isSettled } from "./Administrator.ts"
+import { ShardTimeline } from "./ShardCourse.ts"
 import type { Standing } from "./Watch.ts"
 
 /** The first group always takes part, and is watched. */
@@ -21,8 +21,8 @@ export class Sharded {
   readonly watchedLog = String(watched)
   /** In the cluster file. */
   readonly fields: typeof timing & { readonly shards: number; readonly hashTags: true; readonly groups: object }
-  readonly administrator: Administrator
-  readonly course = new ShardCourse(shards)
+  readonly administrator: ShardAdmin
+  readonly course = new ShardTimeline(shards)
   readonly #now: () => number
 
   /** `groups`: how many; `http`: HOST:PORT of each server; `now`: milliseconds of the run. */
@@ -34,12 +34,12 @@ export class Sharded {
     // group must have one: so of an even number none can be left out.
     const others = all.slice(all.length % 2)
     this.fields = { ...timing, shards, hashTags: true, groups: Object.fromEntries(this.groups.map((g) => [g, g === watched ? all : others])) }
-    this.administrator = new Administrator(http, shards)
+    this.administrator = new ShardAdmin(http, shards)
     this.#now = now
   }
 
   /** How a process stands: as its replica in the watched group. Until all of its groups are well and settled, it knows no leader. */
-  see(status: SharedStatus): Standing {
+  see(status: ShardedStatus): Standing {
     this.course.see(this.#now(), status)
     const all = [...Object.values(status.groups), ...status.controller === undefined ? [] : [status.controller]]
     const { leader, role, term } = status.groups[watched]!

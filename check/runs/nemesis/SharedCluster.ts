@@ -5,7 +5,7 @@ import { join } from "node:path"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { GroupId, Shard } from "../../../src/shards/Configs.ts"
 import { freePorts } from "../../tools/support/freePorts.ts"
-import { Administrator } from "./Administrator.ts"
+import { ShardAdmin } from "./Administrator.ts"
 import { lockstep, processes, ServerProcess } from "./Processes.ts"
 
 export interface SharedOptions {
@@ -20,17 +20,17 @@ export interface SharedOptions {
   readonly more?: object
 }
 
-export interface SharedCluster {
+export interface ShardedProcesses {
   /** The cluster file. */
   readonly file: string
   readonly servers: ReadonlyMap<ServerId, ServerProcess>
   /** Where clients are served, as HOST:PORT. */
   readonly clients: ReadonlyArray<string>
-  readonly administrator: Administrator
+  readonly administrator: ShardAdmin
 }
 
 /** Starts the cluster, with no group joined yet. The processes exit when the scope closes. */
-export const sharedCluster = Effect.fnUntraced(function*({ folder, groups, more, program = lockstep(), shards }: SharedOptions) {
+export const startShardedProcesses = Effect.fnUntraced(function*({ folder, groups, more, program = lockstep(), shards }: SharedOptions) {
   const ids = [...new Set(Object.values(groups).flat())]
   const ports = yield* Effect.promise(() => freePorts(3 * ids.length))
   const places = new Map(ids.map((id, n) => {
@@ -49,6 +49,6 @@ export const sharedCluster = Effect.fnUntraced(function*({ folder, groups, more,
     file,
     servers,
     clients: [...places.values()].map(({ clients }) => clients),
-    administrator: new Administrator(new Map([...places].map(([id, { http }]) => [id, http])), shards)
-  } satisfies SharedCluster
+    administrator: new ShardAdmin(new Map([...places].map(([id, { http }]) => [id, http])), shards)
+  } satisfies ShardedProcesses
 })

@@ -9,7 +9,7 @@ import type { Operation as Recorded } from "../../tools/linearizability/history/
 import { transactionsAt } from "../../tools/transactions/verify.ts"
 import type { TransactionsReport } from "../../tools/transactions/verify.ts"
 import type { Load } from "./Clients.ts"
-import { firstPatience, lastPatience, Pace, recovery } from "./Pace.ts"
+import { firstTimeoutMs, lastPatience, Pace, recovery } from "./Pace.ts"
 import type { PaceOptions } from "./Pace.ts"
 import type { Values, Wanted, Workload } from "./workloads.ts"
 
@@ -21,7 +21,7 @@ export type Ended =
 /** Runs it, and gives up after `patience` milliseconds. */
 export type Transact = (wanted: Wanted, patience: number) => Effect.Effect<Ended>
 
-export interface TransactorsOptions extends PaceOptions {
+export interface TransactionClientsOptions extends PaceOptions {
   readonly clients: ReadonlyArray<Transact>
   /** It begins, and reads all keys in the end. */
   readonly patient: Transact
@@ -43,18 +43,18 @@ interface Event {
   readonly time: number
 }
 
-export class Transactors implements Load {
+export class TransactionClients implements Load {
   readonly history: Array<Recorded> = []
   readonly complaints: Array<string> = []
   answered = 0
   unknown = 0
   /** In the order of their times. */
   readonly events: Array<Event> = []
-  readonly #options: TransactorsOptions
+  readonly #options: TransactionClientsOptions
   readonly #pace: Pace
   #numbers = 0
 
-  constructor(options: TransactorsOptions) {
+  constructor(options: TransactionClientsOptions) {
     this.#options = options
     this.#pace = new Pace({ ...options, steps: options.workload.steps ?? usualSteps })
   }
@@ -62,7 +62,7 @@ export class Transactors implements Load {
   readonly work: Effect.Effect<void> = Effect.suspend(() => {
     const { clients, now, patient, workload: { first, next } } = this.#options
     // It tells how long an answer takes here, before anybody gives up.
-    const begin = Effect.suspend(() => this.#record(this.#numbers++, patient, first ?? { keys: next(now() / 1000).keys, change: () => [] }, firstPatience))
+    const begin = Effect.suspend(() => this.#record(this.#numbers++, patient, first ?? { keys: next(now() / 1000).keys, change: () => [] }, firstTimeoutMs))
     return Effect.andThen(
       Effect.repeat(begin, { until: ({ type }) => type === "committed" || this.#pace.isOver }),
       Effect.all(clients.map((client) => this.#ask(client)), { concurrency: "unbounded", discard: true })

@@ -3,7 +3,7 @@ import type { Shard } from "../../../src/shards/Configs.ts"
 import { shardOf } from "../../../src/shards/shardOf.ts"
 
 /** A key of the given shard, for the given number of shards. */
-export const keyIn = (shard: Shard, shards: Shard, prefix = "key"): string => {
+export const keyInShard = (shard: Shard, shards: Shard, prefix = "key"): string => {
   let n = 0
   while (shardOf(`${prefix}${n}`, shards) !== shard) n++
   return `${prefix}${n}`

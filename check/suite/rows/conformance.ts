@@ -1,7 +1,7 @@
 /** The rows that check Lockstep's servers against the conformance rules for any Raft (docs/conformance.md). */
 import * as Effect from "effect/Effect"
 import { grouped } from "../../tools/support/figures.ts"
-import { brokenIn } from "../../runs/conformance/ours.ts"
+import { firstViolationIn } from "../../runs/conformance/ours.ts"
 import { alarmOf, watched } from "../../runs/conformance/watch.ts"
 import { explore } from "../../tools/explorer/Explore.ts"
 import { loadModels } from "../../models/load.ts"
@@ -34,7 +34,7 @@ export const conformanceRow = (traces: () => ReadonlyArray<Trace>) =>
   row("traces", "seen as any Raft's", Effect.sync(() => {
     const all = traces()
     for (const trace of all) {
-      const broken = brokenIn(trace)
+      const broken = firstViolationIn(trace)
       if (broken !== undefined) return { status: "failed", found: `${trace.file}:${broken.look.line}: ${broken.look.node} ${broken.why}` }
     }
     const lines = all.reduce((sum, { steps }) => sum + steps.length, 0)

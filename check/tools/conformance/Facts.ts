@@ -4,7 +4,7 @@
  */
 import type { Index, Term } from "../../../src/raft/Server.ts"
 import { empty } from "./Look.ts"
-import type { Id, Log, Look } from "./Look.ts"
+import type { Id, Log, Observation } from "./Look.ts"
 
 /** Of a term. */
 export interface Leader {
@@ -16,20 +16,20 @@ export interface Leader {
   /** It may have sent more, which no line of its own shows. */
   readonly more: boolean
   /** The line that shows it. */
-  readonly look: Look
+  readonly look: Observation
 }
 
 /** A server at one line, and at its next, where its term or its vote is another. */
 export interface Move {
-  readonly before: Look
-  readonly after: Look
+  readonly before: Observation
+  readonly after: Observation
 }
 
 export interface Committed {
   readonly log: Log
   /** The latest term in which it may have been committed: leaders of later terms have it. */
   readonly by: Term
-  readonly look: Look | undefined
+  readonly look: Observation | undefined
 }
 
 /** An entry's term where that can't be known: it equals any. */
@@ -45,7 +45,7 @@ export interface Setting {
   /** The bootstrap entries, which no leader has made: the last one of each term, in ascending order. */
   readonly bootstrap?: ReadonlyArray<Log>
   /** The members, if they are known and never change. */
-  readonly members?: Look["members"]
+  readonly members?: Observation["members"]
 }
 
 export class Facts {
@@ -55,12 +55,12 @@ export class Facts {
   readonly silent: ReadonlySet<Id>
   readonly bootstrap: ReadonlyArray<Log>
   /** A leader that no line shows needs a majority of each of these groups. */
-  readonly members: Look["members"]
+  readonly members: Observation["members"]
   /** Each server's first line. What the server did before that line is unknown. */
-  readonly first = new Map<Id, Look>()
+  readonly first = new Map<Id, Observation>()
   /** The latest term of a first line. */
   past: Term = 0
-  readonly seen = new Map<Id, Look>()
+  readonly seen = new Map<Id, Observation>()
   readonly leaders = new Map<Term, Leader>()
   /** The latest term in which somebody has led; never too small. */
   newest: Term = 0
@@ -71,7 +71,7 @@ export class Facts {
   /** By term and server: how far it may have acknowledged entries of the term, in that term. */
   readonly held = new Map<Term, Map<Id, Index>>()
   /** What entries hold, by index and term. */
-  readonly values = new Map<string, { readonly value: string; readonly look: Look }>()
+  readonly values = new Map<string, { readonly value: string; readonly look: Observation }>()
   /** Entries that change the members, and aren't known to be committed. */
   readonly changes = new Map<string, Log>()
   /** What a leader has committed, and the line that shows it. */

@@ -2,9 +2,9 @@
 import { asUtf8 } from "../linearizability/files/utf8.ts"
 import { blocksOf } from "../linearizability/files/blocks.ts"
 import type { Input } from "./inputs.ts"
-import { fieldsOf, LineError, lookFrom } from "./lineText.ts"
+import { fieldsOf, LineError, observationFrom } from "./lineText.ts"
 import type { Fields } from "./lineText.ts"
-import type { Look } from "./Look.ts"
+import type { Observation } from "./Look.ts"
 
 /** A file that isn't what `lockstep conform` reads. */
 export class BadFile extends Error {}
@@ -72,7 +72,7 @@ export class LineFile {
   }
 
   /** The next line of those that are there; `undefined` once there is none. */
-  next(members: Look["members"]): Look | undefined {
+  next(members: Observation["members"]): Observation | undefined {
     while (this.isFilled) {
       const text = this.#texts[this.#next++]!
       this.line++
@@ -94,10 +94,10 @@ export class LineFile {
   }
 
   /** What a line tells; `undefined` if it isn't JSON. */
-  #lookOf(text: string, members: Look["members"]): Look | undefined {
+  #lookOf(text: string, members: Observation["members"]): Observation | undefined {
     try {
       this.fields = fieldsOf(text)
-      return lookFrom(this.fields, this.name, this.line, members)
+      return observationFrom(this.fields, this.name, this.line, members)
     } catch (error) {
       if (error instanceof LineError) throw this.#bad({ line: this.line, reason: error.message })
       if (error instanceof SyntaxError) return undefined

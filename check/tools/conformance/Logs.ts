@@ -2,7 +2,7 @@
 import type { Index, Term } from "../../../src/raft/Server.ts"
 import { absent, unknown } from "./Facts.ts"
 import type { Facts, Leader, Move } from "./Facts.ts"
-import type { Id, Log, Look } from "./Look.ts"
+import type { Id, Log, Observation } from "./Look.ts"
 
 export const isSame = ([i, t]: Log, [k, u]: Log): boolean => i === k && t === u
 
@@ -51,7 +51,7 @@ const hasAskedUnseen = (f: Facts, i: Id, t: Term): boolean => {
   return isUnseen(f, i, t) || (first?.term === t && (first.leader || first.vote === i || first.last[1] === t))
 }
 
-const isMajority = (members: Look["members"], ids: ReadonlySet<Id>): boolean =>
+const isMajority = (members: Observation["members"], ids: ReadonlySet<Id>): boolean =>
   members.every((group) => group.filter((id) => ids.has(id)).length * 2 > group.length)
 
 /** Whether a majority may have elected i in term t before i's first line. */
@@ -155,7 +155,7 @@ export const movesThrough = (f: Facts, id: Id, t: Term): ReadonlyArray<Move> => 
 }
 
 /** By what the server goes by, before the line or at it. */
-export const isQuorum = (a: Look, b: Look, ids: ReadonlySet<Id>): boolean =>
+export const isQuorum = (a: Observation, b: Observation, ids: ReadonlySet<Id>): boolean =>
   isMajority(a.members, ids) || isMajority(b.members, ids)
 
 /** The logs that i may have asked with in term t. */

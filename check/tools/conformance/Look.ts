@@ -9,7 +9,7 @@ export type Id = string
 /** A log, by its last entry: index and term of an entry say all that comes before it (Log Matching). */
 export type Log = readonly [index: Index, term: Term]
 
-export interface Look {
+export interface Observation {
   readonly node: Id
   readonly term: Term
   /** Whom it has voted for in the term. */

@@ -13,7 +13,7 @@ import {
   asked, begins, conflicts, hasUnknownLeader, holders, isBootstrap, isFromLeader, isQuorum, isSame, leadersIn, logsIn,
   mayBecome, mayHaveLedUnseen, mayVoteFor, movesThrough, termAt, voters
 } from "./Logs.ts"
-import type { Id, Log, Look } from "./Look.ts"
+import type { Id, Log, Observation } from "./Look.ts"
 import type { RuleText } from "./ruleTexts.ts"
 
 /** Why a line can't be a Raft's. */
@@ -21,12 +21,12 @@ export interface Broken {
   readonly rule: RuleText
   readonly why: string
   /** The line that contradicts it. */
-  readonly against?: Look | undefined
+  readonly against?: Observation | undefined
   /** Whoever's further lines may still allow it; nobody's, if undefined. */
   readonly awaits?: ReadonlyArray<Id>
 }
 
-type Rule = (f: Facts, i: Id, a: Look, b: Look) => Broken | undefined
+type Rule = (f: Facts, i: Id, a: Observation, b: Observation) => Broken | undefined
 
 const entry = ([index, term]: Log): string =>
   index === 0 ? "an empty log" : term === unknown ? `entry ${index}` : `entry ${index} of term ${term}`
@@ -42,10 +42,10 @@ const Terms: Rule = (f, _i, a, b) =>
 const upTo = (log: Log): string => log[0] === 0 ? entry(log) : `a log up to ${entry(log)}`
 
 /** Whoever may yet turn out to have led in place of the server: anybody, unless its line says that it leads. */
-const leadersOf = (f: Facts, { leader }: Look): ReadonlyArray<Id> => leader ? [] : f.servers
+const leadersOf = (f: Facts, { leader }: Observation): ReadonlyArray<Id> => leader ? [] : f.servers
 
 /** A server that is as at the very first: mostly the file has another run in it. */
-const lost = ({ last, restart, term }: Look): string =>
+const lost = ({ last, restart, term }: Observation): string =>
   term === 0 && last[0] === 0 ? ": another run begins here, or nothing was on disk" : restart ? ": it wasn't on disk when it was told" : ""
 
 /** votedFor is on disk: a vote is for the whole of the term. */
@@ -115,7 +115,7 @@ const Voting: Rule = (f, i, a, b) => {
 }
 
 /** A log that its own crash has shortened, by entries that were on their way to the disk. */
-const isCut = (f: Facts, a: Look, b: Look): boolean => b.restart && begins(f, b.last, a.last) && b.last[0] >= a.saved
+const isCut = (f: Facts, a: Observation, b: Observation): boolean => b.restart && begins(f, b.last, a.last) && b.last[0] >= a.saved
 
 /** Fig2.AE2, Fig2.AE4: a log changes only to what a leader has, or on the way there. */
 const Sent: Rule = (f, i, a, b) => {
@@ -211,25 +211,25 @@ const needed = (f: Facts, t: Term, k: Index): Log => {
 }
 
 /** The terms of a and b in which i has led with b's committed entries in its log. */
-const termsLed = (f: Facts, i: Id, a: Look, b: Look): ReadonlyArray<Term> =>
+const termsLed = (f: Facts, i: Id, a: Observation, b: Observation): ReadonlyArray<Term> =>
   (a.term === b.term ? [b.term] : [b.term, a.term]).filter((t) => {
     const leader = f.leaders.get(t)
     return leader?.id === i && begins(f, at(f, b.last, b.commit), leader.log)
   })
 
 /** The entries by which i, as a leader, has committed what b shows. A commit index may rise to one in steps. */
-const ownCommits = (f: Facts, i: Id, a: Look, b: Look): ReadonlyArray<Log> =>
+const ownCommits = (f: Facts, i: Id, a: Observation, b: Observation): ReadonlyArray<Log> =>
   termsLed(f, i, a, b).map((t) => needed(f, t, b.commit)).filter((own) => isQuorum(a, b, holders(f, own)))
 
 /** What b shows to be committed. */
-const counted = (f: Facts, i: Id, a: Look, b: Look): Committed => {
+const counted = (f: Facts, i: Id, a: Observation, b: Observation): Committed => {
   const log = at(f, b.last, b.commit)
   const [own] = log[1] === unknown || isBootstrap(f, log) ? [] : ownCommits(f, i, a, b)
   return own === undefined ? { log, by: b.term, look: b } : { log: own, by: own[1], look: b }
 }
 
 /** Whether a leader may have committed what b shows before that leader's first line. */
-const isCommittedUnseen = (f: Facts, a: Look, b: Look): boolean => {
+const isCommittedUnseen = (f: Facts, a: Observation, b: Observation): boolean => {
   const [, term] = at(f, b.last, b.commit)
   if ([...f.first.values()].some((it) => it.leader && it.term <= b.term && it.commit >= b.commit)) return true
   const hasOnlyLed = a.leader && b.leader && a.term === b.term
@@ -330,7 +330,7 @@ export const consequences: ReadonlyArray<RuleName> = ["Complete", "Durable"]
 const none: ReadonlySet<RuleName> = new Set()
 
 /** Takes a server's next line; or says which rule forbids it, and then has learned nothing. `aside`: rules that aren't asked. */
-export const take = (f: Facts, b: Look, aside = none): (Broken & { readonly by: RuleName }) | undefined => {
+export const take = (f: Facts, b: Observation, aside = none): (Broken & { readonly by: RuleName }) | undefined => {
   const i = b.node
   const a = f.seen.get(i)!
   const asking = (stage: Readonly<Record<string, Rule>>) => {
@@ -362,13 +362,13 @@ export const take = (f: Facts, b: Look, aside = none): (Broken & { readonly by: 
 }
 
 /** Whether a line shows that its server led only because nobody else is known to have. */
-export const isGuess = (f: Facts, b: Look): boolean => !b.leader && ledIn(f, b.node, f.seen.get(b.node)!, b) > 0
+export const isGuess = (f: Facts, b: Observation): boolean => !b.leader && ledIn(f, b.node, f.seen.get(b.node)!, b) > 0
 
 /**
  * Learns where a server begins. Call it for the first line of every server before any `take`; then `take` that line
  * too, in its place among the others, to judge it and to learn its commit index.
  */
-export const begin = (f: Facts, b: Look): void => {
+export const begin = (f: Facts, b: Observation): void => {
   const { last, leader, node, term, vote } = b
   f.first.set(node, b)
   f.past = Math.max(f.past, term)

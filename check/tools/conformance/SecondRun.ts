@@ -1,6 +1,6 @@
 /** Distinguishes a second run in the same files from servers that have lost their disks. */
 import { isSame } from "./Logs.ts"
-import type { Id, Look } from "./Look.ts"
+import type { Id, Observation } from "./Look.ts"
 
 /** So many servers that start over together are a cluster, also if the run before had more. */
 const cluster = 3
@@ -10,7 +10,7 @@ export class SecondRun {
   /** The servers of the first run. */
   readonly #earlier = new Set<Id>()
   /** By server: the line at which it may start over. Until a term has fallen, only the latest lines count. */
-  readonly #anew = new Map<Id, Look>()
+  readonly #anew = new Map<Id, Observation>()
   #hasFallen = false
   /** A server has continued its run after another has started over. */
   #goesOn = false
@@ -19,7 +19,7 @@ export class SecondRun {
     this.#isOneFile = isOneFile
   }
 
-  add(look: Look, before: Look | undefined, first: Look): void {
+  add(look: Observation, before: Observation | undefined, first: Observation): void {
     const { last, node, restart, term } = look
     if (!this.#hasFallen || !this.#isOneFile) this.#earlier.add(node)
     if (before === undefined || !this.#earlier.has(node) || (this.#hasFallen && this.#anew.has(node))) return
@@ -34,7 +34,7 @@ export class SecondRun {
   }
 
   /** The line at which a second run begins. */
-  get start(): Look | undefined {
+  get start(): Observation | undefined {
     if (!this.#hasFallen) return undefined
     const looks = [...this.#anew.values()]
     const areAll = looks.length === this.#earlier.size

@@ -4,15 +4,15 @@ import type { Setting } from "./Facts.ts"
 import type { Input } from "./inputs.ts"
 import { BadFile, LineFile } from "./LineFile.ts"
 import type { Fields } from "./lineText.ts"
-import type { Id, Log, Look } from "./Look.ts"
+import type { Id, Log, Observation } from "./Look.ts"
 import { SecondRun } from "./SecondRun.ts"
 
 export interface Survey {
   readonly servers: ReadonlyArray<Id>
   readonly setting: Required<Setting>
   /** The members on lines without that field. */
-  readonly members: Look["members"]
-  readonly first: ReadonlyMap<Id, Look>
+  readonly members: Observation["members"]
+  readonly first: ReadonlyMap<Id, Observation>
   readonly lines: number
   /** The names of all fields, also of unknown ones. */
   readonly fields: ReadonlySet<string>
@@ -22,30 +22,30 @@ export interface Survey {
   /** The places of torn lines. */
   readonly torn: ReadonlyArray<string>
   /** What a line means by the conventions of this run. Call it once for each line, in the order of its file. */
-  readonly meaningOf: (look: Look) => Look
+  readonly meaningOf: (look: Observation) => Observation
 }
 
 const mostServers = 1000
 
-const unstated: Look["members"] = [[]]
+const unstated: Observation["members"] = [[]]
 
 /** Common words for no vote, negative numbers, and the largest integers of 32 and 64 bits. */
 const noVoteWords =
   /^(0|-\d*|<?(none|nil|null|nobody|undefined)>?|n\/a|2147483647|4294967295|9223372036854\d{6}|18446744073709\d{6})$/i
 
-const textOf = (members: Look["members"]): string => JSON.stringify(members.map((group) => group.toSorted()).sort())
+const textOf = (members: Observation["members"]): string => JSON.stringify(members.map((group) => group.toSorted()).sort())
 
 /** What the lines so far have shown. */
 class Tally {
-  readonly first = new Map<Id, Look>()
+  readonly first = new Map<Id, Observation>()
   readonly fields = new Set<string>()
   readonly has = { leader: false, commit: false, applied: false, entries: false }
   readonly secondRun: SecondRun
   lines = 0
-  readonly #latest = new Map<Id, Look>()
+  readonly #latest = new Map<Id, Observation>()
   /** By the name that is voted for: the earliest term of such a vote. */
   readonly #votes = new Map<Id, Term>()
-  readonly #configurations = new Map<string, Look["members"]>()
+  readonly #configurations = new Map<string, Observation["members"]>()
   #configuration = ""
   #hasMinusOne = false
   /** Lines of terms 0 and 1 are those that may show bootstrap entries. */
@@ -58,7 +58,7 @@ class Tally {
     this.secondRun = new SecondRun(isOneFile)
   }
 
-  add(look: Look, fields: Fields): void {
+  add(look: Observation, fields: Fields): void {
     const { file, line, members, node, term, vote } = look
     this.lines++
     if (!this.first.has(node)) this.first.set(node, look)
@@ -86,7 +86,7 @@ class Tally {
     if (term <= 1) this.#addEarly(look)
   }
 
-  #addEarly({ last, leader, node, term, vote }: Look): void {
+  #addEarly({ last, leader, node, term, vote }: Observation): void {
     if (leader) this.#earlyLeaders.set(term, node)
     if (term === 1 && vote !== undefined) this.#earlyVotes.add(vote)
     if (last[1] > 1) return
@@ -99,7 +99,7 @@ class Tally {
     return this.#earlyLeaders.has(0)
   }
 
-  get configurations(): ReadonlyArray<Look["members"]> {
+  get configurations(): ReadonlyArray<Observation["members"]> {
     return [...this.#configurations.values()]
   }
 
@@ -145,7 +145,7 @@ const surveyOf = (tally: Tally, torn: ReadonlyArray<string>): Survey => {
   const applied = new Map<Id, Index | undefined>()
   const hasCommit = fields.has("commit")
 
-  const meant = (look: Look): Look => {
+  const meant = (look: Observation): Observation => {
     const isNoVote = look.vote !== undefined && (noVotes.has(look.vote) || (look.term === 0 && !countsFromZero))
     const voted = isNoVote ? { ...look, vote: undefined } : look
     if (!has.applied) return voted
@@ -156,7 +156,7 @@ const surveyOf = (tally: Tally, torn: ReadonlyArray<string>): Survey => {
   const first = new Map(Array.from(tally.first, ([id, look]) =>
     [id, meant(look.members === unstated ? { ...look, members } : look)]
   ))
-  const meaningOf = (look: Look): Look => {
+  const meaningOf = (look: Observation): Observation => {
     const known = first.get(look.node)
     if (known === undefined) throw new BadFile(`${look.file}:${look.line}: the file has changed while it was read`)
     return known.line === look.line ? known : meant(look)

@@ -6,7 +6,7 @@ import { Facts } from "./Facts.ts"
 import { withInputs } from "./inputs.ts"
 import type { Input } from "./inputs.ts"
 import { BadFile, LineFile } from "./LineFile.ts"
-import type { Id, Look } from "./Look.ts"
+import type { Id, Observation } from "./Look.ts"
 import { checkFieldNames, notesOf } from "./notes.ts"
 import { begin, isGuess, take } from "./Observed.ts"
 import type { Broken } from "./Observed.ts"
@@ -25,7 +25,7 @@ export interface Options {
   readonly onProgress?: (lines: number) => void
 }
 
-export type Wrong = Broken & { readonly look: Look }
+export type Wrong = Broken & { readonly look: Observation }
 
 export interface Verdict {
   readonly status: "accepted" | "rejected" | "nothing"
@@ -38,7 +38,7 @@ export interface Verdict {
   readonly broken: Wrong | undefined
   /** Lines of other files, of which one may be the mistake instead: they and that line wait for each other. */
   readonly others: ReadonlyArray<Wrong>
-  readonly recent: ReadonlyArray<Look>
+  readonly recent: ReadonlyArray<Observation>
   /** What was not judged, and what was assumed. */
   readonly notes: ReadonlyArray<string>
 }
@@ -64,7 +64,7 @@ class Source {
   readonly #run: Survey
   readonly #ahead: number
   /** By server: its lines that wait, and why the first of them does. */
-  readonly waiting = new Map<Id, { broken: Broken; readonly looks: Array<Look> }>()
+  readonly waiting = new Map<Id, { broken: Broken; readonly looks: Array<Observation> }>()
   #count = 0
   taken = 0
   #mayGuess = false
@@ -96,7 +96,7 @@ class Source {
     return undefined
   }
 
-  #take(f: Facts, look: Look): Wrong | undefined {
+  #take(f: Facts, look: Observation): Wrong | undefined {
     const queue = this.waiting.get(look.node)
     if (queue !== undefined) {
       queue.looks.push(look)
@@ -114,11 +114,11 @@ class Source {
     return undefined
   }
 
-  #try(f: Facts, look: Look): Broken | undefined {
+  #try(f: Facts, look: Observation): Broken | undefined {
     return this.#isAlone || this.#mayGuess || !isGuess(f, look) ? take(f, look) : mayNotLead
   }
 
-  #accept(look: Look): void {
+  #accept(look: Observation): void {
     this.taken++
     this.#recent.add(look)
   }
@@ -175,19 +175,19 @@ const culprits = (waiting: ReadonlyArray<Wrong>): ReadonlyArray<Wrong> => {
 /** The last lines that were taken, so many of them. */
 class Recent {
   readonly #most: number
-  #looks: Array<Look> = []
+  #looks: Array<Observation> = []
 
   constructor(most: number) {
     this.#most = most
   }
 
-  add(look: Look): void {
+  add(look: Observation): void {
     if (this.#most === 0) return
     this.#looks.push(look)
     if (this.#looks.length > 2 * this.#most) this.#looks = this.last
   }
 
-  get last(): Array<Look> {
+  get last(): Array<Observation> {
     return this.#looks.slice(Math.max(0, this.#looks.length - this.#most))
   }
 }

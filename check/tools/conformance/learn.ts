@@ -6,15 +6,15 @@ import type { Term } from "../../../src/raft/Server.ts"
 import { absent } from "./Facts.ts"
 import type { Facts } from "./Facts.ts"
 import { isQuorum, isSame, mayHaveLedUnseen } from "./Logs.ts"
-import type { Id, Log, Look } from "./Look.ts"
+import type { Id, Log, Observation } from "./Look.ts"
 
-export const told = (f: Facts, i: Id, a: Look, b: Look): void => {
+export const told = (f: Facts, i: Id, a: Observation, b: Observation): void => {
   if (b.vote !== undefined) f.learnIn(f.votes, b.term, i, b.vote)
   if (b.term > a.term || b.vote !== a.vote) f.learnMove(i, { before: a, after: b })
 }
 
 /** A leader that leads no longer may have sent entries that its log has lost since. */
-export const deposed = (f: Facts, i: Id, a: Look, b: Look): void => {
+export const deposed = (f: Facts, i: Id, a: Observation, b: Observation): void => {
   const leader = f.leaders.get(a.term)
   if (!a.leader || (b.leader && b.term === a.term) || leader?.id !== i) return
   const log = b.last[1] === a.term && b.last[0] > leader.log[0] ? b.last : leader.log
@@ -26,7 +26,7 @@ export const deposed = (f: Facts, i: Id, a: Look, b: Look): void => {
  * The term in which b shows that i leads, or has led since a: then entries of its term tell; else `absent`.
  * A server that needs no other vote may have asked for it since a, too.
  */
-export const ledIn = (f: Facts, i: Id, a: Look, b: Look): Term => {
+export const ledIn = (f: Facts, i: Id, a: Observation, b: Observation): Term => {
   const [, term] = b.last
   if (b.leader) return b.term
   const hasAsked = (term === a.term && a.vote === i) || (term === b.term && b.vote === i && isQuorum(a, b, new Set([i])))
@@ -35,7 +35,7 @@ export const ledIn = (f: Facts, i: Id, a: Look, b: Look): Term => {
   return [...f.silent, ...f.servers].some((j) => j !== i && mayHaveLedUnseen(f, j, term)) ? absent : term
 }
 
-export const led = (f: Facts, i: Id, a: Look, b: Look): void => {
+export const led = (f: Facts, i: Id, a: Observation, b: Observation): void => {
   const term = ledIn(f, i, a, b)
   if (term === absent) return
   const leader = f.leaders.get(term)
@@ -44,14 +44,14 @@ export const led = (f: Facts, i: Id, a: Look, b: Look): void => {
 }
 
 /** Whoever has an entry shows that its leader had it. */
-export const logged = (f: Facts, a: Look, b: Look): void => {
+export const logged = (f: Facts, a: Observation, b: Observation): void => {
   const [index, term] = b.last
   const leader = f.leaders.get(term)
   if (b.leader || isSame(a.last, b.last) || leader === undefined || term < a.term) return
   if (leader.more && index > leader.log[0]) f.learnLeader(term, { ...leader, log: b.last })
 }
 
-export const written = (f: Facts, b: Look): void => {
+export const written = (f: Facts, b: Observation): void => {
   for (const [n, { changesMembers, term, value }] of (b.written?.entries ?? []).entries()) {
     const at: Log = [b.written!.from + n, term]
     const key = String(at)
@@ -61,7 +61,7 @@ export const written = (f: Facts, b: Look): void => {
 }
 
 /** The entries that b's log shows to be acknowledged: those of the terms that the server has been in. */
-export const held = (f: Facts, i: Id, from: Term, { last, saved }: Look): void => {
+export const held = (f: Facts, i: Id, from: Term, { last, saved }: Observation): void => {
   let log: Log | undefined = last
   while (log !== undefined && log[0] > 0 && log[1] >= from) {
     const [index, term]: Log = log

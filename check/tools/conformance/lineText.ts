@@ -1,7 +1,7 @@
 /** Parses the text of a line into an observation; docs/conformance.md defines the format. */
 import { whose } from "../linearizability/files/formats/whose.ts"
 import { otherName } from "./fieldNames.ts"
-import type { Id, Look } from "./Look.ts"
+import type { Id, Observation } from "./Look.ts"
 
 /** Why a text is no line of a server. */
 export class LineError extends Error {}
@@ -34,7 +34,7 @@ const pairOf = (field: string, value: unknown): readonly [unknown, unknown] =>
   Array.isArray(value) && value.length === 2 ? value as unknown as readonly [unknown, unknown] : wrong(field, "[index, term]", value)
 
 /** One majority or, while the configuration changes by joint consensus, two. */
-const membersOf = (value: unknown): Look["members"] | undefined => {
+const membersOf = (value: unknown): Observation["members"] | undefined => {
   if (value === undefined || value === null) return undefined
   const list = listOf("members", value)
   if (list.length === 0) return undefined
@@ -43,7 +43,7 @@ const membersOf = (value: unknown): Look["members"] | undefined => {
   return groups.filter((group) => group.length > 0).map((group) => group.map((id) => idOf("members", id)))
 }
 
-const writtenOf = (line: Readonly<Record<string, unknown>>): Look["written"] => {
+const writtenOf = (line: Readonly<Record<string, unknown>>): Observation["written"] => {
   if (line["from"] === undefined || line["from"] === null) {
     return line["entries"] === undefined || line["entries"] === null ? undefined : wrong("from", "the index of the first of these entries", line["from"])
   }
@@ -69,11 +69,11 @@ export const fieldsOf = (text: string): Fields => {
 }
 
 /** What a line tells, but for the members where it doesn't say them: those that `members` has. Throws a `LineError`. */
-export const lookOf = (text: string, file: string, line: number, members: Look["members"]): Look =>
-  lookFrom(fieldsOf(text), file, line, members)
+export const parseObservation = (text: string, file: string, line: number, members: Observation["members"]): Observation =>
+  observationFrom(fieldsOf(text), file, line, members)
 
 /** The same for a line that is already parsed. */
-export const lookFrom = (it: Fields, file: string, line: number, members: Look["members"]): Look => {
+export const observationFrom = (it: Fields, file: string, line: number, members: Observation["members"]): Observation => {
   const another = it["node"] === undefined ? whose(it, "conform") : ""
   if (another !== "") throw new LineError(`not a line of a server${another}`)
   if (it["node"] === undefined || it["term"] === undefined || it["last"] === undefined) {

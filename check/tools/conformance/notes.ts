@@ -3,7 +3,7 @@ import { amount } from "../pages/text.ts"
 import { isField, otherName } from "./fieldNames.ts"
 import type { Field } from "./fieldNames.ts"
 import { BadFile } from "./LineFile.ts"
-import type { Look } from "./Look.ts"
+import type { Observation } from "./Look.ts"
 import type { RuleText } from "./ruleTexts.ts"
 import type { Survey } from "./Survey.ts"
 
@@ -55,7 +55,7 @@ const reliesOn: Partial<Record<RuleText, ReadonlyArray<Field>>> = {
 }
 
 /** Throws a `BadFile` if the line may break the rule only because a field is missing or has another name. */
-export const checkFieldNames = ({ fields }: Survey, rule: RuleText, { file, line }: Look): void => {
+export const checkFieldNames = ({ fields }: Survey, rule: RuleText, { file, line }: Observation): void => {
   for (const field of reliesOn[rule] ?? []) {
     if (fields.has(field)) continue
     const other = otherName(field, fields)

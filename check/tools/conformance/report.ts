@@ -4,14 +4,14 @@ import { nameOf } from "../linearizability/files/blocks.ts"
 import type { Picture, StoryStep } from "../pages/Picture.ts"
 import { amount } from "../pages/text.ts"
 import type { Verdict, Wrong } from "./judge.ts"
-import type { Look } from "./Look.ts"
+import type { Observation } from "./Look.ts"
 import { ruleTexts } from "./ruleTexts.ts"
 
-const place = ({ file, line }: Look): string => `${file}:${line}`
+const place = ({ file, line }: Observation): string => `${file}:${line}`
 
 /** `leads in term 5, log up to entry 13 of term 3, commitIndex 4`. */
 const stateWords = (
-  { applied = 0, commit, last: [index, term], leader, node, restart, term: current, vote }: Look
+  { applied = 0, commit, last: [index, term], leader, node, restart, term: current, vote }: Observation
 ): string => [
   `${restart ? "restarts, " : ""}${leader ? "leads" : vote === node ? "campaigned" : "follows"} in term ${current}`,
   ...vote === undefined || vote === node ? [] : [`voted for ${vote}`],
@@ -51,7 +51,7 @@ export const verdictText = (files: ReadonlyArray<string>, verdict: Verdict): str
   ].join("\n")
 }
 
-const lookData = (look: Look | undefined) =>
+const lookData = (look: Observation | undefined) =>
   look === undefined ? undefined : { file: look.file, line: look.line, node: look.node, state: stateWords(look) }
 
 const wrongData = ({ against, look, rule, why }: Wrong) => ({ ...lookData(look), rule, text: ruleTexts[rule], why, against: lookData(against) })
@@ -68,14 +68,14 @@ export const verdictData = ({ broken, committed, lines, notes, others, servers, 
   ...others.length === 0 ? {} : { others: others.map(wrongData) }
 })
 
-const changes = (before: Look | undefined, after: Look): string => {
+const changes = (before: Observation | undefined, after: Observation): string => {
   if (before === undefined) return ""
-  const parts = (look: Look) => stateWords(look).split(", ")
+  const parts = (look: Observation) => stateWords(look).split(", ")
   const known = parts(before)
   return parts(after).filter((part) => !known.includes(part)).join(", ")
 }
 
-const roleOf = ({ leader, node, vote }: Look): string => leader ? "leader" : vote === node ? "candidate" : "follower"
+const roleOf = ({ leader, node, vote }: Observation): string => leader ? "leader" : vote === node ? "candidate" : "follower"
 
 /** The lines around the one that can't be, as steps on the lanes of their servers; the line against it is marked. */
 export const verdictPicture = (title: string, { broken, lines, others, recent, servers, status }: Verdict): Picture => {
@@ -85,7 +85,7 @@ export const verdictPicture = (title: string, { broken, lines, others, recent, s
     looks.splice(at < 0 ? 0 : at, 0, broken.against)
   }
   if (broken !== undefined) looks.push(broken.look)
-  const states = new Map<string, Look>()
+  const states = new Map<string, Observation>()
   const isOneFile = new Set(looks.map(({ file }) => file)).size <= 1
   const steps = looks.map((look): StoryStep => {
     const before = states.get(look.node)

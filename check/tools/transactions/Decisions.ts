@@ -7,7 +7,7 @@ import { definitionOf, includes, levelOf } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import { DRAWN, inTime, shortageOf } from "./limits.ts"
 import type { Limits } from "./limits.ts"
-import type { Patience } from "./Patience.ts"
+import type { Deadline } from "./Patience.ts"
 import type { Placement } from "./Placement.ts"
 import { replay } from "./replay.ts"
 import { cycleFor, search, searchRegisters } from "./search.ts"
@@ -62,12 +62,12 @@ export class Decisions {
   }
 
   /** Looks for an order on the strictest level. Most histories have one, and a replay finds it without a graph. */
-  replay(patience: Patience): void {
+  replay(patience: Deadline): void {
     if (this.#faults.length > 0) return
     this.#replayed ??= inTime(() => replay({ ...this.#placement, patience }, definitionOf(this.strictest).time))
   }
 
-  verdictOn(level: Level, patience?: Patience): Verdict {
+  verdictOn(level: Level, patience?: Deadline): Verdict {
     if (this.#faults.some(({ breaks }) => includes(level, breaks))) return "illegal"
     const knowable = this.knowable(level)
     const decision = this.of(knowable, patience)
@@ -76,7 +76,7 @@ export class Decisions {
   }
 
   /** `level` must be knowable. */
-  of(level: Level, patience: Patience = this.#placement.patience): Decision {
+  of(level: Level, patience: Deadline = this.#placement.patience): Decision {
     const isImplied = [...this.#decided].some(([other, decision]) => decision === "ok" && includes(other, level))
     if (isImplied || this.#replayed === "ok") return "ok"
     if (this.shortage !== undefined) return "unknown"

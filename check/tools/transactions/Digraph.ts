@@ -1,6 +1,6 @@
 // Directed graphs with labelled edges, stored in arrays: a million transactions yield many millions of edges.
 
-import type { Patience } from "./Patience.ts"
+import type { Deadline } from "./Patience.ts"
 
 /** Goes on from a node that stands for no transaction: such edges cost nothing. */
 export const ON = 0
@@ -37,7 +37,7 @@ export const digraph = (size: number, edges: (emit: Emit) => void): Digraph => {
  * The strongly connected components that have cycles (Tarjan 1972): of each node the number of its component, from 1, or 0
  * where no cycle goes through it. `undefined`: there is no cycle.
  */
-export const cyclicComponents = ({ size, starts, targets }: Digraph, patience: Patience): Int32Array | undefined => {
+export const cyclicComponents = ({ size, starts, targets }: Digraph, patience: Deadline): Int32Array | undefined => {
   const components = new Int32Array(size)
   // When a node was met, from 1; Infinity's part is played by DONE.
   const met = new Int32Array(size)

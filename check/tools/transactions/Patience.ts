@@ -7,7 +7,7 @@ export class OutOfTime extends Error {}
 const OFTEN = 1 << 12
 
 /** The time budget of a check. Long computations charge their work to it, and are stopped when it runs out. */
-export class Patience {
+export class Deadline {
   /** By the clock of `performance`. */
   readonly #deadline: number
   #spent = 0

@@ -2,7 +2,7 @@
 // this mapping.
 import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
 import { Chains } from "./Chains.ts"
-import type { Patience } from "./Patience.ts"
+import type { Deadline } from "./Patience.ts"
 import { ABORTED, COMMITTED, INITIAL, READ, UNREAD, WRITE } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
@@ -10,7 +10,7 @@ import { NONE } from "./Versions.ts"
 export interface Placement {
   readonly history: Transactions
   /** For all that is done with it. */
-  readonly patience: Patience
+  readonly patience: Deadline
   /** Of each operation, its transaction. */
   readonly owners: Int32Array
   /** Of each operation, the version that it has read or made; NONE: nobody knows. */
@@ -37,7 +37,7 @@ export interface Repeated {
   readonly repeated: readonly [number, number]
 }
 
-export const place = (history: Transactions, patience: Patience): Placement | Repeated => {
+export const place = (history: Transactions, patience: Deadline): Placement | Repeated => {
   const { keyCount, keys, kinds, length, outcomes, values } = history
   const operations = kinds.length
   const owners = new Int32Array(operations)
@@ -115,7 +115,7 @@ export const place = (history: Transactions, patience: Patience): Placement | Re
 }
 
 /** For a history in which no read returns a repeated value. */
-export const placeAgain = (history: Transactions, patience: Patience): Placement => {
+export const placeAgain = (history: Transactions, patience: Deadline): Placement => {
   const placement = place(history, patience)
   if ("repeated" in placement) throw new Error(`writes ${placement.repeated.join(" and ")} are the same, and weren't before`)
   return placement

@@ -26,7 +26,7 @@ const NULL = word("null")
 const names = { process: word("process"), type: word("type"), f: word("f"), value: word("value"), index: word("index"), time: word("time"), txn: word("txn"), r: word("r"), append: word("append"), w: word("w") }
 const types = (["invoke", "ok", "fail", "info"] as const).map((name) => ({ name, text: word(name) }))
 /** Holds one event: each parsed event overwrites the previous one. */
-export class QuickEvent implements Event {
+export class FastEventParser implements Event {
   readonly f = "txn"
   /** The steps are in the columns below. */
   readonly value = undefined

@@ -29,7 +29,7 @@ export interface Argument {
   readonly sufficient?: ReadonlyArray<number>
 }
 
-export const argumentFor = (placement: Placement, cycle: Cycle): Argument => {
+export const chooseCycle = (placement: Placement, cycle: Cycle): Argument => {
   const { history } = placement
   const level = cycle.breaks
   const first = argued(new Evidence(placement, level), inWholeHistory(history, cycle))

@@ -8,10 +8,10 @@ import type { Conclusions } from "./conclusions.ts"
 import { graphOf } from "./Dependencies.ts"
 import type { Rung } from "./Dependencies.ts"
 import { isRefutedNear } from "./inference.ts"
-import type { Loose } from "./loose.ts"
+import type { UnorderedWrites } from "./loose.ts"
 import { makerOf } from "./Placement.ts"
 import type { Placement } from "./Placement.ts"
-import { rehearse } from "./rehearse.ts"
+import { guessSerialOrder } from "./rehearse.ts"
 import { contraryOf, satisfy } from "./satisfy.ts"
 import type { Conflict, Literal, Meaning } from "./satisfy.ts"
 import { TopologicalOrder } from "./TopologicalOrder.ts"
@@ -37,7 +37,7 @@ interface Cycle extends Conflict {
 const MOVES_PER_ROUND = 100_000
 
 /** `known` must have no cycle. The windows of time are guesses: each one that a refutation uses is dropped. */
-export const arrange = (placement: Placement, known: Conclusions, loose: Loose, rung: Rung, steps = Infinity): Arranged => {
+export const arrange = (placement: Placement, known: Conclusions, loose: UnorderedWrites, rung: Rung, steps = Infinity): Arranged => {
   const arrangement = new Arrangement(placement, known, loose, rung)
   const budget = { steps }
   let rounds = 4
@@ -104,7 +104,7 @@ class Arrangement implements Meaning<Cycle> {
   /** How many edges there were before each literal that holds. */
   readonly #edges: Array<number> = []
 
-  constructor(placement: Placement, known: Conclusions, loose: Loose, rung: Rung) {
+  constructor(placement: Placement, known: Conclusions, loose: UnorderedWrites, rung: Rung) {
     const { length } = placement.history
     const required = graphOf(placement, known, rung)
     const { graph, latest } = scheduled(required, windowsOf(placement, rung))
@@ -114,7 +114,7 @@ class Arrangement implements Meaning<Cycle> {
     this.#known = known
     this.#commits = rung.snapshots ? length : 0
     this.#ends = this.#commits + length
-    this.#order = new TopologicalOrder(graph, rehearse(placement, graph, latest))
+    this.#order = new TopologicalOrder(graph, guessSerialOrder(placement, graph, latest))
     const count = known.heads.length
     this.#rowOf = new Int32Array(count).fill(NONE)
     this.#places = new Int32Array(count)

@@ -8,7 +8,7 @@ import { definitionOf, includes, levelOf, mainLevels } from "./levels.ts"
 import type { Level } from "./levels.ts"
 import { inTime, LATE, REPLAYED, shortageOf } from "./limits.ts"
 import type { Limits } from "./limits.ts"
-import { Patience } from "./Patience.ts"
+import { Deadline } from "./Patience.ts"
 import { place, placeAgain } from "./Placement.ts"
 import type { Placement, Repeated } from "./Placement.ts"
 import { isRepeated, Projections } from "./projections.ts"
@@ -34,7 +34,7 @@ export const checkTransactions = (
   if (shortage !== undefined) return undecided(level, shortage)
   return inTime(() => {
     const start = performance.now()
-    const patience = new Patience(deadline)
+    const patience = new Deadline(deadline)
     const placed = place(history, patience)
     const limits = { deadline, memory, spare: Math.max(SPARE_MS, SPARE_FACTOR * (performance.now() - start)) }
     return (rungOf(level).reads ? checkCommitted : checkUncommitted)({ history, placed, patience, limits }, level)
@@ -44,7 +44,7 @@ export const checkTransactions = (
 interface Task {
   readonly history: Transactions
   readonly placed: Placement | Repeated
-  readonly patience: Patience
+  readonly patience: Deadline
   readonly limits: Limits
 }
 

@@ -11,7 +11,7 @@ import { canonical } from "../linearizability/history/Texts.ts";
 import { mergeByTime } from "./merge.ts";
 import { unprovenMismatch } from "./mismatches.ts";
 import { plainTransactions } from "./plain.ts";
-import { LIST, NOTHING, QuickEvent } from "./QuickEvent.ts";
+import { LIST, NOTHING, FastEventParser } from "./QuickEvent.ts";
 import { TimestampRanks } from "./TimestampRanks.ts";
 import { ABORTED, COMMITTED, INITIAL, READ, Transactions, UNREAD, WRITE } from "./Transactions.ts";
 import type { Workload } from "./Transactions.ts";
@@ -35,7 +35,7 @@ export class TransactionEvents implements TransactionSink {
   readonly #stamps = new TimestampRanks();
   /** The file's clock at each event. Calls and returns in the history are positions in this list. */
   readonly #clocks: Array<number> = [-Infinity];
-  readonly #quick = new QuickEvent();
+  readonly #quick = new FastEventParser();
   /** Are there independent tests in one, each with a key of its own? */
   #hasKeys: boolean | undefined;
   /** The only one of these tests that counts. */
@@ -64,7 +64,7 @@ export class TransactionEvents implements TransactionSink {
     this.#reader?.end();
   }
 
-  scan(bytes: Uint8Array, at: number): QuickEvent | undefined {
+  scan(bytes: Uint8Array, at: number): FastEventParser | undefined {
     return this.#hasKeys !== true && this.#only === undefined && this.#quick.read(bytes, at) ? this.#quick : undefined;
   }
 
@@ -148,7 +148,7 @@ export class TransactionEvents implements TransactionSink {
   }
 
   #invokeQuickly(
-    { keys, kinds, type, values, workload }: QuickEvent,
+    { keys, kinds, type, values, workload }: FastEventParser,
     client: number,
     clock: number,
     line: number
@@ -167,7 +167,7 @@ export class TransactionEvents implements TransactionSink {
   /** Changes nothing unless the event has the operations that were invoked, and answers that the workload can have. */
   #answerQuickly(
     transaction: number,
-    { elements, ends, keys, kinds, values, workload }: QuickEvent
+    { elements, ends, keys, kinds, values, workload }: FastEventParser
   ): string | undefined {
     const { history } = this;
     const first = history.starts.at(transaction);

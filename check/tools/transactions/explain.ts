@@ -1,5 +1,5 @@
 // An anomaly as plain data: its transactions, and a reason for each step. Every reason is checked against the history.
-import { argumentFor } from "./argument.ts"
+import { chooseCycle } from "./argument.ts"
 import type { Argument } from "./argument.ts"
 import type { Cycle } from "./check.ts"
 import { isAssumed, isTrue } from "./claims.ts"
@@ -105,7 +105,7 @@ export const explain = (
   anomaly: Fault | Cycle,
   recorded: Transactions = placement.history
 ): ExplainedAnomaly => {
-  const found = "steps" in anomaly ? argumentFor(placement, anomaly) : findingOf(placement, anomaly)
+  const found = "steps" in anomaly ? chooseCycle(placement, anomaly) : findingOf(placement, anomaly)
   const restated = recorded === placement.history ? <A>(claim: A) => claim : unprojected(recorded, placement.history)
   const isRecorded = (claim: Claim | undefined) => claim === undefined || isTrue(recorded, restated(claim))
   const claims = "steps" in found ? [...found.claims, ...found.alternative?.claims ?? []] : [found.claim, found.commit]

@@ -9,7 +9,7 @@ import type { Level } from "./levels.ts"
 import { LATE } from "./limits.ts"
 import type { Limits } from "./limits.ts"
 import { nameOf } from "./names.ts"
-import { Patience } from "./Patience.ts"
+import { Deadline } from "./Patience.ts"
 import type { Placement } from "./Placement.ts"
 import type { Refutation } from "./search.ts"
 import type { Transactions } from "./Transactions.ts"
@@ -54,8 +54,8 @@ export const judge = (
   // The main levels of a projection for dirty reads say nothing about the history.
   const others = rungOf(level).reads ? mainLevels : []
   const left = (): number => limits.deadline - performance.now()
-  const within = (ms: number): Patience => new Patience(performance.now() + ms)
-  const spareTime = (most: number): Patience => within(Math.min(limits.spare, most))
+  const within = (ms: number): Deadline => new Deadline(performance.now() + ms)
+  const spareTime = (most: number): Deadline => within(Math.min(limits.spare, most))
   // A strict order proves every level. It is tried first only where the requested level has no cheaper proof.
   if (includes(level, decisions.strictest) || decisions.shortage !== undefined) decisions.replay(placement.patience)
   else if (rungOf(level).antidependencies) decisions.replay(spareTime(left() / 4))

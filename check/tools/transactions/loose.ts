@@ -5,10 +5,10 @@ import { WRITE } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
 /** Of objects with several chains that have no place yet, the versions that begin these chains. */
-export type Loose = ReadonlyMap<number, ReadonlyArray<number>>
+export type UnorderedWrites = ReadonlyMap<number, ReadonlyArray<number>>
 
 /** The unordered writes. With `snapshots`, the order matters even if none of the versions was read. */
-export const looseIn = (placement: Placement, { chains }: Conclusions, snapshots: boolean): Loose => {
+export const unorderedWritesIn = (placement: Placement, { chains }: Conclusions, snapshots: boolean): UnorderedWrites => {
   const { committed, history, isPassing, owners, versions } = placement
   const found = new Map<number, Array<number>>()
   const wasRead = new Set<number>()

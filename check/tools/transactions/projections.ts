@@ -2,7 +2,7 @@
 // an anomaly of the whole history. That keeps repeated values and dirty reads from hiding other anomalies.
 import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
 import type { Fault } from "./faults.ts"
-import type { Patience } from "./Patience.ts"
+import type { Deadline } from "./Patience.ts"
 import { ABORTED, COMMITTED, INITIAL, READ, UNREAD, WRITE } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
@@ -23,11 +23,11 @@ export const isRepeated: Selection = ({ aborted, all }) => all - aborted > 1
 
 export class Projections {
   readonly #history: Transactions
-  readonly #patience: Patience
+  readonly #patience: Deadline
   readonly #numbers = new Pairs()
   readonly #writes: Array<{ -readonly [Field in keyof Writes]: number }> = []
 
-  constructor(history: Transactions, patience: Patience) {
+  constructor(history: Transactions, patience: Deadline) {
     this.#history = history
     this.#patience = patience
     // The initial value of a register counts as a committed write.

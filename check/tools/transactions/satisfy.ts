@@ -1,7 +1,7 @@
 // A SAT solver with conflict-driven clause learning (Marques-Silva & Sakallah 1999). The caller supplies the theory
 // that interprets the literals: it assumes them one by one, until they conflict or no decision is left.
 
-import type { Patience } from "./Patience.ts"
+import type { Deadline } from "./Patience.ts"
 
 /** Variable `v` has two literals, one the contrary of the other: 2v and 2v + 1. */
 export type Literal = number
@@ -26,7 +26,7 @@ export interface Meaning<C extends Conflict> {
 /** The result is "ok", or an unsatisfiable core: conflicts that no assignment avoids together. */
 export const satisfy = <C extends Conflict>(
   meaning: Meaning<C>,
-  patience: Patience,
+  patience: Deadline,
   budget = { steps: Infinity }
 ): "ok" | "unknown" | ReadonlyArray<C> => {
   const search = new Search(meaning)

@@ -8,8 +8,8 @@ import { cycleIn, graphOf } from "./Dependencies.ts"
 import type { Rung, Step } from "./Dependencies.ts"
 import { cyclicComponents } from "./Digraph.ts"
 import { infer } from "./inference.ts"
-import { looseIn } from "./loose.ts"
-import type { Loose } from "./loose.ts"
+import { unorderedWritesIn } from "./loose.ts"
+import type { UnorderedWrites } from "./loose.ts"
 import { makerOf, placeAgain } from "./Placement.ts"
 import type { Placement } from "./Placement.ts"
 import { replay } from "./replay.ts"
@@ -51,7 +51,7 @@ export const search = (placement: Placement, rung: Rung): Refutation | "ok" => {
   const { history } = placement
   const known = conclude(placement)
   const found = cycleFor(placement, known, rung)
-  const loose = looseIn(placement, known, rung.snapshots)
+  const loose = unorderedWritesIn(placement, known, rung.snapshots)
   if (found !== "ok" || loose.size === 0) return found
   const verify = (chains: Chains) => cycleFor(placement, concluded(placement, chains), rung)
   const commits = history.timestamps?.commits
@@ -72,7 +72,7 @@ export const search = (placement: Placement, rung: Rung): Refutation | "ok" => {
 const FEW_STEPS = 1
 const MANY_STEPS = 20
 
-const orderOf = (placement: Placement, known: Conclusions, loose: Loose, rung: Rung): Arranged => {
+const orderOf = (placement: Placement, known: Conclusions, loose: UnorderedWrites, rung: Rung): Arranged => {
   const { hasRealTime, length } = placement.history
   const quick = arrange(placement, known, loose, rung, FEW_STEPS * length)
   if (quick.isFound !== undefined) return quick
@@ -90,7 +90,7 @@ const orderOf = (placement: Placement, known: Conclusions, loose: Loose, rung: R
 const afterInference = (
   placement: Placement,
   known: Conclusions,
-  loose: Loose,
+  loose: UnorderedWrites,
   rung: Rung,
   steps: number = Infinity
 ): Arranged => {
@@ -104,7 +104,7 @@ const hasCycle = (placement: Placement, known: Conclusions, rung: Rung): boolean
   cyclicComponents(graphOf(placement, known, rung), placement.patience) !== undefined
 
 /** The order of versions in which the loose ones follow the times of their transactions. */
-const sorted = (placement: Placement, { chains }: Conclusions, loose: Loose, timeOf: (t: number) => number): Chains => {
+const sorted = (placement: Placement, { chains }: Conclusions, loose: UnorderedWrites, timeOf: (t: number) => number): Chains => {
   const all = chains.copy()
   for (const [key, heads] of loose) {
     let last = all.end(placement.initial[key]!)

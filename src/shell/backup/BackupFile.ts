@@ -33,7 +33,7 @@ const Placement = Schema.Struct({
 const at = { index: Count, term: Count, placement: Schema.optionalKey(Placement) }
 
 /** What a backup says of itself. */
-const About = Schema.Struct({
+const BackupMetadata = Schema.Struct({
   cluster: Schema.String,
   ...at,
   /** When it was made. */
@@ -52,16 +52,16 @@ const About = Schema.Struct({
   /** What a backup without a quorum may lack, in sentences for the operator. */
   caveats: Schema.optionalKey(Schema.Array(Schema.String))
 })
-export type About = typeof About.Type
+export type BackupMetadata = typeof BackupMetadata.Type
 
-export const epochField = ({ restored }: KV): Pick<About, "epoch"> =>
+export const epochField = ({ restored }: KV): Pick<BackupMetadata, "epoch"> =>
   restored === undefined ? {} : { epoch: restored.epoch }
 
 /** Before the pieces of a group's state. */
 const Heading = Schema.Struct({ group: Schema.String })
 
 /** What a frame says that has no pieces. */
-const Words = Schema.Union([Heading, Schema.Struct({ backup: About })])
+const Words = Schema.Union([Heading, Schema.Struct({ backup: BackupMetadata })])
 const wordsIn = (payload: Buffer) => Schema.decodeUnknownSync(Words)(JSON.parse(payload.toString()))
 
 /** Characters of a snapshot's piece. */
@@ -73,7 +73,7 @@ export type Pieces = () => Iterable<string>
 export const piecesOf = <State>(machine: Pick<Machine<State, never, unknown>, "piecesOf">, state: State): Pieces => () =>
   machine.piecesOf(state, pieceSize)
 
-function* framesOf(payloads: Iterable<Buffer>, about: About): Generator<Uint8Array, void> {
+function* framesOf(payloads: Iterable<Buffer>, about: BackupMetadata): Generator<Uint8Array, void> {
   yield fileHeader(backup)
   let end = fileHeaderLength
   const next = (payload: Buffer) => {
@@ -85,12 +85,12 @@ function* framesOf(payloads: Iterable<Buffer>, about: About): Generator<Uint8Arr
   yield next(pack({ backup: about }, []))
 }
 
-export const framesOfState = (pieces: Pieces, about: About): Iterable<Uint8Array> =>
+export const framesOfState = (pieces: Pieces, about: BackupMetadata): Iterable<Uint8Array> =>
   framesOf(pieceParts(pieces()), about)
 
 export function* framesOfGroups(
   states: ReadonlyMap<GroupId, { readonly pieces: Pieces }>,
-  about: About
+  about: BackupMetadata
 ): Generator<Uint8Array, void> {
   const payloads = function*(): Generator<Buffer, void> {
     for (const [group, { pieces }] of states) {
@@ -102,12 +102,12 @@ export function* framesOfGroups(
 }
 
 /** The bytes of a backup, produced on demand. The state is an immutable value, so it cannot change meanwhile. */
-export const backupOf = (pieces: Pieces, about: About): Stream.Stream<Uint8Array> =>
+export const backupOf = (pieces: Pieces, about: BackupMetadata): Stream.Stream<Uint8Array> =>
   Stream.mapEffect(Stream.fromIterable(framesOfState(pieces, about), { chunkSize: 1 }), (bytes) =>
     Effect.as(Effect.yieldNow, bytes))
 
 /** The bytes of one backup made of those of several groups, which were taken at one moment. By group: its file, which was checked. */
-export function* joined(files: ReadonlyMap<GroupId, string>, about: About): Generator<Uint8Array, void> {
+export function* joined(files: ReadonlyMap<GroupId, string>, about: BackupMetadata): Generator<Uint8Array, void> {
   const payloads = function*(): Generator<Buffer, void> {
     for (const [group, file] of files) {
       yield pack({ group } satisfies typeof Heading.Type, [])
@@ -164,11 +164,11 @@ const opened = <A>(path: string, use: (handle: number) => A): A => {
 }
 
 /** What the whole file says of itself, once each byte of it was looked at. Fails with `corrupt`, `foreign` or `failed`. */
-export const checkBackup = (path: string): Effect.Effect<About, StorageError> =>
+export const checkBackup = (path: string): Effect.Effect<BackupMetadata, StorageError> =>
   Effect.try({
     try: () =>
       opened(path, (handle) => {
-        let last: { readonly at: number; readonly about: About } | undefined
+        let last: { readonly at: number; readonly about: BackupMetadata } | undefined
         for (const { at, payload } of payloadsOf(handle)) {
           if (last !== undefined) throw new Faulty({ kind: "corrupt", offset: at, reason: "more than a backup" })
           const words = piecesIn(payload) === undefined ? wordsIn(payload) : undefined

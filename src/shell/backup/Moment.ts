@@ -47,7 +47,7 @@ interface Held {
 /** `undefined`: done; else why not. */
 type Done = Effect.Effect<string | undefined>
 
-export interface Moments {
+export interface ConsistentCuts {
   /** What a group's log is asked for goes through it. */
   readonly pass: <A>(work: Effect.Effect<A>) => Effect.Effect<A>
   readonly hold: (id: string) => Done
@@ -59,7 +59,7 @@ export interface Moments {
 
 const late = "requests have waited too long"
 
-export const makeMoments = Effect.fnUntraced(function*(sourceOf: (group: GroupId) => Source | undefined): Effect.fn.Return<Moments, never, Scope.Scope> {
+export const makeConsistentCuts = Effect.fnUntraced(function*(sourceOf: (group: GroupId) => Source | undefined): Effect.fn.Return<ConsistentCuts, never, Scope.Scope> {
   const scope = yield* Effect.scope
   const gate = Latch.makeUnsafe(true)
   let held: Held | undefined

@@ -23,7 +23,7 @@ import { inParts, pieceParts } from "../storage/Records.ts"
 import { openSqlite, StoreFault } from "../storage/SqliteStore.ts"
 import type { GroupId } from "../Transport.ts"
 import { storedPieces } from "./BackupFile.ts"
-import type { About, Pieces } from "./BackupFile.ts"
+import type { BackupMetadata, Pieces } from "./BackupFile.ts"
 import { vacantGroup } from "./Cut.ts"
 import type { Cut } from "./Cut.ts"
 import { restoredRecord } from "./firstStart.ts"
@@ -32,7 +32,7 @@ import type { LogStart } from "./firstStart.ts"
 export interface RestoreOptions {
   /** A backup that was checked, and what it says of itself. */
   readonly file: string
-  readonly about: About
+  readonly about: BackupMetadata
   readonly cluster: Pick<ClusterFile, "cluster" | "storage"> & {
     readonly servers: ReadonlyArray<ServerId>
     /** The groups of a sharded cluster, with their servers. Those that the backup has must be whole. */
@@ -103,7 +103,7 @@ const makeDatabase = (part: Part): Effect.Effect<void, StorageError> =>
   })
 
 /** The cut in a sharded backup that was checked. */
-export const cutIn = (file: string, { groups = {} }: About): Cut =>
+export const cutIn = (file: string, { groups = {} }: BackupMetadata): Cut =>
   new Map(Object.entries(groups).map(([name, at]) => [name, { ...at, pieces: storedPieces(file, name) }]))
 
 /** The folder, ours alone, with the data. */

@@ -8,7 +8,7 @@ import * as Random from "effect/Random"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import type { ServerId } from "../../raft/Server.ts"
-import { seatOf } from "../../wire/Place.ts"
+import { serverNameOf } from "../../wire/Place.ts"
 import type { StorageError } from "../Storage.ts"
 import { replaceFile } from "../storage/Disk.ts"
 import type { Disk } from "../storage/Disk.ts"
@@ -19,7 +19,7 @@ import { Begin, Blank, CanVouch, Enough, Follows, KnownOf, markLength, MayHaveFo
 import type { Folder } from "./Rules.ts"
 import type { Introduction, Participants, Standing } from "./Standing.ts"
 
-export interface KeeperOptions {
+export interface IdentityStoreOptions {
   readonly id: ServerId
   /** Whom the cluster began with; empty for a server that waits to be added. */
   readonly first: ReadonlyArray<ServerId>
@@ -33,7 +33,7 @@ export interface KeeperOptions {
  * The server's `Standing`, and the identities of its groups' directories. Each such directory relates to this disk as a
  * disk relates to other servers.
  */
-export type Keeper = Standing["Service"] & {
+export type IdentityStore = Standing["Service"] & {
   /**
    * Another start with a group's folder, until the scope closes; only once the server counts. False: it lacks what the server has promised
    * in that group, and must not be used.
@@ -45,7 +45,7 @@ export type Keeper = Standing["Service"] & {
 const patience = 2000
 
 /** Of a folder without a word on its disk. If it has data, others rely on it; and whom its server has met, nobody knows. */
-const unmarked = ({ first, hasData, id }: KeeperOptions): Folder =>
+const unmarked = ({ first, hasData, id }: IdentityStoreOptions): Folder =>
   hasData ? { ...Blank, standing: "counts", book: Object.fromEntries(first.filter((j) => j !== id).map((j) => [j, Used])) } : Blank
 
 const rejectedFile = `${identityFile}.rejected`
@@ -62,8 +62,8 @@ const newMark = Effect.map(Random.nextIntBetween(0, 2 ** (6 * markLength)), (cha
 export const keep = Effect.fnUntraced(function*(
   disk: Disk,
   fileName: FileName,
-  options: KeeperOptions
-): Effect.fn.Return<Keeper, StorageError, Scope.Scope> {
+  options: IdentityStoreOptions
+): Effect.fn.Return<IdentityStore, StorageError, Scope.Scope> {
   const { first, groups = [first], id } = options
   const found = yield* readIdentity(disk, fileName)
   // Whoever opened the folder has seen to the data of an earlier disk.
@@ -99,7 +99,7 @@ export const keep = Effect.fnUntraced(function*(
   const usedByLog = (j: ServerId) => !isFirst() && (participants.logged ?? participants.voters.flat()).includes(j)
   const knownOf = (j: ServerId) => folder.book[j] ?? (first.length === 0 && isFirst() || usedByLog(j) ? Used : Unknown)
   /** The disk that this one replaces is gone: nobody can wait for that. */
-  const othersIn = (ids: ReadonlyArray<ServerId>) => ids.filter((j) => seatOf(j) !== seatOf(id))
+  const othersIn = (ids: ReadonlyArray<ServerId>) => ids.filter((j) => serverNameOf(j) !== serverNameOf(id))
   const waitingFor = () =>
     folder.standing === "counts" ? [] : othersIn([...new Set(participants.voters.flat())]).filter((j) => !vouched.has(j))
   const isEnough = () =>
@@ -116,10 +116,10 @@ export const keep = Effect.fnUntraced(function*(
     const known = knownOf(j)
     if (MayHaveForgotten(theirs, known)) {
       const what = Follows(theirs, known) ? `may have known another disk of ${j}` : `knows another disk of ${j}`
-      return `${id} ${what}: this one lacks what ${j} has promised; lockstep admin replace ${seatOf(j)}`
+      return `${id} ${what}: this one lacks what ${j} has promised; lockstep admin replace ${serverNameOf(j)}`
     }
     if (!CanVouch(folder, known)) {
-      return `${id} has another folder than when ${j} came, and can't tell what it has promised since; lockstep admin replace ${seatOf(id)}`
+      return `${id} has another folder than when ${j} came, and can't tell what it has promised since; lockstep admin replace ${serverNameOf(id)}`
     }
     const now = KnownOf(theirs)
     return known.starts === now.starts && known.mark === now.mark ? undefined : WriteDown(folder, j, now)
@@ -153,13 +153,13 @@ export const keep = Effect.fnUntraced(function*(
     )
   }).pipe(Effect.delay(patience), Effect.forkScoped)
 
-  const holds: Keeper["holds"] = Effect.fnUntraced(function*(group, part, nameOfPart) {
+  const holds: IdentityStore["holds"] = Effect.fnUntraced(function*(group, part, nameOfPart) {
     const place = `groups/${group}`
     const stored = yield* readIdentity(part, nameOfPart)
     const begun = Begin(stored?.folder ?? Blank, yield* newMark)
     if (MayHaveForgotten(begun, folder.book[place] ?? Unknown)) {
       lost.add(group)
-      yield* Effect.logWarning(`${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${seatOf(id)}${wayOut(disk.folder)}`)
+      yield* Effect.logWarning(`${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${serverNameOf(id)}${wayOut(disk.folder)}`)
       return false
     }
     hasData = true
@@ -183,7 +183,7 @@ export const keep = Effect.fnUntraced(function*(
         return countIfEnough
       }),
     adopt: (next) => {
-      if ((folder.standing === "counts" && lost.size === 0) || next === id || seatOf(next) !== seatOf(id)) return Effect.succeed(false)
+      if ((folder.standing === "counts" && lost.size === 0) || next === id || serverNameOf(next) !== serverNameOf(id)) return Effect.succeed(false)
       if ((successor ??= next) !== next) return Effect.succeed(false)
       return Effect.as(
         Effect.tap(

@@ -4,7 +4,7 @@
 import * as Effect from "effect/Effect"
 import * as path from "node:path"
 import type { ServerId } from "../../raft/Server.ts"
-import { seatOf } from "../../wire/Place.ts"
+import { serverNameOf } from "../../wire/Place.ts"
 import { Storage, StorageError } from "../Storage.ts"
 import type { Disk } from "../storage/Disk.ts"
 import type { GroupId } from "../Transport.ts"
@@ -27,7 +27,7 @@ const nameOf = ({ cluster, group, hashTags, id }: Owner): string =>
 export const presentIdOn = (disk: Disk, fileName: FileName, seat: ServerId): Effect.Effect<ServerId, StorageError> =>
   Effect.map(readIdentity(disk, fileName), (found) => {
     const known = found?.owner.id
-    return known !== undefined && seatOf(known) === seat ? known : seat
+    return known !== undefined && serverNameOf(known) === seat ? known : seat
   })
 
 /** Fails with `foreign` if the disk is somebody else's, and changes nothing. The result: whether it has an owner. */

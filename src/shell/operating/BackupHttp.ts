@@ -10,7 +10,7 @@ import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { mapMachine } from "../../kv/Machine.ts"
 import { backupOf, epochField, piecesOf } from "../backup/BackupFile.ts"
-import type { About } from "../backup/BackupFile.ts"
+import type { BackupMetadata } from "../backup/BackupFile.ts"
 import { backupState } from "../replica/kept.ts"
 import { Replica } from "../replica/Replica.ts"
 import { SharedGroups } from "./SharedGroups.ts"
@@ -27,7 +27,7 @@ export const backupRoute = (cluster: string) =>
     if (kept === undefined || read === undefined) return HttpServerResponse.text(noReplica, { status: 503 })
     const { index, isUnconfirmed, lastTerm, state, term } = yield* backupState({ kept, read, status })
     // Whose log is empty has a state, too, and it must belong to an entry.
-    const about: About = {
+    const about: BackupMetadata = {
       cluster,
       index: Math.max(index, 1),
       term,
@@ -65,7 +65,7 @@ export const momentRoutes = (cluster: string) =>
       const taken = id === ownLog ? yield* wholeLogs.get(group!) ?? Effect.undefined : moments.hand(id!, group!)
       if (taken === undefined) return HttpServerResponse.text("there is no such backup any more\n", { status: 404 })
       const { index, pieces, ...rest } = taken
-      const about: About = {
+      const about: BackupMetadata = {
         cluster,
         index: Math.max(index, 1),
         ...rest,

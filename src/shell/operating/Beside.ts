@@ -12,12 +12,12 @@ import { Servers } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
 import type { Directory } from "../resp/Command.ts"
 
-export interface BesideOptions extends RemoteOptions {
+export interface LocalRoutingOptions extends RemoteOptions {
   /** Where clients reach each server, as this one's log has it. */
   readonly directory?: Directory
 }
 
-export const layerBeside = ({ directory = new Map(), ...options }: BesideOptions) =>
+export const layerLocalRouting = ({ directory = new Map(), ...options }: LocalRoutingOptions) =>
   Layer.effect(Servers, Effect.gen(function*() {
     const front = yield* Front
     const { known, servers: others } = yield* bytewise(options)

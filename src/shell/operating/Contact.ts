@@ -19,7 +19,7 @@ export interface Contact {
 const patience = 5
 
 /** Describes the problem if this state persists; `undefined` if there is none. `at`: the address that peers dial. */
-export const troubleIn = (moments: ReadonlyArray<Contact>, at: string): string | undefined => {
+export const connectivityProblem = (moments: ReadonlyArray<Contact>, at: string): string | undefined => {
   const first = moments[0]!
   const last = moments.at(-1)!
   const reached = first.reaches.filter((id) => moments.every(({ reaches }) => reaches.includes(id)))
@@ -30,12 +30,12 @@ export const troubleIn = (moments: ReadonlyArray<Contact>, at: string): string |
 }
 
 /** Logs a connectivity problem once, and again when it is over. `look` returns the current state. */
-export const watchContact = (look: Effect.Effect<Contact>, at: string): Effect.Effect<unknown> => {
+export const watchConnectivity = (look: Effect.Effect<Contact>, at: string): Effect.Effect<unknown> => {
   let moments: ReadonlyArray<Contact> = []
   let said: string | undefined
   return Effect.flatMap(look, (now) => {
     moments = [...moments, now].slice(-patience - 1)
-    const trouble = moments.length > patience ? troubleIn(moments, at) : said
+    const trouble = moments.length > patience ? connectivityProblem(moments, at) : said
     if (trouble === said) return Effect.void
     said = trouble
     return trouble === undefined ? Effect.logInfo("is in contact with the others again") : Effect.logWarning(trouble)

@@ -3,9 +3,9 @@ import * as Effect from "effect/Effect"
 import { Members } from "../../raft/Server.ts"
 import type { Configuration, Index, ServerId } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
-import { placeOf, placeText, seatOf } from "../../wire/Place.ts"
+import { placeOf, placeText, serverNameOf } from "../../wire/Place.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
-import type { Roster } from "../Roster.ts"
+import type { GroupMembership } from "../Roster.ts"
 import type { Heeded } from "./Group.ts"
 
 export class Directory extends Map<ServerId, string> {
@@ -26,7 +26,7 @@ export class Directory extends Map<ServerId, string> {
   }
 
   /** Where groups share the keys out, all of their servers are in one list. It is later than another one if more has changed. */
-  goByRoster(roster: Roster): void {
+  goByRoster(roster: GroupMembership): void {
     this.#list(Object.values(roster.indices).reduce((sum, index) => sum + index, 0), roster.members, (id) => roster.placeOf(id))
   }
 
@@ -34,7 +34,7 @@ export class Directory extends Map<ServerId, string> {
     this.clear()
     this.index = index
     for (const id of members) {
-      const clients = placeOf(placeOfOne(id) ?? "")?.clients ?? this.#file.get(seatOf(id))?.clients
+      const clients = placeOf(placeOfOne(id) ?? "")?.clients ?? this.#file.get(serverNameOf(id))?.clients
       if (clients !== undefined) this.set(id, textOf(clients))
     }
   }
@@ -46,20 +46,20 @@ export class Directory extends Map<ServerId, string> {
  */
 export const differenceFrom = (file: ClusterFile["addresses"], configuration: Configuration): string | undefined => {
   const members = Members(configuration)
-  const seats = [...new Set(members.map(seatOf))]
+  const seats = [...new Set(members.map(serverNameOf))]
   const others = [...file.keys()].sort()
   if (seats.toSorted().join() !== others.join()) {
     return `the cluster file has ${others.join(", ")}; the log has ${members.join(", ")}, and counts`
   }
   const moved = members.find((id) => {
     const place = configuration.places?.[id]
-    return place !== undefined && place !== placeText(file.get(seatOf(id))!)
+    return place !== undefined && place !== placeText(file.get(serverNameOf(id))!)
   })
   return moved === undefined ? undefined : `the cluster file has another address of ${moved} than the log, which counts: ${configuration.places![moved]}`
 }
 
 /** Logs that difference once, when the first committed configuration is known. */
-export const tellDifference = (file: ClusterFile["addresses"], id: ServerId): (heeded: Heeded) => Effect.Effect<void> => {
+export const logConfigDifference = (file: ClusterFile["addresses"], id: ServerId): (heeded: Heeded) => Effect.Effect<void> => {
   let isCompared = false
   return ({ committed, configuration, index }) =>
     Effect.suspend(() => {

@@ -9,16 +9,16 @@ import * as Scope from "effect/Scope"
 import * as fs from "node:fs"
 import * as path from "node:path"
 import type { ServerId } from "../../raft/Server.ts"
-import { seatOf } from "../../wire/Place.ts"
+import { serverNameOf } from "../../wire/Place.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { fileNameIn, readIdentity } from "../identity/IdentityFile.ts"
 import type { FileName } from "../identity/IdentityFile.ts"
 import { keep } from "../identity/Keeper.ts"
 import { checkOwner } from "../identity/Owner.ts"
 import { controllerName } from "../Roster.ts"
-import type { Roster } from "../Roster.ts"
+import type { GroupMembership } from "../Roster.ts"
 import { groupsOf } from "../Sharing.ts"
-import type { Sharing } from "../Sharing.ts"
+import type { Sharding } from "../Sharing.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 import { claim } from "../storage/Claim.ts"
@@ -62,7 +62,7 @@ export const openFolder = Effect.fnUntraced(function*(
   yield* claim(folder, () => false)
   const all = path.join(folder, "groups")
   const groups = Effect.sync(() => fs.existsSync(all) ? fs.readdirSync(all).filter(isGroupId) : [])
-  const owner = { cluster, id: seatOf(id), ...sharing?.hashTags === true ? { hashTags: true } as const : {} }
+  const owner = { cluster, id: serverNameOf(id), ...sharing?.hashTags === true ? { hashTags: true } as const : {} }
   // Before any group's directory is created: one with a wrong owner would keep the right server from starting.
   for (const group of yield* groups) {
     const own = folderOf(folder, group)
@@ -95,14 +95,14 @@ interface Opened extends GroupFolder {
 export interface GroupDataOptions {
   readonly id: ServerId
   /** As the cluster file has it. */
-  readonly sharing: Sharing
+  readonly sharing: Sharding
   /** It isn't one of the first servers: it waits until it is added to a group. */
   readonly joins: boolean
 }
 
 /** Opens the storage. `first`: the server's initial groups; `used`: the groups for which it has data. */
-export const openData = Effect.fnUntraced(function*({ id, joins, sharing }: GroupDataOptions, roster: Roster, own: ServerFolder) {
-  const isFirst = !joins && id === seatOf(id)
+export const openData = Effect.fnUntraced(function*({ id, joins, sharing }: GroupDataOptions, roster: GroupMembership, own: ServerFolder) {
+  const isFirst = !joins && id === serverNameOf(id)
   const first = !isFirst ? [] : [...groupsOf(sharing, id).map(String), ...sharing.controller.includes(id) ? [controllerName] : []]
   const scope = yield* Effect.scope
   const open = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Opened, StorageError> {

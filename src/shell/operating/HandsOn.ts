@@ -18,7 +18,7 @@ const patience = "5 seconds"
 type Standing = Pick<ReplicaStatus, "configuration" | "id" | "lastIndex" | "matchIndex" | "role">
 
 /** Whether the other servers can continue without delay, as far as they could before. */
-export const canGo = ({ configuration: { voters }, id, lastIndex, matchIndex, role }: Standing): boolean =>
+export const canShutDown = ({ configuration: { voters }, id, lastIndex, matchIndex, role }: Standing): boolean =>
   role !== "leader" || voters.every((ids) => {
     const others = ids.filter((j) => j !== id)
     const ready = others.filter((j) => isCaughtUp(matchIndex[j], lastIndex))
@@ -28,7 +28,7 @@ export const canGo = ({ configuration: { voters }, id, lastIndex, matchIndex, ro
 type Leaving = Pick<Replicated<never, unknown, "bytes">, "failed" | "snapshot" | "status" | "transfer">
 
 const leave = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, status, transfer }: Leaving): Effect.Effect<unknown> => {
-  const othersAreReady = Effect.repeat(status, { until: canGo, schedule: Schedule.spaced(20) })
+  const othersAreReady = Effect.repeat(status, { until: canShutDown, schedule: Schedule.spaced(20) })
   const handOn = Effect.andThen(Effect.timeoutOption(othersAreReady, patience), Effect.suspend(() => transfer()))
   const condense = Effect.flatMap(status, ({ bytes, logBytes }) => snapshotPays(maxRaftStateBytes, logBytes, bytes) ? snapshot : Effect.void)
   // A server whose disk has failed does neither any more.
@@ -36,11 +36,11 @@ const leave = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, status,
 }
 
 /** Build this layer last, so that it is released first. */
-export const layerHandsOn = (configuration: Configuration) =>
+export const layerGracefulShutdown = (configuration: Configuration) =>
   Layer.effectDiscard(Replica.use((replica) => Effect.addFinalizer(() => leave(configuration, replica))))
 
 /** Graceful shutdown for every group of a sharded server. */
-export const layerHandsOnAll = (configuration: Configuration) => Layer.effectDiscard(SharedGroups.use(({ controller, groups }) =>
+export const layerGracefulShutdownAll = (configuration: Configuration) => Layer.effectDiscard(SharedGroups.use(({ controller, groups }) =>
   Effect.addFinalizer(() => {
     const one = controller()
     const all: ReadonlyArray<Leaving> = [...groups.values(), ...one === undefined ? [] : [one]]

@@ -7,7 +7,7 @@ import { isIP } from "node:net"
 import { hostname } from "node:os"
 import type { ServerId } from "../../raft/Server.ts"
 import { denial, roleForRoute, roleOf, unrestricted } from "../../wire/Access.ts"
-import { seatOf } from "../../wire/Place.ts"
+import { serverNameOf } from "../../wire/Place.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 
 export interface HttpPolicy {
@@ -22,7 +22,7 @@ const normalized = (host: string): string => host.toLowerCase().replace(/^\[(.*)
 export const policyOf = ({ addresses, httpHosts = [], roles = false }: ClusterFile, id: ServerId): HttpPolicy => {
   const configured = [...addresses.values()].flatMap(({ listen = {}, ...reached }) =>
     [...Object.values(reached), ...Object.values(listen)].map(({ host }) => host))
-  return { hosts: new Set(["localhost", hostname(), seatOf(id), ...configured, ...httpHosts].map(normalized)), roles }
+  return { hosts: new Set(["localhost", hostname(), serverNameOf(id), ...configured, ...httpHosts].map(normalized)), roles }
 }
 
 /** Browsers add these headers to the requests of a page, but not to those for an address that the user types. */

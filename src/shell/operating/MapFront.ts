@@ -4,7 +4,7 @@ import * as Layer from "effect/Layer"
 import { Front } from "../../client/Front.ts"
 import type { WholeMap } from "../../client/Front.ts"
 import { readModeOf } from "../../client/ReadMode.ts"
-import type { LookMode } from "../../client/ReadMode.ts"
+import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isDoubted } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { valuesAt } from "../../kv/Reads.ts"
@@ -20,7 +20,7 @@ const certain = <A>(answer: Effect.Effect<Answer<A | undefined>> | undefined): E
     said.type !== "replied" ? said : said.reply === undefined ? doubted : { type: "replied", reply: said.reply })
 
 /** What the keys have; `undefined`: that depends on whether one has ended. */
-const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: LookMode): Values | undefined => {
+const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: InternalReadMode): Values | undefined => {
   const values = valuesAt(kv, kv.time + elapsed, keys, mode === "stale" || mode === "ends" ? mode : "values")
   return values === "overdue" ? undefined : values
 }

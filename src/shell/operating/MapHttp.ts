@@ -19,7 +19,7 @@ export const metricsRoute = (metrics: Effect.Effect<string>) =>
   HttpRouter.add("GET", "/metrics", Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" })))
 
 /** The routes of an unsharded server. */
-export const mapRoutes = Layer.unwrap(Effect.gen(function*() {
+export const adminRoutes = Layer.unwrap(Effect.gen(function*() {
   const replica = yield* Replica
   const measured = [{ status: replica.status, gauges: mapMachine.gauges }]
   const metrics = yield* metricsOf(() => measured)

@@ -10,7 +10,7 @@ import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { Members } from "../../raft/Server.ts"
 import type { Configuration, ServerId } from "../../raft/Server.ts"
-import { isServerId, placeOf, placeText, seatOf } from "../../wire/Place.ts"
+import { isServerId, placeOf, placeText, serverNameOf } from "../../wire/Place.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import type { Changed } from "../replica/Members.ts"
 import { Replica } from "../replica/Replica.ts"
@@ -60,7 +60,7 @@ export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, st
   /** With the first servers' places, which the cluster file has: from the first change on, the log has them all. */
   const places = (ids: ReadonlyArray<ServerId>, { places: known = {} }: Configuration, own: Readonly<Record<ServerId, string>>) =>
     ids.flatMap((id) => {
-      const first = addresses.get(seatOf(id))
+      const first = addresses.get(serverNameOf(id))
       const place = own[id] ?? known[id] ?? (first === undefined ? undefined : placeText(first))
       return place === undefined ? [] : [[id, place] as const]
     })
@@ -76,7 +76,7 @@ export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, st
       })),
     transfer: answering(TransferSchema, ({ to }) =>
       Effect.flatMap(status, ({ configuration }) =>
-        transfer(to === undefined ? undefined : Members(configuration).findLast((id) => id === to || seatOf(id) === to) ?? to)))
+        transfer(to === undefined ? undefined : Members(configuration).findLast((id) => id === to || serverNameOf(id) === to) ?? to)))
   }
 }
 

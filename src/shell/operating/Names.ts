@@ -7,7 +7,7 @@ import { lookup } from "node:dns/promises"
 const longest = "1 minute"
 
 /** Waits until all of these hosts resolve, and logs a warning if that is delayed. It never fails. */
-export const whenKnown = (hosts: ReadonlyArray<string>, find: (host: string) => Promise<unknown> = lookup): Effect.Effect<void> =>
+export const awaitHostResolution = (hosts: ReadonlyArray<string>, find: (host: string) => Promise<unknown> = lookup): Effect.Effect<void> =>
   Effect.forEach(new Set(hosts), (host) => {
     const found = Effect.tryPromise(() => find(host))
     return found.pipe(

@@ -25,7 +25,7 @@ const refusal = (request: Request) =>
 /**
  * Wraps the replica to refuse operations that a peer cannot decode. `areThere`: whether a peer runs an older version.
  */
-export const mindful = (replica: Replica["Service"], areThere: Effect.Effect<boolean>): Replica["Service"] => ({
+export const withVersionGate = (replica: Replica["Service"], areThere: Effect.Effect<boolean>): Replica["Service"] => ({
   ...replica,
   ask: (request, patience) =>
     isNewer(request)
@@ -38,7 +38,7 @@ const wantsEnds = (request: Request): boolean => request.type === "command" && u
 const unknownEnds: Answer = { type: "refused", reason: "the program of a server is older, and can't tell when keys end: upgrade all first" }
 
 /** Proposes no swap with expiry times while a peer is known to run a version without them. */
-export const mindfulOfEnds = <Rest extends ReadonlyArray<unknown>>(
+export const withExpiryVersionGate = <Rest extends ReadonlyArray<unknown>>(
   ask: (request: Request, ...rest: Rest) => Effect.Effect<Answer>,
   peers: Effect.Effect<ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>>
 ): typeof ask =>

@@ -18,28 +18,28 @@ import type { GroupId } from "../../shards/Configs.ts"
 import { groupMachine } from "../../shards/Machine.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { piecesOf } from "../backup/BackupFile.ts"
-import { makeMoments } from "../backup/Moment.ts"
+import { makeConsistentCuts } from "../backup/Moment.ts"
 import type { Source, Taken } from "../backup/Moment.ts"
 import type { LogEnd } from "../backup/salvage.ts"
 import { placementOf } from "../backup/whole.ts"
 import type { Replicated } from "../replica/Replica.ts"
 import { controllerName } from "../Roster.ts"
-import type { Roster } from "../Roster.ts"
-import type { Sharing } from "../Sharing.ts"
+import type { GroupMembership } from "../Roster.ts"
+import type { Sharding } from "../Sharing.ts"
 import type { Shards } from "../shards/Shards.ts"
 import type { StorageError } from "../Storage.ts"
 import type { GroupId as GroupName, SharedTransport } from "../Transport.ts"
-import { watchContact } from "./Contact.ts"
-import { tellDifference } from "./Directory.ts"
+import { watchConnectivity } from "./Contact.ts"
+import { logConfigDifference } from "./Directory.ts"
 import { serveGroup } from "./Group.ts"
 import type { Heeded } from "./Group.ts"
 import type { GroupFolder, openData } from "./GroupData.ts"
 import type { SharedGroups, Watched } from "./SharedGroups.ts"
 
-export interface ParticipationOptions<E> {
+export interface HostedGroupsOptions<E> {
   readonly file: Pick<ClusterFile, "addresses" | "configuration">
   /** As the file has it. */
-  readonly sharing: Sharing
+  readonly sharing: Sharding
   readonly id: ServerId
   /** Who watches the group's replica, if anybody does (`Observer`). */
   readonly observer: (group: string, servers: ReadonlyArray<ServerId>) => Layer.Layer<never, E>
@@ -49,11 +49,11 @@ type GroupReplicas = Map<GroupId, Watched<ReturnType<typeof groupMachine>>>
 type OwnData = Effect.Success<ReturnType<typeof openData>>
 
 /** Runs the server's replicas until the scope closes. */
-export const participate = Effect.fnUntraced(function*<E>(
-  { file, id, observer, sharing }: ParticipationOptions<E>,
+export const hostGroups = Effect.fnUntraced(function*<E>(
+  { file, id, observer, sharing }: HostedGroupsOptions<E>,
   { data: { first, open, opened, standing, used }, roster, shards, transport }: {
     readonly data: OwnData
-    readonly roster: Roster
+    readonly roster: GroupMembership
     readonly shards: Shards
     readonly transport: Context.Context<SharedTransport>
   }
@@ -73,7 +73,7 @@ export const participate = Effect.fnUntraced(function*<E>(
 
   const sources = new Map<GroupName, Source>()
   const wholeLogs = new Map<GroupName, Effect.Effect<Taken & LogEnd>>()
-  const moments = yield* makeMoments((name) => sources.get(name))
+  const moments = yield* makeConsistentCuts((name) => sources.get(name))
   /** The replica, which takes nothing while all groups are looked at. */
   const pausing = <Request, Reply, R extends Pick<Replicated<Request, Reply>, "ask">>(replica: R & Pick<Replicated<Request, Reply>, "ask">): R => ({
     ...replica,
@@ -89,7 +89,7 @@ export const participate = Effect.fnUntraced(function*<E>(
     const began = (name === controllerName ? sharing.controller : sharing.groups.get(Number(name))) ?? []
     const servers = first.includes(name) ? began : []
     const watching = yield* Layer.build(observer(name, began))
-    const tell = servers.length === 0 ? () => Effect.void : tellDifference(new Map([...file.addresses].filter(([j]) => servers.includes(j))), id)
+    const tell = servers.length === 0 ? () => Effect.void : logConfigDifference(new Map([...file.addresses].filter(([j]) => servers.includes(j))), id)
     const heed = (heeded: Heeded) =>
       Effect.suspend(() => {
         const { committed, configuration, index } = heeded
@@ -136,7 +136,7 @@ export const participate = Effect.fnUntraced(function*<E>(
     running.set(name, { scope: own.scope, replica, leaves: false })
     yield* Effect.forkIn(fails(replica.failed), own.scope)
     const look = Effect.map(replica.status, ({ leader }) => ({ leader, received: 0, reaches: [] }))
-    yield* Effect.forkIn(Effect.annotateLogs(watchContact(look, ""), { server: id, group: name }), own.scope)
+    yield* Effect.forkIn(Effect.annotateLogs(watchConnectivity(look, ""), { server: id, group: name }), own.scope)
     const isLed = Effect.repeat(replica.status, { until: ({ leader }) => leader !== null, schedule: Schedule.spaced("200 millis") })
     if (!isIn) yield* Effect.forkIn(Effect.andThen(isLed, Effect.sync(() => { isIn = true })), own.scope)
   })

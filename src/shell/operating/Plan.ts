@@ -3,7 +3,7 @@
  * configuration, so a retry after any failure resumes where the cluster is, and returns at once if the goal is reached.
  */
 import type { ServerId } from "../../raft/Server.ts"
-import { diskOf, seatOf } from "../../wire/Place.ts"
+import { diskOf, serverNameOf } from "../../wire/Place.ts"
 import type { MembersStatus, Wish } from "../replica/Members.ts"
 
 /** What is wanted in the end. People name servers; where several disks had a server's seat, ids name one of them. */
@@ -31,7 +31,7 @@ const withAll = (ids: ReadonlyArray<ServerId>, some: ReadonlyArray<ServerId>) =>
 
 /** The ids that a name refers to: `s2` means every disk of that server in the cluster, `s2.2` only that disk. */
 export const meant = (name: ServerId, members: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> =>
-  members.filter((id) => id === name || seatOf(id) === name)
+  members.filter((id) => id === name || serverNameOf(id) === name)
 
 const goes = (ids: ReadonlyArray<ServerId>): string => ids.length === 1 ? "goes" : "go"
 const list = (ids: ReadonlyArray<ServerId>): string => ids.join(", ")
@@ -84,9 +84,9 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
     }
     case "replace": {
       const { by, place } = aim
-      const all = meant(seatOf(by), members)
+      const all = meant(serverNameOf(by), members)
       const gone = without(all, [by])
-      if (all.length === 0) return refused(`${seatOf(by)} doesn't take part (there are ${list(members)})`)
+      if (all.length === 0) return refused(`${serverNameOf(by)} doesn't take part (there are ${list(members)})`)
       if (gone.length === 0) return done
       if (voters.includes(by)) return change(`${list(gone)} ${goes(gone)}`, { voters: without(voters, gone), learners: without(learners, gone) })
       // Who doesn't vote can go at once: nobody counts on it.
@@ -102,4 +102,4 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
  * The new id of a server that has lost the last of these disks, all of one seat: Raft never sees an id return empty.
  */
 export const successorOf = (disks: ReadonlyArray<ServerId>): ServerId =>
-  `${seatOf(disks[0]!)}.${Math.max(...disks.map(diskOf)) + 1}`
+  `${serverNameOf(disks[0]!)}.${Math.max(...disks.map(diskOf)) + 1}`

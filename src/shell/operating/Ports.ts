@@ -5,25 +5,25 @@ import { layerClerks } from "../../client/Clerks.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
-import { seatOf } from "../../wire/Place.ts"
+import { serverNameOf } from "../../wire/Place.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { RespServer } from "../resp/RespServer.ts"
 import { TransportCounts } from "../transport/Tcp.ts"
-import { layerBeside } from "./Beside.ts"
-import { watchContact } from "./Contact.ts"
+import { layerLocalRouting } from "./Beside.ts"
+import { watchConnectivity } from "./Contact.ts"
 import type { Contact } from "./Contact.ts"
 import type { Directory } from "./Directory.ts"
-import { whenKnown } from "./Names.ts"
+import { awaitHostResolution } from "./Names.ts"
 
 /** Where the server itself listens. */
 export const portsOf = ({ addresses }: ClusterFile, id: ServerId): Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address } => {
-  const { listen, ...reached } = addresses.get(seatOf(id))!
+  const { listen, ...reached } = addresses.get(serverNameOf(id))!
   return { ...reached, ...listen }
 }
 
 /** Waits until the names of the server's own hosts are known. */
 export const whenHostsAreKnown = (file: ClusterFile, id: ServerId): Effect.Effect<void> =>
-  whenKnown(Object.values(portsOf(file, id)).map(({ host }) => host))
+  awaitHostResolution(Object.values(portsOf(file, id)).map(({ host }) => host))
 
 export const securedOf = ({ certificates, insecure }: ClusterFile) => certificates === undefined ? { insecure } : { tls: certificates }
 
@@ -32,8 +32,8 @@ export const peersOf = (file: ClusterFile, id: ServerId) => ({
   cluster: file.cluster,
   id,
   listen: portsOf(file, id).peers,
-  reached: file.addresses.get(seatOf(id))!.peers,
-  peers: new Map([...file.addresses].filter(([j]) => j !== seatOf(id)).map(([j, { peers }]) => [j, peers])),
+  reached: file.addresses.get(serverNameOf(id))!.peers,
+  peers: new Map([...file.addresses].filter(([j]) => j !== serverNameOf(id)).map(([j, { peers }]) => [j, peers])),
   ...securedOf(file)
 })
 
@@ -48,8 +48,8 @@ export const layerClients = (file: ClusterFile, id: ServerId, directory: Directo
     ...securedOf(file)
   }).pipe(
     Layer.provideMerge(layerClerks(id, { patience: commandTimeout })),
-    Layer.provide(layerBeside({
-      servers: new Map([...addresses].map(([j, { clients }]) => [j === seatOf(id) ? id : j, clients])),
+    Layer.provide(layerLocalRouting({
+      servers: new Map([...addresses].map(([j, { clients }]) => [j === serverNameOf(id) ? id : j, clients])),
       certificates,
       directory
     }))
@@ -64,5 +64,5 @@ export const watch = Effect.fnUntraced(function*(file: ClusterFile, id: ServerId
     received: [...peers.values()].reduce((sum, peer) => sum + peer.in.messages, 0),
     reaches: [...peers].filter(([, peer]) => peer.out.connected).map(([j]) => j)
   }))
-  yield* watchContact(look, textOf(file.addresses.get(seatOf(id))!.peers)).pipe(Effect.annotateLogs({ server: id }), Effect.forkScoped)
+  yield* watchConnectivity(look, textOf(file.addresses.get(serverNameOf(id))!.peers)).pipe(Effect.annotateLogs({ server: id }), Effect.forkScoped)
 })

@@ -12,16 +12,16 @@ import { defaultGroup } from "../Transport.ts"
 import { layerTcp, TransportCounts } from "../transport/Tcp.ts"
 import { backupRoute } from "./BackupHttp.ts"
 import { layerData } from "./Data.ts"
-import { Directory, tellDifference } from "./Directory.ts"
+import { Directory, logConfigDifference } from "./Directory.ts"
 import { serveGroup } from "./Group.ts"
 import type { Heeded } from "./Group.ts"
 import { layerFront } from "./MapFront.ts"
-import { layerHandsOn } from "./HandsOn.ts"
+import { layerGracefulShutdown } from "./HandsOn.ts"
 import { isFor } from "./Identity.ts"
 import { layerHttp } from "./Http.ts"
-import { mapRoutes } from "./MapHttp.ts"
+import { adminRoutes } from "./MapHttp.ts"
 import { membersRoutes } from "./MembersHttp.ts"
-import { mindful, mindfulOfEnds } from "./OlderPrograms.ts"
+import { withVersionGate, withExpiryVersionGate } from "./OlderPrograms.ts"
 import { layerClients, peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
 import { awaited } from "./Waiting.ts"
 
@@ -47,7 +47,7 @@ export const layerServer = ({ file, folder, id, joins = false }: ServerOptions) 
     first
   })
 
-  const tell = tellDifference(addresses, id)
+  const tell = logConfigDifference(addresses, id)
   const heed = (heeded: Heeded) =>
     Effect.suspend(() => {
       directory.goBy(heeded.configuration, heeded.index)
@@ -60,7 +60,7 @@ export const layerServer = ({ file, folder, id, joins = false }: ServerOptions) 
     const olderAreThere = Effect.map(peers, (peers) => [...peers.values()].some((peer) => peer.in.isOlder))
     const start = Effect.map(
       serveGroup(mapMachine, id, { ...configuration, servers: first }, defaultGroup, heed),
-      (replica) => mindful({ ...replica, ask: mindfulOfEnds(replica.ask, peers) }, olderAreThere)
+      (replica) => withVersionGate({ ...replica, ask: withExpiryVersionGate(replica.ask, peers) }, olderAreThere)
     )
     return own.blank ? yield* awaited({ id, waitingFor, start: Effect.andThen(counts, start) }) : yield* start
   })).pipe(
@@ -76,7 +76,7 @@ export const layerServer = ({ file, folder, id, joins = false }: ServerOptions) 
     // Before that it has nothing to do with the others, and says why.
     yield* Effect.forkScoped(Effect.andThen(counts, watch(file, id, Effect.map(status, ({ leader }) => leader))))
   }))
-  const routes = Layer.mergeAll(mapRoutes, membersRoutes(addresses), backupRoute(cluster))
+  const routes = Layer.mergeAll(adminRoutes, membersRoutes(addresses), backupRoute(cluster))
   const ports = Layer.mergeAll(clients, contact, layerHttp(file, id, routes))
-  return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerHandsOn(configuration).pipe(Layer.provideMerge(ports), Layer.provideMerge(replica))))
+  return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerGracefulShutdown(configuration).pipe(Layer.provideMerge(ports), Layer.provideMerge(replica))))
 }

@@ -5,10 +5,10 @@ import type { mapMachine } from "../../kv/Machine.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { GroupId } from "../../shards/Configs.ts"
 import type { groupMachine } from "../../shards/Machine.ts"
-import type { Moments, Taken } from "../backup/Moment.ts"
+import type { ConsistentCuts, Taken } from "../backup/Moment.ts"
 import type { LogEnd } from "../backup/salvage.ts"
 import type { Replicated } from "../replica/Replica.ts"
-import type { Sharing } from "../Sharing.ts"
+import type { Sharding } from "../Sharing.ts"
 import type { Shards } from "../shards/Shards.ts"
 import type { StorageError } from "../Storage.ts"
 import type { GroupId as GroupName } from "../Transport.ts"
@@ -19,7 +19,7 @@ export type Watched<M> = Omit<Replicated<never, unknown, GaugesOf<M>>, "ask">
 export class SharedGroups extends Context.Service<SharedGroups, {
   readonly id: ServerId
   /** As it is at each moment. */
-  readonly sharing: Sharing
+  readonly sharing: Sharding
   readonly shards: Shards
   /** Those that this server is in. They change. */
   readonly groups: ReadonlyMap<GroupId, Watched<ReturnType<typeof groupMachine>>>
@@ -28,7 +28,7 @@ export class SharedGroups extends Context.Service<SharedGroups, {
   /** While the server is one of the controller's. */
   readonly controller: () => Watched<typeof mapMachine> | undefined
   /** For backups. */
-  readonly moments: Moments
+  readonly moments: ConsistentCuts
   /** For backups without a quorum: the state after this server's whole log of a group. */
   readonly wholeLogs: ReadonlyMap<GroupName, Effect.Effect<Taken & LogEnd>>
   /** Whom a server waits for whose disk doesn't count yet; `undefined`: it counts. */

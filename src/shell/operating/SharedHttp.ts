@@ -16,7 +16,7 @@ import type { ServerId } from "../../raft/Server.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import type { ReplicaStatus, Status } from "../replica/Replica.ts"
 import { controllerName } from "../Roster.ts"
-import type { Handover } from "../shards/Handover.ts"
+import type { MigrationDriver } from "../shards/Handover.ts"
 import type { Outcome } from "../shards/Wishes.ts"
 import { metricsRoute, statusRoute } from "./MapHttp.ts"
 import { answersOf } from "./MembersHttp.ts"
@@ -40,7 +40,7 @@ export interface GroupStatus extends ReplicaStatus {
   readonly hands: ReadonlyArray<{ readonly shard: Shard; readonly to: GroupId }>
 }
 
-export interface SharedStatus {
+export interface ShardedStatus {
   readonly id: string
   /** Of the program. Earlier versions omit the field. */
   readonly version?: string
@@ -55,7 +55,7 @@ export interface SharedStatus {
   readonly config: Config
 }
 
-const statusOf = (handover: Handover | undefined, status: Omit<GroupStatus, "has" | "awaits" | "hands">): GroupStatus => {
+const statusOf = (handover: MigrationDriver | undefined, status: Omit<GroupStatus, "has" | "awaits" | "hands">): GroupStatus => {
   const state = handover?.seen()?.state
   if (handover === undefined || state === undefined) return { ...status, has: [], awaits: [], hands: [] }
   return {
@@ -79,7 +79,7 @@ const told = (outcome: Outcome) => HttpServerResponse.jsonUnsafe(outcome, { stat
 const refused = (reason: string) => told({ type: "refused", reason })
 
 /** The routes of a sharded server. `addresses` come from the cluster file. */
-export const sharedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwrap(Effect.gen(function*() {
+export const shardedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwrap(Effect.gen(function*() {
   const { controller, groups, id, lost, shards: { catalogue, handovers, objection, wishes }, waitingFor } = yield* SharedGroups
   const all = () => {
     const one = controller()
@@ -93,7 +93,7 @@ export const sharedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwra
     return one
   }))
 
-  const status = Effect.gen(function*(): Effect.fn.Return<SharedStatus> {
+  const status = Effect.gen(function*(): Effect.fn.Return<ShardedStatus> {
     const own = yield* Effect.forEach(groups, ([g, replica]) =>
       Effect.map(replica.status, (status) => [g, statusOf(handovers.get(g), status)] as const))
     const waitsFor = yield* waitingFor

@@ -5,46 +5,46 @@ import * as Layer from "effect/Layer"
 import { Front } from "../../client/Front.ts"
 import { Gateway } from "../../client/Gateway.ts"
 import type { ServerId } from "../../raft/Server.ts"
-import { fingerprint, sharedAgreementOf } from "../Agreement.ts"
+import { fingerprint, shardedAgreementOf } from "../Agreement.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { Standing } from "../identity/Standing.ts"
 import type { Changed } from "../replica/Members.ts"
 import { Replica } from "../replica/Replica.ts"
-import { Roster } from "../Roster.ts"
-import type { Sharing } from "../Sharing.ts"
-import { freeLocks } from "../shards/Locks.ts"
+import { GroupMembership } from "../Roster.ts"
+import type { Sharding } from "../Sharing.ts"
+import { recoverTransactions } from "../shards/Locks.ts"
 import { serveShards } from "../shards/Shards.ts"
 import { StorageError } from "../Storage.ts"
 import { Mail, SharedTransport } from "../Transport.ts"
-import { sortMail } from "../transport/GroupMail.ts"
+import { routeByGroup } from "../transport/GroupMail.ts"
 import { layerTcp, TransportCounts } from "../transport/Tcp.ts"
 import { momentRoutes } from "./BackupHttp.ts"
 import { convertRoutes } from "./ConvertHttp.ts"
 import { Directory } from "./Directory.ts"
 import { openData, openFolder } from "./GroupData.ts"
 import type { GroupDataOptions } from "./GroupData.ts"
-import { layerHandsOnAll } from "./HandsOn.ts"
+import { layerGracefulShutdownAll } from "./HandsOn.ts"
 import { layerHttp } from "./Http.ts"
-import { allKnowIntents, mindfulOfEnds } from "./OlderPrograms.ts"
-import { participate } from "./Participation.ts"
-import type { ParticipationOptions } from "./Participation.ts"
+import { allKnowIntents, withExpiryVersionGate } from "./OlderPrograms.ts"
+import { hostGroups } from "./Participation.ts"
+import type { HostedGroupsOptions } from "./Participation.ts"
 import { layerClients, peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
 import { SharedGroups } from "./SharedGroups.ts"
-import { sharedRoutes } from "./SharedHttp.ts"
+import { shardedRoutes } from "./SharedHttp.ts"
 import { blank } from "./Waiting.ts"
 
-export interface SharedServerOptions<E> extends GroupDataOptions, ParticipationOptions<E> {
+export interface ShardedServerOptions<E> extends GroupDataOptions, HostedGroupsOptions<E> {
   readonly file: ClusterFile
   readonly id: ServerId
-  readonly sharing: Sharing
+  readonly sharing: Sharding
   /** Of its data; it is made if need be. */
   readonly folder: string
 }
 
-const start = <E>(options: SharedServerOptions<E>, directory: Directory) => Effect.gen(function*() {
+const start = <E>(options: ShardedServerOptions<E>, directory: Directory) => Effect.gen(function*() {
   const { file, id, sharing } = options
   const { configuration } = file
-  const roster = new Roster(sharing)
+  const roster = new GroupMembership(sharing)
   roster.watch(() => directory.goByRoster(roster))
   const data = yield* openData(options, roster, yield* openFolder(options))
   const { first, standing } = data
@@ -54,11 +54,11 @@ const start = <E>(options: SharedServerOptions<E>, directory: Directory) => Effe
       first: first.length === 0 ? [] : configuration.servers,
       roster,
       configuration: `in groups ${fingerprint(configuration)}`,
-      agreement: sharedAgreementOf(configuration, sharing, id)
+      agreement: shardedAgreementOf(configuration, sharing, id)
     }),
     Layer.succeed(Standing, standing)
   ))
-  const mail = sortMail(Context.get(connections, Mail))
+  const mail = routeByGroup(Context.get(connections, Mail))
   const transport = connections.pipe(
     Context.add(Mail, mail.own),
     Context.add(SharedTransport, {
@@ -67,7 +67,7 @@ const start = <E>(options: SharedServerOptions<E>, directory: Directory) => Effe
   )
   const converts = (): boolean => Effect.runSync(allKnowIntents(Context.get(connections, TransportCounts)))
   const shards = yield* Effect.provideContext(serveShards({ sharing: roster, roster, id, converts }), transport)
-  const own = yield* participate(options, { data, roster, shards, transport })
+  const own = yield* hostGroups(options, { data, roster, shards, transport })
   // That somebody who watches a group can't, ends the server, too.
   const failed = Effect.catch(own.failed, (error) => error instanceof StorageError ? Effect.fail(error) : Effect.die(error))
   return Context.merge(transport, Context.make(SharedGroups, { ...own, failed, sharing: roster, shards })).pipe(Context.add(Standing, standing))
@@ -107,7 +107,7 @@ export const layerFront = Layer.effect(Front, Effect.gen(function*() {
     id,
     shards: sharing.shards,
     hashTags: sharing.hashTags === true,
-    ask: mindfulOfEnds((request, patience, shard) => router.ask(request, patience, shard!), yield* TransportCounts),
+    ask: withExpiryVersionGate((request, patience, shard) => router.ask(request, patience, shard!), yield* TransportCounts),
     transact: router.transact,
     look: (keys, mode, shard) => router.look(keys, mode, shard!),
     glanceAt: (keys, mode, tell, shard) => router.glance(keys, mode, tell, shard!)
@@ -116,22 +116,22 @@ export const layerFront = Layer.effect(Front, Effect.gen(function*() {
 
 export const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
   const { shards } = yield* SharedGroups
-  yield* freeLocks(shards.router, yield* Gateway)
+  yield* recoverTransactions(shards.router, yield* Gateway)
 }))
 
 /** Says when others don't get here. */
 const layerContact = (file: ClusterFile, id: ServerId) => Layer.effectDiscard(watch(file, id, Effect.succeed(id)))
 
 /** Starts the server, or fails with a one-line reason. */
-export const layerSharedServer = <E>(options: SharedServerOptions<E>) => {
+export const layerShardedServer = <E>(options: ShardedServerOptions<E>) => {
   const { file, id } = options
   const directory = new Directory(file.addresses)
   const ports = Layer.mergeAll(
     Layer.provideMerge(layerLocks, layerClients(file, id, directory)),
     layerContact(file, id),
-    layerHttp(file, id, Layer.mergeAll(sharedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))
+    layerHttp(file, id, Layer.mergeAll(shardedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))
   )
-  return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerHandsOnAll(file.configuration).pipe(
+  return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerGracefulShutdownAll(file.configuration).pipe(
     Layer.provideMerge(ports),
     Layer.provideMerge(Layer.mergeAll(layerReplica, layerFront)),
     Layer.provideMerge(Layer.effectContext(start(options, directory)))

@@ -20,7 +20,7 @@ export interface Beginning {
  * Appends, in a new term, the configuration in which this server is the only voter. The other server stays as a
  * learner, so that it can be replaced. A string result is the reason for a refusal; nothing has changed then.
  */
-export const goOnAlone = Effect.fnUntraced(function*(
+export const forceSingleVoter = Effect.fnUntraced(function*(
   id: ServerId,
   { first, settings }: Beginning
 ): Effect.fn.Return<Configuration | string, StorageError, Storage> {

@@ -17,7 +17,7 @@ const questionOf = (m: Message): string | undefined => {
   return undefined
 }
 
-export class Questions {
+export class ProbeThrottle {
   /** The latest large one to each peer, and how many heartbeats it may take. */
   readonly #asked = new Map<ServerId, { readonly question: string; heartbeats: number }>()
 

@@ -8,7 +8,7 @@ import { lookFor } from "./Reads.ts"
 import type { Look, Reads } from "./Reads.ts"
 import type { Readable } from "./Replicated.ts"
 import type { Steps } from "./Steps.ts"
-import { hearOthers } from "./Tickets.ts"
+import { serveReadIndex } from "./Tickets.ts"
 
 export interface ReadingOptions<State> {
   readonly steps: Pick<Steps<State>, "announced" | "leader" | "server" | "take">
@@ -68,7 +68,7 @@ export const reading = <State>(
 
   if (mail !== undefined) {
     const index = (tell: (index: Index | undefined) => void) => glance("linearizable", (_, index) => index, tell)
-    const hear = hearOthers({ mail, life, server: () => steps.server, reads, proceed, index, announce })
+    const hear = serveReadIndex({ mail, life, server: () => steps.server, reads, proceed, index, announce })
     mail.listen((letter) => {
       if (!isOver()) hear(letter)
     })

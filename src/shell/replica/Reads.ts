@@ -15,7 +15,7 @@ import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import { Ticket } from "../../raft/Vouch.ts"
 import type { Told } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
-import { Vouchers } from "./Vouchers.ts"
+import { ReadQuorum } from "./Vouchers.ts"
 
 /** A client that waits for what it wants to see. */
 export interface Look<State> {
@@ -86,7 +86,7 @@ export class Reads<State> {
   #round = 0
   #questions: Array<Question> = []
   /** Others that are asked are sent a heartbeat, too. */
-  #vouchers = new Vouchers()
+  #vouchers = new ReadQuorum()
 
   /** How many shared the latest round. */
   #together = 0
@@ -250,7 +250,7 @@ export class Reads<State> {
     else if (server.currentTerm === round.term) return
     // A round of an earlier term is unlikely to be confirmed, so its reads join the next one.
     else this.#asked = { since, looks: [...looks, ...this.#asked?.looks ?? []] }
-    if (round.vouchers.length === 0) this.#vouchers = new Vouchers()
+    if (round.vouchers.length === 0) this.#vouchers = new ReadQuorum()
     this.#underWay = undefined
   }
 

@@ -31,7 +31,7 @@ import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 import { Transport } from "../Transport.ts"
 import { Changes } from "./Changes.ts"
-import { Course } from "./Course.ts"
+import { ActiveConfiguration } from "./Course.ts"
 import { kept } from "./kept.ts"
 import type { Kept } from "./kept.ts"
 import { Loop } from "./Loop.ts"
@@ -50,7 +50,7 @@ import { ReplicaMetrics } from "./ReplicaMetrics.ts"
 import { Requests, tell } from "./Requests.ts"
 import { Snapshots } from "./Snapshots.ts"
 import { Steps } from "./Steps.ts"
-import { askAll } from "./Tickets.ts"
+import { readIndexSender } from "./Tickets.ts"
 import { keepTimers } from "./Timers.ts"
 import { Writer } from "./Writer.ts"
 
@@ -128,7 +128,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const machineClock = new MachineClock(clock, machine, steps.state)
     const reads = new Reads({ steps, elapsed, patience, saved: () => lastIndex(writer.saved.log), asksLeader: transport.mail !== undefined })
     const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, contact, reads, snapshots, quota })
-    const course = new Course()
+    const course = new ActiveConfiguration()
 
     const log = (what: string) =>
       Effect.logInfo(what).pipe(
@@ -167,7 +167,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const askAround = () => {
       const questions = reads.questions()
       if (transport.mail === undefined || questions.length === 0) return
-      askAll(transport.mail, life, questions)
+      readIndexSender(transport.mail, life, questions)
       // Many clients keep the process awake by themselves, and need the processor for that.
       if (!reads.areShared) transport.mail.poll?.(() => reads.isUnderWay)
     }

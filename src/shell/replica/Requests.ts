@@ -5,8 +5,8 @@ import * as Effect from "effect/Effect"
 import { silent } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
 import type { Entry, Index, ServerId, Term } from "../../raft/Server.ts"
-import { keepPatience } from "../../wire/Patience.ts"
-import type { Patience } from "../../wire/Patience.ts"
+import { makeReplyTimeouts } from "../../wire/Patience.ts"
+import type { ReplyTimeouts } from "../../wire/Patience.ts"
 import { now } from "../../wire/Timer.ts"
 
 /** An answer, ready to be given. */
@@ -37,7 +37,7 @@ const togetherLimit = 1024
 const readsTurn = { times: 2, longest: 20 }
 
 export class Requests<Request, Reply> {
-  readonly patience: Patience<Deferred.Deferred<Answer<Reply>>>
+  readonly patience: ReplyTimeouts<Deferred.Deferred<Answer<Reply>>>
   readonly #maxBatchBytes: number
   readonly #sizeOf: (request: Request) => number
   readonly #clock: Clock.Clock
@@ -55,7 +55,7 @@ export class Requests<Request, Reply> {
 
   /** `sizeOf`: about what a request will measure in the log, in bytes. */
   constructor(clock: Clock.Clock, maxBatchBytes: number, sizeOf: (request: Request) => number) {
-    this.patience = keepPatience(clock, (waiting, milliseconds) =>
+    this.patience = makeReplyTimeouts(clock, (waiting, milliseconds) =>
       Deferred.doneUnsafe(waiting, Effect.succeed(silent(milliseconds))))
     this.#maxBatchBytes = maxBatchBytes
     this.#sizeOf = sizeOf

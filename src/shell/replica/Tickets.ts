@@ -8,7 +8,7 @@ import { Vouches } from "../../raft/Vouch.ts"
 import type { Letter, Mail } from "../Transport.ts"
 import type { Question, Reads } from "./Reads.ts"
 
-export interface TicketsOptions {
+export interface ReadIndexOptions {
   readonly mail: Mail["Service"]
   /** Tells the questions of this life from all others: an answer to an earlier one would be too old. */
   readonly life: string
@@ -47,14 +47,14 @@ const wordsIn = (text: string): Words => {
 }
 
 /** Sends the ReadIndex requests of this incarnation of the server. */
-export const askAll = ({ post, ask = post }: Mail["Service"], life: string, questions: ReadonlyArray<Question>): void => {
+export const readIndexSender = ({ post, ask = post }: Mail["Service"], life: string, questions: ReadonlyArray<Question>): void => {
   for (const { asks, round, term, to } of questions) {
     ask(to, asks === "vouch" ? ofRound("vouch", term, round) : JSON.stringify({ question: `${life} ${round}`, term } satisfies Words))
   }
 }
 
 /** Replies to the peers' ReadIndex requests, and receives their replies. */
-export const hearOthers = ({ announce, index: ownIndex, life, mail, proceed, reads, server }: TicketsOptions) => (letter: Letter): void => {
+export const serveReadIndex = ({ announce, index: ownIndex, life, mail, proceed, reads, server }: ReadIndexOptions) => (letter: Letter): void => {
   const { source, text, reply = (answer) => mail.post(source, answer) } = letter
   const found = aboutRound.exec(text)
   if (found !== null) {

@@ -17,7 +17,7 @@ const fewest = (s: Server, vouchers: ReadonlyArray<ServerId>): ReadonlyArray<Ser
 }
 
 /** The servers that confirm leadership on request. Older versions and servers that are down do not. */
-export class Vouchers {
+export class ReadQuorum {
   readonly #ids: ReadonlyArray<ServerId>
   /** Reads change no server, so most rounds ask the same. */
   readonly #asked = new WeakMap<Server, ReadonlyArray<ServerId>>()
@@ -30,8 +30,8 @@ export class Vouchers {
     return this.#ids.includes(j)
   }
 
-  with(j: ServerId): Vouchers {
-    return this.has(j) ? this : new Vouchers([...this.#ids, j])
+  with(j: ServerId): ReadQuorum {
+    return this.has(j) ? this : new ReadQuorum([...this.#ids, j])
   }
 
   toAsk(s: Server): ReadonlyArray<ServerId> {

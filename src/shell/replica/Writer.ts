@@ -11,7 +11,7 @@ import type { Parcel, Transport } from "../Transport.ts"
 import { Heartbeats } from "./Heartbeats.ts"
 import type { Watching } from "./Observer.ts"
 import { perform, recordBetween, samePersistent } from "./Perform.ts"
-import { Questions } from "./Questions.ts"
+import { ProbeThrottle } from "./Questions.ts"
 import type { Told } from "./Requests.ts"
 import type { UnderWay, Work } from "./Steps.ts"
 
@@ -76,7 +76,7 @@ export class Writer {
   readonly #room = Latch.makeUnsafe(true)
   readonly #idle = Latch.makeUnsafe(true)
   readonly #heartbeats = new Heartbeats()
-  readonly #questions = new Questions()
+  readonly #questions = new ProbeThrottle()
   #isSaving = false
 
   constructor(saved: Persistent, storage: Storage["Service"], transport: Transport["Service"], observer: Watching) {

@@ -4,7 +4,7 @@ import { numberIn } from "../../kv/Map.ts"
 import type { Command } from "./Command.ts"
 import { syntaxError } from "./Command.ts"
 import { onKeys } from "./onKeys.ts"
-import { partOf } from "./places.ts"
+import { byteRange } from "./places.ts"
 import { type Bytes, error, integer, readInteger } from "../../wire/Resp.ts"
 
 const notOffset = error("ERR bit offset is not an integer or out of range")
@@ -119,7 +119,7 @@ export const bitCommands: Readonly<Record<string, Command>> = {
       if (from === null || to === null) return error("ERR value is not an integer or out of range")
       const value = view.get(key!) ?? ""
       const [length, size] = inBits ? [8 * value.length, 1] : [value.length, 8]
-      const [begin, end] = partOf(from, to, length).map((place) => size * place) as [number, number]
+      const [begin, end] = byteRange(from, to, length).map((place) => size * place) as [number, number]
       let ones = 0
       for (let bit = begin; bit < end;) {
         const whole = bit % 8 === 0 && bit + 8 <= end

@@ -5,14 +5,14 @@ import type { Replica } from "../replica/Replica.ts"
 import type { Front } from "../../client/Front.ts"
 import type { Gateway, Refusal } from "../../client/Gateway.ts"
 import { shardOfAll } from "../../client/perShard.ts"
-import type { LookMode, ReadMode } from "../../client/ReadMode.ts"
+import type { InternalReadMode, ReadMode } from "../../client/ReadMode.ts"
 import type { Values } from "../../client/Servers.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
-import type { Turns } from "./Turns.ts"
+import type { OptimisticCommands } from "./Turns.ts"
 import type { View } from "./View.ts"
 import type { Role } from "../../wire/Access.ts"
-import { keysTime } from "../../wire/Patience.ts"
+import { extraTimeoutMs } from "../../wire/Patience.ts"
 import { type Bytes, error, type Protocol, type RespValue } from "../../wire/Resp.ts"
 
 /** Somebody who is connected. Commands change what is theirs to change. */
@@ -74,7 +74,7 @@ export interface Surroundings {
   readonly replica: Pick<Replica["Service"], "status">
   readonly addresses: Directory
   readonly limits: Limits
-  readonly turns: Turns
+  readonly turns: OptimisticCommands
   /** Milliseconds in which a command is answered that clients may ask again. */
   readonly commandTimeout: number
   /** The scripts that it has seen, of those that it understands: by their digests, what they are known by. */
@@ -126,9 +126,9 @@ const told = (answer: Effect.Effect<RespValue, Refusal>): Effect.Effect<RespValu
     Effect.succeed(error(_tag !== "Unavailable" ? `UNKNOWN ${message}` : /\b(OOM|CROSSSLOT|ERR) .*/.exec(message)?.[0] ?? `BUSY ${message}`)))
 
 /** What `said` makes of the values that the keys have at one moment. Most of the time this server can tell by itself. */
-export const seen = (keys: ReadonlyArray<Bytes>, { read }: { readonly read: LookMode }, server: Surroundings, said: (values: Values) => RespValue): Later => {
+export const seen = (keys: ReadonlyArray<Bytes>, { read }: { readonly read: InternalReadMode }, server: Surroundings, said: (values: Values) => RespValue): Later => {
   const { commandTimeout, front, gateway, now } = server
-  const until = now() + commandTimeout + keysTime(keys.length)
+  const until = now() + commandTimeout + extraTimeoutMs(keys.length)
   return {
     type: "later",
     alone: true,
@@ -137,7 +137,7 @@ export const seen = (keys: ReadonlyArray<Bytes>, { read }: { readonly read: Look
   }
 }
 
-export const soonBy = (front: Front["Service"], keys: ReadonlyArray<Bytes>, mode: LookMode, said: (values: Values) => RespValue): Later["soon"] => {
+export const soonBy = (front: Front["Service"], keys: ReadonlyArray<Bytes>, mode: InternalReadMode, said: (values: Values) => RespValue): Later["soon"] => {
   const { glanceAt } = front
   const shard = shardOfKeys(keys, front)
   if (glanceAt === undefined || shard === null) return undefined

@@ -3,9 +3,9 @@ import { type Client, type Command, type Later, type Surroundings, wrongNumber }
 import { bitCommands } from "./BitCommands.ts"
 import { connectionCommands } from "./ConnectionCommands.ts"
 import { keyCommands } from "./KeyCommands.ts"
-import { endCommands } from "./EndCommands.ts"
+import { expiryCommands } from "./EndCommands.ts"
 import { lockCommands } from "./LockCommands.ts"
-import { mapCommands } from "./MapCommands.ts"
+import { keyspaceCommands } from "./MapCommands.ts"
 import { numberCommands } from "./NumberCommands.ts"
 import { denial, roleForCommand } from "../../wire/Access.ts"
 import { array, bulk, type Bytes, error, integer, map, nil, type RespValue, simple } from "../../wire/Resp.ts"
@@ -128,8 +128,8 @@ const table: ReadonlyMap<string, Command> = new Map(
   Object.entries({
     ...keyCommands,
     ...numberCommands,
-    ...mapCommands,
-    ...endCommands,
+    ...keyspaceCommands,
+    ...expiryCommands,
     ...bitCommands,
     ...lockCommands,
     ...scriptCommands,

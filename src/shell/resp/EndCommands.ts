@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import type { Refusal } from "../../client/Gateway.ts"
 import { alone, type Command, syntaxError } from "./Command.ts"
-import { lifeGiven, lifeOf, type Unit, units } from "./life.ts"
+import { parsePositiveTtlMs, parseTtlMs, type Unit, units } from "./life.ts"
 import { onKeys } from "./onKeys.ts"
 import { bulk, type Bytes, error, integer, nil, type RespValue } from "../../wire/Resp.ts"
 import type { View } from "./View.ts"
@@ -40,7 +40,7 @@ const expire = (name: string, unit: Unit, summary: string): Command => {
   /** How long the key is to last, and on which conditions; or what is wrong. */
   const read = ([, , word, ...options]: ReadonlyArray<Bytes>): { readonly life: number; readonly names: ReadonlyArray<string> } | RespValue => {
     const names = options.map((option) => option.toUpperCase())
-    const life = wrongConditions(names) ?? lifeOf(unit, word!, name)
+    const life = wrongConditions(names) ?? parseTtlMs(unit, word!, name)
     return typeof life === "number" ? { life, names } : life
   }
   const does: Command["does"] = (words, view) => {
@@ -86,7 +86,7 @@ const telling = (summary: string, tell: (milliseconds: number) => number): Comma
 
 const inSeconds = (milliseconds: number): number => Math.floor((milliseconds + 500) / 1000)
 
-export const endCommands: Readonly<Record<string, Command>> = {
+export const expiryCommands: Readonly<Record<string, Command>> = {
   EXPIRE: expire("expire", units.EX, "EXPIRE key seconds [NX | XX | GT | LT]: a key lasts so long from now on; 1, or 0 when it is absent or has another end."),
   PEXPIRE: expire("pexpire", units.PX, "The same in milliseconds."),
   EXPIREAT: expire("expireat", units.EXAT, "The same until a moment, in seconds since 1970."),
@@ -138,7 +138,7 @@ export const endCommands: Readonly<Record<string, Command>> = {
         const isPersist = name === "PERSIST" && word === undefined
         if (!isPersist && (!Object.hasOwn(units, name) || word === undefined || more.length > 0)) return syntaxError
         if (value === null) return nil
-        const life = isPersist ? undefined : lifeGiven(units[name as keyof typeof units], word!, "getex")
+        const life = isPersist ? undefined : parsePositiveTtlMs(units[name as keyof typeof units], word!, "getex")
         if (typeof life === "object") return life
         if (life === undefined) view.set(key!, value)
         else lasts(view, key!, life)
@@ -149,7 +149,7 @@ export const endCommands: Readonly<Record<string, Command>> = {
 }
 
 const setFor = (unit: Unit, name: string, view: View, key: Bytes, word: Bytes, value: Bytes): RespValue => {
-  const life = lifeGiven(unit, word, name)
+  const life = parsePositiveTtlMs(unit, word, name)
   if (typeof life !== "number") return life
   view.set(key, value, life)
   return { type: "simple", text: "OK" }

@@ -7,9 +7,9 @@ import type { Refusal } from "../../client/Gateway.ts"
 import { numberIn } from "../../kv/Map.ts"
 import type { Operation, Said } from "../../kv/Map.ts"
 import { alone, type Client, type Command, ok, releases, seen, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
-import { lifeGiven, units } from "./life.ts"
+import { parsePositiveTtlMs, units } from "./life.ts"
 import { onKeys } from "./onKeys.ts"
-import { partOf, readPlace } from "./places.ts"
+import { byteRange, parseOffset } from "./places.ts"
 import type { Job } from "./Turns.ts"
 import type { View } from "./View.ts"
 import { array, bulk, type Bytes, error, integer, nil, type RespValue, simple } from "../../wire/Resp.ts"
@@ -64,7 +64,7 @@ const setOptions = (words: ReadonlyArray<Bytes>): SetOptions | RespValue => {
   }
   if (lasting === undefined) return { ...condition?.[1], get }
   const [option, word] = lasting
-  const life = option === "KEEPTTL" ? null : lifeGiven(units[option as keyof typeof units], word, "set")
+  const life = option === "KEEPTTL" ? null : parsePositiveTtlMs(units[option as keyof typeof units], word, "set")
   return life !== null && typeof life !== "number" ? life : { ...condition?.[1], get, life }
 }
 
@@ -118,7 +118,7 @@ const part = ([, key, first, last]: ReadonlyArray<Bytes>, view: View): RespValue
   const [from, to] = [numberIn(first!), numberIn(last!)]
   if (from === null || to === null) return error("ERR value is not an integer or out of range")
   const value = view.get(key!) ?? ""
-  return bulk(value.slice(...partOf(from, to, value.length)))
+  return bulk(value.slice(...byteRange(from, to, value.length)))
 }
 
 /** Gives one key what another has, for as long; whether that one is there. */
@@ -202,7 +202,7 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     writes: true,
     summary: "Replaces bytes of a value, from one on; the new length.",
     does: ([, key, offset, bytes], view, { value: limit }) => {
-      const from = readPlace(offset!)
+      const from = parseOffset(offset!)
       if (from === undefined) return error("ERR value is not an integer or out of range")
       if (from < 0) return error("ERR offset is out of range")
       const value = view.get(key!) ?? ""

@@ -2,14 +2,14 @@
  * The multi-command Lua scripts of client libraries: rate limiters and some locks. Each runs as a transaction of the
  * commands that it calls. Scripts are recognized by their tokens: see `Scripts.ts`.
  */
-import { endCommands } from "./EndCommands.ts"
+import { expiryCommands } from "./EndCommands.ts"
 import type { Limits } from "./Command.ts"
 import { keyCommands } from "./KeyCommands.ts"
 import { numberCommands } from "./NumberCommands.ts"
 import type { View } from "./View.ts"
 import { array, type Bytes, error, integer, nil, readInteger, type RespValue } from "../../wire/Resp.ts"
 
-const commands = { ...keyCommands, ...numberCommands, ...endCommands }
+const commands = { ...keyCommands, ...numberCommands, ...expiryCommands }
 
 /** As `redis.call`: an error ends the script. */
 type Call = (...words: ReadonlyArray<Bytes>) => RespValue
@@ -29,7 +29,7 @@ class Failed extends Error {
 }
 
 /** Runs the script on a view of the store: returns its reply and records its writes. */
-export const carriedOut = (script: LibraryScript, view: View, limits: Limits, key: Bytes, args: ReadonlyArray<Bytes>): RespValue => {
+export const runLibraryScript = (script: LibraryScript, view: View, limits: Limits, key: Bytes, args: ReadonlyArray<Bytes>): RespValue => {
   const call: Call = (...words) => {
     const answer = commands[words[0]!]!.does!(words, view, limits)
     if (answer.type === "error") throw new Failed(answer)

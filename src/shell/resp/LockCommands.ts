@@ -3,7 +3,7 @@ import { Claims, epochFrom, epochKey } from "../../kv/Epochs.ts"
 import { isToken, tokenKey } from "../../kv/Locks.ts"
 import type { Swap } from "../../kv/Map.ts"
 import type { Command } from "./Command.ts"
-import { lifeGiven, units } from "./life.ts"
+import { parsePositiveTtlMs, units } from "./life.ts"
 import { onKeys } from "./onKeys.ts"
 import type { View } from "./View.ts"
 import { error, integer, nil } from "../../wire/Resp.ts"
@@ -23,7 +23,7 @@ export const lockCommands: Readonly<Record<string, Command>> = {
     writes: true,
     summary: "LOCKSTEP.LOCK key owner milliseconds: takes a lock, or keeps it for so long; its token, or null while somebody else has it.",
     does: ([, key, owner, word], view) => {
-      const [name, life] = [key!, lifeGiven(units.PX, word!, "lockstep.lock")]
+      const [name, life] = [key!, parsePositiveTtlMs(units.PX, word!, "lockstep.lock")]
       if (typeof life !== "number") return life
       const greatest = view.get(tokenKey(name))
       if (!isToken(greatest)) return error(`ERR ${tokenKey(name)} has a value that is no token`)

@@ -8,7 +8,7 @@ import type { Data } from "../../kv/Map.ts"
 import * as Table from "../../kv/Table.ts"
 import { alone, type Command, type Later, ok, type Surroundings, syntaxError } from "./Command.ts"
 import { fits } from "./glob.ts"
-import { eachPart, randomShared, scanShared, sizeShared } from "./SharedKeys.ts"
+import { eachPart, randomSharded, scanSharded, sizeSharded } from "./SharedKeys.ts"
 import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue } from "../../wire/Resp.ts"
 
 /** Milliseconds until a server that doesn't know the leader is asked again. */
@@ -113,11 +113,11 @@ const flush = (summary: string): Command => ({
   }
 })
 
-export const mapCommands: Readonly<Record<string, Command>> = {
+export const keyspaceCommands: Readonly<Record<string, Command>> = {
   DBSIZE: {
     arity: 1,
     summary: "How many keys there are.",
-    run: (_, __, server) => ofAll(server, ({ data }) => integer(data.size), () => Effect.map(sizeShared(server), integer))
+    run: (_, __, server) => ofAll(server, ({ data }) => integer(data.size), () => Effect.map(sizeSharded(server), integer))
   },
 
   FLUSHDB: flush("FLUSHDB [ASYNC | SYNC]: deletes all keys that are there."),
@@ -147,7 +147,7 @@ export const mapCommands: Readonly<Record<string, Command>> = {
       return ofAll(server, ({ data }) => {
         const { keys, next } = Table.keysFrom(data, cursor, options.count)
         return scanned(next ?? 0, keys, options)
-      }, () => Effect.map(scanShared(server, cursor, options.count), ({ keys, next }) => scanned(next, keys, options)))
+      }, () => Effect.map(scanSharded(server, cursor, options.count), ({ keys, next }) => scanned(next, keys, options)))
     }
   },
 
@@ -159,6 +159,6 @@ export const mapCommands: Readonly<Record<string, Command>> = {
         Effect.map(Random.nextIntBetween(0, 2 ** 32, { halfOpen: true }), (place) => {
           const [key] = Table.walkFrom(data, place).next().value ?? Table.walk(data).next().value ?? []
           return key === undefined ? nil : bulk(key)
-        }), () => Effect.map(randomShared(server), (key) => key === undefined ? nil : bulk(key)))
+        }), () => Effect.map(randomSharded(server), (key) => key === undefined ? nil : bulk(key)))
   }
 }

@@ -18,7 +18,7 @@ import { now as monotonicNow } from "../../wire/Timer.ts"
 import { Replica } from "../replica/Replica.ts"
 import { atFirst, type Client, type Directory, type Limits, type Surroundings } from "./Command.ts"
 import { Conversation } from "./Conversation.ts"
-import { Turns } from "./Turns.ts"
+import { OptimisticCommands } from "./Turns.ts"
 import { usualPatience } from "../../client/Clerk.ts"
 import { Front } from "../../client/Front.ts"
 import { Gateway } from "../../client/Gateway.ts"
@@ -89,7 +89,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
     addresses,
     limits,
     commandTimeout,
-    turns: new Turns({ gateway, now, commandTimeout }),
+    turns: new OptimisticCommands({ gateway, now, commandTimeout }),
     scripts: new Map(),
     maxClients,
     now,

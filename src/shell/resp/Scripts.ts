@@ -9,8 +9,8 @@ import * as Effect from "effect/Effect"
 import { createHash } from "node:crypto"
 import type { Refusal } from "../../client/Gateway.ts"
 import { alone, type Command, type Later, releases, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
-import { carriedOut, libraryScripts, type LibraryScript } from "./LibraryScripts.ts"
-import { lifeGiven, units } from "./life.ts"
+import { runLibraryScript, libraryScripts, type LibraryScript } from "./LibraryScripts.ts"
+import { parsePositiveTtlMs, units } from "./life.ts"
 import { luaFingerprint } from "./luaFingerprint.ts"
 import { View } from "./View.ts"
 import { array, bulk, type Bytes, error, integer, type RespValue } from "../../wire/Resp.ts"
@@ -112,9 +112,9 @@ const carryOut = (act: Act | LibraryScript, [count, ...words]: ReadonlyArray<Byt
   if (String(keys.length) !== count || keys.length === 0 || (hasOne && keys.length !== 1) || !isSaid) {
     return error(`ERR this script has ${hasOne ? "one key" : "keys"} and ${amount(act.arguments, "argument")}`)
   }
-  if (isOfLibrary) return alone(server.turns.take({ keys, weight: 0, run: (view) => carriedOut(act, view, server.limits, keys[0]!, args) }))
+  if (isOfLibrary) return alone(server.turns.take({ keys, weight: 0, run: (view) => runLibraryScript(act, view, server.limits, keys[0]!, args) }))
   const [token, life] = args
-  const milliseconds = life === undefined ? 0 : lifeGiven(units.PX, life, "eval")
+  const milliseconds = life === undefined ? 0 : parsePositiveTtlMs(units.PX, life, "eval")
   if (typeof milliseconds !== "number") return milliseconds
   return alone(Effect.map(act.run(keys, token!, server, milliseconds), integer))
 }

@@ -33,7 +33,7 @@ import type { ServerId } from "../../raft/Server.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { isPartName } from "../../shards/Listing.ts"
 import { isReadMode, readModes, specialModes } from "../../client/ReadMode.ts"
-import type { LookMode } from "../../client/ReadMode.ts"
+import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isDoubted, knowsNoMode } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { swapIn } from "../../client/swapWords.ts"
@@ -118,7 +118,7 @@ const valueOrNil = (value: string | null): RespValue => value === null ? nil : b
 
 const valuesOf = (values: Values): RespValue => values.length === 1 ? valueOrNil(values[0]!) : array(values.map(valueOrNil))
 
-const read = (keys: ReadonlyArray<Bytes>, mode: LookMode, client: Client, server: Surroundings): Later | RespValue => {
+const read = (keys: ReadonlyArray<Bytes>, mode: InternalReadMode, client: Client, server: Surroundings): Later | RespValue => {
   const { look } = server.front
   if (look === undefined) return error("ERR only the log can be read here")
   const shard = shardOfKeys(keys, server.front)

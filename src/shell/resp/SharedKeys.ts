@@ -21,7 +21,7 @@ const partOf = ({ gateway }: Surroundings, shard: Shard, from: number, count: nu
   Effect.map(gateway.look([partName(shard, from, count)], undefined, "scan"), partIn)
 
 /** A page of keys and the next cursor, which is 0 at the end. A cursor encodes a shard and a position in it. */
-export const scanShared = Effect.fnUntraced(function*(server: Surroundings, cursor: number, count: number): Effect.fn.Return<{
+export const scanSharded = Effect.fnUntraced(function*(server: Surroundings, cursor: number, count: number): Effect.fn.Return<{
   readonly keys: ReadonlyArray<Bytes>
   readonly next: number
 }, Refusal> {
@@ -60,16 +60,16 @@ const sizeOf = Effect.fnUntraced(function*(server: Surroundings, shard: Shard): 
 })
 
 /** The number of keys. Each shard is counted at a different moment. */
-export const sizeShared = (server: Surroundings): Effect.Effect<number, Refusal> =>
+export const sizeSharded = (server: Surroundings): Effect.Effect<number, Refusal> =>
   Effect.map(
     Effect.forEach(Array.from({ length: server.front.shards! }, (_, n) => n + 1), (shard) => sizeOf(server, shard), { concurrency: 16 }),
     (sizes) => sizes.reduce((sum, size) => sum + size, 0)
   )
 
 /** A random key, if any exists. */
-export const randomShared = Effect.fnUntraced(function*(server: Surroundings): Effect.fn.Return<Bytes | undefined, Refusal> {
+export const randomSharded = Effect.fnUntraced(function*(server: Surroundings): Effect.fn.Return<Bytes | undefined, Refusal> {
   const all = server.front.shards! * places
   const cursor = yield* Random.nextIntBetween(0, all, { halfOpen: true })
-  const after = yield* scanShared(server, cursor, 1)
-  return after.keys[0] ?? (yield* scanShared(server, 0, 1)).keys[0]
+  const after = yield* scanSharded(server, cursor, 1)
+  return after.keys[0] ?? (yield* scanSharded(server, 0, 1)).keys[0]
 })

@@ -10,7 +10,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Random from "effect/Random"
 import type { Gateway, Refusal } from "../../client/Gateway.ts"
-import { keysTime } from "../../wire/Patience.ts"
+import { extraTimeoutMs } from "../../wire/Patience.ts"
 import type { Bytes, RespValue } from "../../wire/Resp.ts"
 import { View } from "./View.ts"
 import type { Seen } from "./View.ts"
@@ -30,7 +30,7 @@ interface Waiting extends Job {
   readonly answer: Deferred.Deferred<RespValue, Refusal>
 }
 
-export interface TurnsOptions {
+export interface OptimisticCommandsOptions {
   readonly gateway: Gateway["Service"]
   /** Milliseconds. */
   readonly now: () => number
@@ -47,13 +47,13 @@ const longestPause = 8
 
 const tooMany: Refusal = { _tag: "Unavailable", message: "others change the key all the time; nothing was stored" }
 
-export class Turns {
-  readonly #options: TurnsOptions
+export class OptimisticCommands {
+  readonly #options: OptimisticCommandsOptions
   /** Of those whose turn it is. */
   readonly #keys = new Set<Bytes>()
   #waiting: Array<Waiting> = []
 
-  constructor(options: TurnsOptions) {
+  constructor(options: OptimisticCommandsOptions) {
     this.#options = options
   }
 
@@ -61,7 +61,7 @@ export class Turns {
   take(job: Job): Effect.Effect<RespValue, Refusal> {
     return Effect.suspend(() => {
       const { commandTimeout, now } = this.#options
-      const deadline = now() + commandTimeout + keysTime(job.keys.length)
+      const deadline = now() + commandTimeout + extraTimeoutMs(job.keys.length)
       const waiting: Waiting = { ...job, deadline, answer: Deferred.makeUnsafe() }
       // The common case: nobody else is there, or would suffer if this client went away.
       const isAlone = this.#waiting.length === 0 && job.keys.every((key) => !this.#keys.has(key))
@@ -116,7 +116,7 @@ export class Turns {
     return Effect.ignoreCause(Effect.onExit(this.#attempts(jobs), end))
   }
 
-  readonly #attempts = Effect.fnUntraced(function*(this: Turns, jobs: ReadonlyArray<Waiting>): Effect.fn.Return<ReadonlyArray<RespValue>, Refusal> {
+  readonly #attempts = Effect.fnUntraced(function*(this: OptimisticCommands, jobs: ReadonlyArray<Waiting>): Effect.fn.Return<ReadonlyArray<RespValue>, Refusal> {
     const { gateway, now } = this.#options
     const deadline = Math.min(...jobs.map((job) => job.deadline))
     let seen: Seen = new Map()

@@ -13,8 +13,8 @@ import type { Config } from "../../shards/Configs.ts"
 import { configIn } from "../../shards/Controller.ts"
 import type { Applied } from "../replica/Replica.ts"
 import { Mail } from "../Transport.ts"
-import { encodeWord } from "./Words.ts"
-import type { Word } from "./Words.ts"
+import { encodeShardMessage } from "./Words.ts"
+import type { ShardMessage } from "./Words.ts"
 
 /** Milliseconds. */
 const interval = 100
@@ -22,7 +22,7 @@ const interval = 100
 /** In one letter; who lacks more asks again. */
 const together = 64
 
-export class Catalogue {
+export class ConfigCache {
   /** From number 0 on. */
   readonly #configs: Array<Config>
 
@@ -49,7 +49,7 @@ export class Catalogue {
   }
 }
 
-const learnFrom = (catalogue: Catalogue, { data }: KV): void => {
+const learnFrom = (catalogue: ConfigCache, { data }: KV): void => {
   for (;;) {
     const value = valueOf(data, String(catalogue.latest.num + 1))
     if (value === null) return
@@ -61,8 +61,8 @@ const learnFrom = (catalogue: Catalogue, { data }: KV): void => {
  * Keeps the cache current: from the local controller replica while there is one, otherwise by polling the controller's
  * servers in turn.
  */
-export const keepUp = (
-  catalogue: Catalogue,
+export const syncConfigs = (
+  catalogue: ConfigCache,
   /** Those of the controller at this moment, and its replica here. What the servers answer is to be told to `hear`. */
   now: () => { readonly servers: ReadonlyArray<ServerId>; readonly applied: Effect.Effect<Applied<KV>> | undefined }
 ): Effect.Effect<unknown, never, Mail> =>
@@ -73,7 +73,7 @@ export const keepUp = (
       const { applied, servers } = now()
       if (applied !== undefined) return learnFrom(catalogue, (yield* applied).state)
       turn ??= yield* Random.nextIntBetween(0, servers.length)
-      yield* mail.send(servers[turn++ % servers.length]!, encodeWord({ type: "configsAfter", num: catalogue.latest.num }))
+      yield* mail.send(servers[turn++ % servers.length]!, encodeShardMessage({ type: "configsAfter", num: catalogue.latest.num }))
     })
     return yield* Effect.repeat(look, Schedule.spaced(interval))
   })
@@ -82,7 +82,7 @@ export const keepUp = (
  * Replies to a configuration request, even if there is nothing new: the reply shows a server that shares no group with
  * this one that it is connected.
  */
-export const hear = (catalogue: Catalogue, word: Extract<Word, { readonly type: "configs" | "configsAfter" }>): Word | undefined => {
+export const hear = (catalogue: ConfigCache, word: Extract<ShardMessage, { readonly type: "configs" | "configsAfter" }>): ShardMessage | undefined => {
   if (word.type === "configsAfter") return { type: "configs", configs: catalogue.after(word.num) }
   catalogue.learn(word.configs)
   return undefined

@@ -7,8 +7,8 @@ import * as Effect from "effect/Effect"
 import type { ServerId } from "../../raft/Server.ts"
 import { change } from "../../shards/Configs.ts"
 import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
-import { encodeWord } from "./Words.ts"
-import type { Word } from "./Words.ts"
+import { encodeShardMessage } from "./Words.ts"
+import type { ShardMessage } from "./Words.ts"
 
 export const prober: GroupId = 0
 
@@ -36,7 +36,7 @@ export class GroupProbe {
     this.#send = send
   }
 
-  hear({ opinion, to }: Extract<Word, { readonly type: "opinion" }>): void {
+  hear({ opinion, to }: Extract<ShardMessage, { readonly type: "opinion" }>): void {
     if (opinion.type !== "notLeader") this.#replies.set(to, (this.#replies.get(to) ?? 0) + 1)
   }
 
@@ -47,7 +47,7 @@ export class GroupProbe {
       let silent = groups
       for (let n = 0; n < attempts && silent.length > 0; n++) {
         for (const to of silent) {
-          const offer = encodeWord({ type: "offer", from: prober, to, arrival: { shard: 1, num: 0 }, copy: 0 })
+          const offer = encodeShardMessage({ type: "offer", from: prober, to, arrival: { shard: 1, num: 0 }, copy: 0 })
           for (const server of this.#serversOf(to)) yield* this.#send(server, offer)
         }
         yield* Effect.sleep(intervalMs)

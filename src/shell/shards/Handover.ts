@@ -20,14 +20,14 @@ import type { Departure, Readiness } from "../../shards/Pieces.ts"
 import { now } from "../../wire/Timer.ts"
 import type { Applied, Readable } from "../replica/Replica.ts"
 import { Mail } from "../Transport.ts"
-import type { Catalogue } from "./Catalogue.ts"
+import type { ConfigCache } from "./Catalogue.ts"
 import { ClientTraffic } from "./ClientTraffic.ts"
 import { IncomingChunks } from "./IncomingChunks.ts"
 import { MigrationQueue } from "./MigrationQueue.ts"
 import type { Letter } from "./MigrationQueue.ts"
 import { Pacer } from "./Pacer.ts"
-import { encodeWord } from "./Words.ts"
-import type { Opinion, Word } from "./Words.ts"
+import { encodeShardMessage } from "./Words.ts"
+import type { Opinion, ShardMessage } from "./Words.ts"
 
 export type GroupReplica = Pick<Readable<GroupState, GroupRequest, GroupReply>, "applied" | "ask" | "glance" | "id" | "read">
 
@@ -37,15 +37,15 @@ const interval = 50
 /** Milliseconds for an entry of these; then the group is looked at anew. */
 const patience = 1000
 
-export type GroupWord = Extract<Word, { readonly type: "offer" | "piece" | "opinion" }>
+export type GroupWord = Extract<ShardMessage, { readonly type: "offer" | "piece" | "opinion" }>
 
 /** Milliseconds for which the next configuration waits for groups that are down, or wait for others. */
 const longestWait = 1000
 
-export interface HandoverOptions {
+export interface MigrationDriverOptions {
   readonly group: GroupId
   readonly replica: GroupReplica
-  readonly catalogue: Catalogue
+  readonly catalogue: ConfigCache
   /** The servers of each group. */
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   /** Of `Copy`; absent: the usual one. */
@@ -54,7 +54,7 @@ export interface HandoverOptions {
   readonly traffic?: ClientTraffic
 }
 
-export interface Handover {
+export interface MigrationDriver {
   readonly group: GroupId
   /** The replica for clients' requests and reads. */
   readonly replica: GroupReplica
@@ -65,9 +65,9 @@ export interface Handover {
 }
 
 /** Drives the group's migrations until the scope closes. */
-export const handOver = Effect.fnUntraced(function*(
-  { catalogue, group, groups, pieceSize, replica, traffic = new ClientTraffic() }: HandoverOptions
-): Effect.fn.Return<Handover, never, Mail | Scope.Scope> {
+export const driveMigrations = Effect.fnUntraced(function*(
+  { catalogue, group, groups, pieceSize, replica, traffic = new ClientTraffic() }: MigrationDriverOptions
+): Effect.fn.Return<MigrationDriver, never, Mail | Scope.Scope> {
   const mail = yield* Mail
   const clock = yield* Clock.Clock
   const scope = yield* Scope.Scope
@@ -212,7 +212,7 @@ export const handOver = Effect.fnUntraced(function*(
   }
 
   const answer = (dest: ServerId, from: GroupId, arrival: Arrival, opinion: Opinion) =>
-    mail.send(dest, encodeWord({ type: "opinion", from, to: group, arrival, opinion }))
+    mail.send(dest, encodeShardMessage({ type: "opinion", from, to: group, arrival, opinion }))
 
   const dueAfter = (at: number): number => Math.min(...[...queues.values()].map((queue) => queue.dueAfter(at)))
 

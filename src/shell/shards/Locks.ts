@@ -12,7 +12,7 @@ import type { Router, Unfinished } from "./Router.ts"
 const sweepIntervalMs = 1000
 
 /** Recovers transactions that block clients, and those that a sweep finds, for as long as the scope is open. */
-export const freeLocks = Effect.fnUntraced(function*(
+export const recoverTransactions = Effect.fnUntraced(function*(
   { locked, unfinished }: Pick<Router, "locked" | "unfinished">,
   { free, recover }: Pick<Gateway["Service"], "free" | "recover">
 ): Effect.fn.Return<void, never, Scope.Scope> {

@@ -5,26 +5,26 @@
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
 import type { ServerId } from "../../raft/Server.ts"
-import type { Roster } from "../Roster.ts"
+import type { GroupMembership } from "../Roster.ts"
 import { Mail } from "../Transport.ts"
-import { encodeWord } from "./Words.ts"
-import type { Word } from "./Words.ts"
+import { encodeShardMessage } from "./Words.ts"
+import type { ShardMessage } from "./Words.ts"
 
 /** Milliseconds. */
 const interval = 200
 
-type MembersWord = Extract<Word, { readonly type: "members" | "membersAfter" }>
+type MembersWord = Extract<ShardMessage, { readonly type: "members" | "membersAfter" }>
 
-const question = ({ indices }: Roster): MembersWord => ({ type: "membersAfter", indices })
+const question = ({ indices }: GroupMembership): MembersWord => ({ type: "membersAfter", indices })
 
 /** Polls the peers in turn, and all at once after a local change. */
-export const askForMembers = Effect.fnUntraced(function*(roster: Roster, id: ServerId): Effect.fn.Return<unknown, never, Mail> {
+export const gossipMembership = Effect.fnUntraced(function*(roster: GroupMembership, id: ServerId): Effect.fn.Return<unknown, never, Mail> {
   const mail = yield* Mail
   let asked: string | undefined
   let turn = 0
   return yield* Effect.repeat(Effect.suspend(() => {
     const others = [...roster.members].filter((j) => j !== id)
-    const text = encodeWord(question(roster))
+    const text = encodeShardMessage(question(roster))
     const isNews = text !== asked
     asked = text
     const dests = isNews ? others : others.length === 0 ? [] : [others[turn++ % others.length]!]
@@ -33,7 +33,7 @@ export const askForMembers = Effect.fnUntraced(function*(roster: Roster, id: Ser
 })
 
 /** Handles a gossip message and replies if necessary. */
-export const hearOfMembers = (roster: Roster, word: MembersWord): Word | undefined => {
+export const handleMembershipGossip = (roster: GroupMembership, word: MembersWord): ShardMessage | undefined => {
   if (word.type === "members") {
     for (const [name, enrolled] of word.groups) roster.learn(name, enrolled)
     return undefined

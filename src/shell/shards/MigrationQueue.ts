@@ -10,7 +10,7 @@ import type { Pacer } from "./Pacer.ts"
 import { RetransmissionTimeout } from "./RetransmissionTimeout.ts"
 import { ShardTransfer, weightOf } from "./ShardTransfer.ts"
 import type { TransferOptions } from "./ShardTransfer.ts"
-import { encodeWord } from "./Words.ts"
+import { encodeShardMessage } from "./Words.ts"
 import type { Opinion } from "./Words.ts"
 
 /**
@@ -67,7 +67,7 @@ export class MigrationQueue {
     this.#to = to
     this.servers = servers
     const timeout = new RetransmissionTimeout()
-    this.#options = { pacer, pieceSize, timeout, encode: (piece) => encodeWord({ type: "piece", from, to, piece }) }
+    this.#options = { pacer, pieceSize, timeout, encode: (piece) => encodeShardMessage({ type: "piece", from, to, piece }) }
     this.#server = servers[0]!
     this.#heardAt = this.#ledAt = now
   }
@@ -137,7 +137,7 @@ export class MigrationQueue {
   }
 
   #offer(now: number, { arrival, term }: ShardTransfer): Letter {
-    const text = encodeWord({ type: "offer", from: this.#from, to: this.#to, arrival, copy: term, sentAt: now })
+    const text = encodeShardMessage({ type: "offer", from: this.#from, to: this.#to, arrival, copy: term, sentAt: now })
     return { dest: this.#server, text }
   }
 

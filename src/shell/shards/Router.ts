@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
 import { kindOf, readModeOf } from "../../client/ReadMode.ts"
-import type { LookMode } from "../../client/ReadMode.ts"
+import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isConverted, isDoubted } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import type { Request } from "../../kv/Sessions.ts"
@@ -22,13 +22,13 @@ import { Look, serves } from "../../shards/Group.ts"
 import type { TransactionRequest, Vote } from "../../shards/Intents.ts"
 import type { GroupReply, GroupState } from "../../shards/Machine.ts"
 import { firstHoldMs, isWellFormed } from "../../shards/Transactions.ts"
-import type { Catalogue } from "./Catalogue.ts"
-import type { GroupReplica, Handover } from "./Handover.ts"
+import type { ConfigCache } from "./Catalogue.ts"
+import type { GroupReplica, MigrationDriver } from "./Handover.ts"
 
 export interface RouterOptions {
-  readonly catalogue: Catalogue
+  readonly catalogue: ConfigCache
   /** Of the groups in this process. */
-  readonly here: ReadonlyMap<GroupId, Pick<Handover, "replica" | "seen">>
+  readonly here: ReadonlyMap<GroupId, Pick<MigrationDriver, "replica" | "seen">>
   /** The servers of each group. */
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   /** Whether shards may be converted to intents now. Absent: always. */
@@ -36,7 +36,7 @@ export interface RouterOptions {
 }
 
 /** Who had the shard before group `g` was to have it, as of configuration `num`. */
-const holderBefore = (catalogue: Catalogue, shard: Shard, g: GroupId, num: number): GroupId | null => {
+const holderBefore = (catalogue: ConfigCache, shard: Shard, g: GroupId, num: number): GroupId | null => {
   for (let n = num; n > 0; n--) {
     const config = catalogue.at(n)
     if (config !== undefined && holderOf(config, shard) !== g) return holderOf(config, shard)
@@ -77,9 +77,9 @@ export interface Router {
   readonly ask: (request: Request, patience: number | undefined, shard: Shard) => Effect.Effect<Answer>
   readonly transact: (request: TransactionRequest, patience: number | undefined, shard: Shard) => Effect.Effect<Answer<Vote>>
   /** What these keys of the shard have, without an entry of the log. */
-  readonly look: (keys: ReadonlyArray<string>, mode: LookMode, shard: Shard) => Effect.Effect<Answer<Values>>
+  readonly look: (keys: ReadonlyArray<string>, mode: InternalReadMode, shard: Shard) => Effect.Effect<Answer<Values>>
   /** The same by a plain call, if the group in this process can say it; else `undefined` is told, and `look` finds out. */
-  readonly glance: (keys: ReadonlyArray<string>, mode: LookMode, tell: (values: Values | undefined) => void, shard: Shard) => void
+  readonly glance: (keys: ReadonlyArray<string>, mode: InternalReadMode, tell: (values: Values | undefined) => void, shard: Shard) => void
   /** What has blocked a request: an intent, or a key that the lock protocol has locked. */
   readonly locked: Queue.Dequeue<Unfinished | string>
   /** The intents and records in the groups that this server leads. */
@@ -87,7 +87,7 @@ export interface Router {
 }
 
 /** What is to be seen of these keys by this mode; `undefined`: the group hasn't the shard. */
-const seeIn = (g: GroupId, shard: Shard, keys: ReadonlyArray<string>, mode: LookMode) =>
+const seeIn = (g: GroupId, shard: Shard, keys: ReadonlyArray<string>, mode: InternalReadMode) =>
 (state: GroupState, _: Index, elapsed: number): Seen | undefined => {
   const kv = Look(state, g, shard)
   const time = state.time + elapsed + (Table.get(state.ahead, shard) ?? 0)

@@ -3,27 +3,27 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
-import type { Roster } from "../Roster.ts"
-import type { Sharing } from "../Sharing.ts"
+import type { GroupMembership } from "../Roster.ts"
+import type { Sharding } from "../Sharing.ts"
 import { Mail } from "../Transport.ts"
 import type { Letter } from "../Transport.ts"
-import { Catalogue, hear, keepUp } from "./Catalogue.ts"
+import { ConfigCache, hear, syncConfigs } from "./Catalogue.ts"
 import { ClientTraffic } from "./ClientTraffic.ts"
 import { GroupProbe, prober, receiversOf } from "./GroupProbe.ts"
-import { handOver } from "./Handover.ts"
-import type { GroupReplica, Handover } from "./Handover.ts"
-import { askForMembers, hearOfMembers } from "./Members.ts"
+import { driveMigrations } from "./Handover.ts"
+import type { GroupReplica, MigrationDriver } from "./Handover.ts"
+import { gossipMembership, handleMembershipGossip } from "./Members.ts"
 import { route } from "./Router.ts"
 import type { Router } from "./Router.ts"
-import { makeWishes } from "./Wishes.ts"
-import type { ControllerReplica, Wishes } from "./Wishes.ts"
-import { decodeWord, encodeWord } from "./Words.ts"
-import type { Word } from "./Words.ts"
+import { makeControllerRequests } from "./Wishes.ts"
+import type { ControllerReplica, ControllerRequests } from "./Wishes.ts"
+import { decodeShardMessage, encodeShardMessage } from "./Words.ts"
+import type { ShardMessage } from "./Words.ts"
 
 export interface ShardsOptions {
-  readonly sharing: Sharing
+  readonly sharing: Sharding
   /** Who takes part, if that can change: `sharing` goes by it. */
-  readonly roster?: Roster
+  readonly roster?: GroupMembership
   /** This server, which others hear of that. */
   readonly id?: ServerId
   /** Of a shard on its way (`HandoverOptions`). */
@@ -33,11 +33,11 @@ export interface ShardsOptions {
 }
 
 export interface Shards {
-  readonly catalogue: Catalogue
+  readonly catalogue: ConfigCache
   /** Of the groups that have a replica here. */
-  readonly handovers: ReadonlyMap<GroupId, Handover>
+  readonly handovers: ReadonlyMap<GroupId, MigrationDriver>
   /** While this server is one of the controller's. */
-  readonly wishes: () => Wishes | undefined
+  readonly wishes: () => ControllerRequests | undefined
   /** Why the request would make shards unavailable; `undefined` if every group that gets shards by it runs. */
   readonly objection: (config: Config, wish: Wish) => Effect.Effect<string | undefined>
   /** Where clients' requests and looks go. */
@@ -63,15 +63,15 @@ export const serveShards = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Shards, never, Mail | Scope.Scope> {
   const { groups } = sharing
   const mail = yield* Mail
-  const catalogue = new Catalogue(sharing.shards)
-  const handovers = new Map<GroupId, Handover>()
+  const catalogue = new ConfigCache(sharing.shards)
+  const handovers = new Map<GroupId, MigrationDriver>()
   const traffic = new ClientTraffic()
   const probe = new GroupProbe((g) => groups.get(g) ?? [], (dest, text) => mail.send(dest, text))
-  let controller: { readonly replica: ControllerReplica; readonly wishes: Wishes } | undefined
+  let controller: { readonly replica: ControllerReplica; readonly wishes: ControllerRequests } | undefined
 
-  const reply = (source: ServerId, word: Word | undefined) => word === undefined ? Effect.void : mail.send(source, encodeWord(word))
+  const reply = (source: ServerId, word: ShardMessage | undefined) => word === undefined ? Effect.void : mail.send(source, encodeShardMessage(word))
   const take = (source: ServerId, text: string): Effect.Effect<void> => {
-    const word = decodeWord(text)
+    const word = decodeShardMessage(text)
     switch (word?.type) {
       case undefined:
         return Effect.void
@@ -80,7 +80,7 @@ export const serveShards = Effect.fnUntraced(function*(
         return reply(source, hear(catalogue, word))
       case "members":
       case "membersAfter":
-        return roster === undefined ? Effect.void : reply(source, hearOfMembers(roster, word))
+        return roster === undefined ? Effect.void : reply(source, handleMembershipGossip(roster, word))
       case "offer":
       case "piece":
         return handovers.get(word.to)?.hear(source, word) ?? Effect.void
@@ -92,8 +92,8 @@ export const serveShards = Effect.fnUntraced(function*(
   const takeAll = (letters: ReadonlyArray<Letter>) => Effect.forEach(letters, ({ source, text }) => take(source, text), { discard: true })
 
   yield* mail.receive.pipe(Effect.flatMap(takeAll), Effect.forever, Effect.forkScoped)
-  yield* Effect.forkScoped(keepUp(catalogue, () => ({ servers: sharing.controller, applied: controller?.replica.applied })))
-  if (roster !== undefined && id !== undefined) yield* Effect.forkScoped(askForMembers(roster, id))
+  yield* Effect.forkScoped(syncConfigs(catalogue, () => ({ servers: sharing.controller, applied: controller?.replica.applied })))
+  if (roster !== undefined && id !== undefined) yield* Effect.forkScoped(gossipMembership(roster, id))
   return {
     catalogue,
     handovers,
@@ -105,11 +105,11 @@ export const serveShards = Effect.fnUntraced(function*(
     router: yield* route({ catalogue, here: handovers, groups, converts }),
     serve: Effect.fnUntraced(function*(group, given) {
       const replica = startingConverted(given, converts)
-      handovers.set(group, yield* Effect.provideService(handOver({ group, replica, catalogue, groups, pieceSize, traffic }), Mail, mail))
+      handovers.set(group, yield* Effect.provideService(driveMigrations({ group, replica, catalogue, groups, pieceSize, traffic }), Mail, mail))
       yield* Effect.addFinalizer(() => Effect.sync(() => handovers.delete(group)))
     }),
     control: Effect.fnUntraced(function*(replica) {
-      controller = { replica, wishes: yield* makeWishes({ replica, catalogue, groups: [...groups.keys()] }) }
+      controller = { replica, wishes: yield* makeControllerRequests({ replica, catalogue, groups: [...groups.keys()] }) }
       yield* Effect.addFinalizer(() => Effect.sync(() => { controller = undefined }))
     })
   }

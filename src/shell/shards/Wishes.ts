@@ -11,7 +11,7 @@ import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
 import { Begin, Step, Wanted } from "../../shards/Controller.ts"
 import type { Task, TaskEvent } from "../../shards/Controller.ts"
 import type { Readable } from "../replica/Replica.ts"
-import type { Catalogue } from "./Catalogue.ts"
+import type { ConfigCache } from "./Catalogue.ts"
 
 export type ControllerReplica = Pick<Readable<MeasuredKV, Request, Reply>, "applied" | "ask" | "id">
 
@@ -27,7 +27,7 @@ export type Outcome =
   /** It may be done, or may still be. */
   | { readonly type: "unknown"; readonly reason: string }
 
-export interface Wishes {
+export interface ControllerRequests {
   readonly grant: (wish: Wish) => Effect.Effect<Outcome>
   /** The latest configuration, through the log. */
   readonly latest: Effect.Effect<Outcome>
@@ -62,14 +62,14 @@ const outcomeOf = ({ known, phase, wish }: Task, reason: string): Outcome => {
   return { type: phase === "notDone" ? "notDone" : "unknown", reason }
 }
 
-export interface WishesOptions {
+export interface ControllerRequestsOptions {
   readonly replica: ControllerReplica
-  readonly catalogue: Catalogue
+  readonly catalogue: ConfigCache
   /** Those that the cluster file has. */
   readonly groups: ReadonlyArray<GroupId>
 }
 
-export const makeWishes = Effect.fnUntraced(function*({ catalogue, groups, replica }: WishesOptions): Effect.fn.Return<Wishes> {
+export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, groups, replica }: ControllerRequestsOptions): Effect.fn.Return<ControllerRequests> {
   // One that leads asks nobody else.
   const self = Servers.of({ ids: [replica.id], ask: (_, request, patience) => replica.ask(request, patience) })
   const clerk = yield* Effect.provideService(makeClerk({ patience }), Servers, self)

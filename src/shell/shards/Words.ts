@@ -26,7 +26,7 @@ export type Opinion =
   /** The server that was asked doesn't lead the group. */
   | { readonly type: "notLeader"; readonly leader: ServerId | null }
 
-export type Word =
+export type ShardMessage =
   /** Which configurations follow this one? */
   | { readonly type: "configsAfter"; readonly num: number }
   | { readonly type: "configs"; readonly configs: ReadonlyArray<Config> }
@@ -48,18 +48,18 @@ export type Word =
   | { readonly type: "opinion"; readonly from: GroupId; readonly to: GroupId; readonly arrival: Arrival; readonly opinion: Opinion }
 
 /** Encodes a chunk in the log's format, because it may be large, and every other message as JSON. */
-export const encodeWord = (word: Word): string =>
+export const encodeShardMessage = (word: ShardMessage): string =>
   word.type === "piece" ? `piece ${word.from} ${word.to} ${pieceText(word.piece)}` : JSON.stringify(word)
 
 /** Decodes a message, which only a server of the cluster can have sent; `undefined` if it is from a newer version. */
-export const decodeWord = (text: string): Word | undefined => {
+export const decodeShardMessage = (text: string): ShardMessage | undefined => {
   const [head, from, to] = /^piece (\d+) (\d+) /.exec(text) ?? []
   if (head === undefined) {
-    const word = JSON.parse(text) as Word
+    const word = JSON.parse(text) as ShardMessage
     return types.has(word.type) ? word : undefined
   }
   const piece = pieceIn(text.slice(head.length))
   return piece && { type: "piece", from: Number(from), to: Number(to), piece }
 }
 
-const types: ReadonlySet<string> = new Set<Word["type"]>(["configsAfter", "configs", "membersAfter", "members", "offer", "opinion"])
+const types: ReadonlySet<string> = new Set<ShardMessage["type"]>(["configsAfter", "configs", "membersAfter", "members", "offer", "opinion"])

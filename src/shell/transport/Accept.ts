@@ -10,7 +10,7 @@ import * as tls from "node:tls"
 import type { ServerId } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
-import { isServerId, seatOf } from "../../wire/Place.ts"
+import { isServerId, serverNameOf } from "../../wire/Place.ts"
 import { Standing } from "../identity/Standing.ts"
 import type { Letter } from "../Transport.ts"
 import { frame, FrameSplitter, longestFrame } from "./Frames.ts"
@@ -27,14 +27,14 @@ import {
   refusal,
   silenceLimit
 } from "./Handshake.ts"
-import { areLetters, decodeLetters } from "./Letters.ts"
-import { isNote } from "./Notes.ts"
-import type { Line, Notes } from "./Notes.ts"
+import { isControlFrame, decodeControlFrame } from "./Letters.ts"
+import { isPriorityFrame } from "./Notes.ts"
+import type { Line, PriorityChannels } from "./Notes.ts"
 import { decodeParcels, type Way } from "./Parcels.ts"
-import { isPart, Joiner } from "./Parts.ts"
+import { isFragment, Reassembler } from "./Parts.ts"
 import { type Inbox, Inboxes } from "./Inboxes.ts"
 import { Beginning } from "./Peers.ts"
-import type { Acquaintances, Refusal } from "./Peers.ts"
+import type { PeerDirectory, Refusal } from "./Peers.ts"
 import { makeReports } from "./Reports.ts"
 import { otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
@@ -65,12 +65,12 @@ const taken = frame("+")
 export const accept = Effect.fnUntraced(function*(
   { called, files, left, letters, listen, notes, peers, self }: {
     readonly self: () => Identity
-    readonly peers: Acquaintances
+    readonly peers: PeerDirectory
     /** This one has been let in, or isn't connected any more. */
     readonly called: (hello: Hello) => void
     readonly left: (peer: ServerId) => void
     readonly letters: Inbox<Letter>
-    readonly notes: Notes
+    readonly notes: PriorityChannels
     readonly listen: Address
     /** Absent: no TLS. */
     readonly files: Certificates | undefined
@@ -98,7 +98,7 @@ export const accept = Effect.fnUntraced(function*(
   const connected = (socket: net.Socket): void => {
     const address = socket.remoteAddress ?? "a stranger"
     const splitter = new FrameSplitter(longestHello)
-    const joiner = new Joiner()
+    const joiner = new Reassembler()
     let way: Way | undefined
     let line: Line | undefined
     /** Dropped or refused: what else comes isn't heard. */
@@ -157,8 +157,8 @@ export const accept = Effect.fnUntraced(function*(
     const take = (from: Way, body: Buffer): void => {
       const count = countsOf(from.source)
       count.bytes += body.length
-      if (areLetters(body)) {
-        const texts = decodeLetters(body)
+      if (isControlFrame(body)) {
+        const texts = decodeControlFrame(body)
         if (typeof texts === "string") return drop(texts)
         count.messages += texts.length
         if (!letters.isFull) letters.put(texts.map((text) => ({ source: from.source, text })), body.length)
@@ -189,8 +189,8 @@ export const accept = Effect.fnUntraced(function*(
         if (over) break
         if (meeting) drop("speaks before it is welcome")
         else if (way === undefined) hear(body)
-        else if (isNote(body)) line!.take(body)
-        else if (isPart(body)) join(way, body)
+        else if (isPriorityFrame(body)) line!.take(body)
+        else if (isFragment(body)) join(way, body)
         else take(way, body)
       }
       if (areMore) socket.uncork()
@@ -253,7 +253,7 @@ export const accept = Effect.fnUntraced(function*(
 const notCertified = (socket: net.Socket, id: ServerId): Refusal | undefined => {
   if (!(socket instanceof tls.TLSSocket)) return undefined
   if (!isServerId(id)) return { reason: `${quote(id)} is not a server's id: a user's certificate cannot be a peer's` }
-  const reason = otherThan(seatOf(id), socket.getPeerCertificate().raw)
+  const reason = otherThan(serverNameOf(id), socket.getPeerCertificate().raw)
   return reason === undefined ? undefined : { reason }
 }
 

@@ -7,11 +7,11 @@
 import { defaultGroup, large, weight } from "../Transport.ts"
 import type { Extension, GroupId, Parcel } from "../Transport.ts"
 import { frame, longestFrame } from "./Frames.ts"
-import { encodeLetters } from "./Letters.ts"
+import { encodeControlFrame } from "./Letters.ts"
 import { Outbox, whileAway, whileConnected } from "./Outbox.ts"
 import type { OutboxLimits } from "./Outbox.ts"
 import { encodeParcels, parcelsToOlder } from "./Parcels.ts"
-import { Cutter, mostOnTheirWay } from "./Parts.ts"
+import { Fragmenter, maxFragmentsInFlight } from "./Parts.ts"
 
 /** For a peer that doesn't know what waits. */
 const nothing: OutboxLimits = { messages: 0, bytes: 0 }
@@ -54,19 +54,19 @@ class Lane<A> extends Outbox<A> {
 
 const parcelLane = (): Lane<Parcel> => new Lane(({ message }) => weight(message), encodeParcels, parcelsToOlder)
 
-export class Departures {
+export class SendQueue {
   /** Messages that have left. */
   messages = 0
   readonly #tooLong: (bytes: number) => void
   #tooLongCount = 0
   readonly #small = parcelLane()
   readonly #leaders = new Map<GroupId, Lane<Parcel>>()
-  readonly #mail = new Lane<string>((text) => 2 * text.length, encodeLetters)
+  readonly #mail = new Lane<string>((text) => 2 * text.length, encodeControlFrame)
   /** All but the first take turns. */
   readonly #lanes: Array<Lane<Parcel> | Lane<string>> = [this.#small, this.#mail]
   #limits = whileAway
   #takes: ReadonlySet<Extension> = new Set()
-  #cutter = new Cutter()
+  #cutter = new Fragmenter()
   /** Where the message comes from that is being cut. */
   #inParts: Lane<Parcel> | Lane<string> | undefined
   #partsOnTheirWay = 0
@@ -118,7 +118,7 @@ export class Departures {
   #begin(limits: OutboxLimits): void {
     this.#limits = limits
     for (const lane of this.#lanes) lane.limits = limits
-    this.#cutter = new Cutter()
+    this.#cutter = new Fragmenter()
     this.#inParts = undefined
     this.#partsOnTheirWay = 0
   }
@@ -167,7 +167,7 @@ export class Departures {
   }
 
   #part(): ReadonlyArray<Buffer> | undefined {
-    if (this.#partsOnTheirWay >= mostOnTheirWay) return undefined
+    if (this.#partsOnTheirWay >= maxFragmentsInFlight) return undefined
     this.#partsOnTheirWay++
     const part = this.#cutter.next()
     if (this.#cutter.done) this.#inParts = undefined

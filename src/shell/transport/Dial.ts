@@ -12,18 +12,18 @@ import * as tls from "node:tls"
 import type { ServerId } from "../../raft/Server.ts"
 import { Standing } from "../identity/Standing.ts"
 import type { Extension, Parcel } from "../Transport.ts"
-import { Departures } from "./Departures.ts"
+import { SendQueue } from "./Departures.ts"
 import { frame, FrameSplitter } from "./Frames.ts"
 import { decodeAnswer, encodeHello, type Hello, longestHello, silenceLimit, type Welcome } from "./Handshake.ts"
-import { isNote } from "./Notes.ts"
-import type { Line, Notes } from "./Notes.ts"
+import { isPriorityFrame } from "./Notes.ts"
+import type { Line, PriorityChannels } from "./Notes.ts"
 import type { Point } from "./Peers.ts"
 import type { Reports } from "./Reports.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
 import { otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
-import { seatOf } from "../../wire/Place.ts"
+import { serverNameOf } from "../../wire/Place.ts"
 import { reasonOf, tlsOptions } from "./Tls.ts"
 
 export interface Outgoing {
@@ -66,7 +66,7 @@ export const keepDialling = Effect.fnUntraced(function*(
     /** The peer says that this server was removed. */
     readonly removed: (at: Point) => void
     readonly address: Address
-    readonly notes: Notes
+    readonly notes: PriorityChannels
     readonly reports: Reports
     /** Absent: no TLS. */
     readonly files: Certificates | undefined
@@ -76,7 +76,7 @@ export const keepDialling = Effect.fnUntraced(function*(
   const run = Effect.runForkWith(yield* Effect.context())
   const { id } = hello()
   const where = `${dest} (${textOf(address)})`
-  const departures = new Departures((bytes) =>
+  const departures = new SendQueue((bytes) =>
     reports.warn(`${dest}, too long`, `${id} can't send ${dest} a message of ${bytes} bytes: it is longer than a frame may be`))
   const arriving = Buffer.alloc(longestHello)
   const count = { connections: 0, bytes: 0 }
@@ -127,9 +127,9 @@ export const keepDialling = Effect.fnUntraced(function*(
       : tls.connect({
         ...to,
         ...tlsOptions(files),
-        servername: seatOf(dest),
+        servername: serverNameOf(dest),
         checkServerIdentity: (_, certificate) => {
-          const wrong = otherThan(seatOf(dest), certificate.raw)
+          const wrong = otherThan(serverNameOf(dest), certificate.raw)
           return wrong === undefined ? undefined : new Error(wrong)
         }
       })
@@ -174,11 +174,11 @@ export const keepDialling = Effect.fnUntraced(function*(
     }
     const hear = (words: ReadonlyArray<Buffer>): void => {
       for (const word of words) {
-        if (isNote(word)) line?.take(word)
+        if (isPriorityFrame(word)) line?.take(word)
         else if (word.length === 0) departures.idle()
         else departures.taken()
       }
-      if (!words.every(isNote)) flush()
+      if (!words.every(isPriorityFrame)) flush()
     }
     const welcomed = (found: Welcome): void => {
       const known = Effect.catch(standing.welcomed({ ...found, id: dest }), ({ message }) => Effect.succeed(message))

@@ -6,7 +6,7 @@ import { Mail } from "../Transport.ts"
 import type { GroupId, Letter } from "../Transport.ts"
 import { Inbox } from "./Inboxes.ts"
 
-export interface GroupMail {
+export interface GroupControl {
   readonly own: Mail["Service"]
   /** What comes for a group before it has asked for its mail is lost. */
   readonly of: (group: GroupId) => Mail["Service"]
@@ -15,7 +15,7 @@ export interface GroupMail {
 const ofGroup = /^@([a-z0-9-]+) /
 
 /** Routes the messages of `mail` by group. No other consumer may receive from `mail`. */
-export const sortMail = (mail: Mail["Service"]): GroupMail => {
+export const routeByGroup = (mail: Mail["Service"]): GroupControl => {
   const own = new Inbox<Letter>()
   const inboxes = new Map<GroupId, Inbox<Letter>>()
   mail.listen(({ reply, source, text }) => {

@@ -11,10 +11,10 @@ import type { Disk, Participants, Standing } from "../identity/Standing.ts"
 import type { StorageError } from "../Storage.ts"
 import type { Extension } from "../Transport.ts"
 import { addressOf } from "../../wire/Address.ts"
-import { diskOf, seatOf } from "../../wire/Place.ts"
+import { diskOf, serverNameOf } from "../../wire/Place.ts"
 import { areVoters } from "./Members.ts"
 import { Beginning } from "./Peers.ts"
-import type { Acquaintances, Point, Refusal } from "./Peers.ts"
+import type { PeerDirectory, Point, Refusal } from "./Peers.ts"
 
 /** Of everything that peers say to each other. Another version is refused. */
 export const protocolVersion = 2
@@ -88,10 +88,10 @@ export const decodeHello = (body: Buffer): Hello | string => {
 }
 
 /** Whether the call is for a later disk of this server: it may have the one that is meant, and not know it yet. */
-const isForLaterDisk = (own: ServerId, dest: ServerId): boolean => seatOf(dest) === seatOf(own) && diskOf(dest) > diskOf(own)
+const isForLaterDisk = (own: ServerId, dest: ServerId): boolean => serverNameOf(dest) === serverNameOf(own) && diskOf(dest) > diskOf(own)
 
 /** Why `self`, who knows these `peers`, doesn't take messages from this one; `undefined`: it does. */
-export const refusal = (self: Identity, peers: Pick<Acquaintances, "refusal">, hello: Hello): Refusal | undefined => {
+export const refusal = (self: Identity, peers: Pick<PeerDirectory, "refusal">, hello: Hello): Refusal | undefined => {
   const { agreement, blank = false, cluster, configuration, dest, id, point = Beginning, version } = hello
   const because = (reason: string): Refusal => ({ reason })
   if (version !== protocolVersion) return because(`protocol version ${version}, here it is ${protocolVersion}`)

@@ -4,12 +4,12 @@
  */
 import { pack, unpack } from "../Packed.ts"
 
-export const encodeLetters = (texts: ReadonlyArray<string>): Buffer => pack({ mail: texts.map(({ length }) => length) }, texts)
+export const encodeControlFrame = (texts: ReadonlyArray<string>): Buffer => pack({ mail: texts.map(({ length }) => length) }, texts)
 
-export const areLetters = (body: Buffer): boolean => body[0] === 0x7b
+export const isControlFrame = (body: Buffer): boolean => body[0] === 0x7b
 
 /** A string says why these aren't letters. */
-export const decodeLetters = (body: Buffer): ReadonlyArray<string> | string => {
+export const decodeControlFrame = (body: Buffer): ReadonlyArray<string> | string => {
   const found = unpack(body)
   if (typeof found === "string") return found
   const lengths = (found.head as { readonly mail?: unknown } | null)?.mail

@@ -15,7 +15,7 @@ const mark = "\x02"
 /** The length of its frame fits into a byte. */
 const fits = /^[^\u0100-\uffff]{0,254}$/
 
-export const isNote = (body: Buffer): boolean => body[0] === mark.charCodeAt(0)
+export const isPriorityFrame = (body: Buffer): boolean => body[0] === mark.charCodeAt(0)
 
 /** The priority channel of one connection. */
 export interface Line {
@@ -26,10 +26,10 @@ export interface Line {
 }
 
 /** Opens the priority channel of a connection whose handshake is complete. */
-export type Notes = (peer: ServerId, socket: Writable) => Line
+export type PriorityChannels = (peer: ServerId, socket: Writable) => Line
 
 /** Creates priority channels. `letters` receives their messages; `post` sends an ordinary control message. */
-export const notesFor = (letters: Inbox<Letter>, post: (dest: ServerId, text: string) => void): Notes => (peer, socket) => {
+export const priorityChannels = (letters: Inbox<Letter>, post: (dest: ServerId, text: string) => void): PriorityChannels => (peer, socket) => {
   const say = (text: string): void => {
     if (!socket.writable || socket.writableNeedDrain || !fits.test(text)) post(peer, text)
     else socket.write(`\0\0\0${String.fromCharCode(1 + text.length)}${mark}${text}`, "latin1")

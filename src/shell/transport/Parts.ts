@@ -10,21 +10,21 @@
 import { FrameSplitter, headerOf, longestFrame } from "./Frames.ts"
 
 /** The number of frame bytes in a fragment: the size of one socket read. */
-export const partLength = 2 ** 16
+export const fragmentBytes = 2 ** 16
 
 /** The maximum number of fragments in flight: 1 MiB, which takes 0.1 s on a link of 10 MB/s. */
-export const mostOnTheirWay = 16
+export const maxFragmentsInFlight = 16
 
 const partHeader = 5
 
 /** Splits the frame bodies of one connection into fragments, one body at a time. */
-export class Cutter {
+export class Fragmenter {
   readonly #length: number
   #number = 0
   #left: Buffer | undefined
   #isFirst = false
 
-  constructor(length = partLength) {
+  constructor(length = fragmentBytes) {
     this.#length = length
   }
 
@@ -55,10 +55,10 @@ export class Cutter {
   }
 }
 
-export const isPart = (body: Buffer): boolean => body[0] === 0 || body[0] === 1
+export const isFragment = (body: Buffer): boolean => body[0] === 0 || body[0] === 1
 
 /** Reassembles the frames of one connection. A frame that lacks a fragment is dropped, as any message may be. */
-export class Joiner {
+export class Reassembler {
   #splitter = new FrameSplitter(longestFrame)
   /** Of the part that goes on with what has come. */
   #next: number | undefined

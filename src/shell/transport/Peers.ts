@@ -5,7 +5,7 @@ import { Configuration, Members } from "../../raft/Server.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
-import { diskOf, placeOf, seatOf } from "../../wire/Place.ts"
+import { diskOf, placeOf, serverNameOf } from "../../wire/Place.ts"
 import type { Participants } from "../identity/Standing.ts"
 
 /** Where a log has a configuration. */
@@ -41,7 +41,7 @@ interface Known {
 }
 
 /** The transport's view of the cluster's membership. */
-export interface Acquaintances {
+export interface PeerDirectory {
   /** Where the configuration in force is; of several groups, which each have their own, `Beginning`. */
   readonly point: Point
   /** Who votes, unless that is still as it was at first. */
@@ -65,13 +65,13 @@ export const latestDisks = (
   for (const j of new Set([...ids, own])) {
     const address = addressOf(j)
     if (address === undefined) continue
-    const at = `${seatOf(j)} ${textOf(address)}`
+    const at = `${serverNameOf(j)} ${textOf(address)}`
     if (diskOf(j) >= diskOf(found.get(at)?.[0] ?? j)) found.set(at, [j, address])
   }
   return new Map([...found.values()].filter(([j]) => j !== own))
 }
 
-export class Peers implements Acquaintances {
+export class Peers implements PeerDirectory {
   readonly #id: ServerId
   readonly #first: ReadonlyArray<ServerId>
   readonly #addresses: ReadonlyMap<ServerId, Address>
@@ -174,6 +174,6 @@ export class Peers implements Acquaintances {
 
   #addressOf(j: ServerId): Address | undefined {
     const place = this.#inForce.configuration.places?.[j] ?? this.#committed.configuration.places?.[j]
-    return (place === undefined ? undefined : placeOf(place)?.peers) ?? this.#addresses.get(seatOf(j)) ?? this.#callers.get(j)?.address
+    return (place === undefined ? undefined : placeOf(place)?.peers) ?? this.#addresses.get(serverNameOf(j)) ?? this.#callers.get(j)?.address
   }
 }

@@ -4,7 +4,7 @@
  */
 
 /** The maximum time to poll for a reply, in milliseconds. */
-export const longestPoll = 0.2
+export const maxPollMs = 0.2
 /** Questions between two tries, at most. */
 export const mostSkipped = 1024
 
@@ -31,6 +31,6 @@ export const polling = ({ nextTurn, now }: EventLoop = node): (isAwaited: () => 
   return (isAwaited) => {
     if (left > 0) return void left--
     if (latest === undefined) nextTurn(look)
-    latest = { isAwaited, until: now() + longestPoll }
+    latest = { isAwaited, until: now() + maxPollMs }
   }
 }

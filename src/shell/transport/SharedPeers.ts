@@ -4,23 +4,23 @@
  */
 import type { ServerId } from "../../raft/Server.ts"
 import type { Address } from "../../wire/Address.ts"
-import { placeOf, seatOf } from "../../wire/Place.ts"
-import type { Roster } from "../Roster.ts"
+import { placeOf, serverNameOf } from "../../wire/Place.ts"
+import type { GroupMembership } from "../Roster.ts"
 import { Beginning, latestDisks } from "./Peers.ts"
-import type { Acquaintances, Caller, Point, Refusal } from "./Peers.ts"
+import type { PeerDirectory, Caller, Point, Refusal } from "./Peers.ts"
 
-export class SharedPeers implements Acquaintances {
+export class ShardedPeers implements PeerDirectory {
   readonly point = Beginning
   readonly voters = undefined
   readonly #id: ServerId
-  readonly #roster: Roster
+  readonly #roster: GroupMembership
   readonly #addresses: ReadonlyMap<ServerId, Address>
   /** It has to do with the cluster; else it waits to be called. */
   #isIn: boolean
   readonly #callers = new Map<ServerId, Caller>()
 
   /** `addresses`: where the servers are that the cluster file has. */
-  constructor(id: ServerId, roster: Roster, addresses: ReadonlyMap<ServerId, Address>, waits: boolean) {
+  constructor(id: ServerId, roster: GroupMembership, addresses: ReadonlyMap<ServerId, Address>, waits: boolean) {
     this.#id = id
     this.#roster = roster
     this.#addresses = addresses
@@ -44,11 +44,11 @@ export class SharedPeers implements Acquaintances {
   dialled(): ReadonlyMap<ServerId, Address> {
     if (!this.#isIn && !this.#roster.hasByLog(this.#id)) return new Map()
     // (With its last disk this server may still be named where it is.)
-    const others = [...this.#roster.members, ...this.#callers.keys()].filter((j) => seatOf(j) !== seatOf(this.#id))
+    const others = [...this.#roster.members, ...this.#callers.keys()].filter((j) => serverNameOf(j) !== serverNameOf(this.#id))
     return latestDisks(this.#id, others, (j) => this.#addressOf(j))
   }
 
   #addressOf(j: ServerId): Address | undefined {
-    return placeOf(this.#roster.placeOf(j) ?? "")?.peers ?? this.#addresses.get(seatOf(j)) ?? this.#callers.get(j)?.address
+    return placeOf(this.#roster.placeOf(j) ?? "")?.peers ?? this.#addresses.get(serverNameOf(j)) ?? this.#callers.get(j)?.address
   }
 }

@@ -15,18 +15,18 @@ import type { Address } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { lastingIn } from "../Agreement.ts"
 import { Standing } from "../identity/Standing.ts"
-import type { Roster } from "../Roster.ts"
+import type { GroupMembership } from "../Roster.ts"
 import { defaultGroup, Mail, SharedTransport } from "../Transport.ts"
 import type { Extension, GroupId, Letter, Parcel, Transport } from "../Transport.ts"
 import { accept, type Incoming } from "./Accept.ts"
 import { type Dialler, keepDialling, type Outgoing } from "./Dial.ts"
 import { type Hello, type Identity, protocolVersion } from "./Handshake.ts"
 import { Inbox } from "./Inboxes.ts"
-import { notesFor } from "./Notes.ts"
-import { type Acquaintances, Beginning, isLater, Peers, type Point } from "./Peers.ts"
+import { priorityChannels } from "./Notes.ts"
+import { type PeerDirectory, Beginning, isLater, Peers, type Point } from "./Peers.ts"
 import { polling } from "./Polling.ts"
 import { makeReports } from "./Reports.ts"
-import { SharedPeers } from "./SharedPeers.ts"
+import { ShardedPeers } from "./SharedPeers.ts"
 import { checkFiles } from "./Tls.ts"
 import { TransportError } from "./TransportError.ts"
 
@@ -39,7 +39,7 @@ export interface TcpOptions extends Identity {
   /** Whom the cluster began with, sorted; none: the server waits to be added. Absent: it and its `peers`. */
   readonly first?: ReadonlyArray<ServerId>
   /** Where groups share the keys out: who takes part in each. Absent: all groups have all servers, and the log of the default group says who they are. */
-  readonly roster?: Roster
+  readonly roster?: GroupMembership
   readonly tls?: Certificates
   /** Without TLS, lets it listen where other machines can reach it: everyone there may then speak for any server. */
   readonly insecure?: boolean
@@ -80,7 +80,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
   const run = Effect.runForkWith(context)
   const first = options.first ?? [...options.peers.keys(), id].sort()
   const members = new Peers(id, first, options.peers)
-  const peers: Acquaintances = roster === undefined ? members : new SharedPeers(id, roster, options.peers, first.length === 0)
+  const peers: PeerDirectory = roster === undefined ? members : new ShardedPeers(id, roster, options.peers, first.length === 0)
   const { servers: _, ...lasting } = agreement ?? {}
   /** The log says who the servers are once they have changed: their files needn't agree on that any more. */
   const self = (): Identity => ({
@@ -110,7 +110,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     dialler?.post(text)
     dialler?.flush()
   }
-  const notes = notesFor(letters, post)
+  const notes = priorityChannels(letters, post)
   const letGo = (dest: ServerId) => {
     const { end } = diallers.get(dest)!
     diallers.delete(dest)
@@ -182,7 +182,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     mail
   }
   /** Whoever has a replica of the group tells the roster of its members. */
-  const changingIn = (roster: Roster, group: GroupId): Changing => ({
+  const changingIn = (roster: GroupMembership, group: GroupId): Changing => ({
     understood: (extension) => withoutIn(roster.membersOf(group), extension === "members" ? "groups" : extension)
   })
   const transport = SharedTransport.of({

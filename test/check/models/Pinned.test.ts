@@ -10,7 +10,7 @@ import { layerOf, modelOf } from "../../../check/models/Layer.ts"
 import { loadModels, specDirectory } from "../../../check/models/load.ts"
 import type { ModelSpec } from "../../../check/models/Table.ts"
 import { usualJar } from "../../../check/tools/tlc/Jar.ts"
-import { modulesOf, tlcReads } from "../../../check/models/TlcReads.ts"
+import { modulesOf, tlcInputsDigest } from "../../../check/models/TlcReads.ts"
 
 const named = (name: string): ModelSpec => loadModels().find((model) => model.name === name)!
 const raft = named("conflict")
@@ -19,7 +19,7 @@ describe("What TLC reads of a model", () => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-reads-"))
   afterAll(() => rmSync(folder, { recursive: true }))
   const { module } = layerOf(raft)
-  const usual = tlcReads(module, usualJar)
+  const usual = tlcInputsDigest(module, usualJar)
 
   /** With one text of one module replaced. */
   const edited = (file: string, from: string, to: string): string => {
@@ -27,7 +27,7 @@ describe("What TLC reads of a model", () => {
     const text = readFileSync(join(folder, file), "utf8")
     expect(text).toContain(from)
     writeFileSync(join(folder, file), text.replace(from, () => to))
-    return tlcReads(module, usualJar, new URL(`${pathToFileURL(folder).href}/`))
+    return tlcInputsDigest(module, usualJar, new URL(`${pathToFileURL(folder).href}/`))
   }
 
   test("are the modules that the model's own extends or instantiates, and theirs", () => {
@@ -43,8 +43,8 @@ describe("What TLC reads of a model", () => {
   test("another rule, property, bound, or jar is something else", () => {
     expect(edited("Election.tla", "!.currentTerm = @ + 1", "!.currentTerm = @ + 2")).not.toBe(usual)
     expect(edited("ReplicatedLog.tla", "Len(a) <= Len(b)", "TRUE")).not.toBe(usual)
-    expect(tlcReads({ ...module, cfg: module.cfg.replace(/MaxTerm = \d/, "MaxTerm = 9") }, usualJar)).not.toBe(usual)
-    expect(tlcReads(module, usualJar.replace("f", "0"))).not.toBe(usual)
+    expect(tlcInputsDigest({ ...module, cfg: module.cfg.replace(/MaxTerm = \d/, "MaxTerm = 9") }, usualJar)).not.toBe(usual)
+    expect(tlcInputsDigest(module, usualJar.replace("f", "0"))).not.toBe(usual)
   })
 
   test("a comment in other words, and a module that it doesn't read, are not", () => {
@@ -57,7 +57,7 @@ describe("What TLC reads of a model", () => {
 test("Every pin was made for the specification as it is", () => {
   const models = loadModels().filter(({ pinned }) => pinned !== undefined)
   expect(models.length).toBeGreaterThan(50)
-  const outdated = models.filter((model) => model.pinned!.reads !== tlcReads(layerOf(model).module, usualJar))
+  const outdated = models.filter((model) => model.pinned!.reads !== tlcInputsDigest(layerOf(model).module, usualJar))
   expect(outdated.map(({ name }) => `lockstep equal ${name} --pin`)).toEqual([])
 })
 

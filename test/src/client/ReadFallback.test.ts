@@ -8,7 +8,7 @@ import type { Clerk } from "../../../src/client/Clerk.ts"
 import { layerClerks } from "../../../src/client/Clerks.ts"
 import { Gateway } from "../../../src/client/Gateway.ts"
 import { readModes } from "../../../src/client/ReadMode.ts"
-import type { LookMode } from "../../../src/client/ReadMode.ts"
+import type { InternalReadMode } from "../../../src/client/ReadMode.ts"
 import { isDoubted } from "../../../src/client/Servers.ts"
 import type { Answer, Servers, Values } from "../../../src/client/Servers.ts"
 import { tableOf } from "../../../src/kv/Table.ts"
@@ -75,7 +75,7 @@ describe("The library's client", () => {
 })
 
 describe("The client inside a server", () => {
-  const look = (keys: ReadonlyArray<string>, mode?: LookMode) =>
+  const look = (keys: ReadonlyArray<string>, mode?: InternalReadMode) =>
     Gateway.use((gateway) => gateway.look(keys, timeoutMs, mode)).pipe(Effect.provide(layerClerks("s1")))
 
   test.each(["ends", "scan"] as const)("never returns a plain value from the log for a read in mode %s", (mode) => {

@@ -9,7 +9,7 @@ import { makeClerk } from "../../../src/client/Clerk.ts"
 import type { Clerk } from "../../../src/client/Clerk.ts"
 import { layerClerks } from "../../../src/client/Clerks.ts"
 import { layer } from "../../../src/client/RemoteServers.ts"
-import { layerBeside } from "../../../src/shell/operating/Beside.ts"
+import { layerLocalRouting } from "../../../src/shell/operating/Beside.ts"
 import { Front } from "../../../src/client/Front.ts"
 import { Gateway } from "../../../src/client/Gateway.ts"
 import { Servers } from "../../../src/client/Servers.ts"
@@ -229,7 +229,7 @@ describe("beside a replica", () => {
     cluster.leader = "s2"
     const asked: Array<string> = []
     const bytes = Array.from({ length: 256 }, (_, n) => String.fromCharCode(n)).join("")
-    const pool = layerClerks("s1").pipe(Layer.provide(layerBeside({ servers: byId() })), Layer.provide(front(asked)))
+    const pool = layerClerks("s1").pipe(Layer.provide(layerLocalRouting({ servers: byId() })), Layer.provide(front(asked)))
     const [, got] = await Effect.runPromise(
       Gateway.use((clerks) => Effect.all([clerks.execute({ op: "put", key: bytes, value: bytes }), clerks.execute({ op: "get", key: bytes })])).pipe(Effect.provide(pool))
     )

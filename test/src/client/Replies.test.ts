@@ -8,7 +8,7 @@ import * as Scope from "effect/Scope"
 import { once } from "node:events"
 import * as net from "node:net"
 import { expect, onTestFinished, test } from "vitest"
-import type { LookMode } from "../../../src/client/ReadMode.ts"
+import type { InternalReadMode } from "../../../src/client/ReadMode.ts"
 import { layer } from "../../../src/client/RemoteServers.ts"
 import { Servers } from "../../../src/client/Servers.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
@@ -60,7 +60,7 @@ const setUp = async (list: RespValue = error("ERR unknown command")) => {
       replying(value, servers.ask("s1", request, timeoutMs, shard)),
     commit: (value: RespValue) =>
       replying(value, servers.transact!("s1", { type: "commit", id: "4:1:1" }, timeoutMs, 2)),
-    read: (keys: ReadonlyArray<string>, value: RespValue, mode: LookMode = "linearizable") =>
+    read: (keys: ReadonlyArray<string>, value: RespValue, mode: InternalReadMode = "linearizable") =>
       replying(value, servers.look!("s1", keys, mode, timeoutMs))
   }
 }

@@ -10,7 +10,7 @@ import type { KV, Reply, Request } from "../../../src/kv/Sessions.ts"
 import { empty, get } from "../../../src/kv/Table.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import { patiently, Servers } from "../../../src/client/Servers.ts"
-import type { LookMode } from "../../../src/client/ReadMode.ts"
+import type { InternalReadMode } from "../../../src/client/ReadMode.ts"
 import type { Answer } from "../../../src/client/Servers.ts"
 import { ShardedServers } from "./ShardedServers.ts"
 import { Choices } from "../../../check/runs/simulation/replicas/Choices.ts"
@@ -95,7 +95,7 @@ export const onVirtualTime = <A, E>(
   const simulator = new Simulator(new Choices(departures))
   const { context } = new Host(simulator, new Chance(seed))
   const look = !(servers instanceof ShardedServers) ? servers.look
-    : servers.looks ? (server: ServerId, keys: ReadonlyArray<string>, mode: LookMode) => servers.look(server, keys, mode) : undefined
+    : servers.looks ? (server: ServerId, keys: ReadonlyArray<string>, mode: InternalReadMode) => servers.look(server, keys, mode) : undefined
   const service = Servers.of({
     ids: servers.ids,
     ...servers.shardOf === undefined ? {} : { shardOf: (key) => servers.shardOf!(key) },

@@ -7,7 +7,7 @@ import { layerClerks } from "../../../src/client/Clerks.ts"
 import { Front } from "../../../src/client/Front.ts"
 import { patiently } from "../../../src/client/Servers.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
-import { layerBeside } from "../../../src/shell/operating/Beside.ts"
+import { layerLocalRouting } from "../../../src/shell/operating/Beside.ts"
 import { Replica } from "../../../src/shell/replica/Replica.ts"
 import { RespServer } from "../../../src/shell/resp/RespServer.ts"
 import { freePorts } from "../../../check/tools/support/freePorts.ts"
@@ -39,7 +39,7 @@ export const startSharded = async (hashTags = false, looks = false): Promise<Sha
     })
     return RespServer.layer({ listen: { host, port: ports.get(id)! }, addresses, commandTimeout: 1_500 }).pipe(
       Layer.provide(layerClerks(id, { patience: 1_500 })),
-      Layer.provide(layerBeside({ servers: new Map([...ports].map(([id, port]) => [id, { host, port }])) })),
+      Layer.provide(layerLocalRouting({ servers: new Map([...ports].map(([id, port]) => [id, { host, port }])) })),
       Layer.provide(Layer.merge(front, Layer.succeed(Replica, memoryReplica())))
     )
   }

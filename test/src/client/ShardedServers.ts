@@ -5,7 +5,7 @@
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import type { LookMode } from "../../../src/client/ReadMode.ts"
+import type { InternalReadMode } from "../../../src/client/ReadMode.ts"
 import { kindOf } from "../../../src/client/ReadMode.ts"
 import { isConverted, isDoubted } from "../../../src/client/Servers.ts"
 import type { Answer, Values } from "../../../src/client/Servers.ts"
@@ -121,7 +121,7 @@ export class ShardedServers {
   }
 
   /** What a server says to a look. */
-  look(server: ServerId, keys: ReadonlyArray<string>, mode: LookMode = "linearizable"): Effect.Effect<Answer<Values>> {
+  look(server: ServerId, keys: ReadonlyArray<string>, mode: InternalReadMode = "linearizable"): Effect.Effect<Answer<Values>> {
     return Effect.andThen(this.dead.has(server) ? Effect.never : Effect.sleep(this.latency()), Effect.sync((): Answer<Values> => {
       const shard = shardOf(keys[0]!, this.#shards)
       const elsewhere = this.#elsewhere(server, shard)

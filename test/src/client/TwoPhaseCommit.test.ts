@@ -7,7 +7,7 @@ import { partsOf } from "../../../src/client/CrossShard.ts"
 import type { OneShard } from "../../../src/client/CrossShard.ts"
 import type { Refusal } from "../../../src/client/Gateway.ts"
 import type { Leader } from "../../../src/client/Leader.ts"
-import { transactionIn, transactionWords } from "../../../src/client/transactionWords.ts"
+import { transactionIn, transactionArguments } from "../../../src/client/transactionWords.ts"
 import { twoPhaseCommit } from "../../../src/client/TwoPhaseCommit.ts"
 import type { Swap } from "../../../src/kv/Map.ts"
 import type { TransactionRequest, Vote } from "../../../src/shards/Intents.ts"
@@ -144,7 +144,7 @@ describe("On the wire", () => {
     ...(["settle", "commit", "abort", "forget"] as const).map((type) => ({ type, id: "4:2:1" })),
     { type: "convert" }
   ])("a $type request arrives as it was sent", (request) => {
-    const [name, ...rest] = transactionWords(request, (text) => text)
+    const [name, ...rest] = transactionArguments(request, (text) => text)
     expect(transactionIn([name!.toUpperCase(), ...rest])).toStrictEqual(request)
   })
 

@@ -16,7 +16,7 @@ import { ShardedServers } from "./ShardedServers.ts"
 import { Random } from "../../../check/tools/support/Random.ts"
 import { byClerk } from "../../../check/runs/nemesis/redisTransactors.ts"
 import { LockHolders } from "../../../check/runs/nemesis/LockHolders.ts"
-import { Transactors } from "../../../check/runs/nemesis/Transactors.ts"
+import { TransactionClients } from "../../../check/runs/nemesis/Transactors.ts"
 import { workloads } from "../../../check/runs/nemesis/workloads.ts"
 import type { WorkloadName } from "../../../check/runs/nemesis/workloads.ts"
 
@@ -34,7 +34,7 @@ const run = (name: WorkloadName, transactBy: (clerk: Clerk) => ReturnType<typeof
     const clock = yield* Clock.Clock
     const random = new Random(1)
     const clients = yield* Effect.forEach(Array.from({ length: 8 }), () => Effect.map(makeClerk(), transactBy))
-    const transactors = new Transactors({
+    const transactors = new TransactionClients({
       clients,
       patient: transactBy(yield* makeClerk()),
       workload: workloads[name](random),
@@ -85,7 +85,7 @@ describe.each(["append", "bank"] as const)("%s", (name) => {
 test.each(["append", "bank", "lock"] as const)("%s: somebody with patience is first, and tells how long an answer takes", async (name) => {
   let time = 0
   const told: Array<number> = []
-  const transactors: Transactors = new Transactors({
+  const transactors: TransactionClients = new TransactionClients({
     clients: [(_, patience) => Effect.sync(() => {
       told.push(patience)
       transactors.finish()

@@ -2,7 +2,7 @@
 // Method: a group's machine, with entries as they are encoded.
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
-import { transactionIn, transactionWords } from "../../../src/client/transactionWords.ts"
+import { transactionIn, transactionArguments } from "../../../src/client/transactionWords.ts"
 import type { Operation, Swap } from "../../../src/kv/Map.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { Read } from "../../../src/shards/Access.ts"
@@ -83,7 +83,7 @@ test("after any entries, a snapshot and a migration in rounds of small chunks gi
       if (type === "command") log.command(operation, 1, elapsed)
       else {
         log.transact(request, 1, elapsed)
-        expect(plain(transactionIn(transactionWords(request, (text) => text)))).toEqual(plain(request))
+        expect(plain(transactionIn(transactionArguments(request, (text) => text)))).toEqual(plain(request))
       }
       expect(machine.fromPieces([...machine.piecesOf(log.state, 50)])).toEqual(log.state)
       if (n % 3 > 0) continue

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest"
 import { execute } from "../../../src/kv/Map.ts"
 import type { Data, Operation, Swap } from "../../../src/kv/Map.ts"
 import * as Table from "../../../src/kv/Table.ts"
-import { finder } from "../../../src/shards/finder.ts"
+import { cachedScan } from "../../../src/shards/finder.ts"
 import { partIn, partName, partValues } from "../../../src/shards/Listing.ts"
 import { Commit, Finish, LockKeys, lockOf, recordOf } from "../../../src/shards/Transactions.ts"
 
@@ -65,7 +65,7 @@ describe("a shard's keys, and their number", () => {
 
 test("keys are found anew where a table has changed, and only there", () => {
   const looked: Array<string> = []
-  const find = finder((key) => {
+  const find = cachedScan((key) => {
     looked.push(key)
     return key.startsWith("x")
   })

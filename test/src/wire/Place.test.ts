@@ -1,6 +1,6 @@
 // Goal: places go through a log, and come out as they were. Method: there and back; what is none.
 import { expect, test } from "vitest"
-import { placeOf, placeText, seatOf } from "../../../src/wire/Place.ts"
+import { placeOf, placeText, serverNameOf } from "../../../src/wire/Place.ts"
 
 const at = (port: number) => ({ host: "::1", port })
 
@@ -16,5 +16,5 @@ test.each(["", "1", "null", "[]", "{\"peers\":\"a:1\"}", "{\"peers\":\"a:1\",\"c
   "%j is no place", (text) => expect(placeOf(text)).toBeUndefined())
 
 test("later disks of a server have its seat", () => {
-  expect(["s2", "s2.2", "s12.10"].map(seatOf)).toEqual(["s2", "s2", "s12"])
+  expect(["s2", "s2.2", "s12.10"].map(serverNameOf)).toEqual(["s2", "s2", "s12"])
 })

@@ -12,13 +12,13 @@ import type { Client, Outcome, Party } from "../Clients.ts"
 import { Deadlines, keepsTime, serversNeeds } from "../Deadlines.ts"
 import { doors, network } from "../Network.ts"
 import { play } from "../Play.ts"
-import type { PlayOptions } from "../Play.ts"
+import type { FaultLoopOptions } from "../Play.ts"
 import { processes, ServerProcess } from "../Processes.ts"
 import { Watch } from "../Watch.ts"
 import type { Watched } from "../Watch.ts"
 import type { Place, Reads, Target, TargetClient } from "./Target.ts"
 
-export interface TargetOptions extends PlayOptions {
+export interface TargetOptions extends FaultLoopOptions {
   readonly target: Target
   readonly servers: number
   readonly clients: number
@@ -26,7 +26,7 @@ export interface TargetOptions extends PlayOptions {
 }
 
 /** Runs the fault injection. The processes exit however the effect ends. */
-export const tormentTarget = (options: TargetOptions) => Effect.scoped(tormentIn(options))
+export const runTarget = (options: TargetOptions) => Effect.scoped(tormentIn(options))
 
 const tormentIn = Effect.fnUntraced(function*({ clients, reads, target, ...options }: TargetOptions) {
   const { folder, seed } = options

@@ -9,7 +9,7 @@ import type { Clock, Due } from "../rules/Clock.ts"
 import type { Chance } from "../rules/Chance.ts"
 
 /** What may befall one. Only the last kind does no harm to leases. */
-export type ClockTrouble =
+export type SimulatedClockFaults =
   /** It runs at another speed, or, at 0, it stops, perhaps because its whole machine does. `alone`: the other servers don't hear of it. */
   | { readonly kind: "speed"; readonly speed: number; readonly asleep: boolean; readonly alone: boolean }
   /** It skips so many milliseconds. */
@@ -17,7 +17,7 @@ export type ClockTrouble =
   /** Somebody sets the time of day, by so many milliseconds. */
   | { readonly kind: "day"; readonly by: number }
 
-export const clockTroubleOf = (chance: Chance): ClockTrouble => {
+export const clockTroubleOf = (chance: Chance): SimulatedClockFaults => {
   const dice = chance.below(10)
   if (dice < 2) return { kind: "day", by: Math.round(chance.between(-100_000, 100_000)) }
   if (dice < 4) return { kind: "jump", by: Math.round(chance.between(50, 600)) }
@@ -53,7 +53,7 @@ interface Sleeper {
 }
 
 /** The clock of one machine, in milliseconds from 0. */
-export class OwnClock {
+export class MachineClock {
   readonly #time: Clock
   readonly #usual: number
   #speed: number

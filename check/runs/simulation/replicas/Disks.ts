@@ -11,7 +11,7 @@ import { meant, nextStep, successorOf } from "../../../../src/shell/operating/Pl
 import type { Replicated } from "../../../../src/shell/replica/Replica.ts"
 import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import { placeIn } from "./Introductions.ts"
-import type { Introductions } from "./Introductions.ts"
+import type { IdentityHandshakes } from "./Introductions.ts"
 import type { Machines, Serving } from "./Machines.ts"
 
 export const diskFaults = ["wipe", "restore", "swap"] as const
@@ -39,7 +39,7 @@ export interface Group {
 
 /** A world whose servers know each other's disks. */
 export interface Identified extends Machines<Serving> {
-  readonly introductions: Pick<Introductions<never>, "hasAnotherDisk" | "isKnown" | "lost">
+  readonly introductions: Pick<IdentityHandshakes<never>, "hasAnotherDisk" | "isKnown" | "lost">
   /** Those that the server is in. */
   readonly groupsOf: (id: ServerId) => ReadonlyArray<Group>
   /** Whether the server counts, in all of its groups, with what it has. */

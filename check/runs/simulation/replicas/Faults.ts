@@ -7,7 +7,7 @@ import type { PartitionKind } from "../../fuzz/Network.ts"
 import type { Changed, Wish } from "../../../../src/shell/replica/Members.ts"
 import type { Chance } from "../rules/Chance.ts"
 import { clockTroubleOf } from "./Clocks.ts"
-import type { ClockTrouble } from "./Clocks.ts"
+import type { SimulatedClockFaults } from "./Clocks.ts"
 import { isIdentified, loseDisk } from "./Disks.ts"
 import type { LostDisk } from "./Disks.ts"
 import type { CrashKind, Machines, Serving } from "./Machines.ts"
@@ -33,7 +33,7 @@ export type Fault = { readonly at: number; readonly lasts: number } & (
     readonly outward: boolean
   }
   | { readonly type: "snapshot"; readonly whom: Whom }
-  | { readonly type: "clock"; readonly whom: Whom; readonly trouble: ClockTrouble }
+  | { readonly type: "clock"; readonly whom: Whom; readonly trouble: SimulatedClockFaults }
   /** Only in an `Identified` world. */
   | LostDisk & { readonly whom: Whom }
   /** A third of all servers, side by side: a whole group, where there are three. */

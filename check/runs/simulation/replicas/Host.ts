@@ -7,13 +7,13 @@ import * as Logger from "effect/Logger"
 import * as Random from "effect/Random"
 import * as Scheduler from "effect/Scheduler"
 import type { Chance } from "../rules/Chance.ts"
-import { OwnClock } from "./Clocks.ts"
+import { MachineClock } from "./Clocks.ts"
 import type { Simulator } from "./Simulator.ts"
 import type { Moment } from "./Timing.ts"
 
 export class Host {
   readonly chance: Chance
-  readonly clock: OwnClock
+  readonly clock: MachineClock
   /** How many milliseconds its time of day is ahead of the others'. */
   ahead: number
   /** What its programs run with: Effect's Clock, Random and Scheduler, and no log. */
@@ -28,7 +28,7 @@ export class Host {
   constructor(simulator: Simulator, chance: Chance, ahead = 0, speed = 1) {
     this.#simulator = simulator
     this.chance = chance
-    this.clock = new OwnClock(simulator.clock, speed)
+    this.clock = new MachineClock(simulator.clock, speed)
     this.ahead = ahead
     this.context = Context.make(Clock.Clock, this.#effectClock()).pipe(
       Context.add(Random.Random, {

@@ -14,7 +14,7 @@ import type { Transport } from "../../../../src/shell/Transport.ts"
 import { Peers } from "../../../../src/shell/transport/Peers.ts"
 import type { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import type { Group, Identified } from "./Disks.ts"
-import { addressIn, cluster, Introductions, laterDisks } from "./Introductions.ts"
+import { addressIn, cluster, IdentityHandshakes, laterDisks } from "./Introductions.ts"
 import type { Life } from "./Machines.ts"
 import { World } from "./World.ts"
 import type { WorldOptions } from "./World.ts"
@@ -22,7 +22,7 @@ import type { WorldOptions } from "./World.ts"
 type Program = Replica["Service"]
 
 export class IdentifiedWorld extends World implements Identified {
-  readonly introductions = new Introductions<Program>(this, (machine, life, work) => this.does(machine, life, work))
+  readonly introductions = new IdentityHandshakes<Program>(this, (machine, life, work) => this.does(machine, life, work))
 
   constructor(options: WorldOptions) {
     super(options, laterDisks(options.configuration.servers))

@@ -10,9 +10,9 @@ import type { StorageError } from "../../../../src/shell/Storage.ts"
 import { meet, protocolVersion, refusal } from "../../../../src/shell/transport/Handshake.ts"
 import type { Hello } from "../../../../src/shell/transport/Handshake.ts"
 import { Beginning, isLater } from "../../../../src/shell/transport/Peers.ts"
-import type { Acquaintances } from "../../../../src/shell/transport/Peers.ts"
+import type { PeerDirectory } from "../../../../src/shell/transport/Peers.ts"
 import { addressOf } from "../../../../src/wire/Address.ts"
-import { diskOf, placeText, seatOf } from "../../../../src/wire/Place.ts"
+import { diskOf, placeText, serverNameOf } from "../../../../src/wire/Place.ts"
 import type { Place } from "../../../../src/wire/Place.ts"
 import type { Life, Machines, Serving } from "./Machines.ts"
 
@@ -22,7 +22,7 @@ export interface Party<Program> {
   readonly machine: ServerId
   readonly life: Life<Program>
   readonly standing: Standing["Service"]
-  readonly peers: Acquaintances
+  readonly peers: PeerDirectory
   /** Whom it has called, and when; and who has let it in: those take its messages. */
   readonly called: Map<ServerId, number>
   readonly reaches: Map<ServerId, Party<Program>>
@@ -37,7 +37,7 @@ const callLasts = 200
 /** How many disks a server may have had in a run. */
 const mostDisks = 6
 
-export const addressIn = (id: ServerId) => addressOf(`${seatOf(id)}:1`)!
+export const addressIn = (id: ServerId) => addressOf(`${serverNameOf(id)}:1`)!
 /** Where a server is reached, as the log has it. */
 export const placeIn = (id: ServerId): string => placeText({ peers: addressIn(id), clients: addressIn(id) } satisfies Place)
 
@@ -45,7 +45,7 @@ export const placeIn = (id: ServerId): string => placeText({ peers: addressIn(id
 export const laterDisks = (servers: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> =>
   servers.flatMap((id) => Array.from({ length: mostDisks - 1 }, (_, n) => `${id}.${n + 2}`))
 
-export class Introductions<Program extends Serving> {
+export class IdentityHandshakes<Program extends Serving> {
   readonly #world: Machines<Program>
   /** The server's machine does something, if this life of it goes on. */
   readonly #does: (machine: ServerId, life: Life<Program>, work: Effect.Effect<unknown>) => void
@@ -109,7 +109,7 @@ export class Introductions<Program extends Serving> {
 
   /** Where what the one sends the other arrives, if it does. */
   reached(source: ServerId, dest: ServerId): Party<Program> | undefined {
-    return this.#parties.get(seatOf(source))?.reaches.get(dest)
+    return this.#parties.get(serverNameOf(source))?.reaches.get(dest)
   }
 
   /** Those who wouldn't be let in any more by this server are cut off from it. */
@@ -150,7 +150,7 @@ export class Introductions<Program extends Serving> {
         if (to?.life.over === false || now < (from.called.get(dest) ?? -Infinity) + callLasts) continue
         from.called.set(dest, now)
         const hello = helloOf(from, dest)
-        this.#world.network.connection(from.machine, seatOf(dest), () => this.#hear(from, hello), () => {})
+        this.#world.network.connection(from.machine, serverNameOf(dest), () => this.#hear(from, hello), () => {})
       }
       return Effect.sleep(callEvery)
     })
@@ -159,7 +159,7 @@ export class Introductions<Program extends Serving> {
   /** Somebody has called: is let in, or told why not. */
   #hear(from: Party<Program>, hello: Hello): void {
     const { dest } = hello
-    const to = this.#parties.get(seatOf(dest))
+    const to = this.#parties.get(serverNameOf(dest))
     if (to === undefined) return
     const { id, life, machine, peers, standing } = to
     const refused = refusal({ cluster, id, configuration: "" }, peers, hello)
@@ -204,7 +204,7 @@ const helloOf = ({ id, peers, standing }: Pick<Party<never>, "id" | "peers" | "s
   id,
   dest,
   incarnation: "",
-  address: `${seatOf(id)}:1`,
+  address: `${serverNameOf(id)}:1`,
   ...peers.point === Beginning ? {} : { point: peers.point },
   ...peers.voters === undefined ? {} : { voters: peers.voters },
   ...standing.own

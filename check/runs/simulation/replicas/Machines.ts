@@ -23,7 +23,7 @@ import type { StorageError } from "../../../../src/shell/Storage.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
 import type { Letter, Mail, Parcel, Transport } from "../../../../src/shell/Transport.ts"
-import { seatOf } from "../../../../src/wire/Place.ts"
+import { serverNameOf } from "../../../../src/wire/Place.ts"
 import type { Change } from "../../fuzz/Change.ts"
 import type { Violation } from "../../fuzz/Run.ts"
 import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
@@ -32,7 +32,7 @@ import type { Chance } from "../rules/Chance.ts"
 import { call } from "./Calls.ts"
 import type { Question } from "./Calls.ts"
 import type { Choices } from "./Choices.ts"
-import type { ClockTrouble } from "./Clocks.ts"
+import type { SimulatedClockFaults } from "./Clocks.ts"
 import { Host } from "./Host.ts"
 import { calm, Network } from "./Network.ts"
 import type { Address, Conditions } from "./Network.ts"
@@ -335,7 +335,7 @@ export abstract class Machines<Program extends Serving> {
   }
 
   /** Something befalls its clock, until that is over. */
-  troubleClock(id: ServerId, trouble: ClockTrouble): void {
+  troubleClock(id: ServerId, trouble: SimulatedClockFaults): void {
     const host = this.#hosts.get(id)!
     this.#count(`clocks.${trouble.kind}`)
     this.tell(id, `its clock: ${JSON.stringify(trouble)}`)
@@ -349,7 +349,7 @@ export abstract class Machines<Program extends Serving> {
   }
 
   /** Its clock runs as usual. */
-  mendClock(id: ServerId, trouble?: ClockTrouble): void {
+  mendClock(id: ServerId, trouble?: SimulatedClockFaults): void {
     this.#hosts.get(id)!.clock.run()
     if (trouble?.kind !== "speed") return
     if (trouble.asleep) this.resume(id)
@@ -441,7 +441,7 @@ export abstract class Machines<Program extends Serving> {
       ids: this.ids,
       ask: (id, request, patience, shard) =>
         Effect.suspend(() => {
-          const server = seatOf(id)
+          const server = serverNameOf(id)
           this.asks(request)
           const asked = JSON.parse(JSON.stringify(request)) as Request
           return this.call<Answer, Reply>(client, server, {
@@ -570,8 +570,8 @@ export abstract class Machines<Program extends Serving> {
 
   /** Something for whatever life `dest` has then: it may be lost, late or repeated. */
   protected deliver(source: ServerId, dest: ServerId, put: (life: Life<Program>) => void): void {
-    const machine = seatOf(dest)
-    this.network.carry(seatOf(source), machine, () => {
+    const machine = serverNameOf(dest)
+    this.network.carry(serverNameOf(source), machine, () => {
       const life = this.#lives.get(machine)
       if (life !== undefined) this.#hosts.get(machine)!.arrives(() => put(life))
     })

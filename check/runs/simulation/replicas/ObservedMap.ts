@@ -34,7 +34,7 @@ interface Session {
   readonly asked: Set<number>
 }
 
-export class ObservedMap extends Observed {
+export class ObservedStore extends Observed {
   /** Each server's, as its applied entries have made it. */
   readonly #machines: Map<ServerId, KV>
   readonly #sessions = new Map<SessionId, Session>()

@@ -27,13 +27,13 @@ import { Replica } from "../../../../src/shell/replica/Replica.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
-import { seatOf } from "../../../../src/wire/Place.ts"
+import { serverNameOf } from "../../../../src/wire/Place.ts"
 import type { Change } from "../../fuzz/Change.ts"
 import type { Violation } from "../../fuzz/Run.ts"
 import { Machines } from "./Machines.ts"
 import type { Life, MachinesOptions } from "./Machines.ts"
 import type { Address } from "./Network.ts"
-import { ObservedMap } from "./ObservedMap.ts"
+import { ObservedStore } from "./ObservedMap.ts"
 
 export interface WorldOptions extends MachinesOptions {
   readonly configuration: Configuration
@@ -46,7 +46,7 @@ export interface WorldOptions extends MachinesOptions {
 }
 
 export class World extends Machines<Replica["Service"]> {
-  readonly observed: ObservedMap
+  readonly observed: ObservedStore
   readonly configuration: Configuration
 
   /** `laterDisks`: as which servers take part that have lost a disk. */
@@ -54,13 +54,13 @@ export class World extends Machines<Replica["Service"]> {
     const { configuration, count = () => {}, joining = [], mayBeOld, onStep = () => {} } = options
     super([...configuration.servers, ...joining], options)
     this.configuration = configuration
-    this.observed = new ObservedMap([...this.ids, ...laterDisks], configuration.settings, {
+    this.observed = new ObservedStore([...this.ids, ...laterDisks], configuration.settings, {
       count,
       step: (change) => {
         this.tellStep(this.observed, change)
         const { before, server, step } = change.taken
         // While leadership is handed on, clients wait for the next leader.
-        if (before.role === "leader" && !before.handedOver && step.server.role !== "leader") this.nobodyWaitsInVain(server, this.replica(seatOf(server)))
+        if (before.role === "leader" && !before.handedOver && step.server.role !== "leader") this.nobodyWaitsInVain(server, this.replica(serverNameOf(server)))
         onStep(change)
       },
       violation: ({ detail, property }) => this.violate(property, detail)
@@ -130,7 +130,7 @@ export class World extends Machines<Replica["Service"]> {
       look: (id, keys, mode, patience) =>
         Effect.suspend(() => {
           if (!isReadMode(mode)) return Effect.succeed({ type: "refused", reason: "nobody asks for that here" })
-          const server = seatOf(id)
+          const server = serverNameOf(id)
           let committed = 0
           return this.call(client, server, {
             put: (replica) => {

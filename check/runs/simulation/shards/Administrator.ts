@@ -2,14 +2,14 @@
 import * as Effect from "effect/Effect"
 import type { Wish } from "../../../../src/shards/Configs.ts"
 import type { Change } from "./Plan.ts"
-import type { SharedWorld } from "./SharedWorld.ts"
+import type { ShardedSimulation } from "./SharedWorld.ts"
 
 /** Milliseconds for one attempt, and between two. */
 const patience = 4000
 const pause = 50
 
 /** Until it is done, refused, or may be done; or until so many milliseconds are over. */
-export const wish = Effect.fnUntraced(function*(world: SharedWorld, wished: Wish, limit: number) {
+export const wish = Effect.fnUntraced(function*(world: ShardedSimulation, wished: Wish, limit: number) {
   const { controller } = world.sharing
   const end = world.simulator.now + limit
   for (let turn = 0; world.simulator.now < end; turn++) {
@@ -28,14 +28,14 @@ export const wish = Effect.fnUntraced(function*(world: SharedWorld, wished: Wish
   return undefined
 })
 
-const wishOf = (world: SharedWorld, change: Change): Wish => {
+const wishOf = (world: ShardedSimulation, change: Change): Wish => {
   if (change.type === "move") return { type: "move", shard: change.shard, group: change.group }
   const takesPart = (g: number) => world.config.groups.includes(g)
   const leaves = takesPart(change.groups[0]!)
   return { type: leaves ? "leave" : "join", groups: change.groups.filter((g) => takesPart(g) === leaves) }
 }
 
-export const carryOutChange = (world: SharedWorld, change: Change): Effect.Effect<void> =>
+export const carryOutChange = (world: ShardedSimulation, change: Change): Effect.Effect<void> =>
   Effect.sleep(change.at).pipe(
     Effect.andThen(Effect.suspend(() => wish(world, wishOf(world, change), 2000))),
     Effect.asVoid

@@ -12,39 +12,39 @@ import type { GroupId } from "../../../../src/shards/Configs.ts"
 import { own, presentIdOn } from "../../../../src/shell/identity/Owner.ts"
 import { openData } from "../../../../src/shell/operating/GroupData.ts"
 import type { ServerFolder } from "../../../../src/shell/operating/GroupData.ts"
-import { participate } from "../../../../src/shell/operating/Participation.ts"
+import { hostGroups } from "../../../../src/shell/operating/Participation.ts"
 import { Observer } from "../../../../src/shell/replica/Observer.ts"
-import { controllerName, Roster } from "../../../../src/shell/Roster.ts"
+import { controllerName, GroupMembership } from "../../../../src/shell/Roster.ts"
 import type { GroupReplica } from "../../../../src/shell/shards/Handover.ts"
 import { serveShards } from "../../../../src/shell/shards/Shards.ts"
 import type { Shards } from "../../../../src/shell/shards/Shards.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
-import { sortMail } from "../../../../src/shell/transport/GroupMail.ts"
-import { SharedPeers } from "../../../../src/shell/transport/SharedPeers.ts"
+import { routeByGroup } from "../../../../src/shell/transport/GroupMail.ts"
+import { ShardedPeers } from "../../../../src/shell/transport/SharedPeers.ts"
 import { Mail, SharedTransport } from "../../../../src/shell/Transport.ts"
 import type { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import type { Group, Identified } from "../replicas/Disks.ts"
-import { addressIn, cluster, Introductions, laterDisks } from "../replicas/Introductions.ts"
+import { addressIn, cluster, IdentityHandshakes, laterDisks } from "../replicas/Introductions.ts"
 import type { Life } from "../replicas/Machines.ts"
 import { folderOf } from "../replicas/SimulatedDisk.ts"
-import { ofLeaders, SharedWorld } from "./SharedWorld.ts"
-import type { SharedProgram, SharedWorldOptions } from "./SharedWorld.ts"
+import { ofLeaders, ShardedSimulation } from "./SharedWorld.ts"
+import type { ShardedProgram, ShardedSimulationOptions } from "./SharedWorld.ts"
 
-type Participation = Effect.Success<ReturnType<typeof participate<never>>>
+type Participation = Effect.Success<ReturnType<typeof hostGroups<never>>>
 
-interface Program extends SharedProgram {
+interface Program extends ShardedProgram {
   readonly participation: Participation
 }
 
 /** Folders of groups, by the names of files in them. */
 const groupsIn = (names: ReadonlyArray<string>) => [...new Set(names.flatMap((name) => name.includes("/") ? [name.split("/")[0]!] : []))]
 
-export class IdentifiedSharedWorld extends SharedWorld implements Identified {
-  readonly introductions = new Introductions<SharedProgram>(this, (machine, life, work) => this.does(machine, life, work))
+export class IdentifiedShardedSimulation extends ShardedSimulation implements Identified {
+  readonly introductions = new IdentityHandshakes<ShardedProgram>(this, (machine, life, work) => this.does(machine, life, work))
 
-  constructor(options: SharedWorldOptions) {
+  constructor(options: ShardedSimulationOptions) {
     super(options, laterDisks)
   }
 
@@ -87,20 +87,20 @@ export class IdentifiedSharedWorld extends SharedWorld implements Identified {
     return running.reduce((sum, { name }) => sum + this.logs.get(name!)!.underWay(this.idOf(machine)), 0)
   }
 
-  protected override begin(machine: ServerId, life: Life<SharedProgram>): Effect.Effect<never, StorageError> {
+  protected override begin(machine: ServerId, life: Life<ShardedProgram>): Effect.Effect<never, StorageError> {
     return Effect.gen({ self: this }, function*() {
       const { introductions, sharing } = this
       const disk = this.diskOf(machine, life)
       const fileName = introductions.fileName(machine)
       const id = yield* presentIdOn(disk, fileName, machine)
       introductions.names(machine, id)
-      const roster = new Roster(sharing)
+      const roster = new GroupMembership(sharing)
       const data = yield* openData({ id, joins: false, sharing }, roster, this.#folder(machine, life, disk))
       const { first, standing } = data
-      const peers = new SharedPeers(id, roster, new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)])), first.length === 0)
+      const peers = new ShardedPeers(id, roster, new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)])), first.length === 0)
       yield* Effect.forkIn(introductions.begin({ id, machine, life, standing, peers }), life.scope)
 
-      const mail = sortMail(this.mail(id, life))
+      const mail = routeByGroup(this.mail(id, life))
       const shards = yield* Effect.provideService(serveShards({ sharing: roster, roster, id, pieceSize: this.pieceSize }), Mail, mail.own)
       const groups = new Map<GroupId, GroupReplica>()
       const watched: Shards = {
@@ -114,7 +114,7 @@ export class IdentifiedSharedWorld extends SharedWorld implements Identified {
       const transport = SharedTransport.of({
         of: (group) => Effect.sync(() => ({ ...this.#around(machine, life, group).transport, mail: mail.of(group), goBy: () => Effect.void }))
       })
-      const participation = yield* participate<never>({
+      const participation = yield* hostGroups<never>({
         file: { addresses: new Map(), configuration: this.configuration },
         id,
         sharing,
@@ -140,13 +140,13 @@ export class IdentifiedSharedWorld extends SharedWorld implements Identified {
   }
 
   /** What the replica of a group runs on, from now on. */
-  #around(machine: ServerId, life: Life<SharedProgram>, group: string) {
+  #around(machine: ServerId, life: Life<ShardedProgram>, group: string) {
     const configuration = { ...this.configuration, servers: this.firstOf(group) }
     return this.surroundings(machine, life, { group, configuration, observed: this.logs.get(group)! })
   }
 
   /** What the server has on its disk. */
-  #folder(machine: ServerId, life: Life<SharedProgram>, disk: Disk): ServerFolder {
+  #folder(machine: ServerId, life: Life<ShardedProgram>, disk: Disk): ServerFolder {
     const { introductions } = this
     return {
       disk,
@@ -168,7 +168,7 @@ export class IdentifiedSharedWorld extends SharedWorld implements Identified {
   }
 
   /** Nothing comes from those who haven't been introduced. */
-  protected override deliver(source: ServerId, dest: ServerId, put: (life: Life<SharedProgram>) => void): void {
+  protected override deliver(source: ServerId, dest: ServerId, put: (life: Life<ShardedProgram>) => void): void {
     if (source === dest) return super.deliver(source, dest, put)
     const to = this.introductions.reached(source, dest)
     if (to !== undefined) super.deliver(source, dest, (life) => life === to.life && put(life))

@@ -17,7 +17,7 @@ export type Change = { readonly at: number } & (
   | { readonly type: "move"; readonly shard: Shard; readonly group: GroupId }
 )
 
-export interface SharedPlan extends Plan {
+export interface ShardedPlan extends Plan {
   /** How many. */
   readonly shards: number
   /** Whether the controller's servers are those of the first group, or one of each. */
@@ -40,7 +40,7 @@ const changeAt = (at: number, shards: number, chance: Chance): Change => {
 const alsoLossy: ReadonlyArray<string> = ["standstills", "changes"]
 
 /** In any weather a whole group may be down for a while. */
-export const weathersOfGroups = weathers.filter(({ faults }) => faults.clock === undefined).map((weather) => ({
+export const shardedFaultProfiles = weathers.filter(({ faults }) => faults.clock === undefined).map((weather) => ({
   ...weather,
   network: alsoLossy.includes(weather.name) ? { ...weather.network, lossPercent: 5, repeatPercent: 5 } : weather.network,
   faults: { ...weather.faults, blackout: 2, snapshot: 3 + (weather.faults.snapshot ?? 0), divide: 3 + (weather.faults.divide ?? 0) }
@@ -54,9 +54,9 @@ const inParts = (fault: Fault, chance: Chance): Fault =>
  * Plans for groups of the given size. `weather` names the only fault profile to use; the default is any profile that
  * needs no disk identities.
  */
-export const sharedPlans = (servers: number, duration: number, weather?: string): Plans<SharedPlan> =>
-  new Plans((chance): SharedPlan => {
-    const all = weathersOfGroups.filter(({ identified, name }) => weather === undefined ? identified === undefined : name === weather)
+export const shardedPlans = (servers: number, duration: number, weather?: string): Plans<ShardedPlan> =>
+  new Plans((chance): ShardedPlan => {
+    const all = shardedFaultProfiles.filter(({ identified, name }) => weather === undefined ? identified === undefined : name === weather)
     const planned = planOf(groups * servers, duration, chance, all)
     const plan = planned.identified ? { ...planned, faults: planned.faults.map((fault) => inParts(fault, chance)) } : planned
     const shards = 1 + chance.below(5)

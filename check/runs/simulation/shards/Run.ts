@@ -8,7 +8,7 @@ import type { Message } from "../../../../src/raft/Message.ts"
 import type { ServerId, Settings } from "../../../../src/raft/Server.ts"
 import type { GroupId } from "../../../../src/shards/Configs.ts"
 import type { GroupState } from "../../../../src/shards/Machine.ts"
-import type { Sharing } from "../../../../src/shell/Sharing.ts"
+import type { Sharding } from "../../../../src/shell/Sharing.ts"
 import { serverIds } from "../../../models/cluster/Cluster.ts"
 import { Counter } from "../../fuzz/Richness.ts"
 import type { Violation } from "../../fuzz/Run.ts"
@@ -21,10 +21,10 @@ import { aftermath, configurationOf, illegal, mend, recoveryLimit } from "../rep
 import { Chance } from "../rules/Chance.ts"
 import { carryOutChange, wish } from "./Administrator.ts"
 import { groups } from "./Plan.ts"
-import type { SharedPlan } from "./Plan.ts"
+import type { ShardedPlan } from "./Plan.ts"
 import { gates } from "./Richness.ts"
-import { IdentifiedSharedWorld } from "./IdentifiedSharedWorld.ts"
-import { SharedWorld } from "./SharedWorld.ts"
+import { IdentifiedShardedSimulation } from "./IdentifiedSharedWorld.ts"
+import { ShardedSimulation } from "./SharedWorld.ts"
 
 /** Of one group of replicas, as `../replicas/Run.ts` has it. */
 export interface FinishedLog {
@@ -33,7 +33,7 @@ export interface FinishedLog {
   readonly sent: ReadonlyArray<Message>
 }
 
-export interface SharedRun {
+export interface ShardedRunResult {
   readonly settings: Settings
   readonly violation: Violation | undefined
   readonly counts: Readonly<Record<string, number>>
@@ -52,18 +52,18 @@ const keys = ["k0", "k1", "k2", "k3"]
 /** By place: how many milliseconds a server's wall clock is ahead. */
 const skews = [0, 60, -45, 25, -20, 40, 10, -5, 30]
 
-const sharingOf = ({ controller, servers, shards }: SharedPlan): Sharing => {
+const sharingOf = ({ controller, servers, shards }: ShardedPlan): Sharding => {
   const ids = serverIds(servers)
   const size = servers / groups
   const all = Array.from({ length: groups }, (_, n): [GroupId, ReadonlyArray<ServerId>] => [n + 1, ids.slice(n * size, (n + 1) * size).sort()])
   return { shards, groups: new Map(all), controller: controller === "first" ? all[0]![1] : all.map(([, members]) => members[0]!) }
 }
 
-export const runSharedPlan = (plan: SharedPlan): SharedRun => {
+export const runShardedPlan = (plan: ShardedPlan): ShardedRunResult => {
   const counter = new Counter(Object.keys(gates))
   const chance = new Chance(plan.seed)
   let clients: Clients | undefined
-  const world = new (plan.identified ? IdentifiedSharedWorld : SharedWorld)({
+  const world = new (plan.identified ? IdentifiedShardedSimulation : ShardedSimulation)({
     sharing: sharingOf(plan),
     pieceSize: plan.pieceSize,
     configuration: configurationOf(plan),
@@ -102,7 +102,7 @@ export const runSharedPlan = (plan: SharedPlan): SharedRun => {
 }
 
 /** Then all migrations must end; and what each replica has must be what its group has. */
-const recovery = Effect.fnUntraced(function*(world: SharedWorld, duration: number) {
+const recovery = Effect.fnUntraced(function*(world: ShardedSimulation, duration: number) {
   yield* Effect.sleep(duration + aftermath)
   mend(world)
   // What overtakes a piece of a shard makes it slow, which is no matter only in trouble.

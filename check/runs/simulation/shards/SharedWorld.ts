@@ -27,13 +27,13 @@ import type { Readable, Replicated } from "../../../../src/shell/replica/Replica
 import type { Changed } from "../../../../src/shell/replica/Members.ts"
 import { controllerName } from "../../../../src/shell/Roster.ts"
 import { groupsOf } from "../../../../src/shell/Sharing.ts"
-import type { Sharing } from "../../../../src/shell/Sharing.ts"
+import type { Sharding } from "../../../../src/shell/Sharing.ts"
 import type { GroupReplica } from "../../../../src/shell/shards/Handover.ts"
 import { serveShards } from "../../../../src/shell/shards/Shards.ts"
 import type { Shards } from "../../../../src/shell/shards/Shards.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
-import { sortMail } from "../../../../src/shell/transport/GroupMail.ts"
-import type { GroupMail } from "../../../../src/shell/transport/GroupMail.ts"
+import { routeByGroup } from "../../../../src/shell/transport/GroupMail.ts"
+import type { GroupControl } from "../../../../src/shell/transport/GroupMail.ts"
 import { Mail, Transport } from "../../../../src/shell/Transport.ts"
 import type { Change } from "../../fuzz/Change.ts"
 import type { Violation } from "../../fuzz/Run.ts"
@@ -43,11 +43,11 @@ import { Machines } from "../replicas/Machines.ts"
 import type { Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
 import type { Address } from "../replicas/Network.ts"
 import type { Observed } from "../replicas/Observed.ts"
-import { ObservedMap } from "../replicas/ObservedMap.ts"
+import { ObservedStore } from "../replicas/ObservedMap.ts"
 import { ObservedGroup } from "./ObservedGroup.ts"
 
-export interface SharedWorldOptions extends MachinesOptions {
-  readonly sharing: Sharing
+export interface ShardedSimulationOptions extends MachinesOptions {
+  readonly sharing: Sharding
   /** As `serveShards` takes it. */
   readonly pieceSize: number
   /** Of every group; `servers`: all that there are. */
@@ -57,14 +57,14 @@ export interface SharedWorldOptions extends MachinesOptions {
 }
 
 /** What a server runs. */
-export interface SharedProgram extends Serving {
+export interface ShardedProgram extends Serving {
   readonly groups: ReadonlyMap<GroupId, GroupReplica>
   readonly shards: Shards
 }
 
-export class SharedWorld extends Machines<SharedProgram> {
-  readonly sharing: Sharing
-  readonly controller: ObservedMap
+export class ShardedSimulation extends Machines<ShardedProgram> {
+  readonly sharing: Sharding
+  readonly controller: ObservedStore
   readonly groups: ReadonlyMap<GroupId, ObservedGroup>
   protected readonly pieceSize: number
   protected readonly configuration: Configuration
@@ -72,7 +72,7 @@ export class SharedWorld extends Machines<SharedProgram> {
   readonly #configs: Array<Config> = []
 
   /** `later`: by which ids some of these take part that have lost a disk. */
-  constructor(options: SharedWorldOptions, later: (servers: ReadonlyArray<ServerId>) => ReadonlyArray<ServerId> = () => []) {
+  constructor(options: ShardedSimulationOptions, later: (servers: ReadonlyArray<ServerId>) => ReadonlyArray<ServerId> = () => []) {
     const { configuration, count = () => {}, onStep = () => {}, sharing } = options
     super(configuration.servers, options)
     this.configuration = configuration
@@ -87,7 +87,7 @@ export class SharedWorld extends Machines<SharedProgram> {
       },
       violation: ({ detail, property }: Violation) => this.violate(property, `${name === controllerName ? name : `group ${name}`}: ${detail}`)
     })
-    this.controller = new ObservedMap([...sharing.controller, ...later(sharing.controller)], settings, hearing(controllerName, () => this.controller), sharing.controller)
+    this.controller = new ObservedStore([...sharing.controller, ...later(sharing.controller)], settings, hearing(controllerName, () => this.controller), sharing.controller)
     this.groups = new Map([...sharing.groups].map(([g, ids]): [GroupId, ObservedGroup] => [g, new ObservedGroup(g, sharing.shards, [...ids, ...later(ids)], settings, {
       ...hearing(String(g), () => this.groups.get(g)!),
       entry: (before, after) => this.#entry(g, before, after)
@@ -95,7 +95,7 @@ export class SharedWorld extends Machines<SharedProgram> {
   }
 
   /** Starts all servers and lets the story happen; what was violated, if anything. */
-  run(story: (world: SharedWorld) => Effect.Effect<void, unknown>, limit = Infinity): Violation | undefined {
+  run(story: (world: ShardedSimulation) => Effect.Effect<void, unknown>, limit = Infinity): Violation | undefined {
     return this.tellStory(Effect.suspend(() => story(this)), limit)
   }
 
@@ -248,11 +248,11 @@ export class SharedWorld extends Machines<SharedProgram> {
 
   #replica<State, Request, Reply, Gauges extends string>(
     id: ServerId,
-    life: Life<SharedProgram>,
+    life: Life<ShardedProgram>,
     machine: Machine<State, Request, Reply, Gauges>,
     group: string,
     observed: Observed,
-    mail: GroupMail
+    mail: GroupControl
   ) {
     const configuration = { ...this.configuration, servers: this.firstOf(group) }
     const { observer, storage, transport } = this.surroundings(id, life, { group, configuration, observed })
@@ -263,10 +263,10 @@ export class SharedWorld extends Machines<SharedProgram> {
     )
   }
 
-  protected override begin(id: ServerId, life: Life<SharedProgram>) {
+  protected override begin(id: ServerId, life: Life<ShardedProgram>) {
     const { sharing } = this
     const started = Effect.gen({ self: this }, function*() {
-      const mail = sortMail(this.mail(id, life))
+      const mail = routeByGroup(this.mail(id, life))
       const groups = new Map<GroupId, Readable<GroupState, GroupRequest, GroupReply>>()
       for (const g of groupsOf(sharing, id)) {
         groups.set(g, yield* this.#replica(id, life, groupMachine(g, sharing.shards), String(g), this.groups.get(g)!, mail))
@@ -288,7 +288,7 @@ export class SharedWorld extends Machines<SharedProgram> {
         snapshot: Effect.forEach(all, ({ snapshot }) => snapshot),
         ...ofLeaders(all),
         failed: Effect.raceAllFirst(all.map(({ failed }) => failed))
-      } satisfies SharedProgram
+      } satisfies ShardedProgram
     })
     return started.pipe(
       Effect.provideService(Scope.Scope, life.scope),
@@ -297,7 +297,7 @@ export class SharedWorld extends Machines<SharedProgram> {
   }
 
   /** The controller's leader asks itself, so nobody else sees it. */
-  protected asked(id: ServerId, life: Life<SharedProgram>, request: Request, answer: ReturnType<SharedProgram["ask"]>): ReturnType<SharedProgram["ask"]> {
+  protected asked(id: ServerId, life: Life<ShardedProgram>, request: Request, answer: ReturnType<ShardedProgram["ask"]>): ReturnType<ShardedProgram["ask"]> {
     return Effect.suspend(() => {
       if (!life.over) this.controller.asks(request)
       return Effect.tap(answer, (said) =>

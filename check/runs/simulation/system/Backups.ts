@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import { takeCut, vacantGroup } from "../../../../src/shell/backup/Cut.ts"
 import type { Cut, CutServers } from "../../../../src/shell/backup/Cut.ts"
-import type { Moments, Taken } from "../../../../src/shell/backup/Moment.ts"
+import type { ConsistentCuts, Taken } from "../../../../src/shell/backup/Moment.ts"
 import { restoreFiles } from "../../../../src/shell/backup/restore.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
 import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
@@ -80,7 +80,7 @@ export class Backups {
   #servers(omitted: string | undefined): CutServers<Taken, string> {
     const world = this.#world
     /** A request to a server's admin endpoint. */
-    const ask = <A>(id: ServerId, request: (moments: Moments) => Effect.Effect<A>): Effect.Effect<A, string> => {
+    const ask = <A>(id: ServerId, request: (moments: ConsistentCuts) => Effect.Effect<A>): Effect.Effect<A, string> => {
       const delay = Effect.suspend(() => Effect.sleep(world.chance.between(0, 15)))
       const reply = Effect.suspend(() => {
         const moments = world.program(id)?.sharded?.moments

@@ -11,7 +11,7 @@ interface Period {
   readonly to: number
 }
 
-export class Delays {
+export class ExpiryDelays {
   readonly #drift: number
   /** By key, shard or "all". */
   readonly #periods = new Map<string, Array<Period>>()

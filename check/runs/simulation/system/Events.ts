@@ -3,12 +3,12 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { Config, Wish } from "../../../../src/shards/Configs.ts"
 import { awaited } from "../../../../src/shards/Group.ts"
-import type { Wishes } from "../../../../src/shell/shards/Wishes.ts"
+import type { ControllerRequests } from "../../../../src/shell/shards/Wishes.ts"
 import { controllerName } from "../../../../src/shell/Roster.ts"
 import { carryOut } from "../replicas/Faults.ts"
 import type { Backups } from "./Backups.ts"
 import type { Clients } from "./Clients.ts"
-import type { Delays } from "./Delays.ts"
+import type { ExpiryDelays } from "./Delays.ts"
 import type { Event } from "./Plan.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 import type { Family, Workload } from "./Workload.ts"
@@ -19,7 +19,7 @@ export interface Stage {
   readonly clients: Clients
   readonly workload: Workload
   readonly backups: Backups
-  readonly delays: Delays
+  readonly delays: ExpiryDelays
   /** The keys of `setTtls`. */
   readonly probes: Array<Family>
 }
@@ -33,7 +33,7 @@ const migrationLimitMs = 15_000
 /** Asks the controller's leader until it replies, or until the timeout. */
 const askController = Effect.fnUntraced(function*(
   world: SystemWorld,
-  request: (wishes: Wishes) => Wishes["latest"],
+  request: (wishes: ControllerRequests) => ControllerRequests["latest"],
   timeoutMs: number
 ): Effect.fn.Return<Config | undefined> {
   for (const end = world.now + timeoutMs; world.now < end; yield* Effect.sleep(50)) {

@@ -8,7 +8,7 @@ import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import type { Content } from "../../../../src/shards/Group.ts"
 import { lockedBy } from "../../../../src/shards/Transactions.ts"
 import type { Violation } from "../../fuzz/Run.ts"
-import type { Delays } from "./Delays.ts"
+import type { ExpiryDelays } from "./Delays.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 
 const intervalMs = 40
@@ -28,12 +28,12 @@ export const heldKeys = ({ kv, ledger }: Content): ReadonlyArray<string> =>
 
 export class Monitor {
   readonly #world: SystemWorld
-  readonly #delays: Delays
+  readonly #delays: ExpiryDelays
   readonly #sightings = new Map<string, Sighting>()
   readonly #earliest = new Map<Shard, number>()
   readonly #holders = new Map<Shard, GroupId>()
 
-  constructor(world: SystemWorld, delays: Delays) {
+  constructor(world: SystemWorld, delays: ExpiryDelays) {
     this.#world = world
     this.#delays = delays
   }

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import type { Operation } from "../../../tools/linearizability/index.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
-import type { Sharing } from "../../../../src/shell/Sharing.ts"
+import type { Sharding } from "../../../../src/shell/Sharing.ts"
 import { serverIds } from "../../../models/cluster/Cluster.ts"
 import { isUndecided } from "../../fuzz/Run.ts"
 import type { Violation } from "../../fuzz/Run.ts"
@@ -14,7 +14,7 @@ import { Chance } from "../rules/Chance.ts"
 import { deleteEverything, readEverything, recoveryLimitMs } from "./Audit.ts"
 import { Backups } from "./Backups.ts"
 import { Clients } from "./Clients.ts"
-import { Delays } from "./Delays.ts"
+import { ExpiryDelays } from "./Delays.ts"
 import { carryOutAll, reconfigure, settle } from "./Events.ts"
 import type { Stage } from "./Events.ts"
 import { History } from "./History.ts"
@@ -42,7 +42,7 @@ const wallClocks = Array.from({ length: 10 }, (_, n) => Date.UTC(2026, 0, 1) + 7
 /** A run that takes longer has hung. */
 const limitMs = 300_000
 
-const sharingOf = (plan: SystemPlan): Sharing | undefined => {
+const sharingOf = (plan: SystemPlan): Sharding | undefined => {
   if (plan.shards === 0) return undefined
   const ids = serverIds(machinesOf(plan))
   const [first, second] = [ids.slice(0, plan.servers), ids.slice(-plan.servers)]
@@ -87,7 +87,7 @@ export const runSystemPlan = (plan: SystemPlan): SystemRun => {
     count: (what) => void (counts[what] = (counts[what] ?? 0) + 1)
   })
   const history = new History(world)
-  const delays = new Delays(drift, (key) => shardOf(key, world.shards))
+  const delays = new ExpiryDelays(drift, (key) => shardOf(key, world.shards))
   const workload = new Workload(chance.branch(), world.shards, maxStateBytes === undefined ? 0 : 60)
   const clients = new Clients(world, history, workload, chance.branch())
   const [backups, monitor] = [new Backups(world), new Monitor(world, delays)]

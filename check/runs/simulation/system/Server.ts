@@ -16,10 +16,10 @@ import { piecesOf } from "../../../../src/shell/backup/BackupFile.ts"
 import type { Taken } from "../../../../src/shell/backup/Moment.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { Standing } from "../../../../src/shell/identity/Standing.ts"
-import { layerBeside } from "../../../../src/shell/operating/Beside.ts"
+import { layerLocalRouting } from "../../../../src/shell/operating/Beside.ts"
 import { serveGroup } from "../../../../src/shell/operating/Group.ts"
 import * as MapFront from "../../../../src/shell/operating/MapFront.ts"
-import { participate } from "../../../../src/shell/operating/Participation.ts"
+import { hostGroups } from "../../../../src/shell/operating/Participation.ts"
 import { SharedGroups } from "../../../../src/shell/operating/SharedGroups.ts"
 import { layerFront, layerLocks, layerReplica } from "../../../../src/shell/operating/SharedServer.ts"
 import { backupState } from "../../../../src/shell/replica/kept.ts"
@@ -27,19 +27,19 @@ import { Replica } from "../../../../src/shell/replica/Replica.ts"
 import type { Replicated } from "../../../../src/shell/replica/Replica.ts"
 import type { Limits } from "../../../../src/shell/resp/Command.ts"
 import { RespServer } from "../../../../src/shell/resp/RespServer.ts"
-import { controllerName, Roster } from "../../../../src/shell/Roster.ts"
+import { controllerName, GroupMembership } from "../../../../src/shell/Roster.ts"
 import type { GroupReplica } from "../../../../src/shell/shards/Handover.ts"
 import { serveShards } from "../../../../src/shell/shards/Shards.ts"
 import type { Shards } from "../../../../src/shell/shards/Shards.ts"
 import { groupsOf } from "../../../../src/shell/Sharing.ts"
-import type { Sharing } from "../../../../src/shell/Sharing.ts"
+import type { Sharding } from "../../../../src/shell/Sharing.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
 import { defaultGroup, Mail, SharedTransport } from "../../../../src/shell/Transport.ts"
 import type { Transport } from "../../../../src/shell/Transport.ts"
-import { sortMail } from "../../../../src/shell/transport/GroupMail.ts"
+import { routeByGroup } from "../../../../src/shell/transport/GroupMail.ts"
 import { TransportCounts } from "../../../../src/shell/transport/Tcp.ts"
 import { textOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
@@ -84,7 +84,7 @@ const clientPort = ({ configuration: { servers: ids }, id }: Surroundings) => {
   const options = { listen: addressOf(id), insecure: true, addresses, limits, commandTimeout: commandTimeoutMs }
   return RespServer.layer(options).pipe(
     Layer.provideMerge(layerClerks(id, { patience: commandTimeoutMs })),
-    Layer.provide(layerBeside({ servers, directory: addresses }))
+    Layer.provide(layerLocalRouting({ servers, directory: addresses }))
   )
 }
 
@@ -116,7 +116,7 @@ export const startUnsharded = Effect.fnUntraced(function*(
 })
 
 export interface ShardedOptions {
-  readonly sharing: Sharing
+  readonly sharing: Sharding
   readonly pieceSize: number
   /** Whether shards may be converted to intents by now. */
   readonly converts: () => boolean
@@ -128,8 +128,8 @@ export const startSharded = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Server, StorageError, Scope.Scope> {
   const { configuration, id, peers, watch } = surroundings
   const scope = yield* Effect.scope
-  const roster = new Roster(sharing)
-  const mail = sortMail(surroundings.mail)
+  const roster = new GroupMembership(sharing)
+  const mail = routeByGroup(surroundings.mail)
   const served = yield* Effect.provideService(serveShards({ sharing: roster, pieceSize, converts }), Mail, mail.own)
   const replicas = new Map<GroupId, GroupReplica>()
   const shards: Shards = {
@@ -155,7 +155,7 @@ export const startSharded = Effect.fnUntraced(function*(
   const transport = Context.make(SharedTransport, {
     of: (log) => Effect.sync(() => ({ ...peers(log), mail: mail.of(log) }))
   })
-  const part = yield* participate<never>(
+  const part = yield* hostGroups<never>(
     { file: { addresses: new Map(), configuration }, id, sharing, observer: () => Layer.empty },
     { data: { first, open, opened: new Map(), standing, used: [] }, roster, shards, transport }
   )

@@ -10,7 +10,7 @@ import type { Content } from "../../../../src/shards/Group.ts"
 import type { GroupState } from "../../../../src/shards/Machine.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { controllerName } from "../../../../src/shell/Roster.ts"
-import type { Sharing } from "../../../../src/shell/Sharing.ts"
+import type { Sharding } from "../../../../src/shell/Sharing.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
 import type { Parcel, Transport } from "../../../../src/shell/Transport.ts"
@@ -25,7 +25,7 @@ import { Process, Sockets } from "./Sockets.ts"
 
 export interface SystemOptions extends MachinesOptions {
   /** Absent: the cluster is one group without shards. */
-  readonly sharing: Sharing | undefined
+  readonly sharing: Sharding | undefined
   readonly configuration: Configuration
   readonly pieceSize: number
   readonly isConverted: boolean
@@ -40,7 +40,7 @@ export interface Served {
 type Program = Server & Serving
 
 export class SystemWorld extends Machines<Program> {
-  readonly sharing: Sharing | undefined
+  readonly sharing: Sharding | undefined
   readonly shards: number
   /** The servers of each log, by its name. */
   readonly logs: ReadonlyMap<string, ReadonlyArray<ServerId>>

@@ -16,7 +16,7 @@ export const firstMisfit = (history: History, model: Model): number | undefined 
 }
 
 /** Throws a TypeError with a one-sentence message if an operation does not belong to the model. */
-export const mustFit = (history: History, model: Model) => {
+export const validateOperations = (history: History, model: Model) => {
   const row = firstMisfit(history, model)
   if (row !== undefined) throw new TypeError(`${show(history.operation(row))}: ${misfit(model, history.operation(row))}`)
 }

@@ -2,7 +2,7 @@
 // applied in a few states, with their own outputs and with others. The properties that the model declares for its
 // operations must hold in those cases.
 import type { History, Operation } from "../history/History.ts"
-import { mustFit } from "../history/misfits.ts"
+import { validateOperations } from "../history/misfits.ts"
 import { misshapen } from "../history/Model.ts"
 import type { Model } from "../history/Model.ts"
 import type { Json } from "../history/Texts.ts"
@@ -27,7 +27,7 @@ export const mustServe = (history: History, given: Model) => {
   const model = withoutBorrowed(given)
   const misshape = misshapen(model)
   if (misshape !== undefined) throw new TypeError(misshape)
-  mustFit(history, given)
+  validateOperations(history, given)
   if (!isOwn(model)) return
   const samples = samplesOf(history)
   const calls = samples.map(({ op, output, value }) => JSON.stringify([op, value, output]))

@@ -1,7 +1,7 @@
 // Checks a history for the property of its workload, key by key.
 import { History } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
-import { mustFit } from "../history/misfits.ts"
+import { validateOperations } from "../history/misfits.ts"
 import { worst } from "../history/Result.ts"
 import type { Verdict } from "../history/Result.ts"
 import type { Judgement, Workload, WorkloadPromise } from "./Workload.ts"
@@ -26,7 +26,7 @@ export const checkWorkload = (
   { memoryBytes = 2 ** 30, timeoutMs = 10_000 }: WorkloadOptions = {}
 ): WorkloadResult => {
   const history = operations instanceof History ? operations : History.of(operations)
-  mustFit(history, workload)
+  validateOperations(history, workload)
   const { calls, keyNames } = history
   const budget = { deadline: performance.now() + timeoutMs, bytes: memoryBytes }
   const keys = Array.from(Map.groupBy(calls.keys(), (row) => history.keys[row]!), ([key, rows]) => ({

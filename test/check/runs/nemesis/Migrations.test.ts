@@ -6,13 +6,13 @@ import * as fs from "node:fs"
 import * as os from "node:os"
 import * as path from "node:path"
 import { expect, onTestFinished, test } from "vitest"
-import type { GroupStatus, SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
+import type { GroupStatus, ShardedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { firstWrong } from "../trace/rules.ts"
 import { shardedFaults } from "../../../../check/runs/nemesis/Migrations.ts"
 import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
 import { reportOf } from "../../../../check/runs/nemesis/Report.ts"
-import { ShardCourse } from "../../../../check/runs/nemesis/ShardCourse.ts"
+import { ShardTimeline } from "../../../../check/runs/nemesis/ShardCourse.ts"
 
 test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", "wipe"]])("shards that move while %s lose nothing, and every log is the specification's", async (_, name) => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "nemesis-"))
@@ -28,9 +28,9 @@ test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", 
 })
 
 test("the course of a shard has who served it, whatever servers tell late", () => {
-  const course = new ShardCourse(1)
+  const course = new ShardTimeline(1)
   const see = (time: number, group: number, config: number, lastApplied: number, has: ReadonlyArray<number>) =>
-    course.see(time, { groups: { [group]: { config, lastApplied, has } as GroupStatus } } as unknown as SharedStatus)
+    course.see(time, { groups: { [group]: { config, lastApplied, has } as GroupStatus } } as unknown as ShardedStatus)
   see(10, 1, 1, 5, [1])
   see(20, 1, 2, 7, [])
   see(25, 1, 1, 6, [1])

@@ -17,7 +17,7 @@ import { Random } from "../../../../check/tools/support/Random.ts"
 import { explore } from "../../../../check/runs/conformance/enough.ts"
 import { Facts } from "../../../../check/tools/conformance/Facts.ts"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
-import { lookOf } from "../../../../check/tools/conformance/lineText.ts"
+import { parseObservation } from "../../../../check/tools/conformance/lineText.ts"
 import { begin, rules, take } from "../../../../check/tools/conformance/Observed.ts"
 import { tlcVerdicts, watchModel } from "../../../../check/runs/conformance/Tlc.ts"
 import type { Run } from "../../../../check/runs/conformance/Tlc.ts"
@@ -43,7 +43,7 @@ it.skipIf(!hasJava)("TLC gives recorded runs the verdicts and lines that the cod
   const looks = files.map((file) => {
     const lines = gunzipSync(readFileSync(file)).toString().trimEnd().split("\n")
     const servers = [...new Set(lines.map((line) => String((JSON.parse(line) as { readonly node: number }).node)))]
-    return { looks: lines.map((line, n) => lookOf(line, file, n + 1, [servers])), setting: {} }
+    return { looks: lines.map((line, n) => parseObservation(line, file, n + 1, [servers])), setting: {} }
   })
   const ours = await Promise.all(files.map(async (file) => (await judge([file], { ahead: 0 })).broken?.look.line ?? 0))
   expect(ours.filter((line) => line > 0)).toHaveLength(3)

@@ -2,8 +2,8 @@
 // then apply different entries, or a leader lacks what is committed.
 import { expect, it } from "vitest"
 import { Facts } from "../../../../check/tools/conformance/Facts.ts"
-import { lookOf } from "../../../../check/tools/conformance/lineText.ts"
-import type { Look } from "../../../../check/tools/conformance/Look.ts"
+import { parseObservation } from "../../../../check/tools/conformance/lineText.ts"
+import type { Observation } from "../../../../check/tools/conformance/Look.ts"
 import { begin, take } from "../../../../check/tools/conformance/Observed.ts"
 import type { RuleName } from "../../../../check/tools/conformance/Observed.ts"
 
@@ -11,11 +11,11 @@ type Fields = Readonly<Record<string, unknown>>
 
 const see = (node: string, term: number, last: readonly [number, number], vote: string | null, rest: Fields = {}): Fields => ({ node, term, last, vote, ...rest })
 
-const looksOf = (servers: ReadonlyArray<string>, lines: ReadonlyArray<Fields>): ReadonlyArray<Look> =>
-  [...servers.map((node) => see(node, 0, [0, 0], null)), ...lines].map((line, n) => lookOf(JSON.stringify(line), "run", n + 1, [servers]))
+const looksOf = (servers: ReadonlyArray<string>, lines: ReadonlyArray<Fields>): ReadonlyArray<Observation> =>
+  [...servers.map((node) => see(node, 0, [0, 0], null)), ...lines].map((line, n) => parseObservation(JSON.stringify(line), "run", n + 1, [servers]))
 
 /** The first line that is refused, and by which rule. */
-const refused = (looks: ReadonlyArray<Look>, ...aside: ReadonlyArray<RuleName>): readonly [RuleName, Look] | undefined => {
+const refused = (looks: ReadonlyArray<Observation>, ...aside: ReadonlyArray<RuleName>): readonly [RuleName, Observation] | undefined => {
   const f = new Facts([...new Set(looks.map(({ node }) => node))])
   for (const look of looks) {
     if (!f.seen.has(look.node)) {
@@ -29,7 +29,7 @@ const refused = (looks: ReadonlyArray<Look>, ...aside: ReadonlyArray<RuleName>):
 }
 
 /** What a server has applied in the end, by what its lines tell. */
-const applied = (looks: ReadonlyArray<Look>, id: string): ReadonlyArray<string | undefined> => {
+const applied = (looks: ReadonlyArray<Observation>, id: string): ReadonlyArray<string | undefined> => {
   let values: Array<string | undefined> = []
   let count = 0
   for (const { commit, node, written } of looks) {

@@ -7,7 +7,7 @@ import { Random } from "../../../../check/tools/support/Random.ts"
 import { Facts } from "../../../../check/tools/conformance/Facts.ts"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
 import { BadFile } from "../../../../check/tools/conformance/LineFile.ts"
-import { lookFrom } from "../../../../check/tools/conformance/lineText.ts"
+import { observationFrom } from "../../../../check/tools/conformance/lineText.ts"
 import type { Fields } from "../../../../check/tools/conformance/lineText.ts"
 import { begin, rules, take } from "../../../../check/tools/conformance/Observed.ts"
 import type { RuleName } from "../../../../check/tools/conformance/Observed.ts"
@@ -54,9 +54,9 @@ it("the rules end on random lines, also with any of them set aside", () => {
     const f = new Facts(ids, { silent, members, bootstrap: random.of([[], [[2, 1]], [[1, 0], [3, 1]]] as const) })
     limitLookUps(f)
     const aside = new Set(ruleNames.filter(() => random.below(3) < seed % 3))
-    for (const id of ids) begin(f, lookFrom(lineOf(random, id), "", 0, members))
+    for (const id of ids) begin(f, observationFrom(lineOf(random, id), "", 0, members))
     for (let line = 1; line <= 40; line++) {
-      if (take(f, lookFrom(lineOf(random, random.of(ids)), "", line, members), aside) === undefined) taken++
+      if (take(f, observationFrom(lineOf(random, random.of(ids)), "", line, members), aside) === undefined) taken++
     }
   }
   expect(taken).toBeGreaterThan(1000)

@@ -8,18 +8,18 @@ import { TransactionEvents } from "../../../../check/tools/transactions/events.t
 import { explain } from "../../../../check/tools/transactions/explain.ts"
 import type { Level } from "../../../../check/tools/transactions/levels.ts"
 import { judge } from "../../../../check/tools/transactions/judge.ts"
-import { Patience } from "../../../../check/tools/transactions/Patience.ts"
+import { Deadline } from "../../../../check/tools/transactions/Patience.ts"
 import { placeAgain } from "../../../../check/tools/transactions/Placement.ts"
 import { transactionsOf } from "../../../../check/tools/transactions/Transaction.ts"
 import type { Transaction } from "../../../../check/tools/transactions/Transaction.ts"
 import { generate } from "./generate.ts"
 import type { Shape } from "./generate.ts"
 import { planted, plantedNames } from "./planted.ts"
-import { told } from "./told.ts"
+import { fromNotation } from "./told.ts"
 
 /** The strongest level that holds, and the worst anomaly. */
 const found = (text: string, level?: Level): string => {
-  const { anomalies: [worst], reason, strongest = "none", verdict } = checkTransactions(transactionsOf(told(text)), level)
+  const { anomalies: [worst], reason, strongest = "none", verdict } = checkTransactions(transactionsOf(fromNotation(text)), level)
   return verdict === "unknown" ? `unknown: ${reason}` : `${strongest}${worst === undefined ? "" : ` ${worst.name}`}`
 }
 
@@ -57,7 +57,7 @@ describe("circles", () => {
   })
 
   test("each client's own order has a name of its own", () => {
-    const [first, second] = told("append x 1\n> r x []")
+    const [first, second] = fromNotation("append x 1\n> r x []")
     const { anomalies } = checkTransactions(transactionsOf([first!, { ...second!, client: first!.client }]))
     expect(anomalies.map(({ name }) => name)).toEqual(["G-single-process"])
   })
@@ -132,20 +132,20 @@ describe("Elle's levels", () => {
     ["strong-snapshot-isolation", "G-single-realtime breaks strong-snapshot-isolation", "w x 1\n> r x nil"],
     ["strong-read-committed", "G1c-realtime breaks strong-read-committed", "r x 1\n> w x 1"]
   ])("%s: %s (%#)", (level, expected, history) => {
-    expect(verdictOf(told(history), level)).toBe(expected)
+    expect(verdictOf(fromNotation(history), level)).toBe(expected)
   })
 
   test.each<Level>(["strong-session-serializable", "strong-session-snapshot-isolation"])(
     "%s allows a stale read, except of the process's own write",
     (level) => {
-      const history = told("w x 1\n> r x nil")
+      const history = fromNotation("w x 1\n> r x nil")
       expect(verdictOf(history, level)).toBe("ok")
       expect(verdictOf(history.map((x) => ({ ...x, client: 0 })), level)).toBe(`G-single-process breaks ${level}`)
     }
   )
 
   test("without real time, strict serializability is undecided unless a weaker level is violated", () => {
-    const check = (text: string) => checkTransactions(Object.assign(transactionsOf(told(text)), { hasRealTime: false }))
+    const check = (text: string) => checkTransactions(Object.assign(transactionsOf(fromNotation(text)), { hasRealTime: false }))
     for (const text of ["w x 1\n> r x nil", "w x 1\n> r x 1"]) {
       expect(check(text)).toMatchObject({ verdict: "unknown", strongest: "serializable" })
       expect(check(text).undecidedLevels).toEqual(["strict-serializable"])
@@ -172,7 +172,7 @@ describe("repeated values", () => {
 })
 
 test("registers may have an initial value", () => {
-  const check = (text: string) => checkTransactions(transactionsOf(told(text), 0))
+  const check = (text: string) => checkTransactions(transactionsOf(fromNotation(text), 0))
   expect(check("r x 0, w x 1\n> r x 1, r y 0").verdict).toBe("ok")
   expect(check("w x 1\n> r x 0").anomalies).toMatchObject([{ name: "G-single-realtime" }])
   expect(check("w x 1\nr x nil").anomalies).toMatchObject([{ name: "thin-air-read" }])
@@ -180,12 +180,12 @@ test("registers may have an initial value", () => {
 })
 
 test("a weak level is decided although no time is left for stronger ones, which are listed as undecided", () => {
-  const history = transactionsOf(told("r x nil, w y 1\nr y nil, w x 1"))
+  const history = transactionsOf(fromNotation("r x nil, w y 1\nr y nil, w x 1"))
   // Each look at the clock finds it a second later.
   let now = 0
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 1_000))
   onTestFinished(() => clock.mockRestore())
-  const placement = placeAgain(history, new Patience(Infinity))
+  const placement = placeAgain(history, new Deadline(Infinity))
   expect(judge(placement, [], "read-committed", { deadline: Infinity, memory: Infinity, spare: 1 })).toMatchObject({
     verdict: "ok",
     strongest: "read-committed",
@@ -200,7 +200,7 @@ test("only what breaks the level that is asked for is told", () => {
 })
 
 test("a circle is told with its transactions, its objects, and why each must come before the next", () => {
-  const { anomalies: [cycle], placement } = checkTransactions(transactionsOf(told("append x 1, append y 1\nr x [1], r y []")))
+  const { anomalies: [cycle], placement } = checkTransactions(transactionsOf(fromNotation("append x 1, append y 1\nr x [1], r y []")))
   const { steps, transactions } = explain(placement!, cycle!)
   expect(transactions.map(({ name, operations }) => `${name}: ${operations.join(", ")}`)).toEqual(["T1: append x 1, append y 1", "T2: r x [1], r y []"])
   expect(steps.map(({ from, key, kind, reason, to }) => `${from} ${kind} ${to} on ${key}: ${reason}`)).toEqual([

@@ -10,8 +10,8 @@ import type { Rung } from "../../../../check/tools/transactions/Dependencies.ts"
 import { TransactionEvents } from "../../../../check/tools/transactions/events.ts"
 import { faultsIn } from "../../../../check/tools/transactions/faults.ts"
 import { infer } from "../../../../check/tools/transactions/inference.ts"
-import { looseIn } from "../../../../check/tools/transactions/loose.ts"
-import { Patience } from "../../../../check/tools/transactions/Patience.ts"
+import { unorderedWritesIn } from "../../../../check/tools/transactions/loose.ts"
+import { Deadline } from "../../../../check/tools/transactions/Patience.ts"
 import { place } from "../../../../check/tools/transactions/Placement.ts"
 import type { Placement } from "../../../../check/tools/transactions/Placement.ts"
 import { transactionsOf } from "../../../../check/tools/transactions/Transaction.ts"
@@ -21,7 +21,7 @@ import { holds } from "../../../../check/runs/histories/transactions/bruteForce.
 import { randomTransactions } from "../../../../check/runs/histories/transactions/randomTransactions.ts"
 import { generate } from "./generate.ts"
 
-const placed = (history: Transactions) => place(history, new Patience(Infinity)) as Placement
+const placed = (history: Transactions) => place(history, new Deadline(Infinity)) as Placement
 
 /** By inference first, and then by search. */
 const decide = (placement: Placement, time: Rung["time"], snapshots = false) => {
@@ -30,7 +30,7 @@ const decide = (placement: Placement, time: Rung["time"], snapshots = false) => 
   const isCircle = () => cycleIn(placement, known, rung) !== undefined
   if (isCircle()) return { isFound: false, inferred: 0 }
   infer(placement, known, rung)
-  return { isFound: !isCircle() && arrange(placement, known, looseIn(placement, known, snapshots), rung).isFound === true, inferred: known.earlier.length }
+  return { isFound: !isCircle() && arrange(placement, known, unorderedWritesIn(placement, known, snapshots), rung).isFound === true, inferred: known.earlier.length }
 }
 
 test.each([["strict-serializable", "all"], ["serializable", "none"], ["snapshot-isolation", "none"]] as const)("%s: nothing wrong is inferred", (level, time) => {

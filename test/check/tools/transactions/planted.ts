@@ -2,7 +2,7 @@
 import { eventsOf } from "../../../../check/tools/transactions/Transaction.ts"
 import type { Workload } from "../../../../check/tools/transactions/Transactions.ts"
 import type { Json } from "../../../../check/tools/linearizability/index.ts"
-import { told } from "./told.ts"
+import { fromNotation } from "./told.ts"
 
 /** On lists, as told.ts reads them; registers have no G0, for no read tells that writes went round in a circle. */
 const onLists: Readonly<Record<string, string>> = {
@@ -26,7 +26,7 @@ export const planted = (name: string, workload: Workload): ReadonlyArray<string>
   if (text === undefined) throw new Error(`no anomaly is called ${name}: ${plantedNames.join(", ")}`)
   if (workload === "register" && name === "G0") return []
   const history = workload === "append" ? text : text.replaceAll("append", "w").replaceAll("[]", "nil").replaceAll(/\[(\d)\]/g, "$1")
-  return eventsOf(told(history)).map(({ event: { process, type, value } }) => `{:process ${1_000_000 + (process as number)}, :type :${type as string}, :f :txn, :value ${edn(value!)}}`)
+  return eventsOf(fromNotation(history)).map(({ event: { process, type, value } }) => `{:process ${1_000_000 + (process as number)}, :type :${type as string}, :f :txn, :value ${edn(value!)}}`)
 }
 
 const edn = (value: Json): string => {

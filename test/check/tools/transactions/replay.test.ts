@@ -3,7 +3,7 @@
 import { expect, test } from "vitest"
 import { faultsIn } from "../../../../check/tools/transactions/faults.ts"
 import type { Level } from "../../../../check/tools/transactions/levels.ts"
-import { Patience } from "../../../../check/tools/transactions/Patience.ts"
+import { Deadline } from "../../../../check/tools/transactions/Patience.ts"
 import { place } from "../../../../check/tools/transactions/Placement.ts"
 import type { Placement } from "../../../../check/tools/transactions/Placement.ts"
 import { replay } from "../../../../check/tools/transactions/replay.ts"
@@ -13,7 +13,7 @@ import { Random } from "../../../../check/tools/support/Random.ts"
 import { holds } from "../../../../check/runs/histories/transactions/bruteForce.ts"
 import { randomTransactions } from "../../../../check/runs/histories/transactions/randomTransactions.ts"
 
-const placed = (transactions: ReadonlyArray<Transaction>) => place(transactionsOf(transactions), new Patience(Infinity)) as Placement
+const placed = (transactions: ReadonlyArray<Transaction>) => place(transactionsOf(transactions), new Deadline(Infinity)) as Placement
 
 test.each<["append" | "register", Level, (placement: Placement) => ReturnType<typeof replay>]>([
   ["append", "strict-serializable", (placement) => replay(placement, "all")],

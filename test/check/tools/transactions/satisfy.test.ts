@@ -1,7 +1,7 @@
 // Goal: the search that learns finds a way exactly where there is one. Method: random clauses and random arrows between a few
 // nodes, small enough to try everything.
 import { expect, test } from "vitest"
-import { Patience } from "../../../../check/tools/transactions/Patience.ts"
+import { Deadline } from "../../../../check/tools/transactions/Patience.ts"
 import { contraryOf, satisfy } from "../../../../check/tools/transactions/satisfy.ts"
 import type { Literal } from "../../../../check/tools/transactions/satisfy.ts"
 import { TopologicalOrder } from "../../../../check/tools/transactions/TopologicalOrder.ts"
@@ -21,7 +21,7 @@ const isSatisfiable = (variables: number, wrong: ReadonlyArray<ReadonlyArray<Lit
     },
     keep: (count) => held.splice(count),
     next: () => Array.from({ length: variables }, (_, v) => 2 * v).find((literal) => !held.includes(literal) && !held.includes(contraryOf(literal)))
-  }, new Patience(Infinity))
+  }, new Deadline(Infinity))
   if (typeof result === "string") return result === "ok"
   // The core alone has no solution.
   expect(assignments(variables).some((holds) => result.every(({ literals }) => !literals.every(holds)))).toBe(false)

@@ -5,8 +5,8 @@ import { arrange } from "../../../../check/tools/transactions/arrange.ts"
 import { conclude } from "../../../../check/tools/transactions/conclusions.ts"
 import { rungOf } from "../../../../check/tools/transactions/Decisions.ts"
 import { faultsIn } from "../../../../check/tools/transactions/faults.ts"
-import { looseIn } from "../../../../check/tools/transactions/loose.ts"
-import { Patience } from "../../../../check/tools/transactions/Patience.ts"
+import { unorderedWritesIn } from "../../../../check/tools/transactions/loose.ts"
+import { Deadline } from "../../../../check/tools/transactions/Patience.ts"
 import { placeAgain } from "../../../../check/tools/transactions/Placement.ts"
 import type { Placement } from "../../../../check/tools/transactions/Placement.ts"
 import { replay } from "../../../../check/tools/transactions/replay.ts"
@@ -20,7 +20,7 @@ import { randomTransactions } from "../../../../check/runs/histories/transaction
 
 const SNAPSHOTS = rungOf("snapshot-isolation")
 
-const placed = (transactions: ReadonlyArray<Transaction>, patience = new Patience(Infinity)): Placement =>
+const placed = (transactions: ReadonlyArray<Transaction>, patience = new Deadline(Infinity)): Placement =>
   placeAgain(transactionsOf(transactions), patience)
 
 /** Transaction `n` commits at time `n`, with about 40 others in flight. Its snapshot may precede its call by `lag`. */
@@ -47,7 +47,7 @@ const unstamped = (transactions: ReadonlyArray<Transaction>): Array<Transaction>
 
 const isArranged = (placement: Placement, steps: number): boolean | undefined => {
   const known = conclude(placement)
-  return arrange(placement, known, looseIn(placement, known, true), SNAPSHOTS, steps).isFound
+  return arrange(placement, known, unorderedWritesIn(placement, known, true), SNAPSHOTS, steps).isFound
 }
 
 test.each([0, 30])("snapshots that lag by up to %i commits are put in order in two steps for each transaction", (lag) => {
@@ -120,7 +120,7 @@ test.each<[string, MicroOperation, number, number]>([
 test("a transaction that reads from thousands of others is replayed in linear time", () => {
   const keys = Array.from({ length: 2_000 }, (_, key) => key)
   let steps = 0
-  const counting = Object.assign(new Patience(Infinity), { spend: () => void steps++ })
+  const counting = Object.assign(new Deadline(Infinity), { spend: () => void steps++ })
   const placement = placed([
     { client: keys.length, call: 0, return: 1, operations: keys.map((key) => ["r", key, 1]) },
     ...keys.map((key): Transaction => ({ client: key, call: 0, return: 2, operations: [["w", key, 1]] }))

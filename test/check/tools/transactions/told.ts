@@ -6,7 +6,7 @@ import type { MicroOperation, Transaction } from "../../../../check/tools/transa
  * One transaction a line, all at once unless `>` begins the line: then it begins after all before it have ended. What is
  * asked stands first: `append x 1`, `w x 1`, `r x [1 2]`, `r x nil`; before it, perhaps, `aborted` or `open`.
  */
-export const told = (text: string): ReadonlyArray<Transaction> => {
+export const fromNotation = (text: string): ReadonlyArray<Transaction> => {
   let time = 0
   return text.trim().split("\n").map((line, client) => {
     const [, later, outcome, operations] = /^\s*(>?)\s*(aborted|open)?\s*(.*)$/.exec(line)!

@@ -3,8 +3,8 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
-import { makeMoments } from "../../../../src/shell/backup/Moment.ts"
-import type { Moments, Source } from "../../../../src/shell/backup/Moment.ts"
+import { makeConsistentCuts } from "../../../../src/shell/backup/Moment.ts"
+import type { ConsistentCuts, Source } from "../../../../src/shell/backup/Moment.ts"
 import { nowMs, runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
 
 interface Group {
@@ -16,7 +16,7 @@ interface Group {
 
 const late = "requests have waited too long"
 
-type Story = (moments: Moments, groups: [Group, Group]) => Generator<Effect.Effect<unknown>, void, never>
+type Story = (moments: ConsistentCuts, groups: [Group, Group]) => Generator<Effect.Effect<unknown>, void, never>
 
 const withGroups = (story: Story): void => {
   const group = (): Group => ({ term: 2, leads: true, during: Effect.void })
@@ -30,11 +30,11 @@ const withGroups = (story: Story): void => {
         Effect.as(one.during, one.leads ? { type: "replied", reply } : { type: "notLeader", leader: null }))
     }
   }
-  runVirtually(Effect.flatMap(makeMoments(sourceOf), (moments) => Effect.gen(() => story(moments, groups))))
+  runVirtually(Effect.flatMap(makeConsistentCuts(sourceOf), (moments) => Effect.gen(() => story(moments, groups))))
 }
 
 /** How long a request that arrives now is held. */
-const heldMs = (moments: Moments): Effect.Effect<number> =>
+const heldMs = (moments: ConsistentCuts): Effect.Effect<number> =>
   Effect.flatMap(nowMs, (start) => Effect.map(moments.pass(nowMs), (end) => Math.round(end - start)))
 
 test("requests are held only during a backup, and for two seconds if it is abandoned", () =>

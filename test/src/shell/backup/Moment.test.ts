@@ -3,8 +3,8 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
-import { makeMoments } from "../../../../src/shell/backup/Moment.ts"
-import type { Moments, Source } from "../../../../src/shell/backup/Moment.ts"
+import { makeConsistentCuts } from "../../../../src/shell/backup/Moment.ts"
+import type { ConsistentCuts, Source } from "../../../../src/shell/backup/Moment.ts"
 
 interface Group {
   index: number
@@ -12,14 +12,14 @@ interface Group {
   leads: boolean
 }
 
-const held = (story: (moments: Moments, group: Group) => Generator<Effect.Effect<unknown>, void, never>) => {
+const held = (story: (moments: ConsistentCuts, group: Group) => Generator<Effect.Effect<unknown>, void, never>) => {
   const group: Group = { index: 7, term: 2, leads: true }
   const source: Source = {
     term: Effect.sync(() => group.term),
     look: Effect.sync(() => group.leads ? { type: "replied", reply: { index: group.index, pieces: () => [] } } : { type: "notLeader", leader: null })
   }
   return Effect.runPromise(Effect.scoped(Effect.gen(function*() {
-    const moments = yield* makeMoments((name) => name === "1" ? source : undefined)
+    const moments = yield* makeConsistentCuts((name) => name === "1" ? source : undefined)
     yield* Effect.gen(() => story(moments, group))
   })))
 }

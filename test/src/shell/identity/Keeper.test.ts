@@ -3,23 +3,23 @@
 import { Effect, Exit } from "effect"
 import { describe, expect, test } from "vitest"
 import { ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
-import { Life, three } from "./Life.ts"
+import { FakeServer, three } from "./Life.ts"
 
-const allMeet = async (lives: ReadonlyArray<Life>) => {
+const allMeet = async (lives: ReadonlyArray<FakeServer>) => {
   for (const one of lives) for (const other of lives) if (one !== other) expect(await one.dial(other)).toBeUndefined()
 }
 
 const cluster = async () => {
-  const lives = await Promise.all(three.map((id) => Life.begin(id)))
+  const lives = await Promise.all(three.map((id) => FakeServer.begin(id)))
   await allMeet(lives)
-  return lives as [Life, Life, Life]
+  return lives as [FakeServer, FakeServer, FakeServer]
 }
 
 const other = "s1 knows another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2"
 
 describe("who counts", () => {
   test("at the very first start, whoever is known to enough of the others; later at once", async () => {
-    const [s1, s2, s3] = await Promise.all([Life.begin("s1"), Life.begin("s2"), Life.begin("s3")])
+    const [s1, s2, s3] = await Promise.all([FakeServer.begin("s1"), FakeServer.begin("s2"), FakeServer.begin("s3")])
     expect(await s1.dial(s2)).toBeUndefined()
     expect(s1.counts).toBe(false)
     expect(await Effect.runPromise(s1.standing.waitingFor)).toEqual(["s3"])
@@ -28,18 +28,18 @@ describe("who counts", () => {
     await Effect.runPromise(s1.standing.counts)
     expect(await Effect.runPromise(s1.standing.waitingFor)).toEqual([])
 
-    const again = await Life.begin("s1", s1.disk)
+    const again = await FakeServer.begin("s1", s1.disk)
     expect(again.counts).toBe(true)
     expect(await again.dial(s2)).toBeUndefined()
   })
 
   test("a server that is alone", async () => {
-    expect((await Life.begin("s1", undefined, undefined, { first: ["s1"] })).counts).toBe(true)
+    expect((await FakeServer.begin("s1", undefined, undefined, { first: ["s1"] })).counts).toBe(true)
   })
 
   test("not who comes back with an empty folder: it is refused by name, until it replaces the old disk", async () => {
     const [s1, , s3] = await cluster()
-    const wiped = await Life.begin("s2")
+    const wiped = await FakeServer.begin("s2")
     expect(await wiped.dial(s1)).toBe(other)
     expect(await wiped.dial(s3)).toBe(other.replace("s1", "s3"))
     expect(await s1.dial(wiped)).toBe("s1 knows another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2")
@@ -51,7 +51,7 @@ describe("who counts", () => {
     expect(await Effect.runPromise(wiped.standing.adopted)).toBe("s2.2")
     // It has yet to start anew.
     expect(await Effect.runPromise(wiped.standing.adopt("s2.3"))).toBe(false)
-    const later = await Life.begin("s2.2", wiped.disk, undefined, { first: [] })
+    const later = await FakeServer.begin("s2.2", wiped.disk, undefined, { first: [] })
     expect(later.counts).toBe(false)
     await Effect.runPromise(later.standing.goBy({ voters: [three], places: {} }))
     expect(await later.dial(s1)).toBeUndefined()
@@ -61,7 +61,7 @@ describe("who counts", () => {
 
   test("a new disk, once enough of those know it that are left: two of five have lost theirs", async () => {
     const five = ["s1", "s2", "s3", "s4", "s5"]
-    const begin = (id: string, first = five) => Life.begin(id, undefined, undefined, { first })
+    const begin = (id: string, first = five) => FakeServer.begin(id, undefined, undefined, { first })
     const all = await Promise.all(five.map((id) => begin(id)))
     await allMeet(all)
     const later = await begin("s5.2", [])
@@ -78,20 +78,20 @@ describe("who counts", () => {
     const [s1, s2, s3] = await cluster()
     await s2.stop()
     const copy = s2.disk.copy()
-    const moved = await Life.begin("s2", copy.copy(), "a copy")
+    const moved = await FakeServer.begin("s2", copy.copy(), "a copy")
     expect(moved.counts).toBe(false)
     expect(await moved.dial(s1)).toBeUndefined()
     expect(await moved.dial(s3)).toBeUndefined()
     expect(moved.counts).toBe(true)
 
-    const older = await Life.begin("s2", copy, "another copy")
+    const older = await FakeServer.begin("s2", copy, "another copy")
     expect(await older.dial(s1)).toBe(other)
     expect(older.counts).toBe(false)
   })
 
   test("not a copy that was made while its server ran", async () => {
     const [s1, s2] = await cluster()
-    const copy = await Life.begin("s2", s2.disk.copy(), "a copy")
+    const copy = await FakeServer.begin("s2", s2.disk.copy(), "a copy")
     expect(copy.counts).toBe(false)
     expect(await copy.dial(s1)).toBe(other)
   })
@@ -102,9 +102,9 @@ describe("who counts", () => {
       disk.put("identity", Buffer.from(`{"cluster":"demo","id":"${id}"}\n`))
       return disk
     })
-    const [s1, s2, s3] = await Promise.all(three.map((id, n) => Life.begin(id, disks[n], undefined, { hasData: true }))) as [Life, Life, Life]
+    const [s1, s2, s3] = await Promise.all(three.map((id, n) => FakeServer.begin(id, disks[n], undefined, { hasData: true }))) as [FakeServer, FakeServer, FakeServer]
     expect([s1.counts, s2.counts, s3.counts]).toEqual([true, true, true])
-    const wiped = await Life.begin("s2")
+    const wiped = await FakeServer.begin("s2")
     expect(await wiped.dial(s1)).toBe("s1 may have known another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2")
     await allMeet([s1, s2, s3])
     expect(await wiped.dial(s1)).toBe(other)
@@ -120,11 +120,11 @@ describe("the folder of a group", () => {
   const served = async () => {
     const part = new ForgetfulDisk()
     const disk = new ForgetfulDisk()
-    const s1 = await Life.begin("s1", disk, undefined, alone)
+    const s1 = await FakeServer.begin("s1", disk, undefined, alone)
     expect(await s1.holds("1", part)).toBe(true)
     await s1.stop()
     const older = part.copy()
-    const again = await Life.begin("s1", disk, undefined, alone)
+    const again = await FakeServer.begin("s1", disk, undefined, alone)
     expect(await again.holds("1", part)).toBe(true)
     const running = part.copy()
     await again.stop()
@@ -133,15 +133,15 @@ describe("the folder of a group", () => {
 
   test("is used as long as it is the one that the server's disk knows, wherever both are moved", async () => {
     const { disk, part } = await served()
-    expect(await (await Life.begin("s1", disk, undefined, alone)).holds("1", part.copy(), "moved")).toBe(true)
-    expect(await (await Life.begin("s1", disk, undefined, alone)).holds("2", new ForgetfulDisk())).toBe(true)
+    expect(await (await FakeServer.begin("s1", disk, undefined, alone)).holds("1", part.copy(), "moved")).toBe(true)
+    expect(await (await FakeServer.begin("s1", disk, undefined, alone)).holds("2", new ForgetfulDisk())).toBe(true)
   })
 
   test("is used if only earlier programs have written there, and keeps its owner", async () => {
     const part = new ForgetfulDisk()
     const owner = { cluster: "demo", id: "s1", group: "1" }
     part.put("identity", Buffer.from(`${JSON.stringify(owner)}\n`))
-    const s1 = await Life.begin("s1", undefined, undefined, { ...alone, hasData: true })
+    const s1 = await FakeServer.begin("s1", undefined, undefined, { ...alone, hasData: true })
     expect(await s1.holds("1", part)).toBe(true)
     expect(JSON.parse(part.get("identity").toString())).toMatchObject(owner)
   })
@@ -149,19 +149,19 @@ describe("the folder of a group", () => {
   test.each(["older", "running", "none"] as const)("isn't, if it lacks a start (%s); then the server takes a new id", async (which) => {
     const { disk, part, ...copies } = await served()
     const other = which === "none" ? new ForgetfulDisk() : copies[which]
-    const s1 = await Life.begin("s1", disk, undefined, alone)
+    const s1 = await FakeServer.begin("s1", disk, undefined, alone)
     expect(await Effect.runPromise(s1.standing.adopt("s1.2"))).toBe(false)
     expect(await s1.holds("1", other, "a copy")).toBe(false)
     // The right one is still welcome.
-    expect(await (await Life.begin("s1", disk.copy(), undefined, alone)).holds("1", part)).toBe(true)
+    expect(await (await FakeServer.begin("s1", disk.copy(), undefined, alone)).holds("1", part)).toBe(true)
     expect(await Effect.runPromise(s1.standing.adopt("s1.2"))).toBe(true)
     await s1.stop()
-    expect(await (await Life.begin("s1.2", disk, undefined, { first: [] })).holds("1", other, "a copy")).toBe(true)
+    expect(await (await FakeServer.begin("s1.2", disk, undefined, { first: [] })).holds("1", other, "a copy")).toBe(true)
   })
 
   test("is an earlier disk's once the server has a new id, also if there was nothing in it when the server started", async () => {
     const { disk } = await served()
-    const s1 = await Life.begin("s1", disk, undefined, { ...alone, hasData: false })
+    const s1 = await FakeServer.begin("s1", disk, undefined, { ...alone, hasData: false })
     expect(await s1.holds("1", new ForgetfulDisk())).toBe(false)
     expect(await s1.holds("2", new ForgetfulDisk())).toBe(true)
     expect(await Effect.runPromise(s1.standing.adopt("s1.2"))).toBe(true)
@@ -174,9 +174,9 @@ test("whatever a power cut leaves, it is what was known before a change or after
   for (let last = 1; ; last++) {
     const disk = new ForgetfulDisk()
     let told = 0
-    const others = await Promise.all([Life.begin("s2"), Life.begin("s3")])
+    const others = await Promise.all([FakeServer.begin("s2"), FakeServer.begin("s3")])
     disk.fault = (_operation, _name, count) => count > last ? "fail" : undefined
-    const s1 = await Life.begin("s1", disk).catch(() => undefined)
+    const s1 = await FakeServer.begin("s1", disk).catch(() => undefined)
     for (const one of s1 === undefined ? [] : others) {
       const answer = await Effect.runPromise(Effect.exit(s1!.standing.meet({ ...one.standing.own, id: one.id })))
       if (Exit.isSuccess(answer)) told++
@@ -185,7 +185,7 @@ test("whatever a power cut leaves, it is what was known before a change or after
     const after = disk.powerCut((n) => (chance = (chance * 48271) % 2147483647) % n)
     const found = after.files.includes("identity") ? JSON.parse(after.get("identity").toString()).disk : { book: {} }
     expect(Object.keys(found.book).length).toBeGreaterThanOrEqual(told)
-    await Life.begin("s1", after)
+    await FakeServer.begin("s1", after)
     kept = Math.max(kept, told)
     if (disk.operations <= last) break
   }

@@ -1,7 +1,7 @@
 /** A fake server, reduced to its disk identity: it starts, meets peers as the transport permits, and exits. */
 import { Effect, Exit, References, Scope } from "effect"
 import { keep } from "../../../../src/shell/identity/Keeper.ts"
-import type { Keeper, KeeperOptions } from "../../../../src/shell/identity/Keeper.ts"
+import type { IdentityStore, IdentityStoreOptions } from "../../../../src/shell/identity/Keeper.ts"
 import { ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
 
 export const three = ["s1", "s2", "s3"]
@@ -10,23 +10,23 @@ export const silently = <A, E>(effect: Effect.Effect<A, E>): Promise<A> =>
   Effect.runPromise(Effect.provideService(effect, References.MinimumLogLevel, "None"))
 
 /** A server's life with a disk; `file` tells the disk's file from copies of it. */
-export class Life {
+export class FakeServer {
   readonly id: string
   readonly disk: ForgetfulDisk
-  readonly standing: Keeper
+  readonly standing: IdentityStore
   readonly #scope: Scope.Closeable
 
-  private constructor(id: string, disk: ForgetfulDisk, standing: Keeper, scope: Scope.Closeable) {
+  private constructor(id: string, disk: ForgetfulDisk, standing: IdentityStore, scope: Scope.Closeable) {
     this.id = id
     this.disk = disk
     this.standing = standing
     this.#scope = scope
   }
 
-  static async begin(id: string, disk = new ForgetfulDisk(), file = "its own", options: Partial<KeeperOptions> = {}): Promise<Life> {
+  static async begin(id: string, disk = new ForgetfulDisk(), file = "its own", options: Partial<IdentityStoreOptions> = {}): Promise<FakeServer> {
     const scope = Scope.makeUnsafe()
     const keeper = keep(disk, () => Effect.succeed(file), { id, first: three, hasData: false, ...options })
-    return new Life(id, disk, await silently(Scope.provide(keeper, scope)), scope)
+    return new FakeServer(id, disk, await silently(Scope.provide(keeper, scope)), scope)
   }
 
   get counts(): boolean {
@@ -34,7 +34,7 @@ export class Life {
   }
 
   /** Dials the other one: why one of them refuses the other. */
-  async dial(other: Life): Promise<string | undefined> {
+  async dial(other: FakeServer): Promise<string | undefined> {
     return await silently(other.standing.meet({ ...this.standing.own, id: this.id }))
       ?? await silently(this.standing.welcomed({ ...other.standing.own, id: other.id }))
   }

@@ -5,7 +5,7 @@ import { Effect, Exit } from "effect"
 import { expect, test } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { ForgetfulDisk } from "../../../../check/runs/simulation/disk/ForgetfulDisk.ts"
-import { Life, silently } from "./Life.ts"
+import { FakeServer, silently } from "./Life.ts"
 
 /** Where servers are looked for. */
 interface Seat {
@@ -13,7 +13,7 @@ interface Seat {
   disk: ForgetfulDisk
   /** Tells the disk's file from those of its copies. */
   file: string
-  life: Life | undefined
+  life: FakeServer | undefined
   /** By this id, with all of its disks. */
   promised: number
   /** It has another disk than the one that counted, or an older one, and doesn't count yet. */
@@ -58,13 +58,13 @@ class Run {
   /** What the log says once there are other ids than at first. */
   async #start(seat: Seat): Promise<void> {
     const isFirst = this.#first.includes(seat.id)
-    seat.life = await Life.begin(seat.id, seat.disk, seat.file, { first: isFirst ? this.#first : [] })
+    seat.life = await FakeServer.begin(seat.id, seat.disk, seat.file, { first: isFirst ? this.#first : [] })
     await this.#tell(seat.life)
     this.#count("starts")
   }
 
   /** Who votes, by the log; a new disk does once it has counted. */
-  async #tell(life: Life): Promise<void> {
+  async #tell(life: FakeServer): Promise<void> {
     if (this.#seats.every(({ id }) => this.#first.includes(id))) return
     const voters = this.#seats.filter(({ id, lost }) => this.#first.includes(id) || !lost).map(({ id }) => id)
     await silently(life.standing.goBy({ voters: [voters], places: {} }))
@@ -101,7 +101,7 @@ class Run {
     }
   }
 
-  async #work(seat: Seat, life: Life): Promise<void> {
+  async #work(seat: Seat, life: FakeServer): Promise<void> {
     const chance = this.#random.below(20)
     if (chance === 0) {
       if (this.#random.below(2) === 0) await life.stop()
@@ -112,7 +112,7 @@ class Run {
     else await this.#meet(seat, life)
   }
 
-  async #meet(seat: Seat, life: Life): Promise<void> {
+  async #meet(seat: Seat, life: FakeServer): Promise<void> {
     const other = this.#random.of(this.#seats)
     if (other === seat || other.life === undefined) return
     const refused = await life.dial(other.life)
@@ -128,7 +128,7 @@ class Run {
     this.#count("promises")
   }
 
-  async #replace(seat: Seat, life: Life): Promise<void> {
+  async #replace(seat: Seat, life: FakeServer): Promise<void> {
     const [place, disk = "1"] = seat.id.split(".")
     const id = `${place}.${Number(disk) + 1}`
     expect(await silently(life.standing.adopt(id))).toBe(true)

@@ -2,11 +2,11 @@
 // Method: what servers with different cluster files say to one another.
 import * as Result from "effect/Result"
 import { expect, test } from "vitest"
-import { agreementOf, differences, sharedAgreementOf } from "../../../../src/shell/Agreement.ts"
+import { agreementOf, differences, shardedAgreementOf } from "../../../../src/shell/Agreement.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import { readConfiguration } from "../../../../src/shell/Configuration.ts"
-import { sharingOf } from "../../../../src/shell/Sharing.ts"
-import type { SharingFields } from "../../../../src/shell/Sharing.ts"
+import { shardingOf } from "../../../../src/shell/Sharing.ts"
+import type { ShardingFields } from "../../../../src/shell/Sharing.ts"
 
 const configuration = Result.getOrThrow(readConfiguration({
   servers: ["s1", "s2", "s3", "s4"],
@@ -16,10 +16,10 @@ const configuration = Result.getOrThrow(readConfiguration({
   settings: servedSettings
 }))
 
-const of = (id: string, fields: SharingFields) => sharedAgreementOf(configuration, sharingOf(fields), id)
+const of = (id: string, fields: ShardingFields) => shardedAgreementOf(configuration, shardingOf(fields), id)
 const before = { groups: { 1: ["s1", "s2"] } }
 
-test.each<readonly [string, SharingFields, ReadonlyArray<string>]>([
+test.each<readonly [string, ShardingFields, ReadonlyArray<string>]>([
   ["a new group", { groups: { 1: ["s1", "s2"], 2: ["s3", "s4"] } }, []],
   ["a new group that one of them is in", { groups: { 1: ["s1", "s2"], 2: ["s2", "s4"] } }, []],
   ["another member of a group that both are in", { groups: { 1: ["s1", "s2", "s3"] }, controller: ["s1", "s2"] }, ["groups.1"]],

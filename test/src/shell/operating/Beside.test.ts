@@ -7,7 +7,7 @@ import { Front } from "../../../../src/client/Front.ts"
 import { Servers } from "../../../../src/client/Servers.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import { shardOfBytes } from "../../../../src/shards/shardOf.ts"
-import { layerBeside } from "../../../../src/shell/operating/Beside.ts"
+import { layerLocalRouting } from "../../../../src/shell/operating/Beside.ts"
 import type { Directory } from "../../../../src/shell/resp/Command.ts"
 import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
 
@@ -21,7 +21,7 @@ const beside = <A>(
   directory: Directory = new Map()
 ): A => {
   const own = Layer.succeed(Front, { id: "s1", ask: () => Effect.die("no request is expected"), ...front })
-  return runVirtually(Effect.provide(Servers.use(work), Layer.provide(layerBeside({ servers: given, directory }), own)))
+  return runVirtually(Effect.provide(Servers.use(work), Layer.provide(layerLocalRouting({ servers: given, directory }), own)))
 }
 
 test.each([{}, { shards: 64 }, { shards: 64, hashTags: true }])("a read comes with its shard: %j", (sharding) => {

@@ -2,9 +2,9 @@
 // Method: moments as a server sees them; then processes, one of which has an address where nobody listens.
 import * as Effect from "effect/Effect"
 import { afterEach, describe, expect, test } from "vitest"
-import { troubleIn } from "../../../../src/shell/operating/Contact.ts"
+import { connectivityProblem } from "../../../../src/shell/operating/Contact.ts"
 import type { Contact } from "../../../../src/shell/operating/Contact.ts"
-import { whenKnown } from "../../../../src/shell/operating/Names.ts"
+import { awaitHostResolution } from "../../../../src/shell/operating/Names.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
@@ -12,7 +12,7 @@ import type { Ports } from "../../../support/ServedCluster.ts"
 
 describe("of a few seconds", () => {
   const seconds = (...moments: ReadonlyArray<readonly [leader: string | null, received: number, ...reaches: ReadonlyArray<string>]>) =>
-    troubleIn(moments.map(([leader, received, ...reaches]): Contact => ({ leader, received, reaches })), "there:1")
+    connectivityProblem(moments.map(([leader, received, ...reaches]): Contact => ({ leader, received, reaches })), "there:1")
 
   test.each<[string, string | undefined, string | undefined]>([
     ["a leader that is answered", seconds(["s1", 1, "s2", "s3"], ["s1", 2, "s2", "s3"]), undefined],
@@ -31,7 +31,7 @@ describe("of a few seconds", () => {
 
 test("a server waits for its host's name to be known", async () => {
   const asked: Array<string> = []
-  await Effect.runPromise(whenKnown(["here", "here", "late"], async (host) => {
+  await Effect.runPromise(awaitHostResolution(["here", "here", "late"], async (host) => {
     asked.push(host)
     if (host === "late" && asked.length < 4) throw new Error("ENOTFOUND")
   }))

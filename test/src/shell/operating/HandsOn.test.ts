@@ -1,17 +1,17 @@
 // Goal: a server that is told to stop leaves no gap in who leads. Method: its rule for when it can go, and real processes.
 import { expect, test } from "vitest"
-import { canGo } from "../../../../src/shell/operating/HandsOn.ts"
+import { canShutDown } from "../../../../src/shell/operating/HandsOn.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 
 test("a leader can go once a majority without it has nearly all, or as many as there are", () => {
   const leader = (voters: ReadonlyArray<ReadonlyArray<string>>, matchIndex: Readonly<Record<string, number>>) =>
-    canGo({ id: "s1", role: "leader", configuration: { voters, learners: [] }, lastIndex: 9_000, matchIndex })
+    canShutDown({ id: "s1", role: "leader", configuration: { voters, learners: [] }, lastIndex: 9_000, matchIndex })
   expect(leader([["s1", "s2", "s3"]], { s1: 9_000, s2: 8_999, s3: 8_500 })).toBe(true)
   expect(leader([["s1", "s2", "s3"]], { s1: 9_000, s2: 9_000, s3: 4_000 })).toBe(false)
   expect(leader([["s1", "s2", "s3", "s4", "s5"]], { s1: 9_000, s2: 9_000, s3: 9_000, s4: 9_000, s5: 0 })).toBe(true)
   expect(leader([["s1", "s2"]], { s1: 9_000, s2: 9_000 })).toBe(true)
   expect(leader([["s1"]], { s1: 9_000 })).toBe(true)
-  expect(canGo({ id: "s1", role: "follower", configuration: { voters: [["s1", "s2", "s3"]], learners: [] }, lastIndex: 9_000, matchIndex: {} })).toBe(true)
+  expect(canShutDown({ id: "s1", role: "follower", configuration: { voters: [["s1", "s2", "s3"]], learners: [] }, lastIndex: 9_000, matchIndex: {} })).toBe(true)
 })
 
 test("when a leader that was told to stop has ended, another one leads already", async () => {

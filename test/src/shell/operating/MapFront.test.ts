@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { expect, test } from "vitest"
 import { Front } from "../../../../src/client/Front.ts"
-import type { LookMode, ReadMode } from "../../../../src/client/ReadMode.ts"
+import type { InternalReadMode, ReadMode } from "../../../../src/client/ReadMode.ts"
 import { isDoubted } from "../../../../src/client/Servers.ts"
 import { lastingFrom } from "../../../../src/kv/ends.ts"
 import type { Swap } from "../../../../src/kv/Map.ts"
@@ -27,7 +27,7 @@ const frontOf = (replica: object) => {
   const front = Effect.runSync(Effect.provide(Front.useSync((one) => one), layer))
   return {
     map: () => Effect.runSync(front.map!),
-    read: (keys: ReadonlyArray<string>, mode: LookMode = "linearizable") => {
+    read: (keys: ReadonlyArray<string>, mode: InternalReadMode = "linearizable") => {
       const answer = Effect.runSync(front.look!(keys, mode))
       const glanced: Array<unknown> = []
       front.glanceAt!(keys, mode, (values) => glanced.push(values))

@@ -2,12 +2,12 @@
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import type { Operation } from "../../../../src/kv/Map.ts"
-import { mindful, mindfulOfEnds } from "../../../../src/shell/operating/OlderPrograms.ts"
+import { withVersionGate, withExpiryVersionGate } from "../../../../src/shell/operating/OlderPrograms.ts"
 import { memoryReplica } from "../resp/fakes.ts"
 
 test("a key is deleted by its value only when all programs know how", async () => {
   let older = true
-  const replica = mindful(memoryReplica(), Effect.sync(() => older))
+  const replica = withVersionGate(memoryReplica(), Effect.sync(() => older))
   let seq = 0
   const command = (operation: Operation) =>
     Effect.runPromise(Effect.map(replica.ask({ type: "command", session: 1, seq: ++seq, first: seq, operation }), (answer) =>
@@ -23,7 +23,7 @@ test("a key is deleted by its value only when all programs know how", async () =
 test("a swap says when keys are to end only when all programs know what that means", async () => {
   const takes = new Set<"members" | "until">(["members"])
   const { ask } = memoryReplica()
-  const mindfully = mindfulOfEnds(ask, Effect.sync(() => new Map([["s2", { takes }], ["s3", { takes: undefined }]])))
+  const mindfully = withExpiryVersionGate(ask, Effect.sync(() => new Map([["s2", { takes }], ["s3", { takes: undefined }]])))
   const swap = (seq: number, until: ReadonlyArray<readonly [string, number | null]>) =>
     Effect.runPromise(mindfully({ type: "command", session: 1, seq, first: seq, operation: { op: "swap", from: [], to: [["k", "v"]], until } }))
   await Effect.runPromise(mindfully({ type: "open", timeout: 1000 }))

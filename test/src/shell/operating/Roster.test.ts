@@ -2,13 +2,13 @@
 import { describe, expect, test } from "vitest"
 import { Configuration } from "../../../../src/raft/Server.ts"
 import { lastingIn } from "../../../../src/shell/Agreement.ts"
-import { controllerName, Roster } from "../../../../src/shell/Roster.ts"
-import { hearOfMembers } from "../../../../src/shell/shards/Members.ts"
-import { SharedPeers } from "../../../../src/shell/transport/SharedPeers.ts"
+import { controllerName, GroupMembership } from "../../../../src/shell/Roster.ts"
+import { handleMembershipGossip } from "../../../../src/shell/shards/Members.ts"
+import { ShardedPeers } from "../../../../src/shell/transport/SharedPeers.ts"
 import { placeText } from "../../../../src/wire/Place.ts"
 
 const first = ["s1", "s2", "s3"]
-const make = () => new Roster({ shards: 4, groups: new Map([[1, first], [2, ["s3", "s4"]]]), controller: first })
+const make = () => new GroupMembership({ shards: 4, groups: new Map([[1, first], [2, ["s3", "s4"]]]), controller: first })
 const place = (port: number) => placeText({ peers: { host: "h", port }, clients: { host: "h", port: port + 1 } })
 const at = (index: number, voters: ReadonlyArray<string>, learners: ReadonlyArray<string> = []) => ({
   index,
@@ -37,7 +37,7 @@ test("a replica ends when its group goes on without the server, not by what was 
 
 test("servers that were added find each other after all have stopped, by what their own logs have, committed or not", () => {
   const roster = make()
-  const peers = new SharedPeers("s5", roster, new Map(), true)
+  const peers = new ShardedPeers("s5", roster, new Map(), true)
   expect(peers.dialled()).toEqual(new Map())
   roster.goBy("1", at(9, ["s5", "s6"]), false)
   expect([...peers.dialled().keys()]).toEqual(["s6"])
@@ -54,11 +54,11 @@ test("two processes tell each other what they know, whoever asks", () => {
   const [a, b] = [make(), make()]
   a.learn("1", at(3, ["s1"]))
   b.learn("2", at(4, ["s4"]))
-  const ask = (one: Roster) => ({ type: "membersAfter", indices: one.indices }) as const
+  const ask = (one: GroupMembership) => ({ type: "membersAfter", indices: one.indices }) as const
   // It has something to tell, and is asked back for the rest.
-  expect(hearOfMembers(a, hearOfMembers(b, ask(a)) as never)).toBeUndefined()
-  expect(hearOfMembers(b, ask(a))).toEqual(ask(b))
-  hearOfMembers(b, hearOfMembers(a, ask(b)) as never)
+  expect(handleMembershipGossip(a, handleMembershipGossip(b, ask(a)) as never)).toBeUndefined()
+  expect(handleMembershipGossip(b, ask(a))).toEqual(ask(b))
+  handleMembershipGossip(b, handleMembershipGossip(a, ask(b)) as never)
   expect(a.indices).toEqual(b.indices)
   expect(b.indices).toEqual({ 1: 3, 2: 4, [controllerName]: 0 })
 })

@@ -2,7 +2,7 @@
 // with the lock protocol. Method: three processes, on new data and on the data of dcf1bf7.
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
-import { keyIn } from "../../../../check/runs/nemesis/keyIn.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyIn.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import type { Ask } from "../resp/redis/Redis.ts"
 import { malformedLock, unpack } from "./recordedTransactions.ts"
@@ -14,7 +14,7 @@ const maxStateBytes = 200_000
 const ok = "+OK\r\n"
 
 /** A key of group 1 and a key of group 2. */
-const pair = (name: string): readonly [low: string, high: string] => [keyIn(1, shards, name), keyIn(4, shards, name)]
+const pair = (name: string): readonly [low: string, high: string] => [keyInShard(1, shards, name), keyInShard(4, shards, name)]
 
 /** The two protocols decide in different shards, so a key is tried in both places. */
 const places = [["the lower shard", 0], ["the higher shard", 1]] as const
@@ -108,7 +108,7 @@ describe.each([["a new cluster", true], ["an unconverted cluster", false]])("%s"
   })
 
   test("an expired key makes room under the quota without being read", async () => {
-    const [expiring, other] = [keyIn(3, shards, "room"), keyIn(4, shards, "room")]
+    const [expiring, other] = [keyInShard(3, shards, "room"), keyInShard(4, shards, "room")]
     expect(await ask(["SET", expiring, "x".repeat(maxStateBytes), "PX", "200"])).toBe(ok)
     await until("room", async () => await ask(["SET", other, "1"]) === ok, 50)
   })

@@ -6,8 +6,8 @@
 import { readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { parseArgs } from "node:util"
-import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
-import { keyIn } from "../../../../check/runs/nemesis/keyIn.ts"
+import type { ShardedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyIn.ts"
 import { unpack } from "./recordedTransactions.ts"
 import { interruptMsets } from "./interruptedMsets.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
@@ -29,7 +29,7 @@ const cpuSeconds = (): ReadonlyArray<number> =>
 
 /** The log entries of both groups. */
 const entries = async (): Promise<number> => {
-  const { groups } = await cluster.statusOf("s1") as unknown as SharedStatus
+  const { groups } = await cluster.statusOf("s1") as unknown as ShardedStatus
   return Object.values(groups).reduce((sum, { lastIndex }) => sum + lastIndex, 0)
 }
 
@@ -39,7 +39,7 @@ try {
   if (!flags.unconverted) await joinGroups(cluster)
   const ask = await redisAt(cluster, "s1")
 
-  const [low, high] = [keyIn(1, shards), keyIn(4, shards)]
+  const [low, high] = [keyInShard(1, shards), keyInShard(4, shards)]
   for (const words of [["MSET", low, "1", high, "1"], ["MGET", low, high]]) {
     // The first command opens sessions.
     await ask(words)

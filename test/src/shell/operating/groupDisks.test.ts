@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest"
 import { holderOf } from "../../../../src/shards/Configs.ts"
 import type { Config } from "../../../../src/shards/Configs.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
-import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
+import type { ShardedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
 import type { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
@@ -37,7 +37,7 @@ test.each(Object.keys(losses))("a server comes back with %s of one group", async
   const cluster = await ServedCluster.make({ shards, groups: { 1: all, 2: all } })
   onTestFinished(() => cluster.remove())
   const [s1, s2, s3] = cluster.processes as [ServerProcess, ServerProcess, ServerProcess]
-  const statusOf = async (id: string) => await cluster.statusOf(id) as unknown as SharedStatus | undefined
+  const statusOf = async (id: string) => await cluster.statusOf(id) as unknown as ShardedStatus | undefined
   cluster.start()
   // Who doesn't hear that it is done wishes again, and is refused.
   const joined = async () => {

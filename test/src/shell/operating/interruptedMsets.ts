@@ -1,7 +1,7 @@
 /** Clients that reset their connection while their cross-shard MSET is in flight. */
 import { setImmediate as turn } from "node:timers/promises"
 import { encodeCommand } from "../../../../src/wire/Resp.ts"
-import { keyIn } from "../../../../check/runs/nemesis/keyIn.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyIn.ts"
 import { askBy } from "../resp/redis/Redis.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 import { dial, redisAt, shards, valuesIn } from "./sharded.ts"
@@ -19,7 +19,7 @@ export const interruptMsets = async (cluster: ServedCluster, count: number): Pro
   const pairs: Array<ReadonlyArray<string>> = []
   const msetOf = (keys: ReadonlyArray<string>): ReadonlyArray<string> => ["MSET", ...keys.flatMap((key) => [key, "1"])]
   for (let attempt = 0; pairs.length < count; attempt++) {
-    const keysOf = (name: string): ReadonlyArray<string> => [1, 4].map((shard) => keyIn(shard, shards, `${name}.`))
+    const keysOf = (name: string): ReadonlyArray<string> => [1, 4].map((shard) => keyInShard(shard, shards, `${name}.`))
     const [keys, socket] = [keysOf(`interrupted${attempt}`), await dial(cluster, "s1")]
     const began = performance.now()
     await askBy(socket)(msetOf(keysOf("timed")))

@@ -1,7 +1,7 @@
 /** What `recordTransactions.ts` left in the data directories and in the backup in `dcf1bf7/`. */
 import { execFileSync } from "node:child_process"
 import { dirname, join } from "node:path"
-import { keyIn } from "../../../../check/runs/nemesis/keyIn.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyIn.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 import { shards } from "./sharded.ts"
 
@@ -16,7 +16,7 @@ export interface Interrupted {
 export const ttl = 1_000_000_000
 
 const interrupted = (name: string, inShards: ReadonlyArray<number>, entries: number): Interrupted =>
-  ({ keys: inShards.map((shard) => keyIn(shard, shards, `${name}${inShards.length}.${entries}.`)), entries })
+  ({ keys: inShards.map((shard) => keyInShard(shard, shards, `${name}${inShards.length}.${entries}.`)), entries })
 
 /** Two shards, stopped after each of the five entries; three shards, stopped between the two finishes. */
 const stages = (name: string): ReadonlyArray<Interrupted> =>

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import { connect } from "../../../../src/client/index.ts"
 import type { Client } from "../../../../src/client/index.ts"
-import { keyIn } from "../../../../check/runs/nemesis/keyIn.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyIn.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { hasOpenssl } from "../transport/certificates.ts"
@@ -16,7 +16,7 @@ import { ServedCluster } from "../../../support/ServedCluster.ts"
 import type { Ended } from "../../../support/ServedCluster.ts"
 import { dial, joinGroups, layout, shards } from "./sharded.ts"
 
-const keys = [1, 4].map((shard) => keyIn(shard, shards, "log"))
+const keys = [1, 4].map((shard) => keyInShard(shard, shards, "log"))
 
 const ended = ([program, ...args]: ReadonlyArray<string>): Promise<Ended> =>
   new Promise((resolve) =>

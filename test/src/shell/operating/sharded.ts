@@ -4,7 +4,7 @@ import assert from "node:assert/strict"
 import { once } from "node:events"
 import * as net from "node:net"
 import type { ConversionStatus } from "../../../../src/shell/operating/ConvertHttp.ts"
-import { Administrator } from "../../../../check/runs/nemesis/Administrator.ts"
+import { ShardAdmin } from "../../../../check/runs/nemesis/Administrator.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { type Ask, askBy } from "../resp/redis/Redis.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
@@ -18,7 +18,7 @@ export const layout = { shards, hashTags: true, groups: { 1: all, 2: all }, comm
 
 /** Gives shards 1 and 2 to group 1, and the others to group 2. */
 export const joinGroups = async ({ ids, ports }: ServedCluster): Promise<void> => {
-  const administrator = new Administrator(new Map(ids.map((id) => [id, ports[id]!.http])), shards)
+  const administrator = new ShardAdmin(new Map(ids.map((id) => [id, ports[id]!.http])), shards)
   await Effect.runPromise(Effect.andThen(administrator.change({ type: "join", groups: [1, 2] }), administrator.settled))
 }
 

@@ -3,13 +3,13 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import type { Client, connect } from "../../../../src/client/index.ts"
-import { keyIn } from "../../../../check/runs/nemesis/keyIn.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyIn.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { hasRelease, releaseFile, releaseServers } from "./Release.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { convert, convertedShards, joinGroups, layout, redisAt, shards, valuesIn } from "./sharded.ts"
 
-const accounts = [1, 2, 3, 4].map((shard) => keyIn(shard, shards, "account"))
+const accounts = [1, 2, 3, 4].map((shard) => keyInShard(shard, shards, "account"))
 
 /** Two loops that move an amount between accounts, which are all in different shards. */
 class Transfers {

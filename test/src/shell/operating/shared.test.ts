@@ -3,7 +3,7 @@
 // Method: three processes, each with a replica of two groups and of their controller, and administrators as users run them.
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
-import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
+import type { ShardedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
@@ -78,7 +78,7 @@ test("join, move, kill a server, leave: every write is there, once, and no trans
   await client.close()
 
   await until("all servers to have moved on", async () => {
-    const found = await Promise.all(all.map((id) => cluster.statusOf(id))) as ReadonlyArray<unknown> as ReadonlyArray<SharedStatus | undefined>
+    const found = await Promise.all(all.map((id) => cluster.statusOf(id))) as ReadonlyArray<unknown> as ReadonlyArray<ShardedStatus | undefined>
     return found.every((status) => status?.groups[1]!.config === 4 && status.groups[1].hands.length === 0 && status.groups[2]!.has.length === 4)
   })
   expect(await admin("status")).toMatchObject({ code: 0, stdout: expect.stringContaining("all groups that take part can serve") })

@@ -5,7 +5,7 @@ import { rmSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import { connect } from "../../../../src/client/index.ts"
-import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
+import type { ShardedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
 import type { ServerProcess } from "../../../../check/runs/nemesis/Processes.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
@@ -27,7 +27,7 @@ const start = async (groups: Readonly<Record<string, ReadonlyArray<string>>>) =>
   const admin = (...args: ReadonlyArray<string>) => patiently(cluster, ...args)
   await until("all to answer", async () => (await Promise.all(all.map((id) => cluster.statusOf(id)))).every((status) => status !== undefined))
   await admin("join", ...Object.keys(groups))
-  const statusOf = async (id: string) => await cluster.statusOf(id) as unknown as SharedStatus | undefined
+  const statusOf = async (id: string) => await cluster.statusOf(id) as unknown as ShardedStatus | undefined
   return { admin, cluster, statusOf }
 }
 

@@ -1,7 +1,7 @@
 // Goal: a backup has every acknowledged write, or is refused. Method: processes, with cluster files that are out of
 // date, a group that has left, and the last survivor of a cluster.
 import { expect, onTestFinished, test } from "vitest"
-import type { SharedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
+import type { ShardedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { administer, backupFileOf, restoreEach } from "./restoring.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
@@ -33,7 +33,7 @@ test("a group that has left and stopped: restored without shards, it can join ag
   const { cluster, file, values } = await filled()
   await administer(cluster, "leave", "2")
   await until("group 2 to hand everything over", async () => {
-    const group = (await cluster.statusOf("s2") as SharedStatus | undefined)?.groups[2]
+    const group = (await cluster.statusOf("s2") as ShardedStatus | undefined)?.groups[2]
     return group?.config === 2 && group.has.length + group.hands.length === 0
   })
   await cluster.processes[1]!.kill()
@@ -42,7 +42,7 @@ test("a group that has left and stopped: restored without shards, it can join ag
   expect(await values()).toEqual(keys)
   await administer(cluster, "join", "2")
   await until("group 2 to serve again", async () =>
-    (await cluster.statusOf("s2") as SharedStatus | undefined)?.groups[2]?.has.length === 2)
+    (await cluster.statusOf("s2") as ShardedStatus | undefined)?.groups[2]?.has.length === 2)
   expect(await values()).toEqual(keys)
 })
 

@@ -15,7 +15,7 @@ import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { World } from "../../../../check/runs/simulation/replicas/World.ts"
 import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
 import { wish } from "../../../../check/runs/simulation/shards/Administrator.ts"
-import { SharedWorld } from "../../../../check/runs/simulation/shards/SharedWorld.ts"
+import { ShardedSimulation } from "../../../../check/runs/simulation/shards/SharedWorld.ts"
 
 const configuration: Configuration = {
   servers: ["s1", "s2", "s3"],
@@ -37,8 +37,8 @@ const unsharded = (scenario: Scenario<World>, more: Partial<Configuration> = {})
 const shards = 4
 
 /** Group 1 has all shards at first. */
-const sharded = (scenario: Scenario<SharedWorld>, more: Partial<Configuration> = {}): void => {
-  const world = new SharedWorld({
+const sharded = (scenario: Scenario<ShardedSimulation>, more: Partial<Configuration> = {}): void => {
+  const world = new ShardedSimulation({
     configuration: { ...configuration, ...more },
     sharing: { shards, controller: ["s3"], groups: new Map([[1, ["s1"]], [2, ["s2"]]]) },
     pieceSize: 100,
@@ -63,7 +63,7 @@ const lead = Effect.fnUntraced(function*(world: World, id: ServerId) {
   }
 })
 
-const restart = Effect.fnUntraced(function*(world: World | SharedWorld, id: ServerId) {
+const restart = Effect.fnUntraced(function*(world: World | ShardedSimulation, id: ServerId) {
   yield* world.stop(id)
   world.start(id)
   yield* world.until(() => world.program(id) !== undefined)

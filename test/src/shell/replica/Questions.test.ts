@@ -1,23 +1,23 @@
 // Goal: a large batch is on its way once, and is sent again if it is lost. Method: heartbeats that repeat what was asked.
 import { expect, test } from "vitest"
 import type { Parcel } from "../../../../src/shell/Transport.ts"
-import { Questions } from "../../../../src/shell/replica/Questions.ts"
+import { ProbeThrottle } from "../../../../src/shell/replica/Questions.ts"
 import { append } from "../transport/transports.ts"
 
 const megabyte = 2 ** 20
-const ask = (questions: Questions, parcel: Parcel, isHeartbeat = true) => questions.leave([parcel], () => isHeartbeat).length
+const ask = (questions: ProbeThrottle, parcel: Parcel, isHeartbeat = true) => questions.leave([parcel], () => isHeartbeat).length
 /** Of so many heartbeats in a row, those at which it leaves. */
-const beats = (count: number, questions: Questions, parcel: Parcel) =>
+const beats = (count: number, questions: ProbeThrottle, parcel: Parcel) =>
   Array.from({ length: count }, (_, n) => n).filter(() => ask(questions, parcel) === 1)
 
 test("the more it has, the fewer heartbeats repeat it", () => {
-  expect(beats(8, new Questions(), append("s1", "s2", 1, 1000))).toEqual([0, 1, 2, 3, 4, 5, 6, 7])
-  expect(beats(12, new Questions(), append("s1", "s2", 1, megabyte))).toEqual([0, 5, 10])
-  expect(beats(70, new Questions(), append("s1", "s2", 1, 8 * megabyte))).toEqual([0, 33, 66])
+  expect(beats(8, new ProbeThrottle(), append("s1", "s2", 1, 1000))).toEqual([0, 1, 2, 3, 4, 5, 6, 7])
+  expect(beats(12, new ProbeThrottle(), append("s1", "s2", 1, megabyte))).toEqual([0, 5, 10])
+  expect(beats(70, new ProbeThrottle(), append("s1", "s2", 1, 8 * megabyte))).toEqual([0, 33, 66])
 })
 
 test("whatever isn't a repetition leaves at once", () => {
-  const questions = new Questions()
+  const questions = new ProbeThrottle()
   const first = append("s1", "s2", 1, megabyte)
   expect(ask(questions, first)).toBe(1)
   expect(ask(questions, first)).toBe(0)

@@ -9,7 +9,7 @@ import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import { reading } from "../../../../src/shell/replica/Reading.ts"
 import { Reads } from "../../../../src/shell/replica/Reads.ts"
 import type { Told } from "../../../../src/shell/replica/Requests.ts"
-import { askAll } from "../../../../src/shell/replica/Tickets.ts"
+import { readIndexSender } from "../../../../src/shell/replica/Tickets.ts"
 import type { Letter, Mail } from "../../../../src/shell/Transport.ts"
 import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
 import { runCommand } from "../../../../check/models/story/Script.ts"
@@ -47,7 +47,7 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
   const reads = new Reads({ steps, elapsed: () => env.now, patience: timeout / 10, saved: () => env.saved, asksLeader })
   const proceed = (): void => {
     reads.proceed()
-    askAll(mail, "life", reads.questions())
+    readIndexSender(mail, "life", reads.questions())
   }
   const { glance, read } = reading({
     steps,

@@ -1,14 +1,14 @@
 // Goal: servers say of reads what released programs say and understand. Method: their words, letter by letter.
 import { expect, test } from "vitest"
 import type { Server } from "../../../../src/raft/Server.ts"
-import { askAll, hearOthers } from "../../../../src/shell/replica/Tickets.ts"
+import { readIndexSender, serveReadIndex } from "../../../../src/shell/replica/Tickets.ts"
 import type { Mail } from "../../../../src/shell/Transport.ts"
 
 /** A server of term 3, and what it does. */
 const watched = () => {
   const done: Array<string> = []
   const mail = { post: (dest, text) => void done.push(`to ${dest}: ${text}`) } as Mail["Service"]
-  const hear = hearOthers({
+  const hear = serveReadIndex({
     mail,
     life: "s1 0.5",
     server: () => ({ currentTerm: 3 }) as Server,
@@ -27,8 +27,8 @@ const watched = () => {
 test("questions go as notes where there are any, else as letters", () => {
   const { done, mail } = watched()
   const questions = (["vouch", "index"] as const).map((asks) => ({ asks, to: "s2", term: 3, round: 7 }))
-  askAll(mail, "s1 0.5", questions)
-  askAll({ ...mail, ask: (_, text) => void done.push(`note: ${text}`) }, "s1 0.5", questions)
+  readIndexSender(mail, "s1 0.5", questions)
+  readIndexSender({ ...mail, ask: (_, text) => void done.push(`note: ${text}`) }, "s1 0.5", questions)
   expect(done).toEqual(["to s2", "note"].flatMap((how) => [`${how}: {"vouch":[3,7]}`, `${how}: {"question":"s1 0.5 7","term":3}`]))
 })
 

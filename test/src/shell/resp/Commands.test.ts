@@ -12,7 +12,7 @@ import { encodeCommand } from "../../../../src/wire/Resp.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { memoryReplica, MemoryGateway, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
 import { tableOf } from "../../../../src/kv/Table.ts"
-import { hold } from "./dialogue.ts"
+import { runDialogue } from "./dialogue.ts"
 import type { Dialogue } from "./dialogue.ts"
 
 describe("on keys", () => {
@@ -90,7 +90,7 @@ describe("on keys", () => {
       ["STRLEN", "-ERR wrong number of arguments for 'strlen' command"], ["MGET", "-ERR wrong number of arguments for 'mget' command"],
       ["EXISTS", "-ERR wrong number of arguments for 'exists' command"]
     ]]
-  ])("%s", (_, dialogue) => hold(dialogue))
+  ])("%s", (_, dialogue) => runDialogue(dialogue))
 
   test("null has bytes of its own in RESP3", async () => {
     const terminal = new Terminal(testServer())
@@ -125,14 +125,14 @@ describe("transactions", () => {
   })
 
   test("one after the other", () =>
-    hold([
+    runDialogue([
       ["EXEC", "-ERR EXEC without MULTI"], ["DISCARD", "-ERR DISCARD without MULTI"], ["MULTI", "+OK"], ["EXEC", "*0"],
       ["MULTI", "+OK"], ["set k v", "+QUEUED"], ["DISCARD", "+OK"], ["GET k", "$-1"], ["multi", "+OK"], ["SET k v", "+QUEUED"], ["exec", "*1 | +OK"],
       ["MULTI", "+OK"], ["RESET", "+RESET"], ["GET k", "$1 | v"]
     ]))
 
   test("a command that fails keeps no other from its effect", () =>
-    hold([
+    runDialogue([
       ["SET k v", "+OK"], ["MULTI", "+OK"], ["INCR k", "+QUEUED"], ["SET l w", "+QUEUED"],
       ["EXEC", "*2 | -ERR value is not an integer or out of range | +OK"], ["MGET k l", "*2 | $1 | v | $1 | w"]
     ]))
@@ -142,7 +142,7 @@ describe("transactions", () => {
     ["MULTI", "-ERR MULTI calls can not be nested"], ["WATCH k", "-ERR WATCH inside MULTI is not allowed"],
     ["LOCKSTEP.OPEN 1000", "-ERR LOCKSTEP.OPEN can't be part of a transaction"], ["SELECT 0", "-ERR SELECT can't be part of a transaction"]
   ])("nothing is done of one in which %s was refused", (typed, refused) =>
-    hold([["MULTI", "+OK"], ["SET k v", "+QUEUED"], [typed, refused], ["EXEC", crossed], ["GET k", "$-1"]]))
+    runDialogue([["MULTI", "+OK"], ["SET k v", "+QUEUED"], [typed, refused], ["EXEC", crossed], ["GET k", "$-1"]]))
 
   test("none is longer than two of the longest values", async () => {
     const terminal = new Terminal(testServer())
@@ -173,7 +173,7 @@ describe("what is refused has no effect", () => {
   test("of many keys some may be deleted when one isn't", async () => {
     const gateway = new MemoryGateway((operation) =>
       operation.op === "delete" && operation.key === "b" ? Effect.fail({ _tag: "Unavailable", message: "why not" }) : Effect.void)
-    await hold([["SET a 1", "+OK"], ["DEL a b", "-UNKNOWN some of the keys may be deleted: why not"], ["DEL b", "-BUSY why not"]],
+    await runDialogue([["SET a 1", "+OK"], ["DEL a b", "-UNKNOWN some of the keys may be deleted: why not"], ["DEL b", "-BUSY why not"]],
       testServer(gateway.service))
   })
 })
@@ -190,7 +190,7 @@ test("DEL, EXISTS and MGET take as many keys as there are", async () => {
 
 describe("on all keys", () => {
   test("DBSIZE, KEYS, SCAN, RANDOMKEY", () =>
-    hold([
+    runDialogue([
       ["RANDOMKEY", "$-1"], ["DBSIZE", ":0"], ["SCAN 0", "*2 | $1 | 0 | *0"], ["MSET one 1 two 2", "+OK"], ["DBSIZE", ":2"], ["KEYS o*", "*1 | $3 | one"],
       ["SCAN 0 MATCH ?wo COUNT 100", "*2 | $1 | 0 | *1 | $3 | two"], ["SCAN 0 TYPE hash", "*2 | $1 | 0 | *0"], ["SCAN -1", "-ERR invalid cursor"],
       ["SCAN 0 COUNT 0", "-ERR syntax error"], ["SCAN 0 COUNT x", "-ERR value is not an integer or out of range"], ["SCAN 0 MATCH", "-ERR syntax error"],
@@ -219,7 +219,7 @@ describe("on all keys", () => {
   })
 
   test("FLUSHDB, FLUSHALL", () =>
-    hold([
+    runDialogue([
       ["FLUSHDB", "+OK"], ["MSET one 1 two 2", "+OK"], ["FLUSHDB LATER", "-ERR syntax error"], ["DBSIZE", ":2"], ["FLUSHDB ASYNC", "+OK"], ["DBSIZE", ":0"],
       ["SET k v", "+OK"], ["SELECT 1", "-ERR DB index is out of range"], ["FLUSHALL", "-ERR DB index is out of range: this connection asked for another database than 0"],
       ["SELECT 0", "+OK"], ["GET k", "$1 | v"], ["FLUSHALL", "+OK"], ["GET k", "$-1"]
@@ -229,18 +229,18 @@ describe("on all keys", () => {
     const gateway = new MemoryGateway()
     for (let n = 0; n < 10_001; n++) gateway.execute({ op: "put", key: `${n}`, value: "" })
     gateway.operations.length = 0
-    await hold([["FLUSHDB", "+OK"], ["DBSIZE", ":0"]], serverOf(gateway))
+    await runDialogue([["FLUSHDB", "+OK"], ["DBSIZE", ":0"]], serverOf(gateway))
     expect(gateway.operations).toHaveLength(2)
   })
 })
 
 test("names of locks between shards are refused where there are shards", async () => {
   const dialogue = (answer: string): Dialogue => [[`SET "\\x00lock k" v`, answer]]
-  await hold(dialogue("+OK"))
+  await runDialogue(dialogue("+OK"))
   const server = testServer(undefined, undefined, { ...memoryReplica(), look: () => Effect.succeed({ type: "replied", reply: [null] }), shards: 10 })
-  await hold(dialogue("-ERR names of locks between shards are the servers' own"), server)
+  await runDialogue(dialogue("-ERR names of locks between shards are the servers' own"), server)
   // Clients with sessions see to locks themselves.
-  await hold([[`LOCKSTEP.READ linearizable "\\x00lock k"`, "$-1"]], server)
+  await runDialogue([[`LOCKSTEP.READ linearizable "\\x00lock k"`, "$-1"]], server)
 })
 
 /** A number: so many milliseconds pass. */
@@ -249,7 +249,7 @@ const holdInTime = async (dialogue: ReadonlyArray<readonly [typed: string, answe
   const terminal = new Terminal(serverOf(gateway))
   for (const step of dialogue) {
     if (typeof step === "number") gateway.pass(step)
-    else await hold([step], undefined, terminal)
+    else await runDialogue([step], undefined, terminal)
   }
 }
 
@@ -362,7 +362,7 @@ test("LOCKSTEP.LOCK: one has the lock, asked again too, and each holder has a gr
   ]))
 
 test("GETBIT, SETBIT and BITCOUNT, as in Redis", () =>
-  hold([
+  runDialogue([
     ["SETBIT k 7 1", ":0"], ["SETBIT k 7 0", ":1"], ["SETBIT k 10 1", ":0"], ["GETBIT k 10", ":1"], ["GETBIT k 999", ":0"], ["STRLEN k", ":2"], ["SET k foobar", "+OK"],
     ["BITCOUNT k", ":26"], ["BITCOUNT k 0 0", ":4"], ["BITCOUNT k 1 1", ":6"], ["BITCOUNT k -2 -1 byte", ":7"], ["BITCOUNT k 5 30 BIT", ":17"], ["BITCOUNT none", ":0"],
     ["BITCOUNT k 3 1", ":0"], ["BITCOUNT k 0", "-ERR syntax error"], ["SETBIT k -1 1", "-ERR bit offset is not an integer or out of range"],
@@ -370,7 +370,7 @@ test("GETBIT, SETBIT and BITCOUNT, as in Redis", () =>
   ]))
 
 test("BITOP, as in Redis", () =>
-  hold([
+  runDialogue([
     // 0110 0001, 0110 0010, 0110 0100 0110 0001
     ["MSET a a b b c da", "+OK"], ["BITOP AND r a b", ":1"], ["GET r", "$1 | `"], ["BITOP OR r a b c", ":2"], ["GET r", "$2 | ga"], ["BITOP XOR r a b c", ":2"], ["GET r", "$2 | ga"],
     ["bitop not r a", ":1"], ["BITOP NOT r r", ":1"], ["GET r", "$1 | a"], ["BITOP DIFF r c a", ":2"], ["GET r", "$2 | \x04a"], ["BITOP DIFF1 r a b c", ":2"], ["GET r", "$2 | \x06a"],
@@ -380,7 +380,7 @@ test("BITOP, as in Redis", () =>
   ]))
 
 test("OBJECT and TIME", async () => {
-  await hold([
+  await runDialogue([
     ["SET k 12", "+OK"], ["OBJECT ENCODING k", "$3 | int"], ["SET k a", "+OK"], ["object encoding k", "$6 | embstr"], ["OBJECT REFCOUNT k", ":1"], ["OBJECT ENCODING none", "$-1"],
     ["OBJECT FREQ k", "-ERR OBJECT FREQ is not supported"]
   ])
@@ -457,7 +457,7 @@ describe("a command of several operations takes effect at one moment", () => {
     ["SET GET", [["SET k a", "+OK"], ["SET k b GET", "$1 | !"], ["GET k", "$1 | b"]]],
     ["SET XX", [["SET k a", "+OK"], ["SET k b XX", "+OK"], ["GET k", "$1 | b"]]],
     ["SET NX GET, which then finds the key", [["SET k a NX GET", "$2 | !!"], ["GET k", "$2 | !!"]]]
-  ])("%s", (_, dialogue) => hold(dialogue, testServer(interfering(2).service)))
+  ])("%s", (_, dialogue) => runDialogue(dialogue, testServer(interfering(2).service)))
 
   test("and gives up when it never can", async () => {
     const gateway = interfering(1000)
@@ -472,7 +472,7 @@ describe("a command of several operations takes effect at one moment", () => {
 
   test("SET XX of an absent key, and SET NX GET of one that is there, change nothing", async () => {
     const gateway = new MemoryGateway()
-    await hold([["SET k v XX", "$-1"], ["SET k v", "+OK"], ["SET k w NX GET", "$1 | v"]], testServer(gateway.service))
+    await runDialogue([["SET k v XX", "$-1"], ["SET k v", "+OK"], ["SET k w NX GET", "$1 | v"]], testServer(gateway.service))
     expect(gateway.operations.map(({ op }) => op)).toEqual(["get", "put", "get"])
   })
 })
@@ -484,12 +484,12 @@ describe("what went wrong is told by the first word", () => {
 
   test("UNKNOWN: it may have happened", async () => {
     const answer = "-UNKNOWN why not"
-    await hold([["SET k v", answer], ["GET k", "$-1"]], refusing("OutcomeUnknown", "put"))
-    await hold([["DEL k", answer]], refusing("SessionExpired", "delete"))
-    await hold([["SET k v NX", answer], ["APPEND k v", answer]], refusing("OutcomeUnknown", "cas"))
+    await runDialogue([["SET k v", answer], ["GET k", "$-1"]], refusing("OutcomeUnknown", "put"))
+    await runDialogue([["DEL k", answer]], refusing("SessionExpired", "delete"))
+    await runDialogue([["SET k v NX", answer], ["APPEND k v", answer]], refusing("OutcomeUnknown", "cas"))
   })
 
-  test("BUSY: it has not", () => hold([["SET k v", "-BUSY why not"]], refusing("Unavailable", "put")))
+  test("BUSY: it has not", () => runDialogue([["SET k v", "-BUSY why not"]], refusing("Unavailable", "put")))
 
   test.each<[string, MemoryGateway]>([
     ["fails", new MemoryGateway(() => Effect.die(new Error("on purpose")))],

@@ -1,7 +1,7 @@
 // Goal: what is said of the connection and the server is answered as Redis does. Method: what one types and what comes back.
 import { describe, expect, test } from "vitest"
 import { MemoryGateway, Terminal, testServer } from "./fakes.ts"
-import { hold } from "./dialogue.ts"
+import { runDialogue } from "./dialogue.ts"
 import type { Dialogue } from "./dialogue.ts"
 
 describe("on the connection", () => {
@@ -67,7 +67,7 @@ describe("on the connection", () => {
       ["foo \"a\\r\\n+OK\"", "-ERR unknown command 'foo', with args beginning with: 'a  +OK' "],
       [`foo ${"a".repeat(200)} b`, `-ERR unknown command 'foo', with args beginning with: '${"a".repeat(128)}' `]
     ]]
-  ])("%s", (_, dialogue) => hold(dialogue))
+  ])("%s", (_, dialogue) => runDialogue(dialogue))
 
   test("COMMAND and COMMAND LIST name every command", async () => {
     const terminal = new Terminal(testServer())

@@ -2,7 +2,7 @@
 // passes. Their texts are the libraries': test/src/shell/resp/clients tries some of those as they come.
 import { expect, test } from "vitest"
 import { libraryScripts } from "../../../../src/shell/resp/LibraryScripts.ts"
-import { hold } from "./dialogue.ts"
+import { runDialogue } from "./dialogue.ts"
 import { MemoryGateway, serverOf, Terminal } from "./fakes.ts"
 
 /** What is typed, with NAME for a script, and its answer; or milliseconds that pass. */
@@ -58,11 +58,11 @@ test.each(Object.entries(dialogues))("%s", async (name, steps) => {
   const terminal = new Terminal(server)
   for (const step of steps) {
     if (typeof step === "number") gateway.pass(step)
-    else await hold([[step[0].replace("EVALSHA X", `EVALSHA ${digest}`), step[1]]], undefined, terminal)
+    else await runDialogue([[step[0].replace("EVALSHA X", `EVALSHA ${digest}`), step[1]]], undefined, terminal)
   }
   const { arguments: count } = libraryScripts.get(digest)!
   const wanted = ["no arguments", "one argument"][count] ?? `${count} arguments`
-  await hold([[`EVALSHA ${digest} 2 k l a b c d`, `-ERR this script has one key and ${wanted}`]], undefined, terminal)
+  await runDialogue([[`EVALSHA ${digest} 2 k l a b c d`, `-ERR this script has one key and ${wanted}`]], undefined, terminal)
 })
 
 test("each of them is tried", () => expect(Object.values(scripts).toSorted()).toEqual([...libraryScripts.keys()].toSorted()))

@@ -3,15 +3,15 @@ import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
 import type { Reply } from "../../../../src/kv/Sessions.ts"
 import type { Front } from "../../../../src/client/Front.ts"
-import type { LookMode } from "../../../../src/client/ReadMode.ts"
+import type { InternalReadMode } from "../../../../src/client/ReadMode.ts"
 import type { Answer, Values } from "../../../../src/client/Servers.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { memoryReplica, MemoryGateway, testServer } from "./fakes.ts"
-import { hold } from "./dialogue.ts"
+import { runDialogue } from "./dialogue.ts"
 
 describe("of a session", () => {
   test("each operation has its answer", () =>
-    hold([
+    runDialogue([
       ["LOCKSTEP.OPEN 60000", ":1"],
       ["LOCKSTEP.DO 1 1 1 get k", "$-1"], ["LOCKSTEP.DO 1 2 2 put k v", "+OK"], ["LOCKSTEP.DO 1 3 3 append k w", "+OK"],
       ["LOCKSTEP.DO 1 4 4 GET k", "$2 | vw"], ["lockstep.do 1 5 5 cas k x v", ":0"], ["LOCKSTEP.DO 1 6 6 cas k x vw", ":1"],
@@ -20,7 +20,7 @@ describe("of a session", () => {
     ]))
 
   test("asked again it is the same answer, and after that nobody's", () =>
-    hold([
+    runDialogue([
       ["LOCKSTEP.OPEN 60000", ":1"], ["LOCKSTEP.DO 1 1 1 append k v", "+OK"], ["LOCKSTEP.DO 1 1 1 append k v", "+OK"],
       ["LOCKSTEP.DO 1 2 1 get k", "$1 | v"], ["LOCKSTEP.DO 1 3 3 get k", "$1 | v"],
       ["LOCKSTEP.DO 1 1 1 append k v", "-STALE the client has said that it has this answer"],
@@ -29,7 +29,7 @@ describe("of a session", () => {
 
   test("what makes no sense isn't asked", () => {
     const numbers = "-ERR session, seq and first are numbers, 1 or more"
-    return hold([
+    return runDialogue([
       ["LOCKSTEP.OPEN 0", "-ERR timeout is not a number of milliseconds, 1 or more"],
       ["LOCKSTEP.OPEN 1.5", "-ERR timeout is not a number of milliseconds, 1 or more"],
       ["LOCKSTEP.OPEN", "-ERR wrong number of arguments for 'lockstep.open' command"],
@@ -56,10 +56,10 @@ describe("of a session", () => {
     [{ type: "elsewhere", server: null }, "-WRONGGROUP"],
     [{ type: "busy" }, "-BUSY too much is not committed yet; not taken, ask again later"]
   ])("%j", (answer, told) =>
-    hold([["LOCKSTEP.OPEN 1", told], ["LOCKSTEP.DO 1 1 1 get k", told]], testServer(undefined, memoryReplica(() => answer))))
+    runDialogue([["LOCKSTEP.OPEN 1", told], ["LOCKSTEP.DO 1 1 1 get k", told]], testServer(undefined, memoryReplica(() => answer))))
 
   test("LOCKSTEP.READ reads in a mode, several keys at one moment", async () => {
-    const answers: { readonly [mode in LookMode]?: Answer<Values> } = {
+    const answers: { readonly [mode in InternalReadMode]?: Answer<Values> } = {
       ends: { type: "replied", reply: ["7 9 a"] },
       scan: { type: "replied", reply: [null, "1", "k"] },
       linearizable: { type: "replied", reply: ["a"] },
@@ -69,12 +69,12 @@ describe("of a session", () => {
     }
     const modes = "-ERR mode is none of linearizable, lease, follower, stale"
     const front: Front["Service"] = { ...memoryReplica(), look: (_, mode) => Effect.succeed(answers[mode]!) }
-    await hold([
+    await runDialogue([
       ["LOCKSTEP.READ linearizable k", "$1 | a"], ["LOCKSTEP.READ lease k", "-NOTLEADER s2 127.0.0.1:7002"],
       ["LOCKSTEP.READ follower k", "-NOTLEADER"], ["LOCKSTEP.READ STALE k l", "*2 | $-1 | $1 | b"], ["LOCKSTEP.READ fast k", modes],
       ["LOCKSTEP.READ ends k", "$5 | 7 9 a"], ["LOCKSTEP.READ ends", modes]
     ], testServer(undefined, undefined, front))
-    await hold([
+    await runDialogue([
       [`LOCKSTEP.READ scan "\\x00record 1.0.5"`, "*3 | $-1 | $1 | 1 | $1 | k"], ["LOCKSTEP.READ scan k", modes],
       ["LOCKSTEP.READ stale k l", "-CROSSSLOT the keys are of several shards, which can't be looked at together"],
       ["LOCKSTEP.READ linearizable k k", "$1 | a"]
@@ -83,12 +83,12 @@ describe("of a session", () => {
 
   test("LOCKSTEP.READ without a key says how this connection's plain commands read, until RESET", async () => {
     const { service } = new MemoryGateway()
-    const modes: Array<LookMode | undefined> = []
+    const modes: Array<InternalReadMode | undefined> = []
     const look: typeof service.look = (keys, _, mode) => Effect.sync(() => {
       modes.push(mode)
       return keys.map(() => null)
     })
-    await hold([
+    await runDialogue([
       ["GET k", "$-1"], ["LOCKSTEP.READ Stale", "+OK"], ["GET k", "$-1"], ["MGET k l", "*2 | $-1 | $-1"], ["EXISTS k", ":0"],
       ["GETSET k v", "$-1"], ["LOCKSTEP.READ fast", "-ERR mode is none of linearizable, lease, follower, stale"], ["STRLEN k", ":0"],
       ["RESET", "+RESET"], ["GET k", "$-1"]
@@ -100,14 +100,14 @@ describe("of a session", () => {
   test("clients are told whether hash tags say the shards of keys, and keys of one tag can be looked at together", async () => {
     const front: Front["Service"] = { ...memoryReplica(), look: () => Effect.succeed({ type: "replied", reply: ["a", "b"] }), shards: 1000 }
     const asked = "LOCKSTEP.READ linearizable {k}a {k}b"
-    await hold([["LOCKSTEP.OPEN 1", "-SHARDED 1000 shards: say with which one the session is to be"], [asked, "-CROSSSLOT the keys are of several shards, which can't be looked at together"]], testServer(undefined, undefined, front))
-    await hold([["LOCKSTEP.OPEN 1", "-TAGGED 1000 shards: say with which one the session is to be"], [asked, "*2 | $1 | a | $1 | b"]], testServer(undefined, undefined, { ...front, hashTags: true }))
+    await runDialogue([["LOCKSTEP.OPEN 1", "-SHARDED 1000 shards: say with which one the session is to be"], [asked, "-CROSSSLOT the keys are of several shards, which can't be looked at together"]], testServer(undefined, undefined, front))
+    await runDialogue([["LOCKSTEP.OPEN 1", "-TAGGED 1000 shards: say with which one the session is to be"], [asked, "*2 | $1 | a | $1 | b"]], testServer(undefined, undefined, { ...front, hashTags: true }))
   })
 
   test("LOCKSTEP.SERVERS tells where the servers of the latest configuration are", async () => {
-    await hold([["LOCKSTEP.SERVERS", "*3 | :0 | $17 | s1 127.0.0.1:7001 | $17 | s2 127.0.0.1:7002"]])
+    await runDialogue([["LOCKSTEP.SERVERS", "*3 | :0 | $17 | s1 127.0.0.1:7001 | $17 | s2 127.0.0.1:7002"]])
     const addresses = Object.assign(new Map([["s2.2", "127.0.0.1:7002"]]), { index: 12 })
-    await hold([["LOCKSTEP.SERVERS", "*2 | :12 | $19 | s2.2 127.0.0.1:7002"]], { ...testServer(), addresses })
+    await runDialogue([["LOCKSTEP.SERVERS", "*2 | :12 | $19 | s2.2 127.0.0.1:7002"]], { ...testServer(), addresses })
   })
 
   test("where the map is shared out: with the shard of a session, or of a command's key", async () => {
@@ -123,7 +123,7 @@ describe("of a session", () => {
     }
     const range = "-ERR shard is not a number from 1 to 10"
     const key = Buffer.from("é").toString("latin1")
-    await hold([
+    await runDialogue([
       ["LOCKSTEP.OPEN 1", "-SHARDED 10 shards: say with which one the session is to be"],
       ["LOCKSTEP.OPEN 1 0", range], ["LOCKSTEP.OPEN 1 11", range], ["LOCKSTEP.OPEN 1 x", range],
       ["LOCKSTEP.OPEN 1 1 1", "-ERR wrong number of arguments for 'lockstep.open' command"],

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { encodeCommand } from "../../../../src/wire/Resp.ts"
-import { hold } from "./dialogue.ts"
+import { runDialogue } from "./dialogue.ts"
 import { MemoryGateway, serverOf, Terminal } from "./fakes.ts"
 
 test.each([
@@ -29,7 +29,7 @@ test("a transaction that saw no TTL on an absent key is retried when the key get
     interferes = false
     gateway.execute({ op: "swap", from: [], to: [["k", "other"]], lives: [["k", 700]] })
   }))
-  await hold([
+  await runDialogue([
     ["MULTI", "+OK"],
     ["SET k v KEEPTTL", "+QUEUED"],
     ["PTTL k", "+QUEUED"],
@@ -40,7 +40,7 @@ test("a transaction that saw no TTL on an absent key is retried when the key get
 
 test("a WATCH over the size limit adds no key, and a key that is watched twice counts once", async () => {
   const keys = Array.from({ length: 11 }, (_, n) => `${n}`.padEnd(64, "x"))
-  await hold([
+  await runDialogue([
     ...[1, 2, 3].map(() => [`WATCH ${keys.slice(0, 9).join(" ")}`, "+OK"] as const),
     [`WATCH ${keys.slice(9).join(" ")}`, "-ERR watched keys of more than 640 bytes"],
     [`SET ${keys[9]} 1`, "+OK"],

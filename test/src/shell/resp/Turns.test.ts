@@ -3,7 +3,7 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { describe, expect, test } from "vitest"
-import { Turns } from "../../../../src/shell/resp/Turns.ts"
+import { OptimisticCommands } from "../../../../src/shell/resp/Turns.ts"
 import type { View } from "../../../../src/shell/resp/View.ts"
 import { bulk, integer } from "../../../../src/wire/Resp.ts"
 import { MemoryGateway } from "./fakes.ts"
@@ -17,7 +17,7 @@ const add = (...keys: ReadonlyArray<string>) => ({
   }
 })
 
-const turnsOver = (gateway: MemoryGateway) => new Turns({ gateway: gateway.service, now: () => performance.now(), commandTimeout: 60_000 })
+const turnsOver = (gateway: MemoryGateway) => new OptimisticCommands({ gateway: gateway.service, now: () => performance.now(), commandTimeout: 60_000 })
 const slowly = () => Effect.sleep(1)
 
 test("64 clients count together, by few entries", async () => {

@@ -5,7 +5,7 @@ import { Terminal, testServer } from "./fakes.ts"
 /** Typed one after the other, on one connection to a new server: the answers, line by line, as a terminal would show. */
 export type Dialogue = ReadonlyArray<readonly [typed: string, answer: string]>
 
-export const hold = async (dialogue: Dialogue, server = testServer(), terminal = new Terminal(server)) => {
+export const runDialogue = async (dialogue: Dialogue, server = testServer(), terminal = new Terminal(server)) => {
   for (const [typed, answer] of dialogue) {
     expect([typed, await terminal.hear(`${typed}\r\n`)]).toEqual([typed, `${answer.replaceAll(" | ", "\r\n")}\r\n`])
   }

@@ -10,7 +10,7 @@ import { empty } from "../../../../src/kv/Table.ts"
 import { Replica, type Status } from "../../../../src/shell/replica/Replica.ts"
 import { atFirst, type Client, type Limits, type Surroundings } from "../../../../src/shell/resp/Command.ts"
 import { Conversation, type Fork } from "../../../../src/shell/resp/Conversation.ts"
-import { Turns } from "../../../../src/shell/resp/Turns.ts"
+import { OptimisticCommands } from "../../../../src/shell/resp/Turns.ts"
 import { Front } from "../../../../src/client/Front.ts"
 import type { WholeMap } from "../../../../src/client/Front.ts"
 import { Gateway, type Refusal } from "../../../../src/client/Gateway.ts"
@@ -136,7 +136,7 @@ export const testServer = (
   addresses: new Map([["s1", "127.0.0.1:7001"], ["s2", "127.0.0.1:7002"]]),
   limits: testLimits,
   commandTimeout: 1000,
-  turns: new Turns({ gateway, now, commandTimeout: 1000 }),
+  turns: new OptimisticCommands({ gateway, now, commandTimeout: 1000 }),
   scripts: new Map(),
   clients: () => [testClient()],
   maxClients: 10,

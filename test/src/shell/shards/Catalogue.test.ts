@@ -6,8 +6,8 @@ import { InitKV } from "../../../../src/kv/Sessions.ts"
 import { tableOf } from "../../../../src/kv/Table.ts"
 import { InitConfig } from "../../../../src/shards/Configs.ts"
 import type { Config } from "../../../../src/shards/Configs.ts"
-import { Catalogue, hear, keepUp } from "../../../../src/shell/shards/Catalogue.ts"
-import { decodeWord } from "../../../../src/shell/shards/Words.ts"
+import { ConfigCache, hear, syncConfigs } from "../../../../src/shell/shards/Catalogue.ts"
+import { decodeShardMessage } from "../../../../src/shell/shards/Words.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
 import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
 
@@ -16,13 +16,13 @@ const upTo = (last: number): ReadonlyArray<Config> => Array.from({ length: last 
 
 type Send = Mail["Service"]["send"]
 
-const keepUpFor = (ms: number, catalogue: Catalogue, now: Parameters<typeof keepUp>[1], send: Send): void => {
-  const keepingUp = Effect.provideService(keepUp(catalogue, now), Mail, { send } as Mail["Service"])
+const keepUpFor = (ms: number, catalogue: ConfigCache, now: Parameters<typeof syncConfigs>[1], send: Send): void => {
+  const keepingUp = Effect.provideService(syncConfigs(catalogue, now), Mail, { send } as Mail["Service"])
   runVirtually(Effect.timeoutOption(keepingUp, ms))
 }
 
 test("configurations that are repeated, late or early are not learnt under a wrong number", () => {
-  const catalogue = new Catalogue(2)
+  const catalogue = new ConfigCache(2)
   for (const nums of [[2], [1, 1], [3], [0, 1, 2, 4]]) {
     expect(hear(catalogue, { type: "configs", configs: nums.map(config) })).toBeUndefined()
   }
@@ -32,14 +32,14 @@ test("configurations that are repeated, late or early are not learnt under a wro
 })
 
 test("a server far behind catches up in messages of 64, asking the controller's servers in turn", () => {
-  const [ahead, behind] = [new Catalogue(2), new Catalogue(2)]
+  const [ahead, behind] = [new ConfigCache(2), new ConfigCache(2)]
   ahead.learn(upTo(150))
   const asked: Array<string> = []
   const sizes: Array<number> = []
   keepUpFor(1_150, behind, () => ({ servers: ["s1", "s2", "s3"], applied: undefined }), (server, text) =>
     Effect.sync(() => {
       asked.push(server)
-      const word = decodeWord(text)
+      const word = decodeShardMessage(text)
       const reply = server === "s2" && word?.type === "configsAfter" ? hear(ahead, word) : undefined
       if (reply?.type !== "configs") return
       sizes.push(reply.configs.length)
@@ -50,7 +50,7 @@ test("a server far behind catches up in messages of 64, asking the controller's 
 })
 
 test("a server of the controller reads all configurations from its own replica at once", () => {
-  const catalogue = new Catalogue(2)
+  const catalogue = new ConfigCache(2)
   const data = tableOf(upTo(12).map((one) => [String(one.num), JSON.stringify(one)] as const))
   const applied = Effect.succeed({ state: { ...InitKV, data }, index: 12, term: 1, leader: null })
   keepUpFor(50, catalogue, () => ({ servers: ["s1"], applied }), () => Effect.die("no message is needed"))

@@ -12,12 +12,12 @@ import { change, InitConfig } from "../../../../src/shards/Configs.ts"
 import type { Config, GroupId, Wish } from "../../../../src/shards/Configs.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
 import type { GroupReply, GroupRequest, GroupState } from "../../../../src/shards/Machine.ts"
-import { Catalogue } from "../../../../src/shell/shards/Catalogue.ts"
+import { ConfigCache } from "../../../../src/shell/shards/Catalogue.ts"
 import { ClientTraffic } from "../../../../src/shell/shards/ClientTraffic.ts"
-import { handOver } from "../../../../src/shell/shards/Handover.ts"
-import type { GroupReplica, Handover } from "../../../../src/shell/shards/Handover.ts"
-import { decodeWord, encodeWord } from "../../../../src/shell/shards/Words.ts"
-import type { Word } from "../../../../src/shell/shards/Words.ts"
+import { driveMigrations } from "../../../../src/shell/shards/Handover.ts"
+import type { GroupReplica, MigrationDriver } from "../../../../src/shell/shards/Handover.ts"
+import { decodeShardMessage, encodeShardMessage } from "../../../../src/shell/shards/Words.ts"
+import type { ShardMessage } from "../../../../src/shell/shards/Words.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
 import type { Letter } from "../../../../src/shell/Transport.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
@@ -75,18 +75,18 @@ export class LogInMemory {
 }
 
 /** Each group has two servers of its own: `s11` and `s12`, `s21` and `s22`, … */
-export class Groups {
+export class InMemoryGroups {
   readonly logs: ReadonlyMap<GroupId, LogInMemory>
-  readonly #catalogue = new Catalogue(shards)
+  readonly #catalogue = new ConfigCache(shards)
   /** What was said, in its order. */
-  readonly words: Array<Word> = []
+  readonly words: Array<ShardMessage> = []
   /** Whether a letter gets lost. */
-  loses: (word: Word) => boolean = () => false
+  loses: (word: ShardMessage) => boolean = () => false
   /** What arrives in place of a message, and after how many milliseconds. */
-  alters: (word: Word) => Word = (word) => word
-  delayMs: (word: Word) => number = () => latency.mail
+  alters: (word: ShardMessage) => ShardMessage = (word) => word
+  delayMs: (word: ShardMessage) => number = () => latency.mail
   /** By server, once `run` has started them. */
-  readonly handovers = new Map<ServerId, Handover>()
+  readonly handovers = new Map<ServerId, MigrationDriver>()
   /** By server: its process's view of clients. */
   readonly traffic = new Map<ServerId, ClientTraffic>()
   readonly #simulator = new Simulator(new Choices([]))
@@ -112,11 +112,11 @@ export class Groups {
     for (const id of [...this.#servers.values()].flat()) inboxes.set(id, { letters: [], arrived: Latch.makeUnsafe(false) })
 
     const post = (id: ServerId) => (dest: ServerId, text: string) => {
-      const word = decodeWord(text)!
+      const word = decodeShardMessage(text)!
       this.words.push(word)
       if (this.loses(word)) return
       this.#simulator.clock.after(this.delayMs(word), () => {
-        inboxes.get(dest)!.letters.push({ source: id, text: encodeWord(this.alters(word)) })
+        inboxes.get(dest)!.letters.push({ source: id, text: encodeShardMessage(this.alters(word)) })
         inboxes.get(dest)!.arrived.openUnsafe()
       })
     }
@@ -137,12 +137,12 @@ export class Groups {
       Effect.gen({ self: this }, function*() {
         const options = { group: g, replica: this.logs.get(g)!.replicaOf(id), catalogue: this.#catalogue, groups: this.#servers }
         const traffic = new ClientTraffic()
-        const handover: Handover = yield* handOver({ ...options, traffic })
+        const handover: MigrationDriver = yield* driveMigrations({ ...options, traffic })
         this.traffic.set(id, traffic)
         this.handovers.set(id, handover)
         const mail = yield* Mail
         const take = ({ source, text }: Letter) => {
-          const word = decodeWord(text)!
+          const word = decodeShardMessage(text)!
           return "to" in word ? handover.hear(source, word) : Effect.void
         }
         yield* mail.receive.pipe(Effect.flatMap((letters) => Effect.forEach(letters, take, { discard: true })), Effect.forever, Effect.forkScoped)

@@ -7,7 +7,7 @@ import type { Request } from "../../../../src/kv/Sessions.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { GroupRequest } from "../../../../src/shards/Machine.ts"
 import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
-import { Groups, shards } from "./Groups.ts"
+import { InMemoryGroups, shards } from "./Groups.ts"
 import type { LogInMemory } from "./Groups.ts"
 
 const all = Array.from({ length: shards }, (_, n) => n + 1)
@@ -38,7 +38,7 @@ const until = (holds: () => boolean): Effect.Effect<void> =>
   })
 
 test("shards arrive whole though mail is lost, and leaders change on both sides", () => {
-  const groups = new Groups(2)
+  const groups = new InMemoryGroups(2)
   const [one, two] = [groups.logs.get(1)!, groups.logs.get(2)!]
   groups.run(Effect.gen(function*() {
     groups.wish({ type: "join", groups: [1] })
@@ -59,7 +59,7 @@ test("shards arrive whole though mail is lost, and leaders change on both sides"
 })
 
 test("a shard is served while it is copied, piece by piece", () => {
-  const groups = new Groups(2)
+  const groups = new InMemoryGroups(2)
   const [one, two] = [groups.logs.get(1)!, groups.logs.get(2)!]
   let sent = 0
   let most = 0
@@ -91,7 +91,7 @@ test("a shard is served while it is copied, piece by piece", () => {
 })
 
 test("a group that is down holds up no move between others, and catches up when it is back", () => {
-  const groups = new Groups(3)
+  const groups = new InMemoryGroups(3)
   const [one, two, three] = [1, 2, 3].map((g) => groups.logs.get(g)!) as [LogInMemory, LogInMemory, LogInMemory]
   three.leader = null
   groups.run(Effect.gen(function*() {

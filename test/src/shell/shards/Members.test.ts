@@ -3,22 +3,22 @@
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { Configuration } from "../../../../src/raft/Server.ts"
-import { Roster } from "../../../../src/shell/Roster.ts"
-import { askForMembers, hearOfMembers } from "../../../../src/shell/shards/Members.ts"
-import type { Word } from "../../../../src/shell/shards/Words.ts"
+import { GroupMembership } from "../../../../src/shell/Roster.ts"
+import { gossipMembership, handleMembershipGossip } from "../../../../src/shell/shards/Members.ts"
+import type { ShardMessage } from "../../../../src/shell/shards/Words.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
 import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
 
-const newRoster = (second: ReadonlyArray<string> = ["s2", "s3"]): Roster =>
-  new Roster({ shards: 2, controller: ["s1"], groups: new Map([[1, ["s1"]], [2, second]]) })
+const newRoster = (second: ReadonlyArray<string> = ["s2", "s3"]): GroupMembership =>
+  new GroupMembership({ shards: 2, controller: ["s1"], groups: new Map([[1, ["s1"]], [2, second]]) })
 const enrolled = (index: number, ...ids: ReadonlyArray<string>) => ({ index, configuration: Configuration([ids], []) })
 
 /** The first roster asks, and the two answer each other until one has nothing to say. Returns the message types. */
-const converse = (a: Roster, b: Roster): ReadonlyArray<string> => {
+const converse = (a: GroupMembership, b: GroupMembership): ReadonlyArray<string> => {
   const said: Array<string> = []
-  let word: Word | undefined = { type: "membersAfter", indices: a.indices }
+  let word: ShardMessage | undefined = { type: "membersAfter", indices: a.indices }
   while ((word?.type === "members" || word?.type === "membersAfter") && said.length < 10) {
-    word = hearOfMembers(said.push(word.type) % 2 === 1 ? b : a, word)
+    word = handleMembershipGossip(said.push(word.type) % 2 === 1 ? b : a, word)
   }
   return said
 }
@@ -36,11 +36,11 @@ test("a change reaches the other server, whichever of the two asks, and then the
 })
 
 /** Whom s1 asks in each of its first six intervals. `change` happens during the fourth. */
-const askedBy = (roster: Roster, change: () => void): ReadonlyArray<string> =>
+const askedBy = (roster: GroupMembership, change: () => void): ReadonlyArray<string> =>
   runVirtually(Effect.gen(function*() {
     const asked: Array<string> = []
     const mail = { send: (to: string) => Effect.sync(() => void asked.push(to)) } as unknown as Mail["Service"]
-    yield* Effect.forkScoped(Effect.provideService(askForMembers(roster, "s1"), Mail, mail))
+    yield* Effect.forkScoped(Effect.provideService(gossipMembership(roster, "s1"), Mail, mail))
     const intervals: Array<string> = []
     for (let n = 0; n < 6; n++) {
       yield* Effect.sleep(n === 0 ? 100 : 200)

@@ -9,7 +9,7 @@ import { IncomingChunks } from "../../../../src/shell/shards/IncomingChunks.ts"
 import { MigrationQueue } from "../../../../src/shell/shards/MigrationQueue.ts"
 import type { Letter } from "../../../../src/shell/shards/MigrationQueue.ts"
 import { Pacer } from "../../../../src/shell/shards/Pacer.ts"
-import { decodeWord } from "../../../../src/shell/shards/Words.ts"
+import { decodeShardMessage } from "../../../../src/shell/shards/Words.ts"
 import type { Opinion } from "../../../../src/shell/shards/Words.ts"
 
 const term = 5
@@ -27,7 +27,7 @@ const departure = (shard: number, keys: number, frozen = true, valueLength = 1):
 /** Messages as `SERVER offer SHARD`, or `SERVER SHARD.OFFSET` for a chunk. */
 const describeAll = (letters: ReadonlyArray<Letter>): ReadonlyArray<string> =>
   letters.map(({ dest, text }) => {
-    const word = decodeWord(text)
+    const word = decodeShardMessage(text)
     if (word?.type === "piece") return `${dest} ${word.piece.shard}.${word.piece.offset}`
     return `${dest} offer ${word?.type === "offer" && word.arrival.shard}`
   })

@@ -5,8 +5,8 @@ import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { Shard } from "../../../../src/shards/Configs.ts"
-import type { Word } from "../../../../src/shell/shards/Words.ts"
-import { Groups, latency } from "./Groups.ts"
+import type { ShardMessage } from "../../../../src/shell/shards/Words.ts"
+import { InMemoryGroups, latency } from "./Groups.ts"
 import type { LogInMemory } from "./Groups.ts"
 
 const chunks = 40
@@ -21,9 +21,9 @@ const until = (holds: () => boolean): Effect.Effect<void> =>
   Effect.suspend(() => holds() ? Effect.void : Effect.andThen(Effect.sleep(1), until(holds)))
 
 interface Scenario {
-  readonly setUp?: (groups: Groups) => void
+  readonly setUp?: (groups: InMemoryGroups) => void
   /** A client does this every `everyMs` milliseconds. */
-  readonly client?: (groups: Groups) => void
+  readonly client?: (groups: InMemoryGroups) => void
   readonly everyMs?: number
   /** Group 1 leaves, so that two shards go to two groups. By default, shard 1 moves to group 2. */
   readonly leave?: boolean
@@ -31,7 +31,7 @@ interface Scenario {
 
 /** Groups 1, 2 and 3 have shards 1 and 2, 3, and 4. Returns the time per chunk, in round trips, and the log entries. */
 const migrate = ({ client = () => {}, everyMs = 2, leave = false, setUp = () => {} }: Scenario) => {
-  const groups = new Groups(3)
+  const groups = new InMemoryGroups(3)
   const [one, two] = [groups.logs.get(1)!, groups.logs.get(2)!]
   let durationMs = Infinity
   groups.run(Effect.gen(function*() {
@@ -57,7 +57,7 @@ const migrate = ({ client = () => {}, everyMs = 2, leave = false, setUp = () => 
   return { roundTrips: durationMs / chunks / roundTripMs, installs }
 }
 
-const writesTo = (group: number, shard: Shard) => (groups: Groups) => write(groups.logs.get(group)!, shard)
+const writesTo = (group: number, shard: Shard) => (groups: InMemoryGroups) => write(groups.logs.get(group)!, shard)
 
 test.each<readonly [string, Scenario]>([
   ["no client", {}],
@@ -68,11 +68,11 @@ test.each<readonly [string, Scenario]>([
   expect(migrate(scenario).roundTrips).toBeLessThan(1)
 })
 
-const readsAtSource = ({ handovers }: Groups): void => handovers.get("s11")!.replica.glance("lease", () => 0, () => {})
-const readsAtTarget = ({ handovers }: Groups) => Effect.runSync(handovers.get("s21")!.replica.read("lease", () => 0))
+const readsAtSource = ({ handovers }: InMemoryGroups): void => handovers.get("s11")!.replica.glance("lease", () => 0, () => {})
+const readsAtTarget = ({ handovers }: InMemoryGroups) => Effect.runSync(handovers.get("s21")!.replica.read("lease", () => 0))
 
 /** A message as a target of an older version sends it. */
-const older = (word: Word): Word => {
+const older = (word: ShardMessage): ShardMessage => {
   if (word.type !== "opinion" || word.opinion.type !== "expects") return word
   const { echo: _echo, idle: _idle, ...opinion } = word.opinion
   return { ...word, opinion }
@@ -100,7 +100,7 @@ test("the copies to several targets rest together", () => {
 })
 
 test("on a link that is slower than the first timeout, no chunk is resent, and few to an older version", () => {
-  const installs = (alters: Groups["alters"]): number =>
+  const installs = (alters: InMemoryGroups["alters"]): number =>
     migrate({ setUp: (groups) => Object.assign(groups, { alters, delayMs: () => 150 }) }).installs
   // The sessions and the last round have a chunk each.
   expect(installs((word) => word)).toBe(chunks + 2)
@@ -108,8 +108,8 @@ test("on a link that is slower than the first timeout, no chunk is resent, and f
 })
 
 test("a chunk that overtakes another is not resent", () => {
-  let groups: Groups | undefined
-  const delayMs = (word: Word): number => word.type === "piece" && word.piece.offset % 4 === 1 ? 6 : 1
+  let groups: InMemoryGroups | undefined
+  const delayMs = (word: ShardMessage): number => word.type === "piece" && word.piece.offset % 4 === 1 ? 6 : 1
   migrate({ setUp: (started) => (groups = started).delayMs = delayMs })
   const offsets = groups!.words.flatMap((word) => word.type === "piece" && !word.piece.done ? [word.piece.offset] : [])
   expect(offsets).toEqual([...new Set(offsets)])

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { change } from "../../../../src/shards/Configs.ts"
 import type { GroupId, Wish } from "../../../../src/shards/Configs.ts"
-import { Catalogue } from "../../../../src/shell/shards/Catalogue.ts"
+import { ConfigCache } from "../../../../src/shell/shards/Catalogue.ts"
 import { route, whereIs } from "../../../../src/shell/shards/Router.ts"
 import { LogInMemory, shards } from "./Groups.ts"
 
@@ -14,7 +14,7 @@ const history: ReadonlyArray<Wish> = [
   { type: "move", shard: 4, group: 2 },
   { type: "move", shard: 4, group: 3 }
 ]
-const catalogue = new Catalogue(shards)
+const catalogue = new ConfigCache(shards)
 for (const wish of history) catalogue.learn([change(catalogue.latest, wish)!])
 
 /** Where shard 4 is, for a process with these groups, which are in these configurations and have got whatever they await. */

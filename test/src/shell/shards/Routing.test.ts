@@ -3,7 +3,7 @@
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import { describe, expect, test } from "vitest"
-import type { LookMode, ReadMode } from "../../../../src/client/ReadMode.ts"
+import type { InternalReadMode, ReadMode } from "../../../../src/client/ReadMode.ts"
 import { isConverted, isDoubted } from "../../../../src/client/Servers.ts"
 import type { Operation, Swap } from "../../../../src/kv/Map.ts"
 import type { Request } from "../../../../src/kv/Sessions.ts"
@@ -11,9 +11,9 @@ import { tableOf } from "../../../../src/kv/Table.ts"
 import { change } from "../../../../src/shards/Configs.ts"
 import { RecoverIntent, RecoverRecord } from "../../../../src/shards/Coordinator.ts"
 import type { TransactionRequest } from "../../../../src/shards/Intents.ts"
-import { Catalogue } from "../../../../src/shell/shards/Catalogue.ts"
+import { ConfigCache } from "../../../../src/shell/shards/Catalogue.ts"
 import type { GroupReplica } from "../../../../src/shell/shards/Handover.ts"
-import { freeLocks } from "../../../../src/shell/shards/Locks.ts"
+import { recoverTransactions } from "../../../../src/shell/shards/Locks.ts"
 import { route } from "../../../../src/shell/shards/Router.ts"
 import type { Unfinished } from "../../../../src/shell/shards/Router.ts"
 import { nowMs, runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
@@ -25,7 +25,7 @@ const locked = { type: "busy", locked: true }
 
 /** Server s1 of group 1, which has shards 1 and 2. Group 2, on s4 and s5, has shards 3 and 4. */
 const server = () => {
-  const catalogue = new Catalogue(shards)
+  const catalogue = new ConfigCache(shards)
   catalogue.learn([change(catalogue.latest, { type: "join", groups: [1, 2] })!])
   const log = new LogInMemory(1, "s1")
   log.enter({ type: "reconfigure", config: catalogue.latest })
@@ -58,7 +58,7 @@ const server = () => {
     prepare: (id: string, key: string) =>
       transact({ type: "prepare", id, slot: { session: session(), seq: 1 }, swap: write(key), timeoutMs: 70 }),
     /** The fast path must see the same values, or nothing. */
-    read: (keys: ReadonlyArray<string>, mode: LookMode = "linearizable", shard = 1) => {
+    read: (keys: ReadonlyArray<string>, mode: InternalReadMode = "linearizable", shard = 1) => {
       const answer = runVirtually(router.look(keys, mode, shard))
       const glanced: Array<unknown> = []
       router.glance(keys, mode, (values) => glanced.push(values), shard)
@@ -209,7 +209,7 @@ describe("Recovery", () => {
       const work = (what: string) =>
         Effect.flatMap(nowMs, (at) => (started.push(`${Math.round(at - start)} ${what}`), Effect.sleep(50)))
       const queue = yield* Queue.unbounded<Unfinished | string>()
-      yield* freeLocks({ locked: queue, unfinished: () => unfinished }, {
+      yield* recoverTransactions({ locked: queue, unfinished: () => unfinished }, {
         free: (key) => Effect.andThen(work(key), Effect.fail({ _tag: "Unavailable", message: "" } as const)),
         recover: ({ id, participants }) => work(`${id} in ${participants}`)
       })

@@ -7,8 +7,8 @@ import { mapMachine } from "../../../../src/kv/Machine.ts"
 import { execute } from "../../../../src/kv/Map.ts"
 import type { Request } from "../../../../src/kv/Sessions.ts"
 import type { Wish } from "../../../../src/shards/Configs.ts"
-import { Catalogue } from "../../../../src/shell/shards/Catalogue.ts"
-import { makeWishes } from "../../../../src/shell/shards/Wishes.ts"
+import { ConfigCache } from "../../../../src/shell/shards/Catalogue.ts"
+import { makeControllerRequests } from "../../../../src/shell/shards/Wishes.ts"
 import type { ControllerReplica } from "../../../../src/shell/shards/Wishes.ts"
 
 class Controller {
@@ -42,7 +42,7 @@ const isWrite = (request: Request) => request.type === "command" && request.oper
 
 const grant = (controller: Controller, ...wishes: ReadonlyArray<Wish>) =>
   Effect.runPromise(Effect.gen(function*() {
-    const { grant } = yield* makeWishes({ replica: controller.replica, catalogue: new Catalogue(4), groups: [1, 2, 3] })
+    const { grant } = yield* makeControllerRequests({ replica: controller.replica, catalogue: new ConfigCache(4), groups: [1, 2, 3] })
     return yield* Effect.forEach(wishes, grant)
   }))
 
@@ -104,7 +104,7 @@ test("the latest configuration is the log's, not what a server remembers that wa
   const remembered = Effect.succeed({ state: controller.state, index: 0, term: 1, leader: "s1" })
   await grant(controller, { type: "join", groups: [1] }, { type: "join", groups: [2] })
   const cutOff = { ...controller.replica, applied: remembered }
-  const { latest } = await Effect.runPromise(makeWishes({ replica: cutOff, catalogue: new Catalogue(4), groups: [1, 2] }))
+  const { latest } = await Effect.runPromise(makeControllerRequests({ replica: cutOff, catalogue: new ConfigCache(4), groups: [1, 2] }))
   expect(await Effect.runPromise(latest)).toMatchObject({ type: "done", config: { num: 2 } })
   controller.instead = () => ({ type: "unreachable", reason: "cut off" })
   expect(await Effect.runPromise(latest)).toMatchObject({ type: "notDone" })

@@ -2,11 +2,11 @@
 import fc from "fast-check"
 import { expect, test } from "vitest"
 import type { Extension, Parcel } from "../../../../src/shell/Transport.ts"
-import { Departures } from "../../../../src/shell/transport/Departures.ts"
+import { SendQueue } from "../../../../src/shell/transport/Departures.ts"
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
-import { areLetters, decodeLetters } from "../../../../src/shell/transport/Letters.ts"
+import { isControlFrame, decodeControlFrame } from "../../../../src/shell/transport/Letters.ts"
 import { decodeParcels } from "../../../../src/shell/transport/Parcels.ts"
-import { isPart, Joiner, mostOnTheirWay, partLength } from "../../../../src/shell/transport/Parts.ts"
+import { isFragment, Reassembler, maxFragmentsInFlight, fragmentBytes } from "../../../../src/shell/transport/Parts.ts"
 import { append, vote } from "./transports.ts"
 
 const large = 8 * 2 ** 20
@@ -14,10 +14,10 @@ const of = (group: string, parcel: Parcel): Parcel => ({ ...parcel, group })
 
 /** A peer, and the numbers of the messages that it has got: `g2:7` is of a group, and mail is its text. */
 class Peer {
-  readonly departures = new Departures(() => {})
+  readonly departures = new SendQueue(() => {})
   readonly got: Array<string> = []
   #splitter = new FrameSplitter(longestFrame)
-  #joiner = new Joiner()
+  #joiner = new Reassembler()
   parts = 0
 
   constructor(...takes: ReadonlyArray<Extension>) {
@@ -28,11 +28,11 @@ class Peer {
   connect(...takes: ReadonlyArray<Extension>): void {
     this.departures.connected(new Set(takes))
     this.#splitter = new FrameSplitter(longestFrame)
-    this.#joiner = new Joiner()
+    this.#joiner = new Reassembler()
   }
 
   #read(body: Buffer): void {
-    const found = areLetters(body) ? decodeLetters(body) : decodeParcels({ source: "s1", dest: "s2" }, body)
+    const found = isControlFrame(body) ? decodeControlFrame(body) : decodeParcels({ source: "s1", dest: "s2" }, body)
     if (typeof found === "string") throw new Error(found)
     for (const one of found) {
       this.got.push(typeof one === "string" ? one : `${one.group === undefined ? "" : `${one.group}:`}${one.number}`)
@@ -46,7 +46,7 @@ class Peer {
       if (pieces === undefined) break
       const [body] = this.#splitter.push(Buffer.concat(pieces)) as ReadonlyArray<Buffer>
       for (let k = 0; k < times; k++) {
-        if (isPart(body!)) {
+        if (isFragment(body!)) {
           this.parts++
           for (const whole of this.#joiner.push(body!) as ReadonlyArray<Buffer>) this.#read(whole)
         } else this.#read(body!)
@@ -104,16 +104,16 @@ test("groups take turns", () => {
 test("only so many parts go before the peer says a word", () => {
   const peer = new Peer("parts")
   peer.departures.add(append("s1", "s2", 1, large))
-  expect(peer.take().parts).toBe(mostOnTheirWay)
+  expect(peer.take().parts).toBe(maxFragmentsInFlight)
   for (const _ of [1, 2]) peer.departures.taken()
-  expect(peer.take().parts).toBe(mostOnTheirWay + 2)
+  expect(peer.take().parts).toBe(maxFragmentsInFlight + 2)
   // They are lost.
   peer.departures.idle()
   // A part that comes twice gives no credit.
   peer.departures.taken()
-  expect(peer.take().parts).toBe(2 * mostOnTheirWay + 2)
+  expect(peer.take().parts).toBe(2 * maxFragmentsInFlight + 2)
   peer.departures.idle()
-  expect(peer.takeAll().parts).toBe(Math.ceil(large / partLength) + 1)
+  expect(peer.takeAll().parts).toBe(Math.ceil(large / fragmentBytes) + 1)
 })
 
 test("a program that doesn't know parts, or mail, gets a large message whole, and no mail", () => {

@@ -5,10 +5,10 @@ import { Writable } from "node:stream"
 import { expect, onTestFinished, test } from "vitest"
 import type { Letter } from "../../../../src/shell/Transport.ts"
 import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
-import { sortMail } from "../../../../src/shell/transport/GroupMail.ts"
+import { routeByGroup } from "../../../../src/shell/transport/GroupMail.ts"
 import { Inbox } from "../../../../src/shell/transport/Inboxes.ts"
-import { encodeLetters } from "../../../../src/shell/transport/Letters.ts"
-import { notesFor } from "../../../../src/shell/transport/Notes.ts"
+import { encodeControlFrame } from "../../../../src/shell/transport/Letters.ts"
+import { priorityChannels } from "../../../../src/shell/transport/Notes.ts"
 import type { TcpOptions } from "../../../../src/shell/transport/Tcp.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { until } from "../../../../check/tools/support/until.ts"
@@ -72,14 +72,14 @@ test("a program that knows no notes is asked by a letter", async () => {
   await connected(s1, "s2")
   s1.mail.ask!("s2", "who leads?")
   await until("the question", () => bodies.length === 2)
-  expect(bodies[1]).toBe(String(encodeLetters(["who leads?"])))
+  expect(bodies[1]).toBe(String(encodeControlFrame(["who leads?"])))
 })
 
 test("the answer to a group's question is for that group", async () => {
   const [o1, o2] = await options()
   const [s1, s2] = [await started(o1, false), await started(o2, false)]
   await connected(s1, "s2")
-  const [asking, asked] = [sortMail(s1.mail), sortMail(s2.mail)]
+  const [asking, asked] = [routeByGroup(s1.mail), routeByGroup(s2.mail)]
   const heard: Array<string> = []
   for (const group of ["g1", "g2"]) {
     asked.of(group).listen(({ reply, text }) => reply!(`${text} at ${group}`))
@@ -96,7 +96,7 @@ test("notes don't pile up on a connection that takes nothing, nor go to one that
   const ended = new Writable().destroy()
   for (const [socket, written] of [[stuck, 10], [ended, 0]] as const) {
     let posted = 0
-    const { say } = notesFor(new Inbox(), () => posted++)("s2", socket)
+    const { say } = priorityChannels(new Inbox(), () => posted++)("s2", socket)
     // Ten bytes as a frame.
     for (let n = 0; n < 1000; n++) say("words")
     expect([socket.writableLength, posted]).toEqual([10 * written, 1000 - written])

@@ -2,11 +2,11 @@
 // exchange parts, as the wires of the nemesis do.
 import { describe, expect, test } from "vitest"
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
-import { Cutter, isPart, Joiner, partLength } from "../../../../src/shell/transport/Parts.ts"
+import { Fragmenter, isFragment, Reassembler, fragmentBytes } from "../../../../src/shell/transport/Parts.ts"
 
 /** The parts of all these bodies, as a receiver has them. */
 const cut = (...bodies: ReadonlyArray<Buffer>): ReadonlyArray<Buffer> => {
-  const cutter = new Cutter()
+  const cutter = new Fragmenter()
   const splitter = new FrameSplitter(longestFrame)
   const parts: Array<Buffer> = []
   for (const body of bodies) {
@@ -15,7 +15,7 @@ const cut = (...bodies: ReadonlyArray<Buffer>): ReadonlyArray<Buffer> => {
   return parts
 }
 const join = (parts: ReadonlyArray<Buffer>): ReadonlyArray<Buffer> => {
-  const joiner = new Joiner()
+  const joiner = new Reassembler()
   return parts.flatMap((part) => {
     const bodies = joiner.push(part)
     if (typeof bodies === "string") throw new Error(bodies)
@@ -24,12 +24,12 @@ const join = (parts: ReadonlyArray<Buffer>): ReadonlyArray<Buffer> => {
 }
 const body = (length: number, first: number) => Buffer.from(Array.from({ length }, (_, n) => (first + n * 7) % 251))
 
-const [long, other] = [body(3.5 * partLength, 1), body(3 * partLength, 2)]
+const [long, other] = [body(3.5 * fragmentBytes, 1), body(3 * fragmentBytes, 2)]
 
-test.each([0, 1, partLength - 1, partLength, partLength + 1, 5 * partLength])("%i bytes arrive as they were", (length) => {
+test.each([0, 1, fragmentBytes - 1, fragmentBytes, fragmentBytes + 1, 5 * fragmentBytes])("%i bytes arrive as they were", (length) => {
   const parts = cut(body(length, 3))
-  expect(parts).toHaveLength(Math.max(1, Math.ceil(length / partLength)))
-  expect(parts.every(isPart)).toBe(true)
+  expect(parts).toHaveLength(Math.max(1, Math.ceil(length / fragmentBytes)))
+  expect(parts.every(isFragment)).toBe(true)
   expect(join(parts).map((found) => found.equals(body(length, 3)))).toEqual([true])
 })
 
@@ -47,8 +47,8 @@ test("a part that comes twice does no harm", () => {
 })
 
 test("what isn't a part of a frame is refused", () => {
-  expect(new Joiner().push(Buffer.from([0, 0, 0, 0, 0]))).toBe("a part of nothing")
-  expect(new Joiner().push(Buffer.from([0, 0, 0, 0, 0, 0xff, 0, 0, 0]))).toBe(
+  expect(new Reassembler().push(Buffer.from([0, 0, 0, 0, 0]))).toBe("a part of nothing")
+  expect(new Reassembler().push(Buffer.from([0, 0, 0, 0, 0, 0xff, 0, 0, 0]))).toBe(
     `a frame of ${0xff000000} bytes, where at most ${longestFrame} are let in`
   )
 })

@@ -1,6 +1,6 @@
 // Goal: a process stays awake for near peers only, and never for long. Method: an event loop whose turns take 10 µs each.
 import { expect, test } from "vitest"
-import { longestPoll, mostSkipped, polling } from "../../../../src/shell/transport/Polling.ts"
+import { maxPollMs, mostSkipped, polling } from "../../../../src/shell/transport/Polling.ts"
 
 const turnMs = 0.01
 
@@ -26,7 +26,7 @@ test("each answer of a near peer is looked for until it is there", () => {
 })
 
 test("an answer that never comes is looked for a moment only", () => {
-  expect(asking()(Infinity)).toBeCloseTo(longestPoll, 1)
+  expect(asking()(Infinity)).toBeCloseTo(maxPollMs, 1)
 })
 
 test("a far peer costs less than a microsecond for each question", () => {

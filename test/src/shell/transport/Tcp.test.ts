@@ -10,7 +10,7 @@ import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transp
 import { encodeHello, encodeWelcome, protocolVersion } from "../../../../src/shell/transport/Handshake.ts"
 import { whileAway, whileConnected } from "../../../../src/shell/transport/Outbox.ts"
 import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
-import { mostOnTheirWay } from "../../../../src/shell/transport/Parts.ts"
+import { maxFragmentsInFlight } from "../../../../src/shell/transport/Parts.ts"
 import { layerTcp, type TcpOptions } from "../../../../src/shell/transport/Tcp.ts"
 import { freePorts } from "../../../../check/tools/support/freePorts.ts"
 import { fine, Link } from "../../../../check/runs/nemesis/Proxy.ts"
@@ -112,7 +112,7 @@ describe("delivery", () => {
       await connected(s1, s2)
       link.conditions = { ...fine, lost: 100 }
       s1.send(append("s1", "s2", 1, 2 ** 22))
-      await until("all parts that may be on their way", () => link.toll.lost === mostOnTheirWay)
+      await until("all parts that may be on their way", () => link.toll.lost === maxFragmentsInFlight)
       link.conditions = fine
       s1.send(append("s1", "s2", 2, 2 ** 22))
       await until("the second", () => s2.received.length > 0)

@@ -22,10 +22,10 @@ import {
   protocolVersion,
   refusal
 } from "../../../../src/shell/transport/Handshake.ts"
-import { areLetters, decodeLetters, encodeLetters } from "../../../../src/shell/transport/Letters.ts"
+import { isControlFrame, decodeControlFrame, encodeControlFrame } from "../../../../src/shell/transport/Letters.ts"
 import { decodeParcels, encodeParcels, type Way } from "../../../../src/shell/transport/Parcels.ts"
 import { Peers } from "../../../../src/shell/transport/Peers.ts"
-import { Cutter, isPart, Joiner } from "../../../../src/shell/transport/Parts.ts"
+import { Fragmenter, isFragment, Reassembler } from "../../../../src/shell/transport/Parts.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { sentParcels } from "./messages.ts"
@@ -114,7 +114,7 @@ const validBodies = (random: Random): ReadonlyArray<Body> => {
   // One in five is of a handshake.
   for (let n = bodies.length / 4; n > 0; n--) {
     bodies.push({ bytes: Buffer.from(random.of([encodeHello(hello), encodeHello(random.of(strays)), welcome, encodeRefusal({ reason: "why not" })])), way })
-    bodies.push({ bytes: encodeLetters(Array.from({ length: 1 + random.below(3) }, () => random.of(["", "who leads?", "s1", "€"]))), way })
+    bodies.push({ bytes: encodeControlFrame(Array.from({ length: 1 + random.below(3) }, () => random.of(["", "who leads?", "s1", "€"]))), way })
   }
   return bodies
 }
@@ -224,7 +224,7 @@ interface Input {
 
 /** Frames with the parts of a body, one of which may be altered, lost, doubled or exchanged with another. */
 const inParts = ({ bytes: body }: Body, random: Random): Input => {
-  const cutter = new Cutter(1 + random.below(body.length))
+  const cutter = new Fragmenter(1 + random.below(body.length))
   const parts: Array<Buffer> = []
   for (cutter.begin(body); !cutter.done;) parts.push(Buffer.concat(cutter.next()))
   const [n, m] = [random.below(parts.length), random.below(parts.length)]
@@ -398,8 +398,8 @@ export const fuzz = (inputs: number, seed: number): Fuzzed => {
   const empty = InitServer("s1", members, figure2)
 
   const read = ({ way }: Body, intact: boolean, body: Buffer) => {
-    if (areLetters(body)) {
-      const letters = decodeLetters(body)
+    if (isControlFrame(body)) {
+      const letters = decodeControlFrame(body)
       if (typeof letters === "string") refuse(letters)
       else if (isDeepStrictEqual(letters, lettersIn(body))) accepted[intact ? "intact" : "mutated"]++
       else throw new Error("let in: other letters")
@@ -435,7 +435,7 @@ export const fuzz = (inputs: number, seed: number): Fuzzed => {
     const { bytes, intact } = mutated(body, random.of(bodies), random)
     try {
       const splitter = new FrameSplitter(longestFrame)
-      const joiner = new Joiner()
+      const joiner = new Reassembler()
       let frames = 0
       for (let at = 0; at < bytes.length;) {
         const end = at + 1 + random.below(random.of([3, 100, 5000]))
@@ -447,7 +447,7 @@ export const fuzz = (inputs: number, seed: number): Fuzzed => {
           break
         }
         for (const one of found) {
-          const whole = isPart(one) ? joiner.push(one) : [one]
+          const whole = isFragment(one) ? joiner.push(one) : [one]
           if (joiner.held > 2 * come) throw new Error(`keeps ${joiner.held} bytes of ${come}`)
           if (typeof whole === "string") refuse(whole)
           else {

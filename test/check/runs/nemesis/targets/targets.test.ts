@@ -16,14 +16,14 @@ import { etcd } from "../../../../../check/runs/nemesis/targets/etcd.ts"
 import { target as example } from "../../../../../examples/nemesis-target/example.ts"
 import { loadTarget } from "../../../../../check/runs/nemesis/targets/index.ts"
 import type { Reads, Target } from "../../../../../check/runs/nemesis/targets/Target.ts"
-import { tormentTarget } from "../../../../../check/runs/nemesis/targets/torment.ts"
+import { runTarget } from "../../../../../check/runs/nemesis/targets/torment.ts"
 
 const tormented = async (target: Target, reads: Reads, seconds: number, ...names: ReadonlyArray<string>) => {
   const folder = mkdtempSync(join(tmpdir(), "nemesis-target-"))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }))
   const asked = names.map((name) => faults.find((fault) => fault.name === name)!)
   const run = await Effect.runPromise(
-    tormentTarget({ target, reads, servers: 3, clients: 9, seconds, seed: 1, faults: asked, folder, onProgress: () => {} })
+    runTarget({ target, reads, servers: 3, clients: 9, seconds, seed: 1, faults: asked, folder, onProgress: () => {} })
       .pipe(Effect.provide(NodeServices.layer))
   )
   expect([run.wrong, run.late]).toEqual([[], []])

@@ -8,7 +8,7 @@ import { readConfiguration } from "../../../../../src/shell/Configuration.ts"
 import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
 import { Clock } from "../../../../../check/runs/simulation/rules/Clock.ts"
 import { Choices } from "../../../../../check/runs/simulation/replicas/Choices.ts"
-import { OwnClock, speeds, withLeases } from "../../../../../check/runs/simulation/replicas/Clocks.ts"
+import { MachineClock, speeds, withLeases } from "../../../../../check/runs/simulation/replicas/Clocks.ts"
 import { planOf } from "../../../../../check/runs/simulation/replicas/Plan.ts"
 import type { Plan } from "../../../../../check/runs/simulation/replicas/Plan.ts"
 import { configurationOf, runPlan } from "../../../../../check/runs/simulation/replicas/Run.ts"
@@ -24,7 +24,7 @@ const { lease } = plan(1, "clocks").settings as { readonly lease: number }
 describe("A machine's clock", () => {
   it("wakes who sleeps by it when it shows the time, at whatever speed it runs, and however it jumps", () => {
     const time = new Clock()
-    const clock = new OwnClock(time, 2)
+    const clock = new MachineClock(time, 2)
     const woken: Array<readonly [now: number, shown: number]> = []
     const pass = (milliseconds: number) => {
       const end = time.now + milliseconds

@@ -9,12 +9,12 @@ import { loseDisk } from "../../../../../check/runs/simulation/replicas/Disks.ts
 import { inOrder } from "../../../../../check/runs/simulation/replicas/Network.ts"
 import { configurationOf } from "../../../../../check/runs/simulation/replicas/Run.ts"
 import { wish } from "../../../../../check/runs/simulation/shards/Administrator.ts"
-import { IdentifiedSharedWorld } from "../../../../../check/runs/simulation/shards/IdentifiedSharedWorld.ts"
+import { IdentifiedShardedSimulation } from "../../../../../check/runs/simulation/shards/IdentifiedSharedWorld.ts"
 
 it("A server that has lost what it had of one group stops in order", () => {
   const servers = ["s1", "s2", "s3"]
   const counts = new Map<string, number>()
-  const world = new IdentifiedSharedWorld({
+  const world = new IdentifiedShardedSimulation({
     sharing: { shards: 1, groups: new Map([[1, servers]]), controller: servers },
     pieceSize: 100,
     configuration: configurationOf({ servers: 3, maxRaftStateBytes: -1, settings: figure2 }),

@@ -18,15 +18,15 @@ import type { RuntimeFuzzResult } from "../../../../../check/runs/simulation/rep
 import type { Conditions } from "../../../../../check/runs/simulation/replicas/Network.ts"
 import { fuzzShards } from "../../../../../check/runs/simulation/shards/Fuzz.ts"
 import { mistakes } from "../../../../../check/zoo/simulation/shardMutants.ts"
-import { sharedPlans } from "../../../../../check/runs/simulation/shards/Plan.ts"
+import { shardedPlans } from "../../../../../check/runs/simulation/shards/Plan.ts"
 import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/shards/Richness.ts"
-import type { SharedRun } from "../../../../../check/runs/simulation/shards/Run.ts"
+import type { ShardedRunResult } from "../../../../../check/runs/simulation/shards/Run.ts"
 
 const project = fileURLToPath(new URL("../../../../../", import.meta.url))
 
 describe("Random runs of groups that share the keys out", () => {
   it("violate nothing, move shards, and leave a trace of each group", async () => {
-    const all: Array<SharedRun> = []
+    const all: Array<ShardedRunResult> = []
     const { failure, richness } = await fuzzShards({ servers: 3, runs: 6, seed: 1, onRun: (run) => all.push(run) })
     expect(failure).toBeUndefined()
     expect(all).toHaveLength(6)
@@ -71,7 +71,7 @@ describe("Plans of runs", () => {
     // Each percent of the network's makes at least so many per 1,000 steps.
     const perPercent = 7.5
     for (let seed = 0; seed < 25; seed++) {
-      const networks = fc.sample(sharedPlans(3, duration), { seed, numRuns: leastRuns }).map(({ network }) => network)
+      const networks = fc.sample(shardedPlans(3, duration), { seed, numRuns: leastRuns }).map(({ network }) => network)
       const mean = (percent: (network: Conditions) => number) => networks.reduce((sum, network) => sum + percent(network), 0) / leastRuns
       expect(perPercent * mean(({ lossPercent }) => lossPercent), `lost, seed ${seed}`).toBeGreaterThan(gates["lost"]!)
       expect(perPercent * mean(({ repeatPercent }) => repeatPercent), `repeated, seed ${seed}`).toBeGreaterThan(gates["repeated"]!)

@@ -8,7 +8,7 @@ import type { Conditions } from "../../../../../check/runs/simulation/replicas/N
 import { configurationOf } from "../../../../../check/runs/simulation/replicas/Run.ts"
 import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
 import { wish } from "../../../../../check/runs/simulation/shards/Administrator.ts"
-import { SharedWorld } from "../../../../../check/runs/simulation/shards/SharedWorld.ts"
+import { ShardedSimulation } from "../../../../../check/runs/simulation/shards/SharedWorld.ts"
 
 export interface Migration {
   readonly violation: Violation | undefined
@@ -30,7 +30,7 @@ const [source, target] = [["s1", "s2", "s3"], ["s4", "s5", "s6"]]
 export const migrate = (seed: number, conditions: Conditions, shards: number): Migration => {
   let [writes, writesMeanwhile, lost, durationMs] = [0, 0, 0, Infinity]
   const wrongKeys: Array<string> = []
-  const world = new SharedWorld({
+  const world = new ShardedSimulation({
     sharing: { shards, groups: new Map([[1, source], [2, target]]), controller: ["s1"] },
     pieceSize: 100,
     configuration: configurationOf({ servers: 6, maxRaftStateBytes: -1, settings: { ...figure2, preVote: true } }),

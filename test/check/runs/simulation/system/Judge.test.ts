@@ -1,7 +1,7 @@
 // Goal: the judge accepts what a correct cluster may reply, and names the property that a wrong reply violates.
 import { describe, expect, it } from "vitest"
 import type { Json, Operation } from "../../../../../check/tools/linearizability/index.ts"
-import { Delays } from "../../../../../check/runs/simulation/system/Delays.ts"
+import { ExpiryDelays } from "../../../../../check/runs/simulation/system/Delays.ts"
 import type { Grant } from "../../../../../check/runs/simulation/system/History.ts"
 import { judgeHistory, judgeLocks } from "../../../../../check/runs/simulation/system/Judge.ts"
 import { aborted, never, watchName } from "../../../../../check/runs/simulation/system/Model.ts"
@@ -23,7 +23,7 @@ const at = (from: number, text: string, output?: Json, watch?: string): Operatio
   }
 }
 
-const verdict = (history: ReadonlyArray<Operation>, delays = new Delays(drift, () => 1)): string | undefined =>
+const verdict = (history: ReadonlyArray<Operation>, delays = new ExpiryDelays(drift, () => 1)): string | undefined =>
   judgeHistory(history, { drift, deadline: delays.deadline })?.property
 
 describe("A key with a TTL", () => {
@@ -44,7 +44,7 @@ describe("A key with a TTL", () => {
   })
 
   it("may be late by as long as its own shard was frozen", () => {
-    const delays = new Delays(drift, () => 1)
+    const delays = new ExpiryDelays(drift, () => 1)
     delays.ofShard(1, 500, 1500)
     delays.ofShard(2, 0, 9000)
     expect(verdict([set, at(2400, "GET k0a", ["v"])], delays)).toBeUndefined()

@@ -12,7 +12,7 @@ import { transactionsOf } from "../../../../../check/tools/transactions/Transact
 import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { randomTransactions } from "../../../../../check/runs/histories/transactions/randomTransactions.ts"
-import { objection } from "./objection.ts"
+import { auditExplanation } from "./objection.ts"
 
 export interface ExplanationsReport {
   readonly explanations: number
@@ -32,7 +32,7 @@ export const explanationsCampaign = (histories: number, seed: number): Explanati
     for (const anomaly of verifyTransactions(transactionsOf(history, init), level).anomalies) {
       counts.explanations++
       if (anomaly.isOneOfMany && anomaly.alternative === undefined) counts.assuming++
-      const wrong = objection(history, anomaly, init)
+      const wrong = auditExplanation(history, anomaly, init)
       if (wrong === undefined) continue
       const lines = [`${level}: ${wrong}`, ...anomalyLines(anomaly), ...history.map((x) => JSON.stringify(x))]
       return { ...counts, failure: lines.join("\n") }

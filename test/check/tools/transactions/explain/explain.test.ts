@@ -9,12 +9,12 @@ import { explain } from "../../../../../check/tools/transactions/explain.ts"
 import type { Level } from "../../../../../check/tools/transactions/levels.ts"
 import { transactionsOf } from "../../../../../check/tools/transactions/Transaction.ts"
 import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"
-import { told } from "../told.ts"
+import { fromNotation } from "../told.ts"
 import { explanationsCampaign } from "./campaign.ts"
-import { objection } from "./objection.ts"
+import { auditExplanation } from "./objection.ts"
 
 const text = (history: string, level?: Level, init?: number): string =>
-  verifyTransactions(transactionsOf(told(history), init), level).anomalies.flatMap(anomalyLines).join("\n")
+  verifyTransactions(transactionsOf(fromNotation(history), init), level).anomalies.flatMap(anomalyLines).join("\n")
 
 const range = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, n) => from + n)
 const appends = range(1, 40).map((n) => `append x ${n}`).join(", ")
@@ -72,7 +72,7 @@ describe("the cause is named", () => {
 
   test("an order of writes that no read shows is tried both ways", () => {
     const history = "w x 1, w y 1\nw y 2\nr x 1, r y 2\nw x 2, r y 1\nw x 3, r y 1"
-    const [anomaly] = verifyTransactions(told(history), "snapshot-isolation").anomalies
+    const [anomaly] = verifyTransactions(fromNotation(history), "snapshot-isolation").anomalies
     const assumed = [anomaly!.steps, anomaly!.alternative!]
       .map((steps) => steps.find(({ basis }) => basis === "assumed")!.reason)
     expect(assumed.map((reason) => /\(if.*/.exec(reason)![0]).sort()).toEqual([
@@ -82,7 +82,7 @@ describe("the cause is named", () => {
   })
 
   test("a session level uses the order of a process, and an initial value is quoted", () => {
-    const [first, second] = told("w x 1\n> r x 0")
+    const [first, second] = fromNotation("w x 1\n> r x 0")
     const history = transactionsOf([first!, { ...second!, client: first!.client }], 0)
     const [anomaly] = verifyTransactions(history, "strong-session-snapshot-isolation").anomalies
     expect(anomaly!.steps.map(({ reason }) => reason)).toEqual([
@@ -120,7 +120,7 @@ describe("abbreviations keep what matters", () => {
 })
 
 test("a step that the history does not bear out is not stated as a fact", () => {
-  const history = transactionsOf(told("r x [], append y 1\nr y [], append x 2"))
+  const history = transactionsOf(fromNotation("r x [], append y 1\nr y [], append x 2"))
   const { anomalies: [found], placement } = checkTransactions(history)
   const cycle = found as Cycle
   const { steps } = explain(placement!, { ...cycle, steps: cycle.steps.map((step) => ({ ...step, kind: WR })) })
@@ -137,12 +137,12 @@ describe("against brute force", () => {
   })
 
   test("a false step, and a missing witness, are found out", () => {
-    const history = told("r x 1, r y nil\nw x 1, w y 2")
+    const history = fromNotation("r x 1, r y nil\nw x 1, w y 2")
     const [anomaly] = verifyTransactions(history).anomalies
     const steps = anomaly!.steps.map((step) => ({ ...step, reason: "T1 read x as 1, without the 1 that T2 wrote" }))
-    expect(objection(history, anomaly!)).toBeUndefined()
-    expect(objection(history, { ...anomaly!, steps })).toMatch(/^false: T1 read x as 1, without/)
+    expect(auditExplanation(history, anomaly!)).toBeUndefined()
+    expect(auditExplanation(history, { ...anomaly!, steps })).toMatch(/^false: T1 read x as 1, without/)
     const transactions = anomaly!.transactions.map((t) => ({ ...t, cited: [0] }))
-    expect(objection(history, { ...anomaly!, transactions })).toBe("the cited operations satisfy snapshot-isolation")
+    expect(auditExplanation(history, { ...anomaly!, transactions })).toBe("the cited operations satisfy snapshot-isolation")
   })
 })

@@ -98,7 +98,7 @@ const citedPart = (history: History, { isOneOfMany, alternative, transactions }:
 }
 
 /** What is false or missing in an explanation of `history`, whose keys are words; `undefined` if nothing is. */
-export const objection = (history: History, anomaly: ExplainedAnomaly, init: Json = null): string | undefined => {
+export const auditExplanation = (history: History, anomaly: ExplainedAnomaly, init: Json = null): string | undefined => {
   const { alternative, breaks, steps, transactions } = anomaly
   const text = anomalyLines(anomaly).join("\n")
   const named = (name: string) => history[transactions.find((t) => t.name === name)!.line - 1]!

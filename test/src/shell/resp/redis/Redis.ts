@@ -13,14 +13,14 @@ import { type Bytes, encodeCommand } from "../../../../../src/wire/Resp.ts"
 export type Ask = (words: ReadonlyArray<Bytes>) => Promise<Bytes>
 
 /** Behind the first answer; -1: it isn't all there. */
-export const endOfAnswer = (heard: Bytes, at = 0): number => {
+export const endOfReply = (heard: Bytes, at = 0): number => {
   const line = heard.indexOf("\r\n", at)
   if (line < 0) return -1
   const count = Number(heard.slice(at + 1, line))
   if (heard[at] === "$" && count >= 0) return heard.length < line + count + 4 ? -1 : line + count + 4
   const parts = heard[at] === "*" ? count : heard[at] === "%" ? 2 * count : 0
   let end = line + 2
-  for (let n = 0; n < parts && end >= 0; n++) end = endOfAnswer(heard, end)
+  for (let n = 0; n < parts && end >= 0; n++) end = endOfReply(heard, end)
   return end
 }
 
@@ -31,7 +31,7 @@ export const askBy = (socket: net.Socket): Ask => {
   return async (words) => {
     heard = ""
     socket.write(encodeCommand(words), "latin1")
-    while (endOfAnswer(heard) < 0) await once(socket, "data")
+    while (endOfReply(heard) < 0) await once(socket, "data")
     return heard
   }
 }

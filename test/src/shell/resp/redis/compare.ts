@@ -18,7 +18,7 @@ import { Random } from "../../../../../check/tools/support/Random.ts"
 import { until } from "../../../../../check/tools/support/until.ts"
 import { MemoryGateway, serverOf, Terminal } from "../fakes.ts"
 import { allKeys, briefly, needsRedis8, randomCommand } from "./randomCommands.ts"
-import { type Ask, askBy, endOfAnswer, Redis } from "./Redis.ts"
+import { type Ask, askBy, endOfReply, Redis } from "./Redis.ts"
 
 /** This server, with an empty map in memory, in which each PTTL is followed by 10 ms. */
 export const lockstep = (): Ask => {
@@ -27,7 +27,7 @@ export const lockstep = (): Ask => {
   return async (words) => {
     terminal.output = ""
     terminal.send(encodeCommand(words))
-    while (endOfAnswer(terminal.output) < 0) await turn()
+    while (endOfReply(terminal.output) < 0) await turn()
     if (words[0] === "PTTL") gateway.pass(10)
     return terminal.output
   }
@@ -90,7 +90,7 @@ export const exchangesWith = async (redis: Redis, random: Random, count: number)
 const itemsOf = (reply: Bytes): ReadonlyArray<Bytes> => {
   const items: Array<Bytes> = []
   for (let at = reply.indexOf("\n") + 1; at < reply.length; at += items.at(-1)!.length) {
-    items.push(reply.slice(at, endOfAnswer(reply, at)))
+    items.push(reply.slice(at, endOfReply(reply, at)))
   }
   return items
 }
