@@ -60,7 +60,7 @@ const commands = {
 /** A server starts beside others at work, and even to find a few dozen files takes time: one has it all. */
 const serving = {
   ...commands,
-  input: { "cli/servingQuickly": "dist/cli/servingQuickly.js" },
+  input: { "cli/serveFastPath": "dist/cli/serveFastPath.js" },
   output: { ...commands.output, codeSplitting: false }
 }
 

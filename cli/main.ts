@@ -27,7 +27,7 @@ const quickly = async (): Promise<boolean> => {
       (await import("./common/signals.ts")).handleSignalsSoon()
       return (await import("./askingQuickly.ts")).askQuickly(command, args)
     case "serve":
-      return (await import("./servingQuickly.ts")).serveQuickly(args)
+      return (await import("./serveFastPath.ts")).serveQuickly(args)
     default:
       return false
   }

@@ -15,7 +15,7 @@ VARIABLES servers,    \* [Server -> the record of InitSeat]
           left        \* what may still happen: [starts, promises, wipes, clones, replacements]
 vars == <<servers, copy, left>>
 
-(* Rules for one folder. Twin of src/shell/identity/Rules.ts. *)
+(* Rules for one folder. Twin of src/shell/identity/DiskIdentity.ts. *)
 
 \* What is known of another server's disk: whether one may have promised something, and the last start that is known.
 Unknown == [used |-> FALSE, starts |-> 0, mark |-> 0]

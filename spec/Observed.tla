@@ -2,7 +2,7 @@
 (* What one can see of the servers of a Raft, any Raft, and what Figure 2   *)
 (* allows to become of one between two looks at it. There are no messages:  *)
 (* what others did is known by facts, which only grow. Twin of              *)
-(* check/tools/conformance/Observed.ts, with its Logs.ts and learn.ts.            *)
+(* check/tools/conformance/Observed.ts, with its deductions.ts and recordFacts.ts.            *)
 (*                                                                          *)
 (* A look is [term, vote, leader, last, saved, commit, applied, restart,    *)
 (* members, written, first]. A log is its last entry, <<index, term>>:      *)

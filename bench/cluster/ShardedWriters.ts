@@ -4,7 +4,7 @@ import * as Layer from "effect/Layer"
 import { makeClerk } from "../../src/client/Clerk.ts"
 import { layer } from "../../src/client/RemoteServers.ts"
 import { addressOf } from "../../src/wire/Address.ts"
-import type { ShardedProcesses } from "../../check/runs/nemesis/SharedCluster.ts"
+import type { ShardedProcesses } from "../../check/runs/nemesis/ShardedProcesses.ts"
 
 /** No move should take so long that a client gives up. */
 const patience = 120_000

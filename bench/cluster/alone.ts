@@ -2,7 +2,7 @@
 import { execFile, execFileSync } from "node:child_process"
 import { promisify } from "node:util"
 import { wholeProcess } from "../wholeProcess.ts"
-import { relayBaseline } from "./bare.ts"
+import { relayBaseline } from "./relayBaseline.ts"
 import type { Cluster } from "./Cluster.ts"
 import { progress } from "./commandLine.ts"
 import { clusterFile, lockstepProgram } from "./kinds.ts"

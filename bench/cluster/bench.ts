@@ -8,8 +8,8 @@
  *     --shards      instead: what groups that share the keys out bring, and what it costs when shards move (shards.ts)
  *     --mb N,N      with --shards: sizes of the shards that move, from the smallest on (1,100,1000)
  *     --transactions  instead: writes of two keys, in one shard and in two (transactions.ts)
- *     --members     instead: what it costs clients when servers are restarted, come and go (members.ts)
- *     --followers   instead: what it brings when more servers answer reads (followers.ts)
+ *     --members     instead: what it costs clients when servers are restarted, come and go (membershipChanges.ts)
+ *     --followers   instead: what it brings when more servers answer reads (followerReads.ts)
  *
  * Three servers each, on loopback, with the settings they come with: both sync what they acknowledge. Both clusters are
  * up all the time, and one of them is under load, each for 30 seconds before anything counts: V8 compiles what runs often
@@ -28,10 +28,10 @@ import { fileURLToPath } from "node:url"
 import { alone, aloneRows } from "./alone.ts"
 import { Cluster } from "./Cluster.ts"
 import { columns, Missing, positive, program, progress, thisMachine } from "./commandLine.ts"
-import { benchFollowers } from "./followers.ts"
+import { benchFollowers } from "./followerReads.ts"
 import { etcd, lockstep } from "./kinds.ts"
 import { buildLoad } from "./load.ts"
-import { benchMembers } from "./members.ts"
+import { benchMembers } from "./membershipChanges.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
 import { chart, colours, ticksAround, ticksTo } from "../../check/tools/support/plot.ts"
 import type { Axis } from "../../check/tools/support/plot.ts"

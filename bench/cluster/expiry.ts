@@ -12,7 +12,7 @@ import type { MeasuredKV } from "../../src/kv/Machine.ts"
 import { pulse } from "../../src/kv/Expiry.ts"
 import * as Table from "../../src/kv/Table.ts"
 import type { Status } from "../../src/shell/replica/Replica.ts"
-import { Sweeper } from "../../src/shell/replica/Sweeper.ts"
+import { Sweeper } from "../../src/shell/replica/ExpirySweeper.ts"
 import { ServedCluster } from "../../test/support/ServedCluster.ts"
 
 const all = ["s1", "s2", "s3"]

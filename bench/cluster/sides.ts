@@ -5,7 +5,7 @@ import { median } from "../../check/tools/support/statistics.ts"
 import { flushesOf } from "./flushes.ts"
 import { runLoad } from "./load.ts"
 import type { Load } from "./load.ts"
-import { percentStolen, ticks } from "./stolen.ts"
+import { percentStolen, ticks } from "./stealTime.ts"
 
 const sum = (values: ReadonlyArray<number>): number => values.reduce((all, n) => all + n, 0)
 

@@ -6,7 +6,7 @@ import type { Graph } from "../tools/explorer/Graph.ts"
 import type { GraphSink, StateTexts } from "../tools/tlc/Dot.ts"
 import type { World } from "../tools/explorer/Model.ts"
 import type { Layer } from "./Layer.ts"
-import type { Legend } from "./Legend.ts"
+import type { Legend } from "./TlcLegend.ts"
 
 /** The numbers of a state graph. */
 export interface Numbers {

@@ -6,7 +6,7 @@ import { decodeKVWorld } from "./Decode.ts"
 import { kvModel } from "./KVModel.ts"
 import { kvModule } from "./KVModule.ts"
 import type { Layer } from "./Layer.ts"
-import { oneActorLayer } from "./OneActor.ts"
+import { oneActorLayer } from "./SingleActor.ts"
 import type { KVSpec } from "./Table.ts"
 
 export const kvLayer = (spec: KVSpec): Layer<KVWorld, never, null> => {

@@ -10,7 +10,7 @@ import type { Layer } from "./Layer.ts"
 import { checked, edgeLabel, nextOf } from "./Module.ts"
 import type { Module } from "./Module.ts"
 import { mustReach } from "./mustReach.ts"
-import { oneActorLayer } from "./OneActor.ts"
+import { oneActorLayer } from "./SingleActor.ts"
 import type { LogTimeSpec } from "./Table.ts"
 import type { Value } from "../tools/tlc/Value.ts"
 

@@ -18,7 +18,7 @@ import { edgeLabel } from "./Module.ts"
 import { raftModel } from "./RaftModel.ts"
 import type { RaftWorld } from "./RaftModel.ts"
 import { raftModule } from "./RaftModule.ts"
-import { reduced } from "./reduced.ts"
+import { reduced } from "./singleCheck.ts"
 import type { RaftSpec } from "./Table.ts"
 import { differingLines, worldLines } from "./Unequal.ts"
 

@@ -10,10 +10,10 @@ import { digestOf } from "./GraphDigest.ts"
 import { layerModule, layerOf, modelOf } from "./Layer.ts"
 import type { Module } from "./Module.ts"
 import type { ModelSpec, Pinned } from "./Table.ts"
-import { Legend } from "./Legend.ts"
+import { Legend } from "./TlcLegend.ts"
 import { hasOwnJar, projectJar, tlcModel } from "./TlcModel.ts"
 import { checksumOf, usualJar } from "../tools/tlc/Jar.ts"
-import { tlcInputsDigest } from "./TlcReads.ts"
+import { tlcInputsDigest } from "./TlcInputs.ts"
 
 /** Of a model of any layer; its worlds are read by that layer. */
 export type ModelResult = Result<unknown, unknown, unknown>

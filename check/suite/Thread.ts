@@ -1,8 +1,8 @@
 /** Runs checks in worker threads, so that the main thread stays free for all other checks. */
 import * as Effect from "effect/Effect"
 import { Worker } from "node:worker_threads"
-import { computed } from "./rows/computed.ts"
-import type { Computed } from "./rows/computed.ts"
+import { computed } from "./rows/cpuBoundChecks.ts"
+import type { Computed } from "./rows/cpuBoundChecks.ts"
 import type { SuiteOptions } from "./rows/Options.ts"
 import { row } from "./rows/Row.ts"
 import type { Check, Row } from "./rows/Row.ts"

@@ -1,7 +1,7 @@
 /** A worker thread that runs one check at a time; see `Thread.ts`. */
 import * as Effect from "effect/Effect"
 import { parentPort } from "node:worker_threads"
-import { computed } from "./rows/computed.ts"
+import { computed } from "./rows/cpuBoundChecks.ts"
 import type { Job, News, Order } from "./Thread.ts"
 
 const port = parentPort!

@@ -17,7 +17,7 @@ import {
   writeClusterFile
 } from "../common/localCluster.ts"
 import { ports } from "../common/portFlags.ts"
-import { serving } from "../common/serving.ts"
+import { serving } from "../common/runServer.ts"
 
 const cluster = Flag.String("cluster").pipe(
   Flag.withDescription(

@@ -6,10 +6,10 @@ import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ConversionStatus } from "../../src/shell/operating/ConvertHttp.ts"
 import { clusterFlag } from "./clusterFlag.ts"
 import { badInput, Ending } from "./Ending.ts"
-import { findPlaces } from "./finding.ts"
-import { askAll } from "./overHttp.ts"
+import { findPlaces } from "./discovery.ts"
+import { askAll } from "./adminHttp.ts"
 import { json, result } from "./results.ts"
-import { ranges } from "./sharedStatus.ts"
+import { ranges } from "./shardedStatus.ts"
 
 const cluster = clusterFlag("the cluster file")
 

@@ -7,7 +7,7 @@ import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
-import { reasonIn, send, Unanswered } from "./overHttp.ts"
+import { reasonIn, send, Unanswered } from "./adminHttp.ts"
 
 /** A server that sends nothing for so many milliseconds is gone. */
 const patience = 30_000

@@ -1,6 +1,6 @@
 /** The flags for the address of a server that the cluster file may not list. */
 import * as Flag from "effect/cli/Flag"
-import type { Place } from "../../src/wire/Place.ts"
+import type { Place } from "../../src/wire/ServerAddresses.ts"
 
 const port = (name: keyof Place, what: string) => Flag.String(name).pipe(Flag.withDescription(`where ${what}, HOST:PORT`), Flag.optional)
 export const ports = {

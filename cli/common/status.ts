@@ -2,12 +2,12 @@
 import { grouped, table } from "../../check/tools/pages/text.ts"
 import { Members } from "../../src/raft/Server.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
-import { serverNameOf } from "../../src/wire/Place.ts"
-import { whatFor } from "../../src/shell/operating/Waiting.ts"
-import type { ServerStatus } from "../../src/shell/operating/Waiting.ts"
+import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
+import { whatFor } from "../../src/shell/operating/AwaitingAdmission.ts"
+import type { ServerStatus } from "../../src/shell/operating/AwaitingAdmission.ts"
 import type { ReplicaStatus, Status } from "../../src/shell/replica/Replica.ts"
-import type { Found } from "./finding.ts"
-import type { Asked } from "./overHttp.ts"
+import type { Found } from "./discovery.ts"
+import type { Asked } from "./adminHttp.ts"
 
 export interface Shown {
   readonly works: boolean

@@ -12,10 +12,10 @@ import { page } from "../../check/tools/pages/Page.ts"
 import type { CourseBar, Picture } from "../../check/tools/pages/Picture.ts"
 import type { Shard, Wish } from "../../src/shards/Configs.ts"
 import { grouped } from "../../check/tools/support/figures.ts"
-import { keyInShard } from "../../check/runs/nemesis/keyIn.ts"
-import { ShardTimeline } from "../../check/runs/nemesis/ShardCourse.ts"
-import { startShardedProcesses } from "../../check/runs/nemesis/SharedCluster.ts"
-import type { ShardedProcesses } from "../../check/runs/nemesis/SharedCluster.ts"
+import { keyInShard } from "../../check/runs/nemesis/keyInShard.ts"
+import { ShardTimeline } from "../../check/runs/nemesis/ShardTimeline.ts"
+import { startShardedProcesses } from "../../check/runs/nemesis/ShardedProcesses.ts"
+import type { ShardedProcesses } from "../../check/runs/nemesis/ShardedProcesses.ts"
 
 const shards = 6
 const all = Array.from({ length: shards }, (_, n) => n + 1)

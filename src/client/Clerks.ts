@@ -23,7 +23,7 @@ import type { InternalReadMode } from "./ReadMode.ts"
 import { isConverted, isDoubted, Servers } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
-import { extraTimeoutMs } from "../wire/Patience.ts"
+import { extraTimeoutMs } from "../wire/ReplyTimeouts.ts"
 import { now } from "../wire/Timer.ts"
 
 /** Commands under way at a time, on each shard where the map is shared out; more of them wait. Each has a session, which all servers keep. */

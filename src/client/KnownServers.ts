@@ -5,7 +5,7 @@
 import type { ServerId } from "../raft/Server.ts"
 import { addressOf, textOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
-import { serverNameOf } from "../wire/Place.ts"
+import { serverNameOf } from "../wire/ServerAddresses.ts"
 
 /** A server, and where it answers clients, as HOST:PORT. */
 export type Located = readonly [id: ServerId, at: string]

@@ -17,7 +17,7 @@ import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import { Servers } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
-import { extraTimeoutMs } from "../wire/Patience.ts"
+import { extraTimeoutMs } from "../wire/ReplyTimeouts.ts"
 import { now } from "../wire/Timer.ts"
 
 export interface Asked<R = Reply> {

@@ -6,7 +6,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
-import { lastingFrom } from "../kv/ends.ts"
+import { lastingFrom } from "../kv/expiringKeys.ts"
 import { keysOf, livesOf } from "../kv/Map.ts"
 import type { Operation, Said, Swap } from "../kv/Map.ts"
 import {

@@ -3,7 +3,7 @@
  * intents, and two-phase commit from then on. Its requests then convert every other shard that they reach.
  */
 import * as Effect from "effect/Effect"
-import { lastingFrom } from "../kv/ends.ts"
+import { lastingFrom } from "../kv/expiringKeys.ts"
 import type { Swap } from "../kv/Map.ts"
 import type { Coordinator } from "../shards/Coordinator.ts"
 import type { OneShard } from "./CrossShard.ts"

@@ -17,11 +17,11 @@
  */
 import type { Entry } from "../raft/Server.ts"
 import type { Add, Ends, KeyOperation, Operation, Response, Said } from "./Map.ts"
-import { withEnds, withRestore } from "./ends.ts"
+import { withEnds, withRestore } from "./expiringKeys.ts"
 import { deadline, InitKV } from "./Sessions.ts"
 import type { KV, Request, Session, Stamped } from "./Sessions.ts"
 import * as Table from "./Table.ts"
-import { inPieces, netstring, Reader } from "./Words.ts"
+import { inPieces, netstring, Reader } from "./Netstrings.ts"
 
 const textsOf = (o: KeyOperation | Add): string => {
   switch (o.op) {

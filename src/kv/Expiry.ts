@@ -1,5 +1,5 @@
 /** Key expiry in one store: the log entry that only advances log time, and the batched removal of expired keys. */
-import { withEnds } from "./ends.ts"
+import { withEnds } from "./expiringKeys.ts"
 import type { KV, Request, Time } from "./Sessions.ts"
 import * as Table from "./Table.ts"
 

@@ -1,5 +1,5 @@
 /** The values that a read without a log entry returns. Sharded and unsharded servers both use this module. */
-import { isDoubtful, lastingText } from "./ends.ts"
+import { isDoubtful, lastingText } from "./expiringKeys.ts"
 import { readValue } from "./Epochs.ts"
 import type { KV, Time } from "./Sessions.ts"
 

@@ -8,7 +8,7 @@ import { isEpochKey, readValue, sessionIdAt } from "./Epochs.ts"
 import type { Restore } from "./Epochs.ts"
 import { executeAt } from "./Map.ts"
 import type { Data, Ends, Operation, Response } from "./Map.ts"
-import { withEnds, withRestore } from "./ends.ts"
+import { withEnds, withRestore } from "./expiringKeys.ts"
 import * as Table from "./Table.ts"
 
 /** The index of the entry that opened the session, plus an offset after a restore: never used again. */

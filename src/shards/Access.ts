@@ -1,12 +1,12 @@
 /** The check whether a command or a read may access keys of a shard, and the result of a read without a log entry. */
-import { isDoubtful } from "../kv/ends.ts"
+import { isDoubtful } from "../kv/expiringKeys.ts"
 import { valuesAt } from "../kv/Reads.ts"
 import type { Detail } from "../kv/Reads.ts"
 import type { KV, Time } from "../kv/Sessions.ts"
 import { blockerOf, versionOf } from "./Intents.ts"
 import type { Blocker } from "./Intents.ts"
 import type { Ledger } from "./Ledger.ts"
-import { isPartName, partValues } from "./Listing.ts"
+import { isPartName, partValues } from "./KeyListing.ts"
 import { isReserved, takenAmong } from "./Transactions.ts"
 
 interface Shard {
@@ -32,7 +32,7 @@ export const obstacleTo = ({ kv, ledger }: Shard, keys: ReadonlyArray<string>): 
 }
 
 /**
- * What a read wants: a `Detail`; a part of the shard's keys (`scan`, Listing.ts); or the keys' version (`versionOf`, null
+ * What a read wants: a `Detail`; a part of the shard's keys (`scan`, KeyListing.ts); or the keys' version (`versionOf`, null
  * in a shard that is not converted), alone or before their values.
  */
 export type ReadKind = Detail | "scan" | "version" | "versioned" | "versioned-ends"

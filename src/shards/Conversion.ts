@@ -1,5 +1,5 @@
 /** The conversion of a shard from the lock protocol (Transactions.ts) to intents, with its unfinished transactions. */
-import { withEnds } from "../kv/ends.ts"
+import { withEnds } from "../kv/expiringKeys.ts"
 import { valueOf } from "../kv/Map.ts"
 import type { KV, SessionId } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"

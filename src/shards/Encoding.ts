@@ -1,5 +1,5 @@
 /**
- * The encoding of a group's log entries, and of its state as snapshot chunks, in tokens (`../kv/Words.ts`):
+ * The encoding of a group's log entries, and of its state as snapshot chunks, in tokens (`../kv/Netstrings.ts`):
  *
  *     entry     = shard request                        a client's, as `../kv/Encoding.ts` has it; its "**" comes before the shard
  *               | "config" time config
@@ -18,7 +18,7 @@
 import { decode, encode, kvFrom, newest, numbersFrom, numbersText, responseText, sessionFrom, sessionText, textOf, valueFrom } from "../kv/Encoding.ts"
 import { deadline } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
-import { inPieces, netstring, Reader } from "../kv/Words.ts"
+import { inPieces, netstring, Reader } from "../kv/Netstrings.ts"
 import type { Config, Shard } from "./Configs.ts"
 import type { GroupEpoch } from "./Epochs.ts"
 import type { Content, Group, Piece } from "./Group.ts"

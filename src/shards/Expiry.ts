@@ -2,7 +2,7 @@
  * Key expiry in a group's shards: the entries that advance log time, the batched removal of expired keys, and the log
  * time that a migrating shard carries.
  */
-import { withEnds } from "../kv/ends.ts"
+import { withEnds } from "../kv/expiringKeys.ts"
 import { pulse, slicesOf } from "../kv/Expiry.ts"
 import { Carried } from "../kv/LogTime.ts"
 import type { KV, Time } from "../kv/Sessions.ts"
@@ -13,7 +13,7 @@ import type { Shard } from "./Configs.ts"
 import { decodeRequest } from "./Encoding.ts"
 import { InitShard, serves } from "./Group.ts"
 import type { GroupRequest, GroupState } from "./Machine.ts"
-import type { Departure } from "./Pieces.ts"
+import type { Departure } from "./MigrationChunks.ts"
 
 const aheadOf = (state: GroupState, shard: Shard): Time => Table.get(state.ahead, shard) ?? 0
 

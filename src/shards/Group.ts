@@ -5,7 +5,7 @@
  */
 import type { Term } from "../raft/Server.ts"
 import { keysOf } from "../kv/Map.ts"
-import { withEnds, withRestore } from "../kv/ends.ts"
+import { withEnds, withRestore } from "../kv/expiringKeys.ts"
 import { Advance, apply, deadline, InitKV } from "../kv/Sessions.ts"
 import type { KV, Reply, Session, SessionId, Stamped, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"

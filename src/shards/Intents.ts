@@ -2,7 +2,7 @@
  * One shard's side of two-phase commit. Twin of spec/Intents.tla. Coordinator.ts decides which request is sent next, and
  * docs/cross-shard-transactions.md explains the protocol.
  */
-import { withEnds } from "../kv/ends.ts"
+import { withEnds } from "../kv/expiringKeys.ts"
 import { executeAt, keysOf, livesOf, valueOf } from "../kv/Map.ts"
 import type { Swap } from "../kv/Map.ts"
 import { Advance, deadline } from "../kv/Sessions.ts"

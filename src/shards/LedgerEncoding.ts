@@ -1,5 +1,5 @@
 /**
- * The encoding of transaction requests and ledgers in tokens (`../kv/Words.ts`):
+ * The encoding of transaction requests and ledgers in tokens (`../kv/Netstrings.ts`):
  *
  *     transaction = "prepare" id session seq timeout swap | "decide" id shards swap
  *                 | ("settle" | "commit" | "abort" | "forget") id | "convert"
@@ -13,8 +13,8 @@ import { numbersFrom, numbersText, saidIn, saidText } from "../kv/Encoding.ts"
 import { livesOf, untilOf } from "../kv/Map.ts"
 import type { Swap } from "../kv/Map.ts"
 import * as Table from "../kv/Table.ts"
-import { netstring } from "../kv/Words.ts"
-import type { Reader } from "../kv/Words.ts"
+import { netstring } from "../kv/Netstrings.ts"
+import type { Reader } from "../kv/Netstrings.ts"
 import type { Shard } from "./Configs.ts"
 import type { TransactionRequest } from "./Intents.ts"
 import type { Intent, LedgerChange } from "./Ledger.ts"

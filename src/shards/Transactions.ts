@@ -7,7 +7,7 @@ import { keysOf, livesOf, valueOf, written } from "../kv/Map.ts"
 import type { Data, Operation, Said, Swap } from "../kv/Map.ts"
 import type { KV } from "../kv/Sessions.ts"
 import type { Shard } from "./Configs.ts"
-import { cachedScan } from "./finder.ts"
+import { cachedScan } from "./cachedScan.ts"
 
 /** How long a transaction may block others at its first attempt, in either protocol. Each retry doubles it. */
 export const firstHoldMs = 200

@@ -18,11 +18,11 @@ import { addressOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
 import { decodeText } from "../wire/decodeText.ts"
-import { isServerId, serverNameOf } from "../wire/Place.ts"
+import { isServerId, serverNameOf } from "../wire/ServerAddresses.ts"
 import { readConfiguration, SettingsSchema } from "./Configuration.ts"
 import type { Configuration } from "./Configuration.ts"
-import { maxGroupsPerProcess, shardingOf, shardingProblem } from "./Sharing.ts"
-import type { Sharding } from "./Sharing.ts"
+import { maxGroupsPerProcess, shardingOf, shardingProblem } from "./Sharding.ts"
+import type { Sharding } from "./Sharding.ts"
 
 /** Where a server is reached by its peers, by clients, and by who looks after it (metrics, health, status). */
 export interface Addresses {

@@ -1,11 +1,11 @@
-/** What a server of a cluster is started with, but for addresses and where its data is. `Agreement.ts` has what must be alike. */
+/** What a server of a cluster is started with, but for addresses and where its data is. `ClusterSettings.ts` has what must be alike. */
 import * as Data from "effect/Data"
 import * as Result from "effect/Result"
 import * as Runtime from "effect/Runtime"
 import * as Schema from "effect/Schema"
 import * as SchemaIssue from "effect/SchemaIssue"
 import type { ServerId } from "../raft/Server.ts"
-import { agreementOf, differences } from "./Agreement.ts"
+import { agreementOf, differences } from "./ClusterSettings.ts"
 
 const Count = Schema.Int.check(Schema.makeFilter((n) => n >= 1 || "expected at least 1"))
 const Milliseconds = Schema.Number.check(

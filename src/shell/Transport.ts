@@ -41,7 +41,7 @@ export const large = 2 ** 18
 
 /**
  * What programs of one version have learnt since its first: letters, large messages in parts, that the members of a cluster can
- * change, and those of groups that share the keys out, entries that begin with `**` (`Packed.ts`), notes (`transport/Notes.ts`),
+ * change, and those of groups that share the keys out, entries that begin with `**` (`Packed.ts`), notes (`transport/PriorityFrames.ts`),
  * and entries that begin with `***`.
  */
 export type Extension = "mail" | "parts" | "members" | "groups" | "until" | "notes" | "intents"

@@ -1,7 +1,7 @@
 /** TLS certificates, which identify a process to others that trust the same certificate authority. */
 import { X509Certificate } from "node:crypto"
 import type { PeerCertificate } from "node:tls"
-import { isServerId } from "./Place.ts"
+import { isServerId } from "./ServerAddresses.ts"
 
 /** PEM texts, all from the same certificate authority. */
 export interface Certificates {

@@ -1,6 +1,6 @@
 // Goal: `admin status` says what an operator can do next. Method: what servers say, made up.
 import { expect, test } from "vitest"
-import { silenceIn } from "../../cli/common/finding.ts"
+import { silenceIn } from "../../cli/common/discovery.ts"
 import { statusOf } from "../../cli/common/status.ts"
 import { status } from "../src/shell/resp/fakes.ts"
 

@@ -3,8 +3,8 @@
  * comments explain the omissions. An action maps a state to its successors; a disabled action has none.
  */
 import type { ServerId } from "../../../src/raft/Server.ts"
-import { Begin, Blank, CanVouch, Enough, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "../../../src/shell/identity/Rules.ts"
-import type { Folder, Known } from "../../../src/shell/identity/Rules.ts"
+import { Begin, Blank, CanVouch, Enough, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "../../../src/shell/identity/DiskIdentity.ts"
+import type { Folder, Known } from "../../../src/shell/identity/DiskIdentity.ts"
 import type { Predicate } from "../../tools/explorer/Model.ts"
 
 /** The fields are explained in `InitSeat` of the specification. */

@@ -9,7 +9,7 @@ import { endsAfter, execute, valueOf } from "../../../src/kv/Map.ts"
 import type { Data, Swap } from "../../../src/kv/Map.ts"
 import { Advance, InitKV } from "../../../src/kv/Sessions.ts"
 import type { KV } from "../../../src/kv/Sessions.ts"
-import { withEnds } from "../../../src/kv/ends.ts"
+import { withEnds } from "../../../src/kv/expiringKeys.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
 

@@ -2,7 +2,7 @@
  * The TypeScript side of spec/LogTime.tla: one key with a TTL, in real time. The specification explains the model. Here
  * every entry is stamped and applied by a group's served machine, and pulses, chunks and reads come from served code.
  */
-import { withEnds } from "../../../src/kv/ends.ts"
+import { withEnds } from "../../../src/kv/expiringKeys.ts"
 import { Anchored, MayStamp, Pulses, ReadingAt, Reset } from "../../../src/kv/LogTime.ts"
 import type { Anchor } from "../../../src/kv/LogTime.ts"
 import type { Operation } from "../../../src/kv/Map.ts"

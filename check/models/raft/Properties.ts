@@ -10,7 +10,7 @@ import { configurationOf, entryAt, InForce, lastIndex, lastTerm, Members, Peers,
 import type { Server } from "../../../src/raft/Server.ts"
 import { Fold } from "../../../src/raft/World.ts"
 import type { Ghost } from "../../../src/raft/World.ts"
-import { areMajority, configurationProperties, sameConfiguration, samePieces } from "./Configurations.ts"
+import { areMajority, configurationProperties, sameConfiguration, samePieces } from "./MembershipProperties.ts"
 import { sameEntry } from "./Entry.ts"
 import { firstDifference } from "./Log.ts"
 

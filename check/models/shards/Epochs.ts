@@ -3,7 +3,7 @@
  * them into the state of a served machine, applies an entry or a served rule, and reads the numbers back.
  */
 import { isDeepStrictEqual } from "node:util"
-import { withRestore } from "../../../src/kv/ends.ts"
+import { withRestore } from "../../../src/kv/expiringKeys.ts"
 import * as Epochs from "../../../src/kv/Epochs.ts"
 import { ownerKey, tokenKey } from "../../../src/kv/Locks.ts"
 import { mapMachine } from "../../../src/kv/Machine.ts"
@@ -13,7 +13,7 @@ import { InitKV } from "../../../src/kv/Sessions.ts"
 import type { KV } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import type { Machine } from "../../../src/raft/Machine.ts"
-import { partsOf } from "../../../src/shards/Changes.ts"
+import { partsOf } from "../../../src/shards/ShardDiff.ts"
 import { pieceIn, pieceText } from "../../../src/shards/Encoding.ts"
 import { InitShard, joined } from "../../../src/shards/Group.ts"
 import type { Content } from "../../../src/shards/Group.ts"

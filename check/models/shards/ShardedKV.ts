@@ -14,8 +14,8 @@ import type { Term } from "../../../src/raft/Server.ts"
 import type { Config, GroupId, Shard } from "../../../src/shards/Configs.ts"
 import { Forget, InitGroup, InitShard, Install, Reconfigure, Serve } from "../../../src/shards/Group.ts"
 import type { Arrival, Change, Content, Group, Leaving, Piece } from "../../../src/shards/Group.ts"
-import { partsOf } from "../../../src/shards/Changes.ts"
-import { departuresOf } from "../../../src/shards/Pieces.ts"
+import { partsOf } from "../../../src/shards/ShardDiff.ts"
+import { departuresOf } from "../../../src/shards/MigrationChunks.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 
 export type ClientId = string

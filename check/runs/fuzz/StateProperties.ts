@@ -6,7 +6,7 @@
 import { Confirmed } from "../../../src/raft/Read.ts"
 import { lastIndex, lastTerm, termAt } from "../../../src/raft/Server.ts"
 import type { Index, Server, ServerId, Term } from "../../../src/raft/Server.ts"
-import { areMajority } from "../../models/raft/Configurations.ts"
+import { areMajority } from "../../models/raft/MembershipProperties.ts"
 import { entryOf } from "../../models/raft/Log.ts"
 import type { Known } from "../../models/cluster/Cluster.ts"
 import {

@@ -8,7 +8,7 @@
 import * as Effect from "effect/Effect"
 import type { ClerkError } from "../../../src/client/Clerk.ts"
 import { Failure } from "../simulation/rules/Harness.ts"
-import type { Client } from "./Clientele.ts"
+import type { Client } from "./LabClients.ts"
 
 /** Milliseconds before it is tried again. */
 const pause = 10

@@ -4,7 +4,7 @@
  */
 import * as Effect from "effect/Effect"
 import type { ClerkError } from "../../../src/client/Clerk.ts"
-import type { Client } from "./Clientele.ts"
+import type { Client } from "./LabClients.ts"
 
 /** `Maybe`: nobody knows. The labs' clerk says so when it had to ask again; ours only when it has given up. */
 export type PutAnswer = "OK" | "NoKey" | "Version" | "Maybe"

@@ -4,8 +4,8 @@ import { isDeepStrictEqual } from "node:util"
 import { shardsOf } from "../../../src/shards/Configs.ts"
 import type { Config, GroupId } from "../../../src/shards/Configs.ts"
 import type { Lab } from "./Lab.ts"
-import { shardedService } from "./SharedService.ts"
-import type { ShardedService } from "./SharedService.ts"
+import { shardedService } from "./ShardedService.ts"
+import type { ShardedService } from "./ShardedService.ts"
 
 /** These take part, and have the shards evenly. */
 const isEven = (s: ShardedService, config: Config, ...groups: ReadonlyArray<GroupId>): void => {

@@ -12,7 +12,7 @@ import { calm } from "../simulation/replicas/Network.ts"
 import type { Conditions } from "../simulation/replicas/Network.ts"
 import type { Lab } from "./Lab.ts"
 import { service } from "./Service.ts"
-import type { Client } from "./Clientele.ts"
+import type { Client } from "./LabClients.ts"
 import type { Service } from "./Service.ts"
 import { begin, halves } from "./workloads.ts"
 

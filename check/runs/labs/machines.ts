@@ -8,7 +8,7 @@ import { logSize } from "../../../src/shell/replica/Compaction.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { Lab } from "./Lab.ts"
 import { service } from "./Service.ts"
-import type { Client } from "./Clientele.ts"
+import type { Client } from "./LabClients.ts"
 import type { Service } from "./Service.ts"
 
 const counter = "counter"

@@ -4,7 +4,7 @@ import { clients } from "./clients.ts"
 import { controllerLabs } from "./controller.ts"
 import { elections } from "./elections.ts"
 import { etcd } from "./etcd.ts"
-import { handovers } from "./handovers.ts"
+import { handovers } from "./shardMigration.ts"
 import type { Lab } from "./Lab.ts"
 import { LabFailure } from "./Lab.ts"
 import { jepsen } from "./jepsen.ts"
@@ -16,7 +16,7 @@ import { sharded } from "./sharded.ts"
 import { single } from "./single.ts"
 import { snapshots } from "./snapshots.ts"
 import { statistics } from "./statistics.ts"
-import { transfers } from "./transfers.ts"
+import { transfers } from "./leadershipTransfer.ts"
 
 /** All of them, in the order of check/runs/labs/README.md. */
 export const labs: ReadonlyArray<Lab> = [...elections, ...agreement, ...snapshots, ...requirements, ...etcd, ...single, ...machines, ...kvService, ...clients, ...controllerLabs, ...sharded, ...handovers, ...jepsen, ...statistics, ...membership, ...transfers]

@@ -1,8 +1,8 @@
 /** Lab tests of sharding as in MIT 6.824 until 2024 (lab 4B, later 5B). */
 import * as Effect from "effect/Effect"
 import type { Lab } from "./Lab.ts"
-import { shardedService } from "./SharedService.ts"
-import type { ShardedService } from "./SharedService.ts"
+import { shardedService } from "./ShardedService.ts"
+import type { ShardedService } from "./ShardedService.ts"
 
 /** Logs stay within so many times their limit. */
 const logsAreBounded = (s: ShardedService, limit: number): void => {

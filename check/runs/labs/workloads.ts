@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { ClerkError } from "../../../src/client/Clerk.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
-import type { Client } from "./Clientele.ts"
+import type { Client } from "./LabClients.ts"
 import type { Service } from "./Service.ts"
 
 /** Work that goes on until it is told to end. */

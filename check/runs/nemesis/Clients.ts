@@ -3,8 +3,8 @@ import * as Effect from "effect/Effect"
 import type { ReadMode } from "../../../src/client/ReadMode.ts"
 import type { KeyOperation, Response } from "../../../src/kv/Map.ts"
 import type { Operation as Recorded } from "../../tools/linearizability/history/History.ts"
-import { lastPatience, Pace, recovery } from "./Pace.ts"
-import type { PaceOptions } from "./Pace.ts"
+import { lastPatience, Pace, recovery } from "./ClientPacing.ts"
+import type { PaceOptions } from "./ClientPacing.ts"
 
 /** What a client learns of an operation. `none`: it has had no effect, and never will. */
 export type Outcome = { readonly type: "answered"; readonly response: Response } | { readonly type: "none" | "unknown" }

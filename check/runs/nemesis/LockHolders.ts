@@ -12,8 +12,8 @@ import { lock, LockLost } from "../../../src/client/Lock.ts"
 import type { Lock } from "../../../src/client/Lock.ts"
 import type { Random } from "../../tools/support/Random.ts"
 import type { Kinds } from "./RedisClients.ts"
-import { byClerk, transactKinds } from "./redisTransactors.ts"
-import type { Ended, Transact } from "./Transactors.ts"
+import { byClerk, transactKinds } from "./redisTransactions.ts"
+import type { Ended, Transact } from "./TransactionClients.ts"
 import type { Values, Wanted } from "./workloads.ts"
 
 /** Milliseconds that a lock lasts when its holder stands still. */

@@ -13,8 +13,8 @@ import type { Random } from "../../tools/support/Random.ts"
 import type { Load } from "./Clients.ts"
 import { all, faults } from "./Faults.ts"
 import type { Bite, Fault, Strike } from "./Faults.ts"
-import { memberFaults } from "./Members.ts"
-import type { Sharded } from "./Sharded.ts"
+import { memberFaults } from "./MembershipFaults.ts"
+import type { Sharded } from "./ShardedRun.ts"
 
 /** Changes that an administrator makes for a fault, and milliseconds between two of them, at most. */
 const mostChanges = 6

@@ -8,7 +8,7 @@
 import { createServer, connect } from "node:net"
 import type { AddressInfo, Server, Socket } from "node:net"
 import { FrameSplitter, longestFrame } from "../../../src/shell/transport/Frames.ts"
-import { isPriorityFrame } from "../../../src/shell/transport/Notes.ts"
+import { isPriorityFrame } from "../../../src/shell/transport/PriorityFrames.ts"
 import type { Random } from "../../tools/support/Random.ts"
 
 /** How the wire is. */

@@ -16,8 +16,8 @@ import { connect } from "../../../src/client/RespConnection.ts"
 import type { ConnectionLost, RespConnection } from "../../../src/client/RespConnection.ts"
 import type { RespValue } from "../../../src/wire/Resp.ts"
 import type { Shard } from "../../../src/shards/Configs.ts"
-import { keyInShard } from "./keyIn.ts"
-import { firstTimeoutMs, patience } from "./Pace.ts"
+import { keyInShard } from "./keyInShard.ts"
+import { firstTimeoutMs, patience } from "./ClientPacing.ts"
 import type { Client, Outcome, Party } from "./Clients.ts"
 
 /** Asks the server to which it talks; `lost`: what is known when there is no answer any more, or none in time. Without a connection: `none`. */

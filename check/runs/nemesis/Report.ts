@@ -4,9 +4,9 @@ import type { History } from "../../tools/linearizability/history/History.ts"
 import { median, percentile } from "../../tools/support/statistics.ts"
 import type { Verdict } from "../trace/validate.ts"
 import type { Fault } from "./Faults.ts"
-import { missing } from "./Missing.ts"
+import { missing } from "./MissingEvents.ts"
 import type { Tormented } from "./Nemesis.ts"
-import { patience } from "./Pace.ts"
+import { patience } from "./ClientPacing.ts"
 
 export interface Operations {
   readonly all: number

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { ServerId } from "../../../src/raft/Server.ts"
-import type { Reading } from "./Clocks.ts"
+import type { Reading } from "./FaultyClocks.ts"
 import { all, followers, leaderOf } from "./Faults.ts"
 import type { Bite, Fault, Scene } from "./Faults.ts"
 

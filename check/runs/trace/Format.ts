@@ -8,7 +8,7 @@ import type { Server, ServerId } from "../../../src/raft/Server.ts"
 import type { Message } from "../../../src/raft/Message.ts"
 import { worldActions } from "../../models/raft/Actions.ts"
 import { SettingsSchema } from "../../../src/shell/Configuration.ts"
-import { isServerId } from "../../../src/wire/Place.ts"
+import { isServerId } from "../../../src/wire/ServerAddresses.ts"
 
 /** TLC counts to 2^31 - 1, and the rules add one. */
 const most = 2 ** 31 - 2

@@ -1,7 +1,7 @@
 /** From the text of a trace file to its steps: everything that makes it a trace but the rules of Raft, which are TLC's. */
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import { whose } from "../../tools/linearizability/files/formats/whose.ts"
+import { whose } from "../../tools/linearizability/files/formats/wrongCommandHint.ts"
 import type { Server, ServerId } from "../../../src/raft/Server.ts"
 import { applyChange, firstState, serverOf } from "./Difference.ts"
 import { Header, Line, TraceError } from "./Format.ts"

@@ -1,7 +1,7 @@
 /** A line of the summary of `lockstep check`. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { isTheMachines } from "../../tools/support/machine.ts"
+import { isTheMachines } from "../../tools/support/environmentErrors.ts"
 
 /**
  * `pinned`: compared with what was found earlier; `skipped`: needs a tool that isn't here; `stopped`: interrupted;

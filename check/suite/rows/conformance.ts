@@ -1,8 +1,8 @@
 /** The rows that check Lockstep's servers against the conformance rules for any Raft (docs/conformance.md). */
 import * as Effect from "effect/Effect"
 import { grouped } from "../../tools/support/figures.ts"
-import { firstViolationIn } from "../../runs/conformance/ours.ts"
-import { alarmOf, watched } from "../../runs/conformance/watch.ts"
+import { firstViolationIn } from "../../runs/conformance/lockstepObservations.ts"
+import { alarmOf, watched } from "../../runs/conformance/falseAlarms.ts"
 import { explore } from "../../tools/explorer/Explore.ts"
 import { loadModels } from "../../models/load.ts"
 import type { RaftSpec } from "../../models/Table.ts"
@@ -23,7 +23,7 @@ export const watchRow = ({ deep, onProgress, signal }: SuiteOptions) =>
       const { result } = await explore(watched(spec), { signal })
       if (signal.aborted) return { status: "stopped" as const, found: "interrupted" }
       const alarm = alarmOf(result)
-      if (alarm !== undefined) return { status: "failed" as const, found: `${spec.name}: ${alarm}`, detail: `node check/runs/conformance/watch.ts ${spec.name}` }
+      if (alarm !== undefined) return { status: "failed" as const, found: `${spec.name}: ${alarm}`, detail: `node check/runs/conformance/falseAlarms.ts ${spec.name}` }
       states += result.distinct
     }
     return { status: "ran" as const, found: `${grouped(states)} states of ${grouped(models.length)} models, also with lines left out` }

@@ -3,8 +3,8 @@
  * of several servers need neither clocks nor a common order.
  */
 import type { Index, Term } from "../../../src/raft/Server.ts"
-import { empty } from "./Look.ts"
-import type { Id, Log, Observation } from "./Look.ts"
+import { empty } from "./Observation.ts"
+import type { Id, Log, Observation } from "./Observation.ts"
 
 /** Of a term. */
 export interface Leader {

@@ -2,9 +2,9 @@
 import { asUtf8 } from "../linearizability/files/utf8.ts"
 import { blocksOf } from "../linearizability/files/blocks.ts"
 import type { Input } from "./inputs.ts"
-import { fieldsOf, LineError, observationFrom } from "./lineText.ts"
-import type { Fields } from "./lineText.ts"
-import type { Observation } from "./Look.ts"
+import { fieldsOf, LineError, observationFrom } from "./parseLine.ts"
+import type { Fields } from "./parseLine.ts"
+import type { Observation } from "./Observation.ts"
 
 /** A file that isn't what `lockstep conform` reads. */
 export class BadFile extends Error {}

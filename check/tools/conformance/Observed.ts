@@ -8,12 +8,12 @@
 import type { Index, Term } from "../../../src/raft/Server.ts"
 import { absent, unknown } from "./Facts.ts"
 import type { Committed, Facts } from "./Facts.ts"
-import { deposed, held, led, ledIn, logged, told, written } from "./learn.ts"
+import { deposed, held, led, ledIn, logged, told, written } from "./recordFacts.ts"
 import {
   asked, begins, conflicts, hasUnknownLeader, holders, isBootstrap, isFromLeader, isQuorum, isSame, leadersIn, logsIn,
   mayBecome, mayHaveLedUnseen, mayVoteFor, movesThrough, termAt, voters
-} from "./Logs.ts"
-import type { Id, Log, Observation } from "./Look.ts"
+} from "./deductions.ts"
+import type { Id, Log, Observation } from "./Observation.ts"
 import type { RuleText } from "./ruleTexts.ts"
 
 /** Why a line can't be a Raft's. */

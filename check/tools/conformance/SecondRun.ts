@@ -1,6 +1,6 @@
 /** Distinguishes a second run in the same files from servers that have lost their disks. */
-import { isSame } from "./Logs.ts"
-import type { Id, Observation } from "./Look.ts"
+import { isSame } from "./deductions.ts"
+import type { Id, Observation } from "./Observation.ts"
 
 /** So many servers that start over together are a cluster, also if the run before had more. */
 const cluster = 3

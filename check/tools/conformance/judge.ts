@@ -6,12 +6,12 @@ import { Facts } from "./Facts.ts"
 import { withInputs } from "./inputs.ts"
 import type { Input } from "./inputs.ts"
 import { BadFile, LineFile } from "./LineFile.ts"
-import type { Id, Observation } from "./Look.ts"
+import type { Id, Observation } from "./Observation.ts"
 import { checkFieldNames, notesOf } from "./notes.ts"
 import { begin, isGuess, take } from "./Observed.ts"
 import type { Broken } from "./Observed.ts"
-import { survey } from "./Survey.ts"
-import type { Survey } from "./Survey.ts"
+import { survey } from "./FirstPass.ts"
+import type { Survey } from "./FirstPass.ts"
 
 export interface Options {
   /**

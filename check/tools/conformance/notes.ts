@@ -3,9 +3,9 @@ import { amount } from "../pages/text.ts"
 import { isField, otherName } from "./fieldNames.ts"
 import type { Field } from "./fieldNames.ts"
 import { BadFile } from "./LineFile.ts"
-import type { Observation } from "./Look.ts"
+import type { Observation } from "./Observation.ts"
 import type { RuleText } from "./ruleTexts.ts"
-import type { Survey } from "./Survey.ts"
+import type { Survey } from "./FirstPass.ts"
 
 const mostNames = 10
 

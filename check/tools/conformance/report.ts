@@ -4,7 +4,7 @@ import { nameOf } from "../linearizability/files/blocks.ts"
 import type { Picture, StoryStep } from "../pages/Picture.ts"
 import { amount } from "../pages/text.ts"
 import type { Verdict, Wrong } from "./judge.ts"
-import type { Observation } from "./Look.ts"
+import type { Observation } from "./Observation.ts"
 import { ruleTexts } from "./ruleTexts.ts"
 
 const place = ({ file, line }: Observation): string => `${file}:${line}`

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { afterAll } from "vitest"
 import { judge } from "./judge.ts"
 import type { Options } from "./judge.ts"
-import type { Fields } from "./lineText.ts"
+import type { Fields } from "./parseLine.ts"
 
 export type Lines = ReadonlyArray<Fields | string>
 

@@ -1,7 +1,7 @@
 // The dependency graph of transactions (Adya 1999): each edge orders two transactions and is labelled with its reason.
 import { cyclicComponents, digraph, ON, shortestCycle } from "./Digraph.ts"
 import type { Digraph, Emit } from "./Digraph.ts"
-import type { Conclusions } from "./conclusions.ts"
+import type { Conclusions } from "./versionOrder.ts"
 import type { Time } from "./levels.ts"
 import { makerOf } from "./Placement.ts"
 import type { Placement } from "./Placement.ts"

@@ -1,6 +1,6 @@
 // Directed graphs with labelled edges, stored in arrays: a million transactions yield many millions of edges.
 
-import type { Deadline } from "./Patience.ts"
+import type { Deadline } from "./Deadline.ts"
 
 /** Goes on from a node that stands for no transaction: such edges cost nothing. */
 export const ON = 0

@@ -2,7 +2,7 @@
 // this mapping.
 import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
 import { Chains } from "./Chains.ts"
-import type { Deadline } from "./Patience.ts"
+import type { Deadline } from "./Deadline.ts"
 import { ABORTED, COMMITTED, INITIAL, READ, UNREAD, WRITE } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"

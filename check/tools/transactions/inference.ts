@@ -1,7 +1,7 @@
 // Infers the order of register writes from reads and time. A version's write and all of its reads lie between two other
 // writes of the object. So if a version's write must precede any operation on another version, all operations on the
 // first version must too (Biswas & Enea 2019; PolySI, 2023, prunes its search with this rule).
-import type { Conclusions } from "./conclusions.ts"
+import type { Conclusions } from "./versionOrder.ts"
 import { graphOf } from "./Dependencies.ts"
 import type { Rung } from "./Dependencies.ts"
 import type { Digraph } from "./Digraph.ts"

@@ -1,6 +1,6 @@
 // The limits on the time and memory of a check.
 import { grouped } from "../pages/text.ts"
-import { OutOfTime } from "./Patience.ts"
+import { OutOfTime } from "./Deadline.ts"
 import type { Transactions } from "./Transactions.ts"
 
 export interface Limits {

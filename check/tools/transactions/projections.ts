@@ -1,8 +1,8 @@
 // Histories with some values left out. Leaving a value out only removes constraints, so an anomaly of a projection is
 // an anomaly of the whole history. That keeps repeated values and dirty reads from hiding other anomalies.
 import { MISSING, Pairs } from "../linearizability/procedures/Pairs.ts"
-import type { Fault } from "./faults.ts"
-import type { Deadline } from "./Patience.ts"
+import type { Fault } from "./readAnomalies.ts"
+import type { Deadline } from "./Deadline.ts"
 import { ABORTED, COMMITTED, INITIAL, READ, UNREAD, WRITE } from "./Transactions.ts"
 import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"

@@ -51,7 +51,7 @@ export const epochsMutants: ReadonlyArray<Mutant> = [
     id: "EP6",
     rule: "Epoch.Travels",
     title: "a shard migrates without its epoch",
-    edits: [{ file: "src/shards/Changes.ts", from: "...restored && { epoch: restored.epoch }", to: "...{}" }],
+    edits: [{ file: "src/shards/ShardDiff.ts", from: "...restored && { epoch: restored.epoch }", to: "...{}" }],
     spec: [{ file: spec, from: "(content) == content", to: "(content) == [content EXCEPT !.epoch = 0]" }],
     expected: [sharded]
   }

@@ -4,7 +4,7 @@ import type { Mutant } from "./Mutant.ts"
 const at = (name: string): string => `src/shell/replica/${name}.ts`
 const [requests, steps, timers, writer] = [at("Requests"), at("Steps"), at("Timers"), at("Writer")]
 const clerk = "src/client/Clerk.ts"
-const keeper = "src/shell/identity/Keeper.ts"
+const keeper = "src/shell/identity/IdentityStore.ts"
 
 type Replaced = readonly [file: string, from: string, to: string]
 

@@ -2,8 +2,8 @@
 import type { Mutant } from "./Mutant.ts"
 
 const group = "src/shards/Group.ts"
-const pieces = "src/shards/Pieces.ts"
-const changes = "src/shards/Changes.ts"
+const pieces = "src/shards/MigrationChunks.ts"
+const changes = "src/shards/ShardDiff.ts"
 const world = "check/models/shards/ShardedKV.ts"
 /** Where servers run what groups amount to. */
 const executions = "check/models/shards/Executions.ts"

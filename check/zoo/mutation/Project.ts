@@ -41,17 +41,17 @@ const areas: ReadonlyArray<Area> = [
   {
     name: "reads",
     sources: [
-      "src/shell/replica/{Reads,Reading,Tickets,Vouchers}.ts",
-      "src/shell/operating/MapFront.ts",
+      "src/shell/replica/{Reads,ReadRouting,ReadIndexMessages,ReadQuorum}.ts",
+      "src/shell/operating/UnshardedFront.ts",
       "src/kv/Reads.ts",
       "src/shards/Access.ts"
     ],
     tests: [
-      "test/src/shell/replica/{Read*,Tickets,Changes}.test.ts",
+      "test/src/shell/replica/{Read*,AdminChanges}.test.ts",
       "test/src/shell/shards/Rout*.test.ts",
-      "test/src/shards/{Ledger,Listing}.test.ts",
+      "test/src/shards/{Ledger,KeyListing}.test.ts",
       "test/src/client/Transactions.test.ts",
-      "test/src/shell/operating/{MapFront,reads}.test.ts",
+      "test/src/shell/operating/{UnshardedFront,reads}.test.ts",
       "test/check/runs/simulation/replicas/{Fuzz,World}.test.ts",
       ...simulations
     ]
@@ -59,24 +59,24 @@ const areas: ReadonlyArray<Area> = [
   {
     name: "migration",
     sources: [
-      "src/shell/shards/{Handover,ShardTransfer,MigrationQueue,IncomingChunks,Words}.ts",
+      "src/shell/shards/{MigrationDriver,ShardTransfer,MigrationQueue,IncomingChunks,ShardMessages}.ts",
       "src/shell/shards/{Pacer,ClientTraffic,RetransmissionTimeout}.ts",
-      "src/shards/{Pieces,Changes}.ts"
+      "src/shards/{MigrationChunks,ShardDiff}.ts"
     ],
     tests: sharding
   },
   {
     name: "routing",
-    sources: ["src/shell/shards/*.ts", "src/shards/{shardOf,Listing}.ts", "src/shell/operating/Beside.ts"],
-    tests: [...sharding, "test/src/shell/operating/{Beside,shared}.test.ts"]
+    sources: ["src/shell/shards/*.ts", "src/shards/{shardOf,KeyListing}.ts", "src/shell/operating/LocalRouting.ts"],
+    tests: [...sharding, "test/src/shell/operating/{LocalRouting,sharding}.test.ts"]
   },
   {
     name: "backup",
-    sources: ["src/shell/backup/*.ts", "src/shell/replica/kept.ts"],
+    sources: ["src/shell/backup/*.ts", "src/shell/replica/survivorState.ts"],
     tests: [
       "test/src/shell/backup/*.test.ts",
-      "test/src/shell/replica/kept.test.ts",
-      "test/src/shell/operating/{backup,sharedBackup}.test.ts",
+      "test/src/shell/replica/survivorState.test.ts",
+      "test/src/shell/operating/{backup,shardedBackup}.test.ts",
       ...simulations
     ]
   },

@@ -1,7 +1,7 @@
 /** Shard migration bugs known from real databases, as mutants to inject into the sources (check/zoo/hooks.ts). */
 import type { Edit } from "../../zoo/mutants/Mutant.ts"
 
-const handover = "src/shell/shards/Handover.ts"
+const handover = "src/shell/shards/MigrationDriver.ts"
 
 /** The bugs, keyed by their behaviour, with the properties that each may violate. */
 export const mistakes: Readonly<Record<string, { readonly edits: ReadonlyArray<Edit>; readonly properties: ReadonlyArray<string> }>> = {

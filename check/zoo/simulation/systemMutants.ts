@@ -18,7 +18,7 @@ const firstStart = "src/shell/backup/firstStart.ts"
 const epochs = "src/kv/Epochs.ts"
 const transactions = "src/shards/Transactions.ts"
 const transfer = "src/shell/shards/ShardTransfer.ts"
-const cut = "src/shell/backup/Cut.ts"
+const cut = "src/shell/backup/BackupCoordinator.ts"
 
 /** A lost write of a key with a TTL looks like an early expiry. */
 const wrongReply = ["Linearizability", "NeverEarly"]
@@ -132,7 +132,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     profile: "restore",
     properties: ["BackupsSucceed"],
     edits: [edit(
-      "src/shell/backup/whole.ts",
+      "src/shell/backup/cutCompleteness.ts",
       "[...latest?.groups ?? [],",
       "[...configs.flatMap(({ groups }) => groups),"
     )]
@@ -141,7 +141,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "the backup of a survivor has only what it knows to be committed",
     profile: "unsharded",
     properties: wrongReply,
-    edits: [edit("src/shell/replica/kept.ts", "let { state } = applied", "return applied\n  let { state } = applied")]
+    edits: [edit("src/shell/replica/survivorState.ts", "let { state } = applied", "return applied\n  let { state } = applied")]
   },
   "quota-locks": {
     title: "the quota refuses the request that frees a lock",
@@ -222,7 +222,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "the script that extends a lock compares the value only",
     profile: "unsharded",
     properties: ["NeverEarly"],
-    edits: [edit("src/shell/resp/View.ts", "this.#until.set(key, end)", "")]
+    edits: [edit("src/shell/resp/TransactionView.ts", "this.#until.set(key, end)", "")]
   },
   "endless-rounds": {
     title: "a migration begins new rounds of its copy while chunks are unacknowledged",

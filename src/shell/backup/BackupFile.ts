@@ -29,7 +29,7 @@ const Placement = Schema.Struct({
   leaving: Schema.Array(Schema.Struct({ shard: Count, num: Count }))
 })
 
-/** The last entry that a state has, the term that the server was in, and a group's placement (`whole.ts`). */
+/** The last entry that a state has, the term that the server was in, and a group's placement (`cutCompleteness.ts`). */
 const at = { index: Count, term: Count, placement: Schema.optionalKey(Placement) }
 
 /** What a backup says of itself. */

@@ -1,5 +1,5 @@
 /**
- * Recovery from quorum loss: builds a complete cut (`whole.ts`) from states of different points in time. A survivor's
+ * Recovery from quorum loss: builds a complete cut (`cutCompleteness.ts`) from states of different points in time. A survivor's
  * log may be behind the other groups, so a shard may be duplicated or missing, and the controller may lack
  * configurations. The result has the latest configuration that any state knows, the newest copy of each shard at its
  * owner, and no migration in flight.
@@ -14,13 +14,13 @@ import type { Content } from "../../shards/Group.ts"
 import { EmptyLedger } from "../../shards/Ledger.ts"
 import { groupMachine } from "../../shards/Machine.ts"
 import type { GroupState } from "../../shards/Machine.ts"
-import { controllerName } from "../Roster.ts"
+import { controllerName } from "../GroupMembership.ts"
 import type { GroupId as GroupName } from "../Transport.ts"
 import { piecesOf } from "./BackupFile.ts"
-import { controllerIn, groupsAmong } from "./Cut.ts"
-import type { Cut } from "./Cut.ts"
-import type { Taken } from "./Moment.ts"
-import { configsIn, placementOf } from "./whole.ts"
+import { controllerIn, groupsAmong } from "./BackupCoordinator.ts"
+import type { Cut } from "./BackupCoordinator.ts"
+import type { Taken } from "./ConsistentCut.ts"
+import { configsIn, placementOf } from "./cutCompleteness.ts"
 
 /** The term and the index of a log's last entry. */
 export interface LogEnd {

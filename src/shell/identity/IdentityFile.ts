@@ -8,8 +8,8 @@ import * as fs from "node:fs"
 import * as path from "node:path"
 import { StorageError } from "../Storage.ts"
 import { type Disk, diskFailure, replaceFile } from "../storage/Disk.ts"
-import { Blank } from "./Rules.ts"
-import type { Folder } from "./Rules.ts"
+import { Blank } from "./DiskIdentity.ts"
+import type { Folder } from "./DiskIdentity.ts"
 
 export const identityFile = "identity"
 

@@ -4,7 +4,7 @@
 import * as Effect from "effect/Effect"
 import * as path from "node:path"
 import type { ServerId } from "../../raft/Server.ts"
-import { serverNameOf } from "../../wire/Place.ts"
+import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import { Storage, StorageError } from "../Storage.ts"
 import type { Disk } from "../storage/Disk.ts"
 import type { GroupId } from "../Transport.ts"

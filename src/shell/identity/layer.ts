@@ -6,8 +6,8 @@ import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 import { realDisk } from "../storage/Disk.ts"
 import { fileNameIn } from "./IdentityFile.ts"
-import { keep } from "./Keeper.ts"
-import { Standing } from "./Standing.ts"
+import { keep } from "./IdentityStore.ts"
+import { Standing } from "./IdentityService.ts"
 
 /** Each time that it is built counts as a start. `first`: whom the cluster began with; none for a server that waits to be added. */
 export const layerStanding = (folder: string, id: ServerId, first: ReadonlyArray<ServerId>): Layer.Layer<Standing, StorageError, Storage> =>

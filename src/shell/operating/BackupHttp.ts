@@ -1,6 +1,6 @@
 /**
  * `GET /backup` streams the state of an unsharded server as a file for `lockstep restore`. In a sharded cluster,
- * further routes tell the group leaders when to capture their state (`Moment.ts`), and each state is one file.
+ * further routes tell the group leaders when to capture their state (`ConsistentCut.ts`), and each state is one file.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -11,9 +11,9 @@ import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { mapMachine } from "../../kv/Machine.ts"
 import { backupOf, epochField, piecesOf } from "../backup/BackupFile.ts"
 import type { BackupMetadata } from "../backup/BackupFile.ts"
-import { backupState } from "../replica/kept.ts"
+import { backupState } from "../replica/survivorState.ts"
 import { Replica } from "../replica/Replica.ts"
-import { SharedGroups } from "./SharedGroups.ts"
+import { SharedGroups } from "./ShardedGroups.ts"
 
 const noReplica = "has no data yet; if it has rejected its data directory, stop it and use --data\n"
 

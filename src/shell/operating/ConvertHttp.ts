@@ -9,7 +9,7 @@ import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import * as Table from "../../kv/Table.ts"
 import type { Shard } from "../../shards/Configs.ts"
-import { SharedGroups } from "./SharedGroups.ts"
+import { SharedGroups } from "./ShardedGroups.ts"
 
 export interface ConversionStatus {
   readonly converted: ReadonlyArray<Shard>

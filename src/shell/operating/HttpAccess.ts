@@ -6,8 +6,8 @@ import type { Http2ServerRequest } from "node:http2"
 import { isIP } from "node:net"
 import { hostname } from "node:os"
 import type { ServerId } from "../../raft/Server.ts"
-import { denial, roleForRoute, roleOf, unrestricted } from "../../wire/Access.ts"
-import { serverNameOf } from "../../wire/Place.ts"
+import { denial, roleForRoute, roleOf, unrestricted } from "../../wire/Authorization.ts"
+import { serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
 
 export interface HttpPolicy {

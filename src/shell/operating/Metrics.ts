@@ -7,8 +7,8 @@ import type { Machine } from "../../raft/Machine.ts"
 import { now } from "../../wire/Timer.ts"
 import type { ReplicaStatus } from "../replica/Replica.ts"
 import { requestMetrics } from "../resp/RequestMetrics.ts"
-import { Exposition } from "./Exposition.ts"
-import type { Labels } from "./Exposition.ts"
+import { Exposition } from "./PrometheusFormat.ts"
+import type { Labels } from "./PrometheusFormat.ts"
 
 /** A replica, and the gauges of its machine. */
 export interface Measured<Gauges extends string> {

@@ -15,7 +15,7 @@ import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import { Ticket } from "../../raft/Vouch.ts"
 import type { Told } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
-import { ReadQuorum } from "./Vouchers.ts"
+import { ReadQuorum } from "./ReadQuorum.ts"
 
 /** A client that waits for what it wants to see. */
 export interface Look<State> {

@@ -4,7 +4,7 @@ import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"
 import type { Index, Role, ServerId, Term } from "../../raft/Server.ts"
 import type { StorageError } from "../Storage.ts"
-import type { Changed, MembersStatus, Wish } from "./Members.ts"
+import type { Changed, MembersStatus, Wish } from "./MembershipStatus.ts"
 import type { Measurements } from "./ReplicaMetrics.ts"
 
 /** What a replica says of itself, beside its machine's gauges. Bytes and counts are of this life. */

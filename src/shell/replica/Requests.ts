@@ -5,8 +5,8 @@ import * as Effect from "effect/Effect"
 import { silent } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
 import type { Entry, Index, ServerId, Term } from "../../raft/Server.ts"
-import { makeReplyTimeouts } from "../../wire/Patience.ts"
-import type { ReplyTimeouts } from "../../wire/Patience.ts"
+import { makeReplyTimeouts } from "../../wire/ReplyTimeouts.ts"
+import type { ReplyTimeouts } from "../../wire/ReplyTimeouts.ts"
 import { now } from "../../wire/Timer.ts"
 
 /** An answer, ready to be given. */

@@ -11,7 +11,7 @@ import type { Parcel, Transport } from "../Transport.ts"
 import { Heartbeats } from "./Heartbeats.ts"
 import type { Watching } from "./Observer.ts"
 import { perform, recordBetween, samePersistent } from "./Perform.ts"
-import { ProbeThrottle } from "./Questions.ts"
+import { ProbeThrottle } from "./ProbeThrottle.ts"
 import type { Told } from "./Requests.ts"
 import type { UnderWay, Work } from "./Steps.ts"
 

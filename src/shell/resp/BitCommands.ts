@@ -3,8 +3,8 @@ import { Buffer } from "node:buffer"
 import { numberIn } from "../../kv/Map.ts"
 import type { Command } from "./Command.ts"
 import { syntaxError } from "./Command.ts"
-import { onKeys } from "./onKeys.ts"
-import { byteRange } from "./places.ts"
+import { onKeys } from "./defineKeyCommand.ts"
+import { byteRange } from "./offsets.ts"
 import { type Bytes, error, integer, readInteger } from "../../wire/Resp.ts"
 
 const notOffset = error("ERR bit offset is not an integer or out of range")

@@ -1,5 +1,5 @@
 /**
- * Redis' commands on keys. Most say what they do to the map as they see it (`does`), and take effect at one moment (`Turns.ts`). Where
+ * Redis' commands on keys. Most say what they do to the map as they see it (`does`), and take effect at one moment (`OptimisticCommands.ts`). Where
  * the map has an operation for the same, they are that (`run`).
  */
 import * as Effect from "effect/Effect"
@@ -7,11 +7,11 @@ import type { Refusal } from "../../client/Gateway.ts"
 import { numberIn } from "../../kv/Map.ts"
 import type { Operation, Said } from "../../kv/Map.ts"
 import { alone, type Client, type Command, ok, releases, seen, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
-import { parsePositiveTtlMs, units } from "./life.ts"
-import { onKeys } from "./onKeys.ts"
-import { byteRange, parseOffset } from "./places.ts"
-import type { Job } from "./Turns.ts"
-import type { View } from "./View.ts"
+import { parsePositiveTtlMs, units } from "./ttlArguments.ts"
+import { onKeys } from "./defineKeyCommand.ts"
+import { byteRange, parseOffset } from "./offsets.ts"
+import type { Job } from "./OptimisticCommands.ts"
+import type { View } from "./TransactionView.ts"
 import { array, bulk, type Bytes, error, integer, nil, type RespValue, simple } from "../../wire/Resp.ts"
 
 const get = ({ gateway }: Surroundings, key: Bytes, { read }: Client) =>

@@ -2,11 +2,11 @@
  * The multi-command Lua scripts of client libraries: rate limiters and some locks. Each runs as a transaction of the
  * commands that it calls. Scripts are recognized by their tokens: see `Scripts.ts`.
  */
-import { expiryCommands } from "./EndCommands.ts"
+import { expiryCommands } from "./ExpiryCommands.ts"
 import type { Limits } from "./Command.ts"
 import { keyCommands } from "./KeyCommands.ts"
 import { numberCommands } from "./NumberCommands.ts"
-import type { View } from "./View.ts"
+import type { View } from "./TransactionView.ts"
 import { array, type Bytes, error, integer, nil, readInteger, type RespValue } from "../../wire/Resp.ts"
 
 const commands = { ...keyCommands, ...numberCommands, ...expiryCommands }

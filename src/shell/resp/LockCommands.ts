@@ -3,9 +3,9 @@ import { Claims, epochFrom, epochKey } from "../../kv/Epochs.ts"
 import { isToken, tokenKey } from "../../kv/Locks.ts"
 import type { Swap } from "../../kv/Map.ts"
 import type { Command } from "./Command.ts"
-import { parsePositiveTtlMs, units } from "./life.ts"
-import { onKeys } from "./onKeys.ts"
-import type { View } from "./View.ts"
+import { parsePositiveTtlMs, units } from "./ttlArguments.ts"
+import { onKeys } from "./defineKeyCommand.ts"
+import type { View } from "./TransactionView.ts"
 import { error, integer, nil } from "../../wire/Resp.ts"
 
 /** Whether all is as the swap says; then it is done. */

@@ -4,9 +4,9 @@ import type { Refusal } from "../../client/Gateway.ts"
 import { numberIn } from "../../kv/Map.ts"
 import { alone, type Command } from "./Command.ts"
 import * as LongDouble from "./LongDouble.ts"
-import { onKeys } from "./onKeys.ts"
+import { onKeys } from "./defineKeyCommand.ts"
 import { bulk, type Bytes, error, integer, type RespValue } from "../../wire/Resp.ts"
-import type { View } from "./View.ts"
+import type { View } from "./TransactionView.ts"
 
 const notInteger = error("ERR value is not an integer or out of range")
 

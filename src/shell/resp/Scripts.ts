@@ -10,9 +10,9 @@ import { createHash } from "node:crypto"
 import type { Refusal } from "../../client/Gateway.ts"
 import { alone, type Command, type Later, releases, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { runLibraryScript, libraryScripts, type LibraryScript } from "./LibraryScripts.ts"
-import { parsePositiveTtlMs, units } from "./life.ts"
+import { parsePositiveTtlMs, units } from "./ttlArguments.ts"
 import { luaFingerprint } from "./luaFingerprint.ts"
-import { View } from "./View.ts"
+import { View } from "./TransactionView.ts"
 import { array, bulk, type Bytes, error, integer, type RespValue } from "../../wire/Resp.ts"
 
 /** What a script does, by its keys, and the value that they have while the lock is the own one. */

@@ -8,13 +8,13 @@
  *                                         put|append <key> <value> -> OK
  *                                         add <key> <number>       -> the new number; null: there was none, or it would be too large
  *                                         cas <key> <to> [<from>]  -> 1: swapped, 0. Without `from`: from absent
- *                                         swap <what>...           -> 1: swapped, 0 (`src/client/swapWords.ts`)
+ *                                         swap <what>...           -> 1: swapped, 0 (`src/client/swapArguments.ts`)
  *     LOCKSTEP.READ <mode> <key> ...                               -> the value, or null, without an entry of the log; of several
  *                                                                     keys a list, as they are at one moment
- *     LOCKSTEP.READ ends <key> ...                                 -> the same with times (`lastingText` of src/kv/ends.ts)
- *     LOCKSTEP.READ scan <part>                                    -> keys of a shard (`partValues` of src/shards/Listing.ts)
+ *     LOCKSTEP.READ ends <key> ...                                 -> the same with times (`lastingText` of src/kv/expiringKeys.ts)
+ *     LOCKSTEP.READ scan <part>                                    -> keys of a shard (`partValues` of src/shards/KeyListing.ts)
  *     LOCKSTEP.READ version|versioned|versioned-ends <key> ...     -> the keys' version, and their values (`Read` of src/shards/Access.ts)
- *     LOCKSTEP.TXN <shard> <request>...                            -> yes, no, fenced or unknown (`src/client/transactionWords.ts`)
+ *     LOCKSTEP.TXN <shard> <request>...                            -> yes, no, fenced or unknown (`src/client/transactionArguments.ts`)
  *     LOCKSTEP.READ <mode>                                         -> OK: so read this connection's plain commands from now on
  *     LOCKSTEP.SERVERS                                             -> <index>, then `<id> <host:port>` of each server
  *
@@ -31,13 +31,13 @@ import type { Operation } from "../../kv/Map.ts"
 import type { Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Shard } from "../../shards/Configs.ts"
-import { isPartName } from "../../shards/Listing.ts"
+import { isPartName } from "../../shards/KeyListing.ts"
 import { isReadMode, readModes, specialModes } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isDoubted, knowsNoMode } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
-import { swapIn } from "../../client/swapWords.ts"
-import { transactionIn } from "../../client/transactionWords.ts"
+import { swapIn } from "../../client/swapArguments.ts"
+import { transactionIn } from "../../client/transactionArguments.ts"
 import { transactionProblem } from "./transactionProblem.ts"
 import { type Client, type Command, type Later, ok, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
 import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue, simple } from "../../wire/Resp.ts"

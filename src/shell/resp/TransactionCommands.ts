@@ -9,7 +9,7 @@
 import * as Effect from "effect/Effect"
 import { createHash } from "node:crypto"
 import { alone, bytesLimit, type Client, type Command, keysIn, type Later, ok, type Surroundings } from "./Command.ts"
-import { extraTimeoutMs } from "../../wire/Patience.ts"
+import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import { array, type Bytes, error, nilArray, type RespValue, simple } from "../../wire/Resp.ts"
 
 /** The commands that are themselves within a transaction. */

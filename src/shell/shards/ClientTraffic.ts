@@ -2,7 +2,7 @@
 import * as Table from "../../kv/Table.ts"
 import type { GroupId, Shard } from "../../shards/Configs.ts"
 import type { GroupState } from "../../shards/Machine.ts"
-import type { GroupReplica } from "./Handover.ts"
+import type { GroupReplica } from "./MigrationDriver.ts"
 
 type Contents = GroupState["shards"]
 

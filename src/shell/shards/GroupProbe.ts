@@ -7,8 +7,8 @@ import * as Effect from "effect/Effect"
 import type { ServerId } from "../../raft/Server.ts"
 import { change } from "../../shards/Configs.ts"
 import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
-import { encodeShardMessage } from "./Words.ts"
-import type { ShardMessage } from "./Words.ts"
+import { encodeShardMessage } from "./ShardMessages.ts"
+import type { ShardMessage } from "./ShardMessages.ts"
 
 export const prober: GroupId = 0
 

@@ -4,7 +4,7 @@
  */
 import type { Shard } from "../../shards/Configs.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
-import type { Opinion } from "./Words.ts"
+import type { Opinion } from "./ShardMessages.ts"
 
 export class IncomingChunks {
   readonly #proposed = new Set<Piece>()

@@ -5,13 +5,13 @@
 import type { ServerId, Term } from "../../raft/Server.ts"
 import type { GroupId } from "../../shards/Configs.ts"
 import type { Arrival } from "../../shards/Group.ts"
-import type { Departure, Readiness } from "../../shards/Pieces.ts"
+import type { Departure, Readiness } from "../../shards/MigrationChunks.ts"
 import type { Pacer } from "./Pacer.ts"
 import { RetransmissionTimeout } from "./RetransmissionTimeout.ts"
 import { ShardTransfer, weightOf } from "./ShardTransfer.ts"
 import type { TransferOptions } from "./ShardTransfer.ts"
-import { encodeShardMessage } from "./Words.ts"
-import type { Opinion } from "./Words.ts"
+import { encodeShardMessage } from "./ShardMessages.ts"
+import type { Opinion } from "./ShardMessages.ts"
 
 /**
  * Flow control: a chunk of about 256 KiB is sent while fewer characters than these are in flight. Shards that are still

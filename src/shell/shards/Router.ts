@@ -22,8 +22,8 @@ import { Look, serves } from "../../shards/Group.ts"
 import type { TransactionRequest, Vote } from "../../shards/Intents.ts"
 import type { GroupReply, GroupState } from "../../shards/Machine.ts"
 import { firstHoldMs, isWellFormed } from "../../shards/Transactions.ts"
-import type { ConfigCache } from "./Catalogue.ts"
-import type { GroupReplica, MigrationDriver } from "./Handover.ts"
+import type { ConfigCache } from "./ConfigCache.ts"
+import type { GroupReplica, MigrationDriver } from "./MigrationDriver.ts"
 
 export interface RouterOptions {
   readonly catalogue: ConfigCache

@@ -5,11 +5,11 @@
  */
 import type { Term } from "../../raft/Server.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
-import { Copy } from "../../shards/Pieces.ts"
-import type { Departure } from "../../shards/Pieces.ts"
+import { Copy } from "../../shards/MigrationChunks.ts"
+import type { Departure } from "../../shards/MigrationChunks.ts"
 import type { Acknowledge, Pacer } from "./Pacer.ts"
 import type { RetransmissionTimeout } from "./RetransmissionTimeout.ts"
-import type { Opinion } from "./Words.ts"
+import type { Opinion } from "./ShardMessages.ts"
 
 /** Between the starts of two rounds, once little is left to copy. */
 const roundIntervalMs = 500

@@ -6,7 +6,7 @@ import { DatabaseSync } from "./NodeSqlite.ts"
 import type * as Scope from "effect/Scope"
 import { StorageError } from "../Storage.ts"
 import { diskFailure, syncsDirectories } from "./Disk.ts"
-import { createIfAbsent, directoryMode } from "./ownerOnly.ts"
+import { createIfAbsent, directoryMode } from "./filePermissions.ts"
 
 /**
  * Makes the folder if need be and keeps everyone else out until the scope closes; fails with `locked`, or with `foreign`

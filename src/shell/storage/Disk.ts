@@ -7,7 +7,7 @@ import type * as Scope from "effect/Scope"
 import * as fs from "node:fs"
 import * as path from "node:path"
 import { StorageError } from "../Storage.ts"
-import { fileMode } from "./ownerOnly.ts"
+import { fileMode } from "./filePermissions.ts"
 
 /** One flat folder of files. Every operation fails with `failed`. */
 export interface Disk {

@@ -30,7 +30,7 @@ import {
 import { type Backend, groupCommit } from "./GroupCommit.ts"
 import { advance, blank, type Image, isChanging } from "./Image.ts"
 import { packRecords, pieceParts, recordsIn } from "./Records.ts"
-import { Staging } from "./Staging.ts"
+import { Staging } from "./SnapshotStaging.ts"
 
 /** A segment that has grown this long, in bytes, is the last but one. */
 const segmentLength = 16 * 2 ** 20

@@ -14,7 +14,7 @@ import { claim } from "./Claim.ts"
 import { type Backend, groupCommit } from "./GroupCommit.ts"
 import type { Image } from "./Image.ts"
 import { inParts } from "./Records.ts"
-import { Staging } from "./Staging.ts"
+import { Staging } from "./SnapshotStaging.ts"
 
 export interface WorkerData {
   readonly folder: string

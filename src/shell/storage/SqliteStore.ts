@@ -11,7 +11,7 @@ import { crc32 } from "node:zlib"
 import type { Entry, Index, Snapshot } from "../../raft/Server.ts"
 import type { Fault, StorageRecord } from "../Storage.ts"
 import { blank, type Image, isChanging } from "./Image.ts"
-import { createIfAbsent } from "./ownerOnly.ts"
+import { createIfAbsent } from "./filePermissions.ts"
 import { inParts } from "./Records.ts"
 import { walFault } from "./Wal.ts"
 

@@ -10,7 +10,7 @@ import type { Durable } from "../Storage.ts"
 import { claimToRead } from "./Claim.ts"
 import { diskFailure } from "./Disk.ts"
 import { layerFile } from "./FileLog.ts"
-import { fileMode } from "./ownerOnly.ts"
+import { fileMode } from "./filePermissions.ts"
 import { layerSqlite } from "./Sqlite.ts"
 
 const isStorageFile = (name: string): boolean => /^(checkpoint|log-\d+|raft\.sqlite(-wal)?)$/.test(name)

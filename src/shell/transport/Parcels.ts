@@ -7,7 +7,7 @@
  */
 import type { Message } from "../../raft/Message.ts"
 import type { Entry, ServerId } from "../../raft/Server.ts"
-import { configurationIn, namedIn } from "./Members.ts"
+import { configurationIn, namedIn } from "./configurationValidation.ts"
 import { entryOf, isRowType, pack, rowsOf, unpack } from "../Packed.ts"
 import type { Row, Unpacked } from "../Packed.ts"
 import { defaultGroup, isGroupId } from "../Transport.ts"

@@ -5,8 +5,8 @@ import { Configuration, Members } from "../../raft/Server.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import { textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
-import { diskOf, placeOf, serverNameOf } from "../../wire/Place.ts"
-import type { Participants } from "../identity/Standing.ts"
+import { diskOf, placeOf, serverNameOf } from "../../wire/ServerAddresses.ts"
+import type { Participants } from "../identity/IdentityService.ts"
 
 /** Where a log has a configuration. */
 export interface Point {

@@ -1,6 +1,6 @@
 /**
  * The transport over TCP: between each two servers a connection each way, on which whoever has dialled sends. `Frames.ts` has
- * the bytes, `Handshake.ts` who may talk to whom, `Parcels.ts` what they say, `Notes.ts` what is answered at once; `Dial.ts` and `Accept.ts` are its ends.
+ * the bytes, `Handshake.ts` who may talk to whom, `Parcels.ts` what they say, `PriorityFrames.ts` what is answered at once; `Dial.ts` and `Accept.ts` are its ends.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -13,20 +13,20 @@ import type { ServerId } from "../../raft/Server.ts"
 import { addressOf, exposure, textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
-import { lastingIn } from "../Agreement.ts"
-import { Standing } from "../identity/Standing.ts"
-import type { GroupMembership } from "../Roster.ts"
+import { lastingIn } from "../ClusterSettings.ts"
+import { Standing } from "../identity/IdentityService.ts"
+import type { GroupMembership } from "../GroupMembership.ts"
 import { defaultGroup, Mail, SharedTransport } from "../Transport.ts"
 import type { Extension, GroupId, Letter, Parcel, Transport } from "../Transport.ts"
 import { accept, type Incoming } from "./Accept.ts"
 import { type Dialler, keepDialling, type Outgoing } from "./Dial.ts"
 import { type Hello, type Identity, protocolVersion } from "./Handshake.ts"
 import { Inbox } from "./Inboxes.ts"
-import { priorityChannels } from "./Notes.ts"
+import { priorityChannels } from "./PriorityFrames.ts"
 import { type PeerDirectory, Beginning, isLater, Peers, type Point } from "./Peers.ts"
 import { polling } from "./Polling.ts"
 import { makeReports } from "./Reports.ts"
-import { ShardedPeers } from "./SharedPeers.ts"
+import { ShardedPeers } from "./ShardedPeers.ts"
 import { checkFiles } from "./Tls.ts"
 import { TransportError } from "./TransportError.ts"
 

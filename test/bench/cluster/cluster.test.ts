@@ -13,14 +13,14 @@ import { CommandParser, ProtocolError, tooLarge } from "../../../src/wire/Resp.t
 import { Cluster } from "../../../bench/cluster/Cluster.ts"
 import type { Kind } from "../../../bench/cluster/Cluster.ts"
 import { flushesOf } from "../../../bench/cluster/flushes.ts"
-import { isRelieved } from "../../../bench/cluster/followers.ts"
+import { isRelieved } from "../../../bench/cluster/followerReads.ts"
 import { buildLoad, runLoad } from "../../../bench/cluster/load.ts"
 import { growth } from "../../../bench/cluster/growth.ts"
 import { chart, ticksAround, ticksTo } from "../../../check/tools/support/plot.ts"
 import { judge, planned } from "../../../bench/cluster/rows.ts"
 import { summary } from "../../../bench/cluster/sides.ts"
 import type { Figures } from "../../../bench/cluster/sides.ts"
-import { percentStolen, ticksIn } from "../../../bench/cluster/stolen.ts"
+import { percentStolen, ticksIn } from "../../../bench/cluster/stealTime.ts"
 import { makeWriter } from "../../../bench/cluster/Writer.ts"
 
 const figures: Figures = {

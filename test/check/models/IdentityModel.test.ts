@@ -6,7 +6,7 @@ import { functions, operators } from "../../correspondence/Correspondence.ts"
 import { Actions } from "../../../check/models/disk/Identity.ts"
 import type { IdentityWorld } from "../../../check/models/disk/Identity.ts"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
-import { Begin } from "../../../src/shell/identity/Rules.ts"
+import { Begin } from "../../../src/shell/identity/DiskIdentity.ts"
 import { identityModel } from "../../../check/models/IdentityLayer.ts"
 import { loadModels } from "../../../check/models/load.ts"
 import type { IdentitySpec } from "../../../check/models/Table.ts"
@@ -18,7 +18,7 @@ test("spec/Identity.tla, the rules of the shell, and check/models/disk/Identity.
   const [rules, world] = read("spec/Identity.tla").split("(* The servers.").map((part) => operators(part).map(({ name }) => name)) as [Array<string>, Array<string>]
   // Constants, which this finds no functions.
   const specified = rules.filter((name) => !["vars", "Unknown", "Used", "Blank"].includes(name))
-  expect(functions(read("src/shell/identity/Rules.ts")).map(({ name }) => name)).toEqual(specified)
+  expect(functions(read("src/shell/identity/DiskIdentity.ts")).map(({ name }) => name)).toEqual(specified)
   expect(Actions.map(({ name }) => name)).toEqual(world.filter((name) => name.endsWith("Action")))
   const claims = world.slice(world.indexOf("Spec") + 1)
   expect(identityModel(models[0]!).properties.map(({ name }) => name)).toEqual(claims)

@@ -10,7 +10,7 @@ import { layerOf, modelOf } from "../../../check/models/Layer.ts"
 import { loadModels, specDirectory } from "../../../check/models/load.ts"
 import type { ModelSpec } from "../../../check/models/Table.ts"
 import { usualJar } from "../../../check/tools/tlc/Jar.ts"
-import { modulesOf, tlcInputsDigest } from "../../../check/models/TlcReads.ts"
+import { modulesOf, tlcInputsDigest } from "../../../check/models/TlcInputs.ts"
 
 const named = (name: string): ModelSpec => loadModels().find((model) => model.name === name)!
 const raft = named("conflict")

@@ -8,7 +8,7 @@ import { tlaOfWorld } from "../../../check/models/ShardsModule.ts"
 import { parseValue } from "../../../check/tools/tlc/Value.ts"
 import type { TlaRecord } from "../../../check/tools/tlc/Value.ts"
 import { actions } from "../../../check/models/kv/KV.ts"
-import { worldLines } from "../../../check/models/shards/Notation.ts"
+import { worldLines } from "../../../check/models/shards/StateText.ts"
 
 const small = ["shards-move", "shards-expiry", "shards-gain", "shards-down", "shards-ahead", "shards-ahead-leaders"]
 

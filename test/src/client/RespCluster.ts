@@ -5,7 +5,7 @@
 import { once } from "node:events"
 import * as net from "node:net"
 import * as tls from "node:tls"
-import { swapIn } from "../../../src/client/swapWords.ts"
+import { swapIn } from "../../../src/client/swapArguments.ts"
 import { apply, InitKV } from "../../../src/kv/Sessions.ts"
 import type { KV, Reply, Request } from "../../../src/kv/Sessions.ts"
 import { valueOf as valueAt } from "../../../src/kv/Map.ts"

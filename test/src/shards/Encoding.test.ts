@@ -7,7 +7,7 @@ import type { Kept, StampedRequest } from "../../../src/shards/Encoding.ts"
 import { InitShard } from "../../../src/shards/Group.ts"
 import type { Content, Piece } from "../../../src/shards/Group.ts"
 import type { GroupRequest } from "../../../src/shards/Machine.ts"
-import { partsOf } from "../../../src/shards/Changes.ts"
+import { partsOf } from "../../../src/shards/ShardDiff.ts"
 import { log, stamped, stateAfter } from "../kv/arbitraries.ts"
 
 const number = fc.integer({ min: 1, max: 2 ** 40 })

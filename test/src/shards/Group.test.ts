@@ -7,7 +7,7 @@ import * as Table from "../../../src/kv/Table.ts"
 import { Join, InitConfig, Leave } from "../../../src/shards/Configs.ts"
 import { awaited, Forget, InitGroup, InitShard, Install, joined, Look, Reconfigure, Serve, serves } from "../../../src/shards/Group.ts"
 import type { Change, Content, Group, Piece } from "../../../src/shards/Group.ts"
-import { partsOf } from "../../../src/shards/Changes.ts"
+import { partsOf } from "../../../src/shards/ShardDiff.ts"
 import { lockOf } from "../../../src/shards/Transactions.ts"
 
 const first = Join(InitConfig(2), [1])!

@@ -4,7 +4,7 @@ import type { Command } from "../../../src/kv/Sessions.ts"
 import { InitConfig, Join } from "../../../src/shards/Configs.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
 import type { GroupReply, GroupRequest, GroupState } from "../../../src/shards/Machine.ts"
-import { Copy, departuresOf } from "../../../src/shards/Pieces.ts"
+import { Copy, departuresOf } from "../../../src/shards/MigrationChunks.ts"
 
 const first = Join(InitConfig(2), [1])!
 const second = Join(first, [2])!

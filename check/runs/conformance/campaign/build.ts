@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process"
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { repaired } from "./mistakes.ts"
-import type { Mistake } from "./mistakes.ts"
+import { repaired } from "./injectedBugs.ts"
+import type { Mistake } from "./injectedBugs.ts"
 
 export type Program = "etcd" | "etcd-3.6" | "hashicorp" | "lab" | "lab-skeletons" | "raft-rs"
 

@@ -16,8 +16,8 @@ import { judge } from "../../../tools/conformance/judge.ts"
 import type { Verdict } from "../../../tools/conformance/judge.ts"
 import { verdictText } from "../../../tools/conformance/report.ts"
 import { build } from "./build.ts"
-import { mistakes, published } from "./mistakes.ts"
-import type { Mistake } from "./mistakes.ts"
+import { mistakes, published } from "./injectedBugs.ts"
+import type { Mistake } from "./injectedBugs.ts"
 
 /** Runs whose files are there at the same time. */
 const slice = 100

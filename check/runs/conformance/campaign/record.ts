@@ -11,7 +11,7 @@ import { join } from "node:path"
 import { gzipSync } from "node:zlib"
 import { judge } from "../../../tools/conformance/judge.ts"
 import { build } from "./build.ts"
-import { mistakes } from "./mistakes.ts"
+import { mistakes } from "./injectedBugs.ts"
 
 const traces = join(import.meta.dirname, "../traces")
 const verdicts: Array<ReadonlyArray<string>> = []

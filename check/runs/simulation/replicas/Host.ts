@@ -7,7 +7,7 @@ import * as Logger from "effect/Logger"
 import * as Random from "effect/Random"
 import * as Scheduler from "effect/Scheduler"
 import type { Chance } from "../rules/Chance.ts"
-import { MachineClock } from "./Clocks.ts"
+import { MachineClock } from "./SimulatedClocks.ts"
 import type { Simulator } from "./Simulator.ts"
 import type { Moment } from "./Timing.ts"
 

@@ -23,16 +23,16 @@ import type { StorageError } from "../../../../src/shell/Storage.ts"
 import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
 import type { Letter, Mail, Parcel, Transport } from "../../../../src/shell/Transport.ts"
-import { serverNameOf } from "../../../../src/wire/Place.ts"
+import { serverNameOf } from "../../../../src/wire/ServerAddresses.ts"
 import type { Change } from "../../fuzz/Change.ts"
 import type { Violation } from "../../fuzz/Run.ts"
 import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import { contents, roleLetter } from "../../../models/story/Notation.ts"
 import type { Chance } from "../rules/Chance.ts"
-import { call } from "./Calls.ts"
-import type { Question } from "./Calls.ts"
+import { call } from "./ClientCalls.ts"
+import type { Question } from "./ClientCalls.ts"
 import type { Choices } from "./Choices.ts"
-import type { SimulatedClockFaults } from "./Clocks.ts"
+import type { SimulatedClockFaults } from "./SimulatedClocks.ts"
 import { Host } from "./Host.ts"
 import { calm, Network } from "./Network.ts"
 import type { Address, Conditions } from "./Network.ts"
@@ -203,7 +203,7 @@ export abstract class Machines<Program extends Serving> {
 
   // Servers.
 
-  /** By which the log knows the server: another one once it has lost a disk (`src/wire/Place.ts`). */
+  /** By which the log knows the server: another one once it has lost a disk (`src/wire/ServerAddresses.ts`). */
   idOf(id: ServerId): ServerId {
     return id
   }

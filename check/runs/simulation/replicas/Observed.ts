@@ -4,7 +4,7 @@
  * that has become durable.
  *
  * Nothing here is taken from a replica's word if it can be had otherwise: what is on disk is what the storage has said to
- * be durable. What the log replicates is another matter (`ObservedMap.ts`).
+ * be durable. What the log replicates is another matter (`ObservedStore.ts`).
  */
 import type { Message } from "../../../../src/raft/Message.ts"
 import { entryAt, InitServer, lastIndex, NoConfiguration } from "../../../../src/raft/Server.ts"

@@ -27,13 +27,13 @@ import { Replica } from "../../../../src/shell/replica/Replica.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
 import { Transport } from "../../../../src/shell/Transport.ts"
-import { serverNameOf } from "../../../../src/wire/Place.ts"
+import { serverNameOf } from "../../../../src/wire/ServerAddresses.ts"
 import type { Change } from "../../fuzz/Change.ts"
 import type { Violation } from "../../fuzz/Run.ts"
 import { Machines } from "./Machines.ts"
 import type { Life, MachinesOptions } from "./Machines.ts"
 import type { Address } from "./Network.ts"
-import { ObservedStore } from "./ObservedMap.ts"
+import { ObservedStore } from "./ObservedStore.ts"
 
 export interface WorldOptions extends MachinesOptions {
   readonly configuration: Configuration

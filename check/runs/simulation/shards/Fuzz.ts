@@ -3,7 +3,7 @@ import { duration, fuzzKind } from "../replicas/Fuzz.ts"
 import type { FuzzOptions, RuntimeFuzzResult } from "../replicas/Fuzz.ts"
 import { shardedPlans } from "./Plan.ts"
 import type { ShardedPlan } from "./Plan.ts"
-import { missedGates } from "./Richness.ts"
+import { missedGates } from "./CoverageGates.ts"
 import { runShardedPlan } from "./Run.ts"
 import type { ShardedRunResult } from "./Run.ts"
 

@@ -1,7 +1,7 @@
 /** The plan that fast-check generates for a run of a sharded cluster: a single group's plan, plus admin requests. */
 import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import type { Chance } from "../rules/Chance.ts"
-import { withLeases } from "../replicas/Clocks.ts"
+import { withLeases } from "../replicas/SimulatedClocks.ts"
 import type { Fault } from "../replicas/Faults.ts"
 import { planOf, Plans } from "../replicas/Plan.ts"
 import type { Plan } from "../replicas/Plan.ts"

@@ -1,9 +1,9 @@
 /** Backups by the served coordinator, and restores of them onto new disks. The history records both. */
 import * as Effect from "effect/Effect"
 import type { ServerId } from "../../../../src/raft/Server.ts"
-import { takeCut, vacantGroup } from "../../../../src/shell/backup/Cut.ts"
-import type { Cut, CutServers } from "../../../../src/shell/backup/Cut.ts"
-import type { ConsistentCuts, Taken } from "../../../../src/shell/backup/Moment.ts"
+import { takeCut, vacantGroup } from "../../../../src/shell/backup/BackupCoordinator.ts"
+import type { Cut, CutServers } from "../../../../src/shell/backup/BackupCoordinator.ts"
+import type { ConsistentCuts, Taken } from "../../../../src/shell/backup/ConsistentCut.ts"
 import { restoreFiles } from "../../../../src/shell/backup/restore.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
 import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"

@@ -8,7 +8,7 @@ import type { GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import type { Content } from "../../../../src/shards/Group.ts"
 import { lockedBy } from "../../../../src/shards/Transactions.ts"
 import type { Violation } from "../../fuzz/Run.ts"
-import type { ExpiryDelays } from "./Delays.ts"
+import type { ExpiryDelays } from "./ExpiryDelays.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 
 const intervalMs = 40

@@ -5,7 +5,7 @@ import type { History } from "../history/History.ts"
 import type { Model } from "../history/Model.ts"
 import type { Json } from "../history/Texts.ts"
 import { answersNumbers, hasAnswer } from "../models/index.ts"
-import { allowsEverything, neverAllowed } from "../models/trial.ts"
+import { allowsEverything, neverAllowed } from "../models/validateModel.ts"
 import type { Format } from "./read.ts"
 import type { PromiseReport } from "../weaker/promises.ts"
 

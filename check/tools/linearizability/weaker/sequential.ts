@@ -9,8 +9,8 @@ import { FAILED, History, UNKNOWN } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
 import { Machine, NOT_ALLOWED } from "../procedures/machine.ts"
 import type { Model } from "../history/Model.ts"
-import { withoutBorrowed } from "../models/borrowed.ts"
-import { mustServe } from "../models/trial.ts"
+import { withoutBorrowed } from "../models/derivedModels.ts"
+import { mustServe } from "../models/validateModel.ts"
 import { objectsIn } from "../history/parts.ts"
 
 export type SequentialResult = { readonly promise: "sequential consistency"; readonly operations: number } & (

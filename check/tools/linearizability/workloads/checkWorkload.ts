@@ -1,7 +1,7 @@
 // Checks a history for the property of its workload, key by key.
 import { History } from "../history/History.ts"
 import type { Operation } from "../history/History.ts"
-import { validateOperations } from "../history/misfits.ts"
+import { validateOperations } from "../history/validateOperations.ts"
 import { worst } from "../history/Result.ts"
 import type { Verdict } from "../history/Result.ts"
 import type { Judgement, Workload, WorkloadPromise } from "./Workload.ts"

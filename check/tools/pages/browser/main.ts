@@ -1,6 +1,6 @@
 // The page: finds its data, draws one sheet at a time, and does what mouse, fingers and keys ask for.
 import type { Picture, Sheet } from "../Picture.ts"
-import { circleDrawing } from "./CircleScene.ts"
+import { circleDrawing } from "./CycleScene.ts"
 import { courseDrawing } from "./CourseScene.ts"
 import { element, sectionElements, Tooltip } from "./Details.ts"
 import { listenToGestures } from "./Gestures.ts"

@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib"
 import { expect, it } from "vitest"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
-import type { Fields } from "../../../../check/tools/conformance/lineText.ts"
+import type { Fields } from "../../../../check/tools/conformance/parseLine.ts"
 import { temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
 
 const { fileOf } = temporaryRuns()

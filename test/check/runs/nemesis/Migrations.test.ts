@@ -6,13 +6,13 @@ import * as fs from "node:fs"
 import * as os from "node:os"
 import * as path from "node:path"
 import { expect, onTestFinished, test } from "vitest"
-import type { GroupStatus, ShardedStatus } from "../../../../src/shell/operating/SharedHttp.ts"
+import type { GroupStatus, ShardedStatus } from "../../../../src/shell/operating/ShardedHttp.ts"
 import { lockstep } from "../../../support/Program.ts"
 import { firstWrong } from "../trace/rules.ts"
 import { shardedFaults } from "../../../../check/runs/nemesis/Migrations.ts"
 import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
 import { reportOf } from "../../../../check/runs/nemesis/Report.ts"
-import { ShardTimeline } from "../../../../check/runs/nemesis/ShardCourse.ts"
+import { ShardTimeline } from "../../../../check/runs/nemesis/ShardTimeline.ts"
 
 test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", "wipe"]])("shards that move while %s lose nothing, and every log is the specification's", async (_, name) => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "nemesis-"))

@@ -2,7 +2,7 @@
 // run, and with a bug close to it.
 import { describe, expect, it } from "vitest"
 import { judge } from "../../../../check/tools/conformance/judge.ts"
-import type { Fields } from "../../../../check/tools/conformance/lineText.ts"
+import type { Fields } from "../../../../check/tools/conformance/parseLine.ts"
 import { begun, see, start, temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
 import type { Lines } from "../../../../check/tools/conformance/testRuns.ts"
 

@@ -8,14 +8,14 @@ import { TransactionEvents } from "../../../../check/tools/transactions/events.t
 import { explain } from "../../../../check/tools/transactions/explain.ts"
 import type { Level } from "../../../../check/tools/transactions/levels.ts"
 import { judge } from "../../../../check/tools/transactions/judge.ts"
-import { Deadline } from "../../../../check/tools/transactions/Patience.ts"
+import { Deadline } from "../../../../check/tools/transactions/Deadline.ts"
 import { placeAgain } from "../../../../check/tools/transactions/Placement.ts"
 import { transactionsOf } from "../../../../check/tools/transactions/Transaction.ts"
 import type { Transaction } from "../../../../check/tools/transactions/Transaction.ts"
 import { generate } from "./generate.ts"
 import type { Shape } from "./generate.ts"
-import { planted, plantedNames } from "./planted.ts"
-import { fromNotation } from "./told.ts"
+import { planted, plantedNames } from "./anomalyExamples.ts"
+import { fromNotation } from "./historyNotation.ts"
 
 /** The strongest level that holds, and the worst anomaly. */
 const found = (text: string, level?: Level): string => {

@@ -4,13 +4,13 @@
  *     node test/check/tools/transactions/generate.ts --transactions 1000000 --workload register --clients 20 > /tmp/h.edn
  *
  * `--stale 0.001` is the share of transactions that read an old snapshot; `--open 0.01` that of unknown outcome.
- * `--plant G2-item` has this anomaly when nine tenths are over; planted.ts has their names.
+ * `--plant G2-item` has this anomaly when nine tenths are over; anomalyExamples.ts has their names.
  */
 import { writeSync } from "node:fs"
 import { parseArgs } from "node:util"
 import type { Workload } from "../../../../check/tools/transactions/Transactions.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
-import { planted } from "./planted.ts"
+import { planted } from "./anomalyExamples.ts"
 
 export interface Shape {
   readonly workload: Workload

@@ -1,9 +1,9 @@
 // Goal: running a history once more finds an order exactly where there is one, also where many write the same few objects blindly.
 // Method: random small histories, decided by brute force; and those of a database with many clients.
 import { expect, test } from "vitest"
-import { faultsIn } from "../../../../check/tools/transactions/faults.ts"
+import { faultsIn } from "../../../../check/tools/transactions/readAnomalies.ts"
 import type { Level } from "../../../../check/tools/transactions/levels.ts"
-import { Deadline } from "../../../../check/tools/transactions/Patience.ts"
+import { Deadline } from "../../../../check/tools/transactions/Deadline.ts"
 import { place } from "../../../../check/tools/transactions/Placement.ts"
 import type { Placement } from "../../../../check/tools/transactions/Placement.ts"
 import { replay } from "../../../../check/tools/transactions/replay.ts"

@@ -1,12 +1,12 @@
 // Goal: guesses from real time and timestamps make the search for an order of writes short, and never change a verdict.
 // Method: a simulated database with snapshot isolation, under a budget of steps; small histories against brute force.
 import { expect, test } from "vitest"
-import { arrange } from "../../../../check/tools/transactions/arrange.ts"
-import { conclude } from "../../../../check/tools/transactions/conclusions.ts"
+import { arrange } from "../../../../check/tools/transactions/writeOrderSearch.ts"
+import { conclude } from "../../../../check/tools/transactions/versionOrder.ts"
 import { rungOf } from "../../../../check/tools/transactions/Decisions.ts"
-import { faultsIn } from "../../../../check/tools/transactions/faults.ts"
-import { unorderedWritesIn } from "../../../../check/tools/transactions/loose.ts"
-import { Deadline } from "../../../../check/tools/transactions/Patience.ts"
+import { faultsIn } from "../../../../check/tools/transactions/readAnomalies.ts"
+import { unorderedWritesIn } from "../../../../check/tools/transactions/unorderedWrites.ts"
+import { Deadline } from "../../../../check/tools/transactions/Deadline.ts"
 import { placeAgain } from "../../../../check/tools/transactions/Placement.ts"
 import type { Placement } from "../../../../check/tools/transactions/Placement.ts"
 import { replay } from "../../../../check/tools/transactions/replay.ts"

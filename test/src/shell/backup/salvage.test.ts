@@ -3,17 +3,17 @@
 import { expect, test } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import * as Table from "../../../../src/kv/Table.ts"
-import { partsOf } from "../../../../src/shards/Changes.ts"
+import { partsOf } from "../../../../src/shards/ShardDiff.ts"
 import type { Config } from "../../../../src/shards/Configs.ts"
 import { Forget, InitShard, Install, Reconfigure } from "../../../../src/shards/Group.ts"
 import type { Group } from "../../../../src/shards/Group.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
 import { piecesOf } from "../../../../src/shell/backup/BackupFile.ts"
-import { controllerIn, groupsAmong, whyCutIsNotWhole } from "../../../../src/shell/backup/Cut.ts"
-import type { Cut } from "../../../../src/shell/backup/Cut.ts"
-import type { Taken } from "../../../../src/shell/backup/Moment.ts"
+import { controllerIn, groupsAmong, whyCutIsNotWhole } from "../../../../src/shell/backup/BackupCoordinator.ts"
+import type { Cut } from "../../../../src/shell/backup/BackupCoordinator.ts"
+import type { Taken } from "../../../../src/shell/backup/ConsistentCut.ts"
 import { mostUpToDate, salvage } from "../../../../src/shell/backup/salvage.ts"
-import { configsIn } from "../../../../src/shell/backup/whole.ts"
+import { configsIn } from "../../../../src/shell/backup/cutCompleteness.ts"
 
 /** The only shard goes from group 1 to group 2, and back. */
 const configs: ReadonlyArray<Config> = [1, 2, 1].map((g, n) => ({ num: n + 1, groups: [1, 2], holder: [g] }))

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, expect, test } from "vitest"
-import { layerData } from "../../../../src/shell/operating/Data.ts"
+import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
 import { identify, isFor } from "../../../../src/shell/operating/Identity.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import { layerFile } from "../../../../src/shell/storage/FileLog.ts"

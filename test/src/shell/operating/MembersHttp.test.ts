@@ -4,7 +4,7 @@ import * as Layer from "effect/Layer"
 import * as HttpRouter from "effect/http/HttpRouter"
 import { expect, onTestFinished, test } from "vitest"
 import { membersRoutes } from "../../../../src/shell/operating/MembersHttp.ts"
-import type { Wish } from "../../../../src/shell/replica/Members.ts"
+import type { Wish } from "../../../../src/shell/replica/MembershipStatus.ts"
 import { Replica } from "../../../../src/shell/replica/Replica.ts"
 import { memoryReplica, status } from "../resp/fakes.ts"
 

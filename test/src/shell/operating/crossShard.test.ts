@@ -2,7 +2,7 @@
 // with the lock protocol. Method: three processes, on new data and on the data of dcf1bf7.
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
-import { keyInShard } from "../../../../check/runs/nemesis/keyIn.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import type { Ask } from "../resp/redis/Redis.ts"
 import { malformedLock, unpack } from "./recordedTransactions.ts"

@@ -1,7 +1,7 @@
 /** Clients that reset their connection while their cross-shard MSET is in flight. */
 import { setImmediate as turn } from "node:timers/promises"
 import { encodeCommand } from "../../../../src/wire/Resp.ts"
-import { keyInShard } from "../../../../check/runs/nemesis/keyIn.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
 import { askBy } from "../resp/redis/Redis.ts"
 import type { ServedCluster } from "../../../support/ServedCluster.ts"
 import { dial, redisAt, shards, valuesIn } from "./sharded.ts"

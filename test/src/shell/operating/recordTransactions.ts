@@ -13,13 +13,13 @@ import type { Swap } from "../../../../src/kv/Map.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import type { Ask } from "../resp/redis/Redis.ts"
-import { releaseCommand, releaseFile, releaseServers } from "./Release.ts"
+import { releaseCommand, releaseFile, releaseServers } from "./OlderRelease.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { joinGroups, layout, redisAt, shards } from "./sharded.ts"
 import { archiveOf, backup, type Interrupted, malformedLock, transactions, ttl } from "./recordedTransactions.ts"
 
 const { Commit, Finish, LockKeys, recordOf, recordText } = await import(releaseFile("src/shards/Transactions.ts"))
-const { swapWords } = await import(releaseFile("src/client/swapWords.ts"))
+const { swapWords } = await import(releaseFile("src/client/swapArguments.ts"))
 
 /** The reply of the first server that does not refuse. */
 const askLeader = async (servers: ReadonlyArray<Ask>, words: ReadonlyArray<string>): Promise<string> => {

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest"
 import { lockstep } from "../../../support/Program.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { fingerprints, openToOthers } from "../storage/fingerprints.ts"
-import { administer, backupFileOf, restoreEach } from "./restoring.ts"
+import { administer, backupFileOf, restoreEach } from "./restoreSteps.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { joinGroups, layout } from "./sharded.ts"
 

@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { expect, onTestFinished, test } from "vitest"
 import type { Client, connect } from "../../../../src/client/index.ts"
-import { keyInShard } from "../../../../check/runs/nemesis/keyIn.ts"
+import { keyInShard } from "../../../../check/runs/nemesis/keyInShard.ts"
 import { until } from "../../../../check/tools/support/until.ts"
-import { hasRelease, releaseFile, releaseServers } from "./Release.ts"
+import { hasRelease, releaseFile, releaseServers } from "./OlderRelease.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 import { convert, convertedShards, joinGroups, layout, redisAt, shards, valuesIn } from "./sharded.ts"
 

@@ -1,7 +1,7 @@
 // Goal: no shard is given to a group that does not run, unless that is forced. Method: processes, a group each.
 import { expect, onTestFinished, test } from "vitest"
 import { receiversOf } from "../../../../src/shell/shards/GroupProbe.ts"
-import type { Outcome } from "../../../../src/shell/shards/Wishes.ts"
+import type { Outcome } from "../../../../src/shell/shards/ControllerRequests.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
 

@@ -14,8 +14,8 @@ import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { World } from "../../../../check/runs/simulation/replicas/World.ts"
 import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
-import { wish } from "../../../../check/runs/simulation/shards/Administrator.ts"
-import { ShardedSimulation } from "../../../../check/runs/simulation/shards/SharedWorld.ts"
+import { wish } from "../../../../check/runs/simulation/shards/SimulatedAdmin.ts"
+import { ShardedSimulation } from "../../../../check/runs/simulation/shards/ShardedSimulation.ts"
 
 const configuration: Configuration = {
   servers: ["s1", "s2", "s3"],

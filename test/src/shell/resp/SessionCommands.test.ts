@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
 import type { Reply } from "../../../../src/kv/Sessions.ts"
-import type { Front } from "../../../../src/client/Front.ts"
+import type { Front } from "../../../../src/client/Frontend.ts"
 import type { InternalReadMode } from "../../../../src/client/ReadMode.ts"
 import type { Answer, Values } from "../../../../src/client/Servers.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"

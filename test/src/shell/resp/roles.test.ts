@@ -3,8 +3,8 @@ import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { isDoubted } from "../../../../src/client/Servers.ts"
 import type { Answer, Values } from "../../../../src/client/Servers.ts"
-import { roleForCommand } from "../../../../src/wire/Access.ts"
-import type { Role } from "../../../../src/wire/Access.ts"
+import { roleForCommand } from "../../../../src/wire/Authorization.ts"
+import type { Role } from "../../../../src/wire/Authorization.ts"
 import { MemoryGateway, memoryReplica, serverOf, Terminal, testClient, testServer } from "./fakes.ts"
 
 const terminalOf = (role: Role, gateway = new MemoryGateway()): Terminal =>

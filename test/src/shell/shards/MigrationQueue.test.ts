@@ -4,13 +4,13 @@ import { describe, expect, test } from "vitest"
 import { tableOf } from "../../../../src/kv/Table.ts"
 import { InitShard } from "../../../../src/shards/Group.ts"
 import type { Piece } from "../../../../src/shards/Group.ts"
-import type { Departure } from "../../../../src/shards/Pieces.ts"
+import type { Departure } from "../../../../src/shards/MigrationChunks.ts"
 import { IncomingChunks } from "../../../../src/shell/shards/IncomingChunks.ts"
 import { MigrationQueue } from "../../../../src/shell/shards/MigrationQueue.ts"
 import type { Letter } from "../../../../src/shell/shards/MigrationQueue.ts"
 import { Pacer } from "../../../../src/shell/shards/Pacer.ts"
-import { decodeShardMessage } from "../../../../src/shell/shards/Words.ts"
-import type { Opinion } from "../../../../src/shell/shards/Words.ts"
+import { decodeShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
+import type { Opinion } from "../../../../src/shell/shards/ShardMessages.ts"
 
 const term = 5
 const readiness = { num: 2, copies: false }

@@ -1,13 +1,13 @@
 // Goal: a copy runs at full speed unless it delays clients, and then takes at most a tenth of their time.
-// Method: the served migration code between logs in memory, on virtual time (Groups.ts).
+// Method: the served migration code between logs in memory, on virtual time (InMemoryGroups.ts).
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { Shard } from "../../../../src/shards/Configs.ts"
-import type { ShardMessage } from "../../../../src/shell/shards/Words.ts"
-import { InMemoryGroups, latency } from "./Groups.ts"
-import type { LogInMemory } from "./Groups.ts"
+import type { ShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
+import { InMemoryGroups, latency } from "./InMemoryGroups.ts"
+import type { LogInMemory } from "./InMemoryGroups.ts"
 
 const chunks = 40
 const value = "x".repeat(256 * 1024)

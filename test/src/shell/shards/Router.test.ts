@@ -3,9 +3,9 @@ import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { change } from "../../../../src/shards/Configs.ts"
 import type { GroupId, Wish } from "../../../../src/shards/Configs.ts"
-import { ConfigCache } from "../../../../src/shell/shards/Catalogue.ts"
+import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
 import { route, whereIs } from "../../../../src/shell/shards/Router.ts"
-import { LogInMemory, shards } from "./Groups.ts"
+import { LogInMemory, shards } from "./InMemoryGroups.ts"
 
 /** Shard 4 goes from group 1 to 3, to 2, and back to 3. */
 const history: ReadonlyArray<Wish> = [

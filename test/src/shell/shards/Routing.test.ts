@@ -11,13 +11,13 @@ import { tableOf } from "../../../../src/kv/Table.ts"
 import { change } from "../../../../src/shards/Configs.ts"
 import { RecoverIntent, RecoverRecord } from "../../../../src/shards/Coordinator.ts"
 import type { TransactionRequest } from "../../../../src/shards/Intents.ts"
-import { ConfigCache } from "../../../../src/shell/shards/Catalogue.ts"
-import type { GroupReplica } from "../../../../src/shell/shards/Handover.ts"
-import { recoverTransactions } from "../../../../src/shell/shards/Locks.ts"
+import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
+import type { GroupReplica } from "../../../../src/shell/shards/MigrationDriver.ts"
+import { recoverTransactions } from "../../../../src/shell/shards/TransactionRecovery.ts"
 import { route } from "../../../../src/shell/shards/Router.ts"
 import type { Unfinished } from "../../../../src/shell/shards/Router.ts"
 import { nowMs, runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
-import { LogInMemory, shards } from "./Groups.ts"
+import { LogInMemory, shards } from "./InMemoryGroups.ts"
 
 const open: Request = { type: "open", timeout: 1_000_000 }
 const write = (key: string): Swap => ({ op: "swap", from: [], to: [[key, "v"]] })

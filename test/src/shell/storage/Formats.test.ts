@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from "vitest"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import { valueOf } from "../../../../src/kv/Map.ts"
 import { entryAt, lastIndex } from "../../../../src/raft/Server.ts"
-import { layerData } from "../../../../src/shell/operating/Data.ts"
+import { layerData } from "../../../../src/shell/operating/DataDirectory.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 
 test.each(["file", "sqlite"] as const)("format 4, %s", async (storage) => {

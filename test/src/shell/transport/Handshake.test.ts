@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { agreementOf, fingerprint } from "../../../../src/shell/Agreement.ts"
+import { agreementOf, fingerprint } from "../../../../src/shell/ClusterSettings.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import {

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest"
 import type { Configuration } from "../../../../src/raft/Server.ts"
 import { isLater, Peers } from "../../../../src/shell/transport/Peers.ts"
 import type { Point } from "../../../../src/shell/transport/Peers.ts"
-import { placeText } from "../../../../src/wire/Place.ts"
+import { placeText } from "../../../../src/wire/ServerAddresses.ts"
 
 const host = "127.0.0.1"
 const at = (port: number) => ({ host, port })

@@ -22,10 +22,10 @@ import {
   protocolVersion,
   refusal
 } from "../../../../src/shell/transport/Handshake.ts"
-import { isControlFrame, decodeControlFrame, encodeControlFrame } from "../../../../src/shell/transport/Letters.ts"
+import { isControlFrame, decodeControlFrame, encodeControlFrame } from "../../../../src/shell/transport/ControlFrames.ts"
 import { decodeParcels, encodeParcels, type Way } from "../../../../src/shell/transport/Parcels.ts"
 import { Peers } from "../../../../src/shell/transport/Peers.ts"
-import { Fragmenter, isFragment, Reassembler } from "../../../../src/shell/transport/Parts.ts"
+import { Fragmenter, isFragment, Reassembler } from "../../../../src/shell/transport/Fragments.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 import { until } from "../../../../check/tools/support/until.ts"
 import { sentParcels } from "./messages.ts"

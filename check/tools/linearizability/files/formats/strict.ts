@@ -3,7 +3,7 @@
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { APPLIED, FAILED, HistoryError, HistoryWriter, UNKNOWN } from "../../history/History.ts"
-import { whose } from "./whose.ts"
+import { whose } from "./wrongCommandHint.ts"
 import type { Reading } from "./Format.ts"
 import { endOfJson, parseJson } from "./json.ts"
 import { Times } from "./exact.ts"

@@ -16,7 +16,7 @@ import { etcd } from "../../../../../check/runs/nemesis/targets/etcd.ts"
 import { target as example } from "../../../../../examples/nemesis-target/example.ts"
 import { loadTarget } from "../../../../../check/runs/nemesis/targets/index.ts"
 import type { Reads, Target } from "../../../../../check/runs/nemesis/targets/Target.ts"
-import { runTarget } from "../../../../../check/runs/nemesis/targets/torment.ts"
+import { runTarget } from "../../../../../check/runs/nemesis/targets/runTarget.ts"
 
 const tormented = async (target: Target, reads: Reads, seconds: number, ...names: ReadonlyArray<string>) => {
   const folder = mkdtempSync(join(tmpdir(), "nemesis-target-"))

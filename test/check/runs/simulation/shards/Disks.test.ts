@@ -5,11 +5,11 @@ import { expect, it } from "vitest"
 import { figure2 } from "../../../../../src/raft/Server.ts"
 import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
 import { Choices } from "../../../../../check/runs/simulation/replicas/Choices.ts"
-import { loseDisk } from "../../../../../check/runs/simulation/replicas/Disks.ts"
+import { loseDisk } from "../../../../../check/runs/simulation/replicas/DiskLoss.ts"
 import { inOrder } from "../../../../../check/runs/simulation/replicas/Network.ts"
 import { configurationOf } from "../../../../../check/runs/simulation/replicas/Run.ts"
-import { wish } from "../../../../../check/runs/simulation/shards/Administrator.ts"
-import { IdentifiedShardedSimulation } from "../../../../../check/runs/simulation/shards/IdentifiedSharedWorld.ts"
+import { wish } from "../../../../../check/runs/simulation/shards/SimulatedAdmin.ts"
+import { IdentifiedShardedSimulation } from "../../../../../check/runs/simulation/shards/IdentifiedShardedSimulation.ts"
 
 it("A server that has lost what it had of one group stops in order", () => {
   const servers = ["s1", "s2", "s3"]

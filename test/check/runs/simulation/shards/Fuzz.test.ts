@@ -19,7 +19,7 @@ import type { Conditions } from "../../../../../check/runs/simulation/replicas/N
 import { fuzzShards } from "../../../../../check/runs/simulation/shards/Fuzz.ts"
 import { mistakes } from "../../../../../check/zoo/simulation/shardMutants.ts"
 import { shardedPlans } from "../../../../../check/runs/simulation/shards/Plan.ts"
-import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/shards/Richness.ts"
+import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/shards/CoverageGates.ts"
 import type { ShardedRunResult } from "../../../../../check/runs/simulation/shards/Run.ts"
 
 const project = fileURLToPath(new URL("../../../../../", import.meta.url))

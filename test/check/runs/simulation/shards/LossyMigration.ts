@@ -7,8 +7,8 @@ import { calm } from "../../../../../check/runs/simulation/replicas/Network.ts"
 import type { Conditions } from "../../../../../check/runs/simulation/replicas/Network.ts"
 import { configurationOf } from "../../../../../check/runs/simulation/replicas/Run.ts"
 import { Chance } from "../../../../../check/runs/simulation/rules/Chance.ts"
-import { wish } from "../../../../../check/runs/simulation/shards/Administrator.ts"
-import { ShardedSimulation } from "../../../../../check/runs/simulation/shards/SharedWorld.ts"
+import { wish } from "../../../../../check/runs/simulation/shards/SimulatedAdmin.ts"
+import { ShardedSimulation } from "../../../../../check/runs/simulation/shards/ShardedSimulation.ts"
 
 export interface Migration {
   readonly violation: Violation | undefined

@@ -3,7 +3,7 @@
 import * as net from "node:net"
 import { describe, expect, it } from "vitest"
 import { fuzzSystem } from "../../../../../check/runs/simulation/system/Fuzz.ts"
-import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/system/Gates.ts"
+import { gates, leastRuns, missedGates } from "../../../../../check/runs/simulation/system/EventCoverage.ts"
 import type { SystemRun } from "../../../../../check/runs/simulation/system/Run.ts"
 
 describe("The whole system in a simulation", () => {

@@ -11,7 +11,7 @@ import { fencedLock, lock, mutex } from "../../../../../check/tools/linearizabil
 import { queue } from "../../../../../check/tools/linearizability/models/queue.ts"
 import { set } from "../../../../../check/tools/linearizability/models/set.ts"
 import { shard } from "../../../../../check/tools/linearizability/models/shard.ts"
-import { withoutBorrowed } from "../../../../../check/tools/linearizability/models/borrowed.ts"
+import { withoutBorrowed } from "../../../../../check/tools/linearizability/models/derivedModels.ts"
 import { models } from "../../../../../check/tools/linearizability/models/index.ts"
 import { register } from "../../../../../check/tools/linearizability/models/register.ts"
 import { OnlineChecker } from "../../../../../check/tools/linearizability/check/online.ts"

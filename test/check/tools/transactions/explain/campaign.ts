@@ -12,7 +12,7 @@ import { transactionsOf } from "../../../../../check/tools/transactions/Transact
 import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { randomTransactions } from "../../../../../check/runs/histories/transactions/randomTransactions.ts"
-import { auditExplanation } from "./objection.ts"
+import { auditExplanation } from "./auditExplanation.ts"
 
 export interface ExplanationsReport {
   readonly explanations: number

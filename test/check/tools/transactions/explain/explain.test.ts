@@ -9,9 +9,9 @@ import { explain } from "../../../../../check/tools/transactions/explain.ts"
 import type { Level } from "../../../../../check/tools/transactions/levels.ts"
 import { transactionsOf } from "../../../../../check/tools/transactions/Transaction.ts"
 import { verifyTransactions } from "../../../../../check/tools/transactions/verifyTransactions.ts"
-import { fromNotation } from "../told.ts"
+import { fromNotation } from "../historyNotation.ts"
 import { explanationsCampaign } from "./campaign.ts"
-import { auditExplanation } from "./objection.ts"
+import { auditExplanation } from "./auditExplanation.ts"
 
 const text = (history: string, level?: Level, init?: number): string =>
   verifyTransactions(transactionsOf(fromNotation(history), init), level).anomalies.flatMap(anomalyLines).join("\n")

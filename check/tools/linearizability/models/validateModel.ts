@@ -1,0 +1,195 @@
+// Tests a custom model before use, because a bug in a model causes wrong verdicts. A few operations of the history are
+// applied in a few states, with their own outputs and with others. The properties that the model declares for its
+// operations must hold in those cases.
+import type { History, Operation } from "../history/History.ts"
+import { validateOperations } from "../history/validateOperations.ts"
+import { misshapen } from "../history/Model.ts"
+import type { Model } from "../history/Model.ts"
+import type { Json } from "../history/Texts.ts"
+import { withoutBorrowed } from "./derivedModels.ts"
+import { models } from "./index.ts"
+
+// Not imported, as in blocks.ts.
+const { isDeepStrictEqual } = process.getBuiltinModule("node:util")
+const { serialize } = process.getBuiltinModule("node:v8")
+
+/** So many operations are tried, of each name and in all; and in so many states. */
+const OF_EACH = 4
+const ALL = 24
+const STATES = 6
+/** Larger states aren't tried, in bytes: they are copied a thousand times. */
+const LARGE = 2 ** 14
+
+/**
+ * Throws a TypeError with a one-sentence message if an operation does not belong to the model, or the model is invalid.
+ */
+export const mustServe = (history: History, given: Model) => {
+  const model = withoutBorrowed(given)
+  const misshape = misshapen(model)
+  if (misshape !== undefined) throw new TypeError(misshape)
+  validateOperations(history, given)
+  if (!isOwn(model)) return
+  const samples = samplesOf(history)
+  const calls = samples.map(({ op, output, value }) => JSON.stringify([op, value, output]))
+  let passed = passedBy.get(given)
+  if (passed === undefined) passedBy.set(given, (passed = new Set()))
+  if (calls.every((call) => passed.has(call))) return
+  const wrong = mistakeIn(model, samples, trialOf(model, samples))
+  if (wrong !== undefined) throw new TypeError(wrong)
+  for (const call of calls) passed.add(call)
+}
+
+/** The calls with which a model has been tried: tests check thousands of small histories. */
+const passedBy = new WeakMap<Model, Set<string>>()
+
+/** Does this model allow whatever is answered? Then its verdicts say nothing. */
+export const allowsEverything = (history: History, model: Model): boolean => {
+  if (!isOwn(model)) return false
+  const samples = samplesOf(history)
+  const tried = samples.some((x) => x.output !== null) ? trialOf(model, samples) : []
+  return tried.length > 0 && tried.every(({ after }) => after !== undefined)
+}
+
+/** Operations that this model doesn't allow in any state, whatever they answer: it may call them otherwise. */
+export const neverAllowed = (history: History, model: Model): ReadonlyArray<string> => {
+  if (!isOwn(model)) return []
+  const byName = Map.groupBy(trialOf(model, samplesOf(history)), ({ x }) => x.op)
+  return [...byName].flatMap(([name, tried]) => (tried.every(({ after }) => after === undefined) ? [name] : []))
+}
+
+const isOwn = (model: Model): boolean =>
+  models[model.name] !== model && !("judge" in model) && !Object.values(models).some(({ step }) => step === model.step)
+
+/** Different operations, of each name a few. */
+const samplesOf = (history: History): ReadonlyArray<Operation> => {
+  const { length, opNames, ops, outputs, values } = history
+  const seen = opNames.map(() => new Set<string>())
+  const samples: Array<Operation> = []
+  for (let i = 0; i < length && samples.length < ALL; i++) {
+    const ofName = seen[ops[i]!]!
+    const call = `${values[i]} ${outputs[i]}`
+    if (ofName.size === OF_EACH || ofName.has(call)) continue
+    ofName.add(call)
+    samples.push(history.operation(i))
+  }
+  return samples
+}
+
+/** What `step` has made of a state. */
+interface Tried {
+  readonly x: Operation
+  readonly state: unknown
+  readonly after: unknown
+  /** What was answered: as in the history, later than there, the state itself, what no object answers, or something else. */
+  readonly answer: "own" | "later" | "state" | "impossible" | "other"
+  /** `step` has changed the state that it was given. */
+  readonly isChanged: boolean
+}
+
+/** Instead of a state: the model threw this. */
+class Thrown {
+  readonly message: string
+
+  constructor(error: unknown) {
+    this.message = error instanceof Error ? error.message : String(error)
+  }
+}
+
+const trialOf = (model: Model, samples: ReadonlyArray<Operation>): ReadonlyArray<Tried> => {
+  const tried: Array<Tried> = []
+  const states: Array<unknown> = [model.init]
+  for (const state of states) {
+    // What can't be copied could be changed by the trial.
+    if (!isCopied(state)) continue
+    for (const x of samples) {
+      const answered = (output: unknown): Operation => ({ ...x, return: x.return ?? x.call, output: output as Json })
+      const attempts: ReadonlyArray<readonly [Tried["answer"], Operation]> = [
+        ["own", x],
+        ["later", { ...x, call: x.call + 1e6, return: x.return === null ? null : x.return + 1e6 }],
+        ["state", answered(state)],
+        ["impossible", answered("an answer that no object gives")],
+        ["other", { ...x, return: null, output: null }],
+        ...[true, false, null].map((output) => ["other", answered(output)] as const)
+      ]
+      for (const [answer, asked] of attempts) {
+        const given = structuredClone(state)
+        const after = attempt(() => model.step(given, asked) as unknown)
+        tried.push({ x, state, after, answer, isChanged: !isDeepStrictEqual(given, state) })
+        const isNew = answer === "own" && after !== undefined && !(after instanceof Thrown) && !states.some((other) => isDeepStrictEqual(other, after))
+        if (isNew && states.length < STATES) states.push(after)
+      }
+    }
+  }
+  return tried
+}
+
+const attempt = (step: () => unknown): unknown => {
+  try {
+    return step()
+  } catch (error) {
+    return new Thrown(error)
+  }
+}
+
+/** Is a copy the same? Of an instance of a class, for one, it isn't. */
+const isCopied = (state: unknown): boolean =>
+  attempt(() => serialize(state).length < LARGE && isDeepStrictEqual(structuredClone(state), state)) === true
+
+/** What is wrong with the model, in words. */
+const mistakeIn = (model: Model, samples: ReadonlyArray<Operation>, all: ReadonlyArray<Tried>): string | undefined => {
+  const { partition = ({ key }) => key } = model
+  const unnamed = samples.find((x) => !["string", "number"].includes(typeof partition(x)))
+  if (unnamed !== undefined) return `partition of model ${model.name} must answer a string, and answers ${JSON.stringify(partition(unnamed))}`
+  const step = `the step of model ${model.name}`
+  const tried = all.filter(({ after }) => !(after instanceof Thrown))
+  if (tried.some(({ after }) => after instanceof Promise)) return `${step} is asynchronous: it must answer at once`
+  if (all.some(({ isChanged }) => isChanged) && model.equal === undefined) return `${step} changes a state in place: it must answer a new one`
+  const never = !tried.some(({ after }) => after === undefined)
+  if (never && !isVerdict(model.init) && tried.some(({ after }) => isVerdict(after))) {
+    return `${step} answers [allowed, state]: expected the state alone, or undefined where the operation isn't allowed`
+  }
+  const thrown = all.find(({ after, answer }) => never && answer === "own" && after instanceof Thrown)
+  if (thrown !== undefined) return `${step} throws at ${name(thrown.x)} (${(thrown.after as Thrown).message}): where an operation isn't allowed, it must answer undefined`
+  if (new Set(tried.map(({ x }) => x.op)).size > 1 && tried.every(({ after }) => after === undefined)) return `${step} allows nothing in any state: does it return the next one?`
+  const no = [null, false].find((value) => saysNoBy(value, tried, never))
+  if (no !== undefined) return `${step} answers ${no} where an operation isn't allowed, which is a state like others: expected undefined`
+  return untrueIn(model, tried)
+}
+
+const name = ({ op, output, value }: Operation): string => `${op}(${value === null ? "" : JSON.stringify(value)})${output === null ? "" : ` -> ${JSON.stringify(output)}`}`
+
+/** As Porcupine's models answer. */
+const isVerdict = (state: unknown): boolean => Array.isArray(state) && state.length === 2 && typeof state[0] === "boolean"
+
+/** Does the model mean by this value that an operation is not allowed? `never`: it never says so by undefined. */
+const saysNoBy = (no: unknown, tried: ReadonlyArray<Tried>, never: boolean): boolean => {
+  const others = (t: Tried) => tried.filter((other) => other.x === t.x && other.state === t.state)
+  // A read may answer the state, and then leaves it; if it answers something else, it can't lead to another.
+  const isRead = (t: Tried): boolean => others(t).some(({ after, answer }) => answer === "state" && isDeepStrictEqual(after, t.state))
+  if (tried.some((t) => t.answer === "impossible" && t.after === no && t.state !== no && isRead(t))) return true
+  // One operation leads here now and then, and none is ever refused otherwise.
+  const leadsHere = new Set(tried.filter(({ after }) => after === no).map(({ x }) => x))
+  return never && tried.some(({ x }) => x.output !== null) && tried.some(({ after, x }) => after !== no && leadsHere.has(x))
+}
+
+/** What the model says of its operations and states, and isn't so. */
+const untrueIn = ({ alike, equal = isDeepStrictEqual, name: model, overwrites, reads }: Model, all: ReadonlyArray<Tried>): string | undefined => {
+  const same = (a: unknown, b: unknown): boolean => a === b || (a !== undefined && b !== undefined && equal(a, b))
+  const tried = all.filter(({ answer }) => answer === "own")
+  for (const t of tried) {
+    if (all.some((other) => other.answer === "later" && other.x === t.x && other.state === t.state && !same(other.after, t.after))) {
+      return `the step of model ${model} answers differently to ${name(t.x)} at another time: it must look at nothing but the state and the operation`
+    }
+    if (t.after !== undefined && reads?.(t.x) === true && !same(t.after, t.state)) return `reads of model ${model} is true of ${name(t.x)}, which changes a state`
+    for (const other of tried) {
+      if (other.x === t.x && overwrites?.(t.x) === true && !same(other.after, t.after)) return `overwrites of model ${model} is true of ${name(t.x)}, which doesn't lead to one state from all`
+      if (other.x === t.x && same(other.state, t.state) && (other.after === undefined) !== (t.after === undefined)) {
+        return `equal of model ${model} takes two states for one, but ${name(t.x)} is allowed in one of them only`
+      }
+      if (other.state === t.state && alike !== undefined && alike(other.x) === alike(t.x) && !same(other.after, t.after)) {
+        return `alike of model ${model} says the same of ${name(other.x)} and ${name(t.x)}, which do different things`
+      }
+    }
+  }
+  return undefined
+}

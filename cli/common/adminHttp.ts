@@ -1,0 +1,114 @@
+/** The HTTP client with which `lockstep admin` queries the servers of a cluster. */
+import * as Data from "effect/Data"
+import * as Effect from "effect/Effect"
+import { request as ask } from "node:http"
+import type { IncomingMessage } from "node:http"
+import { request as askSecurely } from "node:https"
+import { text } from "node:stream/consumers"
+import type { PeerCertificate } from "node:tls"
+import type { ServerId } from "../../src/raft/Server.ts"
+import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
+import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
+import { tlsOptions } from "../../src/shell/transport/Tls.ts"
+import { textOf } from "../../src/wire/Address.ts"
+import type { Address } from "../../src/wire/Address.ts"
+import { namesServer } from "../../src/wire/Certificates.ts"
+import type { Place } from "../../src/wire/ServerAddresses.ts"
+
+/** A server that doesn't answer within so many milliseconds isn't reachable. */
+const usualPatience = 2000
+
+export interface Question {
+  readonly method: "GET" | "POST"
+  readonly path: string
+  /** What is sent, as JSON. */
+  readonly body?: unknown
+  /** Milliseconds. */
+  readonly patience?: number
+}
+
+export class Unanswered extends Data.TaggedError("Unanswered")<{
+  readonly message: string
+  /** Whether the server knows nothing of the question. */
+  readonly isUnsent: boolean
+  /** It has an older program, which isn't asked such things. */
+  readonly isOlder?: boolean
+}> {}
+
+/** Certificates name servers, not hosts. A client's certificate must not pass as a server's. */
+const checkServerIdentity = (_: string, certificate: PeerCertificate): Error | undefined =>
+  namesServer(certificate) ? undefined : new Error("its certificate is not a server's")
+
+/** A command and a server that disagree about `tls.roles` get only these errors from the socket. */
+const explained = (error: Error, file: ClusterFile | undefined): Error => {
+  if (error.message.includes("wrong version number")) {
+    return new Error("its HTTP port has no TLS: the server was started without tls.roles")
+  }
+  return error.message === "socket hang up" && file?.certificates !== undefined && file.roles !== true
+    ? new Error("socket hang up (if the server has tls.roles, this cluster file needs it too)")
+    : error
+}
+
+/** Sends a request, over TLS if the cluster has roles. `fetch` takes no certificate, and is slow to load. */
+export const send = (
+  file: ClusterFile | undefined,
+  http: Address,
+  { body, method, path }: Question,
+  signal: AbortSignal
+): Promise<IncomingMessage> =>
+  new Promise((resolve, reject) => {
+    const tls = file?.roles === true ? file.certificates : undefined
+    const options = { method, signal, headers: body === undefined ? {} : { "content-type": "application/json" } }
+    const sent = tls === undefined
+      ? ask(`http://${textOf(http)}${path}`, options, resolve)
+      : askSecurely(`https://${textOf(http)}${path}`, { ...options, ...tlsOptions(tls), checkServerIdentity }, resolve)
+    sent.on("error", (error) => reject(explained(error, file))).end(body === undefined ? undefined : JSON.stringify(body))
+  })
+
+/** The server's reason for a reply other than 200, or else the status code. */
+export const reasonIn = (code: number, said: string): string =>
+  code === 403 && said.startsWith("{")
+    ? (JSON.parse(said) as { readonly reason: string }).reason
+    : `HTTP status ${code}${said.trim() === "" ? "" : `: ${said.trim()}`}`
+
+const exchange = async (file: ClusterFile | undefined, http: Address, question: Question) => {
+  const signal = AbortSignal.timeout(question.patience ?? usualPatience)
+  try {
+    const response = await send(file, http, question, signal)
+    return { code: response.statusCode!, said: await text(response) }
+  } catch (error) {
+    throw signal.aborted ? signal.reason : error
+  }
+}
+
+/** What the server says, and with which code. */
+export const request = <A>({ http }: Pick<Place, "http">, question: Question) => {
+  if (http === undefined) return Effect.fail(new Unanswered({ message: "no http address is known", isUnsent: true }))
+  return CurrentCluster.use(({ file }) => Effect.tryPromise({
+    try: async () => {
+      const { code, said } = await exchange(file, http, question)
+      if (code === 404) throw new Unanswered({ message: "its program is older: upgrade all servers first", isUnsent: true, isOlder: true })
+      // A refused change is a reply like any other refusal, which its command reports without a retry.
+      if (code === 403 && question.method === "GET") {
+        throw new Unanswered({ message: reasonIn(code, said), isUnsent: true })
+      }
+      return { code, answer: JSON.parse(said) as A }
+    },
+    catch: (error) => {
+      if (error instanceof Unanswered) return error
+      const { code, message } = error as NodeJS.ErrnoException
+      return new Unanswered({ message, isUnsent: code === "ECONNREFUSED" })
+    }
+  }))
+}
+
+export type Asked<A> = { readonly id: ServerId; readonly answer: A } | { readonly id: ServerId; readonly unreachable: string }
+
+/** Sends the request to all servers. A server that fails to reply yields the reason as its result. */
+export const askAll = <A>(addresses: ReadonlyMap<ServerId, Pick<Place, "http">>, question: Question): Effect.Effect<ReadonlyArray<Asked<A>>> =>
+  Effect.forEach(addresses, ([id, where]) =>
+    Effect.match(request<A>(where, question), {
+      onSuccess: ({ answer, code }): Asked<A> =>
+        code === 200 ? { id, answer } : { id, unreachable: reasonIn(code, code === 403 ? JSON.stringify(answer) : "") },
+      onFailure: ({ message }): Asked<A> => ({ id, unreachable: message })
+    }), { concurrency: "unbounded" })

@@ -1,0 +1,120 @@
+/** The implementation of `lockstep serve`, called with flags that are already parsed. */
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
+import * as Option from "effect/Option"
+import * as path from "node:path"
+import packageJson from "../../package.json" with { type: "json" }
+import type { ServerId, Settings } from "../../src/raft/Server.ts"
+import { readClusterFile } from "../../src/shell/ClusterFile.ts"
+import { presentId } from "../../src/shell/operating/Identity.ts"
+import { layerServer } from "../../src/shell/operating/Server.ts"
+import type { ShardedServerOptions } from "../../src/shell/operating/ShardedServer.ts"
+import { Standing } from "../../src/shell/identity/IdentityService.ts"
+import { Replica } from "../../src/shell/replica/Replica.ts"
+import { textOf } from "../../src/wire/Address.ts"
+import { isServerId, serverNameOf } from "../../src/wire/ServerAddresses.ts"
+import { badInput, Ending } from "./Ending.ts"
+import { addressFromFlags } from "./addressFromFlags.ts"
+import type { Ports } from "./addressFromFlags.ts"
+
+export interface ServingFlags extends Ports {
+  readonly cluster: string
+  readonly id: string
+  readonly data: string
+  readonly trace: Option.Option<string>
+  readonly join: boolean
+}
+
+/** Structured, on stderr. */
+const logs = Logger.layer([Logger.withConsoleError(Logger.formatLogFmt)])
+
+const toldToStop = Effect.callback<NodeJS.Signals>((resume) => {
+  const stop = (signal: NodeJS.Signals) => resume(Effect.succeed(signal))
+  process.once("SIGINT", stop).once("SIGTERM", stop)
+  return Effect.sync(() => process.off("SIGINT", stop).off("SIGTERM", stop))
+})
+
+/** The trace of one of the server's groups: `trace.ndjson` becomes `trace.controller.ndjson`, `trace.1.ndjson`, … */
+const ofGroup = (file: string, group: string): string => {
+  const { dir, ext, name } = path.parse(file)
+  return path.join(dir, `${name}.${group}${ext}`)
+}
+
+/** Most servers write none, and start sooner without what that takes. */
+const layerTrace = (file: string, servers: ReadonlyArray<ServerId>, settings: Settings) =>
+  Layer.unwrap(Effect.promise(async () => {
+    const [{ layerTraceFile }, { headerOf }] = await Promise.all([import("../../check/runs/trace/TraceFile.ts"), import("../../check/runs/trace/TraceWriter.ts")])
+    return layerTraceFile(file, headerOf(servers, settings, null, { lockstep: packageJson.version, node: process.version }))
+  }))
+
+/** So it is with groups. */
+const layerShared = <E>(options: ShardedServerOptions<E>) =>
+  Layer.unwrap(Effect.promise(async () => (await import("../../src/shell/operating/ShardedServer.ts")).layerShardedServer(options)))
+
+/** The file, and where the server is in it. */
+const fileFor = Effect.fnUntraced(function*(flags: Ports & { readonly cluster: string; readonly id: ServerId; readonly join: boolean }) {
+  const file = yield* readClusterFile(flags.cluster)
+  const place = yield* addressFromFlags(flags)
+  if (place !== undefined) {
+    if (!flags.join) return yield* badInput("--peers, --clients and --http make sense only with --join")
+    if (!isServerId(flags.id)) return yield* badInput(`--id ${flags.id}: expected an id like s1`)
+    return { ...file, addresses: new Map([...file.addresses, [flags.id, place]]) }
+  }
+  if (file.addresses.has(flags.id)) return file
+  const there = `no server ${flags.id} (there are ${[...file.addresses.keys()].join(", ")})`
+  return yield* badInput(`${flags.cluster}: ${there}${flags.join ? ": say where it is with --peers and --clients" : ""}`)
+})
+
+type How = { readonly type: "stopped" } | { readonly type: "removed" } | { readonly type: "adopted"; readonly id: ServerId }
+
+export const serving = (flags: ServingFlags) =>
+  Effect.gen(function*() {
+    const file = yield* fileFor(flags)
+    const { configuration: { servers, settings }, sharing } = file
+    const traceOf = (path: string, servers: ReadonlyArray<ServerId>) => layerTrace(path, servers, settings)
+    const layerOf = (id: ServerId) => {
+      const server = { file, folder: flags.data, id, joins: flags.join }
+      return sharing === undefined
+        ? Layer.provide(layerServer(server), Option.match(flags.trace, { onNone: () => Layer.empty, onSome: (path) => traceOf(path, servers) }))
+        : layerShared({
+          ...server,
+          sharing,
+          observer: (group, members) =>
+            Option.match(flags.trace, { onNone: () => Layer.empty, onSome: (path) => traceOf(ofGroup(path, group), members) })
+        })
+    }
+    const log = (id: ServerId, line: string) => Effect.annotateLogs(Effect.logInfo(line), { server: id })
+    const signal = yield* Effect.forkScoped(toldToStop)
+    /** Until it ends, or is to go on by another id. */
+    const live = (id: ServerId) => {
+      const stopped = Fiber.join(signal).pipe(Effect.tap((name) => log(id, `stops after ${name}`)), Effect.as({ type: "stopped" } satisfies How))
+      let serves = false
+      const started = Effect.gen(function*() {
+        serves = true
+        const { failed, removed } = yield* Replica
+        const { adopted } = yield* Standing
+        const { clients } = file.addresses.get(serverNameOf(id))!
+        yield* log(id, `serves clients on ${textOf(clients)}`)
+        return yield* Effect.raceAllFirst([
+          failed,
+          Effect.map(adopted, (id): How => ({ type: "adopted", id })),
+          Effect.as(removed, { type: "removed" } satisfies How),
+          stopped
+        ])
+      }).pipe(Effect.provide(layerOf(id)))
+      // Who serves ends in order, which an interrupt would cut short.
+      const gaveUp = Effect.flatMap(Fiber.join(signal), () => serves ? Effect.never : stopped)
+      return Effect.raceFirst(started, gaveUp)
+    }
+    yield* Effect.gen(function*() {
+      for (let id = yield* presentId(flags.data, flags.id);;) {
+        const how: How = yield* live(id)
+        if (how.type === "stopped") return
+        if (how.type === "removed") return yield* new Ending({ ending: "removed", message: `${id} was removed: the cluster goes on without it` })
+        yield* log(how.id, `has the place of ${id} from now on`)
+        id = how.id
+      }
+    }).pipe(Effect.provide(logs))
+  }).pipe(Effect.scoped)

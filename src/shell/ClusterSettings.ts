@@ -1,0 +1,81 @@
+/**
+ * The settings on which all servers of a cluster must agree: the values that the specification assumes to be equal, and
+ * a heartbeat interval short enough that no other server starts an election. All other settings can be changed one
+ * server at a time.
+ */
+import { createHash } from "node:crypto"
+import type { ServerId } from "../raft/Server.ts"
+import type { Configuration } from "./Configuration.ts"
+import type { GroupMembership } from "./GroupMembership.ts"
+import { groupsOf } from "./Sharding.ts"
+import type { Sharding } from "./Sharding.ts"
+
+/** The fields of a server's configuration that its peers compare with their own. */
+export type Agreement = Readonly<Record<string, unknown>>
+
+export const agreementOf = ({ electionTimeout, heartbeatInterval, servers, settings }: Configuration): Agreement => ({
+  servers,
+  ...Object.fromEntries(Object.entries({ lease: 0, ...settings }).map(([name, value]) => [`settings.${name}`, value])),
+  "electionTimeout.min": electionTimeout.min,
+  heartbeatInterval
+})
+
+/**
+ * The agreement of a server in a sharded cluster. The result lists the members of the server's own groups only, so two
+ * servers of a group agree on that group, and a new group can be added while the others keep serving.
+ */
+export const shardedAgreementOf = (configuration: Configuration, sharing: Sharding, id: ServerId): Agreement => ({
+  ...agreementOf(configuration),
+  servers: "in groups",
+  // One field: programs that know no hash tags compare it, too.
+  shards: sharing.hashTags === true ? `${sharing.shards} with hash tags` : sharing.shards,
+  controller: sharing.controller,
+  ...Object.fromEntries(groupsOf(sharing, id).map((g) => [`groups.${g}`, sharing.groups.get(g)]))
+})
+
+/** What of it still has to agree: files say only who a group has begun with. */
+export const lastingIn = ({ indices }: Pick<GroupMembership, "indices">, agreement: Agreement): Agreement =>
+  Object.fromEntries(Object.entries(agreement).filter(([field]) => !((indices[field.replace(/^groups\./, "")] ?? 0) > 0)))
+
+/** A field of theirs that doesn't go with one of ours, as a rule the same one. */
+export interface Difference {
+  readonly field: string
+  readonly theirs: unknown
+  readonly ourField: string
+  readonly ours: unknown
+}
+
+const isRarer = (heartbeatInterval: unknown, electionTimeout: unknown): boolean =>
+  typeof heartbeatInterval === "number" && typeof electionTimeout === "number" && heartbeatInterval >= electionTimeout
+
+/** What keeps two servers from being in one cluster. Fields that only one of them has, being newer, are no difference. */
+export const differences = (ours: Agreement, theirs: Agreement): ReadonlyArray<Difference> => {
+  const found: Array<Difference> = []
+  const compare = (field: string, ourField: string, differs: (theirs: unknown, ours: unknown) => boolean) => {
+    if (!Object.hasOwn(theirs, field) || !Object.hasOwn(ours, ourField)) return
+    if (differs(theirs[field], ours[ourField])) found.push({ field, theirs: theirs[field], ourField, ours: ours[ourField] })
+  }
+  for (const field of Object.keys(ours)) {
+    if (field === "heartbeatInterval") compare(field, "electionTimeout.min", isRarer)
+    else if (field === "electionTimeout.min") compare(field, "heartbeatInterval", (theirs, ours) => isRarer(ours, theirs))
+    else compare(field, field, (theirs, ours) => JSON.stringify(theirs) !== JSON.stringify(ours))
+  }
+  return found
+}
+
+/**
+ * The whole configuration, in short: what servers go by that compare no fields. So these fields, in this order, are part of
+ * the protocol.
+ */
+export const fingerprint = (configuration: Configuration): string => {
+  const { electionTimeout: { max, min }, heartbeatInterval, maxRaftStateBytes, servers, settings } = configuration
+  const { checkQuorum, chunkSize, maxBatchBytes, maxInflight, maxUncommittedBytes, preVote } = settings
+  const text = JSON.stringify({
+    servers,
+    electionTimeout: { min, max },
+    heartbeatInterval,
+    maxRaftStateBytes,
+    settings: { maxBatchBytes, maxInflight, maxUncommittedBytes, chunkSize, preVote, checkQuorum }
+  })
+  return createHash("sha256").update(text).digest("hex").slice(0, 16)
+}

@@ -1,0 +1,122 @@
+/**
+ * A consistent cut across groups, each of which has its own log. While a backup captures their states, no leader
+ * accepts requests from clients or from other groups. Every event that one group's state reflects is therefore
+ * reflected in the others: a migrating shard occurs once, and a transaction is complete or can still be committed or
+ * aborted.
+ *
+ * 1. `hold`, on every group leader: new requests are queued.
+ * 2. `take`, on every leader: the group's state is captured. States are immutable values, so this step is instant.
+ * 3. `release`, on every leader: the reply tells whether the server led its group throughout, because another leader
+ *    would not have queued requests.
+ */
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import type * as Scope from "effect/Scope"
+import type { Answer } from "../../client/Servers.ts"
+import type { Index, Term } from "../../raft/Server.ts"
+import type { GroupId } from "../Transport.ts"
+import type { Pieces } from "./BackupFile.ts"
+import type { Placement } from "./cutCompleteness.ts"
+
+/** Milliseconds for which requests wait, at the most: whoever makes the backup may be gone. */
+const longest = 2000
+
+/** What a group had. */
+export interface Taken {
+  readonly index: Index
+  readonly term: Term
+  /** Made as they are taken. */
+  readonly pieces: Pieces
+  /** Absent for the controller. */
+  readonly placement?: Placement
+}
+
+/** A group's replica, as far as it matters here. */
+export interface Source {
+  /** All that is committed, if this server leads the group. */
+  readonly look: Effect.Effect<Answer<Omit<Taken, "term">>>
+  readonly term: Effect.Effect<Term>
+}
+
+interface Held {
+  readonly id: string
+  readonly taken: Map<GroupId, Taken>
+  isOver: boolean
+}
+
+/** `undefined`: done; else why not. */
+type Done = Effect.Effect<string | undefined>
+
+export interface ConsistentCuts {
+  /** What a group's log is asked for goes through it. */
+  readonly pass: <A>(work: Effect.Effect<A>) => Effect.Effect<A>
+  readonly hold: (id: string) => Done
+  readonly take: (id: string, groups: ReadonlyArray<GroupId>) => Done
+  readonly release: (id: string) => Done
+  /** What was taken of a group; it is kept until then, or until another moment is held. */
+  readonly hand: (id: string, group: GroupId) => Taken | undefined
+}
+
+const late = "requests have waited too long"
+
+export const makeConsistentCuts = Effect.fnUntraced(function*(sourceOf: (group: GroupId) => Source | undefined): Effect.fn.Return<ConsistentCuts, never, Scope.Scope> {
+  const scope = yield* Effect.scope
+  const gate = Latch.makeUnsafe(true)
+  let held: Held | undefined
+
+  const open = (one: Held) =>
+    Effect.sync(() => {
+      one.isOver = true
+      if (held === one) gate.openUnsafe()
+    })
+
+  /** What it has, and in which term; a string: why nobody can tell. */
+  const look = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Taken | string> {
+    const source = sourceOf(group)
+    if (source === undefined) return `isn't in group ${group}`
+    const term = yield* source.term
+    const answer = yield* source.look
+    if (answer.type !== "replied") return `doesn't lead group ${group}`
+    return term === (yield* source.term) ? { ...answer.reply, term } : `group ${group} has another leader`
+  })
+
+  return {
+    pass: (work) => Effect.suspend(() => held === undefined || held.isOver ? work : Effect.andThen(gate.await, work)),
+    hold: (id) =>
+      Effect.suspend(() => {
+        if (held !== undefined && !held.isOver) return Effect.succeed("another backup is being made")
+        const one = held = { id, taken: new Map(), isOver: false }
+        gate.closeUnsafe()
+        return Effect.as(Effect.forkIn(Effect.delay(open(one), longest), scope), undefined)
+      }),
+    take: Effect.fnUntraced(function*(id, groups) {
+      const one = held
+      if (one?.id !== id || one.isOver) return late
+      for (const group of groups) {
+        const found = yield* look(group)
+        if (typeof found === "string") return found
+        one.taken.set(group, found)
+      }
+      return undefined
+    }),
+    release: Effect.fnUntraced(function*(id) {
+      const one = held
+      if (one?.id !== id || one.isOver) return late
+      let trouble: string | undefined
+      for (const [group, { term }] of one.taken) {
+        const found = yield* look(group)
+        if (typeof found === "string") trouble ??= found
+        else if (found.term !== term) trouble ??= `group ${group} has had another leader`
+      }
+      if (one.isOver) trouble ??= late
+      yield* open(one)
+      return trouble
+    }),
+    hand: (id, group) => {
+      if (held?.id !== id) return undefined
+      const taken = held.taken.get(group)
+      held.taken.delete(group)
+      return taken
+    }
+  }
+})

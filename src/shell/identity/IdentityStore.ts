@@ -1,0 +1,209 @@
+/**
+ * The store of a server's own disk identity and those of its peers, kept in the data directory. Each change is durable
+ * before the server acts on it.
+ */
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Random from "effect/Random"
+import type * as Scope from "effect/Scope"
+import * as Semaphore from "effect/Semaphore"
+import type { ServerId } from "../../raft/Server.ts"
+import { serverNameOf } from "../../wire/ServerAddresses.ts"
+import type { StorageError } from "../Storage.ts"
+import { replaceFile } from "../storage/Disk.ts"
+import type { Disk } from "../storage/Disk.ts"
+import type { GroupId } from "../Transport.ts"
+import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
+import type { FileName, Owned } from "./IdentityFile.ts"
+import { Begin, Blank, CanVouch, Enough, Follows, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "./DiskIdentity.ts"
+import type { Folder } from "./DiskIdentity.ts"
+import type { Introduction, Participants, Standing } from "./IdentityService.ts"
+
+export interface IdentityStoreOptions {
+  readonly id: ServerId
+  /** Whom the cluster began with; empty for a server that waits to be added. */
+  readonly first: ReadonlyArray<ServerId>
+  /** Of a server of several groups: who votes in each at first. Absent: `first` are one group. */
+  readonly groups?: Participants["voters"]
+  /** Whether the folder has data: an earlier program may have left it. */
+  readonly hasData: boolean
+}
+
+/**
+ * The server's `Standing`, and the identities of its groups' directories. Each such directory relates to this disk as a
+ * disk relates to other servers.
+ */
+export type IdentityStore = Standing["Service"] & {
+  /**
+   * Another start with a group's folder, until the scope closes; only once the server counts. False: it lacks what the server has promised
+   * in that group, and must not be used.
+   */
+  readonly holds: (group: GroupId, part: Disk, fileName: FileName) => Effect.Effect<boolean, StorageError, Scope.Scope>
+}
+
+/** In milliseconds: whoever still doesn't count by then says why. */
+const patience = 2000
+
+/** Of a folder without a word on its disk. If it has data, others rely on it; and whom its server has met, nobody knows. */
+const unmarked = ({ first, hasData, id }: IdentityStoreOptions): Folder =>
+  hasData ? { ...Blank, standing: "counts", book: Object.fromEntries(first.filter((j) => j !== id).map((j) => [j, Used])) } : Blank
+
+const rejectedFile = `${identityFile}.rejected`
+
+/** For a server that cannot use the data in its directory. */
+const wayOut = (directory: string): string =>
+  `. The data in ${directory} is kept. If no quorum is left, stop this server, run `
+  + `lockstep admin backup FILE --data ${directory}, and restore a new cluster from that file`
+
+const newMark = Effect.map(Random.nextIntBetween(0, 2 ** (6 * markLength)), (chance) =>
+  Buffer.from([chance >> 16, chance >> 8, chance]).toString("base64url"))
+
+/** Registers a new start with this directory, until the scope closes. The caller must have exclusive access. */
+export const keep = Effect.fnUntraced(function*(
+  disk: Disk,
+  fileName: FileName,
+  options: IdentityStoreOptions
+): Effect.fn.Return<IdentityStore, StorageError, Scope.Scope> {
+  const { first, groups = [first], id } = options
+  const found = yield* readIdentity(disk, fileName)
+  // Whoever opened the folder has seen to the data of an earlier disk.
+  const { earlier: _, ...known } = found?.owner ?? {}
+  let owner: Owned = known
+  let folder = Begin(found?.folder ?? unmarked(options), yield* newMark)
+  let participants: Participants = { voters: groups }
+  const vouched = new Set<ServerId>()
+  /** Also of groups that it has begun with since it started. */
+  let hasData = options.hasData
+  /** Groups whose folders lack something. */
+  const lost = new Set<GroupId>()
+  /** What it has adopted: it hears of a later id when it has started anew by this one. */
+  let successor: ServerId | undefined
+  const counts = Deferred.makeUnsafe<void>()
+  const adopted = Deferred.makeUnsafe<ServerId>()
+  const writing = yield* Semaphore.make(1)
+
+  /** One change after the other; `undefined`: there is none. */
+  const change = <A>(decide: () => readonly [Folder | undefined, A]): Effect.Effect<A, StorageError> =>
+    writing.withPermit(Effect.suspend(() => {
+      const [next, answer] = decide()
+      if (next === undefined) return Effect.succeed(answer)
+      return Effect.as(Effect.tap(writeIdentity(disk, fileName, owner, next), () => Effect.sync(() => { folder = next })), answer)
+    }))
+
+  /** Whether the cluster is still the one that the cluster file has. */
+  const isFirst = () => {
+    const { places, voters } = participants
+    return places === undefined && JSON.stringify(voters) === JSON.stringify(groups)
+  }
+  /** Who has a vote by the log has promised something; and who isn't told yet who has one can't say that of anybody. */
+  const usedByLog = (j: ServerId) => !isFirst() && (participants.logged ?? participants.voters.flat()).includes(j)
+  const knownOf = (j: ServerId) => folder.book[j] ?? (first.length === 0 && isFirst() || usedByLog(j) ? Used : Unknown)
+  /** The disk that this one replaces is gone: nobody can wait for that. */
+  const othersIn = (ids: ReadonlyArray<ServerId>) => ids.filter((j) => serverNameOf(j) !== serverNameOf(id))
+  const waitingFor = () =>
+    folder.standing === "counts" ? [] : othersIn([...new Set(participants.voters.flat())]).filter((j) => !vouched.has(j))
+  const isEnough = () =>
+    participants.voters.every((ids) => {
+      const others = othersIn(ids)
+      return ids.length > 0 && Enough(folder, others.length + 1, others.filter((j) => vouched.has(j)).length)
+    })
+
+  /** The folder with what this one says of its disk written down, if that is new; or why it is refused. */
+  const heard = ({ blank, disk: marks, id: j, starts }: Introduction): Folder | string | undefined => {
+    // An earlier program, which has no names for disks.
+    if (marks === undefined || starts === undefined) return undefined
+    const theirs = { marks, starts, standing: blank === true ? "new" : "counts" } as const
+    const known = knownOf(j)
+    if (MayHaveForgotten(theirs, known)) {
+      const what = Follows(theirs, known) ? `may have known another disk of ${j}` : `knows another disk of ${j}`
+      return `${id} ${what}: this one lacks what ${j} has promised; lockstep admin replace ${serverNameOf(j)}`
+    }
+    if (!CanVouch(folder, known)) {
+      return `${id} has another folder than when ${j} came, and can't tell what it has promised since; lockstep admin replace ${serverNameOf(id)}`
+    }
+    const now = KnownOf(theirs)
+    return known.starts === now.starts && known.mark === now.mark ? undefined : WriteDown(folder, j, now)
+  }
+  const meet = (peer: Introduction) =>
+    change(() => {
+      const next = heard(peer)
+      return typeof next === "string" ? [undefined, next] : [next, undefined]
+    })
+  const countIfEnough = Effect.suspend(() =>
+    folder.standing === "counts" || !isEnough() ? Effect.void : Effect.tap(
+      change(() => [{ ...folder, standing: "counts" }, undefined]),
+      () => Effect.andThen(Deferred.succeed(counts, undefined), Effect.logInfo(`${id} counts: enough others know its disk`))
+    ))
+
+  // This start gives a copy's disk a new name, and destroys nothing: the old one is kept beside it.
+  if (found?.folder?.copied === true && !found.folder.stopped) {
+    yield* disk.truncate(`${rejectedFile}.new`, 0)
+    yield* replaceFile(disk, rejectedFile, yield* disk.read(identityFile))
+  }
+  yield* change(() => [folder, undefined])
+  if (folder.standing === "counts") yield* Deferred.succeed(counts, undefined)
+  // Nothing is promised any more by then.
+  yield* Effect.addFinalizer(() => Effect.ignore(change(() => [{ ...folder, stopped: true }, undefined])))
+  yield* countIfEnough
+  yield* Effect.suspend(() => {
+    const waiting = waitingFor()
+    return waiting.length === 0 ? Effect.void : Effect.logWarning(
+      `${id} counts for nothing until more of the others know its disk: it waits for ${waiting.join(", ")}`
+        + (options.hasData ? wayOut(disk.folder) : "")
+    )
+  }).pipe(Effect.delay(patience), Effect.forkScoped)
+
+  const holds: IdentityStore["holds"] = Effect.fnUntraced(function*(group, part, nameOfPart) {
+    const place = `groups/${group}`
+    const stored = yield* readIdentity(part, nameOfPart)
+    const begun = Begin(stored?.folder ?? Blank, yield* newMark)
+    if (MayHaveForgotten(begun, folder.book[place] ?? Unknown)) {
+      lost.add(group)
+      yield* Effect.logWarning(`${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${serverNameOf(id)}${wayOut(disk.folder)}`)
+      return false
+    }
+    hasData = true
+    const own: Folder = { ...begun, standing: "counts" }
+    const write = (stopped: boolean) => writeIdentity(part, nameOfPart, stored?.owner ?? {}, { ...own, stopped })
+    yield* write(false)
+    yield* change(() => [WriteDown(folder, place, KnownOf(own)), undefined])
+    yield* Effect.addFinalizer(() => Effect.ignore(write(true)))
+    return true
+  })
+
+  return {
+    get own() {
+      return { disk: folder.marks, starts: folder.starts, blank: folder.standing !== "counts" }
+    },
+    meet,
+    welcomed: (peer) =>
+      Effect.tap(meet(peer), (refused) => {
+        if (refused !== undefined || peer.disk === undefined) return Effect.void
+        vouched.add(peer.id)
+        return countIfEnough
+      }),
+    adopt: (next) => {
+      if ((folder.standing === "counts" && lost.size === 0) || next === id || serverNameOf(next) !== serverNameOf(id)) return Effect.succeed(false)
+      if ((successor ??= next) !== next) return Effect.succeed(false)
+      return Effect.as(
+        Effect.tap(
+          change(() => {
+            owner = { ...owner, id: next, ...hasData ? { earlier: id } : {} }
+            return [{ ...folder, standing: "new", book: {} }, undefined]
+          }),
+          () => Deferred.succeed(adopted, next)
+        ),
+        true
+      )
+    },
+    goBy: (configuration) =>
+      Effect.suspend(() => {
+        participants = configuration
+        return Effect.orDie(countIfEnough)
+      }),
+    counts: Deferred.await(counts),
+    waitingFor: Effect.sync(waitingFor),
+    adopted: Deferred.await(adopted),
+    holds
+  }
+})

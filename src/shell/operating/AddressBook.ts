@@ -1,0 +1,71 @@
+/** The client address of each server, from the configuration in the log, or initially from the cluster file. */
+import * as Effect from "effect/Effect"
+import { Members } from "../../raft/Server.ts"
+import type { Configuration, Index, ServerId } from "../../raft/Server.ts"
+import { textOf } from "../../wire/Address.ts"
+import { placeOf, placeText, serverNameOf } from "../../wire/ServerAddresses.ts"
+import type { ClusterFile } from "../ClusterFile.ts"
+import type { GroupMembership } from "../GroupMembership.ts"
+import type { Heeded } from "./GroupReplica.ts"
+
+export class Directory extends Map<ServerId, string> {
+  /** Of the configuration that it is from; 0: the cluster file's. */
+  index: Index = 0
+  readonly #file: ClusterFile["addresses"]
+
+  constructor(file: ClusterFile["addresses"]) {
+    super([...file].map(([id, { clients }]) => [id, textOf(clients)]))
+    this.#file = file
+  }
+
+  /** The server goes by this configuration from now on. */
+  goBy(configuration: Configuration, index: Index): void {
+    const members = Members(configuration)
+    // That of a server that waits to be told of one.
+    if (members.length > 0) this.#list(index, members, (id) => configuration.places?.[id])
+  }
+
+  /** Where groups share the keys out, all of their servers are in one list. It is later than another one if more has changed. */
+  goByRoster(roster: GroupMembership): void {
+    this.#list(Object.values(roster.indices).reduce((sum, index) => sum + index, 0), roster.members, (id) => roster.placeOf(id))
+  }
+
+  #list(index: Index, members: Iterable<ServerId>, placeOfOne: (id: ServerId) => string | undefined): void {
+    this.clear()
+    this.index = index
+    for (const id of members) {
+      const clients = placeOf(placeOfOne(id) ?? "")?.clients ?? this.#file.get(serverNameOf(id))?.clients
+      if (clients !== undefined) this.set(id, textOf(clients))
+    }
+  }
+}
+
+/**
+ * One line on how the configuration in force differs from the cluster file; `undefined` if they agree. The file is used
+ * only for the bootstrap, and for settings that the log lacks.
+ */
+export const differenceFrom = (file: ClusterFile["addresses"], configuration: Configuration): string | undefined => {
+  const members = Members(configuration)
+  const seats = [...new Set(members.map(serverNameOf))]
+  const others = [...file.keys()].sort()
+  if (seats.toSorted().join() !== others.join()) {
+    return `the cluster file has ${others.join(", ")}; the log has ${members.join(", ")}, and counts`
+  }
+  const moved = members.find((id) => {
+    const place = configuration.places?.[id]
+    return place !== undefined && place !== placeText(file.get(serverNameOf(id))!)
+  })
+  return moved === undefined ? undefined : `the cluster file has another address of ${moved} than the log, which counts: ${configuration.places![moved]}`
+}
+
+/** Logs that difference once, when the first committed configuration is known. */
+export const logConfigDifference = (file: ClusterFile["addresses"], id: ServerId): (heeded: Heeded) => Effect.Effect<void> => {
+  let isCompared = false
+  return ({ committed, configuration, index }) =>
+    Effect.suspend(() => {
+      if (isCompared || !committed || index === 0) return Effect.void
+      isCompared = true
+      const difference = differenceFrom(file, configuration)
+      return difference === undefined ? Effect.void : Effect.annotateLogs(Effect.logInfo(difference), { server: id })
+    })
+}

@@ -1,0 +1,102 @@
+/**
+ * A server whose disk is not admitted yet. Its ports are open, so a caller learns what the server waits for, or is
+ * served by the other servers. The replica starts once the disk is admitted.
+ */
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Scope from "effect/Scope"
+import { NoConfiguration } from "../../raft/Server.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import type { Changed } from "../replica/MembershipStatus.ts"
+import type { Replica, Status } from "../replica/Replica.ts"
+import { controllerName } from "../GroupMembership.ts"
+import type { StorageError } from "../Storage.ts"
+import type { GroupId } from "../Transport.ts"
+
+export interface ServerStatus extends Status {
+  /** Of the program. Earlier versions omit the field. */
+  readonly version?: string
+  /** Absent: its disk counts. Else who has yet to write down that it has this disk; some may never, since they know another one. */
+  readonly waitsFor?: ReadonlyArray<ServerId>
+}
+
+/** Of a server that has no log yet. */
+export const blank: Omit<Status, "id"> = {
+  role: "follower",
+  term: 0,
+  leader: null,
+  commitIndex: 0,
+  lastApplied: 0,
+  lastIndex: 0,
+  snapshotIndex: 0,
+  logBytes: 0,
+  keys: 0,
+  sessions: 0,
+  bytes: 0,
+  configuration: NoConfiguration,
+  changing: false,
+  caughtUp: [],
+  matchIndex: {},
+  waiting: 0,
+  steps: 0,
+  saves: 0,
+  sent: 0,
+  received: 0
+}
+
+export const whatFor = (id: ServerId, others: ReadonlyArray<ServerId>): string =>
+  `${id} has a new disk, and waits until ${others.length === 0 ? "it is told who takes part" : `${others.join(", ")} ${others.length === 1 ? "knows" : "know"} it`}`
+
+/** Of a server that has lost a part of its disk only: what it had of these groups. */
+export const whatIsLost = (id: ServerId, groups: ReadonlyArray<GroupId>): string =>
+  `${id} counts for nothing in ${groups.map((name) => name === controllerName ? `the ${name}` : `group ${name}`).join(", ")}: it has lost what it had there`
+
+export interface WaitingOptions<R> {
+  readonly id: ServerId
+  readonly waitingFor: Effect.Effect<ReadonlyArray<ServerId>>
+  /** Starts the replica, as soon as it may. */
+  readonly start: Effect.Effect<Replica["Service"], StorageError, R>
+}
+
+/** The replica, with a placeholder that replies until the replica has started. */
+export const awaited = Effect.fnUntraced(function*<R>({ id, start, waitingFor }: WaitingOptions<R>): Effect.fn.Return<
+  Replica["Service"],
+  never,
+  R | Scope.Scope
+> {
+  const started = Deferred.makeUnsafe<Replica["Service"], StorageError>()
+  let present: Replica["Service"] | undefined
+  // It ends when this ends, however late it starts: after the ports, whose clients it still serves.
+  const own = yield* Scope.fork(yield* Effect.scope)
+  yield* start.pipe(
+    Scope.provide(own),
+    Effect.tap((replica) => Effect.sync(() => { present = replica })),
+    Effect.onExit((exit) => Deferred.done(started, exit)),
+    Effect.ignoreCause,
+    Effect.forkScoped
+  )
+  const reason = Effect.map(waitingFor, (others) => whatFor(id, others))
+  const refused = Effect.map(reason, (reason): Changed => ({ type: "refused", reason }))
+  const later = <A>(use: (replica: Replica["Service"]) => Effect.Effect<A, StorageError>) => Effect.flatMap(Deferred.await(started), use)
+  return {
+    id,
+    ask: (request, patience) =>
+      present === undefined ? Effect.map(reason, (reason) => ({ type: "notLeader", leader: null, reason })) : present.ask(request, patience),
+    status: Effect.suspend(() =>
+      present === undefined ? Effect.map(waitingFor, (waitsFor): ServerStatus => ({ id, ...blank, waitsFor })) : present.status),
+    get glance() {
+      return present?.glance
+    },
+    get kept() {
+      return present?.kept
+    },
+    get read() {
+      return present?.read
+    },
+    snapshot: Effect.suspend(() => present === undefined ? Effect.succeed(0) : present.snapshot),
+    reconfigure: (wish) => present === undefined ? refused : present.reconfigure(wish),
+    transfer: (to) => present === undefined ? refused : present.transfer(to),
+    removed: Effect.catch(later(({ removed }) => removed), () => Effect.never),
+    failed: later(({ failed }) => failed)
+  }
+})

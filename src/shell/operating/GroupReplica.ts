@@ -1,0 +1,41 @@
+/** One Raft group of a process. The group shares the process's connections and has its own storage. */
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import type { Machine } from "../../raft/Machine.ts"
+import type { Configuration as Members, Index, ServerId } from "../../raft/Server.ts"
+import { proposeEpoch } from "../backup/firstStart.ts"
+import type { Configuration } from "../Configuration.ts"
+import type { Kept } from "../replica/survivorState.ts"
+import { replicate } from "../replica/Replica.ts"
+import type { Readable } from "../replica/Replica.ts"
+import type { Storage, StorageError } from "../Storage.ts"
+import { defaultGroup, SharedTransport, Transport } from "../Transport.ts"
+import type { GroupId } from "../Transport.ts"
+
+/** A configuration that the replica goes by from now on, or that is the latest committed one. */
+export interface Heeded {
+  readonly configuration: Members
+  readonly index: Index
+  readonly committed: boolean
+}
+
+/**
+ * Starts the group's replica, which runs until the scope closes. Open its storage (`layerData`) before the shared
+ * transport: a process that finds another server's data must not have sent messages under that identity. `heed` is
+ * called on every membership change.
+ */
+export const serveGroup = <State, Request, Reply, Gauges extends string>(
+  machine: Machine<State, Request, Reply, Gauges>,
+  id: ServerId,
+  configuration: Configuration,
+  group: GroupId = defaultGroup,
+  heed: (of: Heeded) => Effect.Effect<void> = () => Effect.void
+): Effect.Effect<Readable<State, Request, Reply, Gauges> & Kept<State>, StorageError, Scope.Scope | SharedTransport | Storage> =>
+  Effect.flatMap(
+    Effect.andThen(proposeEpoch(id), SharedTransport.use((shared) => shared.of(group))),
+    (transport) => Effect.provideService(replicate(machine, id, configuration), Transport, {
+      ...transport,
+      goBy: (configuration, index, committed, term) =>
+        Effect.andThen(heed({ configuration, index, committed }), transport.goBy?.(configuration, index, committed, term) ?? Effect.void)
+    })
+  )

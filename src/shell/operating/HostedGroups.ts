@@ -1,0 +1,201 @@
+/**
+ * The replicas that a process hosts in a sharded cluster: one for each group of which the server is a member, including
+ * the controller. The groups' logs determine the membership. No replica starts before the server's disk is admitted.
+ */
+import * as Cause from "effect/Cause"
+import * as Context from "effect/Context"
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import * as Schedule from "effect/Schedule"
+import * as Scope from "effect/Scope"
+import { mapMachine } from "../../kv/Machine.ts"
+import type { Machine } from "../../raft/Machine.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import type { GroupId } from "../../shards/Configs.ts"
+import { groupMachine } from "../../shards/Machine.ts"
+import type { ClusterFile } from "../ClusterFile.ts"
+import { piecesOf } from "../backup/BackupFile.ts"
+import { makeConsistentCuts } from "../backup/ConsistentCut.ts"
+import type { Source, Taken } from "../backup/ConsistentCut.ts"
+import type { LogEnd } from "../backup/salvage.ts"
+import { placementOf } from "../backup/cutCompleteness.ts"
+import type { Replicated } from "../replica/Replica.ts"
+import { controllerName } from "../GroupMembership.ts"
+import type { GroupMembership } from "../GroupMembership.ts"
+import type { Sharding } from "../Sharding.ts"
+import type { Shards } from "../shards/Shards.ts"
+import type { StorageError } from "../Storage.ts"
+import type { GroupId as GroupName, SharedTransport } from "../Transport.ts"
+import { watchConnectivity } from "./Connectivity.ts"
+import { logConfigDifference } from "./AddressBook.ts"
+import { serveGroup } from "./GroupReplica.ts"
+import type { Heeded } from "./GroupReplica.ts"
+import type { GroupFolder, openData } from "./GroupData.ts"
+import type { SharedGroups, Watched } from "./ShardedGroups.ts"
+
+export interface HostedGroupsOptions<E> {
+  readonly file: Pick<ClusterFile, "addresses" | "configuration">
+  /** As the file has it. */
+  readonly sharing: Sharding
+  readonly id: ServerId
+  /** Who watches the group's replica, if anybody does (`Observer`). */
+  readonly observer: (group: string, servers: ReadonlyArray<ServerId>) => Layer.Layer<never, E>
+}
+
+type GroupReplicas = Map<GroupId, Watched<ReturnType<typeof groupMachine>>>
+type OwnData = Effect.Success<ReturnType<typeof openData>>
+
+/** Runs the server's replicas until the scope closes. */
+export const hostGroups = Effect.fnUntraced(function*<E>(
+  { file, id, observer, sharing }: HostedGroupsOptions<E>,
+  { data: { first, open, opened, standing, used }, roster, shards, transport }: {
+    readonly data: OwnData
+    readonly roster: GroupMembership
+    readonly shards: Shards
+    readonly transport: Context.Context<SharedTransport>
+  }
+): Effect.fn.Return<Omit<SharedGroups["Service"], "failed" | "shards" | "sharing"> & { readonly failed: Effect.Effect<never, E | StorageError> }, E | StorageError, Scope.Scope> {
+  const groups: GroupReplicas = new Map()
+  let controller: Watched<typeof mapMachine> | undefined
+  const running = new Map<GroupName, { readonly scope: Scope.Closeable; readonly replica: Pick<Replicated<never, unknown>, "removed" | "status">; leaves: boolean }>()
+  const lost = new Set<GroupName>()
+  const failed = Deferred.makeUnsafe<never, E | StorageError>()
+  const removed = Deferred.makeUnsafe<void>()
+  const scope = yield* Effect.scope
+  /** If this fails, the process ends. That it is interrupted is no failure. */
+  const fails = (work: Effect.Effect<never, E | StorageError>) =>
+    Effect.ignoreCause(Effect.tapCause(work, (cause) => Cause.hasInterruptsOnly(cause) ? Effect.void : Deferred.failCause(failed, cause)))
+  /** Some group has had it in this life: else it waits to be added, again perhaps. */
+  let isIn = first.length > 0
+
+  const sources = new Map<GroupName, Source>()
+  const wholeLogs = new Map<GroupName, Effect.Effect<Taken & LogEnd>>()
+  const moments = yield* makeConsistentCuts((name) => sources.get(name))
+  /** The replica, which takes nothing while all groups are looked at. */
+  const pausing = <Request, Reply, R extends Pick<Replicated<Request, Reply>, "ask">>(replica: R & Pick<Replicated<Request, Reply>, "ask">): R => ({
+    ...replica,
+    ask: (request: Request, patience?: number) => moments.pass(replica.ask(request, patience))
+  })
+
+  const replicaOf = Effect.fnUntraced(function*<State, Request, Reply, Gauges extends string>(
+    machine: Machine<State, Request, Reply, Gauges>,
+    name: GroupName,
+    { storage }: GroupFolder,
+    describe: (state: State) => Pick<Taken, "placement"> = () => ({})
+  ) {
+    const began = (name === controllerName ? sharing.controller : sharing.groups.get(Number(name))) ?? []
+    const servers = first.includes(name) ? began : []
+    const watching = yield* Layer.build(observer(name, began))
+    const tell = servers.length === 0 ? () => Effect.void : logConfigDifference(new Map([...file.addresses].filter(([j]) => servers.includes(j))), id)
+    const heed = (heeded: Heeded) =>
+      Effect.suspend(() => {
+        const { committed, configuration, index } = heeded
+        roster.goBy(name, { configuration, index }, committed)
+        return tell(heeded)
+      })
+    const replica = yield* serveGroup(machine, id, { ...file.configuration, servers }, name, heed).pipe(
+      Effect.provideContext(Context.merge(transport, storage).pipe(Context.merge(watching)))
+    )
+    sources.set(name, {
+      term: Effect.map(replica.status, ({ term }) => term),
+      look: replica.read("linearizable", (state, index) => ({ index, pieces: piecesOf(machine, state), ...describe(state) }))
+    })
+    wholeLogs.set(name, Effect.map(replica.kept, ({ index, lastTerm, state, term }) =>
+      ({ index, lastTerm, term, pieces: piecesOf(machine, state) })))
+    yield* Effect.addFinalizer(() => Effect.sync(() => {
+      sources.delete(name)
+      wholeLogs.delete(name)
+    }))
+    return replica
+  })
+
+  const begin = Effect.fnUntraced(function*(name: GroupName) {
+    const own = opened.get(name) ?? (yield* open(name))
+    opened.delete(name)
+    if (!(yield* Scope.provide(standing.holds(name, own.disk, own.fileName), own.scope))) {
+      lost.add(name)
+      return yield* Scope.close(own.scope, Exit.void)
+    }
+    const started = Effect.gen(function*() {
+      if (name === controllerName) {
+        const replica = yield* replicaOf(mapMachine, name, own)
+        yield* shards.control(pausing(replica))
+        controller = replica
+        return replica
+      }
+      const replica = yield* replicaOf(groupMachine(Number(name), sharing.shards), name, own, (state) =>
+        ({ placement: placementOf(state, Number(name)) }))
+      yield* shards.serve(Number(name), pausing(replica))
+      groups.set(Number(name), replica)
+      return replica
+    })
+    const replica = yield* started.pipe(Scope.provide(own.scope), Effect.annotateLogs({ group: name }))
+    running.set(name, { scope: own.scope, replica, leaves: false })
+    yield* Effect.forkIn(fails(replica.failed), own.scope)
+    const look = Effect.map(replica.status, ({ leader }) => ({ leader, received: 0, reaches: [] }))
+    yield* Effect.forkIn(Effect.annotateLogs(watchConnectivity(look, ""), { server: id, group: name }), own.scope)
+    const isLed = Effect.repeat(replica.status, { until: ({ leader }) => leader !== null, schedule: Schedule.spaced("200 millis") })
+    if (!isIn) yield* Effect.forkIn(Effect.andThen(isLed, Effect.sync(() => { isIn = true })), own.scope)
+  })
+
+  const endIfOut = Effect.suspend(() => running.size + lost.size === 0 && isIn ? Deferred.succeed(removed, undefined) : Effect.void)
+
+  /** The group goes on without this server. If it leads, another one takes over first. */
+  const end = Effect.fnUntraced(function*(name: GroupName) {
+    const { replica: { removed: leftIt, status }, scope } = running.get(name)!
+    const follows = Effect.repeat(status, { until: ({ role }) => role !== "leader", schedule: Schedule.spaced("50 millis") })
+    yield* Effect.raceFirst(leftIt, follows)
+    yield* Effect.logInfo(`${id} isn't in group ${name} any more`)
+    if (name === controllerName) controller = undefined
+    else groups.delete(Number(name))
+    yield* Scope.close(scope, Exit.void)
+    running.delete(name)
+    roster.leave(name)
+    yield* endIfOut
+  })
+
+  /** Has the replicas that there are to be by now. */
+  const review = Effect.gen(function*() {
+    for (const name of roster.namesOf(id, first.length === 0)) if (!running.has(name) && !lost.has(name)) yield* begin(name)
+    for (const [name, one] of running) {
+      if (one.leaves || !roster.isWithout(name, id)) continue
+      one.leaves = true
+      yield* Effect.forkIn(end(name), scope)
+    }
+    for (const name of lost) {
+      if (!roster.isWithout(name, id)) continue
+      lost.delete(name)
+      yield* endIfOut
+    }
+  })
+
+  const news = Latch.makeUnsafe(false)
+  const run = Effect.runForkWith(yield* Effect.context())
+  roster.watch(() => {
+    news.openUnsafe()
+    const names = [...new Set([...running.keys(), ...roster.namesOf(id, first.length === 0)])]
+    if (names.length > 0) run(standing.goBy(roster.participantsOf(names)))
+  })
+  const start = Effect.forEach(new Set([...first, ...used]), begin, { discard: true })
+  const goOn = Effect.forever(Effect.suspend(() => {
+    news.closeUnsafe()
+    return Effect.andThen(review, news.await)
+  }))
+  const alive = standing.own.blank ? Effect.andThen(standing.counts, Effect.andThen(start, goOn)) : goOn
+  if (!standing.own.blank) yield* start
+  yield* Effect.forkScoped(fails(alive))
+  return {
+    id,
+    groups,
+    lost,
+    controller: () => controller,
+    moments,
+    wholeLogs,
+    failed: Deferred.await(failed),
+    removed: Deferred.await(removed),
+    waitingFor: Effect.suspend(() => standing.own.blank ? standing.waitingFor : Effect.succeed(undefined))
+  }
+})

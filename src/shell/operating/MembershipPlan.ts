@@ -1,0 +1,105 @@
+/**
+ * Plans the next membership change towards an administrator's goal. Each step is derived from the leader's current
+ * configuration, so a retry after any failure resumes where the cluster is, and returns at once if the goal is reached.
+ */
+import type { ServerId } from "../../raft/Server.ts"
+import { diskOf, serverNameOf } from "../../wire/ServerAddresses.ts"
+import type { MembersStatus, Wish } from "../replica/MembershipStatus.ts"
+
+/** What is wanted in the end. People name servers; where several disks had a server's seat, ids name one of them. */
+export type Aim =
+  /** `place`: `placeText`. `learner`: it isn't to vote. */
+  | { readonly type: "add"; readonly id: ServerId; readonly place: string; readonly learner: boolean }
+  | { readonly type: "promote" | "remove"; readonly ids: ReadonlyArray<ServerId> }
+  /** It takes part, and is reached at `place` from now on. */
+  | { readonly type: "move"; readonly id: ServerId; readonly place: string }
+  /** All other disks that had the seat of `by` go. */
+  | { readonly type: "replace"; readonly by: ServerId; readonly place: string }
+
+export type Next =
+  | { readonly type: "done" }
+  /** `does`: in words, as also `until`. */
+  | { readonly type: "change"; readonly wish: Wish; readonly does: string }
+  | { readonly type: "wait"; readonly until: string }
+  | { readonly type: "refused"; readonly reason: string }
+
+const done: Next = { type: "done" }
+const refused = (reason: string): Next => ({ type: "refused", reason })
+
+const without = (ids: ReadonlyArray<ServerId>, some: ReadonlyArray<ServerId>) => ids.filter((id) => !some.includes(id))
+const withAll = (ids: ReadonlyArray<ServerId>, some: ReadonlyArray<ServerId>) => [...new Set([...ids, ...some])].sort()
+
+/** The ids that a name refers to: `s2` means every disk of that server in the cluster, `s2.2` only that disk. */
+export const meant = (name: ServerId, members: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> =>
+  members.filter((id) => id === name || serverNameOf(id) === name)
+
+const goes = (ids: ReadonlyArray<ServerId>): string => ids.length === 1 ? "goes" : "go"
+const list = (ids: ReadonlyArray<ServerId>): string => ids.join(", ")
+
+export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learners, places, voters: groups } }: MembersStatus): Next => {
+  if (changing || groups.length > 1) return { type: "wait", until: "the change that is under way is over" }
+  const voters = groups[0]!
+  const members = [...voters, ...learners]
+
+  const change = (does: string, to: Partial<Wish>): Next => ({ type: "change", does, wish: { voters, learners, ...to } })
+  const join = (id: ServerId, place: string): Next =>
+    change(`${id} becomes a learner`, { learners: withAll(learners, [id]), places: { [id]: place } })
+  /** Learners get a vote when they have the log: else a majority might have to wait for them. `gone`: who goes in the same change. */
+  const vote = (ids: ReadonlyArray<ServerId>, gone: ReadonlyArray<ServerId> = []): Next => {
+    const late = ids.filter((id) => !caughtUp.includes(id))
+    if (late.length > 0) return { type: "wait", until: `${list(late)} ${late.length === 1 ? "has" : "have"} caught up` }
+    return change(`${list(ids)} ${ids.length === 1 ? "votes" : "vote"}${gone.length === 0 ? "" : ` instead of ${list(gone)}`}`, {
+      voters: withAll(without(voters, gone), ids),
+      learners: without(learners, [...ids, ...gone])
+    })
+  }
+
+  switch (aim.type) {
+    case "add": {
+      const { learner, place } = aim
+      // A later disk of the same server may have been let in meanwhile.
+      const id = meant(aim.id, members).at(-1) ?? aim.id
+      if (voters.includes(id)) return learner ? refused(`${id} votes already`) : done
+      if (!learners.includes(id)) return join(id, place)
+      return learner ? done : vote([id])
+    }
+    case "promote": {
+      const unknown = aim.ids.find((name) => meant(name, members).length === 0)
+      if (unknown !== undefined) return refused(`${unknown} doesn't take part (there are ${list(members)})`)
+      // Of a server whose disk is being replaced, the new one has its vote from that.
+      const ids = aim.ids.flatMap((name) => meant(name, voters).length > 0 ? [] : meant(name, learners))
+      return ids.length === 0 ? done : vote(ids)
+    }
+    case "remove": {
+      const gone = aim.ids.flatMap((name) => meant(name, members))
+      if (gone.length === 0) return done
+      const left = without(voters, gone)
+      if (left.length === 0) return refused("nobody would be left to vote")
+      return change(`${list(gone)} ${goes(gone)}`, { voters: left, learners: without(learners, gone) })
+    }
+    case "move": {
+      const id = meant(aim.id, members).at(-1)
+      if (id === undefined) return refused(`${aim.id} doesn't take part (there are ${list(members)})`)
+      return places?.[id] === aim.place ? done : change(`${id} is reached elsewhere`, { places: { [id]: aim.place } })
+    }
+    case "replace": {
+      const { by, place } = aim
+      const all = meant(serverNameOf(by), members)
+      const gone = without(all, [by])
+      if (all.length === 0) return refused(`${serverNameOf(by)} doesn't take part (there are ${list(members)})`)
+      if (gone.length === 0) return done
+      if (voters.includes(by)) return change(`${list(gone)} ${goes(gone)}`, { voters: without(voters, gone), learners: without(learners, gone) })
+      // Who doesn't vote can go at once: nobody counts on it.
+      if (!gone.some((id) => voters.includes(id))) {
+        return change(`${by} learns instead of ${list(gone)}`, { learners: withAll(without(learners, gone), [by]), places: { [by]: place } })
+      }
+      return learners.includes(by) ? vote([by], gone) : join(by, place)
+    }
+  }
+}
+
+/**
+ * The new id of a server that has lost the last of these disks, all of one seat: Raft never sees an id return empty.
+ */
+export const successorOf = (disks: ReadonlyArray<ServerId>): ServerId =>
+  `${serverNameOf(disks[0]!)}.${Math.max(...disks.map(diskOf)) + 1}`

@@ -1,0 +1,169 @@
+/**
+ * The admin endpoints of a sharded server: those of `AdminHttp.ts` for each of its groups. The controller's servers also
+ * serve shard configurations (`GET /config`, `/config/N`) and accept requests for the next one (`POST /wish`).
+ */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Schema from "effect/Schema"
+import * as HttpRouter from "effect/http/HttpRouter"
+import * as HttpServerRequest from "effect/http/HttpServerRequest"
+import * as HttpServerResponse from "effect/http/HttpServerResponse"
+import { mapMachine } from "../../kv/Machine.ts"
+import type { Config, GroupId, Shard, Wish } from "../../shards/Configs.ts"
+import { awaited, serves } from "../../shards/Group.ts"
+import { groupMachine } from "../../shards/Machine.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import type { ClusterFile } from "../ClusterFile.ts"
+import type { ReplicaStatus, Status } from "../replica/Replica.ts"
+import { controllerName } from "../GroupMembership.ts"
+import type { MigrationDriver } from "../shards/MigrationDriver.ts"
+import type { Outcome } from "../shards/ControllerRequests.ts"
+import { metricsRoute, statusRoute } from "./AdminHttp.ts"
+import { answersOf } from "./MembersHttp.ts"
+import type { Answered } from "./MembersHttp.ts"
+import { metricsOf } from "./Metrics.ts"
+import type { Measured } from "./Metrics.ts"
+import type { GroupId as GroupName } from "../Transport.ts"
+import { SharedGroups } from "./ShardedGroups.ts"
+import { whatFor, whatIsLost } from "./AwaitingAdmission.ts"
+
+/** What a server says of one of its groups. */
+export interface GroupStatus extends ReplicaStatus {
+  /** The number of the configuration that the group is in. */
+  readonly config: number
+  readonly keys: number
+  readonly sessions: number
+  readonly bytes: number
+  /** The shards that the group serves, those that it waits for, and those that it hands on. */
+  readonly has: ReadonlyArray<Shard>
+  readonly awaits: ReadonlyArray<Shard>
+  readonly hands: ReadonlyArray<{ readonly shard: Shard; readonly to: GroupId }>
+}
+
+export interface ShardedStatus {
+  readonly id: string
+  /** Of the program. Earlier versions omit the field. */
+  readonly version?: string
+  readonly controller?: Status
+  /** Those that the server is in. */
+  readonly groups: Readonly<Record<GroupId, GroupStatus>>
+  /** Absent: its disk counts. Else who has yet to know it. */
+  readonly waitsFor?: ReadonlyArray<ServerId>
+  /** Absent: none. Else the groups, and the controller, in which it counts for nothing, since it has lost what it had there. */
+  readonly lost?: ReadonlyArray<GroupName>
+  /** The latest configuration that the server knows. */
+  readonly config: Config
+}
+
+const statusOf = (handover: MigrationDriver | undefined, status: Omit<GroupStatus, "has" | "awaits" | "hands">): GroupStatus => {
+  const state = handover?.seen()?.state
+  if (handover === undefined || state === undefined) return { ...status, has: [], awaits: [], hands: [] }
+  return {
+    ...status,
+    has: state.config.holder.flatMap((_, n) => serves(state, handover.group, n + 1) ? [n + 1] : []),
+    awaits: awaited(state, handover.group),
+    hands: state.leaving.map(({ dest, shard }) => ({ shard, to: dest }))
+  }
+}
+
+const Positive = Schema.Int.check(Schema.makeFilter((n) => n >= 1 || "expected at least 1"))
+/** Skips the check that the groups which get shards run. */
+const force = Schema.optionalKey(Schema.Boolean)
+const WishSchema: Schema.Codec<Wish & { readonly force?: boolean }> = Schema.Union([
+  Schema.Struct({ type: Schema.Literals(["join", "leave"]), groups: Schema.Array(Positive), force }),
+  Schema.Struct({ type: Schema.Literal("move"), shard: Positive, group: Positive, force })
+])
+
+const codes: Readonly<Record<Outcome["type"], number>> = { done: 200, refused: 409, notLeader: 421, notDone: 503, unknown: 504 }
+const told = (outcome: Outcome) => HttpServerResponse.jsonUnsafe(outcome, { status: codes[outcome.type] })
+const refused = (reason: string) => told({ type: "refused", reason })
+
+/** The routes of a sharded server. `addresses` come from the cluster file. */
+export const shardedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwrap(Effect.gen(function*() {
+  const { controller, groups, id, lost, shards: { catalogue, handovers, objection, wishes }, waitingFor } = yield* SharedGroups
+  const all = () => {
+    const one = controller()
+    return [...[...groups].map(([g, replica]) => ({ name: String(g), replica })), ...one === undefined ? [] : [{ name: controllerName, replica: one }]]
+  }
+  const measured = new WeakMap<object, Measured<string>>()
+  const metrics = yield* metricsOf(() => all().map(({ name, replica }) => {
+    const gauges: Measured<string>["gauges"] = name === controllerName ? mapMachine.gauges : groupMachine(1, 1).gauges
+    const one = measured.get(replica) ?? { status: replica.status as Measured<string>["status"], gauges, attributes: { group: name } }
+    measured.set(replica, one)
+    return one
+  }))
+
+  const status = Effect.gen(function*(): Effect.fn.Return<ShardedStatus> {
+    const own = yield* Effect.forEach(groups, ([g, replica]) =>
+      Effect.map(replica.status, (status) => [g, statusOf(handovers.get(g), status)] as const))
+    const waitsFor = yield* waitingFor
+    const one = controller()
+    return {
+      id,
+      groups: Object.fromEntries(own),
+      config: catalogue.latest,
+      ...waitsFor === undefined ? {} : { waitsFor },
+      ...lost.size === 0 ? {} : { lost: [...lost] },
+      ...one === undefined ? {} : { controller: yield* one.status }
+    }
+  })
+
+  const health = Effect.gen(function*() {
+    const waitsFor = yield* waitingFor
+    if (waitsFor !== undefined) return HttpServerResponse.text(`${whatFor(id, waitsFor)}\n`, { status: 503 })
+    if (lost.size > 0) return HttpServerResponse.text(`${whatIsLost(id, [...lost])}\n`, { status: 503 })
+    const leaderless: Array<string> = []
+    for (const { name, replica } of all()) if ((yield* replica.status).leader === null) leaderless.push(name)
+    return leaderless.length === 0
+      ? HttpServerResponse.text("ok\n")
+      : HttpServerResponse.text(`no leader of group ${leaderless.join(", ")}\n`, { status: 503 })
+  })
+
+  const latest = Effect.suspend(() => wishes()?.latest ?? Effect.succeed<Outcome>({ type: "notLeader", leader: null }))
+  const configuration = Effect.zipWith(HttpRouter.params, latest, ({ num }, outcome): Outcome => {
+    if (outcome.type !== "done") return outcome
+    const config = catalogue.at(Number(num))
+    return config === undefined ? { type: "refused", reason: `there is no configuration ${num} (the latest is ${outcome.config.num})` } : { type: "done", config }
+  })
+
+  const wish = Effect.gen(function*() {
+    const request = yield* HttpServerRequest.HttpServerRequest
+    const granting = wishes()
+    if (granting === undefined) return told({ type: "notLeader", leader: null })
+    // A web page can't make its reader's browser say that without asking first.
+    if (request.headers["content-type"] !== "application/json") return refused("expected application/json")
+    const { force: isForced, ...wished } = yield* HttpServerRequest.schemaBodyJson(WishSchema)
+    if (isForced !== true) {
+      const current = yield* granting.latest
+      if (current.type !== "done") return told(current)
+      const reason = yield* objection(current.config, wished)
+      // The caller retries `notDone`, which gives a group that is just starting its time.
+      if (reason !== undefined) return told({ type: "notDone", reason })
+    }
+    return told(yield* granting.grant(wished))
+  }).pipe(Effect.catch(() => Effect.succeed(refused("not a wish"))))
+
+  /** As `MembersHttp.ts` has it, of one group. */
+  const changing = (wish: "members" | "transfer") =>
+    HttpRouter.add("POST", `/groups/:name/${wish}`, Effect.gen(function*() {
+      const { name } = yield* HttpRouter.params
+      const one = all().find((one) => one.name === name)
+      if (one === undefined) return HttpServerResponse.jsonUnsafe({ type: "notLeader", leader: null } satisfies Answered, { status: 421 })
+      return yield* answersOf(addresses, one.replica)[wish]
+    }))
+
+  return Layer.mergeAll(
+    changing("members"),
+    changing("transfer"),
+    statusRoute(status),
+    HttpRouter.add("GET", "/health", health),
+    metricsRoute(metrics),
+    HttpRouter.add("POST", "/snapshot", Effect.map(
+      Effect.suspend(() => Effect.forEach(all(), ({ name, replica }) => Effect.map(replica.snapshot, (index) => [name, index] as const))),
+      (found) => HttpServerResponse.jsonUnsafe({ groups: Object.fromEntries(found) })
+    )),
+    HttpRouter.add("GET", "/config", Effect.map(latest, told)),
+    HttpRouter.add("GET", "/config/:num", Effect.map(configuration, told)),
+    HttpRouter.add("POST", "/wish", wish)
+  )
+}))

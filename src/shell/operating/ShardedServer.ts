@@ -1,0 +1,139 @@
+/** One server of a sharded cluster: a replica of each of its groups, and possibly of the controller. */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { Front } from "../../client/Frontend.ts"
+import { Gateway } from "../../client/Gateway.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import { fingerprint, shardedAgreementOf } from "../ClusterSettings.ts"
+import type { ClusterFile } from "../ClusterFile.ts"
+import { Standing } from "../identity/IdentityService.ts"
+import type { Changed } from "../replica/MembershipStatus.ts"
+import { Replica } from "../replica/Replica.ts"
+import { GroupMembership } from "../GroupMembership.ts"
+import type { Sharding } from "../Sharding.ts"
+import { recoverTransactions } from "../shards/TransactionRecovery.ts"
+import { serveShards } from "../shards/Shards.ts"
+import { StorageError } from "../Storage.ts"
+import { Mail, SharedTransport } from "../Transport.ts"
+import { routeByGroup } from "../transport/GroupControl.ts"
+import { layerTcp, TransportCounts } from "../transport/Tcp.ts"
+import { momentRoutes } from "./BackupHttp.ts"
+import { convertRoutes } from "./ConvertHttp.ts"
+import { Directory } from "./AddressBook.ts"
+import { openData, openFolder } from "./GroupData.ts"
+import type { GroupDataOptions } from "./GroupData.ts"
+import { layerGracefulShutdownAll } from "./GracefulShutdown.ts"
+import { layerHttp } from "./Http.ts"
+import { allKnowIntents, withExpiryVersionGate } from "./VersionGate.ts"
+import { hostGroups } from "./HostedGroups.ts"
+import type { HostedGroupsOptions } from "./HostedGroups.ts"
+import { layerClients, peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
+import { SharedGroups } from "./ShardedGroups.ts"
+import { shardedRoutes } from "./ShardedHttp.ts"
+import { blank } from "./AwaitingAdmission.ts"
+
+export interface ShardedServerOptions<E> extends GroupDataOptions, HostedGroupsOptions<E> {
+  readonly file: ClusterFile
+  readonly id: ServerId
+  readonly sharing: Sharding
+  /** Of its data; it is made if need be. */
+  readonly folder: string
+}
+
+const start = <E>(options: ShardedServerOptions<E>, directory: Directory) => Effect.gen(function*() {
+  const { file, id, sharing } = options
+  const { configuration } = file
+  const roster = new GroupMembership(sharing)
+  roster.watch(() => directory.goByRoster(roster))
+  const data = yield* openData(options, roster, yield* openFolder(options))
+  const { first, standing } = data
+  const connections = yield* Layer.build(Layer.provide(
+    layerTcp({
+      ...peersOf(file, id),
+      first: first.length === 0 ? [] : configuration.servers,
+      roster,
+      configuration: `in groups ${fingerprint(configuration)}`,
+      agreement: shardedAgreementOf(configuration, sharing, id)
+    }),
+    Layer.succeed(Standing, standing)
+  ))
+  const mail = routeByGroup(Context.get(connections, Mail))
+  const transport = connections.pipe(
+    Context.add(Mail, mail.own),
+    Context.add(SharedTransport, {
+      of: (group) => Effect.map(Context.get(connections, SharedTransport).of(group), (own) => ({ ...own, mail: mail.of(group) }))
+    })
+  )
+  const converts = (): boolean => Effect.runSync(allKnowIntents(Context.get(connections, TransportCounts)))
+  const shards = yield* Effect.provideContext(serveShards({ sharing: roster, roster, id, converts }), transport)
+  const own = yield* hostGroups(options, { data, roster, shards, transport })
+  // That somebody who watches a group can't, ends the server, too.
+  const failed = Effect.catch(own.failed, (error) => error instanceof StorageError ? Effect.fail(error) : Effect.die(error))
+  return Context.merge(transport, Context.make(SharedGroups, { ...own, failed, sharing: roster, shards })).pipe(Context.add(Standing, standing))
+})
+
+const ofGroups: Changed = { type: "refused", reason: "groups share the keys out, and each has members and a leader of its own" }
+
+/** The replica that `INFO` describes. The process has no single log, so one of its groups stands in. */
+export const layerReplica = Layer.effect(Replica, SharedGroups.use(({ controller, failed, groups, id, removed }) => {
+  const sum = (numbers: ReadonlyArray<number>) => numbers.reduce((total, n) => total + n, 0)
+  const one = () => [...groups.values()][0] ?? controller()
+  return Effect.succeed(Replica.of({
+    id,
+    ask: () => Effect.succeed({ type: "refused", reason: "ERR groups share the keys out" }),
+    status: Effect.gen(function*() {
+      const all = yield* Effect.forEach(groups.values(), ({ status }) => status)
+      return {
+        ...blank,
+        id,
+        ...yield* one()?.status ?? Effect.succeed({}),
+        keys: sum(all.map(({ keys }) => keys)),
+        sessions: sum(all.map(({ sessions }) => sessions)),
+        bytes: sum(all.map(({ bytes }) => bytes))
+      }
+    }),
+    snapshot: Effect.suspend(() => one()?.snapshot ?? Effect.succeed(0)),
+    reconfigure: () => Effect.succeed(ofGroups),
+    transfer: () => Effect.succeed(ofGroups),
+    removed,
+    failed
+  }))
+}))
+
+export const layerFront = Layer.effect(Front, Effect.gen(function*() {
+  const { id, shards: { router }, sharing } = yield* SharedGroups
+  return {
+    id,
+    shards: sharing.shards,
+    hashTags: sharing.hashTags === true,
+    ask: withExpiryVersionGate((request, patience, shard) => router.ask(request, patience, shard!), yield* TransportCounts),
+    transact: router.transact,
+    look: (keys, mode, shard) => router.look(keys, mode, shard!),
+    glanceAt: (keys, mode, tell, shard) => router.glance(keys, mode, tell, shard!)
+  }
+}))
+
+export const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
+  const { shards } = yield* SharedGroups
+  yield* recoverTransactions(shards.router, yield* Gateway)
+}))
+
+/** Says when others don't get here. */
+const layerContact = (file: ClusterFile, id: ServerId) => Layer.effectDiscard(watch(file, id, Effect.succeed(id)))
+
+/** Starts the server, or fails with a one-line reason. */
+export const layerShardedServer = <E>(options: ShardedServerOptions<E>) => {
+  const { file, id } = options
+  const directory = new Directory(file.addresses)
+  const ports = Layer.mergeAll(
+    Layer.provideMerge(layerLocks, layerClients(file, id, directory)),
+    layerContact(file, id),
+    layerHttp(file, id, Layer.mergeAll(shardedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))
+  )
+  return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerGracefulShutdownAll(file.configuration).pipe(
+    Layer.provideMerge(ports),
+    Layer.provideMerge(Layer.mergeAll(layerReplica, layerFront)),
+    Layer.provideMerge(Layer.effectContext(start(options, directory)))
+  )))
+}

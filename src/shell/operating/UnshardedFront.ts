@@ -1,0 +1,41 @@
+/** The client front end of an unsharded server: its one replica serves all requests. */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { Front } from "../../client/Frontend.ts"
+import type { WholeMap } from "../../client/Frontend.ts"
+import { readModeOf } from "../../client/ReadMode.ts"
+import type { InternalReadMode } from "../../client/ReadMode.ts"
+import { isDoubted } from "../../client/Servers.ts"
+import type { Answer, Values } from "../../client/Servers.ts"
+import { valuesAt } from "../../kv/Reads.ts"
+import type { KV } from "../../kv/Sessions.ts"
+import { Replica } from "../replica/Replica.ts"
+
+const doubted = { type: "refused", reason: isDoubted } as const
+
+/** The answer, unless it depends on whether a key has ended. */
+const certain = <A>(answer: Effect.Effect<Answer<A | undefined>> | undefined): Effect.Effect<Answer<A>> =>
+  // It may not have started yet.
+  answer === undefined ? Effect.succeed({ type: "notLeader", leader: null }) : Effect.map(answer, (said): Answer<A> =>
+    said.type !== "replied" ? said : said.reply === undefined ? doubted : { type: "replied", reply: said.reply })
+
+/** What the keys have; `undefined`: that depends on whether one has ended. */
+const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: InternalReadMode): Values | undefined => {
+  const values = valuesAt(kv, kv.time + elapsed, keys, mode === "stale" || mode === "ends" ? mode : "values")
+  return values === "overdue" ? undefined : values
+}
+
+export const layerFront = Layer.effect(Front, Replica.useSync((replica) => ({
+  id: replica.id,
+  ask: replica.ask,
+  look: (keys, mode) =>
+    Effect.suspend(() => certain<Values>(replica.read?.(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode)))),
+  glanceAt: (keys, mode, tell) =>
+    replica.glance === undefined
+      ? tell(undefined)
+      : replica.glance(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode), tell),
+  map: Effect.suspend(() => certain<WholeMap>(replica.read?.("follower", (kv, _, elapsed) => {
+    const time = kv.time + elapsed
+    return kv.ends === undefined ? { data: kv.data, time } : kv.ends.least < time ? undefined : { data: kv.data, ends: kv.ends, time }
+  })))
+})))

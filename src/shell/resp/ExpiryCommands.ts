@@ -1,0 +1,156 @@
+/**
+ * Redis commands for key expiry. Keys expire by log time, at the same entry on all servers, so a client is told a TTL
+ * and not a deadline. The server that receives a command converts absolute timestamps to TTLs.
+ */
+import * as Effect from "effect/Effect"
+import type { Refusal } from "../../client/Gateway.ts"
+import { alone, type Command, syntaxError } from "./Command.ts"
+import { parsePositiveTtlMs, parseTtlMs, type Unit, units } from "./ttlArguments.ts"
+import { onKeys } from "./defineKeyCommand.ts"
+import { bulk, type Bytes, error, integer, nil, type RespValue } from "../../wire/Resp.ts"
+import type { View } from "./TransactionView.ts"
+
+const yesOrNo = (is: boolean): RespValue => integer(is ? 1 : 0)
+
+const one = { keys: [1, 1, 1] } as const
+
+/** Gives the key, which is there, so long from now on. What is over already is deleted. */
+const lasts = (view: View, key: Bytes, life: number): void => {
+  if (life > 0) view.last(key, life)
+  else view.set(key, null)
+}
+
+/** Whether a key that has so long left, or lasts for ever (null), is to last so long instead. */
+const conditions: Readonly<Record<string, (left: number | null, life: number) => boolean>> = {
+  NX: (left) => left === null,
+  XX: (left) => left !== null,
+  GT: (left, life) => left !== null && life > left,
+  LT: (left, life) => left === null || life < left
+}
+
+/** What is wrong with what EXPIRE and its kin are told besides the time, in the words of Redis. */
+const wrongConditions = (names: ReadonlyArray<string>): RespValue | undefined => {
+  const unknown = names.find((name) => !Object.hasOwn(conditions, name))
+  if (unknown !== undefined) return error(`ERR Unsupported option ${unknown}`)
+  if (names.includes("NX") && names.some((name) => name !== "NX")) return error("ERR NX and XX, GT or LT options at the same time are not compatible")
+  return names.includes("GT") && names.includes("LT") ? error("ERR GT and LT options at the same time are not compatible") : undefined
+}
+
+const expire = (name: string, unit: Unit, summary: string): Command => {
+  /** How long the key is to last, and on which conditions; or what is wrong. */
+  const read = ([, , word, ...options]: ReadonlyArray<Bytes>): { readonly life: number; readonly names: ReadonlyArray<string> } | RespValue => {
+    const names = options.map((option) => option.toUpperCase())
+    const life = wrongConditions(names) ?? parseTtlMs(unit, word!, name)
+    return typeof life === "number" ? { life, names } : life
+  }
+  const does: Command["does"] = (words, view) => {
+    const asked = read(words)
+    if ("type" in asked) return asked
+    const { life, names } = asked
+    const key = words[1]!
+    const left = names.length === 0 ? null : view.left(key)
+    if (view.get(key) === null || !names.every((condition) => conditions[condition]!(left, life))) return yesOrNo(false)
+    lasts(view, key, life)
+    return yesOrNo(true)
+  }
+  return onKeys({
+    ...one,
+    arity: -3,
+    writes: true,
+    summary,
+    does,
+    run: (words, _, server) => {
+      const asked = read(words)
+      if ("type" in asked) return asked
+      const { life, names } = asked
+      const key = words[1]!
+      if (names.length > 0) return alone(server.turns.take({ keys: [key], weight: 0, run: (view) => does(words, view, server.limits) }))
+      const operation = life > 0 ? { op: "swap", from: [], to: [], lives: [[key, life]] } as const : { op: "delete", key } as const
+      return alone(Effect.map(server.gateway.execute(operation) as Effect.Effect<boolean, Refusal>, yesOrNo))
+    }
+  })
+}
+
+/** What is left of a key, as Redis says it: -1 for ever, -2 no key. */
+const telling = (summary: string, tell: (milliseconds: number) => number): Command =>
+  onKeys({
+    ...one,
+    arity: 2,
+    looksAtEnds: true,
+    summary,
+    does: ([, key], view) => {
+      const left = view.left(key!)
+      return integer(view.get(key!) === null ? -2 : left === null ? -1 : tell(left))
+    }
+  })
+
+const inSeconds = (milliseconds: number): number => Math.floor((milliseconds + 500) / 1000)
+
+export const expiryCommands: Readonly<Record<string, Command>> = {
+  EXPIRE: expire("expire", units.EX, "EXPIRE key seconds [NX | XX | GT | LT]: a key lasts so long from now on; 1, or 0 when it is absent or has another end."),
+  PEXPIRE: expire("pexpire", units.PX, "The same in milliseconds."),
+  EXPIREAT: expire("expireat", units.EXAT, "The same until a moment, in seconds since 1970."),
+  PEXPIREAT: expire("pexpireat", units.PXAT, "The same in milliseconds."),
+
+  TTL: telling("How many seconds a key has left; -1: it lasts for ever, -2: it is absent.", inSeconds),
+  PTTL: telling("The same in milliseconds.", (left) => left),
+  EXPIRETIME: telling("When a key ends, in seconds since 1970; -1: it lasts for ever, -2: it is absent.", (left) => inSeconds(Date.now() + left)),
+  PEXPIRETIME: telling("The same in milliseconds.", (left) => Date.now() + left),
+
+  PERSIST: onKeys({
+    ...one,
+    arity: 2,
+    writes: true,
+    summary: "A key lasts for ever; 1, or 0 when it did or is absent.",
+    does: ([, key], view) => {
+      const left = view.left(key!)
+      const value = view.get(key!)
+      if (left !== null) view.set(key!, value)
+      return yesOrNo(left !== null)
+    }
+  }),
+
+  SETEX: onKeys({
+    ...one,
+    arity: 4,
+    writes: true,
+    summary: "SETEX key seconds value: gives a value that lasts so long.",
+    does: ([, key, word, value], view) => setFor(units.EX, "setex", view, key!, word!, value!)
+  }),
+
+  PSETEX: onKeys({
+    ...one,
+    arity: 4,
+    writes: true,
+    summary: "PSETEX key milliseconds value: the same.",
+    does: ([, key, word, value], view) => setFor(units.PX, "psetex", view, key!, word!, value!)
+  }),
+
+  GETEX: onKeys({
+    ...one,
+    arity: -2,
+    writes: true,
+    summary: "GETEX key [EX seconds | PX milliseconds | EXAT moment | PXAT moment | PERSIST]: the value, which lasts so long from now on.",
+    does: ([, key, option, word, ...more], view) => {
+      const value = view.get(key!)
+      if (option !== undefined) {
+        const name = option.toUpperCase()
+        const isPersist = name === "PERSIST" && word === undefined
+        if (!isPersist && (!Object.hasOwn(units, name) || word === undefined || more.length > 0)) return syntaxError
+        if (value === null) return nil
+        const life = isPersist ? undefined : parsePositiveTtlMs(units[name as keyof typeof units], word!, "getex")
+        if (typeof life === "object") return life
+        if (life === undefined) view.set(key!, value)
+        else lasts(view, key!, life)
+      }
+      return value === null ? nil : bulk(value)
+    }
+  })
+}
+
+const setFor = (unit: Unit, name: string, view: View, key: Bytes, word: Bytes, value: Bytes): RespValue => {
+  const life = parsePositiveTtlMs(unit, word, name)
+  if (typeof life !== "number") return life
+  view.set(key, value, life)
+  return { type: "simple", text: "OK" }
+}

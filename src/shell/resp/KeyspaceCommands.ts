@@ -1,0 +1,164 @@
+/** Commands on the whole keyspace. Each reads one snapshot of the store, and yields to other work while it iterates. */
+import * as Effect from "effect/Effect"
+import * as Random from "effect/Random"
+import type { Refusal } from "../../client/Gateway.ts"
+import type { WholeMap } from "../../client/Frontend.ts"
+import { isDoubted, patiently } from "../../client/Servers.ts"
+import type { Data } from "../../kv/Map.ts"
+import * as Table from "../../kv/Table.ts"
+import { alone, type Command, type Later, ok, type Surroundings, syntaxError } from "./Command.ts"
+import { fits } from "./glob.ts"
+import { eachPart, randomSharded, scanSharded, sizeSharded } from "./ShardedKeyspace.ts"
+import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue } from "../../wire/Resp.ts"
+
+/** Milliseconds until a server that doesn't know the leader is asked again. */
+const pause = 20
+
+/** Only where `front.map` is there. */
+const whole = Effect.fnUntraced(function*({ commandTimeout, front, gateway, now }: Surroundings): Effect.fn.Return<WholeMap, Refusal> {
+  const deadline = now() + commandTimeout
+  for (let left; (left = deadline - now()) > 0;) {
+    const answer = yield* patiently(front.map!, left)
+    if (answer.type === "replied") return answer.reply
+    // An entry passes the time, and takes what has ended.
+    if (answer.type === "refused" && answer.reason === isDoubted) yield* gateway.execute({ op: "get", key: "" }, left)
+    else yield* Effect.sleep(Math.min(pause, left))
+  }
+  return yield* Effect.fail<Refusal>({ _tag: "Unavailable", message: "no leader was reached in time" })
+})
+
+type Made = Effect.Effect<RespValue, Refusal> | RespValue
+
+const answered = (made: Made): Effect.Effect<RespValue, Refusal> => Effect.isEffect(made) ? made : Effect.succeed(made)
+
+/** What comes of the whole map; where groups share it out, of what can be seen of it. */
+const ofAll = (server: Surroundings, make: (map: WholeMap) => Made, shared: () => Effect.Effect<RespValue, Refusal>): Later =>
+  alone(server.front.map === undefined ? Effect.suspend(shared) : Effect.flatMap(whole(server), (map) => answered(make(map))))
+
+/** So many keys are looked at before others have their turn; and no more by one SCAN. */
+const atOnce = 10_000
+
+const keysLike = Effect.fnUntraced(function*(data: Data, pattern: Bytes) {
+  const isWanted = fits(pattern)
+  const found: Array<RespValue> = []
+  let looked = 0
+  for (const [key] of Table.walk(data)) {
+    if (isWanted(key)) found.push(bulk(key))
+    if (++looked % atOnce === 0) yield* Effect.sleep(0)
+  }
+  return array(found)
+})
+
+interface ScanOptions {
+  readonly isWanted: (key: Bytes) => boolean
+  readonly count: number
+}
+
+const scanOptions = (words: ReadonlyArray<Bytes>): ScanOptions | RespValue => {
+  let [isWanted, count, isType]: [ScanOptions["isWanted"], number, boolean] = [() => true, 10, true]
+  for (let at = 0; at < words.length; at += 2) {
+    const [option, operand] = [words[at]!.toUpperCase(), words[at + 1]]
+    if (operand === undefined) return syntaxError
+    if (option === "MATCH") isWanted = fits(operand)
+    else if (option === "TYPE") isType = operand.toLowerCase() === "string"
+    else if (option === "COUNT") {
+      const n = readInteger(operand)
+      if (n === undefined) return error("ERR value is not an integer or out of range")
+      if (n < 1) return syntaxError
+      count = Math.min(n, atOnce)
+    } else return syntaxError
+  }
+  return { isWanted: isType ? isWanted : () => false, count }
+}
+
+/** What SCAN answers. */
+const scanned = (next: number, keys: ReadonlyArray<Bytes>, { isWanted }: ScanOptions): RespValue =>
+  array([bulk(`${next}`), array(keys.filter(isWanted).map(bulk))])
+
+/** Keys that are deleted by one operation, and their bytes, at most. */
+const deletedTogether = { keys: 10_000, bytes: 2 ** 20 }
+
+/** All keys, in parts. */
+const partsOf = (keys: Iterable<Bytes>): ReadonlyArray<ReadonlyArray<Bytes>> => {
+  const parts: Array<Array<Bytes>> = []
+  let bytes = Infinity
+  for (const key of keys) {
+    bytes += key.length
+    if (bytes > deletedTogether.bytes || parts.at(-1)!.length === deletedTogether.keys) {
+      parts.push([])
+      bytes = key.length
+    }
+    parts.at(-1)!.push(key)
+  }
+  return parts
+}
+
+const removeAll = (keys: Iterable<Bytes>, { gateway }: Surroundings): Effect.Effect<void, Refusal> =>
+  Effect.forEach(partsOf(keys), (part) => gateway.execute({ op: "swap", from: [], to: part.map((key) => [key, null]) }), { discard: true })
+
+const flush = (summary: string): Command => ({
+  arity: -1,
+  // None of its words is a key, but it is about this database's.
+  keys: [1, 0, 1],
+  writes: true,
+  summary,
+  run: ([, mode = "SYNC", ...more], _, server) => {
+    if (!/^a?sync$/i.test(mode) || more.length > 0) return syntaxError
+    // That one part wasn't deleted says nothing of those before.
+    const inDoubt = Effect.mapError(({ message }: Refusal): Refusal => ({ _tag: "OutcomeUnknown", message: `some of the keys may be deleted: ${message}` }))
+    return ofAll(server, ({ data }) => {
+      const deleted = removeAll(Array.from(Table.walk(data), ([key]) => key), server)
+      return Effect.as(data.size <= deletedTogether.keys ? deleted : inDoubt(deleted), ok)
+    }, () => Effect.as(inDoubt(eachPart(server, (keys) => removeAll(keys, server))), ok))
+  }
+})
+
+export const keyspaceCommands: Readonly<Record<string, Command>> = {
+  DBSIZE: {
+    arity: 1,
+    summary: "How many keys there are.",
+    run: (_, __, server) => ofAll(server, ({ data }) => integer(data.size), () => Effect.map(sizeSharded(server), integer))
+  },
+
+  FLUSHDB: flush("FLUSHDB [ASYNC | SYNC]: deletes all keys that are there."),
+  FLUSHALL: flush("The same as FLUSHDB."),
+
+  KEYS: {
+    arity: 2,
+    summary: "The keys that fit a pattern.",
+    run: ([, pattern], _, server) =>
+      ofAll(server, ({ data }) => keysLike(data, pattern!), () => {
+        const isWanted = fits(pattern!)
+        const found: Array<RespValue> = []
+        const take = (keys: ReadonlyArray<Bytes>) => Effect.sync(() => void found.push(...keys.filter(isWanted).map(bulk)))
+        return Effect.as(eachPart(server, take), array(found))
+      })
+  },
+
+  SCAN: {
+    arity: -2,
+    summary: "SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]: some of the keys, and the cursor for the next ones, 0 at the end.",
+    run: ([, word, ...words], _, server) => {
+      const cursor = readInteger(word!)
+      // The cursor is the place of the next key. That depends on the key alone, so each one is told that is there all the time, and none twice.
+      if (cursor === undefined || cursor < 0 || cursor >= (server.front.shards ?? 1) * 2 ** 32) return error("ERR invalid cursor")
+      const options = scanOptions(words)
+      if ("type" in options) return options
+      return ofAll(server, ({ data }) => {
+        const { keys, next } = Table.keysFrom(data, cursor, options.count)
+        return scanned(next ?? 0, keys, options)
+      }, () => Effect.map(scanSharded(server, cursor, options.count), ({ keys, next }) => scanned(next, keys, options)))
+    }
+  },
+
+  RANDOMKEY: {
+    arity: 1,
+    summary: "Some key, or null.",
+    run: (_, __, server) =>
+      ofAll(server, ({ data }) =>
+        Effect.map(Random.nextIntBetween(0, 2 ** 32, { halfOpen: true }), (place) => {
+          const [key] = Table.walkFrom(data, place).next().value ?? Table.walk(data).next().value ?? []
+          return key === undefined ? nil : bulk(key)
+        }), () => Effect.map(randomSharded(server), (key) => key === undefined ? nil : bulk(key)))
+  }
+}

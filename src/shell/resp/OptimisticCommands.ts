@@ -1,0 +1,150 @@
+/**
+ * Optimistic concurrency for read-modify-write commands: read, decide, and write with one conditional operation; retry
+ * on a conflict. A command takes effect atomically at that operation, or at the read if it writes nothing.
+ *
+ * Commands on the same server and key would only conflict with each other. So they are queued, and all that wait for a
+ * key run in the next batch, which costs as much as a single command.
+ */
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Random from "effect/Random"
+import type { Gateway, Refusal } from "../../client/Gateway.ts"
+import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
+import type { Bytes, RespValue } from "../../wire/Resp.ts"
+import { View } from "./TransactionView.ts"
+import type { Seen } from "./TransactionView.ts"
+
+/** Commands of one client that happen together. */
+export interface Job {
+  /** All that they may look at or change. */
+  readonly keys: ReadonlyArray<Bytes>
+  /** Bytes that they may leave behind, about. */
+  readonly weight: number
+  /** Done as often as need be, so it does nothing but this. */
+  readonly run: (view: View) => RespValue
+}
+
+interface Waiting extends Job {
+  readonly deadline: number
+  readonly answer: Deferred.Deferred<RespValue, Refusal>
+}
+
+export interface OptimisticCommandsOptions {
+  readonly gateway: Gateway["Service"]
+  /** Milliseconds. */
+  readonly now: () => number
+  /** In which a command is answered. */
+  readonly commandTimeout: number
+}
+
+/** So many bytes have a turn together, and so many commands. */
+const together = { weight: 2 ** 20, jobs: 1024 }
+
+/** Attempts after which it isn't chance that others come between, and the longest pause then, in milliseconds. */
+const patientAttempts = 3
+const longestPause = 8
+
+const tooMany: Refusal = { _tag: "Unavailable", message: "others change the key all the time; nothing was stored" }
+
+export class OptimisticCommands {
+  readonly #options: OptimisticCommandsOptions
+  /** Of those whose turn it is. */
+  readonly #keys = new Set<Bytes>()
+  #waiting: Array<Waiting> = []
+
+  constructor(options: OptimisticCommandsOptions) {
+    this.#options = options
+  }
+
+  /** Has a turn; the answer comes in the time of one command, since the client may ask again after that. */
+  take(job: Job): Effect.Effect<RespValue, Refusal> {
+    return Effect.suspend(() => {
+      const { commandTimeout, now } = this.#options
+      const deadline = now() + commandTimeout + extraTimeoutMs(job.keys.length)
+      const waiting: Waiting = { ...job, deadline, answer: Deferred.makeUnsafe() }
+      // The common case: nobody else is there, or would suffer if this client went away.
+      const isAlone = this.#waiting.length === 0 && job.keys.every((key) => !this.#keys.has(key))
+      this.#waiting.push(waiting)
+      if (isAlone) return Effect.andThen(this.#turn(this.#next()), Deferred.await(waiting.answer))
+      const answer = Effect.onInterrupt(Deferred.await(waiting.answer), () => Effect.sync(() => this.#leave(waiting)))
+      return Effect.andThen(this.#begin, answer)
+    })
+  }
+
+  /** Nobody wants the answer any more. What has begun goes on. */
+  #leave(one: Waiting): void {
+    this.#waiting = this.#waiting.filter((other) => other !== one)
+  }
+
+  /** Everybody begins whose keys are free. */
+  readonly #begin: Effect.Effect<void> = Effect.suspend(() => {
+    const turns: Array<Effect.Effect<unknown>> = []
+    for (let jobs; (jobs = this.#next()).length > 0;) turns.push(Effect.forkDetach(this.#turn(jobs)))
+    return Effect.all(turns, { discard: true })
+  })
+
+  /** Who has the next turn: the first that can, and whoever waits for one of its keys; none overtakes another on a key. */
+  #next(): ReadonlyArray<Waiting> {
+    const jobs: Array<Waiting> = []
+    const keys = new Set<Bytes>()
+    const others = new Set<Bytes>()
+    let weight = 0
+    const rest = this.#waiting.filter((one) => {
+      const joins = jobs.length === 0 || (one.keys.some((key) => keys.has(key)) && weight + one.weight <= together.weight && jobs.length < together.jobs)
+      const isFree = one.keys.every((key) => !this.#keys.has(key) && !others.has(key))
+      if (!joins || !isFree) {
+        for (const key of one.keys) others.add(key)
+        return true
+      }
+      for (const key of one.keys) keys.add(key)
+      weight += one.weight
+      jobs.push(one)
+      return false
+    })
+    this.#waiting = rest
+    for (const key of keys) this.#keys.add(key)
+    return jobs
+  }
+
+  #turn(jobs: ReadonlyArray<Waiting>): Effect.Effect<void> {
+    const end = (exit: Exit.Exit<ReadonlyArray<RespValue>, Refusal>) => {
+      for (const { keys } of jobs) for (const key of keys) this.#keys.delete(key)
+      const tell = jobs.map(({ answer }, n) => Deferred.done(answer, Exit.map(exit, (answers) => answers[n]!)))
+      return Effect.andThen(Effect.all(tell, { discard: true }), this.#begin)
+    }
+    return Effect.ignoreCause(Effect.onExit(this.#attempts(jobs), end))
+  }
+
+  readonly #attempts = Effect.fnUntraced(function*(this: OptimisticCommands, jobs: ReadonlyArray<Waiting>): Effect.fn.Return<ReadonlyArray<RespValue>, Refusal> {
+    const { gateway, now } = this.#options
+    const deadline = Math.min(...jobs.map((job) => job.deadline))
+    let seen: Seen = new Map()
+    let hasEnds = false
+    const constants = new Map<Bytes, string | null>()
+    for (let attempts = 1, left; (left = deadline - now()) > 0;) {
+      const view = new View(seen, hasEnds, constants)
+      const answers = jobs.map(({ run }) => run(view))
+      for (const key of view.unseenConstants) constants.set(key, (yield* gateway.look([key], left))[0]!)
+      if (view.unseen.size > 0) {
+        // Also what was seen before: all of it at one moment.
+        const keys = view.looked
+        hasEnds = view.looksAtEnds
+        const values = yield* gateway.look(keys, left, hasEnds ? "ends" : undefined)
+        seen = new Map(keys.map((key, n) => [key, values[n]!]))
+        continue
+      }
+      if (view.unseenConstants.size > 0) continue
+      const { older, operation } = view
+      if (operation === undefined) return answers
+      const changed = gateway.execute(operation, left)
+      const done = operation.op !== "swap" || older === undefined ? changed : Effect.catch(changed, (refusal) =>
+        refusal._tag === "Unavailable" && deadline > now() ? gateway.execute(older, deadline - now()) : Effect.fail(refusal))
+      if ((yield* done) !== false) return answers
+      seen = new Map()
+      // Another server whose turns take as long would come between each time.
+      if (++attempts > patientAttempts) yield* Effect.sleep((yield* Random.next) * Math.min(longestPause, attempts))
+    }
+    return yield* Effect.fail(tooMany)
+  }).bind(this)
+}

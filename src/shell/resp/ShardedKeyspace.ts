@@ -1,0 +1,75 @@
+/**
+ * Keyspace commands in a sharded cluster. They read shard by shard, in pages that are each a snapshot of their own. A
+ * shard is read wherever it currently is, so a migration causes no missed keys.
+ */
+import * as Effect from "effect/Effect"
+import * as Random from "effect/Random"
+import type { Refusal } from "../../client/Gateway.ts"
+import type { Shard } from "../../shards/Configs.ts"
+import { partIn, partName } from "../../shards/KeyListing.ts"
+import type { Part } from "../../shards/KeyListing.ts"
+import type { Surroundings } from "./Command.ts"
+import type { Bytes } from "../../wire/Resp.ts"
+
+/** Places in a shard. */
+const places = 2 ** 32
+
+/** Keys that are asked for at once. */
+const atOnce = 10_000
+
+const partOf = ({ gateway }: Surroundings, shard: Shard, from: number, count: number): Effect.Effect<Part, Refusal> =>
+  Effect.map(gateway.look([partName(shard, from, count)], undefined, "scan"), partIn)
+
+/** A page of keys and the next cursor, which is 0 at the end. A cursor encodes a shard and a position in it. */
+export const scanSharded = Effect.fnUntraced(function*(server: Surroundings, cursor: number, count: number): Effect.fn.Return<{
+  readonly keys: ReadonlyArray<Bytes>
+  readonly next: number
+}, Refusal> {
+  const keys: Array<Bytes> = []
+  let at = cursor
+  while (at < server.front.shards! * places) {
+    const shard = Math.floor(at / places) + 1
+    const part = yield* partOf(server, shard, at % places, count - keys.length)
+    for (const key of part.keys) keys.push(key)
+    at = part.next === null ? shard * places : (shard - 1) * places + part.next
+    if (keys.length >= count) break
+  }
+  return { keys, next: at < server.front.shards! * places ? at : 0 }
+})
+
+/** Iterates over all keys, page by page. */
+export const eachPart = Effect.fnUntraced(function*<E>(
+  server: Surroundings,
+  use: (keys: ReadonlyArray<Bytes>) => Effect.Effect<unknown, E>
+): Effect.fn.Return<void, E | Refusal> {
+  for (let shard = 1; shard <= server.front.shards!; shard++) {
+    for (let from: number | null = 0; from !== null;) {
+      const part: Part = yield* partOf(server, shard, from, atOnce)
+      yield* use(part.keys)
+      from = part.next
+    }
+  }
+})
+
+/** A shard's size. If it counts keys that are due to expire, an entry of the log removes those first. */
+const sizeOf = Effect.fnUntraced(function*(server: Surroundings, shard: Shard): Effect.fn.Return<number, Refusal> {
+  const { keys: [overdue], size } = yield* partOf(server, shard, 0, 0)
+  if (overdue === undefined) return size
+  yield* server.gateway.execute({ op: "get", key: overdue })
+  return (yield* partOf(server, shard, 0, 0)).size
+})
+
+/** The number of keys. Each shard is counted at a different moment. */
+export const sizeSharded = (server: Surroundings): Effect.Effect<number, Refusal> =>
+  Effect.map(
+    Effect.forEach(Array.from({ length: server.front.shards! }, (_, n) => n + 1), (shard) => sizeOf(server, shard), { concurrency: 16 }),
+    (sizes) => sizes.reduce((sum, size) => sum + size, 0)
+  )
+
+/** A random key, if any exists. */
+export const randomSharded = Effect.fnUntraced(function*(server: Surroundings): Effect.fn.Return<Bytes | undefined, Refusal> {
+  const all = server.front.shards! * places
+  const cursor = yield* Random.nextIntBetween(0, all, { halfOpen: true })
+  const after = yield* scanSharded(server, cursor, 1)
+  return after.keys[0] ?? (yield* scanSharded(server, 0, 1)).keys[0]
+})

@@ -1,0 +1,36 @@
+/** Parses the TTL arguments of Redis commands: EX, PX, EXAT and PXAT. */
+import { type Bytes, error, type RespValue } from "../../wire/Resp.ts"
+import { parseOffset } from "./offsets.ts"
+
+export interface Unit {
+  readonly milliseconds: number
+  /** Counted since 1970. */
+  readonly isMoment: boolean
+}
+
+export const units = {
+  EX: { milliseconds: 1000, isMoment: false },
+  PX: { milliseconds: 1, isMoment: false },
+  EXAT: { milliseconds: 1000, isMoment: true },
+  PXAT: { milliseconds: 1, isMoment: true }
+} as const
+
+/** A thousand years: the sum with a time of the log stays exact. */
+const longest = 2 ** 45
+
+const invalid = (command: string): RespValue => error(`ERR invalid expire time in '${command}' command`)
+
+/** The TTL in milliseconds from now, or an error reply. */
+export const parseTtlMs = ({ isMoment, milliseconds }: Unit, word: Bytes, command: string): number | RespValue => {
+  const n = parseOffset(word)
+  if (n === undefined) return error("ERR value is not an integer or out of range")
+  const life = n * milliseconds - (isMoment ? Date.now() : 0)
+  return Math.abs(life) > longest ? invalid(command) : life
+}
+
+/** The TTL that accompanies a value: the duration or timestamp must be positive. A past timestamp gives a TTL of 0. */
+export const parsePositiveTtlMs = (unit: Unit, word: Bytes, command: string): number | RespValue => {
+  const life = parseTtlMs(unit, word, command)
+  if (typeof life !== "number") return life
+  return word === "0" || word.startsWith("-") ? invalid(command) : Math.max(0, life)
+}

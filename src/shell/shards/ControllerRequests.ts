@@ -1,0 +1,105 @@
+/** Admin requests at the controller's leader: the driver of the tasks of src/shards/Controller.ts. */
+import * as Effect from "effect/Effect"
+import { makeClerk } from "../../client/Clerk.ts"
+import type { ClerkError } from "../../client/Clerk.ts"
+import { Servers } from "../../client/Servers.ts"
+import type { MeasuredKV } from "../../kv/Machine.ts"
+import type { Reply, Request } from "../../kv/Sessions.ts"
+import type { ServerId } from "../../raft/Server.ts"
+import { holderOf } from "../../shards/Configs.ts"
+import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
+import { Begin, Step, Wanted } from "../../shards/Controller.ts"
+import type { Task, TaskEvent } from "../../shards/Controller.ts"
+import type { Readable } from "../replica/Replica.ts"
+import type { ConfigCache } from "./ConfigCache.ts"
+
+export type ControllerReplica = Pick<Readable<MeasuredKV, Request, Reply>, "applied" | "ask" | "id">
+
+/** What became of it. */
+export type Outcome =
+  /** As wished: this is the latest configuration now. Or the latest one, if nothing was wished for. */
+  | { readonly type: "done"; readonly config: Config }
+  /** It can't be had, or is so already. */
+  | { readonly type: "refused"; readonly reason: string }
+  | { readonly type: "notLeader"; readonly leader: ServerId | null }
+  /** Nothing has changed, and nothing will. */
+  | { readonly type: "notDone"; readonly reason: string }
+  /** It may be done, or may still be. */
+  | { readonly type: "unknown"; readonly reason: string }
+
+export interface ControllerRequests {
+  readonly grant: (wish: Wish) => Effect.Effect<Outcome>
+  /** The latest configuration, through the log. */
+  readonly latest: Effect.Effect<Outcome>
+}
+
+/** Milliseconds for each entry. */
+const patience = 3000
+
+const list = (numbers: Iterable<number>): string => [...numbers].join(", ")
+
+/** Why the admin request cannot be applied to this configuration. */
+export const reasonAgainst = (config: Config, wish: Wish): string => {
+  switch (wish.type) {
+    case "join":
+      return `group ${list(wish.groups.filter((g) => config.groups.includes(g)))} takes part already`
+    case "leave":
+      return `group ${list(wish.groups.filter((g) => !config.groups.includes(g)))} takes no part (${config.groups.length === 0 ? "none does" : `those that do: ${list(config.groups)}`})`
+    case "move": {
+      const { group, shard } = wish
+      if (config.holder[shard - 1] === undefined) return `there is no shard ${shard} (there are 1 to ${config.holder.length})`
+      return holderOf(config, shard) === group ? `group ${group} has shard ${shard} already` : reasonAgainst(config, { type: "leave", groups: [group] })
+    }
+  }
+}
+
+const eventOf = ({ _tag }: ClerkError): TaskEvent =>
+  ({ type: _tag === "OutcomeUnknown" || _tag === "SessionExpired" ? "timeout" : "failure" })
+
+const outcomeOf = ({ known, phase, wish }: Task, reason: string): Outcome => {
+  if (phase === "done") return { type: "done", config: known }
+  if (phase === "refused") return { type: "refused", reason: reasonAgainst(known, wish!) }
+  return { type: phase === "notDone" ? "notDone" : "unknown", reason }
+}
+
+export interface ControllerRequestsOptions {
+  readonly replica: ControllerReplica
+  readonly catalogue: ConfigCache
+  /** Those that the cluster file has. */
+  readonly groups: ReadonlyArray<GroupId>
+}
+
+export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, groups, replica }: ControllerRequestsOptions): Effect.fn.Return<ControllerRequests> {
+  // One that leads asks nobody else.
+  const self = Servers.of({ ids: [replica.id], ask: (_, request, patience) => replica.ask(request, patience) })
+  const clerk = yield* Effect.provideService(makeClerk({ patience }), Servers, self)
+
+  /** Executes the task's operations until it has an outcome. `reason`: why the latest one got no reply. */
+  const drive = (task: Task, reason = ""): Effect.Effect<Outcome> => {
+    catalogue.learn([task.known])
+    const operation = Wanted(task)
+    if (operation === undefined) return Effect.succeed(outcomeOf(task, reason))
+    return Effect.matchEffect(clerk.execute(operation), {
+      onSuccess: (response) => drive(Step(task, { type: "reply", response })),
+      onFailure: (error) => drive(Step(task, eventOf(error)), error.message)
+    })
+  }
+
+  const run = (wish: Wish | null): Effect.Effect<Outcome> => Effect.suspend(() => drive(Begin(wish, catalogue.latest)))
+
+  /** Only the leader's word counts. */
+  const leading = (work: Effect.Effect<Outcome>): Effect.Effect<Outcome> =>
+    Effect.flatMap(replica.applied, ({ leader }) =>
+      leader === replica.id ? work : Effect.succeed<Outcome>({ type: "notLeader", leader }))
+
+  return {
+    grant: (wish) => {
+      const named = wish.type === "move" ? [wish.group] : wish.groups
+      const unknown = named.find((g) => !groups.includes(g))
+      return unknown === undefined
+        ? leading(run(wish))
+        : Effect.succeed<Outcome>({ type: "refused", reason: `there is no group ${unknown} (the cluster file has ${list(groups)})` })
+    },
+    latest: leading(run(null))
+  }
+})

@@ -1,0 +1,25 @@
+// Goal: a file that was given to the wrong command is told which one it is for. Method: a sample of each kind, given to all.
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+import { whose } from "../../../../../check/tools/linearizability/files/formats/wrongCommandHint.ts"
+
+const samples = {
+  verify: "check/runs/histories/etcd/linearizable-reads.jsonl",
+  validate: "traces/request.ndjson",
+  conform: "examples/conformance/raft.ndjson"
+} as const
+const commands = Object.keys(samples) as ReadonlyArray<keyof typeof samples>
+
+it.for(commands)("what is for %s is told so, whatever it is given to", (command) => {
+  const [first] = readFileSync(join(import.meta.dirname, "../../../../..", samples[command]), "utf8").split("\n")
+  for (const given of commands) {
+    const said = whose(JSON.parse(first!), given)
+    if (given === command) expect(said).toBe("")
+    else expect(said).toContain(`for lockstep ${command}`)
+  }
+})
+
+it("nothing is said of what no command reads", () => {
+  for (const line of [null, 1, [], {}, { node: "s1" }]) expect(whose(line, "verify")).toBe("")
+})

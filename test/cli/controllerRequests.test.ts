@@ -1,0 +1,80 @@
+// Goal: `admin join` and its like ask again only when nothing came of it, and end as their help says. Method: run them against a
+// server of this process that answers, refuses or hangs up.
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { createServer } from "node:http"
+import type { AddressInfo } from "node:net"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, onTestFinished, test } from "vitest"
+import { main } from "../support/Program.ts"
+import type { Outcome } from "../../src/shell/shards/ControllerRequests.ts"
+
+const config = { num: 3, groups: [1, 2], holder: [1, 2] }
+
+/** How `admin ARGS` ends in a cluster of one server, with this http address, if it has one. */
+const run = async (args: string, http?: string) => {
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-wishing-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, "cluster.json")
+  const s1 = { peers: "127.0.0.1:1", clients: "127.0.0.1:2", http }
+  writeFileSync(file, JSON.stringify({ cluster: "c", shards: 2, servers: { s1 }, groups: { 1: ["s1"], 2: ["s1"] } }))
+  const child = spawn(process.execPath, [main(), "admin", ...args.split(" "), "--cluster", file])
+  let stdout = ""
+  let stderr = ""
+  child.stdout.on("data", (text) => stdout += text)
+  child.stderr.on("data", (text) => stderr += text)
+  const [status] = await once(child, "close") as [number]
+  return { status, stdout, stderr: stderr.replace(file, "FILE") }
+}
+
+/** Ends of `admin ARGS` when the controller's leader says so to one wish after the other; `lost`: it hangs up instead. */
+const admin = async (args: string, ...outcomes: ReadonlyArray<Outcome | "lost">) => {
+  const wishes: Array<string> = []
+  const server = createServer((request, response) => {
+    const say = (answer: object) => void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
+    if (request.url === "/status") {
+      say({ id: "s1", groups: {}, config, controller: { id: "s1", role: "leader", term: 1, leader: "s1" } })
+      return
+    }
+    let body = ""
+    request.on("data", (chunk) => body += chunk).on("end", () => {
+      const outcome = outcomes[wishes.length]!
+      wishes.push(`${request.method} ${request.url} ${body}`)
+      if (outcome === "lost") request.socket.destroy()
+      else say(outcome)
+    })
+  }).listen(0, "127.0.0.1")
+  await once(server, "listening")
+  onTestFinished(() => void server.close())
+  return { ...await run(args, `127.0.0.1:${(server.address() as AddressInfo).port}`), wishes }
+}
+
+test("where no server can be asked, that is said at once", async () => {
+  expect(await run("join 1")).toEqual({ status: 2, stdout: "", stderr: "no server in the cluster file has an http address to be asked at\n" })
+})
+
+test("a wish is put again to a leader that has done nothing", async () => {
+  const found = await admin("join 2", { type: "notDone", reason: "busy" }, { type: "notLeader", leader: null }, { type: "done", config })
+  expect(found).toMatchObject({ status: 0, stderr: "", stdout: expect.stringMatching(/^configuration 3\n/) })
+  expect(found.wishes).toEqual(Array.from({ length: 3 }, () => "POST /wish {\"type\":\"join\",\"groups\":[2]}"))
+})
+
+test.each<readonly [args: string, outcome: Outcome | "lost", status: number, stderr: RegExp]>([
+  ["leave 2", "lost", 3, /^outcome unknown: s1: .*; lockstep admin config tells the latest configuration\n$/],
+  ["move 1 2", { type: "unknown", reason: "no answer" }, 3, /^outcome unknown: no answer; lockstep admin config tells the latest configuration\n$/],
+  ["move 1 2", { type: "refused", reason: "group 2 has shard 1 already" }, 2, /^group 2 has shard 1 already\n$/]
+])("%s, answered by %j: once, and exit code %i", async (args, outcome, status, stderr) => {
+  const found = await admin(args, outcome)
+  expect(found).toMatchObject({ status, stdout: "", stderr: expect.stringMatching(stderr) })
+  expect(found.wishes).toHaveLength(1)
+})
+
+test.each([
+  ["join 3", "FILE: no group 3 (there are 1, 2)\n"],
+  ["move 0 1", "FILE: no shard 0 (there are 1 to 2)\n"],
+  ["move 3 1", "FILE: no shard 3 (there are 1 to 2)\n"]
+])("%s asks nobody", async (args, stderr) => {
+  expect(await admin(args)).toEqual({ status: 2, stdout: "", stderr, wishes: [] })
+})

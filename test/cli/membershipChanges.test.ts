@@ -1,0 +1,165 @@
+// Goal: `admin add` and its like end as their help says, and a lost answer changes nothing twice. Method: run them against a leader of
+// this process that does what it is told, refuses, or hangs up.
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { createServer } from "node:http"
+import type { AddressInfo } from "node:net"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, onTestFinished, test } from "vitest"
+import type { Configuration } from "../../src/raft/Server.ts"
+import type { Answered } from "../../src/shell/operating/MembersHttp.ts"
+import type { Wish } from "../../src/shell/replica/MembershipStatus.ts"
+import { main } from "../support/Program.ts"
+import { status } from "../src/shell/resp/fakes.ts"
+
+/**
+ * What a leader says to one change after the other. `done`: it has made it; `lost`: it has, and hangs up instead of saying so;
+ * `outdated`: others have just made one.
+ */
+type Says = "done" | "lost" | "outdated" | Answered
+
+/** What the command has said so far. */
+let said = ""
+
+const admin = (args: ReadonlyArray<string>, ...says: ReadonlyArray<Says>) => adminOf(status.configuration, args, says)
+
+/** The leader of these; another voter, if there is one, follows it. */
+const adminOf = async (first: Configuration, args: ReadonlyArray<string>, says: ReadonlyArray<Says>, isOlder = false) => {
+  const asked: Array<string> = []
+  let configuration = first
+  const server = createServer((request, response) => {
+    const say = (answer: object) => void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
+    const who = request.headers.host?.startsWith("localhost") === true ? { id: "s2", role: "follower" } : {}
+    const members = isOlder ? { configuration: undefined } : { configuration, caughtUp: configuration.learners }
+    if (request.url === "/status") return say({ ...status, ...members, ...who })
+    let body = ""
+    request.on("data", (chunk) => body += chunk).on("end", () => {
+      const next = says[asked.length]!
+      const { from: _, ...wish } = JSON.parse(body) as Wish & { readonly from: unknown }
+      asked.push(`${request.url} ${JSON.stringify(wish)}`)
+      if (typeof next === "object") return say(next)
+      if (next === "outdated") return say({ type: "outdated", configuration })
+      configuration = { voters: [wish.voters], learners: wish.learners, places: { ...configuration.places, ...wish.places } }
+      if (next === "lost") request.socket.destroy()
+      else say({ type: "done", configuration })
+    })
+  }).listen(0, "127.0.0.1")
+  await once(server, "listening")
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-changing-"))
+  onTestFinished(() => {
+    server.close()
+    rmSync(folder, { recursive: true })
+  })
+  const file = join(folder, "cluster.json")
+  const { port } = server.address() as AddressInfo
+  const servers = first.voters[0]!.map((id, n) =>
+    [id, { peers: `127.0.0.1:${2 * n + 1}`, clients: `127.0.0.1:${2 * n + 2}`, http: `${["127.0.0.1", "localhost"][n]}:${port}` }])
+  writeFileSync(file, JSON.stringify({ cluster: "c", servers: Object.fromEntries(servers) }))
+  const child = spawn(process.execPath, [main(), "admin", ...args, "--cluster", file])
+  let stdout = ""
+  said = ""
+  child.stdout.on("data", (text) => stdout += text)
+  child.stderr.on("data", (text) => said += text)
+  const [code] = await once(child, "close") as [number]
+  return { code, stdout, stderr: said.replace(file, "FILE"), asked }
+}
+
+const place = ["--peers", "127.0.0.1:3", "--clients", "127.0.0.1:4"]
+const places = { s2: "{\"peers\":\"127.0.0.1:3\",\"clients\":\"127.0.0.1:4\"}" }
+
+test.each<readonly [how: string, says: ReadonlyArray<Says>]>([
+  ["as told", ["done", "done"]],
+  ["though answers get lost", ["lost", "lost"]]
+])("a new server becomes a learner, and then votes: %s", async (_, says) => {
+  expect(await admin(["add", "s2", ...place], ...says)).toEqual({
+    code: 0,
+    stdout: "s1, s2 vote\n",
+    stderr: "s2 becomes a learner\ns2 votes\n",
+    asked: [
+      `/members ${JSON.stringify({ voters: ["s1"], learners: ["s2"], places })}`,
+      `/members ${JSON.stringify({ voters: ["s1", "s2"], learners: [] })}`
+    ]
+  })
+})
+
+test("a server that comes without the disk that it had: one line says what to do", async () => {
+  const hint = "s2 hasn't got the disk that the others know: if it has lost that, lockstep admin replace s2\n"
+  const blank = createServer((_, response) => {
+    const waits = said.includes(hint) ? {} : { waitsFor: ["s1"] }
+    response.setHeader("content-type", "application/json").end(JSON.stringify({ ...status, id: "s2", role: "follower", ...waits }))
+  }).listen(0, "127.0.0.1")
+  await once(blank, "listening")
+  onTestFinished(() => void blank.close())
+  const { stderr } = await admin(["add", "s2", ...place, "--http", `127.0.0.1:${(blank.address() as AddressInfo).port}`], "done", "done")
+  expect(stderr).toBe(`s2 becomes a learner\nwaits until s2 has caught up\n${hint}s2 votes\n`)
+})
+
+test("who takes part already is added again without its addresses, which the log has", async () => {
+  expect(await adminOf({ voters: [["s1"]], learners: ["s2"], places }, ["add", "s2"], ["done"]))
+    .toMatchObject({ code: 0, stdout: "s1, s2 vote\n", stderr: "s2 votes\n" })
+})
+
+test("who takes part already, and is said to be elsewhere, is reached there from then on", async () => {
+  const found = await adminOf({ voters: [["s1"]], learners: ["s2"], places: { s2: "{}" } }, ["add", "s2", ...place], ["done", "done"])
+  expect(found).toMatchObject({ code: 0, stdout: "s1, s2 vote\n", stderr: "s2 is reached elsewhere\ns2 votes\n" })
+  expect(found.asked[0]).toBe(`/members ${JSON.stringify({ voters: ["s1"], learners: ["s2"], places })}`)
+})
+
+test("an address isn't taken from a server that takes part for another one", async () => {
+  const other = createServer((_, response) => void response.setHeader("content-type", "application/json").end(JSON.stringify({ ...status, id: "s4" }))).listen(0, "127.0.0.1")
+  await once(other, "listening")
+  onTestFinished(() => void other.close())
+  const http = `127.0.0.1:${(other.address() as AddressInfo).port}`
+  expect(await admin(["add", "s1", ...place, "--http", http]))
+    .toMatchObject({ code: 2, stderr: `s1 takes part already, and isn't reached at ${http}: s4 is there\n`, asked: [] })
+})
+
+test("a leader that is to go lets another one lead first", async () => {
+  const two: Configuration = { voters: [["s1", "s2"]], learners: [] }
+  expect(await adminOf(two, ["remove", "s1"], [{ type: "done", configuration: two }, "done"])).toEqual({
+    code: 0,
+    stdout: "s2 votes\n",
+    stderr: "s1 lets s2 lead\ns1 goes\n",
+    asked: [`/transfer ${JSON.stringify({ to: "s2" })}`, `/members ${JSON.stringify({ voters: ["s2"], learners: [] })}`]
+  })
+})
+
+test("a leader that doesn't say in time whether another one leads: exit code 3, and who does", async () => {
+  const two: Configuration = { voters: [["s1", "s2"]], learners: [] }
+  expect(await adminOf(two, ["transfer", "s2"], [{ type: "unknown", reason: "s2 hasn't taken over yet" }]))
+    .toMatchObject({ code: 3, stdout: "", stderr: "s1 leads: s2 hasn't taken over yet\n" })
+})
+
+test("--force is passed to the leader", async () => {
+  const { asked } = await adminOf({ voters: [["s1", "s2"]], learners: [] }, ["remove", "s2", "--force"], ["done"])
+  expect(asked).toEqual([`/members ${JSON.stringify({ voters: ["s1"], learners: [], force: true })}`])
+})
+
+test("whose wish was for other members looks again", async () => {
+  expect(await admin(["add", "s2", "--learner", ...place], "outdated", "done"))
+    .toMatchObject({ code: 0, stdout: "s1 votes; without a vote: s2\n", stderr: "s2 becomes a learner\n" })
+})
+
+test.each<readonly [args: ReadonlyArray<string>, says: ReadonlyArray<Says>, stderr: string]>([
+  [["add", "s2", ...place], [{ type: "refused", reason: "s3 can't change members yet" }], "s2 becomes a learner\ns3 can't change members yet\n"],
+  [["remove", "s1"], [], "nobody would be left to vote\n"],
+  [["remove", "s9"], [], "s9 is not a member (there are s1)\n"],
+  [["promote", "s3"], [], "s3 doesn't take part (there are s1)\n"],
+  [["replace", "s3"], [], "s3 doesn't take part (there are s1)\n"],
+  [["transfer", "s3"], [], "s3 doesn't take part (there are s1)\n"],
+  [["add", "s2"], [], "FILE: no server s2: say where it is with --peers and --clients\n"],
+  [["add", "s2", "--peers", "127.0.0.1:3"], [], "an address for --peers and one for --clients are needed\n"],
+  [["add", "s2", "--peers", "nowhere", "--clients", "127.0.0.1:4"], [], "--peers nowhere: expected HOST:PORT\n"],
+  [["remove", "all"], [], "all: expected an id like s1\n"]
+])("%j: refused in a line, with exit code 2", async (args, says, stderr) => {
+  const found = await admin(args, ...says)
+  expect(found).toMatchObject({ code: 2, stdout: "", stderr })
+  expect(found.asked).toHaveLength(says.length)
+})
+
+test.each([[["add", "s2", ...place]], [["remove", "s1"]], [["replace", "s1"]], [["promote", "s1"]], [["transfer"]]])("%j: a leader whose program knows no changes is named", async (args) => {
+  expect(await adminOf(status.configuration, args, [], true))
+    .toEqual({ code: 2, stdout: "", stderr: "nothing has changed: the program of s1 is older: upgrade all servers first\n", asked: [] })
+})

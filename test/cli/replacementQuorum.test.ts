@@ -1,0 +1,40 @@
+// Goal: who wants to replace a disk hears what a group needs first, before anything is changed. Method: groups of all sorts, as their servers
+// tell of themselves.
+import { expect, test } from "vitest"
+import type { Found } from "../../cli/common/discovery.ts"
+import { replacementBlocker, quorumLossAdvice } from "../../cli/common/replacementQuorum.ts"
+import { blank } from "../../src/shell/operating/AwaitingAdmission.ts"
+
+type Health = "well" | "lost" | "away"
+
+/** `isLed`: by the first one that is well. */
+const groupOf = (health: Readonly<Record<string, Health>>, isLed = true): Found => {
+  const configuration = { voters: [Object.keys(health)], learners: [] }
+  const servers = Object.entries(health).map(([id, how]) =>
+    how === "away" ? { id, unreachable: "connect ECONNREFUSED" } : { id, answer: { ...blank, id, ...how === "lost" ? { waitsFor: [] } : { configuration } } })
+  const leader = servers.find((one) => health[one.id] === "well")
+  return { servers, configuration, ...isLed && leader !== undefined && "answer" in leader ? { leader: leader.answer } : {} }
+}
+
+test.each<readonly [health: Readonly<Record<string, Health>>, need: string | undefined]>([
+  [{ s1: "well", s2: "well", s3: "well" }, undefined],
+  [{ s1: "well", s3: "well" }, undefined],
+  [{ s1: "well", s2: "well", s3: "away" }, "start s3"],
+  [{ s1: "lost", s2: "well", s3: "well" }, "start s1"],
+  [{ s1: "well", s2: "well" }, "lockstep admin remove s2 --group 1, and add it again afterwards"],
+  [{ s2: "well" }, "add another server to it"]
+])("%j may have to do without s2 for a moment", (health, need) => {
+  expect(replacementBlocker("s2", "1", groupOf(health)))
+    .toBe(need === undefined ? undefined : `s2 still counts there, and the others are no majority without it; first ${need}`)
+})
+
+test.each<readonly [health: Readonly<Record<string, Health>>, way: string | undefined]>([
+  [{ s1: "well", s2: "lost", s3: "well" }, undefined],
+  [{ s1: "well", s2: "lost", s3: "away" }, undefined],
+  [{ s1: "well", s2: "away" }, undefined],
+  [{ s1: "well", s2: "lost" }, "s1, s2 have lost their disks to let in a new one; stop s1, and let it go on alone: lockstep admin alone s1 --data FOLDER --group 1"],
+  [{ s1: "well", s2: "lost", s3: "lost" }, "s1, s2, s3 have lost their disks to let in a new one; restore a backup: lockstep restore"]
+])("%j without a leader", (health, way) => {
+  expect(quorumLossAdvice("1", groupOf(health, false))).toBe(way === undefined ? undefined : `too many of ${way}`)
+  expect(quorumLossAdvice("1", groupOf(health))).toBeUndefined()
+})

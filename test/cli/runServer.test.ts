@@ -1,0 +1,35 @@
+// Goal: a server that starts quickly is the one that the command line explains. Method: the flags of both.
+import * as Option from "effect/Option"
+import { spawnSync } from "node:child_process"
+import { expect, it } from "vitest"
+import { main } from "../support/Program.ts"
+import { options, servingFlags } from "../../cli/serveFastPath.ts"
+
+const none = { trace: Option.none(), peers: Option.none(), clients: Option.none(), http: Option.none() }
+const words = (line: string) => line.split(" ").filter((word) => word !== "")
+
+it("takes plain flags", () => {
+  const named = { cluster: "c.json", id: "s4", data: "d" }
+  expect(servingFlags(words("--cluster c.json --id=s4 --data d"))).toEqual({ ...named, ...none, join: false })
+  expect(servingFlags(words("--id s4 --data d --join --peers a:1 --clients a:2 --http a:3 --trace t --cluster c.json"))).toEqual({
+    ...named,
+    join: true,
+    trace: Option.some("t"),
+    peers: Option.some("a:1"),
+    clients: Option.some("a:2"),
+    http: Option.some("a:3")
+  })
+})
+
+it("leaves all that is to be explained to the other command line", () => {
+  const whole = "--cluster c --id s1 --data d"
+  for (const line of ["", "--help", `${whole} --help`, "--cluster c --id s1", `${whole} more`, `${whole} --joins`, `${whole} --join=yes`, `${whole} --trace`, `${whole} --log-level all`]) {
+    expect([line, servingFlags(words(line))]).toEqual([line, undefined])
+  }
+})
+
+it("knows the same flags as the other one", () => {
+  const help = spawnSync(process.execPath, [main(), "serve", "--help"], { encoding: "utf8" }).stdout
+  const flags = help.slice(help.indexOf("\nFLAGS"), help.indexOf("\nGLOBAL FLAGS")).matchAll(/^ *--([\w-]+)/gm)
+  expect(Array.from(flags, ([, name]) => name).sort()).toEqual(Object.keys(options).sort())
+})

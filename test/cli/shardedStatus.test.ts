@@ -1,0 +1,58 @@
+// Goal: `admin status` tells which group can't serve, and who is in it. Method: what servers of two groups say, made up.
+import { expect, test } from "vitest"
+import { sharedStatusOf } from "../../cli/common/shardedStatus.ts"
+import type { GroupStatus, ShardedStatus } from "../../src/shell/operating/ShardedHttp.ts"
+import type { Sharding } from "../../src/shell/Sharding.ts"
+import { status } from "../src/shell/resp/fakes.ts"
+
+const sharing: Sharding = { shards: 2, groups: new Map([[1, ["s1"]], [2, ["s2", "s3"]]]), controller: ["s1"] }
+
+/** `s1` leads the controller and the first group; `s4` is what is left of the second one, which has other members by now. */
+const said = (groups: ReadonlyArray<number>, { awaits = [], has = [] }: Partial<Pick<GroupStatus, "awaits" | "has">>): ReadonlyArray<{ id: string; answer: ShardedStatus }> => {
+  const config = { num: 3, groups, holder: [1, groups.at(-1) ?? 1] }
+  const left = { ...status, id: "s4", role: "follower", leader: null, configuration: { voters: [["s4", "s5"]], learners: [] } } as const
+  return [
+    { id: "s1", answer: { id: "s1", config, controller: status, groups: { 1: { ...status, config: 3, has, awaits, hands: [] } } } },
+    { id: "s4", answer: { id: "s4", config, groups: { 2: { ...left, config: 2, has: [2], awaits: [], hands: [] } } } }
+  ]
+}
+
+test("a group that is down is there with its present members", () => {
+  const { text, works } = sharedStatusOf(said([1, 2], { has: [1] }), sharing)
+  expect(text).toMatch(/^2 +s4 s5 +-$/m)
+  expect([works, text.split("\n").at(-1)]).toEqual([false, "group 2: it can't serve anybody: nobody leads"])
+})
+
+test("one that takes no part any more is needed while others wait for its shards", () => {
+  expect(sharedStatusOf(said([1], { has: [1], awaits: [2] }), sharing).works).toBe(false)
+  expect(sharedStatusOf(said([1], { has: [1, 2] }), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nall groups that take part can serve$/) })
+})
+
+test("when no group takes part, it says what is to be done", () => {
+  expect(sharedStatusOf(said([], {}), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nno group takes part, .*: lockstep admin join$/) })
+})
+
+/** Both groups have a leader, and group 2 is to have shard 2. */
+const withSecond = (first: Partial<GroupStatus>, second: Partial<GroupStatus>) => {
+  const config = { num: 3, groups: [1, 2], holder: [1, 2] }
+  const group = { ...status, config: 3, has: [], awaits: [], hands: [] }
+  const groups = { 1: { ...group, has: [1], ...first }, 2: { ...group, ...second } }
+  return sharedStatusOf([{ id: "s1", answer: { id: "s1", config, controller: status, groups } }], sharing)
+}
+
+test("a shard that no group serves fails the status, although every group has a leader", () => {
+  expect(withSecond({}, { has: [2] }).works).toBe(true)
+  const lost = { works: false, text: expect.stringMatching(/\nshard 2 is not served: no running group has .*restore/) }
+  expect(withSecond({}, { awaits: [2] })).toMatchObject(lost)
+  expect(withSecond({}, { config: 0 })).toMatchObject(lost)
+  expect(withSecond({ hands: [{ shard: 2, to: 2 }] }, { awaits: [2] }))
+    .toMatchObject({ works: false, text: expect.stringMatching(/\nshard 2 is not served: a migration is in flight$/) })
+})
+
+test("a controller that has come back with empty disks fails the status", () => {
+  const config = { num: 0, groups: [], holder: [null, null] }
+  const controller = { ...status, keys: 0, lastApplied: 1, lastIndex: 1 }
+  const groups = { 1: { ...status, config: 3, has: [1, 2], awaits: [], hands: [] } }
+  expect(sharedStatusOf([{ id: "s1", answer: { id: "s1", config, controller, groups } }], sharing))
+    .toMatchObject({ works: false, text: expect.stringContaining("the controller has no configurations") })
+})

@@ -1,0 +1,37 @@
+// Goal: servers that would count other majorities refuse each other, and a group can be added while the others are served.
+// Method: what servers with different cluster files say to one another.
+import * as Result from "effect/Result"
+import { expect, test } from "vitest"
+import { agreementOf, differences, shardedAgreementOf } from "../../../../src/shell/ClusterSettings.ts"
+import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
+import { readConfiguration } from "../../../../src/shell/Configuration.ts"
+import { shardingOf } from "../../../../src/shell/Sharding.ts"
+import type { ShardingFields } from "../../../../src/shell/Sharding.ts"
+
+const configuration = Result.getOrThrow(readConfiguration({
+  servers: ["s1", "s2", "s3", "s4"],
+  electionTimeout: { min: 300, max: 600 },
+  heartbeatInterval: 60,
+  maxRaftStateBytes: -1,
+  settings: servedSettings
+}))
+
+const of = (id: string, fields: ShardingFields) => shardedAgreementOf(configuration, shardingOf(fields), id)
+const before = { groups: { 1: ["s1", "s2"] } }
+
+test.each<readonly [string, ShardingFields, ReadonlyArray<string>]>([
+  ["a new group", { groups: { 1: ["s1", "s2"], 2: ["s3", "s4"] } }, []],
+  ["a new group that one of them is in", { groups: { 1: ["s1", "s2"], 2: ["s2", "s4"] } }, []],
+  ["another member of a group that both are in", { groups: { 1: ["s1", "s2", "s3"] }, controller: ["s1", "s2"] }, ["groups.1"]],
+  ["another controller", { ...before, controller: ["s1"] }, ["controller"]],
+  ["another number of shards", { ...before, shards: 11 }, ["shards"]],
+  ["hash tags", { ...before, hashTags: true }, ["shards"]]
+])("%s", (_, after, fields) => {
+  expect(differences(of("s1", before), of("s2", after)).map(({ field }) => field)).toEqual(fields)
+})
+
+test("a server without groups refuses one with them, and says so", () => {
+  expect(differences(agreementOf(configuration), of("s2", before))).toEqual([
+    { field: "servers", theirs: "in groups", ourField: "servers", ours: configuration.servers }
+  ])
+})

@@ -1,0 +1,75 @@
+// Goal: what a process knows of the members of groups is the latest that somebody has said, and a server's own log isn't overruled by older news.
+import { describe, expect, test } from "vitest"
+import { Configuration } from "../../../../src/raft/Server.ts"
+import { lastingIn } from "../../../../src/shell/ClusterSettings.ts"
+import { controllerName, GroupMembership } from "../../../../src/shell/GroupMembership.ts"
+import { handleMembershipGossip } from "../../../../src/shell/shards/MembershipGossip.ts"
+import { ShardedPeers } from "../../../../src/shell/transport/ShardedPeers.ts"
+import { placeText } from "../../../../src/wire/ServerAddresses.ts"
+
+const first = ["s1", "s2", "s3"]
+const make = () => new GroupMembership({ shards: 4, groups: new Map([[1, first], [2, ["s3", "s4"]]]), controller: first })
+const place = (port: number) => placeText({ peers: { host: "h", port }, clients: { host: "h", port: port + 1 } })
+const at = (index: number, voters: ReadonlyArray<string>, learners: ReadonlyArray<string> = []) => ({
+  index,
+  configuration: Configuration([voters], learners, Object.fromEntries([...voters, ...learners].map((id) => [id, place(index)])))
+})
+
+test("at first it is what the cluster file has, later what is committed; older news changes nothing", () => {
+  const roster = make()
+  const { groups } = roster
+  expect([groups.get(1), roster.controller, roster.namesOf("s3", false), roster.namesOf("s3", true)]).toEqual([first, first, ["1", "2", controllerName], []])
+  roster.learn("1", at(7, ["s1", "s5"], ["s6"]))
+  roster.learn("1", at(5, first))
+  expect([groups.get(1), roster.namesOf("s6", true), roster.placeOf("s5"), roster.placeOf("s2")]).toEqual([["s1", "s5"], ["1"], place(7), undefined])
+  expect([...roster.members].sort()).toEqual(["s1", "s2", "s3", "s4", "s5", "s6"])
+})
+
+test("a replica ends when its group goes on without the server, not by what was before it came", () => {
+  const roster = make()
+  expect(roster.isWithout("1", "s3")).toBe(false)
+  roster.goBy("1", at(9, ["s1", "s5"]), false)
+  roster.learn("1", at(8, first))
+  expect(roster.isWithout("1", "s5")).toBe(false)
+  roster.learn("1", at(12, first))
+  expect(roster.isWithout("1", "s5")).toBe(true)
+})
+
+test("servers that were added find each other after all have stopped, by what their own logs have, committed or not", () => {
+  const roster = make()
+  const peers = new ShardedPeers("s5", roster, new Map(), true)
+  expect(peers.dialled()).toEqual(new Map())
+  roster.goBy("1", at(9, ["s5", "s6"]), false)
+  expect([...peers.dialled().keys()]).toEqual(["s6"])
+})
+
+test("a server's disk must be known in each of its groups; only logs say who has promised something", () => {
+  const roster = make()
+  expect(roster.participantsOf(["1", "2"])).toEqual({ voters: [first, ["s3", "s4"]], logged: [] })
+  roster.learn("2", at(4, ["s3", "s5"]))
+  expect(roster.participantsOf(["1", "2"])).toEqual({ voters: [first, ["s3", "s5"]], logged: ["s3", "s5"], places: {} })
+})
+
+test("two processes tell each other what they know, whoever asks", () => {
+  const [a, b] = [make(), make()]
+  a.learn("1", at(3, ["s1"]))
+  b.learn("2", at(4, ["s4"]))
+  const ask = (one: GroupMembership) => ({ type: "membersAfter", indices: one.indices }) as const
+  // It has something to tell, and is asked back for the rest.
+  expect(handleMembershipGossip(a, handleMembershipGossip(b, ask(a)) as never)).toBeUndefined()
+  expect(handleMembershipGossip(b, ask(a))).toEqual(ask(b))
+  handleMembershipGossip(b, handleMembershipGossip(a, ask(b)) as never)
+  expect(a.indices).toEqual(b.indices)
+  expect(b.indices).toEqual({ 1: 3, 2: 4, [controllerName]: 0 })
+})
+
+describe("files needn't agree any more", () => {
+  test("on who is in a group, once its log has others", () => {
+    const roster = make()
+    const agreement = { servers: "in groups", shards: 4, controller: first, "groups.1": first, "groups.2": ["s3", "s4"], "settings.preVote": true }
+    expect(lastingIn(roster, agreement)).toEqual(agreement)
+    roster.learn("1", at(3, ["s1"]))
+    const { "groups.1": _, ...rest } = agreement
+    expect(lastingIn(roster, agreement)).toEqual(rest)
+  })
+})

@@ -1,0 +1,61 @@
+// Goal: commands that meet on a key happen one after the other, as if alone, and cost no more than few entries. Method: many at once
+// over a slow map, beside others who change the same keys; commands that fail, and clients that go away.
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import { describe, expect, test } from "vitest"
+import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommands.ts"
+import type { View } from "../../../../src/shell/resp/TransactionView.ts"
+import { bulk, integer } from "../../../../src/wire/Resp.ts"
+import { MemoryGateway } from "./fakes.ts"
+
+const add = (...keys: ReadonlyArray<string>) => ({
+  keys,
+  weight: 1,
+  run: (view: View) => {
+    for (const key of keys) view.set(key, `${Number(view.get(key) ?? "0") + 1}`)
+    return integer(Number(view.get(keys[0]!)))
+  }
+})
+
+const turnsOver = (gateway: MemoryGateway) => new OptimisticCommands({ gateway: gateway.service, now: () => performance.now(), commandTimeout: 60_000 })
+const slowly = () => Effect.sleep(1)
+
+test("64 clients count together, by few entries", async () => {
+  const gateway = new MemoryGateway(slowly)
+  const turns = turnsOver(gateway)
+  const counted = await Effect.runPromise(Effect.forEach(Array(64), () => turns.take(add("k")), { concurrency: 64 }))
+  expect(counted.map((answer) => answer.type === "integer" && answer.value)).toEqual(Array.from({ length: 64 }, (_, n) => n + 1))
+  expect(gateway.operations.filter(({ op }) => op === "cas")).toHaveLength(2)
+})
+
+test("servers that count on the same keys lose nothing, and nobody waits for ever", async () => {
+  const gateway = new MemoryGateway(slowly)
+  const servers = [turnsOver(gateway), turnsOver(gateway), turnsOver(gateway)]
+  const keys = [["a"], ["b"], ["a", "b"], ["b", "c"]]
+  const jobs = servers.flatMap((turns) => Array.from({ length: 60 }, (_, n) => turns.take(add(...keys[n % keys.length]!))))
+  await Effect.runPromise(Effect.all(jobs, { concurrency: "unbounded", discard: true }))
+  expect(["a", "b", "c"].map((key) => gateway.execute({ op: "get", key }))).toEqual(["90", "135", "45"])
+})
+
+describe("who has no turn", () => {
+  test("a client that goes away leaves the others theirs", async () => {
+    const gateway = new MemoryGateway(slowly)
+    const turns = turnsOver(gateway)
+    const [first, gone, last] = [add("k"), add("k", "gone"), add("k")].map((job) => Effect.runFork(turns.take(job)))
+    await Effect.runPromise(Fiber.interrupt(gone!))
+    expect(await Effect.runPromise(Fiber.join(first!))).toEqual(integer(1))
+    expect(await Effect.runPromise(Fiber.join(last!))).toEqual(integer(2))
+    expect(gateway.execute({ op: "get", key: "gone" })).toBeNull()
+  })
+
+  test("a mistake is everybody's who had the turn, and nobody's after that", async () => {
+    const turns = turnsOver(new MemoryGateway(slowly))
+    const broken = { ...add("k"), run: () => {
+      throw new Error("on purpose")
+    } }
+    const all = [add("k"), broken].map((job) => Effect.runFork(turns.take(job)))
+    expect(await Effect.runPromise(Fiber.join(all[0]!))).toEqual(integer(1))
+    expect((await Effect.runPromiseExit(Fiber.join(all[1]!)))._tag).toBe("Failure")
+    expect(await Effect.runPromise(turns.take({ ...add("k"), run: (view) => bulk(view.get("k")!) }))).toEqual(bulk("1"))
+  })
+})

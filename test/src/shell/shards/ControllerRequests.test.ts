@@ -1,0 +1,111 @@
+// Goal: a wish makes one configuration or none, whoever else wishes at the time, and whatever becomes of answers. Method: the
+// controller's map in memory, whose answers are withheld where the story says so.
+import * as Effect from "effect/Effect"
+import { expect, test } from "vitest"
+import type { Answer } from "../../../../src/client/Servers.ts"
+import { mapMachine } from "../../../../src/kv/Machine.ts"
+import { execute } from "../../../../src/kv/Map.ts"
+import type { Request } from "../../../../src/kv/Sessions.ts"
+import type { Wish } from "../../../../src/shards/Configs.ts"
+import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
+import { makeControllerRequests } from "../../../../src/shell/shards/ControllerRequests.ts"
+import type { ControllerReplica } from "../../../../src/shell/shards/ControllerRequests.ts"
+
+class Controller {
+  state = mapMachine.init
+  index = 0
+  leader = "s1"
+  /** Before it takes a request, and instead of its answer. */
+  before: (request: Request) => void = () => {}
+  instead: (request: Request) => Answer | undefined = () => undefined
+
+  readonly replica: ControllerReplica = {
+    id: "s1",
+    applied: Effect.sync(() => ({ state: this.state, index: 0, term: 1, leader: this.leader })),
+    ask: (request) =>
+      Effect.sync(() => {
+        this.before(request)
+        const value = mapMachine.encode(request, 0, this.state)
+        const { reply, state } = mapMachine.apply(this.state, ++this.index, { type: "command", term: 1, value })
+        this.state = state
+        return this.instead(request) ?? { type: "replied", reply: reply! }
+      })
+  }
+
+  /** So many configurations have been made. */
+  get made(): number {
+    return this.state.data.size
+  }
+}
+
+const isWrite = (request: Request) => request.type === "command" && request.operation.op === "cas"
+
+const grant = (controller: Controller, ...wishes: ReadonlyArray<Wish>) =>
+  Effect.runPromise(Effect.gen(function*() {
+    const { grant } = yield* makeControllerRequests({ replica: controller.replica, catalogue: new ConfigCache(4), groups: [1, 2, 3] })
+    return yield* Effect.forEach(wishes, grant)
+  }))
+
+test("wishes are granted one after the other", async () => {
+  const controller = new Controller()
+  const outcomes = await grant(controller, { type: "join", groups: [1, 2] }, { type: "move", shard: 1, group: 2 }, { type: "leave", groups: [2] })
+  expect(outcomes).toMatchObject([
+    { type: "done", config: { num: 1, holder: [1, 1, 2, 2] } },
+    { type: "done", config: { num: 2, holder: [2, 1, 2, 2] } },
+    { type: "done", config: { num: 3, holder: [1, 1, 1, 1] } }
+  ])
+  expect(controller.made).toBe(3)
+})
+
+test.each<readonly [wish: Wish, reason: string]>([
+  [{ type: "join", groups: [2, 1] }, "group 1 takes part already"],
+  [{ type: "join", groups: [4] }, "there is no group 4 (the cluster file has 1, 2, 3)"],
+  [{ type: "leave", groups: [2] }, "group 2 takes no part (those that do: 1)"],
+  [{ type: "move", shard: 5, group: 1 }, "there is no shard 5 (there are 1 to 4)"],
+  [{ type: "move", shard: 1, group: 1 }, "group 1 has shard 1 already"],
+  [{ type: "move", shard: 1, group: 3 }, "group 3 takes no part (those that do: 1)"]
+])("%j makes no configuration: %s", async (wish, reason) => {
+  const controller = new Controller()
+  const [, refused] = await grant(controller, { type: "join", groups: [1] }, wish)
+  expect(refused).toEqual({ type: "refused", reason })
+  expect(controller.made).toBe(1)
+})
+
+test("of two who write the same number, one thinks again", async () => {
+  const controller = new Controller()
+  controller.before = (request) => {
+    if (!isWrite(request)) return
+    controller.before = () => {}
+    const other = JSON.stringify({ num: 1, groups: [3], holder: [3, 3, 3, 3] })
+    controller.state = { ...controller.state, data: execute(controller.state.data, { op: "put", key: "1", value: other }).data }
+  }
+  expect(await grant(controller, { type: "join", groups: [1] })).toMatchObject([{ type: "done", config: { num: 2, groups: [1, 3] } }])
+})
+
+test("a lost answer doesn't make a change twice", async () => {
+  const controller = new Controller()
+  let lost = 0
+  controller.instead = (request) => isWrite(request) && ++lost < 3 ? { type: "notLeader", leader: "s1" } : undefined
+  expect(await grant(controller, { type: "join", groups: [1] })).toMatchObject([{ type: "done", config: { num: 1 } }])
+  expect(lost).toBe(3)
+  expect(controller.made).toBe(1)
+})
+
+test("who never hears what became of a change says so, and who doesn't lead takes none", async () => {
+  const controller = new Controller()
+  controller.instead = (request) => isWrite(request) ? { type: "unreachable", reason: "gone" } : undefined
+  expect(await grant(controller, { type: "join", groups: [1] })).toMatchObject([{ type: "unknown" }])
+  controller.leader = "s2"
+  expect(await grant(controller, { type: "join", groups: [1] })).toEqual([{ type: "notLeader", leader: "s2" }])
+})
+
+test("the latest configuration is the log's, not what a server remembers that was cut off while another one led", async () => {
+  const controller = new Controller()
+  const remembered = Effect.succeed({ state: controller.state, index: 0, term: 1, leader: "s1" })
+  await grant(controller, { type: "join", groups: [1] }, { type: "join", groups: [2] })
+  const cutOff = { ...controller.replica, applied: remembered }
+  const { latest } = await Effect.runPromise(makeControllerRequests({ replica: cutOff, catalogue: new ConfigCache(4), groups: [1, 2] }))
+  expect(await Effect.runPromise(latest)).toMatchObject({ type: "done", config: { num: 2 } })
+  controller.instead = () => ({ type: "unreachable", reason: "cut off" })
+  expect(await Effect.runPromise(latest)).toMatchObject({ type: "notDone" })
+})

@@ -1,0 +1,58 @@
+// Goal: every server learns of membership changes in groups that it is not in, soon, and with few messages when nothing
+// changes. Method: rosters that exchange messages directly, on virtual time.
+import * as Effect from "effect/Effect"
+import { expect, test } from "vitest"
+import { Configuration } from "../../../../src/raft/Server.ts"
+import { GroupMembership } from "../../../../src/shell/GroupMembership.ts"
+import { gossipMembership, handleMembershipGossip } from "../../../../src/shell/shards/MembershipGossip.ts"
+import type { ShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
+import { Mail } from "../../../../src/shell/Transport.ts"
+import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
+
+const newRoster = (second: ReadonlyArray<string> = ["s2", "s3"]): GroupMembership =>
+  new GroupMembership({ shards: 2, controller: ["s1"], groups: new Map([[1, ["s1"]], [2, second]]) })
+const enrolled = (index: number, ...ids: ReadonlyArray<string>) => ({ index, configuration: Configuration([ids], []) })
+
+/** The first roster asks, and the two answer each other until one has nothing to say. Returns the message types. */
+const converse = (a: GroupMembership, b: GroupMembership): ReadonlyArray<string> => {
+  const said: Array<string> = []
+  let word: ShardMessage | undefined = { type: "membersAfter", indices: a.indices }
+  while ((word?.type === "members" || word?.type === "membersAfter") && said.length < 10) {
+    word = handleMembershipGossip(said.push(word.type) % 2 === 1 ? b : a, word)
+  }
+  return said
+}
+
+test("a change reaches the other server, whichever of the two asks, and then the exchange ends", () => {
+  const [behind, ahead] = [newRoster(), newRoster()]
+  expect(converse(behind, ahead)).toEqual(["membersAfter"])
+  ahead.learn("2", enrolled(5, "s3", "s4"))
+  expect(converse(behind, ahead)).toEqual(["membersAfter", "members"])
+  expect(behind.groups.get(2)).toEqual(["s3", "s4"])
+  ahead.learn("2", enrolled(6, "s4"))
+  expect(converse(ahead, behind)).toEqual(["membersAfter", "membersAfter", "members"])
+  expect(behind.groups.get(2)).toEqual(["s4"])
+  expect(converse(ahead, behind)).toEqual(["membersAfter"])
+})
+
+/** Whom s1 asks in each of its first six intervals. `change` happens during the fourth. */
+const askedBy = (roster: GroupMembership, change: () => void): ReadonlyArray<string> =>
+  runVirtually(Effect.gen(function*() {
+    const asked: Array<string> = []
+    const mail = { send: (to: string) => Effect.sync(() => void asked.push(to)) } as unknown as Mail["Service"]
+    yield* Effect.forkScoped(Effect.provideService(gossipMembership(roster, "s1"), Mail, mail))
+    const intervals: Array<string> = []
+    for (let n = 0; n < 6; n++) {
+      yield* Effect.sleep(n === 0 ? 100 : 200)
+      intervals.push(asked.splice(0).map(String).sort().join(" "))
+      if (n === 3) change()
+    }
+    return intervals
+  }))
+
+test("a server asks one other server at a time, in turn, and all of them when it has news", () => {
+  const roster = newRoster()
+  expect(askedBy(roster, () => roster.learn("1", enrolled(3, "s1"))))
+    .toEqual(["s2 s3", "s2", "s3", "s2", "s2 s3", "s3"])
+  expect(askedBy(newRoster(["s1"]), () => {}).join("")).toBe("")
+})

@@ -1,0 +1,149 @@
+// Goal: whoever takes part is reached, and nobody else. Method: transports of this machine that are told of configurations.
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as net from "node:net"
+import { afterEach, describe, expect, test } from "vitest"
+import { Standing } from "../../../../src/shell/identity/IdentityService.ts"
+import type { Introduction, Participants } from "../../../../src/shell/identity/IdentityService.ts"
+import { frame, FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
+import { encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
+import { freePorts } from "../../../../check/tools/support/freePorts.ts"
+import { until } from "../../../../check/tools/support/until.ts"
+import { optionsFor, type Running, start as startOne, vote } from "./transports.ts"
+
+const running = new Set<Running>()
+const start = async (...how: Parameters<typeof startOne>) => {
+  const one = await startOne(...how)
+  running.add(one)
+  return one
+}
+afterEach(async () => {
+  for (const one of running) await one.close()
+  running.clear()
+})
+
+/** As `s1`, `s2`, …: all but the last `joining` are whom the cluster began with, and know only each other. */
+const cluster = async (count: number, joining: number) => {
+  const all = optionsFor(await freePorts(count))
+  const first = all.slice(0, count - joining).map(({ id }) => id)
+  return all.map((options) => ({
+    ...options,
+    first: first.includes(options.id) ? first : [],
+    peers: first.includes(options.id) ? new Map([...options.peers].filter(([j]) => first.includes(j))) : new Map()
+  }))
+}
+
+/** Both ways, again and again, since what is sent before there is a connection may be lost. */
+const talk = (a: Running, b: Running) =>
+  until(`${a.id} and ${b.id} talk`, () => {
+    a.send(vote(a.id, b.id, 1))
+    b.send(vote(b.id, a.id, 1))
+    return [[a, b], [b, a]].every(([from, to]) => to!.received.some(({ message }) => message.source === from!.id))
+  })
+
+describe("a new server", () => {
+  test("is called where the log says, and can answer, though it knows nobody", async () => {
+    const [o1, o2, o3] = await cluster(3, 1)
+    const [s1, s2, s3] = [await start(o1!), await start(o2!), await start(o3!)]
+    await s1.goBy(5, [["s1", "s2", "s3"]], { committed: false, ports: { s3: s3.port } })
+    await talk(s1, s3)
+    // Who hasn't heard of it yet lets it in as soon as it has.
+    expect(s2.counts("s3")).toBeUndefined()
+    await s2.goBy(5, [["s1", "s2", "s3"]], { ports: { s3: s3.port } })
+    await talk(s2, s3)
+  })
+
+  test("learns who votes, for its disk to count", async () => {
+    const [o1, o2] = await cluster(2, 1)
+    const told: Array<Participants> = []
+    const own = Layer.effect(Standing, Standing.useSync((trusting) => Standing.of({
+      ...trusting,
+      goBy: (participants) => Effect.sync(() => void told.push(participants))
+    }))).pipe(Layer.provide(Standing.trusting))
+    const [s1] = [await start(o1!), await start(o2!, { standing: own })]
+    await s1.goBy(5, [["s1"], ["s1", "s2"]], { ports: { s2: o2!.listen.port } })
+    await until("it is told", () => told.length > 0)
+    expect(told).toEqual([{ voters: [["s1"], ["s1", "s2"]], places: {} }])
+  })
+})
+
+describe("a removed server", () => {
+  test("is let go when that is committed, and learns why", async () => {
+    const [s1, s2, s3] = await Promise.all((await cluster(3, 0)).map((options) => start(options)))
+    await talk(s1!, s3!)
+    await talk(s2!, s3!)
+    await s1!.goBy(5, [["s1", "s2"]], { committed: false })
+    expect(s1!.counts("s3").out.connected).toBe(true)
+    for (const one of [s1!, s2!]) await one.goBy(5, [["s1", "s2"]])
+    await until("it is let go", () => s1!.counts("s3") === undefined)
+    await until("it knows", () => s3!.removed())
+    await until("why", () => s3!.log.some((line) => line.includes("refused: s3 was removed from this cluster, by index 5")))
+    await talk(s1!, s2!)
+  })
+})
+
+describe("disks:", () => {
+  /** Refuses whoever has another disk than `known`. */
+  const knowing = (known: string, own = known) => {
+    const other = ({ disk, id }: Introduction) => Effect.succeed(disk === known ? undefined : `another disk of ${id}`)
+    return Layer.effect(Standing, Standing.useSync((trusting) => Standing.of({
+      ...trusting,
+      own: { disk: own, starts: 1, blank: false },
+      meet: other,
+      welcomed: other
+    }))).pipe(Layer.provide(Standing.trusting))
+  }
+
+  test("who has another one is refused by whoever calls it and whomever it calls, with the reason", async () => {
+    const [o1, o2] = await cluster(2, 0)
+    const [s1, s2] = [await start(o1!, { standing: knowing("a") }), await start(o2!, { standing: knowing("a", "b") })]
+    await until("both lines", () =>
+      s1.log.some((line) => line.includes(`s1 refused a connection of "s2" (127.0.0.1): another disk of s2`))
+      && s1.log.some((line) => /s1 has no connection to s2 .*: another disk of s2/.test(line)))
+    await until("its own line", () => s2.log.some((line) => /s2 has no connection to s1 .*: refused: another disk of s2/.test(line)))
+    s1.send(vote("s1", "s2", 1))
+    s2.send(vote("s2", "s1", 1))
+    expect([s1, s2].map(({ counts, id }) => counts(id === "s1" ? "s2" : "s1").out.connections)).toEqual([0, 0])
+  })
+
+  test("a waiting server is called by the id that replaces its own, and takes only a later one", async () => {
+    const [o1, o2] = await cluster(2, 0)
+    const adopted: Array<string> = []
+    const waiting = Layer.effect(Standing, Standing.useSync((trusting) => Standing.of({
+      ...trusting,
+      adopt: (id) => Effect.sync(() => adopted.push(id) > 0)
+    }))).pipe(Layer.provide(Standing.trusting))
+    const [s1, s2] = [await start(o1!), await start({ ...o2!, id: "s2.2" }, { standing: waiting })]
+    await until("s2 isn't there", () => s2.log.some((line) => line.includes(`looks for "s2", but this is s2.2`)))
+    await s1.goBy(5, [["s1", "s2", "s2.3"]])
+    await until("it has the id", () => adopted.length > 0)
+    expect(new Set(adopted)).toEqual(new Set(["s2.3"]))
+  })
+})
+
+test("members with older programs are known, and aren't told what they don't understand", async () => {
+  const [o1, o2, o3] = await cluster(3, 0)
+  const bodies: Array<string> = []
+  const older = net.createServer((socket) => {
+    const splitter = new FrameSplitter(longestFrame)
+    socket.on("error", () => {})
+    socket.on("data", (chunk) => {
+      bodies.push(...(splitter.push(chunk) as ReadonlyArray<Buffer>).map(String))
+      // What they say.
+      if (bodies.length === 1) socket.write(frame(`{"protocol":"lockstep-peer","version":2,"welcome":true,"takes":["mail","parts"]}`))
+    })
+  }).listen(o2!.listen)
+  try {
+    const [s1, s3] = [await start(o1!), await start(o3!)]
+    await talk(s1, s3)
+    await until("a connection", () => s1.counts("s2").out.connected)
+    expect(s1.understood()).toEqual(["s2"])
+    const last = vote("s1", "s2", 2)
+    s1.send({ number: 1, position: 1, message: { type: "TimeoutNowRequest", source: "s1", dest: "s2", term: 1 } }, last)
+    const parcels = () => bodies.filter((body) => body.startsWith("[["))
+    await until("a message", () => parcels().length > 0)
+    expect(parcels()).toEqual([String(encodeParcels([last]))])
+  } finally {
+    older.close()
+  }
+})
