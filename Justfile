@@ -18,12 +18,12 @@ setup:
 check *ARGS: setup
     @node cli/main.ts check "$@"
 
-# The test suite, after the type checker and the linter (which leaves the files in .oxlintignore as they are).
+# The type checker, the linter and the quick tests. With --all, every test; with a path, the tests there.
 test *ARGS: setup
     @tsc -p . && tsc -p check/tools/pages/browser
     @oxlint --ignore-path=.oxlintignore
     @node test/support/Program.ts
-    @vitest run "$@"
+    @case "${1-}" in "") vitest run --mode quick;; --all) shift; vitest run "$@";; *) vitest run "$@";; esac
 
 # Any command: `just lockstep explore election`.
 [no-exit-message]

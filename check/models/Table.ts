@@ -17,7 +17,7 @@ export const Pinned = Schema.Struct({
   edges: Schema.Boolean,
   /** The day: `2026-12-31`. */
   date: Schema.optionalKey(Schema.String),
-  /** The graph of the TypeScript (`digestOf`), and all that TLC read (`tlcReads`): of others the pin says nothing. */
+  /** The graph of the TypeScript (`digestOf`), and all that TLC read (`tlcInputsDigest`): of others the pin says nothing. */
   graph: Schema.optionalKey(Schema.String),
   reads: Schema.optionalKey(Schema.String)
 })

@@ -26,7 +26,7 @@ export interface ShardsOptions {
   readonly roster?: GroupMembership
   /** This server, which others hear of that. */
   readonly id?: ServerId
-  /** Of a shard on its way (`HandoverOptions`). */
+  /** Of a shard on its way (`MigrationDriverOptions`). */
   readonly pieceSize?: number
   /** Whether shards may be converted to intents now: no server is known to run an earlier version. Absent: always. */
   readonly converts?: () => boolean

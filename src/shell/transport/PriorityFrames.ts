@@ -21,7 +21,7 @@ export const isPriorityFrame = (body: Buffer): boolean => body[0] === mark.charC
 export interface Line {
   /** What can't leave as a note at once goes as any letter. */
   readonly say: (text: string) => void
-  /** A body that `isNote`. */
+  /** A body that `isPriorityFrame`. */
   readonly take: (body: Buffer) => void
 }
 

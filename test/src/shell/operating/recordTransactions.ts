@@ -19,7 +19,7 @@ import { joinGroups, layout, redisAt, shards } from "./sharded.ts"
 import { archiveOf, backup, type Interrupted, malformedLock, transactions, ttl } from "./recordedTransactions.ts"
 
 const { Commit, Finish, LockKeys, recordOf, recordText } = await import(releaseFile("src/shards/Transactions.ts"))
-const { swapWords } = await import(releaseFile("src/client/swapArguments.ts"))
+const { swapWords } = await import(releaseFile("src/client/swapWords.ts"))
 
 /** The reply of the first server that does not refuse. */
 const askLeader = async (servers: ReadonlyArray<Ask>, words: ReadonlyArray<string>): Promise<string> => {
