@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os"
-import { defineConfig } from "vitest/config"
+import { defaultExclude, defineConfig } from "vitest/config"
 import { BaseSequencer } from "vitest/node"
 import type { TestSpecification } from "vitest/node"
 
@@ -16,8 +16,17 @@ class InTurns extends BaseSequencer {
   }
 }
 
-export default defineConfig({
+/** These tests start many processes or install packages. `just test` leaves them out, and `just test --all` runs them. */
+const slow = [
+  "test/{bench,cli,docs,package}/**",
+  "test/check/{suite,zoo}/**",
+  "test/check/runs/{nemesis,conformance/campaign}/**",
+  "test/src/shell/{operating,resp/clients}/**"
+]
+
+export default defineConfig(({ mode }) => ({
   test: {
+    exclude: [...defaultExclude, ".cache/**", "dist/**", ...(mode === "quick" ? slow : [])],
     setupFiles: ["test/support/titles.ts"],
     sequence: { sequencer: InTurns },
     // One more than processors: many tests wait for others' disks, elections and answers.
@@ -29,4 +38,4 @@ export default defineConfig({
     // One installs the package four times.
     hookTimeout: 1_800_000
   }
-})
+}))
