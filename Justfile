@@ -20,7 +20,7 @@ check *ARGS: setup
 
 # The type checker, the linter and the quick tests. With --all, every test; with a path, the tests there.
 test *ARGS: setup
-    @tsc -p . && tsc -p check/tools/pages/browser
+    @tsc -p . && tsc -p check/tools/pages/browser && tsc -p check/playground/page
     @oxlint --ignore-path=.oxlintignore
     @node test/support/Program.ts
     @case "${1-}" in "") vitest run --mode quick;; --all) shift; vitest run "$@";; *) vitest run "$@";; esac
@@ -29,6 +29,11 @@ test *ARGS: setup
 [no-exit-message]
 lockstep *ARGS: setup
     @node cli/main.ts "$@"
+
+# The playground in your browser: see Raft, steer it and break it.
+[no-exit-message]
+playground *ARGS: setup
+    @node cli/main.ts playground "$@"
 
 # Three servers on this machine; the leader is killed while a client writes.
 demo: setup

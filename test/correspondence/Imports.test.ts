@@ -26,6 +26,7 @@ const rooms: Readonly<Record<string, { readonly rooms: ReadonlyArray<string>; re
   "check/models": { rooms: ["src", ...tools], packages: true },
   "check/runs": { rooms: ["src", ...tools, "check/models"], packages: true },
   "check/zoo": { rooms: ["src", ...tools, "check/models", "check/runs"], packages: true },
+  "check/playground": { rooms: ["src", ...tools, "check/models", "check/runs", "check/zoo"], packages: true },
   "check/suite": { rooms: checks, packages: true },
   "cli": { rooms: checks, packages: true },
   "examples": { rooms: checks, packages: true },

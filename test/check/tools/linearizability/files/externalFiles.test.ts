@@ -50,7 +50,9 @@ describe("what checked nothing is never ok", () => {
   test("processes may have names", async () => {
     const events = (process: unknown) =>
       JSON.stringify([{ process, type: "invoke", f: "read", value: null }, { process, type: "ok", f: "read", value: 2 }])
-    for (const process of ["0", "worker-1", 3]) expect(await found(events(process))).toMatch(/^illegal register client [03]'s read/)
+    for (const process of ["0", "worker-1", 3]) {
+      expect(await found(events(process))).toMatch(new RegExp(`^illegal register client "?${process}"?'s read`))
+    }
     expect(await found(events("nemesis"))).toMatch(/^unknown .* 2 events of nemesis/)
     for (const process of [1.5, "", { id: 1 }]) expect(await found(events(process))).toMatch(/is neither an integer nor a name$/)
     // In EDN a name may be a keyword or a symbol. What only tells of itself is no client.
