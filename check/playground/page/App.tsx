@@ -1,0 +1,40 @@
+/**
+ * The layout. Each component fills one `.area-*` box. Sizes in pixels at 1366 × 768 (other windows scale like a slide):
+ *
+ *     top bar      1366 × 40
+ *     lesson       1350 × 64
+ *     middle       1158 × 306, beside the invariants, 186 × 306
+ *     timeline     1350 × 84
+ *     why          1350 × 244
+ *
+ * Up to a width of 1000 pixels the boxes are stacked, are as high as their content, and the page scrolls.
+ */
+import type { JSX } from "preact"
+import { CheckerDialog } from "./checker/CheckerDialog.tsx"
+import { ClusterRow } from "./cluster/ClusterRow.tsx"
+import { ErrorLine } from "./frame/ErrorLine.tsx"
+import { Timeline } from "./frame/Timeline.tsx"
+import { TopBar } from "./frame/TopBar.tsx"
+import { ModelView } from "./layers/ModelView.tsx"
+import { LessonBar } from "./lessons/LessonBar.tsx"
+import { useSession } from "./session/session.ts"
+import { Invariants } from "./why/Invariants.tsx"
+import { WhyPanel } from "./why/WhyPanel.tsx"
+
+export const App = (): JSX.Element => {
+  const { node } = useSession()
+  return (
+    <>
+      <TopBar />
+      <main class="areas">
+        <div class="area-lesson"><LessonBar /></div>
+        <div class="area-middle">{node.moment.kind === "model" ? <ModelView /> : <ClusterRow />}</div>
+        <div class="area-invariants"><Invariants /></div>
+        <div class="area-timeline"><Timeline /></div>
+        <div class="area-why"><WhyPanel /></div>
+      </main>
+      <CheckerDialog />
+      <ErrorLine />
+    </>
+  )
+}

@@ -1,0 +1,1 @@
+export const Timeline = () => <section class="panel" />
