@@ -1,5 +1,4 @@
 /** Explores all reachable worlds of a model, breadth first, in one thread. */
-import { setImmediate } from "node:timers/promises"
 import { Graph } from "./Graph.ts"
 import { Locals } from "./Locals.ts"
 import type { Model } from "./Model.ts"
@@ -18,12 +17,15 @@ const batch = 512
 /** Milliseconds after which other tasks, and the signal's, get their turn. */
 const slice = 50
 
+/** Lets other tasks run. A browser has no `setImmediate`. */
+const nextTask = (): Promise<void> => new Promise((done) => (globalThis.setImmediate ?? setTimeout)(done))
+
 /**
  * Explores a model to exhaustion, to the end of the level in which a violation is found, or until it is stopped.
  * Rejects only when the model itself is malformed (a predicate's name used twice, a budget that the root lacks).
  */
 export const explore = async <A, M, G>(model: Model<A, M, G>, options: Options = {}): Promise<Exploration<A, M, G>> => {
-  const { memory = Infinity, onProgress, signal } = options
+  const { memory = Infinity, onProgress, progressInterval = 1000, signal } = options
   const began = performance.now()
   const locals = new Locals(model)
   const worlds = new Worlds(emptyTables(locals.width, ints))
@@ -66,10 +68,10 @@ export const explore = async <A, M, G>(model: Model<A, M, G>, options: Options =
       if (stopped === "memory") expanded = first
       if (performance.now() - yielded < slice) continue
       fits(worlds.bytes + search.bytes)
-      await setImmediate()
+      await nextTask()
       if (signal?.aborted === true) stopped ??= "aborted"
       yielded = performance.now()
-      if (yielded - reported < 1000) continue
+      if (yielded - reported < progressInterval) continue
       reported = yielded
       onProgress?.({
         states: worlds.count,

@@ -9,6 +9,8 @@ export interface Options {
   readonly memory?: number
   /** Called about once a second. */
   readonly onProgress?: (progress: Progress) => void
+  /** Milliseconds between two calls of `onProgress` by `explore`, instead of a second. */
+  readonly progressInterval?: number
 }
 
 /** One world of a counterexample, and the step that led to it; the first one has label `Init` and no actor. */
