@@ -1,0 +1,31 @@
+/** What the build puts into the playground's page, beside its script. */
+import type { ModelSpec } from "../models/Table.ts"
+import type { Mutant } from "../zoo/mutants/Mutant.ts"
+
+/** Texts by file, from the project's directory: `src/raft/Commit.ts`, `spec/Commit.tla`. */
+export type Texts = Readonly<Record<string, string>>
+
+/** A model without its pins, except for the pinned number of states. */
+export type OfferedModel = ModelSpec & { readonly distinct?: number }
+
+/** The run that a page starts with. */
+export interface Opened {
+  /** The text of a scenario. */
+  readonly scenario?: string
+  /** The id of a mutant. */
+  readonly mutant?: string
+}
+
+export interface Data {
+  /** The rule files and their TLA+ counterparts, byte for byte. */
+  readonly texts: Texts
+  /** All other code that runs the rules, as CommonJS modules. The module `api` is page/engine/api.ts. */
+  readonly modules: Texts
+  /** The models of the table and of the zoo, by name. */
+  readonly models: Readonly<Record<string, OfferedModel>>
+  /** The mutants that change only rule files. */
+  readonly mutants: ReadonlyArray<Mutant>
+  /** The files `lessons/NAME.txt`, by name, in alphabetical order. */
+  readonly lessons: Texts
+  readonly opened?: Opened
+}

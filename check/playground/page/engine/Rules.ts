@@ -1,0 +1,75 @@
+/** The engine, linked to one version of the rules: the correct ones, a mutant, or the user's edit. */
+import { mutate } from "../../../zoo/mutants/Mutant.ts"
+import type { Data, Texts } from "../../Data.ts"
+import { ruleFiles } from "../../ruleFiles.ts"
+import { compile } from "./compile.ts"
+import type { Compiled, Sites } from "./compile.ts"
+import { link, tracer } from "./link.ts"
+import type { Engine, Tracer } from "./link.ts"
+
+export type { Range, Site, Sites } from "./compile.ts"
+export type { Call, Engine, Recorded } from "./link.ts"
+
+export interface RuleChanges {
+  /** The id of a mutant. */
+  readonly mutant?: string | undefined
+  /** Whole texts by file. They replace the mutant's. */
+  readonly edits?: Texts | undefined
+}
+
+/** The rules as text and as code. Nothing of them has run yet. */
+export interface CompiledRules {
+  /** The TypeScript and the TLA+, with the changes. */
+  readonly texts: Texts
+  readonly sitesOf: (file: string) => Sites
+  /** For a worker: `link(plainCode)` is the engine at full speed. */
+  readonly plainCode: Texts
+  /** For a worker: `link(probedCode, tracer())` is the engine whose errors name their file and line. */
+  readonly probedCode: Texts
+}
+
+export interface Rules extends CompiledRules {
+  readonly engine: Engine
+  /** Runs a function that uses `engine`, and lists the rules that it calls. */
+  readonly record: Tracer["record"]
+}
+
+const cache = new Map<string, Compiled>()
+
+const compiled = (file: string, text = ""): Compiled => {
+  const key = `${file}\n${text}`
+  const result = cache.get(key) ?? compile(file, text)
+  cache.set(key, result)
+  return result
+}
+
+const mutated = ({ mutants, texts }: Data, id: string): Texts => {
+  const mutant = mutants.find((candidate) => candidate.id === id)
+  if (mutant === undefined) throw new Error(`the playground has no mutant ${id}`)
+  const edits = [mutant.given?.code, mutant.given?.spec, mutant.edits, mutant.spec].flatMap((some) => some ?? [])
+  return Object.fromEntries(mutate(id, edits.filter(({ file }) => file in texts), (file) => texts[file] ?? ""))
+}
+
+/** Throws a one-line error if the mutant is unknown or an edit cannot be parsed. */
+export const compileRules = (data: Data, { edits, mutant }: RuleChanges = {}): CompiledRules => {
+  const texts = { ...data.texts, ...(mutant === undefined ? {} : mutated(data, mutant)), ...edits }
+  const code = (kind: "plain" | "probed"): Texts => ({
+    ...data.modules,
+    ...Object.fromEntries(ruleFiles.map((file) => [file, compiled(file, texts[file])[kind]]))
+  })
+  return {
+    texts,
+    sitesOf: (file) => compiled(file, texts[file]),
+    probedCode: code("probed"),
+    get plainCode(): Texts {
+      return code("plain")
+    }
+  }
+}
+
+/** Compiles the rules, and links the engine to them. Throws as `compileRules` does. */
+export const linkRules = (data: Data, changes: RuleChanges = {}): Rules => {
+  const rules = compileRules(data, changes)
+  const probes = tracer()
+  return Object.assign(rules, { engine: link(rules.probedCode, probes), record: probes.record })
+}

@@ -1,0 +1,110 @@
+/**
+ * Links compiled modules, and records the calls of rules. `link` and `tracer` refer to nothing outside themselves, so
+ * a worker can get them as text: `${link}`.
+ */
+import type { Texts } from "../../Data.ts"
+import type * as api from "./api.ts"
+
+export type Engine = typeof api
+
+/** One call of a top-level function of a rule file. */
+export interface Call {
+  readonly file: string
+  readonly name: string
+  /** The number of recorded calls around this one. */
+  readonly depth: number
+  readonly args: ReadonlyArray<unknown>
+  result?: unknown
+  /** The last value at each site that was reached, by index in `sitesOf(file).sites`, in the order of first arrival. */
+  readonly seen: Map<number, unknown>
+}
+
+export interface Recorded<A> {
+  readonly result: A
+  /** In the order in which the calls began. */
+  readonly calls: ReadonlyArray<Call>
+}
+
+type Rule = (...args: Array<unknown>) => unknown
+
+/** The probes that compiled rules call, and the way to read them. */
+export interface Tracer {
+  readonly at: (site: number, line: number, value: unknown) => unknown
+  /** One turn of a loop. */
+  readonly turn: (line: number) => void
+  readonly rule: (file: string, name: string, line: number, rule: Rule) => Rule
+  readonly record: <A>(run: () => A) => Recorded<A>
+}
+
+/** A rule that throws, or exceeds a million calls and loop turns, throws a `RuleError` that begins with `file:line`. */
+export const tracer = (): Tracer => {
+  let calls: Array<Call> | undefined
+  let current: Call | undefined
+  let [depth, fuel, line] = [0, 1e6, 0]
+  const turn = (at: number): void => {
+    line = at
+    if (--fuel < 0) throw new Error("the rule does not terminate")
+  }
+  const placed = (file: string, error: unknown): Error => {
+    if (error instanceof Error && error.name === "RuleError") return error
+    const reason = error instanceof Error ? error.message : String(error)
+    return Object.assign(new Error(`${file}:${line}: ${reason}`), { name: "RuleError" })
+  }
+  return {
+    turn,
+    at: (site, at, value) => {
+      line = at
+      current?.seen.set(site, value)
+      return value
+    },
+    rule: (file, name, first, rule) => {
+      const traced: Rule = (...args) => {
+        const [outer, outerLine] = [current, line]
+        const call: Call | undefined = calls && { file, name, depth, args, seen: new Map() }
+        if (call !== undefined) calls?.push(call)
+        current = call
+        depth++
+        try {
+          turn(first)
+          const result = rule(...args)
+          if (call !== undefined) call.result = result
+          return result
+        } catch (error) {
+          throw placed(file, error)
+        } finally {
+          current = outer
+          line = outerLine
+          if (--depth === 0) fuel = 1e6
+        }
+      }
+      return Object.defineProperty(traced, "name", { value: name })
+    },
+    record: (run) => {
+      const outer = calls
+      const own: Array<Call> = calls = []
+      try {
+        return { result: run(), calls: own }
+      } finally {
+        calls = outer
+      }
+    }
+  }
+}
+
+/** Runs the modules that `api` needs, each once. Modules that were compiled with probes need a tracer. */
+export const link = (code: Texts, probes?: Tracer): Engine => {
+  const made = new Map<string, object>()
+  const load = (file: string): object => {
+    const known = made.get(file)
+    if (known !== undefined) return known
+    if (!Object.hasOwn(code, file)) throw new Error(`the playground has no module ${file}`)
+    const exports = {}
+    made.set(file, exports)
+    const require = (path: string): object =>
+      load(path.startsWith(".") ? new URL(path, `file:///${file}`).pathname.slice(1) : path)
+    // oxlint-disable-next-line no-new-func -- The rules are text, so that a mutant or an edit is just another text.
+    new Function("require", "exports", "$probe", `"use strict";${code[file]}`)(require, exports, probes)
+    return exports
+  }
+  return load("api") as Engine
+}
