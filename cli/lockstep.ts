@@ -35,6 +35,10 @@ const subcommands = await Promise.all([
     command("check", "Run every kind of check, and end with a summary table", async () => (await import("./commands/check.ts")).check)
   ),
   group(
+    "LEARNING RAFT",
+    command("playground", "See Raft in a browser: steer it, break it, and model-check it", async () => (await import("./commands/playground.ts")).playground)
+  ),
+  group(
     "MODELS",
     command("models", "List the models: their bounds, and what their state graphs have", async () => (await import("./commands/models.ts")).models),
     command("explore", "Visit every state that the TypeScript rules reach in a model", async () => (await import("./commands/explore.ts")).explore),

@@ -4,7 +4,7 @@ const namesByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
     "Alone", "Commit", "Election", "Membership", "Message", "Raft", "Read", "ReadRound", "Replication", "Server",
     "Snapshot", "Transfer", "Vouch", "World"
   ],
-  "src/kv": ["Client", "Sessions"],
+  "src/kv": ["Client", "Locks", "Sessions"],
   "src/shards": ["Coordinator", "Group", "Intents"]
 }
 

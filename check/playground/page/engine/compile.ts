@@ -75,12 +75,19 @@ const generate = (file: string, text: string, program: Program, hasProbes: boole
     return out + text.slice(at, node.end)
   }
 
+  const probe = ({ start, end, loc }: Node, site: Omit<Site, keyof Range>): string =>
+    `$probe.at(${sites.push({ start, end, ...site }) - 1},${loc?.start.line}`
+
+  /** A function's result is a condition if it is a comparison. */
+  const returned = (node: AnyNode, depth: number): string =>
+    hasProbes && depth === 1 && node.type === "BinaryExpression" && /^([=!]==|[<>]=?)$/.test(node.operator)
+      ? ` ${probe(node, { kind: "test" })},${emit(node, depth)})`
+      : emit(node, depth)
+
   /** `depth` counts the functions around the node. Inner functions run many times in a call, and get no probes. */
   const emit = (node: AnyNode, depth: number): string => {
     const isProbed = hasProbes && depth === 1
     const plain = (child: AnyNode): string => emit(child, depth)
-    const probe = ({ start, end, loc }: Node, site: Omit<Site, keyof Range>): string =>
-      `$probe.at(${sites.push({ start, end, ...site }) - 1},${loc?.start.line}`
     const probed = (child: AnyNode, site: Omit<Site, keyof Range>): string =>
       isProbed ? `${probe(child, site)},(${plain(child)}))` : plain(child)
     const test = (child: AnyNode): string => isLogic(child) ? plain(child) : probed(child, { kind: "test" })
@@ -93,7 +100,9 @@ const generate = (file: string, text: string, program: Program, hasProbes: boole
       case "Identifier":
         return node.name
       case "ArrowFunctionExpression":
-        return `(${node.params.map((param) => emit(param, depth + 1)).join(",")})=>${emit(node.body, depth + 1)}`
+        return `(${node.params.map((param) => emit(param, depth + 1)).join(",")})=>${returned(node.body, depth + 1)}`
+      case "ReturnStatement":
+        return copy(node, (child) => returned(child, depth))
       case "FunctionDeclaration":
       case "FunctionExpression":
         return copy(node, (child) => emit(child, depth + 2))

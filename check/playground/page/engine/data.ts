@@ -1,4 +1,6 @@
 /** The data that the build has put into this page. */
 import type { Data } from "../../Data.ts"
 
-export const data: Data = JSON.parse(document.getElementById("data")?.textContent ?? "")
+const textOf = (id: string): string => document.getElementById(id)?.textContent ?? ""
+
+export const data: Data = { ...JSON.parse(textOf("data")), opened: JSON.parse(textOf("opened")) }

@@ -15,7 +15,7 @@ export interface Call {
   readonly depth: number
   readonly args: ReadonlyArray<unknown>
   result?: unknown
-  /** The last value at each site that was reached, by index in `sitesOf(file).sites`, in the order of first arrival. */
+  /** The last value at each site that was reached, by index in `sitesOf(file).sites`, in the order of evaluation. */
   readonly seen: Map<number, unknown>
 }
 
@@ -54,6 +54,7 @@ export const tracer = (): Tracer => {
     turn,
     at: (site, at, value) => {
       line = at
+      current?.seen.delete(site)
       current?.seen.set(site, value)
       return value
     },
@@ -98,11 +99,10 @@ export const link = (code: Texts, probes?: Tracer): Engine => {
     const known = made.get(file)
     if (known !== undefined) return known
     if (!Object.hasOwn(code, file)) throw new Error(`the playground has no module ${file}`)
-    const exports = {}
+    const exports = Object.defineProperty({}, "__esModule", { value: true, configurable: true })
     made.set(file, exports)
     const require = (path: string): object =>
       load(path.startsWith(".") ? new URL(path, `file:///${file}`).pathname.slice(1) : path)
-    // oxlint-disable-next-line no-new-func -- The rules are text, so that a mutant or an edit is just another text.
     new Function("require", "exports", "$probe", `"use strict";${code[file]}`)(require, exports, probes)
     return exports
   }

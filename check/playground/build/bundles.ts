@@ -1,0 +1,64 @@
+/** Bundles the playground's code: the page's script, and the engine without its rule files. */
+import { readFileSync } from "node:fs"
+import { join, posix, relative } from "node:path"
+import { rolldown } from "rolldown"
+import type { InputOptions, OutputOptions, Plugin } from "rolldown"
+import type { Texts } from "../Data.ts"
+import { ruleFiles } from "../ruleFiles.ts"
+
+export const root = join(import.meta.dirname, "../../..")
+export const read = (file: string): string => readFileSync(join(root, file), "utf8")
+
+const page = join(root, "check/playground/page")
+const fileOf = (path: string): string => relative(root, path).replaceAll("\\", "/")
+
+const bundle = async (input: InputOptions, output: OutputOptions): Promise<Texts> => {
+  const build = await rolldown({
+    cwd: root,
+    platform: "browser",
+    resolve: { alias: { "node:util": join(page, "engine/isDeepStrictEqual.ts") } },
+    transform: { jsx: { runtime: "automatic", importSource: "preact" } },
+    onLog: (level, log, report) => report(log.code === "UNRESOLVED_IMPORT" ? "error" : level, log),
+    ...input
+  })
+  try {
+    const chunks = (await build.generate({ minify: true, comments: false, ...output })).output
+    return Object.fromEntries(chunks.map((chunk) => [chunk.fileName, chunk.type === "chunk" ? chunk.code : ""]))
+  } finally {
+    await build.close()
+  }
+}
+
+/** The modules that the rule files import, directly or not, and that are no rule files themselves. */
+const supportFiles = (): ReadonlyArray<string> => {
+  const files = new Set(ruleFiles)
+  for (const file of files) {
+    for (const [, path = ""] of read(file).matchAll(/^import (?!type\b)[^"]*"(\.[^"]+)"/gm)) {
+      files.add(posix.join(posix.dirname(file), path))
+    }
+  }
+  return [...files].filter((file) => !ruleFiles.includes(file))
+}
+
+/** Leaves the imports of these files to the linker, under their names from the project's directory. */
+const linkedLater = (files: ReadonlyArray<string>): Plugin => ({
+  name: "linked-later",
+  resolveId: (id, importer) => {
+    const file = importer !== undefined && id.startsWith(".") ? fileOf(join(importer, "..", id)) : ""
+    return files.includes(file) ? { id: file, external: true } : null
+  }
+})
+
+/** The engine as CommonJS modules: `api`, and each module that the rule files need. */
+export const engineModules = (): Promise<Texts> => {
+  const support = supportFiles()
+  const input = Object.fromEntries(support.map((file) => [file, join(root, file)]))
+  return bundle(
+    { input: { ...input, api: join(page, "engine/api.ts") }, plugins: [linkedLater([...ruleFiles, ...support])] },
+    // Properties go by the names of their functions.
+    { format: "cjs", keepNames: true, entryFileNames: "[name]", chunkFileNames: "[name].js", esModule: true }
+  )
+}
+
+export const pageScript = async (): Promise<string> =>
+  Object.values(await bundle({ input: join(page, "main.tsx") }, { format: "iife" })).join("")

@@ -1,0 +1,32 @@
+/** `node main.ts FILE` builds the playground: one HTML file whose Content-Security-Policy forbids every request. */
+import { createHash } from "node:crypto"
+import { globSync, writeFileSync } from "node:fs"
+import { jsonElement } from "../jsonElement.ts"
+import { pageScript, read, root } from "./bundles.ts"
+import { pageData } from "./pageData.ts"
+
+const theme = "check/playground/page/theme.css"
+const sheets = globSync("check/playground/page/*/**/*.css", { cwd: root }).toSorted()
+const style = [theme, ...sheets].map(read).join("").replaceAll(/\/\*[^]*?\*\//g, "").replaceAll(/\n\s*/g, "\n")
+
+const [code, data] = await Promise.all([pageScript(), pageData()])
+const script = code.replaceAll(/<(?=\/script|!--)/gi, "\\x3C")
+const digest = createHash("sha256").update(script).digest("base64")
+// The rules run from their text, which needs `unsafe-eval`. Workers start from blobs.
+const policy = "default-src 'none'; base-uri 'none'; form-action 'none'; style-src 'unsafe-inline'; worker-src blob:; "
+  + `script-src 'unsafe-eval' 'sha256-${digest}'`
+
+writeFileSync(process.argv[2] ?? "playground.html", `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Lockstep Playground</title>
+<style>${style}</style>
+<noscript>The playground needs JavaScript.</noscript>
+<div id="app"></div>
+${jsonElement("opened", {})}
+${jsonElement("data", data)}
+<script>${script}</script>
+</html>
+`)

@@ -1,0 +1,44 @@
+/** Collects the rules, models, mutants and lessons that the playground offers. */
+import { globSync } from "node:fs"
+import { basename } from "node:path"
+import { layerOf } from "../../models/Layer.ts"
+import type { ModelSpec } from "../../models/Table.ts"
+import { allModels } from "../../zoo/models.ts"
+import type { Mutant } from "../../zoo/mutants/Mutant.ts"
+import { mutants } from "../../zoo/mutants/mutants.ts"
+import type { Data, OfferedModel, Texts } from "../Data.ts"
+import { ruleFiles, specFileOf } from "../ruleFiles.ts"
+import { engineModules, read, root } from "./bundles.ts"
+
+const withoutPins = ({ pinned, ...spec }: ModelSpec): OfferedModel => {
+  if (spec.layer === "raft") Reflect.deleteProperty(spec, "liveness")
+  return pinned === undefined ? spec : { ...spec, distinct: pinned.distinct }
+}
+
+/** The mutants of rule files that violate a safety property, with only those expectations. */
+const offeredMutants = (models: ReadonlyArray<ModelSpec>, texts: Texts): ReadonlyArray<Mutant> => {
+  const used = new Set(mutants.flatMap(({ expected }) => expected.map(({ model }) => model)))
+  const properties = new Set(models.filter(({ name }) => used.has(name)).flatMap((spec) =>
+    layerOf(spec).model.properties.map(({ name }) => `${spec.name} ${name}`)))
+  return mutants
+    .filter(({ edits, given }) => [...edits, ...given?.code ?? []].every(({ file }) => file in texts))
+    .map(({ story: _story, ...mutant }) => ({
+      ...mutant,
+      expected: mutant.expected.filter(({ model, name }) => properties.has(`${model} ${name}`))
+    }))
+    .filter(({ expected }) => expected.length > 0)
+}
+
+export const pageData = async (): Promise<Data> => {
+  const modules = engineModules()
+  const models = allModels()
+  const texts = Object.fromEntries([...ruleFiles, ...ruleFiles.map(specFileOf)].map((file) => [file, read(file)]))
+  const lessons = globSync("check/playground/lessons/*.txt", { cwd: root }).toSorted()
+  return {
+    texts,
+    models: Object.fromEntries(models.map((spec) => [spec.name, withoutPins(spec)])),
+    mutants: offeredMutants(models, texts),
+    lessons: Object.fromEntries(lessons.map((file) => [basename(file, ".txt"), read(file)])),
+    modules: await modules
+  }
+}

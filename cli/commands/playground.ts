@@ -1,0 +1,39 @@
+/** `lockstep playground`: opens the playground in a browser, or writes it to a file. */
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { mkdtempSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join, resolve } from "node:path"
+import { badInput } from "../common/Ending.ts"
+import { openInBrowser } from "../common/openInBrowser.ts"
+import { readFile } from "../common/readFile.ts"
+import { json, result } from "../common/results.ts"
+import { writePlayground } from "../common/writePlayground.ts"
+
+const scenario = Argument.String("scenario").pipe(
+  Argument.withDescription("a scenario file to open (default: the first lesson)"),
+  Argument.optional
+)
+
+const html = Flag.String("html").pipe(
+  Flag.withDescription("write the playground to this file, and open no browser"),
+  Flag.optional
+)
+
+const temporaryFile = Effect.try({
+  try: () => join(mkdtempSync(join(tmpdir(), "lockstep-")), "playground.html"),
+  catch: (error) => badInput(`${tmpdir()}: cannot be written: ${(error as Error).message}; use --html FILE`)
+})
+
+export const playground = Command.make("playground", { scenario, html, json }, (flags) =>
+  Effect.gen(function*() {
+    const opened = Option.isSome(flags.scenario) ? { scenario: yield* readFile(flags.scenario.value) } : {}
+    const file = Option.isSome(flags.html) ? flags.html.value : yield* temporaryFile
+    yield* writePlayground(Option.some(file), () => opened)
+    const isOpen = Option.isNone(flags.html) && (yield* Effect.promise(() => openInBrowser(file)))
+    const line = isOpen ? `The playground is open in your browser: ${file}` : `Open this file in a browser: ${file}`
+    yield* result(flags.json, { file: resolve(file), opened: isOpen }, line)
+  }))
