@@ -17,7 +17,6 @@ const bundle = async (input: InputOptions, output: OutputOptions): Promise<Texts
     cwd: root,
     platform: "browser",
     resolve: { alias: { "node:util": join(page, "engine/isDeepStrictEqual.ts") } },
-    transform: { jsx: { runtime: "automatic", importSource: "preact" } },
     onLog: (level, log, report) => report(log.code === "UNRESOLVED_IMPORT" ? "error" : level, log),
     ...input
   })

@@ -2,8 +2,8 @@
 import { useLayoutEffect, useReducer } from "preact/hooks"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Tree } from "../../../models/story/Stepper.ts"
-import { loadRules } from "../engine/rules.ts"
-import type { Rules } from "../engine/rules.ts"
+import { loadRules } from "../engine/loadRules.ts"
+import type { Rules } from "../engine/Rules.ts"
 import { endOf, Node, pathTo } from "./Node.ts"
 
 export type { Node }
