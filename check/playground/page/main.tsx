@@ -1,7 +1,20 @@
 import { render } from "preact"
 import { App } from "./App.tsx"
-import { open } from "./session/session.ts"
+import { onKeyDown } from "./frame/keyboard.ts"
+import { openDefault, openLink } from "./frame/share.ts"
 
-open({ text: "servers 3" })
-render(<App />, document.getElementById("app")!)
-document.documentElement.dataset["ready"] = ""
+/** Scales the page like a slide, so that all panels stay in view. Narrow windows stack the panels instead. */
+const fit = (): void => {
+  const zoom = innerWidth <= 1000 ? 1 : Math.min(innerWidth / 1366, Math.max(0.8, innerHeight / 768))
+  document.documentElement.style.setProperty("--zoom", String(zoom))
+}
+
+fit()
+openDefault()
+addEventListener("resize", fit)
+addEventListener("keydown", onKeyDown)
+addEventListener("hashchange", openLink)
+void openLink().then(() => {
+  render(<App />, document.getElementById("app")!)
+  document.documentElement.dataset["ready"] = ""
+})

@@ -1,13 +1,46 @@
 import type { JSX } from "preact"
-import { BugPicker } from "../checker/BugPicker.tsx"
-import { CheckerButton } from "../checker/CheckerButton.tsx"
-import { LessonPicker } from "../lessons/LessonPicker.tsx"
+import { useState } from "preact/hooks"
+import { BugPicker, CheckerButton } from "../checker/index.ts"
+import { LessonPicker } from "../lessons/index.ts"
+import { setPlaying } from "../session/session.ts"
+import { HelpDialog } from "./HelpDialog.tsx"
+import { LinkDialog } from "./LinkDialog.tsx"
+import { NewClusterDialog } from "./NewClusterDialog.tsx"
+import { ScenarioDialog } from "./ScenarioDialog.tsx"
 
-export const TopBar = (): JSX.Element => (
-  <header class="top-bar">
-    <h1>Lockstep <span>Playground</span></h1>
-    <LessonPicker />
-    <BugPicker />
-    <CheckerButton />
-  </header>
-)
+const dialogs = [
+  { label: "New cluster", key: "N", Dialog: NewClusterDialog },
+  { label: "Link", key: "L", Dialog: LinkDialog },
+  { label: "Scenario text", key: "E", Dialog: ScenarioDialog },
+  { label: "Help", key: "?", Dialog: HelpDialog }
+] as const
+
+export const TopBar = (): JSX.Element => {
+  const [shown, show] = useState<typeof dialogs[number] | undefined>(undefined)
+  return (
+    <>
+      <header class="top-bar">
+        <h1>Lockstep <span>Playground</span></h1>
+        <div class="top-bar-rules">
+          <LessonPicker />
+          <BugPicker />
+          <CheckerButton />
+        </div>
+        <nav>
+          {dialogs.map((dialog) => (
+            <button
+              aria-keyshortcuts={dialog.key}
+              onClick={() => {
+                setPlaying(false)
+                show(dialog)
+              }}
+            >
+              {dialog.label}
+            </button>
+          ))}
+        </nav>
+      </header>
+      {shown !== undefined && <shown.Dialog onClose={() => show(undefined)} />}
+    </>
+  )
+}
