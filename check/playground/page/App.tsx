@@ -10,30 +10,32 @@
  * Up to a width of 1000 pixels the boxes are stacked, are as high as their content, and the page scrolls.
  */
 import type { JSX } from "preact"
-import { CheckerDialog } from "./checker/CheckerDialog.tsx"
+import { CheckerDialog } from "./checker/index.ts"
 import { ClusterRow } from "./cluster/ClusterRow.tsx"
 import { ErrorLine } from "./frame/ErrorLine.tsx"
 import { Timeline } from "./frame/Timeline.tsx"
 import { TopBar } from "./frame/TopBar.tsx"
+import { useModelReplay } from "./frame/useModelReplay.ts"
 import { ModelView } from "./layers/ModelView.tsx"
-import { LessonBar } from "./lessons/LessonBar.tsx"
+import { LessonBar } from "./lessons/index.ts"
 import { useSession } from "./session/session.ts"
 import { Invariants } from "./why/Invariants.tsx"
 import { WhyPanel } from "./why/WhyPanel.tsx"
 
 export const App = (): JSX.Element => {
-  const { node } = useSession()
+  const session = useSession()
+  useModelReplay(session)
   return (
     <>
       <TopBar />
       <main class="areas">
         <div class="area-lesson"><LessonBar /></div>
-        <div class="area-middle">{node.moment.kind === "model" ? <ModelView /> : <ClusterRow />}</div>
+        <div class="area-checker"><CheckerDialog /></div>
+        <div class="area-middle">{session.node.moment.kind === "model" ? <ModelView /> : <ClusterRow />}</div>
         <div class="area-invariants"><Invariants /></div>
         <div class="area-timeline"><Timeline /></div>
         <div class="area-why"><WhyPanel /></div>
       </main>
-      <CheckerDialog />
       <ErrorLine />
     </>
   )

@@ -12,8 +12,6 @@ export class Node {
   next: Node | undefined
   /** The scenario's comment on this step. */
   comment: string | undefined
-  /** The correct rules would have taken this step differently. */
-  bugActsHere = false
   readonly #rules: Rules
   #calls: Calls | undefined
 

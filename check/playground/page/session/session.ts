@@ -79,7 +79,9 @@ const showing = (node: Node): Partial<State> => {
 
 export const goTo = (node: Node): void => update(showing(node))
 
-export const back = (): void => update({ ...showing(state.node.parent ?? state.node), playing: false })
+export const pauseAt = (node: Node): void => update({ ...showing(node), playing: false })
+
+export const back = (): void => pauseAt(state.node.parent ?? state.node)
 
 export const forward = (): void => goTo(state.node.next ?? state.node)
 
@@ -111,7 +113,7 @@ const nodesOf = (rules: Rules, tree: Tree): Node => {
 export const open = ({ at = "start", edits = {}, lesson, mutant, name = "scenario", text }: Opening): boolean =>
   attempt(() => {
     const loaded = rulesFor(mutant ?? /^\s*mutant[ \t]+(\S+)/m.exec(text)?.[1], edits)
-    const roots = [loaded.engine.openScenario(text, name)].flat().map((tree) => nodesOf(loaded.rules, tree))
+    const roots = loaded.engine.openScenarios(text, name).map((tree) => nodesOf(loaded.rules, tree))
     let node = roots[0]!
     if (at === "end") for (node = roots.at(-1)!; node.children.length > 0;) node = node.children.at(-1)!
     update({ ...loaded, ...showing(node), roots, lesson, selected: "s1", playing: false })
@@ -119,8 +121,7 @@ export const open = ({ at = "start", edits = {}, lesson, mutant, name = "scenari
 
 /** Repeats the steps below `old` with other rules, and adds each node's copy to `copies`. */
 const replay = (rules: Rules, old: Node, copies: Map<Node, Node>): Node => {
-  const [tree] = [rules.engine.openScenario(state.engine.scenarioOf(old.moment), "scenario")].flat()
-  const root = new Node(rules, tree!.moment)
+  const root = new Node(rules, rules.engine.openScenario(state.engine.scenarioOf(old.moment)).moment)
   const pending: Array<[Node, Node]> = [[old, root]]
   for (const [original, copy] of pending) {
     copies.set(original, copy)
