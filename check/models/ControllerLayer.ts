@@ -1,35 +1,16 @@
 /** The models of admin requests that change the shard configuration, behind the interface that all model tools use. */
-import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"
-import { configLine } from "./shards/StateText.ts"
-import { Actions, InitWorld, properties, sometimes } from "./shards/ShardController.ts"
+import { Actions, properties, sometimes } from "./shards/ShardController.ts"
 import type { ControllerWorld } from "./shards/ShardController.ts"
 import { variableOf } from "./Decode.ts"
 import { toTla } from "./Encode.ts"
 import type { Layer } from "./Layer.ts"
-import { checked, edgeLabel, nextOf, stringSet } from "./Module.ts"
+import { checked, nextOf, stringSet } from "./Module.ts"
 import type { Module } from "./Module.ts"
 import { oneActorLayer } from "./SingleActor.ts"
 import type { ControllerSpec } from "./Table.ts"
 import type { Value } from "../tools/tlc/Value.ts"
-import { mustReach } from "./mustReach.ts"
-
-const controllerModel = (spec: ControllerSpec): Model<ControllerWorld, never, null> => ({
-  name: spec.name,
-  actors: ["controller"],
-  root: { actors: [InitWorld(spec)], messages: [], left: { ...spec.left }, ghost: null },
-  actions: spec.admins.flatMap((a) =>
-    Actions.map(({ name, outcomes, perMessage = false, spends }) => ({
-      name: edgeLabel(name, a),
-      perMessage,
-      ...(spends === undefined ? {} : { spends }),
-      outcomes: (world: ControllerWorld) => outcomes(spec, world, a).map((actor) => ({ actor, sends: [] }))
-    }))
-  ),
-  ...silent,
-  properties,
-  mustReach: mustReach(spec.name, spec.mustReach, sometimes)
-})
+import { controllerLines, controllerModel } from "./ControllerModel.ts"
 
 /** The constants of spec/ShardController.tla, and what is checked. */
 const controllerModule = ({ about, admins, left, name, shards, wishes }: ControllerSpec): Module => {
@@ -63,14 +44,5 @@ const worldOf = (variables: { readonly [variable: string]: Value }): World<Contr
   ghost: null
 })
 
-const linesOf = ({ admins, configs }: ControllerWorld): ReadonlyArray<string> => [
-  ...configs.map(configLine),
-  ...Object.entries(admins).map(([a, { number, task }]) =>
-    task === null
-      ? `${a} idle`
-      : `${a} request ${number}: ${JSON.stringify(task.wish)}, ${task.phase}, knows ${configLine(task.known)}`
-  )
-]
-
 export const controllerLayer = (spec: ControllerSpec): Layer<ControllerWorld, never, null> =>
-  oneActorLayer({ model: controllerModel(spec), sometimes, module: controllerModule(spec), worldOf, linesOf })
+  oneActorLayer({ model: controllerModel(spec), sometimes, module: controllerModule(spec), worldOf, linesOf: controllerLines })

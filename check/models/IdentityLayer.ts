@@ -1,38 +1,17 @@
 /** The models of wiped, copied and restored data directories, behind the interface that all model tools use. */
 import type { ServerId } from "../../src/raft/Server.ts"
-import { Actions, InitWorld, markOf, properties, sometimes } from "./disk/Identity.ts"
+import { Actions, markOf, properties, sometimes } from "./disk/Identity.ts"
 import type { IdentityWorld } from "./disk/Identity.ts"
-import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"
-import { canonical } from "../tools/explorer/Intern.ts"
 import { variableOf } from "./Decode.ts"
 import { toTla } from "./Encode.ts"
 import type { Layer } from "./Layer.ts"
-import { edgeLabel, nextOf, section, stringSet } from "./Module.ts"
+import { nextOf, section, stringSet } from "./Module.ts"
 import type { Module } from "./Module.ts"
 import { oneActorLayer } from "./SingleActor.ts"
 import type { IdentitySpec } from "./Table.ts"
 import type { Value } from "../tools/tlc/Value.ts"
-import { mustReach } from "./mustReach.ts"
-
-const serversOf = ({ servers }: IdentitySpec): ReadonlyArray<ServerId> => Array.from({ length: servers }, (_, n) => `s${n + 1}`)
-
-/** Other actions are for tests, to see them violate something. */
-export const identityModel = (spec: IdentitySpec, actions = Actions): Model<IdentityWorld, never, null> => ({
-  name: spec.name,
-  actors: ["servers"],
-  root: { actors: [InitWorld(serversOf(spec), spec.restored)], messages: [], left: { ...spec.left }, ghost: null },
-  actions: serversOf(spec).flatMap((s) =>
-    actions.filter(({ restless }) => !restless || spec.restless.includes(s)).map(({ name, outcomes, spends }) => ({
-      name: edgeLabel(name, s),
-      ...(spends === undefined ? {} : { spends }),
-      outcomes: (world: IdentityWorld) => outcomes(world, s).map((actor) => ({ actor, sends: [] }))
-    }))
-  ),
-  ...silent,
-  properties: properties(spec.left),
-  mustReach: mustReach(spec.name, spec.mustReach, sometimes)
-})
+import { identityLines, identityModel, serversOf } from "./IdentityModel.ts"
 
 /** The constants of spec/Identity.tla, and what is checked. */
 const identityModule = (spec: IdentitySpec): Module => ({
@@ -83,10 +62,5 @@ const worldOf = (variables: { readonly [variable: string]: Value }): World<Ident
   return { actors: [world as unknown as IdentityWorld], messages: [], left: variableOf(variables, "left") as Record<string, number>, ghost: null }
 }
 
-const linesOf = ({ copy, servers }: IdentityWorld): ReadonlyArray<string> => [
-  ...Object.entries(servers).map(([s, seat]) => `${s} ${canonical(seat)}`),
-  ...copy.of === "" ? [] : [`copy ${canonical(copy)}`]
-]
-
 export const identityLayer = (spec: IdentitySpec): Layer<IdentityWorld, never, null> =>
-  oneActorLayer({ model: identityModel(spec), sometimes, module: identityModule(spec), worldOf, linesOf })
+  oneActorLayer({ model: identityModel(spec), sometimes, module: identityModule(spec), worldOf, linesOf: identityLines })

@@ -10,7 +10,7 @@ import { Actions, InitWorld } from "./kv/ReplicatedKV.ts"
 import type { Bounds, KVWorld } from "./kv/ReplicatedKV.ts"
 import { sometimes } from "./kv/Sometimes.ts"
 import { edgeLabel } from "./Module.ts"
-import { replayed } from "./SingleActor.ts"
+import { replayed } from "./replayRoot.ts"
 import type { KVSpec } from "./Table.ts"
 import { mustReach } from "./mustReach.ts"
 

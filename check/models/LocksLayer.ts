@@ -1,45 +1,18 @@
 /** The models of expiring locks, behind the interface that all model tools use. */
 import { withEnds } from "../../src/kv/expiringKeys.ts"
 import * as Table from "../../src/kv/Table.ts"
-import { canonical } from "../tools/explorer/Intern.ts"
-import { silent } from "../tools/explorer/Model.ts"
 import type { Model, World } from "../tools/explorer/Model.ts"
-import { actionsOf, InitWorld, keys, properties, sometimes, timeActions } from "./kv/Locks.ts"
+import { actionsOf, keys, properties, sometimes, timeActions } from "./kv/Locks.ts"
 import type { Holder, LocksWorld } from "./kv/Locks.ts"
 import { variableOf } from "./Decode.ts"
 import { toTla } from "./Encode.ts"
 import type { Layer } from "./Layer.ts"
-import { checked, edgeLabel, nextOf, stringSet } from "./Module.ts"
+import { checked, nextOf, stringSet } from "./Module.ts"
 import type { Module } from "./Module.ts"
 import { oneActorLayer } from "./SingleActor.ts"
 import type { LocksSpec } from "./Table.ts"
 import type { Value } from "../tools/tlc/Value.ts"
-import { mustReach } from "./mustReach.ts"
-
-/** The edges of these actions, of somebody whose they can be. */
-const edgesOf = <Of extends number | string>(
-  spec: LocksSpec,
-  one: Of,
-  actions: ReadonlyArray<{ readonly name: string; readonly spends?: string; readonly outcome: (bounds: LocksSpec, w: LocksWorld, of: Of) => LocksWorld | undefined }>
-): Model<LocksWorld, never, null>["actions"] =>
-  actions.map(({ name, outcome, spends }) => ({
-    name: edgeLabel(name, one),
-    ...(spends === undefined ? {} : { spends }),
-    outcomes: (world: LocksWorld) => {
-      const actor = outcome(spec, world, one)
-      return actor === undefined ? [] : [{ actor, sends: [] }]
-    }
-  }))
-
-const locksModel = (spec: LocksSpec): Model<LocksWorld, never, null> => ({
-  name: spec.name,
-  actors: ["clients"],
-  root: { actors: [InitWorld(spec)], messages: [], left: { ...spec.left }, ghost: null },
-  actions: [...spec.clients.flatMap((c) => edgesOf(spec, c, actionsOf(spec, c))), ...spec.pause.flatMap((pause) => edgesOf(spec, pause, timeActions))],
-  ...silent,
-  properties: properties(spec),
-  mustReach: mustReach(spec.name, spec.mustReach, sometimes)
-})
+import { locksLines, locksModel } from "./LocksModel.ts"
 
 /** The constants of spec/Locks.tla, and what is checked. */
 const locksModule = (spec: LocksSpec): Module => {
@@ -87,15 +60,5 @@ const worldOf = (variables: { readonly [variable: string]: Value }): World<Locks
   return { actors: [world], messages: [], left: variable("left") as Record<string, number>, ghost: null }
 }
 
-const linesOf = ({ clients, kv: { data, ends = Table.empty, time }, writes }: LocksWorld): ReadonlyArray<string> => [
-  ...Table.entries(data).map(([key, value]) => {
-    const end = Table.get<string, number>(ends, key)
-    return `${key} is ${value}${end === undefined ? "" : `, until ${end}`}`
-  }),
-  `it is ${time}`,
-  ...Object.entries(clients).map(([c, client]) => `${c} ${canonical(client)}`),
-  `${writes} writes`
-]
-
 export const locksLayer = (spec: LocksSpec): Layer<LocksWorld, never, null> =>
-  oneActorLayer({ model: locksModel(spec), sometimes, module: locksModule(spec), worldOf, linesOf })
+  oneActorLayer({ model: locksModel(spec), sometimes, module: locksModule(spec), worldOf, linesOf: locksLines })

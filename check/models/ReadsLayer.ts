@@ -1,44 +1,19 @@
 /** The models of served linearizable reads (spec/ServedReads.tla), behind the interface that all model tools use. */
-import type { Message } from "../../src/raft/Message.ts"
-import { silent } from "../tools/explorer/Model.ts"
-import type { Model, World } from "../tools/explorer/Model.ts"
+import type { World } from "../tools/explorer/Model.ts"
 import { mail } from "./raft/Clocks.ts"
 import { ReadsActions, ReadsInit, readsProperties, readsSometimes } from "./raft/ServedReads.ts"
 import type { ReadsWorld } from "./raft/ServedReads.ts"
-import { contents, stateLine } from "./story/Notation.ts"
-import { worldBefore } from "./ClocksLayer.ts"
+import { worldBefore } from "./ClocksModel.ts"
 import { decodeWorld, variableOf } from "./Decode.ts"
 import type { Layer } from "./Layer.ts"
-import { checked, edgeLabel, nextOf, numbered, stringSet } from "./Module.ts"
+import { checked, nextOf, numbered, stringSet } from "./Module.ts"
 import type { Module } from "./Module.ts"
-import { mustReach } from "./mustReach.ts"
 import { oneActorLayer } from "./SingleActor.ts"
-import { leftOf, worldBounds } from "./RaftModel.ts"
 import type { RaftWorld } from "./RaftModel.ts"
 import { moduleOf } from "./RaftModule.ts"
 import type { ReadsSpec } from "./Table.ts"
 import type { Value } from "../tools/tlc/Value.ts"
-
-const readsModel = (spec: ReadsSpec, { actors, ghost, messages }: RaftWorld): Model<ReadsWorld, never, null> => {
-  const left = leftOf(spec)
-  const bounds = { ...worldBounds(spec), readers: spec.readers, reads: left.reads }
-  return {
-    name: spec.name,
-    actors: ["servers"],
-    root: { actors: [ReadsInit(actors, messages, ghost)], messages: [], left, ghost: null },
-    actions: actors.flatMap(({ id }) =>
-      ReadsActions.map(({ name, outcomes, perMessage = false, spends }) => ({
-        name: edgeLabel(name, id),
-        perMessage,
-        ...(spends === undefined ? {} : { spends }),
-        outcomes: (world: ReadsWorld) => outcomes(bounds, world, id).map((actor) => ({ actor, sends: [] }))
-      }))
-    ),
-    ...silent,
-    properties: readsProperties,
-    mustReach: mustReach(spec.name, spec.mustReach, readsSometimes)
-  }
-}
+import { readsLines, readsModel } from "./ReadsModel.ts"
 
 const readsModule = (spec: ReadsSpec, root: RaftWorld): Module => {
   const actors = root.actors.map(({ id }) => ({ id, actions: ReadsActions.map(({ name }) => name) }))
@@ -56,23 +31,6 @@ const worldOf = (spec: ReadsSpec, variables: Readonly<Record<string, Value>>): W
   return { actors: [{ ...ReadsInit(actors, messages, ghost), ...reads }], messages: [], left, ghost: null }
 }
 
-const messageText = (m: Message): string => `${m.type} ${m.source}->${m.dest}: ${contents(m)}`
-
-const linesOf = ({ began, ghost, messages, responses, rounds, servers }: ReadsWorld): ReadonlyArray<string> => [
-  ...Object.values(servers).map((s) => stateLine(s)),
-  ...messages.map(messageText),
-  ...Object.entries(rounds).flatMap(([i, round]) => {
-    if (round === null) return []
-    const progress = round.read === null
-      ? `told index ${round.told ?? "-"}`
-      : `index ${round.read.index}, confirmed by [${round.vouchers.join(" ")}]`
-    return [`${i} read round ${round.number} in t${round.term}, begun at ${began[i]} committed: ${progress}`]
-  }),
-  ...responses.map(({ by, index, number, term, to }) =>
-    `${by}->${to} round ${number}: ${index === null ? `confirms the leader of t${term}` : `index ${index}`}`),
-  `committed: ${ghost.committed.length}`
-]
-
 export const readsLayer = (spec: ReadsSpec): Layer<ReadsWorld, never, null> => {
   const before = worldBefore(spec)
   return oneActorLayer({
@@ -80,6 +38,6 @@ export const readsLayer = (spec: ReadsSpec): Layer<ReadsWorld, never, null> => {
     sometimes: readsSometimes,
     module: readsModule(spec, before),
     worldOf: (variables) => worldOf(spec, variables),
-    linesOf
+    linesOf: readsLines
   })
 }

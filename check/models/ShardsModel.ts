@@ -9,7 +9,7 @@ import { Actions, InitWorld } from "./shards/ShardedKV.ts"
 import type { Bounds, Left, ShardedWorld } from "./shards/ShardedKV.ts"
 import { sometimes } from "./shards/Reachability.ts"
 import { edgeLabel } from "./Module.ts"
-import { replayed } from "./SingleActor.ts"
+import { replayed } from "./replayRoot.ts"
 import type { ShardsSpec } from "./Table.ts"
 import { mustReach } from "./mustReach.ts"
 

@@ -7,7 +7,7 @@ import { Actions } from "../../../check/models/disk/Identity.ts"
 import type { IdentityWorld } from "../../../check/models/disk/Identity.ts"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { Begin } from "../../../src/shell/identity/DiskIdentity.ts"
-import { identityModel } from "../../../check/models/IdentityLayer.ts"
+import { identityModel } from "../../../check/models/IdentityModel.ts"
 import { loadModels } from "../../../check/models/load.ts"
 import type { IdentitySpec } from "../../../check/models/Table.ts"
 
