@@ -8,11 +8,10 @@ import type { Server } from "../../src/raft/Server.ts"
 import type { Ghost } from "../../src/raft/World.ts"
 import type { Layer } from "./Layer.ts"
 import { checked, nextOf, numbered } from "./Module.ts"
-import { mustReach } from "./mustReach.ts"
+import { oneOfTwoModel } from "./OneOfTwoModel.ts"
 import { labelsOf, refuted } from "./SingleActor.ts"
 import { raftLayer } from "./RaftLayer.ts"
 import { worldBounds } from "./RaftModel.ts"
-import type { RaftModel } from "./RaftModel.ts"
 import { moduleOf } from "./RaftModule.ts"
 import { reduced } from "./singleCheck.ts"
 import type { OneOfTwoSpec } from "./Table.ts"
@@ -21,13 +20,7 @@ import { worldLines } from "./Unequal.ts"
 export const oneOfTwoLayer = (spec: OneOfTwoSpec): Layer<Server, Message, Ghost> => {
   const raft = raftLayer({ ...spec, layer: "raft", mustReach: [] })
   const action = GoOnAloneAction(worldBounds(spec))
-  const model: RaftModel = {
-    ...raft.model,
-    root: { ...raft.model.root, left: { ...raft.model.root.left, alone: 1 } },
-    actions: [...raft.model.actions, action],
-    properties: oneOfTwoProperties,
-    mustReach: mustReach(spec.name, spec.mustReach, oneOfTwoSometimes)
-  }
+  const model = oneOfTwoModel(spec)
   const root = settled(model, model.root)
   const next = nextOf(root.actors.map(({ id }) => ({ id, actions: [...worldActions, action.name] })))
   const module = numbered(moduleOf(spec, root, "OneOfTwo", "MCSpec", next), ["servers", "messages", "left", "ghost"])
