@@ -1,5 +1,5 @@
 /** The models of admin requests that change the shard configuration, behind the interface that all model tools use. */
-import type { Model, World } from "../tools/explorer/Model.ts"
+import type { World } from "../tools/explorer/Model.ts"
 import { Actions, properties, sometimes } from "./shards/ShardController.ts"
 import type { ControllerWorld } from "./shards/ShardController.ts"
 import { variableOf } from "./Decode.ts"

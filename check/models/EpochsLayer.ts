@@ -1,5 +1,5 @@
 /** The models of session ids and tokens across restores, behind the interface that all model tools use. */
-import type { Model, World } from "../tools/explorer/Model.ts"
+import type { World } from "../tools/explorer/Model.ts"
 import { InitWorld, properties, sometimes } from "./shards/Epochs.ts"
 import type { EpochsWorld } from "./shards/Epochs.ts"
 import { variableOf } from "./Decode.ts"

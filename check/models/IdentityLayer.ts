@@ -2,7 +2,7 @@
 import type { ServerId } from "../../src/raft/Server.ts"
 import { Actions, markOf, properties, sometimes } from "./disk/Identity.ts"
 import type { IdentityWorld } from "./disk/Identity.ts"
-import type { Model, World } from "../tools/explorer/Model.ts"
+import type { World } from "../tools/explorer/Model.ts"
 import { variableOf } from "./Decode.ts"
 import { toTla } from "./Encode.ts"
 import type { Layer } from "./Layer.ts"

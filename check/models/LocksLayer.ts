@@ -1,7 +1,7 @@
 /** The models of expiring locks, behind the interface that all model tools use. */
 import { withEnds } from "../../src/kv/expiringKeys.ts"
 import * as Table from "../../src/kv/Table.ts"
-import type { Model, World } from "../tools/explorer/Model.ts"
+import type { World } from "../tools/explorer/Model.ts"
 import { actionsOf, keys, properties, sometimes, timeActions } from "./kv/Locks.ts"
 import type { Holder, LocksWorld } from "./kv/Locks.ts"
 import { variableOf } from "./Decode.ts"

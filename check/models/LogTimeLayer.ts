@@ -1,5 +1,5 @@
 /** Models of spec/LogTime.tla: expiry in real time. */
-import type { Model, World } from "../tools/explorer/Model.ts"
+import type { World } from "../tools/explorer/Model.ts"
 import { actions, InitWorld, properties, sometimes } from "./kv/LogTime.ts"
 import type { TimeWorld } from "./kv/LogTime.ts"
 import { variableOf } from "./Decode.ts"

@@ -2,7 +2,7 @@
 import * as Table from "../../src/kv/Table.ts"
 import { bucketOf, EmptyLedger, transactionId, withIntent, withRecord } from "../../src/shards/Ledger.ts"
 import type { Intent, Ledger } from "../../src/shards/Ledger.ts"
-import type { Model, World } from "../tools/explorer/Model.ts"
+import type { World } from "../tools/explorer/Model.ts"
 import { properties, sometimes } from "./shards/TransactionProperties.ts"
 import { Actions, actorsOf, setOf } from "./shards/Transactions.ts"
 import type { Bounds, TransactionsWorld } from "./shards/Transactions.ts"

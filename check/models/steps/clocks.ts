@@ -11,7 +11,10 @@ export const holdsLease = ({ clock, servers }: ClockedWorld, id: ServerId): bool
 
 const messageName = ({ type }: Message): string => type.replace(/Request$/, "").replace("Response", " reply")
 
-const heirOf = ({ after, of }: Transition<ClockedWorld>): string => after.servers[of]!.transferTo ?? ""
+const heirOf = ({ after, before, of }: Transition<ClockedWorld>): string => {
+  const orders = after.messages.filter(({ source, type }) => type === "TimeoutNowRequest" && source === of)
+  return (orders.find((m) => !before.messages.includes(m)) ?? orders[0])?.dest ?? of
+}
 
 const cause = (transition: Transition<ClockedWorld>, m: Message | undefined): string => {
   const { action, after, of: id } = transition
