@@ -1,0 +1,114 @@
+/** A rule's text with syntax colours and marks, scrolled to the deciding condition. */
+import type { ComponentChildren, JSX } from "preact"
+import { useLayoutEffect, useRef } from "preact/hooks"
+import type { Listing, Mark } from "./ruleView.ts"
+import { tlaTokens, tokensBy } from "./tlaTokens.ts"
+import type { Range, Token } from "./tlaTokens.ts"
+
+const typescriptGrammar = /(?<comment>\/\/.*|\/\*[^]*?\*\/)|(?<string>"[^"\n]*")|(?<number>\b\d+\b)|(?<word>\w+)/g
+const keywords = /^(export|const|let|if|else|return|for|of|while|switch|case|default|undefined|null|true|false|[A-Z]{2,})$/
+
+interface Props {
+  readonly listing: Listing
+  readonly label: string
+  /** The lines before a bug or an edit: the listing then shows the difference. */
+  readonly original?: ReadonlyArray<string> | undefined
+  /** Draws a token that has an explanation. */
+  readonly explained?: (token: Token) => JSX.Element | undefined
+  readonly onKeyDown?: (event: KeyboardEvent) => void
+}
+
+export const Verdict = ({ value }: { readonly value: boolean }): JSX.Element => (
+  <span class={`why-verdict why-${value}`} role="img" aria-label={String(value)}>{value ? "✓" : "✗"}</span>
+)
+
+const overlaps = (a: Range, b: Range): boolean => a.start < b.end && b.start < a.end
+
+const styleOf = (token: Token, text: string): string => {
+  if (token.kind !== "word") return `why-${token.kind}`
+  return keywords.test(token.text) ? "why-keyword" : text[token.end] === "(" ? "why-call" : ""
+}
+
+const markStyle = (mark: Mark): string => {
+  if (mark.kind === "condition") return `why-condition why-${mark.value}${mark.decides ? " why-decides" : ""}`
+  return mark.kind === "skipped" ? "why-skipped" : ""
+}
+
+/** The lines of `original` that are gone, by the index of the line of `lines` before which they stood. */
+const removedLines = (original: ReadonlyArray<string>, lines: ReadonlyArray<string>): Map<number, Array<string>> => {
+  const removed = new Map<number, Array<string>>()
+  let at = 0
+  for (const line of original) {
+    const found = lines.indexOf(line, at)
+    if (found >= 0) at = found + 1
+    else if (!lines.includes(line)) removed.set(at, [...removed.get(at) ?? [], line])
+  }
+  return removed
+}
+
+export const CodeListing = ({ explained, label, listing, onKeyDown, original }: Props): JSX.Element => {
+  const { end, file, marks, start, text } = listing
+  const box = useRef<HTMLDivElement>(null)
+  useLayoutEffect(() => {
+    const view = box.current!
+    const target = [".why-added, .why-removed", ".why-decides"]
+      .map((selector) => view.querySelector(selector)?.closest<HTMLElement>(".why-line"))
+      .find(Boolean) ?? [...view.querySelectorAll<HTMLElement>(".why-line:has(.why-condition)")].at(-1)
+    // The conditions before the deciding one stay in view, and so do two lines of its consequence.
+    const { clientHeight: lineHeight } = view.querySelector(".why-line > i")!
+    const bottom = target ? target.offsetTop + target.offsetHeight + 2 * lineHeight : 0
+    view.scrollTop = Math.ceil((bottom - view.clientHeight) / lineHeight) * lineHeight
+  }, [listing])
+
+  const tokens = file.endsWith(".tla") ? tlaTokens(text, listing) : tokensBy(typescriptGrammar, text, listing)
+  const codeOf = (line: Range): ComponentChildren => {
+    const [lineTokens, lineMarks] = [tokens.filter((t) => overlaps(t, line)), marks.filter((m) => overlaps(m, line))]
+    const cuts = [...new Set([line, ...lineTokens, ...lineMarks].flatMap((range) => [range.start, range.end]))]
+      .filter((cut) => line.start <= cut && cut <= line.end)
+      .sort((a, b) => a - b)
+    const pieces = cuts.slice(1).map((cut, n) => {
+      const piece = { start: cuts[n]!, end: cut }
+      const token = lineTokens.find((token) => overlaps(token, piece))
+      const around = lineMarks.filter((mark) => overlaps(mark, piece))
+      const innermost = around.findLast((mark) => mark.kind !== "value")
+      return (
+        <>
+          <span class={`${token ? styleOf(token, text) : ""} ${innermost ? markStyle(innermost) : ""}`}>
+            {(token && explained?.(token)) ?? text.slice(piece.start, piece.end)}
+          </span>
+          {around.map((mark) => mark.kind === "condition" && mark.end === cut && <Verdict value={mark.value} />)}
+        </>
+      )
+    })
+    const values = lineMarks.map((mark) =>
+      mark.kind === "value" && mark.end <= line.end && <>{" "}<b class="why-value">{mark.label}</b></>
+    )
+    return [pieces, values]
+  }
+
+  const lines = text.slice(start, end).split("\n")
+  const firstNumber = text.slice(0, start).split("\n").length
+  const removed = removedLines(original ?? [], lines)
+  const removedBefore = (n: number) =>
+    removed.get(n)?.map((line) => <div class="why-line why-removed"><i>was</i><code><del>{line}</del></code></div>)
+  let at = start
+  return (
+    <div class="why-code" ref={box} role="group" aria-label={label} tabIndex={0} onKeyDown={onKeyDown}>
+      {lines.map((line, n) => {
+        const range = { start: at, end: at + line.length }
+        const isAdded = original?.includes(line) === false
+        at = range.end + 1
+        return (
+          <>
+            {removedBefore(n)}
+            <div class={isAdded ? "why-line why-added" : "why-line"}>
+              <i>{isAdded ? "now" : firstNumber + n}</i>
+              <code style={{ "--indent": `${Math.min(line.search(/\S|$/), 24) + 4}ch` }}>{codeOf(range)}</code>
+            </div>
+          </>
+        )
+      })}
+      {removedBefore(lines.length)}
+    </div>
+  )
+}

@@ -1,0 +1,26 @@
+/** The step on screen in a sentence, with the fields that it changed and the messages that it sent. */
+import type { JSX } from "preact"
+import { describeModelStep } from "../layers/describeModelStep.ts"
+import { useSession } from "../session/session.ts"
+import { changesOf, sentenceOf, sentText } from "./stepText.ts"
+
+export const StepSummary = (): JSX.Element => {
+  const { engine, node: { moment }, playing } = useSession()
+  const event = moment.kind === "raft" ? moment.event : undefined
+  const step = event?.step
+  return (
+    <div class="why-step">
+      <span class="why-depth">{moment.depth === 0 ? "Start" : `Step ${moment.depth}`}</span>
+      <h2 aria-live={playing ? "off" : "polite"}>
+        {moment.kind === "raft" ? sentenceOf(moment, engine) : describeModelStep(moment)}
+      </h2>
+      <ul class="why-changes" aria-label="What changed">
+        {event?.ignored !== undefined && <li>{event.ignored}</li>}
+        {step !== undefined && changesOf(step.before, step.after, engine).map(({ after, before, field }) => (
+          <li>{field} <span class="muted">{before} →</span> <b>{after}</b></li>
+        ))}
+        {step !== undefined && step.sends.length > 0 && <li>sends {sentText(step.sends)}</li>}
+      </ul>
+    </div>
+  )
+}

@@ -1,0 +1,134 @@
+/** Explains the step on screen: a sentence, the changed fields, and a rule in both languages with its conditions. */
+import type { JSX } from "preact"
+import { useMemo, useState } from "preact/hooks"
+import { ruleFiles } from "../../ruleFiles.ts"
+import { bugActsAt } from "../checker/index.ts"
+import { data } from "../engine/data.ts"
+import type { Call } from "../engine/Rules.ts"
+import { suggestedRule } from "../lessons/position.ts"
+import { useSession } from "../session/session.ts"
+import type { Node, Session } from "../session/session.ts"
+import { listedCalls, openedCall } from "./chooseCall.ts"
+import { CodeListing, Verdict } from "./CodeListing.tsx"
+import { RuleEditor } from "./RuleEditor.tsx"
+import { isChanged, isShown, rulesIn, ruleView } from "./ruleView.ts"
+import type { RuleName, RuleView, Sources } from "./ruleView.ts"
+import { StepSummary } from "./StepSummary.tsx"
+import { TlaPane } from "./TlaPane.tsx"
+
+/** The rule to read at a step that calls none. */
+const relatedRule = ({ moment }: Node): RuleName => {
+  if (moment.kind === "model") {
+    if (moment.spec.layer === "transactions") return { file: "src/shards/Coordinator.ts", name: "Step" }
+    if (moment.spec.layer === "shards") return { file: "src/shards/Group.ts", name: "Serve" }
+    if (moment.spec.layer === "clocks") return { file: "src/raft/Read.ts", name: "HoldsLease" }
+    if (/^(kv|locks|log-time|epochs)$/.test(moment.spec.layer)) return { file: "src/kv/Sessions.ts", name: "Execute" }
+    return { file: "src/raft/Election.ts", name: "Timeout" }
+  }
+  const { message, type } = moment.event
+  if (type === "crash" || type === "sync-fails") return { file: "src/raft/Raft.ts", name: "Restart" }
+  if (message === undefined) return { file: "src/raft/Election.ts", name: "Timeout" }
+  const name = `Handle${message.type}`
+  return { file: ruleFiles.find((file) => data.texts[file]!.includes(`export const ${name} `))!, name }
+}
+
+const tlaNote = ({ edits }: Session, view: RuleView, isCalled: boolean): string => {
+  if (Object.keys(edits).length > 0) return "No marks: your edit changes only the TypeScript."
+  if (view.original !== undefined) return "No marks: the bug makes this rule differ from the TypeScript."
+  return `${isCalled ? "Marks are copied from the TypeScript. " : ""}Point at a symbol to have it explained.`
+}
+
+const RulePicker = ({ onPick, sources }: { readonly onPick: (rule: RuleName) => void; readonly sources: Sources }) => {
+  const options = useMemo(() =>
+    ruleFiles.filter((file) => rulesIn(sources, file).length > 0).map((file) => (
+      <optgroup label={file}>
+        {rulesIn(sources, file).map((name) => <option value={`${file} ${name}`}>{name}</option>)}
+      </optgroup>
+    )), [sources])
+  const pick = (select: HTMLSelectElement): void => {
+    const [file, name] = select.value.split(" ")
+    if (name !== undefined) onPick({ file: file!, name })
+  }
+  return (
+    <select aria-label="Open another rule" onChange={(event) => pick(event.currentTarget)}
+      onBlur={(event) => void (event.currentTarget.value = "")}>
+      <option value="">All rules</option>
+      {options}
+    </select>
+  )
+}
+
+export const WhyPanel = (): JSX.Element => {
+  const session = useSession()
+  const { edits, node, rules, setPlaying, setRules } = session
+  const sources = useMemo(() => ({ texts: rules.texts, sitesOf: rules.sitesOf, originals: data.texts }), [rules])
+  const calls = useMemo(() => listedCalls(sources, node.calls), [node])
+  // A choice lasts for one step, and survives the replay after an edit.
+  const step = `${node.moment.depth} ${node.moment.line}`
+  const [choice, setChoice] = useState<{ readonly step: string; readonly rule: RuleName | Call }>()
+  const [editing, setEditing] = useState<{ readonly name: string; readonly view: RuleView }>()
+  const [isEnlarged, setEnlarged] = useState(false)
+
+  const chosen = choice?.step === step && isShown(sources, choice.rule) ? choice.rule : undefined
+  const call = chosen === undefined
+    ? openedCall(sources, calls, { suggested: suggestedRule(session), bugActs: bugActsAt(session, node.moment) })
+    : calls.find((call) => call === chosen) ?? calls.find(({ file, name }) => file === chosen.file && name === chosen.name)
+  const rule = [call, chosen, relatedRule(node)].find((rule) => rule !== undefined && isShown(sources, rule))
+    ?? { file: "src/raft/Server.ts", name: "IsQuorum" }
+  const isEdited = Object.keys(edits).length > 0
+  const view = useMemo(() => ruleView(sources, rule, call, !isEdited), [sources, rule.file, rule.name, call])
+  const { decision, summary, typescript } = view
+
+  const edit = (): void => {
+    setPlaying(false)
+    setChoice({ step, rule })
+    setEditing({ name: rule.name, view })
+  }
+  return (
+    <section class={isEnlarged ? "panel why why-enlarged" : "panel why"} aria-label="Why this step happened">
+      <StepSummary />
+      <div class="why-rules">
+        <div class="why-calls" role="group" aria-label="Rules that this step called">
+          {call === undefined && <button aria-pressed>{rule.name}</button>}
+          {calls.map((listed) => (
+            <button aria-pressed={listed === call} onClick={() => setChoice({ step, rule: listed })}>
+              {listed.name}{isChanged(sources, listed) && " (changed)"}
+            </button>
+          ))}
+        </div>
+        <p class="why-decision" title={decision && `${decision.condition} is ${decision.value}. ${decision.operands}`}>
+          {call === undefined && <span class="muted">This step does not call this rule.</span>}
+          {decision !== undefined && (
+            <>
+              <Verdict value={decision.value} /> <code>{decision.condition}</code> is <b>{String(decision.value)}</b>
+              {decision.operands !== "" && <span class="muted">, with <code>{decision.operands}</code></span>}
+            </>
+          )}
+        </p>
+      </div>
+      <p class="why-summary" title={summary}>{summary || "\u00a0"}</p>
+      <div class="why-panes">
+        <section class="why-pane why-typescript">
+          <header>
+            <h3>TypeScript</h3>
+            <code class="muted">{typescript.file}</code>
+            <span class="why-note muted" aria-hidden="true">
+              {!isEdited && <><Verdict value={true} />true <Verdict value={false} />false&ensp;<i>not reached</i></>}
+            </span>
+            <RulePicker sources={sources} onPick={(rule) => setChoice({ step, rule })} />
+            {isEdited && <button onClick={() => setRules({ edits: {} })}>Undo all edits</button>}
+            <button aria-keyshortcuts="e" onClick={edit}>Edit this rule</button>
+            <button class="why-enlarge" aria-keyshortcuts="z" aria-pressed={isEnlarged} onClick={() => setEnlarged(!isEnlarged)}>
+              Enlarge
+            </button>
+          </header>
+          <CodeListing listing={typescript} label="The rule in TypeScript" original={view.original} />
+        </section>
+        <TlaPane view={view} note={tlaNote(session, view, call !== undefined)} />
+      </div>
+      {editing !== undefined && (
+        <RuleEditor name={editing.name} listing={editing.view.typescript} onClose={() => setEditing(undefined)} />
+      )}
+    </section>
+  )
+}

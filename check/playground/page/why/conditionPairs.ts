@@ -1,0 +1,139 @@
+/**
+ * Conditions that the two languages word differently. The TLA+ has the value of the TypeScript, or the opposite value
+ * if the pair is `negated`. The operands of one `||` or `&&` may share a counterpart.
+ */
+
+export type ConditionPair = readonly [typescript: string, tla: string, relation?: "negated"]
+
+const eligible = "s.id \\in Voters(InForce(s)) \\cup Voters(configurationAt(s, s.commitIndex))"
+const atHome = `phase \\in {"decide", "settle", "forget"}`
+
+/** By the name of the rule. */
+export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair>>> = {
+  // Raft.
+  AdvanceCommitIndex: [["n > s.commitIndex", "n \\in s.commitIndex + 1 .. lastIndex(s.log)"]],
+  HasLeases: [["(s.settings.lease ?? 0) > 0", "Settings.lease > 0"]],
+  Eligible: [
+    ["Voters(InForce(s)).includes(s.id)", eligible],
+    ["Voters(configurationAt(s, s.commitIndex)).includes(s.id)", eligible]
+  ],
+  HandleRequestVoteRequest: [["m.transfer !== true", "~ m.transfer"]],
+  IsQuorum: [[
+    "InForce(s).voters.every((voters) => 2 * ids.filter((j) => voters.includes(j)).length > voters.length)",
+    "\\A n \\in DOMAIN voters : 2 * Cardinality(ids \\cap voters[n]) > Cardinality(voters[n])"
+  ]],
+  Replicate: [["next <= last", "next > last", "negated"]],
+  Full: [
+    ["s.commitIndex + 1 < last", "s.commitIndex + 1 < lastIndex(log)"],
+    [
+      "sizeOf(log, s.commitIndex + 1, last) > s.settings.maxUncommittedBytes",
+      "sizeOf(log, s.commitIndex + 1, lastIndex(log)) > Settings.maxUncommittedBytes"
+    ]
+  ],
+  Extend: [["!s.members.includes(j)", "j \\in Peers(l) \\ s.members"]],
+  batchEnd: [
+    ["end < last", "k \\in next + 1 .. last"],
+    [
+      "(size += Size(entryAt(s.log, end + 1))) <= s.settings.maxBatchBytes",
+      "sizeOf(s.log, next, k) <= Settings.maxBatchBytes"
+    ]
+  ],
+  firstNew: [
+    ["k <= prev + entries.length", "k \\in Max({prev, log.lastIncludedIndex}) + 1 .. prev + Len(entries)"],
+    ["k <= lastIndex(log)", "k > lastIndex(log)", "negated"],
+    ["termAt(log, k) === entries[k - prev - 1]!.term", "termAt(log, k) # entries[k - prev].term", "negated"]
+  ],
+  firstOfTerm: [
+    ["first - 1 > log.lastIncludedIndex", "n \\in log.lastIncludedIndex + 1 .. k"],
+    ["termAt(log, first - 1) === termAt(log, k)", "termAt(log, n) = termAt(log, k)"]
+  ],
+  BackUp: [["k >= first", "k \\in Max({match + 1, s.log.lastIncludedIndex}) .. m.rejectedIndex - 1"]],
+  Answered: [
+    ["!s.settings.checkQuorum", "Settings.checkQuorum", "negated"],
+    ["round <= (l.answered[j] ?? 0)", "round <= latest"]
+  ],
+  CheckQuorum: [["IsQuorum(s, [...s.recentActive, s.id])", "IsQuorum(s, s.recentActive \\cup {s.id})"]],
+  HandleAppendEntriesResponse: [
+    ["m.rejectedIndex >= next", "m.rejectedIndex >= s0.nextIndex[j]"],
+    ["m.rejectedIndex !== next - 1", "m.rejectedIndex # s0.nextIndex[j] - 1"]
+  ],
+  TakeSnapshot: [["named.members.length === 0", "configurationAt(s, index) = NoConfiguration"]],
+  ChangeMembers: [
+    ["next.length === 0", "voters = {}"],
+    ["same(next, old)", "voters = old"],
+    [
+      "JSON.stringify(configuration) === JSON.stringify(placed(now, now.places))",
+      "now = Configuration(<<voters>>, learners)"
+    ]
+  ],
+  FinishChange: [["Voters(now).includes(s.id)", "s.id \\notin Voters(now)", "negated"]],
+  Confirmed: [[
+    "IsQuorum(s, answering(s, (round) => round > read.round))",
+    "IsQuorum(s, {s.id} \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round})"
+  ]],
+  HoldsLease: [[
+    "IsQuorum(s, answering(s, (round) => now < round + (s.settings.lease ?? 0)))",
+    "IsQuorum(s, {s.id} \\cup {j \\in DOMAIN s.answered : now < s.answered[j] + Settings.lease})"
+  ]],
+  IsIndispensable: [["!IsQuorum(s, Voters(now).filter((j) => j !== s.id))", "~ IsQuorum(s, Voters(now) \\ {s.id})"]],
+
+  // Raft's snapshots and the shards both have a rule of this name.
+  Install: [
+    ["m.lastIncludedIndex <= lastIndex(s.log)", "m.lastIncludedIndex <= lastIndex(@)"],
+    ["termAt(s.log, m.lastIncludedIndex) === m.lastIncludedTerm", "termAt(@, m.lastIncludedIndex) = m.lastIncludedTerm"],
+    ["hasArrived(g, i, s, num)", "hasArrived(g, i, s, piece.num)"],
+    ["done", "piece.done"],
+    ["num > g.config.num", "piece.num > g.config.num"],
+    ["copy !== before.copy", "piece.copy # before.copy"],
+    ["offset !== before.pieces", "piece.offset # before.pieces"],
+    ["!done", "~ piece.done"]
+  ],
+
+  // Sessions.
+  Hear: [
+    ["session <= c.session", "reply.session <= c.session"],
+    ["session !== c.session", "reply.session # c.session"],
+    ["waiting === c.waiting", "reply.seq \\notin outstanding(c)"]
+  ],
+  Execute: [
+    ["s === undefined", "session \\notin DOMAIN kv.sessions"],
+    ["known !== undefined", "seq \\in DOMAIN s.replies"]
+  ],
+
+  // Shards.
+  Serve: [
+    ["content === undefined", "~ serves(g, i, s)"],
+    ["!serves(g, i, entry.shard)", "~ serves(g, i, s)"],
+    ["obstacle !== undefined", "isLocked(content.kv, entry.request)"],
+    [`request.type === "open"`, `entry.request.type = "open"`]
+  ],
+  Reconfigure: [
+    ["dest === i", "config.holder[s] # i", "negated"],
+    ["holderOf(g.config, s) === null", "g.config.holder[s] = Nil"]
+  ],
+  hasArrived: [["!awaits(g, i, s)", "s \\notin awaited(g, i)"]],
+  arrivingIn: [["here === undefined", "s \\in DOMAIN g.arriving", "negated"]],
+
+  // Transactions.
+  Enter: [
+    [`phase === "decide"`, atHome],
+    [`phase === "settle"`, atHome],
+    [`phase === "forget"`, atHome],
+    ["atHome", atHome],
+    [`m.outcome === "pending"`, `@ = "pending"`]
+  ],
+  voteIn: [
+    ["session === undefined", "slot.session \\notin DOMAIN store.kv.sessions"],
+    ["response === undefined", "slot.seq \\notin DOMAIN session.replies"],
+    ["response === true", "response"]
+  ],
+  swapped: [["response !== true", "~ done.response"]],
+  Prepare: [["swapped(store, swap) === undefined", "swapped(store, swap) = Nil"]],
+  Decide: [["after === undefined", "after = Nil"]],
+  Settle: [
+    ["Table.get(store.ledger.records, id) !== undefined", "\\E record \\in store.ledger.records : record.id = id"],
+    ["vote === undefined", `voteIn(store, slotOf(id)) = "open"`]
+  ],
+  Abort: [["end !== null", "pair[2] # Nil"]],
+  Commit: [["intent === undefined", "intentsOf(store, id) = {}"]]
+}

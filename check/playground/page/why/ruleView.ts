@@ -1,0 +1,172 @@
+/** A rule in both languages, with what the probes saw in one call of it. */
+import type { Texts } from "../../Data.ts"
+import { specFileOf } from "../../ruleFiles.ts"
+import type { Call, Rules, Site } from "../engine/Rules.ts"
+import { counterpartsOf, definitionOf, oneLine } from "./conditions.ts"
+import { operatorIn } from "./tlaTokens.ts"
+import type { Range } from "./tlaTokens.ts"
+
+/** The current rules, and the texts before any bug or edit. */
+export interface Sources extends Pick<Rules, "sitesOf" | "texts"> {
+  readonly originals: Texts
+}
+
+export interface RuleName {
+  readonly file: string
+  readonly name: string
+}
+
+export type Mark = Range & (
+  | { readonly kind: "condition"; readonly value: boolean; readonly decides: boolean }
+  | { readonly kind: "value"; readonly label: string }
+  | { readonly kind: "skipped" }
+)
+
+/** A range of a file's text, with marks in it. */
+export interface Listing extends Range {
+  readonly file: string
+  readonly text: string
+  readonly marks: ReadonlyArray<Mark>
+}
+
+export interface RuleView {
+  readonly typescript: Listing
+  readonly tla: Listing
+  /** The first paragraph of the rule's comment. */
+  readonly summary: string
+  /** The lines of the correct rule, if a bug or an edit has changed it. */
+  readonly original: ReadonlyArray<string> | undefined
+  /** The condition that was evaluated last, with the operands whose values are known. */
+  readonly decision: { readonly condition: string; readonly value: boolean; readonly operands: string } | undefined
+}
+
+/** Accessors and constructors of data, the dispatch of messages, and the bookkeeping of models. */
+const isPlumbing = ({ file, name }: RuleName): boolean =>
+  /^src\/raft\/(Message|Server|World)\.ts$/.test(file) ? name !== "IsQuorum" : /^(Handle|Heard|Dead|Done)$/.test(name)
+
+/** Whether the panel shows the function: it exists in both languages, and is a rule of the protocol or was changed. */
+export const isShown = (sources: Sources, rule: RuleName): boolean =>
+  (!isPlumbing(rule) || isChanged(sources, rule))
+  && operatorIn(sources.texts[specFileOf(rule.file)] ?? "", rule.name) !== undefined
+  && Object.hasOwn(sources.sitesOf(rule.file).functions, rule.name)
+
+/** The names of the rules of a file that can be shown. */
+export const rulesIn = (sources: Sources, file: string): ReadonlyArray<string> =>
+  Object.keys(sources.sitesOf(file).functions).filter((name) => isShown(sources, { file, name }))
+
+/** The declaration of `name` in a text: up to the next line that starts a declaration or a comment. */
+const declarationIn = (text: string, name: string): string | undefined =>
+  new RegExp(`^export const ${name}\\b.*(?:\\n+[ )}\\]].*)*`, "m").exec(text)?.[0]
+
+/** Whether a bug or an edit has changed the rule. */
+export const isChanged = ({ originals, texts }: Sources, { file, name }: RuleName): boolean =>
+  texts[file] !== originals[file] && declarationIn(texts[file]!, name) !== declarationIn(originals[file]!, name)
+
+interface Observation extends Site {
+  readonly code: string
+  readonly isSeen: boolean
+  readonly value: unknown
+}
+
+/** The rule's probed places in the order of the source. A predicate that has none is a single condition. */
+export const observationsOf = (sources: Sources, { file, name }: RuleName, call?: Call): ReadonlyArray<Observation> => {
+  const [text, { functions, sites }] = [sources.texts[file]!, sources.sitesOf(file)]
+  const { end, start } = functions[name]!
+  const own = sites.flatMap((site, n) =>
+    start <= site.start && site.end <= end ? [{ ...site, isSeen: call?.seen.has(n) ?? false, value: call?.seen.get(n) }] : []
+  )
+  const head = /^[^]*?\): boolean =>\s*/.exec(text.slice(start, end))
+  if (own.length === 0 && head !== null) {
+    own.push({ kind: "test", start: start + head[0].length, end, isSeen: call !== undefined, value: call?.result })
+  }
+  return own.map((site) => ({ ...site, code: text.slice(site.start, site.end) })).sort((a, b) => a.start - b.start)
+}
+
+const summaryBefore = (text: string, start: number): string => {
+  const before = text.slice(0, start).trimEnd()
+  if (!before.endsWith("*/")) return ""
+  const comment = before.slice(before.lastIndexOf("/**") + 3, -2).replaceAll(/^ *\* ?/gm, "")
+  return oneLine(comment.trim().split("\n\n")[0]!).replaceAll("`", "")
+    .replace(/^Fig(\d+)\.\w+(?:(?:,| to) Fig\d+\.\w+)*:/, "Figure $1 of the Raft paper:")
+    .replace(/^Diss\. /, "Ongaro's dissertation, ")
+}
+
+/** A value as short text; `undefined` for records and long values. */
+const shortText = (value: unknown): string | undefined => {
+  const isPlain = (part: unknown) => part === null || ["boolean", "number", "string"].includes(typeof part)
+  if (!isPlain(value) && !(Array.isArray(value) && value.every(isPlain))) return undefined
+  const text = JSON.stringify(value)
+  return text.length <= 32 ? text : undefined
+}
+
+/** The paths in a condition, such as `m.term` and `s.matchIndex[j]`, whose values follow from the known names. */
+const operandsOf = (condition: string, known: ReadonlyMap<string, unknown>): string => {
+  const paths = condition.replaceAll(/"[^"]*"/g, "").match(/(?<![\w.])[a-z]\w*(?:\.\w+\b(?!\()|\[\w+\])*/g) ?? []
+  return [...new Set(paths)].flatMap((path) => {
+    const [root, ...keys] = path.split(/(?=[.[])/)
+    const value = keys.reduce(
+      (at, key) => Object(at)[key.startsWith(".") ? key.slice(1) : String(known.get(key.slice(1, -1)))],
+      known.get(root!)
+    )
+    const text = path === condition ? undefined : shortText(value)
+    return text === undefined ? [] : [`${path} = ${text}`]
+  }).join(", ")
+}
+
+/** The arguments of a call by the names of the parameters, up to the first that is a pattern. */
+const argumentsOf = (declaration: string, { args }: Call): Array<[string, unknown]> => {
+  const parameters = /\(([^(){}<]*)/.exec(declaration)?.[1] ?? ""
+  return [...parameters.matchAll(/(?:^|,)\s*(\w+)/g)].map((found, n) => [found[1]!, args[n]])
+}
+
+/**
+ * The rule with the marks of `call`, or unmarked without a call. The specification is not evaluated: its marks are the
+ * TypeScript's, so a changed rule gets none, and neither does any rule if `marksTla` is false.
+ */
+export const ruleView = (sources: Sources, rule: RuleName, call?: Call, marksTla = true): RuleView => {
+  const { file, name } = rule
+  const [text, spec] = [sources.texts[file]!, sources.texts[specFileOf(file)]!]
+  const [{ end, start }, operator] = [sources.sitesOf(file).functions[name]!, operatorIn(spec, name)!]
+  const original = isChanged(sources, rule) ? declarationIn(sources.originals[file]!, name)?.split("\n") : undefined
+  const own = call === undefined ? [] : observationsOf(sources, rule, call)
+  const conditions = own.filter(({ kind }) => kind === "test")
+  const counterparts = counterpartsOf(name, conditions.map(({ code }) => code), spec, operator)
+  const evaluated = conditions.filter(({ isSeen }) => isSeen)
+  // A bare name only repeats the conditions that define it.
+  const deciding = evaluated.findLast(({ code }) => !/^!?\w+$/.test(code)) ?? evaluated.at(-1)
+  const marks: Array<Mark> = []
+  const tlaMarks = new Map<string, Mark>()
+  const markTla = (range: Range | undefined, mark: Mark) => {
+    if (range === undefined || !marksTla || original !== undefined) return
+    // Of the conditions that share a counterpart, the one evaluated last gives the value of the whole.
+    tlaMarks.set(`${range.start} ${range.end}`, { ...mark, start: range.start, end: range.end })
+  }
+  const known = new Map(call && argumentsOf(text.slice(start, end), call))
+  for (const site of own) {
+    const range = { start: site.start, end: site.end }
+    if (!site.isSeen) marks.push({ ...range, kind: "skipped" })
+    else if (site.kind === "test") {
+      const mark = { ...range, kind: "condition", value: Boolean(site.value), decides: site === deciding } as const
+      const counterpart = counterparts[conditions.indexOf(site)]
+      marks.push(mark)
+      markTla(counterpart, { ...mark, value: mark.value !== counterpart?.isNegated })
+    } else if (site.kind === "value" && text.slice(start, site.start).includes(`const ${site.name}`)) {
+      known.set(site.name!, site.value)
+      if (shortText(site.value) === undefined) continue
+      const mark = { ...range, kind: "value", label: `${site.name} = ${shortText(site.value)}` } as const
+      marks.push(mark)
+      if (!Array.isArray(site.value)) markTla(definitionOf(site.name!, spec, operator), mark)
+    }
+  }
+  return {
+    typescript: { file, text, start, end, marks },
+    tla: { file: specFileOf(file), text: spec, ...operator, marks: [...tlaMarks.values()] },
+    summary: summaryBefore(text, start),
+    original,
+    decision: deciding && {
+      condition: oneLine(deciding.code),
+      value: Boolean(deciding.value),
+      operands: operandsOf(deciding.code, known)
+    }
+  }
+}
