@@ -75,6 +75,16 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     "IsQuorum(s, answering(s, (round) => now < round + (s.settings.lease ?? 0)))",
     "IsQuorum(s, {s.id} \\cup {j \\in DOMAIN s.answered : now < s.answered[j] + Settings.lease})"
   ]],
+  ConfirmedBy: [[
+    "IsQuorum(s, [...new Set([s.id, ...vouchers, "
+    + "...Object.keys(s.answered).filter((j) => s.answered[j]! > read.round)])])",
+    "IsQuorum(s, {s.id} \\cup vouchers \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round})"
+  ]],
+  Ticket: [
+    ["read !== undefined", "r \\in ReadIndex(s)"],
+    ["read.term === term", "r.term = term"],
+    ["ConfirmedBy(s, read, [j])", "ConfirmedBy(s, r, {j})"]
+  ],
   IsIndispensable: [["!IsQuorum(s, Voters(now).filter((j) => j !== s.id))", "~ IsQuorum(s, Voters(now) \\ {s.id})"]],
 
   // Raft's snapshots and the shards both have a rule of this name.
