@@ -1,6 +1,5 @@
 /** The step on screen in a sentence, with the fields that it changed and the messages that it sent. */
 import type { JSX } from "preact"
-import { describeModelStep } from "../layers/describeModelStep.ts"
 import { useSession } from "../session/session.ts"
 import { changesOf, sentenceOf, sentText } from "./stepText.ts"
 
@@ -12,7 +11,7 @@ export const StepSummary = (): JSX.Element => {
     <div class="why-step">
       <span class="why-depth">{moment.depth === 0 ? "Start" : `Step ${moment.depth}`}</span>
       <h2 aria-live={playing ? "off" : "polite"}>
-        {moment.kind === "raft" ? sentenceOf(moment, engine) : describeModelStep(moment)}
+        {moment.kind === "raft" ? sentenceOf(moment, engine) : engine.describeModelStep(moment)}
       </h2>
       <ul class="why-changes" aria-label="What changed">
         {event?.ignored !== undefined && <li>{event.ignored}</li>}

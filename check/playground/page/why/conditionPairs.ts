@@ -121,6 +121,7 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
     ["dest === i", "config.holder[s] # i", "negated"],
     ["holderOf(g.config, s) === null", "g.config.holder[s] = Nil"]
   ],
+  joined: [["end === null", "end(key) # Nil", "negated"]],
   hasArrived: [["!awaits(g, i, s)", "s \\notin awaited(g, i)"]],
   arrivingIn: [["here === undefined", "s \\in DOMAIN g.arriving", "negated"]],
 
@@ -135,8 +136,11 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
   voteIn: [
     ["session === undefined", "slot.session \\notin DOMAIN store.kv.sessions"],
     ["response === undefined", "slot.seq \\notin DOMAIN session.replies"],
-    ["response === true", "response"]
+    ["response === true", "response"],
+    ["response === false", "response = Nil", "negated"]
   ],
+  Step: [[`type === "no"`, `type \\in {"no", "refused"}`], [`type === "refused"`, `type \\in {"no", "refused"}`]],
+  blockerOf: [["id !== undefined", "\\E pair \\in intent.held : pair[1] \\in keys"]],
   swapped: [["response !== true", "~ done.response"]],
   Prepare: [["swapped(store, swap) === undefined", "swapped(store, swap) = Nil"]],
   Decide: [["after === undefined", "after = Nil"]],

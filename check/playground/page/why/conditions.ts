@@ -25,10 +25,8 @@ const wordings = (condition: string): ReadonlyArray<string> => {
     .replaceAll("===", "=")
     .replaceAll(/\bnull\b/g, "Nil")
     .replaceAll(/\w+\.settings\./g, "Settings.")
-  return [
-    plain.replaceAll(/([\w.]+)\.length\b/g, "Len($1)"),
-    ...["{}", "<<>>"].map((empty) => plain.replace(/\.length = 0$/, ` = ${empty}`).replace(/\.length > 0$/, ` # ${empty}`))
-  ]
+  const ofEmpty = (empty: string) => plain.replace(/\.length = 0$/, ` = ${empty}`).replace(/\.length > 0$/, ` # ${empty}`)
+  return [...new Set([plain.replaceAll(/([\w.]+)\.length\b/g, "Len($1)"), ofEmpty("{}"), ofEmpty("<<>>")])]
 }
 
 /** Tokens next to which a match would be only a part of a longer expression. */
@@ -39,20 +37,20 @@ const codeTokens = (text: string, range?: Range): ReadonlyArray<Token> =>
   tlaTokens(text, range).filter(({ kind }) => kind !== "comment")
 
 /** Where `wanted` occurs among the tokens as a whole condition. */
-const occurrences = (tokens: ReadonlyArray<Token>, wanted: string): ReadonlyArray<Range> => {
+const occurrences = (tokens: ReadonlyArray<Token>, wanted: string, isNegated: boolean): ReadonlyArray<Counterpart> => {
   const words = codeTokens(wanted)
   return tokens.flatMap(({ start }, at) => {
     if (!words.every(({ text }, n) => tokens[at + n]?.text === text)) return []
     const [before, after] = [tokens[at - 1]?.text ?? "", tokens[at + words.length]?.text ?? ""]
     const isArgument = words.length === 1 && /^[(,]$/.test(before) && /^[),]$/.test(after)
     if (isArgument || continuesBefore.test(before) || continuesAfter.test(after)) return []
-    return [{ start, end: tokens[at + words.length - 1]!.end }]
+    return [{ start, end: tokens[at + words.length - 1]!.end, isNegated }]
   })
 }
 
 /**
  * The counterpart of each condition of the rule `name`, given in the order of the source. Conditions with the same
- * wording get successive occurrences; if the TLA+ has fewer, the last ones get them.
+ * wording get successive occurrences, and share the last one if the TLA+ has fewer.
  */
 export const counterpartsOf = (
   name: string,
@@ -64,12 +62,12 @@ export const counterpartsOf = (
   const texts = conditions.map(oneLine)
   return texts.map((condition, n) => {
     const pair = conditionPairs[name]?.find(([typescript]) => typescript === condition)
-    const found = (pair === undefined ? wordings(condition) : [pair[1]])
-      .map((wording) => occurrences(tokens, wording))
-      .find((ranges) => ranges.length > 0)
-    const repeats = texts.flatMap((text, at) => text === condition ? [at] : [])
-    const range = found?.[repeats.indexOf(n) - Math.max(0, repeats.length - found.length)]
-    return range && { ...range, isNegated: pair?.[2] === "negated" }
+    const found = [
+      ...wordings(condition).flatMap((wording) => occurrences(tokens, wording, false)),
+      ...pair === undefined ? [] : occurrences(tokens, pair[1], pair[2] === "negated")
+    ].sort((a, b) => a.start - b.start)
+    const repeat = texts.slice(0, n).filter((earlier) => earlier === condition).length
+    return found[repeat] ?? found.at(-1)
   })
 }
 
