@@ -11,7 +11,7 @@ export const Invariants = (): JSX.Element => {
   const { moment } = node
   const spec = moment.kind === "model" ? moment.spec : undefined
   const names = useMemo(
-    () => (spec ? engine.layerOf(spec).model.properties : [...engine.stateProperties, ...engine.stepProperties])
+    () => (spec ? engine.modelOfRun(spec).properties : [...engine.stateProperties, ...engine.stepProperties])
       .map(({ name }) => name),
     [engine, spec]
   )
