@@ -4,4 +4,4 @@
  */
 export { entriesOf } from "../../../models/raft/Log.ts"
 export { stateProperties, stepProperties } from "../../../models/raft/Properties.ts"
-export { figure2 } from "../../../../src/raft/Server.ts"
+export { figure2, lastIndex, termAt } from "../../../../src/raft/Server.ts"
