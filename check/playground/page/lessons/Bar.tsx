@@ -1,0 +1,35 @@
+import type { ComponentChildren, JSX } from "preact"
+import { back, forward, setPlaying, useSession } from "../session/session.ts"
+
+export interface BarProps {
+  readonly children: ComponentChildren
+  /** The small line below the buttons. */
+  readonly caption: string
+  readonly tone?: "challenge" | "solved" | "plain" | undefined
+  /** By default, Back and Next move by one step. */
+  readonly onBack?: (() => void) | undefined
+  readonly onNext?: (() => void) | undefined
+  /** Buttons after the text. */
+  readonly actions?: ComponentChildren
+}
+
+/** The frame of the lesson bar: Back, Next and Play, a paragraph, and further buttons. */
+export const Bar = ({ actions, caption, children, onBack, onNext, tone }: BarProps): JSX.Element => {
+  const { node, playing } = useSession()
+  const canGoBack = onBack !== undefined || node.parent !== undefined
+  const canGoOn = onNext !== undefined || node.next !== undefined
+  return (
+    <section class="panel lesson-bar" data-tone={tone} aria-label="Lesson">
+      <nav class="lesson-moves">
+        <button aria-keyshortcuts="ArrowLeft" disabled={!canGoBack} onClick={onBack ?? back}>← Back</button>
+        <button aria-keyshortcuts="ArrowRight" class="primary" disabled={!canGoOn} onClick={onNext ?? forward}>
+          Next →
+        </button>
+        <button onClick={() => setPlaying(!playing)}>{playing ? "Pause" : "Play"}</button>
+        <small class="lesson-caption">{caption}</small>
+      </nav>
+      <div class="lesson-text" aria-live="polite"><p>{children}</p></div>
+      <div class="lesson-actions">{actions}</div>
+    </section>
+  )
+}

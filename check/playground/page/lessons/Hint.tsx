@@ -1,0 +1,63 @@
+import type { JSX } from "preact"
+import { useEffect, useState } from "preact/hooks"
+import { search } from "../checker/index.ts"
+import { act, useSession } from "../session/session.ts"
+import type { Node } from "../session/session.ts"
+import { goals } from "./goals.ts"
+import { propertyOf } from "./isSolved.ts"
+import type { Challenge } from "./parseLesson.ts"
+import type { Position } from "./position.ts"
+
+/** The commands from `node` to the goal; none if the search found no way. */
+interface Way {
+  readonly node: Node
+  readonly commands: ReadonlyArray<string>
+}
+
+interface Props {
+  readonly challenge: Challenge
+  readonly position: Position
+}
+
+/** The written hint, and the next step: of the solution while the run follows it, otherwise from a search. */
+export const Hint = ({ challenge: { goal, hint }, position: { index, route, routes } }: Props): JSX.Element => {
+  const { node, playing } = useSession()
+  const [found, setFound] = useState<Way>()
+  const commands = index >= 0
+    ? routes.at(-1)!.slice(route.length)
+    : found?.node === node
+    ? found.commands
+    : found !== undefined && found.node === node.parent && found.commands[0] === node.moment.line
+    ? found.commands.slice(1)
+    : undefined
+
+  useEffect(() => {
+    if (commands !== undefined) return setFound({ node, commands })
+    if (playing) return undefined
+    const violates = propertyOf(goal)
+    if (violates === undefined && !(goal in goals)) return setFound({ node, commands: [] })
+    const { result, stop } = search({ from: node.moment, goal: violates === undefined ? { reaches: goal } : { violates } })
+    let wanted = true
+    void result.then((outcome) => {
+      if (wanted) setFound({ node, commands: outcome.verdict === "found" ? outcome.commands : [] })
+    })
+    return () => {
+      wanted = false
+      stop()
+    }
+  }, [node, playing])
+
+  const next = commands?.[0]
+  return (
+    <>
+      <b>Hint. </b>{hint}{" "}
+      <span class="lesson-hint">
+        {commands === undefined
+          ? playing ? "Pause to get a next step." : "Searching from here…"
+          : next === undefined
+          ? "No way from here was found: go back, or start over."
+          : <>Next of {commands.length}: <button onClick={() => act(next)}><code>{next}</code></button></>}
+      </span>
+    </>
+  )
+}

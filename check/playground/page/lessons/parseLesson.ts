@@ -1,0 +1,66 @@
+/** A lesson file: a scenario whose comments are the text, and whose `# @name value` lines say how to present it. */
+
+/** A comment, which describes the state after the commands below it. */
+export interface Paragraph {
+  readonly text: string
+  /** The rule to show after the commands. */
+  readonly rule: string | undefined
+  /** The file up to the next paragraph: a scenario that ends in the described state. */
+  readonly scenario: string
+}
+
+export interface Challenge {
+  /** `violates PROPERTY`, or a name from goals.ts. */
+  readonly goal: string
+  readonly hint: string
+  /** Shown when the goal is reached. */
+  readonly takeaway: string
+}
+
+/** A chapter of a lesson, or a challenge. The paragraphs of a challenge are its task, and then its solution. */
+export interface Part {
+  /** The file's name without `.txt`. It begins with the number of the lesson. */
+  readonly id: string
+  readonly number: number
+  /** The title of the whole lesson, which its first part gives. */
+  readonly lesson: string | undefined
+  readonly title: string
+  readonly mutant: string | undefined
+  readonly challenge: Challenge | undefined
+  readonly paragraphs: ReadonlyArray<Paragraph>
+}
+
+const isComment = (line: string | undefined): boolean => line?.startsWith("#") === true
+
+const directive = (lines: ReadonlyArray<string>, name: string): string | undefined =>
+  lines.find((line) => line.startsWith(`# @${name} `))?.slice(`# @${name} `.length).trim()
+
+export const parseLesson = (id: string, source: string): Part => {
+  const lines = source.split("\n")
+  const starts = lines.flatMap((line, n) => isComment(line) && !isComment(lines[n - 1]) ? [n] : [])
+  const paragraphs = starts.map((start, n): Paragraph => {
+    const own = lines.slice(start, starts[n + 1])
+    return {
+      text: own.filter((line) => /^#(?! @)/.test(line)).map((line) => line.slice(1).trim()).join(" "),
+      rule: directive(own, "rule"),
+      scenario: lines.slice(0, starts[n + 1]).join("\n")
+    }
+  })
+  const required = (name: string): string => {
+    const value = directive(lines, name)
+    if (value === undefined) throw new Error(`${id}.txt: the line "# @${name} …" is missing`)
+    return value
+  }
+  const challenge = directive(lines, "challenge")
+  return {
+    id,
+    number: Number.parseInt(id, 10),
+    lesson: directive(lines, "lesson"),
+    title: challenge ?? required("chapter"),
+    mutant: /^mutant (\S+)/m.exec(source)?.[1],
+    challenge: challenge === undefined
+      ? undefined
+      : { goal: required("goal"), hint: required("hint"), takeaway: directive(lines, "takeaway") ?? "" },
+    paragraphs
+  }
+}

@@ -1,0 +1,22 @@
+/** The chapters and challenges of all lessons, in order. */
+import { data } from "../engine/data.ts"
+import { getSession, goTo, open } from "../session/session.ts"
+import { parseLesson } from "./parseLesson.ts"
+import type { Part } from "./parseLesson.ts"
+import { nodesAlong, routesOf } from "./routes.ts"
+
+export const parts: ReadonlyArray<Part> = Object.keys(data.lessons).sort().map((id) => parseLesson(id, data.lessons[id]!))
+
+export const partOf = (id: string | undefined): Part | undefined => parts.find((part) => part.id === id)
+
+/** Opens a part at its first paragraph. The solution of a challenge stays out of the timeline. */
+export const openLesson = (part: Part): void => {
+  const { scenario } = part.paragraphs.at(part.challenge === undefined ? -1 : 0)!
+  if (!open({ text: scenario, lesson: part.id, name: `${part.id}.txt` })) return
+  const { engine, root } = getSession()
+  goTo(nodesAlong(root, routesOf(part, engine)[0]!).at(-1)!)
+}
+
+export const openFirstLesson = (): void => openLesson(parts[0]!)
+
+export const nextPart = (part: Part): Part | undefined => parts[parts.indexOf(part) + 1]
