@@ -1,12 +1,16 @@
 /** The step on screen in a sentence, with the fields that it changed and the messages that it sent. */
 import type { JSX } from "preact"
 import { useSession } from "../session/session.ts"
+import { lineChanges } from "./lineChanges.ts"
 import { changesOf, sentenceOf, sentText } from "./stepText.ts"
 
 export const StepSummary = (): JSX.Element => {
   const { engine, node: { moment }, playing } = useSession()
   const event = moment.kind === "raft" ? moment.event : undefined
   const step = event?.step
+  const changes = moment.kind === "model"
+    ? lineChanges(engine.changesOf(moment))
+    : step === undefined ? [] : changesOf(step.before, step.after, engine)
   return (
     <div class="why-step">
       <span class="why-depth">{moment.depth === 0 ? "Start" : `Step ${moment.depth}`}</span>
@@ -15,8 +19,8 @@ export const StepSummary = (): JSX.Element => {
       </h2>
       <ul class="why-changes" aria-label="What changed">
         {event?.ignored !== undefined && <li>{event.ignored}</li>}
-        {step !== undefined && changesOf(step.before, step.after, engine).map(({ after, before, field }) => (
-          <li>{field} <span class="muted">{before} →</span> <b>{after}</b></li>
+        {changes.map(({ after, before, field }) => (
+          <li>{field} {before !== undefined && <span class="muted">{before} → </span>}<b>{after}</b></li>
         ))}
         {step !== undefined && step.sends.length > 0 && <li>sends {sentText(step.sends)}</li>}
       </ul>

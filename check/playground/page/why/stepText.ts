@@ -5,7 +5,7 @@ import type { RaftEvent, RaftMoment } from "../../../models/story/Moment.ts"
 
 export interface Change {
   readonly field: string
-  readonly before: string
+  readonly before?: string
   readonly after: string
 }
 
