@@ -77,7 +77,7 @@ export const serverIds = (count: number): ReadonlyArray<ServerId> =>
   Array.from({ length: count }, (_, n) => `s${n + 1}`)
 
 export class Cluster {
-  readonly ids: ReadonlyArray<ServerId>
+  ids: ReadonlyArray<ServerId>
   /** As others may know them, and as they are found after a crash: up to the last sync. */
   readonly servers = new Map<ServerId, Server>()
   /** What each server's disk holds. */
@@ -87,7 +87,7 @@ export class Cluster {
   /** Their disks are damaged, which is noticed when they start: they won't, for ever. */
   readonly damaged = new Set<ServerId>()
   /** Every message ever sent, in order; delivering one doesn't remove it. */
-  readonly sent: Array<Message> = []
+  sent: Array<Message> = []
   ghost: Ghost = InitGhost
   /** Of each server: nobody has heard of these steps, and a crash may take them back. */
   readonly #underWay = new Map<ServerId, Array<UnderWay>>()
@@ -113,6 +113,22 @@ export class Cluster {
       this.servers.set(id, server)
       this.disks.set(id, persistent(server))
     }
+  }
+
+  /** An independent cluster in the same state, with an observer of its own. */
+  fork(observe?: (taken: Taken) => void): Cluster {
+    const fork = new Cluster([], this.servers.get(this.ids[0]!)!.settings, observe, this.#machine)
+    fork.ids = this.ids
+    fork.sent = this.sent.slice()
+    fork.ghost = this.ghost
+    for (const id of this.ids) {
+      fork.servers.set(id, this.servers.get(id)!)
+      fork.disks.set(id, this.disks.get(id)!)
+    }
+    for (const id of this.down) fork.down.add(id)
+    for (const id of this.damaged) fork.damaged.add(id)
+    for (const [id, steps] of this.#underWay) fork.#underWay.set(id, [...steps])
+    return fork
   }
 
   /** The server as it is itself: its memory may be ahead of its disk. */

@@ -18,6 +18,7 @@ import type { Time } from "../../../src/kv/Sessions.ts"
 import type { ServerId } from "../../../src/raft/Server.ts"
 import type { Cluster, Event } from "../cluster/Cluster.ts"
 import { commandOf, eventsOf, known, ScriptError, suffixOf } from "./Script.ts"
+import type { View } from "./Script.ts"
 
 /** Whom a client asks, what that one's clock reads, and how the event that it makes of it ends, or doesn't yet. */
 type Asking = Pick<Event, "cut" | "unsynced"> & {
@@ -137,7 +138,7 @@ const operationOf = (line: string, words: ReadonlyArray<string>): Operation => {
 }
 
 /** The acts of one line, each as it comes due. Throws a `ScriptError` for a line that can't be understood. */
-export function* actsOf(cluster: Cluster, line: string): Generator<Act> {
+export function* actsOf(cluster: View, line: string): Generator<Act> {
   const unheard = /^apply (\S+) unheard$/.exec(line)
   if (unheard !== null) {
     yield { type: "unheard", server: known(cluster, unheard[1]!) }

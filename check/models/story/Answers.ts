@@ -8,16 +8,15 @@ import { MachineAt } from "../../../src/raft/World.ts"
 import type { Taken } from "../cluster/Cluster.ts"
 import type { Act } from "./Act.ts"
 import { Clients } from "./Clients.ts"
-import { clientLine } from "../kv/Notation.ts"
 
 /** What a client does. */
 export type ClientAct = Extract<Act, { client: number }>
 
-/** What the first `k` entries of the server's log make of the map; and the reply to the last of them. */
-const appliedAt = (s: Server, k: Index): { readonly kv: KV; readonly last: Applied | undefined } => {
+/** What these applied values make of the map; and the reply to the last of them. */
+export const mapAt = (values: ReadonlyArray<string>): { readonly kv: KV; readonly last: Applied | undefined } => {
   let [kv, last]: [KV, Applied | undefined] = [InitKV, undefined]
   // A machine of a story remembers every value, also those that a snapshot has replaced.
-  for (const [n, value] of MachineAt(s, k).entries()) {
+  for (const [n, value] of values.entries()) {
     const entry = requestIn({ term: 0, type: "command", value })
     last = entry === undefined ? undefined : apply(kv, n + 1, entry)
     kv = last?.kv ?? kv
@@ -26,28 +25,35 @@ const appliedAt = (s: Server, k: Index): { readonly kv: KV; readonly last: Appli
 }
 
 /** What the server has applied amounts to, if it is entries of clients. */
-export const mapOf = (s: Server): KV => appliedAt(s, s.lastApplied).kv
+export const mapOf = (s: Server): KV => mapAt(MachineAt(s, s.lastApplied)).kv
 
 export class Answers {
-  readonly #clients = new Clients()
+  readonly clients: Clients
   /** By server, then index: whom to answer, if the entry there is still that of the term. */
   readonly #waiting = new Map<ServerId, Map<Index, { readonly client: number; readonly term: Term }>>()
-  readonly #tookPart = new Set<number>()
-  /** Whether answers reach anybody now. */
-  heard = true
+
+  constructor(clients: Clients = new Clients()) {
+    this.clients = clients
+  }
+
+  /** An independent copy. */
+  fork(): Answers {
+    const fork = new Answers(this.clients.fork())
+    for (const [server, waiting] of this.#waiting) fork.#waiting.set(server, new Map(waiting))
+    return fork
+  }
 
   /** The client's request; `undefined`: it has none of that kind. */
-  request(act: ClientAct): Request | undefined {
-    this.#tookPart.add(act.client)
+  request(act: ClientAct, clock: number): Request | undefined {
     switch (act.type) {
       case "open":
-        return this.#clients.open(act.client)
+        return this.clients.open(act.client)
       case "call":
-        return this.#clients.call(act.client, act.operation, 0)
+        return this.clients.call(act.client, act.operation, clock)
       case "again":
-        return this.#clients.again(act.client, act.nth)
+        return this.clients.again(act.client, act.nth)
       case "echo":
-        return this.#clients.copy(act.client, act.nth)
+        return this.clients.copy(act.client, act.nth)
       case "giveUp":
         return undefined
     }
@@ -60,8 +66,9 @@ export class Answers {
     this.#waiting.set(id, waiting.set(index, { client, term: termAt(log, index) }))
   }
 
-  /** A step was taken: who waits for what it applies hears of it. */
-  observe({ action, step: { server: s } }: Taken): void {
+  /** A step was taken: who waits for what it applies hears of it, if `heard`. Returns those clients. */
+  observe({ action, step: { server: s } }: Taken, clock: number, heard: boolean): ReadonlyArray<number> {
+    const replied: Array<number> = []
     const waiting = this.#waiting.get(s.id)
     if (action === "RestartAction") this.#waiting.delete(s.id)
     else if (waiting !== undefined) {
@@ -69,16 +76,10 @@ export class Answers {
         if (index > s.lastApplied) continue
         waiting.delete(index)
         // What a snapshot stands for was applied elsewhere.
-        if (action !== "ApplyAction" || termAt(s.log, index) !== term || !this.heard) continue
-        if (this.#clients.hear(client, appliedAt(s, index).last!.reply, 0)) this.#tookPart.add(client)
+        if (action !== "ApplyAction" || termAt(s.log, index) !== term || !heard) continue
+        if (this.clients.hear(client, mapAt(MachineAt(s, index)).last!.reply, clock)) replied.push(client)
       }
     }
-  }
-
-  /** A line for each client that has asked or heard something since they were last asked for. */
-  lines(): ReadonlyArray<string> {
-    const lines = [...this.#tookPart].sort((a, b) => a - b).map((client) => clientLine(`c${client}`, this.#clients.state(client)))
-    this.#tookPart.clear()
-    return lines
+    return replied
   }
 }

@@ -62,6 +62,21 @@ export class Clients {
     this.#invoke = invoke
   }
 
+  /** An independent copy. */
+  fork(): Clients {
+    const fork = new Clients(this.#invoke)
+    for (const row of this.history) fork.history.push(row)
+    for (const [client, c] of this.#clients) {
+      fork.#clients.set(client, { ...c, asked: [...c.asked], calls: new Map(c.calls) })
+    }
+    return fork
+  }
+
+  /** The state of each client that has made a request. */
+  states(): ReadonlyMap<number, Client> {
+    return new Map([...this.#clients].map(([client, { state }]) => [client, state]))
+  }
+
   /** The client as it is now. */
   state(client: number): Client {
     return this.#clients.get(client)?.state ?? InitClient

@@ -8,16 +8,7 @@ import type { Persistent } from "../../../src/shell/Storage.ts"
 import type { LocalStep } from "../../tools/explorer/Model.ts"
 import type { Cluster, Event } from "../cluster/Cluster.ts"
 import type { Answers } from "./Answers.ts"
-
-/** One copy of a message in the network. */
-export interface Flight {
-  /** Unique along a run: a duplicate has an id of its own. */
-  readonly id: number
-  /** The index of the message in `sent`. */
-  readonly position: number
-  /** The `depth` of the moment at which the message was sent. */
-  readonly sentAt: number
-}
+import type { Flight, Network } from "./Network.ts"
 
 /** A ReadIndex read, begun by `read s1` or `read s1 KEY`. */
 export interface ClientRead extends Read {
@@ -89,8 +80,15 @@ export interface RaftMoment {
   readonly reads: ReadonlyArray<ClientRead>
   readonly event: RaftEvent
   /** The stepper's own state. It is copied before each event, and never changed. */
-  readonly internal: { readonly cluster: Cluster; readonly answers: Answers; readonly nextFlight: number }
+  readonly internal: { readonly cluster: Cluster; readonly answers: Answers; readonly network: Network }
 }
 
 /** Wraps the rule calls of one event. It is called exactly once for each new moment, in order. */
 export type Around = <A>(run: () => A) => A
+
+/** The moments from the first of the run up to this one. */
+export const pathTo = <M extends { readonly parent?: M | undefined }>(moment: M): ReadonlyArray<M> => {
+  const path: Array<M> = []
+  for (let at: M | undefined = moment; at !== undefined; at = at.parent) path.push(at)
+  return path.toReversed()
+}

@@ -1,4 +1,5 @@
 /** The text of a scenario as blocks. */
+import { faultVerbs } from "./Network.ts"
 import { verbs as scriptVerbs } from "./Script.ts"
 import { settingVerbs } from "./Setup.ts"
 
@@ -18,7 +19,7 @@ export class ScenarioError extends Error {
 /** A story that can be read, and can't go on there as it says. */
 export class Stuck extends ScenarioError {}
 
-interface Line {
+export interface Line {
   readonly line: number
   readonly text: string
   /** The comment above it, or above the commands before it: what the story says of them. */
@@ -38,6 +39,8 @@ export interface Block {
 
 const verbs: ReadonlySet<string> = new Set([
   ...scriptVerbs,
+  ...faultVerbs,
+  "mutant",
   "servers",
   ...settingVerbs,
   "first",
@@ -49,6 +52,7 @@ const verbs: ReadonlySet<string> = new Set([
   "client",
   "map",
   "reads",
+  "network",
   "nothing:",
   "mark",
   "back"

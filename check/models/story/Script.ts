@@ -30,7 +30,7 @@
  */
 import type { Message } from "../../../src/raft/Message.ts"
 import { lastIndex } from "../../../src/raft/Server.ts"
-import type { ServerId } from "../../../src/raft/Server.ts"
+import type { Server, ServerId } from "../../../src/raft/Server.ts"
 import type { Cluster, Event } from "../cluster/Cluster.ts"
 import { messageTypes } from "../raft/Actions.ts"
 
@@ -39,6 +39,15 @@ export class ScriptError extends Error {}
 
 /** One that can be understood, and can't happen there. */
 export class Impossible extends ScriptError {}
+
+/** One that is well formed and does nothing there; `why` is the reason. */
+export class Refused extends Impossible {
+  readonly why: string
+  constructor(command: string, why: string) {
+    super(`nothing happens: ${command} (${why})`)
+    this.why = why
+  }
+}
 
 /** What a command begins with. */
 export const verbs: ReadonlyArray<string> = [
@@ -66,15 +75,27 @@ export const verbs: ReadonlyArray<string> = [
 /** Requests and answers of one `replicate`: far more than any log of a script needs. */
 const maxRounds = 1_000
 
+/** The part of a cluster that commands refer to. */
+export interface View {
+  readonly ids: ReadonlyArray<ServerId>
+  readonly servers: ReadonlyMap<ServerId, Server>
+  readonly sent: ReadonlyArray<Message>
+}
+
 type Delivery = Extract<Event, { type: "deliver" }>
 
 /** Positions in `cluster.sent` of the messages of one type on one link, oldest first. */
-const onLink = (cluster: Cluster, type: string, source: ServerId, dest: ServerId): Array<number> =>
-  cluster.sent.flatMap((m, n) => m.type === type && m.source === source && m.dest === dest ? [n] : [])
+const onLink = (cluster: View, type: string, source: ServerId, dest: ServerId): Array<number> => {
+  const positions: Array<number> = []
+  cluster.sent.forEach((m, n) => {
+    if (m.type === type && m.source === source && m.dest === dest) positions.push(n)
+  })
+  return positions
+}
 
 /** The latest message of one of these types. */
 const latestOf = (
-  cluster: Cluster,
+  cluster: View,
   types: ReadonlyArray<Message["type"]>,
   source: ServerId,
   dest: ServerId
@@ -84,17 +105,33 @@ const latestOf = (
   return { type: "deliver", message }
 }
 
-const latest = (cluster: Cluster, type: Message["type"], source: ServerId, dest: ServerId): Delivery =>
+const latest = (cluster: View, type: Message["type"], source: ServerId, dest: ServerId): Delivery =>
   latestOf(cluster, [type], source, dest)
 
 /** The id, if there is such a server. */
-export const known = (cluster: Cluster, id: string): ServerId => {
+export const known = (cluster: Pick<View, "ids">, id: string): ServerId => {
   if (!cluster.ids.includes(id)) throw new ScriptError(`no server ${id} (there are ${cluster.ids.join(", ")})`)
   return id
 }
 
+/** The position in `cluster.sent` of the message that a command names: `VERB TYPE s1->s2 [#n]`. */
+export const positionOf = (cluster: View, command: string): number => {
+  const found = /^\w+\s+(\w+)\s+(\w+)->(\w+)(?:\s+#(\d+))?$/.exec(command.trim())
+  if (found === null) {
+    throw new ScriptError(`expected "${command.trim().split(/\s+/)[0]} TYPE s1->s2 [#n]", found "${command}"`)
+  }
+  const [, type, source, dest, n] = found as unknown as [string, Message["type"], string, string, string?]
+  if (!messageTypes.includes(type)) {
+    throw new ScriptError(`no message type ${type} (there are ${messageTypes.join(", ")})`)
+  }
+  if (n === undefined) return latest(cluster, type, known(cluster, source), known(cluster, dest)).message
+  const message = onLink(cluster, type, known(cluster, source), known(cluster, dest))[Number(n) - 1]
+  if (message === undefined) throw new Impossible(`${source} has sent ${dest} no ${type} #${n}`)
+  return message
+}
+
 /** The events of one command, each as it comes due: a macro looks at what the events before have done. */
-export function* eventsOf(cluster: Cluster, command: string): Generator<Event> {
+export function* eventsOf(cluster: View, command: string): Generator<Event> {
   const cut = /^(.*\S)\s+crash after (\d+)$/.exec(command)
   if (cut !== null) {
     for (const event of eventsOf(cluster, cut[1]!)) yield { ...event, cut: Number(cut[2]) }
@@ -162,22 +199,9 @@ export function* eventsOf(cluster: Cluster, command: string): Generator<Event> {
       if (words.length < 2) throw new ScriptError(`expected "propose s1 value …", found "${command}"`)
       yield { type: "propose", server: id(), values: words.slice(1) }
       return
-    case "deliver": {
-      const found = /^deliver\s+(\w+)\s+(\w+)->(\w+)(?:\s+#(\d+))?$/.exec(command.trim())
-      if (found === null) throw new ScriptError(`expected "deliver TYPE s1->s2 [#n]", found "${command}"`)
-      const [, type, source, dest, n] = found as unknown as [string, Message["type"], string, string, string?]
-      if (!messageTypes.includes(type)) {
-        throw new ScriptError(`no message type ${type} (there are ${messageTypes.join(", ")})`)
-      }
-      if (n === undefined) {
-        yield latest(cluster, type, known(cluster, source), known(cluster, dest))
-        return
-      }
-      const message = onLink(cluster, type, known(cluster, source), known(cluster, dest))[Number(n) - 1]
-      if (message === undefined) throw new Impossible(`${source} has sent ${dest} no ${type} #${n}`)
-      yield { type: "deliver", message }
+    case "deliver":
+      yield { type: "deliver", message: positionOf(cluster, command) }
       return
-    }
     case "elect":
       yield { type: "timeout", server: id() }
       for (const voter of others("by")) {
@@ -226,7 +250,7 @@ export const runCommand = (cluster: Cluster, command: string): void => {
 }
 
 /** The message's place on its link, as `deliver` names it: `AppendEntriesRequest s1->s2 #3`. */
-export const nameOf = (cluster: Cluster, position: number): string => {
+export const nameOf = (cluster: View, position: number): string => {
   const { dest, source, type } = cluster.sent[position]!
   return `${type} ${source}->${dest} #${onLink(cluster, type, source, dest).indexOf(position) + 1}`
 }
@@ -236,7 +260,7 @@ export const suffixOf = ({ cut, unsynced }: Pick<Event, "cut" | "unsynced">): st
   `${cut === undefined ? "" : ` crash after ${cut}`}${unsynced === undefined ? "" : " unsynced"}`
 
 /** The event as the command that does it, in the cluster as it is before. */
-export const commandOf = (cluster: Cluster, event: Event): string => {
+export const commandOf = (cluster: View, event: Event): string => {
   const how = suffixOf(event)
   switch (event.type) {
     case "deliver":

@@ -1,23 +1,14 @@
-/** The one interpreter of scenario commands. */
-import type { Operation } from "../../tools/linearizability/history/History.ts"
-import type { Around, RaftMoment } from "./Moment.ts"
-
-export type { Around, ClientRead, Flight, RaftEvent, RaftMoment } from "./Moment.ts"
-export type Moment = RaftMoment
-export interface Tree {
-  readonly moment: Moment
-  readonly comment?: string
-  readonly children: ReadonlyArray<Tree>
-}
-const pending = (): never => {
-  throw new Error("not implemented")
-}
-export const begin: (setup: ReadonlyArray<string>) => Moment = pending
-export const step: <M extends Moment>(m: M, command: string, around?: Around) => Array<M> = pending
-export const whyNot: (m: Moment, command: string) => string | undefined = pending
-export const messageName: (m: RaftMoment, position: number) => string = pending
-export const historyOf: (m: RaftMoment) => ReadonlyArray<Operation> = pending
-export const scenarioOf: (m: Moment) => string = pending
-/** The first tree of the text; `openScenarios` gives one for each `servers`. */
-export const openScenario: (text: string, file?: string) => Tree = pending
-export const openScenarios: (text: string, file?: string) => ReadonlyArray<Tree> = pending
+/**
+ * The stepper, published as `lockstep/scenario`: runs as trees of immutable moments. `lockstep scenario`, the
+ * playground and the tests all use it. It imports nothing of Node, so it runs in a browser.
+ */
+export { pathTo } from "./Moment.ts"
+export type { Around, ClientRead, RaftEvent, RaftMoment } from "./Moment.ts"
+export type { Flight } from "./Network.ts"
+export { ScenarioError } from "./Parse.ts"
+export { firstAnonymousProcess, historyOf, registerKey } from "./RunHistory.ts"
+export { mutantOf, openScenario, openScenarios, runScenario, scenarioOf } from "./Scenario.ts"
+export type { ScenarioResult, Tree } from "./Scenario.ts"
+export { nameOf as messageName, ScriptError } from "./Script.ts"
+export { begin, step, whyNot } from "./Step.ts"
+export type { Moment } from "./Step.ts"
