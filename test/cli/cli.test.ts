@@ -78,7 +78,7 @@ describe("Scenarios that can't go on, or can't be read", () => {
     expect({ status, stderr }).toEqual({ status: 1, stderr: "" })
     expect(stdout.split("\n")).toEqual([
       `FAILED  ${stuck}`,
-      `  ${stuck}:2: nothing happens: heartbeat s1`,
+      `  ${stuck}:2: nothing happens: heartbeat s1 (s1 is a follower, not the leader)`,
       `FAILED  ${busy}`,
       `  ${busy}:2: something happens: timeout s1`,
       `ok  ${good}`

@@ -97,10 +97,10 @@ describe("A scenario", () => {
     const told = (...commands: ReadonlyArray<string>) =>
       reasonOf(`servers 3\nelect s1 by s2\nreplicate s1 to s2\n${commands.join("\n")}\n----\n`)
     for (const command of ["client 1 get k at s1", "client 1 again 1 at s1", "client 1 echo 1 at s1", "client 1 gives up"]) {
-      expect(told(command)).toBe(`story.txt:4: nothing happens: ${command}`)
+      expect(told(command)).toContain(`story.txt:4: nothing happens: ${command} (client`)
       expect(told(`nothing: ${command}`)).toBe("no error")
     }
-    expect(told("client 1 open at s2")).toBe("story.txt:4: nothing happens: client 1 open at s2")
+    expect(told("client 1 open at s2")).toBe("story.txt:4: nothing happens: client 1 open at s2 (s2 is a follower, not the leader)")
     expect(told("client 1 take k at s1")).toContain("clients can get, put, append, cas, delete and swap, not take")
   })
 
@@ -129,7 +129,7 @@ describe("A scenario", () => {
         "s1 F t1 c0 [t1] v=s1\ns2 F t1 c0 [] v=s1\n"
     )
     expect(reasonOf(text.replace("check-quorum\n", "")))
-      .toBe("story.txt:4: nothing happens: check-quorum s1")
+      .toBe("story.txt:4: nothing happens: check-quorum s1 (the setting \"check-quorum\" is off)")
   })
 
   test("takes snapshots of what is applied, and replicates by snapshot and log", () => {
@@ -141,7 +141,7 @@ describe("A scenario", () => {
         "s1 L t1 c3 {2/t1}[t1 y]\ns2 F t1 c0 [t1][t1 x] v=s1\ns3 F t1 c2 {2/t1}[t1 y]\n"
     )
     expect(reasonOf(text.replace("snapshot s1\n", "snapshot s1\nsnapshot s1\n")))
-      .toBe("story.txt:8: nothing happens: snapshot s1")
+      .toBe("story.txt:8: nothing happens: snapshot s1 (s1 has applied no entry since its last snapshot)")
   })
 
   test("a snapshot crashes half-way like any step: before it is saved nothing has happened", () => {
@@ -162,7 +162,7 @@ describe("A scenario", () => {
 
   test("with uncommitted-bytes takes no more commands than that", () => {
     expect(reasonOf("servers 3\nuncommitted-bytes 3\nelect s1 by s2\npropose s1 x\npropose s1 y\n"))
-      .toBe("story.txt:5: nothing happens: propose s1 y")
+      .toBe("story.txt:5: nothing happens: propose s1 y (the uncommitted entries of s1 would exceed 3 bytes)")
   })
 
   test("applies entries as they commit, or with apply-alone when told", () => {
@@ -170,7 +170,7 @@ describe("A scenario", () => {
     expect(runScenario(text, "f").text).toBe(
       "servers 1\napply-alone\ntimeout s1\n----\ns1 L t1 c1 a0 [t1]\n\napply s1\n----\ns1 L t1 c1 a1 [t1]\n"
     )
-    expect(reasonOf(text.replace("apply-alone\n", ""))).toBe("story.txt:5: nothing happens: apply s1")
+    expect(reasonOf(text.replace("apply-alone\n", ""))).toBe("story.txt:5: nothing happens: apply s1 (s1 has applied every entry that it knows to be committed)")
   })
 })
 
@@ -178,7 +178,7 @@ describe("An error names file, line and reason:", () => {
   const cases: ReadonlyArray<readonly [claim: string, text: string, message: string]> = [
     ["an unknown command", "servers 3\n\n# why\nelcet s1 by s2\n----\n", `story.txt:4: no command "elcet"`],
     ["an unknown server", "servers 3\ntimeout s4\n", "story.txt:2: no server s4 (there are s1, s2, s3)"],
-    ["a step that can't be taken", "servers 3\nheartbeat s1\n", "story.txt:2: nothing happens: heartbeat s1"],
+    ["a step that can't be taken", "servers 3\nheartbeat s1\n", "story.txt:2: nothing happens: heartbeat s1 (s1 is a follower, not the leader)"],
     [
       "a message that nobody sent",
       "servers 3\n\ntimeout s1\ndeliver RequestVoteRequest s1->s2 #2\n",
