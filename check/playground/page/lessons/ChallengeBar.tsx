@@ -32,7 +32,7 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
   if (isSolved(challenge.goal, node.moment, start, engine)) {
     const following = nextPart(part)
     return (
-      <Bar caption={caption} tone="solved" onNext={following && (() => openLesson(following))} actions={restart}>
+      <Bar caption={caption} tone="solved" onNext={following && (() => openLesson(following.id))} actions={restart}>
         <b>✓ Solved. </b>{solutionText} {challenge.takeaway}
       </Bar>
     )

@@ -20,7 +20,7 @@ export const LessonBar = (): JSX.Element => {
   }
   const part = partOf(session.lesson)
   if (part !== undefined) {
-    const restore = <button onClick={() => openLesson(part)}>Restart the lesson</button>
+    const restore = <button onClick={() => openLesson(part.id)}>Restart the lesson</button>
     return (
       <Bar caption={`Lesson ${part.number} · other rules`} tone="plain" actions={restore}>
         You have changed the rules, so the lesson's text may no longer apply. Step through the same run to see what

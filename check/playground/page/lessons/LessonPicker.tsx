@@ -8,7 +8,7 @@ export const LessonPicker = (): JSX.Element => {
   return (
     <label class="lesson-picker">
       <span>Lesson</span>
-      <select value={partOf(lesson)?.id ?? ""} onChange={(event) => openLesson(partOf(event.currentTarget.value)!)}>
+      <select value={partOf(lesson)?.id ?? ""} onChange={(event) => openLesson(event.currentTarget.value)}>
         <option value="" disabled>Choose a lesson</option>
         {parts.filter((first) => first.lesson !== undefined).map((first) => (
           <optgroup label={`${first.number}. ${first.lesson}`}>

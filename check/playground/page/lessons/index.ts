@@ -1,3 +1,3 @@
 export { LessonBar } from "./LessonBar.tsx"
 export { LessonPicker } from "./LessonPicker.tsx"
-export { openFirstLesson } from "./parts.ts"
+export { firstLesson, openLesson } from "./parts.ts"

@@ -10,13 +10,14 @@ export const parts: ReadonlyArray<Part> = Object.keys(data.lessons).sort().map((
 export const partOf = (id: string | undefined): Part | undefined => parts.find((part) => part.id === id)
 
 /** Opens a part at its first paragraph. The solution of a challenge stays out of the timeline. */
-export const openLesson = (part: Part): void => {
+export const openLesson = (id: string): void => {
+  const part = partOf(id)!
   const { scenario } = part.paragraphs.at(part.challenge === undefined ? -1 : 0)!
-  if (!open({ text: scenario, lesson: part.id, name: `${part.id}.txt` })) return
+  if (!open({ text: scenario, lesson: id, name: `${id}.txt` })) return
   const { engine, root } = getSession()
   goTo(nodesAlong(root, routesOf(part, engine)[0]!).at(-1)!)
 }
 
-export const openFirstLesson = (): void => openLesson(parts[0]!)
+export const firstLesson = "01a-election"
 
 export const nextPart = (part: Part): Part | undefined => parts[parts.indexOf(part) + 1]
