@@ -13,3 +13,6 @@ export const ruleFiles: ReadonlyArray<string> = Object.entries(namesByDirectory)
 
 /** The TLA+ counterpart of a rule file. */
 export const specFileOf = (file: string): string => file.replace(/^.*\/(\w+)\.ts$/, "spec/$1.tla")
+
+/** The module that reads the table of models from disk. The page links its own models in its place. */
+export const modelLoader = "check/models/load.ts"

@@ -4,7 +4,7 @@ import { join, posix, relative } from "node:path"
 import { rolldown } from "rolldown"
 import type { InputOptions, OutputOptions, Plugin } from "rolldown"
 import type { Texts } from "../Data.ts"
-import { ruleFiles } from "../ruleFiles.ts"
+import { modelLoader, ruleFiles } from "../ruleFiles.ts"
 
 export const root = join(import.meta.dirname, "../../..")
 export const read = (file: string): string => readFileSync(join(root, file), "utf8")
@@ -52,8 +52,9 @@ const linkedLater = (files: ReadonlyArray<string>): Plugin => ({
 export const engineModules = (): Promise<Texts> => {
   const support = supportFiles()
   const input = Object.fromEntries(support.map((file) => [file, join(root, file)]))
+  const plugins = [linkedLater([...ruleFiles, ...support, modelLoader])]
   return bundle(
-    { input: { ...input, api: join(page, "engine/api.ts") }, plugins: [linkedLater([...ruleFiles, ...support])] },
+    { input: { ...input, api: join(page, "engine/api.ts") }, plugins },
     // Properties go by the names of their functions.
     { format: "cjs", keepNames: true, entryFileNames: "[name]", chunkFileNames: "[name].js", esModule: true }
   )

@@ -9,6 +9,9 @@ const theme = "check/playground/page/theme.css"
 const sheets = globSync("check/playground/page/*/**/*.css", { cwd: root }).toSorted()
 const style = [theme, ...sheets].map(read).join("").replaceAll(/\/\*[^]*?\*\//g, "").replaceAll(/\n\s*/g, "\n")
 
+const licenses = ["LICENSE", "node_modules/{preact,acorn,@sveltejs/acorn-typescript}/LICENSE*"]
+const notices = globSync(licenses, { cwd: root }).toSorted().map((file) => `${file}\n${read(file)}`).join("\n")
+
 const [code, data] = await Promise.all([pageScript(), pageData()])
 const script = code.replaceAll(/<(?=\/script|!--)/gi, "\\x3C")
 const digest = createHash("sha256").update(script).digest("base64")
@@ -29,4 +32,6 @@ ${jsonElement("opened", {})}
 ${jsonElement("data", data)}
 <script>${script}</script>
 </html>
+<!--
+${notices}-->
 `)

@@ -1,7 +1,7 @@
 /** The engine, linked to one version of the rules: the correct ones, a mutant, or the user's edit. */
 import { mutate } from "../../../zoo/mutants/Mutant.ts"
 import type { Data, Texts } from "../../Data.ts"
-import { ruleFiles } from "../../ruleFiles.ts"
+import { modelLoader, ruleFiles } from "../../ruleFiles.ts"
 import { compile } from "./compile.ts"
 import type { Compiled, Sites } from "./compile.ts"
 import { link, tracer } from "./link.ts"
@@ -55,6 +55,7 @@ export const compileRules = (data: Data, { edits, mutant }: RuleChanges = {}): C
   const texts = { ...data.texts, ...(mutant === undefined ? {} : mutated(data, mutant)), ...edits }
   const code = (kind: "plain" | "probed"): Texts => ({
     ...data.modules,
+    [modelLoader]: `const models=${JSON.stringify(Object.values(data.models))};exports.loadModels=()=>models`,
     ...Object.fromEntries(ruleFiles.map((file) => [file, compiled(file, texts[file])[kind]]))
   })
   return {
