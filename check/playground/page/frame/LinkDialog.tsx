@@ -1,5 +1,5 @@
 import type { JSX } from "preact"
-import { useEffect, useState } from "preact/hooks"
+import { useLayoutEffect, useState } from "preact/hooks"
 import { useSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { CopyButton, EditsNote } from "./shareParts.tsx"
@@ -8,7 +8,7 @@ import { linkTo } from "./share.ts"
 export const LinkDialog = ({ onClose }: { readonly onClose: () => void }): JSX.Element => {
   const session = useSession()
   const [link, setLink] = useState("")
-  useEffect(() => {
+  useLayoutEffect(() => {
     linkTo(session).then(setLink, (error: Error) => {
       session.fail(error.message)
       onClose()

@@ -1,10 +1,11 @@
 /** The session as a link and as scenario text, and the way back. */
 import { data } from "../engine/data.ts"
-import { firstLesson, openLesson } from "../lessons/index.ts"
-import { fail, getSession, goTo, open } from "../session/session.ts"
+import { firstLesson, openLesson, partOf } from "../lessons/parts.ts"
+import { attempt, fail, getSession, goTo, open, pathTo, setRules } from "../session/session.ts"
 import type { Session } from "../session/session.ts"
 import { branchOf } from "./branches.ts"
 import { fragmentOf, readFragment } from "./link.ts"
+import type { Linked } from "./link.ts"
 
 /** A scenario, with the session's mutant in place of the one that the run began with. */
 const withMutant = ({ mutant }: Session, text: string): string =>
@@ -27,31 +28,34 @@ export const linkTo = async (session: Session): Promise<string> => {
   return location.href.split("#")[0] + fragment
 }
 
-/** Opens the run of the page's URL, if the URL has one. */
-export const openLink = async (): Promise<void> => {
-  if (location.hash.length <= 1) return
+/** Opens the lesson and repeats the linked steps in it, so that the lesson's text and challenge apply. */
+const enterLesson = (id: string, { mutant, node }: Session): void => {
+  if (partOf(id) === undefined) throw new Error(`link: no lesson ${id}`)
+  openLesson(id)
+  if (getSession().mutant !== mutant) setRules({ mutant })
   try {
-    const { lesson, step, text } = await readFragment(location.hash)
-    if (lesson !== undefined && !Object.hasOwn(data.lessons, lesson)) throw new Error(`link: no lesson ${lesson}`)
-    if (!open({ text, name: "link", at: "end" })) return
-    const linked = getSession()
-    const branch = branchOf(linked.node)
-    if (step !== undefined && step >= branch.length) {
-      throw new Error(`link: "step=${step}" is past the last step, ${branch.length - 1}`)
-    }
-    if (lesson !== undefined) graft(lesson, linked, branch)
-    const shown = branchOf(getSession().node)
-    goTo(shown[step ?? branch.length - 1] ?? shown.at(-1)!)
+    goTo(pathTo(node).slice(1).reduce((at, { moment }) => at.after(moment.line), getSession().root))
   } catch (error) {
-    fail((error as Error).message)
+    throw new Error(`link: the run does not fit lesson ${id}: ${(error as Error).message}`)
   }
 }
 
-/** Opens the lesson, and repeats the linked run in it, so that the lesson's text and challenge apply. */
-const graft = (lesson: string, linked: Session, branch: ReadonlyArray<Session["node"]>): void => {
-  openLesson(lesson)
-  if (getSession().mutant !== linked.mutant) getSession().setRules({ mutant: linked.mutant })
-  goTo(branch.slice(1).reduce((node, { moment }) => node.after(moment.line), getSession().root))
+const openLinked = ({ lesson, step, text }: Linked): void => {
+  if (!open({ text, name: "link", at: "end" })) return
+  if (lesson !== undefined) enterLesson(lesson, getSession())
+  if (step === undefined) return
+  const path = pathTo(getSession().node)
+  if (step >= path.length) throw new Error(`link: "step=${step}" is past the last step, ${path.length - 1}`)
+  goTo(path[step]!)
+}
+
+/** Opens the run of the page's URL, if the URL has one. */
+export const openLink = async (): Promise<void> => {
+  if (location.hash.length <= 1) return
+  await readFragment(location.hash).then(
+    (linked) => attempt(() => openLinked(linked)),
+    (error: Error) => fail(error.message)
+  )
 }
 
 /** Opens the scenario that the page was written with, or else the first lesson. */
@@ -60,6 +64,6 @@ export const openDefault = (): void => {
   if (scenario !== undefined && open({ text: scenario, mutant })) return
   const { error } = getSession()
   openLesson(firstLesson)
-  if (scenario === undefined && mutant !== undefined) getSession().setRules({ mutant })
+  if (scenario === undefined && mutant !== undefined) setRules({ mutant })
   if (error !== undefined) fail(error)
 }

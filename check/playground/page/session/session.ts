@@ -2,6 +2,7 @@
 import { useLayoutEffect, useReducer } from "preact/hooks"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Tree } from "../../../models/story/Stepper.ts"
+import { data } from "../engine/data.ts"
 import { loadRules } from "../engine/loadRules.ts"
 import type { Rules } from "../engine/Rules.ts"
 import { endOf, Node, pathTo } from "./Node.ts"
@@ -59,12 +60,14 @@ export const subscribe = (listener: () => void): () => void => {
 export const fail = (line: string | undefined): void =>
   update(line === undefined ? { error: undefined } : { error: line, playing: false })
 
-/** Runs `action`, shows what it throws as the error line, and returns whether it succeeded. */
+/** Runs `action`, and returns whether it succeeded. If it throws, the state stays and the error line says why. */
 export const attempt = (action: () => void): boolean => {
+  const before = state
   try {
     action()
     return true
   } catch (error) {
+    state = before
     fail((error instanceof Error ? error.message : String(error)).split("\n")[0])
     return false
   }
@@ -109,10 +112,18 @@ const nodesOf = (rules: Rules, tree: Tree): Node => {
   return root
 }
 
+const mutantIn = (text: string, name: string): string | undefined => {
+  const lines = text.split("\n").map((line) => line.trim().split(/\s+/))
+  const at = lines.findIndex(([verb]) => verb === "mutant")
+  const id = lines[at]?.[1]
+  if (id === undefined || data.mutants.some((mutant) => mutant.id === id)) return id
+  throw new Error(`${name}:${at + 1}: the playground has no mutant ${id}`)
+}
+
 /** Replaces the run by a scenario, and returns whether the scenario could be run. */
 export const open = ({ at = "start", edits = {}, lesson, mutant, name = "scenario", text }: Opening): boolean =>
   attempt(() => {
-    const loaded = rulesFor(mutant ?? /^\s*mutant[ \t]+(\S+)/m.exec(text)?.[1], edits)
+    const loaded = rulesFor(mutant ?? mutantIn(text, name), edits)
     const roots = loaded.engine.openScenarios(text, name).map((tree) => nodesOf(loaded.rules, tree))
     let node = roots[0]!
     if (at === "end") for (node = roots.at(-1)!; node.children.length > 0;) node = node.children.at(-1)!
