@@ -1,0 +1,144 @@
+/** The bar below the cluster: Run and Step, and what the user can do to the selected server and to the network. */
+import type { JSX } from "preact"
+import { useState } from "preact/hooks"
+import type { Server } from "../../../../src/raft/Server.ts"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
+import { act, setPlaying, useSession } from "../session/session.ts"
+import { CommandButton } from "./CommandButton.tsx"
+import { MembersDialog, PartitionDialog, partitionCommand, TransferDialog } from "./dialogs.tsx"
+import { freshValue } from "./freshValue.ts"
+import { heartbeatCommand, scheduleOf } from "./schedule.ts"
+
+const speeds = [0.5, 1, 3, 10]
+
+interface Props {
+  readonly m: RaftMoment
+  readonly speed: number
+  readonly setSpeed: (speed: number) => void
+  readonly showsClients: boolean
+  readonly showClients: (shows: boolean) => void
+}
+
+const Transport = ({ m, setSpeed, speed }: Pick<Props, "m" | "speed" | "setSpeed">): JSX.Element => {
+  const { engine, node, playing } = useSession()
+  const { next } = scheduleOf(engine, m)
+  // Inside a recorded run, the first event opens a branch on which the cluster is on its own.
+  const run = (): void => setPlaying(next !== undefined && (node.next === undefined || act(next.command)))
+  return (
+    <div role="group" aria-label="Time">
+      <button
+        type="button"
+        class="primary cluster-run"
+        aria-keyshortcuts="g"
+        title="Let timers fire and messages arrive by themselves, from this step on"
+        onClick={() => playing ? setPlaying(false) : run()}
+      >
+        {playing ? "Pause" : "Run"}
+      </button>
+      <CommandButton
+        command={next?.command ?? ""}
+        about={`The next event in time: ${next?.command}`}
+        whyNot={next === undefined ? "no timer runs and no message is in flight" : null}
+        shortcut="s"
+        onDone={() => setPlaying(false)}
+      >
+        Step
+      </CommandButton>
+      <select aria-label="Speed" value={speed} onChange={(event) => setSpeed(Number(event.currentTarget.value))}>
+        {speeds.map((factor) => <option key={factor} value={factor}>{factor}×</option>)}
+      </select>
+    </div>
+  )
+}
+
+interface Action {
+  readonly name: string
+  readonly command: string
+  readonly about: string
+  readonly shortcut?: string
+}
+
+/** The actions on one server. Those of features that are turned off are left out. */
+const actionsOn = (m: RaftMoment, s: Server): ReadonlyArray<Action> => {
+  const { id } = s
+  const leads = s.role === "leader" && !m.down.has(id)
+  const { checkQuorum, preVote } = m.settings
+  const value = freshValue(m)
+  const all: ReadonlyArray<Action | false> = [
+    leads
+      ? { name: "Heartbeat", command: heartbeatCommand(m, s), about: `${id}’s heartbeat timer fires`, shortcut: "t" }
+      : { name: "Time out", command: `timeout ${id}`, about: `${id}’s election timer fires`, shortcut: "t" },
+    { name: "Write", command: `propose ${id} ${value}`, about: `A client asks ${id} to write ${value}`, shortcut: "w" },
+    { name: "Read", command: `read ${id}`, about: `A client asks ${id} for the latest write (ReadIndex)`, shortcut: "r" },
+    m.applyAlone && { name: "Apply", command: `apply ${id}`, about: `${id} applies its next committed entry` },
+    leads && checkQuorum &&
+    { name: "Check quorum", command: `check-quorum ${id}`, about: `${id} steps down unless a majority has replied lately` },
+    !leads && (checkQuorum || preVote) &&
+    { name: "Lose contact", command: `contact-lost ${id}`, about: `${id} has heard no leader for an election timeout` },
+    { name: "Snapshot", command: `snapshot ${id}`, about: `${id} replaces its applied entries by a snapshot` },
+    m.down.has(id)
+      ? { name: "Restart", command: `restart ${id}`, about: `${id} starts from its disk`, shortcut: "c" }
+      : { name: "Crash", command: `crash ${id}`, about: `${id} stops, and keeps only its disk`, shortcut: "c" }
+  ]
+  return all.filter((action) => action !== false)
+}
+
+export const Actions = ({ m, showClients, showsClients, ...transport }: Props): JSX.Element => {
+  const { engine, fail, selected } = useSession()
+  const [dialog, setDialog] = useState<"members" | "transfer" | "partition" | undefined>(undefined)
+  const s = m.servers.get(selected) ?? m.servers.get(m.ids[0]!)!
+  const isDown = m.down.has(s.id)
+  const notLeader = isDown ? `${s.id} is crashed` : s.role === "leader" ? undefined : `${s.id} is not the leader`
+  const alone = m.ids.length === 1 ? "the cluster has only one server" : undefined
+  const groups = m.partition.length === 0 ? [m.ids] : m.partition
+  const isIsolated = groups.some((group) => group.join() === s.id)
+  const opener = (name: string, opens: typeof dialog, about: string, whyNot: string | undefined): JSX.Element => (
+    <button
+      type="button"
+      aria-haspopup="dialog"
+      aria-disabled={whyNot !== undefined}
+      title={whyNot ?? about}
+      onClick={() => {
+        if (whyNot !== undefined) return fail(whyNot)
+        setPlaying(false)
+        setDialog(opens)
+      }}
+    >
+      {name}…
+    </button>
+  )
+  const props = { m, s, onClose: () => setDialog(undefined) }
+  return (
+    <section class="panel cluster-actions" aria-label="Actions">
+      <Transport m={m} {...transport} />
+      <div role="group" aria-label={`Server ${s.id}`}>
+        <b title="Click a server, or press its number, to select it">{s.id}</b>
+        {actionsOn(m, s).map(({ name, ...action }, n) => <CommandButton key={n} {...action}>{name}</CommandButton>)}
+        {!isDown && engine.FinishChange(s) !== undefined
+          ? (
+            <CommandButton command={`finish-change ${s.id}`} about="Go on to the new configuration">
+              Finish change
+            </CommandButton>
+          )
+          : opener("Members", "members", "Change the cluster’s members", notLeader ?? alone)}
+        {opener("Transfer", "transfer", "Transfer leadership to another server", notLeader ?? alone)}
+      </div>
+      <div role="group" aria-label="Network">
+        <CommandButton
+          command={partitionCommand([...groups.map((group) => group.filter((id) => id !== s.id)), [s.id]])}
+          about={`Cut ${s.id} off from all other servers`}
+          whyNot={alone ?? (isIsolated ? `${s.id} is already isolated` : undefined)}
+          shortcut="i"
+        >
+          Isolate
+        </CommandButton>
+        {opener("Partition", "partition", "Split the network into groups", alone)}
+        <CommandButton command="heal" about="End the partition" shortcut="h">Heal</CommandButton>
+      </div>
+      <button type="button" aria-pressed={showsClients} onClick={() => showClients(!showsClients)}>Clients</button>
+      {dialog === "members" && <MembersDialog {...props} />}
+      {dialog === "transfer" && <TransferDialog {...props} />}
+      {dialog === "partition" && <PartitionDialog {...props} />}
+    </section>
+  )
+}

@@ -1,0 +1,118 @@
+/** Clients of the key-value store: their sessions, their requests, and their history with its verdict. */
+import type { JSX } from "preact"
+import { useMemo, useState } from "preact/hooks"
+import type { ServerId } from "../../../../src/raft/Server.ts"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { Operation } from "../../../tools/linearizability/history/History.ts"
+import { useSession } from "../session/session.ts"
+import { CommandButton } from "./CommandButton.tsx"
+import { freshValue } from "./freshValue.ts"
+import { judge } from "./verdict.ts"
+
+/** The most operations listed; the verdict is about all of them. */
+const LISTED = 30
+
+const verdicts = { ok: "✓ linearizable", illegal: "✕ not linearizable", unknown: "? undecided" }
+
+const callText = ({ key, op, value }: Operation): string =>
+  [op, key, ...value === null ? [] : [value].flat().map(String)].join(" ")
+
+const resultText = (o: Operation): string =>
+  o.return === null ? "no reply" : o.output !== null ? `→ ${String(o.output)}` : o.op === "get" ? "→ nothing" : "ok"
+
+const History = ({ m }: { m: RaftMoment }): JSX.Element => {
+  const { engine } = useSession()
+  const history = useMemo(() => engine.historyOf(m), [m])
+  const { core, reason, verdict } = useMemo(() => judge(history), [JSON.stringify(history)])
+  if (history.length === 0) return <p class="cluster-empty">The clients’ operations and replies appear here.</p>
+  const rows = [...history.entries()].sort(([, a], [, b]) => b.call - a.call)
+    .filter(([row], n) => n < LISTED || core.includes(row))
+  // Only the order of calls and returns matters, so they are spaced evenly.
+  const times = [...new Set(rows.flatMap(([, o]) => [o.call, o.return ?? Infinity]))].sort((a, b) => a - b)
+  const percent = (time: number): number => 100 * times.indexOf(time) / Math.max(1, times.length - 1)
+  return (
+    <>
+      <h3>History <span class="cluster-verdict" data-verdict={verdict} role="status">{verdicts[verdict]}</span></h3>
+      <div class="cluster-history" tabindex={0} aria-label="History, newest first">
+        {reason !== undefined && <p>{reason}</p>}
+        {rows.map(([row, o]) => (
+          <div key={row} data-core={core.includes(row)} data-open={o.return === null}>
+            <span title={`${callText(o)} ${resultText(o)}`}>
+              {core.includes(row) && "✕ "}{callText(o)} <b>{resultText(o)}</b>
+            </span>
+            <span title="From the request to the reply">
+              <i style={`left: ${percent(o.call)}%; right: ${100 - percent(o.return ?? Infinity)}%`} />
+            </span>
+          </div>
+        ))}
+      </div>
+    </>
+  )
+}
+
+const Requests = ({ at, client, m }: { m: RaftMoment; client: number; at: ServerId }): JSX.Element => {
+  const { engine } = useSession()
+  const state = m.clients.get(client)
+  const ask = (name: string, request: string, about: string): JSX.Element => (
+    <CommandButton command={`client ${client} ${request} at ${at}`} about={`${about}, at ${at}`}>{name}</CommandButton>
+  )
+  if (state?.open !== true) {
+    return (
+      <>
+        <p class="muted">{state?.heard?.status === "SESSION_EXPIRED" ? "The session has expired." : "No session."}</p>
+        <div>{ask(`Open a session at ${at}`, "open", "Open a session")}</div>
+      </>
+    )
+  }
+  const value = freshValue(m)
+  const waiting = engine.outstanding(state)
+  return (
+    <>
+      <p class="muted">Session {state.session}{waiting.length > 0 && `, waits for request ${waiting.join(", ")}`}</p>
+      <div>
+        {ask("Put", `put k "${value}"`, `Set the key k to ${value}`)}
+        {ask("Append", `append k "${value}"`, `Append ${value} to the key k`)}
+        {ask("Get", "get k", "Read the key k through the log")}
+        {waiting.length > 0
+          ? ask("Retry", "again 1", `Send request ${waiting[0]} again`)
+          : ask("Repeat", "echo 1", "A late copy of the last request arrives")}
+      </div>
+    </>
+  )
+}
+
+export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
+  const { engine, selected } = useSession()
+  const [client, setClient] = useState(1)
+  const s = m.servers.get(selected) ?? m.servers.get(m.ids[0]!)!
+  const numbers = [...new Set([1, 2, 3, ...m.clients.keys()])].sort((a, b) => a - b)
+  const pairs = m.clients.size === 0 ? [] : engine.tableEntries(engine.mapOf(s).data)
+  const store = m.down.has(s.id) ? "crashed" : pairs.map(([key, value]) => `${key}=${value}`).join(" ") || "empty"
+  return (
+    <section class="panel cluster-clients">
+      <header>
+        <h2>Clients</h2>
+        {numbers.map((n) => (
+          <button key={n} type="button" aria-label={`Client ${n}`} aria-pressed={n === client} onClick={() => setClient(n)}>
+            c{n}
+          </button>
+        ))}
+      </header>
+      <Requests m={m} client={client} at={s.id} />
+      {m.clients.size > 0 && (
+        <div>
+          <p title={store}><span class="muted">{s.id}’s store:</span> {store}</p>
+          <CommandButton command={`read ${s.id} k`} about={`Read the key k at ${s.id} without the log (ReadIndex)`}>
+            Read k
+          </CommandButton>
+          {m.applyAlone && (
+            <CommandButton command={`apply ${s.id} unheard`} about={`${s.id} applies an entry, and its reply is lost`}>
+              Lose reply
+            </CommandButton>
+          )}
+        </div>
+      )}
+      <History m={m} />
+    </section>
+  )
+}

@@ -1,0 +1,171 @@
+/** The logs as in the paper's figures, with snapshots, commit indexes and the leader's view of each follower. */
+import type { JSX } from "preact"
+import { useLayoutEffect, useRef, useState } from "preact/hooks"
+import type { Index, Server } from "../../../../src/raft/Server.ts"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
+import { select, useSession } from "../session/session.ts"
+import type { Engine } from "./Engine.ts"
+import { configurationLabel, entryLabel, termStyle } from "./labels.ts"
+
+/** In pixels: the narrowest cell, and all that a row has beside its cells. */
+const CELL = 35
+const MARGINS = 128
+
+/** The leader whose view is shown: the selected server if it leads, else the live leader of the highest term. */
+export const leaderOf = (m: RaftMoment, selected: string): Server | undefined => {
+  const leaders = [...m.servers.values()].filter((s) => s.role === "leader" && !m.down.has(s.id))
+  return leaders.find((s) => s.id === selected) ?? leaders.sort((a, b) => b.currentTerm - a.currentTerm)[0]
+}
+
+interface RowProps {
+  readonly engine: Engine
+  readonly m: RaftMoment
+  readonly s: Server
+  readonly leader: Server | undefined
+  readonly indexes: ReadonlyArray<Index>
+}
+
+const Cell = ({ engine, k, m, s }: Omit<RowProps, "leader" | "indexes"> & { k: Index }): JSX.Element => {
+  if (k > engine.lastIndex(s.log)) return <div class="cluster-slot" />
+  const entry = engine.entryAt(s.log, k)
+  const { long, short } = entryLabel(engine, entry)
+  const isCommitted = k <= s.commitIndex && !m.down.has(s.id)
+  const old = m.parent?.servers.get(s.id)!.log ?? s.log
+  const isNew = k > engine.lastIndex(old) || (k > old.lastIncludedIndex && engine.termAt(old, k) !== entry.term)
+  return (
+    <div
+      class="cluster-entry"
+      style={termStyle(entry.term)}
+      data-committed={isCommitted}
+      data-new={isNew}
+      data-type={entry.type}
+      title={`Entry ${k}, term ${entry.term}: ${long}. ${s.id} ${isCommitted ? "knows" : "does not know"} it is committed.`}
+    >
+      <b>{entry.term}</b>
+      <small>{short}</small>
+    </div>
+  )
+}
+
+const Row = ({ engine, indexes, leader, m, s }: RowProps): JSX.Element => {
+  const { lastIncludedIndex, lastIncludedTerm } = s.log
+  const isDown = m.down.has(s.id)
+  const compacted = indexes.filter((k) => k <= lastIncludedIndex).length
+  const isFollowed = leader !== undefined && leader.id !== s.id && leader.members.includes(s.id)
+  const [match, next] = isFollowed ? [leader.matchIndex[s.id], leader.nextIndex[s.id]] : []
+  const last = engine.lastIndex(s.log)
+  const chunks = isDown ? 0 : s.partial.data.length
+  return (
+    <tr data-down={isDown} data-acted={m.event.server === s.id} onClick={() => select(s.id)}>
+      <th scope="row">
+        {s.id}
+        {isDown ? <small title="crashed">✕</small> : s.role === "leader" && <small title="leader">★</small>}
+      </th>
+      {compacted > 0 && (
+        <td colSpan={compacted}>
+          <div
+            class="cluster-snapshot"
+            style={termStyle(lastIncludedTerm)}
+            title={`A snapshot replaces the entries up to ${lastIncludedIndex}, which has term ${lastIncludedTerm}.`}
+          >
+            <b>{compacted > 1 ? "snapshot" : "snap"}</b>
+            <small>{compacted > 2 ? `to ${lastIncludedIndex}, term` : "term"} {lastIncludedTerm}</small>
+          </div>
+          <span class="cluster-marks">
+            {match !== undefined && match >= indexes[0]! && match <= lastIncludedIndex && `● ${match} `}
+            {next !== undefined && next >= indexes[0]! && next <= lastIncludedIndex && `▲ ${next}`}
+          </span>
+        </td>
+      )}
+      {indexes.slice(compacted).map((k, n) => (
+        <td key={k}>
+          {n === 0 && last < k && last > 0 && compacted === 0 && k === indexes[0]
+            ? <div class="cluster-slot" title={`The log ends at ${last}.`}><small>‹ {last}</small></div>
+            : chunks > 0 && k === Math.max(last + 1, indexes[0]!)
+            ? <div class="cluster-slot" title="Chunks of a snapshot received so far"><small>{chunks} ▦</small></div>
+            : <Cell {...{ engine, k, m, s }} />}
+          <span class="cluster-marks">
+            {k === match && <span title={`matchIndex[${s.id}] = ${k}`}>●</span>}
+            {k === next && <span title={`nextIndex[${s.id}] = ${k}`}>▲</span>}
+          </span>
+        </td>
+      ))}
+      <td class="cluster-field">{s.votedFor ?? "–"}</td>
+      <td class="cluster-field" title={isDown ? "lost in the crash" : `lastApplied = ${s.lastApplied}`}>
+        {isDown ? "–" : s.commitIndex}
+        {m.applyAlone && !isDown && <span class="muted">/{s.lastApplied}</span>}
+      </td>
+    </tr>
+  )
+}
+
+/** How many cells fit the element's width. */
+const useColumns = (): [{ current: HTMLElement | null }, number] => {
+  const panel = useRef<HTMLElement>(null)
+  const [columns, setColumns] = useState(8)
+  useLayoutEffect(() => {
+    const fit = (): void => setColumns(Math.max(3, Math.floor((panel.current!.clientWidth - MARGINS) / CELL)))
+    const observer = new ResizeObserver(fit)
+    observer.observe(panel.current!)
+    fit()
+    return () => observer.disconnect()
+  }, [])
+  return [panel, columns]
+}
+
+export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
+  const { engine, selected } = useSession()
+  const [panel, fitting] = useColumns()
+  // The window follows the end of the longest log, unless the user has paged back.
+  const [pinned, pin] = useState<Index | undefined>(undefined)
+  const servers = [...m.servers.values()]
+  const leader = leaderOf(m, selected)
+  const end = Math.max(...servers.map((s) => engine.lastIndex(s.log))) + 1
+  const columns = Math.min(fitting, Math.max(end, 7))
+  const latest = Math.max(1, end - columns + 1)
+  const first = Math.min(pinned ?? latest, latest)
+  const indexes = Array.from({ length: columns }, (_, n) => first + n)
+  const page = (by: number): void => pin(first + by >= latest ? undefined : Math.max(1, first + by))
+  const viewer = m.servers.get(selected) ?? servers[0]!
+  const configuration = engine.InForce(viewer)
+  const isPlain = configuration.voters.length === 1 && configuration.voters[0]!.length === m.ids.length
+  const members = viewer.members.length === 0 ? "none yet" : configurationLabel(configuration)
+  return (
+    <section class="panel cluster-logs" ref={panel} data-dense={m.ids.length > 5}>
+      <header>
+        <h2>Logs</h2>
+        {isPlain
+          ? <p class="muted">number and colour: the entry’s term</p>
+          : <p title={members}><span class="muted">{viewer.id}’s configuration:</span> {members}</p>}
+        {latest > 1 && (
+          <>
+            <button type="button" aria-label="Earlier entries" disabled={first === 1} onClick={() => page(2 - columns)}>
+              ‹
+            </button>
+            <button type="button" aria-label="Later entries" disabled={first === latest} onClick={() => page(columns - 2)}>
+              ›
+            </button>
+          </>
+        )}
+      </header>
+      <table style={`--rows: ${m.ids.length}`}>
+        <thead>
+          <tr>
+            <th class="cluster-name" scope="col">index</th>
+            {indexes.map((k) => <th key={k} scope="col">{k}</th>)}
+            <th class="cluster-field" scope="col" title="votedFor">vote</th>
+            <th class="cluster-field" scope="col" title={m.applyAlone ? "commitIndex/lastApplied" : "commitIndex"}>
+              commit
+            </th>
+          </tr>
+        </thead>
+        <tbody>{servers.map((s) => <Row key={s.id} {...{ engine, indexes, leader, m, s }} />)}</tbody>
+      </table>
+      <footer class="muted">
+        <span><i data-committed /> committed</span>
+        <span><i /> not yet</span>
+        {leader !== undefined && <span class="cluster-view">{leader.id}’s ● matchIndex ▲ nextIndex</span>}
+      </footer>
+    </section>
+  )
+}

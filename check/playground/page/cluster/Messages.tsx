@@ -1,0 +1,75 @@
+/** The list of messages in flight, each with Deliver, Drop and Duplicate. */
+import type { JSX } from "preact"
+import { useState } from "preact/hooks"
+import type { Flight, RaftMoment } from "../../../models/story/Moment.ts"
+import { act, getSession } from "../session/session.ts"
+import { CommandButton } from "./CommandButton.tsx"
+import { messageLabel, termStyle } from "./labels.ts"
+import { isBlocked } from "./schedule.ts"
+
+/** How many more rows each "Show more" lists. */
+const PAGE = 20
+
+const Row = ({ flight, m }: { m: RaftMoment; flight: Flight }): JSX.Element => {
+  const message = m.sent[flight.position]!
+  const { dest, source, term } = message
+  const { detail, name } = messageLabel(message)
+  const id = getSession().engine.messageName(m, flight.position)
+  const blocked = !isBlocked(m, flight)
+    ? null
+    : m.down.has(dest) ? `${dest} is crashed` : `a partition separates ${source} from ${dest}`
+  const what = `${name} from ${source} to ${dest}`
+  return (
+    <li style={termStyle(term)} data-new={flight.sentAt === m.depth} data-blocked={blocked !== null}>
+      <div title={`${what}: term ${term}, ${detail}`}>
+        <p><b>{source} → {dest}</b> {name}</p>
+        <p class="muted">term {term}, {detail}</p>
+      </div>
+      <CommandButton command={`deliver ${id}`} label={`Deliver ${what}`} about="The message arrives" whyNot={blocked}>
+        Deliver
+      </CommandButton>
+      <CommandButton command={`drop ${id}`} label={`Drop ${what}`} about="The network loses the message" whyNot={null}>
+        Drop
+      </CommandButton>
+      <CommandButton command={`duplicate ${id}`} label={`Duplicate ${what}`} about="Duplicate the message" whyNot={null}>
+        ×2
+      </CommandButton>
+    </li>
+  )
+}
+
+/** Delivers what is in flight now, oldest first, and drops what can't arrive; or drops everything. */
+const settle = (m: RaftMoment, verb: "deliver" | "drop"): void => {
+  const { engine } = getSession()
+  m.inFlight.every((flight) => act(`${isBlocked(m, flight) ? "drop" : verb} ${engine.messageName(m, flight.position)}`))
+}
+
+export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
+  const [listed, setListed] = useState(PAGE)
+  const count = m.inFlight.length
+  // The newest come first: they are what the step on screen has sent. Rows are keyed by place, so the focus stays.
+  const flights = m.inFlight.toSorted((a, b) => b.sentAt - a.sentAt).slice(0, listed)
+  return (
+    <section class="panel cluster-messages">
+      <header>
+        <h2>In flight <span class="muted">{count}</span></h2>
+        {count > 0 && (
+          <>
+            <button type="button" aria-keyshortcuts="d" onClick={() => settle(m, "deliver")}>Deliver all</button>
+            <button type="button" onClick={() => settle(m, "drop")}>Drop all</button>
+          </>
+        )}
+      </header>
+      {count === 0
+        ? <p class="cluster-empty">No messages are in flight.<br />Press Run, or choose a server and an action below.</p>
+        : (
+          <ul>
+            {flights.map((flight, n) => <Row key={n} m={m} flight={flight} />)}
+            {count > listed && (
+              <button type="button" onClick={() => setListed(listed + PAGE)}>Show more ({count - listed} older)</button>
+            )}
+          </ul>
+        )}
+    </section>
+  )
+}

@@ -1,0 +1,166 @@
+/** The picture of the cluster: servers with their timers, links, and the messages on them. */
+import type { JSX } from "preact"
+import type { Server, ServerId } from "../../../../src/raft/Server.ts"
+import type { Flight, RaftMoment } from "../../../models/story/Moment.ts"
+import { act, select, useSession } from "../session/session.ts"
+import type { Engine } from "./Engine.ts"
+import { between, degrees, HEIGHT, placesOf, radiusFor, WIDTH } from "./geometry.ts"
+import type { Point } from "./geometry.ts"
+import { messageLabel, termStyle } from "./labels.ts"
+import { canReach, isBlocked, progress, scheduleOf } from "./schedule.ts"
+import { usePlayback } from "./usePlayback.ts"
+
+/** The most messages drawn on one link. */
+const TOKENS = 3
+
+/** The word under a server. A crashed server has no role. */
+export const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
+  if (m.down.has(s.id)) return "crashed"
+  if (s.role !== "follower") return s.role === "preCandidate" ? "pre-candidate" : s.role
+  if (!s.members.includes(s.id)) return "non-member"
+  return engine.InForce(s).learners.includes(s.id) ? "learner" : "follower"
+}
+
+interface ServerProps {
+  readonly m: RaftMoment
+  readonly s: Server
+  readonly at: Point
+  readonly time: number
+  readonly engine: Engine
+  readonly isSelected: boolean
+}
+
+const ServerMark = ({ at, engine, isSelected, m, s, time }: ServerProps): JSX.Element => {
+  const r = radiusFor(m.ids.length)
+  const status = statusOf(engine, m, s)
+  const hasTimer = status !== "crashed" && status !== "leader" && engine.Eligible(s)
+  const left = 1 - progress(scheduleOf(engine, m).timers.get(s.id)!.election, time)
+  const voters = status.endsWith("candidate") ? engine.Voters(engine.InForce(s)) : []
+  const pill = status.length * 5.7 + 13
+  const votes = voters.length === 0 ? "" : `, votes from ${s.votesGranted.join(", ")}`
+  const label = `${s.id}: ${status}, term ${s.currentTerm}${votes}`
+  const press = (event: KeyboardEvent): void => {
+    if (event.key !== "Enter" && event.key !== " ") return
+    event.preventDefault()
+    event.stopPropagation()
+    select(s.id)
+  }
+  return (
+    <g
+      class="cluster-server"
+      data-server={s.id}
+      data-status={status}
+      style={termStyle(s.currentTerm)}
+      transform={`translate(${at.x} ${at.y})`}
+      role="button"
+      tabindex={0}
+      aria-pressed={isSelected}
+      aria-label={label}
+      onClick={() => select(s.id)}
+      onKeyDown={press}
+    >
+      <title>{label}{hasTimer ? ". The ring is the time left on its election timer." : ""}</title>
+      {m.event.server === s.id && <circle class="cluster-halo" r={r + 10} />}
+      <circle class="cluster-selection" r={r + 10} />
+      {hasTimer && (
+        <circle class="cluster-timer" r={r + 4.5} pathLength={1} style={`stroke-dasharray: ${left} 1`} />
+      )}
+      <circle class="cluster-body" r={r} />
+      <text class="cluster-id" y={-r * 0.08} font-size={r * 0.58}>{s.id}</text>
+      <text y={r * 0.38} font-size={Math.max(9.5, r * 0.38)}>term {s.currentTerm}</text>
+      {voters.map((id, n) => {
+        const angle = (n - (voters.length - 1) / 2) * 9 / r
+        const [cx, cy] = [Math.sin(angle) * (r - 5.5), -Math.cos(angle) * (r - 5.5)]
+        return <circle key={id} class="cluster-vote" data-granted={s.votesGranted.includes(id)} cx={cx} cy={cy} r={2.7} />
+      })}
+      <rect class="cluster-pill" x={-pill / 2} y={r - 5} width={pill} height={16} rx={8} />
+      <text class="cluster-status" y={r + 6.5}>{status}</text>
+    </g>
+  )
+}
+
+const Links = ({ m, places }: { m: RaftMoment; places: ReadonlyMap<ServerId, Point> }): JSX.Element => {
+  const { message, type } = m.event
+  const used = type === "deliver" ? [message!.source, message!.dest] : []
+  const r = radiusFor(m.ids.length) + 8
+  return (
+    <g>
+      {m.ids.flatMap((a, n) =>
+        m.ids.slice(n + 1).map((b) => {
+          const at = (share: number): Point => between(places.get(a)!, places.get(b)!, r, share)
+          const [from, middle, to] = [at(0), at(0.5), at(1)]
+          const state = !canReach(m, a, b) ? "cut" : used.includes(a) && used.includes(b) ? "used" : "up"
+          return (
+            <g key={a + b} class="cluster-link" data-state={state}>
+              <line x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
+              {state === "cut" && <path d={`M${middle.x - 3} ${middle.y - 3}l6 6m0 -6l-6 6`} />}
+            </g>
+          )
+        })
+      )}
+    </g>
+  )
+}
+
+/** The groups of a partition are also named, since many cut links are hard to tell apart. */
+const groupsText = (m: RaftMoment): string => m.partition.map((group) => group.join(" ")).join("  |  ")
+
+export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Element => {
+  const { engine, selected } = useSession()
+  const { runs, time } = usePlayback(m, speed)
+  const { flights } = scheduleOf(engine, m)
+  const places = placesOf(m.ids)
+  const r = radiusFor(m.ids.length)
+  const glides = runs && !matchMedia("(prefers-reduced-motion: reduce)").matches
+  const links = Map.groupBy(m.inFlight, ({ position }) => m.sent[position]!.source + m.sent[position]!.dest)
+
+  const token = (flight: Flight, n: number, shown: ReadonlyArray<Flight>, hidden: number): JSX.Element => {
+    const message = m.sent[flight.position]!
+    const { detail, isReply, name, token } = messageLabel(message)
+    const [from, to] = [places.get(message.source)!, places.get(message.dest)!]
+    // Messages at rest stand in a queue on their link, the oldest in front.
+    const share = glides ? progress(flights.get(flight.id)!, time) : 0.2 + 0.6 * (shown.length - n) / (shown.length + 1.6)
+    const [start, at] = [between(from, to, r, 0, 7), between(from, to, r, share, 7)]
+    const command = (): string => `${isBlocked(m, flight) ? "drop" : "deliver"} ${engine.messageName(m, flight.position)}`
+    return (
+      <g
+        key={flight.id}
+        class="cluster-token"
+        data-reply={isReply}
+        data-blocked={isBlocked(m, flight)}
+        style={`${termStyle(message.term)} --start: ${start.x}px ${start.y}px; translate: ${at.x}px ${at.y}px`}
+        onClick={() => act(command())}
+      >
+        <title>{name} from {message.source} to {message.dest}: term {message.term}, {detail}</title>
+        <path d="M16 0L7 -6.5V6.5Z" transform={`rotate(${degrees(from, to)})`} />
+        <circle r={isReply ? 8.5 : 10} />
+        <text y={3.3}>{token}</text>
+        {n === 0 && hidden > 0 && <text class="cluster-more" y={-13}>+{hidden}</text>}
+      </g>
+    )
+  }
+
+  return (
+    <section class="panel cluster-network" data-runs={runs} data-glides={glides}>
+      <h2>Cluster</h2>
+      <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="group" aria-label="Servers">
+        <Links m={m} places={places} />
+        {m.ids.map((id) => (
+          <ServerMark
+            key={id}
+            {...{ m, time, engine }}
+            s={m.servers.get(id)!}
+            at={places.get(id)!}
+            isSelected={id === selected}
+          />
+        ))}
+        <g aria-hidden="true">
+          {[...links.values()].flatMap((all) =>
+            all.slice(-TOKENS).map((flight, n, shown) => token(flight, n, shown, all.length - shown.length))
+          )}
+        </g>
+      </svg>
+      {m.partition.length > 0 && <p class="cluster-partition"><b>Partition</b> {groupsText(m)}</p>}
+    </section>
+  )
+}
