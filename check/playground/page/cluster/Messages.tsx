@@ -1,11 +1,12 @@
 /** The list of messages in flight, each with Deliver, Drop and Duplicate. */
 import type { JSX } from "preact"
 import { useState } from "preact/hooks"
-import type { Flight, RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { Flight } from "../../../models/story/Network.ts"
 import { act, getSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import { messageLabel, termStyle } from "./labels.ts"
-import { isBlocked } from "./schedule.ts"
+import { arrivalCommand, isBlocked } from "./schedule.ts"
 
 /** How many more rows each "Show more" lists. */
 const PAGE = 20
@@ -38,10 +39,9 @@ const Row = ({ flight, m }: { m: RaftMoment; flight: Flight }): JSX.Element => {
   )
 }
 
-/** Delivers what is in flight now, oldest first, and drops what can't arrive; or drops everything. */
-const settle = (m: RaftMoment, verb: "deliver" | "drop"): void => {
-  const { engine } = getSession()
-  m.inFlight.every((flight) => act(`${isBlocked(m, flight) ? "drop" : verb} ${engine.messageName(m, flight.position)}`))
+/** Delivers what is in flight now, oldest first, and drops what can't arrive. */
+const deliverAll = (m: RaftMoment): void => {
+  for (const flight of m.inFlight) if (!act(arrivalCommand(getSession().engine, m, flight))) return
 }
 
 export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
@@ -55,8 +55,8 @@ export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
         <h2>In flight <span class="muted">{count}</span></h2>
         {count > 0 && (
           <>
-            <button type="button" aria-keyshortcuts="d" onClick={() => settle(m, "deliver")}>Deliver all</button>
-            <button type="button" onClick={() => settle(m, "drop")}>Drop all</button>
+            <button type="button" aria-keyshortcuts="d" onClick={() => deliverAll(m)}>Deliver all</button>
+            <CommandButton command="drop all" about="The network loses them all" whyNot={null}>Drop all</CommandButton>
           </>
         )}
       </header>

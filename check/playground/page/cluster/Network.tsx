@@ -1,13 +1,14 @@
 /** The picture of the cluster: servers with their timers, links, and the messages on them. */
 import type { JSX } from "preact"
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
-import type { Flight, RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { Flight } from "../../../models/story/Network.ts"
 import { act, select, useSession } from "../session/session.ts"
 import type { Engine } from "./Engine.ts"
 import { between, degrees, HEIGHT, placesOf, radiusFor, WIDTH } from "./geometry.ts"
 import type { Point } from "./geometry.ts"
 import { messageLabel, termStyle } from "./labels.ts"
-import { canReach, isBlocked, progress, scheduleOf } from "./schedule.ts"
+import { arrivalCommand, canReach, isBlocked, progress, scheduleOf } from "./schedule.ts"
 import { usePlayback } from "./usePlayback.ts"
 
 /** The most messages drawn on one link. */
@@ -121,7 +122,6 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
     // Messages at rest stand in a queue on their link, the oldest in front.
     const share = glides ? progress(flights.get(flight.id)!, time) : 0.2 + 0.6 * (shown.length - n) / (shown.length + 1.6)
     const [start, at] = [between(from, to, r, 0, 7), between(from, to, r, share, 7)]
-    const command = (): string => `${isBlocked(m, flight) ? "drop" : "deliver"} ${engine.messageName(m, flight.position)}`
     return (
       <g
         key={flight.id}
@@ -129,7 +129,7 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
         data-reply={isReply}
         data-blocked={isBlocked(m, flight)}
         style={`${termStyle(message.term)} --start: ${start.x}px ${start.y}px; translate: ${at.x}px ${at.y}px`}
-        onClick={() => act(command())}
+        onClick={() => act(arrivalCommand(engine, m, flight))}
       >
         <title>{name} from {message.source} to {message.dest}: term {message.term}, {detail}</title>
         <path d="M16 0L7 -6.5V6.5Z" transform={`rotate(${degrees(from, to)})`} />

@@ -3,7 +3,8 @@
  * links and branches need no clock of their own, and the same run always goes on in the same way.
  */
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
-import type { Flight, RaftMoment } from "../../../models/story/Moment.ts"
+import type { RaftMoment } from "../../../models/story/Moment.ts"
+import type { Flight } from "../../../models/story/Network.ts"
 import type { Engine } from "./Engine.ts"
 
 /** Durations in milliseconds at normal speed: far slower than in a real cluster, so that the eye can follow. */
@@ -58,6 +59,10 @@ export const isBlocked = (m: RaftMoment, { position }: Flight): boolean => {
   return m.down.has(dest) || !canReach(m, source, dest)
 }
 
+/** The message reaches the end of its link. */
+export const arrivalCommand = (engine: Engine, m: RaftMoment, flight: Flight): string =>
+  `${isBlocked(m, flight) ? "drop" : "deliver"} ${engine.messageName(m, flight.position)}`
+
 /** A heartbeat begins a new round when a read waits for one. */
 export const heartbeatCommand = (m: RaftMoment, s: Server): string =>
   m.reads.some((read) => read.leader === s.id && read.term === s.currentTerm && read.round === s.round)
@@ -104,8 +109,7 @@ const nextDue = (engine: Engine, m: RaftMoment, { flights, now, timers }: Omit<S
   const all = m.ids.flatMap((id) => m.down.has(id) ? [] : [...dueAt(engine, m, m.servers.get(id)!, timers.get(id)!, now)])
   if (m.inFlight.length > 0) {
     const first = m.inFlight.reduce((a, b) => dueOf(b) < dueOf(a) ? b : a)
-    const verb = isBlocked(m, first) ? "drop" : "deliver"
-    all.unshift({ at: dueOf(first), command: `${verb} ${engine.messageName(m, first.position)}` })
+    all.unshift({ at: dueOf(first), command: arrivalCommand(engine, m, first) })
   }
   if (all.length === 0) return undefined
   const { at, command } = all.reduce((a, b) => b.at < a.at ? b : a)
