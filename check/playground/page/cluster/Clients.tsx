@@ -6,6 +6,7 @@ import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Operation } from "../../../tools/linearizability/history/History.ts"
 import { useSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
+import type { Engine } from "./Engine.ts"
 import { freshValue } from "./freshValue.ts"
 import { judge } from "./verdict.ts"
 
@@ -14,8 +15,11 @@ const LISTED = 30
 
 const verdicts = { ok: "✓ linearizable", illegal: "✕ not linearizable", unknown: "? undecided" }
 
-const callText = ({ key, op, value }: Operation): string =>
-  [op, key, ...value === null ? [] : [value].flat().map(String)].join(" ")
+/** The bar's Write and Read have no key. */
+const callText = (engine: Engine, { key, op, value }: Operation): string => {
+  const words = key !== engine.registerKey ? [op, key] : [op === "get" ? "read" : "write"]
+  return [...words, ...value === null ? [] : [value].flat().map(String)].join(" ")
+}
 
 const resultText = (o: Operation): string =>
   o.return === null ? "no reply" : o.output !== null ? `→ ${String(o.output)}` : o.op === "get" ? "→ nothing" : "ok"
@@ -37,8 +41,8 @@ const History = ({ m }: { m: RaftMoment }): JSX.Element => {
         {reason !== undefined && <p>{reason}</p>}
         {rows.map(([row, o]) => (
           <div key={row} data-core={core.includes(row)} data-open={o.return === null}>
-            <span title={`${callText(o)} ${resultText(o)}`}>
-              {core.includes(row) && "✕ "}{callText(o)} <b>{resultText(o)}</b>
+            <span title={`${callText(engine, o)} ${resultText(o)}`}>
+              {core.includes(row) && "✕ "}{callText(engine, o)} <b>{resultText(o)}</b>
             </span>
             <span title="From the request to the reply">
               <i style={`left: ${percent(o.call)}%; right: ${100 - percent(o.return ?? Infinity)}%`} />
