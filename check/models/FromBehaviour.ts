@@ -108,6 +108,14 @@ const strangeSteps = (from: RaftWorld, to: RaftWorld): ReadonlyArray<LocalStep<S
   })
 }
 
+/** The lines that begin a scenario with the model's servers and settings. */
+export const setupOf = (spec: RaftSpec): ReadonlyArray<string> => [
+  `servers ${spec.servers}`,
+  ...(spec.first === undefined ? [] : [`first ${spec.first.join(" ")}`]),
+  ...settingCommands(spec.settings, figure2),
+  ...(spec.applyAlone ? ["apply-alone"] : [])
+]
+
 /**
  * The behaviour told as a story, and as a scenario as far as it is one of the TypeScript core. `worlds[0]` is the root
  * of the model; worlds that repeat the one before (stuttering) are skipped. `title` is one line: what it shows.
@@ -118,10 +126,7 @@ export const fromBehaviour = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, 
   const lines = [
     `# ${title}`,
     `# Model ${spec.name}: ${spec.about}.`,
-    `servers ${spec.servers}`,
-    ...(spec.first === undefined ? [] : [`first ${spec.first.join(" ")}`]),
-    ...settingCommands(spec.settings, figure2),
-    ...(spec.applyAlone ? ["apply-alone"] : []),
+    ...setupOf(spec),
     ...spec.root.map((command) => command === "lose" ? "# What was sent so far never arrives." : command),
     "----"
   ]

@@ -1,7 +1,7 @@
 /** Whether a run has reached the goal of a challenge. */
 import type { Moment, RaftMoment } from "../../../models/story/Stepper.ts"
 import type { Rules } from "../engine/Rules.ts"
-import { goals } from "./goals.ts"
+import { goals } from "../../search/goals.ts"
 import type { Route } from "./routes.ts"
 
 type Engine = Pick<Rules["engine"], "historyOf" | "isLinearizable">

@@ -1,5 +1,5 @@
 /** The goals of challenges, other than a violated property. */
-import type { Server, ServerId, Term } from "../../../../src/raft/Server.ts"
+import type { Server, ServerId, Term } from "../../../src/raft/Server.ts"
 
 export type Goal = (servers: ReadonlyArray<Server>, down: ReadonlyArray<ServerId>) => boolean
 

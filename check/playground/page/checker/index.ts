@@ -1,0 +1,6 @@
+export { BugPicker } from "./BugPicker.tsx"
+export { bugActsAt, bugEffectAt } from "./bugEffect.ts"
+export { CheckerButton } from "./CheckerButton.tsx"
+export { CheckerDialog } from "./CheckerDialog.tsx"
+export { search } from "./search.ts"
+export { tryEdit } from "./tryEdit.ts"

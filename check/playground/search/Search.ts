@@ -1,0 +1,70 @@
+/** The messages between the page and the worker that runs the model checker. */
+import type { RaftSpec } from "../../models/Table.ts"
+import type { OfferedModel } from "../Data.ts"
+
+/** What may happen in a search from a moment of a Raft run. A missing number is 0. */
+export interface Bounds extends Partial<RaftSpec["left"]> {
+  /** The number of terms beyond the highest current one. */
+  readonly terms?: number
+  /** The configurations that an operator may request. */
+  readonly change?: RaftSpec["change"]
+  /** Whether crashed servers restart and the partition heals before the search. */
+  readonly recover?: boolean
+}
+
+/** The violation of one invariant, or a state that satisfies one of the lessons' goals. */
+export type Goal = { readonly violates: string } | { readonly reaches: string }
+
+/** A run without branches: the lines that begin it, and its commands. */
+export interface Run {
+  readonly setup: ReadonlyArray<string>
+  readonly commands: ReadonlyArray<string>
+}
+
+export interface Request {
+  /** Models that are searched one after the other, or the run at whose end the search starts. */
+  readonly from: ReadonlyArray<OfferedModel> | Run
+  /** Default: a violation of any invariant that still holds at the start. */
+  readonly goal?: Goal | undefined
+  /** For a Raft run. Default: several bounds, from small to large. */
+  readonly bounds?: Bounds | undefined
+  /** The bytes that one exploration may take. */
+  readonly memory?: number | undefined
+}
+
+/** One exploration: of a model, or from a moment within one set of bounds. */
+export interface Exploration {
+  readonly name: string
+  /** The bounds, in words. */
+  readonly bounds: string
+  readonly states: number
+  /** The levels of the breadth-first search. */
+  readonly depth: number
+  readonly status: "running" | "found" | "complete" | "memory limit" | "stopped"
+}
+
+interface Ended {
+  /** The result in a sentence. */
+  readonly summary: string
+  readonly explorations: ReadonlyArray<Exploration>
+}
+
+export interface Found extends Ended {
+  readonly verdict: "found"
+  /** The violated invariant, or the goal. */
+  readonly name: string
+  /** The run that leads to the start of the search. */
+  readonly start: Run
+  /** The commands from there. */
+  readonly commands: ReadonlyArray<string>
+}
+
+/** `exhausted` means that every exploration was complete. */
+export type Outcome = Found | (Ended & { readonly verdict: "exhausted" | "undecided" | "error" })
+
+/** `1 state`, `1,234 states`. */
+export const counted = (count: number, noun: string): string =>
+  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`
+
+export const statesOf = (explorations: ReadonlyArray<Exploration>): string =>
+  counted(explorations.reduce((sum, { states }) => sum + states, 0), "state")

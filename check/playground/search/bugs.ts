@@ -1,0 +1,47 @@
+/** The mutants that the playground offers, and the models in which it searches. */
+import { invariantTexts } from "../../models/invariantTexts.ts"
+import type { Expected, Mutant } from "../../zoo/mutants/Mutant.ts"
+import type { Data, OfferedModel } from "../Data.ts"
+
+/** A mutant, with the model in which the explorer finds it and the invariant that it violates there. */
+export interface Bug extends Mutant {
+  readonly shownBy: Expected
+}
+
+/** Mutants that only prevent progress are left out: the page checks no liveness. */
+export const offeredBugs = ({ models, mutants }: Pick<Data, "models" | "mutants">): ReadonlyArray<Bug> =>
+  mutants.flatMap((mutant) => {
+    const shownBy = mutant.expected.find(({ model, name }) => model in models && name in invariantTexts)
+    return shownBy === undefined ? [] : [{ ...mutant, shownBy }]
+  })
+
+const topics: ReadonlyArray<readonly [RegExp, string]> = [
+  [/^E/, "Elections"],
+  [/^[RF]/, "Log replication"],
+  [/^C/, "Commitment"],
+  [/^P/, "Persistence"],
+  [/^(S|IS)/, "Snapshots"],
+  [/^M/, "Membership changes"],
+  [/^(Q|T\d)/, "Reads and leases"],
+  [/^[KL]/, "Client sessions"],
+  [/^[GH]/, "Shards"],
+  [/^TX/, "Transactions"]
+]
+
+export const topicOf = ({ id }: Mutant): string => topics.find(([pattern]) => pattern.test(id))?.[1] ?? "Others"
+
+/** Small models that together run the rules of each directory. */
+const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
+  "src/raft": [
+    "split-vote", "election", "replication", "backup", "restart", "figure-8", "pre-vote", "check-quorum", "install",
+    "chunks", "one-to-three", "transfer", "read", "lease", "one-of-two", "save-then-send", "served-read-rounds"
+  ],
+  "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends"],
+  "src/shards": ["shards-move", "shards-there-and-back", "shards-ahead", "transactions", "transactions-faults"]
+}
+
+/** The models that exercise these rule files. */
+export const modelsFor = ({ models }: Pick<Data, "models">, files: ReadonlyArray<string>): ReadonlyArray<OfferedModel> =>
+  Object.entries(modelsByDirectory)
+    .flatMap(([directory, names]) => files.some((file) => file.startsWith(directory)) ? names : [])
+    .map((name) => models[name]!)

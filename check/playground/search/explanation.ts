@@ -1,0 +1,116 @@
+/** Sentences about a counterexample: what the bug changed in a step, and what was lost in the end. */
+import type { Entry, Server } from "../../../src/raft/Server.ts"
+import { invariantTexts } from "../../models/invariantTexts.ts"
+import { stateLinesOf } from "../../models/ModelRun.ts"
+import { entryOf } from "../../models/raft/Log.ts"
+import { boxes, contents } from "../../models/story/Notation.ts"
+import type { Moment, RaftMoment } from "../../models/story/Stepper.ts"
+import { canonical } from "../../tools/explorer/Intern.ts"
+
+const same = (a: unknown, b: unknown): boolean => a === b || canonical(a ?? null) === canonical(b ?? null)
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+
+const shown = (value: unknown): string => {
+  if (value === undefined || value === null) return "none"
+  if (isRecord(value) && Array.isArray(value["pages"])) return boxes(value["pages"].flat()) || "empty"
+  return JSON.stringify(value).replace(/"(\w+)"/g, "$1")
+}
+
+/** The fields in which two values differ: `matchIndex.s2 is 3 instead of 0`. */
+const fieldDifferences = (path: string, actual: unknown, correct: unknown): Array<string> => {
+  if (same(actual, correct)) return []
+  if (!isRecord(actual) || !isRecord(correct) || ("pages" in actual && !same(actual["pages"], correct["pages"]))) {
+    return [`${path} is ${shown(actual)} instead of ${shown(correct)}`]
+  }
+  return Object.keys({ ...actual, ...correct })
+    .flatMap((key) => fieldDifferences(`${path}.${key}`, actual[key], correct[key]))
+}
+
+const listDifferences = (actual: ReadonlyArray<string>, correct: ReadonlyArray<string>): Array<string> => {
+  const extra = actual.filter((text) => !correct.includes(text)).join(" and ")
+  const missing = correct.filter((text) => !actual.includes(text)).join(" and ")
+  if (extra === "") return missing === "" ? [] : [`${missing} is not sent`]
+  return [missing === "" ? `${extra} is sent wrongly` : `${extra} is sent instead of ${missing}`]
+}
+
+const raftDifferences = (actual: RaftMoment, correct: RaftMoment): Array<string> => {
+  const sent = (moment: RaftMoment): Array<string> =>
+    moment.sent.slice(moment.parent?.sent.length).map((m) => `${m.type} ${m.source}→${m.dest} (${contents(m)})`)
+  const reads = actual.reads.flatMap((read, n) => {
+    if (read.answeredAt !== actual.depth || correct.reads[n]?.answeredAt !== undefined) return []
+    return [`${read.leader} replies to a read that correct rules keep waiting`]
+  })
+  return [
+    ...actual.ids.flatMap((id) => fieldDifferences(id, actual.servers.get(id), correct.servers.get(id))),
+    ...listDifferences(sent(actual), sent(correct)),
+    ...reads,
+    ...[...actual.clients].flatMap(([n, client]) => fieldDifferences(`c${n}`, client, correct.clients.get(n)))
+  ]
+}
+
+/** How a step differs from the same step under the correct rules. Empty if it does not. */
+export const differences = (actual: Moment, correct: Moment): ReadonlyArray<string> => {
+  const found: Array<string> = []
+  if (actual.kind === "raft" && correct.kind === "raft") found.push(...raftDifferences(actual, correct))
+  if (actual.kind === "model" && correct.kind === "model" && !same(actual.world, correct.world)) {
+    const [ours, theirs] = [stateLinesOf(actual), stateLinesOf(correct)]
+    const only = (lines: ReadonlyArray<string>, others: ReadonlyArray<string>): string =>
+      lines.filter((line) => !others.includes(line)).map((line) => `“${line.trim()}”`).join(", ") || "nothing"
+    found.push(`the result is ${only(ours, theirs)} instead of ${only(theirs, ours)}`)
+  }
+  if (found.length > 0) return found
+  // A rule that only decides whether to reply changes no state.
+  return actual.violated.filter((name) => !correct.violated.includes(name))
+    .map((name) => `the state is the same, but with the correct rules it satisfies ${name}`)
+}
+
+const entryText = (entry: Entry, index: number): string => {
+  const value = entry.type === "configuration" ? "a configuration" : entry.value === "" ? "no-op" : `“${entry.value}”`
+  return `entry ${index} (term ${entry.term}, ${value})`
+}
+
+const holds = (server: Server, entry: Entry, index: number): boolean =>
+  index <= server.log.lastIncludedIndex || same(entryOf(server.log, index), entry)
+
+const raftLoss = (moment: RaftMoment, name: string): string | undefined => {
+  const { committed, leaders } = moment.ghost
+  const servers = [...moment.servers.values()]
+  if (name === "ElectionSafety") {
+    const rivals = leaders.filter((one) => leaders.some((other) => other !== one && other.term === one.term))
+    const names = rivals.map(({ leader }) => leader).join(" and ")
+    return rivals[0] && `${names} were both elected in term ${rivals[0].term}, and can commit conflicting entries.`
+  }
+  if (name === "ReadsAreFresh") {
+    const read = moment.reads.findLast(({ answeredAt }) => answeredAt === moment.depth)
+    const missed = read && committed[read.index]
+    return missed && `${read.leader} serves a stale read: it misses ${entryText(missed.entry, read.index + 1)}, ` +
+        "which was committed before the read began."
+  }
+  for (const [n, { entry, term }] of committed.entries()) {
+    const lacking = servers.filter((server) => !holds(server, entry, n + 1))
+    const subject = `The committed ${entryText(entry, n + 1)}`
+    const leader = lacking.find(({ currentTerm, role }) => role === "leader" && currentTerm > term)
+    if (name === "LeaderCompleteness" && leader !== undefined) {
+      return `${subject} is lost: ${leader.id} leads term ${leader.currentTerm} without it, and will overwrite it.`
+    }
+    const other = lacking.find(({ commitIndex }) => commitIndex > n)
+    if (name === "StateMachineSafety" && other !== undefined) {
+      return `${subject} is lost at ${other.id}, which commits another entry at that index.`
+    }
+    const holders = servers.filter((server) => !lacking.includes(server)).map(({ id }) => id)
+    const isMinority = (voters: ReadonlyArray<string>): boolean =>
+      2 * voters.filter((id) => holders.includes(id)).length <= voters.length
+    if (name === "CommittedIsDurable" && committed[n]!.configuration.voters.some(isMinority)) {
+      const where = holders.length === 0 ? "on no server" : `only on ${holders.join(" and ")}`
+      return `${subject} is stored ${where}. Without a majority, the next election can erase it.`
+    }
+  }
+  return undefined
+}
+
+/** What the violation of an invariant at this moment has cost. */
+export const lossAt = (moment: Moment, name: string): string =>
+  (moment.kind === "raft" ? raftLoss(moment, name) : undefined) ??
+    `This guarantee is lost: ${invariantTexts[name] ?? name}`
