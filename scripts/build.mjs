@@ -3,7 +3,7 @@
  * run with the Node that comes with the dependencies.
  */
 import { execFileSync } from "node:child_process"
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 
 // npm also runs `prepare` after an install in a checkout, which needs no build. It sets this variable only when it packs.
@@ -33,6 +33,8 @@ run(node, tsc, "-p", "tsconfig.build.json")
 run(node, tsc, "-p", "check/tools/pages/browser", "--noEmit", "false", "--outDir", "dist", "--rootDir", ".")
 execFileSync(node, ["node_modules/rolldown/bin/cli.mjs", "-c"], { stdio: ["ignore", "ignore", 2] })
 run(node, "scripts/prune.mjs")
+mkdirSync("dist/check/playground", { recursive: true })
+run(node, "check/playground/build/main.ts", "dist/check/playground/playground.html")
 
 const scoped = readdirSync("node_modules/@effect").sort().map((name) => `@effect/${name}`)
 const licenses = ["effect", ...scoped, "fast-check", "pure-rand", "ws"].map((name) => `node_modules/${name}/LICENSE`)

@@ -1,7 +1,6 @@
 /** What tools need of a model, whatever its layer: how it is explored, by us and by TLC, and how it is shown. */
 import type { Model, World } from "../tools/explorer/Model.ts"
 import type { Value } from "../tools/tlc/Value.ts"
-import type { Told } from "./story/StoryPicture.ts"
 import type { StateTexts } from "../tools/tlc/Dot.ts"
 import { clocksLayer } from "./ClocksLayer.ts"
 import { controllerLayer } from "./ControllerLayer.ts"
@@ -44,10 +43,9 @@ export interface Layer<A, M, G> {
   readonly told: (worlds: ReadonlyArray<World<A, M, G>>, title: string) => Telling
 }
 
-/** A text, and the story to draw, where there are pictures of that layer. */
+/** A counterexample as text. */
 export interface Telling {
   readonly text: string
-  readonly story?: Told
 }
 
 /** A layer whose worlds are only handed on. */

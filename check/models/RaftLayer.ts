@@ -70,9 +70,6 @@ export const raftLayer = (spec: RaftSpec): Layer<Server, Message, Ghost> => {
     differingLines,
     worldLines,
     refuted: (worlds, property) => refuted(spec, worlds, property),
-    told: (worlds, title) => {
-      const story = fromBehaviour(spec, worlds, title)
-      return { text: toldText(story), story }
-    }
+    told: (worlds, title) => ({ text: toldText(fromBehaviour(spec, worlds, title)) })
   }
 }

@@ -6,14 +6,14 @@ import type { Options } from "../../check/tools/explorer/Result.ts"
 import { exploreModel, exploreModelInParallel } from "../../check/models/checkModel.ts"
 import { boundsOf } from "../../check/models/Bounds.ts"
 import { modelOf } from "../../check/models/Layer.ts"
-import { storyPicture } from "../../check/models/story/StoryPicture.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
-import { html, withPictures, writePage } from "../common/html.ts"
+import { html } from "../common/html.ts"
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
 import { exploreProgress, liveness, withProgress } from "../common/liveness.ts"
-import { modelName, shown, summary, tell } from "../common/models.ts"
+import { modelName, scenarioOfViolations, shown, summary } from "../common/models.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
+import { writePlayground } from "../common/writePlayground.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const workers = Flag.Int("workers").pipe(
@@ -32,7 +32,6 @@ export const explore = Command.make("explore", { model: modelName, bounds, worke
     const { own, spec } = bounded
     if (flags.workers < 1) return yield* badInput(`--workers ${flags.workers}: expected at least 1`)
     if (flags.memory < 1) return yield* badInput(`--memory ${flags.memory}: expected at least 1`)
-    yield* withPictures(spec, flags.html)
     if (flags.liveness) return yield* exploreProgress(yield* withProgress(spec), flags)
     const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) => {
       const options: Options = {
@@ -87,7 +86,7 @@ export const explore = Command.make("explore", { model: modelName, bounds, worke
       mustReach,
       violations: violations.map((v) => ({ ...v, summary: summary(v) }))
     }, lines.join("\n"))
-    yield* writePage(flags.html, () => storyPicture(`explore ${model}`, counted, violations.flatMap((v) => tell(spec, v)?.story ?? [])))
+    yield* writePlayground(flags.html, () => ({ scenario: scenarioOfViolations(spec, violations) }))
     if (violations.length > 0) return yield* violated
     if (wasInterrupted) return yield* interrupted
     if (!complete) return yield* undecided

@@ -7,6 +7,8 @@ import * as Flag from "effect/cli/Flag"
 import { mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
+import { ScenarioError, Stuck } from "../../check/models/story/Parse.ts"
+import { mutantOf, openScenarios } from "../../check/models/story/Stepper.ts"
 import { badInput } from "../common/Ending.ts"
 import { openInBrowser } from "../common/openInBrowser.ts"
 import { readFile } from "../common/readFile.ts"
@@ -23,6 +25,18 @@ const html = Flag.String("html").pipe(
   Flag.optional
 )
 
+/** The text of a scenario that the playground can open. Only the page can tell whether a mutant allows a step. */
+const readScenario = Effect.fnUntraced(function*(file: string) {
+  const text = yield* readFile(file)
+  try {
+    openScenarios(text, file)
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error
+    if (!(error instanceof Stuck) || mutantOf(text) === undefined) return yield* badInput(error.message)
+  }
+  return text
+})
+
 const temporaryFile = Effect.try({
   try: () => join(mkdtempSync(join(tmpdir(), "lockstep-")), "playground.html"),
   catch: (error) => badInput(`${tmpdir()}: cannot be written: ${(error as Error).message}; use --html FILE`)
@@ -30,7 +44,7 @@ const temporaryFile = Effect.try({
 
 export const playground = Command.make("playground", { scenario, html, json }, (flags) =>
   Effect.gen(function*() {
-    const opened = Option.isSome(flags.scenario) ? { scenario: yield* readFile(flags.scenario.value) } : {}
+    const opened = Option.isSome(flags.scenario) ? { scenario: yield* readScenario(flags.scenario.value) } : {}
     const file = Option.isSome(flags.html) ? flags.html.value : yield* temporaryFile
     yield* writePlayground(Option.some(file), () => opened)
     const isOpen = Option.isNone(flags.html) && (yield* Effect.promise(() => openInBrowser(file)))

@@ -4,18 +4,16 @@ import * as Result from "effect/Result"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
-import { basename } from "node:path"
-import { storyPicture } from "../../check/models/story/StoryPicture.ts"
-import type { Told } from "../../check/models/story/StoryPicture.ts"
 import { isSameLine } from "../../check/models/story/Notation.ts"
 import { ScenarioError, Stuck } from "../../check/models/story/Parse.ts"
 import { runScenario } from "../../check/models/story/Scenario.ts"
 import type { Difference } from "../../check/models/story/Scenario.ts"
-import { html, writePage } from "../common/html.ts"
+import { html } from "../common/html.ts"
 import { readFile } from "../common/readFile.ts"
 import { replaceFile } from "../common/replaceFile.ts"
 import { badInput, violated } from "../common/Ending.ts"
 import { json, result } from "../common/results.ts"
+import { writePlayground } from "../common/writePlayground.ts"
 
 const files = Argument.String("file").pipe(
   Argument.withDescription("scenario files (check/models/scenarios has some)"),
@@ -58,15 +56,6 @@ const runFile = Effect.fnUntraced(function*(file: string, write: boolean) {
   return { file, differences: write ? [] : ran.differences, violations: ran.violations, text: ran.text } satisfies Ran
 })
 
-const storyOf = ({ file, text }: Ran): ReadonlyArray<Told> => {
-  if (text === undefined) return []
-  const { courses } = runScenario(text, file)
-  return courses.map(({ servers, steps, words }, n) => {
-    const title = courses.length === 1 ? basename(file) : `${basename(file)}, course ${n + 1} of ${courses.length}`
-    return { story: { title, servers, steps }, words }
-  })
-}
-
 const isGood = ({ differences, stuck, violations }: Ran): boolean =>
   differences.length + violations.length === 0 && stuck === undefined
 
@@ -82,7 +71,11 @@ export const scenario = Command.make("scenario", { files, rewrite, html, json },
       ...(r.stuck === undefined ? [] : [`  ${r.file}:${r.stuck.line}: ${r.stuck.reason}`])
     ])
     if (ran.length > 0) yield* result(flags.json, ran, lines.join("\n"))
-    yield* writePage(flags.html, () => storyPicture("scenario", `${ran.filter(isGood).length} of ${all.length} ok`, ran.flatMap(storyOf)))
+    const shown = ran.find((r) => !isGood(r)) ?? ran[0]
+    if (shown !== undefined) {
+      const text = shown.text ?? (yield* readFile(shown.file))
+      yield* writePlayground(flags.html, () => ({ scenario: text }))
+    }
     if (unreadable.length > 0) return yield* badInput(unreadable.join("\n"))
     if (!ran.every(isGood)) return yield* violated
   }))

@@ -8,12 +8,12 @@ import { availableParallelism } from "node:os"
 import { join } from "node:path"
 import { aborted } from "../../check/suite/rows/Interrupt.ts"
 import { layerOf } from "../../check/models/Layer.ts"
+import type { AnyWorld } from "../../check/models/ModelRunLayers.ts"
 import type { Telling } from "../../check/models/Layer.ts"
 import { saveModel } from "../../check/models/ExportModel.ts"
 import { serveModel } from "../../check/models/DistributedModel.ts"
 import type { ModelSpec } from "../../check/models/Table.ts"
 import { projectJar, tlcModel } from "../../check/models/TlcModel.ts"
-import { storyPicture } from "../../check/models/story/StoryPicture.ts"
 import { joinServer } from "../../check/tools/tlc/distributed/Join.ts"
 import { usualPort } from "../../check/tools/tlc/distributed/Main.ts"
 import type { DistributedResult, News } from "../../check/tools/tlc/distributed/Serve.ts"
@@ -23,10 +23,11 @@ import type { Address } from "../../src/wire/Address.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { boundedModel, bounds, boundsLines } from "../common/bounds.ts"
 import type { Bounded } from "../common/bounds.ts"
-import { html, withPictures, writePage } from "../common/html.ts"
-import { modelName } from "../common/models.ts"
+import { html } from "../common/html.ts"
+import { modelName, scenarioOfWorlds } from "../common/models.ts"
 import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
+import { writePlayground } from "../common/writePlayground.ts"
 import { grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const workers = Flag.Int("workers").pipe(
@@ -54,12 +55,15 @@ const joined = Flag.String("join").pipe(
   Flag.optional
 )
 
+const worldsOf = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<AnyWorld> => {
+  const { worldOf } = layerOf(spec)
+  return (found.counterexample?.states ?? []).map(({ variables }) => worldOf(variables))
+}
+
 /** The counterexample, told like one of ours. */
 const counterexample = (spec: ModelSpec, found: DistributedResult): ReadonlyArray<Telling> => {
   if (found.counterexample === undefined) return []
-  const layer = layerOf(spec)
-  const worlds = found.counterexample.states.map(({ variables }) => layer.worldOf(variables))
-  return [layer.told(worlds, `${spec.name} violates ${found.violated ?? (found.outcome === "error" ? "nothing: TLC could not go on" : "a property")} in TLC`)]
+  return [layerOf(spec).told(worldsOf(spec, found), `${spec.name} violates ${found.violated ?? (found.outcome === "error" ? "nothing: TLC could not go on" : "a property")} in TLC`)]
 }
 
 /** The last step, which is all that there is of a counterexample in the distributed mode: state by state. */
@@ -123,7 +127,6 @@ export const tlc = Command.make(
       const bounded = yield* boundedModel(flags.model.value, flags.bounds)
       const { spec } = bounded
       if (Option.isSome(flags.save)) return yield* saveFiles(bounded, flags.save.value, flags.json)
-      yield* withPictures(spec, flags.html)
       if (Option.isSome(flags.listen) && !flags.distributed) return yield* badInput("--listen goes with --distributed")
       if (threads !== undefined && flags.distributed) return yield* badInput("--workers: with --distributed, those who join say how many")
       const address = yield* addressIn("listen", Option.getOrElse(flags.listen, () => "127.0.0.1"))
@@ -153,7 +156,9 @@ export const tlc = Command.make(
         ...told.map(({ text }) => text)
       ]
       yield* result(flags.json, { model: spec.name, ...found }, lines.join("\n"))
-      yield* writePage(flags.html, () => storyPicture(`tlc ${spec.name}`, counted, told.flatMap(({ story }) => story ?? [])))
+      // A distributed run has only the last step of a counterexample.
+      const behaviour = flags.distributed ? [] : worldsOf(spec, found)
+      yield* writePlayground(flags.html, () => ({ scenario: scenarioOfWorlds(spec, behaviour, counted) }))
       if (wasInterrupted) return yield* interrupted
       if (outcome === "undecided" || outcome === "stopped") return yield* undecided
       if (outcome !== "ok") return yield* violated

@@ -13,13 +13,13 @@ import type { LivenessResult } from "../../check/models/checkLiveness.ts"
 import { toldText } from "../../check/models/RaftLayer.ts"
 import type { ModelSpec, RaftSpec } from "../../check/models/Table.ts"
 import { livenessNames } from "../../check/models/raft/Liveness.ts"
-import { storyPicture } from "../../check/models/story/StoryPicture.ts"
 import { fromEndless } from "../../check/models/FromEndless.ts"
 import { aborted } from "../../check/suite/rows/Interrupt.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "./Ending.ts"
-import { writePage } from "./html.ts"
+import { scenarioOfViolations } from "./models.ts"
 import { progress } from "./progress.ts"
 import { result } from "./results.ts"
+import { writePlayground } from "./writePlayground.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
 export const liveness = Flag.Boolean("liveness").pipe(
@@ -52,7 +52,7 @@ export const exploreProgress = Effect.fnUntraced(function*(
     faults.length === 0 ? `holds: ${livenessNames.join(", ")}` : faults.join("\n"),
     ...told.map(toldText)
   ].join("\n"))
-  yield* writePage(html, () => storyPicture(`explore ${spec.name} --liveness`, counted, told))
+  yield* writePlayground(html, () => ({ scenario: told[0]?.text ?? scenarioOfViolations(spec, []) }))
   if (wasInterrupted) return yield* interrupted
   if (!found.complete) return yield* undecided
   if (faults.length > 0) return yield* violated

@@ -3,7 +3,10 @@ import * as Effect from "effect/Effect"
 import * as Argument from "effect/cli/Argument"
 import { loadModels } from "../../check/models/load.ts"
 import { layerOf } from "../../check/models/Layer.ts"
-import type { Telling } from "../../check/models/Layer.ts"
+import { fromBehaviour } from "../../check/models/FromBehaviour.ts"
+import { scenarioOfBehaviour } from "../../check/models/ModelRun.ts"
+import type { AnyWorld } from "../../check/models/ModelRunLayers.ts"
+import type { RaftWorld } from "../../check/models/RaftModel.ts"
 import type { ModelSpec } from "../../check/models/Table.ts"
 import type { ModelResult } from "../../check/models/checkModel.ts"
 import { amount } from "../../check/tools/pages/text.ts"
@@ -33,12 +36,26 @@ export const summary = (violation: Violation): string => {
   }
 }
 
-/** A violation's counterexample, if it has one. */
-export const tell = (spec: ModelSpec, violation: Violation): Telling | undefined =>
-  "trace" in violation
-    ? layerOf(spec).told(violation.trace.map(({ world }) => world), `${spec.name} ${summary(violation)}`)
-    : undefined
+const titleOf = (spec: ModelSpec, violation: Violation): string => `${spec.name} ${summary(violation)}`
 
 /** What there is to see of a violation. */
 export const shown = (spec: ModelSpec, violation: Violation): string =>
-  tell(spec, violation)?.text ?? `${spec.name} ${summary(violation)}`
+  "trace" in violation
+    ? layerOf(spec).told(violation.trace.map(({ world }) => world), titleOf(spec, violation)).text
+    : titleOf(spec, violation)
+
+/** A behaviour as a scenario. Without any world, the scenario leads to the model's initial state. */
+export const scenarioOfWorlds = (spec: ModelSpec, behaviour: ReadonlyArray<AnyWorld>, title: string): string => {
+  const worlds = behaviour.length > 0 ? behaviour : [layerOf(spec).model.root]
+  return spec.layer === "raft"
+    ? fromBehaviour(spec, worlds as ReadonlyArray<RaftWorld>, title).text
+    : scenarioOfBehaviour(spec, worlds, title)
+}
+
+/** The first counterexample as a scenario, or else the model's initial state. */
+export const scenarioOfViolations = (spec: ModelSpec, violations: ReadonlyArray<Violation>): string => {
+  const first = violations.find((violation) => "trace" in violation)
+  return first === undefined
+    ? scenarioOfWorlds(spec, [], `The search found no counterexample in ${spec.name}. This is its initial state.`)
+    : scenarioOfWorlds(spec, first.trace.map(({ world }) => world), titleOf(spec, first).replaceAll("\n", " "))
+}

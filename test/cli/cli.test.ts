@@ -117,12 +117,7 @@ describe("Results", () => {
     expect(stdout).toMatch(/^not reached within these bounds: .*LeadersInTwoTerms/m)
   })
 
-  it("are also written as a page, with --html", () => {
-    const [none, one] = [join(dir, "none.html"), join(dir, "one.html")]
-    expect(lockstep(["explore", "one-server", "--html", none]).status).toBe(0)
-    expect(lockstep(["scenario", join(root, "check/models/scenarios/figure-8.txt"), "--html", one]).status).toBe(0)
-    const title = (path: string) => /<title>(.*)<\/title>/.exec(readFileSync(path, "utf8"))?.[1]
-    expect([title(none), title(one)]).toEqual(["explore one-server", "scenario"])
+  it("are printed even if the page of --html cannot be written", () => {
     const { status, stderr, stdout } = lockstep(["explore", "one-server", "--html", join(dir, "no-folder/x.html")])
     expect({ status, stderr }).toEqual({ status: 2, stderr: expect.stringMatching(/no-folder\/x.html: cannot be written/) })
     expect(stdout).toMatch(/^one-server: 20 distinct states/)

@@ -103,6 +103,17 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     expect(lockstep("explore", "election", "--workers", "2")).toMatchObject({ status: 0, stdout: expect.stringMatching(/^election: 21,771 distinct states/) })
   })
 
+  test("the playground is prebuilt, and opens scenarios and counterexamples", () => {
+    const prebuilt = readFileSync(join(user, "node_modules/lockstep/dist/check/playground/playground.html"), "utf8")
+    const written = (...args: ReadonlyArray<string>): string => {
+      expect(lockstep(...args, "--html", "page.html")).toMatchObject({ status: 0 })
+      return readFileSync(join(user, "page.html"), "utf8")
+    }
+    expect(written("playground")).toBe(prebuilt)
+    expect(written("playground", write("own.txt", "servers 3\ntimeout s2\n"))).toContain("servers 3\\ntimeout s2")
+    expect(written("explore", "lease")).toMatch(/<script id="opened".*model lease/)
+  })
+
   test("check checks, and has a partial result when it is interrupted", async () => {
     const check = start(user, node(), main(), "check", "--json")
     await check.says("  holds  ")
@@ -177,5 +188,5 @@ test("an older Node is told so in one line", () => {
   expect(run(user, tooOld, main(), "models")).toEqual({ status: 4, stdout: "", stderr: `${line}\n` })
   const refused = paths.filter((path) => run(user, tooOld, "--input-type=module", "--eval", `import "${path}"`).stderr.includes(`Error: ${line}\n`))
   // Pure functions run anywhere.
-  expect(refused).toEqual(paths.filter((path) => !["lockstep/raft", "lockstep/kv"].includes(path)))
+  expect(refused).toEqual(paths.filter((path) => !["lockstep/raft", "lockstep/kv", "lockstep/scenario"].includes(path)))
 })

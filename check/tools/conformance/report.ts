@@ -95,10 +95,7 @@ export const verdictPicture = (title: string, { broken, lines, others, recent, s
       label: isOneFile ? `line ${look.line}` : `${basename(look.file)}:${look.line}`,
       changes: changes(before, look),
       state: stateWords(look),
-      role: roleOf(look),
-      words: "",
-      received: null,
-      sends: []
+      role: roleOf(look)
     }
   })
   const reason = broken === undefined ? `${title}: ${status}` : [

@@ -108,11 +108,6 @@ export interface StoryStep {
   /** The server's state after it, in words, and its role. */
   readonly state: string
   readonly role: string
-  /** What is told of it; "" when nothing. */
-  readonly words: string
-  /** The message consumed. `sent`: the step that sent it, from 0; `null` when that was before the first. */
-  readonly received: { readonly text: string; readonly source: number; readonly sent: number | null } | null
-  readonly sends: ReadonlyArray<{ readonly text: string; readonly dest: number; readonly received: boolean }>
 }
 
 /** What happened in the course of time, in parallel: a lane for each who was there, and bars for what was so on it. */

@@ -29,8 +29,7 @@ export const legendElements = (scene: Scene, hasOrders: boolean, hidden: Set<str
     ...(hasOrders ? [swatch({ "border-color": "var(--path)" }, "•12", "place in the order shown")] : []),
     ...(points.some(({ mark }) => mark === "core") ? [swatch({ border: "none" }, "◆", "last step")] : []),
     ...(points.some(({ mark }) => mark === "context") ? [swatch({ border: "none", color: "var(--mark-context)" }, "◆", "the one that it contradicts")] : []),
-    ...(arrows.some(({ to }) => to !== undefined) ? [swatch({ border: "none", color: "var(--arrow)" }, "→", "message")] : []),
-    ...(arrows.some(({ to }) => to === undefined) ? [swatch({ border: "none" }, "⇢✕", "message that isn't received")] : []),
+    ...(arrows.length > 0 ? [swatch({ border: "none", color: "var(--arrow)" }, "→", "message")] : []),
     ...[...new Set(bands.map(({ group }) => group))].map((group) => {
       const box = element("input", { type: "checkbox" })
       box.checked = !hidden.has(group)

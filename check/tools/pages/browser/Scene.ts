@@ -28,13 +28,13 @@ export interface Point {
   readonly mark: Mark
 }
 
-/** From one lane to another. `to` is `undefined` where it does not arrive. */
+/** From one lane to another. */
 export interface Arrow {
   readonly item: number
   readonly fromLane: number
   readonly from: number
   readonly toLane: number
-  readonly to: number | undefined
+  readonly to: number
   readonly label: string
 }
 

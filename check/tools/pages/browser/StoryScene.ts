@@ -1,7 +1,7 @@
 // An execution as a scene, a space-time diagram: lanes are servers, a column is a step. A point is a step, the bar behind
-// it the state that the server is in from then on, an arrow a message.
+// it the state that the server is in from then on.
 import type { StorySheet } from "../Picture.ts"
-import type { Arrow, Bar, Drawing, Fact, Point, Scene, Section } from "./Scene.ts"
+import type { Bar, Drawing, Fact, Point, Scene, Section } from "./Scene.ts"
 
 /** Items are the steps from 0 on, then the servers as they were before. Step `n` is at column `n + 1`. */
 export const storyDrawing = (sheet: StorySheet): Drawing => {
@@ -24,12 +24,8 @@ export const storyDrawing = (sheet: StorySheet): Drawing => {
   const factsOf = (item: number): ReadonlyArray<Fact> => {
     const state = ["state", stateOf(item)] as const
     if (item > last) return [state]
-    const { changes, received, server } = steps[item]!
+    const { changes, server } = steps[item]!
     return [
-      ...(received === null ? [] : [
-        ["received", received.text] as const,
-        ["sent", received.sent === null ? "before the first step" : `in step ${received.sent + 1}`] as const
-      ]),
       ["before", stateOf(latest(server, item - 1))],
       ["changes", changes === "" ? "nothing" : changes],
       ["after", stateOf(item)]
@@ -53,29 +49,11 @@ export const storyDrawing = (sheet: StorySheet): Drawing => {
     }
   })
   const points = steps.map(({ label, server }, n): Point => ({ item: n, lane: server, at: n + 1, label, mark: sheet.isAboutLast && n === last ? "core" : n === sheet.against ? "context" : "none" }))
-  const arrows = steps.flatMap(({ received, sends, server }, n): ReadonlyArray<Arrow> => [
-    ...(received === null ? [] : [{
-      item: n,
-      fromLane: received.source,
-      from: (received.sent ?? -1) + 1,
-      toLane: server,
-      to: n + 1,
-      label: received.text
-    }]),
-    ...sends.filter(({ received }) => !received).map(({ dest, text }) => ({
-      item: n,
-      fromLane: server,
-      from: n + 1,
-      toLane: dest,
-      to: undefined,
-      label: text
-    }))
-  ])
   const scene: Scene = {
     lanes: servers.map(({ name }) => ({ name, hint: name })),
     bars,
     points,
-    arrows,
+    arrows: [],
     bands: [],
     columns: steps.length + 1,
     times: new Float64Array(),
@@ -92,10 +70,7 @@ export const storyDrawing = (sheet: StorySheet): Drawing => {
   const sections = (selected: number | undefined): ReadonlyArray<Section> => {
     const shown = selected ?? (last < 0 ? initial(0) : last)
     const until = shown > last ? -1 : shown
-    const sends = shown > last ? [] : steps[shown]!.sends
-    const words = steps[shown]?.words ?? ""
     return [
-      ...(words === "" ? [] : [{ title: "The story", note: words, facts: [], entries: [] }]),
       { title: titleOf(shown), note: sheet.isAboutLast && shown === last ? `The last step: ${sheet.reason}.` : "", facts: factsOf(shown), entries: [] },
       {
         title: until < 0 ? "Before the first step" : `After step ${until + 1}`,
@@ -105,13 +80,7 @@ export const storyDrawing = (sheet: StorySheet): Drawing => {
           const item = latest(server, until)
           return { item, sign: name, text: stateOf(item), hint: item > last ? "" : `since step ${item + 1}` }
         })
-      },
-      ...(sends.length === 0 ? [] : [{
-        title: "Sent",
-        note: "",
-        facts: [],
-        entries: sends.map(({ received, text }) => ({ item: undefined, sign: received ? "→" : "⇢", text, hint: received ? "" : "received in no step here" }))
-      }])
+      }
     ]
   }
   return { scene, selected: sheet.isAboutLast || last < 0 ? undefined : 0, focus: undefined, orders: 0, ordersWith: () => [], path: () => undefined, sections }

@@ -9,8 +9,6 @@ import type { Viewport } from "./Viewport.ts"
 /** Even what takes no time is so wide. */
 const leastWidth = 3
 const leastMarked = 6
-/** How far a message that doesn't arrive is drawn: beyond what stands above a point. */
-const lostLength = 27
 const font = "12px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 const smallFont = "10px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 
@@ -292,24 +290,19 @@ export class View {
     const c = this.#context
     for (const arrow of this.scene.arrows) {
       const [x, y] = [this.port.xOf(arrow.from), this.port.yOf(arrow.fromLane)]
-      const isLost = arrow.to === undefined
-      // What doesn't arrive goes a part of the way.
-      const far = { x: isLost ? x + Math.min(24, this.port.scale * 0.4) : this.port.xOf(arrow.to!), y: this.port.yOf(arrow.toLane) }
+      const far = { x: this.port.xOf(arrow.to), y: this.port.yOf(arrow.toLane) }
       const sign = Math.sign(far.y - y)
       const start = y + sign * barHeight / 2
-      const end = isLost ? y + sign * (barHeight / 2 + lostLength) : far.y - sign * (barHeight / 2 + 1)
+      const end = far.y - sign * (barHeight / 2 + 1)
       const isChosen = arrow.item === this.selected || arrow.item === this.hovered
-      c.strokeStyle = colour(isChosen ? "--selected" : isLost ? "--muted" : "--arrow")
+      c.strokeStyle = colour(isChosen ? "--selected" : "--arrow")
       c.fillStyle = c.strokeStyle
       c.lineWidth = isChosen ? 2.5 : 1.25
-      c.setLineDash(isLost ? [2, 3] : [])
       c.beginPath()
       c.moveTo(x, start)
       c.lineTo(far.x, end)
       c.stroke()
-      c.setLineDash([])
-      if (isLost) cross(c, far.x, end, 3)
-      else arrowHead(c, x, start, far.x, end)
+      arrowHead(c, x, start, far.x, end)
     }
   }
 

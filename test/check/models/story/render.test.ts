@@ -1,14 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
 import { runScenario } from "../../../../check/models/story/Scenario.ts"
-import { storyDrawing } from "../../../../check/tools/pages/browser/StoryScene.ts"
 import { contents, stateLine } from "../../../../check/models/story/Notation.ts"
-import type { StorySheet } from "../../../../check/tools/pages/Picture.ts"
 import { spaceTime } from "../../../../check/models/story/SpaceTime.ts"
 import { changeWords, maxWidth, sendersOf, stateWords } from "../../../../check/models/story/Story.ts"
 import { wrap } from "../../../../check/tools/pages/text.ts"
 import type { Story } from "../../../../check/models/story/Story.ts"
-import { storyPicture } from "../../../../check/models/story/StoryPicture.ts"
 import { storyTable } from "../../../../check/models/story/Table.ts"
 
 const storyOf = (text: string, title: string): Story => {
@@ -196,58 +193,6 @@ describe("A story as a space-time diagram", () => {
      | F t2 v=- -[t1][t1 x] +[t2]  |                             |
 `)
   })
-})
-
-test("A story as a scene: an arrow a message, from the step that sent it; one that nobody receives ends nowhere", () => {
-  const sheet = storyPicture("t", "", [{ story: overwritten }]).sheets[0] as StorySheet
-  const { arrows, bars, points } = storyDrawing(sheet).scene
-  const received = arrows.filter(({ to }) => to !== undefined)
-  expect(received.map(({ from, fromLane, to, toLane }) => [fromLane, from, toLane, to])).toEqual([
-    [0, 1, 1, 2],
-    [0, 1, 1, 3],
-    [1, 3, 0, 4],
-    [2, 8, 1, 9],
-    [1, 9, 2, 10],
-    [2, 10, 0, 11]
-  ])
-  const sent = overwritten.steps.reduce((sum, { sends }) => sum + sends.length, 0)
-  // The repeated RequestVote of step 3 is one message that arrives twice, and so is the vote.
-  expect(arrows.length - received.length).toBe(sent - new Set(received.map(({ from, fromLane, toLane }) => `${fromLane} ${from} ${toLane}`)).size)
-  expect(points.map(({ at }) => at)).toEqual(overwritten.steps.map((_, n) => n + 1))
-  expect(bars.filter(({ lane }) => lane === 2).map(({ from, label, look, to }) => [from, to, look, label])).toEqual([
-    [0, 7, "follower", "F t0 c0 []"],
-    [7, 8, "candidate", "C t1 c0 votes=s3 []"],
-    [8, 10, "candidate", "C t2 c0 votes=s3 []"],
-    [10, 13, "leader", "L t2 c0 [t2]"]
-  ])
-})
-
-test("A scenario's page opens at the first step, and has the story's words beside each; a counterexample's at the last", () => {
-  const text = `# What it is about,
-# in two lines.
-
-# An election.
-servers 3
-timeout s1
-mark asked
-deliver RequestVoteRequest s1->s2
-# Another one.
-timeout s3
-----
-
-back to asked
-timeout s2
-`
-  const { courses } = runScenario(text, "f")
-  const about = "What it is about, in two lines.\n\nAn election."
-  expect(courses.map(({ words }) => words)).toEqual([[about, about, "Another one."], [about, ""]])
-  const [{ servers, steps, words }] = courses as [typeof courses[number]]
-  const open = (told: { words?: ReadonlyArray<string> }) => {
-    const { scene, sections, selected } = storyDrawing(storyPicture("t", "", [{ story: { title: "t", servers, steps }, ...told }]).sheets[0] as StorySheet)
-    return [scene.first, sections(selected, 0).slice(0, 2).map(({ note, title }) => [title, note])]
-  }
-  expect(open({ words })).toEqual([[[0]], [["The story", about], ["Step 1: Timeout at s1", ""]]])
-  expect(open({})).toEqual([[[2]], [["Step 3: Timeout at s3", "The last step: t."], ["After step 3", ""]]])
 })
 
 describe("Every story of check/models/scenarios", () => {

@@ -10,13 +10,13 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { History } from "../../../../check/tools/linearizability/history/History.ts"
 import { kvEmpty as kv } from "../../../../check/tools/linearizability/models/kv.ts"
 import type { CheckResult } from "../../../../check/tools/linearizability/history/Result.ts"
-import { runScenario } from "../../../../check/models/story/Scenario.ts"
+import { judge } from "../../../../check/tools/conformance/judge.ts"
+import { verdictPicture } from "../../../../check/tools/conformance/report.ts"
 import { findChromium, goToDrawn, openChromium, settled } from "../../../support/Chromium.ts"
 import { firstBad, operation, simulated, staleRead } from "../../../support/fixtures.ts"
 import { historyPicture } from "../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { page as pageOf } from "../../../../check/tools/pages/Page.ts"
 import type { Annotation, Picture } from "../../../../check/tools/pages/Picture.ts"
-import { storyPicture } from "../../../../check/models/story/StoryPicture.ts"
 
 interface Drawn {
   readonly text: string
@@ -317,22 +317,20 @@ describe.skipIf(chromium === undefined)(`A page${chromium === undefined ? " (not
     await page.close()
   })
 
-  it("draws a story: servers, steps, messages, and all states at the selected step", async () => {
-    const { servers, steps } = runScenario("servers 3\ntimeout s1\ndeliver RequestVoteRequest s1->s2\ndeliver RequestVoteResponse s2->s1\n", "votes")
-    const page = await open(storyPicture("a story", "s1 is elected", [{ story: { title: "s1 is elected", servers, steps } }]))
-    expect(await texts(page)).toEqual(expect.arrayContaining(["s1", "s2", "s3", "Timeout", "RequestVoteRequest", "C t1 c0 votes=s1 []"]))
-    expect(await page.locator("#details h2").first().innerText()).toBe("Step 3: RequestVoteResponse at s1")
-    await press(page, "n", "n")
-    const details = page.locator("#details section")
-    expect(await details.nth(0).innerText()).toMatch(/Step 2: RequestVoteRequest at s2[^]*sent\s+in step 1[^]*changes\s+t1 v=s1/)
-    expect(await details.nth(1).locator("li").allInnerTexts()).toEqual([
-      expect.stringMatching(/^s1\s+C t1 c0 votes=s1 \[\]\s+since step 1$/),
-      expect.stringMatching(/^s2\s+F t1 c0 v=s1 \[\]\s+since step 2$/),
-      expect.stringMatching(/^s3\s+F t0 c0 \[\]$/)
+  it("draws a run of conform: servers, lines, and all states at the line that breaks a rule", async () => {
+    const line = (node: string, term: number) => JSON.stringify({ node, term, last: [0, 0] })
+    const file = join(folder, "run.ndjson")
+    writeFileSync(file, [line("s1", 0), line("s2", 0), line("s1", 2), line("s1", 1), ""].join("\n"))
+    const page = await open(verdictPicture("run", await judge([file], { recent: 5 })))
+    expect(await texts(page)).toEqual(expect.arrayContaining(["s1", "s2", "line 3", "line 4"]))
+    expect(await page.locator("#details h2").first().innerText()).toBe("Step 4: line 4 at s1")
+    expect(await page.locator("#details section").nth(1).locator("li").allInnerTexts()).toEqual([
+      expect.stringMatching(/^s1\s.*\ssince step 4$/),
+      expect.stringMatching(/^s2\s.*\ssince step 2$/)
     ])
-    const { x, y } = await find(page, "C t1 c0")
-    await page.mouse.move(x + 20, y)
-    expect(await page.locator("#tooltip").innerText()).toMatch(/Step 1: Timeout at s1/)
+    const { x, y } = await find(page, "line 3")
+    await page.mouse.move(x + 20, y + 26)
+    expect(await page.locator("#tooltip").innerText()).toMatch(/Step 3: line 3 at s1/)
     await page.close()
   })
 

@@ -2,27 +2,20 @@
  * Pictures of pages, to be looked at before a change of them is committed: `just screenshots FOLDER`, and of what `--html`
  * has written: `just screenshots FOLDER nemesis.html`.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs"
+import { mkdirSync, writeFileSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import { kvEmpty } from "../../../../check/tools/linearizability/models/kv.ts"
-import { runScenario } from "../../../../check/models/story/Scenario.ts"
 import { findChromium, goToDrawn, openChromium, settled } from "../../../support/Chromium.ts"
 import { simulated, staleRead } from "../../../support/fixtures.ts"
 import type { Simulation } from "../../../support/fixtures.ts"
 import { historyPicture } from "../../../../check/tools/linearizability/pictures/HistoryPicture.ts"
 import { page as pageOf } from "../../../../check/tools/pages/Page.ts"
 import type { Picture } from "../../../../check/tools/pages/Picture.ts"
-import { storyPicture } from "../../../../check/models/story/StoryPicture.ts"
 
 const many = (title: string, simulation: Simulation): Picture => {
   const { history, result } = simulated(simulation)
   return historyPicture(history, kvEmpty, result, { title })
-}
-
-const story = (name: string): Picture => {
-  const { courses } = runScenario(readFileSync(new URL(`../../../../check/models/scenarios/${name}.txt`, import.meta.url), "utf8"), name)
-  return storyPicture(name, "a scenario", courses.map(({ servers, steps, words }) => ({ story: { title: name, servers, steps }, words })))
 }
 
 const small = (): Picture => {
@@ -40,8 +33,6 @@ const shots: ReadonlyArray<readonly [string, Picture, ReadonlyArray<string>, "li
   ["many-clients-dark", many("clients that give up", { operations: 10_000, clients: 50, unknown: 0.05, bad: 1 }), [], "dark"],
   ["many-keys", many("200 keys", { operations: 10_000, clients: 20, keys: 200, unknown: 0.01, bad: 7 }), ["n", "Enter"], "light"],
   ["whole", many("everything at once", { operations: 10_000, clients: 10, bad: 1 }), ["0"], "light"],
-  ["story", story("figure-8"), [], "light"],
-  ["story-dark", story("install-snapshot-in-chunks"), ["n", "n", "n"], "dark"],
   ["help", small(), ["?"], "light"]
 ]
 

@@ -1,0 +1,74 @@
+import { spawnSync } from "node:child_process"
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { afterAll, describe, expect, it } from "vitest"
+import type { Opened } from "../../check/playground/Data.ts"
+import { main } from "../support/Program.ts"
+
+const directory = mkdtempSync(join(tmpdir(), "lockstep-playground-"))
+afterAll(() => rmSync(directory, { recursive: true }))
+
+const file = (name: string, text: string): string => {
+  writeFileSync(join(directory, name), text, { mode: 0o755 })
+  return join(directory, name)
+}
+
+const lockstep = (args: ReadonlyArray<string>, BROWSER = "") => {
+  const env = { ...process.env, BROWSER, DISPLAY: "", WAYLAND_DISPLAY: "", TMPDIR: directory }
+  return spawnSync(process.execPath, [main(), ...args], { cwd: directory, encoding: "utf8", env })
+}
+
+const openedIn = (name: string): Opened =>
+  JSON.parse(/<script id="opened"[^>]*>(.*?)<\/script>/s.exec(readFileSync(join(directory, name), "utf8"))?.[1] ?? "")
+
+describe("lockstep playground", () => {
+  it("starts the browser on a file", () => {
+    const browser = file("browser.sh", `#!/bin/sh\nprintf %s "$1" > url.txt\n`)
+    const { status, stdout } = lockstep(["playground", "--json"], browser)
+    const { file: page, opened } = JSON.parse(stdout)
+    expect({ status, opened }).toEqual({ status: 0, opened: true })
+    expect(fileURLToPath(readFileSync(join(directory, "url.txt"), "utf8"))).toBe(page)
+  })
+
+  it.runIf(process.platform === "linux").each([
+    ["a display", ""],
+    ["a browser", join(directory, "missing")]
+  ])("prints the file's path without %s", (_, browser) => {
+    const { status, stdout } = lockstep(["playground"], browser)
+    expect(status).toBe(0)
+    const path = /^Open this file in a browser: (.+)\n$/.exec(stdout)?.[1] ?? ""
+    expect(readFileSync(path, "utf8")).toContain("<title>Lockstep Playground</title>")
+  })
+
+  it("writes a scenario into the file of --html, and starts no browser", () => {
+    const scenario = "# $& </script>\nservers 3\ntimeout s2\n"
+    const browser = file("unused.sh", "#!/bin/sh\n: > started\n")
+    expect(lockstep(["playground", file("own.txt", scenario), "--html", "own.html"], browser).status).toBe(0)
+    expect(openedIn("own.html")).toEqual({ scenario })
+    expect(existsSync(join(directory, "started"))).toBe(false)
+  })
+
+  it.each([
+    ["a missing scenario", ["missing.txt"], /^missing\.txt: cannot be read: .*\n$/],
+    ["an unknown command", [file("bad.txt", "servers 3\n\nexplode s1\n")], /^.*bad\.txt:3: .*explode.*\n$/],
+    ["a file that cannot be written", ["--html", "missing/page.html"], /^missing\/page\.html: cannot be written: .*\n$/]
+  ])("refuses %s in one line", (_, args, line) =>
+    expect(lockstep(["playground", ...args])).toMatchObject({ status: 2, stdout: "", stderr: expect.stringMatching(line) }))
+})
+
+describe("--html opens the playground", () => {
+  it("on a scenario", () => {
+    const scenario = "servers 3\n----\n"
+    expect(lockstep(["scenario", file("empty.txt", scenario), "--html", "scenario.html"]).status).toBe(0)
+    expect(openedIn("scenario.html").scenario).toBe(scenario)
+  })
+
+  it.each(["one-server", "lease", "shards-move"])("on the model %s, as a scenario that runs", (model) => {
+    expect(lockstep(["explore", model, "--html", "model.html"]).status).toBe(0)
+    const { scenario = "" } = openedIn("model.html")
+    expect(scenario).toContain(model)
+    expect(lockstep(["scenario", "--rewrite", file("model.txt", scenario)]).status).toBe(0)
+  })
+})
