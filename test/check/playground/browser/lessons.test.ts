@@ -1,0 +1,65 @@
+import type { Page } from "playwright-core"
+import { describe, expect, it } from "vitest"
+import { parseLesson } from "../../../../check/playground/page/lessons/parseLesson.ts"
+import { playgroundData } from "../../../support/Playground.ts"
+import { chromium, usePlayground } from "./usePlayground.ts"
+
+const parts = Object.entries((await playgroundData()).lessons).sort().map(([id, text]) => parseLesson(id, text))
+
+const textOf = (page: Page): Promise<string> => page.innerText(".lesson-text")
+const choose = (page: Page, id: string): Promise<unknown> => page.selectOption(".lesson-picker select", id)
+const press = (page: Page, name: string): Promise<void> => page.dispatchEvent(`.lesson-bar button:has-text("${name}")`, "click")
+
+describe.skipIf(chromium === undefined)("lessons in the page", { timeout: 120_000 }, () => {
+  const visit = usePlayground()
+  /** With reduced motion, Next goes straight to the end of a paragraph. */
+  const open = async (): Promise<Page> => {
+    const page = await visit()
+    await page.emulateMedia({ reducedMotion: "reduce" })
+    return page
+  }
+
+  it("lead by Next from the first paragraph through every chapter and the solution of every challenge", async () => {
+    const page = await open()
+    for (const { challenge, id, paragraphs } of parts) {
+      for (const [n, { text }] of paragraphs.entries()) {
+        const shown = await textOf(page)
+        expect(shown, id).toContain(text)
+        expect(shown.includes("Solved"), id).toBe(challenge !== undefined && n === paragraphs.length - 1)
+        if (challenge !== undefined && n === 0) await press(page, "Solution")
+        else await page.keyboard.press("ArrowRight")
+      }
+    }
+  })
+
+  it("walk through the steps of a paragraph, and go back by paragraphs", async () => {
+    const page = await visit()
+    await choose(page, "01b-split-vote")
+    await press(page, "Next")
+    await page.waitForFunction(`document.querySelector(".area-why").innerText.includes("s3")`)
+    expect(await textOf(page)).toContain("s1 and s3 time out")
+    await press(page, "Back")
+    expect(await textOf(page)).toContain("An election can fail")
+  })
+
+  it("let the user leave a chapter and return to it", async () => {
+    const page = await open()
+    await press(page, "Next")
+    await page.click(`[data-command^="drop"]`)
+    expect(await textOf(page)).toContain("You are steering")
+    await press(page, "Return to the lesson")
+    expect(await textOf(page)).toContain("s1 becomes a candidate")
+  })
+
+  it("find a way to the goal from where the user stands, and its steps solve the challenge", async () => {
+    const page = await open()
+    await choose(page, "04b-two-leaders")
+    await page.click(`[data-command="heartbeat s1"]`)
+    await press(page, "Hint")
+    const steps = Number(/\d+/.exec(await page.innerText(".lesson-hint:has(button)"))![0])
+    for (let n = 0; n < steps; n++) await page.click(".lesson-hint button")
+    expect(await textOf(page)).toContain("Solved")
+    await press(page, "Start over")
+    expect(await textOf(page)).toContain("Make a second server leader")
+  })
+})

@@ -1,0 +1,93 @@
+import { describe, expect, it } from "vitest"
+import type { Moment } from "../../../check/models/story/Stepper.ts"
+import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
+import type { Rules } from "../../../check/playground/page/engine/Rules.ts"
+import { isSolved } from "../../../check/playground/page/lessons/isSolved.ts"
+import { parseLesson } from "../../../check/playground/page/lessons/parseLesson.ts"
+import type { Part } from "../../../check/playground/page/lessons/parseLesson.ts"
+import { routesOf } from "../../../check/playground/page/lessons/routes.ts"
+import type { Route } from "../../../check/playground/page/lessons/routes.ts"
+import { playgroundData } from "../../support/Playground.ts"
+
+const data = await playgroundData()
+const parts = Object.entries(data.lessons).map(([id, source]) => parseLesson(id, source))
+const linked = new Map<string | undefined, Rules>()
+
+const rulesOf = (mutant: string | undefined): Rules => {
+  if (!linked.has(mutant)) linked.set(mutant, linkRules(data, mutant === undefined ? {} : { mutant }))
+  return linked.get(mutant)!
+}
+
+/** The first moment of the part, and those of the commands. */
+const momentsOf = (part: Part, commands: Route, { engine } = rulesOf(part.mutant)): Array<Moment> => {
+  const moments = [engine.openScenario(part.paragraphs[0]!.scenario).moment]
+  for (const command of commands) moments.push(...engine.step(moments.at(-1)!, command))
+  return moments
+}
+
+describe("the lessons", () => {
+  it("are twelve, each with a title, a chapter and a challenge", () => {
+    const numbers = (some: ReadonlyArray<Part>) => new Set(some.map(({ number }) => number))
+    const twelve = new Set(Array.from({ length: 12 }, (_, n) => n + 1))
+    expect(numbers(parts)).toEqual(twelve)
+    expect(numbers(parts.filter((part) => part.lesson !== undefined && part.challenge === undefined))).toEqual(twelve)
+    expect(numbers(parts.filter((part) => part.challenge !== undefined))).toEqual(twelve)
+  })
+
+  it("name the file and the line that a challenge lacks", () => {
+    expect(() => parseLesson("01z-try", "# @challenge Try\n# @goal twoLeaders\n# Task.\nservers 3\n"))
+      .toThrow(`01z-try.txt: the line "# @hint …" is missing`)
+  })
+
+  it.each(parts)("$id is a scenario with the output that it states", ({ id, mutant }) => {
+    expect(rulesOf(mutant).engine.runScenario(data.lessons[id]!, id).differences).toEqual([])
+  })
+
+  it.each(parts)("$id has short paragraphs, each with steps of its own that call the rule it names", (part) => {
+    const { engine, record } = rulesOf(part.mutant)
+    const routes = routesOf(part, engine)
+    expect(new Set(routes.map((route) => route.join("\n"))).size).toBe(routes.length)
+    for (const [n, { rule, text }] of part.paragraphs.entries()) {
+      expect(text).toMatch(/^.{20,300}$/)
+      if (rule === undefined) continue
+      const { line, parent } = momentsOf(part, routes[n]!).at(-1)!
+      expect(record(() => engine.step(parent!, line)).calls.map(({ name }) => name), text).toContain(rule)
+    }
+  })
+})
+
+describe("a challenge", () => {
+  const solves = (id: string, commands: Route): boolean => {
+    const part = parts.find((other) => other.id === id)!
+    const { engine } = rulesOf(part.mutant)
+    const [start] = routesOf(part, engine)
+    return isSolved(part.challenge!.goal, momentsOf(part, [...start!, ...commands]).at(-1)!, start!, engine)
+  }
+
+  it.each(parts.filter(({ challenge }) => challenge !== undefined))("$id is solved only by the solution's end", (part) => {
+    const { engine } = rulesOf(part.mutant)
+    const routes = routesOf(part, engine)
+    const solved = momentsOf(part, routes.at(-1)!).map((m) => isSolved(part.challenge!.goal, m, routes[0]!, engine))
+    expect(solved.indexOf(true)).toBeGreaterThan(routes.at(-2)!.length)
+    expect(solved.at(-1)).toBe(true)
+  })
+
+  it.each([
+    ["01c-no-leader", ["elect s1 by s2", "timeout s2", "timeout s2", "deliver RequestVoteRequest s2->s1", "deliver RequestVoteRequest s2->s3"]],
+    ["02b-two-servers-down", ["restart s3", "restart s4", "heartbeat s1", "replicate s1 to s3"]],
+    ["04b-two-leaders", ["crash s1", "elect s2 by s3"]],
+    ["04c-lost-write", ["replicate s1 to s2", "crash s2", "snapshot s1"]],
+    ["08d-depose-a-leader", ["crash s1", "restart s1"]],
+    ["08e-depose-with-pre-vote", ["timeout s3", "deliver PreVoteRequest s3->s1", "deliver PreVoteRequest s3->s2"]]
+  ])("%s is not solved by a run that misses the point", (id, commands) => {
+    expect(solves(id, commands)).toBe(false)
+  })
+
+  it("is not solved by a branch that leaves the run before the start", () => {
+    const part = parts.find(({ id }) => id === "04b-two-leaders")!
+    const { engine } = rulesOf(undefined)
+    const end = momentsOf(part, ["elect s3 by s2", "elect s2 by s1", "heartbeat s2", ...Array(9).fill("heartbeat s3")]).at(-1)!
+    expect(isSolved("twoLeaders", end, [], engine)).toBe(true)
+    expect(isSolved("twoLeaders", end, routesOf(part, engine)[0]!, engine)).toBe(false)
+  })
+})
