@@ -1,10 +1,11 @@
 /** Whether a run has reached the goal of a challenge. */
 import type { Moment, RaftMoment } from "../../../models/story/Stepper.ts"
+import { judge } from "../cluster/verdict.ts"
 import type { Rules } from "../engine/Rules.ts"
 import { goals } from "../../search/goals.ts"
 import type { Route } from "./routes.ts"
 
-type Engine = Pick<Rules["engine"], "historyOf" | "isLinearizable">
+type Engine = Pick<Rules["engine"], "historyOf">
 
 /** The property that a goal asks to violate. */
 export const propertyOf = (goal: string): string | undefined => /^violates (\w+)$/.exec(goal)?.[1]
@@ -19,6 +20,6 @@ export const isSolved = (goal: string, moment: Moment, start: Route, engine: Eng
   const property = propertyOf(goal)
   if (property !== undefined) return moment.violated.includes(property)
   if (moment.kind !== "raft") return false
-  if (goal === "notLinearizable") return !engine.isLinearizable(engine.historyOf(moment))
+  if (goal === "notLinearizable") return judge(engine.historyOf(moment)).verdict === "illegal"
   return (after as Array<RaftMoment>).some(({ down, servers }) => goals[goal]!([...servers.values()], [...down]))
 }
