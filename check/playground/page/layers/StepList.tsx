@@ -1,0 +1,54 @@
+/** The steps that the model allows in the state on screen, as buttons. */
+import type { JSX } from "preact"
+import type { Choice, ModelMoment } from "../../../models/ModelRun.ts"
+import { useSession } from "../session/session.ts"
+
+const longestHint = 90
+
+export const StepList = ({ moment }: { readonly moment: ModelMoment }): JSX.Element => {
+  const { act, engine, node } = useSession()
+  let choices: ReadonlyArray<Choice> = []
+  let empty = "No step is possible: the run has reached the bounds of this model."
+  try {
+    choices = engine.stepsOf(moment)
+  } catch (error) {
+    empty = `The rules fail in this state: ${(error as Error).message}`
+  }
+  const changesNothing = ({ step }: Choice): boolean => step.ignored || JSON.stringify(step.before) === JSON.stringify(step.after)
+  const initial = engine.modelOfRun(moment.spec).root.left
+  const budgets = Object.entries(moment.world.left).filter(([name]) => initial[name]! > 0)
+
+  /** Steps of one action share a sentence, unless the layer has its own wording; their effects tell them apart. */
+  const label = ({ line, step, world }: Choice): string => {
+    const sentence = engine.describeChoice(moment.spec, step)
+    if (!/ #\d+$/.test(line)) return sentence
+    return `${sentence}: ${engine.changesOf({ ...moment, parent: moment, world }).added.join("; ").slice(0, longestHint)}`
+  }
+  const button = (choice: Choice): JSX.Element => (
+    <button
+      key={choice.line}
+      class={changesNothing(choice) ? "model-step idle" : "model-step"}
+      data-line={choice.line}
+      title={choice.line}
+      onClick={() => act(choice.line)}
+    >
+      <span>{label(choice)}</span>
+      {choice.line === node.next?.moment.line && <b>next</b>}
+    </button>
+  )
+  const idle = choices.filter(changesNothing)
+  return (
+    <section class="panel model-steps" aria-label="Possible steps">
+      <header>
+        <h2>Possible steps</h2>
+        {budgets.length > 0 && <span class="muted">left: {budgets.map(([name, n]) => `${name} ${n}`).join(", ")}</span>}
+      </header>
+      <div class="model-step-list">
+        {idle.length === choices.length && <p class="muted">{idle.length === 0 ? empty : "No step changes the state."}</p>}
+        {choices.filter((choice) => !idle.includes(choice)).map(button)}
+        {idle.length > 0 && <h3 class="muted">Steps that change nothing</h3>}
+        {idle.map(button)}
+      </div>
+    </section>
+  )
+}
