@@ -56,6 +56,10 @@ const delivered = (step: Step, m: Mail): string => {
   if (m.type === "Request") {
     const what = `${operationIn(m)} from ${m.source}`
     if (!serves(was, i, m.shard)) return `${who} does not serve shard ${m.shard}, and refuses ${what}: WRONG_GROUP`
+    const { request } = m
+    const isRetry = request.type === "command"
+      && Table.get(Table.get(had!.kv.sessions, request.session)?.replies ?? Table.empty, request.seq) !== undefined
+    if (isRetry) return `${who} recognizes a retry of ${what}, and repeats the stored reply`
     return step.before === step.after ? `${who} receives ${what}, and changes nothing` : `${who} applies ${what}`
   }
   const chunk = `chunk ${m.offset + 1} of shard ${m.shard}`
