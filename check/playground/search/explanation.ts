@@ -1,9 +1,9 @@
 /** Sentences about a counterexample: what the bug changed in a step, and what was lost in the end. */
-import type { Entry, Server } from "../../../src/raft/Server.ts"
+import type { Entry, Log, Server } from "../../../src/raft/Server.ts"
 import { invariantTexts } from "../../models/invariantTexts.ts"
 import { stateLinesOf } from "../../models/ModelRun.ts"
-import { entryOf } from "../../models/raft/Log.ts"
-import { boxes, contents } from "../../models/story/Notation.ts"
+import { entriesOf, entryOf } from "../../models/raft/Log.ts"
+import { boxes, contents, snapshotText } from "../../models/story/Notation.ts"
 import type { Moment, RaftMoment } from "../../models/story/Stepper.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 
@@ -14,25 +14,38 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 
 const shown = (value: unknown): string => {
   if (value === undefined || value === null) return "none"
-  if (isRecord(value) && Array.isArray(value["pages"])) return boxes(value["pages"].flat()) || "empty"
+  if (isRecord(value) && "pages" in value) {
+    const log = value as unknown as Log
+    return `${log.lastIncludedIndex > 0 ? snapshotText({ log } as Server) : ""}${boxes(entriesOf(log))}` || "empty"
+  }
   return JSON.stringify(value).replace(/"(\w+)"/g, "$1")
 }
 
 /** The fields in which two values differ: `matchIndex.s2 is 3 instead of 0`. */
 const fieldDifferences = (path: string, actual: unknown, correct: unknown): Array<string> => {
   if (same(actual, correct)) return []
-  if (!isRecord(actual) || !isRecord(correct) || ("pages" in actual && !same(actual["pages"], correct["pages"]))) {
+  if (!isRecord(actual) || !isRecord(correct) || "pages" in actual) {
     return [`${path} is ${shown(actual)} instead of ${shown(correct)}`]
   }
   return Object.keys({ ...actual, ...correct })
     .flatMap((key) => fieldDifferences(`${path}.${key}`, actual[key], correct[key]))
 }
 
-const listDifferences = (actual: ReadonlyArray<string>, correct: ReadonlyArray<string>): Array<string> => {
-  const extra = actual.filter((text) => !correct.includes(text)).join(" and ")
-  const missing = correct.filter((text) => !actual.includes(text)).join(" and ")
-  if (extra === "") return missing === "" ? [] : [`${missing} is not sent`]
-  return [missing === "" ? `${extra} is sent wrongly` : `${extra} is sent instead of ${missing}`]
+const messageDifferences = (actual: ReadonlyArray<string>, correct: ReadonlyArray<string>): Array<string> => {
+  const extra = actual.find((text) => !correct.includes(text))
+  const missing = correct.find((text) => !actual.includes(text))
+  if (extra === undefined) return missing === undefined ? [] : [`${missing} is not sent`]
+  if (missing === undefined) return [`${extra} is sent, which the correct rules never do here`]
+  const [kind] = extra.split("(")
+  return [`${extra} is sent instead of ${missing.replace(kind!, "")}`]
+}
+
+/** A difference in one of these fields causes or outweighs those in the others. */
+const mainFields = ["role", "currentTerm", "votedFor", "log", "commitIndex"] as const
+
+const serverDifferences = (actual: Server, correct: Server): Array<string> => {
+  const main = mainFields.flatMap((field) => fieldDifferences(`${actual.id}.${field}`, actual[field], correct[field]))
+  return main.length > 0 ? main : fieldDifferences(actual.id, actual, correct)
 }
 
 const raftDifferences = (actual: RaftMoment, correct: RaftMoment): Array<string> => {
@@ -43,8 +56,8 @@ const raftDifferences = (actual: RaftMoment, correct: RaftMoment): Array<string>
     return [`${read.leader} replies to a read that correct rules keep waiting`]
   })
   return [
-    ...actual.ids.flatMap((id) => fieldDifferences(id, actual.servers.get(id), correct.servers.get(id))),
-    ...listDifferences(sent(actual), sent(correct)),
+    ...actual.ids.flatMap((id) => serverDifferences(actual.servers.get(id)!, correct.servers.get(id)!)),
+    ...messageDifferences(sent(actual), sent(correct)),
     ...reads,
     ...[...actual.clients].flatMap(([n, client]) => fieldDifferences(`c${n}`, client, correct.clients.get(n)))
   ]
@@ -88,7 +101,7 @@ const raftLoss = (moment: RaftMoment, name: string): string | undefined => {
     return missed && `${read.leader} serves a stale read: it misses ${entryText(missed.entry, read.index + 1)}, ` +
         "which was committed before the read began."
   }
-  for (const [n, { entry, term }] of committed.entries()) {
+  for (const [n, { configuration, entry, term }] of committed.entries()) {
     const lacking = servers.filter((server) => !holds(server, entry, n + 1))
     const subject = `The committed ${entryText(entry, n + 1)}`
     const leader = lacking.find(({ currentTerm, role }) => role === "leader" && currentTerm > term)
@@ -102,9 +115,10 @@ const raftLoss = (moment: RaftMoment, name: string): string | undefined => {
     const holders = servers.filter((server) => !lacking.includes(server)).map(({ id }) => id)
     const isMinority = (voters: ReadonlyArray<string>): boolean =>
       2 * voters.filter((id) => holders.includes(id)).length <= voters.length
-    if (name === "CommittedIsDurable" && committed[n]!.configuration.voters.some(isMinority)) {
+    const voters = configuration.voters.find(isMinority)
+    if (name === "CommittedIsDurable" && voters !== undefined) {
       const where = holders.length === 0 ? "on no server" : `only on ${holders.join(" and ")}`
-      return `${subject} is stored ${where}. Without a majority, the next election can erase it.`
+      return `${subject} is stored ${where}, not on a majority of ${voters.join(", ")}. An election can erase it.`
     }
   }
   return undefined

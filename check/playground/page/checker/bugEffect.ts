@@ -1,5 +1,8 @@
 /** Finds the step at which a mutant or an edit acts, by running the same commands with the correct rules. */
 import type { Moment } from "../../../models/story/Stepper.ts"
+import { mutate } from "../../../zoo/mutants/Mutant.ts"
+import type { Variant } from "../../../zoo/mutants/Mutant.ts"
+import { data } from "../engine/data.ts"
 import type { Engine } from "../engine/link.ts"
 import { loadRules } from "../engine/loadRules.ts"
 import type { Session } from "../session/session.ts"
@@ -13,16 +16,27 @@ interface Comparison {
 type Rules = Pick<Session, "edits" | "mutant">
 
 const comparisons = new WeakMap<Moment, Comparison>()
-let correctEngine: Engine | undefined
+const engines = new Map<Variant | undefined, Engine>()
 
-const compare = (moment: Moment, before: Comparison | undefined): Comparison => {
+/** Some mutants change a variant of the rules that is correct by itself. The variant is not their bug. */
+const correctEngine = (mutant: string | undefined): Engine => {
+  const variant = data.mutants.find(({ id }) => id === mutant)?.given
+  if (!engines.has(variant)) {
+    const edits = Object.fromEntries(mutate(mutant ?? "", variant?.code ?? [], (file) => data.texts[file]!))
+    engines.set(variant, loadRules({ edits }).engine)
+  }
+  return engines.get(variant)!
+}
+
+const compare = (engine: Engine, moment: Moment, before: Comparison | undefined): Comparison => {
   if (before !== undefined && before.correct === undefined) return {}
-  const engine = correctEngine ??= loadRules().engine
   const refusal = before?.correct && engine.whyNot(before.correct, moment.line)
-  if (refusal !== undefined) return { effect: "The correct rules do not allow this step." }
+  if (refusal !== undefined) {
+    return { effect: `The correct rules do not allow this step${moment.kind === "raft" ? `: ${refusal}` : ""}.` }
+  }
   const correct = before?.correct ? engine.step(before.correct, moment.line).at(-1)! : engine.begin(moment.setup)
   const found = engine.differences(moment, correct)
-  return found.length === 0 ? { correct } : { effect: `${found.join("; ")}.` }
+  return found.length === 0 ? { correct } : { effect: `${found.slice(0, 2).join("; ")}.` }
 }
 
 /** What the changed rules do wrong at this moment, if it is the first of its run at which they differ. */
@@ -30,7 +44,9 @@ export const bugEffectAt = ({ edits, mutant }: Rules, moment: Moment): string | 
   if (mutant === undefined && Object.keys(edits).length === 0) return undefined
   const pending: Array<Moment> = []
   for (let at: Moment | undefined = moment; at !== undefined && !comparisons.has(at); at = at.parent) pending.push(at)
-  for (const at of pending.reverse()) comparisons.set(at, compare(at, at.parent && comparisons.get(at.parent)))
+  for (const at of pending.reverse()) {
+    comparisons.set(at, compare(correctEngine(mutant), at, at.parent && comparisons.get(at.parent)))
+  }
   return comparisons.get(moment)?.effect
 }
 
