@@ -17,7 +17,7 @@ import { figure2, InForce } from "../../src/raft/Server.ts"
 import { requested } from "./raft/Actions.ts"
 import type { Server } from "../../src/raft/Server.ts"
 import type { Ghost } from "../../src/raft/World.ts"
-import { runScenario } from "./story/Scenario.ts"
+import { runScenario } from "./Scenario.ts"
 import { commandOf } from "./story/Script.ts"
 import { settingCommands } from "./story/Setup.ts"
 

@@ -3,14 +3,14 @@ import type { Endless } from "./checkLiveness.ts"
 import type { RaftSpec } from "./Table.ts"
 import { eventOf, fromBehaviour } from "./FromBehaviour.ts"
 import type { Told } from "./FromBehaviour.ts"
-import { runScenario } from "./story/Scenario.ts"
+import { runScenario } from "./Scenario.ts"
 import { commandOf } from "./story/Script.ts"
 
 /** The behaviour told as `fromBehaviour` does: the chaos, the calm, and what repeats in it, once. */
 export const fromEndless = (spec: RaftSpec, { chaos, gone, loop, name, stem }: Endless): Told => {
   const chaotic = fromBehaviour(spec, chaos, `violates ${name}`)
   if (chaotic.missing !== undefined) return chaotic
-  const { cluster } = runScenario(chaotic.text, name)
+  const cluster = runScenario(chaotic.text, name).cluster!
   const lines = [
     "# It becomes calm: what was under way is lost, from now on everything arrives, and no timer runs out before."
   ]

@@ -15,7 +15,7 @@ import { parseValue } from "../tools/tlc/Value.ts"
 import { requested } from "./raft/Actions.ts"
 import { InForce, InitServer, NoConfiguration } from "../../src/raft/Server.ts"
 import { InitGhost } from "../../src/raft/World.ts"
-import type { Course } from "./story/Scenario.ts"
+import type { Course } from "./Scenario.ts"
 
 /** Where TLC could not follow, or what doesn't hold. */
 export interface Stuck {

@@ -15,7 +15,7 @@ const messageLine = (moment: RaftMoment, position: number): string =>
   `${nameOf(moment, position)}: ${contents(moment.sent[position]!)}`
 
 export class Output {
-  #lines: Array<string> = []
+  readonly #lines: Array<string> = []
   #servers = new Set<ServerId>()
   #clients = new Set<number>()
   #shown: ReadonlyArray<ServerId> | undefined
@@ -24,6 +24,11 @@ export class Output {
 
   add(line: string): void {
     this.#lines.push(line)
+  }
+
+  /** Removes and returns the lines added so far. */
+  take(): ReadonlyArray<string> {
+    return this.#lines.splice(0)
   }
 
   /** Continues from another moment, as `back to` does. */
@@ -57,11 +62,10 @@ export class Output {
     const { applyAlone, clients, down, ids, servers } = moment
     const shown = this.#shown ?? ids.filter((id) => this.#servers.has(id))
     const lines = [
-      ...this.#lines,
+      ...this.take(),
       ...shown.map((id) => serverLine(servers.get(id)!, { down: down.has(id), applyAlone })),
       ...[...this.#clients].toSorted((a, b) => a - b).map((n) => clientLine(`c${n}`, clients.get(n) ?? InitClient))
     ]
-    this.#lines = []
     this.#shown = undefined
     this.jumpTo(moment)
     return lines

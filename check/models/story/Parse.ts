@@ -41,6 +41,7 @@ const verbs: ReadonlySet<string> = new Set([
   ...scriptVerbs,
   ...faultVerbs,
   "mutant",
+  "model",
   "servers",
   ...settingVerbs,
   "first",

@@ -10,7 +10,7 @@ import type { RaftModel, RaftWorld } from "../../../check/models/RaftModel.ts"
 import { parseValue } from "../../../check/tools/tlc/Value.ts"
 import type { TlaRecord } from "../../../check/tools/tlc/Value.ts"
 import { fromBehaviour } from "../../../check/models/FromBehaviour.ts"
-import { runScenario } from "../../../check/models/story/Scenario.ts"
+import { runScenario } from "../../../check/models/Scenario.ts"
 
 const models = raftModels()
 
@@ -79,7 +79,7 @@ test("A behaviour from a prepared world begins with the commands that lead there
   expect(text).toContain(
     "batch-bytes 100\nin-flight 8\nuncommitted-bytes 100\napply-alone\nelect s1 by s2\n# What was sent so far never arrives.\nheartbeat s1\n----\ns1 L t1 c0 a0 [t1]\n"
   )
-  expect([...runScenario(text, "walk.txt").cluster.servers.values()]).toEqual(worlds.at(-1)!.actors)
+  expect([...runScenario(text, "walk.txt").cluster!.servers.values()]).toEqual(worlds.at(-1)!.actors)
 })
 
 describe("A step that the core doesn't have is named", () => {

@@ -9,8 +9,8 @@ import { findJava } from "../../../check/tools/tlc/Jar.ts"
 import { specDirectory } from "../../../check/models/load.ts"
 import { projectJar } from "../../../check/models/TlcModel.ts"
 import { entryAt, lastIndex } from "../../../src/raft/Server.ts"
-import { runScenario } from "../../../check/models/story/Scenario.ts"
-import type { Course } from "../../../check/models/story/Scenario.ts"
+import { runScenario } from "../../../check/models/Scenario.ts"
+import type { Course } from "../../../check/models/Scenario.ts"
 import { replayInTlc } from "../../../check/models/TlcReplay.ts"
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>

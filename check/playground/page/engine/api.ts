@@ -5,7 +5,7 @@
 export { entriesOf } from "../../../models/raft/Log.ts"
 export { stateProperties, stepProperties } from "../../../models/raft/Properties.ts"
 export { figure2, lastIndex, termAt } from "../../../../src/raft/Server.ts"
-export * from "../../../models/story/Stepper.ts"
+export * from "../../../models/Stepper.ts"
 export { outstanding } from "../../../../src/kv/Client.ts"
 export { requestIn } from "../../../../src/kv/Encoding.ts"
 export { entries as tableEntries } from "../../../../src/kv/Table.ts"

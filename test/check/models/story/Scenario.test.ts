@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { afterEach, describe, expect, test, vi } from "vitest"
 import { ScenarioError } from "../../../../check/models/story/Parse.ts"
-import { runScenario } from "../../../../check/models/story/Scenario.ts"
+import { runScenario } from "../../../../check/models/Scenario.ts"
 import type { Server } from "../../../../src/raft/Server.ts"
 
 const stories = new URL("../../../../check/models/scenarios/", import.meta.url)
@@ -234,7 +234,7 @@ describe("A rule that is broken shows:", () => {
       const forget = (s: Server): Server => ({ ...s, votedFor: null })
       return { ...raft, Restart: (s: Server) => ({ ...raft.Restart(s), server: forget(raft.Restart(s).server) }) }
     })
-    const { runScenario: run } = await import("../../../../check/models/story/Scenario.ts")
+    const { runScenario: run } = await import("../../../../check/models/Scenario.ts")
     const text = "servers 3\ntimeout s3\nelect s1 by s2\nrestart s2\n----\n\n" +
       "deliver RequestVoteRequest s3->s2\ndeliver RequestVoteResponse s2->s3\n----\n"
     const { text: now, violations } = run(text, "story.txt")
@@ -254,7 +254,7 @@ describe("A rule that is broken shows:", () => {
         throw new RangeError("no entry at 2")
       }
     }))
-    const { runScenario: run } = await import("../../../../check/models/story/Scenario.ts")
+    const { runScenario: run } = await import("../../../../check/models/Scenario.ts")
     expect(() => run("servers 3\nelect s1 by s2\n", "story.txt")).toThrow("story.txt:2: RangeError: no entry at 2")
   })
 })

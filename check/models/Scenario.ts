@@ -2,19 +2,20 @@
  * Scenario files: blocks of comments and commands, each with a line `----` and the output that it must have.
  * docs/scenarios.md describes the language. The stepper runs the commands; this file adds marks, branches and output.
  */
-import type { Message } from "../../../src/raft/Message.ts"
-import type { Server } from "../../../src/raft/Server.ts"
-import type { LocalStep } from "../../tools/explorer/Model.ts"
-import type { Cluster } from "../cluster/Cluster.ts"
-import { pathTo } from "./Moment.ts"
-import { isSameLine } from "./Notation.ts"
-import { Output } from "./Output.ts"
-import { parse, ScenarioError, Stuck } from "./Parse.ts"
-import type { Line } from "./Parse.ts"
-import { isSetting } from "./RaftRun.ts"
-import { Impossible, Refused, ScriptError } from "./Script.ts"
-import { begin, mutantIn, step } from "./Step.ts"
-import type { Moment } from "./Step.ts"
+import type { Message } from "../../src/raft/Message.ts"
+import type { Server } from "../../src/raft/Server.ts"
+import type { LocalStep } from "../tools/explorer/Model.ts"
+import type { Cluster } from "./cluster/Cluster.ts"
+import { changesOf, stateLinesOf } from "./ModelRun.ts"
+import { pathTo } from "./story/Moment.ts"
+import { isSameLine } from "./story/Notation.ts"
+import { Output } from "./story/Output.ts"
+import { parse, ScenarioError, Stuck } from "./story/Parse.ts"
+import type { Line } from "./story/Parse.ts"
+import { isSetting } from "./story/RaftRun.ts"
+import { Impossible, Refused, ScriptError } from "./story/Script.ts"
+import { begin, mutantIn, step } from "./ScenarioStep.ts"
+import type { Moment } from "./ScenarioStep.ts"
 
 /** A moment, and the branches that the scenario takes from it, in the order of the file. */
 export interface Tree {
@@ -47,8 +48,8 @@ export interface ScenarioResult {
   readonly moment: Moment
   /** The runs as trees, one for each `servers`. */
   readonly trees: ReadonlyArray<Tree>
-  /** The cluster at the end. */
-  readonly cluster: Cluster
+  /** The cluster at the end; a run of a model has none. */
+  readonly cluster?: Cluster
   /** The servers as they began (at the last `servers`), and every step that led from there to the end. */
   readonly servers: ReadonlyArray<Server>
   readonly steps: ReadonlyArray<LocalStep<Server, Message>>
@@ -61,8 +62,8 @@ export interface Course {
   readonly servers: ReadonlyArray<Server>
   readonly applyAlone: boolean
   readonly steps: ReadonlyArray<LocalStep<Server, Message>>
-  /** For each step, what the story says above the command that brought it about. */
-  readonly words: ReadonlyArray<string>
+  /** For each step, the line of the file whose command led to it. */
+  readonly lines?: ReadonlyArray<number>
 }
 
 interface Node extends Tree {
@@ -77,12 +78,14 @@ const nodeOf = (moment: Moment, { line, words }: Line): Node =>
 
 const courseOf = (end: Node): Course => {
   const path = pathTo(end)
-  const { applyAlone, servers } = path[0]!.moment
+  const first = path[0]!.moment
+  if (first.kind === "model") return { servers: [], applyAlone: false, steps: [] }
+  const stepsTo = (moment: Moment): Course["steps"] => moment.kind === "raft" ? moment.event.steps : []
   return {
-    servers: [...servers.values()],
-    applyAlone,
-    steps: path.flatMap(({ moment }) => moment.event.steps),
-    words: path.flatMap(({ comment = "", moment }) => moment.event.steps.map(() => comment))
+    servers: [...first.servers.values()],
+    applyAlone: first.applyAlone,
+    steps: path.flatMap(({ moment }) => stepsTo(moment)),
+    lines: path.flatMap(({ line, moment }) => stepsTo(moment).map(() => line))
   }
 }
 
@@ -113,7 +116,9 @@ class Run {
 
   /** The output of the block that ends here. The line `mutant ID` may be a block of its own. */
   endBlock(): ReadonlyArray<string> {
-    return this.#at === undefined && this.#mutant !== undefined ? [] : this.output.end(this.at.moment)
+    if (this.#at === undefined && this.#mutant !== undefined) return []
+    const { moment } = this.at
+    return moment.kind === "raft" ? this.output.end(moment) : this.output.take()
   }
 
   command(line: Line): void {
@@ -122,11 +127,18 @@ class Run {
     if (mutantIn(text) !== undefined) {
       if ((this.#at ?? this.#mutant) !== undefined) throw new ScriptError(`"mutant ID" must be the first command`)
       this.#mutant = line
-    } else if (verb === "servers") this.#begin(line)
-    else if (isSetting(text)) this.#setUp(verb!, text)
+    } else if (verb === "servers" || verb === "model") this.#begin(line)
+    else if (this.#at?.moment.kind !== "model" && isSetting(text)) this.#setUp(verb!, text)
     else if (verb === "mark") this.#mark(words.join(" "))
     else if (verb === "back") this.#back(text)
-    else if (!this.output.print(this.at.moment, text)) this.#step(line)
+    else if (!this.#print(text)) this.#step(line)
+  }
+
+  #print(text: string): boolean {
+    const { moment } = this.at
+    if (moment.kind === "raft") return this.output.print(moment, text)
+    if (text === "show") for (const line of stateLinesOf(moment)) this.output.add(line)
+    return text === "show"
   }
 
   #begin(line: Line): void {
@@ -160,16 +172,27 @@ class Run {
   #jumpTo(node: Node): void {
     if (this.#at !== undefined) this.left.push(this.#at)
     this.#at = node
-    this.output.jumpTo(node.moment)
+    if (node.moment.kind === "raft") this.output.jumpTo(node.moment)
+  }
+
+  /** The moments of a command, which also go into the output. */
+  #momentsOf(text: string): ReadonlyArray<Moment> {
+    const { moment } = this.at
+    if (moment.kind === "model") {
+      const moments = step(moment, text)
+      for (const line of moments.flatMap((next) => changesOf(next).added)) this.output.add(line)
+      return moments
+    }
+    const moments = step(moment, text)
+    const ignored = moments[0]?.event.ignored
+    if (this.#isStrict && ignored !== undefined && !text.startsWith("nothing:")) throw new Refused(text, ignored)
+    this.output.note(text, moments)
+    return moments
   }
 
   #step(line: Line): void {
     const { text } = line
-    const moments = step(this.at.moment, text)
-    const ignored = moments[0]?.event.ignored
-    if (this.#isStrict && ignored !== undefined && !text.startsWith("nothing:")) throw new Refused(text, ignored)
-    this.output.note(text, moments)
-    for (const moment of moments) {
+    for (const moment of this.#momentsOf(text)) {
       const node = { ...nodeOf(moment, line), parent: this.at }
       this.at.children.push(node)
       this.#at = node
@@ -241,13 +264,14 @@ export const runScenario = (text: string, file: string): ScenarioResult => {
   }
   if (run.roots.length === 0) throw new ScenarioError(file, 1, noCluster)
   const last = courseOf(run.at)
+  const { moment } = run.at
   return {
     text: `${[...rewritten, ...rest].join("\n")}\n`,
     differences,
     violations: run.violations,
-    moment: run.at.moment,
+    moment,
     trees: run.roots,
-    cluster: run.at.moment.internal.cluster.fork(),
+    ...(moment.kind === "raft" ? { cluster: moment.internal.cluster.fork() } : {}),
     servers: last.servers,
     steps: last.steps,
     courses: [...run.left.map(courseOf), last].filter(({ steps }) => steps.length > 0)
@@ -255,8 +279,10 @@ export const runScenario = (text: string, file: string): ScenarioResult => {
 }
 
 /** The command that leads to a moment, as a file must write it. */
-const commandTo = ({ event, line }: Moment): string =>
-  event.type === "deliver" && event.ignored !== undefined ? `nothing: ${line}` : line
+const commandTo = (moment: Moment): string =>
+  moment.kind === "raft" && moment.event.type === "deliver" && moment.event.ignored !== undefined
+    ? `nothing: ${moment.line}`
+    : moment.line
 
 /** The run up to this moment as a scenario with its output, one block for each event. */
 export const scenarioOf = (moment: Moment): string => {
