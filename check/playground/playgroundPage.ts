@@ -4,7 +4,7 @@ import { createHash } from "node:crypto"
 import { existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { promisify } from "node:util"
-import type { Opened } from "./Data.ts"
+import type { Data, Opened } from "./Data.ts"
 import { jsonElement } from "./jsonElement.ts"
 
 const root = join(import.meta.dirname, "../..")
@@ -41,3 +41,7 @@ const built = async (): Promise<string> => {
 export const playgroundPage = async (opened: Opened = {}): Promise<string> =>
   readFileSync(existsSync(prebuilt) ? prebuilt : await built(), "utf8")
     .replace(jsonElement("opened", {}), () => jsonElement("opened", opened))
+
+/** The data of the page. With `linkRules`, it gives the page's engine without a browser. */
+export const playgroundData = async (): Promise<Data> =>
+  JSON.parse(/<script id="data"[^>]*>(.*?)<\/script>/s.exec(await playgroundPage())?.[1] ?? "")

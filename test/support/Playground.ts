@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import type { Page } from "playwright-core"
-import type { Data, Opened } from "../../check/playground/Data.ts"
+import type { Opened } from "../../check/playground/Data.ts"
 import { playgroundPage } from "../../check/playground/playgroundPage.ts"
 import { findChromium, goToDrawn, openChromium } from "./Chromium.ts"
 
@@ -28,9 +28,7 @@ export interface Playground {
   readonly close: () => Promise<void>
 }
 
-/** The data of the built page. With `linkRules`, it gives the page's engine without a browser. */
-export const playgroundData = async (): Promise<Data> =>
-  JSON.parse(/<script id="data"[^>]*>(.*?)<\/script>/s.exec(await playgroundPage())?.[1] ?? "")
+export { playgroundData } from "../../check/playground/playgroundPage.ts"
 
 /** Starts Chromium. All processes share one build of the page. */
 export const startPlayground = async (): Promise<Playground> => {

@@ -1,7 +1,7 @@
 /** The playground's model checker: explores one state space after the other, until one contains the goal. */
 import type { Server } from "../../../src/raft/Server.ts"
-import { begin } from "../../models/story/Stepper.ts"
-import type { Moment } from "../../models/story/Stepper.ts"
+import { begin } from "../../models/Stepper.ts"
+import type { Moment } from "../../models/Stepper.ts"
 import { explore } from "../../tools/explorer/Explore.ts"
 import type { Options, Result } from "../../tools/explorer/Result.ts"
 import { followTrace } from "./followTrace.ts"

@@ -1,6 +1,6 @@
 /** Exercises edited rules before the page runs them. */
 import { modelOfRun } from "../../models/ModelRun.ts"
-import { begin } from "../../models/story/Stepper.ts"
+import { begin } from "../../models/Stepper.ts"
 import type { ModelSpec } from "../../models/Table.ts"
 import { successors } from "../../tools/explorer/Naive.ts"
 import { Random } from "../../tools/support/Random.ts"

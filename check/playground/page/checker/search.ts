@@ -1,5 +1,5 @@
 /** Starts the model checker on the session's rules. */
-import type { Moment } from "../../../models/story/Stepper.ts"
+import type { Moment } from "../../../models/Stepper.ts"
 import type { OfferedModel } from "../../Data.ts"
 import { runTo } from "../../search/Run.ts"
 import { statesOf } from "../../search/Search.ts"
