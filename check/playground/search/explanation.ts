@@ -4,7 +4,7 @@ import { invariantTexts } from "../../models/invariantTexts.ts"
 import { stateLinesOf } from "../../models/ModelRun.ts"
 import { entriesOf, entryOf } from "../../models/raft/Log.ts"
 import { boxes, contents, snapshotText } from "../../models/story/Notation.ts"
-import type { Moment, RaftMoment } from "../../models/story/Stepper.ts"
+import type { Moment, RaftMoment } from "../../models/Stepper.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 
 const same = (a: unknown, b: unknown): boolean => a === b || canonical(a ?? null) === canonical(b ?? null)
