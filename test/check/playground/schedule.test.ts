@@ -52,13 +52,14 @@ describe("play on virtual time", () => {
   it("replaces a crashed leader, and sends it a snapshot after its restart", () => {
     const replaced = play(after(begin("servers 3"), "elect s1 by s2", "crash s1"), 40)
     const [leader] = leaders(replaced)
-    const end = play(after(replaced, `snapshot ${leader}`, "restart s1"), 20)
+    const end = play(after(replaced, `snapshot ${leader}`, "drop all", "restart s1"), 20)
     expect(end.servers.get("s1")!.log.lastIncludedIndex).toBe(replaced.servers.get(leader!)!.commitIndex)
     expect(end.servers.get("s1")!.log.lastIncludedIndex).toBeGreaterThan(0)
   })
 
   it("finishes a change to wholly new members, who elect a leader of their own", () => {
-    const first = after(begin("servers 5", "first s1 s2"), "elect s1 by s2", "replicate s1 to s2")
+    // Without CheckQuorum, the removed s2 would depose each new leader (diss. 4.2.3).
+    const first = after(begin("servers 5", "first s1 s2", "check-quorum"), "elect s1 by s2", "replicate s1 to s2")
     const end = play(after(first, "change s1 to s3 s4 s5"), 60)
     const [leader] = leaders(end)
     expect(["s3", "s4", "s5"]).toContain(leader)
