@@ -10,6 +10,7 @@ export const root = join(import.meta.dirname, "../../..")
 export const read = (file: string): string => readFileSync(join(root, file), "utf8")
 
 const page = join(root, "check/playground/page")
+const nodeGlobals = join(page, "cluster/nodeGlobals.ts")
 const fileOf = (path: string): string => relative(root, path).replaceAll("\\", "/")
 
 const bundle = async (input: InputOptions, output: OutputOptions): Promise<Texts> => {
@@ -17,6 +18,9 @@ const bundle = async (input: InputOptions, output: OutputOptions): Promise<Texts
     cwd: root,
     platform: "browser",
     resolve: { alias: { "node:util": join(page, "engine/isDeepStrictEqual.ts") } },
+    transform: {
+      inject: { Buffer: [nodeGlobals, "PageBuffer"], "process.getBuiltinModule": [nodeGlobals, "getBuiltinModule"] }
+    },
     onLog: (level, log, report) => report(log.code === "UNRESOLVED_IMPORT" ? "error" : level, log),
     ...input
   })
