@@ -1,5 +1,5 @@
 /** Each server on the axis of its own clock, with its lease or its promise not to vote, and the result of a read. */
-import type { JSX } from "preact"
+import type { CSSProperties, JSX } from "preact"
 import type { Server } from "../../../../src/raft/Server.ts"
 import type { ModelMoment } from "../../../models/ModelRun.ts"
 import type { ClockedWorld } from "../../../models/raft/Clocks.ts"
@@ -12,7 +12,7 @@ interface Props {
 }
 
 /** The grid columns of the ticks from `from` up to, but without, `to`. */
-const ticks = (from: number, to = from + 1): JSX.CSSProperties => ({ gridColumn: `${Math.max(from, 1)} / ${to}` })
+const ticks = (from: number, to = from + 1): CSSProperties => ({ gridColumn: `${Math.max(from, 1)} / ${to}` })
 
 const longestAxis = 12
 

@@ -1,5 +1,5 @@
 /** The coordinators of two-phase commit with their phases, their next requests, and the shards with their locks. */
-import type { JSX } from "preact"
+import type { CSSProperties, JSX } from "preact"
 import type { Coordinator, Phase } from "../../../../src/shards/Coordinator.ts"
 import type { Store } from "../../../../src/shards/Ledger.ts"
 import type { ModelMoment } from "../../../models/ModelRun.ts"
@@ -31,7 +31,7 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
   const world = moment.world.actors[0] as TransactionsWorld
   const before = (moment.step?.before ?? world) as TransactionsWorld
   const names = Object.keys(world.machines).sort()
-  const colour = (name: string): JSX.CSSProperties => ({ "--term": `var(--term-${[1, 4, 3, 6][names.indexOf(name) % 4]})` })
+  const colour = (name: string): CSSProperties => ({ "--term": `var(--term-${[1, 4, 3, 6][names.indexOf(name) % 4]})` })
 
   const coordinator = (name: string): JSX.Element => {
     const [machine, call] = [world.machines[name]!, world.calls[name]]
