@@ -55,8 +55,13 @@ const withSetting = (spec: ModelSpec, word: string): ModelSpec => {
   return { ...rest, ...change } as ModelSpec
 }
 
+let table: ReadonlyArray<ModelSpec> | undefined
+
+const findRow = (name: string | undefined): ModelSpec | undefined =>
+  (table ??= loadModels()).find((spec) => spec.name === name)
+
 const rowOf = (name: string | undefined): ModelSpec => {
-  const row = loadModels().find((spec) => spec.name === name)
+  const row = findRow(name)
   if (row !== undefined) return row
   throw new Error(name === undefined ? "expected: model NAME" : `no model is named "${name}"; "lockstep models" lists them`)
 }
@@ -69,7 +74,7 @@ export const specOfLine = (line: string): ModelSpec => {
 
 /** The line that names this model, with each setting in which it differs from its row of the table. */
 export const lineOfSpec = (spec: ModelSpec): string => {
-  const row = settingsOf(loadModels().find(({ name }) => name === spec.name) ?? spec)
+  const row = settingsOf(findRow(spec.name) ?? spec)
   const words = [...settingsOf(spec)]
     .filter(([name, { value }]) => row.has(name) && canonical(value) !== canonical(row.get(name)!.value))
     .map(([name, { value }]) => `${name}=${JSON.stringify(value).replaceAll(" ", "\\u0020")}`)
