@@ -12,6 +12,7 @@
 import type { JSX } from "preact"
 import { CheckerDialog } from "./checker/index.ts"
 import { ClusterRow } from "./cluster/ClusterRow.tsx"
+import { Area } from "./frame/Area.tsx"
 import { ErrorLine } from "./frame/ErrorLine.tsx"
 import { Timeline } from "./frame/Timeline.tsx"
 import { TopBar } from "./frame/TopBar.tsx"
@@ -29,12 +30,12 @@ export const App = (): JSX.Element => {
     <>
       <TopBar />
       <main class="areas">
-        <div class="area-lesson"><LessonBar /></div>
-        <div class="area-checker"><CheckerDialog /></div>
-        <div class="area-middle">{session.node.moment.kind === "model" ? <ModelView /> : <ClusterRow />}</div>
-        <div class="area-invariants"><Invariants /></div>
-        <div class="area-timeline"><Timeline /></div>
-        <div class="area-why"><WhyPanel /></div>
+        <Area name="lesson"><LessonBar /></Area>
+        <Area name="checker"><CheckerDialog /></Area>
+        <Area name="middle">{session.node.moment.kind === "model" ? <ModelView /> : <ClusterRow />}</Area>
+        <Area name="invariants"><Invariants /></Area>
+        <Area name="timeline"><Timeline /></Area>
+        <Area name="why"><WhyPanel /></Area>
       </main>
       <ErrorLine />
     </>

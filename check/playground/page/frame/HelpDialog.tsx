@@ -36,8 +36,9 @@ export const HelpDialog = ({ onClose }: { readonly onClose: () => void }): JSX.E
         message, crash a server, inject a bug.
       </p>
       <div class="help">
-        <section><h3>Keyboard</h3><Rows rows={[...shortcuts, ...new Map(buttons)]} /></section>
-        <section><h3>Timeline</h3><Rows rows={marks} /></section>
+        <section><h3>Keys</h3><Rows rows={shortcuts} /></section>
+        <section class="help-buttons"><h3>Keys of the buttons on screen</h3><Rows rows={[...new Map(buttons)]} /></section>
+        <section class="help-timeline"><h3>Timeline</h3><Rows rows={marks} /></section>
       </div>
     </Dialog>
   )

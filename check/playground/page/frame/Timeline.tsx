@@ -98,8 +98,8 @@ export const Timeline = (): JSX.Element => {
 
   const branch = branchOf(session.node)
   const [narrowest, widest] = pitches[kind]
-  const room = width - left - 12
-  const size = Math.max(1, Math.floor(room / narrowest))
+  const room = Math.max(narrowest, width - left - 12)
+  const size = Math.floor(room / narrowest)
   const all = columnsOf(branch, (node) =>
     branch.length > size && node.moment.kind === "raft" && isRoutine(node.moment) && flagOf(session, node) === undefined)
   const cursor = all.findIndex(({ last }) => last.moment.depth >= now)

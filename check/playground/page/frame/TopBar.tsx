@@ -9,9 +9,9 @@ import { NewClusterDialog } from "./NewClusterDialog.tsx"
 import { ScenarioDialog } from "./ScenarioDialog.tsx"
 
 const dialogs = [
-  { label: "New cluster", key: "N", Dialog: NewClusterDialog },
-  { label: "Link", key: "L", Dialog: LinkDialog },
-  { label: "Scenario text", key: "E", Dialog: ScenarioDialog },
+  { label: "New cluster", key: "n", Dialog: NewClusterDialog },
+  { label: "Link", key: "l", Dialog: LinkDialog },
+  { label: "Scenario text", key: "x", Dialog: ScenarioDialog },
   { label: "Help", key: "?", Dialog: HelpDialog }
 ] as const
 
