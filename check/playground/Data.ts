@@ -21,9 +21,9 @@ export interface Data {
   readonly texts: Texts
   /** All other code that runs the rules, as CommonJS modules. The module `api` is page/engine/api.ts. */
   readonly modules: Texts
-  /** The models of the table and of the zoo, by name. */
+  /** The models of the table, and those of the zoo that the mutants need, by name. */
   readonly models: Readonly<Record<string, OfferedModel>>
-  /** The mutants that change only rule files. */
+  /** The mutants of rule files that violate a safety property. */
   readonly mutants: ReadonlyArray<Mutant>
   /** The files `lessons/NAME.txt`, by name, in alphabetical order. */
   readonly lessons: Texts

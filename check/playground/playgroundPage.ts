@@ -4,6 +4,7 @@ import { createHash } from "node:crypto"
 import { existsSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { promisify } from "node:util"
+import { gunzipSync } from "node:zlib"
 import type { Data, Opened } from "./Data.ts"
 import { jsonElement } from "./jsonElement.ts"
 
@@ -43,5 +44,7 @@ export const playgroundPage = async (opened: Opened = {}): Promise<string> =>
     .replace(jsonElement("opened", {}), () => jsonElement("opened", opened))
 
 /** The data of the page. With `linkRules`, it gives the page's engine without a browser. */
-export const playgroundData = async (): Promise<Data> =>
-  JSON.parse(/<script id="data"[^>]*>(.*?)<\/script>/s.exec(await playgroundPage())?.[1] ?? "")
+export const playgroundData = async (): Promise<Data> => {
+  const packed = /<script id="data"[^>]*>([^<]*)/.exec(await playgroundPage())?.[1] ?? ""
+  return JSON.parse(gunzipSync(Buffer.from(packed, "base64")).toString())
+}

@@ -65,4 +65,4 @@ export const engineModules = (): Promise<Texts> => {
 }
 
 export const pageScript = async (): Promise<string> =>
-  Object.values(await bundle({ input: join(page, "main.tsx") }, { format: "iife" })).join("")
+  Object.values(await bundle({ input: join(page, "main.tsx") }, { format: "es", codeSplitting: false })).join("")

@@ -1,6 +1,7 @@
 /** `node main.ts FILE` builds the playground: one HTML file whose Content-Security-Policy forbids every request. */
 import { createHash } from "node:crypto"
 import { globSync, writeFileSync } from "node:fs"
+import { gzipSync } from "node:zlib"
 import { jsonElement } from "../jsonElement.ts"
 import { pageScript, read, root } from "./bundles.ts"
 import { pageData } from "./pageData.ts"
@@ -29,8 +30,8 @@ writeFileSync(process.argv[2] ?? "playground.html", `<!doctype html>
 <noscript>The playground needs JavaScript.</noscript>
 <div id="app"></div>
 ${jsonElement("opened", {})}
-${jsonElement("data", data)}
-<script>${script}</script>
+<script id="data" type="text/plain">${gzipSync(JSON.stringify(data), { level: 9 }).toString("base64")}</script>
+<script type="module">${script}</script>
 </html>
 <!--
 ${notices}-->

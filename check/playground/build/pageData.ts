@@ -2,6 +2,7 @@
 import { globSync } from "node:fs"
 import { basename } from "node:path"
 import { layerOf } from "../../models/Layer.ts"
+import { loadModels } from "../../models/load.ts"
 import type { ModelSpec } from "../../models/Table.ts"
 import { allModels } from "../../zoo/models.ts"
 import type { Mutant } from "../../zoo/mutants/Mutant.ts"
@@ -11,7 +12,7 @@ import { ruleFiles, specFileOf } from "../ruleFiles.ts"
 import { engineModules, read, root } from "./bundles.ts"
 
 const withoutPins = ({ pinned, ...spec }: ModelSpec): OfferedModel => {
-  if (spec.layer === "raft") Reflect.deleteProperty(spec, "liveness")
+  Reflect.deleteProperty(spec, "liveness")
   return pinned === undefined ? spec : { ...spec, distinct: pinned.distinct }
 }
 
@@ -34,10 +35,14 @@ export const pageData = async (): Promise<Data> => {
   const models = allModels()
   const texts = Object.fromEntries([...ruleFiles, ...ruleFiles.map(specFileOf)].map((file) => [file, read(file)]))
   const lessons = globSync("check/playground/lessons/*.txt", { cwd: root }).toSorted()
+  const table = new Set(loadModels().map(({ name }) => name))
+  const offered = offeredMutants(models, texts)
+  const isNeeded = ({ name }: ModelSpec): boolean =>
+    table.has(name) || offered.some(({ expected }) => expected.some(({ model }) => model === name))
   return {
     texts,
-    models: Object.fromEntries(models.map((spec) => [spec.name, withoutPins(spec)])),
-    mutants: offeredMutants(models, texts),
+    models: Object.fromEntries(models.filter(isNeeded).map((spec) => [spec.name, withoutPins(spec)])),
+    mutants: offered,
     lessons: Object.fromEntries(lessons.map((file) => [basename(file, ".txt"), read(file)])),
     modules: await modules
   }

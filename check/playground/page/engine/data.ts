@@ -1,6 +1,10 @@
-/** The data that the build has put into this page. */
+/** The data that the build has put into this page, as gzip in base64. */
 import type { Data } from "../../Data.ts"
 
 const textOf = (id: string): string => document.getElementById(id)?.textContent ?? ""
 
-export const data: Data = { ...JSON.parse(textOf("data")), opened: JSON.parse(textOf("opened")) }
+const packed = atob(textOf("data"))
+const bytes = new Uint8Array(packed.length).map((_, n) => packed.charCodeAt(n))
+const unpacked = new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip")))
+
+export const data: Data = { ...await unpacked.json(), opened: JSON.parse(textOf("opened")) }

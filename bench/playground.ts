@@ -1,0 +1,62 @@
+/** `node bench/playground.ts`: the playground's size, its time until usable, and the time of a step in a long run. */
+import { gzipSync } from "node:zlib"
+import type { Page } from "playwright-core"
+import { begin, messageName, scenarioOf, step } from "../check/models/Stepper.ts"
+import type { RaftMoment } from "../check/models/Stepper.ts"
+import { playgroundPage } from "../check/playground/playgroundPage.ts"
+import { chromium, startPlayground } from "../test/support/Playground.ts"
+
+const steps = 2000
+
+/** Five servers that replicate one write after another. */
+const longRun = (): string => {
+  let moment = step(begin(["servers 5"]) as RaftMoment, "timeout s1").at(-1)!
+  while (moment.depth < steps) {
+    const [first] = moment.inFlight
+    const command = first === undefined ? `propose s1 v${moment.depth}` : `deliver ${messageName(moment, first.position)}`
+    moment = step(moment, command).at(-1)!
+  }
+  return scenarioOf(moment)
+}
+
+const median = (values: ReadonlyArray<number>): string =>
+  `${values.toSorted((a, b) => a - b)[values.length >> 1]?.toFixed(0)} ms`
+
+/** Milliseconds of CPU time that the page's main thread has used. Unlike elapsed time, other programs do not add to it. */
+const cpuTime = async (page: Page): Promise<number> => {
+  const session = await page.context().newCDPSession(page)
+  await session.send("Performance.enable")
+  const { metrics } = await session.send("Performance.getMetrics")
+  return 1000 * (metrics.find(({ name }) => name === "ThreadTime")?.value ?? NaN)
+}
+
+/** Presses a key, and waits until the next frame is drawn. */
+const press = (key: string): string => `new Promise((done) => {
+  document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "${key}", bubbles: true }))
+  requestAnimationFrame(() => setTimeout(done))
+})`
+
+const html = await playgroundPage()
+console.log(`Size: ${Math.round(Buffer.byteLength(html) / 1000)} kB, ${Math.round(gzipSync(html).length / 1000)} kB gzipped`)
+
+if (chromium === undefined) {
+  console.log("Chromium is not on the PATH: no times were measured")
+} else {
+  const playground = await startPlayground()
+  const [elapsed, used]: [Array<number>, Array<number>] = [[], []]
+  for (let n = 0; n < 5; n++) {
+    const page = await playground.open()
+    elapsed.push(await page.evaluate<number>("performance.now()"))
+    used.push(await cpuTime(page))
+  }
+  console.log(`Usable after: ${median(elapsed)} elapsed, ${median(used)} of CPU time (median of 5)`)
+
+  const page = await playground.open({ scenario: longRun() })
+  await page.evaluate(press("End"))
+  const keys = ["ArrowLeft", "ArrowRight"].flatMap((key) => Array.from({ length: 20 }, () => key))
+  const before = await cpuTime(page)
+  for (const key of keys) await page.evaluate(press(key))
+  const each = (await cpuTime(page) - before) / keys.length
+  console.log(`A step near step ${steps}: ${each.toFixed(1)} ms of CPU time (mean of ${keys.length})`)
+  await playground.close()
+}
