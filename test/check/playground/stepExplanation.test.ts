@@ -1,0 +1,132 @@
+import { readdirSync, readFileSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { linkRules } from "../../../check/playground/page/engine/Rules.ts"
+import type { RuleChanges } from "../../../check/playground/page/engine/Rules.ts"
+import { Node, pathTo } from "../../../check/playground/page/session/Node.ts"
+import { listedCalls, openedCall } from "../../../check/playground/page/why/chooseCall.ts"
+import { lineChanges } from "../../../check/playground/page/why/lineChanges.ts"
+import { ruleView } from "../../../check/playground/page/why/ruleView.ts"
+import type { Listing } from "../../../check/playground/page/why/ruleView.ts"
+import { changesOf, sentenceOf } from "../../../check/playground/page/why/stepText.ts"
+import { playgroundData } from "../../support/Playground.ts"
+
+const data = await playgroundData()
+
+const load = (changes: RuleChanges = {}) => {
+  const rules = linkRules(data, changes)
+  const sources = { texts: rules.texts, sitesOf: rules.sitesOf, originals: data.texts }
+  const run = (setup: string, ...commands: ReadonlyArray<string>): Node =>
+    commands.reduce((node, command) => node.after(command), new Node(rules, rules.engine.begin(setup.split("; "))))
+  const view = (node: Node, hints?: Parameters<typeof openedCall>[2]) => {
+    const call = openedCall(sources, listedCalls(sources, node.calls), hints)
+    return call && { name: call.name, ...ruleView(sources, call, call) }
+  }
+  const sentence = ({ moment }: Node): string => moment.kind === "raft" ? sentenceOf(moment, rules.engine) : ""
+  return { rules, run, view, sentence }
+}
+
+const marked = ({ marks, text }: Listing): ReadonlyArray<string> =>
+  marks.flatMap((mark) => mark.kind === "condition" ? [`${mark.value}: ${text.slice(mark.start, mark.end)}`] : [])
+
+const { rules, run, sentence, view } = load()
+const secondCandidate = ["timeout s1", "timeout s2", "deliver RequestVoteRequest s1->s3", "deliver RequestVoteRequest s2->s3"]
+
+describe("the rule of a step", () => {
+  it("a refused vote is decided by the earlier vote, with the same marks in both languages", () => {
+    const { decision, name, tla, typescript } = view(run("servers 3", ...secondCandidate))!
+    expect(name).toBe("HandleRequestVoteRequest")
+    expect(decision).toEqual({
+      condition: "s.votedFor === m.source",
+      value: false,
+      operands: `s.votedFor = "s1", m.source = "s2"`
+    })
+    expect(marked(typescript)).toContain("false: s.votedFor === null")
+    expect(marked(tla)).toContain("false: s.votedFor = Nil")
+    expect(marked(tla)).toHaveLength(marked(typescript).length)
+    const skipped = typescript.marks.filter(({ kind }) => kind === "skipped")
+    expect(skipped.map(({ end, start }) => typescript.text.slice(start, end))).toContain("UpToDate(s, m)")
+  })
+
+  it("a lesson can name the rule, and a negated counterpart gets the opposite value", () => {
+    const node = run("servers 3", "elect s1 by s2", "deliver AppendEntriesRequest s1->s2", "deliver AppendEntriesResponse s2->s1")
+    expect(view(node)!.name).toBe("AdvanceCommitIndex")
+    expect(view(node, { suggested: "NotCalled" })!.name).toBe("AdvanceCommitIndex")
+    const { tla, typescript } = view(node, { suggested: "Replicate" })!
+    expect([marked(typescript), marked(tla)]).toEqual([["false: next <= last"], ["true: next > last"]])
+  })
+
+  it("a changed rule opens where it acts, with its former lines and without marks in the TLA+", () => {
+    const file = "src/raft/Election.ts"
+    const edited = load({ edits: { [file]: data.texts[file]!.replace("m.lastLogTerm > lastTerm(s.log)", "m.term > 0") } })
+    const { name, original, tla, typescript } = edited.view(edited.run("servers 3", ...secondCandidate.slice(0, 3)), { bugActs: true })!
+    expect(name).toBe("UpToDate")
+    expect(original).toContain("  m.lastLogTerm > lastTerm(s.log)")
+    expect([marked(typescript), tla.marks]).toEqual([["true: m.term > 0"], []])
+  })
+
+  it("a step of a sharded store opens a rule of its layer", () => {
+    const start = run("model shards-move")
+    const opened = rules.engine.choicesOf(start.moment as never).map((line) => view(start.after(line))?.name)
+    expect(opened).toContain("Reconfigure")
+  })
+
+  it("in all scenarios, every step of a server has a sentence and a rule in both languages", () => {
+    const directory = new URL("../../../check/models/scenarios/", import.meta.url)
+    const pending = readdirSync(directory)
+      .flatMap((file) => rules.engine.openScenarios(readFileSync(new URL(file, directory), "utf8"), file))
+      .map((tree) => ({ tree, node: new Node(rules, tree.moment) }))
+    for (const { node, tree: { children, moment } } of pending) {
+      pending.push(...children.map((tree) => ({ tree, node: new Node(rules, tree.moment, node) })))
+      if (moment.kind !== "raft") continue
+      expect(sentence(node)).not.toMatch(/undefined|^$/)
+      if (moment.event.step === undefined || moment.event.type === "sync") continue
+      const { tla, typescript, name } = view(node) ?? expect.fail(`no rule for "${moment.line}"`)
+      expect(typescript.text.slice(typescript.start)).toMatch(new RegExp(`^export const ${name} `))
+      expect(tla.text.startsWith(name, tla.start)).toBe(true)
+    }
+    expect(pending.length).toBeGreaterThan(500)
+  })
+})
+
+describe("a step in words", () => {
+  it("an election, a commit and a crash", () => {
+    const end = run("servers 3", "elect s1 by s2", "replicate s1 to s2", "deliver RequestVoteRequest s1->s3", "crash s1")
+    expect(pathTo(end).map(sentence)).toEqual([
+      "Every server starts as a follower in term 0",
+      "s1 times out and starts an election in term 1",
+      "s2 receives RequestVote from s1, adopts term 1 and grants its vote",
+      "s1 receives s2's vote and becomes leader of term 1",
+      "s2 receives AppendEntries from s1 and appends entry 1",
+      "s1 receives s2's acknowledgement and commits entry 1",
+      "s3 receives RequestVote from s1, adopts term 1 and grants its vote",
+      "s1 crashes, and only its disk survives"
+    ])
+  })
+
+  it("a deposed leader discards its conflicting entries", () => {
+    const node = run(
+      "servers 3", "elect s1 by s2", "propose s1 a", "elect s2 by s3", "deliver AppendEntriesRequest s2->s1"
+    )
+    expect(sentence(node)).toBe("s1 receives AppendEntries from s2, steps down, discards entries 1–2 and appends entry 1")
+  })
+
+  it("exactly the changed fields are listed", () => {
+    const { moment } = run("servers 3", "timeout s2")
+    const { after, before } = (moment.kind === "raft" ? moment.event.step : undefined)!
+    expect(changesOf(before, after, rules.engine).map((change) => Object.values(change).join(" "))).toEqual([
+      "role follower candidate", "currentTerm 0 1", "votedFor null s2", "votesGranted {} {s2}"
+    ])
+  })
+
+  it("the lines of a model's state are paired by how they begin", () => {
+    expect(lineChanges({
+      removed: ["box 1 holds red ink", "box 2 holds one pen", "lid"],
+      added: ["box 2 holds two pen", "note"]
+    })).toEqual([
+      { field: "box 2 holds", before: "one", after: "two" },
+      { field: "new:", after: "note" },
+      { field: "gone:", after: "box 1 holds red ink" },
+      { field: "gone:", after: "lid" }
+    ])
+  })
+})
