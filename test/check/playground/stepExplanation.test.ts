@@ -19,7 +19,7 @@ const load = (changes: RuleChanges = {}) => {
     commands.reduce((node, command) => node.after(command), new Node(rules, rules.engine.begin(setup.split("; "))))
   const view = (node: Node, hints?: Parameters<typeof openedCall>[2]) => {
     const call = openedCall(sources, listedCalls(sources, node.calls), hints)
-    return call && { name: call.name, ...ruleView(sources, call, call) }
+    return call && { name: call.name, ...ruleView(sources, call, { call, calls: node.calls }) }
   }
   const sentence = ({ moment }: Node): string => moment.kind === "raft" ? sentenceOf(moment, rules.engine) : ""
   return { rules, run, view, sentence }
@@ -49,7 +49,10 @@ describe("the rule of a step", () => {
 
   it("a lesson can name the rule, and a negated counterpart gets the opposite value", () => {
     const node = run("servers 3", "elect s1 by s2", "deliver AppendEntriesRequest s1->s2", "deliver AppendEntriesResponse s2->s1")
-    expect(view(node)!.name).toBe("AdvanceCommitIndex")
+    expect(view(node)).toMatchObject({
+      name: "AdvanceCommitIndex",
+      decision: { operands: "termAt(s.log, n) = 1, s.currentTerm = 1" }
+    })
     expect(view(node, { suggested: "NotCalled" })!.name).toBe("AdvanceCommitIndex")
     const { tla, typescript } = view(node, { suggested: "Replicate" })!
     expect([marked(typescript), marked(tla)]).toEqual([["false: next <= last"], ["true: next > last"]])

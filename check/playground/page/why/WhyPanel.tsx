@@ -35,7 +35,7 @@ const relatedRule = ({ moment }: Node): RuleName => {
 const tlaNote = ({ edits }: Session, view: RuleView, isCalled: boolean): string => {
   if (Object.keys(edits).length > 0) return "No marks: your edit changes only the TypeScript."
   if (view.original !== undefined) return "No marks: the bug makes this rule differ from the TypeScript."
-  return `${isCalled ? "Marks are copied from the TypeScript. " : ""}Point at a symbol to have it explained.`
+  return `${isCalled ? "Marks are copied from the TypeScript. " : ""}Hover over a symbol for help.`
 }
 
 const RulePicker = ({ onPick, sources }: { readonly onPick: (rule: RuleName) => void; readonly sources: Sources }) => {
@@ -76,7 +76,10 @@ export const WhyPanel = (): JSX.Element => {
   const rule = [call, chosen, relatedRule(node)].find((rule) => rule !== undefined && isShown(sources, rule))
     ?? { file: "src/raft/Server.ts", name: "IsQuorum" }
   const isEdited = Object.keys(edits).length > 0
-  const view = useMemo(() => ruleView(sources, rule, call, !isEdited), [sources, rule.file, rule.name, call])
+  const view = useMemo(
+    () => ruleView(sources, rule, { call, calls: node.calls, marksTla: !isEdited }),
+    [sources, rule.file, rule.name, call]
+  )
   const { decision, summary, typescript } = view
 
   const edit = (): void => {

@@ -32,7 +32,7 @@ export interface Listing extends Range {
 export interface RuleView {
   readonly typescript: Listing
   readonly tla: Listing
-  /** The first paragraph of the rule's comment. */
+  /** The beginning of the rule's comment. */
   readonly summary: string
   /** The lines of the correct rule, if a bug or an edit has changed it. */
   readonly original: ReadonlyArray<string> | undefined
@@ -86,7 +86,8 @@ const summaryBefore = (text: string, start: number): string => {
   const before = text.slice(0, start).trimEnd()
   if (!before.endsWith("*/")) return ""
   const comment = before.slice(before.lastIndexOf("/**") + 3, -2).replaceAll(/^ *\* ?/gm, "")
-  return oneLine(comment.trim().split("\n\n")[0]!).replaceAll("`", "")
+  const [first = "", second = ""] = comment.trim().split("\n\n")
+  return oneLine(first.length < 70 ? `${first} ${second}` : first).trim().replaceAll("`", "")
     .replace(/^Fig(\d+)\.\w+(?:(?:,| to) Fig\d+\.\w+)*:/, "Figure $1 of the Raft paper:")
     .replace(/^Diss\. /, "Ongaro's dissertation, ")
 }
@@ -99,18 +100,28 @@ const shortText = (value: unknown): string | undefined => {
   return text.length <= 32 ? text : undefined
 }
 
-/** The paths in a condition, such as `m.term` and `s.matchIndex[j]`, whose values follow from the known names. */
-const operandsOf = (condition: string, known: ReadonlyMap<string, unknown>): string => {
-  const paths = condition.replaceAll(/"[^"]*"/g, "").match(/(?<![\w.])[a-z]\w*(?:\.\w+\b(?!\()|\[\w+\])*/g) ?? []
-  return [...new Set(paths)].flatMap((path) => {
-    const [root, ...keys] = path.split(/(?=[.[])/)
-    const value = keys.reduce(
-      (at, key) => Object(at)[key.startsWith(".") ? key.slice(1) : String(known.get(key.slice(1, -1)))],
-      known.get(root!)
-    )
-    const text = path === condition ? undefined : shortText(value)
-    return text === undefined ? [] : [`${path} = ${text}`]
-  }).join(", ")
+/** The value of a path such as `m.term` or `s.matchIndex[j]`, as far as it follows from the known names. */
+const valueAt = (path: string, known: ReadonlyMap<string, unknown>): unknown => {
+  const [root, ...keys] = path.split(/(?=[.[])/)
+  return keys.reduce(
+    (at, key) => Object(at)[key.startsWith(".") ? key.slice(1) : String(known.get(key.slice(1, -1)))],
+    known.get(root!)
+  )
+}
+
+const operand = /(?<![\w.])(?:(termAt|lastIndex|lastTerm)\(([\w., ]+)\)|[a-z]\w*(?:\.\w+\b(?!\()|\[\w+\])*)/g
+
+/** The operands of a condition with their values: paths, and the results of the recorded calls that read a log. */
+const operandsOf = (condition: string, known: ReadonlyMap<string, unknown>, calls: ReadonlyArray<Call>): string => {
+  const texts = [...condition.replaceAll(/"[^"]*"/g, "").matchAll(operand)].flatMap(([code, reader, paths]) => {
+    const args = paths?.split(", ").map((path) => valueAt(path, known))
+    const value = args === undefined
+      ? valueAt(code, known)
+      : calls.find((call) => call.name === reader && args.every((arg, n) => arg === call.args[n]))?.result
+    const text = code === condition.replace(/^!/, "") ? undefined : shortText(value)
+    return text === undefined ? [] : [`${code} = ${text}`]
+  })
+  return [...new Set(texts)].join(", ")
 }
 
 /** The arguments of a call by the names of the parameters, up to the first that is a pattern. */
@@ -119,11 +130,16 @@ const argumentsOf = (declaration: string, { args }: Call): Array<[string, unknow
   return [...parameters.matchAll(/(?:^|,)\s*(\w+)/g)].map((found, n) => [found[1]!, args[n]])
 }
 
-/**
- * The rule with the marks of `call`, or unmarked without a call. The specification is not evaluated: its marks are the
- * TypeScript's, so a changed rule gets none, and neither does any rule if `marksTla` is false.
- */
-export const ruleView = (sources: Sources, rule: RuleName, call?: Call, marksTla = true): RuleView => {
+export interface Observed {
+  /** The call whose conditions are marked. */
+  readonly call?: Call | undefined
+  /** All calls of the step. */
+  readonly calls?: ReadonlyArray<Call>
+  readonly marksTla?: boolean
+}
+
+/** The specification is not evaluated: its marks are the TypeScript's, so a changed rule gets none. */
+export const ruleView = (sources: Sources, rule: RuleName, { call, calls = [], marksTla = true }: Observed = {}): RuleView => {
   const { file, name } = rule
   const [text, spec] = [sources.texts[file]!, sources.texts[specFileOf(file)]!]
   const [{ end, start }, operator] = [sources.sitesOf(file).functions[name]!, operatorIn(spec, name)!]
@@ -166,7 +182,7 @@ export const ruleView = (sources: Sources, rule: RuleName, call?: Call, marksTla
     decision: deciding && {
       condition: oneLine(deciding.code),
       value: Boolean(deciding.value),
-      operands: operandsOf(deciding.code, known)
+      operands: operandsOf(deciding.code, known, calls)
     }
   }
 }
