@@ -1,6 +1,6 @@
-/** The invariants of the run, with those that were violated first. Each one opens its sentence. */
+/** The invariants of the run, with the latest violation first. Each one opens its sentence. */
 import type { JSX } from "preact"
-import { useMemo, useState } from "preact/hooks"
+import { useState } from "preact/hooks"
 import { figure3Invariants, invariantTexts } from "../../../models/invariantTexts.ts"
 import { pathTo, useSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
@@ -9,34 +9,29 @@ import { Verdict } from "./CodeListing.tsx"
 export const Invariants = (): JSX.Element => {
   const { engine, goTo, node } = useSession()
   const { moment } = node
-  const spec = moment.kind === "model" ? moment.spec : undefined
-  const names = useMemo(
-    () => (spec ? engine.modelOfRun(spec).properties : [...engine.stateProperties, ...engine.stepProperties])
-      .map(({ name }) => name),
-    [engine, spec]
-  )
   const [isListOpen, setListOpen] = useState(false)
-  const { violated } = moment
-  const holding = [...new Set([...figure3Invariants, ...names])]
-    .filter((name) => names.includes(name) && !violated.includes(name))
-  const listed = holding.slice(0, spec ? 7 : 5)
+  const rest = engine.invariantsAt(moment)
+  // The order of the sentences puts Figure 3 first.
+  const holding = Object.keys(invariantTexts).filter((name) => rest.includes(name))
+  const listed = moment.kind === "raft" ? holding.filter((name) => figure3Invariants.includes(name)) : holding.slice(0, 7)
+  const violations = moment.violated
+    .map((name) => ({ name, first: pathTo(node).find((at) => at.moment.violated.includes(name))! }))
+    .sort((a, b) => b.first.moment.depth - a.first.moment.depth)
+  const violated = violations.map(({ name }) => name)
   return (
     <section class="panel invariants" aria-label="Invariants">
       <h2>Invariants</h2>
       <div class="invariants-list">
         <div role="status">
-          {violated.map((name, n) => {
-            const first = pathTo(node).find((at) => at.moment.violated.includes(name))!
-            return (
-              <details key={name} class="invariants-violated" open={n === 0}>
-                <summary><Verdict value={false} />{name}</summary>
-                <p>
-                  <button onClick={() => goTo(first)}>Violated at step {first.moment.depth}</button>
-                  {invariantTexts[name]}
-                </p>
-              </details>
-            )
-          })}
+          {violations.map(({ first, name }, n) => (
+            <details key={name} class="invariants-violated" open={n === 0}>
+              <summary><Verdict value={false} />{name}</summary>
+              <p>
+                <button onClick={() => goTo(first)}>Violated at step {first.moment.depth}</button>
+                {invariantTexts[name]}
+              </p>
+            </details>
+          ))}
         </div>
         {listed.map((name) => (
           <details key={name} name="invariant">
@@ -46,7 +41,7 @@ export const Invariants = (): JSX.Element => {
         ))}
         {violated.length === 0 && <p class="muted">Checked after every step. Select one to read it.</p>}
       </div>
-      <button onClick={() => setListOpen(true)}>{holding.length} of {names.length} hold: show all</button>
+      <button onClick={() => setListOpen(true)}>{holding.length} of {holding.length + violated.length} hold: show all</button>
       {isListOpen && (
         <Dialog title="Invariants, checked after every step" onClose={() => setListOpen(false)}>
           <dl class="invariants-all" tabIndex={0}>

@@ -32,6 +32,12 @@ const relatedRule = ({ moment }: Node): RuleName => {
   return { file: ruleFiles.find((file) => data.texts[file]!.includes(`export const ${name} `))!, name }
 }
 
+const changedRule = (sources: Sources): RuleName | undefined =>
+  ruleFiles
+    .filter((file) => sources.texts[file] !== sources.originals[file])
+    .flatMap((file) => rulesIn(sources, file).map((name) => ({ file, name })))
+    .find((rule) => isChanged(sources, rule))
+
 const tlaNote = ({ edits }: Session, view: RuleView, isCalled: boolean): string => {
   if (Object.keys(edits).length > 0) return "No marks: your edit changes only the TypeScript."
   if (view.original !== undefined) return "No marks: the bug makes this rule differ from the TypeScript."
@@ -73,8 +79,8 @@ export const WhyPanel = (): JSX.Element => {
   const call = chosen === undefined
     ? openedCall(sources, calls, { suggested: suggestedRule(session), bugActs: bugActsAt(session, node.moment) })
     : calls.find((call) => call === chosen) ?? calls.find(({ file, name }) => file === chosen.file && name === chosen.name)
-  const rule = [call, chosen, relatedRule(node)].find((rule) => rule !== undefined && isShown(sources, rule))
-    ?? { file: "src/raft/Server.ts", name: "IsQuorum" }
+  const rule = [call, chosen, node.parent === undefined ? changedRule(sources) : undefined, relatedRule(node)]
+    .find((rule) => rule !== undefined && isShown(sources, rule)) ?? { file: "src/raft/Server.ts", name: "IsQuorum" }
   const isEdited = Object.keys(edits).length > 0
   const view = useMemo(
     () => ruleView(sources, rule, { call, calls: node.calls, marksTla: !isEdited }),
@@ -120,7 +126,7 @@ export const WhyPanel = (): JSX.Element => {
             </span>
             <RulePicker sources={sources} onPick={(rule) => setChoice({ step, rule })} />
             {isEdited && <button onClick={() => setRules({ edits: {} })}>Undo all edits</button>}
-            <button aria-keyshortcuts="e" onClick={edit}>Edit this rule</button>
+            <button aria-keyshortcuts="u" onClick={edit}>Edit this rule</button>
             <button class="why-enlarge" aria-keyshortcuts="z" aria-pressed={isEnlarged} onClick={() => setEnlarged(!isEnlarged)}>
               Enlarge
             </button>

@@ -87,6 +87,8 @@ const effects = ({ step, type }: RaftEvent, { lastIndex, termAt }: LogReader): R
     reply !== undefined && "voteGranted" in reply
     && `${reply.voteGranted ? "grants" : "refuses"} its ${reply.type === "PreVoteResponse" ? "pre-vote" : "vote"}`,
     reply?.type === "AppendEntriesResponse" && !reply.success && "rejects it",
+    reply !== undefined && after.role === "leader" && after.nextIndex[reply.dest]! < before.nextIndex[reply.dest]!
+    && `retries from entry ${after.nextIndex[reply.dest]}`,
     isInstalled && "installs the snapshot",
     !isInstalled && kept < lastIndex(before.log) && `discards ${entries(kept + 1, lastIndex(before.log))}`,
     !isInstalled && kept < last && !isNew("leader") && `appends ${entries(kept + 1, last)}`,
