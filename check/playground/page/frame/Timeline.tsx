@@ -34,13 +34,14 @@ interface Flag {
 }
 
 /** The reason to point a step out. */
-const flagOf = (session: Session, { children, moment, parent }: Node): Flag | undefined => {
+const flagOf = (session: Session, { children, moment, parent, refused }: Node): Flag | undefined => {
   const violated = moment.violated[parent?.moment.violated.length ?? 0]
   const bugActs = bugActsAt(session, moment)
   if (violated !== undefined) {
     return { symbol: "!", text: `${bugActs ? "the bug acts and " : ""}violates ${violated}`, kind: "bad" }
   }
   if (bugActs) return { symbol: "▼", text: "the bug acts here", kind: "bad" }
+  if (refused[0] !== undefined) return { symbol: "■", text: `these rules refuse “${refused[0].moment.line}”`, kind: "fork" }
   return children.length > 1 ? { symbol: "◆", text: `${children.length} branches`, kind: "fork" } : undefined
 }
 

@@ -8,6 +8,8 @@ export class Node {
   readonly moment: Moment
   readonly parent: Node | undefined
   readonly children: Array<Node> = []
+  /** Steps from here that earlier rules allowed and the present ones refuse. They return with those rules. */
+  readonly refused: Array<Node> = []
   /** The child to which Next leads. */
   next: Node | undefined
   /** The scenario's comment on this step. */

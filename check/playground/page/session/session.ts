@@ -137,8 +137,11 @@ const replay = (rules: Rules, old: Node, copies: Map<Node, Node>): Node => {
   for (const [original, copy] of pending) {
     copies.set(original, copy)
     copy.comment = original.comment
-    for (const child of original.children) {
-      if (rules.engine.whyNot(copy.moment, child.moment.line) !== undefined) continue
+    for (const child of [...original.children, ...original.refused]) {
+      if (rules.engine.whyNot(copy.moment, child.moment.line) !== undefined) {
+        copy.refused.push(child)
+        continue
+      }
       pending.push([child, copy.after(child.moment.line)])
       if (child === original.next) copy.next = pending.at(-1)![1]
     }
