@@ -9,12 +9,17 @@ const fit = (): void => {
   document.documentElement.style.setProperty("--zoom", String(zoom))
 }
 
+/** Shows the run of the page's URL. The attribute `data-ready` tells tests and screenshots when it is drawn. */
+const load = async (): Promise<void> => {
+  document.documentElement.toggleAttribute("data-ready", false)
+  await openLink()
+  render(<App />, document.getElementById("app")!)
+  document.documentElement.toggleAttribute("data-ready", true)
+}
+
 fit()
 openDefault()
 addEventListener("resize", fit)
 addEventListener("keydown", onKeyDown)
-addEventListener("hashchange", openLink)
-void openLink().then(() => {
-  render(<App />, document.getElementById("app")!)
-  document.documentElement.dataset["ready"] = ""
-})
+addEventListener("hashchange", load)
+void load()

@@ -19,7 +19,10 @@ const pitches = { raft: [12, 36], model: [136, 190] } as const
 const useSize = (element: RefObject<HTMLElement | null>): { width: number; height: number } => {
   const [size, setSize] = useState({ width: 1100, height: 82 })
   useLayoutEffect(() => {
-    const measure = () => setSize({ width: element.current!.clientWidth, height: element.current!.clientHeight })
+    const measure = () => {
+      const { clientHeight: height, clientWidth: width } = element.current!
+      if (height > 0) setSize({ width, height })
+    }
     const observer = new ResizeObserver(measure)
     observer.observe(element.current!)
     return () => observer.disconnect()
