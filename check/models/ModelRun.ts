@@ -5,11 +5,12 @@
 import { canonical } from "../tools/explorer/Intern.ts"
 import type { Predicate } from "../tools/explorer/Model.ts"
 import { settled } from "../tools/explorer/Naive.ts"
-import { choicesIn, transitionOf, verbOf } from "./ModelRunChoices.ts"
+import { choicesIn, transitionOf } from "./ModelRunChoices.ts"
 import type { Choice, ModelStep } from "./ModelRunChoices.ts"
 import { runLayerOf } from "./ModelRunLayers.ts"
 import type { AnyModel, AnyWorld } from "./ModelRunLayers.ts"
 import { lineOfSpec, specOfLine } from "./ModelRunSetup.ts"
+import { actionSentences } from "./steps/sentences.ts"
 import type { Around } from "./story/Moment.ts"
 import type { ModelSpec } from "./Table.ts"
 
@@ -100,13 +101,14 @@ const chosen = (m: ModelMoment, command: string): Choice => {
   throw new Error(`"${wanted}" is not possible in this state of model ${m.spec.name}${budgets}; ${possible}`)
 }
 
-/** Calls the rules of one step again, on a copy of the state, because models cache results by identity. */
-const repeat = ({ spec }: ModelMoment, step: ModelStep): void => {
+/** A function that calls the rules of one step again, on a copy of the state: models cache results by identity. */
+const repetition = ({ spec }: ModelMoment, step: ModelStep): () => unknown => {
   const { model, wording } = runLayerOf(spec)
   const before = structuredClone(step.alone ?? step.before)
-  if (step.message === undefined) model.actions.find(({ name }) => name === step.label)!.outcomes(before)
-  else model.handle(before, step.message)
-  wording?.observe?.(transitionOf(step))
+  const action = step.message === undefined
+    ? () => model.actions.find(({ name }) => name === step.label)!.outcomes(before)
+    : () => model.handle(before, step.message)
+  return wording?.repetition?.(transitionOf(step), action) ?? action
 }
 
 const after = (m: ModelMoment, { line, step, world }: Choice): ModelMoment => {
@@ -117,7 +119,7 @@ const after = (m: ModelMoment, { line, step, world }: Choice): ModelMoment => {
 /** The moment after one step; `around` wraps only that step's rule calls. Throws a one-line error that says why not. */
 export const stepModel = (m: ModelMoment, command: string, around?: Around): ModelMoment => {
   const choice = chosen(m, command)
-  around?.(() => repeat(m, choice.step))
+  around?.(repetition(m, choice.step))
   return after(m, choice)
 }
 
@@ -134,8 +136,8 @@ export const changesOf = (m: ModelMoment): Readonly<Record<"removed" | "added", 
 export const describeChoice = (spec: ModelSpec, step: ModelStep): string => {
   const { messageText, wording } = runLayerOf(spec)
   if (wording !== undefined) return wording.sentence(transitionOf(step), step.alone)
-  if (step.message !== undefined) return `${step.actor} receives ${messageText!(step.message)}`
-  return `Action "${verbOf(step.action).replaceAll("-", " ")}" of ${step.actor}`
+  if (step.message !== undefined) return `${step.actor} receives the message ${messageText!(step.message)}`
+  return actionSentences[spec.layer]![transitionOf(step).action]!.replace("%", step.actor)
 }
 
 /** The last step in a sentence, without a full stop. */

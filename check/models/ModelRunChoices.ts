@@ -28,7 +28,7 @@ export const transitionOf = ({ after, before, label }: LocalStep<unknown, unknow
 }
 
 /** `EndSessionAction` is `end-session`. */
-export const verbOf = (action: string): string =>
+const verbOf = (action: string): string =>
   action.replace(/Action$/, "").replace(/(?<=.)[A-Z]/g, "-$&").toLowerCase()
 
 type Networked = { readonly messages: ReadonlyArray<unknown> }

@@ -32,7 +32,8 @@ export const transactionsModel = (spec: TransactionsSpec, bounds: Bounds): Model
   mustReach: mustReach(spec.name, spec.mustReach, sometimes)
 })
 
-const tableText = (table: Table.Table<string | number, unknown> = Table.empty): string => canonical(Table.entries(table))
+const tableText = (table: Table.Table<string | number, unknown> = Table.empty): string =>
+  `{${Table.entries(table).map(([key, value]) => `${key}=${typeof value === "string" ? value : canonical(value)}`).join(", ")}}`
 
 const mapText = ({ data, ends, sessions, time }: KV): string => {
   const votes = Table.entries(sessions).map(([n, { replies }]) => `${n}${tableText(replies)}`)

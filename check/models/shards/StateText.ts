@@ -2,9 +2,9 @@
  * The text form of a sharded model's state: one line for each group, each client's session with a shard, and each
  * message.
  *
- *     group 1 in 2; hands on 1 to 2 since 2: @0 {k1=x} session 1 used@0 {1: null}
- *     group 2 in 2; waits for 1
- *     c1 with 1 in 1, at 1; waits for 1 append k1 x
+ *     group 1 in config 2; froze shard 1 for group 2 in config 2: @0 {k1=x} session 1 used@0 {1: null}
+ *     group 2 in config 2; awaits shard 1
+ *     c1 at shard 1 in 1, at 1; waits for 1 append k1 x
  */
 import * as Table from "../../../src/kv/Table.ts"
 import type { Config } from "../../../src/shards/Configs.ts"
@@ -24,23 +24,24 @@ const changeText = ({ opened, sessions, time, values }: Change): string => {
 
 const groupLine = (g: Group, i: number): string =>
   [
-    `group ${i} in ${g.config.num}`,
-    ...Table.entries(g.shards).map(([s, content]) => `has ${s}: ${contentText(content)}`),
-    ...awaited(g, i).map((s) => `waits for ${s}`),
-    ...Table.entries(g.arriving).map(([s, { content, copy, pieces }]) => `has ${pieces} of ${s} from leader ${copy}: ${contentText(content)}`),
-    ...g.leaving.map((l) => `hands on ${l.shard} to ${l.dest} since ${l.num}: ${contentText(l.content)}`)
+    `group ${i} in config ${g.config.num}`,
+    ...Table.entries(g.shards).map(([s, content]) => `has shard ${s}: ${contentText(content)}`),
+    ...awaited(g, i).map((s) => `awaits shard ${s}`),
+    ...Table.entries(g.arriving).map(([s, { content, copy, pieces }]) => `has chunk ${pieces} of shard ${s} from leader ${copy}: ${contentText(content)}`),
+    ...g.leaving.map((l) => `froze shard ${l.shard} for group ${l.dest} in config ${l.num}: ${contentText(l.content)}`)
   ].join("; ")
 
 const mailLine = (m: Mail): string => {
   switch (m.type) {
     case "Request":
-      return `${m.source} asks for ${m.shard}: ${requestText(m.request)}`
+      return `request from ${m.source} to shard ${m.shard}: ${requestText(m.request)}`
     case "Reply":
-      return `${m.dest} is told of ${m.shard}: ${replyText(m.reply)}`
+      return `reply to ${m.dest} from shard ${m.shard}: ${replyText(m.reply)}`
     case "Offer":
-      return `leader ${m.copy} offers group ${m.dest} ${m.shard} of ${m.num} from piece ${m.offset}${m.done ? " to the end" : ""}: ${changeText(m.change)}`
+      return `chunk ${m.offset + 1}${m.done ? " (last)" : ""} of shard ${m.shard} for config ${m.num}, `
+        + `from leader ${m.copy} to group ${m.dest}: ${changeText(m.change)}`
     case "Arrived":
-      return `${m.shard} of ${m.num} has arrived`
+      return `shard ${m.shard} has arrived in config ${m.num}`
   }
 }
 
@@ -51,7 +52,7 @@ export const configLine = ({ groups, holder, num }: Config): string =>
 const leaderLines = (i: number, leaders: ReadonlyArray<Leader>): ReadonlyArray<string> =>
   leaders.map((leader, n) =>
     [`leader ${n + 1} of group ${i}`, ...leader.sent.map(({ content, num, pieces, shard }) =>
-      `has sent ${pieces} pieces of ${shard} for ${num}: ${contentText(content)}`)].join("; ")
+      `has sent ${pieces} chunks of shard ${shard} for config ${num}: ${contentText(content)}`)].join("; ")
   )
 
 /** Each configuration, group, client and message. */
@@ -59,6 +60,6 @@ export const worldLines = ({ clients, configs, groups, messages, terms }: Sharde
   ...configs.map(configLine),
   ...groups.map((g, n) => groupLine(g, n + 1)),
   ...terms.flatMap((leaders, n) => leaderLines(n + 1, leaders)),
-  ...Object.entries(clients).flatMap(([c, all]) => all.map((client, n) => clientLine(`${c} with ${n + 1}`, client))),
+  ...Object.entries(clients).flatMap(([c, all]) => all.map((client, n) => clientLine(`${c} at shard ${n + 1}`, client))),
   ...messages.map(mailLine)
 ]

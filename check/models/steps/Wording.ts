@@ -28,6 +28,6 @@ export interface Wording<W> {
   readonly line: (transition: Transition<W>) => string | undefined
   /** The step in a sentence. `alone` is that of its delivery, if it is one. */
   readonly sentence: (transition: Transition<W>, alone: W | undefined) => string
-  /** Calls the rules that explain the step's result but that the step itself does not call. */
-  readonly observe?: (transition: Transition<W>) => void
+  /** A function that calls the rules that explain the step. Default: `action`, which tries all of its outcomes. */
+  readonly repetition?: (transition: Transition<W>, action: () => unknown) => (() => unknown) | undefined
 }

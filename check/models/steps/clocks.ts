@@ -6,7 +6,7 @@ import type { ClockBounds, ClockedWorld } from "../raft/Clocks.ts"
 import { contents } from "../story/Notation.ts"
 import type { Transition, Wording } from "./Wording.ts"
 
-export const holdsLease = ({ clock, servers }: ClockedWorld, id: ServerId): boolean =>
+const holdsLease = ({ clock, servers }: ClockedWorld, id: ServerId): boolean =>
   HoldsLease(servers[id]!, clock[id]!)
 
 const messageName = ({ type }: Message): string => type.replace(/Request$/, "").replace("Response", " reply")
@@ -17,8 +17,8 @@ const heirOf = ({ after, before, of }: Transition<ClockedWorld>): string => {
 }
 
 const cause = (transition: Transition<ClockedWorld>, m: Message | undefined): string => {
-  const { action, after, of: id } = transition
-  if (m !== undefined) return `${id} receives ${messageName(m)} from ${m.source}`
+  const { action, after, before, of: id } = transition
+  if (m !== undefined) return `${id} ${after === before ? "ignores" : "receives"} ${messageName(m)} from ${m.source}`
   switch (action) {
     case "Tick":
       return `The clock of ${id} advances to ${after.clock[id]}`
@@ -39,7 +39,6 @@ const effects = ({ after, before, of: id }: Transition<ClockedWorld>): ReadonlyA
   const [was, is] = [before.servers[id]!, after.servers[id]!]
   const [had, has] = [holdsLease(before, id), holdsLease(after, id)]
   return [
-    before === after && "ignores it",
     is.role !== was.role && `becomes ${is.role} in term ${is.currentTerm}`,
     is.votedFor !== was.votedFor && is.votedFor !== null && is.votedFor !== id && `votes for ${is.votedFor}`,
     is.commitIndex > was.commitIndex && `commits index ${is.commitIndex}`,
@@ -63,9 +62,11 @@ export const clocksWording = ({ apart }: Pick<ClockBounds, "apart">): Wording<Cl
   },
   sentence: (transition, alone) => {
     const all = effects(transition)
-    return cause(transition, alone?.messages[0]) + (all.length === 0 ? "" : `; ${transition.of} ${all.join(" and ")}`)
+    const joint = alone === undefined ? `, and ${transition.of}` : ", and"
+    return cause(transition, alone?.messages[0]) + (all.length === 0 ? "" : `${joint} ${all.join(" and ")}`)
   },
-  observe: ({ after }) => {
-    for (const { id, role } of Object.values(after.servers).toReversed()) if (role === "leader") holdsLease(after, id)
+  repetition: ({ after }, action) => () => {
+    action()
+    for (const { id, role } of Object.values(after.servers)) if (role === "leader") holdsLease(after, id)
   }
 })

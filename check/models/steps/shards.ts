@@ -43,9 +43,20 @@ const requestIn = (step: Step): Extract<Mail, { type: "Request" }> | undefined =
 const operationIn = ({ request }: Extract<Mail, { type: "Request" }>): string =>
   request.type === "open" ? "a request for a session" : requestText(request).replace(/^\S+ (from \d+ )?/, "")
 
+/** `request 2 (append k1 x)`. */
+export const requestName = (m: Extract<Mail, { type: "Request" }>): string =>
+  m.request.type === "open" ? operationIn(m) : `request ${m.request.seq} (${operationIn(m)})`
+
+/** `reply to request 2 (OK)`. */
+export const replyName = ({ reply }: Extract<Mail, { type: "Reply" }>): string => {
+  if (reply.status === "OPENED") return `reply with session ${reply.session}`
+  const result = reply.status === "OK" && reply.response !== null ? JSON.stringify(reply.response) : reply.status
+  return `reply to request ${reply.seq} (${result})`
+}
+
 const delivered = (step: Step, m: Mail): string => {
   const [who, i] = [actor(step.of), Number(step.of)]
-  if (m.type === "Reply") return `${who} ${step.before === step.after ? "ignores" : "receives"} the reply ${replyText(m.reply)}`
+  if (m.type === "Reply") return `${who} ${step.before === step.after ? "ignores" : "receives"} the ${replyName(m)}`
   const [was, is] = [step.before.groups[i - 1]!, step.after.groups[i - 1]!]
   const [had, has] = [Table.get(was.shards, m.shard), Table.get(is.shards, m.shard)]
   if (m.type === "Arrived") {
@@ -54,8 +65,8 @@ const delivered = (step: Step, m: Mail): string => {
       : `${who} ignores the acknowledgement for shard ${m.shard}`
   }
   if (m.type === "Request") {
-    const what = `${operationIn(m)} from ${m.source}`
-    if (!serves(was, i, m.shard)) return `${who} does not serve shard ${m.shard}, and refuses ${what}: WRONG_GROUP`
+    const what = `${requestName(m)} of ${m.source}`
+    if (!serves(was, i, m.shard)) return `${who} refuses ${what}: WRONG_GROUP`
     const { request } = m
     const isRetry = request.type === "command"
       && Table.get(Table.get(had!.kv.sessions, request.session)?.replies ?? Table.empty, request.seq) !== undefined
@@ -65,6 +76,7 @@ const delivered = (step: Step, m: Mail): string => {
   const chunk = `chunk ${m.offset + 1} of shard ${m.shard}`
   if (had === undefined && has !== undefined) return `${who} installs the last chunk of shard ${m.shard}, and now serves it`
   if (had !== has) return `${who} installs ${chunk} over the shard that it serves`
+  if (step.before !== step.after && was.arriving === is.arriving) return `${who} acknowledges ${chunk} again`
   return was.arriving === is.arriving ? `${who} ignores ${chunk}` : `${who} stores ${chunk}`
 }
 
@@ -89,6 +101,6 @@ export const shardsWording: Wording<ShardedWorld> = {
     if (step.action === "Lead") return `${actor(step.of)} elects a new leader, which restarts any migration`
     if (step.action === "Copy") return `${actor(step.of)} copies a shard ahead of its migration, and still serves it`
     const m = requestIn(step)
-    return m === undefined ? `${step.of} sends a request` : `${step.of} sends ${operationIn(m)} for shard ${m.shard}`
+    return m === undefined ? `${step.of} sends a request` : `${step.of} sends ${requestName(m)} for shard ${m.shard}`
   }
 }

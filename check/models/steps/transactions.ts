@@ -85,6 +85,15 @@ export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> 
     const request = `${type} ${action === "Late" ? clientOfTransaction(after, id) : of} at shard ${shard}`
     return action === "Hear" ? request : `${action === "Late" ? "late" : exchange.event} ${request}`
   },
+  repetition: (taken) => {
+    const exchange = exchangeIn(bounds, taken)
+    if (exchange === undefined) return undefined
+    const [{ action, before, of }, { event, sent }] = [taken, exchange]
+    return () => {
+      if (action !== "Fail") Deliver(bounds, before, sent)
+      if (action !== "Late" && event !== "locked") Step(before.machines[of]!, { type: event, shard: sent.shard })
+    }
+  },
   sentence: (taken) => {
     const { action, after, of } = taken
     if (action === "Call") return `${of} begins a transaction that writes ${writesOf(taken)}`
@@ -94,7 +103,7 @@ export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> 
     if (action === "Fail") return `The ${type} from ${of} to shard ${shard} ${failures[event]}`
     const result = results[`${type} ${event}`] ?? `replies "${event}"`
     return action === "Hear"
-      ? `${of} sends ${type} to shard ${shard}, which ${result}`
+      ? `${of === "recovery" ? "The recovery" : of} sends ${type} to shard ${shard}, which ${result}`
       : `A ${type} for ${clientOfTransaction(after, id)} reaches shard ${shard}, which ${result}; the reply is lost`
   }
 })

@@ -8,7 +8,9 @@ import {
   beginModel, changesOf, choicesOf, describeModelStep, scenarioOfBehaviour, stepModel, stepsOf
 } from "../../../check/models/ModelRun.ts"
 import type { ModelMoment } from "../../../check/models/ModelRun.ts"
+import { runLayerOf } from "../../../check/models/ModelRunLayers.ts"
 import { lineOfSpec, specOfLine } from "../../../check/models/ModelRunSetup.ts"
+import { actionSentences } from "../../../check/models/steps/sentences.ts"
 import { successors } from "../../../check/tools/explorer/Naive.ts"
 
 const models = loadModels()
@@ -44,6 +46,14 @@ describe.each([...Map.groupBy(models, ({ layer }) => layer)])("the models of lay
       expect(textOf(run(...text.trim().split("\n")).world)).toBe(textOf(moments.at(-1)!.world))
     }
   }, 60_000)
+})
+
+it("every action of the layers without a wording of their own has a sentence", () => {
+  const missing = models.filter((spec) => runLayerOf(spec).wording === undefined).flatMap((spec) =>
+    runLayerOf(spec).model.actions
+      .map(({ name }) => name.replace(/(Action)?(_.*)?$/, ""))
+      .filter((action) => actionSentences[spec.layer]?.[action] === undefined))
+  expect(missing).toEqual([])
 })
 
 it("the lines of a model reach its pinned number of states, and none needs a number", () => {

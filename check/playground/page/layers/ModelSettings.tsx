@@ -1,16 +1,21 @@
 /** The controls that start a new run: of another model, or with another lease. */
 import type { JSX } from "preact"
-import type { ModelMoment } from "../../../models/ModelRun.ts"
 import type { ModelSpec } from "../../../models/Table.ts"
 import { useSession } from "../session/session.ts"
 
-export const ModelSettings = ({ moment: { spec } }: { readonly moment: ModelMoment }): JSX.Element => {
+interface Props {
+  readonly spec: ModelSpec
+  /** Whether to show the model's description, for want of a picture. */
+  readonly explains: boolean
+}
+
+export const ModelSettings = ({ explains, spec }: Props): JSX.Element => {
   const { edits, engine, mutant, open } = useSession()
   const start = (next: ModelSpec): void => void open({ text: engine.lineOfSpec(next), mutant, edits })
   const models = engine.loadModels().filter(({ layer, name }) => layer !== "raft" || name === spec.name)
   return (
     <>
-      <span class="muted model-about" title={spec.about}>{engine.lineOfSpec(spec) === `model ${spec.name}` && spec.about}</span>
+      {explains && <span class="muted model-about" title={spec.about}>{spec.about}</span>}
       {spec.layer === "clocks" && (
         <label>
           Lease{" "}

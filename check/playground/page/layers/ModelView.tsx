@@ -32,7 +32,7 @@ export const ModelView = (): JSX.Element | null => {
       <section class="panel model-state" aria-label={title}>
         <header>
           <h2>{title}</h2>
-          <ModelSettings moment={moment} />
+          <ModelSettings spec={moment.spec} explains={picture.type === StateLines} />
         </header>
         {picture}
       </section>

@@ -43,7 +43,7 @@ const GroupBox = ({ acts, group, id }: { readonly acts: boolean; readonly group:
     ...group.leaving.map(({ content, dest, shard }) => <Shard shard={shard} kind="frozen" status={`❄ frozen for g${dest}`} content={content} />),
     ...[...new Set([...awaited(group, id), ...arriving.keys()])].map((shard) => {
       const { content, pieces = 0 } = arriving.get(shard) ?? {}
-      return <Shard shard={shard} kind="incoming" status={pieces === 0 ? "awaited" : `has chunk ${pieces}`} content={content} />
+      return <Shard shard={shard} kind="incoming" status={pieces === 0 ? "awaited" : `incomplete: chunk ${pieces}`} content={content} />
     })
   ]
   return (
@@ -58,7 +58,7 @@ const configText = ({ holder }: Pick<Config, "holder">): string =>
   holder.map((group, n) => `shard ${n + 1} → ${group === null ? "no group" : `g${group}`}`).join(", ")
 
 export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX.Element => {
-  const { replyText, requestText, tableEntries } = useSession().engine
+  const { replyName, requestName, tableEntries } = useSession().engine
   const world = moment.world.actors[0] as ShardedWorld
   const { spec, step } = moment
   const touched = [
@@ -82,13 +82,13 @@ export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX
     const waits = sessions.some(({ waiting }) => waiting.size > 0)
     const mail = world.messages.flatMap((m) =>
       m.type === "Request" && m.source === id
-        ? [chip(m, <>↑ request {requestText(m.request)}</>)]
-        : m.type === "Reply" && m.dest === id ? [chip(m, <>↓ reply {replyText(m.reply)}</>)] : [])
+        ? [chip(m, <>↑ {requestName(m)}</>)]
+        : m.type === "Reply" && m.dest === id ? [chip(m, <>↓ {replyName(m)}</>)] : [])
     return (
       <div class={step?.actor === id ? "shard-client changed" : "shard-client"}>
         <b>Client {id}</b>
         <span class="muted">{waits ? "waits" : "idle"}</span>
-        {mail}
+        {mail.toReversed()}
       </div>
     )
   }

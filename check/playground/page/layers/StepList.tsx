@@ -1,5 +1,6 @@
 /** The steps that the model allows in the state on screen, as buttons. */
 import type { JSX } from "preact"
+import { useLayoutEffect, useRef } from "preact/hooks"
 import type { Choice, ModelMoment } from "../../../models/ModelRun.ts"
 import { useSession } from "../session/session.ts"
 
@@ -7,6 +8,12 @@ const longestHint = 90
 
 export const StepList = ({ moment }: { readonly moment: ModelMoment }): JSX.Element => {
   const { act, engine, node } = useSession()
+  const list = useRef<HTMLDivElement>(null)
+  // A step removes its own button. The focus then stays in the list, for users of the keyboard.
+  const hadFocus = list.current?.contains(document.activeElement) === true
+  useLayoutEffect(() => {
+    if (hadFocus && !list.current!.contains(document.activeElement)) list.current!.querySelector("button")?.focus()
+  })
   let choices: ReadonlyArray<Choice> = []
   let empty = "No step is possible: the run has reached the bounds of this model."
   try {
@@ -17,6 +24,7 @@ export const StepList = ({ moment }: { readonly moment: ModelMoment }): JSX.Elem
   const changesNothing = ({ step }: Choice): boolean => step.ignored || JSON.stringify(step.before) === JSON.stringify(step.after)
   const initial = engine.modelOfRun(moment.spec).root.left
   const budgets = Object.entries(moment.world.left).filter(([name]) => initial[name]! > 0)
+  const left = budgets.map(([name, n]) => `${name} ${n}`).join(", ")
 
   /** Steps of one action share a sentence, unless the layer has its own wording; their effects tell them apart. */
   const label = ({ line, step, world }: Choice): string => {
@@ -41,9 +49,9 @@ export const StepList = ({ moment }: { readonly moment: ModelMoment }): JSX.Elem
     <section class="panel model-steps" aria-label="Possible steps">
       <header>
         <h2>Possible steps</h2>
-        {budgets.length > 0 && <span class="muted">left: {budgets.map(([name, n]) => `${name} ${n}`).join(", ")}</span>}
+        {left !== "" && <span class="muted" title={`The model's remaining budgets: ${left}`}>budget: {left}</span>}
       </header>
-      <div class="model-step-list">
+      <div class="model-step-list" ref={list}>
         {idle.length === choices.length && <p class="muted">{idle.length === 0 ? empty : "No step changes the state."}</p>}
         {choices.filter((choice) => !idle.includes(choice)).map(button)}
         {idle.length > 0 && <h3 class="muted">Steps that change nothing</h3>}

@@ -46,6 +46,13 @@ describe.skipIf(chromium === undefined)("a model run in the playground", () => {
     expect(await textOf(page, ".txn-picture footer")).toContain("k1 = y, k2 = y")
   })
 
+  it("keeps the keyboard's focus in the list of steps", async () => {
+    const page = await open({ scenario: "model shards-move\n" })
+    await page.locator('.model-step[data-line^="call"]').press("Enter")
+    await page.keyboard.press("Enter")
+    expect(await textOf(page, '[data-group="1"]')).toContain("frozen")
+  })
+
   it("marks what a step changes in a model of each other layer", async () => {
     const page = await open({ scenario: "model lease\n" })
     const others = loadModels().filter(({ layer }) => !["raft", "clocks", "shards", "transactions"].includes(layer))

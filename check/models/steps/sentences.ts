@@ -1,0 +1,123 @@
+/** A sentence for each action of the layers without a `Wording`. `%` stands for the actor. */
+
+type Sentences = Readonly<Record<string, string>>
+
+const raft: Sentences = {
+  Timeout: "The election timer of % expires",
+  ClientRequest: "% appends a client's command",
+  HeartbeatTimeout: "% sends heartbeats",
+  Apply: "% applies a committed entry",
+  Restart: "% crashes and restarts",
+  Snapshot: "% takes a snapshot",
+  Change: "% begins a membership change",
+  FinishChange: "% leaves the joint configuration",
+  Transfer: "% begins to transfer leadership",
+  Read: "% begins a read",
+  LeaderContactLost: "% has heard no leader for an election timeout",
+  CheckQuorum: "% checks whether a majority still replies",
+  GoOnAlone: "% continues without the other server"
+}
+
+/** By layer, and by the action's name without the suffix `Action`. */
+export const actionSentences: Readonly<Record<string, Sentences>> = {
+  raft,
+  "one-of-two": raft,
+  saving: {
+    Campaigns: "The election timer of % expires",
+    Appends: "% appends a client's command",
+    Receives: "% receives a message",
+    Saves: "% completes an fsync, and sends the messages that waited for it",
+    Crashes: "% crashes, and restarts from its disk",
+    VouchesFor: "% confirms a leader"
+  },
+  reads: {
+    Campaigns: "The election timer of % expires",
+    Beats: "% sends heartbeats",
+    ChangesMembers: "% begins a membership change",
+    FinishesChange: "% leaves the joint configuration",
+    Receives: "% receives a message",
+    BeginsRound: "% begins a round of reads",
+    Replies: "% replies to a round of reads",
+    HearsReply: "% receives a reply to its round of reads"
+  },
+  kv: {
+    Open: "% requests a session",
+    Call: "% sends a command",
+    Retry: "% retries a command",
+    Hear: "% receives a reply",
+    Decide: "% commits a request to the log",
+    Learn: "% applies the next log entry",
+    Snapshot: "% takes a snapshot",
+    Install: "% installs a snapshot",
+    Restart: "% crashes and restarts"
+  },
+  disk: {
+    Save: "The server begins to save a record",
+    Write: "The server writes to the log file",
+    Sync: "An fsync completes",
+    WriteFails: "A write fails",
+    SyncFails: "An fsync fails",
+    NewSegment: "The server begins a new log segment",
+    Compact: "The server compacts its log",
+    SyncFolder: "An fsync of the directory completes",
+    Trim: "The server deletes an old log segment",
+    Release: "The server acknowledges what is durable",
+    Kill: "The process is killed",
+    PowerCut: "The power fails",
+    Damage: "Data on the disk is corrupted",
+    Recover: "The server recovers from its disk"
+  },
+  identity: {
+    Start: "% starts from its data directory",
+    Stop: "% shuts down cleanly",
+    Kill: "% is killed",
+    Meet: "% presents its disk's identity to another server",
+    Welcome: "% learns that another server has accepted its disk",
+    Promise: "% grants a vote or acknowledges an entry",
+    Wipe: "The data directory of % is wiped",
+    Copy: "The data directory of % is copied",
+    PutBack: "The data directory of % is replaced by the copy",
+    Replace: "% rejoins under a new id"
+  },
+  controller: {
+    Wish: "% requests a change of the shard configuration",
+    Reply: "An operation of % takes effect, and its reply arrives",
+    LoseReply: "An operation of % takes effect, and its reply is lost",
+    LoseRequest: "An operation of % is lost",
+    Return: "% receives the outcome of its request"
+  },
+  "log-time": {
+    Set: "Group % logs a write that sets the key's TTL",
+    Touch: "Group % logs an entry for the key's shard",
+    Other: "Group % logs an entry for another shard",
+    Pulse: "Group % logs an entry that only advances time",
+    Freeze: "Group % freezes the shard, and sends its last chunk",
+    Install: "Group % installs the last chunk",
+    Apply: "s% applies the next log entry",
+    Elect: "s% becomes the leader",
+    Restart: "s% crashes and restarts",
+    Tick: "Real time advances by %"
+  },
+  locks: {
+    Look: "% reads the state of the lock",
+    Take: "% tries to acquire the lock",
+    Ask: "% requests the lock under its own name",
+    Forget: "% forgets that it holds the lock",
+    Renew: "% tries to renew the lock",
+    Read: "% reads the guarded value",
+    Write: "% tries to write the guarded value",
+    Release: "% releases the lock",
+    Pass: "Log time advances by %"
+  },
+  epochs: {
+    Open: "A client opens a session",
+    Read: "A client reads the epoch and the state of the lock",
+    Take: "A client tries to acquire the lock",
+    Check: "A client checks the epoch again before it uses its token",
+    Ask: "A client requests the lock under its own name",
+    Free: "The lock expires or is released",
+    Backup: "The operator takes a backup",
+    Migrate: "The shard migrates",
+    Restore: "The operator restores backup %"
+  }
+}
