@@ -68,7 +68,8 @@ export const beginModel = (setup: ReadonlyArray<string>): ModelMoment => {
   try {
     return { ...firstMoment(spec, setup), ...mutant === undefined ? {} : { mutant } }
   } catch (error) {
-    throw new Error(`model ${spec.name} cannot start with these settings: ${(error as Error).message}`, { cause: error })
+    const reason = (error as Error).message
+    throw new Error(`model ${spec.name} cannot start with these settings: ${reason}`, { cause: error })
   }
 }
 
@@ -96,7 +97,8 @@ const chosen = (m: ModelMoment, command: string): Choice => {
   if (matching.length > 1) throw new Error(`"${wanted}" matches several steps: ${listed(matching)}`)
   const alike = all.filter(({ line }) => line.startsWith(`${words[0]} `))
   const possible = all.length === 0 ? "no step is" : `possible: ${listed(alike.length > 0 ? alike : all)}`
-  const spent = Object.keys(m.world.left).filter((name) => m.world.left[name] === 0 && modelOfRun(m.spec).root.left[name]! > 0)
+  const initial = modelOfRun(m.spec).root.left
+  const spent = Object.keys(initial).filter((name) => initial[name]! > 0 && m.world.left[name] === 0)
   const budgets = spent.length === 0 ? "" : ` (budgets used up: ${spent.join(", ")})`
   throw new Error(`"${wanted}" is not possible in this state of model ${m.spec.name}${budgets}; ${possible}`)
 }

@@ -56,7 +56,7 @@ export const choicesIn = ({ messageText, model, wording }: RunLayer, world: AnyW
     const [action, of = model.actors[position]!] = step.label.split("_")
     return { ...step, action: action!, actor: wording?.actor?.(of) ?? of, ignored: false }
   }
-  const edges = successors(model, world).map(({ actor, step, world: next }) => ({ step: named(step, actor), world: next }))
+  const edges = successors(model, world).map((next) => ({ step: named(next.step, next.actor), world: next.world }))
   const before = world.actors[0]
 
   const delivered = ({ alone, label, line }: Delivery<unknown>): ReadonlyArray<Choice> => {
@@ -64,7 +64,8 @@ export const choicesIn = ({ messageText, model, wording }: RunLayer, world: AnyW
     if (spends !== undefined && world.left[spends] === 0) return []
     const effects = outcomes(alone).map(({ actor }) => actor as Networked)
     const caused = edges.filter(({ step }) =>
-      step.label === label && effects.some((effect) => isSameEffect(before as Networked, step.after as Networked, effect)))
+      step.label === label
+      && effects.some((effect) => isSameEffect(before as Networked, step.after as Networked, effect)))
     if (caused.length > 0) return caused.map((edge) => ({ ...edge, line, step: { ...edge.step, alone } }))
     const step = named({ label, before, after: before, message: undefined, sends: [] })
     return [{ line, world, step: { ...step, alone, ignored: true } }]

@@ -6,7 +6,9 @@ import type { ModelSpec } from "./Table.ts"
 type Fields = Readonly<Record<string, unknown>>
 
 /** The fields of a table row that do not change its steps, and those that hold further settings. */
-const fixed = ["name", "about", "layer", "root", "scope", "edges", "mustReach", "pinned", "liveness", "left", "settings"]
+const fixed = [
+  "name", "about", "layer", "root", "scope", "edges", "mustReach", "pinned", "liveness", "left", "settings"
+]
 
 /** The limits keep a scenario from exhausting memory, because these numbers multiply the steps of each state. */
 const limits: Readonly<Record<string, number>> = { servers: 9, groups: 9, shards: 9, together: 4, pieces: 2 }
@@ -47,7 +49,9 @@ const withSetting = (spec: ModelSpec, word: string): ModelSpec => {
   const { field, value: like } = setting
   const [value, limit] = [parsed(text), limits[name] ?? largestNumber]
   if (!fits(value, like, limit)) {
-    const expected = typeof like === "number" ? `a whole number from 0 to ${limit}` : `JSON like ${JSON.stringify(like)}`
+    const expected = typeof like === "number"
+      ? `a whole number from 0 to ${limit}`
+      : `JSON like ${JSON.stringify(like)}`
     throw new Error(`${word}: expected ${name}=VALUE with ${expected}`)
   }
   const { pinned: _, ...rest } = spec
@@ -63,7 +67,8 @@ const findRow = (name: string | undefined): ModelSpec | undefined =>
 const rowOf = (name: string | undefined): ModelSpec => {
   const row = findRow(name)
   if (row !== undefined) return row
-  throw new Error(name === undefined ? "expected: model NAME" : `no model is named "${name}"; "lockstep models" lists them`)
+  if (name === undefined) throw new Error("expected: model NAME")
+  throw new Error(`no model is named "${name}"; "lockstep models" lists them`)
 }
 
 /** The model that a line names. Throws a one-line error if the table lacks the model or the setting. */

@@ -74,7 +74,7 @@ const delivered = (step: Step, m: Mail): string => {
     return step.before === step.after ? `${who} receives ${what}, and changes nothing` : `${who} applies ${what}`
   }
   const chunk = `chunk ${m.offset + 1} of shard ${m.shard}`
-  if (had === undefined && has !== undefined) return `${who} installs the last chunk of shard ${m.shard}, and now serves it`
+  if (had === undefined && has !== undefined) return `${who} installs ${chunk}, the last, and serves the shard`
   if (had !== has) return `${who} installs ${chunk} over the shard that it serves`
   if (step.before !== step.after && was.arriving === is.arriving) return `${who} acknowledges ${chunk} again`
   return was.arriving === is.arriving ? `${who} ignores ${chunk}` : `${who} stores ${chunk}`
@@ -82,7 +82,8 @@ const delivered = (step: Step, m: Mail): string => {
 
 const reconfigured = ({ after, before, of }: Step): string => {
   const [was, is] = [before.groups[Number(of) - 1]!, after.groups[Number(of) - 1]!]
-  const frozen = is.leaving.slice(was.leaving.length).map(({ dest, shard }) => `, freezes shard ${shard} and sends it to g${dest}`)
+  const frozen = is.leaving.slice(was.leaving.length)
+    .map(({ dest, shard }) => `, freezes shard ${shard} and sends it to g${dest}`)
   return `${actor(of)} applies configuration ${is.config.num}${frozen.join("")}`
 }
 

@@ -43,7 +43,8 @@ const exchangeIn = (bounds: Bounds, { action, after, before, of }: Taken): Excha
 export const clientOfTransaction = ({ calls }: TransactionsWorld, id: string): string =>
   Object.keys(calls).sort()[Number(id.split(":")[1]) - 1] ?? id
 
-const writesOf = ({ after, of }: Taken): string => after.calls[of]!.to.map(([key, value]) => `${key}=${value}`).join(" ")
+const writesOf = ({ after, of }: Taken): string =>
+  after.calls[of]!.to.map(([key, value]) => `${key}=${value}`).join(" ")
 
 const results: Readonly<Record<string, string>> = {
   "prepare yes": "locks the keys and votes yes",
@@ -78,7 +79,9 @@ export const transactionsWording = (bounds: Bounds): Wording<TransactionsWorld> 
   line: (taken) => {
     const { action, after, of } = taken
     if (action === "Call") return `call ${of} ${writesOf(taken)}`
-    if (action === "Recover") return `recover ${clientOfTransaction(after, after.machines["recovery"]!.id)} at shard ${of}`
+    if (action === "Recover") {
+      return `recover ${clientOfTransaction(after, after.machines["recovery"]!.id)} at shard ${of}`
+    }
     const exchange = exchangeIn(bounds, taken)
     if (exchange === undefined) return undefined
     const { id, shard, type } = exchange.sent

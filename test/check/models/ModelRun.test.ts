@@ -1,4 +1,5 @@
-// Goal: a model run offers exactly the model's steps, under lines that replay. Method: walk models, and compare with the explorer.
+// Goal: a model run offers exactly the model's steps, under lines that replay.
+// Method: walk models, and compare with the explorer.
 import { describe, expect, it } from "vitest"
 import { withBounds } from "../../../check/models/Bounds.ts"
 import { textOf } from "../../../check/models/FromBehaviour.ts"
@@ -71,8 +72,8 @@ it("the lines of a model reach its pinned number of states, and none needs a num
 
 it("a lease one tick longer violates LeasesAreFresh in a run that is safe with the model's own lease", () => {
   const lines = [
-    "tick s1", "heartbeat s1", "deliver s1->s3", "deliver s3->s1", "tick s2", "tick s3", "tick s1", "tick s2", "tick s3",
-    "tick s3", "lose-contact s3", "deliver s2->s3", "deliver s3->s2", "deliver s2->s3 AppendEntriesRequest",
+    "tick s1", "heartbeat s1", "deliver s1->s3", "deliver s3->s1", "tick s2", "tick s3", "tick s1", "tick s2",
+    "tick s3", "tick s3", "lose-contact s3", "deliver s2->s3", "deliver s3->s2", "deliver s2->s3 AppendEntriesRequest",
     "deliver s3->s2 AppendEntriesResponse"
   ]
   expect(run("model lease", ...lines).violated).toEqual([])

@@ -32,13 +32,15 @@ export const LeasePicture = ({ moment, spec }: Props): JSX.Element => {
   const { engine } = useSession()
   const world = moment.world.actors[0] as ClockedWorld
   const lease = spec.settings.lease ?? 0
-  const length = Math.min(spec.end + Math.max(spec.electionTimeout, lease) - 1, Math.max(longestAxis, ...Object.values(world.clock)))
+  const lastTick = spec.end + Math.max(spec.electionTimeout, lease) - 1
+  const length = Math.min(lastTick, Math.max(longestAxis, ...Object.values(world.clock)))
   const axis = Array.from({ length }, (_, n) => n + 1)
   const columns = { gridTemplateColumns: `repeat(${length}, minmax(0, 1fr))` }
 
   const row = (server: Server): JSX.Element => {
     const { commitIndex, currentTerm, id, leaderContact, role } = server
     const [now, silence] = [world.clock[id]!, world.silence[id]!]
+    const free = now + silence
     const lastLeased = axis.findLast((tick) => engine.HoldsLease(server, tick))
     return (
       <div class={moment.step?.actor === id ? "lease-row changed" : "lease-row"} data-server={id}>
@@ -50,12 +52,15 @@ export const LeasePicture = ({ moment, spec }: Props): JSX.Element => {
           {axis.map((tick) => <i class={tick < now ? "past" : undefined} style={ticks(tick)} />)}
           <b class="lease-now" style={ticks(now)}>▼ now {now}</b>
           {lastLeased !== undefined && (
-            <span class={lastLeased < now ? "lease-bar over" : "lease-bar held"} style={ticks(lastLeased - lease + 1, lastLeased + 1)}>
+            <span
+              class={lastLeased < now ? "lease-bar over" : "lease-bar held"}
+              style={ticks(lastLeased - lease + 1, lastLeased + 1)}
+            >
               {lastLeased < now ? "expired" : "lease"}
             </span>
           )}
           {role === "follower" && leaderContact && silence > 0 && (
-            <span class="lease-bar promise" style={ticks(now + silence - spec.electionTimeout, Math.min(now + silence, length + 1))}>
+            <span class="lease-bar promise" style={ticks(free - spec.electionTimeout, Math.min(free, length + 1))}>
               refuses to vote
             </span>
           )}
@@ -73,7 +78,8 @@ export const LeasePicture = ({ moment, spec }: Props): JSX.Element => {
       </div>
       {Object.values(world.servers).map(row)}
       <footer class="muted">
-        Each server has its own clock; two clocks differ by at most <b>{spec.drift}</b>. Election timeout: <b>{spec.electionTimeout}</b> ticks.
+        Election timeout: <b>{spec.electionTimeout}</b> ticks.
+        Maximum drift between two clocks: <b>{spec.drift}</b>.
         {spec.apart.length > 0 && <> Partitioned: <b>{spec.apart.map((pair) => pair.join(" from ")).join(", ")}</b>.</>}
       </footer>
     </div>

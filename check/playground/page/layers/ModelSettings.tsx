@@ -21,15 +21,20 @@ export const ModelSettings = ({ explains, spec }: Props): JSX.Element => {
           Lease{" "}
           <select
             value={spec.settings.lease}
-            onChange={(event) => start({ ...spec, settings: { ...spec.settings, lease: Number(event.currentTarget.value) } })}
+            onChange={({ currentTarget: { value } }) =>
+              start({ ...spec, settings: { ...spec.settings, lease: Number(value) } })}
           >
-            {[...new Set([1, 2, 3, 4, spec.settings.lease])].map((n) => <option value={n}>{n} {n === 1 ? "tick" : "ticks"}</option>)}
+            {[...new Set([1, 2, 3, 4, spec.settings.lease])]
+              .map((n) => <option value={n}>{n} {n === 1 ? "tick" : "ticks"}</option>)}
           </select>
         </label>
       )}
       <label>
         Model{" "}
-        <select value={spec.name} onChange={(event) => start(models.find(({ name }) => name === event.currentTarget.value)!)}>
+        <select
+          value={spec.name}
+          onChange={({ currentTarget: { value } }) => start(models.find(({ name }) => name === value)!)}
+        >
           {[...Map.groupBy(models, ({ layer }) => layer)].map(([layer, rows]) => (
             <optgroup label={layer}>{rows.map(({ name }) => <option value={name}>{name}</option>)}</optgroup>
           ))}

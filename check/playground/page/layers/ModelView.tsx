@@ -1,5 +1,6 @@
 /** The middle row of a model run: a picture of the state, and the possible steps. */
 import type { JSX } from "preact"
+import { useErrorBoundary } from "preact/hooks"
 import type { ModelMoment } from "../../../models/ModelRun.ts"
 import { useSession } from "../session/session.ts"
 import { LeasePicture } from "./LeasePicture.tsx"
@@ -23,6 +24,12 @@ const pictureOf = (moment: ModelMoment): readonly [title: string, JSX.Element] =
   }
 }
 
+/** A scenario's settings or an edited rule may produce a state that the picture cannot draw. */
+const Guarded = ({ children }: { readonly children: JSX.Element }): JSX.Element => {
+  const [error] = useErrorBoundary() as [Error | undefined, unknown]
+  return error === undefined ? children : <p class="muted">This state cannot be drawn: {error.message}</p>
+}
+
 export const ModelView = (): JSX.Element | null => {
   const { moment } = useSession().node
   if (moment.kind !== "model") return null
@@ -34,7 +41,7 @@ export const ModelView = (): JSX.Element | null => {
           <h2>{title}</h2>
           <ModelSettings spec={moment.spec} explains={picture.type === StateLines} />
         </header>
-        {picture}
+        <Guarded key={moment}>{picture}</Guarded>
       </section>
       <StepList moment={moment} />
     </div>

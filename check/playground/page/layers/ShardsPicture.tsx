@@ -23,27 +23,39 @@ const Shard = ({ content, kind, shard, status }: ShardProps): JSX.Element => {
       <div><b>Shard {shard}</b> <span class="shard-status">{status}</span></div>
       {content !== undefined && (
         <div class="shard-values">
-          {values.length === 0 ? <span class="muted">no keys</span> : values.map(([key, value]) => <code>{key} = {value}</code>)}
+          {values.length === 0 && <span class="muted">no keys</span>}
+          {values.map(([key, value]) => <code>{key} = {value}</code>)}
         </div>
       )}
       {sessions.map(([id, { replies }]) => (
         <div class="muted">
-          session {id}: {replies.size === 0 ? "no request yet" : `applied request ${tableEntries(replies).map(([seq]) => seq).join(", ")}`}
+          session {id}: {replies.size === 0 ? "no request yet" : "applied request "}
+          {tableEntries(replies).map(([seq]) => seq).join(", ")}
         </div>
       ))}
     </div>
   )
 }
 
-const GroupBox = ({ acts, group, id }: { readonly acts: boolean; readonly group: Group; readonly id: number }): JSX.Element => {
+interface GroupProps {
+  readonly id: number
+  readonly group: Group
+  /** Whether the step on screen is this group's. */
+  readonly acts: boolean
+}
+
+const GroupBox = ({ acts, group, id }: GroupProps): JSX.Element => {
   const { awaited, tableEntries } = useSession().engine
   const arriving = new Map(tableEntries(group.arriving))
   const cards = [
-    ...tableEntries(group.shards).map(([shard, content]) => <Shard shard={shard} kind="served" status="● serving" content={content} />),
-    ...group.leaving.map(({ content, dest, shard }) => <Shard shard={shard} kind="frozen" status={`❄ frozen for g${dest}`} content={content} />),
+    ...tableEntries(group.shards).map(([shard, content]) =>
+      <Shard shard={shard} kind="served" status="● serving" content={content} />),
+    ...group.leaving.map(({ content, dest, shard }) =>
+      <Shard shard={shard} kind="frozen" status={`❄ frozen for g${dest}`} content={content} />),
     ...[...new Set([...awaited(group, id), ...arriving.keys()])].map((shard) => {
       const { content, pieces = 0 } = arriving.get(shard) ?? {}
-      return <Shard shard={shard} kind="incoming" status={pieces === 0 ? "awaited" : `incomplete: chunk ${pieces}`} content={content} />
+      const status = pieces === 0 ? "awaited" : `incomplete: chunk ${pieces}`
+      return <Shard shard={shard} kind="incoming" status={status} content={content} />
     })
   ]
   return (
@@ -68,12 +80,15 @@ export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX
   const chip = (m: Mail, text: JSX.Element): JSX.Element =>
     <div class={`shard-message ${m.type.toLowerCase()}${touched.includes(m) ? " changed" : ""}`}>{text}</div>
 
-  const offers = world.messages.filter((m) => m.type === "Offer").sort((a, b) => a.num - b.num || a.copy - b.copy || a.offset - b.offset)
+  const offers = world.messages.filter((m) => m.type === "Offer")
+    .sort((a, b) => a.num - b.num || a.copy - b.copy || a.offset - b.offset)
   const migration = [
     ...offers.map((m) => {
       const { sessions, values } = m.change
-      const load = [...tableEntries(values).map(([key, value]) => `${key} = ${value}`), ...sessions.size > 0 ? ["sessions"] : []]
-      return chip(m, <><b>{m.dest === 1 && "← "}shard {m.shard}, chunk {m.offset + 1}{m.dest > 1 && ` → g${m.dest}`}</b>{load.join(", ") || "no keys"}</>)
+      const keys = tableEntries(values).map(([key, value]) => `${key} = ${value}`)
+      const load = [...keys, ...sessions.size > 0 ? ["sessions"] : []].join(", ") || "no keys"
+      const name = `shard ${m.shard}, chunk ${m.offset + 1}`
+      return chip(m, <><b>{m.dest === 1 ? `g1 ← ${name}` : `${name} → g${m.dest}`}</b>{load}</>)
     }),
     ...world.messages.filter((m) => m.type === "Arrived").map((m) => chip(m, <b>✓ shard {m.shard} has arrived</b>))
   ]
@@ -94,7 +109,8 @@ export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX
   }
 
   const planned = spec.layer === "shards" ? spec.plan : []
-  const groups = world.groups.map((group, n) => <GroupBox group={group} id={n + 1} acts={step?.actor === `g${n + 1}`} />)
+  const groups = world.groups.map((group, n) =>
+    <GroupBox group={group} id={n + 1} acts={step?.actor === `g${n + 1}`} />)
   return (
     <div class="shard-picture">
       <div class="shard-configs">

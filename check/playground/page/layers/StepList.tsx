@@ -6,6 +6,8 @@ import { useSession } from "../session/session.ts"
 
 const longestHint = 90
 
+const changesNothing = ({ step }: Choice): boolean => JSON.stringify(step.before) === JSON.stringify(step.after)
+
 export const StepList = ({ moment }: { readonly moment: ModelMoment }): JSX.Element => {
   const { act, engine, node } = useSession()
   const list = useRef<HTMLDivElement>(null)
@@ -15,13 +17,12 @@ export const StepList = ({ moment }: { readonly moment: ModelMoment }): JSX.Elem
     if (hadFocus && !list.current!.contains(document.activeElement)) list.current!.querySelector("button")?.focus()
   })
   let choices: ReadonlyArray<Choice> = []
-  let empty = "No step is possible: the run has reached the bounds of this model."
+  let empty = "The run has reached the bounds of this model."
   try {
     choices = engine.stepsOf(moment)
   } catch (error) {
     empty = `The rules fail in this state: ${(error as Error).message}`
   }
-  const changesNothing = ({ step }: Choice): boolean => step.ignored || JSON.stringify(step.before) === JSON.stringify(step.after)
   const initial = engine.modelOfRun(moment.spec).root.left
   const budgets = Object.entries(moment.world.left).filter(([name]) => initial[name]! > 0)
   const left = budgets.map(([name, n]) => `${name} ${n}`).join(", ")
@@ -30,7 +31,8 @@ export const StepList = ({ moment }: { readonly moment: ModelMoment }): JSX.Elem
   const label = ({ line, step, world }: Choice): string => {
     const sentence = engine.describeChoice(moment.spec, step)
     if (!/ #\d+$/.test(line)) return sentence
-    return `${sentence}: ${engine.changesOf({ ...moment, parent: moment, world }).added.join("; ").slice(0, longestHint)}`
+    const { added } = engine.changesOf({ ...moment, parent: moment, world })
+    return `${sentence}: ${added.join("; ").slice(0, longestHint)}`
   }
   const button = (choice: Choice): JSX.Element => (
     <button
@@ -52,8 +54,8 @@ export const StepList = ({ moment }: { readonly moment: ModelMoment }): JSX.Elem
         {left !== "" && <span class="muted" title={`The model's remaining budgets: ${left}`}>budget: {left}</span>}
       </header>
       <div class="model-step-list" ref={list}>
-        {idle.length === choices.length && <p class="muted">{idle.length === 0 ? empty : "No step changes the state."}</p>}
-        {choices.filter((choice) => !idle.includes(choice)).map(button)}
+        {idle.length === choices.length && <p class="muted">{empty}</p>}
+        {choices.filter((choice) => !changesNothing(choice)).map(button)}
         {idle.length > 0 && <h3 class="muted">Steps that change nothing</h3>}
         {idle.map(button)}
       </div>

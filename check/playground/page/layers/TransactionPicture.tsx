@@ -42,11 +42,12 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
       <div class={moment.step?.actor === name ? "txn-box changed" : "txn-box"} style={colour(name)}>
         <h3>
           {name === "recovery" ? "Recovery" : `Client ${name}`}
-          {machine !== null && machine.outcome !== "pending" && name !== "recovery" && <span class="txn-tag">{machine.outcome}</span>}
+          {call && machine && machine.outcome !== "pending" && <span class="txn-tag">{machine.outcome}</span>}
         </h3>
         <div class={call || machine ? undefined : "muted"}>{task}</div>
         <ol class="txn-phases">
-          {phasesOf(machine).map((phase) => <li aria-current={phase === machine?.phase ? "step" : undefined}>{phase}</li>)}
+          {phasesOf(machine).map((phase) =>
+            <li aria-current={phase === machine?.phase ? "step" : undefined}>{phase}</li>)}
         </ol>
       </div>
     )
@@ -61,7 +62,9 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
       return (
         <div class="txn-key">
           <code>{name} = {values.get(name) ?? "null"}</code>
-          {owner && <span class="txn-tag" style={colour(owner)}>locked by {owner}{write && `, to write ${write[1]}`}</span>}
+          {owner && (
+            <span class="txn-tag" style={colour(owner)}>locked by {owner}{write && `, to write ${write[1]}`}</span>
+          )}
         </div>
       )
     }
@@ -89,7 +92,8 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
         </g>
       )
     }))
-  const committed = Object.entries(engine.Cells(engine.transactionBounds(spec), world)).map(([key, { value }]) => [key, value] as const)
+  const committed = Object.entries(engine.Cells(engine.transactionBounds(spec), world))
+    .map(([key, { value }]) => [key, value] as const)
   return (
     <div class="txn-picture">
       <div class="txn-row">{names.map(coordinator)}</div>

@@ -1,4 +1,5 @@
-// Goal: the pictures of model runs show the state, and their buttons take steps. Method: click through runs in Chromium.
+// Goal: the pictures of model runs show the state, and their buttons take steps.
+// Method: click through runs in Chromium.
 import type { Page } from "playwright-core"
 import { describe, expect, it } from "vitest"
 import { loadModels } from "../../../../check/models/load.ts"
