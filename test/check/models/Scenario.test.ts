@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { afterEach, describe, expect, test, vi } from "vitest"
-import { ScenarioError } from "../../../../check/models/story/Parse.ts"
-import { runScenario } from "../../../../check/models/Scenario.ts"
-import type { Server } from "../../../../src/raft/Server.ts"
+import { ScenarioError } from "../../../check/models/story/Parse.ts"
+import { runScenario } from "../../../check/models/Scenario.ts"
+import type { Server } from "../../../src/raft/Server.ts"
 
-const stories = new URL("../../../../check/models/scenarios/", import.meta.url)
+const stories = new URL("../../../check/models/scenarios/", import.meta.url)
 
 for (const name of readdirSync(stories).filter((name) => name.endsWith(".txt")).sort()) {
   test(`Scenario ${name.replace(/\.txt$/, "")}`, () => {
@@ -85,8 +85,8 @@ describe("A scenario", () => {
 
   test("has clients, whose calls and answers a mark remembers, too", () => {
     const story = [
-      ...["servers 3", "elect s1 by s2", "replicate s1 to s2", "client 1 open at s1", "replicate s1 to s2", "mark opened"],
-      ...["client 1 put k \"x\" at s1", "replicate s1 to s2", "back to opened", "client 1 get k at s1", "replicate s1 to s2"]
+      "servers 3", "elect s1 by s2", "replicate s1 to s2", "client 1 open at s1", "replicate s1 to s2", "mark opened",
+      "client 1 put k \"x\" at s1", "replicate s1 to s2", "back to opened", "client 1 get k at s1", "replicate s1 to s2"
     ]
     expect(runScenario(`${story.join("\n")}\nmap s1 s3\nshow s1\n----\n`, "story.txt").text.split("----\n")[1]).toBe(
       "s1 @0 {} session 2 used@0 {1: null}\ns3 @0 {}\ns1 L t1 c3 [t1][t1 @0 open][t1 @0 2:1 get k]\nc1 in 2, at 1; heard null\n"
@@ -223,18 +223,18 @@ describe("An error names file, line and reason:", () => {
 
 describe("A rule that is broken shows:", () => {
   afterEach(() => {
-    vi.doUnmock("../../../../src/raft/Raft.ts")
+    vi.doUnmock("../../../src/raft/Raft.ts")
     vi.resetModules()
   })
 
   test("a server that forgets its vote when it restarts violates VoteOnce, and ElectionSafety in the end", async () => {
     vi.resetModules()
-    vi.doMock("../../../../src/raft/Raft.ts", async (original) => {
-      const raft = await original<typeof import("../../../../src/raft/Raft.ts")>()
+    vi.doMock("../../../src/raft/Raft.ts", async (original) => {
+      const raft = await original<typeof import("../../../src/raft/Raft.ts")>()
       const forget = (s: Server): Server => ({ ...s, votedFor: null })
       return { ...raft, Restart: (s: Server) => ({ ...raft.Restart(s), server: forget(raft.Restart(s).server) }) }
     })
-    const { runScenario: run } = await import("../../../../check/models/Scenario.ts")
+    const { runScenario: run } = await import("../../../check/models/Scenario.ts")
     const text = "servers 3\ntimeout s3\nelect s1 by s2\nrestart s2\n----\n\n" +
       "deliver RequestVoteRequest s3->s2\ndeliver RequestVoteResponse s2->s3\n----\n"
     const { text: now, violations } = run(text, "story.txt")
@@ -248,13 +248,13 @@ describe("A rule that is broken shows:", () => {
 
   test("one that throws is an error with file and line, too", async () => {
     vi.resetModules()
-    vi.doMock("../../../../src/raft/Raft.ts", async (original) => ({
-      ...await original<typeof import("../../../../src/raft/Raft.ts")>(),
+    vi.doMock("../../../src/raft/Raft.ts", async (original) => ({
+      ...await original<typeof import("../../../src/raft/Raft.ts")>(),
       Handle: () => {
         throw new RangeError("no entry at 2")
       }
     }))
-    const { runScenario: run } = await import("../../../../check/models/Scenario.ts")
+    const { runScenario: run } = await import("../../../check/models/Scenario.ts")
     expect(() => run("servers 3\nelect s1 by s2\n", "story.txt")).toThrow("story.txt:2: RangeError: no entry at 2")
   })
 })
