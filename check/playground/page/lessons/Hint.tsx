@@ -56,7 +56,7 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
           ? playing ? "Pause to get a next step." : "Searching from here…"
           : next === undefined
           ? "No way from here was found: go back, or start over."
-          : <>Next of {commands.length}: <button onClick={() => act(next)}><code>{next}</code></button></>}
+          : <>{commands.length === 1 ? "Last step" : `${commands.length} steps to go`}: <button onClick={() => act(next)}><code>{next}</code></button></>}
       </span>
     </>
   )

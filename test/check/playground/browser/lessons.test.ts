@@ -56,7 +56,7 @@ describe.skipIf(chromium === undefined)("lessons in the page", { timeout: 120_00
     await choose(page, "04b-two-leaders")
     await page.click(`[data-command="heartbeat s1"]`)
     await press(page, "Hint")
-    const steps = Number(/\d+/.exec(await page.innerText(".lesson-hint:has(button)"))![0])
+    const steps = Number.parseInt(await page.innerText(".lesson-hint:has(button)"), 10)
     for (let n = 0; n < steps; n++) await page.click(".lesson-hint button")
     expect(await textOf(page)).toContain("Solved")
     await press(page, "Start over")
