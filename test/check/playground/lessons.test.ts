@@ -64,7 +64,7 @@ describe("a challenge", () => {
     return isSolved(part.challenge!.goal, momentsOf(part, [...start!, ...commands]).at(-1)!, start!, engine)
   }
 
-  it.each(parts.filter(({ challenge }) => challenge !== undefined))("$id is solved only by the solution's end", (part) => {
+  it.each(parts.filter(({ challenge }) => challenge !== undefined))("$id is solved only at the end", (part) => {
     const { engine } = rulesOf(part.mutant)
     const routes = routesOf(part, engine)
     const solved = momentsOf(part, routes.at(-1)!).map((m) => isSolved(part.challenge!.goal, m, routes[0]!, engine))
@@ -72,8 +72,15 @@ describe("a challenge", () => {
     expect(solved.at(-1)).toBe(true)
   })
 
+  it("to apply a command twice is not solved by the same commands under the correct rules", () => {
+    const part = parts.find(({ id }) => id === "11b-apply-twice")!
+    const correct = rulesOf(undefined)
+    const end = momentsOf(part, routesOf(part, rulesOf(part.mutant).engine).at(-1)!, correct).at(-1)!
+    expect(isSolved(part.challenge!.goal, end, [], correct.engine)).toBe(false)
+  })
+
   it.each([
-    ["01c-no-leader", ["elect s1 by s2", "timeout s2", "timeout s2", "deliver RequestVoteRequest s2->s1", "deliver RequestVoteRequest s2->s3"]],
+    ["01c-no-leader", ["elect s1 by s2", "elect s2 by s3", "elect s3 by s2", "deliver RequestVoteRequest s3->s1"]],
     ["02b-two-servers-down", ["restart s3", "restart s4", "heartbeat s1", "replicate s1 to s3"]],
     ["04b-two-leaders", ["crash s1", "elect s2 by s3"]],
     ["04c-lost-write", ["replicate s1 to s2", "crash s2", "snapshot s1"]],
@@ -86,7 +93,7 @@ describe("a challenge", () => {
   it("is not solved by a branch that leaves the run before the start", () => {
     const part = parts.find(({ id }) => id === "04b-two-leaders")!
     const { engine } = rulesOf(undefined)
-    const end = momentsOf(part, ["elect s3 by s2", "elect s2 by s1", "heartbeat s2", ...Array(9).fill("heartbeat s3")]).at(-1)!
+    const end = momentsOf(part, ["elect s3 by s2", "elect s2 by s1", "replicate s2 to s1"]).at(-1)!
     expect(isSolved("twoLeaders", end, [], engine)).toBe(true)
     expect(isSolved("twoLeaders", end, routesOf(part, engine)[0]!, engine)).toBe(false)
   })

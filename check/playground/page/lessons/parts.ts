@@ -1,9 +1,10 @@
 /** The chapters and challenges of all lessons, in order. */
 import { data } from "../engine/data.ts"
-import { getSession, goTo, open } from "../session/session.ts"
+import { getSession, open } from "../session/session.ts"
 import { parseLesson } from "./parseLesson.ts"
 import type { Part } from "./parseLesson.ts"
-import { nodesAlong, routesOf } from "./routes.ts"
+import { routesOf } from "./routes.ts"
+import { jumpTo } from "./walk.ts"
 
 export const parts: ReadonlyArray<Part> = Object.keys(data.lessons).sort().map((id) => parseLesson(id, data.lessons[id]!))
 
@@ -14,8 +15,7 @@ export const openLesson = (id: string): void => {
   const part = partOf(id)!
   const { scenario } = part.paragraphs.at(part.challenge === undefined ? -1 : 0)!
   if (!open({ text: scenario, lesson: id, name: `${id}.txt` })) return
-  const { engine, root } = getSession()
-  goTo(nodesAlong(root, routesOf(part, engine)[0]!).at(-1)!)
+  jumpTo(routesOf(part, getSession().engine)[0]!)
 }
 
 export const firstLesson = "01a-election"

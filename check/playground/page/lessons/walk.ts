@@ -1,5 +1,5 @@
 /** Moves along a lesson's route, slowly enough that each step can be seen. */
-import { attempt, getSession, goTo, setPlaying } from "../session/session.ts"
+import { attempt, getSession, goTo, select, setPlaying } from "../session/session.ts"
 import type { Node } from "../session/session.ts"
 import { nodesAlong } from "./routes.ts"
 import type { Route } from "./routes.ts"
@@ -16,7 +16,16 @@ const along = (route: Route): Array<Node> => {
   return nodesAlong(getSession().root, route)
 }
 
-export const jumpTo = (route: Route): void => void attempt(() => goTo(along(route).at(-1)!))
+/** Shows the step and selects the newest leader, because the panels show the selected server's view. */
+const visit = (node: Node): void => {
+  goTo(node)
+  const { moment } = node
+  if (moment.kind !== "raft") return
+  const leaders = [...moment.servers.values()].filter(({ id, role }) => role === "leader" && !moment.down.has(id))
+  select(leaders.toSorted((a, b) => b.currentTerm - a.currentTerm)[0]?.id ?? moment.event.server ?? moment.ids[0]!)
+}
+
+export const jumpTo = (route: Route): void => void attempt(() => visit(along(route).at(-1)!))
 
 /** Shows the steps of the route after the first `from`. A second call skips the rest; any other move ends the walk. */
 export const walkTo = (route: Route, from: number): void => {
@@ -26,7 +35,7 @@ export const walkTo = (route: Route, from: number): void => {
     const pause = Math.min(maxStepMillis, maxWalkMillis / nodes.length)
     const show = (): void => {
       const node = nodes.shift()!
-      goTo(node)
+      visit(node)
       timer = nodes.length === 0 ? undefined : setTimeout(() => {
         timer = undefined
         if (getSession().node === node) show()
