@@ -7,6 +7,7 @@ import { parseLesson } from "../../../check/playground/page/lessons/parseLesson.
 import type { Part } from "../../../check/playground/page/lessons/parseLesson.ts"
 import { routesOf } from "../../../check/playground/page/lessons/routes.ts"
 import type { Route } from "../../../check/playground/page/lessons/routes.ts"
+import { Node } from "../../../check/playground/page/session/Node.ts"
 import { playgroundData } from "../../support/Playground.ts"
 
 const data = await playgroundData()
@@ -44,14 +45,15 @@ describe("the lessons", () => {
   })
 
   it.each(parts)("$id has short paragraphs, each with steps of its own that call the rule it names", (part) => {
-    const { engine, record } = rulesOf(part.mutant)
-    const routes = routesOf(part, engine)
+    const rules = rulesOf(part.mutant)
+    const routes = routesOf(part, rules.engine)
     expect(new Set(routes.map((route) => route.join("\n"))).size).toBe(routes.length)
     for (const [n, { rule, text }] of part.paragraphs.entries()) {
       expect(text).toMatch(/^.{20,300}$/)
       if (rule === undefined) continue
-      const { line, parent } = momentsOf(part, routes[n]!).at(-1)!
-      expect(record(() => engine.step(parent!, line)).calls.map(({ name }) => name), text).toContain(rule)
+      const moment = momentsOf(part, routes[n]!).at(-1)!
+      const { calls } = new Node(rules, moment, new Node(rules, moment.parent!))
+      expect(calls.map(({ name }) => name), text).toContain(rule)
     }
   })
 })
@@ -80,7 +82,7 @@ describe("a challenge", () => {
   })
 
   it.each([
-    ["01c-no-leader", ["elect s1 by s2", "elect s2 by s3", "elect s3 by s2", "deliver RequestVoteRequest s3->s1"]],
+    ["01c-no-leader", ["elect s1 by s2", "timeout s2", "elect s2 by s3", "deliver RequestVoteRequest s2->s1"]],
     ["02b-two-servers-down", ["restart s3", "restart s4", "heartbeat s1", "replicate s1 to s3"]],
     ["04b-two-leaders", ["crash s1", "elect s2 by s3"]],
     ["04c-lost-write", ["replicate s1 to s2", "crash s2", "snapshot s1"]],

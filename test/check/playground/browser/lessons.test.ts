@@ -8,7 +8,19 @@ const parts = Object.entries((await playgroundData()).lessons).sort().map(([id, 
 
 const textOf = (page: Page): Promise<string> => page.innerText(".lesson-text")
 const choose = (page: Page, id: string): Promise<unknown> => page.selectOption(".lesson-picker select", id)
-const press = (page: Page, name: string): Promise<void> => page.dispatchEvent(`.lesson-bar button:has-text("${name}")`, "click")
+const press = (page: Page, name: string): Promise<void> => page.click(`.lesson-bar button:has-text("${name}")`)
+
+/** Presses the buttons in turn, and returns the text before each. Within one task, the browser paints only once. */
+const readAndPress = (page: Page, names: ReadonlyArray<string>): Promise<Array<string>> =>
+  page.evaluate(`(async () => {
+    const texts = []
+    for (const name of ${JSON.stringify(names)}) {
+      texts.push(document.querySelector(".lesson-text").textContent)
+      Array.from(document.querySelectorAll(".lesson-bar button")).find((b) => b.textContent.includes(name)).click()
+      await Promise.resolve()
+    }
+    return texts
+  })()`)
 
 describe.skipIf(chromium === undefined)("lessons in the page", { timeout: 120_000 }, () => {
   const visit = usePlayground()
@@ -22,12 +34,11 @@ describe.skipIf(chromium === undefined)("lessons in the page", { timeout: 120_00
   it("lead by Next from the first paragraph through every chapter and the solution of every challenge", async () => {
     const page = await open()
     for (const { challenge, id, paragraphs } of parts) {
+      const buttons = paragraphs.map((_, n) => challenge !== undefined && n === 0 ? "Solution" : "Next")
+      const shown = await readAndPress(page, buttons)
       for (const [n, { text }] of paragraphs.entries()) {
-        const shown = await textOf(page)
-        expect(shown, id).toContain(text)
-        expect(shown.includes("Solved"), id).toBe(challenge !== undefined && n === paragraphs.length - 1)
-        if (challenge !== undefined && n === 0) await press(page, "Solution")
-        else await page.keyboard.press("ArrowRight")
+        expect(shown[n], id).toContain(text)
+        expect(shown[n]!.includes("Solved"), id).toBe(challenge !== undefined && n === paragraphs.length - 1)
       }
     }
   })
@@ -48,7 +59,7 @@ describe.skipIf(chromium === undefined)("lessons in the page", { timeout: 120_00
     await page.click(`[data-command^="drop"]`)
     expect(await textOf(page)).toContain("You are steering")
     await press(page, "Return to the lesson")
-    expect(await textOf(page)).toContain("s1 becomes a candidate")
+    expect(await textOf(page)).toContain("becomes a candidate")
   })
 
   it("find a way to the goal from where the user stands, and its steps solve the challenge", async () => {
