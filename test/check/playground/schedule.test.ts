@@ -94,7 +94,7 @@ describe("play on virtual time", () => {
 describe("the cluster's panels", () => {
   it("leave room for a message between any two of up to nine servers", () => {
     for (let n = 2; n <= 9; n++) {
-      const places = [...placesOf(begin(`servers ${n}`).ids).values()]
+      const places = [...placesOf(begin(`servers ${n}`).ids, 280).values()]
       const distances = places.flatMap((a, i) => places.slice(i + 1).map((b) => Math.hypot(a.x - b.x, a.y - b.y)))
       expect(Math.min(...distances)).toBeGreaterThan(2 * radiusFor(n) + 20)
     }

@@ -15,10 +15,11 @@ const LISTED = 30
 
 const verdicts = { ok: "✓ linearizable", illegal: "✕ not linearizable", unknown: "? undecided" }
 
-/** The bar's Write and Read have no key. */
-const callText = (engine: Engine, { key, op, value }: Operation): string => {
+/** The bar's Write and Read have no key and no session. A session has ten processes in the history. */
+const callText = (engine: Engine, { client, key, op, value }: Operation): string => {
   const words = key !== engine.registerKey ? [op, key] : [op === "get" ? "read" : "write"]
-  return [...words, ...value === null ? [] : [value].flat().map(String)].join(" ")
+  const who = client < engine.firstAnonymousProcess ? [`c${Math.floor(client / 10)}`] : []
+  return [...who, ...words, ...value === null ? [] : [value].flat().map(String)].join(" ")
 }
 
 const resultText = (o: Operation): string =>
@@ -92,6 +93,10 @@ export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
   const numbers = [...new Set([1, 2, 3, ...m.clients.keys()])].sort((a, b) => a - b)
   const pairs = m.clients.size === 0 ? [] : engine.tableEntries(engine.mapOf(s).data)
   const store = m.down.has(s.id) ? "crashed" : pairs.map(([key, value]) => `${key}=${value}`).join(" ") || "empty"
+  const waits = m.reads.some(({ answeredAt, leader, term }) =>
+    answeredAt === undefined && !m.down.has(leader) && m.servers.get(leader)!.role === "leader" &&
+    m.servers.get(leader)!.currentTerm === term
+  )
   return (
     <section class="panel cluster-clients">
       <header>
@@ -116,6 +121,7 @@ export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
           )}
         </div>
       )}
+      {waits && <p class="muted">A read awaits a heartbeat round.</p>}
       <History m={m} />
     </section>
   )

@@ -1,18 +1,20 @@
 /** The logs as in the paper's figures, with snapshots, commit indexes and the leader's view of each follower. */
 import type { JSX } from "preact"
-import { useLayoutEffect, useRef, useState } from "preact/hooks"
+import { useState } from "preact/hooks"
 import type { Index, Server } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import { select, useSession } from "../session/session.ts"
 import type { Engine } from "./Engine.ts"
 import { configurationLabel, entryLabel, termStyle } from "./labels.ts"
+import { useWidth } from "./useWidth.ts"
 
-/** In pixels: the narrowest cell, and all that a row has beside its cells. */
-const CELL = 35
-const MARGINS = 128
+/** In pixels: the narrowest cell, the narrowest with room for a word, and all that a row has beside its cells. */
+const CELL = 24
+const WIDE_CELL = 34
+const MARGINS = 122
 
 /** The leader whose view is shown: the selected server if it leads, else the live leader of the highest term. */
-export const leaderOf = (m: RaftMoment, selected: string): Server | undefined => {
+const leaderOf = (m: RaftMoment, selected: string): Server | undefined => {
   const leaders = [...m.servers.values()].filter((s) => s.role === "leader" && !m.down.has(s.id))
   return leaders.find((s) => s.id === selected) ?? leaders.sort((a, b) => b.currentTerm - a.currentTerm)[0]
 }
@@ -57,7 +59,7 @@ const Row = ({ engine, indexes, leader, m, s }: RowProps): JSX.Element => {
   const chunks = isDown ? 0 : s.partial.data.length
   return (
     <tr data-down={isDown} data-acted={m.event.server === s.id} onClick={() => select(s.id)}>
-      <th scope="row">
+      <th scope="row" title={isFollowed ? `matchIndex ${match} and nextIndex ${next} at ${leader.id}` : undefined}>
         {s.id}
         {isDown ? <small title="crashed">✕</small> : s.role === "leader" && <small title="leader">★</small>}
       </th>
@@ -99,43 +101,41 @@ const Row = ({ engine, indexes, leader, m, s }: RowProps): JSX.Element => {
   )
 }
 
-/** How many cells fit the element's width. */
-const useColumns = (): [{ current: HTMLElement | null }, number] => {
-  const panel = useRef<HTMLElement>(null)
-  const [columns, setColumns] = useState(8)
-  useLayoutEffect(() => {
-    const fit = (): void => setColumns(Math.max(3, Math.floor((panel.current!.clientWidth - MARGINS) / CELL)))
-    const observer = new ResizeObserver(fit)
-    observer.observe(panel.current!)
-    fit()
-    return () => observer.disconnect()
-  }, [])
-  return [panel, columns]
+/** The last index of the log that the step has changed. */
+const changedEnd = (engine: Engine, m: RaftMoment): Index | undefined => {
+  const { step } = m.event
+  if (step === undefined) return undefined
+  const [before, after] = [step.before.log, step.after.log]
+  const end = engine.lastIndex(after)
+  return end === engine.lastIndex(before) && engine.termAt(before, end) === engine.termAt(after, end) ? undefined : end
 }
 
 export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
-  const { engine, selected } = useSession()
-  const [panel, fitting] = useColumns()
-  // The window follows the end of the longest log, unless the user has paged back.
+  const { engine, playing, selected } = useSession()
+  const [panel, width] = useWidth()
+  // The window follows the end of the longest log, or the step's change, unless the user has paged back.
   const [pinned, pin] = useState<Index | undefined>(undefined)
   const servers = [...m.servers.values()]
   const leader = leaderOf(m, selected)
   const end = Math.max(...servers.map((s) => engine.lastIndex(s.log))) + 1
-  const columns = Math.min(fitting, Math.max(end, 7))
+  const cells = (each: number): number => Math.max(3, Math.floor((width - MARGINS) / each))
+  const columns = Math.min(cells(CELL), Math.max(end, Math.min(7, cells(WIDE_CELL))))
   const latest = Math.max(1, end - columns + 1)
-  const first = Math.min(pinned ?? latest, latest)
+  const changed = playing ? end : changedEnd(engine, m) ?? end
+  const first = Math.min(pinned ?? (changed < latest ? Math.max(1, changed - columns + 2) : latest), latest)
   const indexes = Array.from({ length: columns }, (_, n) => first + n)
-  const page = (by: number): void => pin(first + by >= latest ? undefined : Math.max(1, first + by))
+  const page = (by: number): void => pin(first + by >= latest && changed >= latest ? undefined : Math.max(1, first + by))
   const viewer = m.servers.get(selected) ?? servers[0]!
   const configuration = engine.InForce(viewer)
   const isPlain = configuration.voters.length === 1 && configuration.voters[0]!.length === m.ids.length
   const members = viewer.members.length === 0 ? "none yet" : configurationLabel(configuration)
+  const marks = width < 380 ? "● match ▲ next" : "● matchIndex ▲ nextIndex"
   return (
-    <section class="panel cluster-logs" ref={panel} data-dense={m.ids.length > 5}>
+    <section class="panel cluster-logs" ref={panel} data-dense={m.ids.length > 5} data-narrow={columns > cells(WIDE_CELL)}>
       <header>
         <h2>Logs</h2>
         {isPlain
-          ? <p class="muted">number and colour: the entry’s term</p>
+          ? <p class="muted">{width < 380 ? "number: term" : "number and colour: the entry’s term"}</p>
           : <p title={members}><span class="muted">{viewer.id}’s configuration:</span> {members}</p>}
         {latest > 1 && (
           <>
@@ -153,7 +153,7 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
           <tr>
             <th class="cluster-name" scope="col">index</th>
             {indexes.map((k) => <th key={k} scope="col">{k}</th>)}
-            <th class="cluster-field" scope="col" title="votedFor">vote</th>
+            <th class="cluster-voted" scope="col" title="votedFor">vote</th>
             <th class="cluster-field" scope="col" title={m.applyAlone ? "commitIndex/lastApplied" : "commitIndex"}>
               commit
             </th>
@@ -164,7 +164,7 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
       <footer class="muted">
         <span><i data-committed /> committed</span>
         <span><i /> not yet</span>
-        {leader !== undefined && <span class="cluster-view">{leader.id}’s ● matchIndex ▲ nextIndex</span>}
+        {leader !== undefined && <span class="cluster-view">{leader.id}’s {marks}</span>}
       </footer>
     </section>
   )

@@ -22,10 +22,8 @@ const Row = ({ flight, m }: { m: RaftMoment; flight: Flight }): JSX.Element => {
   const what = `${name} from ${source} to ${dest}`
   return (
     <li style={termStyle(term)} data-new={flight.sentAt === m.depth} data-blocked={blocked !== null}>
-      <div title={`${what}: term ${term}, ${detail}`}>
-        <p><b>{source} → {dest}</b> {name}</p>
-        <p class="muted">term {term}, {detail}</p>
-      </div>
+      <p><b>{source} → {dest}</b> {name}</p>
+      <p class="muted" title={`term ${term}, ${detail}`}>term {term}, {detail}</p>
       <CommandButton command={`deliver ${id}`} label={`Deliver ${what}`} about="The message arrives" whyNot={blocked}>
         Deliver
       </CommandButton>

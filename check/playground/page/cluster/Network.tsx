@@ -5,17 +5,18 @@ import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
 import { act, select, useSession } from "../session/session.ts"
 import type { Engine } from "./Engine.ts"
-import { between, degrees, HEIGHT, placesOf, radiusFor, WIDTH } from "./geometry.ts"
+import { between, degrees, distance, HEIGHT, placesOf, radiusFor } from "./geometry.ts"
 import type { Point } from "./geometry.ts"
 import { messageLabel, termStyle } from "./labels.ts"
-import { arrivalCommand, canReach, isBlocked, progress, scheduleOf } from "./schedule.ts"
+import { arrivalCommand, canReach, isBlocked, progress, scheduleOf, timeLeft } from "./schedule.ts"
 import { usePlayback } from "./usePlayback.ts"
+import { useWidth } from "./useWidth.ts"
 
-/** The most messages drawn on one link. */
-const TOKENS = 3
+/** The length of a link that one message needs. What does not fit is shown as a count. */
+const TOKEN = 27
 
 /** The word under a server. A crashed server has no role. */
-export const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
+const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
   if (m.down.has(s.id)) return "crashed"
   if (s.role !== "follower") return s.role === "preCandidate" ? "pre-candidate" : s.role
   if (!s.members.includes(s.id)) return "non-member"
@@ -35,7 +36,7 @@ const ServerMark = ({ at, engine, isSelected, m, s, time }: ServerProps): JSX.El
   const r = radiusFor(m.ids.length)
   const status = statusOf(engine, m, s)
   const hasTimer = status !== "crashed" && status !== "leader" && engine.Eligible(s)
-  const left = 1 - progress(scheduleOf(engine, m).timers.get(s.id)!.election, time)
+  const left = timeLeft(scheduleOf(engine, m).timers.get(s.id)!, time)
   const voters = status.endsWith("candidate") ? engine.Voters(engine.InForce(s)) : []
   const pill = status.length * 5.7 + 13
   const votes = voters.length === 0 ? "" : `, votes from ${s.votesGranted.join(", ")}`
@@ -67,8 +68,8 @@ const ServerMark = ({ at, engine, isSelected, m, s, time }: ServerProps): JSX.El
         <circle class="cluster-timer" r={r + 4.5} pathLength={1} style={`stroke-dasharray: ${left} 1`} />
       )}
       <circle class="cluster-body" r={r} />
-      <text class="cluster-id" y={-r * 0.08} font-size={r * 0.58}>{s.id}</text>
-      <text y={r * 0.38} font-size={Math.max(9.5, r * 0.38)}>term {s.currentTerm}</text>
+      <text class="cluster-id" y={0} font-size={r * 0.56}>{s.id}</text>
+      <text y={r * 0.45} font-size={Math.max(9, r * 0.37)}>term {s.currentTerm}</text>
       {voters.map((id, n) => {
         const angle = (n - (voters.length - 1) / 2) * 9 / r
         const [cx, cy] = [Math.sin(angle) * (r - 5.5), -Math.cos(angle) * (r - 5.5)]
@@ -110,18 +111,23 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
   const { engine, selected } = useSession()
   const { runs, time } = usePlayback(m, speed)
   const { flights } = scheduleOf(engine, m)
-  const places = placesOf(m.ids)
+  const [panel, width] = useWidth()
+  const places = placesOf(m.ids, width)
   const r = radiusFor(m.ids.length)
   const glides = runs && !matchMedia("(prefers-reduced-motion: reduce)").matches
   const links = Map.groupBy(m.inFlight, ({ position }) => m.sent[position]!.source + m.sent[position]!.dest)
+
+  const roomFor = ({ position }: Flight): number =>
+    distance(places.get(m.sent[position]!.source)!, places.get(m.sent[position]!.dest)!) - 2 * r
 
   const token = (flight: Flight, n: number, shown: ReadonlyArray<Flight>, hidden: number): JSX.Element => {
     const message = m.sent[flight.position]!
     const { detail, isReply, name, token } = messageLabel(message)
     const [from, to] = [places.get(message.source)!, places.get(message.dest)!]
     // Messages at rest stand in a queue on their link, the oldest in front.
-    const share = glides ? progress(flights.get(flight.id)!, time) : 0.2 + 0.6 * (shown.length - n) / (shown.length + 1.6)
-    const [start, at] = [between(from, to, r, 0, 7), between(from, to, r, share, 7)]
+    const queued = (shown.length === 1 ? 0.42 : 0.5) + ((shown.length - 1) / 2 - n) * TOKEN / roomFor(flight)
+    const share = glides ? progress(flights.get(flight.id)!, time) : queued
+    const [start, at] = [between(from, to, r, 0, 9), between(from, to, r, share, 9)]
     return (
       <g
         key={flight.id}
@@ -141,9 +147,9 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
   }
 
   return (
-    <section class="panel cluster-network" data-runs={runs} data-glides={glides}>
+    <section class="panel cluster-network" ref={panel} data-runs={runs} data-glides={glides}>
       <h2>Cluster</h2>
-      <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="group" aria-label="Servers">
+      <svg viewBox={`0 0 ${width} ${HEIGHT}`} role="group" aria-label="Servers">
         <Links m={m} places={places} />
         {m.ids.map((id) => (
           <ServerMark
@@ -155,9 +161,10 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
           />
         ))}
         <g aria-hidden="true">
-          {[...links.values()].flatMap((all) =>
-            all.slice(-TOKENS).map((flight, n, shown) => token(flight, n, shown, all.length - shown.length))
-          )}
+          {[...links.values()].flatMap((all) => {
+            const shown = all.slice(-Math.max(1, Math.min(3, Math.floor(roomFor(all[0]!) / TOKEN))))
+            return shown.map((flight, n) => token(flight, n, shown, all.length - shown.length))
+          })}
         </g>
       </svg>
       {m.partition.length > 0 && <p class="cluster-partition"><b>Partition</b> {groupsText(m)}</p>}

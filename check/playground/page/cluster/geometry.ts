@@ -6,13 +6,12 @@ export interface Point {
   readonly y: number
 }
 
-export const WIDTH = 360
 export const HEIGHT = 256
 
 export const radiusFor = (servers: number): number => servers <= 3 ? 31 : servers <= 5 ? 27 : servers <= 7 ? 24 : 21
 
 /** The servers on an ellipse, clockwise, stretched to fill the picture. */
-export const placesOf = (ids: ReadonlyArray<ServerId>): ReadonlyMap<ServerId, Point> => {
+export const placesOf = (ids: ReadonlyArray<ServerId>, width: number): ReadonlyMap<ServerId, Point> => {
   const start = ids.length === 2 ? Math.PI : ids.length === 4 ? -0.75 * Math.PI : -Math.PI / 2
   const angles = ids.map((_, n) => start + 2 * Math.PI * n / ids.length)
   const spread = (values: ReadonlyArray<number>, from: number, to: number): ReadonlyArray<number> => {
@@ -20,18 +19,20 @@ export const placesOf = (ids: ReadonlyArray<ServerId>): ReadonlyMap<ServerId, Po
     return values.map((value) => from + (to - from) * (most - least < 0.01 ? 0.5 : (value - least) / (most - least)))
   }
   const r = radiusFor(ids.length)
-  const side = ids.length <= 4 ? 72 : r + 18
-  const xs = spread(angles.map(Math.cos), side, WIDTH - side)
+  const side = Math.max(r + 16, (width - (ids.length <= 4 ? 230 : 300)) / 2)
+  const xs = spread(angles.map(Math.cos), side, width - side)
   const ys = spread(angles.map(Math.sin), r + 13, HEIGHT - r - 15)
   return new Map(ids.map((id, n) => [id, { x: xs[n]!, y: ys[n]! }]))
 }
 
 /** The point at `share` of the way between two circles of radius `r`, `aside` to the right of the line. */
 export const between = (from: Point, to: Point, r: number, share: number, aside = 0): Point => {
-  const length = Math.hypot(to.x - from.x, to.y - from.y)
+  const length = distance(from, to)
   const [dx, dy] = [(to.x - from.x) / length, (to.y - from.y) / length]
   const along = r + (length - 2 * r) * share
   return { x: from.x + dx * along - dy * aside, y: from.y + dy * along + dx * aside }
 }
+
+export const distance = (from: Point, to: Point): number => Math.hypot(to.x - from.x, to.y - from.y)
 
 export const degrees = (from: Point, to: Point): number => Math.atan2(to.y - from.y, to.x - from.x) * 180 / Math.PI

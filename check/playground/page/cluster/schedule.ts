@@ -19,9 +19,10 @@ export interface Span {
   readonly due: number
 }
 
+/** When each timer of a server fires. */
 export interface Timers {
-  readonly election: Span
-  readonly heartbeat: Span
+  readonly election: number
+  readonly heartbeat: number
   /** When the minimum election timeout has passed since the last message from a leader. */
   readonly contact: number
   readonly quorum: number
@@ -70,8 +71,8 @@ export const heartbeatCommand = (m: RaftMoment, s: Server): string =>
     : `heartbeat ${s.id}`
 
 const started = (id: ServerId, depth: number, now: number): Timers => ({
-  election: { from: now, due: now + drawn(`${id} ${depth}`, ELECTION) },
-  heartbeat: { from: now, due: now + HEARTBEAT },
+  election: now + drawn(`${id} ${depth}`, ELECTION),
+  heartbeat: now + HEARTBEAT,
   contact: now + ELECTION.least,
   quorum: now + ELECTION.least
 })
@@ -96,12 +97,12 @@ function* dueAt(engine: Engine, m: RaftMoment, s: Server, timers: Timers, now: n
   if (s.lastApplied < s.commitIndex) yield { at: now + AT_ONCE, command: `apply ${s.id}` }
   if (s.leaderContact) yield { at: timers.contact, command: `contact-lost ${s.id}` }
   if (s.role !== "leader") {
-    if (engine.Eligible(s)) yield { at: timers.election.due, command: `timeout ${s.id}` }
+    if (engine.Eligible(s)) yield { at: timers.election, command: `timeout ${s.id}` }
     return
   }
   if (engine.FinishChange(s) !== undefined) yield { at: now + AT_ONCE, command: `finish-change ${s.id}` }
   if (engine.CheckQuorum(s) !== undefined) yield { at: timers.quorum, command: `check-quorum ${s.id}` }
-  yield { at: timers.heartbeat.due, command: heartbeatCommand(m, s) }
+  yield { at: timers.heartbeat, command: heartbeatCommand(m, s) }
 }
 
 const nextDue = (engine: Engine, m: RaftMoment, { flights, now, timers }: Omit<Schedule, "next">): Due | undefined => {
@@ -116,9 +117,9 @@ const nextDue = (engine: Engine, m: RaftMoment, { flights, now, timers }: Omit<S
   return { at: Math.max(at, now), command }
 }
 
-/** The election timers have nearly all of their minimum behind them, so that a new cluster soon does something. */
+/** The election timers have most of their minimum behind them, so that a new cluster soon does something. */
 const firstTimers = (m: RaftMoment): ReadonlyMap<ServerId, Timers> =>
-  new Map(m.ids.map((id) => [id, started(id, 0, 1000 - ELECTION.least)]))
+  new Map(m.ids.map((id) => [id, started(id, 0, 1800 - ELECTION.least)]))
 
 const following = (engine: Engine, m: RaftMoment, before: Schedule | undefined): Schedule => {
   const now = before === undefined ? 0 : before.next?.command === m.line ? before.next.at : before.now
@@ -140,6 +141,9 @@ export const scheduleOf = (engine: Engine, moment: RaftMoment): Schedule => {
   for (const m of unknown.reverse()) schedules.set(m, following(engine, m, m.parent && schedules.get(m.parent)))
   return schedules.get(moment)!
 }
+
+/** The share of the longest election timeout that is left at `time`. All rings shrink at the same speed. */
+export const timeLeft = ({ election }: Timers, time: number): number => Math.max(0, election - time) / ELECTION.most
 
 /** How much of the span has passed at `time`, from 0 to 1. */
 export const progress = ({ due, from }: Span, time: number): number =>

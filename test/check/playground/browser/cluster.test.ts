@@ -81,7 +81,7 @@ describe.skipIf(chromium === undefined)("the playground's cluster", () => {
     await deliverAll(page)
     for (const name of ["Append", "Retry", "Get"]) await press(page, name)
     await deliverAll(page)
-    expect(await page.locator(".cluster-history div").allTextContents()).toEqual(["get k → x", "append k x ok"])
+    expect(await page.locator(".cluster-history div").allTextContents()).toEqual(["c1 get k → x", "c1 append k x ok"])
     expect(await page.textContent(".cluster-verdict")).toBe("✓ linearizable")
   })
 })
