@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest"
 import type { RaftMoment } from "../../../check/models/story/Moment.ts"
 import { freshValue } from "../../../check/playground/page/cluster/freshValue.ts"
 import { placesOf, radiusFor } from "../../../check/playground/page/cluster/geometry.ts"
+import { PageBuffer } from "../../../check/playground/page/cluster/nodeGlobals.ts"
 import { scheduleOf } from "../../../check/playground/page/cluster/schedule.ts"
 import { judge } from "../../../check/playground/page/cluster/verdict.ts"
 import * as engine from "../../../check/playground/page/engine/api.ts"
@@ -72,7 +73,7 @@ describe("play on virtual time", () => {
     expect(leaders(end).includes("s1")).toBe(count === 2)
   })
 
-  it.each([[[], false], [["pre-vote"], true]])("with %j, the leader outlives a follower's isolation: %s", (more, stays) => {
+  it.each([[[], false], [["pre-vote"], true]])("with %j, a leader outlives s3's isolation: %s", (more, stays) => {
     const cut = after(begin("servers 3", ...more), "elect s1 by s2", "replicate s1 to s2 s3", "partition s3")
     expect(play(after(play(cut, 30), "heal"), 20).servers.get("s1")!.currentTerm === 1).toBe(stays)
   })
@@ -84,6 +85,14 @@ describe("play on virtual time", () => {
 
   it("syncs a record that is not yet durable", () => {
     expect(scheduleOf(engine, after(begin("servers 3"), "timeout s1 unsynced")).next?.command).toBe("sync s1")
+  })
+
+  it("offers the event of an edited rule that throws, so that the error appears at its step", () => {
+    const FinishChange = (): never => {
+      throw new Error("edited")
+    }
+    const m = after(begin("servers 1"), "timeout s1")
+    expect(scheduleOf({ ...engine, FinishChange }, m).next?.command).toBe("finish-change s1")
   })
 
   it("has nothing to do when all servers are down", () => {
@@ -110,10 +119,25 @@ describe("the cluster's panels", () => {
     expect(new Set(values).size).toBe(31)
   })
 
+  it("give the checker a Buffer that encodes and compares as Node's does", () => {
+    const texts = ["", "a", "ab", "b", "é€😀"]
+    for (const a of texts) {
+      const [own, node] = [PageBuffer.alloc(16), Buffer.alloc(16)]
+      const length = node.write(a)
+      expect(own.write(a)).toBe(length)
+      for (const encoding of ["utf8", "latin1"] as const) {
+        expect(own.toString(encoding, 0, length)).toBe(node.toString(encoding, 0, length))
+      }
+      for (const b of texts.map(PageBuffer.from)) {
+        expect(own.compare(b, 0, b.length, 0, length)).toBe(node.compare(b, 0, b.length, 0, length))
+      }
+    }
+  })
+
   it("name the read that makes a history non-linearizable", () => {
     const put = { client: 1, op: "put", key: "k", value: "x", call: 1, return: 2, output: null }
     const get = { client: 2, op: "get", key: "k", value: null, call: 3, return: 4 }
     expect(judge([put, { ...get, output: "x" }]).verdict).toBe("ok")
-    expect(judge([put, { ...get, output: null }])).toMatchObject({ verdict: "illegal", core: expect.arrayContaining([1]) })
+    expect(judge([put, { ...get, output: null }])).toEqual({ verdict: "illegal", core: [0, 1] })
   })
 })

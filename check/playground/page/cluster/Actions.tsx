@@ -7,7 +7,7 @@ import { act, setPlaying, useSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import { MembersDialog, PartitionDialog, partitionCommand, TransferDialog } from "./dialogs.tsx"
 import { freshValue } from "./freshValue.ts"
-import { heartbeatCommand, scheduleOf } from "./schedule.ts"
+import { canFinishChange, heartbeatCommand, scheduleOf } from "./schedule.ts"
 
 const speeds = [0.5, 1, 3, 10]
 
@@ -69,10 +69,10 @@ const actionsOn = (m: RaftMoment, s: Server): ReadonlyArray<Action> => {
       ? { name: "Heartbeat", command: heartbeatCommand(m, s), about: `${id}’s heartbeat timer fires`, shortcut: "t" }
       : { name: "Time out", command: `timeout ${id}`, about: `${id}’s election timer fires`, shortcut: "t" },
     { name: "Write", command: `propose ${id} ${value}`, about: `A client asks ${id} to write ${value}`, shortcut: "w" },
-    { name: "Read", command: `read ${id}`, about: `A client asks ${id} for the latest write (ReadIndex)`, shortcut: "r" },
+    { name: "Read", command: `read ${id}`, about: `Read the latest write at ${id} (ReadIndex)`, shortcut: "r" },
     m.applyAlone && { name: "Apply", command: `apply ${id}`, about: `${id} applies its next committed entry` },
     leads && checkQuorum &&
-    { name: "Check quorum", command: `check-quorum ${id}`, about: `${id} steps down unless a majority has replied lately` },
+    { name: "Check quorum", command: `check-quorum ${id}`, about: `${id} steps down unless a majority replied` },
     !leads && (checkQuorum || preVote) &&
     { name: "Lose contact", command: `contact-lost ${id}`, about: `${id} has heard no leader for an election timeout` },
     { name: "Snapshot", command: `snapshot ${id}`, about: `${id} replaces its applied entries by a snapshot` },
@@ -88,7 +88,7 @@ export const Actions = ({ m, showClients, showsClients, ...transport }: Props): 
   const [dialog, setDialog] = useState<"members" | "transfer" | "partition" | undefined>(undefined)
   const s = m.servers.get(selected) ?? m.servers.get(m.ids[0]!)!
   const isDown = m.down.has(s.id)
-  const notLeader = isDown ? `${s.id} is crashed` : s.role === "leader" ? undefined : `${s.id} is not the leader`
+  const notLeader = isDown ? `${s.id} is down` : s.role === "leader" ? undefined : `${s.id} is not the leader`
   const alone = m.ids.length === 1 ? "the cluster has only one server" : undefined
   const groups = m.partition.length === 0 ? [m.ids] : m.partition
   const isIsolated = groups.some((group) => group.join() === s.id)
@@ -114,7 +114,7 @@ export const Actions = ({ m, showClients, showsClients, ...transport }: Props): 
       <div role="group" aria-label={`Server ${s.id}`}>
         <b title="Click a server, or press its number, to select it">{s.id}</b>
         {actionsOn(m, s).map(({ name, ...action }, n) => <CommandButton key={n} {...action}>{name}</CommandButton>)}
-        {!isDown && engine.FinishChange(s) !== undefined
+        {!isDown && canFinishChange(engine, s)
           ? (
             <CommandButton command={`finish-change ${s.id}`} about="Go on to the new configuration">
               Finish change

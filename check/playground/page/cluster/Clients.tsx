@@ -28,18 +28,18 @@ const resultText = (o: Operation): string =>
 const History = ({ m }: { m: RaftMoment }): JSX.Element => {
   const { engine } = useSession()
   const history = useMemo(() => engine.historyOf(m), [m])
-  const { core, reason, verdict } = useMemo(() => judge(history), [JSON.stringify(history)])
+  const { core, verdict } = useMemo(() => judge(history), [JSON.stringify(history)])
   if (history.length === 0) return <p class="cluster-empty">The clients’ operations and replies appear here.</p>
   const rows = [...history.entries()].sort(([, a], [, b]) => b.call - a.call)
     .filter(([row], n) => n < LISTED || core.includes(row))
   // Only the order of calls and returns matters, so they are spaced evenly.
   const times = [...new Set(rows.flatMap(([, o]) => [o.call, o.return ?? Infinity]))].sort((a, b) => a - b)
-  const percent = (time: number): number => 100 * times.indexOf(time) / Math.max(1, times.length - 1)
+  const percent = (time: number): number => time === Infinity ? 100 : 100 * times.indexOf(time) / times.length
   return (
     <>
       <h3>History <span class="cluster-verdict" data-verdict={verdict} role="status">{verdicts[verdict]}</span></h3>
       <div class="cluster-history" tabindex={0} aria-label="History, newest first">
-        {reason !== undefined && <p>{reason}</p>}
+        {core.length > 0 && <p>A single copy of the data could not have given the replies marked ✕.</p>}
         {rows.map(([row, o]) => (
           <div key={row} data-core={core.includes(row)} data-open={o.return === null}>
             <span title={`${callText(engine, o)} ${resultText(o)}`}>
@@ -102,7 +102,7 @@ export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
       <header>
         <h2>Clients</h2>
         {numbers.map((n) => (
-          <button key={n} type="button" aria-label={`Client ${n}`} aria-pressed={n === client} onClick={() => setClient(n)}>
+          <button key={n} type="button" title={`Client ${n}`} aria-pressed={n === client} onClick={() => setClient(n)}>
             c{n}
           </button>
         ))}

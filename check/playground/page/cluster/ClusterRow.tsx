@@ -18,7 +18,7 @@ export const ClusterRow = (): JSX.Element | null => {
   return (
     <div class="cluster-row" data-clients={showsClients}>
       <Network m={m} speed={speed} />
-      <Logs m={m} />
+      <Logs key={root} m={m} />
       <Messages m={m} />
       {showsClients && <Clients m={m} />}
       <Actions {...{ m, speed, setSpeed, showsClients }} showClients={(shows) => choose({ root, shows })} />

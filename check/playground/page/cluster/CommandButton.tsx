@@ -1,6 +1,13 @@
 /** A button that runs one scenario command, or says why the command can't happen. */
 import type { ComponentChildren, JSX } from "preact"
 import { act, fail, getSession } from "../session/session.ts"
+import { unlessThrown } from "./Engine.ts"
+
+/** Why the command can't happen at the step on screen. */
+export const obstacleTo = (command: string): string | undefined => {
+  const { engine, node } = getSession()
+  return unlessThrown(() => engine.whyNot(node.moment, command), undefined)
+}
 
 interface Props {
   readonly command: string
@@ -15,8 +22,7 @@ interface Props {
 }
 
 export const CommandButton = ({ about, children, command, label, onDone, shortcut, whyNot }: Props): JSX.Element => {
-  const { engine, node } = getSession()
-  const reason = whyNot === undefined ? engine.whyNot(node.moment, command) : whyNot ?? undefined
+  const reason = whyNot === undefined ? obstacleTo(command) : whyNot ?? undefined
   // `aria-disabled` keeps the button in the tab order, so that the keyboard reaches the reason too.
   return (
     <button

@@ -41,7 +41,7 @@ const Cell = ({ engine, k, m, s }: Omit<RowProps, "leader" | "indexes"> & { k: I
       data-committed={isCommitted}
       data-new={isNew}
       data-type={entry.type}
-      title={`Entry ${k}, term ${entry.term}: ${long}. ${s.id} ${isCommitted ? "knows" : "does not know"} it is committed.`}
+      title={`Entry ${k}, term ${entry.term}: ${long}. ${isCommitted ? "Committed" : "Not known to be committed"}.`}
     >
       <b>{entry.term}</b>
       <small>{short}</small>
@@ -124,14 +124,16 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
   const changed = playing ? end : changedEnd(engine, m) ?? end
   const first = Math.min(pinned ?? (changed < latest ? Math.max(1, changed - columns + 2) : latest), latest)
   const indexes = Array.from({ length: columns }, (_, n) => first + n)
-  const page = (by: number): void => pin(first + by >= latest && changed >= latest ? undefined : Math.max(1, first + by))
+  const page = (by: number): void =>
+    pin(first + by >= latest && changed >= latest ? undefined : Math.max(1, first + by))
   const viewer = m.servers.get(selected) ?? servers[0]!
   const configuration = engine.InForce(viewer)
   const isPlain = configuration.voters.length === 1 && configuration.voters[0]!.length === m.ids.length
   const members = viewer.members.length === 0 ? "none yet" : configurationLabel(configuration)
+  const isNarrow = columns > cells(WIDE_CELL)
   const marks = width < 380 ? "● match ▲ next" : "● matchIndex ▲ nextIndex"
   return (
-    <section class="panel cluster-logs" ref={panel} data-dense={m.ids.length > 5} data-narrow={columns > cells(WIDE_CELL)}>
+    <section class="panel cluster-logs" ref={panel} data-dense={m.ids.length > 5} data-narrow={isNarrow}>
       <header>
         <h2>Logs</h2>
         {isPlain
@@ -139,12 +141,8 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
           : <p title={members}><span class="muted">{viewer.id}’s configuration:</span> {members}</p>}
         {latest > 1 && (
           <>
-            <button type="button" aria-label="Earlier entries" disabled={first === 1} onClick={() => page(2 - columns)}>
-              ‹
-            </button>
-            <button type="button" aria-label="Later entries" disabled={first === latest} onClick={() => page(columns - 2)}>
-              ›
-            </button>
+            <button aria-label="Earlier entries" disabled={first === 1} onClick={() => page(2 - columns)}>‹</button>
+            <button aria-label="Later entries" disabled={first === latest} onClick={() => page(columns - 2)}>›</button>
           </>
         )}
       </header>

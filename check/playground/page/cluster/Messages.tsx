@@ -3,7 +3,7 @@ import type { JSX } from "preact"
 import { useState } from "preact/hooks"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
-import { act, getSession } from "../session/session.ts"
+import { act, fail, getSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import { messageLabel, termStyle } from "./labels.ts"
 import { arrivalCommand, isBlocked } from "./schedule.ts"
@@ -18,7 +18,7 @@ const Row = ({ flight, m }: { m: RaftMoment; flight: Flight }): JSX.Element => {
   const id = getSession().engine.messageName(m, flight.position)
   const blocked = !isBlocked(m, flight)
     ? null
-    : m.down.has(dest) ? `${dest} is crashed` : `a partition separates ${source} from ${dest}`
+    : m.down.has(dest) ? `${dest} is down` : `a partition separates ${source} from ${dest}`
   const what = `${name} from ${source} to ${dest}`
   return (
     <li style={termStyle(term)} data-new={flight.sentAt === m.depth} data-blocked={blocked !== null}>
@@ -30,7 +30,7 @@ const Row = ({ flight, m }: { m: RaftMoment; flight: Flight }): JSX.Element => {
       <CommandButton command={`drop ${id}`} label={`Drop ${what}`} about="The network loses the message" whyNot={null}>
         Drop
       </CommandButton>
-      <CommandButton command={`duplicate ${id}`} label={`Duplicate ${what}`} about="Duplicate the message" whyNot={null}>
+      <CommandButton command={`duplicate ${id}`} label={`Duplicate ${what}`} about="Duplicate it" whyNot={null}>
         ×2
       </CommandButton>
     </li>
@@ -45,21 +45,26 @@ const deliverAll = (m: RaftMoment): void => {
 export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
   const [listed, setListed] = useState(PAGE)
   const count = m.inFlight.length
+  const none = count === 0 ? "no message is in flight" : null
   // The newest come first: they are what the step on screen has sent. Rows are keyed by place, so the focus stays.
   const flights = m.inFlight.toSorted((a, b) => b.sentAt - a.sentAt).slice(0, listed)
   return (
     <section class="panel cluster-messages">
       <header>
         <h2>In flight <span class="muted">{count}</span></h2>
-        {count > 0 && (
-          <>
-            <button type="button" aria-keyshortcuts="d" onClick={() => deliverAll(m)}>Deliver all</button>
-            <CommandButton command="drop all" about="The network loses them all" whyNot={null}>Drop all</CommandButton>
-          </>
-        )}
+        <button
+          type="button"
+          aria-keyshortcuts="d"
+          aria-disabled={none !== null}
+          title={none ?? "Each message arrives, or is lost if its receiver is crashed or cut off"}
+          onClick={() => none === null ? deliverAll(m) : fail(none)}
+        >
+          Deliver all
+        </button>
+        <CommandButton command="drop all" about="The network loses them all" whyNot={none}>Drop all</CommandButton>
       </header>
       {count === 0
-        ? <p class="cluster-empty">No messages are in flight.<br />Press Run, or choose a server and an action below.</p>
+        ? <p class="cluster-empty">No messages are in flight.<br />Press Run, or choose an action below.</p>
         : (
           <ul>
             {flights.map((flight, n) => <Row key={n} m={m} flight={flight} />)}

@@ -8,12 +8,14 @@ import type { Engine } from "./Engine.ts"
 import { between, degrees, distance, HEIGHT, placesOf, radiusFor } from "./geometry.ts"
 import type { Point } from "./geometry.ts"
 import { messageLabel, termStyle } from "./labels.ts"
-import { arrivalCommand, canReach, isBlocked, progress, scheduleOf, timeLeft } from "./schedule.ts"
+import { arrivalCommand, canReach, hasElectionTimer, isBlocked, progress, scheduleOf, timeLeft } from "./schedule.ts"
 import { usePlayback } from "./usePlayback.ts"
 import { useWidth } from "./useWidth.ts"
 
-/** The length of a link that one message needs. What does not fit is shown as a count. */
+/** The length of a link that one message needs. */
 const TOKEN = 27
+/** The most messages drawn at rest, and in motion. The list beside the picture has all of them. */
+const DRAWN = { resting: 12, moving: 60 }
 
 /** The word under a server. A crashed server has no role. */
 const statusOf = (engine: Engine, m: RaftMoment, s: Server): string => {
@@ -35,7 +37,7 @@ interface ServerProps {
 const ServerMark = ({ at, engine, isSelected, m, s, time }: ServerProps): JSX.Element => {
   const r = radiusFor(m.ids.length)
   const status = statusOf(engine, m, s)
-  const hasTimer = status !== "crashed" && status !== "leader" && engine.Eligible(s)
+  const hasTimer = status !== "crashed" && hasElectionTimer(engine, s)
   const left = timeLeft(scheduleOf(engine, m).timers.get(s.id)!, time)
   const voters = status.endsWith("candidate") ? engine.Voters(engine.InForce(s)) : []
   const pill = status.length * 5.7 + 13
@@ -73,7 +75,8 @@ const ServerMark = ({ at, engine, isSelected, m, s, time }: ServerProps): JSX.El
       {voters.map((id, n) => {
         const angle = (n - (voters.length - 1) / 2) * 9 / r
         const [cx, cy] = [Math.sin(angle) * (r - 5.5), -Math.cos(angle) * (r - 5.5)]
-        return <circle key={id} class="cluster-vote" data-granted={s.votesGranted.includes(id)} cx={cx} cy={cy} r={2.7} />
+        const isGranted = s.votesGranted.includes(id)
+        return <circle key={id} class="cluster-vote" data-granted={isGranted} cx={cx} cy={cy} r={2.7} />
       })}
       <rect class="cluster-pill" x={-pill / 2} y={r - 5} width={pill} height={16} rx={8} />
       <text class="cluster-status" y={r + 6.5}>{status}</text>
@@ -115,12 +118,13 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
   const places = placesOf(m.ids, width)
   const r = radiusFor(m.ids.length)
   const glides = runs && !matchMedia("(prefers-reduced-motion: reduce)").matches
-  const links = Map.groupBy(m.inFlight, ({ position }) => m.sent[position]!.source + m.sent[position]!.dest)
+  const newest = m.inFlight.slice(glides ? -DRAWN.moving : -DRAWN.resting)
+  const links = Map.groupBy(newest, ({ position }) => m.sent[position]!.source + m.sent[position]!.dest)
 
   const roomFor = ({ position }: Flight): number =>
     distance(places.get(m.sent[position]!.source)!, places.get(m.sent[position]!.dest)!) - 2 * r
 
-  const token = (flight: Flight, n: number, shown: ReadonlyArray<Flight>, hidden: number): JSX.Element => {
+  const token = (flight: Flight, n: number, shown: ReadonlyArray<Flight>): JSX.Element => {
     const message = m.sent[flight.position]!
     const { detail, isReply, name, token } = messageLabel(message)
     const [from, to] = [places.get(message.source)!, places.get(message.dest)!]
@@ -133,6 +137,7 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
         key={flight.id}
         class="cluster-token"
         data-reply={isReply}
+        data-new={flight.sentAt === m.depth}
         data-blocked={isBlocked(m, flight)}
         style={`${termStyle(message.term)} --start: ${start.x}px ${start.y}px; translate: ${at.x}px ${at.y}px`}
         onClick={() => act(arrivalCommand(engine, m, flight))}
@@ -141,16 +146,21 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
         <path d="M16 0L7 -6.5V6.5Z" transform={`rotate(${degrees(from, to)})`} />
         <circle r={isReply ? 8.5 : 10} />
         <text y={3.3}>{token}</text>
-        {n === 0 && hidden > 0 && <text class="cluster-more" y={-13}>+{hidden}</text>}
       </g>
     )
   }
 
+  const tokens = [...links.values()].flatMap((all) =>
+    (glides ? all : all.slice(-Math.max(1, Math.floor(roomFor(all[0]!) / TOKEN)))).map(token)
+  )
+  const hidden = m.inFlight.length - tokens.length
+
   return (
     <section class="panel cluster-network" ref={panel} data-runs={runs} data-glides={glides}>
-      <h2>Cluster</h2>
+      <h2>Cluster{hidden > 0 && <small class="muted">{hidden} more in flight</small>}</h2>
       <svg viewBox={`0 0 ${width} ${HEIGHT}`} role="group" aria-label="Servers">
         <Links m={m} places={places} />
+        <g aria-hidden="true">{tokens}</g>
         {m.ids.map((id) => (
           <ServerMark
             key={id}
@@ -160,12 +170,6 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
             isSelected={id === selected}
           />
         ))}
-        <g aria-hidden="true">
-          {[...links.values()].flatMap((all) => {
-            const shown = all.slice(-Math.max(1, Math.min(3, Math.floor(roomFor(all[0]!) / TOKEN))))
-            return shown.map((flight, n) => token(flight, n, shown, all.length - shown.length))
-          })}
-        </g>
       </svg>
       {m.partition.length > 0 && <p class="cluster-partition"><b>Partition</b> {groupsText(m)}</p>}
     </section>

@@ -5,7 +5,7 @@ import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import { getSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
-import { CommandButton } from "./CommandButton.tsx"
+import { CommandButton, obstacleTo } from "./CommandButton.tsx"
 
 interface Props {
   readonly m: RaftMoment
@@ -16,20 +16,22 @@ interface Props {
 export const partitionCommand = (groups: ReadonlyArray<ReadonlyArray<ServerId>>): string =>
   `partition ${groups.filter((group) => group.length > 0).map((group) => group.join(" ")).join(" | ")}`
 
+type Groups = ReadonlyArray<ReadonlyArray<ServerId>>
+
 interface AssignProps extends Omit<Props, "s"> {
   readonly title: string
   readonly about: string
   readonly columns: ReadonlyArray<string>
   readonly initial: (id: ServerId) => number
   /** The command for the servers in each column; or why there is none. */
-  readonly commandOf: (groups: ReadonlyArray<ReadonlyArray<ServerId>>) => { command: string; whyNot: string | undefined }
+  readonly commandOf: (groups: Groups) => { command: string; whyNot: string | undefined }
 }
 
 /** A dialog in which each server is put into one column. */
 const Assign = ({ about, columns, commandOf, initial, m, onClose, title }: AssignProps): JSX.Element => {
   const [chosen, choose] = useState(() => m.ids.map(initial))
   const { command, whyNot } = commandOf(columns.map((_, column) => m.ids.filter((_, n) => chosen[n] === column)))
-  const reason = whyNot ?? getSession().engine.whyNot(m, command)
+  const reason = whyNot ?? obstacleTo(command)
   return (
     <Dialog title={title} onClose={onClose}>
       <div class="cluster-dialog">
@@ -39,14 +41,21 @@ const Assign = ({ about, columns, commandOf, initial, m, onClose, title }: Assig
             <b>{id}</b>
             {columns.map((name, column) => (
               <label key={name}>
-                <input type="radio" name={id} checked={chosen[n] === column} onChange={() => choose(chosen.with(n, column))} />
+                <input
+                  type="radio"
+                  name={id}
+                  checked={chosen[n] === column}
+                  onChange={() => choose(chosen.with(n, column))}
+                />
                 {name}
               </label>
             ))}
           </div>
         ))}
         <footer>
-          <CommandButton command={command} about={title} whyNot={reason ?? null} onDone={onClose}>{title}</CommandButton>
+          <CommandButton command={command} about={title} whyNot={reason ?? null} onDone={onClose}>
+            {title}
+          </CommandButton>
           <span class="muted" role="status">{reason ?? <code>{command}</code>}</span>
         </footer>
       </div>
@@ -60,8 +69,8 @@ export const MembersDialog = ({ m, onClose, s }: Props): JSX.Element => {
     <Assign
       {...{ m, onClose }}
       title="Change members"
-      about={"The leader first appends a joint configuration, in which each decision needs a majority of the old voters " +
-        "and a majority of the new voters. A learner receives the log, but has no vote."}
+      about={"The leader first appends a joint configuration, in which each decision needs a majority of the old " +
+        "voters and a majority of the new voters. A learner receives the log, but has no vote."}
       columns={["voter", "learner", "not a member"]}
       initial={(id) => voters.at(-1)!.includes(id) ? 0 : learners.includes(id) ? 1 : 2}
       commandOf={([voting = [], learning = []]) => ({
@@ -82,7 +91,7 @@ export const PartitionDialog = ({ m, onClose, s }: Props): JSX.Element => (
       m.partition.length > 0 ? m.partition.findIndex((group) => group.includes(id)) : Number(id !== s.id)}
     commandOf={(groups) => ({
       command: partitionCommand(groups),
-      whyNot: groups.some((group) => group.length === m.ids.length) ? "a partition needs at least two groups" : undefined
+      whyNot: groups.some((group) => group.length === m.ids.length) ? "all servers are in one group" : undefined
     })}
   />
 )
@@ -96,7 +105,7 @@ export const TransferDialog = ({ m, onClose, s }: Props): JSX.Element => (
         return (
           <div key={id}>
             <CommandButton command={command} about={command} onDone={onClose}>To {id}</CommandButton>
-            <span class="muted">{getSession().engine.whyNot(m, command)}</span>
+            <span class="muted">{obstacleTo(command)}</span>
           </div>
         )
       })}

@@ -2,7 +2,7 @@ import type { RaftMoment } from "../../../models/story/Moment.ts"
 
 const letters = "xyzabcdefghijmnpqrtuvw"
 
-/** A value for the next write: x, y, z, a, …, then x1, y1, …. Distinct values make lost and repeated writes visible. */
+/** A value for the next write: x, y, z, a, …, then x1, y1, …. A lost or repeated write is then easy to see. */
 export const freshValue = (moment: RaftMoment): string => {
   const used = new Set<string>()
   for (let m: RaftMoment | undefined = moment; m !== undefined; m = m.parent) {

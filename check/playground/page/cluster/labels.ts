@@ -41,8 +41,10 @@ export const messageLabel = (m: Message): MessageLabel => {
       const refusal = m.rejectedIndex === 0 ? "rejected: old term" : `log mismatch at ${m.rejectedIndex}`
       return reply("AppendEntries", m.success, m.success ? `log matches up to ${m.matchIndex}` : refusal)
     }
-    case "InstallSnapshotRequest":
-      return request("InstallSnapshot", "IS", `up to ${m.lastIncludedIndex}, offset ${m.offset}${m.done ? ", done" : ""}`)
+    case "InstallSnapshotRequest": {
+      const chunk = m.done ? "last chunk" : `offset ${m.offset}`
+      return request("InstallSnapshot", "IS", `up to ${m.lastIncludedIndex}, ${chunk}`)
+    }
     case "InstallSnapshotResponse":
       return m.lastIncludedIndex === 0
         ? reply("InstallSnapshot", false, "rejected: old term")
@@ -53,7 +55,8 @@ export const messageLabel = (m: Message): MessageLabel => {
 }
 
 export const configurationLabel = ({ learners, voters }: Configuration): string =>
-  voters.map((ids) => `{${ids.join(" ")}}`).join(" and ") + (learners.length === 0 ? "" : `, learners ${learners.join(" ")}`)
+  voters.map((ids) => `{${ids.join(" ")}}`).join(" and ") +
+  (learners.length === 0 ? "" : `, learners ${learners.join(" ")}`)
 
 /** `short` fits a cell of the log; `long` is its tooltip. */
 export const entryLabel = (engine: Engine, entry: Entry): { readonly short: string; readonly long: string } => {

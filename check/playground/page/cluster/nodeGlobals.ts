@@ -27,7 +27,8 @@ const alloc = (size: number): Bytes => new Bytes(size)
 export const PageBuffer = {
   alloc,
   allocUnsafeSlow: alloc,
-  from: (data: string | Uint8Array): Bytes => new Bytes(typeof data === "string" ? new TextEncoder().encode(data) : data)
+  from: (data: string | Uint8Array): Bytes =>
+    new Bytes(typeof data === "string" ? new TextEncoder().encode(data) : data)
 }
 
 /** A page cannot measure its heap. The checker's own budget of time and memory still applies. */

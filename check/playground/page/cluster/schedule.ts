@@ -5,6 +5,7 @@
 import type { Server, ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
 import type { Flight } from "../../../models/story/Network.ts"
+import { unlessThrown } from "./Engine.ts"
 import type { Engine } from "./Engine.ts"
 
 /** Durations in milliseconds at normal speed: far slower than in a real cluster, so that the eye can follow. */
@@ -92,22 +93,28 @@ const restarted = (m: RaftMoment, id: ServerId, old: Timers, now: number): Timer
   }
 }
 
+export const hasElectionTimer = (engine: Engine, s: Server): boolean =>
+  s.role !== "leader" && unlessThrown(() => engine.Eligible(s), true)
+
+export const canFinishChange = (engine: Engine, s: Server): boolean =>
+  s.role === "leader" && unlessThrown(() => engine.FinishChange(s) !== undefined, true)
+
 function* dueAt(engine: Engine, m: RaftMoment, s: Server, timers: Timers, now: number): Generator<Due> {
   if (m.internal.cluster.unsynced(s.id) > 0) return yield { at: now, command: `sync ${s.id}` }
   if (s.lastApplied < s.commitIndex) yield { at: now + AT_ONCE, command: `apply ${s.id}` }
   if (s.leaderContact) yield { at: timers.contact, command: `contact-lost ${s.id}` }
-  if (s.role !== "leader") {
-    if (engine.Eligible(s)) yield { at: timers.election, command: `timeout ${s.id}` }
-    return
-  }
-  if (engine.FinishChange(s) !== undefined) yield { at: now + AT_ONCE, command: `finish-change ${s.id}` }
-  if (engine.CheckQuorum(s) !== undefined) yield { at: timers.quorum, command: `check-quorum ${s.id}` }
+  if (hasElectionTimer(engine, s)) yield { at: timers.election, command: `timeout ${s.id}` }
+  if (s.role !== "leader") return
+  if (canFinishChange(engine, s)) yield { at: now + AT_ONCE, command: `finish-change ${s.id}` }
+  const checksQuorum = unlessThrown(() => engine.CheckQuorum(s) !== undefined, true)
+  if (checksQuorum) yield { at: timers.quorum, command: `check-quorum ${s.id}` }
   yield { at: timers.heartbeat, command: heartbeatCommand(m, s) }
 }
 
 const nextDue = (engine: Engine, m: RaftMoment, { flights, now, timers }: Omit<Schedule, "next">): Due | undefined => {
   const dueOf = (flight: Flight): number => flights.get(flight.id)!.due
-  const all = m.ids.flatMap((id) => m.down.has(id) ? [] : [...dueAt(engine, m, m.servers.get(id)!, timers.get(id)!, now)])
+  const all = m.ids.filter((id) => !m.down.has(id))
+    .flatMap((id) => [...dueAt(engine, m, m.servers.get(id)!, timers.get(id)!, now)])
   if (m.inFlight.length > 0) {
     const first = m.inFlight.reduce((a, b) => dueOf(b) < dueOf(a) ? b : a)
     all.unshift({ at: dueOf(first), command: arrivalCommand(engine, m, first) })

@@ -6,8 +6,6 @@ import { kv } from "../../../tools/linearizability/models/kv.ts"
 
 export interface Judgement {
   readonly verdict: Verdict
-  /** Why the history is not linearizable. */
-  readonly reason: string | undefined
   /** The rows of the history that contradict each other. */
   readonly core: ReadonlyArray<number>
 }
@@ -18,5 +16,5 @@ const TIMEOUT_MS = 500
 export const judge = (history: ReadonlyArray<Operation>): Judgement => {
   const { keys, verdict } = checkLinearizable(history, kv, { timeoutMs: TIMEOUT_MS })
   const explanation = keys.find((key) => key.verdict === "illegal")?.explanation
-  return { verdict, reason: explanation?.reason, core: explanation?.core ?? [] }
+  return { verdict, core: explanation?.core ?? [] }
 }

@@ -74,6 +74,16 @@ describe.skipIf(chromium === undefined)("the playground's cluster", () => {
     expect(await statuses(page)).toEqual(["follower", "leader", "learner"])
   })
 
+  it("marks the stale read that a bug allows, and finds the history not linearizable", async () => {
+    const first = ["servers 3", "elect s1 by s2", "replicate s1 to s2 s3", "propose s1 x", "replicate s1 to s2 s3"]
+    const second = ["elect s2 by s3", "replicate s2 to s3", "propose s2 y", "replicate s2 to s3"]
+    const page = await open({ scenario: [...first, ...second, ""].join("\n"), mutant: "Q02" })
+    await page.keyboard.press("End")
+    await press(page, "Read")
+    expect(await page.textContent(".cluster-verdict")).toBe("✕ not linearizable")
+    expect(await page.locator(".cluster-history div").first().textContent()).toBe("✕ read → x")
+  })
+
   it("shows a client's session and history, in which a retried append counts once", async () => {
     const page = await withLeader()
     await press(page, "Clients")
