@@ -131,6 +131,7 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
   const isPlain = configuration.voters.length === 1 && configuration.voters[0]!.length === m.ids.length
   const members = viewer.members.length === 0 ? "none yet" : configurationLabel(configuration)
   const isNarrow = columns > cells(WIDE_CELL)
+  const isAtEnd = first === latest
   const marks = width < 380 ? "● match ▲ next" : "● matchIndex ▲ nextIndex"
   return (
     <section class="panel cluster-logs" ref={panel} data-dense={m.ids.length > 5} data-narrow={isNarrow}>
@@ -142,7 +143,7 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
         {latest > 1 && (
           <>
             <button aria-label="Earlier entries" disabled={first === 1} onClick={() => page(2 - columns)}>‹</button>
-            <button aria-label="Later entries" disabled={first === latest} onClick={() => page(columns - 2)}>›</button>
+            <button aria-label="Later entries" disabled={isAtEnd} onClick={() => page(columns - 2)}>›</button>
           </>
         )}
       </header>

@@ -4,8 +4,9 @@ import { chromium, usePlayground } from "./usePlayground.ts"
 
 const row = ".cluster-row"
 
+/** By keyboard, which also spares the frames that a click waits for. */
 const press = (page: Page, name: string): Promise<void> =>
-  page.locator(row).getByRole("button", { name, exact: true }).click()
+  page.press(`${row} button:text-is("${name}"), ${row} button[aria-label="${name}"]`, "Enter")
 
 const statuses = (page: Page): Promise<Array<string>> =>
   page.evaluate(`[...document.querySelectorAll("${row} [data-server]")].map((server) => server.dataset.status)`)
