@@ -1,0 +1,131 @@
+import type { Page } from "playwright-core"
+import { describe, expect, it } from "vitest"
+import { fragmentOf } from "../../../../check/playground/page/frame/link.ts"
+import { chromium, usePlayground } from "./usePlayground.ts"
+import { userOf } from "./user.ts"
+
+const forked = "servers 3\ntimeout s1\nmark here\ncrash s2\ncrash s3\nback to here\ncrash s1\n"
+
+const shownStep = (page: Page) => page.locator(".timeline-diagram svg").getAttribute("aria-label")
+
+/** The panels and controls that reach beyond the window, to the side or also below. */
+const outOfView = (page: Page, mayScrollDown: boolean) =>
+  page.$$eval(".top-bar :is(button, select), .panel, .areas > :not(.area-checker)", (elements, mayScrollDown) =>
+    elements.filter((element) => {
+      const { bottom, height, left, right } = element.getBoundingClientRect()
+      return height < 15 || left < 0 || right > innerWidth || (!mayScrollDown && bottom > innerHeight)
+    }).map((element) => element.className || element.textContent), mayScrollDown)
+
+describe.skipIf(chromium === undefined)("the playground's frame", { timeout: 120_000 }, () => {
+  const open = usePlayground()
+
+  it("has every panel in view from 1366 × 768 on, and stacks them on a tablet", async () => {
+    const page = await open()
+    const user = await userOf(page)
+    for (const scenario of [undefined, "servers 9\nelect s1 by s2 s3 s4 s5", "model shards-move"]) {
+      if (scenario !== undefined) expect(await user.paste(scenario)).toBeUndefined()
+      for (const [width, height] of [[1366, 768], [1366, 650], [1920, 1080], [820, 1180]] as const) {
+        await page.setViewportSize({ width, height })
+        await expect.poll(() => outOfView(page, width < 1000), { timeout: 20_000 }).toEqual([])
+      }
+    }
+  })
+
+  it("moves through steps and branches by keyboard", async () => {
+    const page = await open({ scenario: forked })
+    for (
+      const [key, step] of [
+        ["End", "Step 3: crash s3"],
+        ["ArrowLeft", "Step 2: crash s2"],
+        ["ArrowDown", "Step 2: crash s1"],
+        ["Home", "Step 0: the start"],
+        ["Shift+ArrowRight", "Step 1: timeout s1"],
+        ["ArrowRight", "Step 2: crash s1"],
+        ["ArrowUp", "Step 2: crash s2"]
+      ] as const
+    ) {
+      await page.keyboard.press(key)
+      expect(await shownStep(page), key).toBe(step)
+    }
+  })
+
+  it("starts a cluster, acts in it and opens the help without a mouse", async () => {
+    const page = await open()
+    const press = async (...keys: Array<string>) => {
+      for (const key of keys) await page.keyboard.press(key)
+    }
+    await press("n", "ArrowDown", "Tab", "ArrowUp", "Tab", "Space", "Enter", "3")
+    for (let tabs = 0; await page.locator(`:focus[data-command="crash s3"]`).count() === 0; tabs++) {
+      expect(tabs).toBeLessThan(80)
+      await press("Tab")
+    }
+    await press("Enter", "?")
+    expect(await page.getByRole("dialog").textContent()).toContain("Previous or next branch")
+    await press("Home", "Escape")
+    await page.getByRole("dialog").waitFor({ state: "detached" })
+    const text = await (await userOf(page)).scenarioText()
+    for (const line of ["servers 5", "first s1 s2 s3 s4", "pre-vote", "crash s3"]) expect(text.split("\n")).toContain(line)
+  })
+
+  it("gives each key to one button", async () => {
+    const page = await open({ scenario: "servers 3\nelect s1 by s2" })
+    for (const step of ["Home", "End"]) {
+      await page.keyboard.press(step)
+      const keys = await page.$$eval("[aria-keyshortcuts]", (all) => all.map((one) => one.ariaKeyShortcuts.toLowerCase()))
+      expect(keys).toContain("l")
+      expect(keys).toEqual([...new Set(keys)])
+    }
+  })
+
+  it("keeps the future in a link, and names the mutant chosen last", async () => {
+    const page = await open({ scenario: forked, mutant: "C01" })
+    await page.keyboard.press("Shift+ArrowRight")
+    const linked = await open({ hash: new URL(await (await userOf(page)).link()).hash })
+    expect(await shownStep(linked)).toBe("Step 1: timeout s1")
+    await linked.keyboard.press("End")
+    expect(await shownStep(linked)).toBe("Step 3: crash s3")
+    expect(await (await userOf(linked)).scenarioText()).toMatch(/^mutant C01\nservers 3\n/)
+  })
+
+  it("reopens a run of a lesson inside that lesson", async () => {
+    const page = await open()
+    await page.keyboard.press("End")
+    const lesson = await page.locator(".area-lesson").textContent()
+    const linked = await open({ scenario: "servers 1", hash: new URL(await (await userOf(page)).link()).hash })
+    expect(await linked.locator(".area-lesson").textContent()).toBe(lesson)
+  })
+
+  it("gives one line with the place for a bad link or scenario, as text, and keeps the run", async () => {
+    const page = await open({ scenario: forked, hash: "#run=AAAA" })
+    const user = await userOf(page)
+    expect(await page.getByRole("alert").textContent()).toMatch(/^link: the text after "run="/)
+    const before = await user.scenarioText()
+    for (
+      const [linked, line] of [
+        [{ text: "servers 3\ntimeout s1\n<b>bold</b>" }, /^link:3: .*<b>bold<\/b>/],
+        [{ text: "servers 3\nrestart s7" }, /^link:2: .*s7/],
+        [{ text: "\nmutant X99\nservers 3" }, /^link:2: .*X99/],
+        [{ text: "" }, /^link:1: /],
+        [{ text: "servers 3", lesson: "constructor" }, /^link: no lesson constructor/],
+        [{ text: "servers 3", step: 4 }, /^link: "step=4" is past the last step/]
+      ] as const
+    ) {
+      expect(await user.follow(page.url().split("#")[0] + await fragmentOf(linked))).toMatch(line)
+      await page.getByRole("button", { name: "Dismiss" }).click()
+      expect(await user.scenarioText()).toBe(before)
+    }
+    expect(await user.paste("servers 3\n\nheartbeat s1")).toMatch(/^scenario:3: [^\n]+$/)
+  })
+
+  it("folds the heartbeats of a run of 2,000 steps, and draws only the columns in view", async () => {
+    const page = await open()
+    const user = await userOf(page)
+    const round = "heartbeat s1\ndeliver AppendEntriesRequest s1->s2\ndeliver AppendEntriesResponse s2->s1\n"
+    await user.paste(`servers 2\nelect s1 by s2\nreplicate s1 to s2\n${round.repeat(665)}`)
+    expect(await shownStep(page)).toMatch(/^Steps \d to 2000: heartbeats/)
+    await user.paste(`servers 2\n${"crash s1\nrestart s1\n".repeat(1000)}`)
+    expect(await page.locator(".timeline-column").count()).toBeLessThan(100)
+    await page.locator(".timeline-column").nth(-2).click()
+    expect(await shownStep(page)).toBe("Step 1999: crash s1")
+  })
+})
