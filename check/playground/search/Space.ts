@@ -56,9 +56,10 @@ export const spaceOfModel = (spec: ModelSpec): Space => ({
 
 /** The bounds that a search from a moment tries, in this order. */
 const growingBounds: ReadonlyArray<Bounds> = [
-  { requests: 1, heartbeats: 1, reads: 1 },
   { terms: 1 },
   { terms: 1, recover: true },
+  { requests: 1, heartbeats: 1 },
+  { heartbeats: 1, reads: 1 },
   { heartbeats: 1, snapshots: 1, restarts: 1, recover: true },
   { terms: 1, requests: 1, heartbeats: 1, restarts: 1, reads: 1, recover: true },
   { terms: 3, recover: true }

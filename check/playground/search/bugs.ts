@@ -9,7 +9,7 @@ export interface Bug extends Mutant {
 }
 
 /** Mutants that only prevent progress are left out: the page checks no liveness. */
-export const offeredBugs = ({ models, mutants }: Pick<Data, "models" | "mutants">): ReadonlyArray<Bug> =>
+export const offeredBugs = ({ models, mutants }: Data): ReadonlyArray<Bug> =>
   mutants.flatMap((mutant) => {
     const shownBy = mutant.expected.find(({ model, name }) => model in models && name in invariantTexts)
     return shownBy === undefined ? [] : [{ ...mutant, shownBy }]
@@ -23,6 +23,7 @@ const topics: ReadonlyArray<readonly [RegExp, string]> = [
   [/^(S|IS)/, "Snapshots"],
   [/^M/, "Membership changes"],
   [/^(Q|T\d)/, "Reads and leases"],
+  [/^LK/, "Locks"],
   [/^[KL]/, "Client sessions"],
   [/^[GH]/, "Shards"],
   [/^TX/, "Transactions"]
@@ -36,12 +37,12 @@ const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
     "split-vote", "election", "replication", "backup", "restart", "figure-8", "pre-vote", "check-quorum", "install",
     "chunks", "one-to-three", "transfer", "read", "lease", "one-of-two", "save-then-send", "served-read-rounds"
   ],
-  "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends"],
+  "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends", "locks"],
   "src/shards": ["shards-move", "shards-there-and-back", "shards-ahead", "transactions", "transactions-faults"]
 }
 
 /** The models that exercise these rule files. */
-export const modelsFor = ({ models }: Pick<Data, "models">, files: ReadonlyArray<string>): ReadonlyArray<OfferedModel> =>
+export const modelsFor = ({ models }: Data, files: ReadonlyArray<string>): ReadonlyArray<OfferedModel> =>
   Object.entries(modelsByDirectory)
     .flatMap(([directory, names]) => files.some((file) => file.startsWith(directory)) ? names : [])
     .map((name) => models[name]!)

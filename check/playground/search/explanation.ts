@@ -1,10 +1,18 @@
 /** Sentences about a counterexample: what the bug changed in a step, and what was lost in the end. */
+import { entries } from "../../../src/kv/Table.ts"
 import type { Entry, Log, Server } from "../../../src/raft/Server.ts"
 import { invariantTexts } from "../../models/invariantTexts.ts"
+import type { Promised } from "../../models/kv/KV.ts"
+import { mapText, replyText } from "../../models/kv/Notation.ts"
+import { promised as promisedByStore } from "../../models/kv/Properties.ts"
+import type { KVWorld } from "../../models/kv/ReplicatedKV.ts"
 import { stateLinesOf } from "../../models/ModelRun.ts"
+import type { ModelMoment } from "../../models/ModelRun.ts"
 import { entriesOf, entryOf } from "../../models/raft/Log.ts"
 import { boxes, contents, snapshotText } from "../../models/story/Notation.ts"
 import type { Moment, RaftMoment } from "../../models/Stepper.ts"
+import { promised as promisedByShards } from "../../models/shards/Properties.ts"
+import type { ShardedWorld } from "../../models/shards/ShardedKV.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
 
 const same = (a: unknown, b: unknown): boolean => a === b || canonical(a ?? null) === canonical(b ?? null)
@@ -24,6 +32,9 @@ const shown = (value: unknown): string => {
 /** The fields in which two values differ: `matchIndex.s2 is 3 instead of 0`. */
 const fieldDifferences = (path: string, actual: unknown, correct: unknown): Array<string> => {
   if (same(actual, correct)) return []
+  if (Array.isArray(actual) && Array.isArray(correct) && actual.length === correct.length && isRecord(actual[0])) {
+    return actual.flatMap((item, n) => fieldDifferences(`${path}[${n}]`, item, correct[n]))
+  }
   if (!isRecord(actual) || !isRecord(correct) || "pages" in actual) {
     return [`${path} is ${shown(actual)} instead of ${shown(correct)}`]
   }
@@ -55,28 +66,54 @@ const raftDifferences = (actual: RaftMoment, correct: RaftMoment): Array<string>
     if (read.answeredAt !== actual.depth || correct.reads[n]?.answeredAt !== undefined) return []
     return [`${read.leader} replies to a read that correct rules keep waiting`]
   })
+  const states = actual.ids.flatMap((id) => serverDifferences(actual.servers.get(id)!, correct.servers.get(id)!))
   return [
-    ...actual.ids.flatMap((id) => serverDifferences(actual.servers.get(id)!, correct.servers.get(id)!)),
-    ...messageDifferences(sent(actual), sent(correct)),
+    ...(states.length > 0 ? states : messageDifferences(sent(actual), sent(correct))),
     ...reads,
     ...[...actual.clients].flatMap(([n, client]) => fieldDifferences(`c${n}`, client, correct.clients.get(n)))
   ]
 }
 
+/** The parts of the state's lines that `others` lacks, each with the first words of its line. */
+const partsMissingIn = (lines: ReadonlyArray<string>, others: ReadonlyArray<string>): string | undefined => {
+  const subjectOf = (line: string): string => line.split("; ")[0]!
+  return lines.filter((line) => !others.includes(line)).map((line) => {
+    const shared = others.find((other) => subjectOf(other) === subjectOf(line))?.split("; ").slice(1) ?? []
+    return `“${line.split("; ").filter((part) => !shared.includes(part)).join("; ")}”`
+  }).join(", ") || undefined
+}
+
+/** In a model of the key-value store, an entry is judged when it enters the log, before any server applies it. */
+const storeDifferences = ({ ghost: actual }: KVWorld, { ghost: correct }: KVWorld): Array<string> => {
+  if (!same(actual.answers, correct.answers)) {
+    const [reply, correctReply] = [actual, correct].map(({ answers }) => answers.slice(-1).map(replyText).join())
+    return [`the new log entry gets the reply “${reply}” instead of “${correctReply}”`]
+  }
+  const [store, correctStore] = [mapText(actual.kv), mapText(correct.kv)]
+  return store === correctStore ? [] : [`the log leads to the store “${store}” instead of “${correctStore}”`]
+}
+
+const modelDifferences = (actual: ModelMoment, correct: ModelMoment): Array<string> => {
+  if (same(actual.world, correct.world)) return []
+  const [ours, theirs] = [stateLinesOf(actual), stateLinesOf(correct)]
+  const [extra, missing] = [partsMissingIn(ours, theirs), partsMissingIn(theirs, ours)]
+  if (extra !== undefined && missing !== undefined) return [`the state has ${extra} instead of ${missing}`]
+  if (extra !== undefined) return [`the state wrongly has ${extra}`]
+  if (missing !== undefined) return [`the state lacks ${missing}`]
+  const [world, correctWorld] = [actual.world.actors[0], correct.world.actors[0]]
+  const store = actual.spec.layer === "kv" ? storeDifferences(world as KVWorld, correctWorld as KVWorld) : []
+  return store.length > 0 ? store : fieldDifferences("state", actual.world, correct.world)
+}
+
 /** How a step differs from the same step under the correct rules. Empty if it does not. */
 export const differences = (actual: Moment, correct: Moment): ReadonlyArray<string> => {
-  const found: Array<string> = []
-  if (actual.kind === "raft" && correct.kind === "raft") found.push(...raftDifferences(actual, correct))
-  if (actual.kind === "model" && correct.kind === "model" && !same(actual.world, correct.world)) {
-    const [ours, theirs] = [stateLinesOf(actual), stateLinesOf(correct)]
-    const only = (lines: ReadonlyArray<string>, others: ReadonlyArray<string>): string =>
-      lines.filter((line) => !others.includes(line)).map((line) => `“${line.trim()}”`).join(", ") || "nothing"
-    found.push(`the result is ${only(ours, theirs)} instead of ${only(theirs, ours)}`)
-  }
+  const found = actual.kind === "raft"
+    ? raftDifferences(actual, correct as RaftMoment)
+    : modelDifferences(actual, correct as ModelMoment)
   if (found.length > 0) return found
   // A rule that only decides whether to reply changes no state.
   return actual.violated.filter((name) => !correct.violated.includes(name))
-    .map((name) => `the state is the same, but with the correct rules it satisfies ${name}`)
+    .map((name) => `the changed rule decides differently in this state; with the correct rule, ${name} holds`)
 }
 
 const entryText = (entry: Entry, index: number): string => {
@@ -124,7 +161,18 @@ const raftLoss = (moment: RaftMoment, name: string): string | undefined => {
   return undefined
 }
 
+const promisedAt = ({ spec, world: { actors: [world] } }: ModelMoment): Promised =>
+  spec.layer === "kv" ? promisedByStore(world as KVWorld) : promisedByShards(world as ShardedWorld)
+
+/** The change that clients can observe, and that no single key-value store would make. */
+const storeLoss = (moment: ModelMoment): string | undefined => {
+  const [before, now] = [promisedAt(moment.parent ?? moment), promisedAt(moment)]
+  const [old, data] = [before, now].map((each) => `{${entries(each.data).map((pair) => pair.join("=")).join(", ")}}`)
+  if (old === data) return undefined
+  return `Clients see the store change from ${old} to ${data}, which no pending call explains.`
+}
+
 /** What the violation of an invariant at this moment has cost. */
 export const lossAt = (moment: Moment, name: string): string =>
-  (moment.kind === "raft" ? raftLoss(moment, name) : undefined) ??
+  (moment.kind === "raft" ? raftLoss(moment, name) : name === "RefinesKV" ? storeLoss(moment) : undefined) ??
     `This guarantee is lost: ${invariantTexts[name] ?? name}`

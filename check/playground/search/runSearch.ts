@@ -13,10 +13,14 @@ import { after, spaceOfModel, spacesFrom } from "./Space.ts"
 import type { Space } from "./Space.ts"
 
 /** Bytes. A model of the table is finite and must fit; the future of a moment often is far larger. */
-const memoryLimits = { model: 2 ** 29, moment: 2 ** 26 }
+const memoryLimits = { model: 2 ** 29, moment: 2 ** 25 }
 
 /** The properties whose violation ends the search. A goal to reach is the violation of its negation. */
-const propertiesFor = ({ model, root }: Space, goal: Goal | undefined, known: ReadonlyArray<string>) => {
+const propertiesFor = (
+  { model, root }: Space,
+  goal: Goal | undefined,
+  known: ReadonlyArray<string>
+): Space["model"]["properties"] => {
   if (goal === undefined) return model.properties.filter(({ name }) => !known.includes(name))
   if ("violates" in goal) {
     const named = model.properties.filter(({ name }) => name === goal.violates)
@@ -60,7 +64,8 @@ export const runSearch = async (
   const spaces = "setup" in from ? spacesFrom(here!, bounds) : from.values().map(spaceOfModel)
   const explorations: Array<Exploration> = []
   for (const whole of spaces) {
-    const model = { ...whole.model, properties: propertiesFor(whole, goal, here?.violated ?? []), mustReach: [] }
+    const properties = propertiesFor(whole, goal, here?.violated ?? [])
+    const model = { ...whole.model, properties, mustReach: [] }
     const now = (states: number, depth: number, status: Exploration["status"]): Exploration =>
       ({ name: whole.name, bounds: whole.bounds, states, depth, status })
     report([...explorations, now(0, 0, "running")])

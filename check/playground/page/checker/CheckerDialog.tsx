@@ -40,8 +40,10 @@ const Explorations = ({ explorations }: { readonly explorations: ReadonlyArray<E
 )
 
 /** The table above the sentence lists the bounds. */
-const verdictText = ({ summary, verdict }: Outcome): string =>
-  verdict === "exhausted" ? summary.replace(/these bounds: .*/, "the bounds above. Longer runs were not checked.") : summary
+const verdictText = ({ summary }: Outcome): string =>
+  summary.replace(/these bounds: .*/, "the bounds above. Runs beyond them were not checked.")
+
+const focus = (button: HTMLButtonElement | null): void => button?.focus()
 
 const SearchForm = (): JSX.Element => {
   const { edits, engine, mutant, node: { moment } } = useSession()
@@ -52,15 +54,16 @@ const SearchForm = (): JSX.Element => {
   const [invariant, setInvariant] = useState("")
   const suite = modelsFor(data, files.length === 0 ? ["src/raft"] : files)
   const model = data.models[name]
-  const offered = Object.values(data.models).filter((each) => each.distinct !== undefined || each.name === bug?.shownBy.model)
+  const offered = Object.values(data.models)
+    .filter((each) => each.distinct !== undefined || each.name === bug?.shownBy.model)
+  const rules = files.length > 0 ? "your edited rules" : mutant ? `the rules with bug ${mutant}` : "the correct rules"
   const expected = bug?.shownBy.model === name ? bug.shownBy.name : undefined
   const goal = (violates: string | undefined): Goal | undefined => violates ? { violates } : undefined
   return (
     <div class="checker-form">
       <p>
-        The model checker runs {files.length > 0 ? "your edited rules" : mutant ? `the rules with bug ${mutant}` : "the correct rules"}
-        {" "}in every order of events, with lost, delayed and duplicated messages, up to fixed bounds. If an invariant
-        can be violated, the page plays a shortest run that violates it.
+        The model checker runs <b>{rules}</b> in every order of events, with lost, delayed and duplicated messages, up
+        to fixed bounds. If an invariant can be violated, the page plays a shortest run that violates it.
       </p>
       <fieldset disabled={stop !== undefined}>
         <section>
@@ -79,7 +82,7 @@ const SearchForm = (): JSX.Element => {
           </select>
           <p class="muted">
             {model === undefined ? "Each model is a small cluster in one situation." : `In this model: ${model.about}.`}
-            {expected === undefined ? " All invariants are checked." : ` The search looks for a violation of ${expected}.`}
+            {expected === undefined ? " All invariants are checked." : ` The search checks ${expected}.`}
             {" "}A counterexample replaces the run on screen.
           </p>
           <button
@@ -92,12 +95,12 @@ const SearchForm = (): JSX.Element => {
         </section>
         <section>
           <h3>From the step on screen</h3>
-          <select aria-label="Invariant" value={invariant} onChange={({ currentTarget }) => setInvariant(currentTarget.value)}>
+          <select aria-label="Invariant" value={invariant} onChange={(e) => setInvariant(e.currentTarget.value)}>
             <option value="">Any invariant that still holds</option>
             {engine.invariantsAt(moment).map((each) => <option key={each} value={each}>{each}</option>)}
           </select>
           <p class="muted">
-            {invariantTexts[invariant] ?? `The search starts with the state and the messages in flight of step ${moment.depth}.`}
+            {invariantTexts[invariant] ?? `The search starts at step ${moment.depth}, with its messages in flight.`}
             {" "}A counterexample becomes a branch of your run.
           </p>
           <button onClick={() => check({ from: moment, goal: goal(invariant) })}>Search from here</button>
@@ -108,7 +111,7 @@ const SearchForm = (): JSX.Element => {
         {stop !== undefined && (
           <>
             <progress aria-label="Searching" />
-            <button ref={(button) => button?.focus()} onClick={stop}>Stop</button>
+            <button ref={focus} onClick={stop}>Stop</button>
           </>
         )}
         {outcome !== undefined && verdictText(outcome)}

@@ -6,8 +6,12 @@ import { bugEffectAt } from "./bugEffect.ts"
 import { dismissCounterexample, playCounterexample } from "./store.ts"
 import type { Counterexample } from "./store.ts"
 
+interface Props {
+  readonly counterexample: Counterexample
+}
+
 /** The model checker's finding: the step at which the bug acts, and the step at which something is lost. */
-export const CounterexampleStrip = ({ counterexample }: { readonly counterexample: Counterexample }): JSX.Element | null => {
+export const CounterexampleStrip = ({ counterexample }: Props): JSX.Element | null => {
   const session = useSession()
   const { end, found } = counterexample
   const path = pathTo(end)

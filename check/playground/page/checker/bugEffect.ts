@@ -36,7 +36,7 @@ const compare = (engine: Engine, moment: Moment, before: Comparison | undefined)
   }
   const correct = before?.correct ? engine.step(before.correct, moment.line).at(-1)! : engine.begin(moment.setup)
   const found = engine.differences(moment, correct)
-  return found.length === 0 ? { correct } : { effect: `${found.slice(0, 2).join("; ")}.` }
+  return found.length === 0 ? { correct } : { effect: `${found.slice(0, 2).join("; ").replace(/^the /, "The ")}.` }
 }
 
 /** What the changed rules do wrong at this moment, if it is the first of its run at which they differ. */

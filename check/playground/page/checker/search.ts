@@ -26,7 +26,8 @@ export const search = (
   })
   const result = job.result.then((ending): Outcome => {
     if ("result" in ending) return ending.result
-    const explorations = latest.map((each): Exploration => each.status === "running" ? { ...each, status: "stopped" } : each)
+    const explorations = latest
+      .map((each) => each.status === "running" ? { ...each, status: "stopped" as const } : each)
     if ("error" in ending) return { verdict: "error", summary: ending.error.split("\n")[0]!, explorations }
     const reason = ending.stopped === "user" ? "was stopped" : `made no progress for ${silenceSeconds} seconds`
     const summary = `Undecided: the search ${reason} after ${statesOf(explorations)}.`

@@ -1,6 +1,5 @@
 /** The state of the model checker's dialog, and of the counterexample on screen. */
 import { useLayoutEffect, useReducer } from "preact/hooks"
-import { counted } from "../../search/Search.ts"
 import type { Exploration, Found, Outcome } from "../../search/Search.ts"
 import { data } from "../engine/data.ts"
 import { act, endOf, getSession, goTo, open, pathTo, setPlaying, subscribe } from "../session/session.ts"
@@ -73,8 +72,8 @@ const openStart = ({ edits, mutant }: Session, { explorations, start }: Found): 
   const { about, name } = data.models[explorations.at(-1)!.name]!
   const { root } = getSession()
   const steps = start.commands.length
-  const setup = steps === 0 ? "" : `The first ${counted(steps, "step")} of this run set the model up. `
-  root.comment = `Model ${name}: ${about}. ${setup}The model checker tried all orders of events from there.`
+  const setup = steps === 0 ? "" : `Its setup ends at step ${steps}. `
+  root.comment = `Model ${name} (${about}). ${setup}The model checker found the rest of this run.`
   goTo(endOf(root))
   return true
 }

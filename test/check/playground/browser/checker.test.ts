@@ -1,0 +1,116 @@
+import type { Page } from "playwright-core"
+import { describe, expect, it } from "vitest"
+import { offeredBugs } from "../../../../check/playground/search/bugs.ts"
+import { playgroundData } from "../../../support/Playground.ts"
+import { chromium, usePlayground } from "./usePlayground.ts"
+
+const data = await playgroundData()
+
+/** All bugs and models take minutes, so they run only with LOCKSTEP_SWEEP=1. */
+const isSweep = process.env["LOCKSTEP_SWEEP"] === "1"
+const bugs = offeredBugs(data).filter(({ id }) => isSweep || ["C01", "C10", "Q02", "K08", "G07", "TX1"].includes(id))
+const sample = ["split-vote", "figure-8", "lease-new-leader", "kv-retry", "shards-move", "transactions-chain"]
+const models = Object.values(data.models)
+  .filter(({ distinct, name }) => distinct !== undefined && (isSweep || sample.includes(name)))
+
+const firstVote = "servers 3\ntimeout s1\ndeliver RequestVoteRequest s1->s2\n"
+
+const searchModel = async (page: Page, model?: string): Promise<void> => {
+  await page.click(".checker-button")
+  if (model !== undefined) await page.selectOption("[aria-label=Model]", model)
+  await page.click("text=Search the model")
+}
+
+const text = async (page: Page, selector: string): Promise<string> =>
+  await page.locator(selector).textContent({ timeout: 0 }) ?? ""
+
+/** Replaces a part of the rule that granted the vote, and returns the line number of that part. */
+const applyEdit = async (page: Page, from: RegExp, to: string): Promise<number> => {
+  await page.keyboard.press("End")
+  await page.click("text=Edit this rule")
+  const rule = await page.inputValue(".why-editor textarea")
+  await page.fill(".why-editor textarea", rule.replace(from, to))
+  await page.click("text=Apply and replay")
+  return data.texts["src/raft/Election.ts"]!.split("\n").findIndex((line) => from.test(line)) + 1
+}
+
+describe.skipIf(chromium === undefined)("the playground's model checker", () => {
+  const open = usePlayground()
+
+  it("reaches the pinned number of states of the models that it offers", async () => {
+    const page = await open()
+    await page.click(".checker-button")
+    for (const { distinct, name } of models) {
+      await page.selectOption("[aria-label=Model]", name)
+      await page.click("text=Search the model")
+      expect(await text(page, ".checker-status[data-verdict]"), name)
+        .toContain(`no violation in ${distinct!.toLocaleString("en")} states, within the bounds above`)
+    }
+  })
+
+  it("finds the bugs that it offers, and marks where each acts and what is lost", async () => {
+    const page = await open()
+    const stories: Record<string, string> = {}
+    for (const { id, shownBy } of bugs) {
+      await page.selectOption(".checker-picker select", id)
+      await searchModel(page)
+      expect(await text(page, ".checker-strip h2, .checker-status:not([data-verdict=found])[data-verdict]"), id)
+        .toContain(`✗ ${shownBy.name}`)
+      await page.click(".checker-loss button")
+      expect(await text(page, ".checker-loss b"), id).toBe(await text(page, ".why-depth"))
+      expect(await page.locator(".checker-cause").count(), id).toBe(1)
+      stories[id] = await text(page, ".checker-strip")
+    }
+    expect(stories).toMatchObject({
+      C01: expect.stringMatching(/s1\.commitIndex is 1 instead of 0.*committed entry 1 .* is lost: s3 leads term 4/),
+      C10: expect.stringMatching(/commitIndex is \d instead of \d.*is lost at s\d/),
+      Q02: expect.stringMatching(/replies to a read that correct rules keep waiting.*stale read/),
+      K08: expect.stringMatching(/instead of “.*EXPIRED.*from \{k=x\} to \{k=xx\}/),
+      G07: expect.stringContaining("from {k1=x} to {}")
+    })
+  })
+
+  it("plays a counterexample from the step on screen, and pauses at the violation", async () => {
+    const page = await open({ scenario: `${firstVote}timeout s3\n`, mutant: "E07" })
+    await page.keyboard.press("End")
+    await page.click(".checker-button")
+    await page.selectOption("[aria-label=Invariant]", "VoteOnce")
+    await page.click("text=Search from here")
+    expect(await text(page, ".checker-loss [aria-current] b")).toBe("Step 4")
+    expect(await page.getByRole("button", { name: "Pause" }).count()).toBe(0)
+  })
+
+  it("is undecided when it is stopped", async () => {
+    const page = await open()
+    await searchModel(page)
+    await page.click(".checker-status button")
+    expect(await text(page, ".checker-status[data-verdict=undecided]")).toMatch(/^Undecided: the search was stopped/)
+  })
+
+  it("finds the violation that an edit causes", async () => {
+    const page = await open({ scenario: firstVote })
+    await applyEdit(page, /const voteFree = .*/, "const voteFree = true")
+    await page.waitForSelector(".why-editor", { state: "detached", timeout: 0 })
+    await searchModel(page)
+    expect(await text(page, ".checker-strip")).toMatch(/VoteOnce.*the bug acts.*votedFor is s\d instead of s\d/)
+  })
+
+  it.each([
+    ["cannot be parsed", "const voteFree = = 1", /Unexpected token/],
+    ["throws in this run", "const voteFree = s.nothing.here", /undefined/],
+    ["throws only in other runs", "const voteFree = s.votedFor === null || s.nothing.here", /undefined/],
+    ["loops for ever", "while (true); const voteFree = true", /does not terminate/],
+    ["recurses for ever", "const f = () => f() + 1; const voteFree = f()", /stack|does not terminate/],
+    ["never returns from a built-in", "const voteFree = /^(a+)+$/.test('a'.repeat(99) + 'b')", /did not return/]
+  ])("refuses an edit that %s, with its place, and goes on", async (_, line, reason) => {
+    const page = await open({ scenario: firstVote })
+    const place = await applyEdit(page, /const voteFree = .*/, line)
+    const error = await text(page, ".why-editor-actions [role=alert]")
+    expect(error).toContain(`src/raft/Election.ts:${place}:`)
+    expect(error).toMatch(reason)
+    await page.click("text=Cancel")
+    await page.keyboard.press("ArrowLeft")
+    expect(await text(page, ".why-depth")).toBe("Step 1")
+    expect(await page.inputValue(".checker-picker select")).toBe("")
+  })
+})
