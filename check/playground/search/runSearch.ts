@@ -74,7 +74,9 @@ export const runSearch = async (
       progressInterval: 100,
       onProgress: ({ level, states }) => report([...explorations, now(states, level, "running")])
     })
-    const violation = violations.find((each) => each.kind === "property")
+    // A restart that prepares the search is a step too, and the explorer has not seen it.
+    const early = here && space.root.violated.find((name) => properties.some((each) => each.name === name))
+    const violation = early ? { name: early, trace: [] } : violations.find((each) => each.kind === "property")
     const crash = violations.find((each) => each.kind === "crash")
     if (violation === undefined && crash !== undefined) throw new Error(crash.error)
     explorations.push(now(distinct, depth, violation !== undefined ? "found" : complete ? "complete" : "memory limit"))

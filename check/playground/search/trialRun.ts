@@ -22,15 +22,16 @@ const untilImpossible = (run: () => void): void => {
 /** Replays `run`, and walks at random through the models. Throws the first error of a rule; the rules need probes. */
 export const trialRun = (
   { models, run }: { readonly run: Run; readonly models: ReadonlyArray<ModelSpec> },
-  report: (model: string) => void
+  report: (stage: string) => void
 ): void => {
+  report("run")
   untilImpossible(() => after(begin(run.setup), run.commands))
   const random = new Random(1)
   for (const spec of models) {
-    report(spec.name)
     untilImpossible(() => {
       const model = modelOfRun(spec)
       for (let walk = 0; walk < walksPerModel; walk++) {
+        report(spec.name)
         let next = successors(model, model.root)
         for (let n = 0; n < stepsPerWalk && next.length > 0; n++) {
           next = successors(model, next[random.below(next.length)]!.world)

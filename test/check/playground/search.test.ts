@@ -72,9 +72,13 @@ describe("a search of the playground", () => {
   })
 
   it("keeps the messages that correct rules would ignore, if the rules react to them", async () => {
-    const from = run("timeout s1", "deliver RequestVoteRequest s1->s2")
-    const outcome = await found({ from, goal: { violates: "VotesAreCast" }, bounds: { terms: 1 } }, "E09")
-    expect(outcome.commands).toContain("deliver RequestVoteResponse s2->s1 #1")
+    const pruned = { ...data.models["zoo-late-vote"]!, prune: true }
+    expect((await found({ from: [pruned], goal: { violates: "ElectionSafety" } }, "E09")).name).toBe("ElectionSafety")
+  })
+
+  it("reports a violation by the restart that precedes it", async () => {
+    const request = { from: run("timeout s1", "crash s1"), goal: { violates: "RestartKeeps" } }
+    expect((await found({ ...request, bounds: { recover: true } }, "E01")).commands).toEqual(["restart s1"])
   })
 
   it("loses a committed entry from the middle of Figure 8 with C01, and not with the correct rules", async () => {

@@ -5,7 +5,7 @@ import { runTo } from "../../search/Run.ts"
 import { statesOf } from "../../search/Search.ts"
 import type { Exploration, Outcome, Request } from "../../search/Search.ts"
 import { getSession } from "../session/session.ts"
-import { inWorker, silenceSeconds } from "./worker.ts"
+import { inWorker } from "./worker.ts"
 import type { Job } from "./worker.ts"
 
 export interface Question extends Omit<Request, "from"> {
@@ -29,8 +29,7 @@ export const search = (
     const explorations = latest
       .map((each) => each.status === "running" ? { ...each, status: "stopped" as const } : each)
     if ("error" in ending) return { verdict: "error", summary: ending.error.split("\n")[0]!, explorations }
-    const reason = ending.stopped === "user" ? "was stopped" : `made no progress for ${silenceSeconds} seconds`
-    const summary = `Undecided: the search ${reason} after ${statesOf(explorations)}.`
+    const summary = `Undecided: the search was stopped after ${statesOf(explorations)}.`
     return { verdict: "undecided", summary, explorations }
   })
   return { result, stop: job.stop }

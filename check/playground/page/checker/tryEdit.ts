@@ -5,7 +5,10 @@ import { runTo } from "../../search/Run.ts"
 import { data } from "../engine/data.ts"
 import { compileRules } from "../engine/Rules.ts"
 import { endOf, getSession } from "../session/session.ts"
-import { inWorker, silenceSeconds } from "./worker.ts"
+import { inWorker } from "./worker.ts"
+
+/** The seconds without progress after which a rule counts as endless. */
+const timeout = 10
 
 /** `file:line` of the first line that the edits change. */
 const firstChange = (edits: Texts, texts: Texts): string => {
@@ -24,9 +27,14 @@ export const tryEdit = async (edits: Texts): Promise<string | undefined> => {
   try {
     const rules = compileRules(data, { mutant, edits })
     const trial = { run: runTo(endOf(node).moment), models: modelsFor(data, Object.keys(edits)) }
-    const ending = await inWorker({ rules, probes: true }, "trialRun", trial).result
+    // Ticks are counted instead of time, so that a suspended tab does not look like an endless rule.
+    let ticks = 0
+    const { result, stop } = inWorker({ rules, probes: true }, "trialRun", trial, () => ticks = 0)
+    const watchdog = setInterval(() => ++ticks >= timeout && stop(), 1000)
+    const ending = await result
+    clearInterval(watchdog)
     if ("result" in ending) return undefined
-    return placed("error" in ending ? ending.error : `the edited rule did not return within ${silenceSeconds} seconds`)
+    return placed("error" in ending ? ending.error : `the edited rule did not return within ${timeout} seconds`)
   } catch (error) {
     return placed(error instanceof Error ? error.message : String(error))
   }

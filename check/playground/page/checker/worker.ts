@@ -10,15 +10,12 @@ type Progress<T extends Task> = Parameters<Parameters<Engine[T]>[1]>[0]
 export type Ending<T extends Task> =
   | { readonly result: Awaited<ReturnType<Engine[T]>> }
   | { readonly error: string }
-  /** `silent`: the worker reported no progress for `silenceSeconds`. */
-  | { readonly stopped: "user" | "silent" }
+  | { readonly stopped: true }
 
 export interface Job<A> {
   readonly result: Promise<A>
   readonly stop: () => void
 }
-
-export const silenceSeconds = 6
 
 /** The worker's program. It gets there as text, so it refers to nothing outside itself. */
 const serve = (linked: typeof link, traced: typeof tracer): void => {
@@ -47,15 +44,10 @@ export const inWorker = <T extends Task>(
   const worker = new Worker(program)
   const { promise, resolve } = Promise.withResolvers<Ending<T>>()
   const end = (ending: Ending<T>): void => {
-    clearInterval(watchdog)
     worker.terminate()
     resolve(ending)
   }
-  // Ticks are counted instead of time, so that a suspended tab does not look like an endless rule.
-  let silence = 0
-  const watchdog = setInterval(() => ++silence >= silenceSeconds && end({ stopped: "silent" }), 1000)
   worker.onmessage = ({ data }) => {
-    silence = 0
     if ("progress" in data) onProgress?.(data.progress)
     else end(data)
   }
@@ -64,5 +56,5 @@ export const inWorker = <T extends Task>(
     end({ error: event.message ?? "the worker could not start" })
   }
   worker.postMessage({ code: probes ? rules.probedCode : rules.plainCode, probes, task, input })
-  return { result: promise, stop: () => end({ stopped: "user" }) }
+  return { result: promise, stop: () => end({ stopped: true }) }
 }
