@@ -1,6 +1,6 @@
 /** The steps of the shard migration models, as scenario lines and as sentences. */
 import * as Table from "../../../src/kv/Table.ts"
-import { serves } from "../../../src/shards/Group.ts"
+import { Serve } from "../../../src/shards/Group.ts"
 import { replyText, requestText } from "../kv/Notation.ts"
 import type { Mail, ShardedWorld } from "../shards/ShardedKV.ts"
 import type { Delivery, Transition, Wording } from "./Wording.ts"
@@ -66,10 +66,12 @@ const delivered = (step: Step, m: Mail): string => {
   }
   if (m.type === "Request") {
     const what = `${requestName(m)} of ${m.source}`
-    if (!serves(was, i, m.shard)) return `${who} refuses ${what}: WRONG_GROUP`
-    const { request } = m
+    const { request, shard } = m
+    const status = Serve(was, i, { shard, request, time: has?.kv.time ?? 0 }).says[0]?.status
+    if (status !== "OK" && status !== "OPENED") return `${who} refuses ${what}: ${status}`
     const isRetry = request.type === "command"
-      && Table.get(Table.get(had!.kv.sessions, request.session)?.replies ?? Table.empty, request.seq) !== undefined
+      && had !== undefined
+      && Table.get(Table.get(had.kv.sessions, request.session)?.replies ?? Table.empty, request.seq) !== undefined
     if (isRetry) return `${who} recognizes a retry of ${what}, and repeats the stored reply`
     return step.before === step.after ? `${who} receives ${what}, and changes nothing` : `${who} applies ${what}`
   }

@@ -90,6 +90,13 @@ it("a delivery that changes nothing is a step, and its sentence says why", () =>
   expect(describeModelStep(run("model shards-move", "call c1", "serve g1", "serve g1"))).toContain("retry")
 })
 
+it("a request that its session has left behind is described as refused, not as applied", () => {
+  const second = ["call c1", "serve g1", "reply c1", "call c1", "serve g1 shard 1 c1 1:2"]
+  const late = run("model shards-move calls=2", ...second, "serve g1 shard 1 c1 1:1")
+  expect(describeModelStep(late.parent!)).toMatch(/^g1 applies request 2/)
+  expect(describeModelStep(late)).toMatch(/^g1 refuses request 1/)
+})
+
 it("the failures of a coordinator are told apart by name", () => {
   expect(choicesOf(run("model transactions", "call c2"))).toEqual(expect.arrayContaining(
     ["", "late ", "timeout ", "refused "].map((kind) => `${kind}prepare c2 at shard 1`)

@@ -28,8 +28,8 @@ const Shard = ({ content, kind, shard, status }: ShardProps): JSX.Element => {
         </div>
       )}
       {sessions.map(([id, { replies }]) => (
-        <div class="muted">
-          session {id}: {replies.size === 0 ? "no request yet" : "applied request "}
+        <div class="muted shard-session">
+          session {id}: {replies.size === 0 ? "unused" : "applied request "}
           {tableEntries(replies).map(([seq]) => seq).join(", ")}
         </div>
       ))}
