@@ -109,7 +109,7 @@ const shards: Sentences = {
   EvenWithFewestMoves: "After groups join or leave, rebalancing spreads the shards evenly with the fewest moves.",
   OnceEach: "A change of the shard configuration is applied at most once, even if it is retried.",
   OutcomesAreTrue: "A change reported as done wrote the reported configuration, and any other change wrote none.",
-  OutcomesAreFresh: "No reply of the controller is based on a configuration that was replaced before the request began.",
+  OutcomesAreFresh: "No reply of the controller uses a configuration that was replaced before the request began.",
   RefinesReplicatedLog: "The sequence of configurations only grows: no configuration is changed or removed."
 }
 

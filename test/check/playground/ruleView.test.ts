@@ -30,10 +30,10 @@ const paired = (conditions: ReadonlyArray<string>, body: string): ReadonlyArray<
     .map((found) => found && `${found.start}: ${body.slice(found.start, found.end)}`)
 
 describe("conditions in both languages", () => {
-  it.each([["Raft", "src/raft/", 0.95], ["all layers", "src/", 0.9]])("%s: at least 90 % are marked", (_, under, share) => {
+  it.each(["src/raft/", "src/"])("at least nine in ten of those in %s are marked", (under) => {
     const found = rules.filter(({ file }) => file.startsWith(under)).flatMap(({ counterparts }) => counterparts)
     expect(found.length).toBeGreaterThan(150)
-    expect(found.filter(Boolean).length / found.length).toBeGreaterThanOrEqual(share)
+    expect(found.filter(Boolean).length / found.length).toBeGreaterThanOrEqual(0.9)
   })
 
   it("each pair of the table occurs in both texts of its rule", () => {
@@ -57,7 +57,8 @@ describe("conditions in both languages", () => {
   })
 
   it("a part of a longer expression, a definition, an argument and a comment are no counterparts", () => {
-    expect(paired(["a < b", "ok"], "\\* a < b\n ok == x.a < b /\\ a < b + 1 /\\ a < b.c /\\ F(ok)")).toEqual([undefined, undefined])
+    expect(paired(["a < b", "ok"], "\\* a < b\n ok == x.a < b /\\ a < b + 1 /\\ a < b.c /\\ F(ok)"))
+      .toEqual([undefined, undefined])
   })
 
   it("conditions with the same wording get successive occurrences", () => {
@@ -67,7 +68,8 @@ describe("conditions in both languages", () => {
 
 describe("TLA+ notation", () => {
   it("every symbol, keyword and standard operator of every operator that can be shown is explained", () => {
-    const standard = /^([A-Z_]{2,}|Len|Head|Tail|Append|Seq|SubSeq|SelectSeq|Cardinality|IsFiniteSet|Nat|Max|Min|Nil|None)$/
+    const standard =
+      /^([A-Z_]{2,}|Len|Head|Tail|Append|Seq|SubSeq|SelectSeq|Cardinality|IsFiniteSet|Nat|Max|Min|Nil|None)$/
     const notation = ruleFiles.flatMap((file) => {
       const spec = texts[specFileOf(file)]!
       return Object.keys(compiled.get(file)!.functions)

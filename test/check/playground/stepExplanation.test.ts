@@ -29,7 +29,9 @@ const marked = ({ marks, text }: Listing): ReadonlyArray<string> =>
   marks.flatMap((mark) => mark.kind === "condition" ? [`${mark.value}: ${text.slice(mark.start, mark.end)}`] : [])
 
 const { rules, run, sentence, view } = load()
-const secondCandidate = ["timeout s1", "timeout s2", "deliver RequestVoteRequest s1->s3", "deliver RequestVoteRequest s2->s3"]
+const secondCandidate = [
+  "timeout s1", "timeout s2", "deliver RequestVoteRequest s1->s3", "deliver RequestVoteRequest s2->s3"
+]
 
 describe("the rule of a step", () => {
   it("a refused vote is decided by the earlier vote, with the same marks in both languages", () => {
@@ -48,7 +50,7 @@ describe("the rule of a step", () => {
   })
 
   it("a lesson can name the rule, and a negated counterpart gets the opposite value", () => {
-    const node = run("servers 3", "elect s1 by s2", "deliver AppendEntriesRequest s1->s2", "deliver AppendEntriesResponse s2->s1")
+    const node = run("servers 3", "elect s1 by s2", "replicate s1 to s2")
     expect(view(node)).toMatchObject({
       name: "AdvanceCommitIndex",
       decision: { operands: "termAt(s.log, n) = 1, s.currentTerm = 1" }
@@ -60,11 +62,21 @@ describe("the rule of a step", () => {
 
   it("a changed rule opens where it acts, with its former lines and without marks in the TLA+", () => {
     const file = "src/raft/Election.ts"
-    const edited = load({ edits: { [file]: data.texts[file]!.replace("m.lastLogTerm > lastTerm(s.log)", "m.term > 0") } })
-    const { name, original, tla, typescript } = edited.view(edited.run("servers 3", ...secondCandidate.slice(0, 3)), { bugActs: true })!
+    const text = data.texts[file]!.replace("m.lastLogTerm > lastTerm(s.log)", "m.term > 0")
+    const edited = load({ edits: { [file]: text } })
+    const node = edited.run("servers 3", ...secondCandidate.slice(0, 3))
+    const { name, tla, typescript } = edited.view(node, { bugActs: true })!
     expect(name).toBe("UpToDate")
-    expect(original).toContain("  m.lastLogTerm > lastTerm(s.log)")
+    expect(typescript.original).toContain("  m.lastLogTerm > lastTerm(s.log)")
     expect([marked(typescript), tla.marks]).toEqual([["true: m.term > 0"], []])
+  })
+
+  it("a bug that is injected in both languages shows the former lines of both", () => {
+    const buggy = load({ mutant: "C01" })
+    const { tla, typescript } = buggy.view(buggy.run("servers 3", "elect s1 by s2", "replicate s1 to s2"))!
+    expect(typescript.original!.join()).toContain("termAt(s.log, n) === s.currentTerm")
+    expect(tla.original!.join()).toContain("termAt(s.log, n) = s.currentTerm")
+    expect(tla.text.slice(tla.start, tla.end)).not.toContain("termAt")
   })
 
   it("a step of a sharded store opens a rule of its layer", () => {
@@ -93,7 +105,9 @@ describe("the rule of a step", () => {
 
 describe("a step in words", () => {
   it("an election, a commit and a crash", () => {
-    const end = run("servers 3", "elect s1 by s2", "replicate s1 to s2", "deliver RequestVoteRequest s1->s3", "crash s1")
+    const end = run(
+      "servers 3", "elect s1 by s2", "replicate s1 to s2", "deliver RequestVoteRequest s1->s3", "crash s1"
+    )
     expect(pathTo(end).map(sentence)).toEqual([
       "Every server starts as a follower in term 0",
       "s1 times out and starts an election in term 1",
@@ -110,14 +124,19 @@ describe("a step in words", () => {
     const node = run(
       "servers 3", "elect s1 by s2", "propose s1 a", "elect s2 by s3", "deliver AppendEntriesRequest s2->s1"
     )
-    expect(sentence(node)).toBe("s1 receives AppendEntries from s2, steps down, discards entries 1–2 and appends entry 1")
+    expect(sentence(node))
+      .toBe("s1 receives AppendEntries from s2, steps down, discards entries 1–2 and appends entry 1")
   })
 
   it("exactly the changed fields are listed", () => {
-    const { moment } = run("servers 3", "timeout s2")
+    const { moment } = run("servers 3", "elect s1 by s2", "replicate s1 to s2", "elect s2 by s3")
     const { after, before } = (moment.kind === "raft" ? moment.event.step : undefined)!
     expect(changesOf(before, after, rules.engine).map((change) => Object.values(change).join(" "))).toEqual([
-      "role follower candidate", "currentTerm 0 1", "votedFor null s2", "votesGranted {} {s2}"
+      "role candidate leader",
+      "log terms [1] [1 2]",
+      "votesGranted {s2} {}",
+      "nextIndex[s1,s2,s3] 1 2",
+      "matchIndex[s2] 0 2"
     ])
   })
 

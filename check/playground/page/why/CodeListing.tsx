@@ -1,18 +1,18 @@
 /** A rule's text with syntax colours and marks, scrolled to the deciding condition. */
 import type { ComponentChildren, JSX } from "preact"
 import { useLayoutEffect, useRef } from "preact/hooks"
+import { commonEnds } from "./lineChanges.ts"
 import type { Listing, Mark } from "./ruleView.ts"
 import { tlaTokens, tokensBy } from "./tlaTokens.ts"
 import type { Range, Token } from "./tlaTokens.ts"
 
 const typescriptGrammar = /(?<comment>\/\/.*|\/\*[^]*?\*\/)|(?<string>"[^"\n]*")|(?<number>\b\d+\b)|(?<word>\w+)/g
-const keywords = /^(export|const|let|if|else|return|for|of|while|switch|case|default|undefined|null|true|false|[A-Z]{2,})$/
+const keywords =
+  /^(export|const|let|if|else|return|for|of|while|switch|case|default|undefined|null|true|false|[A-Z]{2,})$/
 
 interface Props {
   readonly listing: Listing
   readonly label: string
-  /** The lines before a bug or an edit: the listing then shows the difference. */
-  readonly original?: ReadonlyArray<string> | undefined
   /** Draws a token that has an explanation. */
   readonly explained?: (token: Token) => JSX.Element | undefined
   readonly onKeyDown?: (event: KeyboardEvent) => void
@@ -46,8 +46,25 @@ const removedLines = (original: ReadonlyArray<string>, lines: ReadonlyArray<stri
   return removed
 }
 
-export const CodeListing = ({ explained, label, listing, onKeyDown, original }: Props): JSX.Element => {
-  const { end, file, marks, start, text } = listing
+/** A line that wraps continues to the right of its indentation. */
+const indentOf = (line: string) => ({ "--indent": `${Math.min(line.search(/\S|$/), 24) + 4}ch` })
+
+/** A line that is gone, with the words struck out that its successor lacks. */
+const RemovedLine = ({ line, successor }: { readonly line: string; readonly successor: string }): JSX.Element => {
+  const [old, now] = [line.split(/(?= )/), successor.split(/(?= )/)]
+  const { end, start } = commonEnds(old, now)
+  const from = Math.max(old.slice(0, start).join("").length, line.search(/\S|$/))
+  const to = Math.max(from, old.slice(0, old.length - end).join("").length)
+  return (
+    <div class="why-line why-removed">
+      <i>was</i>
+      <code style={indentOf(line)}>{line.slice(0, from)}<del>{line.slice(from, to)}</del>{line.slice(to)}</code>
+    </div>
+  )
+}
+
+export const CodeListing = ({ explained, label, listing, onKeyDown }: Props): JSX.Element => {
+  const { end, file, marks, original, start, text } = listing
   const box = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
     const view = box.current!
@@ -89,21 +106,21 @@ export const CodeListing = ({ explained, label, listing, onKeyDown, original }: 
   const lines = text.slice(start, end).split("\n")
   const firstNumber = text.slice(0, start).split("\n").length
   const removed = removedLines(original ?? [], lines)
+  const isAdded = (line = "") => original?.includes(line) === false && line.trim() !== ""
   const removedBefore = (n: number) =>
-    removed.get(n)?.map((line) => <div class="why-line why-removed"><i>was</i><code><del>{line}</del></code></div>)
+    removed.get(n)?.map((line) => <RemovedLine line={line} successor={isAdded(lines[n]) ? lines[n]! : ""} />)
   let at = start
   return (
     <div class="why-code" ref={box} role="group" aria-label={label} tabIndex={0} onKeyDown={onKeyDown}>
       {lines.map((line, n) => {
         const range = { start: at, end: at + line.length }
-        const isAdded = original?.includes(line) === false
         at = range.end + 1
         return (
           <>
             {removedBefore(n)}
-            <div class={isAdded ? "why-line why-added" : "why-line"}>
-              <i>{isAdded ? "now" : firstNumber + n}</i>
-              <code style={{ "--indent": `${Math.min(line.search(/\S|$/), 24) + 4}ch` }}>{codeOf(range)}</code>
+            <div class={isAdded(line) ? "why-line why-added" : "why-line"}>
+              <i>{isAdded(line) ? "now" : firstNumber + n}</i>
+              <code style={indentOf(line)}>{codeOf(range)}</code>
             </div>
           </>
         )

@@ -13,7 +13,9 @@ export const Invariants = (): JSX.Element => {
   const rest = engine.invariantsAt(moment)
   // The order of the sentences puts Figure 3 first.
   const holding = Object.keys(invariantTexts).filter((name) => rest.includes(name))
-  const listed = moment.kind === "raft" ? holding.filter((name) => figure3Invariants.includes(name)) : holding.slice(0, 7)
+  const listed = moment.kind === "raft"
+    ? holding.filter((name) => figure3Invariants.includes(name))
+    : holding.slice(0, 7)
   const violations = moment.violated
     .map((name) => ({ name, first: pathTo(node).find((at) => at.moment.violated.includes(name))! }))
     .sort((a, b) => b.first.moment.depth - a.first.moment.depth)
@@ -41,7 +43,9 @@ export const Invariants = (): JSX.Element => {
         ))}
         {violated.length === 0 && <p class="muted">Checked after every step. Select one to read it.</p>}
       </div>
-      <button onClick={() => setListOpen(true)}>{holding.length} of {holding.length + violated.length} hold: show all</button>
+      <button onClick={() => setListOpen(true)}>
+        {holding.length} of {holding.length + violated.length} hold: show all
+      </button>
       {isListOpen && (
         <Dialog title="Invariants, checked after every step" onClose={() => setListOpen(false)}>
           <dl class="invariants-all" tabIndex={0}>

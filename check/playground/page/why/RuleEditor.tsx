@@ -37,8 +37,8 @@ export const RuleEditor = ({ listing: { end, file, start, text }, name, onClose 
   return (
     <Dialog title={`Edit ${name}`} onClose={onClose}>
       <p class="why-editor-help muted">
-        Your version of <code>{file}</code> replays the current run, and the model checker searches it for a violation.
-        The edit stays in this tab: links and scenarios do not contain it.
+        Change the rule in <code>{file}</code> and replay the run. Then run the model checker to see what breaks.
+        Links and scenarios do not contain your edit.
       </p>
       <div class="why-editor">
         <pre aria-hidden="true">{numbers.join("\n")}</pre>

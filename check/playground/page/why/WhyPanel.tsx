@@ -1,6 +1,6 @@
 /** Explains the step on screen: a sentence, the changed fields, and a rule in both languages with its conditions. */
 import type { JSX } from "preact"
-import { useMemo, useState } from "preact/hooks"
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks"
 import { ruleFiles } from "../../ruleFiles.ts"
 import { bugActsAt } from "../checker/index.ts"
 import { data } from "../engine/data.ts"
@@ -40,7 +40,8 @@ const changedRule = (sources: Sources): RuleName | undefined =>
 
 const tlaNote = ({ edits }: Session, view: RuleView, isCalled: boolean): string => {
   if (Object.keys(edits).length > 0) return "No marks: your edit changes only the TypeScript."
-  if (view.original !== undefined) return "No marks: the bug makes this rule differ from the TypeScript."
+  if (view.tla.original !== undefined) return "The bug is injected here too. A changed rule has no marks."
+  if (view.typescript.original !== undefined) return "No marks: the bug changes only the TypeScript."
   return `${isCalled ? "Marks are copied from the TypeScript. " : ""}Hover over a symbol for help.`
 }
 
@@ -78,7 +79,8 @@ export const WhyPanel = (): JSX.Element => {
   const chosen = choice?.step === step && isShown(sources, choice.rule) ? choice.rule : undefined
   const call = chosen === undefined
     ? openedCall(sources, calls, { suggested: suggestedRule(session), bugActs: bugActsAt(session, node.moment) })
-    : calls.find((call) => call === chosen) ?? calls.find(({ file, name }) => file === chosen.file && name === chosen.name)
+    : calls.find((call) => call === chosen)
+      ?? calls.find(({ file, name }) => file === chosen.file && name === chosen.name)
   const rule = [call, chosen, node.parent === undefined ? changedRule(sources) : undefined, relatedRule(node)]
     .find((rule) => rule !== undefined && isShown(sources, rule)) ?? { file: "src/raft/Server.ts", name: "IsQuorum" }
   const isEdited = Object.keys(edits).length > 0
@@ -87,6 +89,13 @@ export const WhyPanel = (): JSX.Element => {
     [sources, rule.file, rule.name, call]
   )
   const { decision, summary, typescript } = view
+
+  const tabs = useRef<HTMLDivElement>(null)
+  useLayoutEffect(() => {
+    const row = tabs.current!
+    const opened = row.querySelector<HTMLElement>("[aria-pressed=true]")!
+    row.scrollLeft = opened.offsetLeft + opened.offsetWidth - row.clientWidth
+  }, [view])
 
   const edit = (): void => {
     setPlaying(false)
@@ -97,7 +106,7 @@ export const WhyPanel = (): JSX.Element => {
     <section class={isEnlarged ? "panel why why-enlarged" : "panel why"} aria-label="Why this step happened">
       <StepSummary />
       <div class="why-rules">
-        <div class="why-calls" role="group" aria-label="Rules that this step called">
+        <div ref={tabs} class="why-calls" role="group" aria-label="Rules that this step called">
           {call === undefined && <button aria-pressed>{rule.name}</button>}
           {calls.map((listed) => (
             <button aria-pressed={listed === call} onClick={() => setChoice({ step, rule: listed })}>
@@ -127,11 +136,16 @@ export const WhyPanel = (): JSX.Element => {
             <RulePicker sources={sources} onPick={(rule) => setChoice({ step, rule })} />
             {isEdited && <button onClick={() => setRules({ edits: {} })}>Undo all edits</button>}
             <button aria-keyshortcuts="u" onClick={edit}>Edit this rule</button>
-            <button class="why-enlarge" aria-keyshortcuts="z" aria-pressed={isEnlarged} onClick={() => setEnlarged(!isEnlarged)}>
+            <button
+              class="why-enlarge"
+              aria-keyshortcuts="z"
+              aria-pressed={isEnlarged}
+              onClick={() => setEnlarged(!isEnlarged)}
+            >
               Enlarge
             </button>
           </header>
-          <CodeListing listing={typescript} label="The rule in TypeScript" original={view.original} />
+          <CodeListing listing={typescript} label="The rule in TypeScript" />
         </section>
         <TlaPane view={view} note={tlaNote(session, view, call !== undefined)} />
       </div>

@@ -10,12 +10,16 @@ const decisive: ReadonlyArray<ReadonlyArray<string>> = [
   ["Timeout", "Campaign"],
   ["HandleInstallSnapshotRequest", "Install"],
   ["Serve", "Execute"],
-  ["apply", "Execute"]
+  ["apply", "Execute"],
+  ...["Prepare", "Decide", "Settle", "Commit", "Abort"].map((name) => ["Transact", name]),
+  ["Wanted", "Step"]
 ]
 
 const sameOutcome = (a: Call, b: Call): boolean =>
   a.file === b.file && a.name === b.name && a.seen.size === b.seen.size
-  && [...a.seen].every(([site, value]) => b.seen.has(site) && (typeof value !== "boolean" || b.seen.get(site) === value))
+  && [...a.seen].every(([site, value]) =>
+    b.seen.has(site) && (typeof value !== "boolean" || b.seen.get(site) === value)
+  )
 
 /** The calls of rules that exist in both languages, without repeats that took the same branches. */
 export const listedCalls = (sources: Sources, calls: ReadonlyArray<Call>): ReadonlyArray<Call> => {

@@ -90,7 +90,10 @@ export const conditionPairs: Readonly<Record<string, ReadonlyArray<ConditionPair
   // Raft's snapshots and the shards both have a rule of this name.
   Install: [
     ["m.lastIncludedIndex <= lastIndex(s.log)", "m.lastIncludedIndex <= lastIndex(@)"],
-    ["termAt(s.log, m.lastIncludedIndex) === m.lastIncludedTerm", "termAt(@, m.lastIncludedIndex) = m.lastIncludedTerm"],
+    [
+      "termAt(s.log, m.lastIncludedIndex) === m.lastIncludedTerm",
+      "termAt(@, m.lastIncludedIndex) = m.lastIncludedTerm"
+    ],
     ["hasArrived(g, i, s, num)", "hasArrived(g, i, s, piece.num)"],
     ["done", "piece.done"],
     ["num > g.config.num", "piece.num > g.config.num"],

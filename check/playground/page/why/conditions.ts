@@ -25,7 +25,8 @@ const wordings = (condition: string): ReadonlyArray<string> => {
     .replaceAll("===", "=")
     .replaceAll(/\bnull\b/g, "Nil")
     .replaceAll(/\w+\.settings\./g, "Settings.")
-  const ofEmpty = (empty: string) => plain.replace(/\.length = 0$/, ` = ${empty}`).replace(/\.length > 0$/, ` # ${empty}`)
+  const ofEmpty = (empty: string) =>
+    plain.replace(/\.length = 0$/, ` = ${empty}`).replace(/\.length > 0$/, ` # ${empty}`)
   return [...new Set([plain.replaceAll(/([\w.]+)\.length\b/g, "Len($1)"), ofEmpty("{}"), ofEmpty("<<>>")])]
 }
 

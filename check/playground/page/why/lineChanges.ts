@@ -7,17 +7,24 @@ const commonStart = (a: ReadonlyArray<string>, b: ReadonlyArray<string>): number
   return n
 }
 
+/** The number of words that two lines share at their start, and of further words that they share at their end. */
+export const commonEnds = (a: ReadonlyArray<string>, b: ReadonlyArray<string>): Record<"start" | "end", number> => {
+  const start = commonStart(a, b)
+  return { start, end: commonStart(a.slice(start).reverse(), b.slice(start).reverse()) }
+}
+
 /** The words in which two versions of a line differ, under the line's subject and the word before the difference. */
 const difference = (old: ReadonlyArray<string>, now: ReadonlyArray<string>): Change => {
-  const start = commonStart(old, now)
-  const end = commonStart(old.slice(start).reverse(), now.slice(start).reverse())
+  const { end, start } = commonEnds(old, now)
   const middle = (words: ReadonlyArray<string>) => words.slice(start, words.length - end).join(" ") || "none"
   const field = start <= 4 ? now.slice(0, start) : [...now.slice(0, 2), "…", now[start - 1]]
   return { field: field.join(" "), before: middle(old), after: middle(now) }
 }
 
 /** Pairs the lines that begin with the same words, the most similar first. Other lines are new or gone. */
-export const lineChanges = (lines: Readonly<Record<"removed" | "added", ReadonlyArray<string>>>): ReadonlyArray<Change> => {
+export const lineChanges = (
+  lines: Readonly<Record<"removed" | "added", ReadonlyArray<string>>>
+): ReadonlyArray<Change> => {
   const [removed, added] = [lines.removed, lines.added].map((some) => new Set(some.map((line) => line.split(" "))))
   const pairs = [...added!]
     .flatMap((now) => [...removed!].map((old) => ({ old, now, shared: commonStart(old, now) })))

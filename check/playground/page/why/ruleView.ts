@@ -27,6 +27,8 @@ export interface Listing extends Range {
   readonly file: string
   readonly text: string
   readonly marks: ReadonlyArray<Mark>
+  /** The lines of the correct rule, if a bug or an edit has changed it. */
+  readonly original: ReadonlyArray<string> | undefined
 }
 
 export interface RuleView {
@@ -34,15 +36,15 @@ export interface RuleView {
   readonly tla: Listing
   /** The beginning of the rule's comment. */
   readonly summary: string
-  /** The lines of the correct rule, if a bug or an edit has changed it. */
-  readonly original: ReadonlyArray<string> | undefined
   /** The condition that was evaluated last, with the operands whose values are known. */
   readonly decision: { readonly condition: string; readonly value: boolean; readonly operands: string } | undefined
 }
 
 /** Accessors and constructors of data, the dispatch of messages, and the bookkeeping of models. */
 const isPlumbing = ({ file, name }: RuleName): boolean =>
-  /^src\/raft\/(Message|Server|World)\.ts$/.test(file) ? name !== "IsQuorum" : /^(Handle|Heard|Dead|Done)$/.test(name)
+  /^src\/raft\/(Message|Server|World)\.ts$/.test(file)
+    ? name !== "IsQuorum"
+    : /^(Handle|Heard|Dead|Done|Init.*)$/.test(name)
 
 /** Whether the panel shows the function: it exists in both languages, and is a rule of the protocol or was changed. */
 export const isShown = (sources: Sources, rule: RuleName): boolean =>
@@ -57,6 +59,11 @@ export const rulesIn = (sources: Sources, file: string): ReadonlyArray<string> =
 /** The declaration of `name` in a text: up to the next line that starts a declaration or a comment. */
 const declarationIn = (text: string, name: string): string | undefined =>
   new RegExp(`^export const ${name}\\b.*(?:\\n+[ )}\\]].*)*`, "m").exec(text)?.[0]
+
+const operatorText = (spec: string, name: string): string | undefined => {
+  const range = operatorIn(spec, name)
+  return range && spec.slice(range.start, range.end)
+}
 
 /** Whether a bug or an edit has changed the rule. */
 export const isChanged = ({ originals, texts }: Sources, { file, name }: RuleName): boolean =>
@@ -73,7 +80,9 @@ export const observationsOf = (sources: Sources, { file, name }: RuleName, call?
   const [text, { functions, sites }] = [sources.texts[file]!, sources.sitesOf(file)]
   const { end, start } = functions[name]!
   const own = sites.flatMap((site, n) =>
-    start <= site.start && site.end <= end ? [{ ...site, isSeen: call?.seen.has(n) ?? false, value: call?.seen.get(n) }] : []
+    start <= site.start && site.end <= end
+      ? [{ ...site, isSeen: call?.seen.has(n) ?? false, value: call?.seen.get(n) }]
+      : []
   )
   const head = /^[^]*?\): boolean =>\s*/.exec(text.slice(start, end))
   if (own.length === 0 && head !== null) {
@@ -139,11 +148,15 @@ export interface Observed {
 }
 
 /** The specification is not evaluated: its marks are the TypeScript's, so a changed rule gets none. */
-export const ruleView = (sources: Sources, rule: RuleName, { call, calls = [], marksTla = true }: Observed = {}): RuleView => {
+export const ruleView = (sources: Sources, rule: RuleName, observed: Observed = {}): RuleView => {
+  const { call, calls = [], marksTla = true } = observed
   const { file, name } = rule
-  const [text, spec] = [sources.texts[file]!, sources.texts[specFileOf(file)]!]
+  const specFile = specFileOf(file)
+  const [text, spec] = [sources.texts[file]!, sources.texts[specFile]!]
   const [{ end, start }, operator] = [sources.sitesOf(file).functions[name]!, operatorIn(spec, name)!]
   const original = isChanged(sources, rule) ? declarationIn(sources.originals[file]!, name)?.split("\n") : undefined
+  const correctTla = operatorText(sources.originals[specFile]!, name)
+  const originalTla = correctTla === operatorText(spec, name) ? undefined : correctTla?.split("\n")
   const own = call === undefined ? [] : observationsOf(sources, rule, call)
   const conditions = own.filter(({ kind }) => kind === "test")
   const counterparts = counterpartsOf(name, conditions.map(({ code }) => code), spec, operator)
@@ -175,10 +188,9 @@ export const ruleView = (sources: Sources, rule: RuleName, { call, calls = [], m
     }
   }
   return {
-    typescript: { file, text, start, end, marks },
-    tla: { file: specFileOf(file), text: spec, ...operator, marks: [...tlaMarks.values()] },
+    typescript: { file, text, start, end, marks, original },
+    tla: { file: specFile, text: spec, ...operator, marks: [...tlaMarks.values()], original: originalTla },
     summary: summaryBefore(text, start),
-    original,
     decision: deciding && {
       condition: oneLine(deciding.code),
       value: Boolean(deciding.value),

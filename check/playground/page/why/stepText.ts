@@ -59,7 +59,7 @@ const cause = ({ client, flights, message, server, type }: RaftEvent, moment: Ra
     "sync": `${server} completes an fsync`,
     "sync-fails": `${server} stops because an fsync fails`,
     "damage": `${server}'s disk is corrupted`,
-    "drop": `The network loses ${flights.length > 1 || route === undefined ? `${flights.length} messages` : `the ${route}`}`,
+    "drop": `The network loses ${flights.length > 1 ? `${flights.length} messages` : `the ${route}`}`,
     "duplicate": `The network duplicates the ${route}`,
     "partition": `The network splits into ${listed(moment.partition.map((group) => `{${group.join(", ")}}`))}`,
     "heal": "The partition heals"
@@ -137,11 +137,17 @@ const fieldsOf = (s: Server, logs: LogReader): ReadonlyMap<string, string> => {
   }))
 }
 
+/** Rows of one table that change alike become one change: `nextIndex[s2,s3]`. */
+const merged = (changes: ReadonlyArray<Change>): ReadonlyArray<Change> =>
+  [...Map.groupBy(changes, ({ after, before, field }) => `${field.split("[")[0]} ${before} ${after}`).values()]
+    .map((alike) => ({ ...alike[0]!, field: alike.map(({ field }) => field).join().replaceAll(/\],\w+\[/g, ",") }))
+
 export const changesOf = (before: Server, after: Server, logs: LogReader): ReadonlyArray<Change> => {
   const old = fieldsOf(before, logs)
   const changes = [...fieldsOf(after, logs)]
     .map(([field, value]) => ({ field, before: old.get(field) ?? "none", after: value }))
     .filter((change) => change.before !== change.after)
   // A log of equal terms that is shown by its end changes only in its last index.
-  return changes.filter(({ field }) => field !== "last index" || !changes.some(({ field }) => field === "log terms"))
+  const isLogShown = changes.some(({ field }) => field === "log terms")
+  return merged(changes.filter(({ field }) => field !== "last index" || !isLogShown))
 }

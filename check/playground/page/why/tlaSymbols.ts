@@ -6,7 +6,8 @@ const local = "LET x == e IN b names e as x inside b, like const in TypeScript. 
 const cases = "CASE c1 -> a [] c2 -> b is the value after the arrow whose condition is true, like a switch."
 const sequence = "<<a, b>> is a sequence, like an array whose first index is 1. <<>> is the empty sequence."
 const set = "A set. {a, b} lists its elements, {} is empty, {x \\in S : c} filters S, and {e : x \\in S} maps S."
-const brackets = "f[x] looks up x in f. [a |-> 1] is a record, [x \\in S |-> e] a table, and [r EXCEPT …] a changed copy."
+const brackets =
+  "f[x] looks up x in f. [a |-> 1] is a record, [x \\in S |-> e] a table, and [r EXCEPT …] a changed copy."
 
 /** By the text of the token. */
 export const tlaSymbols: Readonly<Record<string, string>> = {

@@ -35,6 +35,6 @@ export const tlaTokens = (text: string, range: Range = { start: 0, end: text.len
 
 /** The definition of the operator `name`: its first line and the indented lines after it. */
 export const operatorIn = (text: string, name: string): Range | undefined => {
-  const found = new RegExp(`^${name}(?:\\(.*\\))? ==.*(?:\\n .*)*`, "m").exec(text)
+  const found = new RegExp(`^${name}(?:\\(.*\\))? ==.*(?:\\n+ .*)*`, "m").exec(text)
   return found === null ? undefined : { start: found.index, end: found.index + found[0].length }
 }
