@@ -1,6 +1,6 @@
 import { deflateSync } from "node:zlib"
 import { describe, expect, it } from "vitest"
-import { fragmentOf, maxLinkBytes, readFragment } from "../../../check/playground/page/frame/link.ts"
+import { fragmentOf, maxLinkBytes, maxLinkLines, readFragment } from "../../../check/playground/page/frame/link.ts"
 
 const holding = (text: string): string => `#run=${deflateSync(text).toString("base64url")}`
 
@@ -8,7 +8,7 @@ describe("a link", () => {
   it.each([
     { text: "servers 3\npropose s1 größe\n" },
     { text: "mutant C01\nservers 5\n", step: 0, lesson: "06a-figure-8" },
-    { text: Array.from({ length: 5000 }, (_, n) => `propose s1 ${n * 7919}`).join("\n"), step: 17 }
+    { text: Array.from({ length: maxLinkLines }, (_, n) => `propose s1 ${n * 7919}`).join("\n"), step: 17 }
   ])("gives back what was put in (%#)", async (linked) => {
     expect(await readFragment(await fragmentOf(linked))).toEqual(linked)
   })
@@ -38,6 +38,9 @@ describe("a link", () => {
   })
 
   it("is not made for a run that it could not reopen", async () => {
-    await expect(fragmentOf({ text: "x".repeat(maxLinkBytes + 1) })).rejects.toThrow("too long for a link")
+    for (const text of ["x".repeat(maxLinkBytes + 1), "timeout s1\n".repeat(maxLinkLines + 1)]) {
+      await expect(fragmentOf({ text })).rejects.toThrow("too long for a link")
+      await expect(readFragment(holding(text))).rejects.toThrow(/^link:/)
+    }
   })
 })

@@ -37,7 +37,7 @@ export const HelpDialog = ({ onClose }: { readonly onClose: () => void }): JSX.E
       </p>
       <div class="help">
         <section><h3>Keys</h3><Rows rows={shortcuts} /></section>
-        <section class="help-buttons"><h3>Keys of the buttons on screen</h3><Rows rows={[...new Map(buttons)]} /></section>
+        <section class="help-buttons"><h3>Buttons on screen</h3><Rows rows={buttons} /></section>
         <section class="help-timeline"><h3>Timeline</h3><Rows rows={marks} /></section>
       </div>
     </Dialog>

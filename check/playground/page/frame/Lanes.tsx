@@ -2,17 +2,12 @@
 import type { JSX } from "preact"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { RaftMoment } from "../../../models/story/Moment.ts"
-import type { Column } from "./columns.ts"
+import type { Column, Scale } from "./columns.ts"
 
-interface Props {
+interface Props extends Scale {
   readonly columns: ReadonlyArray<Column<RaftMoment>>
   /** The depth of the step on screen. Later steps are pale. */
   readonly now: number
-  /** The horizontal position of the step at a depth; left of the diagram for a step before the first column. */
-  readonly x: (depth: number) => number
-  readonly pitch: number
-  readonly top: number
-  readonly bottom: number
 }
 
 const colour = (term: number): string => `var(--term-${term % 8})`
@@ -30,7 +25,7 @@ export const Lanes = ({ bottom, columns, now, pitch, top, x }: Props): JSX.Eleme
       const kind = down.has(id) ? "down" : role === "leader" ? "leader" : "up"
       return (
         <>
-          {isCutOff && <rect class="timeline-cut" x={x(depth)} y={y(id) - spacing / 2} width={pitch} height={spacing} />}
+          {isCutOff && <path class="timeline-cut" d={`M${x(depth)} ${y(id)}h${pitch}`} stroke-width={spacing} />}
           <path class={`timeline-${kind}`} d={`M${x(depth)} ${y(id)}h${pitch}`} stroke={colour(currentTerm)} />
         </>
       )
@@ -40,7 +35,7 @@ export const Lanes = ({ bottom, columns, now, pitch, top, x }: Props): JSX.Eleme
     if (first.depth < depth || message === undefined || type !== "deliver") return null
     const from = x(flights[0]?.sentAt ?? depth - 1)
     const d = `M${from} ${y(message.source)}L${x(depth)} ${y(message.dest)}`
-    return <path class={depth === now ? "timeline-message now" : "timeline-message"} d={d} stroke={colour(message.term)} />
+    return <path class={`timeline-message ${depth === now ? "now" : ""}`} d={d} stroke={colour(message.term)} />
   }
 
   const mark = ({ first, last: { depth, down, event, servers } }: Column<RaftMoment>) => {

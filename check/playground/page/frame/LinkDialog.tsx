@@ -18,7 +18,14 @@ export const LinkDialog = ({ onClose }: { readonly onClose: () => void }): JSX.E
     <Dialog title="Link to this run" onClose={onClose}>
       <p>The link opens this branch at this step. The part from “#” on works with any copy of this page.</p>
       <EditsNote />
-      <textarea class="share-text" aria-label="Link" rows={5} readOnly value={link} onFocus={(e) => e.currentTarget.select()} />
+      <textarea
+        class="share-text"
+        aria-label="Link"
+        rows={5}
+        readOnly
+        value={link}
+        onClick={({ currentTarget }) => currentTarget.select()}
+      />
       <div class="dialog-buttons"><CopyButton text={link} /></div>
     </Dialog>
   )

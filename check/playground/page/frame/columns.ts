@@ -7,6 +7,15 @@ export interface Column<Step> {
   readonly last: Step
 }
 
+/** The geometry of the diagram, in pixels. */
+export interface Scale {
+  /** The horizontal position of the step at a depth; left of the diagram for a step before the first column. */
+  readonly x: (depth: number) => number
+  readonly pitch: number
+  readonly top: number
+  readonly bottom: number
+}
+
 const shortestFold = 4
 
 const looksAlike = (a: Server, b: Server): boolean =>

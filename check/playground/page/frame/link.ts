@@ -11,15 +11,22 @@ export interface Linked {
   readonly lesson?: string
 }
 
-/** The most text that a link may inflate to: about 6,000 steps. */
+/** The most text that a link may inflate to. */
 export const maxLinkBytes = 256 * 1024
+
+/** The most lines of a link. A run's memory grows with the square of its length. */
+export const maxLinkLines = 2500
+
+const hasTooManyLines = (text: string): boolean => text.trimEnd().split("\n").length > maxLinkLines
 
 const through = (bytes: Uint8Array<ArrayBuffer>, stream: CompressionStream | DecompressionStream) =>
   new Blob([bytes]).stream().pipeThrough<Uint8Array<ArrayBuffer>>(stream)
 
 export const fragmentOf = async ({ lesson, step, text }: Linked): Promise<string> => {
   const bytes = new TextEncoder().encode(text)
-  if (bytes.length > maxLinkBytes) throw new Error("This run is too long for a link. Share its scenario text instead.")
+  if (bytes.length > maxLinkBytes || hasTooManyLines(text)) {
+    throw new Error("This run is too long for a link. Share its scenario text instead.")
+  }
   const deflated = await new Response(through(bytes, new CompressionStream("deflate"))).arrayBuffer()
   const base64 = btoa(Array.from(new Uint8Array(deflated), (byte) => String.fromCharCode(byte)).join(""))
   const run = base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "")
@@ -56,6 +63,9 @@ export const readFragment = async (fragment: string): Promise<Linked> => {
   const text = await inflate(run).catch(() => {
     throw new Error(`link: the text after "run=" is incomplete or corrupt; copy the whole link again`)
   })
-  if (text === undefined) throw new Error(`link: the text after "run=" inflates to more than ${maxLinkBytes / 1024} KiB`)
+  if (text === undefined) {
+    throw new Error(`link: the text after "run=" inflates to more than ${maxLinkBytes / 1024} KiB`)
+  }
+  if (hasTooManyLines(text)) throw new Error(`link:${maxLinkLines + 1}: a link has at most ${maxLinkLines} lines`)
   return { text, ...(step === null ? {} : { step: Number(step) }), ...(lesson === null ? {} : { lesson }) }
 }

@@ -19,4 +19,4 @@ export const CopyButton = ({ text }: { readonly text: string }): JSX.Element => 
 export const EditsNote = (): JSX.Element | null =>
   Object.keys(useSession().edits).length === 0
     ? null
-    : <p class="share-note">Your edits of the rules are not included. Without them, the run may differ or stop early.</p>
+    : <p class="share-note">Your edits of the rules are not included. Without them, the run may differ.</p>

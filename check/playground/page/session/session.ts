@@ -4,7 +4,7 @@ import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Tree } from "../../../models/Stepper.ts"
 import { data } from "../engine/data.ts"
 import { loadRules } from "../engine/loadRules.ts"
-import type { Rules } from "../engine/Rules.ts"
+import type { RuleChanges, Rules } from "../engine/Rules.ts"
 import { endOf, Node, pathTo } from "./Node.ts"
 
 export type { Node }
@@ -153,7 +153,7 @@ const replay = (rules: Rules, old: Node, copies: Map<Node, Node>): Node => {
  * Replays the run with other rules; a field that is left out stays as it is. A branch ends before its first step
  * that the new rules do not allow.
  */
-export const setRules = (rules: { readonly mutant?: string | undefined; readonly edits?: Edits | undefined }): boolean =>
+export const setRules = (rules: RuleChanges): boolean =>
   attempt(() => {
     const { edits = {}, mutant } = { mutant: state.mutant, edits: state.edits, ...rules }
     const loaded = rulesFor(mutant, edits)
