@@ -1,5 +1,5 @@
 /**
- * The layout. Each component fills one `.area-*` box. Sizes in pixels at 1366 × 768 (other windows scale like a slide):
+ * The layout. Each component fills one `.area-*` box. Sizes in pixels at 1366 × 768 (the page scales like a slide):
  *
  *     top bar      1366 × 40
  *     lesson       1350 × 64

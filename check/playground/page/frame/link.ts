@@ -1,6 +1,6 @@
 /**
- * A run as the fragment of a URL: `#run=TEXT&step=N&lesson=ID`. TEXT is a scenario without output, deflated, in base64url.
- * A scenario has commands and a mutant's id, so a link cannot carry code.
+ * A run as the fragment of a URL: `#run=TEXT&step=N&lesson=ID`. TEXT is a scenario without output, deflated, in
+ * base64url. A scenario has commands and a mutant's id, so a link cannot carry code.
  */
 
 export interface Linked {
