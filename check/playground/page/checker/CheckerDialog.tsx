@@ -65,6 +65,7 @@ const SearchForm = (): JSX.Element => {
         The model checker runs <b>{rules}</b> in every order of events, with lost, delayed and duplicated messages, up
         to fixed bounds. If an invariant can be violated, the page plays a shortest run that violates it.
       </p>
+      {bug !== undefined && <p><b>Bug {bug.id}:</b> {bug.title}.</p>}
       <fieldset disabled={stop !== undefined}>
         <section>
           <h3>From the start of a model</h3>

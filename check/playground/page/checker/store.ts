@@ -72,8 +72,8 @@ const openStart = ({ edits, mutant }: Session, { explorations, start }: Found): 
   const { about, name } = data.models[explorations.at(-1)!.name]!
   const { root } = getSession()
   const steps = start.commands.length
-  const setup = steps === 0 ? "" : `Its setup ends at step ${steps}. `
-  root.comment = `Model ${name} (${about}). ${setup}The model checker found the rest of this run.`
+  const part = steps === 0 ? "this run" : `the steps after step ${steps}`
+  root.comment = `Model ${name} (${about}). The model checker found ${part}.`
   goTo(endOf(root))
   return true
 }
