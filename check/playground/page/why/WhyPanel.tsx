@@ -107,7 +107,7 @@ export const WhyPanel = (): JSX.Element => {
       <StepSummary />
       <div class="why-rules">
         <div ref={tabs} class="why-calls" role="group" aria-label="Rules that this step called">
-          {call === undefined && <button aria-pressed>{rule.name}</button>}
+          {call === undefined && <button class="why-uncalled" aria-pressed>{rule.name}</button>}
           {calls.map((listed) => (
             <button aria-pressed={listed === call} onClick={() => setChoice({ step, rule: listed })}>
               {listed.name}{isChanged(sources, listed) && " (changed)"}
@@ -115,7 +115,12 @@ export const WhyPanel = (): JSX.Element => {
           ))}
         </div>
         <p class="why-decision" title={decision && `${decision.condition} is ${decision.value}. ${decision.operands}`}>
-          {call === undefined && <span class="muted">This step does not call this rule.</span>}
+          {call === undefined && (
+            <span>
+              <b>{calls.length === 0 ? "No rule runs in this step." : "This step does not call this rule."}</b>
+              {" "}The rule below is shown for reference.
+            </span>
+          )}
           {decision !== undefined && (
             <>
               <Verdict value={decision.value} /> <code>{decision.condition}</code> is <b>{String(decision.value)}</b>
