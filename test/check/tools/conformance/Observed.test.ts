@@ -32,14 +32,15 @@ it("the rules have the names that they have in spec/Observed.tla, and so has wha
   const values = ["Empty", "Unknown", "Absent", "Start"]
   const isRule = (name: string) => /^[A-Z]/.test(name) && !values.includes(name)
   expect(names.filter(isRule).sort()).toEqual(Object.values(rules).flatMap((stage) => Object.keys(stage)).sort())
-  const code = ["Logs.ts", "learn.ts", "Observed.ts"].map((file) => readFileSync(here(file), "utf8")).join("\n")
+  const code = ["deductions.ts", "recordFacts.ts", "Observed.ts"]
+    .map((file) => readFileSync(here(`../../../../check/tools/conformance/${file}`), "utf8")).join("\n")
   const others = names.filter((name) => !isRule(name) && !values.includes(name) && !["entry", "changing", "acknowledged", "committed"].includes(name))
   expect(others.filter((name) => !new RegExp(`const ${name}\\b`).test(code))).toEqual([])
   expect(others.length).toBeGreaterThan(15)
 })
 
 it.skipIf(!hasJava)("TLC gives recorded runs the verdicts and lines that the code gives them (needs Java)", async () => {
-  const files = ["etcd-1", "etcd-4", "votes-twice-a-term", "no-check-of-prevLogIndex", "overlapping-changes-of-members"].map((name) => here(`traces/${name}.ndjson.gz`))
+  const files = ["etcd-1", "etcd-4", "votes-twice-a-term", "no-check-of-prevLogIndex", "overlapping-changes-of-members"].map((name) => here(`../../../../check/runs/conformance/traces/${name}.ndjson.gz`))
   const looks = files.map((file) => {
     const lines = gunzipSync(readFileSync(file)).toString().trimEnd().split("\n")
     const servers = [...new Set(lines.map((line) => String((JSON.parse(line) as { readonly node: number }).node)))]
