@@ -39,7 +39,7 @@ ${definitions}
 test.skipIf(!javac.startsWith("javac 17"))("the classes are those of Memo.java and Resident.java (needs the compiler that made them, javac 17)", async () => {
   const jar = await run(findJar(root))
   for (const [name, bytes] of [["Memo", memoClass], ["Resident", residentClass]] as const) {
-    execFileSync("javac", ["--release", "11", "-g:none", "-cp", jar, "-d", dir, join(import.meta.dirname, `${name}.java`)])
+    execFileSync("javac", ["--release", "11", "-g:none", "-cp", jar, "-d", dir, join(root, `check/tools/tlc/${name}.java`)])
     expect(readFileSync(join(dir, `${name}.class`)).equals(bytes)).toBe(true)
     rmSync(join(dir, `${name}.class`))
   }
