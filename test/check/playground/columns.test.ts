@@ -30,7 +30,8 @@ describe("the timeline's columns", () => {
       for (let start = 0; start < 100; start += 7) {
         for (let cursor = 0; cursor < count; cursor++) {
           const first = windowStart(start, cursor, size, count)
-          expect(first >= 0 && first <= cursor && cursor < first + size && first <= Math.max(0, count - size)).toBe(true)
+          expect(first).toBeGreaterThanOrEqual(Math.max(0, cursor - size + 1))
+          expect(first).toBeLessThanOrEqual(Math.min(cursor, Math.max(0, count - size)))
         }
       }
     }

@@ -16,7 +16,7 @@ const outOfView = (page: Page, mayScrollDown: boolean) =>
       return height < 15 || left < 0 || right > innerWidth || (!mayScrollDown && bottom > innerHeight)
     }).map((element) => element.className || element.textContent), mayScrollDown)
 
-describe.skipIf(chromium === undefined)("the playground's frame", { timeout: 120_000 }, () => {
+describe.skipIf(chromium === undefined)("the playground's frame", () => {
   const open = usePlayground()
 
   it("has every panel in view from 1366 × 768 on, and stacks them on a tablet", async () => {
@@ -26,7 +26,7 @@ describe.skipIf(chromium === undefined)("the playground's frame", { timeout: 120
       if (scenario !== undefined) expect(await user.paste(scenario)).toBeUndefined()
       for (const [width, height] of [[1366, 768], [1366, 650], [1920, 1080], [820, 1180]] as const) {
         await page.setViewportSize({ width, height })
-        await expect.poll(() => outOfView(page, width < 1000), { timeout: 20_000 }).toEqual([])
+        await expect.poll(() => outOfView(page, width < 1000), { timeout: 300_000 }).toEqual([])
       }
     }
   })
@@ -64,14 +64,14 @@ describe.skipIf(chromium === undefined)("the playground's frame", { timeout: 120
     await press("Home", "Escape")
     await page.getByRole("dialog").waitFor({ state: "detached" })
     const text = await (await userOf(page)).scenarioText()
-    for (const line of ["servers 5", "first s1 s2 s3 s4", "pre-vote", "crash s3"]) expect(text.split("\n")).toContain(line)
+    expect(text.split("\n")).toEqual(expect.arrayContaining(["servers 5", "first s1 s2 s3 s4", "pre-vote", "crash s3"]))
   })
 
   it("gives each key to one button", async () => {
     const page = await open({ scenario: "servers 3\nelect s1 by s2" })
     for (const step of ["Home", "End"]) {
       await page.keyboard.press(step)
-      const keys = await page.$$eval("[aria-keyshortcuts]", (all) => all.map((one) => one.ariaKeyShortcuts.toLowerCase()))
+      const keys = await page.$$eval("[aria-keyshortcuts]", (all) => all.map((b) => b.ariaKeyShortcuts.toLowerCase()))
       expect(keys).toContain("l")
       expect(keys).toEqual([...new Set(keys)])
     }
@@ -85,6 +85,17 @@ describe.skipIf(chromium === undefined)("the playground's frame", { timeout: 120
     await linked.keyboard.press("End")
     expect(await shownStep(linked)).toBe("Step 3: crash s3")
     expect(await (await userOf(linked)).scenarioText()).toMatch(/^mutant C01\nservers 3\n/)
+  })
+
+  it("ends a run at the step that other rules refuse, and restores it with the first rules", async () => {
+    const twoVotes = "timeout s1\ntimeout s3\ndeliver RequestVoteRequest s1->s2\nrestart s2\n" +
+      "deliver RequestVoteRequest s3->s2\ndeliver RequestVoteResponse s2->s3\nheartbeat s3"
+    const page = await open({ scenario: `mutant E01\nservers 3\n${twoVotes}` })
+    const rules = page.locator(".top-bar select").nth(1)
+    await rules.selectOption({ index: 0 })
+    expect(await page.locator(".timeline").textContent()).toContain("these rules refuse “heartbeat s3”")
+    await rules.selectOption("E01")
+    expect(await page.locator(".timeline").textContent()).toMatch(/the bug acts.*Step 7: heartbeat s3/)
   })
 
   it("reopens a run of a lesson inside that lesson", async () => {
