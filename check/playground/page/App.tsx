@@ -16,7 +16,7 @@ import { Area } from "./frame/Area.tsx"
 import { ErrorLine } from "./frame/ErrorLine.tsx"
 import { Timeline } from "./frame/Timeline.tsx"
 import { TopBar } from "./frame/TopBar.tsx"
-import { useModelReplay } from "./frame/useModelReplay.ts"
+import { useModelPlay } from "./frame/useModelPlay.ts"
 import { ModelView } from "./layers/ModelView.tsx"
 import { LessonBar } from "./lessons/index.ts"
 import { useSession } from "./session/session.ts"
@@ -25,7 +25,7 @@ import { WhyPanel } from "./why/WhyPanel.tsx"
 
 export const App = (): JSX.Element => {
   const session = useSession()
-  useModelReplay(session)
+  useModelPlay(session)
   return (
     <>
       <TopBar />

@@ -67,6 +67,17 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
     expect(text.split("\n")).toEqual(expect.arrayContaining(["servers 5", "first s1 s2 s3 s4", "pre-vote", "crash s3"]))
   })
 
+  it("plays random steps of a model, and its link reopens them", async () => {
+    const page = await open({ scenario: "model shards-move" })
+    await page.keyboard.press("Space")
+    await page.locator(".timeline-column").nth(1).waitFor({ timeout: 0 })
+    const user = await userOf(page)
+    const [link, text] = [await user.link(), await user.scenarioText()]
+    await user.paste("servers 1")
+    expect(await user.follow(link)).toBeUndefined()
+    expect(await user.scenarioText()).toBe(text)
+  })
+
   it("gives each key to one button", async () => {
     const page = await open({ scenario: "servers 3\nelect s1 by s2" })
     for (const step of ["Home", "End"]) {
