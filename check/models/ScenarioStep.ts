@@ -1,6 +1,7 @@
 /** Begins a run and steps it. This is the one interpreter of commands. */
 import { beginModel, stepModel } from "./ModelRun.ts"
 import type { ModelMoment } from "./ModelRun.ts"
+import { directly } from "./story/Moment.ts"
 import type { Around, RaftMoment } from "./story/Moment.ts"
 import { beginRaft, stepRaft } from "./story/RaftRun.ts"
 import { Impossible, Refused, ScriptError } from "./story/Script.ts"
@@ -38,7 +39,7 @@ export const begin = (lines: ReadonlyArray<string>): Moment => {
  * whose one line says why the command is malformed or does nothing.
  */
 export const step = <M extends Moment>(moment: M, command: string, around?: Around): Array<M> => {
-  if (moment.kind === "raft") return stepRaft(moment, command.trim(), around ?? ((run) => run())) as Array<M>
+  if (moment.kind === "raft") return stepRaft(moment, command.trim(), around ?? directly) as Array<M>
   return [refusingAs(Impossible, () => stepModel(moment, command, around))] as Array<M>
 }
 

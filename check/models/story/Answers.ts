@@ -8,17 +8,20 @@ import { MachineAt } from "../../../src/raft/World.ts"
 import type { Taken } from "../cluster/Cluster.ts"
 import type { Act } from "./Act.ts"
 import { Clients } from "./Clients.ts"
+import { directly } from "./Moment.ts"
+import type { Around } from "./Moment.ts"
 
 /** What a client does. */
 export type ClientAct = Extract<Act, { client: number }>
 
 /** What these applied values make of the map; and the reply to the last of them. */
-export const mapAt = (values: ReadonlyArray<string>): { readonly kv: KV; readonly last: Applied | undefined } => {
+export const mapAt = (values: ReadonlyArray<string>, aroundLast: Around = directly): { readonly kv: KV; readonly last: Applied | undefined } => {
   let [kv, last]: [KV, Applied | undefined] = [InitKV, undefined]
   // A machine of a story remembers every value, also those that a snapshot has replaced.
   for (const [n, value] of values.entries()) {
     const entry = requestIn({ term: 0, type: "command", value })
-    last = entry === undefined ? undefined : apply(kv, n + 1, entry)
+    const around = n === values.length - 1 ? aroundLast : directly
+    last = entry === undefined ? undefined : around(() => apply(kv, n + 1, entry))
     kv = last?.kv ?? kv
   }
   return { kv, last }
@@ -67,7 +70,7 @@ export class Answers {
   }
 
   /** A step was taken: who waits for what it applies hears of it, if `heard`. Returns those clients. */
-  observe({ action, step: { server: s } }: Taken, clock: number, heard: boolean): ReadonlyArray<number> {
+  observe({ action, step: { server: s } }: Taken, clock: number, heard: boolean, around: Around): ReadonlyArray<number> {
     const replied: Array<number> = []
     const waiting = this.#waiting.get(s.id)
     if (action === "RestartAction") this.#waiting.delete(s.id)
@@ -77,7 +80,7 @@ export class Answers {
         waiting.delete(index)
         // What a snapshot stands for was applied elsewhere.
         if (action !== "ApplyAction" || termAt(s.log, index) !== term || !heard) continue
-        if (this.clients.hear(client, mapAt(MachineAt(s, index)).last!.reply, clock)) replied.push(client)
+        if (this.clients.hear(client, mapAt(MachineAt(s, index), around).last!.reply, clock)) replied.push(client)
       }
     }
     return replied

@@ -83,8 +83,10 @@ export interface RaftMoment {
   readonly internal: { readonly cluster: Cluster; readonly answers: Answers; readonly network: Network }
 }
 
-/** Wraps the rule calls of one event. It is called exactly once for each new moment, in order. */
+/** Wraps the rule calls of an event: the server's step, then each request that it executes and each read it checks. */
 export type Around = <A>(run: () => A) => A
+
+export const directly: Around = (run) => run()
 
 /** The moments from the first of the run up to this one. */
 export const pathTo = <M extends { readonly parent?: M | undefined }>(moment: M): ReadonlyArray<M> => {

@@ -10,6 +10,7 @@ import { stateProperties, stepProperties } from "../raft/Properties.ts"
 import { actsOf, textOf } from "./Act.ts"
 import type { Act } from "./Act.ts"
 import { Answers } from "./Answers.ts"
+import { directly } from "./Moment.ts"
 import type { Around, RaftEvent, RaftMoment } from "./Moment.ts"
 import { emptyNetwork, faultOf, obstacle, receive, send } from "./Network.ts"
 import type { Fault } from "./Network.ts"
@@ -131,12 +132,15 @@ const afterAct = (parent: RaftMoment, act: TimedAct, command: string, around: Ar
   const taken: Array<LocalStep<Server, Message>> = []
   const replied: Array<number> = []
   let resetsTimer = false
+  // Calls of `around` must not nest, and an explicit `apply` replies during the server's step.
+  let aroundReplies = directly
   const cluster: Cluster = parent.internal.cluster.fork((one: Taken) => {
     taken.push(stepOf(cluster, one))
-    replied.push(...answers.observe(one, depth, act.type !== "unheard"))
+    replied.push(...answers.observe(one, depth, act.type !== "unheard", aroundReplies))
     resetsTimer ||= one.step.resetElectionTimer
   })
   const ignored = around(() => cluster.execute(event)) ? undefined : whyNothing(cluster, event)
+  aroundReplies = around
   const client = "client" in act ? { client: act.client } : null
   if (ignored === undefined) {
     if (client !== null) answers.taken(cluster.memory(server), client.client)
@@ -152,7 +156,7 @@ const afterAct = (parent: RaftMoment, act: TimedAct, command: string, around: Ar
     depth,
     line: client !== null && ignored !== undefined ? `nothing: ${text}` : text,
     violated: violatedAfter(parent, cluster, taken),
-    reads: readsAfter(parent.reads, cluster, taken, depth, key),
+    reads: readsAfter(parent.reads, cluster, taken, depth, key, around),
     event: {
       type: client === null ? event.type : "client",
       server,

@@ -6,7 +6,7 @@ import type { Server } from "../../../src/raft/Server.ts"
 import { MachineAt } from "../../../src/raft/World.ts"
 import type { Cluster } from "../cluster/Cluster.ts"
 import { mapAt } from "./Answers.ts"
-import type { ClientRead, RaftEvent } from "./Moment.ts"
+import type { Around, ClientRead, RaftEvent } from "./Moment.ts"
 
 /** A read returns the state at its read index, the oldest state that the protocol allows. */
 const valueAt = (leader: Server, { index, key }: ClientRead): string | null => {
@@ -21,7 +21,8 @@ export const readsAfter = (
   cluster: Cluster,
   steps: RaftEvent["steps"],
   depth: number,
-  key: string | undefined
+  key: string | undefined,
+  around: Around
 ): ReadonlyArray<ClientRead> => {
   const begun = steps
     .filter(({ label }) => label === "ReadAction")
@@ -29,7 +30,8 @@ export const readsAfter = (
   return [...reads, ...begun].map((read) => {
     const leader = cluster.servers.get(read.leader)!
     const isWaiting = read.answeredAt === undefined && !cluster.down.has(leader.id)
-    if (!isWaiting || leader.lastApplied < read.index || !Confirmed(leader, read)) return read
+    if (!isWaiting || !steps.some(({ after }) => after.id === leader.id)) return read
+    if (!around(() => Confirmed(leader, read)) || leader.lastApplied < read.index) return read
     return { ...read, answeredAt: depth, value: valueAt(leader, read) }
   })
 }

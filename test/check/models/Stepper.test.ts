@@ -43,6 +43,17 @@ describe("A step", () => {
     expect(calls).toBe(3)
   })
 
+  test("also passes the request that it executes and the read that it checks through `around`", () => {
+    const waiting = after(leader, "read s1", "client 1 open at s1", "deliver AppendEntriesRequest s1->s2")
+    const results: Array<unknown> = []
+    step(waiting, "deliver AppendEntriesResponse s2->s1", (run) => {
+      const result = run()
+      results.push(result)
+      return result
+    })
+    expect(results).toEqual([true, expect.objectContaining({ reply: expect.anything() }), false])
+  })
+
   test("leaves its moment unchanged, with clients and unsynced records too", () => {
     const from = after(leader, "client 1 open at s1", "replicate s1 to s2", `client 1 put k "x" at s1 unsynced`)
     const [state, history] = structuredClone([stateOf(from), historyOf(from)])
