@@ -22,12 +22,15 @@ const longRun = (): string => {
 const median = (values: ReadonlyArray<number>): string =>
   `${values.toSorted((a, b) => a - b)[values.length >> 1]?.toFixed(0)} ms`
 
-/** Milliseconds of CPU time that the page's main thread has used. Unlike elapsed time, other programs do not add to it. */
-const cpuTime = async (page: Page): Promise<number> => {
+/**
+ * Clocks of CPU time in milliseconds, which other programs do not advance. `ProcessTime` counts all threads of the tab
+ * since it opened; `ThreadTime` counts its main thread since this call.
+ */
+const cpuClocks = async (page: Page): Promise<(clock: "ProcessTime" | "ThreadTime") => Promise<number>> => {
   const session = await page.context().newCDPSession(page)
   await session.send("Performance.enable")
-  const { metrics } = await session.send("Performance.getMetrics")
-  return 1000 * (metrics.find(({ name }) => name === "ThreadTime")?.value ?? NaN)
+  return async (clock) =>
+    1000 * ((await session.send("Performance.getMetrics")).metrics.find(({ name }) => name === clock)?.value ?? NaN)
 }
 
 /** Presses a key, and waits until the next frame is drawn. */
@@ -44,19 +47,19 @@ if (chromium === undefined) {
 } else {
   const playground = await startPlayground()
   const [elapsed, used]: [Array<number>, Array<number>] = [[], []]
-  for (let n = 0; n < 5; n++) {
+  for (let n = 0; n < 3; n++) {
     const page = await playground.open()
     elapsed.push(await page.evaluate<number>("performance.now()"))
-    used.push(await cpuTime(page))
+    used.push(await (await cpuClocks(page))("ProcessTime"))
   }
-  console.log(`Usable after: ${median(elapsed)} elapsed, ${median(used)} of CPU time (median of 5)`)
+  console.log(`Usable after: ${median(elapsed)} elapsed, ${median(used)} of CPU time (median of 3)`)
 
   const page = await playground.open({ scenario: longRun() })
   await page.evaluate(press("End"))
   const keys = ["ArrowLeft", "ArrowRight"].flatMap((key) => Array.from({ length: 20 }, () => key))
-  const before = await cpuTime(page)
+  const read = await cpuClocks(page)
   for (const key of keys) await page.evaluate(press(key))
-  const each = (await cpuTime(page) - before) / keys.length
+  const each = await read("ThreadTime") / keys.length
   console.log(`A step near step ${steps}: ${each.toFixed(1)} ms of CPU time (mean of ${keys.length})`)
   await playground.close()
 }

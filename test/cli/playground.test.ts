@@ -65,10 +65,18 @@ describe("--html opens the playground", () => {
     expect(openedIn("scenario.html").scenario).toBe(scenario)
   })
 
-  it.each(["one-server", "lease", "shards-move"])("on the model %s, as a scenario that runs", (model) => {
+  it.each(["one-server", "shards-move"])("on the model %s, as a scenario that runs", (model) => {
     expect(lockstep(["explore", model, "--html", "model.html"]).status).toBe(0)
     const { scenario = "" } = openedIn("model.html")
     expect(scenario).toContain(model)
     expect(lockstep(["scenario", "--rewrite", file("model.txt", scenario)]).status).toBe(0)
+  })
+
+  it("on the counterexample of a lease that is too long", () => {
+    expect(lockstep(["explore", "lease", "--lease", "2", "--html", "lease.html"]).status).toBe(1)
+    const { scenario = "" } = openedIn("lease.html")
+    const property = /violates (\w+)/.exec(scenario)?.[1] ?? "none"
+    const replayed = lockstep(["scenario", "--rewrite", file("lease.txt", scenario)])
+    expect(replayed).toMatchObject({ status: 1, stdout: expect.stringContaining(property) })
   })
 })
