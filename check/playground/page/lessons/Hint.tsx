@@ -36,7 +36,8 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
     if (playing) return undefined
     const violates = propertyOf(goal)
     if (violates === undefined && !(goal in goals)) return setFound({ node, commands: [] })
-    const { result, stop } = search({ from: node.moment, goal: violates === undefined ? { reaches: goal } : { violates } })
+    const target = violates === undefined ? { reaches: goal } : { violates }
+    const { result, stop } = search({ from: node.moment, goal: target })
     let wanted = true
     void result.then((outcome) => {
       if (wanted) setFound({ node, commands: outcome.verdict === "found" ? outcome.commands : [] })
@@ -48,6 +49,7 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
   }, [node, playing])
 
   const next = commands?.[0]
+  const remaining = commands?.length === 1 ? "Last step" : `${commands?.length} steps to go`
   return (
     <>
       <b>Hint. </b>{hint}{" "}
@@ -56,7 +58,7 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
           ? playing ? "Pause to get a next step." : "Searching from here…"
           : next === undefined
           ? "No way from here was found: go back, or start over."
-          : <>{commands.length === 1 ? "Last step" : `${commands.length} steps to go`}: <button onClick={() => act(next)}><code>{next}</code></button></>}
+          : <>{remaining}: <button onClick={() => act(next)}><code>{next}</code></button></>}
       </span>
     </>
   )

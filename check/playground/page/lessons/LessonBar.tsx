@@ -6,7 +6,7 @@ import { ChapterBar } from "./ChapterBar.tsx"
 import { openLesson, partOf } from "./parts.ts"
 import { positionOf } from "./position.ts"
 
-const freePlay = "You steer this run. Pick an action, or press Play to let it run. Acting in the past starts a new branch."
+const freePlay = "You steer this run. Pick an action, or press Play. Acting in the past starts a new branch."
 
 /** The text above the cluster: a lesson's paragraph, a challenge, or the comment of a scenario. */
 export const LessonBar = (): JSX.Element => {
