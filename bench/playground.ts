@@ -13,7 +13,9 @@ const longRun = (): string => {
   let moment = step(begin(["servers 5"]) as RaftMoment, "timeout s1").at(-1)!
   while (moment.depth < steps) {
     const [first] = moment.inFlight
-    const command = first === undefined ? `propose s1 v${moment.depth}` : `deliver ${messageName(moment, first.position)}`
+    const command = first === undefined
+      ? `propose s1 v${moment.depth}`
+      : `deliver ${messageName(moment, first.position)}`
     moment = step(moment, command).at(-1)!
   }
   return scenarioOf(moment)
@@ -40,7 +42,8 @@ const press = (key: string): string => `new Promise((done) => {
 })`
 
 const html = await playgroundPage()
-console.log(`Size: ${Math.round(Buffer.byteLength(html) / 1000)} kB, ${Math.round(gzipSync(html).length / 1000)} kB gzipped`)
+const kilobytes = (bytes: number): string => `${Math.round(bytes / 1000)} kB`
+console.log(`Size: ${kilobytes(Buffer.byteLength(html))}, ${kilobytes(gzipSync(html).length)} gzipped`)
 
 if (chromium === undefined) {
   console.log("Chromium is not on the PATH: no times were measured")

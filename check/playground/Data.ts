@@ -21,6 +21,8 @@ export interface Data {
   readonly texts: Texts
   /** All other code that runs the rules, as CommonJS modules. The module `api` is page/engine/api.ts. */
   readonly modules: Texts
+  /** The rule files, compiled with probes. Parsing them all would delay the page's start. */
+  readonly probed: Texts
   /** The models of the table, and those of the zoo that the mutants need, by name. */
   readonly models: Readonly<Record<string, OfferedModel>>
   /** The mutants of rule files that violate a safety property. */

@@ -11,7 +11,7 @@ const opener = (): ReadonlyArray<string> => {
   return DISPLAY || WAYLAND_DISPLAY ? ["xdg-open"] : []
 }
 
-/** Resolves to whether a browser started. A program that still runs after a second counts as one, and is left running. */
+/** Resolves to whether a browser started. A program that still runs after a second counts as one. */
 export const openInBrowser = (file: string): Promise<boolean> =>
   new Promise((resolve) => {
     const [program, ...args] = opener()

@@ -55,7 +55,8 @@ describe("lockstep playground", () => {
     ["an unknown command", [file("bad.txt", "servers 3\n\nexplode s1\n")], /^.*bad\.txt:3: .*explode.*\n$/],
     ["a file that cannot be written", ["--html", "missing/page.html"], /^missing\/page\.html: cannot be written: .*\n$/]
   ])("refuses %s in one line", (_, args, line) =>
-    expect(lockstep(["playground", ...args])).toMatchObject({ status: 2, stdout: "", stderr: expect.stringMatching(line) }))
+    expect(lockstep(["playground", ...args]))
+      .toMatchObject({ status: 2, stdout: "", stderr: expect.stringMatching(line) }))
 })
 
 describe("--html opens the playground", () => {

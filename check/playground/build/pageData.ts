@@ -8,6 +8,7 @@ import { allModels } from "../../zoo/models.ts"
 import type { Mutant } from "../../zoo/mutants/Mutant.ts"
 import { mutants } from "../../zoo/mutants/mutants.ts"
 import type { Data, OfferedModel, Texts } from "../Data.ts"
+import { compile } from "../page/engine/compile.ts"
 import { ruleFiles, specFileOf } from "../ruleFiles.ts"
 import { engineModules, read, root } from "./bundles.ts"
 
@@ -44,6 +45,7 @@ export const pageData = async (): Promise<Data> => {
     models: Object.fromEntries(models.filter(isNeeded).map((spec) => [spec.name, withoutPins(spec)])),
     mutants: offered,
     lessons: Object.fromEntries(lessons.map((file) => [basename(file, ".txt"), read(file)])),
+    probed: Object.fromEntries(ruleFiles.map((file) => [file, compile(file, read(file)).probed])),
     modules: await modules
   }
 }

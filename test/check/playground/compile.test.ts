@@ -11,26 +11,28 @@ const loaded = (text: string) => {
   /** The sites of the first call that were reached, without its statements. */
   const seen = (...args: Array<unknown>) =>
     [...probes.record(() => withProbes.Rule(...args)).calls[0]?.seen ?? []].flatMap(([n, value]) =>
-      sites[n] === undefined || sites[n].kind === "statement" ? [] : [[text.slice(sites[n].start, sites[n].end), value]])
+      sites[n] === undefined || sites[n].kind === "statement"
+        ? []
+        : [[text.slice(sites[n].start, sites[n].end), value]])
   return { functions, probes, seen, withProbes, without }
 }
 
 describe("A compiled rule", () => {
   it.each([
-    ["annotations", "export const Rule = (a: number, b?: number): number => { const c: number = a; return c + (b ?? 4) }"],
+    ["annotations", "export const Rule = (a: 3, b?: 4): number => { const c: 3 = a; return c + (b ?? 4) }"],
     ["casts", "export const Rule = (a: unknown) => [a as number][0]! + (4 satisfies number)"],
     ["type parameters", "const id = <A extends number>(a: A): A => a\nexport const Rule = (a: 3) => id<3>(a) + 4"],
-    ["type declarations", "export interface A { n: 4 }\ntype B = A\nexport const Rule = (a: 3, { n }: B = { n: 4 }) => a + n"],
-    ["no semicolons", "export const Rule = (a: number) => {\n  let n = a\n  if (n < 0) return 0\n  else n++\n  return n + 3\n}"],
-    ["a switch", "export const Rule = (a: number) => {\n  switch (a) {\n    case 2:\n    case 3:\n      return 7\n  }\n}"],
-    ["loops", "export const Rule = (a: number) => {\n  for (const n of [1, 2]) a += n\n  while (a < 7) a++\n  return a\n}"]
+    ["type declarations", "interface A { n: 4 }\ntype B = A\nexport const Rule = (a, { n }: B = { n: 4 }) => a + n"],
+    ["no semicolons", "export const Rule = (a) => {\nlet n = a\nif (n < 0) return 0\nelse n++\nreturn n + 3\n}"],
+    ["a switch", "export const Rule = (a) => {\nswitch (a) {\ncase 2:\ncase 3:\nreturn 7\n}\n}"],
+    ["loops", "export const Rule = (a) => {\nfor (const n of [1, 2]) a += n\nwhile (a < 7) a++\nreturn a\n}"]
   ])("with %s has the same result with and without probes", (_, text) => {
     const { withProbes, without } = loaded(text)
     expect([withProbes.Rule(3), without.Rule(3)]).toEqual([7, 7])
   })
 
   it("reports the value of each condition that was evaluated, and of each local name", () => {
-    const { seen } = loaded("export const Rule = (a: number) => {\n  const b = a + 1\n  return b > 2 && a < 9 ? 1 : 0\n}")
+    const { seen } = loaded("export const Rule = (a) => {\n  const b = a + 1\n  return b > 2 && a < 9 ? 1 : 0\n}")
     expect(seen(0)).toEqual([["a + 1", 1], ["b > 2", false], ["0", 0]])
     expect(seen(2)).toEqual([["a + 1", 3], ["b > 2", true], ["a < 9", true], ["1", 1]])
   })
@@ -39,7 +41,7 @@ describe("A compiled rule", () => {
     expect(loaded("export const Rule = (a: number) => a === 1").seen(2)).toEqual([["a === 1", false]]))
 
   it("records nested calls with their arguments and results", () => {
-    const { probes, withProbes } = loaded("const twice = (a: number) => 2 * a\nexport const Rule = (a: 1) => twice(a) + 1")
+    const { probes, withProbes } = loaded("const twice = (a) => 2 * a\nexport const Rule = (a) => twice(a) + 1")
     expect(probes.record(() => withProbes.Rule(5)).calls).toMatchObject([
       { name: "Rule", depth: 0, args: [5], result: 11 },
       { name: "twice", depth: 1, args: [5], result: 10 }

@@ -9,5 +9,7 @@ const values = (): Array<unknown> => [
 ]
 
 it("the browser's isDeepStrictEqual agrees with Node's", () => {
-  for (const a of values()) for (const b of values()) expect([a, b, isDeepStrictEqual(a, b)]).toEqual([a, b, inNode(a, b)])
+  for (const a of values()) {
+    for (const b of values()) expect([a, b, isDeepStrictEqual(a, b)]).toEqual([a, b, inNode(a, b)])
+  }
 })

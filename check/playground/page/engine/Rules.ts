@@ -53,17 +53,18 @@ const mutated = ({ mutants, texts }: Data, id: string): Texts => {
 /** Throws a one-line error if the mutant is unknown or an edit cannot be parsed. */
 export const compileRules = (data: Data, { edits, mutant }: RuleChanges = {}): CompiledRules => {
   const texts = { ...data.texts, ...(mutant === undefined ? {} : mutated(data, mutant)), ...edits }
-  const code = (kind: "plain" | "probed"): Texts => ({
+  const code = (codeOf: (file: string) => string): Texts => ({
     ...data.modules,
     [modelLoader]: `const models=${JSON.stringify(Object.values(data.models))};exports.loadModels=()=>models`,
-    ...Object.fromEntries(ruleFiles.map((file) => [file, compiled(file, texts[file])[kind]]))
+    ...Object.fromEntries(ruleFiles.map((file) => [file, codeOf(file)]))
   })
   return {
     texts,
     sitesOf: (file) => compiled(file, texts[file]),
-    probedCode: code("probed"),
+    probedCode: code((file) =>
+      (texts[file] === data.texts[file] ? data.probed[file] : undefined) ?? compiled(file, texts[file]).probed),
     get plainCode(): Texts {
-      return code("plain")
+      return code((file) => compiled(file, texts[file]).plain)
     }
   }
 }
