@@ -6,6 +6,8 @@ import type { RaftMoment } from "../../../models/story/Moment.ts"
 import { act, setPlaying, useSession } from "../session/session.ts"
 import { CommandButton } from "./CommandButton.tsx"
 import { MembersDialog, PartitionDialog, partitionCommand, TransferDialog } from "./dialogs.tsx"
+import { unlessThrown } from "./Engine.ts"
+import type { Engine } from "./Engine.ts"
 import { freshValue } from "./freshValue.ts"
 import { canFinishChange, heartbeatCommand, scheduleOf } from "./schedule.ts"
 
@@ -83,6 +85,13 @@ const actionsOn = (m: RaftMoment, s: Server): ReadonlyArray<Action> => {
   return all.filter((action) => action !== false)
 }
 
+/** Tries only the rule. A whole step also checks every invariant, which is slow with long logs. */
+const canHappen = (engine: Engine, m: RaftMoment, command: string): boolean =>
+  unlessThrown(() => {
+    const [event] = engine.eventsOf(m, command)
+    return m.internal.cluster.fork(() => {}).execute(event!)
+  }, true)
+
 export const Actions = ({ m, showClients, showsClients, ...transport }: Props): JSX.Element => {
   const { engine, fail, selected } = useSession()
   const [dialog, setDialog] = useState<"members" | "transfer" | "partition" | undefined>(undefined)
@@ -113,7 +122,11 @@ export const Actions = ({ m, showClients, showsClients, ...transport }: Props): 
       <Transport m={m} {...transport} />
       <div role="group" aria-label={`Server ${s.id}`}>
         <b title="Click a server, or press its number, to select it">{s.id}</b>
-        {actionsOn(m, s).map(({ name, ...action }, n) => <CommandButton key={n} {...action}>{name}</CommandButton>)}
+        {actionsOn(m, s).map(({ name, ...action }, n) => (
+          <CommandButton key={n} {...action} whyNot={canHappen(engine, m, action.command) ? null : undefined}>
+            {name}
+          </CommandButton>
+        ))}
         {!isDown && canFinishChange(engine, s)
           ? (
             <CommandButton command={`finish-change ${s.id}`} about="Go on to the new configuration">

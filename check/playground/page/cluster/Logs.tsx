@@ -49,6 +49,13 @@ const Cell = ({ engine, k, m, s }: Omit<RowProps, "leader" | "indexes"> & { k: I
   )
 }
 
+const Chunks = ({ count }: { count: number }): JSX.Element => (
+  <div class="cluster-snapshot" style={termStyle(0)} title="The part of a snapshot that has arrived">
+    <b>{count}</b>
+    <small>{count === 1 ? "chunk" : "chunks"}</small>
+  </div>
+)
+
 const Row = ({ engine, indexes, leader, m, s }: RowProps): JSX.Element => {
   const { lastIncludedIndex, lastIncludedTerm } = s.log
   const isDown = m.down.has(s.id)
@@ -56,7 +63,7 @@ const Row = ({ engine, indexes, leader, m, s }: RowProps): JSX.Element => {
   const isFollowed = leader !== undefined && leader.id !== s.id && leader.members.includes(s.id)
   const [match, next] = isFollowed ? [leader.matchIndex[s.id], leader.nextIndex[s.id]] : []
   const last = engine.lastIndex(s.log)
-  const chunks = isDown ? 0 : s.partial.data.length
+  const chunks = isDown ? 0 : Math.ceil(s.partial.data.length / m.settings.chunkSize)
   return (
     <tr data-down={isDown} data-acted={m.event.server === s.id} onClick={() => select(s.id)}>
       <th scope="row" title={isFollowed ? `matchIndex ${match} and nextIndex ${next} at ${leader.id}` : undefined}>
@@ -84,7 +91,7 @@ const Row = ({ engine, indexes, leader, m, s }: RowProps): JSX.Element => {
           {n === 0 && last < k && last > 0 && compacted === 0 && k === indexes[0]
             ? <div class="cluster-slot" title={`The log ends at ${last}.`}><small>‹ {last}</small></div>
             : chunks > 0 && k === Math.max(last + 1, indexes[0]!)
-            ? <div class="cluster-slot" title="Chunks of a snapshot received so far"><small>{chunks} ▦</small></div>
+            ? <Chunks count={chunks} />
             : <Cell {...{ engine, k, m, s }} />}
           <span class="cluster-marks">
             {k === match && <span title={`matchIndex[${s.id}] = ${k}`}>●</span>}

@@ -12,14 +12,14 @@ export const radiusFor = (servers: number): number => servers <= 3 ? 31 : server
 
 /** The servers on an ellipse, clockwise, stretched to fill the picture. */
 export const placesOf = (ids: ReadonlyArray<ServerId>, width: number): ReadonlyMap<ServerId, Point> => {
-  const start = ids.length === 2 ? Math.PI : ids.length === 4 ? -0.75 * Math.PI : -Math.PI / 2
+  const start = ids.length === 2 ? Math.PI : -Math.PI / 2
   const angles = ids.map((_, n) => start + 2 * Math.PI * n / ids.length)
   const spread = (values: ReadonlyArray<number>, from: number, to: number): ReadonlyArray<number> => {
     const [least, most] = [Math.min(...values), Math.max(...values)]
     return values.map((value) => from + (to - from) * (most - least < 0.01 ? 0.5 : (value - least) / (most - least)))
   }
   const r = radiusFor(ids.length)
-  const side = Math.max(r + 16, (width - (ids.length <= 4 ? 230 : 300)) / 2)
+  const side = Math.max(r + 16, (width - (ids.length <= 3 ? 230 : 300)) / 2)
   const xs = spread(angles.map(Math.cos), side, width - side)
   const ys = spread(angles.map(Math.sin), r + 13, HEIGHT - r - 15)
   return new Map(ids.map((id, n) => [id, { x: xs[n]!, y: ys[n]! }]))

@@ -39,7 +39,7 @@ export const messageLabel = (m: Message): MessageLabel => {
     }
     case "AppendEntriesResponse": {
       const refusal = m.rejectedIndex === 0 ? "rejected: old term" : `log mismatch at ${m.rejectedIndex}`
-      return reply("AppendEntries", m.success, m.success ? `log matches up to ${m.matchIndex}` : refusal)
+      return reply("AppendEntries", m.success, m.success ? `matchIndex ${m.matchIndex}` : refusal)
     }
     case "InstallSnapshotRequest": {
       const chunk = m.done ? "last chunk" : `offset ${m.offset}`

@@ -27,3 +27,4 @@ export { boundsOf as transactionBounds } from "../../../models/TransactionsModel
 export { HoldsLease } from "../../../../src/raft/Read.ts"
 export { awaited } from "../../../../src/shards/Group.ts"
 export * from "../../../models/ModelRun.ts"
+export { eventsOf } from "../../../models/story/Script.ts"
