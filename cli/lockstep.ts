@@ -28,7 +28,7 @@ const group = async <Commands extends ReadonlyArray<Promise<Command.Command.Any>
   commands: await Promise.all(commands)
 })
 
-/** In the order of docs/commands.md. */
+/** In the order of docs/reference/commands.md. */
 const subcommands = await Promise.all([
   group(
     "EVERYTHING AT ONCE",

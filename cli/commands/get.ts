@@ -7,7 +7,7 @@ import { askAndTell, flags } from "../common/askingCommand.ts"
 
 const key = Argument.String("key")
 const read = Flag.Literals("read", readModes).pipe(
-  Flag.withDescription("how to read, without an entry of the log; docs/cluster.md says what each promises (default: linearizable)"),
+  Flag.withDescription("how to read, without an entry of the log; docs/reference/cluster-file.md says what each promises (default: linearizable)"),
   Flag.optional
 )
 const raw = Flag.Boolean("raw").pipe(Flag.withDescription("print no newline after the value"), Flag.withDefault(false))

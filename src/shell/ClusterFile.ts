@@ -1,6 +1,6 @@
 /**
  * The file that a cluster is started with, the same for all of its servers: who they are, where they are, and how they are
- * configured. JSON; docs/cluster.md says what each field means.
+ * configured. JSON; docs/reference/cluster-file.md says what each field means.
  */
 import * as Context from "effect/Context"
 import * as Data from "effect/Data"
@@ -85,7 +85,7 @@ const usualSnapshotRatio = 2
  */
 const usualMaxStateBytes = (): number => Math.floor(getHeapStatistics().heap_size_limit / 6)
 
-/** Less than the 2 s after which the least patient of the usual Redis clients gives up (docs/redis-clients.md). */
+/** Less than the 2 s after which the least patient of the usual Redis clients gives up (docs/reference/redis-commands.md). */
 const usualCommandTimeout = 1_500
 
 const AddressText = Schema.String.check(

@@ -1,4 +1,4 @@
-// Goal: the flags of `lockstep scenario` do what docs/scenarios.md says. Method: run the command line.
+// Goal: the flags of `lockstep scenario` do what docs/reference/scenarios.md says. Method: run the command line.
 import { spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -1,27 +1,16 @@
 // Goal: whoever follows a reference of a page or a comment arrives. Method: find references in the texts, and look.
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { fileURLToPath } from "node:url"
 import { beforeAll, expect, test } from "vitest"
-import { allFlags, commandsWithout, file as commandsPage, withFlags } from "./flags.ts"
+import { root, texts, thisProject } from "./dangling.ts"
+import { commandsWithout, file as commandsPage, withFlags } from "./flags.ts"
 import { findDangling } from "./References.ts"
 import type { Project } from "./References.ts"
 
-const root = fileURLToPath(new URL("../../", import.meta.url))
-const folders = ["bench", "check", "cli", "docs", "examples", "scripts", "spec", "src", "test", "traces"]
-const files = [
-  ...readdirSync(root),
-  ...folders.flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)))
-]
-const texts = files.filter((file) => /\.(?:md|mjs|tla|ts|txt)$|^Justfile$/.test(file) && !file.endsWith("References.test.ts"))
-
 let project: Project
 beforeAll(async () => {
-  const flags = new Map<string, ReadonlyArray<string>>([["admin", []]])
-  for (const [name, those] of await allFlags()) flags.set(name, ["help", ...those.map((flag) => flag.name)])
-  const recipes = Array.from(readFileSync(join(root, "Justfile"), "utf8").matchAll(/^([a-z-]+)[^\n:=]*:(?!=)/gm), ([, name]) => name!)
-  project = { root, files, flags, recipes }
+  project = await thisProject()
 })
 
 test("what pages and comments refer to is there", () => {
@@ -48,22 +37,22 @@ test("a reference to what isn't there is noticed, with its line", () => {
   }
 })
 
-test("README.md lists every page of docs/, layout.md every directory, and specification.md every module", () => {
+test("docs/README.md lists every page, layout.md every directory, and specification.md every module", () => {
   const missing = (page: string, names: ReadonlyArray<string>) => {
     const text = readFileSync(join(root, page), "utf8")
     return names.filter((name) => !text.includes(name))
   }
-  expect(missing("README.md", readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`))).toEqual([])
+  expect(missing("docs/README.md", globSync("*/*.md", { cwd: join(root, "docs") }))).toEqual([])
   for (const top of ["src", "check", "check/tools", "check/runs"]) {
     const folders = readdirSync(join(root, top), { withFileTypes: true }).filter((one) => one.isDirectory())
-    expect(missing("docs/layout.md", folders.map(({ name }) => `\`${top}/${name}\``))).toEqual([])
+    expect(missing("docs/internals/layout.md", folders.map(({ name }) => `\`${top}/${name}\``))).toEqual([])
   }
-  const guide = readFileSync(join(root, "docs/specification.md"), "utf8").split(/^## /m).find((part) => part.startsWith("Reading order"))!
+  const guide = readFileSync(join(root, "docs/reference/specification.md"), "utf8").split(/^## /m).find((part) => part.startsWith("Reading order"))!
   const modules = Array.from(guide.matchAll(/^\| ([A-Z][^|]+) \|/gm), ([, names]) => names!.split(", ")).flat().sort()
   expect(modules).toEqual(readdirSync(join(root, "spec")).filter((name) => name.endsWith(".tla")).map((name) => name.slice(0, -4)).sort())
 })
 
-test("docs/commands.md has the flags of all commands (if not: node test/correspondence/flags.ts)", async () => {
+test("docs/reference/commands.md has the flags of all commands (if not: node test/correspondence/flags.ts)", async () => {
   const page = readFileSync(commandsPage, "utf8")
   expect(await commandsWithout(page)).toEqual([])
   expect(page).toBe(await withFlags(page))

@@ -1,4 +1,4 @@
-/** The tables of flags in docs/commands.md, made of the commands themselves: `node test/correspondence/flags.ts` writes them. */
+/** The tables of flags in docs/reference/commands.md, made of the commands themselves: `node test/correspondence/flags.ts` writes them. */
 import * as Option from "effect/Option"
 import type * as Command from "effect/cli/Command"
 import type { FlagDoc, HelpDoc } from "effect/cli/HelpDoc"
@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 
 const commands = new URL("../../cli/commands/", import.meta.url)
-export const file = fileURLToPath(new URL("../../docs/commands.md", import.meta.url))
+export const file = fileURLToPath(new URL("../../docs/reference/commands.md", import.meta.url))
 
 /** Said once on the page, for all commands that have them. */
 const common = ["html", "json"]

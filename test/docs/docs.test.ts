@@ -1,5 +1,5 @@
 // Goal: what the pages show is so. Method: type-check and run their examples (Page.ts).
-import { readdirSync, readFileSync } from "node:fs"
+import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { RespCluster } from "../src/client/RespCluster.ts"
@@ -7,7 +7,7 @@ import { loadModels } from "../../check/models/load.ts"
 import { blocksIn, blocksOf, commandLines, folder, promised, root, runCommand, runModule, typeErrors } from "./Page.ts"
 import type { CommandLine, Ended } from "./Page.ts"
 
-const pages = ["README.md", "TOUR.md", ...readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`)]
+const pages = ["README.md", ...globSync("docs/**/*.md", { cwd: root }).sort()]
 const modules = pages.flatMap(blocksOf).filter(({ language }) => language === "ts")
 const commands = pages.flatMap(blocksOf).filter(({ info, language }) => language === "sh" && info === "")
 
@@ -55,7 +55,7 @@ describe("commands end as the page says", () => {
 })
 
 test("a model has the states that the tour says", () => {
-  const said = [...readFileSync(join(root, "TOUR.md"), "utf8").matchAll(/`(?:explore|equal) ([\w-]+)`[^`]*?([\d,]+)\s+states/g)]
+  const said = [...readFileSync(join(root, "docs/internals/reading-the-code.md"), "utf8").matchAll(/`(?:explore|equal) ([\w-]+)`[^`]*?([\d,]+)\s+states/g)]
   expect(said.length).toBeGreaterThan(2)
   const pinned = new Map(loadModels().map(({ name, pinned }) => [name, pinned?.distinct]))
   for (const [text, model, states] of said) expect(Number(states!.replaceAll(",", "")), text).toBe(pinned.get(model!))

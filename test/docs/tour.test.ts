@@ -11,7 +11,7 @@ import { runScenario } from "../../check/models/Scenario.ts"
 import { blocksOf, folder, root } from "./Page.ts"
 
 const hooks = fileURLToPath(new URL("../../check/zoo/hooks.ts", import.meta.url))
-const tour = readFileSync(join(root, "TOUR.md"), "utf8")
+const tour = readFileSync(join(root, "docs/internals/reading-the-code.md"), "utf8")
 
 const rule = "&& termAt(s.log, n) === s.currentTerm"
 const vote = "s.votedFor === null || s.votedFor === m.source"
@@ -35,7 +35,7 @@ test.for<readonly [command: string, violated: string, Edit]>([
 })
 
 test("the first story ends as the tour says", () => {
-  const stories = blocksOf("TOUR.md").map(({ text }) => text).filter((text) => text.startsWith("servers "))
+  const stories = blocksOf("docs/internals/reading-the-code.md").map(({ text }) => text).filter((text) => text.startsWith("servers "))
   expect(stories).toHaveLength(1)
-  expect(runScenario(stories[0]!, "TOUR.md").differences).toEqual([])
+  expect(runScenario(stories[0]!, "docs/internals/reading-the-code.md").differences).toEqual([])
 })

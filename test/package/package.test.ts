@@ -176,7 +176,7 @@ test("the examples of its pages are well typed there, and those for vitest pass"
   const examples = blocksOf(page).filter(({ language }) => language === "ts")
   expect(examples).toHaveLength(names.length)
   const written = examples.map(({ text }, n) => write(names[n]!, text))
-  for (const { line, text } of blocksOf("docs/libraries.md").filter(({ language }) => language === "ts")) written.push(write(`libraries-${line}.ts`, text))
+  for (const { line, text } of blocksOf("docs/reference/libraries.md").filter(({ language }) => language === "ts")) written.push(write(`libraries-${line}.ts`, text))
   const options = ["--ignoreConfig", "--noEmit", "--strict", "--target", "esnext", "--module", "nodenext", "--allowImportingTsExtensions"]
   expect(run(user, "node_modules/.bin/tsc", ...options, ...written)).toEqual({ status: 0, stdout: "", stderr: "" })
   // Without a limit, as the examples are quick only on a quick machine.

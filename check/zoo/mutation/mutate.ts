@@ -1,4 +1,4 @@
-/** `just mutate`: mutation testing of the served code. See docs/mutation-testing.md. */
+/** `just mutate`: mutation testing of the served code. See docs/internals/mutation-testing.md. */
 import { parseArgs } from "node:util"
 import { NothingSelected, runCampaign } from "./Campaign.ts"
 import { lockstepProject } from "./Project.ts"

@@ -55,7 +55,7 @@ export const layerHttp = <R>(file: ClusterFile, id: ServerId, routes: Routes<R>)
       return yield* new HttpError({ address, reason: `it ${exposed}; "roles": true in "tls" gives it TLS` })
     }
     if (tls === undefined && !isLoopback(address.host)) {
-      const warning = `administration is open to everyone who reaches ${textOf(address)}: see docs/security.md`
+      const warning = `administration is open to everyone who reaches ${textOf(address)}: see docs/how-to/tls.md`
       yield* Effect.annotateLogs(Effect.logWarning(warning), { server: id })
     }
     const guarded = Layer.merge(routes, guard(policyOf(file, id)))

@@ -1,4 +1,4 @@
-/** Builds the programs that run third-party Raft implementations, with the emitters of docs/emitters.md. */
+/** Builds the programs that run third-party Raft implementations, with the emitters of docs/how-to/check-your-raft.md. */
 import { execFileSync } from "node:child_process"
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"

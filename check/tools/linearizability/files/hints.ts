@@ -53,7 +53,7 @@ export const hintsFor = (history: History, format: Format, model: Model, { bad, 
   }
   const unknown = history.returns.reduce((count, returned) => (returned === UNKNOWN ? count + 1 : count), 0)
   if (undecided.some(({ reason }) => reason === "time") && unknown > 0) {
-    hints.push(`${unknown} outcomes are unknown; where it is known whether they took effect, "applied" says it (docs/histories.md)`)
+    hints.push(`${unknown} outcomes are unknown; where it is known whether they took effect, "applied" says it (docs/reference/histories.md)`)
   }
   return hints
 }

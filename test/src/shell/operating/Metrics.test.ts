@@ -25,7 +25,7 @@ const root = fileURLToPath(new URL("../../../../", import.meta.url))
 const read = (file: string): string => readFileSync(`${root}${file}`, "utf8")
 const all = (source: string, pattern: RegExp): Array<string> =>
   [...new Set(Array.from(source.matchAll(pattern), (match) => match.slice(1).join(" ")))].sort()
-const [reference, rules] = [read("docs/monitoring.md"), read("examples/monitoring/alerts.yml")]
+const [reference, rules] = [read("docs/how-to/monitor.md"), read("examples/monitoring/alerts.yml")]
 
 const promtool = (args: string, input = ""): { status: number | null; output: string } => {
   const { status, stderr, stdout } = spawnSync("promtool", args.split(" "), { cwd: root, encoding: "utf8", input })

@@ -1,5 +1,5 @@
 // Clusters of etcd's raft in one process, each on a bad network of its own: the seed says how many servers there are, which
-// settings they have, and what befalls them. Each run writes the file SEED.ndjson, through the emitter of docs/emitters.md.
+// settings they have, and what befalls them. Each run writes the file SEED.ndjson, through the emitter of docs/how-to/check-your-raft.md.
 package main
 
 import (

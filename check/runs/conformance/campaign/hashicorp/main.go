@@ -1,5 +1,5 @@
 // A cluster of hashicorp/raft in one process, in real time: clients write while servers are cut off, restart, leave and join. Each
-// server writes the file ADDRESS.ndjson, through the emitter of docs/emitters.md.
+// server writes the file ADDRESS.ndjson, through the emitter of docs/how-to/check-your-raft.md.
 package main
 
 import (

@@ -1,5 +1,5 @@
 // A Raft as students write it, in real time, on a network that loses and delays, with crashes. It writes a file into the
-// directory that CONFORM names, through the emitter of docs/emitters.md.
+// directory that CONFORM names, through the emitter of docs/how-to/check-your-raft.md.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Goal: whoever pastes an emitter that docs/emitters.md names gets lines that are judged. Method: build it into a program that runs
+// Goal: whoever pastes an emitter that docs/how-to/check-your-raft.md names gets lines that are judged. Method: build it into a program that runs
 // a cluster.
 import { execFileSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs"

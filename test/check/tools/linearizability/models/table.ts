@@ -1,12 +1,12 @@
 /**
- * The table of models in docs/histories.md, generated from the models. To write it, run `node
+ * The table of models in docs/reference/histories.md, generated from the models. To write it, run `node
  * test/check/tools/linearizability/models/table.ts`.
  */
 import { readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { models } from "../../../../../check/tools/linearizability/index.ts"
 
-export const file = fileURLToPath(new URL("../../../../../docs/histories.md", import.meta.url))
+export const file = fileURLToPath(new URL("../../../../../docs/reference/histories.md", import.meta.url))
 
 /** What the shapes don't say. */
 const meanings: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
 //! Clusters of raft-rs in one process, each on a bad network of its own: the seed says how many servers there are, and what befalls
-//! them. Each run writes the file SEED.ndjson, through the emitter of docs/emitters.md.
+//! them. Each run writes the file SEED.ndjson, through the emitter of docs/how-to/check-your-raft.md.
 mod emitter;
 
 use emitter::Emitter;
