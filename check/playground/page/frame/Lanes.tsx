@@ -18,25 +18,24 @@ export const Lanes = ({ bottom, columns, now, pitch, top, x }: Props): JSX.Eleme
   const y = (id: ServerId): number => top + (ids.indexOf(id) + 0.5) * spacing
   const radius = Math.min(4, spacing / 2.8)
 
-  const lanes = ({ last: { depth, down, partition, servers } }: Column<RaftMoment>) =>
-    ids.map((id) => {
-      const { currentTerm, role } = servers.get(id)!
-      const isCutOff = partition.some((group) => group.includes(id) && group.length <= ids.length / 2)
-      const kind = down.has(id) ? "down" : role === "leader" ? "leader" : "up"
-      return (
-        <>
-          {isCutOff && <path class="timeline-cut" d={`M${x(depth)} ${y(id)}h${pitch}`} stroke-width={spacing} />}
-          <path class={`timeline-${kind}`} d={`M${x(depth)} ${y(id)}h${pitch}`} stroke={colour(currentTerm)} />
-        </>
-      )
-    })
-
-  const message = ({ first, last: { depth, event: { flights, message, type } } }: Column<RaftMoment>) => {
-    if (first.depth < depth || message === undefined || type !== "deliver") return null
-    const from = x(flights[0]?.sentAt ?? depth - 1)
-    const d = `M${from} ${y(message.source)}L${x(depth)} ${y(message.dest)}`
-    return <path class={`timeline-message ${depth === now ? "now" : ""}`} d={d} stroke={colour(message.term)} />
+  // Lines of the same look share one path: an element for each would make a step of a long run slow.
+  const paths = new Map<string, { kind: string; term: number; depth: number; d: string }>()
+  const line = (kind: string, term: number, depth: number, d: string): void => {
+    const key = `${kind} ${term % 8} ${depth > now}`
+    paths.set(key, { kind, term, depth, d: (paths.get(key)?.d ?? "") + d })
   }
+  for (const { first, last: { depth, down, event: { flights, message, type }, partition, servers } } of columns) {
+    for (const [id, { currentTerm, role }] of servers) {
+      const d = `M${x(depth).toFixed(1)} ${y(id).toFixed(1)}H${(x(depth) + pitch).toFixed(1)}`
+      if (partition.some((group) => group.includes(id) && group.length <= ids.length / 2)) line("cut", 0, depth, d)
+      line(down.has(id) ? "down" : role === "leader" ? "leader" : "up", currentTerm, depth, d)
+    }
+    if (first.depth === depth && message !== undefined && type === "deliver") {
+      const d = `M${x(flights[0]?.sentAt ?? depth - 1)} ${y(message.source)}L${x(depth)} ${y(message.dest)}`
+      line(depth === now ? "message now" : "message", message.term, depth, d)
+    }
+  }
+  const opacity = (depth: number): number => depth > now ? 0.35 : 1
 
   const mark = ({ first, last: { depth, down, event, servers } }: Column<RaftMoment>) => {
     const symbol = (text: string, at: number, kind = "") => (
@@ -66,13 +65,20 @@ export const Lanes = ({ bottom, columns, now, pitch, top, x }: Props): JSX.Eleme
   return (
     <>
       <g class="timeline-plot">
-        {[lanes, message, mark].map((draw) => (
-          <g>
-            {columns.map((column) => (
-              <g key={column.first.depth} opacity={column.first.depth > now ? 0.35 : 1}>{draw(column)}</g>
-            ))}
-          </g>
+        {[...paths].map(([key, { d, depth, kind, term }]) => (
+          <path
+            key={key}
+            class={`timeline-${kind}`}
+            d={d}
+            stroke={colour(term)}
+            stroke-width={kind === "cut" ? spacing : 1}
+            opacity={opacity(depth)}
+          />
         ))}
+        {columns.map((column) => {
+          const { depth } = column.first
+          return <g key={depth} fill-opacity={opacity(depth)} stroke-opacity={opacity(depth)}>{mark(column)}</g>
+        })}
       </g>
       {ids.map((id) => <text class="timeline-name" x={8} y={y(id)} font-size={Math.min(11, spacing + 1)}>{id}</text>)}
     </>
