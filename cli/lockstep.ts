@@ -31,46 +31,63 @@ const group = async <Commands extends ReadonlyArray<Promise<Command.Command.Any>
 /** In the order of docs/reference/commands.md. */
 const subcommands = await Promise.all([
   group(
-    "EVERYTHING AT ONCE",
-    command("check", "Run every kind of check, and end with a summary table", async () => (await import("./commands/check.ts")).check)
+    "ALL CHECKS",
+    command("check", "Run every kind of check and print a summary table", async () =>
+      (await import("./commands/check.ts")).check)
   ),
   group(
     "LEARNING RAFT",
-    command("playground", "See Raft in a browser: steer it, break it, and model-check it", async () => (await import("./commands/playground.ts")).playground)
+    command("playground", "Run Raft in a browser: step through it, inject faults, model-check it", async () =>
+      (await import("./commands/playground.ts")).playground)
   ),
   group(
     "MODELS",
-    command("models", "List the models: their bounds, and what their state graphs have", async () => (await import("./commands/models.ts")).models),
-    command("explore", "Visit every state that the TypeScript rules reach in a model", async () => (await import("./commands/explore.ts")).explore),
-    command("tlc", "Visit every state that the specification reaches in a model, with TLC", async () => (await import("./commands/tlc.ts")).tlc),
-    command("equal", "Compare both state graphs of a model", async () => (await import("./commands/equal.ts")).equal)
+    command("models", "List the models with their bounds and state counts", async () =>
+      (await import("./commands/models.ts")).models),
+    command("explore", "Model-check the TypeScript code: visit every reachable state of a model", async () =>
+      (await import("./commands/explore.ts")).explore),
+    command("tlc", "Model-check the TLA+ specification with TLC", async () => (await import("./commands/tlc.ts")).tlc),
+    command("equal", "Check that the code and the specification have equal state graphs", async () =>
+      (await import("./commands/equal.ts")).equal)
   ),
   group(
     "EXECUTIONS",
-    command("fuzz", "Run random executions, and check every property after every event", async () => (await import("./commands/fuzz.ts")).fuzz),
-    command("scenario", "Run stories in plain text, and compare their output", async () => (await import("./commands/scenario.ts")).scenario),
-    command("labs", "Run scenarios of the MIT labs, the papers and etcd, on virtual time", async () => (await import("./commands/labs.ts")).labs),
-    command("zoo", "Plant known bugs, and tell which checks notice them", async () => (await import("./commands/zoo.ts")).zoo)
+    command("fuzz", "Run seeded random executions and check every property after every event", async () =>
+      (await import("./commands/fuzz.ts")).fuzz),
+    command("scenario", "Run scenario files and compare their output with the expected output", async () =>
+      (await import("./commands/scenario.ts")).scenario),
+    command("labs", "Run test scenarios from the MIT labs, the papers and etcd in virtual time", async () =>
+      (await import("./commands/labs.ts")).labs),
+    command("zoo", "Inject known bugs and report which checks detect them (mutation testing)", async () =>
+      (await import("./commands/zoo.ts")).zoo)
   ),
   group(
     "TRACES AND HISTORIES",
-    command("validate", "Compare traces with the specification, step by step, by TLC", async () => (await import("./commands/validate.ts")).validate),
-    command("conform", "Tell whether what servers of any Raft have logged can be a Raft's", async () => (await import("./commands/conform.ts")).conform),
-    command("verify", "Decide whether histories are linearizable, and explain what isn't", async () => (await import("./commands/verify.ts")).verify)
+    command("validate", "Validate traces against the TLA+ specification with TLC", async () =>
+      (await import("./commands/validate.ts")).validate),
+    command("conform", "Check the state logs of any Raft implementation against the protocol", async () =>
+      (await import("./commands/conform.ts")).conform),
+    command("verify", "Check histories for linearizability or isolation, and explain violations", async () =>
+      (await import("./commands/verify.ts")).verify)
   ),
   group(
-    "A CLUSTER",
+    "CLUSTER",
     command("init", "Write a cluster file for servers on this machine", async () => (await import("./commands/init.ts")).init),
     command("serve", "Run one server of a cluster", async () => (await import("./commands/serve.ts")).serve),
     command("get", "Read a key; exit code 1 if it is absent", async () => (await import("./commands/get.ts")).get),
-    command("put", "Give a key a value", async () => (await import("./commands/put.ts")).put),
+    command("put", "Set a key to a value", async () => (await import("./commands/put.ts")).put),
     command("append", "Append to a key's value", async () => (await import("./commands/append.ts")).append),
-    command("cas", "Give a key a value if it has the expected one; exit code 1 if it hasn't", async () => (await import("./commands/cas.ts")).cas),
+    command("cas", "Compare and set a key; exit code 1 if the comparison fails", async () =>
+      (await import("./commands/cas.ts")).cas),
     command("delete", "Delete a key; exit code 1 if it was absent", async () => (await import("./commands/delete.ts")).remove),
-    command("lock", "Run a command while it has a lock", async () => (await import("./commands/lock.ts")).lock),
-    command("admin", "Look after a cluster: its state, servers, leader, shards and backups", async () => (await import("./commands/admin.ts")).admin),
-    command("restore", "Make the folders of a new cluster from a backup", async () => (await import("./commands/restore.ts")).restore),
-    command("nemesis", "Torment a cluster of real processes, and check what it did", async () => (await import("./commands/nemesis.ts")).nemesis)
+    command("lock", "Run a command while holding a distributed lock", async () =>
+      (await import("./commands/lock.ts")).lock),
+    command("admin", "Administer a cluster: status, membership, leadership, shards and backups", async () =>
+      (await import("./commands/admin.ts")).admin),
+    command("restore", "Create the data directories of a new cluster from a backup", async () =>
+      (await import("./commands/restore.ts")).restore),
+    command("nemesis", "Inject faults into a cluster of real processes (Jepsen-style)", async () =>
+      (await import("./commands/nemesis.ts")).nemesis)
   )
 ])
 

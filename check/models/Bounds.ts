@@ -36,19 +36,19 @@ const mostCombinations = 2 ** 31
 
 /** How often something may happen. */
 const budget = <Spec extends ModelSpec>(name: string & keyof Spec["left"], about: string): Bound<Spec> => ({
-  about,
+  about: `maximum number of ${about}`,
   least: 0,
   most,
   of: ({ left }) => (left as Readonly<Record<string, number>>)[name]!,
   set: (spec, to) => ({ ...spec, left: { ...spec.left, [name]: to } })
 })
 
-const restarts = "crashes of servers, each with the start after it"
-const snapshots = "snapshots that servers take"
-const changes = "changes that administrators ask for"
+const restarts = "server crashes, each followed by a restart"
+const snapshots = "snapshots"
+const changes = "admin requests for a change"
 
 const servers = <Spec extends RaftSpec | KVSpec>(): Bound<Spec> => ({
-  about: "servers",
+  about: "number of servers",
   least: 1,
   most: mostIds,
   of: (spec) => spec.servers,
@@ -63,14 +63,14 @@ const valuesFrom = (values: ReadonlyArray<string>, count: number): ReadonlyArray
 const raftBounds: Readonly<Record<string, Bound<RaftSpec>>> = {
   servers: servers(),
   terms: {
-    about: "the latest term that a server campaigns for",
+    about: "highest term in which a server starts an election",
     least: 0,
     most,
     of: (spec) => spec.maxTerm,
     set: (spec, to) => ({ ...spec, maxTerm: to })
   },
   requests: {
-    about: "requests of clients",
+    about: "maximum number of client requests",
     least: 0,
     most,
     of: ({ left }) => left.requests,
@@ -82,30 +82,30 @@ const raftBounds: Readonly<Record<string, Bound<RaftSpec>>> = {
     })
   },
   values: {
-    about: "different values that they may ask for",
+    about: "number of distinct values in client requests",
     least: 0,
     most: mostTogether,
     of: ({ values }) => values.length,
     set: (spec, to) => ({ ...spec, values: valuesFrom(spec.values, to) })
   },
   together: {
-    about: "the most of them that a leader takes in one step",
+    about: "maximum number of requests that a leader batches in one step",
     least: 1,
     most: mostTogether,
     of: (spec) => spec.together,
     set: (spec, to) => ({ ...spec, together: to })
   },
-  heartbeats: budget("heartbeats", "heartbeats of leaders"),
+  heartbeats: budget("heartbeats", "heartbeats"),
   restarts: budget("restarts", restarts),
   snapshots: budget("snapshots", snapshots)
 }
 
 /** Those of a model of spec/Clocks.tla. */
 const clocksBounds: Readonly<Record<string, Bound<ClocksSpec>>> = {
-  heartbeats: budget("heartbeats", "heartbeats of leaders"),
+  heartbeats: budget("heartbeats", "heartbeats"),
   restarts: budget("restarts", restarts),
   lease: {
-    about: "ticks for which a leader may answer reads without asking anybody",
+    about: "length of a leader's read lease in ticks",
     least: 0,
     most,
     of: ({ settings }) => settings.lease ?? 0,
@@ -116,12 +116,12 @@ const clocksBounds: Readonly<Record<string, Bound<ClocksSpec>>> = {
 /** Those of a model of spec/Saving.tla. */
 const savingBounds: Readonly<Record<string, Bound<SavingSpec>>> = {
   restarts: budget("restarts", restarts),
-  reads: budget("reads", "times that servers vouch for a leader")
+  reads: budget("reads", "leadership confirmations (ReadIndex)")
 }
 
 /** Those of a model of spec/ServedReads.tla. */
 const readsBounds: Readonly<Record<string, Bound<ReadsSpec>>> = {
-  heartbeats: budget("heartbeats", "heartbeats of leaders")
+  heartbeats: budget("heartbeats", "heartbeats")
 }
 
 /** Those of a model of spec/OneOfTwo.tla. */
@@ -130,11 +130,11 @@ const oneOfTwoBounds: Readonly<Record<string, Bound<OneOfTwoSpec>>> = {
   changes: budget("changes", changes)
 }
 
-const opens = "sessions that clients ask for"
-const calls = "calls of clients"
+const opens = "requests to open a session"
+const calls = "client calls"
 
 const clocks = <Spec extends KVSpec | ShardsSpec>(): Bound<Spec> => ({
-  about: "times that leaders' clocks may read, each later than a session lasts",
+  about: "number of clock values on leaders, each more than a session timeout after the last",
   least: 1,
   most: mostIds,
   of: ({ clock }) => clock.length,
@@ -148,7 +148,7 @@ const clocks = <Spec extends KVSpec | ShardsSpec>(): Bound<Spec> => ({
 const kvBounds: Readonly<Record<string, Bound<KVSpec>>> = {
   servers: servers(),
   clients: {
-    about: "clients; further ones may ask for what the first ones may",
+    about: "number of clients; added clients use the operations of the original clients",
     least: 1,
     most: mostIds,
     of: ({ operations }) => Object.keys(operations).length,
@@ -162,8 +162,8 @@ const kvBounds: Readonly<Record<string, Bound<KVSpec>>> = {
   },
   opens: budget("opens", opens),
   calls: budget("calls", calls),
-  retries: budget("retries", "requests that clients repeat"),
-  entries: budget("entries", "entries that get into the log"),
+  retries: budget("retries", "client retries"),
+  entries: budget("entries", "log entries"),
   snapshots: budget("snapshots", snapshots),
   restarts: budget("restarts", restarts),
   clocks: clocks()
@@ -173,11 +173,11 @@ const kvBounds: Readonly<Record<string, Bound<KVSpec>>> = {
 const shardsBounds: Readonly<Record<string, Bound<ShardsSpec>>> = {
   opens: budget("opens", opens),
   calls: budget("calls", calls),
-  copies: budget("copies", "copies of shards that are still served, or of what has changed in them since"),
-  terms: budget("terms", "changes of groups' leaders"),
+  copies: budget("copies", "copies of a shard that is still served, or of its later changes"),
+  terms: budget("terms", "leader changes in groups"),
   clocks: clocks(),
   pieces: {
-    about: "pieces in which a shard moves",
+    about: "number of chunks in a shard migration",
     least: 1,
     most: 2,
     of: ({ pieces }) => pieces,
@@ -187,21 +187,21 @@ const shardsBounds: Readonly<Record<string, Bound<ShardsSpec>>> = {
 
 /** Those of a model of spec/Disk.tla. */
 const diskBounds: Readonly<Record<string, Bound<DiskSpec>>> = {
-  saves: budget("saves", "records that a server saves"),
-  segments: budget("segments", "files that its log goes on in"),
-  compactions: budget("compactions", "checkpoints that replace them"),
-  fails: budget("fails", "things that the disk refuses"),
+  saves: budget("saves", "saved records"),
+  segments: budget("segments", "new log segments"),
+  compactions: budget("compactions", "log compactions"),
+  fails: budget("fails", "failed disk operations"),
   crashes: budget("crashes", "power cuts"),
-  damages: budget("damages", "bits that flip")
+  damages: budget("damages", "corruptions (bit flips)")
 }
 
 /** Those of a model of spec/Identity.tla. */
 const identityBounds: Readonly<Record<string, Bound<IdentitySpec>>> = {
-  starts: budget("starts", "starts of servers"),
-  promises: budget("promises", "promises that servers make"),
-  wipes: budget("wipes", "folders that are emptied"),
-  clones: budget("clones", "copies of folders"),
-  replacements: budget("replacements", "servers that get a new id")
+  starts: budget("starts", "server starts"),
+  promises: budget("promises", "promises made by servers"),
+  wipes: budget("wipes", "wiped data directories"),
+  clones: budget("clones", "copies of data directories"),
+  replacements: budget("replacements", "server replacements")
 }
 
 /** Those of a model of spec/ShardController.tla. */
@@ -226,12 +226,12 @@ const epochsBounds: Readonly<Record<string, Bound<EpochsSpec>>> = {
 const locksBounds: Readonly<Record<string, Bound<LocksSpec>>> = {
   takes: budget("takes", "attempts to take the lock"),
   writes: budget("writes", "writes under the lock"),
-  passes: budget("passes", "times that time passes")
+  passes: budget("passes", "clock advances")
 }
 
 /** Those of a model of spec/LogTime.tla. */
 const logTimeBounds: Readonly<Record<string, Bound<LogTimeSpec>>> = {
-  writes: budget("writes", "entries beside the one that sets a key's TTL"),
+  writes: budget("writes", "log entries besides the one that sets a key's TTL"),
   restarts: budget("restarts", restarts)
 }
 

@@ -24,7 +24,7 @@ import type { Shown } from "../common/status.ts"
 import { configOf, wishFor } from "../common/controllerRequests.ts"
 import { add, promote, remove, replace, transfer } from "../common/memberCommands.ts"
 
-const cluster = clusterFlag("the cluster file, of whose servers it asks the http addresses")
+const cluster = clusterFlag("cluster file with the servers' HTTP addresses")
 
 /** What the servers say, and what to make of that. */
 const look = ({ addresses, sharing }: ClusterFile): Effect.Effect<Shown & { readonly servers: ReadonlyArray<Asked<unknown>> }> =>
@@ -37,9 +37,14 @@ const status = Command.make("status", { cluster, json }, (flags) =>
     const { servers, text, works } = yield* look(yield* readClusterFile(flags.cluster))
     yield* result(flags.json, { servers, works }, text)
     if (!works) return yield* violated
-  })).pipe(Command.withDescription("All servers in a table; exit code 1 if the cluster or one of its shards is unavailable"))
+  })).pipe(
+    Command.withDescription("Show the status of all servers; exit code 1 if the cluster or a shard is unavailable")
+  )
 
-const id = Flag.String("id").pipe(Flag.withDescription("only this server (may be repeated; default: all)"), Flag.between(0, Infinity))
+const id = Flag.String("id").pipe(
+  Flag.withDescription("server that takes a snapshot; repeatable (default: all)"),
+  Flag.between(0, Infinity)
+)
 
 /** A server answers when its snapshot is on the disk, and gigabytes take minutes. Milliseconds. */
 const snapshotPatience = 5 * 60_000
@@ -64,7 +69,7 @@ const snapshot = Command.make("snapshot", { cluster, id, json }, (flags) =>
     const lines = servers.map((one) => "answer" in one ? snapshotsText(one.id, one.answer) : `${one.id}: unreachable: ${one.unreachable}`)
     yield* result(flags.json, { servers }, lines.join("\n"))
     if (servers.some((one) => "unreachable" in one)) return yield* violated
-  })).pipe(Command.withDescription("Lets servers take a snapshot now; exit code 1 if one can't be reached"))
+  })).pipe(Command.withDescription("Take a snapshot now (log compaction); exit code 1 if a server is unreachable"))
 
 /** The file of a cluster whose groups share the keys out, with these groups. */
 const sharedFile = Effect.fnUntraced(function*(file: string, groups: ReadonlyArray<GroupId> = [], shard: Shard = 1) {
@@ -84,30 +89,36 @@ const change = Effect.fnUntraced(function*(flags: { readonly cluster: string; re
 })
 
 const force = Flag.Boolean("force").pipe(
-  Flag.withDescription("make the change even if a group that gets shards does not run"),
+  Flag.withDescription("make the change even if a group that receives shards is down"),
   Flag.withDefault(false)
 )
 
-const groups = Argument.Int("group").pipe(Argument.withDescription("its number in the cluster file"), Argument.variadic({ min: 1 }))
+const groups = Argument.Int("group").pipe(
+  Argument.withDescription("group number from the cluster file"),
+  Argument.variadic({ min: 1 })
+)
 
 const join = Command.make("join", { cluster, json, force, groups }, ({ groups, ...flags }) => change(flags, { type: "join", groups }))
-  .pipe(Command.withDescription("Lets groups take part: they get their share of the shards"))
+  .pipe(Command.withDescription("Add groups to a sharded cluster and rebalance the shards"))
 
 const leave = Command.make("leave", { cluster, json, force, groups }, ({ groups, ...flags }) => change(flags, { type: "leave", groups }))
-  .pipe(Command.withDescription("Lets groups go: the others get their shards"))
+  .pipe(Command.withDescription("Remove groups from a sharded cluster and migrate their shards to the other groups"))
 
-const shard = Argument.Int("shard")
-const group = Argument.Int("group").pipe(Argument.withDescription("the group that is to have it"))
+const shard = Argument.Int("shard").pipe(Argument.withDescription("shard number, starting at 1"))
+const group = Argument.Int("group").pipe(Argument.withDescription("number of the destination group"))
 
 const move = Command.make("move", { cluster, json, force, shard, group }, ({ group, shard, ...flags }) => change(flags, { type: "move", shard, group }))
-  .pipe(Command.withDescription("Gives a shard to a group, until the next join or leave"))
+  .pipe(Command.withDescription("Migrate a shard to a group; the next join or leave may move the shard again"))
 
-const num = Argument.Int("number").pipe(Argument.withDescription("default: the latest"), Argument.optional)
+const num = Argument.Int("number").pipe(
+  Argument.withDescription("configuration number (default: the latest)"),
+  Argument.optional
+)
 
 const config = Command.make("config", { cluster, json, num }, ({ num, ...flags }) =>
   Effect.gen(function*() {
     const found = yield* configOf(yield* sharedFile(flags.cluster), Option.getOrUndefined(num))
     yield* result(flags.json, found, configText(found))
-  })).pipe(Command.withDescription("Which group is to have which shards"))
+  })).pipe(Command.withDescription("Show the assignment of shards to groups"))
 
 export const admin = Command.make("admin").pipe(Command.withSubcommands([status, snapshot, backup, add, promote, remove, replace, alone, transfer, join, leave, move, config, convert]))

@@ -6,13 +6,13 @@ import { operationIn } from "../common/asking.ts"
 import { askAndTell, flags } from "../common/askingCommand.ts"
 import { badInput } from "../common/Ending.ts"
 
-const key = Argument.String("key")
+const key = Argument.String("key").pipe(Argument.withDescription("key to set"))
 const values = Argument.String("value").pipe(
-  Argument.withDescription("FROM and TO; with --absent only TO"),
+  Argument.withDescription("the expected value FROM and the new value TO; with --absent, only TO"),
   Argument.variadic({ min: 1, max: 2 })
 )
 const absent = Flag.Boolean("absent").pipe(
-  Flag.withDescription("instead of FROM: expects the key to be absent"),
+  Flag.withDescription("expect the key to be absent, instead of equal to FROM"),
   Flag.withDefault(false)
 )
 

@@ -15,14 +15,19 @@ import { json, result } from "../common/results.ts"
 import { seconds } from "../../check/tools/pages/text.ts"
 
 const deep = Flag.Boolean("deep").pipe(
-  Flag.withDescription("everything, for hours"),
+  Flag.withDescription("run all checks at full size, which takes hours"),
   Flag.withDefault(false)
 )
 const requireTlc = Flag.Boolean("require-tlc").pipe(
-  Flag.withDescription("run TLC though its last results are pinned, on all models but those of --deep; without Java and TLC fail"),
+  Flag.withDescription(
+    "run TLC on all models except those of --deep, even if their results are pinned; fail without Java or TLC"
+  ),
   Flag.withDefault(false)
 )
-const seed = Flag.Int("seed").pipe(Flag.withDescription("of the random executions (default 1)"), Flag.withDefault(1))
+const seed = Flag.Int("seed").pipe(
+  Flag.withDescription("seed of the random executions (default 1)"),
+  Flag.withDefault(1)
+)
 
 /** So that the next time takes minutes again. Where the table can't be written, the result is shown all the same. */
 const pin = (model: string, pinned: Pinned) =>

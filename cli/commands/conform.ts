@@ -19,11 +19,13 @@ import { defaults, verifyHistories } from "../common/verifying.ts"
 import type { Verified } from "../common/verifying.ts"
 
 const files = Argument.String("file").pipe(
-  Argument.withDescription("what the servers of one run have logged: one file, or one for each; also packed by gzip; - for the standard input"),
+  Argument.withDescription(
+    "state logs of one run, in one file or one per server (plain or gzip), or - for standard input"
+  ),
   Argument.variadic({ min: 1 })
 )
 const history = Flag.String("history").pipe(
-  Flag.withDescription("what clients of the same run have seen, for lockstep verify: both questions are answered"),
+  Flag.withDescription("client history of the same run, which is also checked, as by lockstep verify"),
   Flag.optional
 )
 

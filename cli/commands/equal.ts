@@ -18,12 +18,14 @@ import { json, result } from "../common/results.ts"
 import { grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const edges = Flag.Boolean("edges").pipe(
-  Flag.withDescription("compare states and labelled edges, too (the default where spec/models.json says so)"),
+  Flag.withDescription(
+    "compare states and labelled edges as well as their counts (default: as set in spec/models.json)"
+  ),
   Flag.withDefault(false)
 )
 
 const pin = Flag.Boolean("pin").pipe(
-  Flag.withDescription("if the graphs are equal, write their numbers into spec/models.json"),
+  Flag.withDescription("if the graphs are equal, record their counts in spec/models.json"),
   Flag.withDefault(false)
 )
 

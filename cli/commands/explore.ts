@@ -17,12 +17,12 @@ import { writePlayground } from "../common/writePlayground.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const workers = Flag.Int("workers").pipe(
-  Flag.withDescription("threads (default 1; more pay from about a million states)"),
+  Flag.withDescription("number of threads; several help from about a million states (default 1)"),
   Flag.withDefault(1)
 )
 
 const memory = Flag.Int("memory").pipe(
-  Flag.withDescription("MiB that the tables may take before it stops, undecided (default 4096)"),
+  Flag.withDescription("memory limit of the state tables in MiB; at the limit the result is undecided (default 4096)"),
   Flag.withDefault(4096)
 )
 

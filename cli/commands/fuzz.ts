@@ -33,22 +33,35 @@ import { json, result } from "../common/results.ts"
 import { amount, grouped, table } from "../../check/tools/pages/text.ts"
 
 const level = Flag.Literals("level", ["core", "runtime", "shards", "system"]).pipe(
-  Flag.withDescription("core: the rules (default); runtime: replicas as they are served, in a simulation; shards: three groups of them that share the keys out; system: a sharded cluster with Redis and library clients, TTLs, backups and restores"),
+  Flag.withDescription(
+    "layer to test. core: the Raft core (default); runtime: replicas in a deterministic simulation; shards: three "
+      + "groups of a sharded cluster; system: a sharded cluster with Redis and library clients, TTLs, backups and "
+      + "restores"
+  ),
   Flag.withDefault("core")
 )
-const servers = Flag.Int("servers").pipe(Flag.withDescription("cluster size, 1 to 9 (default 3); levels shards and system: of each group, 1 to 5"), Flag.withDefault(3))
-const runs = Flag.Int("runs").pipe(Flag.withDescription("how many executions (default 500; level system: 48)"), Flag.optional)
-const events = Flag.Int("events").pipe(
-  Flag.withDescription("level core: decisions in each, of which about three in four become events (default 1000)"),
+const servers = Flag.Int("servers").pipe(
+  Flag.withDescription("number of servers, 1 to 9; at levels shards and system, per group, 1 to 5 (default 3)"),
+  Flag.withDefault(3)
+)
+const runs = Flag.Int("runs").pipe(
+  Flag.withDescription("number of runs (default 500; at level system, 48)"),
   Flag.optional
 )
-const seed = Flag.Int("seed").pipe(Flag.withDescription("the same seed gives the same runs (default 1)"), Flag.withDefault(1))
+const events = Flag.Int("events").pipe(
+  Flag.withDescription("random decisions per run at level core; about three in four become events (default 1000)"),
+  Flag.optional
+)
+const seed = Flag.Int("seed").pipe(
+  Flag.withDescription("random seed; the same seed gives the same runs (default 1)"),
+  Flag.withDefault(1)
+)
 const path = Flag.String("path").pipe(
-  Flag.withDescription("straight to the shrunk run of a failure that printed this path"),
+  Flag.withDescription("replay only the shrunk run of the failure that printed this path"),
   Flag.optional
 )
 const weather = Flag.Literals("weather", [...weathers.map(({ name }) => name), ...profiles]).pipe(
-  Flag.withDescription("fault profile for all runs of the levels runtime, shards and system (default: chosen per run)"),
+  Flag.withDescription("fault profile for all runs at levels runtime, shards and system (default: chosen per run)"),
   Flag.optional
 )
 /** The fault profiles of each simulated level. */
@@ -58,12 +71,15 @@ const weathersOf = {
   system: profiles as ReadonlyArray<string>
 }
 const replay = Flag.String("replay").pipe(
-  Flag.withDescription("level core: run the scenario in this file again, instead"),
+  Flag.withDescription("replay the level core scenario in this file instead of fuzzing"),
   Flag.optional
 )
 
 const save = Flag.String("save").pipe(
-  Flag.withDescription("write each run's trace (run-N.ndjson; level shards: run-N-GROUP.ndjson; level system: none) and history (run-N.jsonl) into this folder"),
+  Flag.withDescription(
+    "write each run's history (run-N.jsonl) and trace (run-N.ndjson; at level shards, run-N-GROUP.ndjson; at level "
+      + "system, none) to this directory"
+  ),
   Flag.optional
 )
 

@@ -5,9 +5,9 @@ import * as Flag from "effect/cli/Flag"
 import { readModes } from "../../src/client/ReadMode.ts"
 import { askAndTell, flags } from "../common/askingCommand.ts"
 
-const key = Argument.String("key")
+const key = Argument.String("key").pipe(Argument.withDescription("key to read"))
 const read = Flag.Literals("read", readModes).pipe(
-  Flag.withDescription("how to read, without an entry of the log; docs/reference/cluster-file.md says what each promises (default: linearizable)"),
+  Flag.withDescription("read mode; docs/explanation/reads.md has the guarantees of each (default: linearizable)"),
   Flag.optional
 )
 const raw = Flag.Boolean("raw").pipe(Flag.withDescription("print no newline after the value"), Flag.withDefault(false))

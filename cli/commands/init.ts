@@ -23,7 +23,7 @@ const servers = Flag.Int("servers").pipe(
 )
 const port = Flag.Int("port").pipe(
   Flag.withDescription(
-    `client port of s1; s2 gets the next one. Peer ports are ${step} higher, HTTP ports ${2 * step} (default 7001)`
+    `client port of s1; s2 uses the next port. Peer ports add ${step}, HTTP ports add ${2 * step} (default 7001)`
   ),
   Flag.withDefault(7001)
 )
@@ -31,7 +31,7 @@ const name = Flag.String("name").pipe(
   Flag.withDescription(`name of the cluster (default: ${defaultClusterName})`),
   Flag.withDefault(defaultClusterName)
 )
-const flags = { servers, port, name, cluster: clusterFlag("the cluster file to create"), json }
+const flags = { servers, port, name, cluster: clusterFlag("cluster file to create"), json }
 
 export const init = Command.make("init", flags, Effect.fnUntraced(function*({ cluster, json, name, port, servers }) {
   if (servers < 1 || servers > maxServers) return yield* badInput(`--servers ${servers}: expected 1 to ${maxServers}`)

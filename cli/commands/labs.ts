@@ -9,11 +9,17 @@ import { json, result } from "../common/results.ts"
 import { seconds, table } from "../../check/tools/pages/text.ts"
 
 const only = Flag.String("only").pipe(
-  Flag.withDescription("the id of one scenario; may be repeated (default: all)"),
+  Flag.withDescription("ID of a scenario to run; repeatable (default: all)"),
   Flag.between(0, Infinity)
 )
-const seed = Flag.Int("seed").pipe(Flag.withDescription("the first; the same seed gives the same runs (default 1)"), Flag.withDefault(1))
-const runs = Flag.Int("runs").pipe(Flag.withDescription("seeds for each (default 1)"), Flag.withDefault(1))
+const seed = Flag.Int("seed").pipe(
+  Flag.withDescription("first seed; the same seed gives the same runs (default 1)"),
+  Flag.withDefault(1)
+)
+const runs = Flag.Int("runs").pipe(
+  Flag.withDescription("number of seeds per scenario (default 1)"),
+  Flag.withDefault(1)
+)
 
 export const labs = Command.make("labs", { only, seed, runs, json }, (flags) =>
   Effect.gen(function*() {

@@ -42,18 +42,25 @@ const run = (
 const defaultGrace = 10
 const maxGrace = 86_400
 
-const name = Argument.String("name")
+const name = Argument.String("name").pipe(Argument.withDescription("name of the lock"))
 const words = Argument.String("command").pipe(
-  Argument.withDescription("after --: what to run, with LOCKSTEP_LOCK and LOCKSTEP_TOKEN in its environment"),
+  Argument.withDescription(
+    "command to run, after --; its environment has LOCKSTEP_LOCK and the fencing token LOCKSTEP_TOKEN"
+  ),
   Argument.variadic({ min: 1 })
 )
 const lease = Flag.Finite("lease").pipe(
-  Flag.withDescription(`seconds that the lock lasts when this machine is gone (default ${defaultLeaseMs / 1000})`),
+  Flag.withDescription(
+    `lease in seconds: the lock expires this long after its last renewal (default ${defaultLeaseMs / 1000})`
+  ),
   Flag.withDefault(defaultLeaseMs / 1000)
 )
-const wait = Flag.Finite("wait").pipe(Flag.withDescription("seconds to wait until the lock is free (default: as long as it takes)"), Flag.optional)
+const wait = Flag.Finite("wait").pipe(
+  Flag.withDescription("maximum wait for the lock, in seconds (default: no limit)"),
+  Flag.optional
+)
 const grace = Flag.Finite("grace").pipe(
-  Flag.withDescription(`seconds between asking the command's processes to end and SIGKILL (default ${defaultGrace})`),
+  Flag.withDescription(`seconds that the command's processes have to exit before SIGKILL (default ${defaultGrace})`),
   Flag.withDefault(defaultGrace)
 )
 const { cluster, servers } = flags

@@ -5,7 +5,7 @@ import { boundsOf } from "../../check/models/Bounds.ts"
 import { loadModels } from "../../check/models/load.ts"
 import type { ModelSpec } from "../../check/models/Table.ts"
 import { json, result } from "../common/results.ts"
-import { table } from "../../check/tools/pages/text.ts"
+import { table, wrap } from "../../check/tools/pages/text.ts"
 
 const count = (n: number | undefined) => n === undefined ? "-" : n.toLocaleString("en")
 
@@ -30,7 +30,6 @@ const row = (model: ModelSpec): Array<string> => [
   model.name,
   model.layer,
   String(boundsOf(model)["servers"] ?? "-"),
-  bounds(model),
   count(model.pinned?.distinct),
   count(model.pinned?.generated),
   count(model.pinned?.depth),
@@ -38,16 +37,24 @@ const row = (model: ModelSpec): Array<string> => [
   model.pinned === undefined ? "-" : `${model.pinned.seconds.toFixed(1)} s`
 ]
 
+const width = 100
+
+/** A text within the width. Continuation lines are indented. */
+const wrapped = (indent: string, text: string): Array<string> =>
+  wrap(text.split(" "), width - 4).map((line, n) => `${n === 0 ? indent : "    "}${line}`)
+
+const details = (model: ModelSpec): Array<string> => [
+  ...wrapped("", `${model.name}: ${model.about}`),
+  ...Object.entries({
+    "bounds": bounds(model),
+    "starts after": model.root.join("; "),
+    "must reach": model.mustReach.join(", ")
+  }).flatMap(([label, text]) => text === "" ? [] : wrapped("  ", `${label}: ${text}`))
+]
+
 export const models = Command.make("models", { json }, (flags) =>
   Effect.gen(function*() {
     const all = loadModels()
-    const details = all.map((m) =>
-      [
-        `${m.name}: ${m.about}`,
-        ...(m.root.length === 0 ? [] : [`  starts after: ${m.root.join("; ")}`]),
-        `  must reach: ${m.mustReach.join(", ")}`
-      ].join("\n")
-    )
-    const head = ["model", "layer", "servers", "bounds", "distinct", "generated", "depth", "equal in", "TLC"]
-    yield* result(flags.json, all, `${table(head, all.map(row))}\n\n${details.join("\n")}`)
+    const head = ["model", "layer", "servers", "distinct", "generated", "depth", "equal in", "TLC"]
+    yield* result(flags.json, all, [table(head, all.map(row)), "", ...all.flatMap(details)].join("\n"))
   }))

@@ -36,39 +36,61 @@ import { transactionLines } from "../common/verifying.ts"
 import { progress } from "../common/progress.ts"
 import { amount, grouped, table } from "../../check/tools/pages/text.ts"
 
-const seconds = Flag.Int("seconds").pipe(Flag.withDescription("how long it is tormented (default 15)"), Flag.withDefault(15))
-const servers = Flag.Int("servers").pipe(Flag.withDescription("3 to 7 (default 3)"), Flag.withDefault(3))
+const seconds = Flag.Int("seconds").pipe(
+  Flag.withDescription("duration of the fault injection in seconds (default 15)"),
+  Flag.withDefault(15)
+)
+const servers = Flag.Int("servers").pipe(
+  Flag.withDescription("number of servers, 3 to 7 (default 3)"),
+  Flag.withDefault(3)
+)
 const seed = Flag.Int("seed").pipe(
-  Flag.withDescription("chooses faults, victims and operations; the rest is up to the machine (default 1)"),
+  Flag.withDescription("seed for faults, their targets and operations; timing is not reproducible (default 1)"),
   Flag.withDefault(1)
 )
 const only = Flag.String("faults").pipe(
-  Flag.withDescription(`some of ${ownFaults.map(({ name }) => name).join(",")} (default: all, the first one first); and, if faketime is installed, of ${clockFaults.map(({ name }) => name).join(",")}`),
+  Flag.withDescription(
+    `faults to inject, from ${ownFaults.map(({ name }) => name).join(",")} (default: all, starting with the first); `
+      + `with faketime installed, also from ${clockFaults.map(({ name }) => name).join(",")}`
+  ),
   Flag.optional
 )
 const clients = Flag.Int("clients").pipe(
-  Flag.withDescription("how many, 2 to 64; every fifth is a plain Redis client (default 18)"),
+  Flag.withDescription("number of clients, 2 to 64; every fifth is a plain Redis client (default 18)"),
   Flag.withDefault(18)
 )
 const sharded = Flag.Boolean("sharded").pipe(
-  Flag.withDescription("groups share the keys out, and shards move whenever something befalls the cluster; one more fault is migrate"),
+  Flag.withDescription("test a sharded cluster: shards migrate during every fault, and the fault migrate is added"),
   Flag.withDefault(false)
 )
-const groups = Flag.Int("groups").pipe(Flag.withDescription("with --sharded, how many groups, 2 to 5 (default 2)"), Flag.optional)
+const groups = Flag.Int("groups").pipe(
+  Flag.withDescription("number of groups with --sharded, 2 to 5 (default 2)"),
+  Flag.optional
+)
 const workload = Flag.Literals("workload", ["map", ...Object.keys(workloads) as Array<WorkloadName>]).pipe(
-  Flag.withDescription("what clients do: operations on one key (map), or transactions on several: lists (append), accounts (bank), or lists that are written under locks (lock) (default map)"),
+  Flag.withDescription(
+    "client workload. map: single-key operations (default); append: transactions on lists; bank: transactions on "
+      + "accounts; lock: lists written under locks"
+  ),
   Flag.withDefault("map")
 )
 const target = Flag.String("target").pipe(
-  Flag.withDescription(`another database: ${Object.keys(targets).join(", ")}, or a module such as ./mine.ts (default: a cluster of Lockstep)`),
+  Flag.withDescription(
+    `database to test instead of Lockstep: ${Object.keys(targets).join(", ")}, or a module such as ./mine.ts`
+  ),
   Flag.optional
 )
 const reads = Flag.String("reads").pipe(
-  Flag.withDescription(`how clients read, besides by plain commands: some of ${readModes.join(",")} (default: all but stale); of another database serializable (from one server, as it is) or linearizable (default serializable)`),
+  Flag.withDescription(
+    `read modes used besides plain commands, from ${readModes.join(",")} (default: all but stale); with --target, `
+      + `serializable (one server's local state, the default) or linearizable`
+  ),
   Flag.optional
 )
 const data = Flag.String("data").pipe(
-  Flag.withDescription("an empty or new folder for all that happens: data, logs, traces, the history (default: a temporary one)"),
+  Flag.withDescription(
+    "empty or new directory for data, logs, traces and the history (default: a temporary directory)"
+  ),
   Flag.optional
 )
 

@@ -16,12 +16,12 @@ import { json, result } from "../common/results.ts"
 import { writePlayground } from "../common/writePlayground.ts"
 
 const scenario = Argument.String("scenario").pipe(
-  Argument.withDescription("a scenario file to open (default: the first lesson)"),
+  Argument.withDescription("scenario file to open (default: the first lesson)"),
   Argument.optional
 )
 
 const html = Flag.String("html").pipe(
-  Flag.withDescription("write the playground to this file, and open no browser"),
+  Flag.withDescription("write the playground to this file instead of opening a browser"),
   Flag.optional
 )
 

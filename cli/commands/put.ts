@@ -7,13 +7,18 @@ import { putUnder } from "../common/asking.ts"
 import { askAndTell, flags } from "../common/askingCommand.ts"
 import { badInput } from "../common/Ending.ts"
 
-const key = Argument.String("key")
-const value = Argument.String("value")
+const key = Argument.String("key").pipe(Argument.withDescription("key to set"))
+const value = Argument.String("value").pipe(Argument.withDescription("new value"))
 const lock = Flag.String("lock").pipe(
-  Flag.withDescription("a lock that one has, with --token: refused once somebody else has taken it"),
+  Flag.withDescription(
+    "name of a lock that you hold, with --token; the write is refused once another client has taken the lock"
+  ),
   Flag.optional
 )
-const token = Flag.Int("token").pipe(Flag.withDescription("the lock's, as lockstep lock tells it"), Flag.optional)
+const token = Flag.Int("token").pipe(
+  Flag.withDescription("fencing token of the lock, which lockstep lock passes in LOCKSTEP_TOKEN"),
+  Flag.optional
+)
 
 export const put = Command.make("put", { key, value, lock, token, ...flags }, ({ key, lock, token, value, ...given }) => {
   if (Option.isNone(lock) && Option.isNone(token)) return askAndTell({ op: "put", key, value }, given)

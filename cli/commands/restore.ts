@@ -20,20 +20,27 @@ import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
 import { verifyBackup } from "../common/verifyBackup.ts"
 
-const file = Argument.String("file").pipe(Argument.withDescription("what lockstep admin backup has written"))
+const file = Argument.String("file").pipe(Argument.withDescription("backup file written by lockstep admin backup"))
 const cluster = Flag.String("cluster").pipe(
-  Flag.withDescription("the new cluster's file; it may have any number of servers"),
+  Flag.withDescription("cluster file of the new cluster, which may have any number of servers"),
   Flag.optional
 )
 const data = Flag.String("data").pipe(
-  Flag.withDescription("where the servers' folders are made, each by its id; with --id, that server's own folder"),
+  Flag.withDescription(
+    "directory in which to create a data directory per server; with --id, that server's data directory"
+  ),
   Flag.optional
 )
 const check = Flag.Boolean("check").pipe(
-  Flag.withDescription("verify the backup, and write nothing; with --cluster, also that it fits that cluster file"),
+  Flag.withDescription(
+    "verify the backup and write nothing; with --cluster, also check that the backup fits the cluster file"
+  ),
   Flag.withDefault(false)
 )
-const id = Flag.String("id").pipe(Flag.withDescription("only this server, on its own machine, say"), Flag.optional)
+const id = Flag.String("id").pipe(
+  Flag.withDescription("restore only this server, for example on its own machine (default: all)"),
+  Flag.optional
+)
 
 /** By which clusters with other groups are told apart. */
 const groupsText = (names: ReadonlyArray<string> | undefined, { hashTags = false, shards }: { readonly hashTags?: boolean; readonly shards?: number } = {}): string =>

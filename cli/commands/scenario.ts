@@ -19,11 +19,13 @@ import { stepperFor } from "../common/scenarioRules.ts"
 import { writePlayground } from "../common/writePlayground.ts"
 
 const files = Argument.String("file").pipe(
-  Argument.withDescription("scenario files (check/models/scenarios has some)"),
+  Argument.withDescription("scenario files (examples: check/models/scenarios)"),
   Argument.variadic({ min: 1 })
 )
 const rewrite = Flag.Boolean("rewrite").pipe(
-  Flag.withDescription("write the output that comes into the files; read the difference before you commit it"),
+  Flag.withDescription(
+    "replace the expected output in the files with the actual output; review the diff before you commit"
+  ),
   Flag.withDefault(false)
 )
 const print = Flag.Boolean("print").pipe(
@@ -35,7 +37,7 @@ const tlc = Flag.Boolean("tlc").pipe(
   Flag.withDefault(false)
 )
 const mutant = Flag.String("mutant").pipe(
-  Flag.withDescription("run with this bug from the zoo, such as C01 (default: the file's line `mutant ID`, or no bug)"),
+  Flag.withDescription("inject this bug from the zoo, such as C01 (default: the file's `mutant ID` line, or no bug)"),
   Flag.optional
 )
 

@@ -21,24 +21,27 @@ import { serving } from "../common/runServer.ts"
 
 const cluster = Flag.String("cluster").pipe(
   Flag.withDescription(
-    `the cluster file, the same for all servers; requires --id and --data (default: ${defaultClusterFile})`
+    `cluster file, identical on all servers; requires --id and --data (default: ${defaultClusterFile})`
   ),
   Flag.optional
 )
 const id = Flag.String("id").pipe(
-  Flag.withDescription("which of its servers this is, such as s1 (default: the only one)"),
+  Flag.withDescription("ID of this server, such as s1 (default: the only server in the cluster file)"),
   Flag.optional
 )
 const data = Flag.String("data").pipe(
-  Flag.withDescription(`the data directory, for this server and process alone (default: ${defaultDataDirectory}/ID)`),
+  Flag.withDescription(`data directory, used by this server process only (default: ${defaultDataDirectory}/ID)`),
   Flag.optional
 )
 const trace = Flag.String("trace").pipe(
-  Flag.withDescription("also write a trace of each step into this file, for lockstep validate (of several groups: into one for each, such as trace.1.ndjson)"),
+  Flag.withDescription(
+    "write a trace of every step to this file, for lockstep validate; a sharded server writes one file per group, such "
+      + "as trace.1.ndjson"
+  ),
   Flag.optional
 )
 const join = Flag.Boolean("join").pipe(
-  Flag.withDescription("it isn't one of the cluster's first servers, and waits until lockstep admin add lets it take part"),
+  Flag.withDescription("join an existing cluster: wait until lockstep admin add makes this server a member"),
   Flag.withDefault(false)
 )
 

@@ -31,27 +31,33 @@ import { writePlayground } from "../common/writePlayground.ts"
 import { grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const workers = Flag.Int("workers").pipe(
-  Flag.withDescription("TLC's threads (default 1: with more, the depth may differ; with --join one for each core)"),
+  Flag.withDescription(
+    "number of TLC threads; with several, the reported depth may vary (default 1; with --join, one per core)"
+  ),
   Flag.optional
 )
 
 const save = Flag.String("save").pipe(
-  Flag.withDescription("writes the model's module, its configuration and all that they need into this folder, and runs nothing"),
+  Flag.withDescription(
+    "write the model's TLA+ module, configuration and dependencies to this directory instead of running TLC"
+  ),
   Flag.optional
 )
 
 const distributed = Flag.Boolean("distributed").pipe(
-  Flag.withDescription("leaves the work to others, on any machine: lockstep tlc --join"),
+  Flag.withDescription("run distributed TLC: wait for workers, started on any machine with lockstep tlc --join"),
   Flag.withDefault(false)
 )
 
 const listen = Flag.String("listen").pipe(
-  Flag.withDescription(`HOST[:PORT] for --distributed: where they find it (default 127.0.0.1:${usualPort}); whoever reaches it can join`),
+  Flag.withDescription(
+    `HOST[:PORT] on which --distributed accepts workers, without authentication (default 127.0.0.1:${usualPort})`
+  ),
   Flag.optional
 )
 
 const joined = Flag.String("join").pipe(
-  Flag.withDescription("HOST[:PORT] of a --distributed to work for; without a model"),
+  Flag.withDescription("run as a worker for the --distributed server at HOST[:PORT]; takes no model"),
   Flag.optional
 )
 

@@ -16,12 +16,12 @@ import { json, result } from "../common/results.ts"
 import { amount, grouped } from "../../check/tools/pages/text.ts"
 
 const files = Argument.String("trace").pipe(
-  Argument.withDescription("trace files (traces/README.md has the format)"),
+  Argument.withDescription("trace files (format: docs/reference/traces.md)"),
   Argument.variadic({ min: 1 })
 )
 
 const merge = Flag.Boolean("merge").pipe(
-  Flag.withDescription("the files are the traces of the servers of one run (lockstep serve --trace), which become one"),
+  Flag.withDescription("merge the files, which are the per-server traces of one run (lockstep serve --trace)"),
   Flag.withDefault(false)
 )
 

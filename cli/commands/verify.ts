@@ -17,64 +17,82 @@ import { json } from "../common/results.ts"
 import { boundIn, defaults, verifyHistories } from "../common/verifying.ts"
 
 const paths = Argument.String("history").pipe(
-  Argument.withDescription("files, also packed by gzip; folders of them; - for the standard input"),
+  Argument.withDescription("history files (plain or gzip), directories of history files, or - for standard input"),
   Argument.variadic({ min: 1 })
 )
 const model = Flag.String("model").pipe(
-  Flag.withDescription(`the sequential object: ${Object.keys(models).join(", ")}; a workload: ${Object.keys(workloads).join(", ")}; or a module such as ./mine.ts (default: by content)`),
+  Flag.withDescription(
+    `data type: ${Object.keys(models).join(", ")}; a workload: ${Object.keys(workloads).join(", ")}; or a module such `
+      + `as ./mine.ts (default: detected from the content)`
+  ),
   Flag.optional
 )
 const format = Flag.Literals("format", formatNames).pipe(
-  Flag.withDescription("how the file is written (default: by content)"),
+  Flag.withDescription("file format (default: detected from the content)"),
   Flag.optional
 )
 const fail = Flag.Literals("fail", failMeanings).pipe(
-  Flag.withDescription("what :fail means for a compare-and-set: that it had no effect, or that the value was another (default: by format)"),
+  Flag.withDescription(
+    "meaning of :fail for a compare-and-set: the operation had no effect, or the comparison failed (default: depends "
+      + "on the format)"
+  ),
   Flag.optional
 )
 const nil = Flag.Literals("nil", nilMeanings).pipe(
-  Flag.withDescription("what a read of nil means in events: that nothing was there, or that it may have read anything (default: by format)"),
+  Flag.withDescription(
+    "meaning of a read of nil in an event: the key was absent, or the result is unknown (default: depends on the "
+      + "format)"
+  ),
   Flag.optional
 )
 const keys = Flag.Literals("keys", keyPlaces).pipe(
-  Flag.withDescription("whether the values of events are [key value] (default: by content)"),
+  Flag.withDescription("whether event values are [key value] pairs (default: detected from the content)"),
   Flag.optional
 )
 const init = Flag.String("init").pipe(
-  Flag.withDescription("what each key has at first: JSON, or a string as it is (default: as the model says)"),
+  Flag.withDescription("initial value of every key, as JSON or a plain string (default: the model's initial value)"),
   Flag.optional
 )
 const consistency = Flag.Literals("consistency", consistencies).pipe(
-  Flag.withDescription("what is asked for; sequential: each client's order is kept, whatever the clocks say (all keys together: small histories)"),
+  Flag.withDescription(
+    "consistency model; sequential keeps each client's order, ignores real time and checks all keys together, so it "
+      + "suits small histories (default: linearizable)"
+  ),
   Flag.withDefault(defaults.consistency)
 )
 const level = Flag.Literals("level", levels).pipe(
-  Flag.withDescription(`isolation level of transactions (default ${defaults.level}); plain operations become transactions of one step`),
+  Flag.withDescription(
+    `isolation level to check; a plain operation counts as a one-step transaction (default ${defaults.level})`
+  ),
   Flag.optional
 )
 const key = Flag.String("key").pipe(Flag.withDescription("check only this key (default: all)"), Flag.optional)
 const staleBound = Flag.String("stale-bound").pipe(
   Flag.withDescription(
-    'how old answers of reads marked "stale":true may be, in units of the history\'s clock, or unbounded (default: no older than any)'
+    'maximum staleness of reads marked "stale":true, in the history\'s time unit, or unbounded (default: none allowed)'
   ),
   Flag.withMetavar("bound"),
   Flag.optional
 )
 const timeout = Flag.Finite("timeout").pipe(
-  Flag.withDescription(`seconds for one history, before it is undecided (default ${defaults.timeout})`),
+  Flag.withDescription(
+    `time limit per history in seconds; at the limit the result is undecided (default ${defaults.timeout})`
+  ),
   Flag.withDefault(defaults.timeout)
 )
 const memory = Flag.Int("memory").pipe(
-  Flag.withDescription(`MiB for the search, before it is undecided (default ${defaults.memory})`),
+  Flag.withDescription(
+    `memory limit of the search in MiB; at the limit the result is undecided (default ${defaults.memory})`
+  ),
   Flag.withDefault(defaults.memory)
 )
 
 const threads = Flag.Int("threads").pipe(
-  Flag.withDescription(`threads for a large history of several keys (default ${defaults.threads})`),
+  Flag.withDescription(`number of threads for a large history with several keys (default ${defaults.threads})`),
   Flag.optional
 )
 const verdictOnly = Flag.Boolean("verdict-only").pipe(
-  Flag.withDescription("no explanations, which take longer than verdicts"),
+  Flag.withDescription("print verdicts without explanations, which is faster"),
   Flag.withDefault(false)
 )
 

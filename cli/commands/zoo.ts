@@ -9,7 +9,7 @@ import { progress } from "../common/progress.ts"
 import { json, result } from "../common/results.ts"
 
 const only = Flag.String("only").pipe(
-  Flag.withDescription("the id of one mutant or watcher; may be repeated (default: all)"),
+  Flag.withDescription("ID of a mutant or watcher to run; repeatable (default: all)"),
   Flag.between(0, Infinity)
 )
 

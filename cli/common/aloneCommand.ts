@@ -21,13 +21,15 @@ import { clusterFlag } from "./clusterFlag.ts"
 import { badInput } from "./Ending.ts"
 import { json, result } from "./results.ts"
 
-const cluster = clusterFlag("the cluster file")
-const data = Flag.String("data").pipe(Flag.withDescription("the server's data folder; it must have stopped"))
+const cluster = clusterFlag("cluster file")
+const data = Flag.String("data").pipe(
+  Flag.withDescription("data directory of the surviving server, which must be stopped")
+)
 const group = Flag.String("group").pipe(
-  Flag.withDescription("where groups share the keys out, which of them has lost the other server: a number, or controller"),
+  Flag.withDescription("in a sharded cluster, the group that lost the other server: a number, or controller"),
   Flag.optional
 )
-const server = Argument.String("server").pipe(Argument.withDescription("the one that still has its disk"))
+const server = Argument.String("server").pipe(Argument.withDescription("ID of the server that still has its disk"))
 
 /** The first servers of the group that is meant, and its data. */
 const opened = Effect.fnUntraced(function*(file: ClusterFile, folder: string, id: ServerId, group: string | undefined) {
@@ -56,4 +58,6 @@ export const alone = Command.make("alone", { cluster, data, group, json, server 
     const others = found.learners.map(serverNameOf)
     const next = `start it, and ${others.join(", ")} with an empty folder; then ${["replace", "promote"].map((wish) => `lockstep admin ${wish} ${others[0]}`).join(", and ")}`
     yield* result(flags.json, found, `${id} votes alone: ${next}`)
-  }).pipe(Effect.scoped)).pipe(Command.withDescription("Lets one of two servers go on when the other one has lost its disk; nothing that was acknowledged is lost"))
+  }).pipe(Effect.scoped)).pipe(
+    Command.withDescription("Continue with one of two servers after the other lost its disk; keeps acknowledged writes")
+  )

@@ -11,15 +11,17 @@ import { json } from "./results.ts"
 
 export const flags = {
   servers: Flag.String("servers").pipe(
-    Flag.withDescription("where servers answer clients, HOST:PORT,...; some will do, since they name the leader"),
+    Flag.withDescription(
+      "client addresses of servers, HOST:PORT,...; a subset is enough, because servers redirect to the leader"
+    ),
     Flag.optional
   ),
   cluster: Flag.String("cluster").pipe(
-    Flag.withDescription(`the cluster file, instead (default: ${defaultClusterFile})`),
+    Flag.withDescription(`cluster file, instead of --servers (default: ${defaultClusterFile})`),
     Flag.optional
   ),
   timeout: Flag.Finite("timeout").pipe(
-    Flag.withDescription(`seconds, before the outcome is unknown (default ${defaultTimeout})`),
+    Flag.withDescription(`timeout in seconds, after which the outcome is unknown (default ${defaultTimeout})`),
     Flag.withDefault(defaultTimeout)
   ),
   json

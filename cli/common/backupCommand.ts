@@ -22,20 +22,22 @@ import { findServers, placeIn } from "./discovery.ts"
 import { progress } from "./progress.ts"
 import { json, result } from "./results.ts"
 
-const cluster = clusterFlag("the cluster file, of whose servers it asks the http addresses")
+const cluster = clusterFlag("cluster file with the servers' HTTP addresses")
 const from = Flag.String("from").pipe(
-  Flag.withDescription("a running server, whose log is used without a quorum; repeatable (default: the leader)"),
+  Flag.withDescription("back up this running server's log, without a quorum; repeatable (default: the leader)"),
   Flag.atLeast(0)
 )
 const data = Flag.String("data").pipe(
-  Flag.withDescription("the data directory of a stopped server, which is only read; repeatable"),
+  Flag.withDescription("back up this data directory of a stopped server, without changing it; repeatable"),
   Flag.atLeast(0)
 )
 const without = Flag.String("without").pipe(
-  Flag.withDescription("a group's number, or controller: give up its data if none is found; repeatable"),
+  Flag.withDescription("group (a number, or controller) whose data to give up if no copy is found; repeatable"),
   Flag.atLeast(0)
 )
-const file = Argument.String("file").pipe(Argument.withDescription("what is there by this name is replaced once the backup is whole"))
+const file = Argument.String("file").pipe(
+  Argument.withDescription("backup file to write; an existing file is replaced only once the backup is complete")
+)
 
 /** A description of how much of the cluster's history the backup covers. */
 export const aboutText = ({ groups, index }: BackupMetadata): string =>
@@ -105,4 +107,4 @@ export const backup = Command.make("backup", { cluster, from, data, without, jso
     const caveat = about.unconfirmed === true ? " (its whole log: no quorum has confirmed it)" : ""
     const lines = [text + caveat, ...caveatsOf(about)]
     yield* result(flags.json, { file: flags.file, bytes, server: source, ...about }, lines.join("\n"))
-  })).pipe(Command.withDescription("Writes all that the cluster has into a file, for lockstep restore; the cluster serves meanwhile"))
+  })).pipe(Command.withDescription("Back up the cluster to a file, for lockstep restore; the cluster keeps serving"))

@@ -11,7 +11,7 @@ import { modelNamed } from "./models.ts"
 export const bounds = Object.fromEntries(
   Object.entries(boundNames).map(([name, about]) => [
     name,
-    Flag.Int(name).pipe(Flag.withDescription(`own bound: ${about}`), Flag.optional)
+    Flag.Int(name).pipe(Flag.withDescription(`custom bound: ${about}`), Flag.optional)
   ])
 )
 

@@ -11,7 +11,7 @@ import { askAll } from "./adminHttp.ts"
 import { json, result } from "./results.ts"
 import { ranges } from "./shardedStatus.ts"
 
-const cluster = clusterFlag("the cluster file")
+const cluster = clusterFlag("cluster file")
 
 /** The command gives up when no shard was converted for so long. */
 const stallTimeoutMs = 20_000
@@ -46,4 +46,6 @@ export const convert = Command.make("convert", { cluster, json }, (flags) =>
       yield* Effect.sleep(pauseMs)
     }
     yield* result(flags.json, { converted: sharing.shards }, `all ${sharing.shards} shards are converted`)
-  })).pipe(Command.withDescription("Converts all shards to intents; older client libraries then lose cross-shard operations"))
+  })).pipe(
+    Command.withDescription("Convert shards to two-phase commit; older client libraries lose cross-shard operations")
+  )

@@ -7,7 +7,7 @@ import type { Picture } from "../../check/tools/pages/Picture.ts"
 import { replaceFile } from "./replaceFile.ts"
 
 export const html = Flag.String("html").pipe(
-  Flag.withDescription("writes this file: one page, to be opened in a browser, that shows what was found"),
+  Flag.withDescription("write the result to this file as a self-contained HTML page"),
   Flag.optional
 )
 

@@ -23,7 +23,7 @@ import { writePlayground } from "./writePlayground.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
 export const liveness = Flag.Boolean("liveness").pipe(
-  Flag.withDescription("progress: what must come, and stay, once the network is reliable again"),
+  Flag.withDescription("check liveness instead of safety: progress once the network is stable"),
   Flag.withDefault(false)
 )
 

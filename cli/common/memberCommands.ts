@@ -35,12 +35,15 @@ import { ports } from "./portFlags.ts"
 import { json, result } from "./results.ts"
 import { lookAtShards, lossText, lostShards } from "./shardedStatus.ts"
 
-const cluster = clusterFlag("the cluster file: of its servers, one must still be there")
-const server = Argument.String("server")
-const servers = Argument.String("server").pipe(Argument.variadic({ min: 1 }))
+const cluster = clusterFlag("cluster file; at least one of its servers must still be a member")
+const server = Argument.String("server").pipe(Argument.withDescription("server ID, such as s1"))
+const servers = server.pipe(Argument.variadic({ min: 1 }))
 
 const group = Flag.String("group").pipe(
-  Flag.withDescription("where groups share the keys out, which of them: a number, or controller (may be repeated; default: all that the servers are in)"),
+  Flag.withDescription(
+    "in a sharded cluster, the group to change: a number, or controller; repeatable (default: all groups of the given "
+      + "servers)"
+  ),
   Flag.between(0, Infinity)
 )
 const force = Flag.Boolean("force").pipe(
@@ -124,7 +127,10 @@ const change = Effect.fnUntraced(function*(flags: Common, addresses: ClusterFile
   yield* result(flags.json, json, done.map(([name, configuration]) => `${nameOf(name)}${membersText(configuration)}`).join("\n"))
 })
 
-const learner = Flag.Boolean("learner").pipe(Flag.withDescription("it gets the log, and no vote"), Flag.withDefault(false))
+const learner = Flag.Boolean("learner").pipe(
+  Flag.withDescription("add the server as a learner, which replicates the log but does not vote"),
+  Flag.withDefault(false)
+)
 
 /** Where a server is reached that takes part somewhere already. */
 const placeAmong = (id: ServerId, all: Configurations, addresses: ClusterFile["addresses"]) => {
@@ -168,7 +174,9 @@ export const add = Command.make("add", { ...common, force, server, learner, ...p
     if (given !== undefined) yield* move(server, given, configurations, addresses)
     const id = groups === undefined ? server : presentDisk(server, configurations)
     yield* change(flags, addresses, groups ?? [undefined], { type: "add", id, place: placeText(place), learner })
-  })).pipe(Command.withDescription("Lets a new server take part, which runs with serve --join: it learns the log, and then votes"))
+  })).pipe(
+    Command.withDescription("Add a server started with serve --join: it catches up as a learner, then becomes a voter")
+  )
 
 /** A server of the cluster file may have been removed by an earlier run of the same command. Any other is a mistake. */
 const checkMembers = Effect.fnUntraced(function*(all: Named, ids: ReadonlyArray<ServerId>) {
@@ -189,10 +197,10 @@ const changeAll = (type: "promote" | "remove") => ({ servers, ...flags }: Common
   })
 
 export const promote = Command.make("promote", { ...common, force, servers }, changeAll("promote"))
-  .pipe(Command.withDescription("Gives servers a vote that had none, once they have the log"))
+  .pipe(Command.withDescription("Promote learners to voters once they have caught up"))
 
 export const remove = Command.make("remove", { ...common, force, servers }, changeAll("remove"))
-  .pipe(Command.withDescription("Lets servers go, several in one change; they end by themselves"))
+  .pipe(Command.withDescription("Remove servers in one membership change; a removed server exits"))
 
 export const replace = Command.make("replace", { cluster, json, force, server, ...ports }, ({ clients, http, peers, server, ...rest }) =>
   Effect.gen(function*() {
@@ -236,7 +244,9 @@ export const replace = Command.make("replace", { cluster, json, force, server, .
     if (isUnderWay && elsewhere !== undefined) yield* move(latest, elsewhere, found, addresses)
     const by = isUnderWay ? latest : successorOf(disks)
     yield* change(flags, addresses, names, { type: "replace", by, place: placeText(place) })
-  })).pipe(Command.withDescription("Lets a server that has lost its disk take part with its new one, in all of its groups"))
+  })).pipe(
+    Command.withDescription("Replace a server's lost disk: the server rejoins all of its groups with the new disk")
+  )
 
 export const transfer = Command.make("transfer", { ...common, server: Argument.optional(server) }, ({ server, ...flags }) =>
   Effect.gen(function*() {
@@ -251,4 +261,6 @@ export const transfer = Command.make("transfer", { ...common, server: Argument.o
     const leaders: Array<readonly [GroupName, ServerId]> = []
     for (const name of names) leaders.push([name!, yield* transferLeadershipTo(whose(all.addresses, name), to)])
     yield* result(flags.json, { groups: Object.fromEntries(leaders) }, leaders.map(([name, leader]) => `${nameOf(name)}${leader} leads`).join("\n"))
-  })).pipe(Command.withDescription("Lets another server lead: this one, or whoever can take over soonest"))
+  })).pipe(
+    Command.withDescription("Transfer leadership to the given server, or to the server that can take over soonest")
+  )

@@ -12,7 +12,9 @@ import type { ModelResult } from "../../check/models/checkModel.ts"
 import { amount } from "../../check/tools/pages/text.ts"
 import { badInput } from "./Ending.ts"
 
-export const modelName = Argument.String("model").pipe(Argument.withDescription("a name that `lockstep models` lists"))
+export const modelName = Argument.String("model").pipe(
+  Argument.withDescription("model name, as listed by `lockstep models`")
+)
 
 /** The model of that name; an unknown one is bad input. */
 export const modelNamed = (name: string) => {

@@ -2,9 +2,10 @@
 import * as Flag from "effect/cli/Flag"
 import type { Place } from "../../src/wire/ServerAddresses.ts"
 
-const port = (name: keyof Place, what: string) => Flag.String(name).pipe(Flag.withDescription(`where ${what}, HOST:PORT`), Flag.optional)
+const port = (name: keyof Place, what: string) =>
+  Flag.String(name).pipe(Flag.withDescription(`HOST:PORT ${what}`), Flag.optional)
 export const ports = {
-  peers: port("peers", "the other servers reach it (default: as in the cluster file)"),
-  clients: port("clients", "clients reach it"),
-  http: port("http", "it is looked after")
+  peers: port("peers", "for connections from other servers (default: as in the cluster file)"),
+  clients: port("clients", "for client connections"),
+  http: port("http", "of the admin and metrics endpoint")
 }

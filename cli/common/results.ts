@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Flag from "effect/cli/Flag"
 
 export const json = Flag.Boolean("json").pipe(
-  Flag.withDescription("one JSON document on stdout; progress stays on stderr"),
+  Flag.withDescription("print one JSON document on stdout; progress stays on stderr"),
   Flag.withDefault(false)
 )
 
