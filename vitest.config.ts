@@ -19,7 +19,7 @@ class InTurns extends BaseSequencer {
 /** These tests start many processes or install packages. `just test` leaves them out, and `just test --all` runs them. */
 const slow = [
   "test/{bench,cli,docs,package}/**",
-  "test/check/{suite,zoo}/**",
+  "test/check/{suite,zoo,playground/browser}/**",
   "test/check/runs/{nemesis,conformance/campaign}/**",
   "test/src/shell/{operating,resp/clients}/**"
 ]

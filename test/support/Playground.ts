@@ -34,6 +34,8 @@ export { playgroundData } from "../../check/playground/playgroundPage.ts"
 export const startPlayground = async (): Promise<Playground> => {
   if (chromium === undefined) throw new Error("Chromium is not on the PATH")
   const browser = await openChromium(chromium, { viewport: { width: 1366, height: 768 } })
+  // The timeout is for what hangs: a busy machine may take minutes.
+  browser.context.setDefaultTimeout(600_000)
   const directory = mkdtempSync(join(tmpdir(), "lockstep-playground-"))
   const problems: Array<string> = []
   let page: Page | undefined

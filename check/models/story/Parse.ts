@@ -92,7 +92,9 @@ export const parse = (text: string, file: string): { blocks: ReadonlyArray<Block
       if (hasCommand) words = []
       hasCommand = false
       const goesOn = lines[n - 1]?.trimStart().startsWith("#") === true
-      words.push(`${goesOn ? words.pop() ?? "" : ""} ${line.trim().replace(/^#+\s*/, "")}`.trim())
+      // A line such as `# @rule NAME` tells the playground how to present a lesson, and is no part of the text.
+      const text = line.trim().replace(/^#+\s*(@[a-z]+ .*)?/, "")
+      words.push(`${goesOn ? words.pop() ?? "" : ""} ${text}`.trim())
     } else if (line.trim() !== "") {
       commands.push({ line: n + 1, text: line.trim(), words: words.join("\n\n") })
       hasCommand = true

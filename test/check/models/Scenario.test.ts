@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { afterEach, describe, expect, test, vi } from "vitest"
-import { ScenarioError } from "../../../check/models/story/Parse.ts"
+import { parse, ScenarioError } from "../../../check/models/story/Parse.ts"
 import { runScenario } from "../../../check/models/Scenario.ts"
 import type { Server } from "../../../src/raft/Server.ts"
 
@@ -257,4 +257,9 @@ describe("A rule that is broken shows:", () => {
     const { runScenario: run } = await import("../../../check/models/Scenario.ts")
     expect(() => run("servers 3\nelect s1 by s2\n", "story.txt")).toThrow("story.txt:2: RangeError: no entry at 2")
   })
+})
+
+test("a lesson's directives are no part of a comment's text", () => {
+  const { blocks } = parse("# @chapter Votes\n# s1 campaigns.\n# @rule Timeout\nservers 3\n", "lesson.txt")
+  expect(blocks[0]!.commands[0]!.words).toBe("s1 campaigns.")
 })

@@ -22,7 +22,7 @@ const readAndPress = (page: Page, names: ReadonlyArray<string>): Promise<Array<s
     return texts
   })()`)
 
-describe.skipIf(chromium === undefined)("lessons in the page", { timeout: 300_000 }, () => {
+describe.skipIf(chromium === undefined)("lessons in the page", () => {
   const visit = usePlayground()
   /** With reduced motion, Next goes straight to the end of a paragraph. */
   const open = async (): Promise<Page> => {
