@@ -4,7 +4,8 @@ import { expect, test } from "vitest"
 
 const here = new URL(".", import.meta.url)
 const readme = readFileSync(new URL("../../check/tools/linearizability/README.md", here), "utf8")
-const blocks = [...readme.matchAll(/^From \[examples\/(.+)\]\(examples\/\1\):\n\n```ts\n([^]*?)\n```$/gm)].map(([, name, code]) => [name!, code!] as const)
+const example = /^From \[examples\/linearizability\/(.+)\]\(.+\/\1\):\n\n```ts\n([^]*?)\n```$/gm
+const blocks = [...readme.matchAll(example)].map(([, name, code]) => [name!, code!] as const)
 
 /** What users import in the place of our own files. */
 const packages: ReadonlyArray<readonly [string, string]> = [

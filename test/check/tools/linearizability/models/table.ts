@@ -8,43 +8,43 @@ import { models } from "../../../../../check/tools/linearizability/index.ts"
 
 export const file = fileURLToPath(new URL("../../../../../docs/reference/histories.md", import.meta.url))
 
-/** What the shapes don't say. */
+/** The column "meaning", by model or by model and operation. */
 const meanings: Readonly<Record<string, string>> = {
-  register: "null at first",
-  "cas cas": "sets it if it was `from`, and says whether it was",
+  register: "a read/write register, initially null",
+  "cas cas": "writes `to` if the value is `from`; returns whether it wrote",
   cas: "a register with compare-and-set",
-  versioned: "a register with compare-and-set, and a version that goes up with each change",
+  versioned: "a compare-and-set register whose version increases with each update",
   "versioned read": "the version may be null",
-  "versioned write": "says the version that it has made, or nothing",
-  "versioned cas": "the same; false: another value was there",
-  "unordered-queue": "a queue that promises no order",
-  "unordered-queue deq": "any element; null: it was empty",
-  kv: "a key of a map; an absent key is null",
-  "kv append": "to an absent key, like `put`",
-  "kv cas": "from null: only where it is absent; to null: it is absent then",
-  "kv delete": "says whether the key was there, or nothing",
-  "kv-empty": "the same, where an absent key reads as the empty string",
-  "versioned-kv": "the store of MIT 6.5840 ([workloads.md](workloads.md)); an absent key has version 0",
-  "versioned-kv get": "null: `ErrNoKey`",
-  "versioned-kv put": "writes if the key has that version, and increments it",
-  set: "empty at first",
-  "set add": "says whether it changed the set, or nothing",
-  "set read": "all elements, in any order",
-  counter: "0 at first",
-  "counter add": "says the new value, or nothing; fractions are added as decimals",
-  "counter read": "0.3 after 0.1 and 0.2, or what rounding makes of it",
-  queue: "first in, first out; empty at first",
-  "queue deq": "null: it was empty",
-  mutex: "free at first; anybody may release it",
-  lock: "free at first; held by a client",
-  "lock release": "says whether this client held it",
-  "lock tryacquire": "says whether it was free",
-  "mutex tryacquire": "says whether it was free",
-  "fenced-lock": "free at first; held under a token",
-  "fenced-lock acquire": "answers a token, larger than all before",
-  "fenced-lock release": "of this token, or, with null, of this client",
+  "versioned write": "may return the new version",
+  "versioned cas": "may return the new version; false if the comparison failed",
+  "unordered-queue": "a queue without an ordering guarantee",
+  "unordered-queue deq": "returns any element, or null if empty",
+  kv: "a key-value store; an absent key reads as null",
+  "kv append": "acts as `put` on an absent key",
+  "kv cas": "null stands for an absent key",
+  "kv delete": "may return whether the key existed",
+  "kv-empty": "like `kv`, but an absent key reads as the empty string",
+  "versioned-kv": "the [store of MIT 6.5840](workloads.md); an absent key has version 0",
+  "versioned-kv get": "null stands for `ErrNoKey`",
+  "versioned-kv put": "writes if the version matches",
+  set: "a set, initially empty",
+  "set add": "may return whether the set changed",
+  "set read": "returns all elements, in any order",
+  counter: "a counter, initially 0",
+  "counter add": "may return the new value; fractions are added as decimals",
+  "counter read": "after 0.1 and 0.2, returns 0.3 or the rounded floating-point sum",
+  queue: "a FIFO queue, initially empty",
+  "queue deq": "returns null if empty",
+  mutex: "a lock that any client may release, initially free",
+  lock: "a lock that only its holder may release, initially free",
+  "lock release": "returns whether this client held the lock",
+  "lock tryacquire": "returns whether the lock was free",
+  "mutex tryacquire": "returns whether the lock was free",
+  "fenced-lock": "a lock with fencing tokens, initially free",
+  "fenced-lock acquire": "returns a token larger than all earlier ones",
+  "fenced-lock release": "releases by token or, with null, by client",
   shard: "the shard controller: ten shards, numbered configurations",
-  "shard query": "with a negative number or too large a one, the latest"
+  "shard query": "the latest if negative or too large"
 }
 
 const table = (): string => {
@@ -55,7 +55,7 @@ const table = (): string => {
       return `| | \`${op}\` | ${words.join(" | ")} | ${meanings[`${name} ${op}`] ?? ""} |`
     })
   ])
-  return ["| model | operation | `value` | `output` | |", "|---|---|---|---|---|", ...rows].join("\n")
+  return ["| model | operation | `value` | `output` | meaning |", "|---|---|---|---|---|", ...rows].join("\n")
 }
 
 /** The page as it should be. */
