@@ -49,7 +49,7 @@ const table = (names: ReadonlyArray<string>, all: ReadonlyMap<string, ReadonlyAr
   const rows = Array.from(owners.values())
     .filter(({ flag }) => !common.includes(flag.name))
     .map((one) => row(one.flag, one.names.length === names.length ? "" : `${one.names.map((name) => `\`${name}\``).join(", ")}: `))
-  return ["| flag | |", "|---|---|", ...rows].join("\n")
+  return ["| flag | description |", "|---|---|", ...rows].join("\n")
 }
 
 const places = /<!-- flags of (.+?) -->\n[^]*?<!-- end of flags -->/g
