@@ -4,15 +4,22 @@
  * A block `ts` is a module of its own. Where it has comments `// => text`, it prints these lines, one for each comment. A block
  * `sh` is one command a line, run one after the other; `# exits 1` at the end of a line says so where it isn't 0. What has
  * more behind `sh` isn't run: a block `sh long` takes minutes or starts processes, one `sh broken` is for a rule that is.
+ * A block `sh saved` needs files that the reader saves; tutorials.test.ts runs it.
  */
 import { spawn } from "node:child_process"
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { chmodSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import packageJson from "../../package.json" with { type: "json" }
 import { main } from "../support/Program.ts"
 
 export const root = fileURLToPath(new URL("../../", import.meta.url))
+
+/** The pages with exercises. */
+export const guides: ReadonlyArray<string> = [
+  ...globSync("docs/tutorials/*.md", { cwd: root }).sort(),
+  "docs/internals/reading-the-code.md"
+]
 
 export interface Block {
   /** The page's path in the project. */

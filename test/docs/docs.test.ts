@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { RespCluster } from "../src/client/RespCluster.ts"
 import { loadModels } from "../../check/models/load.ts"
-import { blocksIn, blocksOf, commandLines, folder, promised, root, runCommand, runModule, typeErrors } from "./Page.ts"
+import { blocksIn, blocksOf, commandLines, folder, guides, promised, root, runCommand, runModule, typeErrors } from "./Page.ts"
 import type { CommandLine, Ended } from "./Page.ts"
 
 const pages = ["README.md", ...globSync("docs/**/*.md", { cwd: root }).sort()]
@@ -54,9 +54,13 @@ describe("commands end as the page says", () => {
   })
 })
 
-test("a model has the states that the tour says", () => {
-  const said = [...readFileSync(join(root, "docs/internals/reading-the-code.md"), "utf8").matchAll(/`(?:explore|equal) ([\w-]+)`[^`]*?([\d,]+)\s+states/g)]
-  expect(said.length).toBeGreaterThan(2)
+test("a model has the number of states that the tutorials and the guide to the code say", () => {
+  const text = guides.map((page) => readFileSync(join(root, page), "utf8")).join("\n")
+  const said = [
+    ...text.matchAll(/`(?:explore|equal) ([\w-]+)`[^`]*?([\d,]+)\s+states/g),
+    ...text.matchAll(/^([\w-]+): ([\d,]+) distinct states.*\nall \d+ properties hold/gm)
+  ]
+  expect(said.map(([, model]) => model)).toEqual(expect.arrayContaining(["election", "figure-8", "restart", "kv-expiry"]))
   const pinned = new Map(loadModels().map(({ name, pinned }) => [name, pinned?.distinct]))
   for (const [text, model, states] of said) expect(Number(states!.replaceAll(",", "")), text).toBe(pinned.get(model!))
 })
