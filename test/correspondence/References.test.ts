@@ -43,7 +43,7 @@ test("docs/README.md lists every page, layout.md every directory, and specificat
     return names.filter((name) => !text.includes(name))
   }
   expect(missing("docs/README.md", globSync("*/*.md", { cwd: join(root, "docs") }))).toEqual([])
-  for (const top of ["src", "check", "check/tools", "check/runs"]) {
+  for (const top of ["src", "check", "check/tools", "check/models", "check/playground", "check/runs"]) {
     const folders = readdirSync(join(root, top), { withFileTypes: true }).filter((one) => one.isDirectory())
     expect(missing("docs/internals/layout.md", folders.map(({ name }) => `\`${top}/${name}\``))).toEqual([])
   }
