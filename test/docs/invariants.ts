@@ -9,8 +9,8 @@ const introduction = `# Invariants
 
 <!-- Generated from check/models/invariantTexts.ts by: node test/docs/invariants.ts -->
 
-This page lists every safety property that Lockstep checks. An invariant must hold in every reachable state; a few of the
-properties constrain every step instead. A counterexample names the property that it violates.
+This page lists every safety property that Lockstep checks. An invariant must hold in every reachable state; a few of
+the properties constrain every step instead. A counterexample names the property that it violates.
 
 Each property has the same name in TypeScript and in the [specification](specification.md), which also describes the
 liveness properties. Each [model](models.md) checks the properties of its layer.
