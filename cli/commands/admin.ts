@@ -54,8 +54,8 @@ type Snapshots = { readonly index: number } | { readonly groups: Readonly<Record
 
 const snapshotsText = (id: string, found: Snapshots): string =>
   "index" in found
-    ? `${id}: its snapshot stands for the log up to ${grouped(found.index)}`
-    : `${id}: snapshots stand for the logs up to ${Object.entries(found.groups).map(([name, index]) => `${grouped(index)} (${name})`).join(", ")}`
+    ? `${id}: the snapshot covers the log up to ${grouped(found.index)}`
+    : `${id}: the snapshots cover the logs up to ${Object.entries(found.groups).map(([name, index]) => `${grouped(index)} (${name})`).join(", ")}`
 
 const snapshot = Command.make("snapshot", { cluster, id, json }, (flags) =>
   Effect.gen(function*() {
@@ -74,7 +74,7 @@ const snapshot = Command.make("snapshot", { cluster, id, json }, (flags) =>
 /** The file of a cluster whose groups share the keys out, with these groups. */
 const sharedFile = Effect.fnUntraced(function*(file: string, groups: ReadonlyArray<GroupId> = [], shard: Shard = 1) {
   const { addresses, sharing } = yield* readClusterFile(file)
-  if (sharing === undefined) return yield* badInput(`${file}: has no groups, so all servers have all keys`)
+  if (sharing === undefined) return yield* badInput(`${file}: the cluster is not sharded`)
   const unknown = groups.find((g) => !sharing.groups.has(g))
   if (unknown !== undefined) return yield* badInput(`${file}: no group ${unknown} (there are ${[...sharing.groups.keys()].join(", ")})`)
   if (shard < 1 || shard > sharing.shards) return yield* badInput(`${file}: no shard ${shard} (there are 1 to ${sharing.shards})`)

@@ -163,15 +163,15 @@ export const nemesis = Command.make("nemesis", { seconds, servers, seed, faults:
     yield* within("clients", flags.clients, 2, 64)
     const groups = Option.getOrElse(flags.groups, () => 2)
     yield* within("groups", groups, 2, 5)
-    if (Option.isSome(flags.groups) && !flags.sharded) return yield* badInput("--groups is about a cluster whose groups share the keys out: --sharded")
+    if (Option.isSome(flags.groups) && !flags.sharded) return yield* badInput("--groups requires --sharded")
     const other = Option.isNone(flags.target) ? undefined : yield* targetNamed(flags.target.value)
-    if (other !== undefined && flags.sharded) return yield* badInput("--sharded is about a cluster of Lockstep, not about another database")
-    if (other !== undefined && flags.workload !== "map") return yield* badInput("--workload is about a cluster of Lockstep, not about another database")
+    if (other !== undefined && flags.sharded) return yield* badInput("--sharded cannot be used with --target")
+    if (other !== undefined && flags.workload !== "map") return yield* badInput("--workload cannot be used with --target")
     const usual = other !== undefined ? plainFaults : flags.sharded ? shardedFaults : ownFaults
     const asked = yield* faultsNamed(flags.faults, Option.isNone(flags.faults) || other !== undefined ? usual : [...usual, ...clockFaults])
     const lying = asked.find(({ clock }) => clock !== undefined)
     if (lying !== undefined && findFaketime() === undefined) return yield* missingTool(`${lying.name} needs libfaketime: install faketime`)
-    if (flags.workload !== "map" && Option.isSome(flags.reads)) return yield* badInput(`--reads is about --workload map, not about ${flags.workload}`)
+    if (flags.workload !== "map" && Option.isSome(flags.reads)) return yield* badInput(`--reads requires --workload map, not ${flags.workload}`)
     const [modes, kind] = other === undefined
       ? [yield* readsNamed(flags.reads), undefined]
       : [undefined, yield* readsOfOthers(Option.getOrElse(flags.reads, () => "serializable"))]
@@ -212,27 +212,27 @@ const text = (run: Tormented, validated: Validated | undefined, { failovers, fel
   const { keys, verdict } = run.linearizable
   return [
     table(
-      ["from s", "to s", "well s", "fault", "", "felt"],
+      ["from s", "to s", "recovered s", "fault", "detail", "observed effect"],
       run.struck.map(({ bit, evidence, from, label, name, recovered, to }) => [
         seconds(from),
         seconds(to),
         recovered === null ? "never" : seconds(recovered),
         name,
         label,
-        bit ? evidence : `NOT FELT: ${evidence}`
+        bit ? evidence : `NO EFFECT: ${evidence}`
       ])
     ),
     "",
     ...firstViolation(run),
     `${amount(run.servers.length, "server")}, ${seconds(run.duration)} s, seed ${run.seed}: `
     + `${amount(run.struck.length, "fault")}, ${amount(failovers, "failover")}`,
-    `felt: ${Object.entries(felt).map(([name, times]) => `${name} ${times}`).join(", ") || "nothing"}`,
+    `faults with an effect: ${Object.entries(felt).map(([name, times]) => `${name} ${times}`).join(", ") || "nothing"}`,
     ...migrations === undefined ? [] : [`shards moved ${amount(migrations.all, "time")}, ${migrations.underLoad} of them under load`],
-    `${amount(all, "operation")}: ${grouped(answered)} answered (median ${median.toFixed(1)} ms, 99 % within ${slow.toFixed(0)} ms), `
+    `${amount(all, "operation")}: ${grouped(answered)} completed (median ${median.toFixed(1)} ms, 99 % within ${slow.toFixed(0)} ms), `
     + `${grouped(refused)} without effect, ${grouped(unknown)} unknown (${(100 * unknown / all).toFixed(1)} %); the median one met ${amount(overlap, "other")} on its key`,
     `history: ${verdictWords[verdict]}, ${amount(keys.length, "key")}, all read again in the end`,
     ...run.reads === undefined ? [] : [`reads: ${run.reads.map(([mode, count]) => `${grouped(count)} ${mode}`).join(", ")}`],
-    ...run.refused === undefined ? [] : [`locks: ${amount(run.refused, "write")} refused, since somebody else had taken the lock`],
+    ...run.refused === undefined ? [] : [`locks: ${amount(run.refused, "write")} refused, because another client had taken the lock`],
     ...run.transactions === undefined ? [] : transactionLines(run.transactions),
     ...validated === undefined ? [] : [`traces: ${validated.text}`],
     ...violations.map((line) => `VIOLATED  ${line}`),

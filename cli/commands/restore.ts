@@ -57,7 +57,7 @@ export const restore = Command.make("restore", { file, cluster, data, id, check,
     if (only !== undefined && !servers.includes(only)) {
       return yield* badInput(`${clusterFile}: no server ${only} (there are ${servers.join(", ")})`)
     }
-    progress(`${flags.file}: looks at every byte`)
+    progress(`${flags.file}: verifying`)
     const about = yield* checkBackup(flags.file)
     const groups = sharing && new Map([...[...sharing.groups].map(([g, ids]) => [String(g), ids] as const), [controllerName, sharing.controller] as const])
     const [theirs, ours] = [groupsText(about.groups && Object.keys(about.groups), about), groupsText(groups && [...groups.keys()], sharing)]
@@ -83,7 +83,7 @@ export const restore = Command.make("restore", { file, cluster, data, id, check,
       ? servers.map((one) => [one, path.join(directory!, one)] as const)
       : [[only, directory!] as const]
     for (const [one, folder] of folders) {
-      progress(`${folder}: writes`)
+      progress(`${folder}: writing`)
       yield* Effect.scoped(restoreOne({ file: flags.file, about, cluster: { cluster, storage, servers, ...groups === undefined ? {} : { groups } }, id: one, folder }))
     }
     progress("")

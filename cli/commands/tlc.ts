@@ -92,7 +92,7 @@ const work = Effect.fnUntraced(function*(server: Address, threads: number, asJso
     Effect.raceFirst(joinServer({ jar, server, threads, onNews: (line) => console.error(line) }), aborted(signal))
   )
   if (wasInterrupted) return yield* interrupted
-  yield* result(asJson, { server: textOf(server), threads }, `the server at ${textOf(server)} has ended, and has what was found`)
+  yield* result(asJson, { server: textOf(server), threads }, `the server at ${textOf(server)} has finished; see its output for the result`)
 })
 
 /** `lockstep tlc MODEL --save`. */
@@ -102,7 +102,7 @@ const saveFiles = Effect.fnUntraced(function*({ spec }: Bounded, dir: string, as
   )
   const written = `wrote ${join(dir, module)}.tla, its configuration ${module}.cfg, and the modules that it needs`
   const command = `java -cp tla2tools.jar tlc2.TLC -config ${module}.cfg ${module}.tla`
-  yield* result(asJson, { model: spec.name, dir, module }, `${written}\nto run it in that folder, with TLC's jar: ${command}`)
+  yield* result(asJson, { model: spec.name, dir, module }, `${written}\nto run it in that directory, with TLC's jar: ${command}`)
 })
 
 /** What a server of the distributed mode says of its workers. */
@@ -126,15 +126,15 @@ export const tlc = Command.make(
       const threads = Option.getOrUndefined(flags.workers)
       if (threads !== undefined && threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)
       if (Option.isSome(flags.join)) {
-        if (Option.isSome(flags.model)) return yield* badInput("--join: the server there has the model; give none")
+        if (Option.isSome(flags.model)) return yield* badInput("--join takes no model: the server supplies it")
         return yield* work(yield* addressIn("join", flags.join.value), threads ?? availableParallelism(), flags.json)
       }
-      if (Option.isNone(flags.model)) return yield* badInput("which model? lockstep models lists them")
+      if (Option.isNone(flags.model)) return yield* badInput("a model name is required (lockstep models lists them)")
       const bounded = yield* boundedModel(flags.model.value, flags.bounds)
       const { spec } = bounded
       if (Option.isSome(flags.save)) return yield* saveFiles(bounded, flags.save.value, flags.json)
       if (Option.isSome(flags.listen) && !flags.distributed) return yield* badInput("--listen goes with --distributed")
-      if (threads !== undefined && flags.distributed) return yield* badInput("--workers: with --distributed, those who join say how many")
+      if (threads !== undefined && flags.distributed) return yield* badInput("--workers: with --distributed, each worker sets its own number of threads")
       const address = yield* addressIn("listen", Option.getOrElse(flags.listen, () => "127.0.0.1"))
       const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) => {
         const options = {

@@ -87,7 +87,7 @@ export const request = <A>({ http }: Pick<Place, "http">, question: Question) =>
   return CurrentCluster.use(({ file }) => Effect.tryPromise({
     try: async () => {
       const { code, said } = await exchange(file, http, question)
-      if (code === 404) throw new Unanswered({ message: "its program is older: upgrade all servers first", isUnsent: true, isOlder: true })
+      if (code === 404) throw new Unanswered({ message: "the server runs an older version: upgrade all servers first", isUnsent: true, isOlder: true })
       // A refused change is a reply like any other refusal, which its command reports without a retry.
       if (code === 403 && question.method === "GET") {
         throw new Unanswered({ message: reasonIn(code, said), isUnsent: true })

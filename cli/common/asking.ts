@@ -46,13 +46,13 @@ const bad = (message: string): Told => ({ output: undefined, ending: "badInput",
 
 /** Whom to ask; or what is wrong. */
 export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlags): Effect.fn.Return<RemoteOptions | Told> {
-  if (servers !== undefined && cluster !== undefined) return bad("whom to ask: either --servers HOST:PORT,... or --cluster FILE")
+  if (servers !== undefined && cluster !== undefined) return bad("use either --servers HOST:PORT,... or --cluster FILE, not both")
   if (servers !== undefined) {
     const addresses = servers.split(",").map((text) => [text, addressOf(text)] as const)
     const [wrong] = addresses.find(([, address]) => address === undefined) ?? []
     return wrong === undefined
       ? { servers: new Map(addresses.map(([text, address]) => [text, address!])) }
-      : bad(`--servers ${servers}: "${wrong}" is no address, HOST:PORT`)
+      : bad(`--servers ${servers}: "${wrong}" is not an address: expected HOST:PORT`)
   }
   if (cluster === undefined && !existsSync(defaultClusterFile)) return bad(noCluster)
   // What reads it takes longer to load than all the rest.
@@ -65,7 +65,7 @@ export const whom = Effect.fnUntraced(function*({ cluster, servers }: AskingFlag
 
 /** What a "no" means; `undefined`: it isn't one. */
 const no = (operation: KeyOperation | Swap, response: Response): string | undefined => {
-  if (operation.op === "swap") return response === true ? undefined : "refused: somebody else has taken the lock since"
+  if (operation.op === "swap") return response === true ? undefined : "refused: another client has taken the lock"
   const { key } = operation
   switch (operation.op) {
     case "get":

@@ -62,7 +62,7 @@ const fetched = Effect.fnUntraced(function*(http: Address, path: string, source:
     Effect.tapError(() => discard(file)),
     Effect.catch(({ message }) => badInput(`no backup from ${source}: ${message}`))
   )
-  progress(`${file}: looks at every byte`)
+  progress(`${file}: verifying`)
   return { bytes, about: yield* Effect.tapError(checkBackup(file), () => discard(file)) }
 })
 
@@ -95,7 +95,7 @@ export const backup = Command.make("backup", { cluster, from, data, without, jso
       return yield* badInput("no server leads: name a survivor with --from, or a data directory with --data")
     }
     const http = placeIn(source, configuration, addresses)?.http
-    if (http === undefined) return yield* badInput(`nobody knows the http address of ${source}`)
+    if (http === undefined) return yield* badInput(`the http address of ${source} is unknown`)
     const { about, bytes } = yield* fetched(http, "/backup", source, unfinished)
     if (about.unconfirmed === true && flags.from.length === 0) {
       yield* discard(unfinished)

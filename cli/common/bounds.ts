@@ -37,7 +37,7 @@ export const boundedModel = Effect.fnUntraced(function*(
 
 /** Says which bounds were the user's; nothing about a model as the table has it. */
 export const boundsLines = ({ own, spec }: Bounded): ReadonlyArray<string> =>
-  own ? [`own bounds: ${Object.entries(boundsOf(spec)).map(([name, n]) => `${name} ${n}`).join(", ")}`] : []
+  own ? [`custom bounds: ${Object.entries(boundsOf(spec)).map(([name, n]) => `${name} ${n}`).join(", ")}`] : []
 
 /**
  * The violations that count: what a model must reach is said for its own bounds; within others it is no mistake not to get

@@ -20,9 +20,9 @@ const answerTime = 20_000
 
 /** Asks whoever leads the controller. */
 const askLeader = Effect.fnUntraced(function*(addresses: ClusterFile["addresses"], question: Question): Effect.fn.Return<Config, Ending> {
-  if ([...addresses.values()].every(({ http }) => http === undefined)) return yield* badInput("no server in the cluster file has an http address to be asked at")
+  if ([...addresses.values()].every(({ http }) => http === undefined)) return yield* badInput("no server in the cluster file has an http address")
   const deadline = (yield* Clock.currentTimeMillis) + findingTime
-  for (let trouble = "nobody leads the controller";;) {
+  for (let trouble = "the controller has no leader";;) {
     const { configuration, leader } = yield* findServers(addresses, controllerName)
     if (leader !== undefined) {
       const outcome = yield* request<Outcome>(placeIn(leader.id, configuration, addresses) ?? {}, { ...question, patience: answerTime }).pipe(
@@ -36,7 +36,7 @@ const askLeader = Effect.fnUntraced(function*(addresses: ClusterFile["addresses"
         case "refused":
           return yield* badInput(outcome.reason)
         case "unknown":
-          return yield* new Ending({ ending: "undecided", message: `outcome unknown: ${outcome.reason}; lockstep admin config tells the latest configuration` })
+          return yield* new Ending({ ending: "undecided", message: `outcome unknown: ${outcome.reason}; lockstep admin config shows the latest configuration` })
         case "notLeader":
           trouble = `${leader.id} doesn't lead the controller any more`
           break

@@ -20,7 +20,7 @@ const pauseMs = 100
 export const convert = Command.make("convert", { cluster, json }, (flags) =>
   Effect.gen(function*() {
     const { addresses, sharing } = yield* readClusterFile(flags.cluster)
-    if (sharing === undefined) return yield* badInput(`${flags.cluster}: has no groups, so there is nothing to convert`)
+    if (sharing === undefined) return yield* badInput(`${flags.cluster}: the cluster is not sharded, so there is nothing to convert`)
     const places = yield* findPlaces(addresses, true)
     // A server of an earlier version could not follow a converted shard's log.
     for (const one of yield* askAll<ConversionStatus>(places, { method: "GET", path: "/convert" })) {

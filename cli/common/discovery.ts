@@ -39,7 +39,7 @@ const latestIn = (answers: ReadonlyArray<ReplicaStatus>): Configuration | undefi
 /** Why nobody says who takes part. */
 export const silenceIn = ({ servers }: Pick<Found, "servers">): string => {
   const older = servers.filter((one) => "answer" in one && one.answer.configuration === undefined).map(({ id }) => id)
-  return older.length === 0 ? "no server answers" : `the program of ${older.join(", ")} is older: upgrade all servers first`
+  return older.length === 0 ? "no server responds" : `an older version runs on ${older.join(", ")}: upgrade all servers first`
 }
 
 /** Milliseconds: for so long somebody is looked for, and so long it rests between two looks. */

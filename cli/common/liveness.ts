@@ -34,7 +34,7 @@ export const withProgress = (spec: ModelSpec) =>
     : Effect.fail(badInput(`spec/Liveness.tla is about Raft: there is no progress to check in ${spec.name}`))
 
 const numbers = ({ calm, chaos, seconds: s }: LivenessResult): string =>
-  `${amount(chaos, "state")} of the chaos, ${grouped(calm)} of the calm, ${seconds(s)}`
+  `${amount(chaos, "state")} with faults, ${grouped(calm)} once the network is stable, ${seconds(s)}`
 
 /** `lockstep explore MODEL --liveness`. */
 export const exploreProgress = Effect.fnUntraced(function*(

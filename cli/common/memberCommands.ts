@@ -75,7 +75,7 @@ interface Named {
 const named = Effect.fnUntraced(function*({ cluster, group }: Common): Effect.fn.Return<Named, ClusterFileError | Ending> {
   const { addresses, sharing } = yield* readClusterFile(cluster)
   if (sharing === undefined) {
-    return group.length === 0 ? { addresses, groups: undefined, areAll: true } : yield* badInput(`${cluster}: has no groups, so --group makes no sense`)
+    return group.length === 0 ? { addresses, groups: undefined, areAll: true } : yield* badInput(`${cluster}: the cluster is not sharded, so --group does not apply`)
   }
   const all = [...[...sharing.groups.keys()].map(String), controllerName]
   const unknown = group.find((name) => !all.includes(name))
@@ -103,7 +103,7 @@ const present = Effect.fnUntraced(function*(all: Named): Effect.fn.Return<Config
   const names = all.groups ?? [undefined]
   const silent = names.find((name) => !found.has(name))
   if (names.every((name) => found.has(name))) return new Map(names.map((name) => [name, found.get(name)!]))
-  return yield* badInput(`${nameOf(silent)}nothing has changed: ${silent === undefined ? silenceIn(yield* findServers(all.addresses)) : "no server answers"}`)
+  return yield* badInput(`${nameOf(silent)}nothing has changed: ${silent === undefined ? silenceIn(yield* findServers(all.addresses)) : "no server responds"}`)
 })
 
 /** Those that have one of these servers; if none has, all. */
@@ -116,7 +116,7 @@ const whose = (addresses: ClusterFile["addresses"], name: GroupName | undefined)
 
 const membersText = (configuration: Configuration): string => {
   const { learners } = configuration
-  return `${Voters(configuration).join(", ")} ${Voters(configuration).length === 1 ? "votes" : "vote"}${learners.length === 0 ? "" : `; without a vote: ${learners.join(", ")}`}`
+  return `${Voters(configuration).join(", ")} ${Voters(configuration).length === 1 ? "votes" : "vote"}${learners.length === 0 ? "" : `; learners: ${learners.join(", ")}`}`
 }
 
 /** One group after the other: if one refuses, the same command again goes on with it. */
@@ -157,7 +157,7 @@ const move = Effect.fnUntraced(function*(server: ServerId, to: Place, all: Confi
   // Else a mistyped id would take another server's place away.
   const there = to.http === undefined ? undefined : yield* Effect.result(request<ServerStatus>(to, { method: "GET", path: "/status" }))
   const trouble = there === undefined ? undefined : Result.isFailure(there) ? there.failure.message : serverNameOf(there.success.answer.id) === serverNameOf(server) ? undefined : `${there.success.answer.id} is there`
-  if (trouble !== undefined) return yield* badInput(`${server} takes part already, and isn't reached at ${textOf(to.http!)}: ${trouble}`)
+  if (trouble !== undefined) return yield* badInput(`${server} is already a member, and is not reachable at ${textOf(to.http!)}: ${trouble}`)
   for (const name of names) yield* changeMembership(whose(addresses, name), { type: "move", id: server, place })
 })
 
@@ -166,11 +166,11 @@ export const add = Command.make("add", { ...common, force, server, learner, ...p
     yield* checked([server])
     const all = yield* named(flags)
     const { addresses, areAll, groups } = all
-    if (groups !== undefined && areAll) return yield* badInput(`say with --group what ${server} is to be in (there are ${groups.join(", ")})`)
+    if (groups !== undefined && areAll) return yield* badInput(`--group is required: name the groups that ${server} joins (there are ${groups.join(", ")})`)
     const given = yield* addressFromFlags({ peers, clients, http })
     const configurations = yield* known(all)
     const place = given ?? addresses.get(serverNameOf(server)) ?? placeAmong(server, configurations, addresses)
-    if (place === undefined) return yield* badInput(`${flags.cluster}: no server ${server}: say where it is with --peers and --clients`)
+    if (place === undefined) return yield* badInput(`${flags.cluster}: no server ${server}: give its addresses with --peers and --clients`)
     if (given !== undefined) yield* move(server, given, configurations, addresses)
     const id = groups === undefined ? server : presentDisk(server, configurations)
     yield* change(flags, addresses, groups ?? [undefined], { type: "add", id, place: placeText(place), learner })
@@ -214,15 +214,15 @@ export const replace = Command.make("replace", { cluster, json, force, server, .
     const disks = [...new Set([...found.values()].flatMap(disksOf))].sort((a, b) => diskOf(a) - diskOf(b))
     const latest = disks.at(-1)
     const everybody = [...new Set([...found.values()].flatMap(Members))].sort()
-    if (latest === undefined) return yield* badInput(`${server} doesn't take part (there are ${everybody.join(", ")})`)
+    if (latest === undefined) return yield* badInput(`${server} is not a member (there are ${everybody.join(", ")})`)
     const place = elsewhere ?? placeAmong(latest, found, addresses)
-    if (place === undefined) return yield* badInput(`nobody knows where ${server} is reached: say so with --peers and --clients`)
+    if (place === undefined) return yield* badInput(`the address of ${server} is unknown: give it with --peers and --clients`)
     // Asked again, it goes on with the disk that is on its way in; but that one can be lost, too, and is named then.
     const isUnderWay = disks.length > 1 && server !== latest
     const names = [...found].flatMap(([name, configuration]) => disksOf(configuration).length === 0 ? [] : [name])
     if (!isUnderWay && place.http !== undefined) {
       const there = yield* Effect.result(request<ServerStatus & Pick<ShardedStatus, "lost">>(place, { method: "GET", path: "/status" }))
-      if (Result.isFailure(there)) return yield* badInput(`${server} can't be reached: ${there.failure.message}. Start it first, with an empty folder`)
+      if (Result.isFailure(there)) return yield* badInput(`${server} can't be reached: ${there.failure.message}. Start it first, with an empty data directory`)
       const { id, lost, waitsFor } = there.success.answer
       for (const name of lost === undefined && waitsFor === undefined ? [] : names) {
         const out = quorumLossAdvice(name, yield* findServers(addresses, name))
@@ -237,7 +237,7 @@ export const replace = Command.make("replace", { cluster, json, force, server, .
         const gone = all.groups === undefined ? [] : lostShards(yield* lookAtShards(addresses), names.map(Number))
         if (gone.length > 0) return yield* badInput(`replacing ${server} does not help: ${lossText(gone)}`)
         const json = all.groups === undefined ? found.get(undefined) : { groups: Object.fromEntries(found) }
-        yield* result(flags.json, json, `${latest} has the disk that the others know: there is nothing to replace`)
+        yield* result(flags.json, json, `${latest} has the disk that the cluster recorded: there is nothing to replace`)
         return
       }
     }

@@ -71,9 +71,9 @@ const led = Effect.fnUntraced(function*({ addresses, group }: Whose, began: bool
     }
     if (leader !== undefined || (yield* Clock.currentTimeMillis) > deadline) {
       const away = found.servers.flatMap((one) => "answer" in one ? [] : [one.id])
-      const why = found.configuration === undefined ? silenceIn(found) : `nobody leads${away.length === 0 ? "" : `, and ${away.join(", ")} can't be reached`}`
+      const why = found.configuration === undefined ? silenceIn(found) : `no leader${away.length === 0 ? "" : `, and ${away.join(", ")} can't be reached`}`
       return yield* began
-        ? new Ending({ ending: "undecided", message: `${nameOf(group)}not over yet: ${why}; the same command again goes on` })
+        ? new Ending({ ending: "undecided", message: `${nameOf(group)}not over yet: ${why}; run the same command again to continue` })
         : badInput(`${nameOf(group)}nothing has changed: ${why}`)
     }
     yield* Effect.sleep(pause)
@@ -83,7 +83,7 @@ const led = Effect.fnUntraced(function*({ addresses, group }: Whose, began: bool
 /** What the leader says; that it can't be told is an answer, too. */
 const tellLeader = ({ configuration, id }: ServerStatus, { addresses, group }: Whose, question: Pick<Question, "body" | "path">): Effect.Effect<Answered> => {
   const place = placeIn(id, configuration, addresses)
-  if (place === undefined) return Effect.succeed({ type: "refused", reason: `nobody knows where ${id} is reached` })
+  if (place === undefined) return Effect.succeed({ type: "refused", reason: `the address of ${id} is unknown` })
   const path = `${group === undefined ? "" : `/groups/${group}`}${question.path}`
   return request<Answered>(place, { method: "POST", ...question, path, patience: answerTime }).pipe(
     Effect.map(({ answer }) => answer),
@@ -96,12 +96,12 @@ const troubleOf = (id: ServerId, { addresses, configuration, servers }: Led): st
   const one = servers.find((one) => one.id === id)
   if (one === undefined || placeIn(id, configuration, addresses)?.http === undefined) return undefined
   if ("unreachable" in one) return `${id} can't be reached: ${one.unreachable}`
-  return one.answer.waitsFor === undefined ? undefined : `${id} hasn't got the disk that the others know: if it has lost that, lockstep admin replace ${serverNameOf(id)}`
+  return one.answer.waitsFor === undefined ? undefined : `${id} has a different disk than the cluster recorded: if the old disk is lost, run lockstep admin replace ${serverNameOf(id)}`
 }
 
 /** What a person can look at who waits for a learner that nobody can ask. */
 const silenceOf = (id: ServerId, { addresses, configuration }: Led): string | undefined =>
-  placeIn(id, configuration, addresses)?.http === undefined ? `${id} has no http port to be asked at: its log says what it waits for` : undefined
+  placeIn(id, configuration, addresses)?.http === undefined ? `${id} has no http port: see the server's log for what it is waiting for` : undefined
 
 /** Who can lead when this leader loses its vote; `undefined`: it keeps it, or nobody is known to be there who has one, too, and keeps it. */
 const heirOf = ({ leader: { configuration, id }, servers }: Led, { voters }: Wish): ServerId | undefined =>
@@ -167,7 +167,7 @@ export const transferLeadershipTo = Effect.fnUntraced(function*(whose: Whose, to
   const known = { ...whose, addresses }
   const name = nameOf(whose.group)
   const wanted = to === undefined ? undefined : meant(to, Members(first.configuration)).at(-1)
-  if (to !== undefined && wanted === undefined) return yield* badInput(`${name}${to} doesn't take part (there are ${Members(first.configuration).join(", ")})`)
+  if (to !== undefined && wanted === undefined) return yield* badInput(`${name}${to} is not a member (there are ${Members(first.configuration).join(", ")})`)
   const isThere = (id: ServerId) => wanted === undefined ? id !== first.id : id === wanted
   if (isThere(first.id)) return first.id
   const answered = yield* tellLeader(first, known, { path: "/transfer", body: wanted === undefined ? {} : { to: wanted } })

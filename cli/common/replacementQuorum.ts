@@ -30,7 +30,7 @@ export const quorumLossAdvice = (name: string | undefined, { configuration, lead
     const left = voters.filter((id) => !hasLost(id))
     if (2 * left.length > voters.length || left.length === voters.length) continue
     const how = voters.length === 2 && left.length === 1
-      ? `stop ${left[0]}, and let it go on alone: lockstep admin alone ${left[0]} --data FOLDER${name === undefined ? "" : ` --group ${name}`}`
+      ? `stop ${left[0]}, and let it go on alone: lockstep admin alone ${left[0]} --data DIR${name === undefined ? "" : ` --group ${name}`}`
       : "restore a backup: lockstep restore"
     return `too many of ${voters.join(", ")} have lost their disks to let in a new one; ${how}`
   }

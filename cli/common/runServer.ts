@@ -58,13 +58,13 @@ const fileFor = Effect.fnUntraced(function*(flags: Ports & { readonly cluster: s
   const file = yield* readClusterFile(flags.cluster)
   const place = yield* addressFromFlags(flags)
   if (place !== undefined) {
-    if (!flags.join) return yield* badInput("--peers, --clients and --http make sense only with --join")
+    if (!flags.join) return yield* badInput("--peers, --clients and --http require --join")
     if (!isServerId(flags.id)) return yield* badInput(`--id ${flags.id}: expected an id like s1`)
     return { ...file, addresses: new Map([...file.addresses, [flags.id, place]]) }
   }
   if (file.addresses.has(flags.id)) return file
   const there = `no server ${flags.id} (there are ${[...file.addresses.keys()].join(", ")})`
-  return yield* badInput(`${flags.cluster}: ${there}${flags.join ? ": say where it is with --peers and --clients" : ""}`)
+  return yield* badInput(`${flags.cluster}: ${there}${flags.join ? ": give its addresses with --peers and --clients" : ""}`)
 })
 
 type How = { readonly type: "stopped" } | { readonly type: "removed" } | { readonly type: "adopted"; readonly id: ServerId }

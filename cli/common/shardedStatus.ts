@@ -35,7 +35,7 @@ const underWay = ({ awaits, hands }: GroupStatus): string =>
   [
     ...awaits.length === 0 ? [] : [`awaits ${ranges(awaits)}`],
     ...[...new Set(hands.map(({ to }) => to))].map((to) =>
-      `hands ${ranges(hands.flatMap((one) => one.to === to ? [one.shard] : []))} on to group ${to}`)
+      `sends ${ranges(hands.flatMap((one) => one.to === to ? [one.shard] : []))} to group ${to}`)
   ].join(", ")
 
 const waitingText = ({ id, lost, waitsFor }: ShardedStatus): ReadonlyArray<string> => [
@@ -151,14 +151,14 @@ export const sharedStatusOf = (servers: Servers, { controller, groups }: Shardin
   // The cluster file may name some that have gone, or have moved.
   const awaited = members.size === 0 ? servers : servers.filter(({ id }) => members.has(serverNameOf(id)) && !answers.some((one) => serverNameOf(one.id) === serverNameOf(id)))
   const first = leaderOf(controls)
-  const head = ["group", "servers", "leader", "term", "configuration", "keys", "shards", "under way"]
-  const verdict = latest?.groups.length === 0 ? "no group takes part, so no client is served: lockstep admin join" : "all groups that take part can serve"
+  const head = ["group", "servers", "leader", "term", "configuration", "keys", "shards", "migrations"]
+  const verdict = latest?.groups.length === 0 ? "no group has joined, so no client is served: lockstep admin join" : "all groups that have joined are available"
   const text = table(head, [["controller", controllers, ...first === undefined ? ["-"] : [first.id, String(first.term), String(latest!.num)]], ...rows])
   return { works: troubles.length === 0, text: [text, "", ...versionsIn(answers), ...unreachableIn(awaited), ...answers.flatMap(waitingText), ...recoveryHint(answers), ...troubles, ...troubles.length === 0 ? [verdict] : []].join("\n") }
 }
 
 /** A configuration: which group has which shards. */
 export const configText = ({ groups, holder, num }: Config): string => {
-  const takesPart = groups.length === 0 ? "no group takes part" : table(["group", "shards"], groups.map((g) => [String(g), ranges(shardsOf(holder, g))]))
+  const takesPart = groups.length === 0 ? "no group has joined" : table(["group", "shards"], groups.map((g) => [String(g), ranges(shardsOf(holder, g))]))
   return `configuration ${num}\n${takesPart}`
 }

@@ -42,14 +42,14 @@ export const summaryOf = (
   servers = new Set(voters.flat()).size
 ): { readonly works: boolean; readonly line: string } => {
   const leader = leaderOf(answers)
-  if (leader === undefined) return { works: false, line: "it can't serve anybody: nobody leads" }
+  if (leader === undefined) return { works: false, line: "unavailable: no leader" }
   const strays = answers.filter((one) => one.leader !== leader.id)
   const follow = answers.filter((one) => !strays.includes(one)).map(({ id }) => id)
   const works = voters.every((group) => 2 * group.filter((id) => follow.includes(id)).length > group.length)
-  if (!works) return { works, line: `it can't serve anybody: no majority ${strays.length === 0 ? "answers" : `follows ${leader.id}`}` }
-  const line = `${leader.id} leads term ${leader.term}; ${answers.length} of ${servers} servers answer`
-  const astray = strays.map((one) => `${one.id} follows ${one.leader ?? "nobody"}`)
-  return { works, line: astray.length === 0 ? line : `${line}, but ${astray.join(", ")}: see what its log says` }
+  if (!works) return { works, line: `unavailable: no majority ${strays.length === 0 ? "responds" : `follows ${leader.id}`}` }
+  const line = `${leader.id} leads term ${leader.term}; ${answers.length} of ${servers} servers respond`
+  const astray = strays.map((one) => `${one.id} follows ${one.leader ?? "no leader"}`)
+  return { works, line: astray.length === 0 ? line : `${line}, but ${astray.join(", ")}: see the server's log` }
 }
 
 export const unreachableIn = (servers: ReadonlyArray<Asked<unknown>>): ReadonlyArray<string> =>
@@ -80,17 +80,17 @@ const membersIn = ({ configuration, leader, servers }: Found): ReadonlyArray<str
   const learnerText = (id: ServerId): string =>
     leader?.unresponsive?.includes(id) === true ? `${id} (does not respond)`
       : leader?.caughtUp?.includes(id) === true ? id
-      : `${id} (catches up)`
+      : `${id} (catching up)`
   return [
     ...answers.flatMap(({ id, waitsFor }) =>
       waitsFor === undefined ? [] : [
         leader !== undefined && Members(configuration).includes(id)
-          ? `${id} hasn't got the disk that the others know: lockstep admin replace ${serverNameOf(id)}`
+          ? `${id} has a different disk than the cluster recorded: lockstep admin replace ${serverNameOf(id)}`
           : awaitingText(id, waitsFor)
       ]),
-    ...configuration.voters.length < 2 ? [] : [`a change is under way: from ${configuration.voters.map((group) => group.join(" ")).join(" to ")}`],
-    ...configuration.learners.length === 0 ? [] : [`without a vote: ${configuration.learners.map(learnerText).join(", ")}`],
-    ...answers.filter(({ id, waitsFor }) => waitsFor === undefined && !Members(configuration).includes(id)).map(({ id }) => `${id} doesn't take part`)
+    ...configuration.voters.length < 2 ? [] : [`a membership change is in progress: from ${configuration.voters.map((group) => group.join(" ")).join(" to ")}`],
+    ...configuration.learners.length === 0 ? [] : [`learners: ${configuration.learners.map(learnerText).join(", ")}`],
+    ...answers.filter(({ id, waitsFor }) => waitsFor === undefined && !Members(configuration).includes(id)).map(({ id }) => `${id} is not a member`)
   ]
 }
 
@@ -101,7 +101,7 @@ export const statusOf = (found: Found): Shown => {
   )
   const answers = servers.flatMap((one) => "answer" in one ? [one.answer] : [])
   const { line, works } = answers.length === 0
-    ? { line: "no server answers: the cluster is down, or others have taken the places of all in the cluster file", works: false }
+    ? { line: "no server responds: the cluster is down, or none of its current servers is in the cluster file", works: false }
     : summaryOf(answers, configuration?.voters ?? [servers.map(({ id }) => id)], servers.length)
   return { works, text: [table(["server", ...columns.map(([name]) => name)], rows), "", ...versionsIn(answers), ...unreachableIn(servers), ...membersIn(found), ...recoveryHint(answers), line].join("\n") }
 }

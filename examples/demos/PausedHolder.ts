@@ -62,7 +62,7 @@ export const pausedHolder = async (servers: ReadonlyArray<string>, tokens: boole
         child.stdin.write("\n")
         const { isDone } = await next()
         transaction(isDone ? "ok" : "fail", client, [["r", "list", before], ["w", "list", after]])
-        tell(name, isDone ? `writes ${JSON.stringify(after)}` : "is refused: somebody else has taken the lock since")
+        tell(name, isDone ? `writes ${JSON.stringify(after)}` : "is refused: another client has taken the lock")
         await ended
       }
     }

@@ -145,7 +145,7 @@ export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = u
       const s = usable() ?? (yield* opening.withPermit(Effect.suspend(() => open(operation, deadline))))
       if (hasRoom(s)) return s
       const left = Math.ceil(deadline - now(clock))
-      if (left <= 0) return yield* new Unavailable({ operation, reason: `${window} commands are under way` })
+      if (left <= 0) return yield* new Unavailable({ operation, reason: `${window} commands are in flight` })
       s.room.closeUnsafe()
       yield* Effect.timeoutOption(s.room.await, left)
     }

@@ -22,7 +22,7 @@ import type { Clerk, ClerkError } from "./Clerk.ts"
 
 /** Somebody else has taken the lock since: the write had no effect, and won't have any. */
 export class LockLost extends Data.TaggedError("LockLost")<{ readonly name: string; readonly token: number }> {
-  override readonly message = `not done: somebody else has taken the lock ${this.name} since token ${this.token}`
+  override readonly message = `not done: another client has taken the lock ${this.name} since token ${this.token}`
   override readonly [Runtime.errorExitCode] = 1
 }
 
@@ -93,7 +93,7 @@ export const lock = Effect.fnUntraced(function*(
       }
       const found = (yield* clerk.get(name)) === null ? yield* take(greatest) : undefined
       if (found !== undefined) return found
-      if (now(clock) >= deadline) return yield* new Unavailable({ operation: Take(name, greatest, lease), reason: `somebody else has the lock ${name}` })
+      if (now(clock) >= deadline) return yield* new Unavailable({ operation: Take(name, greatest, lease), reason: `another client holds the lock ${name}` })
       yield* Effect.sleep(Math.min(Math.max(1, deadline - now(clock)), longestPause * (1 + (yield* Random.next)) / 2))
     }
   })

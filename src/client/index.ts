@@ -129,6 +129,6 @@ const expectTexts = (operation: Operation): void => {
 
 const addressIn = (text: string): Address => {
   const address = addressOf(text)
-  if (address === undefined) throw new TypeError(`"${text}" is no address, HOST:PORT`)
+  if (address === undefined) throw new TypeError(`"${text}" is not an address: expected HOST:PORT`)
   return address
 }

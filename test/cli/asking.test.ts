@@ -42,7 +42,7 @@ describe("lockstep get, put, append, cas, delete", () => {
     ["get none", 1, "", "none is absent\n"],
     ["put none new", 0, "", ""],
     ["put none new --lock l --token 7", 0, "", ""],
-    ["put none new --lock l --token 6", 1, "", "refused: somebody else has taken the lock since\n"],
+    ["put none new --lock l --token 6", 1, "", "refused: another client has taken the lock\n"],
     ["put none new --lock l", 2, "", "put: --lock and --token go together\n"],
     ["append there er", 0, "", ""],
     ["get there --json", 0, "{\n  \"op\": \"get\",\n  \"key\": \"there\",\n  \"response\": \"old\"\n}\n", ""],
@@ -54,7 +54,7 @@ describe("lockstep get, put, append, cas, delete", () => {
     ["delete none", 1, "", "none is absent\n"],
     ["get there --read linearizable", 0, "old\n", ""],
     ["get there --timeout 0", 2, "", "--timeout 0: expected more than 0\n"],
-    ["get there --cluster file", 2, "", "whom to ask: either --servers HOST:PORT,... or --cluster FILE\n"]
+    ["get there --cluster file", 2, "", "use either --servers HOST:PORT,... or --cluster FILE, not both\n"]
   ]
 
   test.each(cases)("%s", async (args, status, stdout, stderr) => {
@@ -142,5 +142,5 @@ test("admin snapshot waits for a server whose state is large", async () => {
   }))
   const { status, stdout } = await lockstep("admin", "snapshot", "--cluster", file)
   server.close()
-  expect([status, stdout]).toEqual([0, "s1: its snapshot stands for the log up to 7\n"])
+  expect([status, stdout]).toEqual([0, "s1: the snapshot covers the log up to 7\n"])
 })

@@ -112,7 +112,7 @@ describe("Results", () => {
   it("hold within own bounds, too: which ones, and what isn't reached then", () => {
     const { status, stdout } = lockstep(["explore", "election", "--terms", "1"])
     expect(status).toBe(0)
-    expect(stdout).toMatch(/^own bounds: servers 3, terms 1, requests 0, /m)
+    expect(stdout).toMatch(/^custom bounds: servers 3, terms 1, requests 0, /m)
     expect(stdout).toMatch(/^all \d+ properties hold: ElectionSafety, /m)
     expect(stdout).toMatch(/^not reached within these bounds: .*LeadersInTwoTerms/m)
   })

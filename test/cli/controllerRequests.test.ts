@@ -52,7 +52,7 @@ const admin = async (args: string, ...outcomes: ReadonlyArray<Outcome | "lost">)
 }
 
 test("where no server can be asked, that is said at once", async () => {
-  expect(await run("join 1")).toEqual({ status: 2, stdout: "", stderr: "no server in the cluster file has an http address to be asked at\n" })
+  expect(await run("join 1")).toEqual({ status: 2, stdout: "", stderr: "no server in the cluster file has an http address\n" })
 })
 
 test("a wish is put again to a leader that has done nothing", async () => {
@@ -62,8 +62,8 @@ test("a wish is put again to a leader that has done nothing", async () => {
 })
 
 test.each<readonly [args: string, outcome: Outcome | "lost", status: number, stderr: RegExp]>([
-  ["leave 2", "lost", 3, /^outcome unknown: s1: .*; lockstep admin config tells the latest configuration\n$/],
-  ["move 1 2", { type: "unknown", reason: "no answer" }, 3, /^outcome unknown: no answer; lockstep admin config tells the latest configuration\n$/],
+  ["leave 2", "lost", 3, /^outcome unknown: s1: .*; lockstep admin config shows the latest configuration\n$/],
+  ["move 1 2", { type: "unknown", reason: "no answer" }, 3, /^outcome unknown: no answer; lockstep admin config shows the latest configuration\n$/],
   ["move 1 2", { type: "refused", reason: "group 2 has shard 1 already" }, 2, /^group 2 has shard 1 already\n$/]
 ])("%s, answered by %j: once, and exit code %i", async (args, outcome, status, stderr) => {
   const found = await admin(args, outcome)

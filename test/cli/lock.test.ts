@@ -36,7 +36,7 @@ test("runs it with its token, ends with its exit code, and frees the lock", asyn
 
 test("doesn't run it while somebody else has the lock", async () => {
   cluster.kv = { ...cluster.kv, data: tableOf([["l", "7"], ["l:token", "7"]]) }
-  expect(await lock("console.log('runs')", "--wait", "0").ended).toEqual({ status: 3, stdout: "", stderr: "not done: somebody else has the lock l\n" })
+  expect(await lock("console.log('runs')", "--wait", "0").ended).toEqual({ status: 3, stdout: "", stderr: "not done: another client holds the lock l\n" })
 })
 
 test("tells it to end when the lock is lost", async () => {

@@ -85,7 +85,7 @@ test.each<readonly [how: string, says: ReadonlyArray<Says>]>([
 })
 
 test("a server that comes without the disk that it had: one line says what to do", async () => {
-  const hint = "s2 hasn't got the disk that the others know: if it has lost that, lockstep admin replace s2\n"
+  const hint = "s2 has a different disk than the cluster recorded: if the old disk is lost, run lockstep admin replace s2\n"
   const blank = createServer((_, response) => {
     const waits = said.includes(hint) ? {} : { waitsFor: ["s1"] }
     response.setHeader("content-type", "application/json").end(JSON.stringify({ ...status, id: "s2", role: "follower", ...waits }))
@@ -113,7 +113,7 @@ test("an address isn't taken from a server that takes part for another one", asy
   onTestFinished(() => void other.close())
   const http = `127.0.0.1:${(other.address() as AddressInfo).port}`
   expect(await admin(["add", "s1", ...place, "--http", http]))
-    .toMatchObject({ code: 2, stderr: `s1 takes part already, and isn't reached at ${http}: s4 is there\n`, asked: [] })
+    .toMatchObject({ code: 2, stderr: `s1 is already a member, and is not reachable at ${http}: s4 is there\n`, asked: [] })
 })
 
 test("a leader that is to go lets another one lead first", async () => {
@@ -139,17 +139,17 @@ test("--force is passed to the leader", async () => {
 
 test("whose wish was for other members looks again", async () => {
   expect(await admin(["add", "s2", "--learner", ...place], "outdated", "done"))
-    .toMatchObject({ code: 0, stdout: "s1 votes; without a vote: s2\n", stderr: "s2 becomes a learner\n" })
+    .toMatchObject({ code: 0, stdout: "s1 votes; learners: s2\n", stderr: "s2 becomes a learner\n" })
 })
 
 test.each<readonly [args: ReadonlyArray<string>, says: ReadonlyArray<Says>, stderr: string]>([
   [["add", "s2", ...place], [{ type: "refused", reason: "s3 can't change members yet" }], "s2 becomes a learner\ns3 can't change members yet\n"],
-  [["remove", "s1"], [], "nobody would be left to vote\n"],
+  [["remove", "s1"], [], "no voter would be left\n"],
   [["remove", "s9"], [], "s9 is not a member (there are s1)\n"],
-  [["promote", "s3"], [], "s3 doesn't take part (there are s1)\n"],
-  [["replace", "s3"], [], "s3 doesn't take part (there are s1)\n"],
-  [["transfer", "s3"], [], "s3 doesn't take part (there are s1)\n"],
-  [["add", "s2"], [], "FILE: no server s2: say where it is with --peers and --clients\n"],
+  [["promote", "s3"], [], "s3 is not a member (there are s1)\n"],
+  [["replace", "s3"], [], "s3 is not a member (there are s1)\n"],
+  [["transfer", "s3"], [], "s3 is not a member (there are s1)\n"],
+  [["add", "s2"], [], "FILE: no server s2: give its addresses with --peers and --clients\n"],
   [["add", "s2", "--peers", "127.0.0.1:3"], [], "an address for --peers and one for --clients are needed\n"],
   [["add", "s2", "--peers", "nowhere", "--clients", "127.0.0.1:4"], [], "--peers nowhere: expected HOST:PORT\n"],
   [["remove", "all"], [], "all: expected an id like s1\n"]
@@ -161,5 +161,5 @@ test.each<readonly [args: ReadonlyArray<string>, says: ReadonlyArray<Says>, stde
 
 test.each([[["add", "s2", ...place]], [["remove", "s1"]], [["replace", "s1"]], [["promote", "s1"]], [["transfer"]]])("%j: a leader whose program knows no changes is named", async (args) => {
   expect(await adminOf(status.configuration, args, [], true))
-    .toEqual({ code: 2, stdout: "", stderr: "nothing has changed: the program of s1 is older: upgrade all servers first\n", asked: [] })
+    .toEqual({ code: 2, stdout: "", stderr: "nothing has changed: an older version runs on s1: upgrade all servers first\n", asked: [] })
 })

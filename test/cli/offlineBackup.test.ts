@@ -71,7 +71,7 @@ describe.each(["file", "sqlite"] as const)("storage %s", (storage) => {
   test("a directory in use, of another cluster, without data or corrupt is refused, and no file is left", async () => {
     const root = unpacked(unsharded)
     const inUse = Effect.scoped(Effect.andThen(claim(join(root, "s2"), () => false), backUp(root, ["s2"], "compat")))
-    expect(await refusal(inUse)).toMatch(/s2: another process uses this folder$/)
+    expect(await refusal(inUse)).toMatch(/s2: another process uses this directory$/)
     expect(await refusal(backUp(root, ["s2"], "other"))).toMatch(/has data of cluster "compat", not of "other"$/)
     expect(await refusal(backUp(root, ["s2"], "compat", sharing))).toMatch(/an unsharded cluster/)
     expect(await refusal(backUp(root, ["."], "compat"))).toMatch(/has no data of a server$/)

@@ -33,7 +33,7 @@ test.each([
   const told: Array<string> = []
   const histories = await pausedHolder(cluster.servers.map(({ address }) => address), tokens, (who, what) => void told.push(`${who} ${what}`))
   expect(histories.found).toBe(found)
-  expect(told.includes("anna is refused: somebody else has taken the lock since")).toBe(tokens)
+  expect(told.includes("anna is refused: another client has taken the lock")).toBe(tokens)
   expect(await judged("list.jsonl", histories.list)).toBe(verdict)
   // Either way both have the lock at once: no lock that ends can help that.
   expect(await judged("lock.jsonl", histories.lock)).toBe("violated: acquire()")

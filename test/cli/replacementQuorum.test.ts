@@ -32,7 +32,7 @@ test.each<readonly [health: Readonly<Record<string, Health>>, way: string | unde
   [{ s1: "well", s2: "lost", s3: "well" }, undefined],
   [{ s1: "well", s2: "lost", s3: "away" }, undefined],
   [{ s1: "well", s2: "away" }, undefined],
-  [{ s1: "well", s2: "lost" }, "s1, s2 have lost their disks to let in a new one; stop s1, and let it go on alone: lockstep admin alone s1 --data FOLDER --group 1"],
+  [{ s1: "well", s2: "lost" }, "s1, s2 have lost their disks to let in a new one; stop s1, and let it go on alone: lockstep admin alone s1 --data DIR --group 1"],
   [{ s1: "well", s2: "lost", s3: "lost" }, "s1, s2, s3 have lost their disks to let in a new one; restore a backup: lockstep restore"]
 ])("%j without a leader", (health, way) => {
   expect(quorumLossAdvice("1", groupOf(health, false))).toBe(way === undefined ? undefined : `too many of ${way}`)

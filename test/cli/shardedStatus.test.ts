@@ -20,16 +20,16 @@ const said = (groups: ReadonlyArray<number>, { awaits = [], has = [] }: Partial<
 test("a group that is down is there with its present members", () => {
   const { text, works } = sharedStatusOf(said([1, 2], { has: [1] }), sharing)
   expect(text).toMatch(/^2 +s4 s5 +-$/m)
-  expect([works, text.split("\n").at(-1)]).toEqual([false, "group 2: it can't serve anybody: nobody leads"])
+  expect([works, text.split("\n").at(-1)]).toEqual([false, "group 2: unavailable: no leader"])
 })
 
 test("one that takes no part any more is needed while others wait for its shards", () => {
   expect(sharedStatusOf(said([1], { has: [1], awaits: [2] }), sharing).works).toBe(false)
-  expect(sharedStatusOf(said([1], { has: [1, 2] }), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nall groups that take part can serve$/) })
+  expect(sharedStatusOf(said([1], { has: [1, 2] }), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nall groups that have joined are available$/) })
 })
 
-test("when no group takes part, it says what is to be done", () => {
-  expect(sharedStatusOf(said([], {}), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nno group takes part, .*: lockstep admin join$/) })
+test("when no group has joined, it says what is to be done", () => {
+  expect(sharedStatusOf(said([], {}), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nno group has joined, .*: lockstep admin join$/) })
 })
 
 /** Both groups have a leader, and group 2 is to have shard 2. */

@@ -15,13 +15,13 @@ test("when one of two has lost its disk, nobody leads, and the way out is named"
 
 test("when nobody answers, the cluster file may be out of date", () => {
   expect(statusOf({ servers: [{ id: "s1", unreachable: "connection refused" }] }))
-    .toMatchObject({ works: false, text: expect.stringMatching(/\nno server answers: .* the cluster file$/) })
+    .toMatchObject({ works: false, text: expect.stringMatching(/\nno server responds: .* the cluster file$/) })
 })
 
 test("a server that waits to be let in isn't taken for one that has lost its disk", () => {
   const servers = [{ id: "s1", answer: status }, { id: "s4", answer: { ...status, id: "s4", role: "follower", leader: null, waitsFor: [] } }] as const
   expect(statusOf({ servers, configuration: status.configuration }).text)
-    .toContain("s4 has a new disk, and waits until it is told who takes part: lockstep admin add s4\n")
+    .toContain("s4 has a new disk, and waits until it is added to the cluster: lockstep admin add s4\n")
 })
 
 test("each server's version is shown, and a server that reports none is called earlier", () => {
@@ -32,5 +32,5 @@ test("each server's version is shown, and a server that reports none is called e
 test("the server that is too old for membership changes is named, and not the first that replies", () => {
   const older = { ...status, id: "s2", configuration: undefined as never }
   expect(silenceIn({ servers: [{ id: "s1", answer: status }, { id: "s2", answer: older }] }))
-    .toBe("the program of s2 is older: upgrade all servers first")
+    .toBe("an older version runs on s2: upgrade all servers first")
 })

@@ -41,7 +41,7 @@ const begin = (...args: ReadonlyArray<string>) => {
 describe("Bad usage", () => {
   it.each([
     [[], /which model\?/],
-    [["--join", "127.0.0.1", "election"], /--join: the server there has the model/],
+    [["--join", "127.0.0.1", "election"], /--join takes no model/],
     [["election", "--listen", "127.0.0.1"], /--listen goes with --distributed/],
     [["election", "--distributed", "--listen", "a:b"], /--listen a:b: expected HOST or HOST:PORT/],
     [["election", "--save", join(root, "package.json")], /package.json: cannot be written/]
@@ -99,7 +99,7 @@ describe.skipIf(!java)("With Java", () => {
     const distinct = / undecided, ([\d,]+) distinct states/.exec(text)?.[1]?.replaceAll(",", "")
     expect({ status, distinct }).toEqual({ status: 3, distinct: String(pinned("unpruned").distinct) })
     expect(text).toMatch(/all invariants hold; .* to check .*RefinesReplicatedLog/)
-    for (const { ended } of workers) expect(await ended).toMatchObject({ status: 0, text: expect.stringContaining(`the server at ${server} has ended`) })
+    for (const { ended } of workers) expect(await ended).toMatchObject({ status: 0, text: expect.stringContaining(`the server at ${server} has finished`) })
   })
 
   it("a server that is interrupted ends its workers, and says what there was", async () => {

@@ -135,7 +135,7 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     await Promise.all(servers.map((server) => server.says("serves clients")))
     expect(asked("put", "greeting", "hello", "--timeout", "300")).toMatchObject({ status: 0, stderr: "" })
     expect(asked("get", "greeting", "--timeout", "300")).toEqual({ status: 0, stdout: "hello\n", stderr: "" })
-    await until("all servers to answer in time", () => asked("admin", "status").stdout.includes("3 of 3 servers answer"))
+    await until("all servers to answer in time", () => asked("admin", "status").stdout.includes("3 of 3 servers respond"))
     for (const { status, stderr } of await Promise.all(servers.map((server) => server.end("SIGTERM")))) {
       expect(status).toBe(0)
       expect(stderr).not.toContain("Warning")

@@ -50,7 +50,7 @@ export const transfers: ReadonlyArray<Lab> = [
     const again = yield* Effect.forkChild(handOn(s, leader, away), { startImmediately: true })
     // Both have been taken by then.
     yield* Effect.sleep(10)
-    says("leadership is being handed on to another", yield* handOn(s, leader, well))
+    says("a leadership transfer to another server is in progress", yield* handOn(s, leader, well))
     yield* client.put("k", "x")
     const { max } = s.configuration.electionTimeout
     s.expect(s.world.simulator.now - began < 2 * max, "clients are served again after an election timeout")

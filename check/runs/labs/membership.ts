@@ -58,7 +58,7 @@ export const membership: ReadonlyArray<Lab> = [
     const under = yield* Effect.forkChild(ask(s, leader, first, ["s4"]), { startImmediately: true })
     yield* s.world.until(() => InForce(s.world.server(leader)).learners.includes("s4"))
     const second = yield* ask(s, leader, first, ["s5"])
-    s.expect(second === "another change is under way", `the second is refused, not: ${second}`)
+    s.expect(second === "another change is in progress", `the second is refused, not: ${second}`)
     s.expect(under.pollUnsafe() === undefined, "the first waits for a majority")
     s.heal()
     yield* change(s, first, ["s4"])

@@ -51,7 +51,7 @@ interface Holder {
 const none: Ended = { type: "none" }
 
 export class LockHolders {
-  /** So many writes were refused, since somebody else had taken the lock. */
+  /** So many writes were refused, because another client had taken the lock. */
   refused = 0
   readonly #random: Random
   readonly #tokens: boolean

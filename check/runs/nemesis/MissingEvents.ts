@@ -36,9 +36,9 @@ export const missing = ({ all, areTransactions, refused, struck, underLoad, ...s
     : isLong ? fewestUnknown : fewestInShort
   const unknown = 100 * seen.unknown / all
   return [
-    ...struck.filter(({ name }) => !felt.has(name)).map(({ evidence, label, name }) => `${name} ${label} was not felt: ${evidence}`),
+    ...struck.filter(({ name }) => !felt.has(name)).map(({ evidence, label, name }) => `${name} ${label} had no observable effect: ${evidence}`),
     ...isLong ? unstruck.map(({ name }) => `${name} never struck`) : [],
-    ...felt.size === 0 ? ["no fault was felt"] : [],
+    ...felt.size === 0 ? ["no fault had an observable effect"] : [],
     ...underLoad === 0 ? ["no migration was under load"] : [],
     ...refused === 0 ? ["no write came too late for its lock"] : [],
     ...unknown < fewest ? [`${unknown.toFixed(1)} % of the outcomes are unknown, not ${fewest}`] : []

@@ -40,7 +40,7 @@ const courseOf = ({ duration, history, servers, sharing, sightings, started, str
     label: `${name} ${label}`,
     look: kind,
     facts: [
-      [bit ? "felt" : "NOT FELT", evidence],
+      [bit ? "effect" : "NO EFFECT", evidence],
       ["well again", recovered === null ? "never" : `${((recovered - to) / 1000).toFixed(1)} s later`]
     ]
   }))

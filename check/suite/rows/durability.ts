@@ -47,7 +47,7 @@ export const crashRow = ({ signal }: SuiteOptions) =>
     const { recordKept, recordLost, someSent } = found.kinds
     return {
       status: "ran" as const,
-      found: `${grouped(found.crashStates)} different crash states of ${grouped(found.crashes)} crashes, ${grouped(found.worlds)} worlds; `
+      found: `${grouped(found.crashStates)} different crash states of ${grouped(found.crashes)} crashes, ${grouped(found.worlds)} global states; `
         + `record lost ${grouped(recordLost)}, kept ${grouped(recordKept)}, some messages sent ${grouped(someSent)}`
     }
   }))

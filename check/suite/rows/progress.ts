@@ -32,7 +32,7 @@ export const progressRow = (spec: RaftSpec, { onProgress, signal }: SuiteOptions
     const { calm, chaos, complete } = comparison.typescript
     const [fault] = livenessFaults(comparison)
     if (signal.aborted) return { status: "stopped", found: "interrupted" }
-    if (fault === undefined) return { status: "ran", found: `${grouped(chaos)} states, then ${grouped(calm)} when it is calm; as in TLC` }
+    if (fault === undefined) return { status: "ran", found: `${grouped(chaos)} states, then ${grouped(calm)} with a stable network; as in TLC` }
     const undecided = !complete || comparison.tlc.outcome === "stopped"
     return { status: undecided ? "undecided" : "failed", found: fault, detail: `lockstep equal ${spec.name} --liveness` }
   }))
@@ -64,6 +64,6 @@ export const progressAloneRow = (specs: ReadonlyArray<RaftSpec>, { onProgress, s
     }
     const never = livenessProperties.filter(({ name }) => !missed.has(name)).map(({ name }) => name)
     return never.length === 0
-      ? { status: "ran" as const, found: `${specs.length} models, ${grouped(calm)} states when it is calm; ${pinned} as pinned` }
+      ? { status: "ran" as const, found: `${specs.length} models, ${grouped(calm)} states with a stable network; ${pinned} as pinned` }
       : { status: "failed" as const, found: `no model ever misses ${never.join(", ")}` }
   }))

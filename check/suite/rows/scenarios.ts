@@ -19,7 +19,7 @@ export const scenarioRow = row("scenarios", "stories with golden output", Effect
     return differences.length + violations.length > 0
   })
   return failed.length === 0
-    ? { status: "ran", found: `${files.length} stories` }
+    ? { status: "ran", found: `${files.length} scenarios` }
     : { status: "failed", found: failed.join(", "), detail: `lockstep scenario ${failed.map((f) => scenarios + f).join(" ")}` }
 }))
 
@@ -37,6 +37,6 @@ export const replayRow = ({ signal }: SuiteOptions) =>
     const steps = told.reduce((sum, { course }) => sum + course.steps.length, 0)
     const faults = stuck.map(({ course, reason, step }) => `${told[course]!.file}, step ${step}: ${reason}`)
     return faults[0] === undefined
-      ? { status: "ran", found: `${files.length} stories, ${told.length} courses of ${grouped(steps)} steps, every property` }
+      ? { status: "ran", found: `${files.length} scenarios, ${told.length} branches of ${grouped(steps)} steps, every property` }
       : { status: "failed", found: faults[0], detail: faults.join("\n") }
   }))

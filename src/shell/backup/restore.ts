@@ -125,7 +125,7 @@ export const restore = Effect.fnUntraced(function*(options: RestoreOptions): Eff
     catch: (cause) => diskFailure(folder, "list", cause)
   })
   if (found.length > 0) {
-    return yield* new StorageError({ kind: "foreign", file: path.resolve(folder), reason: `isn't empty (it has ${found[0]}): restored data goes into new folders` })
+    return yield* new StorageError({ kind: "foreign", file: path.resolve(folder), reason: `isn't empty (it has ${found[0]}): restore needs a new or empty directory` })
   }
   if (groups === undefined) {
     const disk = yield* make({ ...about, folder, storage, members: servers, pieces: storedPieces(file) })

@@ -45,7 +45,7 @@ export const blank: Omit<Status, "id"> = {
 }
 
 export const whatFor = (id: ServerId, others: ReadonlyArray<ServerId>): string =>
-  `${id} has a new disk, and waits until ${others.length === 0 ? "it is told who takes part" : `${others.join(", ")} ${others.length === 1 ? "knows" : "know"} it`}`
+  `${id} has a new disk, and waits until ${others.length === 0 ? "it is added to the cluster" : `${others.join(", ")} ${others.length === 1 ? "knows" : "know"} it`}`
 
 /** Of a server that has lost a part of its disk only: what it had of these groups. */
 export const whatIsLost = (id: ServerId, groups: ReadonlyArray<GroupId>): string =>

@@ -24,7 +24,7 @@ export const connectivityProblem = (moments: ReadonlyArray<Contact>, at: string)
   const last = moments.at(-1)!
   const reached = first.reaches.filter((id) => moments.every(({ reaches }) => reaches.includes(id)))
   if (reached.length > 0 && first.received === last.received) {
-    return `nobody reaches this server at ${at}, though it reaches ${reached.join(", ")}: is that its address, and the port open?`
+    return `no peer reaches this server at ${at}, though it reaches ${reached.join(", ")}: is that its address, and the port open?`
   }
   return moments.every(({ leader }) => leader === null) ? "knows no leader: no client can be served here" : undefined
 }
@@ -38,6 +38,6 @@ export const watchConnectivity = (look: Effect.Effect<Contact>, at: string): Eff
     const trouble = moments.length > patience ? connectivityProblem(moments, at) : said
     if (trouble === said) return Effect.void
     said = trouble
-    return trouble === undefined ? Effect.logInfo("is in contact with the others again") : Effect.logWarning(trouble)
+    return trouble === undefined ? Effect.logInfo("is in contact with its peers again") : Effect.logWarning(trouble)
   }).pipe(Effect.repeat(Schedule.spaced("1 second")))
 }

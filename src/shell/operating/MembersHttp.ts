@@ -71,7 +71,7 @@ export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, st
         const ids = [...voters, ...learners]
         const found = places(ids, configuration, own)
         const lost = ids.find((id) => !found.some(([one]) => one === id))
-        if (lost !== undefined) return Effect.succeed({ type: "refused", reason: `nobody knows where ${lost} is reached` })
+        if (lost !== undefined) return Effect.succeed({ type: "refused", reason: `the address of ${lost} is unknown` })
         return reconfigure({ voters, learners, places: Object.fromEntries(found), guarded: force !== true })
       })),
     transfer: answering(TransferSchema, ({ to }) =>

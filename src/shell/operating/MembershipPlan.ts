@@ -37,7 +37,7 @@ const goes = (ids: ReadonlyArray<ServerId>): string => ids.length === 1 ? "goes"
 const list = (ids: ReadonlyArray<ServerId>): string => ids.join(", ")
 
 export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learners, places, voters: groups } }: MembersStatus): Next => {
-  if (changing || groups.length > 1) return { type: "wait", until: "the change that is under way is over" }
+  if (changing || groups.length > 1) return { type: "wait", until: "the pending membership change is complete" }
   const voters = groups[0]!
   const members = [...voters, ...learners]
 
@@ -65,7 +65,7 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
     }
     case "promote": {
       const unknown = aim.ids.find((name) => meant(name, members).length === 0)
-      if (unknown !== undefined) return refused(`${unknown} doesn't take part (there are ${list(members)})`)
+      if (unknown !== undefined) return refused(`${unknown} is not a member (there are ${list(members)})`)
       // Of a server whose disk is being replaced, the new one has its vote from that.
       const ids = aim.ids.flatMap((name) => meant(name, voters).length > 0 ? [] : meant(name, learners))
       return ids.length === 0 ? done : vote(ids)
@@ -74,19 +74,19 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
       const gone = aim.ids.flatMap((name) => meant(name, members))
       if (gone.length === 0) return done
       const left = without(voters, gone)
-      if (left.length === 0) return refused("nobody would be left to vote")
+      if (left.length === 0) return refused("no voter would be left")
       return change(`${list(gone)} ${goes(gone)}`, { voters: left, learners: without(learners, gone) })
     }
     case "move": {
       const id = meant(aim.id, members).at(-1)
-      if (id === undefined) return refused(`${aim.id} doesn't take part (there are ${list(members)})`)
+      if (id === undefined) return refused(`${aim.id} is not a member (there are ${list(members)})`)
       return places?.[id] === aim.place ? done : change(`${id} is reached elsewhere`, { places: { [id]: aim.place } })
     }
     case "replace": {
       const { by, place } = aim
       const all = meant(serverNameOf(by), members)
       const gone = without(all, [by])
-      if (all.length === 0) return refused(`${serverNameOf(by)} doesn't take part (there are ${list(members)})`)
+      if (all.length === 0) return refused(`${serverNameOf(by)} is not a member (there are ${list(members)})`)
       if (gone.length === 0) return done
       if (voters.includes(by)) return change(`${list(gone)} ${goes(gone)}`, { voters: without(voters, gone), learners: without(learners, gone) })
       // Who doesn't vote can go at once: nobody counts on it.

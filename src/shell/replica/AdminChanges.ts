@@ -98,12 +98,12 @@ export class Changes {
   #begin(s: Server, { from, since, wish }: Proposal): Changed | "probing" | undefined {
     const { contact, now, patience, steps } = this.#of
     if (s.role !== "leader") return { type: "notLeader", leader: steps.leader }
-    if (this.holds) return refused("leadership is being handed on")
+    if (this.holds) return refused("a leadership transfer is in progress")
     const { caughtUp, changing, configuration } = membersStatus(s)
     if (isWished(configuration, wish)) return changing ? undefined : { type: "done", configuration }
     const isOvertaken = !isWished(configuration, { voters: from.voters.at(-1)!, learners: from.learners })
-    if (changing || isOvertaken) return refused("another change is under way")
-    if (wish.voters.length === 0) return refused("nobody would be left to vote")
+    if (changing || isOvertaken) return refused("another change is in progress")
+    if (wish.voters.length === 0) return refused("no voter would be left")
     const both = wish.voters.find((j) => wish.learners.includes(j))
     if (both !== undefined) return refused(`${both} can't both vote and learn`)
     // Else a majority might have to wait until it has the whole log.
@@ -122,11 +122,11 @@ export class Changes {
     if (server.role !== "leader") this.#tell([answer], { type: "notLeader", leader })
     else if (to === server.id) this.#tell([answer], { type: "done", configuration: InForce(server) })
     else if (to !== undefined && !others.includes(to)) this.#tell([answer], refused(`${to} has no vote`))
-    else if (to !== undefined && older.includes(to)) this.#tell([answer], refused(`${to} runs an older program, which can't take over`))
-    else if (others.every((j) => older.includes(j))) this.#tell([answer], refused("nobody else could lead"))
+    else if (to !== undefined && older.includes(to)) this.#tell([answer], refused(`${to} runs an older version, which can't take over`))
+    else if (others.every((j) => older.includes(j))) this.#tell([answer], refused("no other server can become leader"))
     else if (this.#handingOver === undefined) this.#handOver(to, older, [answer])
     else if (to === undefined || to === this.#handingOver.to) this.#handingOver.answers.push(answer)
-    else this.#tell([answer], refused("leadership is being handed on to another"))
+    else this.#tell([answer], refused("a leadership transfer to another server is in progress"))
   }
 
   #handOver(to: ServerId | undefined, older: ReadonlyArray<ServerId>, answers: Array<Waiting>): void {

@@ -65,7 +65,7 @@ const failureIn = (folder: string, cause: unknown): StorageError => {
   if (cause instanceof StorageError) return cause
   const busy = (cause as { errcode?: number }).errcode === 5
   return busy
-    ? new StorageError({ kind: "locked", file: folder, reason: "another process uses this folder" })
+    ? new StorageError({ kind: "locked", file: folder, reason: "another process uses this directory" })
     : diskFailure(folder, "open", cause)
 }
 

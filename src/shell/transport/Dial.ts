@@ -161,7 +161,7 @@ export const keepDialling = Effect.fnUntraced(function*(
     socket.on("drain", flush)
     const receive = (chunk: Buffer): void => {
       const bodies = splitter.push(chunk)
-      if (typeof bodies === "string") return end("what answers doesn't speak this protocol")
+      if (typeof bodies === "string") return end("the peer doesn't speak this protocol")
       silence.refresh()
       if (since !== undefined) return hear(bodies)
       const [answer] = bodies

@@ -136,7 +136,7 @@ export const encodeRefusal = (refusal: Refusal): string =>
 /** Welcome, or why not. */
 export const decodeAnswer = (body: Buffer): Welcome | Refusal => {
   const found = objectIn(body)
-  if (found?.protocol !== protocol) return { reason: "what answers doesn't speak this protocol" }
+  if (found?.protocol !== protocol) return { reason: "the peer doesn't speak this protocol" }
   const { reason, removed, takes } = found
   if (found.welcome === true && found.version === protocolVersion) {
     return { takes: new Set(extensions.filter((extension) => Array.isArray(takes) && takes.includes(extension))), ...diskIn(found) }

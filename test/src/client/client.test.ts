@@ -59,7 +59,7 @@ describe("lockstep/client and lockstep/clerk", () => {
     await expect(client.get("k")).rejects.toThrow(/^(outcome unknown|not done): /)
     await expect(client.get("k")).rejects.toThrow(/^not done: .*connection refused$/)
     await client.close()
-    expect(() => connect({ servers: ["localhost"] })).toThrow(`"localhost" is no address, HOST:PORT`)
+    expect(() => connect({ servers: ["localhost"] })).toThrow(`"localhost" is not an address: expected HOST:PORT`)
     expect(() => connect({ servers: [] })).toThrow("no servers")
   })
 

@@ -108,8 +108,8 @@ describe("a leader that is killed while its clients write, and another that is c
 
   test("a fault that nobody felt, too few meetings and too few unknown outcomes are gaps", () => {
     const struck = run.struck.map((one) => one.name === "kill-leader" ? { ...one, bit: false, evidence: "nothing" } : one)
-    expect(report({ struck }).gaps).toContain(`kill-leader ${struck[0]!.label} was not felt: nothing`)
-    expect(report({ struck: [] }).gaps).toContain("no fault was felt")
+    expect(report({ struck }).gaps).toContain(`kill-leader ${struck[0]!.label} had no observable effect: nothing`)
+    expect(report({ struck: [] }).gaps).toContain("no fault had an observable effect")
     const apart = operations().filter((x) => x.return !== null).map((x, n) => ({ ...x, call: 10 * n, return: 10 * n + 5 }))
     const { gaps } = report({ history: History.of(apart) })
     expect(gaps).toContain("the median operation met 0 others, not 3")

@@ -69,7 +69,7 @@ test.each(["file", "sqlite"] as const)("into folders of any number of servers, w
   expect(mapMachine.fromPieces(snapshot!.data)).toEqual(stateOf(5000))
   // Nothing is put over what is there.
   const again = restore({ file, about, cluster: { cluster: "new", storage, servers }, id: "s1", folder: join(data, "s1") })
-  await expect(Effect.runPromise(Effect.scoped(again))).rejects.toThrow(/s1: isn't empty \(it has .*\): restored data goes into new folders$/)
+  await expect(Effect.runPromise(Effect.scoped(again))).rejects.toThrow(/s1: isn't empty \(it has .*\): restore needs a new or empty directory$/)
 })
 
 test.each(["file", "sqlite"] as const)("of several groups in one file, each with servers of its own: %s", async (storage) => {

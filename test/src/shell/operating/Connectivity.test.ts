@@ -24,7 +24,7 @@ describe("of a few seconds", () => {
     [
       "nobody gets there",
       seconds([null, 1, "s2", "s3"], [null, 1, "s2"]),
-      "nobody reaches this server at there:1, though it reaches s2: is that its address, and the port open?"
+      "no peer reaches this server at there:1, though it reaches s2: is that its address, and the port open?"
     ]
   ])("%s", (_, trouble, expected) => expect(trouble).toBe(expected))
 })
@@ -59,7 +59,7 @@ describe("processes", () => {
   const admin = async (cluster: ServedCluster, among = cluster.ids): Promise<{ readonly leader: string; readonly line: string }> => {
     const leader = await cluster.leader(among)
     const line = (await cluster.admin("status")).stdout.trimEnd().split("\n").at(-1)!
-    return line.includes("3 of 3 servers answer") && await cluster.leader(among) === leader ? { leader, line } : admin(cluster, among)
+    return line.includes("3 of 3 servers respond") && await cluster.leader(among) === leader ? { leader, line } : admin(cluster, among)
   }
 
   test("one that nobody reaches says so, and so does `admin status`", async () => {
@@ -68,11 +68,11 @@ describe("processes", () => {
       const { peers, ...others } = servers.s3!
       servers.s3 = { ...others, peers: `127.0.0.1:${wrong}`, listen: { peers } }
     })
-    const trouble = `nobody reaches this server at ${servers.s3!.peers}, though it reaches s1, s2`
+    const trouble = `no peer reaches this server at ${servers.s3!.peers}, though it reaches s1, s2`
     await until("s3 to say so", () => made.logOf("s3").includes(trouble))
-    expect(made.logOf("s1") + made.logOf("s2")).not.toContain("nobody reaches")
+    expect(made.logOf("s1") + made.logOf("s2")).not.toContain("no peer reaches")
     const { leader, line } = await admin(made, ["s1", "s2"])
-    expect(line).toMatch(new RegExp(`^${leader} leads term \\d+; 3 of 3 servers answer, but s3 follows nobody: see what its log says$`))
+    expect(line).toMatch(new RegExp(`^${leader} leads term \\d+; 3 of 3 servers respond, but s3 follows no leader: see the server's log$`))
   })
 
   test("one that listens elsewhere than where it is reached is one like the others", async () => {
@@ -83,6 +83,6 @@ describe("processes", () => {
       }
     })
     const { leader, line } = await admin(made)
-    expect(line).toMatch(new RegExp(`^${leader} leads term \\d+; 3 of 3 servers answer$`))
+    expect(line).toMatch(new RegExp(`^${leader} leads term \\d+; 3 of 3 servers respond$`))
   })
 })

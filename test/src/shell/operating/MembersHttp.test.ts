@@ -62,7 +62,7 @@ test.each<readonly [body: string, reason: RegExp, type: string]>([
   ["{\"voters\":[\"s1\"]}", /^not a wish: .*learners/, json],
   ["{\"voters\":[\"all\"],\"learners\":[]}", /expected an id like s1/, json],
   ["{\"voters\":[\"s1\"],\"learners\":[],\"places\":{\"s1\":\"here\"}}", /expected a place/, json],
-  ["{\"voters\":[\"s1\",\"s3\"],\"learners\":[]}", /^nobody knows where s3 is reached$/, json]
+  ["{\"voters\":[\"s1\",\"s3\"],\"learners\":[]}", /^the address of s3 is unknown$/, json]
 ])("%s: nothing is changed", async (body, reason, type) => {
   expect(await post("/members", body, type)).toEqual({ code: 409, answer: { type: "refused", reason: expect.stringMatching(reason) }, wishes: [] })
 })

@@ -46,14 +46,14 @@ test.each<readonly [what: string, aim: Aim, from: MembersStatus, steps: Readonly
   ["add a learner", { type: "add", id: "s4", place, learner: true }, at("s1"), ["s4 becomes a learner"]],
   ["add, who is there", { type: "add", id: "s1", place, learner: true }, at("s1"), ["no: s1 votes already"]],
   ["promote", { type: "promote", ids: ["s4", "s5"] }, at("s1", "s4 s5", "s4"), ["until s5 has caught up", "s4, s5 vote"]],
-  ["promote nobody", { type: "promote", ids: ["s4"] }, at("s1"), ["no: s4 doesn't take part (there are s1)"]],
+  ["promote nobody", { type: "promote", ids: ["s4"] }, at("s1"), ["no: s4 is not a member (there are s1)"]],
   ["remove two in one change", { type: "remove", ids: ["s1", "s2"] }, at("s1 s2.2 s3", "s4"), ["s1, s2.2 go"]],
-  ["remove all", { type: "remove", ids: ["s1"] }, at("s1", "s2"), ["no: nobody would be left to vote"]],
+  ["remove all", { type: "remove", ids: ["s1"] }, at("s1", "s2"), ["no: no voter would be left"]],
   ["move", { type: "move", id: "s2", place }, at("s1 s2.2"), ["s2.2 is reached elsewhere"]],
-  ["move nobody", { type: "move", id: "s2", place }, at("s1"), ["no: s2 doesn't take part (there are s1)"]],
+  ["move nobody", { type: "move", id: "s2", place }, at("s1"), ["no: s2 is not a member (there are s1)"]],
   ["replace", { type: "replace", by: "s2.2", place }, at("s1 s2"), ["s2.2 becomes a learner", "until s2.2 has caught up", "s2.2 votes instead of s2"]],
   ["replace a learner", { type: "replace", by: "s2.3", place }, at("s1", "s2.2"), ["s2.3 learns instead of s2.2"]],
-  ["replace nobody", { type: "replace", by: "s2.2", place }, at("s1"), ["no: s2 doesn't take part (there are s1)"]]
+  ["replace nobody", { type: "replace", by: "s2.2", place }, at("s1"), ["no: s2 is not a member (there are s1)"]]
 ])("%s", (_, aim, from, steps) => expect(follow(aim, from).steps).toEqual(steps))
 
 test("nothing is begun while a change is under way", () => {

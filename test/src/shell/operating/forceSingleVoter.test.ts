@@ -25,15 +25,15 @@ test("one of two goes on alone, and lets the other one in again", async () => {
   await until(`${gone} to answer`, async () => (await cluster.statusOf(gone)) !== undefined)
 
   const data = ["--data", cluster.folderOf(left)]
-  const way = `too many of s1, s2 have lost their disks to let in a new one; stop ${left}, and let it go on alone: lockstep admin alone ${left} --data FOLDER\n`
+  const way = `too many of s1, s2 have lost their disks to let in a new one; stop ${left}, and let it go on alone: lockstep admin alone ${left} --data DIR\n`
   let refused = await cluster.admin("replace", gone)
   while (refused.stderr !== way) refused = await cluster.admin("replace", gone)
   expect(refused.code).toBe(2)
-  expect(await cluster.admin("alone", left, ...data)).toMatchObject({ code: 2, stderr: expect.stringContaining("another process uses this folder") })
+  expect(await cluster.admin("alone", left, ...data)).toMatchObject({ code: 2, stderr: expect.stringContaining("another process uses this directory") })
   await sound.kill()
   expect(await cluster.admin("alone", left, ...data)).toMatchObject({
     code: 0,
-    stdout: `${left} votes alone: start it, and ${gone} with an empty folder; then lockstep admin replace ${gone}, and lockstep admin promote ${gone}\n`
+    stdout: `${left} votes alone: start it, and ${gone} with an empty data directory; then lockstep admin replace ${gone}, and lockstep admin promote ${gone}\n`
   })
   expect(await cluster.admin("alone", left, ...data)).toMatchObject({ code: 2, stderr: expect.stringContaining(`who votes here is ${left}\n`) })
 

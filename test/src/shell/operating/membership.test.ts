@@ -13,7 +13,7 @@ import { ServedCluster } from "../../../support/ServedCluster.ts"
 const patiently = async (cluster: ServedCluster, ...args: ReadonlyArray<string>): Promise<string> => {
   const { code, stderr, stdout } = await cluster.admin(...args)
   if (code === 0) return stdout
-  expect(stderr).toMatch(/(nothing has changed|not over yet): (nobody leads|no server answers)/)
+  expect(stderr).toMatch(/(nothing has changed|not over yet): (no leader|no server responds)/)
   return patiently(cluster, ...args)
 }
 
@@ -104,6 +104,6 @@ test("a server moves to other addresses with its disk, and the others find it th
   s3.start()
   await until("s3 to serve", async () => await cluster.statusOf("s3") !== undefined)
   expect(await patiently(cluster, "add", "s3", ...cluster.placeOf("s3"))).toBe("s1, s2, s3 vote\n")
-  expect((await cluster.admin("status")).stdout).toContain("3 of 3 servers answer")
+  expect((await cluster.admin("status")).stdout).toContain("3 of 3 servers respond")
   await cluster.leader()
 })

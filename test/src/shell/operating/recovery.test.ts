@@ -43,7 +43,7 @@ test("all servers crash and their directories are copied: after a vain start, --
   }
   cluster.start()
   await until("the way out", () => cluster.logOf("s1").includes(`lockstep admin backup FILE --data ${s1}`))
-  expect((await cluster.admin("backup", file, "--data", s1)).stderr).toContain("another process uses this folder")
+  expect((await cluster.admin("backup", file, "--data", s1)).stderr).toContain("another process uses this directory")
   await cluster.killAll()
   expect(readFileSync(join(s1, "identity.rejected"))).toEqual(readFileSync(join(`${s1}.old`, "identity")))
 

@@ -92,7 +92,7 @@ describe("a server doesn't start", () => {
   test("on the data of another server, or of another cluster, or while another process has it", async () => {
     const first = serve(arguments_())
     await leads()
-    expect(await serve(arguments_()).ended).toEqual({ code: 2, said: "DIR/data: another process uses this folder" })
+    expect(await serve(arguments_()).ended).toEqual({ code: 2, said: "DIR/data: another process uses this directory" })
     first.child.kill("SIGTERM")
     expect(await first.ended).toEqual({ code: 0, said: "" })
 

@@ -16,7 +16,7 @@ const all = ["s1", "s2", "s3"]
 const patiently = async (cluster: ServedCluster, ...args: ReadonlyArray<string>): Promise<string> => {
   const { code, stderr, stdout } = await cluster.admin(...args)
   if (code === 0) return stdout
-  expect(stderr).toMatch(/(nothing has changed|not over yet): (nobody leads|no server answers)|^(outcome unknown|not done)|(takes part|has shard \d+) already/m)
+  expect(stderr).toMatch(/(nothing has changed|not over yet): (no leader|no server responds)|^(outcome unknown|not done)|(takes part|has shard \d+) already/m)
   return /already$/m.test(stderr) ? "" : patiently(cluster, ...args)
 }
 
@@ -80,7 +80,7 @@ test("both groups and the controller go on to three other servers, while clients
   const others = ["s4", "s5", "s6"]
   for (const id of others) {
     await cluster.join(id)
-    expect(await cluster.admin("add", id, ...cluster.placeOf(id))).toMatchObject({ code: 2, stderr: expect.stringMatching(/^say with --group/) })
+    expect(await cluster.admin("add", id, ...cluster.placeOf(id))).toMatchObject({ code: 2, stderr: expect.stringMatching(/^--group is required/) })
     expect(await admin("add", id, "--group", "1", "--group", "2", "--group", "controller", ...cluster.placeOf(id))).toContain(`${id} vote\n`)
     await admin("move", "1", id === "s5" ? "1" : "2")
   }

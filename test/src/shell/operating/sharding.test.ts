@@ -81,5 +81,5 @@ test("join, move, kill a server, leave: every write is there, once, and no trans
     const found = await Promise.all(all.map((id) => cluster.statusOf(id))) as ReadonlyArray<unknown> as ReadonlyArray<ShardedStatus | undefined>
     return found.every((status) => status?.groups[1]!.config === 4 && status.groups[1].hands.length === 0 && status.groups[2]!.has.length === 4)
   })
-  expect(await admin("status")).toMatchObject({ code: 0, stdout: expect.stringContaining("all groups that take part can serve") })
+  expect(await admin("status")).toMatchObject({ code: 0, stdout: expect.stringContaining("all groups that have joined are available") })
 })

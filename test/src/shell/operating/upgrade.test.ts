@@ -39,7 +39,7 @@ test("servers of version 0.1.0 are upgraded one at a time, under load", async ()
   /** On a busy machine a leader may be late. */
   const add = async (): Promise<string> => {
     const { code, stderr, stdout } = await cluster.admin("add", "s4", ...cluster.placeOf("s4"))
-    return /nobody leads|no server answers/.test(stderr) ? add() : code === 0 ? stdout : stderr
+    return /no leader|no server responds/.test(stderr) ? add() : code === 0 ? stdout : stderr
   }
   await cluster.join("s4")
   for (const [n, server] of before.entries()) {

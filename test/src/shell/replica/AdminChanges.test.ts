@@ -129,7 +129,7 @@ it("what can't be is refused with its reason, and a wish that is fulfilled is do
       const voters = ["s1", "s2", "s3"]
       const reason = (change: Effect.Effect<Changed>) => Effect.map(change, (changed) => "reason" in changed ? changed.reason : changed.type)
       expect(yield* reason(leader.reconfigure({ voters, learners: [] }))).toBe("done")
-      expect(yield* reason(leader.reconfigure({ voters: [], learners: voters }))).toBe("nobody would be left to vote")
+      expect(yield* reason(leader.reconfigure({ voters: [], learners: voters }))).toBe("no voter would be left")
       expect(yield* reason(leader.reconfigure({ voters, learners: ["s3"] }))).toBe("s3 can't both vote and learn")
       expect(yield* reason(leader.reconfigure({ voters: [...voters, "s4"], learners: [] }))).toBe("s4 can't vote before having learnt the log")
       expect(yield* reason(leader.transfer("s4"))).toBe("s4 has no vote")

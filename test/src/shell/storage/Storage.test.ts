@@ -140,7 +140,7 @@ describe.each(kinds)("Contract Storage.%s: a folder belongs to one server", (_, 
     const folder = newFolder()
     const place = inFolder(layer, folder)
     const second = Result.getOrThrow(await withStorage(place, () => Effect.promise(() => withStorage(place, ({ load }) => load))))
-    expect(Result.isFailure(second) && second.failure.message).toBe(`${folder}: another process uses this folder`)
+    expect(Result.isFailure(second) && second.failure.message).toBe(`${folder}: another process uses this directory`)
     expect(await loaded(place)).toBe(undefined)
   })
 

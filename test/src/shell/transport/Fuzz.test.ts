@@ -27,7 +27,7 @@ test("20,000 mutated inputs in memory", () => {
       "says that it is s…, but this is s…",
       "looks for …, but this is s…",
       "configuration …, here it is …",
-      "what answers doesn't speak this protocol",
+      "the peer doesn't speak this protocol",
       "refused: …"
     ]
   ) expect(refused.get(reason), reason).toBeGreaterThan(0)

@@ -132,7 +132,7 @@ describe("the answer", () => {
   test("in one line", () => expect(answer(encodeRefusal({ reason: "a\nb\u2028c" }))).toEqual({ reason: "refused: a?b?c" }))
   test("or of something else", () => {
     for (const text of ["", "SSH-2.0", "[]", "{}", `{"welcome":true,"version":${protocolVersion}}`]) {
-      expect(answer(text)).toEqual({ reason: "what answers doesn't speak this protocol" })
+      expect(answer(text)).toEqual({ reason: "the peer doesn't speak this protocol" })
     }
   })
   test("isn't welcome in another version", () => {
