@@ -32,7 +32,9 @@ export interface Argument {
 export const chooseCycle = (placement: Placement, cycle: Cycle): Argument => {
   const { history } = placement
   const level = cycle.breaks
-  const first = argued(new Evidence(placement, level), inWholeHistory(history, cycle))
+  const evidence = new Evidence(placement, level)
+  const found = inWholeHistory(history, cycle)
+  const first = argued(evidence, history.workload === "append" ? shortened(evidence, found) : found)
   if (isProven(first) || history.workload === "append" || !includes(level, "snapshot-isolation")) return first
   const violation = smallestViolation(placement, level, first.steps.map(({ from }) => from))
   if (violation === undefined) return first
@@ -62,6 +64,20 @@ interface Steps {
 
 const argued = (evidence: Evidence, { assumes, steps }: Steps): Argument =>
   ({ evidence, steps, claims: steps.map((step) => evidence.dependency(step, assumes)) })
+
+/** A list orders all its elements, so one step replaces a run of write dependencies that one read shows. */
+const shortened = (evidence: Evidence, cycle: Steps): Steps => {
+  const steps: Array<Step> = []
+  for (const [n, step] of cycle.steps.entries()) {
+    const last = steps.at(-1)
+    // The last step of a run stays: it may be the one that shows a lost append.
+    const isInRun = last?.kind === WW && step.kind === WW && cycle.steps[n + 1]?.kind === WW
+    const joined = isInRun ? { ...last, to: step.to } : undefined
+    if (joined !== undefined && evidence.dependency(joined)?.is === "listed") steps[steps.length - 1] = joined
+    else steps.push(step)
+  }
+  return { ...cycle, steps }
+}
 
 const isProven = ({ claims }: Argument): boolean => claims.every((claim) => claim !== undefined && !isAssumed(claim))
 

@@ -8,8 +8,9 @@ import { nameOf } from "../linearizability/files/formats/values.ts";
 import { HistoryError } from "../linearizability/history/History.ts";
 import type { Json } from "../linearizability/history/Texts.ts";
 import { canonical } from "../linearizability/history/Texts.ts";
+import type { ExplainedAnomaly } from "./explain.ts";
 import { mergeByTime } from "./merge.ts";
-import { unprovenMismatch } from "./mismatches.ts";
+import { refutedMismatch, unprovenMismatch } from "./mismatches.ts";
 import { plainTransactions } from "./plainOperations.ts";
 import { LIST, NOTHING, FastEventParser } from "./FastEventParser.ts";
 import { TimestampRanks } from "./TimestampRanks.ts";
@@ -31,6 +32,8 @@ export class TransactionEvents implements TransactionSink {
   notes: ReadonlyArray<string> = [];
   /** Why a history without anomalies is still undecided; known after `finish`. */
   doubt: string | undefined;
+  /** A compare-and-set whose false answer contradicts real time; known after `finish`. */
+  refuted: ExplainedAnomaly | undefined;
   readonly #file: string;
   readonly #stamps = new TimestampRanks();
   /** The file's clock at each event. Calls and returns in the history are positions in this list. */
@@ -129,8 +132,12 @@ export class TransactionEvents implements TransactionSink {
     history.processNames = plain.processNames;
     if (plain.transactions.length > 0) {
       const rows = mergeByTime(history, this.#clocks);
-      const unproven = unprovenMismatch(history, mismatches.map((row) => rows[row]!));
-      if (unproven !== undefined) this.doubt = `the cas of line ${history.lines.at(unproven)} ${MISMATCH}`;
+      const merged = mismatches.map((row) => rows[row]!);
+      const unproven = unprovenMismatch(history, merged);
+      if (unproven !== undefined) {
+        this.doubt = `the cas of line ${history.lines.at(unproven)} ${MISMATCH}`;
+        this.refuted = refutedMismatch(history, merged);
+      }
     }
     const { unreadable } = this.#stamps;
     this.notes = [

@@ -6,9 +6,10 @@ import { HistoryError } from "../linearizability/history/History.ts";
 import type { Json } from "../linearizability/history/Texts.ts";
 import { TransactionEvents } from "./events.ts";
 import type { ExplainedAnomaly } from "./explain.ts";
-import { promiseOf } from "./levels.ts";
+import { includes, promiseOf } from "./levels.ts";
 import type { Level } from "./levels.ts";
 import { verifyTransactions } from "./verifyTransactions.ts";
+import type { TransactionsVerdict } from "./verifyTransactions.ts";
 
 /** `operations` are transactions here. */
 export interface TransactionsReport extends HistoryReport {
@@ -38,11 +39,9 @@ export const transactionsAt =
       readSeconds: number
     ): TransactionsReport => {
       const start = performance.now();
-      const { doubt, history } = events;
+      const { history } = events;
       const result = verifyTransactions(history, level, start + timeoutMs, memoryBytes);
-      const { anomalies, reason, strongest, undecidedLevels, verdict } = result.verdict === "ok" && doubt !== undefined
-        ? { ...result, reason: doubt, strongest: undefined, verdict: "unknown" as const }
-        : result;
+      const { anomalies, reason, strongest, undecidedLevels, verdict } = withMismatches(result, events);
       const mismatch = result.timestampMismatch === undefined ? [] : [result.timestampMismatch];
       const notes = [...said, ...events.notes, ...options.notes ?? [], ...mismatch];
       return {
@@ -110,6 +109,16 @@ export const transactionsAt =
       reportOfPlain
     };
   };
+
+/** The checker takes a compare-and-set that answered false for aborted. This adds what the answer itself shows. */
+const withMismatches = (result: TransactionsVerdict, { doubt, refuted }: TransactionEvents): TransactionsVerdict => {
+  const { level, verdict } = result;
+  if (doubt === undefined || verdict === "illegal") return result;
+  if (refuted !== undefined && includes(level, refuted.breaks)) {
+    return { anomalies: [refuted], level, strongest: undefined, undecidedLevels: [], verdict: "illegal" };
+  }
+  return verdict === "ok" ? { ...result, reason: doubt, strongest: undefined, verdict: "unknown" } : result;
+};
 
 const ONE_STEP = "each plain operation is judged as a transaction of its own";
 

@@ -60,6 +60,16 @@ describe("the cause is named", () => {
     expect(lines).toContain("T1's append of 7 to x looks lost")
   })
 
+  test("an append that is lost early in a long list takes three steps, not one for each later element", () => {
+    const appended = range(1, 40).map((n) => `append x ${n}`)
+    const history = fromNotation([...appended, `r x ${list(1, range(3, 40))}`].join("\n> "))
+      .map((transaction) => ({ ...transaction, client: 0 }))
+    const [anomaly] = verifyTransactions(history).anomalies
+    expect(anomaly!.steps.length).toBeLessThanOrEqual(3)
+    expect(anomaly!.notes.join()).toContain("append of 2 to x looks lost")
+    expect(auditExplanation(history, anomaly!)).toBeUndefined()
+  })
+
   test("an append that a later read contains is not called lost", () => {
     expect(text("append x 7\n> r x []\n> r x [7]")).toMatch(/^(?!.*lost).*without the 7/s)
   })
