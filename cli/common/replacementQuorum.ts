@@ -17,7 +17,7 @@ export const replacementBlocker = (server: ServerId, name: string, { configurati
       : others.length === 0
       ? "add another server to it"
       : `lockstep admin remove ${serverNameOf(server)} --group ${name}, and add it again afterwards`
-    return `${server} still counts there, and the others are no majority without it; first ${first}`
+    return `${server} is still a voter in that group, and the other voters are no majority without it; first ${first}`
   }
   return undefined
 }
@@ -30,9 +30,9 @@ export const quorumLossAdvice = (name: string | undefined, { configuration, lead
     const left = voters.filter((id) => !hasLost(id))
     if (2 * left.length > voters.length || left.length === voters.length) continue
     const how = voters.length === 2 && left.length === 1
-      ? `stop ${left[0]}, and let it go on alone: lockstep admin alone ${left[0]} --data DIR${name === undefined ? "" : ` --group ${name}`}`
+      ? `stop ${left[0]}, and make it the only voter: lockstep admin alone ${left[0]} --data DIR${name === undefined ? "" : ` --group ${name}`}`
       : "restore a backup: lockstep restore"
-    return `too many of ${voters.join(", ")} have lost their disks to let in a new one; ${how}`
+    return `too many of ${voters.join(", ")} have lost their disks to form a quorum for the replacement; ${how}`
   }
   return undefined
 }

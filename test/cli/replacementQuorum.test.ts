@@ -25,15 +25,15 @@ test.each<readonly [health: Readonly<Record<string, Health>>, need: string | und
   [{ s2: "well" }, "add another server to it"]
 ])("%j may have to do without s2 for a moment", (health, need) => {
   expect(replacementBlocker("s2", "1", groupOf(health)))
-    .toBe(need === undefined ? undefined : `s2 still counts there, and the others are no majority without it; first ${need}`)
+    .toBe(need === undefined ? undefined : `s2 is still a voter in that group, and the other voters are no majority without it; first ${need}`)
 })
 
 test.each<readonly [health: Readonly<Record<string, Health>>, way: string | undefined]>([
   [{ s1: "well", s2: "lost", s3: "well" }, undefined],
   [{ s1: "well", s2: "lost", s3: "away" }, undefined],
   [{ s1: "well", s2: "away" }, undefined],
-  [{ s1: "well", s2: "lost" }, "s1, s2 have lost their disks to let in a new one; stop s1, and let it go on alone: lockstep admin alone s1 --data DIR --group 1"],
-  [{ s1: "well", s2: "lost", s3: "lost" }, "s1, s2, s3 have lost their disks to let in a new one; restore a backup: lockstep restore"]
+  [{ s1: "well", s2: "lost" }, "s1, s2 have lost their disks to form a quorum for the replacement; stop s1, and make it the only voter: lockstep admin alone s1 --data DIR --group 1"],
+  [{ s1: "well", s2: "lost", s3: "lost" }, "s1, s2, s3 have lost their disks to form a quorum for the replacement; restore a backup: lockstep restore"]
 ])("%j without a leader", (health, way) => {
   expect(quorumLossAdvice("1", groupOf(health, false))).toBe(way === undefined ? undefined : `too many of ${way}`)
   expect(quorumLossAdvice("1", groupOf(health))).toBeUndefined()

@@ -48,7 +48,7 @@ const answering = <A>(schema: Schema.Codec<A>, grant: (wish: A) => Effect.Effect
     // A web page can't make its reader's browser say that without asking first.
     if (request.headers["content-type"] !== "application/json") return { type: "refused", reason: "expected application/json" } as const
     return yield* Effect.matchEffect(HttpServerRequest.schemaBodyJson(schema), {
-      onFailure: ({ message }) => Effect.succeed<Answered>({ type: "refused", reason: `not a wish: ${message.replace(/\s+/g, " ")}` }),
+      onFailure: ({ message }) => Effect.succeed<Answered>({ type: "refused", reason: `not an admin request: ${message.replace(/\s+/g, " ")}` }),
       onSuccess: grant
     })
   }).pipe(Effect.map((answered) => HttpServerResponse.jsonUnsafe(answered, { status: codes[answered.type] })))

@@ -141,7 +141,7 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwr
       if (reason !== undefined) return told({ type: "notDone", reason })
     }
     return told(yield* granting.grant(wished))
-  }).pipe(Effect.catch(() => Effect.succeed(refused("not a wish"))))
+  }).pipe(Effect.catch(() => Effect.succeed(refused("not an admin request"))))
 
   /** As `MembersHttp.ts` has it, of one group. */
   const changing = (wish: "members" | "transfer") =>

@@ -73,7 +73,7 @@ const start = <E>(options: ShardedServerOptions<E>, directory: Directory) => Eff
   return Context.merge(transport, Context.make(SharedGroups, { ...own, failed, sharing: roster, shards })).pipe(Context.add(Standing, standing))
 })
 
-const ofGroups: Changed = { type: "refused", reason: "groups share the keys out, and each has members and a leader of its own" }
+const ofGroups: Changed = { type: "refused", reason: "the cluster is sharded: each group has its own members and leader" }
 
 /** The replica that `INFO` describes. The process has no single log, so one of its groups stands in. */
 export const layerReplica = Layer.effect(Replica, SharedGroups.use(({ controller, failed, groups, id, removed }) => {
@@ -81,7 +81,7 @@ export const layerReplica = Layer.effect(Replica, SharedGroups.use(({ controller
   const one = () => [...groups.values()][0] ?? controller()
   return Effect.succeed(Replica.of({
     id,
-    ask: () => Effect.succeed({ type: "refused", reason: "ERR groups share the keys out" }),
+    ask: () => Effect.succeed({ type: "refused", reason: "ERR the cluster is sharded" }),
     status: Effect.gen(function*() {
       const all = yield* Effect.forEach(groups.values(), ({ status }) => status)
       return {

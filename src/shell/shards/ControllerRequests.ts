@@ -42,9 +42,9 @@ const list = (numbers: Iterable<number>): string => [...numbers].join(", ")
 export const reasonAgainst = (config: Config, wish: Wish): string => {
   switch (wish.type) {
     case "join":
-      return `group ${list(wish.groups.filter((g) => config.groups.includes(g)))} takes part already`
+      return `group ${list(wish.groups.filter((g) => config.groups.includes(g)))} has already joined`
     case "leave":
-      return `group ${list(wish.groups.filter((g) => !config.groups.includes(g)))} takes no part (${config.groups.length === 0 ? "none does" : `those that do: ${list(config.groups)}`})`
+      return `group ${list(wish.groups.filter((g) => !config.groups.includes(g)))} has not joined (${config.groups.length === 0 ? "no group has" : `joined groups: ${list(config.groups)}`})`
     case "move": {
       const { group, shard } = wish
       if (config.holder[shard - 1] === undefined) return `there is no shard ${shard} (there are 1 to ${config.holder.length})`

@@ -58,8 +58,8 @@ test("who doesn't lead says who does", async () => {
 
 test.each<readonly [body: string, reason: RegExp, type: string]>([
   ["{\"voters\":[\"s1\"],\"learners\":[]}", /^expected application\/json$/, "text/plain"],
-  ["{", /^not a wish: /, json],
-  ["{\"voters\":[\"s1\"]}", /^not a wish: .*learners/, json],
+  ["{", /^not an admin request: /, json],
+  ["{\"voters\":[\"s1\"]}", /^not an admin request: .*learners/, json],
   ["{\"voters\":[\"all\"],\"learners\":[]}", /expected an id like s1/, json],
   ["{\"voters\":[\"s1\"],\"learners\":[],\"places\":{\"s1\":\"here\"}}", /expected a place/, json],
   ["{\"voters\":[\"s1\",\"s3\"],\"learners\":[]}", /^the address of s3 is unknown$/, json]

@@ -25,7 +25,7 @@ test("one of two goes on alone, and lets the other one in again", async () => {
   await until(`${gone} to answer`, async () => (await cluster.statusOf(gone)) !== undefined)
 
   const data = ["--data", cluster.folderOf(left)]
-  const way = `too many of s1, s2 have lost their disks to let in a new one; stop ${left}, and let it go on alone: lockstep admin alone ${left} --data DIR\n`
+  const way = `too many of s1, s2 have lost their disks to form a quorum for the replacement; stop ${left}, and make it the only voter: lockstep admin alone ${left} --data DIR\n`
   let refused = await cluster.admin("replace", gone)
   while (refused.stderr !== way) refused = await cluster.admin("replace", gone)
   expect(refused.code).toBe(2)

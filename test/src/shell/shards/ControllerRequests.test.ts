@@ -58,12 +58,12 @@ test("wishes are granted one after the other", async () => {
 })
 
 test.each<readonly [wish: Wish, reason: string]>([
-  [{ type: "join", groups: [2, 1] }, "group 1 takes part already"],
+  [{ type: "join", groups: [2, 1] }, "group 1 has already joined"],
   [{ type: "join", groups: [4] }, "there is no group 4 (the cluster file has 1, 2, 3)"],
-  [{ type: "leave", groups: [2] }, "group 2 takes no part (those that do: 1)"],
+  [{ type: "leave", groups: [2] }, "group 2 has not joined (joined groups: 1)"],
   [{ type: "move", shard: 5, group: 1 }, "there is no shard 5 (there are 1 to 4)"],
   [{ type: "move", shard: 1, group: 1 }, "group 1 has shard 1 already"],
-  [{ type: "move", shard: 1, group: 3 }, "group 3 takes no part (those that do: 1)"]
+  [{ type: "move", shard: 1, group: 3 }, "group 3 has not joined (joined groups: 1)"]
 ])("%j makes no configuration: %s", async (wish, reason) => {
   const controller = new Controller()
   const [, refused] = await grant(controller, { type: "join", groups: [1] }, wish)
