@@ -42,7 +42,7 @@ const list = (numbers: Iterable<number>): string => [...numbers].join(", ")
 export const reasonAgainst = (config: Config, wish: Wish): string => {
   switch (wish.type) {
     case "join":
-      return `group ${list(wish.groups.filter((g) => config.groups.includes(g)))} has already joined`
+      return `group ${list(wish.groups.filter((g) => config.groups.includes(g)))} has joined already`
     case "leave":
       return `group ${list(wish.groups.filter((g) => !config.groups.includes(g)))} has not joined (${config.groups.length === 0 ? "no group has" : `joined groups: ${list(config.groups)}`})`
     case "move": {

@@ -14,7 +14,7 @@ export const backupFileOf = (cluster: ServedCluster): string => join(dirname(clu
 export const administer = async (cluster: ServedCluster, ...args: ReadonlyArray<string>): Promise<string> => {
   for (let attempts = 1;; attempts++) {
     const { code, stderr, stdout } = await cluster.admin(...args)
-    if (code === 0 || /already$|has already joined|has not joined/m.test(stderr)) return stdout
+    if (code === 0 || /already$|has not joined/m.test(stderr)) return stdout
     if (attempts === 4) throw new Error(`admin ${args.join(" ")}: ${stderr}`)
   }
 }

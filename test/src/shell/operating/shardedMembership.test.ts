@@ -16,7 +16,7 @@ const all = ["s1", "s2", "s3"]
 const patiently = async (cluster: ServedCluster, ...args: ReadonlyArray<string>): Promise<string> => {
   const { code, stderr, stdout } = await cluster.admin(...args)
   if (code === 0) return stdout
-  expect(stderr).toMatch(/(nothing has changed|not over yet): (no leader|no server responds)|^(outcome unknown|not done)|has already joined|has shard \d+ already/m)
+  expect(stderr).toMatch(/(nothing has changed|not over yet): (no leader|no server responds)|^(outcome unknown|not done)|has joined already|has shard \d+ already/m)
   return /already$/m.test(stderr) ? "" : patiently(cluster, ...args)
 }
 

@@ -26,7 +26,7 @@ test("join, move, kill a server, leave: every write is there, once, and no trans
 
   await make(1, "join", "1")
   // What can't be had makes no configuration.
-  expect(await admin("join", "1")).toEqual({ code: 2, stdout: "", stderr: "group 1 has already joined\n" })
+  expect(await admin("join", "1")).toEqual({ code: 2, stdout: "", stderr: "group 1 has joined already\n" })
 
   const client = cluster.client()
   let written = 0

@@ -58,7 +58,7 @@ test("wishes are granted one after the other", async () => {
 })
 
 test.each<readonly [wish: Wish, reason: string]>([
-  [{ type: "join", groups: [2, 1] }, "group 1 has already joined"],
+  [{ type: "join", groups: [2, 1] }, "group 1 has joined already"],
   [{ type: "join", groups: [4] }, "there is no group 4 (the cluster file has 1, 2, 3)"],
   [{ type: "leave", groups: [2] }, "group 2 has not joined (joined groups: 1)"],
   [{ type: "move", shard: 5, group: 1 }, "there is no shard 5 (there are 1 to 4)"],
