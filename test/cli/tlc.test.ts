@@ -40,7 +40,7 @@ const begin = (...args: ReadonlyArray<string>) => {
 
 describe("Bad usage", () => {
   it.each([
-    [[], /which model\?/],
+    [[], /a model name is required/],
     [["--join", "127.0.0.1", "election"], /--join takes no model/],
     [["election", "--listen", "127.0.0.1"], /--listen goes with --distributed/],
     [["election", "--distributed", "--listen", "a:b"], /--listen a:b: expected HOST or HOST:PORT/],
