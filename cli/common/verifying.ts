@@ -187,7 +187,7 @@ const asText = async (report: VerifyReport, shown: Shown): Promise<string> => {
   if (explainable.length === 0) return [...report.histories.flatMap((h) => lines(h)), ...passedOver(report)].join("\n")
   if (bad > TIMELINES) {
     const hint = "a history alone, or one key of it with --key KEY, is shown with a timeline"
-    return [...report.histories.flatMap((h) => lines(h)), ...passedOver(report), `(${grouped(bad)} keys are not linearizable: ${hint})`].join("\n")
+    return [...report.histories.flatMap((h) => lines(h)), ...passedOver(report), `(${grouped(bad)} keys have violations: ${hint})`].join("\n")
   }
   // Loaded where it is needed only.
   const { explanationText } = await import("../../check/tools/linearizability/pictures/Timeline.ts")
