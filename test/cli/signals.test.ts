@@ -26,6 +26,7 @@ const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   equal: ["bench"],
   fuzz: ["--runs", "1000000"],
   scenario: [join(import.meta.dirname, "../../check/models/scenarios")],
+  playground: ["--html", "playground.html"],
   labs: [],
   zoo: [],
   validate: [join(import.meta.dirname, "../../traces/request.ndjson")],

@@ -103,7 +103,7 @@ describe.skipIf(!java)(`A Java that stays${java ? "" : " (not run: no Java 11 or
       import * as Effect from "effect/Effect"
       import * as NodeServices from "@effect/platform-node/NodeServices"
       import { projectJar } from "./check/models/TlcModel.ts"
-      import { runTlc } from "./check/models/tlc/Tlc.ts"
+      import { runTlc } from "./check/tools/tlc/Tlc.ts"
       const [dir, module] = process.argv.slice(1)
       const tlc = Effect.flatMap(projectJar, (jar) => runTlc({ jar, dir, module, workers: 1, brief: true, onLine: console.log }))
       await Effect.runPromise(Effect.provide(tlc, NodeServices.layer))`
