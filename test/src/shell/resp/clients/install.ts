@@ -12,7 +12,7 @@ import { homedir } from "node:os"
 import { join } from "node:path"
 
 const here = import.meta.dirname
-const root = join(here, "../../../..")
+const root = join(here, "../../../../..")
 const folder = process.env.REDIS_CLIENTS ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "lockstep/redis-clients")
 
 const versions = { "node-redis": "6.4.0", "redis-py": "8.2.1", "go-redis": "9.24.1", redlock: "4.2.0", "redis-semaphore": "5.8.0", "rate-limiter-flexible": "11.6.2", "redlock-py": "1.0.8", pottery: "3.0.1", limits: "5.8.0" }
