@@ -7,9 +7,15 @@ import { existsSync, readFileSync } from "node:fs"
 import { specDirectory } from "./load.ts"
 import type { Module } from "./Module.ts"
 
-/** Lines with nothing but a comment don't count: who words one better need not run TLC again. */
+/** A comment at the end of a line. After a string or a `(*`, the same characters may be no comment, and are kept. */
+const trailingComment = /^((?:(?!"|\(\*).)*?)\s*\\\*(?:(?!\*\)).)*$/
+
+/** Comments are excluded, so that rewording one needs no new run of TLC. */
 const withoutComments = (text: string): string =>
-  text.split("\n").filter((line) => !/^\s*(\\\*.*|\(\*[^*]*\*\)\s*)?$/.test(line)).join("\n")
+  text.split("\n")
+    .filter((line) => !/^\s*(\\\*.*|\(\*[^*]*\*\)\s*)?$/.test(line))
+    .map((line) => line.replace(trailingComment, "$1"))
+    .join("\n")
 
 /** The modules that a text extends or instantiates. */
 const namedIn = (text: string): ReadonlyArray<string> => [

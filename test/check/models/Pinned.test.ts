@@ -42,6 +42,7 @@ describe("What TLC reads of a model", () => {
 
   test("another rule, property, bound, or jar is something else", () => {
     expect(edited("Election.tla", "!.currentTerm = @ + 1", "!.currentTerm = @ + 2")).not.toBe(usual)
+    expect(edited("Election.tla", "IN \\* ", "IN TRUE \\/ \\* ")).not.toBe(usual)
     expect(edited("ReplicatedLog.tla", "Len(a) <= Len(b)", "TRUE")).not.toBe(usual)
     expect(tlcInputsDigest({ ...module, cfg: module.cfg.replace(/MaxTerm = \d/, "MaxTerm = 9") }, usualJar)).not.toBe(usual)
     expect(tlcInputsDigest(module, usualJar.replace("f", "0"))).not.toBe(usual)
@@ -49,6 +50,7 @@ describe("What TLC reads of a model", () => {
 
   test("a comment in other words, and a module that it doesn't read, are not", () => {
     expect(edited("Election.tla", "\n\\* ", "\n\\* In other words: ")).toBe(usual)
+    expect(edited("Election.tla", "IN \\* ", "IN \\* In other words: ")).toBe(usual)
     expect(edited("KV.tla", "EXTENDS Map", "EXTENDS Map, Naturals")).toBe(usual)
   })
 })
