@@ -16,12 +16,22 @@ class InTurns extends BaseSequencer {
   }
 }
 
-/** These tests start many processes or install packages. `just test` leaves them out, and `just test --all` runs them. */
+/** `just test` leaves these tests out, and `just test --all` runs them. */
 const slow = [
+  // They start many processes or a browser, or install packages.
   "test/{bench,cli,docs,package}/**",
   "test/check/{suite,zoo,playground/browser}/**",
   "test/check/runs/{nemesis,conformance/campaign}/**",
-  "test/src/shell/{operating,resp/clients}/**"
+  "test/check/runs/labs/{labs,Progress}.test.ts",
+  "test/check/tools/pages/page.test.ts",
+  "test/src/shell/{operating,resp/clients}/**",
+  // They run TLC.
+  "test/check/models/{models,Bounds,FromBehaviour,Resident}.test.ts",
+  "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
+  "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",
+  // They are long random campaigns.
+  "test/check/runs/**/{Fuzz,LossyMigration,MembershipCost}.test.ts",
+  "test/check/runs/histories/linearizability/campaign.test.ts"
 ]
 
 export default defineConfig(({ mode }) => ({
