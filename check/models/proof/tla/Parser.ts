@@ -1,0 +1,234 @@
+/** Parses the subset of TLA+ in which the Raft core and its proof are written. All other syntax is refused. */
+import type { Binder, Change, Definition, Expression, Node } from "./Node.ts"
+import { conflicts, infix, isName, prefix } from "./operators.ts"
+import { tokensOf } from "./tokens.ts"
+import type { Token } from "./tokens.ts"
+import { refuse } from "./Untranslatable.ts"
+import type { Place } from "./Untranslatable.ts"
+
+const isBullet = (text: string): boolean => text === "/\\" || text === "\\/"
+
+class Parser {
+  readonly #tokens: readonly Token[]
+  readonly #file: string
+  #at = 0
+  /** The column of the innermost bulleted list. A token at or before that column ends the item. */
+  #fence = -1
+
+  constructor(tokens: readonly Token[], file: string) {
+    this.#tokens = tokens
+    this.#file = file
+  }
+
+  /** Returns the result if all tokens are consumed. */
+  complete<T>(result: T): T {
+    return this.#at < this.#tokens.length ? this.#unexpected() : result
+  }
+
+  definition(): Definition {
+    const isInfix = infix.has(this.#peek(1))
+    const first = this.#name()
+    const name = isInfix ? this.#next() : first
+    const params = isInfix ? [first, this.#name()] : this.#eat("(") ? this.#closed(this.#parameters(), ")") : []
+    this.#distinct(params)
+    this.#need("==")
+    return { name, params, body: this.expression() }
+  }
+
+  /** An expression whose infix operators have a precedence greater than `above`. */
+  expression(above = 0): Node {
+    let previous = isBullet(this.#peek()) ? this.#peek() : undefined
+    let node = previous === undefined ? { ...this.#place(), ...this.#primary() } : this.#bulletedList()
+    for (;;) {
+      const op = this.#peek()
+      const place = this.#place()
+      const precedence = infix.get(op) ?? 0
+      if (this.#eat(".")) node = { ...place, t: "field", of: node, name: this.#name() }
+      else if (this.#eat("[")) node = { ...place, t: "apply", of: node, args: this.#expressions("]") }
+      else if (this.#eat("'")) node = { ...place, t: "call", name: op, args: [node] }
+      else if (precedence <= above) return node
+      else {
+        if (previous !== undefined && conflicts(previous, op)) refuse(`${previous} and ${op} need parentheses`, place)
+        previous = this.#next()
+        node = { ...place, t: "call", name: op, args: [node, this.expression(precedence)] }
+      }
+    }
+  }
+
+  #bulletedList(): Node {
+    const { text, column } = this.#tokens[this.#at]!
+    const outer = this.#fence
+    const item = (): Node => {
+      this.#at++
+      this.#fence = column
+      const node = this.expression()
+      this.#fence = outer
+      return node
+    }
+    let node = item()
+    while (this.#peek() === text && this.#tokens[this.#at]!.column === column) {
+      node = { ...this.#place(), t: "call", name: text, args: [node, item()] }
+    }
+    return node
+  }
+
+  #primary(): Expression {
+    const text = this.#peek()
+    if (isName(text)) return { t: "call", name: this.#next(), args: this.#eat("(") ? this.#expressions(")") : [] }
+    if (/^\d{1,15}$/.test(text)) return { t: "number", value: Number(this.#next()) }
+    if (text.startsWith('"')) return { t: "string", value: this.#next().slice(1, -1) }
+    if (prefix.has(text)) {
+      this.#next()
+      return { t: "call", name: text === "-" ? "-." : text, args: [this.expression(prefix.get(text))] }
+    }
+    if (text === "\\A" || text === "\\E" || text === "CHOOSE") {
+      this.#next()
+      return { t: text, bound: this.#closed(this.#binders(), ":"), body: this.expression() }
+    }
+    if (this.#eat("(")) return this.#closed(this.expression(), ")")
+    if (this.#eat("{")) return this.#closed(this.#inBraces(), "}")
+    if (this.#eat("[")) return this.#closed(this.#inBrackets(), "]")
+    if (this.#eat("<<")) return { t: "tuple", items: this.#eat(">>") ? [] : this.#expressions(">>") }
+    if (this.#eat("@")) return { t: "call", name: "@", args: [] }
+    if (this.#eat("CASE")) return this.#arms()
+    if (this.#eat("IF")) {
+      const c = this.#closed(this.expression(), "THEN")
+      return { t: "if", c, a: this.#closed(this.expression(), "ELSE"), b: this.expression() }
+    }
+    if (this.#eat("LAMBDA")) {
+      return { t: "lambda", params: this.#closed(this.#distinct(this.#names()), ":"), body: this.expression() }
+    }
+    this.#need("LET")
+    const definitions = [this.definition()]
+    while (!this.#eat("IN")) definitions.push(this.definition())
+    this.#distinct(definitions.map(({ name }) => name))
+    return { t: "let", definitions, body: this.expression() }
+  }
+
+  #arms(): Node {
+    const place = this.#place()
+    const c = this.#closed(this.expression(), "->")
+    const a = this.expression()
+    if (!this.#eat("[]")) return { ...place, t: "if", c, a, b: { ...place, t: "call", name: "no case applies", args: [] } }
+    if (!this.#eat("OTHER")) return { ...place, t: "if", c, a, b: this.#arms() }
+    this.#need("->")
+    return { ...place, t: "if", c, a, b: this.expression() }
+  }
+
+  #inBraces(): Expression {
+    if (this.#peek() === "}") return { t: "set", items: [] }
+    if (this.#beginsBinder()) return { t: "filter", bound: this.#closed(this.#binders(), ":"), body: this.expression() }
+    const items = this.#list(() => this.expression())
+    return items.length === 1 && this.#eat(":") ? { t: "map", bound: this.#binders(), body: items[0]! } : { t: "set", items }
+  }
+
+  #inBrackets(): Expression {
+    if (this.#peek(1) === "|->") {
+      const fields = this.#list(() => [this.#closed(this.#name(), "|->"), this.expression()] as const)
+      this.#distinct(fields.map(([name]) => name))
+      return { t: "record", fields }
+    }
+    if (this.#beginsBinder() || this.#peek(1) === ",") {
+      return { t: "function", bound: this.#closed(this.#binders(), "|->"), body: this.expression() }
+    }
+    return { t: "except", of: this.#closed(this.expression(), "EXCEPT"), changes: this.#list(() => this.#change()) }
+  }
+
+  #change(): Change {
+    this.#need("!")
+    const path: Array<string | Node[]> = []
+    do path.push(this.#eat("[") ? this.#expressions("]") : this.#eat(".") ? this.#name() : this.#unexpected())
+    while (!this.#eat("="))
+    return { path, value: this.expression() }
+  }
+
+  #beginsBinder(): boolean {
+    return isName(this.#peek()) && this.#peek(1) === "\\in"
+  }
+
+  #binders(): Binder[] {
+    const binders = this.#list(() => {
+      const names = this.#closed(this.#names(), "\\in")
+      const set = this.expression()
+      return names.map((name) => ({ name, set }))
+    }).flat()
+    this.#distinct(binders.map(({ name }) => name))
+    return binders
+  }
+
+  /** A parameter is a name, or an operator such as `P(_, _)`. */
+  #parameters(): string[] {
+    return this.#list(() => {
+      const name = this.#name()
+      if (this.#eat("(")) this.#closed(this.#list(() => this.#need("_")), ")")
+      return name
+    })
+  }
+
+  #distinct(names: string[]): string[] {
+    const repeated = names.find((name, n) => names.indexOf(name) < n)
+    return repeated === undefined ? names : refuse(`${repeated} is declared twice`, this.#place())
+  }
+
+  #expressions(end: string): Node[] {
+    return this.#closed(this.#list(() => this.expression()), end)
+  }
+
+  #names(): string[] {
+    return this.#list(() => this.#name())
+  }
+
+  #list<T>(item: () => T): T[] {
+    const items = [item()]
+    while (this.#eat(",")) items.push(item())
+    return items
+  }
+
+  #closed<T>(result: T, end: string): T {
+    this.#need(end)
+    return result
+  }
+
+  #name(): string {
+    return isName(this.#peek()) ? this.#next() : this.#unexpected()
+  }
+
+  #need(text: string): void {
+    if (!this.#eat(text)) this.#unexpected()
+  }
+
+  #eat(text: string): boolean {
+    if (this.#peek() !== text) return false
+    this.#at++
+    return true
+  }
+
+  #next(): string {
+    return this.#tokens[this.#at++]!.text
+  }
+
+  #peek(ahead = 0): string {
+    const token = this.#tokens[this.#at + ahead]
+    return token === undefined || token.column <= this.#fence ? "" : token.text
+  }
+
+  #place(): Place {
+    return { file: this.#file, line: (this.#tokens[this.#at] ?? this.#tokens.at(-1))?.line ?? 1 }
+  }
+
+  #unexpected(): never {
+    const token = this.#tokens[this.#at]
+    return refuse(token === undefined ? "unexpected end" : `unexpected ${JSON.stringify(token.text)}`, this.#place())
+  }
+}
+
+export const parseDefinition = (tokens: readonly Token[], file: string): Definition => {
+  const parser = new Parser(tokens, file)
+  return parser.complete(parser.definition())
+}
+
+/** `file` names the text in errors. */
+export const parseExpression = (text: string, file = text): Node => {
+  const parser = new Parser(tokensOf(text, file), file)
+  return parser.complete(parser.expression())
+}
