@@ -1,0 +1,111 @@
+/** The two forms of loop that the reader knows. Each yields the variables as they are after the loop. */
+import { and, forall, le, minus, not, plus, some } from "../logic/index.ts"
+import type { Term } from "../logic/index.ts"
+import { filter, merge, once, range, setBy, setOf, union } from "../symbolic/index.ts"
+import type { Sets, Value } from "../symbolic/index.ts"
+import { toSet, uncounted } from "./lists.ts"
+import { nameOf, propertyIn, refuse, statementsOf } from "./syntax.ts"
+import type { AnyNode, NodeOf } from "./syntax.ts"
+import { booleanAt, isTable, maybe, numberAt, read, toTerm, valueAt, withLocal } from "./values.ts"
+import type { Context } from "./values.ts"
+
+/** The context of one turn of a loop. */
+const turn = (context: Context, name: string, value: Term): Context =>
+  withLocal({ ...context, path: [...context.path, value] }, name, () => value)
+
+const effectOf = (node: AnyNode): AnyNode | undefined => {
+  const [only, ...more] = statementsOf(node)
+  return only?.type === "ExpressionStatement" && more.length === 0 ? only.expression : undefined
+}
+
+/**
+ * `while (test) k++`, or `k--`: `k` becomes the first number at which the test fails. The reader asserts that this
+ * number exists, so the test must begin with a bound on `k`.
+ */
+export const countingLoop = (node: NodeOf<"WhileStatement">, context: Context): Context => {
+  const update = effectOf(node.body)
+  if (update?.type !== "UpdateExpression") refuse(node, "the body of a while loop must be `k++` or `k--`")
+  const name = nameOf(update.argument) ?? refuse(update, "the counter must be a variable")
+  const start = numberAt(update.argument, context)
+  const up = update.operator === "++"
+  const goesOn = (k: Value): Term => booleanAt(node.test, turn(context, name, k as Term))
+
+  let bound = node.test
+  while (bound.type === "LogicalExpression" && bound.operator === "&&") bound = bound.left
+  const unbounded = (): never => refuse(node, `the test must begin with a bound on ${name}`)
+  const limits = up ? ["<", "<="] : [">", ">="]
+  if (bound.type !== "BinaryExpression" || !limits.includes(bound.operator)) return unbounded()
+  const { left, right } = bound
+  const key = forall("Int", (k) => {
+    const side = (expression: AnyNode): Term => numberAt(expression, turn(context, name, k)).value
+    return [minus(side(left), k), side(right)].some(({ free }) => free.includes(k)) ? unbounded() : goesOn(k)
+  })
+
+  const from = start.value
+  const end = some(up ? "up" : "down", "Int", [from, key], (k) => up
+    ? and(le(from, k), not(goesOn(k)), range(from, plus(k, -1)).all(goesOn))
+    : and(le(k, from), not(goesOn(k)), range(plus(k, 1), from).all(goesOn)))
+  return withLocal(context, name, () => maybe(end, start.defined))
+}
+
+/** The turns of a `for` loop in which a statement runs. */
+interface Turns {
+  readonly variable: string
+  readonly servers: Sets
+  readonly at: (j: Value) => Context
+}
+
+/** `table[j] = row` or `list.push(…)` in all of these turns. */
+const gather = (node: AnyNode, { at, servers, variable }: Turns, context: Context): Context => {
+  const effect = effectOf(node)
+  if (effect?.type === "AssignmentExpression" && effect.operator === "=" && effect.left.type === "MemberExpression") {
+    const { computed, object, property } = effect.left
+    const old = valueAt(object, context)
+    if (computed && nameOf(property) === variable && isTable(old)) {
+      return withLocal(context, nameOf(object)!, () => ({
+        kind: "function",
+        domain: [union(old.domain[0]!, servers)],
+        at: (j) => merge(servers.has(j!), numberAt(effect.right, at(j!)).value, old.at(j!))
+      }))
+    }
+  }
+  const method = effect?.type === "CallExpression" ? propertyIn(effect.callee) : undefined
+  if (effect?.type !== "CallExpression" || method?.name !== "push" || effect.arguments.length !== 1) {
+    return refuse(node, `a for loop may only set row ${variable} of a table, or push to a list`)
+  }
+  const pushed = effect.arguments[0]!
+  const pushedIn = (j: Value): Sets =>
+    pushed.type === "SpreadElement" ? toSet(valueAt(pushed.argument, at(j)), pushed) : setOf([valueAt(pushed, at(j))])
+  const old = toSet(valueAt(method.object, context), node)
+  const added = setBy((holds) => servers.all((j) => pushedIn(j).all((x) => holds(uncounted(x, node)))))
+  return withLocal(context, nameOf(method.object)!, () => union(old, added))
+}
+
+/**
+ * `for (const j of servers)`, whose turns fill row `j` of a table and push to a list. The check of purity has shown
+ * that no turn reads either of them, so the order of the turns does not matter.
+ */
+export const gatheringLoop = (node: NodeOf<"ForOfStatement">, context: Context): Context => {
+  const { left } = node
+  const declarator = left.type === "VariableDeclaration" && left.kind === "const" ? left.declarations[0] : undefined
+  const variable = nameOf(declarator?.id) ?? refuse(node, "a for loop must declare one constant")
+  const servers = toSet(valueAt(node.right, context), node.right)
+  let at = (j: Value): Context => turn(context, variable, toTerm(j, "Id", node.right, "a list of servers"))
+  let after = context
+  for (const statement of statementsOf(node.body)) {
+    const here = at
+    if (statement.type === "VariableDeclaration") {
+      const { id, init } = statement.declarations[0]!
+      const name = nameOf(id)
+      if (statement.kind !== "const" || statement.declarations.length > 1 || name === undefined || !init) {
+        refuse(statement, "a declaration in a loop must be of one constant")
+      }
+      if (name === variable || context.locals.has(name)) refuse(statement, `${name} hides another variable`)
+      at = (j) => withLocal(here(j), name, once(() => read(init, here(j))))
+    } else if (statement.type === "IfStatement" && !statement.alternate) {
+      const chosen = filter(servers, (j) => booleanAt(statement.test, here(j)))
+      after = gather(statement.consequent, { variable, servers: chosen, at }, after)
+    } else after = gather(statement, { variable, servers, at }, after)
+  }
+  return after
+}

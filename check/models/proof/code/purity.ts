@@ -1,0 +1,221 @@
+/**
+ * Checks that the code changes nothing in place that the reader takes for constant. The check covers all code that the
+ * rules reach, whether the reader evaluates it or not, and the initializers that run when a module is loaded.
+ *
+ * A function may change only its own variables: it may assign a `let` that no inner function sees, and it may fill a
+ * new array or object. It may use that array or object in no other way before the last change, so no alias exists.
+ */
+import { globals } from "./Program.ts"
+import type { Definition, Program } from "./Program.ts"
+import { childrenOf, nameOf, propertyIn, refuse } from "./syntax.ts"
+import type { AnyNode, NodeOf } from "./syntax.ts"
+
+/** Syntax without an effect of its own. */
+const harmless = new Set([
+  "Literal", "TemplateLiteral", "TemplateElement", "ArrayExpression", "ObjectExpression", "SpreadElement",
+  "BinaryExpression", "LogicalExpression", "ConditionalExpression", "ChainExpression", "NewExpression",
+  "ExpressionStatement", "IfStatement", "ReturnStatement", "ThrowStatement"
+])
+const globalFunctions =
+  new Set(["Math.min", "Math.max", "Math.floor", "Object.keys", "Object.fromEntries", "JSON.stringify", "JSON.parse"])
+/** Methods that return a new array. */
+const copying = new Set(["map", "filter", "slice", "concat", "flat"])
+const reading = new Set([...copying, "includes", "every", "some", "find", "findLastIndex", "join", "get"])
+/** Properties through which a change could be made without a call that this check sees. */
+const forbidden = new Set([
+  "push", "pop", "shift", "unshift", "splice", "sort", "reverse", "fill", "copyWithin", "set",
+  "constructor", "prototype", "__proto__"
+])
+/** The one cache: it maps an entry to its parsed value. The function is trusted, so its text is pinned. */
+const caching = "Server.configurationIn"
+
+interface Variable {
+  readonly declarator: AnyNode
+  /** The function that declares it. */
+  readonly owner: AnyNode | undefined
+  readonly kind: "constant" | "new" | "let"
+  /** Where it is first used, other than to be filled. */
+  firstUse: number
+}
+
+interface Place {
+  readonly variables: ReadonlyMap<string, Variable>
+  readonly owner: AnyNode | undefined
+  /** The outermost loop of that function around the place. */
+  readonly loop: AnyNode | undefined
+}
+
+const isNew = (node: AnyNode | null | undefined): boolean =>
+  node?.type === "ArrayExpression" || node?.type === "ObjectExpression"
+  || (node?.type === "CallExpression" && copying.has(propertyIn(node.callee)?.name ?? ""))
+
+/** The variables that a parameter or a declaration introduces. */
+const boundBy = (pattern: AnyNode | null): Array<NodeOf<"Identifier">> => {
+  if (pattern?.type === "Identifier") return [pattern]
+  if (pattern?.type === "AssignmentPattern" && pattern.left.type === "Identifier") return [pattern.left]
+  if (pattern?.type === "ArrayPattern") return pattern.elements.flatMap((item) => plain(item ?? pattern))
+  if (pattern?.type !== "ObjectPattern") return pattern === null ? [] : plain(pattern)
+  return pattern.properties.flatMap((part) =>
+    plain(part.type === "Property" && part.shorthand && !forbidden.has(nameOf(part.key) ?? "") ? part.value : part))
+}
+const plain = (node: AnyNode): Array<NodeOf<"Identifier">> =>
+  node.type === "Identifier" ? [node] : refuse(node, "this pattern is not supported")
+
+/** Checks one definition, and returns the definitions to which it refers. */
+const check = (program: Program, definition: Definition): ReadonlyArray<Definition> => {
+  const references: Array<Definition> = []
+  const fillings: Array<{ readonly node: AnyNode; readonly variable: Variable; readonly end: number }> = []
+
+  const declare = (place: Place, pattern: AnyNode, declarator: AnyNode, kind: Variable["kind"]): Place => {
+    const variables = new Map(place.variables)
+    for (const { name } of boundBy(pattern)) {
+      if (globals.has(name)) refuse(pattern, `the declaration hides the global ${name}`)
+      variables.set(name, { declarator, owner: place.owner, kind, firstUse: Infinity })
+    }
+    return { ...place, variables }
+  }
+
+  /** The place inside a block. A declaration is in scope in all of its block, also before it. */
+  const inside = (place: Place, statements: ReadonlyArray<AnyNode>): Place => {
+    let inner = place
+    for (const statement of statements.filter((node) => node.type === "VariableDeclaration")) {
+      if (!["const", "let"].includes(statement.kind)) refuse(statement, `${statement.kind} is not supported`)
+      for (const declarator of statement.declarations) {
+        const isOwn = declarator.id.type === "Identifier" && isNew(declarator.init)
+        inner = declare(inner, declarator.id, declarator, statement.kind === "let" ? "let" : isOwn ? "new" : "constant")
+      }
+    }
+    return inner
+  }
+
+  const variableAt = (node: AnyNode, place: Place): Variable | undefined => {
+    const variable = place.variables.get(nameOf(node) ?? "")
+    if (variable !== undefined && node.start < variable.declarator.end) {
+      refuse(node, `${nameOf(node)} is used before its declaration ends`)
+    }
+    if (variable?.kind === "let" && variable.owner !== place.owner) {
+      refuse(node, `an inner function uses ${nameOf(node)}, which is not constant`)
+    }
+    return variable
+  }
+
+  const fill = (target: AnyNode, node: AnyNode, place: Place): void => {
+    const variable = variableAt(target, place)
+    if (variable?.kind !== "new" || variable.owner !== place.owner) {
+      refuse(node, "this changes a value in place that the function has not created")
+    }
+    fillings.push({ node, variable, end: (place.loop ?? node).end })
+  }
+
+  const assign = (target: AnyNode, node: AnyNode, place: Place): void => {
+    if (target.type === "MemberExpression") {
+      fill(target.object, node, place)
+      if (target.computed) visit(target.property, place)
+    } else if (variableAt(target, place)?.kind !== "let") refuse(node, "only a local `let` may be assigned")
+  }
+
+  const call = (node: NodeOf<"CallExpression">, place: Place): void => {
+    const { callee } = node
+    const method = propertyIn(callee)
+    for (const argument of node.arguments) visit(argument, place)
+    if (callee.type === "Identifier") return visit(callee, place)
+    if (method === undefined) refuse(node, "only a named function or method may be called")
+    const { name, object } = method
+    if (globalFunctions.has(`${nameOf(object)}.${name}`)) return
+    if (variableAt(object, place) === undefined && program.resolve(callee) !== undefined) {
+      references.push(program.resolve(callee)!)
+    } else if (name === "push") fill(object, node, place)
+    else if (name === "sort" && !isNew(object)) refuse(node, "sort changes an array in place that is not a new one")
+    else if (name === "set" && definition.id === caching) visit(object, place)
+    else if (name !== "sort" && !reading.has(name)) refuse(node, `${name} is not known to be free of side effects`)
+    else if (name !== "slice" && node.arguments.length > 1) refuse(node, `${name} may have only one argument`)
+    else visit(object, place)
+  }
+
+  const visit = (node: AnyNode, place: Place): void => {
+    const all = (nodes: ReadonlyArray<AnyNode>, where = place): void => {
+      for (const child of nodes) visit(child, where)
+    }
+    switch (node.type) {
+      case "Identifier": {
+        const variable = variableAt(node, place)
+        if (variable !== undefined) variable.firstUse = Math.min(variable.firstUse, node.start)
+        else if (!globals.has(node.name)) {
+          references.push(program.resolve(node) ?? refuse(node, `${node.name} is not a constant of src/raft`))
+        } else if (["Math", "Object", "JSON"].includes(node.name)) refuse(node, `${node.name} is used as a value`)
+        return
+      }
+      case "ArrowFunctionExpression": {
+        if (node.async) refuse(node, "an async function is not supported")
+        const start: Place = { ...place, owner: node, loop: undefined }
+        const inner = node.params.reduce((outer, param) => declare(outer, param, param, "constant"), start)
+        return all([...node.params.flatMap((p) => p.type === "AssignmentPattern" ? [p.right] : []), node.body], inner)
+      }
+      case "BlockStatement":
+        return all(node.body, inside(place, node.body))
+      case "SwitchStatement":
+        visit(node.discriminant, place)
+        return all(node.cases.flatMap(childrenOf), inside(place, node.cases.flatMap(({ consequent }) => consequent)))
+      case "WhileStatement":
+      case "ForStatement":
+      case "ForOfStatement": {
+        if (node.type === "ForOfStatement" && (node.await || node.left.type !== "VariableDeclaration")) {
+          refuse(node, "this form of loop is not supported")
+        }
+        const head = childrenOf(node).filter((child) => child !== node.body)
+        return all(childrenOf(node), { ...inside(place, head), loop: place.loop ?? node })
+      }
+      case "VariableDeclaration":
+        return all(node.declarations.flatMap(({ init }) => init ?? []))
+      case "AssignmentExpression":
+        visit(node.right, place)
+        return assign(node.left, node, place)
+      case "UpdateExpression":
+        return assign(node.argument, node, place)
+      case "UnaryExpression":
+        if (node.operator === "delete") refuse(node, "delete changes a value in place")
+        return visit(node.argument, place)
+      case "CallExpression":
+        return call(node, place)
+      case "MemberExpression": {
+        const { computed, object, property } = node
+        const isText = property.type === "TemplateLiteral"
+          || ("value" in property && typeof property.value === "string")
+        if (computed ? isText : forbidden.has(nameOf(property) ?? "")) refuse(node, "this property may not be read")
+        return all(computed ? [object, property] : [object])
+      }
+      case "Property": {
+        const name = node.computed ? "" : nameOf(node.key)
+        if (node.kind !== "init" || node.method || name === undefined || forbidden.has(name) || reading.has(name)) {
+          refuse(node, "an object may have only plain fields")
+        }
+        return all(node.computed ? [node.key, node.value] : [node.value])
+      }
+      default:
+        return harmless.has(node.type) ? all(childrenOf(node)) : refuse(node, `${node.type} is not supported`)
+    }
+  }
+
+  visit(definition.value, { variables: new Map(), owner: undefined, loop: undefined })
+  for (const { end, node, variable } of fillings) {
+    if (variable.firstUse < end) refuse(node, "this changes a value in place that is in use already")
+  }
+  return references
+}
+
+/** Checks all that `roots` and the modules' initializers reach. Returns the references of each of these definitions. */
+export const checkPurity = (
+  program: Program,
+  roots: Iterable<Definition>
+): ReadonlyMap<Definition, ReadonlyArray<Definition>> => {
+  const references = new Map<Definition, ReadonlyArray<Definition>>()
+  const reach = (definition: Definition, callers: ReadonlyArray<Definition>): void => {
+    if (callers.includes(definition)) refuse(definition.value, `${definition.id} is recursive`)
+    if (references.has(definition)) return
+    references.set(definition, check(program, definition))
+    for (const used of references.get(definition)!) reach(used, [...callers, definition])
+  }
+  const initialized = [...program.definitions.values()].filter(({ value }) => value.type !== "ArrowFunctionExpression")
+  for (const definition of [...roots, ...initialized]) reach(definition, [])
+  return references
+}

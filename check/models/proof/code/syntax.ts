@@ -1,0 +1,67 @@
+/** Parses TypeScript, and refuses a piece of it with its file and line. */
+import { tsPlugin } from "@sveltejs/acorn-typescript"
+import { Parser } from "acorn"
+import type { AnyNode, Node } from "acorn"
+import { Untranslatable } from "../tla/index.ts"
+import type { Place } from "../tla/index.ts"
+
+export type { AnyNode }
+export type NodeOf<Type extends AnyNode["type"]> = Extract<AnyNode, { type: Type }>
+
+export const placeOf = ({ loc }: Node): Place => ({ file: loc?.source ?? "", line: loc?.start.line ?? 1 })
+
+export function refuse(node: Node, reason: string): never {
+  const { file, line } = placeOf(node)
+  throw new Untranslatable(file, line, reason)
+}
+
+const isNode = (value: unknown): value is AnyNode =>
+  typeof value === "object" && value !== null && "type" in value && "start" in value
+
+export const childrenOf = (node: Node): Array<AnyNode> => Object.values(node).flat().filter(isNode)
+
+const annotations = new Set(["typeAnnotation", "typeParameters", "typeArguments", "returnType"])
+
+const isType = (node: Node): boolean =>
+  /^TS(Interface|TypeAlias)Declaration$/.test(node.type)
+  || ("importKind" in node && node.importKind === "type")
+  || ("exportKind" in node && node.exportKind === "type")
+
+/** The tree without types. Syntax of TypeScript that has an effect at run time, such as `enum`, remains. */
+const withoutTypes = (value: unknown): unknown => {
+  if (Array.isArray(value)) return value.filter((item) => !(isNode(item) && isType(item))).map(withoutTypes)
+  if (!isNode(value)) return value
+  if (/^TS(As|Satisfies|NonNull)Expression$/.test(value.type) && "expression" in value) {
+    return withoutTypes(value.expression)
+  }
+  const fields = Object.entries(value).filter(([name]) => !annotations.has(name))
+  return Object.fromEntries(fields.map(([name, field]) => [name, withoutTypes(field)]))
+}
+
+const parser = Parser.extend(tsPlugin())
+
+/** The statements of a module, without types. */
+export const parse = (file: string, text: string): ReadonlyArray<AnyNode> => {
+  try {
+    const { body } = parser.parse(text, { sourceType: "module", ecmaVersion: 2024, locations: true, sourceFile: file })
+    return withoutTypes(body) as Array<AnyNode>
+  } catch (error) {
+    const { loc, message } = error as SyntaxError & { readonly loc?: { readonly line: number } }
+    throw new Untranslatable(file, loc?.line ?? 1, message.replace(/ \(\d+:\d+\)$/, ""))
+  }
+}
+
+/** The name of a variable; `undefined` for any other node. */
+export const nameOf = (node: AnyNode | null | undefined): string | undefined =>
+  node?.type === "Identifier" ? node.name : undefined
+
+/** `object.name`, taken apart. */
+export const propertyIn = (node: AnyNode): { readonly object: AnyNode; readonly name: string } | undefined =>
+  node.type === "MemberExpression" && !node.computed && node.property.type === "Identifier"
+    ? { object: node.object, name: node.property.name }
+    : undefined
+
+export const isLiteral = (node: AnyNode, value: unknown): boolean => node.type === "Literal" && node.value === value
+
+export const statementsOf = (node: AnyNode): ReadonlyArray<AnyNode> =>
+  node.type === "BlockStatement" ? node.body : [node]
