@@ -4,8 +4,8 @@
  */
 import { createHash } from "node:crypto"
 import { readFileSync } from "node:fs"
-import { stripTypeScriptTypes } from "node:module"
 import { gzipSync } from "node:zlib"
+import { withoutTypes } from "../support/withoutTypes.ts"
 import type { Picture } from "./Picture.ts"
 
 /** The script's modules, each after those that it imports. */
@@ -39,19 +39,7 @@ const escaped = (text: string) => text.replaceAll(/[&<>"']/g, (c) => entities[c]
  * for different things.
  */
 const code = (): string =>
-  modules.map((name) => withoutTypes(source(`${name}${extension}`)))
+  modules.map((name) => extension === ".js" ? source(`${name}.js`) : withoutTypes(source(`${name}.ts`)))
     .join("\n")
     .replaceAll(/^import .*$/gm, "")
     .replaceAll(/^export (?=const|class|function)/gm, "")
-
-const withoutTypes = (text: string): string => {
-  if (extension === ".js") return text
-  // Node strips types from every file it loads, but warns that the function for it is experimental.
-  const { emitWarning } = process
-  process.emitWarning = () => {}
-  try {
-    return stripTypeScriptTypes(text)
-  } finally {
-    process.emitWarning = emitWarning
-  }
-}

@@ -1,0 +1,107 @@
+/**
+ * The values of src/raft as values of the specification. Nothing here calls src/raft, whose functions are under test. Places
+ * are dropped, and settings are a constant; an absent round is 0, and an absent flag is false.
+ */
+import type { Message, Step } from "../../../../src/raft/Message.ts"
+import type { Configuration, Entry, Log, Named, Server, ServerId, Settings } from "../../../../src/raft/Server.ts"
+import type { Operator } from "./operators.ts"
+import { EvaluationError, FunctionValue, setOfDistinct, SetValue, tableOf } from "./values.ts"
+import type { RecordValue } from "./values.ts"
+
+/** The code changes no value in place, so each is converted once. */
+const cached = <A extends object, B>(convert: (a: A) => B): (a: A) => B => {
+  const known = new WeakMap<A, B>()
+  return (a) => {
+    let b = known.get(a)
+    if (b === undefined) known.set(a, b = convert(a))
+    return b
+  }
+}
+
+/** The code counts and compares such lists, so only a sorted list without repetitions is a set. */
+export const idsValue = (ids: ReadonlyArray<ServerId>): SetValue => {
+  if (ids.every((id, n) => n === 0 || ids[n - 1]! < id)) return setOfDistinct(ids)
+  throw new EvaluationError(`the list ${JSON.stringify(ids)} is not sorted, or repeats a server`)
+}
+
+export const configurationValue = ({ learners, voters }: Configuration): RecordValue => ({
+  voters: voters.map(idsValue),
+  learners: idsValue(learners)
+})
+
+/** The configuration of a snapshot or a message. */
+export const namedValue = ({ configuration, members }: Named): RecordValue =>
+  configurationValue(configuration ?? { voters: [members], learners: [] })
+
+export const entryValue = cached(({ term, type, value }: Entry): RecordValue => ({
+  term,
+  type,
+  value: type === "configuration" ? configurationValue(JSON.parse(value) as Configuration) : value
+}))
+
+const pageValue = cached((page: ReadonlyArray<Entry>) => page.map(entryValue))
+
+export const logValue = cached(({ lastIncludedIndex, lastIncludedTerm, pages }: Log): RecordValue => ({
+  lastIncludedIndex,
+  lastIncludedTerm,
+  entries: ([] as ReadonlyArray<RecordValue>).concat(...pages.map(pageValue))
+}))
+
+export const serverValue = cached((s: Server): RecordValue => ({
+  id: s.id,
+  members: idsValue(s.members),
+  currentTerm: s.currentTerm,
+  votedFor: s.votedFor,
+  log: logValue(s.log),
+  snapshot: { configuration: namedValue(s.snapshot), data: s.snapshot.data },
+  role: s.role,
+  votesGranted: idsValue(s.votesGranted),
+  commitIndex: s.commitIndex,
+  lastApplied: s.lastApplied,
+  leaderContact: s.leaderContact,
+  partial: { ...s.partial },
+  nextIndex: tableOf(s.nextIndex),
+  matchIndex: tableOf(s.matchIndex),
+  pipelined: idsValue(s.pipelined),
+  snapshotOffset: tableOf(s.snapshotOffset),
+  recentActive: idsValue(s.recentActive),
+  round: s.round,
+  answered: tableOf(s.answered),
+  handedOver: s.handedOver
+}))
+
+export const messageValue = cached((m: Message): RecordValue => {
+  switch (m.type) {
+    case "RequestVoteRequest":
+      return { transfer: false, ...m }
+    case "AppendEntriesRequest":
+      return { round: 0, ...m, entries: m.entries.map(entryValue) }
+    case "InstallSnapshotRequest": {
+      const { members: _, ...fields } = m
+      return { round: 0, ...fields, configuration: namedValue(m) }
+    }
+    case "AppendEntriesResponse":
+    case "InstallSnapshotResponse":
+      return { round: 0, ...m }
+    default:
+      return { ...m }
+  }
+})
+
+export const stepValue = ({ resetElectionTimer, sends, server }: Step): RecordValue => ({
+  server: serverValue(server),
+  sends: setOfDistinct(sends.map(messageValue)),
+  resetElectionTimer
+})
+
+const strings = new SetValue(() => [], (value) => typeof value === "string")
+const bytes = new FunctionValue([strings], ([value]) => (value as string).length)
+
+/** The constants of spec/Server.tla, for an evaluator. */
+export const settingsConstants = (settings: () => Settings): Readonly<Record<string, Operator>> => ({
+  Nil: () => null,
+  Bytes: () => bytes,
+  Settings: () => settingsValue(settings())
+})
+
+const settingsValue = cached((settings: Settings): RecordValue => ({ lease: 0, ...settings }))
