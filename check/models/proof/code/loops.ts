@@ -100,7 +100,9 @@ export const gatheringLoop = (node: NodeOf<"ForOfStatement">, context: Context):
       if (statement.kind !== "const" || statement.declarations.length > 1 || name === undefined || !init) {
         refuse(statement, "a declaration in a loop must be of one constant")
       }
-      if (name === variable || context.locals.has(name)) refuse(statement, `${name} hides another variable`)
+      if (name === variable || context.locals.has(name) || context.reader.program.resolve(id)) {
+        refuse(statement, `${name} hides another variable`)
+      }
       at = (j) => withLocal(here(j), name, once(() => read(init, here(j))))
     } else if (statement.type === "IfStatement" && !statement.alternate) {
       const chosen = filter(servers, (j) => booleanAt(statement.test, here(j)))

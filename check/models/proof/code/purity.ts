@@ -4,17 +4,19 @@
  *
  * A function may change only its own variables: it may assign a `let` that no inner function sees, and it may fill a
  * new array or object. It may use that array or object in no other way before the last change, so no alias exists.
+ * Outside the trusted functions, each change must be a statement of its own: the reader skips unused expressions.
  */
 import { globals } from "./Program.ts"
 import type { Definition, Program } from "./Program.ts"
 import { childrenOf, nameOf, propertyIn, refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
+import { trustedAs } from "./trusted.ts"
 
 /** Syntax without an effect of its own. */
 const harmless = new Set([
   "Literal", "TemplateLiteral", "TemplateElement", "ArrayExpression", "ObjectExpression", "SpreadElement",
   "BinaryExpression", "LogicalExpression", "ConditionalExpression", "ChainExpression", "NewExpression",
-  "ExpressionStatement", "IfStatement", "ReturnStatement", "ThrowStatement"
+  "IfStatement", "ReturnStatement", "ThrowStatement"
 ])
 const globalFunctions =
   new Set(["Math.min", "Math.max", "Math.floor", "Object.keys", "Object.fromEntries", "JSON.stringify", "JSON.parse"])
@@ -49,6 +51,12 @@ const isNew = (node: AnyNode | null | undefined): boolean =>
   node?.type === "ArrayExpression" || node?.type === "ObjectExpression"
   || (node?.type === "CallExpression" && copying.has(propertyIn(node.callee)?.name ?? ""))
 
+/** A name that is not forbidden, or an expression in brackets that does not spell a name. */
+const isPlainKey = (key: AnyNode, computed: boolean): boolean =>
+  computed
+    ? key.type !== "TemplateLiteral" && !(key.type === "Literal" && typeof key.value === "string")
+    : key.type === "Identifier" && !forbidden.has(key.name)
+
 /** The variables that a parameter or a declaration introduces. */
 const boundBy = (pattern: AnyNode | null): Array<NodeOf<"Identifier">> => {
   if (pattern?.type === "Identifier") return [pattern]
@@ -65,6 +73,8 @@ const plain = (node: AnyNode): Array<NodeOf<"Identifier">> =>
 const check = (program: Program, definition: Definition): ReadonlyArray<Definition> => {
   const references: Array<Definition> = []
   const fillings: Array<{ readonly node: AnyNode; readonly variable: Variable; readonly end: number }> = []
+  /** The expressions that stand as statements. */
+  const standalone = new Set<AnyNode | null | undefined>()
 
   const declare = (place: Place, pattern: AnyNode, declarator: AnyNode, kind: Variable["kind"]): Place => {
     const variables = new Map(place.variables)
@@ -99,11 +109,16 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
     return variable
   }
 
+  const mustStandAlone = (node: AnyNode): void => {
+    if (!standalone.has(node) && !trustedAs(definition.id)) refuse(node, "a change must be a statement of its own")
+  }
+
   const fill = (target: AnyNode, node: AnyNode, place: Place): void => {
     const variable = variableAt(target, place)
     if (variable?.kind !== "new" || variable.owner !== place.owner) {
       refuse(node, "this changes a value in place that the function has not created")
     }
+    mustStandAlone(node)
     fillings.push({ node, variable, end: (place.loop ?? node).end })
   }
 
@@ -112,6 +127,7 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
       fill(target.object, node, place)
       if (target.computed) visit(target.property, place)
     } else if (variableAt(target, place)?.kind !== "let") refuse(node, "only a local `let` may be assigned")
+    mustStandAlone(node)
   }
 
   const call = (node: NodeOf<"CallExpression">, place: Place): void => {
@@ -162,9 +178,13 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
         if (node.type === "ForOfStatement" && (node.await || node.left.type !== "VariableDeclaration")) {
           refuse(node, "this form of loop is not supported")
         }
+        if (node.type === "ForStatement") standalone.add(node.update)
         const head = childrenOf(node).filter((child) => child !== node.body)
         return all(childrenOf(node), { ...inside(place, head), loop: place.loop ?? node })
       }
+      case "ExpressionStatement":
+        standalone.add(node.expression)
+        return visit(node.expression, place)
       case "VariableDeclaration":
         return all(node.declarations.flatMap(({ init }) => init ?? []))
       case "AssignmentExpression":
@@ -179,14 +199,12 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
         return call(node, place)
       case "MemberExpression": {
         const { computed, object, property } = node
-        const isText = property.type === "TemplateLiteral"
-          || ("value" in property && typeof property.value === "string")
-        if (computed ? isText : forbidden.has(nameOf(property) ?? "")) refuse(node, "this property may not be read")
+        if (!isPlainKey(property, computed)) refuse(node, "this property may not be read")
         return all(computed ? [object, property] : [object])
       }
       case "Property": {
-        const name = node.computed ? "" : nameOf(node.key)
-        if (node.kind !== "init" || node.method || name === undefined || forbidden.has(name) || reading.has(name)) {
+        const imitatesMethod = !node.computed && reading.has(nameOf(node.key) ?? "")
+        if (node.kind !== "init" || node.method || imitatesMethod || !isPlainKey(node.key, node.computed)) {
           refuse(node, "an object may have only plain fields")
         }
         return all(node.computed ? [node.key, node.value] : [node.value])

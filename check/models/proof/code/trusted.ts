@@ -41,3 +41,7 @@ export const trustedFunctions: ReadonlyArray<TrustedFunction> = [
   trusted("Membership.same", "dbde8a179fee", "It compares sorted arrays as text.", "a = b"),
   trusted("Membership.placed", "6dd797d71efe", "It adds places, which the specification lacks.", "configuration")
 ]
+
+/** The entry for a definition such as `Server.compact`, if it is trusted. */
+export const trustedAs = (id: string): TrustedFunction | undefined =>
+  trustedFunctions.find(({ module, name }) => `${module}.${name}` === id)

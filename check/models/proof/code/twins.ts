@@ -6,12 +6,10 @@ import { toSet } from "./lists.ts"
 import type { Definition } from "./Program.ts"
 import { refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
-import { trustedFunctions } from "./trusted.ts"
+import { trustedAs } from "./trusted.ts"
 import type { TrustedFunction } from "./trusted.ts"
 import { Callable, toTerm, toValue, Unsorted } from "./values.ts"
 import type { Lazy, Reader } from "./values.ts"
-
-const byId = new Map(trustedFunctions.map((entry) => [`${entry.module}.${entry.name}`, entry]))
 
 /** Comments, types and layout have no part in a digest. */
 const layout = new Set(["start", "end", "loc", "range", "raw", "extra"])
@@ -19,10 +17,10 @@ const layout = new Set(["start", "end", "loc", "range", "raw", "extra"])
 /** Refuses a trusted function that has changed, or that calls a function that has. */
 export const checkDigests = (references: ReadonlyMap<Definition, ReadonlyArray<Definition>>): void => {
   for (const definition of references.keys()) {
-    const entry = byId.get(definition.id)
+    const entry = trustedAs(definition.id)
     if (entry === undefined) continue
     const reached = new Set([definition])
-    for (const caller of reached) for (const used of references.get(caller)!) if (!byId.has(used.id)) reached.add(used)
+    for (const caller of reached) for (const used of references.get(caller)!) if (!trustedAs(used.id)) reached.add(used)
     const parts = [...reached].map((part) => [part.value, references.get(part)!.map(({ id }) => id)])
     const text = JSON.stringify(parts, (key, value: unknown) =>
       layout.has(key) ? undefined : typeof value === "bigint" ? `${value}n` : value)
@@ -64,6 +62,6 @@ const callTwin = ({ name }: TrustedFunction, args: ReadonlyArray<Lazy>, site: An
 
 /** The twin of a trusted function; `undefined` for any other definition. */
 export const twinOf = ({ id }: Definition, reader: Reader): Callable | undefined => {
-  const entry = byId.get(id)
+  const entry = trustedAs(id)
   return entry && new Callable(Infinity, (args, _, site) => callTwin(entry, args, site, reader))
 }
