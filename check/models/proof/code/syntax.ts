@@ -40,11 +40,18 @@ const withoutTypes = (value: unknown): unknown => {
 
 const parser = Parser.extend(tsPlugin())
 
+/** The last tree of each file. A mutant changes one file, so the others are parsed once. */
+const parsed = new Map<string, { readonly text: string; readonly statements: ReadonlyArray<AnyNode> }>()
+
 /** The statements of a module, without types. */
 export const parse = (file: string, text: string): ReadonlyArray<AnyNode> => {
+  const known = parsed.get(file)
+  if (known?.text === text) return known.statements
   try {
     const { body } = parser.parse(text, { sourceType: "module", ecmaVersion: 2024, locations: true, sourceFile: file })
-    return withoutTypes(body) as Array<AnyNode>
+    const statements = withoutTypes(body) as Array<AnyNode>
+    parsed.set(file, { text, statements })
+    return statements
   } catch (error) {
     const { loc, message } = error as SyntaxError & { readonly loc?: { readonly line: number } }
     throw new Untranslatable(file, loc?.line ?? 1, message.replace(/ \(\d+:\d+\)$/, ""))
