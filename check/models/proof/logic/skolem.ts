@@ -1,4 +1,4 @@
-/** Skolem symbols: names for values that are known to exist. A query asserts the definition of each one that it uses. */
+/** Skolem symbols: names for values that are known to exist. A query asserts the definitions of its symbols. */
 import { refuse } from "../tla/index.ts"
 import { bind, forall, renamed } from "./quantifiers.ts"
 import { hashOfText, mixed, namedVariable, symbol, TRUE } from "./Term.ts"

@@ -8,12 +8,12 @@ import { apply, tuple } from "./functions.ts"
 import { choose } from "./merge.ts"
 import { except, field, record } from "./records.ts"
 import { asArgument, asSet, extreme, filter } from "./sets.ts"
-import { checkStandardNames, standard } from "./standard.ts"
-import { asFormula, asFunction, asNumber, cases, isTerm, once } from "./Value.ts"
+import { checkStandardNames, standard, standardNames } from "./standard.ts"
+import { asFormula, asFunction, asNumber, cases, checkArity, isTerm, once } from "./Value.ts"
 import type { Operator, Scope, Value } from "./Value.ts"
 
-/** The most unfoldings of one definition inside each other. Recursion on unknown values exceeds any limit. */
-const deepestRecursion = 40
+/** Recursion on unknown values never reaches its base case. */
+const isStackOverflow = (error: unknown): boolean => error instanceof RangeError && error.message.includes("call stack")
 
 const isFormula = (v: Value): v is Term => isTerm(v) && v.sort === "Bool"
 const isNumeral = (node: Node | undefined, n: number): boolean => node?.t === "number" && node.value === n
@@ -40,7 +40,6 @@ export class Evaluator {
   readonly given: Record<string, Operator>
   /** Whether the formula of a definition is labelled with its name. */
   readonly isNamed: (name: string) => boolean
-  readonly #depths = new Map<Node, number>()
 
   constructor(modules: Modules, given: Scope = {}, isNamed: (name: string) => boolean = () => false) {
     checkStandardNames(modules)
@@ -67,15 +66,8 @@ export class Evaluator {
   /** The operator that evaluates the body of a definition, even if `given` replaces that definition. */
   unfolded({ params, body }: Pick<Definition, "params" | "body">, scope: Scope = {}): Operator {
     return (...args) => {
-      if (args.length !== params.length) refuse(`expected ${params.length} arguments, found ${args.length}`)
-      const depth = this.#depths.get(body) ?? 0
-      if (depth === deepestRecursion) refuse(`the recursion is deeper than ${deepestRecursion} calls`)
-      this.#depths.set(body, depth + 1)
-      try {
-        return this.value(body, { ...scope, ...Object.fromEntries(params.map((name, n) => [name, args[n]!])) })
-      } finally {
-        this.#depths.set(body, depth)
-      }
+      checkArity(params.length, args)
+      return this.value(body, { ...scope, ...Object.fromEntries(params.map((name, n) => [name, args[n]!])) })
     }
   }
 
@@ -92,6 +84,7 @@ export class Evaluator {
     try {
       return this.#value(node, scope)
     } catch (error) {
+      if (isStackOverflow(error)) refuse("the recursion does not end", node)
       throw withPlace(error, node)
     }
   }
@@ -123,7 +116,9 @@ export class Evaluator {
 
   #call(node: NodeOf<"call">, scope: Scope): Value {
     const majority = node.name === ">" && !Object.hasOwn(scope, "Cardinality") ? majorityOperands(node) : undefined
-    const operator = majority ? this.operator("Majority", {}) : this.operator(node.name, scope)
+    const operator = majority
+      ? this.given["Majority"] ?? refuse("no operator Majority is given")
+      : this.operator(node.name, scope)
     return operator(...(majority ?? node.args).map((arg) => this.#argument(arg, scope)))
   }
 
@@ -136,6 +131,7 @@ export class Evaluator {
   }
 
   #define(definition: Definition, scope: Scope): Scope {
+    if (standardNames.has(definition.name)) refuse(`LET redefines ${definition.name}`)
     const operator = this.unfolded(definition, scope)
     return { ...scope, [definition.name]: definition.params.length > 0 ? operator : constant(once(operator)) }
   }

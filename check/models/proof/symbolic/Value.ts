@@ -77,6 +77,10 @@ export const kindOf = (v: Value): string =>
   isTerm(v) ? v.sort : isSequence(v) ? "a sequence" : isEither(v) ? "a value of varying shape" : `a ${v.kind}`
 export const mismatch = (expected: string, v: Value): never => refuse(`expected ${expected}, found ${kindOf(v)}`)
 
+export const checkArity = (expected: number, { length }: readonly unknown[]): void => {
+  if (length !== expected) refuse(`expected ${expected} argument${expected === 1 ? "" : "s"}, found ${length}`)
+}
+
 export const asTerm = (v: Value, sort?: string): Term =>
   isTerm(v) ? ofSort(sort ?? v.sort, v) : mismatch(sort ?? "a simple value", v)
 export const asFormula = (v: Value): Term => asTerm(v, "Bool")

@@ -5,7 +5,7 @@ import { refuse } from "../tla/index.ts"
 import { sequence } from "./collections.ts"
 import { merge } from "./merge.ts"
 import { unlessGuaranteed } from "./sets.ts"
-import { asFunction, asSequence, asTerm, isTerm, mapFields } from "./Value.ts"
+import { asFunction, asSequence, asTerm, checkArity, isTerm, mapFields } from "./Value.ts"
 import type { Sequence, Sets, Value } from "./Value.ts"
 
 export const tuple = (items: readonly Value[]): Sequence => {
@@ -18,8 +18,8 @@ export const tuple = (items: readonly Value[]): Sequence => {
 
 const unconstrainedSet = (set: Sets, key: readonly Term[]): Sets => ({
   kind: "set",
-  all: (holds) => some("undefined", "Bool", [...key, set.all(holds)]),
-  has: (x) => some("undefined", "Bool", [...key, set.has(x), ...isTerm(x) ? [x] : []]),
+  all: (holds) => some("undefinedAll", "Bool", [...key, set.all(holds)]),
+  has: (x) => some("undefinedHas", "Bool", [...key, set.has(x), ...isTerm(x) ? [x] : []]),
   infinite: true
 })
 
@@ -29,7 +29,8 @@ const unconstrained = (v: Value, key: readonly Term[]): Value => {
   switch (v.kind) {
     case "record": return mapFields(v.fields, (field, name) => unconstrained(field(), [...key, word(name)]))
     case "set": return unconstrainedSet(v, key)
-    case "either": return merge(some("undefined", "Bool", [...key, v.c]), unconstrained(v.a, key), unconstrained(v.b, key))
+    case "either":
+      return merge(some("undefined", "Bool", [...key, v.c]), unconstrained(v.a, key), unconstrained(v.b, key))
     case "function": {
       const at = (...args: Term[]): Value => unconstrained(v.at(...args), [...key, ...args])
       if (v.length === undefined) return { kind: "function", domain: v.domain.map((s) => unconstrainedSet(s, key)), at }
@@ -41,7 +42,7 @@ const unconstrained = (v: Value, key: readonly Term[]): Value => {
 /** `f[args]`. Outside the domain the result is unconstrained, so a proof must show that its indexes are in range. */
 export const apply = (value: Value, args: readonly Term[]): Value => {
   const f = asFunction(value)
-  if (args.length !== f.domain.length) refuse(`the function takes ${f.domain.length} arguments, not ${args.length}`)
+  checkArity(f.domain.length, args)
   // The empty sequence has no sort of elements. Any use other than as an entry is refused.
   if (f.most === 0) return some("undefined", "Entry", args)
   if (f.unknown) return f.at(...args.map((x, n) => asTerm(x, f.domain[n]!.sort)))

@@ -7,8 +7,8 @@ import { apply } from "./functions.ts"
 import { merge } from "./merge.ts"
 import { asGroup } from "./sets.ts"
 import {
-  asEntryValue, asFunction, asNumber, asRecord, asSequence, asTerm, isEither, isRecord, isTerm, kindOf, mapFields, once,
-  shapeOf
+  asEntryValue, asFunction, asNumber, asRecord, asSequence, asTerm, checkArity, isEither, isRecord, isTerm, kindOf,
+  mapFields, once, shapeOf
 } from "./Value.ts"
 import type { Rec, Value } from "./Value.ts"
 
@@ -19,7 +19,8 @@ const isOneOrTwo = (t: Term): boolean =>
 const configuration = (groups: Value, learners: Value): Term => {
   const { at, length } = asSequence(groups)
   if (!isOneOrTwo(length)) refuse("a configuration must have one or two groups of voters")
-  return builtIn("configuration", [eq(length, number(2)), ...[at(number(1)), at(length), learners].map(asGroup)], "Value")
+  const joint = eq(length, number(2))
+  return builtIn("configuration", [joint, ...[at(number(1)), at(length), learners].map(asGroup)], "Value")
 }
 
 export const record = (fields: Rec["fields"]): Value => {
@@ -75,7 +76,7 @@ export const except = (
     return { kind: "record", fields: { ...fields, [step]: once(() => replaced(fields[step]!)) } }
   }
   const f = asFunction(v)
-  if (step.length !== f.domain.length) refuse(`the function takes ${f.domain.length} arguments, not ${step.length}`)
+  checkArity(f.domain.length, step)
   const changed = once(() => replaced(() => apply(f, step)))
   const at = (...args: Term[]): Value => merge(and(...args.map((x, n) => eq(x, step[n]!))), changed(), f.at(...args))
   return { ...f, unknown: false, at }

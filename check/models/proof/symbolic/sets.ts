@@ -24,7 +24,7 @@ const guarded = (x: Term, guard: Term, body: () => Term): Term => {
   }
 }
 
-/** The terms of a sort that satisfy a predicate. */
+/** The terms of a sort that satisfy a predicate. Pass `infinite` unless finitely many do. */
 export const setWhere = (sort: string, has: (x: Term) => Term, more: Partial<Sets> = {}): Sets => ({
   kind: "set",
   sort,
@@ -74,5 +74,6 @@ export const extreme = (name: "Max" | "Min", set: Sets): Term => {
   if (set.items?.length) return set.items.map(asNumber).reduce((x, y) => ite(beats(x, y), x, y))
   if (set.infinite) refuse(`${name} of a set that may be infinite`)
   const key = set.all((y) => symbol("of", [asNumber(y)], "Bool"))
-  return some(name, "Int", [key], (x) => and(or(set.has(x), set.all(() => FALSE)), set.all((y) => beats(x, asNumber(y)))))
+  const isExtreme = (x: Term): Term => and(or(set.has(x), set.all(() => FALSE)), set.all((y) => beats(x, asNumber(y))))
+  return some(name, "Int", [key], isExtreme)
 }

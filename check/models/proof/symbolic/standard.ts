@@ -7,12 +7,14 @@ import { setBy, setOf } from "./collections.ts"
 import { equal } from "./equal.ts"
 import { concat, subSeq, tuple } from "./functions.ts"
 import { asSet, exists, extreme, filter, range, setWhere, union } from "./sets.ts"
-import { asFormula, asFunction, asNumber, asSequence, provided } from "./Value.ts"
+import { asFormula, asFunction, asNumber, asSequence, checkArity, provided } from "./Value.ts"
 import type { Operator, Scope, Sets, Value } from "./Value.ts"
 
 /** An operator that evaluates all its arguments. Their number is the number of parameters of `f`. */
-const strict = (f: (...args: Value[]) => Value): Operator => (...args) =>
-  args.length === f.length ? f(...args.map((arg) => arg())) : refuse(`expected ${f.length} arguments, found ${args.length}`)
+const strict = (f: (...args: Value[]) => Value): Operator => (...args) => {
+  checkArity(f.length, args)
+  return f(...args.map((arg) => arg()))
+}
 
 const onNumbers = (f: (a: Term, b: Term) => Value): Operator => strict((a, b) => f(asNumber(a), asNumber(b)))
 const onSets = (f: (a: Sets, b: Sets) => Value): Operator => strict((a, b) => f(asSet(a), asSet(b)))
@@ -24,8 +26,8 @@ const shortCircuit = (connective: typeof and, decisive: Term): Operator => (a, b
 }
 
 const product = (a: Term, b: Term): Term => {
-  const factor = valueOf(a)
-  return factor !== undefined ? sum([[factor, b]]) : sum([[valueOf(b) ?? refuse("a product needs a constant factor"), a]])
+  const [factor, term] = valueOf(a) === undefined ? [valueOf(b), a] : [valueOf(a), b]
+  return sum([[factor ?? refuse("a product needs a constant factor"), term]])
 }
 
 const unionOfAll = (sets: Sets): Sets => setBy(
@@ -85,9 +87,12 @@ const expectedDefinitions = new Map([
   ["Min", "Min ( S ) == CHOOSE x \\in S : \\A y \\in S : x <= y"]
 ])
 
+/** `Cardinality` is translated only as a part of a majority. */
+export const standardNames: ReadonlySet<string> = new Set([...Object.keys(standard), "Cardinality"])
+
 /** Refuses modules that give a built-in operator another meaning. */
 export const checkStandardNames = (modules: Modules): void => {
-  for (const name of [...Object.keys(standard), "Cardinality"]) {
+  for (const name of standardNames) {
     const place = modules.placeOf(name)
     if (place !== undefined && modules.text(name) !== expectedDefinitions.get(name)) {
       refuse(`${name} differs from the translator's built-in definition`, place)

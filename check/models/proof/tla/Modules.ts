@@ -22,8 +22,8 @@ const bodyOf = (text: string, file: string): Token[] => {
   const header = /-{4,} *MODULE +\w+ *-{4,}/.exec(text)
   const tokens = tokensOf(text, file, header === null ? 0 : header.index + header[0].length)
   const last = tokens.at(-1)
-  if (header !== null && !last?.text.startsWith("====")) refuse("the module has no end", { file, line: last?.line ?? 1 })
-  return tokens
+  if (header === null || last?.text.startsWith("====")) return tokens
+  return refuse("the module has no end", { file, line: last?.line ?? 1 })
 }
 
 const unitsOf = (text: string, file: string): Unit[] => {
@@ -45,8 +45,10 @@ const definedBy = (unit: Unit): string => {
 }
 
 /** The constants and variables that a declaration introduces. */
-const declaredBy = ({ tokens: [keyword, ...rest] }: Unit): string[] =>
-  /^(CONSTANT|VARIABLE)/.test(keyword!.text) ? rest.map(({ text }) => text).filter((t) => isName(t) || infix.has(t)) : []
+const declaredBy = ({ tokens: [keyword, ...rest] }: Unit): string[] => {
+  if (!/^(CONSTANT|VARIABLE)/.test(keyword!.text)) return []
+  return rest.map(({ text }) => text).filter((text) => isName(text) || infix.has(text))
+}
 
 export class Modules {
   readonly #units = new Map<string, Unit>()

@@ -109,17 +109,22 @@ class Parser {
     const place = this.#place()
     const c = this.#closed(this.expression(), "->")
     const a = this.expression()
-    if (!this.#eat("[]")) return { ...place, t: "if", c, a, b: { ...place, t: "call", name: "no case applies", args: [] } }
-    if (!this.#eat("OTHER")) return { ...place, t: "if", c, a, b: this.#arms() }
+    return { ...place, t: "if", c, a, b: this.#remainingArms(place) }
+  }
+
+  #remainingArms(place: Place): Node {
+    if (!this.#eat("[]")) return { ...place, t: "call", name: "no case applies", args: [] }
+    if (!this.#eat("OTHER")) return this.#arms()
     this.#need("->")
-    return { ...place, t: "if", c, a, b: this.expression() }
+    return this.expression()
   }
 
   #inBraces(): Expression {
     if (this.#peek() === "}") return { t: "set", items: [] }
     if (this.#beginsBinder()) return { t: "filter", bound: this.#closed(this.#binders(), ":"), body: this.expression() }
     const items = this.#list(() => this.expression())
-    return items.length === 1 && this.#eat(":") ? { t: "map", bound: this.#binders(), body: items[0]! } : { t: "set", items }
+    if (items.length === 1 && this.#eat(":")) return { t: "map", bound: this.#binders(), body: items[0]! }
+    return { t: "set", items }
   }
 
   #inBrackets(): Expression {

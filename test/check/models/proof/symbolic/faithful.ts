@@ -92,17 +92,21 @@ const converter = () => {
     ...special
   })
   const configuration = (c) => record({ voters: () => tuple(c.voters.map(ids)), learners: () => ids(c.learners) })
-  const entry = (e) => fields(e, e.type === "configuration" ? { value: () => configuration(raft.configurationIn(e)) } : {})
+  const entry = (e) =>
+    fields(e, e.type === "configuration" ? { value: () => configuration(raft.configurationIn(e)) } : {})
   const server = ({ log, partial, snapshot, ...rest }) => fields(rest, {
     log: () => fields({
       lastIncludedIndex: log.lastIncludedIndex, lastIncludedTerm: log.lastIncludedTerm, entries: log.pages.flat()
     }),
     partial: () => fields(partial),
-    snapshot: () => fields({ data: snapshot.data }, { configuration: () => configuration(raft.configurationOf(snapshot)) })
+    snapshot: () =>
+      fields({ data: snapshot.data }, { configuration: () => configuration(raft.configurationOf(snapshot)) })
   })
   // The code omits a flag that is false and a round that is 0.
+  const omitted = (type) =>
+    type === "RequestVoteRequest" ? { transfer: false } : /Vote|Timeout/.test(type) ? {} : { round: 0 }
   const message = ({ configuration: c, members, ...m }) => fields(
-    { ...m.type === "RequestVoteRequest" && { transfer: false }, ...!/Vote|Timeout/.test(m.type) && { round: 0 }, ...m },
+    { ...omitted(m.type), ...m },
     members ? { configuration: () => configuration(raft.configurationOf({ configuration: c, members })) } : {}
   )
   return { premises, fields, words, server, message }
@@ -111,14 +115,15 @@ const converter = () => {
 // The translation leaves sizes unknown. So the length of a batch, and the nextIndex after it, are not compared.
 const exactFields = [
   "id", "members", "currentTerm", "votedFor", "log", "snapshot", "role", "votesGranted", "commitIndex", "lastApplied",
-  "leaderContact", "partial", "matchIndex", "pipelined", "snapshotOffset", "recentActive", "round", "answered", "handedOver"
+  "leaderContact", "partial", "matchIndex", "pipelined", "snapshotOffset", "recentActive", "round", "answered",
+  "handedOver"
 ]
 const comparison = (action) => parseExpression(`
   LET steps == ${calls[action] ?? "Handle(s, m)"}
       Alike(x, y) ==
         IF x.type # y.type THEN FALSE ELSE IF x.type # "AppendEntriesRequest" THEN x = y ELSE
-        /\\ x.source = y.source /\\ x.dest = y.dest /\\ x.term = y.term /\\ x.leaderCommit = y.leaderCommit /\\ x.round = y.round
-        /\\ x.prevLogIndex = y.prevLogIndex /\\ x.prevLogTerm = y.prevLogTerm
+        /\\ x.source = y.source /\\ x.dest = y.dest /\\ x.term = y.term /\\ x.leaderCommit = y.leaderCommit
+        /\\ x.round = y.round /\\ x.prevLogIndex = y.prevLogIndex /\\ x.prevLogTerm = y.prevLogTerm
         /\\ \\A n \\in DOMAIN x.entries \\cap DOMAIN y.entries : x.entries[n] = y.entries[n]
   IN /\\ ${/ClientRequest|(Entries|Snapshot)Response/.test(action) ? "TRUE" : "steps # {}"}
      /\\ \\A step \\in steps :

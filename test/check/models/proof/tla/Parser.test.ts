@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest"
-import { isSameExpression, Modules, parseExpression, Untranslatable } from "../../../../../check/models/proof/tla/index.ts"
+import {
+  isSameExpression, Modules, parseExpression, Untranslatable
+} from "../../../../../check/models/proof/tla/index.ts"
 
 const refusal = (run) => {
   try {
@@ -69,7 +71,8 @@ describe("Modules", () => {
   const module = (body) => `---- MODULE M ----\n${body}\n====\n`
 
   test("reads only the definitions between the header and the end", () => {
-    const modules = new Modules({ M: `Before == "\n${module("EXTENDS N\nA == 1\n----\nTHEOREM A = 1\na \\prec b == 2")}After == "` })
+    const text = module("EXTENDS N\nA == 1\n----\nTHEOREM A = 1\na \\prec b == 2")
+    const modules = new Modules({ M: `Before == "\n${text}After == "` })
     expect(modules.namesIn("M")).toEqual(["A", "\\prec"])
     expect(modules.get("\\prec")).toMatchObject({ params: ["a", "b"], body: { file: "M", line: 7, value: 2 } })
   })
