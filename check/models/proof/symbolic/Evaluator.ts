@@ -12,8 +12,8 @@ import { checkStandardNames, standard, standardNames } from "./standard.ts"
 import { asFormula, asFunction, asNumber, cases, checkArity, isTerm, once } from "./Value.ts"
 import type { Operator, Scope, Value } from "./Value.ts"
 
-/** Recursion on unknown values never reaches its base case. */
-const isStackOverflow = (error: unknown): boolean => error instanceof RangeError && error.message.includes("call stack")
+/** The most evaluations inside each other. Recursion on unknown values never reaches its base case. */
+const deepest = 500
 
 const isFormula = (v: Value): v is Term => isTerm(v) && v.sort === "Bool"
 const isNumeral = (node: Node | undefined, n: number): boolean => node?.t === "number" && node.value === n
@@ -40,6 +40,7 @@ export class Evaluator {
   readonly given: Record<string, Operator>
   /** Whether the formula of a definition is labelled with its name. */
   readonly isNamed: (name: string) => boolean
+  #depth = 0
 
   constructor(modules: Modules, given: Scope = {}, isNamed: (name: string) => boolean = () => false) {
     checkStandardNames(modules)
@@ -82,10 +83,12 @@ export class Evaluator {
 
   value(node: Node, scope: Scope = {}): Value {
     try {
+      if (++this.#depth > deepest) refuse(`the evaluation is more than ${deepest} levels deep`)
       return this.#value(node, scope)
     } catch (error) {
-      if (isStackOverflow(error)) refuse("the recursion does not end", node)
       throw withPlace(error, node)
+    } finally {
+      this.#depth--
     }
   }
 
