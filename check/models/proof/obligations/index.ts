@@ -1,0 +1,40 @@
+/** The list of all obligations. This list is trusted; the hints are not. */
+import { checkFrame } from "./frame.ts"
+import { linkObligations } from "./link.ts"
+import type { Obligation, Source, Sources } from "./Obligation.ts"
+import { Theory } from "./Theory.ts"
+import type { Request } from "./Theory.ts"
+import { worldObligations } from "./world.ts"
+
+export { abstractActions } from "./abstract.ts"
+export type { AbstractAction } from "./abstract.ts"
+export { listed, modulesOf, namesOf, textsOf } from "./modules.ts"
+export { queryOf } from "./Obligation.ts"
+export type { Facts, Obligation, Source, Sources } from "./Obligation.ts"
+export { rulesOfNext } from "./rules.ts"
+export type { Rule } from "./rules.ts"
+export { Theory } from "./Theory.ts"
+export { anyMessage, anyServer } from "./unknowns.ts"
+
+function* safety(request: Request): Generator<Obligation> {
+  const theory = new Theory(request, "Safety")
+  checkFrame(theory.modules)
+  yield* worldObligations(theory, yield* linkObligations(theory))
+}
+
+/** Each part proves one theorem, and may use those before it. */
+const parts: ReadonlyArray<(request: Request) => Iterable<Obligation>> = [
+  safety
+]
+
+/**
+ * The obligations, translated one topic at a time. A topic is a name up to its first slash, such as
+ * "rule TimeoutAction"; those that are not `wanted` are skipped. Throws `Untranslatable` at the first refusal.
+ */
+export function* obligations(
+  sources: Sources,
+  source: Source,
+  wanted: (topic: string) => boolean = () => true
+): Generator<Obligation> {
+  for (const part of parts) yield* part({ sources, source, wanted })
+}
