@@ -30,6 +30,7 @@ const slow = [
   "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",
   // They are long random campaigns.
+  "test/check/models/proof/symbolic/**",
   "test/check/runs/**/{Fuzz,LossyMigration,MembershipCost}.test.ts",
   "test/check/runs/histories/linearizability/campaign.test.ts"
 ]
