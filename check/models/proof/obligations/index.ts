@@ -1,7 +1,9 @@
 /** The list of all obligations. This list is trusted; the hints are not. */
+import { foldObligations } from "./folds.ts"
 import { checkFrame } from "./frame.ts"
 import { linkObligations } from "./link.ts"
 import type { Obligation, Source, Sources } from "./Obligation.ts"
+import { sessionObligations } from "./sessions.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
 import { worldObligations } from "./world.ts"
@@ -24,7 +26,9 @@ function* safety(request: Request): Generator<Obligation> {
 
 /** Each part proves one theorem, and may use those before it. */
 const parts: ReadonlyArray<(request: Request) => Iterable<Obligation>> = [
-  safety
+  safety,
+  foldObligations,
+  sessionObligations
 ]
 
 /**

@@ -1,0 +1,101 @@
+/**
+ * Reads `InitKV`, `Advance` and `apply` from src/kv/Sessions.ts, as operators in the place of those of
+ * spec/Sessions.tla. The state is one that was never restored from a backup.
+ */
+import { and, eq, symbol } from "../../logic/index.ts"
+import { asRecord, field } from "../../symbolic/index.ts"
+import type { Operator, Scope, Value } from "../../symbolic/index.ts"
+import { refuse, withPlace } from "../../tla/index.ts"
+import type { Sources } from "../Program.ts"
+import { nameOf, parse, placeOf, refuse as refuseAt } from "../syntax.ts"
+import type { AnyNode } from "../syntax.ts"
+import { contentsOf, noContents, objectOf, toValue } from "./data.ts"
+import type { Datum } from "./data.ts"
+import { Interpreter } from "./Interpreter.ts"
+import { onAllPaths } from "./paths.ts"
+import type { Decide } from "./paths.ts"
+import { executeAt, trusted } from "./trusted.ts"
+
+export { Contents } from "./data.ts"
+
+const pathOf = (module: string): string => `src/kv/${module}.ts`
+
+/** A module's constants by name, and the `Module.name` or `Module` behind each name that it imports from src/kv. */
+const namesOf = (path: string, sources: Sources): Map<string, AnyNode | string> => {
+  const names = new Map<string, AnyNode | string>()
+  for (const statement of parse(path, sources.read(path))) {
+    const node = statement.type === "ExportNamedDeclaration" ? statement.declaration ?? statement : statement
+    if (node.type === "ImportDeclaration") {
+      const from = /^\.\/(\w+)\.ts$/.exec(String(node.source.value))?.[1]
+        ?? refuseAt(node, "the module may import values only from src/kv")
+      for (const part of node.specifiers) {
+        if (part.type === "ImportDefaultSpecifier") refuseAt(part, "a default import is not supported")
+        names.set(part.local.name, part.type === "ImportSpecifier" ? `${from}.${nameOf(part.imported)}` : from)
+      }
+    } else if (node.type === "VariableDeclaration" && node.kind === "const") {
+      for (const { id, init } of node.declarations) {
+        names.set(nameOf(id) ?? refuseAt(id, "a top-level constant must have a plain name"), init!)
+      }
+    } else refuseAt(node, "the module may contain only imports, types and constants")
+  }
+  return names
+}
+
+/** The value of each `Module.name` of src/kv. */
+const definitionsOf = (sources: Sources): (id: string) => Datum => {
+  const modules = new Map<string, ReadonlyMap<string, AnyNode | string>>()
+  const namesIn = (path: string) => modules.get(path) ?? modules.set(path, namesOf(path, sources)).get(path)!
+  const constantOf = (path: string, name: string): Datum => {
+    const [first, member] = name.split(".") as [string, string?]
+    const meaning = namesIn(path).get(first)
+    if (meaning === undefined && ["undefined", "Math.max"].includes(name)) return trusted.get(name)
+    if (typeof meaning === "string") return definition(member === undefined ? meaning : `${meaning}.${member}`)
+    if (meaning === undefined || member !== undefined) refuse(`${name} is not supported`)
+    return interpreter.evaluate(meaning, new Map())
+  }
+  const definition = (id: string): Datum => {
+    if (trusted.has(id)) return trusted.get(id)
+    const [, module, name] = /^(\w+)\.(\w+)$/.exec(id) ?? refuse(`${id} is not supported`)
+    return constantOf(pathOf(module!), name!)
+  }
+  const interpreter: Interpreter =
+    new Interpreter((name, node) => constantOf(placeOf(node).file, name), () => refuse("a constant may not branch"))
+  return definition
+}
+
+/** The code may leave out `ends` if no key has an expiry time. */
+const toCode = (kv: Value, decide: Decide): Value => {
+  const { ends, ...others } = asRecord(kv).fields
+  const isAbsent = and(eq(contentsOf(ends!()), noContents), symbol("ends.isAbsent", [], "Bool"))
+  return decide(isAbsent) ? { kind: "record", fields: others } : kv
+}
+
+const fromCode = (datum: Datum): Value => {
+  const kv = asRecord(toValue(datum))
+  const other = Object.keys(kv.fields).find((name) => !["time", "data", "sessions", "ends"].includes(name))
+  if (other !== undefined) refuse(`the state may not get the field ${other}`)
+  const ends = contentsOf(kv.fields["ends"]?.() ?? noContents)
+  return objectOf({ time: field(kv, "time"), data: contentsOf(field(kv, "data")), sessions: field(kv, "sessions"), ends })
+}
+
+export const sessionRulesOf = (sources: Sources): Scope => {
+  const definition = definitionsOf(sources)
+  const inCode = (run: (decide: Decide) => Value): Value => {
+    try {
+      return onAllPaths(run)
+    } catch (error) {
+      throw withPlace(error, { file: pathOf("Sessions"), line: 1 })
+    }
+  }
+  const rule = (name: string, convert: (result: Value) => Value): Operator => (kv, ...args) => inCode((decide) => {
+    const callee = definition(`Sessions.${name}`)
+    if (typeof callee !== "function") refuse(`${name} must be a function`)
+    return convert(toValue(callee([toCode(kv(), decide), ...args.map((arg) => arg())], decide)))
+  })
+  return {
+    InitKV: () => inCode(() => fromCode(definition("Sessions.InitKV"))),
+    Advance: rule("Advance", fromCode),
+    apply: rule("apply", (result) => objectOf({ kv: fromCode(field(result, "kv")), reply: field(result, "reply") })),
+    executeAt: (...args) => executeAt(args.map((arg) => arg()))
+  }
+}

@@ -1,0 +1,57 @@
+/** The functions that src/kv/Sessions.ts calls and that the reader takes on trust, by module and name. */
+import { eq, le, plus, symbol } from "../../logic/index.ts"
+import type { Term } from "../../logic/index.ts"
+import {
+  asFunction, asNumber, asRecord, asTerm, extreme, field, filter, isRecord, isTerm, merge, setOf, union
+} from "../../symbolic/index.ts"
+import type { Fun, Value } from "../../symbolic/index.ts"
+import { refuse } from "../../tla/index.ts"
+import { Contents, contentsOf, emptyTable, objectOf, toTerm, toValue } from "./data.ts"
+import type { Callable, Datum } from "./data.ts"
+
+const tableOf = (datum: Datum): Fun => asFunction(toValue(datum))
+
+/** `removeBelow` goes by measures. That of a session is its deadline, and that of a response is its number. */
+const measureOf = (key: Term, value: Value): Term =>
+  isRecord(value) ? plus(asNumber(field(value, "used")), asNumber(field(value, "timeout"))) : key
+
+const get: Callable = ([table, key], decide) =>
+  decide(tableOf(table).domain[0]!.has(toTerm(key, "Int"))) ? tableOf(table).at(toTerm(key)) : undefined
+
+const set: Callable = ([table, key, value, measure]) => {
+  const [old, k, row] = [tableOf(table), toTerm(key, "Int"), toValue(value)]
+  if (measure !== measureOf(k, row)) refuse("a session must be measured by its deadline, and a response by its number")
+  return { kind: "function", domain: [union(old.domain[0]!, setOf([k]))], at: (n) => merge(eq(n!, k), row, old.at(n!)) }
+}
+
+const removeBelow: Callable = ([table, bound]) => {
+  const least = toTerm(bound, "Int")
+  if (isTerm(toValue(table))) return symbol("Table.removeBelow", [contentsOf(table), least], Contents)
+  const { at, domain } = tableOf(table)
+  const stays = (key: Term): Term => le(least, measureOf(key, at(key)))
+  return { kind: "function", domain: [filter(domain[0]!, (key) => stays(asNumber(key)))], at }
+}
+
+/** Any function of the time, the expiry times, the map and the operation. */
+export const executeAt = ([time, ends, data, operation]: readonly Datum[]): Value => {
+  const parts = Object.entries(asRecord(toValue(operation)).fields).toSorted(([a], [b]) => a < b ? -1 : 1)
+  const args = [toTerm(time, "Int"), contentsOf(ends), contentsOf(data), ...parts.map(([, part]) => asTerm(part()))]
+  return objectOf({
+    data: symbol("executeAt.data", args, Contents),
+    ends: symbol("executeAt.ends", args, Contents),
+    response: symbol("executeAt.response", args, "Id")
+  })
+}
+
+export const trusted: ReadonlyMap<string, Datum> = new Map<string, Datum>([
+  ["undefined", undefined],
+  ["Math.max", (args) => extreme("Max", setOf(args.map((arg) => toTerm(arg, "Int"))))],
+  ["Map.executeAt", executeAt],
+  ["Table.empty", emptyTable],
+  ["Table.get", get],
+  ["Table.set", set],
+  ["Table.removeBelow", removeBelow],
+  // Of these two the proof assumes only that they are functions.
+  ["Table.remove", ([table, key]) => symbol("Table.remove", [contentsOf(table), toTerm(key, "Word")], Contents)],
+  ["Table.changes", ([from, to]) => symbol("Table.changes", [contentsOf(from), contentsOf(to)], Contents)]
+])

@@ -1,0 +1,92 @@
+/** The obligations of spec/proof/Once.tla: sessions apply each command at most once. They use no fact about Raft. */
+import { Contents, sessionRulesOf } from "../code/kv/index.ts"
+import { some, symbol, word } from "../logic/index.ts"
+import type { Term } from "../logic/index.ts"
+import { asFunction, asNumber, asRecord, asTerm, record, setWhere } from "../symbolic/index.ts"
+import type { Fun, Operator, Value } from "../symbolic/index.ts"
+import type { Obligation, Source } from "./Obligation.ts"
+import { Theory } from "./Theory.ts"
+import type { Request } from "./Theory.ts"
+import { anyFunction, constant, everything } from "./unknowns.ts"
+
+/** Responses and the map's values may be Nil, and so they have its sort. */
+const Nullable = "Id"
+
+const symbols = (prefix: string, sorts: Record<string, string>, args: readonly Term[] = []): Record<string, () => Term> =>
+  Object.fromEntries(Object.entries(sorts).map(([name, sort]) => [name, () => symbol(`${prefix}.${name}`, args, sort)]))
+
+/** Any table. It is a different one for different `args`. */
+const anyTable = (name: string, args: readonly Term[], keys: string, at: string | ((key: Term) => Value)): Fun => ({
+  kind: "function",
+  domain: [setWhere(keys, (key) => symbol(`${name}.has`, [...args, key], "Bool"), { infinite: true })],
+  at: (key) => typeof at === "string" ? symbol(name, [...args, key!], at) : at(key!),
+  unknown: true
+})
+
+/** Any map with its keys' expiry times, as the specification has them. */
+const anyMap = (name: string, args: readonly Term[]): Record<string, () => Value> => ({
+  data: () => ({ ...anyTable(`${name}.data`, args, "Word", Nullable), domain: [everything("Word")] }),
+  ends: () => anyTable(`${name}.ends`, args, "Word", "Int")
+})
+
+/** A formula that determines the table. */
+const keyOf = (table: Value, name: string): Term => {
+  const { at, domain } = asFunction(table)
+  return domain[0]!.all((key) => symbol(name, [asTerm(key), asTerm(at(asTerm(key)))], "Bool"))
+}
+
+/** The proof assumes only that `executeAt` is a function of its arguments. */
+const executeAt: Operator = (time, ends, data, operation) => {
+  const parts = Object.entries(asRecord(operation()).fields).flatMap(([name, part]) => [word(name), asTerm(part())])
+  const call = some("call", "Word", [asNumber(time()), keyOf(ends(), "inEnds"), keyOf(data(), "inData"), ...parts])
+  return record({ ...anyMap("executed", [call]), ...symbols("executed", { response: Nullable }, [call]) })
+}
+
+const anySession = (id: Term): Value => record({
+  ...symbols("session", { timeout: "Int", used: "Int", first: "Int" }, [id]),
+  replies: () => anyTable("session.replies", [id], "Int", Nullable)
+})
+
+const anyState = (source: Source): Value => record({
+  kv: () => record({
+    ...symbols("kv", { time: "Int" }),
+    ...source === "spec" ? anyMap("kv", []) : symbols("contents", { data: Contents, ends: Contents }),
+    sessions: () => anyTable("kv.sessions", [], "Int", anySession)
+  }),
+  ...symbols("S", { index: "Int" }),
+  answered: () => anyFunction("S.answered", ["Int", "Int", Nullable].map(everything), "Bool")
+})
+
+const requests: Record<string, Record<string, () => Value>> = {
+  open: symbols("request", { timeout: "Int" }),
+  command: {
+    ...symbols("request", { session: "Int", seq: "Int", first: "Int" }),
+    // `rest` stands for all other fields.
+    operation: () => record(symbols("operation", { op: "Word", key: "Word", rest: "Word" }))
+  }
+}
+
+const anyEntry = (type: string): Value => record({
+  ...symbols("entry", { time: "Int" }),
+  request: () => record({ type: () => word(type), ...requests[type] })
+})
+
+export function* sessionObligations(request: Request): Generator<Obligation> {
+  const { source, sources } = request
+  const theory = new Theory(request, "Once", {
+    Key: () => everything("Word"),
+    Responses: () => everything(Nullable),
+    ...source === "spec" ? { executeAt } : sessionRulesOf(sources)
+  })
+  const claim = { facts: new Map(), source }
+  yield* theory.claim("sessions start", { ...claim, goal: "OnceInvariant(NoneApplied)" })
+  for (const type of Object.keys(requests)) {
+    yield* theory.claim(`sessions ${type}`, {
+      ...claim,
+      values: { S: anyState(source), index: constant("entry.index", "Int"), entry: anyEntry(type) },
+      given: ["OnceInvariant(S)", "index > S.index"],
+      goal: "OnceInvariant(AfterEntry(S, index, entry)) /\\ AtMostOnce(S, index, entry)",
+      depth: 2
+    })
+  }
+}

@@ -1,0 +1,64 @@
+-------------------------------- MODULE Once ---------------------------------
+(* Sessions apply each command at most once, in any log and for any meaning  *)
+(* of operations. A command is named by its session and its number. A state  *)
+(* S has the replicated state `kv`, the index of the last applied entry, and *)
+(* a history that only grows: each OK reply that was ever given.             *)
+EXTENDS Sessions
+
+CONSTANT Responses   \* any set
+
+NoneApplied == [kv |-> InitKV, index |-> 0, answered |-> [id \in Int, seq \in Int, response \in Responses |-> FALSE]]
+
+\* The state after an entry at a later index. Indexes may be skipped, as those of configurations are.
+AfterEntry(S, index, entry) ==
+  LET result == apply(S.kv, index, entry)
+      says(id, seq, response) ==
+        \E reply \in {result.reply} :
+          reply.status = "OK" /\ id = reply.session /\ seq = reply.seq /\ response = reply.response
+  IN [kv       |-> result.kv,
+      index    |-> index,
+      answered |-> [id \in Int, seq \in Int, response \in Responses |->
+                      S.answered[id, seq, response] \/ says(id, seq, response)]]
+
+(* The invariant. *)
+
+IsLive(S, id) == id \in DOMAIN S.kv.sessions
+IsKept(S, id, seq) == IsLive(S, id) /\ seq \in DOMAIN S.kv.sessions[id].replies
+KeptResponse(S, id, seq) == S.kv.sessions[id].replies[seq]
+
+\* A session's id is a past index, so no later entry opens the session again.
+SessionsArePast(S) == \A id \in Int : IsLive(S, id) => id <= S.index
+AnswersArePast(S) == \A id, seq \in Int, response \in Responses : S.answered[id, seq, response] => id <= S.index
+
+\* A live session keeps each response until the client has acknowledged it.
+AnswersAreKept(S) ==
+  \A id, seq \in Int, response \in Responses :
+    S.answered[id, seq, response] /\ IsLive(S, id) /\ seq >= S.kv.sessions[id].first =>
+      IsKept(S, id, seq) /\ KeptResponse(S, id, seq) = response
+
+\* A session keeps only responses that were given.
+RepliesWereGiven(S) == \A id, seq \in Int : IsKept(S, id, seq) => S.answered[id, seq, KeptResponse(S, id, seq)]
+
+\* All OK replies to one command have the same response.
+OneResponse(S) == \A id, seq \in Int, a, b \in Responses : S.answered[id, seq, a] /\ S.answered[id, seq, b] => a = b
+
+OnceInvariant(S) ==
+  SessionsArePast(S) /\ AnswersArePast(S) /\ AnswersAreKept(S) /\ RepliesWereGiven(S) /\ OneResponse(S)
+
+(* The theorem, of every entry in every state of the invariant. *)
+
+SameMap(a, b) == a.data = b.data /\ a.ends = b.ends
+
+\* The entry that gets a command's first OK reply executes the command. Any other entry only lets time pass.
+AtMostOnce(S, index, entry) ==
+  LET result == apply(S.kv, index, entry)
+      command == entry.request
+      now == Advance(S.kv, entry.time)
+      done == executeAt(now.time, now.ends, now.data, command.operation)
+      isNew == \A response \in Responses : ~ S.answered[command.session, command.seq, response]
+  IN \A reply \in {result.reply} :
+       /\ reply.status = "OK" => reply.session = command.session /\ reply.seq = command.seq
+       /\ IF reply.status = "OK" /\ isNew
+          THEN SameMap(result.kv, done) /\ reply.response = done.response
+          ELSE SameMap(result.kv, now)
+=============================================================================

@@ -1,0 +1,81 @@
+/** The reader of src/kv/Sessions.ts, against the running code. */
+import { readFileSync } from "node:fs"
+import { expect, test } from "vitest"
+import { Contents, sessionRulesOf } from "../../../../../check/models/proof/code/kv/index.ts"
+import { eq, FALSE, number, symbol, textOf, TRUE, valueOf, word } from "../../../../../check/models/proof/logic/index.ts"
+import { field, merge, record, setOf } from "../../../../../check/models/proof/symbolic/index.ts"
+import { Random } from "../../../../../check/tools/support/Random.ts"
+import { apply, InitKV } from "../../../../../src/kv/Sessions.ts"
+import * as Table from "../../../../../src/kv/Table.ts"
+
+const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8")
+
+const symbolic = (x) => typeof x === "number" ? number(x) : typeof x === "string" ? word(x) : "op" in x && "sort" in x || "kind" in x ? x
+  : record(Object.fromEntries(Object.entries(x).map(([name, part]) => [name, () => symbolic(part)])))
+
+const tableOf = (table, row, otherwise) => ({
+  kind: "function",
+  domain: [setOf(Table.keys(table).map(number))],
+  at: (n) => Table.entries(table).reduce((rest, [key, value]) => merge(eq(n, number(key)), row(value), rest), otherwise)
+})
+const response = (value) => symbol(`response.${value}`, [], "Id")
+const sessionOf = (session) => symbolic({ ...session, replies: tableOf(session.replies, response, response("none")) })
+const noSession = sessionOf({ timeout: 0, used: 0, first: 0, replies: Table.empty })
+const stateOf = (kv) => symbolic({
+  time: kv.time,
+  data: symbol("someData", [], Contents),
+  ends: symbol("someEnds", [], Contents),
+  sessions: tableOf(kv.sessions, sessionOf, noSession)
+})
+
+const keysOf = (table, most) => Array.from({ length: most }, (_, n) => n + 1).filter((n) => {
+  const has = table.domain[0].has(number(n))
+  expect([TRUE, FALSE]).toContain(has)
+  return has === TRUE
+})
+
+test("the translated apply yields the status, the time and the sessions that the running code yields", () => {
+  const rules = sessionRulesOf({ read })
+  const random = new Random(1)
+  const statuses = new Set()
+  let kv = InitKV
+  for (let index = 1; index <= 60; index++) {
+    const live = Table.keys(kv.sessions)
+    const operation = { op: "add", key: "k", value: "1" }
+    const request = live.length === 0 || random.below(8) === 0 ? { type: "open", timeout: 2 + random.below(6) } : {
+      type: "command",
+      session: random.below(8) === 0 ? 1 : random.of(live),
+      seq: 1 + random.below(4),
+      first: 1 + random.below(3),
+      operation
+    }
+    const entry = { time: kv.time + random.below(4) - 1, request }
+    const translated = rules.apply(...[stateOf(kv), number(index), symbolic(entry)].map((x) => () => x))
+    const real = apply(kv, index, entry)
+    const sessions = field(field(translated, "kv"), "sessions")
+    expect(textOf(field(field(translated, "reply"), "status"))).toBe(real.reply.status)
+    expect(valueOf(field(field(translated, "kv"), "time"))).toBe(real.kv.time)
+    expect(keysOf(sessions, index)).toEqual(Table.keys(real.kv.sessions))
+    for (const [id, session] of Table.entries(real.kv.sessions)) {
+      const row = sessions.at(number(id))
+      for (const name of ["timeout", "used", "first"]) expect(valueOf(field(row, name))).toBe(session[name])
+      expect(keysOf(field(row, "replies"), 4)).toEqual(Table.keys(session.replies))
+    }
+    statuses.add(real.reply.status)
+    kv = real.kv
+  }
+  expect([...statuses].toSorted()).toEqual(["OK", "OPENED", "SESSION_EXPIRED", "STALE"])
+})
+
+test.each([
+  ["an assignment", "const first = Math.max(s.first, command.first)", "const first = (s.first = 0)", "AssignmentExpression"],
+  ["an unused call of a clock", "const known =", "const unused = Date.now()\n  const known =", "Date.now is not supported"],
+  ["another measure", "seq, response, seq)", "seq, response, 0)", "a response by its number"],
+  ["a constant before its declaration", "const known =", "const early = before\n  const known =", "before its declaration"]
+])("%s is refused with its line", (_, from, to, reason) => {
+  const rules = sessionRulesOf({ read: (path) => path.endsWith("/Sessions.ts") ? read(path).replace(from, to) : read(path) })
+  const { kv } = apply(InitKV, 1, { time: 0, request: { type: "open", timeout: 5 } })
+  const request = { type: "command", session: 1, seq: 1, first: 1, operation: { op: "get", key: "k" } }
+  expect(() => rules.apply(...[stateOf(kv), number(2), symbolic({ time: 0, request })].map((x) => () => x)))
+    .toThrow(new RegExp(`^src/kv/Sessions.ts:1\\d\\d: .*${reason}`))
+})

@@ -1,0 +1,68 @@
+/** The proofs about snapshots and sessions are not vacuous: the zoo's mistakes break them, and opposites fail. */
+import { readFileSync } from "node:fs"
+import { beforeAll, describe, expect, test } from "vitest"
+import { not } from "../../../../../check/models/proof/logic/index.ts"
+import { startSolver } from "../../../../../check/models/proof/logic/Solver.ts"
+import { foldObligations } from "../../../../../check/models/proof/obligations/folds.ts"
+import { queryOf } from "../../../../../check/models/proof/obligations/index.ts"
+import { sessionObligations } from "../../../../../check/models/proof/obligations/sessions.ts"
+import { attempt } from "../../../../../check/models/proof/prove.ts"
+import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
+import { mutants } from "../../../../../check/zoo/mutants/mutants.ts"
+
+const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8")
+
+const hasZ3 = await import("z3-solver").then(() => true, () => false)
+
+const obligationsOf = (source, wanted, edits = []) => {
+  const texts = mutate("planted", edits, read)
+  const request = { sources: { read: (path) => texts.get(path) ?? read(path) }, source, wanted }
+  return [...foldObligations(request), ...sessionObligations(request)]
+}
+
+describe.skipIf(!hasZ3)("with Z3", () => {
+  let solver
+  beforeAll(async () => {
+    solver = await startSolver()
+  })
+
+  /** Whether the obligation is proved with the edits, in three times the steps that it takes without. */
+  const survives = async (source, name, edits) => {
+    const [right, wrong] = [[], edits].map((each) =>
+      obligationsOf(source, (topic) => topic === name.split(" / ")[0], each).find((found) => found.name === name))
+    const { steps, verdict } = await attempt(solver, queryOf(right))
+    expect(verdict).toBe("unsat")
+    return (await attempt(solver, queryOf(wrong), { limit: 3 * steps })).verdict === "unsat"
+  }
+
+  test.each([
+    ["IS3", "spec", "fold rule ReceiveInstallSnapshotRequest"],
+    ["IS3", "code", "fold rule ReceiveInstallSnapshotRequest"],
+    ["IS2", "code", "fold rule ReceiveInstallSnapshotRequest"],
+    ["S06", "spec", "fold rule SnapshotAction"],
+    ["K01", "spec", "sessions command / AtMostOnce / SameMap"],
+    ["K04", "code", "sessions command / OnceInvariant / OneResponse"],
+    ["K08", "spec", "sessions command / OnceInvariant / SessionsArePast"]
+  ])("mutant %s in the %s breaks %s", async (id, source, name) => {
+    const mutant = mutants.find((each) => each.id === id)
+    expect(await survives(source, name, source === "spec" ? mutant.spec : mutant.edits)).toBe(false)
+  })
+
+  test.each([
+    ["fold rule HeartbeatTimeoutAction", "spec/Message.tla", "done |-> end = Len(s.snapshot.data)", "done |-> TRUE"],
+    ["fold arguments of SnapshotAction", "spec/World.tla", "MachineAt(s, s.lastApplied)", "MachineAt(s, s.commitIndex)"],
+    ["fold lemma MachineIsImage", "spec/World.tla", "entryAt(s.log, k))", "entryAt(s.log, k - 1))"],
+    ["fold lemma CommittedIsImage", "spec/Properties.tla", "1), committed[k].entry)", "1), committed[1].entry)"]
+  ])("%s fails with a mistake in %s", async (name, file, from, to) => {
+    expect(await survives("spec", name, [{ file, from, to }])).toBe(false)
+  })
+
+  test("the opposite of an obligation is not proved", async () => {
+    const found = obligationsOf("spec", (topic) => !topic.startsWith("fold rule") || topic.includes("Snapshot"))
+    expect(found.length).toBeGreaterThan(20)
+    for (const obligation of found) {
+      const { verdict } = await attempt(solver, queryOf({ ...obligation, goal: not(obligation.goal) }), { limit: 40_000 })
+      expect(verdict, obligation.name).not.toBe("unsat")
+    }
+  })
+})
