@@ -24,6 +24,7 @@ const rules: Readonly<Record<string, ReadonlyArray<string>>> = {
   Snapshot: ["TakeSnapshot"],
   Membership: ["ChangeMembers", "FinishChange"],
   Read: ["ReadIndex", "Confirmed"],
+  Vouch: ["Vouches", "ConfirmedBy"],
   Transfer: ["TransferLeadership"]
 }
 

@@ -9,7 +9,7 @@ import {
   union
 } from "../symbolic/index.ts"
 import type { Sets, Value } from "../symbolic/index.ts"
-import { refuse } from "./syntax.ts"
+import { nameOf, refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import { Callable, Maybe, pathTo, read, toBoolean, toTerm, toValue, valueAt } from "./values.ts"
 import type { Context, Datum } from "./values.ts"
@@ -46,9 +46,24 @@ export const isMajority = (part: Sets, whole: Sets, { reader }: Context): Term =
   some("counted", "Bool", [asGroup(part), asGroup(whole)])
 )
 
+const elementsOf = (node: NodeOf<"ArrayExpression">): ReadonlyArray<AnyNode> =>
+  node.elements.map((element) => element ?? refuse(node, "the array has a hole"))
+
+/** `new Set([a, ...b])`, which drops duplicates; `undefined` for any other expression. */
+const distinct = (node: AnyNode, context: Context): Sets | undefined => {
+  if (node.type !== "NewExpression" || nameOf(node.callee) !== "Set") return undefined
+  const [list] = node.arguments
+  if (list?.type !== "ArrayExpression") refuse(node, "a set must be made from an array literal")
+  const parts = elementsOf(list).map((part) =>
+    part.type === "SpreadElement" ? toSet(valueAt(part.argument, context), part) : setOf([valueAt(part, context)]))
+  return parts.reduce(union, setOf([]))
+}
+
 export const arrayLiteral = (node: NodeOf<"ArrayExpression">, context: Context): Value => {
-  const elements = node.elements.map((element) => element ?? refuse(node, "the array has a hole"))
-  const spread = elements.flatMap((e) => e.type === "SpreadElement" ? [valueAt(e.argument, context)] : [])
+  const elements = elementsOf(node)
+  const spread = elements.flatMap((e) => e.type === "SpreadElement"
+    ? [distinct(e.argument, context) ?? valueAt(e.argument, context)]
+    : [])
   const single = elements.flatMap((e) => e.type === "SpreadElement" ? [] : [valueAt(e, context)])
   const [first, second] = spread
   if (first === undefined) return tuple(single)
