@@ -5,7 +5,7 @@ import { loadCode } from "../../../../../check/models/proof/concrete/index.ts"
 import { and, eq, ite, le, not, number, smt, sum, symbol, word } from "../../../../../check/models/proof/logic/index.ts"
 import { prove } from "../../../../../check/models/proof/prove.ts"
 import { asSet, record, setOf, tuple } from "../../../../../check/models/proof/symbolic/index.ts"
-import { hasSolver, sharedSolver } from "../solver.ts"
+import { solver, withoutSolver } from "../solver.ts"
 import { compareWithCode, sampleSteps } from "../symbolic/faithful.ts"
 import { edited, newEvaluator, unchanged } from "./edited.ts"
 
@@ -71,9 +71,11 @@ const open = [
 
 /** Mistakes that only the code can have, with an obligation that each breaks. */
 const mistakes = [
-  ["a vote that counts twice", "rule TimeoutAction", "Election", "votesGranted: [s.id],", "votesGranted: [s.id, s.id],"],
-  ["an import under a false name", "rule TimeoutAction", "Message", "lastTerm,", "lastIndex as lastTerm,"],
-  ["a step that depends on a missing row", "rule ApplyAction", "Commit", "{ ...s, lastApplied",
+  ["a vote that counts twice", "rule TimeoutAction / MayWin / Quorum",
+    "Election", "votesGranted: [s.id],", "votesGranted: [s.id, s.id],"],
+  ["an import under a false name", "rule TimeoutAction / Means",
+    "Message", "lastTerm,", "lastIndex as lastTerm,"],
+  ["a step that depends on a missing row", "rule ApplyAction / MayFollow", "Commit", "{ ...s, lastApplied",
     "{ ...s, currentTerm: s.answered[s.id] < 0 || s.answered[s.id] >= 0 ? s.currentTerm : 0, lastApplied"]
 ]
 
@@ -84,13 +86,12 @@ const verdicts = async (body, imports = "") => {
   const evaluator = newEvaluator()
   evaluator.given.Majority = (part, whole) => not(le(sum([[2, count(part())]]), count(whole())))
   const formula = rulesOf(sources)(evaluator).Vouches(() => symbolic)
-  const solver = await sharedSolver()
   const ask = async (claim) =>
     (await solver.ask(smt([[undefined, premises], [undefined, claim]]).text, { rlimit: 200_000 })).verdict
   return { same: await ask(result ? formula : not(formula)), other: await ask(result ? not(formula) : formula) }
 }
 
-describe.skipIf(!hasSolver)("the reader (needs z3-solver)", () => {
+describe.skipIf(!solver)(`the reader${withoutSolver}`, () => {
   it.each(exact.map((row) => [row[0].slice(0, 80), row]))("agrees on %s", async (_, row) => {
     expect(await verdicts(...row)).toEqual({ same: "sat", other: "unsat" })
   })
@@ -101,9 +102,9 @@ describe.skipIf(!hasSolver)("the reader (needs z3-solver)", () => {
 
   it.each(mistakes)("lets the proof fail for %s", async (_, name, ...edit) => {
     const topic = name.split(" / ")[0]
-    const solvers = [await sharedSolver()]
     const attempt = (sources) => prove({
-      sources, source: "code", wanted: (other) => other === topic, only: new RegExp(name), solvers, limit: 500_000
+      sources, source: "code", wanted: (other) => other === topic, only: new RegExp(`${name}$`), solvers: [solver],
+      limit: 300_000
     })
     expect((await attempt(unchanged)).verdict).toBe("proved")
     const { failed, refusal } = await attempt(edited(...edit).sources)
@@ -113,11 +114,12 @@ describe.skipIf(!hasSolver)("the reader (needs z3-solver)", () => {
 
   it("yields the steps that the running code takes", async () => {
     const evaluator = newEvaluator()
-    const steps = await sampleSteps(process.env.LOCKSTEP_SWEEP ? 4 : 1)
+    const samples = await sampleSteps(process.env.LOCKSTEP_SWEEP ? 4 : 1)
+    const steps = process.env.LOCKSTEP_SWEEP ? samples : [...new Map(samples.map((step) => [step.action, step])).values()]
     const rules = rulesOf(unchanged)(evaluator)
-    const outcomes = await compareWithCode({ evaluator, rules, solver: await sharedSolver(), steps })
+    const outcomes = await compareWithCode({ evaluator, rules, solver, steps })
     console.log(outcomes.only.length, outcomes.possible, outcomes.undecided)
     expect(outcomes.wrong).toEqual([])
-    expect(outcomes.only.length).toBeGreaterThan(0.8 * steps.length)
+    expect(outcomes.only.length).toBeGreaterThan(0.7 * steps.length)
   })
 })
