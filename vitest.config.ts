@@ -31,6 +31,7 @@ const slow = [
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",
   // They are long random campaigns.
   "test/check/models/proof/symbolic/**",
+  "test/check/models/proof/code/meaning.test.ts",
   "test/check/models/proof/obligations/folds.test.ts",
   "test/check/runs/**/{Fuzz,LossyMigration,MembershipCost}.test.ts",
   "test/check/runs/histories/linearizability/campaign.test.ts"

@@ -6,7 +6,8 @@ const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.met
 
 export const unchanged = { read }
 
-export const newEvaluator = () => new Theory({ sources: unchanged, source: "code", wanted: () => true }, "Safety").evaluator
+export const newEvaluator = () =>
+  new Theory({ sources: unchanged, source: "code", wanted: () => true }, "Safety").evaluator
 
 /** Replaces the first occurrence of `from`. Also returns the file and the lines of the new text. */
 export const edited = (module, from, to) => {

@@ -29,6 +29,9 @@ const symbolic = record({
 const premises = and(not(eq(s1, s2)), eq(term, number(3)))
 const count = (set) => sum([s1, s2].map((j) => [1, ite(asSet(set).has(j), number(1), number(0))]))
 
+const counting = newEvaluator()
+counting.given.Majority = (part, whole) => not(le(sum([[2, count(part())]]), count(whole())))
+
 const missing = "s.matchIndex[s.votedFor]"
 
 /** Bodies of a function of `s`, with the imports that they need. The reader must find JavaScript's result. */
@@ -83,9 +86,7 @@ const mistakes = [
 const verdicts = async (body, imports = "") => {
   const { sources } = edited("Vouch", "s.currentTerm === term\n", `${body}\nimport { ${imports} } from "./Server.ts"\n`)
   const result = loadCode(sources.read, ["src/raft/Vouch.ts"]).Vouches(real)
-  const evaluator = newEvaluator()
-  evaluator.given.Majority = (part, whole) => not(le(sum([[2, count(part())]]), count(whole())))
-  const formula = rulesOf(sources)(evaluator).Vouches(() => symbolic)
+  const formula = rulesOf(sources)(counting).Vouches(() => symbolic)
   const ask = async (claim) =>
     (await solver.ask(smt([[undefined, premises], [undefined, claim]]).text, { rlimit: 200_000 })).verdict
   return { same: await ask(result ? formula : not(formula)), other: await ask(result ? not(formula) : formula) }
@@ -115,10 +116,10 @@ describe.skipIf(!solver)(`the reader${withoutSolver}`, () => {
   it("yields the steps that the running code takes", async () => {
     const evaluator = newEvaluator()
     const samples = await sampleSteps(process.env.LOCKSTEP_SWEEP ? 4 : 1)
-    const steps = process.env.LOCKSTEP_SWEEP ? samples : [...new Map(samples.map((step) => [step.action, step])).values()]
+    const oneOfEachAction = new Map(samples.map((step) => [step.action, step]))
+    const steps = process.env.LOCKSTEP_SWEEP ? samples : [...oneOfEachAction.values()]
     const rules = rulesOf(unchanged)(evaluator)
     const outcomes = await compareWithCode({ evaluator, rules, solver, steps })
-    console.log(outcomes.only.length, outcomes.possible, outcomes.undecided)
     expect(outcomes.wrong).toEqual([])
     expect(outcomes.only.length).toBeGreaterThan(0.7 * steps.length)
   })

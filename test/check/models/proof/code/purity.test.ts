@@ -99,7 +99,7 @@ describe("the digest of a trusted function", () => {
   })
 
   it("ignores comments, layout and types", () => {
-    const { sources } = edited("Server", "compact = (log: Log, k: Index)", "compact = (\n/* the log */ log: any, k: number)")
+    const { sources } = edited("Server", "compact = (log: Log, k: Index)", "compact = (\n/* a */ log: any, k: number)")
     expect(rulesOf(sources)).toBeTypeOf("function")
   })
 })

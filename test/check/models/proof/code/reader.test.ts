@@ -19,7 +19,7 @@ const force = (value) => {
 const evaluator = newEvaluator()
 
 /** `call` is a call of a rule, or the type of a message to handle. */
-const evaluate = (sources, call) => force(evaluator.value(parseExpression(call.includes("(") ? call : "Handle(s, m)"), {
+const evaluate = (sources, call) => force(evaluator.value(parseExpression(/\(/.test(call) ? call : "Handle(s, m)"), {
   ...rulesOf(sources)(evaluator),
   s: () => anyServer("s"),
   m: () => anyMessage(call),
@@ -27,7 +27,8 @@ const evaluate = (sources, call) => force(evaluator.value(parseExpression(call.i
 }))
 
 const idle = "{ server: s, sends: [], resetElectionTimer: false }"
-const lostContact = "  s.leaderContact ? { server: { ...s, leaderContact: false }, sends: [], resetElectionTimer: false } : undefined"
+const lostContact =
+  "  s.leaderContact ? { server: { ...s, leaderContact: false }, sends: [], resetElectionTimer: false } : undefined"
 const body = (code) => ["LeaderContactLost(s)", "Election", lostContact, `{\n${code}\n}`]
 const test = (code) => body(`return (${code}) ? ${idle} : undefined`)
 const server = (fields) => body(`return { server: { ...s, ${fields} }, sends: [], resetElectionTimer: false }`)
@@ -43,7 +44,8 @@ const refused = [
   ["an assignment", body("let t = s\nt = StepDown(s)\nreturn Campaign(t)"), "ExpressionStatement"],
   ["throw", body(`throw new RangeError("no")`), "ThrowStatement"],
   ["a counting for loop", body("for (let k = 0; k < 1; k++) return Campaign(s)\nreturn undefined"), "ForStatement"],
-  ["a case that falls through", body(`switch (s.role) { case "leader":\ncase "follower": return ${idle} }`), "must end in"],
+  ["a case that falls through",
+    body(`switch (s.role) { case "leader":\ncase "follower": return ${idle} }`), "must end in"],
   ["a default case", body(`switch (s.role) { default: return ${idle} }`), "string as its label"],
   ["a switch that lacks a case", body(`switch (s.role) { case "leader": return ${idle} }`), "no case may apply"],
   ["an object pattern", body("const { role } = s\nreturn undefined"), "pattern"],
@@ -85,7 +87,8 @@ const refused = [
   ["a loop without a bound", count("k >= 0"), "begin with a bound"],
   ["a loop whose bound moves later", count("k < (k < 5 ? 9 : k + 1)"), "begin with a bound"],
   ["a loop whose bound has an alternative", count("k < 5 || s.handedOver"), "begin with a bound"],
-  ["voters with duplicates", ["ChangeMembers(s, g, g)", "Membership", "const next = sorted(voters)\n  if (next.length === 0)",
+  ["voters with duplicates", ["ChangeMembers(s, g, g)", "Membership",
+    "const next = sorted(voters)\n  if (next.length === 0)",
     "const next = voters\n  if (next.length === 0)"], "must go through `sorted`"],
   ["a round with another default", ["AppendEntriesResponse", "Replication", "round = 0): Server", "round = 1): Server"],
     "may be absent"],
