@@ -1,0 +1,87 @@
+/** Six bugs planted in Abstract.tla: each breaks a named obligation, and gets a state of three servers. */
+import { readFileSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { counterexampleText, explain } from "../../../../../check/models/proof/counterexample/index.ts"
+import { SolverMissing, startSolver } from "../../../../../check/models/proof/logic/Solver.ts"
+import { obligations, queryOf } from "../../../../../check/models/proof/obligations/index.ts"
+import { attempt } from "../../../../../check/models/proof/prove.ts"
+import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
+
+const solver = await startSolver().catch((error) => error instanceof SolverMissing ? undefined : Promise.reject(error))
+const file = "spec/proof/Abstract.tla"
+const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8")
+
+const planted = (from, to) => {
+  const changed = mutate("planted", [{ file, from, to }], read)
+  return { read: (path) => changed.get(path) ?? read(path) }
+}
+
+const obligationOf = (sources, name) => obligations(sources, "spec", (topic) => topic === name).next().value
+
+const bugs = [
+  {
+    title: "a server votes twice in a term",
+    from: "/\\ HasVoteLeft(A, v, c) /\\", to: "/\\",
+    breaks: "action Votes keeps OneVote",
+    shows: ({ history, values }) => expect(history.join("\n")).toMatch(new RegExp(`${values.v}.* voted for (?!${values.c})`))
+  },
+  {
+    title: "a vote is granted without comparing logs",
+    from: " /\\ IsUpToDate(b, A.log[v])", to: "",
+    breaks: "action Votes keeps VotersPassOn",
+    shows: ({ history, values }) => expect(history.join("\n")).toContain(`${values.v} acknowledged [t1`)
+  },
+  {
+    title: "a follower truncates its log without a conflict",
+    from: "IF e \\preceq @ THEN @ ELSE e", to: "e",
+    breaks: "action Accepts keeps AckedIsKept",
+    shows: ({ history, values }) => expect([values.e, history]).toEqual(["[]", expect.arrayContaining([`in term 1, ${values.v} acknowledged [t1 a]`])])
+  },
+  {
+    title: "an entry of an older term is committed by counting",
+    from: " /\\ IsOfOwnTerm(A, v, e)", to: "",
+    breaks: "action Commits keeps CountedHadAcks",
+    shows: ({ servers, values }) => expect([values.e, servers.join()]).toEqual(["[t1 a]", expect.stringContaining(`${values.v} is a leader in term 2`)])
+  },
+  {
+    title: "a membership change begins before the last one is committed",
+    from: "LastChangeIsOver(A, v) /\\ IsNext", to: "IsNext",
+    breaks: "action Writes keeps PriorIsCommitted",
+    shows: ({ values }) => expect(values.e).toMatch(/^(\[t1 \{[^\]]*\]){2}$/)
+  },
+  {
+    title: "C_new follows C_old without a joint configuration",
+    from: " /\\ Old(e) = New(l)", to: "",
+    breaks: "action Writes keeps ChangesOverlap",
+    shows: ({ values }) => expect(values.e).toMatch(/\[t1 \{/)
+  }
+]
+
+describe.skipIf(solver === undefined)("a bug in the abstract Raft (needs z3-solver)", () => {
+  it.each(bugs)("has a counterexample: $title", async ({ breaks, from, shows, to }) => {
+    const sources = planted(from, to)
+    const obligation = obligationOf(sources, breaks)
+    expect((await attempt(solver, queryOf(obligation), { limit: 200_000 })).verdict).not.toBe("unsat")
+    const found = await explain(sources, "spec", obligation, solver)
+    const text = counterexampleText(found)
+    expect(found).toMatchObject({ kind: "state", refutes: breaks })
+    expect(found.servers).toHaveLength(3)
+    shows(found)
+    for (const { sentence } of [found.action, found.condition]) expect(sentence).toMatch(/\w+.*\.$/)
+    expect(text).toContain("not necessarily reachable")
+    expect(text).not.toContain("undefined")
+  })
+
+  it("has a counterexample: a lemma claims too much", async () => {
+    const sources = planted("a \\preceq b => TermOf(a) <= TermOf(b)", "a \\preceq b => TermOf(a) = TermOf(b)")
+    const found = await explain(sources, "spec", obligationOf(sources, "lemma TermsRise"), solver)
+    expect(found.values).toEqual({ a: "[]", b: "[t1 a]", t: "1" })
+    expect(counterexampleText(found)).toContain("this lemma is false in the state")
+  })
+
+  it("is not reported for a true obligation that only lacks its slice", async () => {
+    const obligation = { ...obligationOf({ read }, "action Campaigns keeps VotesArePast"), slice: [] }
+    expect((await attempt(solver, queryOf(obligation))).verdict).toBe("sat")
+    expect(await explain({ read }, "spec", obligation, solver)).toBeUndefined()
+  })
+})
