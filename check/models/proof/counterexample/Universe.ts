@@ -26,7 +26,7 @@ export class Universe {
   readonly #grounded = new Map<Term, Term>()
 
   constructor({ changes, lastTerm, logs }: Size) {
-    this.logs = [..."0abcdef".slice(0, logs)].map((letter) => builtIn(`log_${letter}`, [], "Log"))
+    this.logs = Array.from({ length: logs }, (_, n) => builtIn(`log_${"0abcdef"[n]}`, [], "Log"))
     this.terms = Array.from({ length: lastTerm + 1 }, (_, term) => number(term))
     this.#changes = changes
   }
