@@ -32,7 +32,7 @@ const slow = [
   // They are long random campaigns.
   "test/check/models/proof/symbolic/**",
   "test/check/models/proof/code/meaning.test.ts",
-  "test/check/models/proof/obligations/folds.test.ts",
+  "test/check/models/proof/obligations/{folds,reads}.test.ts",
   "test/check/models/proof/{vacuity.test.ts,counterexample/**}",
   "test/check/runs/**/{Fuzz,LossyMigration,MembershipCost}.test.ts",
   "test/check/runs/histories/linearizability/campaign.test.ts"

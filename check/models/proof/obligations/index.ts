@@ -3,6 +3,7 @@ import { foldObligations } from "./folds.ts"
 import { checkFrame } from "./frame.ts"
 import { linkObligations } from "./link.ts"
 import type { Obligation, Source, Sources } from "./Obligation.ts"
+import { readObligations } from "./reads.ts"
 import { sessionObligations } from "./sessions.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
@@ -27,6 +28,7 @@ function* safety(request: Request): Generator<Obligation> {
 /** Each part proves one theorem, and may use those before it. */
 const parts: ReadonlyArray<(request: Request) => Iterable<Obligation>> = [
   safety,
+  readObligations,
   foldObligations,
   sessionObligations
 ]

@@ -1,0 +1,80 @@
+/** The proof of reads is not vacuous: wrong rules and false claims break it, and it needs its assumption. */
+import { readFileSync } from "node:fs"
+import { beforeAll, describe, expect, it } from "vitest"
+import { startSolver } from "../../../../../check/models/proof/logic/Solver.ts"
+import { prove } from "../../../../../check/models/proof/prove.ts"
+import { readMutants } from "../../../../../check/zoo/mutants/reads.ts"
+
+const isInstalled = await import("z3-solver").then(() => true, () => false)
+
+let solver
+
+const sourcesWith = (edits) => ({
+  read: (path) => edits.filter(({ file }) => file === path).reduce((text, { from, to }) => {
+    expect(text.split(from), from).toHaveLength(2)
+    return text.replace(from, () => to)
+  }, readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8"))
+})
+
+const results = new Map()
+
+/** Whether the one obligation with this name is proved. The limit is enough for the unchanged sources. */
+const isProved = async (name, source, edits = []) => {
+  const key = JSON.stringify([name, source, edits])
+  if (!results.has(key)) {
+    const wanted = (topic) => topic === `reads ${name}`
+    results.set(key, await prove({ sources: sourcesWith(edits), source, wanted, solvers: [solver], limit: 250_000 }))
+  }
+  expect(results.get(key).refusal).toBeUndefined()
+  expect(results.get(key).results).toHaveLength(1)
+  return results.get(key).verdict === "proved"
+}
+
+const expectBroken = async (name, source, edits) => {
+  expect(await isProved(name, source)).toBe(true)
+  expect(await isProved(name, source, edits)).toBe(false)
+}
+
+const inProof = (from, to) => ({ file: "spec/proof/Reads.tla", from, to })
+
+describe.skipIf(!isInstalled)("the proof of reads (needs z3-solver)", { timeout: 120_000 }, () => {
+  beforeAll(async () => {
+    solver = await startSolver()
+  }, 120_000)
+
+  it.each([
+    ["Q01", "StaleIsOvertaken"],
+    ["Q02", "ConfirmingTakesQuorum"],
+    ["Q06", "ConfirmingTakesQuorum"],
+    ["Q13", "ConfirmingTakesQuorum"]
+  ])("fails for the mutant %s at %s, in each source", async (id, name) => {
+    const mutant = readMutants.find((each) => each.id === id)
+    await expectBroken(name, "spec", mutant.spec)
+    await expectBroken(name, "code", mutant.edits)
+  })
+
+  it("fails if a server vouches for the leader of an earlier term", () =>
+    expectBroken("VouchingChangesNothing", "spec", [
+      { file: "spec/Vouch.tla", from: "== s.currentTerm = term", to: "== s.currentTerm >= term" }
+    ]))
+
+  it("fails if a leader that steps down keeps the answers to its rounds", () =>
+    expectBroken("rule CheckQuorumAction", "spec", [
+      { file: "spec/Election.tla", from: "!.answered = forAll({}, 0), ", to: "" }
+    ]))
+
+  it.each([
+    ["OwnCommitsStay", "=> HasOwnCommits(r, x.after)", "=> r.role # \"leader\""],
+    ["OvertakenStays", "IsOvertaken(read, vouchers, x.after, WithRoundOf(H, r))", "FALSE"],
+    ["OvertakenLacksQuorum", "~ HasQuorumFor(s, read, vouchers, A)", "s.role # \"leader\""]
+  ])("does not prove a false conclusion from the premises of %s", (name, from, to) =>
+    expectBroken(name, "spec", [inProof(from, to)]))
+
+  it("needs IsNoLateChunk, unless a rejected chunk is answered without its round", async () => {
+    const name = "rule ReceiveInstallSnapshotRequest"
+    const unassumed = inProof("m.term < s.currentTerm => m.round = 0", "FALSE => TRUE")
+    const withoutRound = { file: "spec/Snapshot.tla", from: "0, 0, FALSE, m.round)", to: "0, 0, FALSE, 0)" }
+    await expectBroken(name, "spec", [unassumed])
+    expect(await isProved(name, "spec", [unassumed, withoutRound])).toBe(true)
+  })
+})
