@@ -49,10 +49,13 @@ export const nodeUnseen = {
  */
 const commands = {
   input: Object.fromEntries(
-    ["cli/lockstep", "cli/quickly", "cli/askingQuickly", "check/tools/linearizability/check/worker", "src/shell/storage/sqliteWorker", "check/suite/worker"]
-      .map((name) => [name, `dist/${name}.js`])
+    [
+      "cli/lockstep", "cli/quickly", "cli/askingQuickly", "check/tools/linearizability/check/worker",
+      "src/shell/storage/sqliteWorker", "check/suite/worker", "check/models/proof/solverWorker"
+    ].map((name) => [name, `dist/${name}.js`])
   ),
   platform: "node",
+  external: ["z3-solver"],
   plugins: [places("dist"), nodeUnseen],
   output: { dir: "dist", entryFileNames: "[name].js", chunkFileNames: "commands/[name].js", keepNames: true, comments: { jsdoc: false } }
 }

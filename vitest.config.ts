@@ -24,6 +24,7 @@ const slow = [
   "test/check/runs/{nemesis,conformance/campaign}/**",
   "test/check/runs/labs/{labs,Progress}.test.ts",
   "test/check/tools/pages/page.test.ts",
+  "test/check/models/proof/checkProof.test.ts",
   "test/src/shell/{operating,resp/clients}/**",
   // They run TLC.
   "test/check/models/{models,Bounds,FromBehaviour,Resident}.test.ts",

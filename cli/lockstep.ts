@@ -48,7 +48,9 @@ const subcommands = await Promise.all([
       (await import("./commands/explore.ts")).explore),
     command("tlc", "Model-check the TLA+ specification with TLC", async () => (await import("./commands/tlc.ts")).tlc),
     command("equal", "Check that the code and the specification have equal state graphs", async () =>
-      (await import("./commands/equal.ts")).equal)
+      (await import("./commands/equal.ts")).equal),
+    command("prove", "Prove Raft's safety for any number of servers, terms and entries with Z3", async () =>
+      (await import("./commands/prove.ts")).prove)
   ),
   group(
     "EXECUTIONS",

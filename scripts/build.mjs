@@ -37,9 +37,13 @@ mkdirSync("dist/check/playground", { recursive: true })
 run(node, "check/playground/build/main.ts", "dist/check/playground/playground.html")
 
 const scoped = readdirSync("node_modules/@effect").sort().map((name) => `@effect/${name}`)
-const licenses = ["effect", ...scoped, "fast-check", "pure-rand", "ws"].map((name) => `node_modules/${name}/LICENSE`)
+const licenses = ["effect", ...scoped, "fast-check", "pure-rand", "ws", "acorn"]
+  .map((name) => `node_modules/${name}/LICENSE`)
+  .concat("node_modules/@sveltejs/acorn-typescript/LICENSE.md")
 writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync(path))))
 
 for (const path of ["spec", "check/models/scenarios"]) copy(path)
+// The proof reads the rules as text, and its pin covers the translator (check/models/proof/projectSources.ts).
+for (const path of ["src/raft", "check/models/proof"]) cpSync(path, `dist/sources/${path}`, { recursive: true })
 for (const name of readdirSync("check/tools/pages/browser")) if (name.startsWith("page.")) copy(`check/tools/pages/browser/${name}`)
 for (const name of ["README.md", "bundles", "etcd"]) copy(`check/runs/histories/${name}`)

@@ -11,7 +11,7 @@ import type { Module } from "./Module.ts"
 const trailingComment = /^((?:(?!"|\(\*).)*?)\s*\\\*(?:(?!\*\)).)*$/
 
 /** Comments are excluded, so that rewording one needs no new run of TLC. */
-const withoutComments = (text: string): string =>
+export const withoutComments = (text: string): string =>
   text.split("\n")
     .filter((line) => !/^\s*(\\\*.*|\(\*[^*]*\*\)\s*)?$/.test(line))
     .map((line) => line.replace(trailingComment, "$1"))

@@ -20,6 +20,7 @@ import { recoveryRow } from "./rows/labs.ts"
 import { isForTlc, modelRow } from "./rows/models.ts"
 import { nemesisKinds, nemesisRow } from "./rows/nemesis.ts"
 import { progressAloneRow, progressModels, progressRow } from "./rows/progress.ts"
+import { proofRow } from "./rows/proof.ts"
 import { replayRow, scenarioRow } from "./rows/scenarios.ts"
 import { labTraces, rootTraces, sizes, traceRow } from "./rows/traces.ts"
 import { zooRow } from "./rows/zoo.ts"
@@ -70,6 +71,7 @@ const planOf = (options: SuiteOptions, threads: Threads, jar: string | undefined
   ]
   const there = [
     ...(Object.keys(computed) as ReadonlyArray<Computed>).map((name) => threads.check(name, options)),
+    proofRow(options),
     onlyByTlc(specCoverageRow(options)),
     codeCoverageRow(options),
     onlyByTlc(replayRow(options)),

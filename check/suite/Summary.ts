@@ -31,12 +31,13 @@ const lines = (rows: ReadonlyArray<Row>, width: number): ReadonlyArray<ReadonlyA
   )
 }
 
-const pinnedMeans = (width: number): ReadonlyArray<string> =>
-  wrap(
-    ("as pinned: TLC didn't run on it now. When it last did, the specification's graph was the one that the TypeScript still has, "
-      + "and the specification and TLC are the same since. `check --require-tlc` runs TLC on all models but the few that `check --deep` adds.").split(" "),
-    width
-  )
+const pinnedMeaning = ({ section }: Row): string =>
+  section === "proof"
+    ? "proof as pinned: Z3 didn't run now. Its last run proved every obligation, and the specification, src/raft, the "
+      + "translator and Z3's version are the same since. `lockstep prove` and `check --require-tlc` run the whole proof."
+    : "as pinned: TLC didn't run on it now. When it last did, the specification's graph was the one that the TypeScript "
+      + "still has, and the specification and TLC are the same since. `check --require-tlc` runs TLC on all models but "
+      + "the few that `check --deep` adds."
 
 /** The summary's text. `width` is the maximum number of columns in a line of the table. */
 export const summary = (rows: ReadonlyArray<Row>, total: number, width: number): string => {
@@ -46,7 +47,7 @@ export const summary = (rows: ReadonlyArray<Row>, total: number, width: number):
   return [
     "",
     ...rows.length === 0 ? [] : [table(["checked", "what", "result", "time", "found"], lines(rows, width))],
-    ...of("pinned").length === 0 ? [] : ["", ...pinnedMeans(width)],
+    ...[...new Set(of("pinned").map(pinnedMeaning))].flatMap((text) => ["", ...wrap(text.split(" "), width)]),
     ...[...of("failed"), ...open].flatMap((r) => [
       "",
       `${verdicts[r.status].toUpperCase()} ${r.section}: ${r.check}: ${r.found}`,

@@ -1,5 +1,7 @@
 /** The kill matrix: who noticed which mistake, by what. */
 import { amount } from "../tools/pages/text.ts"
+import { proofCellText } from "./ProofColumn.ts"
+import type { ProofRow } from "./ProofColumn.ts"
 
 /** The detectors, cheapest first; README.md says what each goes by. */
 export const columns = ["scenarios", "disk", "explorer", "graph", "fuzz", "runtime", "trace", "pair"] as const
@@ -33,6 +35,8 @@ export interface MutantRow {
   readonly cells: Readonly<Record<Column, Cell>>
   /** What was expected of the explorer and wasn't found. */
   readonly missing: ReadonlyArray<string>
+  /** Absent if the proof didn't run on the mutant. */
+  readonly proof?: ProofRow
 }
 
 export interface WatcherRow {
@@ -100,14 +104,16 @@ export const matrixText = (matrix: Matrix): string => {
   const seconds = (cells: ReadonlyArray<Cell>) =>
     cells.reduce((sum, cell) => sum + (cell.status === "absent" ? 0 : cell.seconds), 0).toFixed(1)
   const shown = columns.filter((column) => matrix.rows.some(({ cells }) => cells[column].status !== "absent"))
+  const hasProof = matrix.rows.some(({ proof }) => proof !== undefined)
   const parts: Array<ReadonlyArray<string>> = []
   if (matrix.rows.length > 0) {
     parts.push(table([
-      ["mutant", "rule", ...shown, "s"],
-      ...matrix.rows.map(({ cells, id, rule }) => [
+      ["mutant", "rule", ...shown, ...hasProof ? ["proof"] : [], "s"],
+      ...matrix.rows.map(({ cells, id, proof, rule }) => [
         id,
         short(rule, 12),
         ...shown.map((column) => short(cellText(cells[column]), 27)),
+        ...hasProof ? [proof === undefined ? "" : proofCellText(proof)] : [],
         seconds(columns.map((column) => cells[column]))
       ])
     ]))

@@ -1,6 +1,7 @@
 /** The verdict of the zoo: the failures and undecided results that prevent a pass. */
 import { columns } from "./Matrix.ts"
 import type { Cell, Column, Matrix, MutantRow, WatcherRow } from "./Matrix.ts"
+import { proofFaults } from "./ProofColumn.ts"
 
 /** A line about something that isn't as it should be, or of which nothing is known. */
 interface Flaw {
@@ -59,6 +60,7 @@ const flawsOf = (row: MutantRow): ReadonlyArray<Flaw> => {
     const reason = pair.status === "failed" ? pair.reason : "unnoticed"
     flaws.push(isOpen(pair) ? unknown(`${id} as a pair: ${reason}`) : fault(`${id} as a pair: ${reason}`))
   }
+  if (row.proof !== undefined) flaws.push(...proofFaults(row.proof).map(fault))
   return flaws
 }
 

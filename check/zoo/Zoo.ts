@@ -12,6 +12,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { isTheMachines } from "../tools/support/environmentErrors.ts"
 import { modelOf } from "../models/Layer.ts"
+import { SolverMissing } from "../models/proof/logic/Solver.ts"
 import { projectJar } from "../models/TlcModel.ts"
 import { properties as kvProperties } from "../models/kv/Properties.ts"
 import { clockedProperties } from "../models/raft/Clocks.ts"
@@ -31,6 +32,8 @@ import { mutate, MutantError } from "./mutants/Mutant.ts"
 import type { Edit, Mutant, Watcher } from "./mutants/Mutant.ts"
 import { alone, clocks, saving } from "./mutants/places.ts"
 import { makeMutant, source, specReferences } from "./mutants/Workshop.ts"
+import type { ProofRow } from "./ProofColumn.ts"
+import { proveMutants } from "./proveMutants.ts"
 import { verdictOf } from "./Verdict.ts"
 import { modelNamed } from "./models.ts"
 import { vacuous, watchers as allWatchers } from "./watchers.ts"
@@ -45,6 +48,8 @@ export interface ZooOptions {
   readonly scope: "check" | "deep"
   /** Whether TLC is asked, too, if it is there. */
   readonly withTlc: boolean
+  /** Whether the column `proof` is filled, if Z3 is there. It takes minutes. */
+  readonly withProof?: boolean
   /** False: that all are silent without a mistake is known already. */
   readonly withControl?: boolean
   /** Ends it early, with what was found so far. */
@@ -184,6 +189,7 @@ class Zoo {
   /** What the mutants wanted are shown to. */
   readonly #asked = new Set<LocalColumn>()
   readonly #watched = new Map<string, WatcherRow>()
+  #proofs: ReadonlyArray<ProofRow> = []
   /** Negative checks that fail without any mistake. */
   readonly #alarms: Array<string> = []
   /** Negative checks of which nothing is known. */
@@ -229,6 +235,7 @@ class Zoo {
     }
 
     const tasks: Array<readonly [id: string, task: () => Promise<void>]> = []
+    if (this.#options.withProof === true) tasks.push(["proof", () => this.#prove(rows, skipped)])
     for (const mutant of [...controls, ...rows]) {
       tasks.push([mutant.id, () => this.#local(mutant, tlc)])
       if (tlc && mutant.spec !== undefined) tasks.push([`${mutant.id} in TLC`, () => this.#pair(mutant)])
@@ -320,6 +327,15 @@ class Zoo {
     const job = { kind: "pair", expected } as const
     const outcome = await this.#job(this.#makeMutant(mutant, true), job)
     this.#cellsOf(mutant).pair = cellOf(outcome, "pair")
+  }
+
+  async #prove(mutants: ReadonlyArray<Mutant>, skipped: Array<string>): Promise<void> {
+    try {
+      this.#proofs = await proveMutants(mutants, { all: this.#options.only !== undefined, signal: this.#signal })
+    } catch (error) {
+      if (!(error instanceof SolverMissing)) throw error
+      skipped.push(`proof: ${error.message}`)
+    }
   }
 
   async #watch({ edits, id, noticedBy, title }: Watcher, possible: boolean): Promise<void> {
@@ -425,7 +441,8 @@ class Zoo {
       const cells = this.#cellsOf(mutant)
       const names = cells.explorer.status === "killed" ? cells.explorer.names : []
       const missing = mutant.expected.map(({ name }) => name).filter((name) => !names.includes(name))
-      return { id: mutant.id, rule: mutant.rule, title: mutant.title, cells, missing }
+      const proof = this.#proofs.find(({ id }) => id === mutant.id)
+      return { id: mutant.id, rule: mutant.rule, title: mutant.title, cells, missing, ...proof && { proof } }
     }
     const rows = mutants.map(rowOf)
     const watchers = zooIds.flatMap((id) => this.#watched.get(id) ?? [])

@@ -4,6 +4,7 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { fileURLToPath } from "node:url"
 import { loadModels, modelsFile } from "../../check/models/load.ts"
+import { pinFile, pinText } from "../../check/models/proof/pin.ts"
 import type { Pinned } from "../../check/models/Table.ts"
 import { summary } from "../../check/suite/Summary.ts"
 import { verdicts } from "../../check/suite/rows/Row.ts"
@@ -20,7 +21,7 @@ const deep = Flag.Boolean("deep").pipe(
 )
 const requireTlc = Flag.Boolean("require-tlc").pipe(
   Flag.withDescription(
-    "run TLC on all models except those of --deep, even if their results are pinned; fail without Java or TLC"
+    "run the proof, and TLC on all models except those of --deep, even if pinned; fail without Java or TLC"
   ),
   Flag.withDefault(false)
 )
@@ -29,12 +30,16 @@ const seed = Flag.Int("seed").pipe(
   Flag.withDefault(1)
 )
 
-/** So that the next time takes minutes again. Where the table can't be written, the result is shown all the same. */
+/** So that the next time takes minutes again. Where the file can't be written, the result is shown all the same. */
+const writePin = (file: URL, text: string) =>
+  replaceFile(fileURLToPath(file), text)
+    .pipe(Effect.catch(({ message }) => Effect.sync(() => process.stderr.write(`not pinned: ${message}\n`))))
+
 const pin = (model: string, pinned: Pinned) =>
-  replaceFile(
-    fileURLToPath(modelsFile),
+  writePin(
+    modelsFile,
     `${JSON.stringify(loadModels().map((spec) => spec.name === model ? { ...spec, pinned } : spec), null, 2)}\n`
-  ).pipe(Effect.catch(({ message }) => Effect.sync(() => process.stderr.write(`not pinned: ${message}\n`))))
+  )
 
 /** A terminal's line. */
 const width = 100
@@ -55,7 +60,8 @@ export const check = Command.make("check", { deep, requireTlc, seed, json }, (fl
           const count = `${done} of ${of}`.padEnd(`${of} of ${of}`.length)
           process.stderr.write(`${count}  ${verdicts[r.status].padEnd(9)}  ${r.section}: ${r.check} (${seconds(r.seconds)})\n`)
         },
-        onPinned: pin
+        onPinned: pin,
+        onProofPinned: (proved) => writePin(pinFile, pinText(proved))
       })
     )
     const total = (performance.now() - started) / 1000

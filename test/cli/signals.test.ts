@@ -40,7 +40,8 @@ const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   delete: ["k", ...noServer],
   admin: ["status"],
   restore: [pipe, "--cluster", pipe],
-  nemesis: ["--seconds", "600"]
+  nemesis: ["--seconds", "600"],
+  prove: ["--workers", "1"]
 }
 
 /** These shut down gracefully: see localCluster.test.ts and lock.test.ts. */

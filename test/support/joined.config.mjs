@@ -4,6 +4,7 @@ import { nodeUnseen, places } from "../../rolldown.config.mjs"
 export default {
   input: "cli/main.ts",
   platform: "node",
+  external: ["z3-solver"],
   plugins: [places("."), nodeUnseen],
   output: { chunkFileNames: "[name].js", keepNames: true }
 }

@@ -1,12 +1,13 @@
 /** The options and the reporting callbacks of `lockstep check`. */
 import type * as Effect from "effect/Effect"
+import type { ProofPin } from "../../models/proof/pin.ts"
 import type { Pinned } from "../../models/Table.ts"
 import type { Row } from "./Row.ts"
 
 export interface SuiteOptions {
   /** Hours instead of minutes. */
   readonly deep: boolean
-  /** TLC runs on every model, though its last result is pinned. */
+  /** TLC runs on every model, and Z3 on the proof, though their last results are pinned. */
   readonly requireTlc: boolean
   /** Of the random executions. */
   readonly seed: number
@@ -17,6 +18,8 @@ export interface SuiteOptions {
   readonly onRow: (row: Row, done: number, of: number) => void
   /** Called with what TLC and the explorer agree on about a model, when something else is pinned for it, or nothing. */
   readonly onPinned?: (model: string, pinned: Pinned) => Effect.Effect<unknown>
+  /** Called when the whole proof holds, and its pin is missing or is of other inputs. */
+  readonly onProofPinned?: (pin: ProofPin) => Effect.Effect<unknown>
 }
 
 export type Scale = Pick<SuiteOptions, "deep" | "requireTlc">

@@ -17,6 +17,7 @@ export const zooRow = (options: SuiteOptions, withTlc: boolean) =>
       withControl: scaled(options, false, true, true),
       scope: deep ? "deep" : "check",
       withTlc,
+      withProof: deep,
       signal,
       onProgress: ({ done, id, of }) => onProgress(`zoo: ${done} of ${of}, ${id}`)
     })

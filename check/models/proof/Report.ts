@@ -1,0 +1,94 @@
+/** The outcome of `lockstep prove`: plain data for `--json`, and its text. */
+import { amount, grouped, seconds, table, wrap } from "../../tools/pages/text.ts"
+import { counterexampleText } from "./counterexample/index.ts"
+import type { Counterexample } from "./counterexample/index.ts"
+import type { Source } from "./obligations/index.ts"
+import type { ObligationResult, Verdict } from "./Verdict.ts"
+
+export interface ProofReport {
+  /** `refuted` needs a counterexample that was checked, or an input on which a trusted function differs. */
+  readonly verdict: Verdict
+  /** Only some obligations were selected, so `proved` says nothing of the properties. */
+  readonly partial: boolean
+  readonly interrupted: boolean
+  readonly sources: ReadonlyArray<Source>
+  readonly solver: string
+  readonly seed: number
+  readonly limit: number
+  readonly obligations: ReadonlyArray<ObligationResult>
+  /** Input that could not be translated, with its file and line. */
+  readonly refusals: ReadonlyArray<string>
+  /** The tests of the code's trusted functions against their TLA+ counterparts. */
+  readonly trusted: ReadonlyArray<{ readonly name: string; readonly cases: number; readonly mismatch?: string }>
+  readonly counterexamples: ReadonlyArray<{ readonly source: Source; readonly counterexample: Counterexample }>
+  readonly seconds: number
+}
+
+const directories = { spec: "spec", code: "src/raft" } as const
+const width = 100
+const mostListed = 20
+
+const paragraph = (text: string): string => wrap(text.split(" "), width).join("\n")
+
+const unproved = ({ obligations }: ProofReport) => obligations.filter(({ verdict }) => verdict !== "proved")
+
+/** A line for each thing that prevents a proof, the most certain first. */
+export const obstaclesOf = (report: ProofReport): ReadonlyArray<string> => [
+  ...report.trusted.flatMap(({ mismatch, name }) =>
+    mismatch === undefined ? [] : [`refuted (code): ${name} differs from its TLA+ counterpart`]),
+  ...report.counterexamples.map(({ counterexample, source }) => `refuted (${source}): ${counterexample.refutes}`),
+  ...report.refusals.map((message) => `refused: ${message}`),
+  ...unproved(report).map(({ answer, name, source, steps }) =>
+    `not proved (${source}): ${name}: ${answer} after ${amount(steps, "step")}`)
+]
+
+const groupTable = ({ obligations }: ProofReport): string =>
+  table(
+    ["obligations", "source", "number", "proved", "most steps"],
+    [...Map.groupBy(obligations, ({ group, source }) => `${group} ${source}`).values()].map((rows) => [
+      rows[0]!.group,
+      rows[0]!.source,
+      grouped(rows.length),
+      grouped(rows.filter(({ verdict }) => verdict === "proved").length),
+      grouped(Math.max(...rows.map(({ steps }) => steps)))
+    ])
+  )
+
+const claim = ({ sources, trusted }: ProofReport): ReadonlyArray<string> => [
+  "ElectionSafety, LogMatching, LeaderCompleteness and StateMachineSafety hold of the rules in "
+  + `${sources.map((source) => directories[source]).join(" and in ")}, for any number of servers, terms, entries and `
+  + "membership changes, whatever the network loses, repeats or reorders.",
+  "Trusted: Z3, the translation, the axioms of spec/proof, and the induction that joins the obligations."
+  + (trusted.length === 0 ? "" : ` ${amount(trusted.length, "function")} of src/raft are not proved, but agree with `
+    + `their TLA+ counterparts in ${amount(trusted.reduce((sum, { cases }) => sum + cases, 0), "random test")}.`),
+  "Not covered: liveness, leases, GoOnAlone, disks, and the code around the rules. docs/explanation/proof.md states "
+  + "the assumptions, and the theorems of the further obligations."
+]
+
+const conclusion = (report: ProofReport): ReadonlyArray<string> => {
+  if (report.verdict === "refuted") {
+    return ["The proof is wrong for these rules. That need not make them unsafe: a safe change may need a new proof."]
+  }
+  if (report.interrupted) return ["The run was interrupted, and establishes no property."]
+  if (report.verdict === "undecided") return ["No property is established, and no counterexample was found."]
+  return report.partial ? ["This run is partial: it proves the selected obligations, and no property."] : claim(report)
+}
+
+export const reportText = (report: ProofReport): string => {
+  const { counterexamples, limit, obligations, partial, seed, solver, trusted, verdict } = report
+  const obstacles = obstaclesOf(report)
+  const more = obstacles.length > mostListed ? [`and ${obstacles.length - mostListed} more, which --json lists`] : []
+  const proved = obligations.length - unproved(report).length
+  return [
+    obligations.length === 0 ? "" : groupTable(report),
+    [...obstacles.slice(0, mostListed), ...more].join("\n"),
+    ...trusted.map(({ mismatch }) => mismatch ?? ""),
+    ...counterexamples.map(({ counterexample }) => counterexampleText(counterexample)),
+    [
+      `${verdict === "proved" ? verdict : verdict.toUpperCase()}${partial ? " (partial)" : ""}: `
+      + `${grouped(proved)} of ${amount(obligations.length, "obligation")} proved in ${seconds(report.seconds)} `
+      + `(${solver}, seed ${seed}, limit ${grouped(limit)})`,
+      ...conclusion(report).map(paragraph)
+    ].join("\n")
+  ].filter((part) => part !== "").join("\n\n")
+}
