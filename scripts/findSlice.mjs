@@ -11,7 +11,7 @@ const fail = (message) => {
   console.error(message)
   process.exit(2)
 }
-if (topic === undefined || !["spec", "code"].includes(source)) fail("usage: node scripts/findSlice.mjs TOPIC [spec|code]")
+if (!topic || !["spec", "code"].includes(source)) fail("usage: node scripts/findSlice.mjs TOPIC [spec|code]")
 
 const read = (path) => readFileSync(new URL(`../${path}`, import.meta.url), "utf8")
 const file = "spec/proof/Abstract.hints"

@@ -1,4 +1,4 @@
-/** The obligations of spec/proof/Abstract.tla: the invariant implies the lemmas, holds at the start, and is inductive. */
+/** The obligations of Abstract.tla: the invariant implies the lemmas, holds at the start, and is inductive. */
 import { and } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { asFormula } from "../symbolic/index.ts"

@@ -43,8 +43,8 @@ export const checkExplanation = (theory: Theory): void => {
     const guard = { ...action, name: guards.get(action.name)! }
     const isRequired = allowed.some((conjunct) => {
       const [condition, rest] = operandsOf(conjunct, "=>") ?? []
-      return isSameExpression(conjunct, guard)
-        || (node.t === "if" && rest !== undefined && isSameExpression(condition!, node.c) && isSameExpression(rest, guard))
+      const isSameCondition = node.t === "if" && condition !== undefined && isSameExpression(condition, node.c)
+      return isSameExpression(isSameCondition ? rest! : conjunct, guard)
     })
     if (!isRequired) refuse(`the field "allowed" lacks the guard ${guard.name} of this action`, action)
     checkState(before, [...seen, node])

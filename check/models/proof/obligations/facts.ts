@@ -73,7 +73,8 @@ export const withFacts = (theory: Theory, facts: Facts, names: readonly string[]
 const hintedInstances = (theory: Theory, lemma: string, facts: Facts, variables: Values): Term[] =>
   theory.hints.about("instance", lemma).flatMap((hint) => following(hint, (items) => items.map((item) => {
     if (item.t !== "call" || !facts.has(item.name)) return refuse(`an instance must be of a fact before ${lemma}`)
-    const values = item.args.map((arg) => isName(arg, "ANY") ? undefined : theory.evaluator.value(arg, scopeOf(variables)))
+    const scope = scopeOf(variables)
+    const values = item.args.map((arg) => isName(arg, "ANY") ? undefined : theory.evaluator.value(arg, scope))
     return instanceOf(theory, item.name, values)
   })))
 

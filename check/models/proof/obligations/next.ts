@@ -89,7 +89,7 @@ const conjunctsOf = (modules: Modules, closure: Closure, unfolding: readonly str
 const typeOf = (message: Closure, isActor: (closure: Closure) => boolean): string => {
   const [set, pattern] = argumentsOf(rangeOf(message), "Matching") ?? []
   const fields = new Map(pattern?.node.t === "record" ? pattern.node.fields : [])
-  const [dest, type] = ["dest", "type"].map((name) => fields.has(name) ? inside(pattern!, fields.get(name)!) : undefined)
+  const [dest, type] = ["dest", "type"].map((name) => fields.get(name)).map((node) => node && inside(pattern!, node))
   if (isGlobal(set, "messages") && dest !== undefined && isActor(dest) && type?.node.t === "string") {
     return type.node.value
   }

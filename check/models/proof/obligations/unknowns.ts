@@ -21,7 +21,7 @@ export const anyIds = (name: string): Sets => setWhere("Id", (j) => symbol(name,
 export const anyFunction = (name: string, domain: readonly Sets[], sort: string): Fun =>
   ({ kind: "function", domain, at: (...args) => symbol(name, args, sort), unknown: true })
 
-/** Element n is `element(base + n)`, so that a log's entry is named by its index: an offset would hide it from triggers. */
+/** Element n is `element(base + n)`: an entry is named by its index, since an offset would hide it from triggers. */
 export const anySequence = (name: string, element: (k: Term) => Value, base: Term = number(0)): Fun => {
   const end = some(`${name}.end`, "Int", [base], (k) => le(base, k))
   return sequence(minus(end, base), (n) => element(plus(base, n)), { unknown: true })

@@ -1,4 +1,4 @@
-/** The obligations of spec/proof/Safety.tla: the whole cluster stays linked, and a linked cluster has the properties. */
+/** The obligations of Safety.tla: the whole cluster stays linked, and a linked cluster has the properties. */
 import { and } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { asFormula } from "../symbolic/index.ts"
