@@ -31,6 +31,7 @@ interface Package {
     mk_context(config: number): number
     del_context(context: number): void
     get_full_version(): string
+    global_param_reset_all(): void
   }
   /** The Emscripten module. */
   readonly em: {
@@ -75,6 +76,8 @@ export const startSolver = async (): Promise<Solver> => {
   const z3 = await load()
   const { Z3 } = z3
   const ask: Solver["ask"] = async (text, options, then = {}) => {
+    // Most options are global in Z3, and would otherwise outlast their question.
+    Z3.global_param_reset_all()
     const config = Z3.mk_config()
     const context = Z3.mk_context(config)
     Z3.del_config(config)

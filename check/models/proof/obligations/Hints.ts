@@ -1,5 +1,5 @@
 /**
- * Reads spec/proof/*.hints; spec/proof/README.md describes the format. Hints are not trusted: they select and
+ * Reads the files of hints, whose format is in spec/proof/README.md. Hints are not trusted: they select and
  * instantiate facts that an obligation may use anyway, so a wrong hint can only make a proof fail.
  */
 import { refuse } from "../tla/index.ts"
