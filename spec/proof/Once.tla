@@ -61,4 +61,11 @@ AtMostOnce(S, index, entry) ==
        /\ IF reply.status = "OK" /\ isNew
           THEN SameMap(result.kv, done) /\ reply.response = done.response
           ELSE SameMap(result.kv, now)
+
+\* The obligations "sessions" prove both theorems. An entry with an OK reply makes `isNew` false for ever, so at most
+\* one entry executes a command.
+THEOREM OnceInvariant(NoneApplied)
+THEOREM \A S, index, entry :
+          OnceInvariant(S) /\ index > S.index =>
+            OnceInvariant(AfterEntry(S, index, entry)) /\ AtMostOnce(S, index, entry)
 =============================================================================

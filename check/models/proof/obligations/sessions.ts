@@ -3,7 +3,7 @@ import { Contents, sessionRulesOf } from "../code/kv/index.ts"
 import { some, symbol, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { asFunction, asNumber, asRecord, asTerm, record, setWhere } from "../symbolic/index.ts"
-import type { Fun, Operator, Value } from "../symbolic/index.ts"
+import type { Fun, Operator, Rec, Value } from "../symbolic/index.ts"
 import type { Obligation, Source } from "./Obligation.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
@@ -12,7 +12,7 @@ import { anyFunction, constant, everything } from "./unknowns.ts"
 /** Responses and the map's values may be Nil, and so they have its sort. */
 const Nullable = "Id"
 
-const symbols = (prefix: string, sorts: Record<string, string>, args: readonly Term[] = []): Record<string, () => Term> =>
+const symbols = (prefix: string, sorts: Record<string, string>, args: readonly Term[] = []): Rec["fields"] =>
   Object.fromEntries(Object.entries(sorts).map(([name, sort]) => [name, () => symbol(`${prefix}.${name}`, args, sort)]))
 
 /** Any table. It is a different one for different `args`. */
@@ -24,7 +24,7 @@ const anyTable = (name: string, args: readonly Term[], keys: string, at: string 
 })
 
 /** Any map with its keys' expiry times, as the specification has them. */
-const anyMap = (name: string, args: readonly Term[]): Record<string, () => Value> => ({
+const anyMap = (name: string, args: readonly Term[]): Rec["fields"] => ({
   data: () => ({ ...anyTable(`${name}.data`, args, "Word", Nullable), domain: [everything("Word")] }),
   ends: () => anyTable(`${name}.ends`, args, "Word", "Int")
 })
@@ -57,7 +57,7 @@ const anyState = (source: Source): Value => record({
   answered: () => anyFunction("S.answered", ["Int", "Int", Nullable].map(everything), "Bool")
 })
 
-const requests: Record<string, Record<string, () => Value>> = {
+const requests: Record<string, Rec["fields"]> = {
   open: symbols("request", { timeout: "Int" }),
   command: {
     ...symbols("request", { session: "Int", seq: "Int", first: "Int" }),

@@ -26,7 +26,15 @@ const onNumbers = new Map<string, (a: Term, b: Term) => Term>([
 const property = (object: Datum, name: string, node: AnyNode): Datum => {
   const value = toValue(object)
   if (name === "size" && !isRecord(value)) return sizeOf(contentsOf(value))
-  return name in Object.prototype ? refuse(node, `${name} is not supported`) : asRecord(value).fields[name]?.()
+  const { fields } = asRecord(value)
+  if (Object.hasOwn(fields, name)) return fields[name]!()
+  const mayBeAbsent = "sessions" in fields && ["ends", "restored"].includes(name)
+  return mayBeAbsent ? undefined : refuse(node, `the proof knows no field ${name} here`)
+}
+
+const notNull = (datum: Datum, node: AnyNode): Datum => {
+  const value = datum === undefined ? undefined : toValue(datum)
+  return value && isTerm(value) && value.sort === "Id" ? refuse(node, "a response may be null") : value
 }
 
 /** `a === b`. Two tables with the same contents may be different objects. */
@@ -83,7 +91,8 @@ export class Interpreter {
       case "Literal":
         if (typeof node.value === "boolean") return node.value ? TRUE : FALSE
         if (typeof node.value === "string") return word(node.value)
-        return Number.isSafeInteger(node.value) ? number(Number(node.value)) : refuse(node, "this literal is not supported")
+        if (!Number.isSafeInteger(node.value)) refuse(node, "this literal is not supported")
+        return number(Number(node.value))
       case "Identifier": {
         const datum = locals.has(node.name) ? locals.get(node.name) : this.#resolve(node.name, node)
         return datum === undeclared ? refuse(node, `${node.name} is used before its declaration`) : datum
@@ -101,7 +110,7 @@ export class Interpreter {
       case "ConditionalExpression":
         return of(this.#holds(node.test, locals) ? node.consequent : node.alternate)
       case "LogicalExpression":
-        if (node.operator === "??") return of(node.left) ?? of(node.right)
+        if (node.operator === "??") return notNull(of(node.left), node) ?? of(node.right)
         if (node.operator === "&&") return this.#holds(node.left, locals) ? of(node.right) : FALSE
         return this.#holds(node.left, locals) ? TRUE : of(node.right)
       case "BinaryExpression": {
@@ -171,12 +180,16 @@ export class Interpreter {
   /** What these statements of `parent` return. */
   #returned([node, ...rest]: readonly AnyNode[], locals: Locals, parent: AnyNode): Datum {
     if (node === undefined) refuse(parent, "a branch must end in `return`")
-    if (node.type === "ReturnStatement" && node.argument && rest.length === 0) return this.evaluate(node.argument, locals)
+    if (node.type === "ReturnStatement" && node.argument && rest.length === 0) {
+      return this.evaluate(node.argument, locals)
+    }
     if (node.type === "IfStatement" && !node.alternate) {
-      return this.#holds(node.test, locals) ? this.#block(node.consequent, locals) : this.#returned(rest, locals, parent)
+      const isTaken = this.#holds(node.test, locals)
+      return isTaken ? this.#block(node.consequent, locals) : this.#returned(rest, locals, parent)
     }
     if (node.type !== "VariableDeclaration" || node.kind !== "const") refuse(node, `${node.type} is not supported here`)
-    const declared = node.declarations.reduce((outer, { id, init }) => bind(outer, id, this.evaluate(init!, outer)), locals)
+    const declared = node.declarations
+      .reduce((outer, { id, init }) => bind(outer, id, this.evaluate(init!, outer)), locals)
     return this.#returned(rest, declared, parent)
   }
 }

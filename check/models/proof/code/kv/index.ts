@@ -75,7 +75,8 @@ const fromCode = (datum: Datum): Value => {
   const other = Object.keys(kv.fields).find((name) => !["time", "data", "sessions", "ends"].includes(name))
   if (other !== undefined) refuse(`the state may not get the field ${other}`)
   const ends = contentsOf(kv.fields["ends"]?.() ?? noContents)
-  return objectOf({ time: field(kv, "time"), data: contentsOf(field(kv, "data")), sessions: field(kv, "sessions"), ends })
+  const data = contentsOf(field(kv, "data"))
+  return objectOf({ time: field(kv, "time"), data, sessions: field(kv, "sessions"), ends })
 }
 
 export const sessionRulesOf = (sources: Sources): Scope => {

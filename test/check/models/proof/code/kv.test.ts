@@ -2,7 +2,9 @@
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import { Contents, sessionRulesOf } from "../../../../../check/models/proof/code/kv/index.ts"
-import { eq, FALSE, number, symbol, textOf, TRUE, valueOf, word } from "../../../../../check/models/proof/logic/index.ts"
+import {
+  eq, FALSE, number, symbol, textOf, TRUE, valueOf, word
+} from "../../../../../check/models/proof/logic/index.ts"
 import { field, merge, record, setOf } from "../../../../../check/models/proof/symbolic/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { apply, InitKV } from "../../../../../src/kv/Sessions.ts"
@@ -10,7 +12,8 @@ import * as Table from "../../../../../src/kv/Table.ts"
 
 const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8")
 
-const symbolic = (x) => typeof x === "number" ? number(x) : typeof x === "string" ? word(x) : "op" in x && "sort" in x || "kind" in x ? x
+const symbolic = (x) => typeof x === "number" ? number(x) : typeof x === "string" ? word(x)
+  : "sort" in x || "kind" in x ? x
   : record(Object.fromEntries(Object.entries(x).map(([name, part]) => [name, () => symbolic(part)])))
 
 const tableOf = (table, row, otherwise) => ({
@@ -68,14 +71,19 @@ test("the translated apply yields the status, the time and the sessions that the
 })
 
 test.each([
-  ["an assignment", "const first = Math.max(s.first, command.first)", "const first = (s.first = 0)", "AssignmentExpression"],
-  ["an unused call of a clock", "const known =", "const unused = Date.now()\n  const known =", "Date.now is not supported"],
+  ["an assignment", "Math.max(s.first, command.first)", "(s.first = 0)", "AssignmentExpression"],
+  ["an unused clock", "const known =", "const now = Date.now()\n  const known =", "Date.now is not supported"],
+  ["a field that may exist", 'operation.op === "get"', "operation.lives === undefined", "no field lives"],
+  ["a default for a response", "Table.get(s.replies, seq)", "Table.get(s.replies, seq) ?? undefined", "may be null"],
   ["another measure", "seq, response, seq)", "seq, response, 0)", "a response by its number"],
-  ["a constant before its declaration", "const known =", "const early = before\n  const known =", "before its declaration"]
+  ["an early use of a constant", "const known =", "const x = before\n  const known =", "before its declaration"]
 ])("%s is refused with its line", (_, from, to, reason) => {
-  const rules = sessionRulesOf({ read: (path) => path.endsWith("/Sessions.ts") ? read(path).replace(from, to) : read(path) })
-  const { kv } = apply(InitKV, 1, { time: 0, request: { type: "open", timeout: 5 } })
-  const request = { type: "command", session: 1, seq: 1, first: 1, operation: { op: "get", key: "k" } }
-  expect(() => rules.apply(...[stateOf(kv), number(2), symbolic({ time: 0, request })].map((x) => () => x)))
+  const changed = read("src/kv/Sessions.ts").replace(from, to)
+  const rules = sessionRulesOf({ read: (path) => path === "src/kv/Sessions.ts" ? changed : read(path) })
+  const opened = apply(InitKV, 1, { time: 0, request: { type: "open", timeout: 5 } }).kv
+  const first = { type: "command", session: 1, seq: 1, first: 1, operation: { op: "get", key: "k" } }
+  const { kv } = apply(opened, 2, { time: 0, request: first })
+  const request = { ...first, seq: symbol("anySeq", [], "Int") }
+  expect(() => rules.apply(...[stateOf(kv), number(3), symbolic({ time: 0, request })].map((x) => () => x)))
     .toThrow(new RegExp(`^src/kv/Sessions.ts:1\\d\\d: .*${reason}`))
 })

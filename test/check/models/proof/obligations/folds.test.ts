@@ -1,18 +1,16 @@
 /** The proofs about snapshots and sessions are not vacuous: the zoo's mistakes break them, and opposites fail. */
 import { readFileSync } from "node:fs"
-import { beforeAll, describe, expect, test } from "vitest"
+import { describe, expect, test } from "vitest"
 import { not } from "../../../../../check/models/proof/logic/index.ts"
-import { startSolver } from "../../../../../check/models/proof/logic/Solver.ts"
 import { foldObligations } from "../../../../../check/models/proof/obligations/folds.ts"
 import { queryOf } from "../../../../../check/models/proof/obligations/index.ts"
 import { sessionObligations } from "../../../../../check/models/proof/obligations/sessions.ts"
 import { attempt } from "../../../../../check/models/proof/prove.ts"
 import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
 import { mutants } from "../../../../../check/zoo/mutants/mutants.ts"
+import { solver, withoutSolver } from "../solver.ts"
 
 const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8")
-
-const hasZ3 = await import("z3-solver").then(() => true, () => false)
 
 const obligationsOf = (source, wanted, edits = []) => {
   const texts = mutate("planted", edits, read)
@@ -20,12 +18,7 @@ const obligationsOf = (source, wanted, edits = []) => {
   return [...foldObligations(request), ...sessionObligations(request)]
 }
 
-describe.skipIf(!hasZ3)("with Z3", () => {
-  let solver
-  beforeAll(async () => {
-    solver = await startSolver()
-  })
-
+describe.skipIf(!solver)(`snapshots and sessions${withoutSolver}`, () => {
   /** Whether the obligation is proved with the edits, in three times the steps that it takes without. */
   const survives = async (source, name, edits) => {
     const [right, wrong] = [[], edits].map((each) =>
@@ -50,7 +43,7 @@ describe.skipIf(!hasZ3)("with Z3", () => {
 
   test.each([
     ["fold rule HeartbeatTimeoutAction", "spec/Message.tla", "done |-> end = Len(s.snapshot.data)", "done |-> TRUE"],
-    ["fold arguments of SnapshotAction", "spec/World.tla", "MachineAt(s, s.lastApplied)", "MachineAt(s, s.commitIndex)"],
+    ["fold arguments of SnapshotAction", "spec/World.tla", "At(s, s.lastApplied)", "At(s, s.commitIndex)"],
     ["fold lemma MachineIsImage", "spec/World.tla", "entryAt(s.log, k))", "entryAt(s.log, k - 1))"],
     ["fold lemma CommittedIsImage", "spec/Properties.tla", "1), committed[k].entry)", "1), committed[1].entry)"]
   ])("%s fails with a mistake in %s", async (name, file, from, to) => {
@@ -61,8 +54,8 @@ describe.skipIf(!hasZ3)("with Z3", () => {
     const found = obligationsOf("spec", (topic) => !topic.startsWith("fold rule") || topic.includes("Snapshot"))
     expect(found.length).toBeGreaterThan(20)
     for (const obligation of found) {
-      const { verdict } = await attempt(solver, queryOf({ ...obligation, goal: not(obligation.goal) }), { limit: 40_000 })
-      expect(verdict, obligation.name).not.toBe("unsat")
+      const opposite = queryOf({ ...obligation, goal: not(obligation.goal) })
+      expect((await attempt(solver, opposite, { limit: 40_000 })).verdict, obligation.name).not.toBe("unsat")
     }
   })
 })
