@@ -5,7 +5,6 @@ import {
   asNumber,
   asSequence,
   asSet,
-  Atom,
   equal,
   EvaluationError,
   FunctionValue,
@@ -106,29 +105,9 @@ const except = (v: Value, [step, ...rest]: ReadonlyArray<PathStep>, change: (old
   return isSequence(v) ? v.with(asNumber(step[0]!) - 1, changed) : asFunction(v).with(step, changed)
 }
 
-/** Results by their first argument, then by their second, and so on. */
-interface Results {
-  value: Value | undefined
-  next: Map<Value, Results> | undefined
-}
-
-/**
- * `[x \in S |-> e]`. The abstract state defines each function by its predecessor, in a chain as long as the execution, so
- * results are cached where equal arguments are identical.
- */
-const functionOf = (domains: ReadonlyArray<Value>, rule: Operator): FunctionValue => {
-  const results: Results = { value: undefined, next: undefined }
-  return new FunctionValue(domains.map(asSet), (args) => {
-    let at = results
-    for (const x of args) {
-      if (typeof x === "object" && !(x instanceof Atom)) return rule(...args)
-      let next = (at.next ??= new Map<Value, Results>()).get(x)
-      if (next === undefined) at.next.set(x, next = { value: undefined, next: undefined })
-      at = next
-    }
-    return at.value ??= rule(...args)
-  })
-}
+/** `[x \in S |-> e]` */
+const functionOf = (domains: ReadonlyArray<Value>, rule: Operator): FunctionValue =>
+  new FunctionValue(domains.map(asSet), (args) => rule(...args))
 
 /** A `LET` definition without parameters is evaluated when it is first used. */
 const once = (compute: () => Value): () => Value => {
@@ -144,7 +123,7 @@ const choose = (set: Value, holds: (x: Value) => Value): Value => {
 
 /** `{e : x \in S}` */
 const image = (sets: ReadonlyArray<Value>, rule: Operator): SetValue =>
-  setOf(new FunctionValue(sets.map(asSet), () => null).points().map((point) => rule(...point)))
+  setOf(functionOf(sets, rule).points().map((point) => rule(...point)))
 
 const present = (value: Value | undefined, name: string): Value => {
   if (value === undefined) throw new EvaluationError(`a value has no field ${name}`)

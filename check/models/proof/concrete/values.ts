@@ -51,35 +51,58 @@ export const range = (from: number, to: number): SetValue =>
 
 type Arguments = ReadonlyArray<Value>
 
-/** A function with one domain for each argument. Its rule is evaluated on demand, so the domains may be infinite. */
+/** The results of a function by its first argument, then by its second, and so on. */
+class Results {
+  value: Value | undefined = undefined
+  #byNumber: Array<Results | undefined> | undefined = undefined
+  #byOther: Map<Value, Results> | undefined = undefined
+
+  /** `undefined`: equal arguments of this type need not be identical, so they are not cached. */
+  for(x: Value): Results | undefined {
+    if (typeof x === "number" && x >= -1) return (this.#byNumber ??= [])[x + 1] ??= new Results()
+    let next = this.#byOther?.get(x)
+    if (next === undefined && (typeof x !== "object" || x instanceof Atom)) {
+      (this.#byOther ??= new Map()).set(x, next = new Results())
+    }
+    return next
+  }
+}
+
+/**
+ * A function with one domain for each argument. Its rule is evaluated on demand, so the domains may be infinite. Results
+ * are cached, since the abstract state defines each function by its predecessor, in a chain as long as the execution.
+ */
 export class FunctionValue {
   readonly domains: ReadonlyArray<SetValue>
   readonly #rule: (args: Arguments) => Value
-  /** The changes made by `EXCEPT`. */
-  readonly #changes: ReadonlyArray<readonly [Arguments, Value]>
+  #results = new Results()
+  /** The changes made by `EXCEPT`, which precede the rule. */
+  #changes: ReadonlyArray<readonly [Arguments, Value]> = []
 
-  constructor(
-    domains: ReadonlyArray<SetValue>,
-    rule: (args: Arguments) => Value,
-    changes: ReadonlyArray<readonly [Arguments, Value]> = []
-  ) {
+  constructor(domains: ReadonlyArray<SetValue>, rule: (args: Arguments) => Value) {
     this.domains = domains
     this.#rule = rule
-    this.#changes = changes
   }
 
   at(args: Arguments): Value {
-    const { domains } = this
-    let defined = args.length === domains.length
-    for (let n = 0; defined && n < args.length; n++) defined = domains[n]!.has(args[n]!)
-    if (!defined) throw new EvaluationError(`a function is applied to ${args.map(show).join(", ")}, outside its domain`)
-    for (const change of this.#changes) if (equalItems(change[0], args)) return change[1]
-    return this.#rule(args)
+    const changes = this.#changes
+    for (let n = 0; n < changes.length; n++) if (equalItems(changes[n]![0], args)) return changes[n]![1]
+    let results: Results | undefined = this.#results
+    for (let n = 0; n < args.length; n++) results = results?.for(args[n]!)
+    return results === undefined ? this.#compute(args) : results.value ??= this.#compute(args)
   }
 
+  #compute(args: Arguments): Value {
+    if (args.length === this.domains.length && this.domains.every((domain, n) => domain.has(args[n]!))) return this.#rule(args)
+    throw new EvaluationError(`a function is applied to ${args.map(show).join(", ")}, outside its domain`)
+  }
+
+  /** The function with another value at a point of its domain. */
   with(args: Arguments, value: Value): FunctionValue {
-    const others = this.#changes.filter((change) => !equalItems(change[0], args))
-    return new FunctionValue(this.domains, this.#rule, [[args, value], ...others])
+    const changed = new FunctionValue(this.domains, this.#rule)
+    changed.#results = this.#results
+    changed.#changes = [[args, value], ...this.#changes.filter(([point]) => !equalItems(point, args))]
+    return changed
   }
 
   /** All lists of arguments. */
