@@ -38,6 +38,7 @@ const slow = [
   "test/check/models/proof/{vacuity.test.ts,counterexample/**}",
   "test/check/models/proof/{prove,obligations/obligations}.test.ts",
   "test/check/runs/**/{Fuzz,LossyMigration,MembershipCost}.test.ts",
+  "test/check/models/proof/concrete/link.test.ts",
   "test/check/runs/histories/linearizability/campaign.test.ts"
 ]
 

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto"
 import { readFileSync } from "node:fs"
 import { gzipSync } from "node:zlib"
-import { withoutTypes } from "../support/withoutTypes.ts"
+import { withoutTypes } from "./withoutTypes.ts"
 import type { Picture } from "./Picture.ts"
 
 /** The script's modules, each after those that it imports. */

@@ -4,7 +4,7 @@
  */
 import { posix } from "node:path"
 import { compileFunction } from "node:vm"
-import { withoutTypes } from "../../../tools/support/withoutTypes.ts"
+import { withoutTypes } from "../../../tools/pages/withoutTypes.ts"
 
 export type Declarations = Readonly<Record<string, unknown>>
 

@@ -1,5 +1,4 @@
 // Follows real executions in the abstract Raft, and evaluates spec/proof on each step. No solver takes part.
-import { readdirSync } from "node:fs"
 import {
   configurationValue,
   Evaluator,
@@ -13,12 +12,8 @@ import { Modules } from "../../../../../check/models/proof/tla/index.ts"
 import { source } from "../../../../../check/zoo/mutants/Workshop.ts"
 import type { Execution, RealStep } from "./executions.ts"
 
-const paths = [
-  ...["Server", "Message", "Properties"].map((name) => `spec/${name}.tla`),
-  ...readdirSync(new URL("../../../../../spec/proof", import.meta.url))
-    .filter((file) => file.endsWith(".tla") && file !== "Once.tla")
-    .map((file) => `spec/proof/${file}`)
-]
+const paths = ["Server", "Message", "World", "proof/Logs", "proof/Abstract", "proof/Link", "proof/Folds"]
+  .map((name) => `spec/${name}.tla`)
 
 export const proofModules = (read = source) => new Modules(Object.fromEntries(paths.map((path) => [path, read(path)])))
 
@@ -33,11 +28,16 @@ export class Observer {
   /** The log that each message is about. */
   #about = new Map()
   #explanation
+  /** The longest committed log. */
+  #G
+  /** The constant Image of Folds.tla: the data of the first snapshot of each log. */
+  #images = new Map()
   /** The operators that were false in the current evaluation, innermost first. */
   #falsehoods: Array<string> = []
 
   constructor(modules = proofModules()) {
-    this.evaluator = new Evaluator(modules, logConstants(() => this.universe), (name, result) => {
+    const Image = (l) => this.#images.get(l) ?? []
+    this.evaluator = new Evaluator(modules, { ...logConstants(() => this.universe), Image, ApplyAlone: () => true }, (name, result) => {
       if (result === false) this.#falsehoods.push(name)
       else if (name === "Explanation") this.#explanation = result
     })
@@ -47,7 +47,9 @@ export class Observer {
   follow({ first, ids, name, steps }: Execution, afterStep?: (count: number) => void): void {
     this.universe = new Universe(ids, configurationValue({ voters: [first], learners: [] }))
     this.A = this.evaluator.call("Start")
+    this.#G = this.universe.empty
     this.#about.clear()
+    this.#images.clear()
     steps.forEach((step, n) => {
       this.#where = `${name}, step ${n + 1}, ${step.action} of ${step.before.id}`
       this.#take(step)
@@ -84,12 +86,22 @@ export class Observer {
     for (const m of step.sends) this.#about.set(m, evaluator.call("About", messageValue(m), l, b))
     this.A = after
 
+    if (action === "SnapshotAction") {
+      const { log: { lastIncludedIndex }, snapshot: { data } } = step.server
+      if (!this.#images.has(l.cuts[lastIncludedIndex])) this.#images.set(l.cuts[lastIncludedIndex], data)
+      else this.#count("a second snapshot of one log")
+      this.check("IsOwnImage", s, l, lastIncludedIndex, data)
+    }
+    this.check("KeepsImages", stepValue(step), this.#G)
+    const commit = after.commit.at([before.id])
+    if (commit.cuts.length > this.#G.cuts.length) this.#G = commit
+
     const isJoint = l.conf.last.value.voters.length === 2
     for (const name of Object.keys(does).filter((key) => does[key])) {
       this.#count(name)
       if (isJoint) this.#count(`${name} in a joint configuration`)
     }
-    if (after.commit.at([before.id]) !== A.commit.at([before.id])) this.#count("Learns")
+    if (commit !== A.commit.at([before.id])) this.#count("Learns")
     if (!evaluator.call("\\preceq", A.log.at([before.id]), l)) this.#count("a truncation")
     if (does.Accepts && step.server.snapshot !== before.snapshot) this.#count("an installed snapshot")
     this.#count(action)

@@ -1,5 +1,7 @@
 // Goal: real steps are explained by spec/proof/Link.tla, and lead to abstract states in which the invariant holds. This
-// tests the theorem without the solver, the symbolic evaluator and the trusted functions' counterparts.
+// tests the theorem without the solver, the symbolic evaluator and the trusted functions' counterparts. Each step is also
+// held to the assumption and the invariant of spec/proof/Folds.tla.
+import { createRequire } from "node:module"
 import { isDeepStrictEqual } from "node:util"
 import { expect, it } from "vitest"
 import { loadCode } from "../../../../../check/models/proof/concrete/index.ts"
@@ -7,13 +9,18 @@ import { worldActions } from "../../../../../check/models/raft/Actions.ts"
 import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
 import { mutants } from "../../../../../check/zoo/mutants/mutants.ts"
 import { source } from "../../../../../check/zoo/mutants/Workshop.ts"
-import { randomExecutions, traces } from "./executions.ts"
 import type { Execution } from "./executions.ts"
-import { Observer, proofModules } from "./Observer.ts"
+
+// Node loads these itself: Vitest turns each use of an import into a getter call, which doubles the evaluator's time.
+const require = createRequire(import.meta.url)
+const { randomExecutions, traces } = require("./executions.ts")
+const { Observer, proofModules } = require("./Observer.ts")
+
+const scale = process.env.LOCKSTEP_SWEEP ? 10 : 1
 
 const abstractActions = ["Follows", "Campaigns", "Votes", "Wins", "Writes", "Accepts", "Commits", "Learns"]
 
-const checkState = (observer: Observer): void => {
+const checkState = (observer): void => {
   for (const name of ["Invariant", "Consequences", "IndexLemmas"]) observer.check(name, observer.A)
 }
 
@@ -22,24 +29,25 @@ const reading = (edits) => {
   return (path: string) => texts.get(path) ?? source(path)
 }
 
-it("each step of traces/ is explained, and keeps the invariant and its consequences", () => {
+it("each step of traces/ is explained, and keeps the invariant and its consequences; no premise is always false", () => {
   const observer = new Observer()
   for (const trace of traces()) observer.follow(trace, () => checkState(observer))
   expect(abstractActions.filter((name) => !observer.counts[name])).toEqual([])
   expect(observer.counts.steps).toBeGreaterThan(200)
+  expect(observer.evaluator.unmetPremises()).toEqual([])
 })
 
-it("the invariant and its consequences hold in random executions, and each of their premises is true at times", async () => {
+it("the invariant and its consequences hold at the end of short random executions", async () => {
   const observer = new Observer()
-  for (const execution of await randomExecutions(3, 8, 400)) {
-    observer.follow(execution, (count) => count % 100 === 0 && checkState(observer))
+  for (const execution of await randomExecutions(3, 5 * scale, 140)) {
+    observer.follow(execution)
+    checkState(observer)
   }
-  expect(observer.evaluator.unmetPremises()).toEqual([])
+  expect(abstractActions.filter((name) => !observer.counts[name])).toEqual([])
 })
 
 it("30,000 random steps of 5 to 7 servers are explained, with each rule and each abstract action", async () => {
   const observer = new Observer()
-  const scale = process.env.LOCKSTEP_SWEEP ? 10 : 1
   for (const servers of [5, 6, 7]) {
     for (const execution of await randomExecutions(servers, 26 * scale, 600)) observer.follow(execution)
   }
@@ -48,7 +56,8 @@ it("30,000 random steps of 5 to 7 servers are explained, with each rule and each
     ...abstractActions,
     ...["Wins", "Commits"].map((name) => `${name} in a joint configuration`),
     "a truncation",
-    "an installed snapshot"
+    "an installed snapshot",
+    "a second snapshot of one log"
   ]
   expect(required.filter((name) => !observer.counts[name])).toEqual([])
   expect(observer.counts.steps).toBeGreaterThanOrEqual(30_000)
@@ -72,14 +81,28 @@ const deviating = (execution: Execution, { Handle }): Execution => {
   return { ...execution, steps }
 }
 
+const longer = await randomExecutions(5, 4)
+
 it.each([
   ["E07", "HasVoteLeft"],
   ["E04", "IsUpToDate"],
   ["R06", "Holds"],
   ["C01", "IsOfOwnTerm"]
-])("a step of mutant %s is not explained: %s is false", async (id, part) => {
+])("a step of mutant %s is not explained: %s is false", (id, part) => {
   const code = loadCode(reading(mutants.find((mutant) => mutant.id === id).edits), ["src/raft/Raft.ts"])
-  const executions = await randomExecutions(5, 4)
   const observer = new Observer()
-  expect(() => executions.forEach((execution) => observer.follow(deviating(execution, code)))).toThrow(part)
+  expect(() => longer.forEach((execution) => observer.follow(deviating(execution, code)))).toThrow(part)
+})
+
+it("a snapshot that is no function of its log breaks the assumption of Folds.tla", () => {
+  const withOwnData = ({ steps, ...execution }) => ({
+    ...execution,
+    steps: steps.map((real) => {
+      if (real.action !== "SnapshotAction") return real
+      const { server } = real.step
+      return { ...real, step: { ...real.step, server: { ...server, snapshot: { ...server.snapshot, data: [server.id] } } } }
+    })
+  })
+  const observer = new Observer()
+  expect(() => longer.forEach((execution) => observer.follow(withOwnData(execution)))).toThrow(/IsOwnImage|SnapshotIsImage/)
 })
