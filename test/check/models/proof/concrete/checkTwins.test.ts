@@ -38,6 +38,17 @@ it("shows the input on which mutant S07, in the code alone, differs", () => {
   ])
 })
 
+it.each([
+  ["F01", "Replicate"],
+  ["F04", "batchEnd"],
+  ["M02", "Meet"],
+  ["M02b", "Meet"],
+  ["M02c", "Meet"]
+])("finds mutant %s, in the code alone, in %s", (id, name) => {
+  const { edits, given } = mutants.find((mutant) => mutant.id === id)
+  expect(mismatches([...given?.code ?? [], ...edits]).map((result) => result.name)).toEqual([name])
+})
+
 /** The function that shows the bug, the module, and the replacement. The first four need logs of several pages. */
 const bugs = [
   ["lastIndex", "Pages", "(pageOf(base + 1) + length - 1) * pageLength", "(pageOf(base) + length - 1) * pageLength"],
