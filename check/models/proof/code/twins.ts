@@ -1,6 +1,7 @@
 /** What stands in for a trusted function, and the check that the function is still the one that was tested. */
 import { createHash } from "node:crypto"
-import { equal, field, record } from "../symbolic/index.ts"
+import { ite, le, some } from "../logic/index.ts"
+import { asNumber, equal, field, record } from "../symbolic/index.ts"
 import type { Value } from "../symbolic/index.ts"
 import { toSet } from "./lists.ts"
 import type { Definition } from "./Program.ts"
@@ -52,6 +53,13 @@ const callTwin = ({ name }: TrustedFunction, args: ReadonlyArray<Lazy>, site: An
       return configuration()
     case "Configuration":
       return reader.tla.call(name, value(0), toSet(value(1), site))
+    case "replaceAfter": {
+      // Before the log, the code builds wrong pages where the twin cuts at the start. So the proof must exclude that.
+      const [log, k] = [value(0), asNumber(value(1))]
+      const isInside = le(asNumber(field(log, "lastIncludedIndex")), k)
+      const cut = k === reader.tla.call("lastIndex", log) ? k : ite(isInside, k, some("outside", "Int", [k]))
+      return reader.tla.call(name, log, cut, value(2))
+    }
     case "InitServer":
       if (datum(2) !== reader.settings()) refuse(site, "a server must keep its settings")
       return reader.tla.call(name, value(0), toTerm(datum(1), "Value", site, "a configuration"))

@@ -68,8 +68,11 @@ const open = [
   ["2 * [...[s.id], s.id].length > s.members.length"],
   ["({ ...s }) === s"],
   ["{ const same = (a, b) => a === b; return same(s, s) && !same(s, { ...s }) }"],
-  ["{ const copy = (j) => j === s.id ? s : { ...s }; return s.members.every((j) => (copy(j) === s) === (j === s.id)) }"],
-  ["[1, 2].find((n) => true) !== 2 && [2, 1].find((n) => true) !== 1"]
+  [`{ const copy = (j) => j === s.id ? s : { ...s }
+    return s.members.every((j) => (copy(j) === s) === (j === s.id)) }`],
+  ["[1, 2].find((n) => true) !== 2 && [2, 1].find((n) => true) !== 1"],
+  [`{ const e = { term: 1, type: "noop", value: "" }
+    return lastIndex(replaceAfter(replaceAfter(s.log, 4, [e, e]), 3, [])) === 5 }`, "lastIndex, replaceAfter"]
 ]
 
 /** Mistakes that only the code can have, with an obligation that each breaks. */
@@ -92,13 +95,15 @@ const verdicts = async (body, imports = "") => {
   return { same: await ask(result ? formula : not(formula)), other: await ask(result ? not(formula) : formula) }
 }
 
+const titled = (rows) => rows.map((row) => [row[0].replaceAll(/\s+/g, " ").slice(0, 80), row])
+
 describe.skipIf(!solver)(`the reader${withoutSolver}`, () => {
-  it.each(exact.map((row) => [row[0].slice(0, 80), row]))("agrees on %s", async (_, row) => {
+  it.each(titled(exact))("agrees on %s", async (_, row) => {
     expect(await verdicts(...row)).toEqual({ same: "sat", other: "unsat" })
   })
 
-  it.each(open.map(([body]) => [body.slice(0, 80), body]))("allows the result of %s", async (_, body) => {
-    expect((await verdicts(body)).same).toBe("sat")
+  it.each(titled(open))("allows the result of %s", async (_, row) => {
+    expect((await verdicts(...row)).same).toBe("sat")
   })
 
   it.each(mistakes)("lets the proof fail for %s", async (_, name, ...edit) => {

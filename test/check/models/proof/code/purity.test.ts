@@ -62,7 +62,8 @@ const refused = [
   ["a change in place in a trusted function",
     ["Server", "  let n = k", "  log.pages.push([])\n  let n = k"], "has not created"],
   ["a change in place below a trusted function",
-    ["Pages", "  const changed = pages.slice(0, whole)", "  const changed = pages\n  changed.push([])"], "has not created"]
+    ["Pages", "  const changed = pages.slice(0, whole)", "  const changed = pages\n  changed.push([])"],
+    "has not created"]
 ]
 
 describe("the static checks", () => {

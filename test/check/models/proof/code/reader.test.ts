@@ -92,7 +92,7 @@ const refused = [
     "const next = voters\n  if (next.length === 0)"], "must go through `sorted`"],
   ["a round with another default", ["AppendEntriesResponse", "Replication", "round = 0): Server", "round = 1): Server"],
     "may be absent"],
-  ["a flag that is compared with false", ["RequestVoteRequest", "Election", "m.transfer !== true", "m.transfer === false"],
+  ["a flag compared with false", ["RequestVoteRequest", "Election", "m.transfer !== true", "m.transfer === false"],
     "may be absent"],
   ["a restart with other settings", ["Restart(s)", "Raft", "s.settings)", "{ ...s.settings, preVote: true })"],
     "must keep its settings"]
