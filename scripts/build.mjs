@@ -44,6 +44,8 @@ writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync
 
 for (const path of ["spec", "check/models/scenarios"]) copy(path)
 // The proof reads the rules as text, and its pin covers the translator (check/models/proof/projectSources.ts).
-for (const path of ["src/raft", "check/models/proof"]) cpSync(path, `dist/sources/${path}`, { recursive: true })
+for (const path of ["src/raft", "src/kv", "check/models/proof"]) {
+  cpSync(path, `dist/sources/${path}`, { recursive: true })
+}
 for (const name of readdirSync("check/tools/pages/browser")) if (name.startsWith("page.")) copy(`check/tools/pages/browser/${name}`)
 for (const name of ["README.md", "bundles", "etcd"]) copy(`check/runs/histories/${name}`)

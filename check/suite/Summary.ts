@@ -33,7 +33,7 @@ const lines = (rows: ReadonlyArray<Row>, width: number): ReadonlyArray<ReadonlyA
 
 const pinnedMeaning = ({ section }: Row): string =>
   section === "proof"
-    ? "proof as pinned: Z3 didn't run now. Its last run proved every obligation, and the specification, src/raft, the "
+    ? "proof as pinned: Z3 didn't run now. Its last run proved every obligation, and the specification, the rules, the "
       + "translator and Z3's version are the same since. `lockstep prove` and `check --require-tlc` run the whole proof."
     : "as pinned: TLC didn't run on it now. When it last did, the specification's graph was the one that the TypeScript "
       + "still has, and the specification and TLC are the same since. `check --require-tlc` runs TLC on all models but "

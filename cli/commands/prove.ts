@@ -19,7 +19,7 @@ import { json, result } from "../common/results.ts"
 import { withZ3 } from "../common/withZ3.ts"
 
 const source = Flag.Literals("source", ["spec", "code"]).pipe(
-  Flag.withDescription("read the rules only from spec, or only from the code in src/raft (default: both)"),
+  Flag.withDescription("read the rules only from the specification, or only from the code (default: both)"),
   Flag.optional
 )
 const only = Flag.String("only").pipe(

@@ -54,15 +54,25 @@ const groupTable = ({ obligations }: ProofReport): string =>
     ])
   )
 
-const claim = ({ sources, trusted }: ProofReport): ReadonlyArray<string> => [
+/** The further theorems, by the group of their obligations. */
+const theorems: Readonly<Record<string, string>> = {
+  reads: "ReadsAreFresh holds of a leader's reads by ReadIndex, under the assumptions in spec/proof/Reads.tla.",
+  fold: "SnapshotIsFold holds: a snapshot is the image of the committed log up to its index, if TakeSnapshot gets the "
+    + "image of the applied log.",
+  sessions: "Sessions execute each command at most once, for any log (in src/kv: if the store was never restored from a "
+    + "backup, and with Table.ts trusted)."
+}
+
+const claim = ({ obligations, sources, trusted }: ProofReport): ReadonlyArray<string> => [
   "ElectionSafety, LogMatching, LeaderCompleteness and StateMachineSafety hold of the rules in "
   + `${sources.map((source) => directories[source]).join(" and in ")}, for any number of servers, terms, entries and `
   + "membership changes, whatever the network loses, repeats or reorders.",
+  ...[...new Set(obligations.map(({ group }) => group))].flatMap((group) => theorems[group] ?? []),
   "Trusted: Z3, the translation, the axioms of spec/proof, and the induction that joins the obligations."
   + (trusted.length === 0 ? "" : ` ${amount(trusted.length, "function")} of src/raft are not proved, but agree with `
     + `their TLA+ counterparts in ${amount(trusted.reduce((sum, { cases }) => sum + cases, 0), "random test")}.`),
-  "Not covered: liveness, leases, GoOnAlone, disks, and the code around the rules. docs/explanation/proof.md states "
-  + "the assumptions, and the theorems of the further obligations."
+  "Not covered: liveness, leases, follower reads, GoOnAlone, disks, and the code around the rules. "
+  + "docs/explanation/proof.md states all assumptions."
 ]
 
 const conclusion = (report: ProofReport): ReadonlyArray<string> => {

@@ -37,7 +37,7 @@ const solverVersion = (): string => {
 /** A short digest of the specification without its comments, the hints, the rules, the translator and Z3's version. */
 export const inputsDigest = (sources: Sources = projectSources, solver: string = solverVersion()): string => {
   const hash = createHash("sha256").update(solver)
-  const paths = ["spec", "src/raft", "check/models/proof"].flatMap(filesIn)
+  const paths = ["spec", "src/raft", "src/kv", "check/models/proof"].flatMap(filesIn)
   for (const path of paths.filter((each) => /\.(tla|hints|ts)$/.test(each))) {
     const text = sources.read(path).replaceAll("\r\n", "\n")
     hash.update(`\0${path}\0${path.endsWith(".tla") ? withoutComments(text) : text}`)

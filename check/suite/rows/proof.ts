@@ -12,7 +12,7 @@ import type { SuiteOptions } from "./Options.ts"
 import { row } from "./Row.ts"
 import type { Outcome } from "./Row.ts"
 
-const found = (obligations: number): string => `${amount(obligations, "obligation")}, from spec and src/raft`
+const found = (obligations: number): string => `${amount(obligations, "obligation")}, from the specification and the code`
 
 /** Plain `check` accepts a pin of today's inputs. In all other cases the whole proof runs. */
 export const proofRow = (options: SuiteOptions, pin: ProofPin | undefined = loadPin(), run = checkProof) =>

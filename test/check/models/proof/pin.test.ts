@@ -11,6 +11,7 @@ test.for([
   "spec/proof/Link.tla",
   "spec/proof/Link.hints",
   "src/raft/Pages.ts",
+  "src/kv/Sessions.ts",
   "check/models/proof/logic/Solver.ts"
 ])("the digest covers %s", (file) => expect(digestWith(file, "x\n")).not.toBe(inputsDigest()))
 
