@@ -77,7 +77,7 @@ describe.skipIf(solver === undefined)("the opposite of an obligation (needs z3-s
     const groups = Map.groupBy([...topics].filter((t) => source === "spec" || t.startsWith("rule ")), (t) => t.split(" ")[0])
     const random = new Random(1)
     const some = (items, count) => isSweep ? items : sample(random, items, count)
-    const chosen = new Set([...groups.values()].flatMap((group) => some(group, 2)))
+    const chosen = new Set([...groups.values()].flatMap((group) => some(group, 1)))
     const byTopic = Map.groupBy(obligations(sources, source, (t) => chosen.has(t)), ({ name }) => name.split(" / ")[0])
     const tried = [...byTopic.values()].flatMap((parts) => some(parts, 2))
     const vacuous = []

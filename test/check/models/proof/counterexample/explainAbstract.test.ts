@@ -1,7 +1,9 @@
 /** Six bugs planted in Abstract.tla: each breaks a named obligation, and gets a state of three servers. */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
+import { findState } from "../../../../../check/models/proof/counterexample/findState.ts"
 import { counterexampleText, explain } from "../../../../../check/models/proof/counterexample/index.ts"
+import { not } from "../../../../../check/models/proof/logic/index.ts"
 import { SolverMissing, startSolver } from "../../../../../check/models/proof/logic/Solver.ts"
 import { obligations, queryOf } from "../../../../../check/models/proof/obligations/index.ts"
 import { attempt } from "../../../../../check/models/proof/prove.ts"
@@ -82,6 +84,11 @@ describe.skipIf(solver === undefined)("a bug in the abstract Raft (needs z3-solv
   it("is not reported for a true obligation that only lacks its slice", async () => {
     const obligation = { ...obligationOf({ read }, "action Campaigns keeps VotesArePast"), slice: [] }
     expect((await attempt(solver, queryOf(obligation))).verdict).toBe("sat")
-    expect(await explain({ read }, "spec", obligation, solver)).toBeUndefined()
+    // The larger universes take several seconds.
+    const { facts, given, goal } = obligation
+    const found = process.env.LOCKSTEP_SWEEP
+      ? await explain({ read }, "spec", obligation, solver)
+      : await findState(solver, facts.values(), [...given, not(goal)], { logs: 2, lastTerm: 2, changes: true })
+    expect(found).toBeUndefined()
   })
 })

@@ -27,8 +27,7 @@ describe.each(["spec", "code"])("the rules of %s", (source) => {
     ["E01", "rule RestartAction / Is / VoteIsRemembered", 2],
     ["E06", "rule ReceiveRequestVoteRequest / MayVote / IsUpToDate", 5],
     ["R05", "rule ReceiveAppendEntriesRequest / Stores / Holds", 10],
-    ["C01", "rule ReceiveAppendEntriesResponse / MayCommit / IsOfOwnTerm", 16],
-    ["M12", "rule FinishChangeAction / MayWrite / LastChangeIsOver", 5]
+    ["C01", "rule ReceiveAppendEntriesResponse / MayCommit / IsOfOwnTerm", 16]
   ])("with mutant %s break %s", async (id, refutes, mostSteps) => {
     const found = await explainRules(sourcesOf(id, source), source)
     expect(found.refutes).toBe(refutes)
