@@ -64,7 +64,7 @@ export class Evaluator {
     }
   }
 
-  /** The implications whose premise has never been true, in the operators used so far and in all that these refer to. */
+  /** The implications whose premise has never been true, in the operators used so far and in those they refer to. */
   unmetPremises(): ReadonlyArray<Premise> {
     return this.#premises.filter((_, n) => !this.#met[n])
   }
@@ -93,7 +93,8 @@ export class Evaluator {
     const names = params.map((_, n) => `a${n}`).join()
     const source = watch === undefined ? `return ${text}` : `const f = ${text}
       return (${names}) => { const v = f(${names}); watch(${JSON.stringify(definition)}, v); return v }`
-    return compileFunction(source, Object.keys(environment), { filename: definition })(...Object.values(environment)) as Operator
+    const build = compileFunction(source, Object.keys(environment), { filename: definition })
+    return build(...Object.values(environment)) as Operator
   }
 
   /** An operator that cannot be compiled fails only if it is called. `isArgument`: it is passed to another operator. */

@@ -1,4 +1,4 @@
-/** Random inputs for the trusted functions: logs of several pages, with snapshots and configurations, and their servers. */
+/** Random inputs for the trusted functions: logs of several pages, with snapshots and configurations; servers. */
 import type * as Raft from "../../../../src/raft/index.ts"
 import type { Configuration, Entry, Index, Log, Places, Server, ServerId } from "../../../../src/raft/index.ts"
 import type { Random } from "../../../tools/support/Random.ts"
@@ -49,7 +49,8 @@ export class Samples {
     this.#scale = scale
     const choice = last - log.lastIncludedIndex > 2 * scale ? this.between(0, 4) : this.between(0, 9)
     this.#log = frozen(
-      choice === 0 ? { lastIncludedIndex: this.random.of([0, this.index()]), lastIncludedTerm: this.between(0, 3), pages: [] }
+      choice === 0
+        ? { lastIncludedIndex: this.random.of([0, this.index()]), lastIncludedTerm: this.between(0, 3), pages: [] }
       : choice <= 2 ? compact(log, this.index())
       : replaceAfter(log, choice <= 4 ? this.index() : last, this.entries())
     )
@@ -70,7 +71,8 @@ export class Samples {
       page.forEach(({ type }, n) => type === "configuration" && configurations.push(k + n + 1))
       boundaries.push(k += page.length)
     }
-    const near = this.random.of(this.random.of([[from, to], boundaries, configurations].filter(({ length }) => length > 0)))
+    const kinds = [[from, to], boundaries, configurations].filter(({ length }) => length > 0)
+    const near = this.random.of(this.random.of(kinds))
     return Math.min(to, Math.max(from, near + this.between(-1, 1)))
   }
 
@@ -113,7 +115,8 @@ export class Samples {
 
   named(): Raft.Named {
     const configuration = this.configuration()
-    return frozen(this.random.percent(40) ? { members: this.ids() } : { members: membersOf(configuration), configuration })
+    const isShort = this.random.percent(40)
+    return frozen(isShort ? { members: this.ids() } : { members: membersOf(configuration), configuration })
   }
 
   settings(): Raft.Settings {
@@ -128,8 +131,8 @@ export class Samples {
   }
 
   /**
-   * A server with `log`. Its members are often those of an earlier configuration. A leader has a row for each member and
-   * for some others; any other server has the initial rows.
+   * A server with `log`. Its members are often those of an earlier configuration. A leader has a row for each member
+   * and for some others; any other server has the initial rows.
    */
   server(role: Raft.Role, settings: Raft.Settings): Server {
     const log = this.#log

@@ -1,6 +1,6 @@
 /**
- * The proof of the code reads some functions as their TLA+ counterparts, their twins, without reading their bodies. This is
- * the test of that assumption: each such function is run from its text on random inputs.
+ * The proof of the code reads some functions as their TLA+ counterparts, their twins, without reading their bodies.
+ * This is the test of that assumption: each such function is run from its text on random inputs.
  */
 import { runInNewContext } from "node:vm"
 import { Random } from "../../../tools/support/Random.ts"
@@ -43,8 +43,8 @@ const scales = [2, 6, 300].flatMap((scale) => Array.from({ length: scale < 100 ?
 const limitSeconds = 120
 
 /**
- * Tests the trusted functions, up to the first round with a mismatch. Throws `Untranslatable` if a function has no test, or
- * if the test cannot be completed.
+ * Tests the trusted functions, up to the first round with a mismatch. Throws `Untranslatable` if a function has no
+ * test, or if the test cannot be completed.
  */
 export const checkTwins = (
   sources: { read(path: string): string },
@@ -87,7 +87,9 @@ export const checkTwins = (
   } catch (error) {
     if (!isWrong()) untested(`the trusted functions are not tested: ${activity} failed: ${reasonOf(error)}`)
   }
-  for (const { cases, name } of results) if (cases === 0 && !isWrong()) untested(`${name} is trusted, but was never called`)
+  for (const { cases, name } of results) {
+    if (cases === 0 && !isWrong()) untested(`${name} is trusted, but was never called`)
+  }
   return results
 }
 

@@ -1,6 +1,6 @@
 /**
- * The values of src/raft as values of the specification. Nothing here calls src/raft, whose functions are under test. Places
- * are dropped, and settings are a constant; an absent round is 0, and an absent flag is false.
+ * The values of src/raft as values of the specification. Nothing here calls src/raft, whose functions are under test.
+ * Places are dropped, and settings are a constant; an absent round is 0, and an absent flag is false.
  */
 import type { Message, Step } from "../../../../src/raft/Message.ts"
 import type { Configuration, Entry, Log, Named, Server, ServerId, Settings } from "../../../../src/raft/Server.ts"

@@ -113,8 +113,8 @@ class Translation {
   }
 
   /**
-   * Nested loops. The guards are the conjuncts of the premise of a `\A`, or of the body of an `\E`. They are tested in their
-   * order, each as soon as its variables are bound: the invariant has quantifiers over six variables.
+   * Nested loops. The guards are the conjuncts of the premise of a `\A`, or of the body of an `\E`. They are tested
+   * in their order, each as soon as its variables are bound: the invariant has quantifiers over six variables.
    */
   #quantifier({ body, bound, t }: NodeOf<"\\A" | "\\E">, outer: Scope): string {
     const scope = this.#bind(bound.map(({ name }) => name), outer)
@@ -128,7 +128,8 @@ class Translation {
       const next = unbound.find(({ name }) => test === undefined || test.includes(scope.get(name)!))
       if (next !== undefined) {
         const inner = loops(unbound.filter((binder) => binder !== next), tests)
-        return `elements(${this.#value(next.set, outer)}).${t === "\\A" ? "every" : "some"}((${scope.get(next.name)}) => ${inner})`
+        const method = t === "\\A" ? "every" : "some"
+        return `elements(${this.#value(next.set, outer)}).${method}((${scope.get(next.name)}) => ${inner})`
       }
       if (test === undefined) return claim
       return t === "\\A" ? `(!${test} || ${loops(unbound, later)})` : `(${test} && ${loops(unbound, later)})`

@@ -8,7 +8,7 @@ import { withoutTypes } from "../../../tools/pages/withoutTypes.ts"
 
 export type Declarations = Readonly<Record<string, unknown>>
 
-/** `read` gives the text of a path such as `src/raft/Server.ts`. Only named and namespace imports of such files work. */
+/** `read` gives the text of a path such as `src/raft/Server.ts`. Only named and namespace imports are supported. */
 export const loadCode = (read: (path: string) => string, paths: ReadonlyArray<string>): Declarations => {
   const loaded = new Map<string, Declarations>()
   const load = (path: string): Declarations => {

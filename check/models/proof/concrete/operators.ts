@@ -30,14 +30,16 @@ const union = (sets: ReadonlyArray<Value>): SetValue => setOf(sets.flatMap((set)
 
 const subsets = (set: SetValue): SetValue =>
   new SetValue(
-    () => set.elements().reduce<Array<Array<Value>>>((all, x) => all.flatMap((some) => [some, [...some, x]]), [[]]).map(setOfDistinct),
+    () => set.elements()
+      .reduce<Array<Array<Value>>>((all, x) => all.flatMap((some) => [some, [...some, x]]), [[]])
+      .map(setOfDistinct),
     (x) => x instanceof SetValue && x.elements().every(set.has)
   )
 
 const element = (sequence: ReadonlyArray<Value>, k: Value): Value => {
   const found = sequence[asNumber(k) - 1]
-  if (found === undefined) throw new EvaluationError(`a sequence of length ${sequence.length} has no element ${show(k)}`)
-  return found
+  if (found !== undefined) return found
+  throw new EvaluationError(`a sequence of length ${sequence.length} has no element ${show(k)}`)
 }
 
 const apply = (f: Value, args: ReadonlyArray<Value>): Value =>

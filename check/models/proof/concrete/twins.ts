@@ -1,6 +1,8 @@
 /** For each function that the proof of the code trusts: how to call it on a random input. */
 import type { Log, Settings } from "../../../../src/raft/index.ts"
-import { configurationValue, entryValue, idsValue, logValue, messageValue, namedValue, serverValue } from "./fromCode.ts"
+import {
+  configurationValue, entryValue, idsValue, logValue, messageValue, namedValue, serverValue
+} from "./fromCode.ts"
 import { lastOf } from "./Samples.ts"
 import type { Code, Samples } from "./Samples.ts"
 import { equal, EvaluationError, setOf, tableOf } from "./values.ts"
@@ -88,7 +90,10 @@ const servers: Readonly<Record<string, Twin>> = {
   },
   Voters: (code, samples) => {
     const configuration = samples.configuration()
-    return { input: { configuration: configurationValue(configuration) }, actual: () => idsValue(code.Voters(configuration)) }
+    return {
+      input: { configuration: configurationValue(configuration) },
+      actual: () => idsValue(code.Voters(configuration))
+    }
   },
   InitServer: (code, samples, settings) => {
     const id = samples.id()
@@ -166,7 +171,7 @@ const representations: Readonly<Record<string, Twin>> = {
     const configuration = samples.configuration()
     const places = samples.places()
     return {
-      input: { configuration: configurationValue(configuration), places: places === undefined ? null : tableOf(places) },
+      input: { configuration: configurationValue(configuration), places: places ? tableOf(places) : null },
       actual: () => configurationValue(code.placed(configuration, places))
     }
   },

@@ -1,12 +1,14 @@
 /** The values of TLA+ in JavaScript: their equality, and their text. `null` is `Nil`, and a sequence is an array. */
 
-export type Value = null | boolean | number | string | ReadonlyArray<Value> | RecordValue | SetValue | FunctionValue | Atom
+export type Value =
+  | null | boolean | number | string
+  | ReadonlyArray<Value> | RecordValue | SetValue | FunctionValue | Atom
 
 export interface RecordValue {
   readonly [field: string]: Value
 }
 
-/** An expression has no value: an index is outside its sequence, a field is missing, or an operand has the wrong type. */
+/** An expression has no value: an index is out of range, a field is missing, or an operand has the wrong type. */
 export class EvaluationError extends Error {}
 
 /** An opaque value, which equals only itself. */
@@ -15,8 +17,8 @@ export abstract class Atom {
 }
 
 /**
- * A set. `has` is exact. `elements` lists each element once; for an infinite set it lists a finite sample, so a quantifier
- * over that set is tested and not decided.
+ * A set. `has` is exact. `elements` lists each element once; for an infinite set it lists a finite sample, so a
+ * quantifier over that set is tested and not decided.
  */
 export class SetValue {
   readonly elements: () => ReadonlyArray<Value>
@@ -32,7 +34,8 @@ const contains = (items: ReadonlyArray<Value>, x: Value): boolean =>
   typeof x === "object" ? items.some((y) => equal(x, y)) : items.includes(x)
 
 /** The set of `items`, of which no two are equal. */
-export const setOfDistinct = (items: ReadonlyArray<Value>): SetValue => new SetValue(() => items, (x) => contains(items, x))
+export const setOfDistinct = (items: ReadonlyArray<Value>): SetValue =>
+  new SetValue(() => items, (x) => contains(items, x))
 
 export const setOf = (items: ReadonlyArray<Value>): SetValue => {
   const distinct: Array<Value> = []
@@ -69,8 +72,8 @@ class Results {
 }
 
 /**
- * A function with one domain for each argument. Its rule is evaluated on demand, so the domains may be infinite. Results
- * are cached, since the abstract state defines each function by its predecessor, in a chain as long as the execution.
+ * A function with one domain for each argument. Its rule is evaluated on demand, so the domains may be infinite.
+ * Results are cached, since the abstract state defines each function by its predecessor, in a long chain.
  */
 export class FunctionValue {
   readonly domains: ReadonlyArray<SetValue>
@@ -93,7 +96,8 @@ export class FunctionValue {
   }
 
   #compute(args: Arguments): Value {
-    if (args.length === this.domains.length && this.domains.every((domain, n) => domain.has(args[n]!))) return this.#rule(args)
+    const { domains } = this
+    if (args.length === domains.length && domains.every((domain, n) => domain.has(args[n]!))) return this.#rule(args)
     throw new EvaluationError(`a function is applied to ${args.map(show).join(", ")}, outside its domain`)
   }
 

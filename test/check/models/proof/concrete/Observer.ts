@@ -37,7 +37,8 @@ export class Observer {
 
   constructor(modules = proofModules()) {
     const Image = (l) => this.#images.get(l) ?? []
-    this.evaluator = new Evaluator(modules, { ...logConstants(() => this.universe), Image, ApplyAlone: () => true }, (name, result) => {
+    const constants = { ...logConstants(() => this.universe), Image, ApplyAlone: () => true }
+    this.evaluator = new Evaluator(modules, constants, (name, result) => {
       if (result === false) this.#falsehoods.push(name)
       else if (name === "Explanation") this.#explanation = result
     })

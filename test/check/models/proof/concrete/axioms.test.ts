@@ -1,6 +1,8 @@
-// Goal: the axioms of spec/proof/Logs.tla are true of real logs and majorities, so they are consistent, and none is idle.
+// Goal: the axioms of spec/proof/Logs.tla are true of real logs and majorities, and none is vacuous.
 import { describe, expect, it } from "vitest"
-import { configurationValue, Evaluator, logConstants, Universe } from "../../../../../check/models/proof/concrete/index.ts"
+import {
+  configurationValue, Evaluator, logConstants, Universe
+} from "../../../../../check/models/proof/concrete/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"
 import { source } from "../../../../../check/zoo/mutants/Workshop.ts"
@@ -14,7 +16,8 @@ const randomUniverse = (seed: number): Universe => {
   const random = new Random(seed)
   const ids = ["s1", "s2", "s3", "s4", "s5"].slice(0, 1 + seed % 5)
   const group = () => ids.filter(() => random.percent(60))
-  const configuration = () => configurationValue({ voters: random.percent(50) ? [group()] : [group(), group()], learners: group() })
+  const configuration = () =>
+    configurationValue({ voters: random.percent(50) ? [group()] : [group(), group()], learners: group() })
   const universe = new Universe(ids, configuration())
   while (universe.logs.length < 30) {
     const term = 1 + random.below(4)

@@ -1,4 +1,4 @@
-// Goal: each function that the proof of the code trusts agrees with its TLA+ counterpart, and a bug in any of them is found.
+// Goal: each trusted function agrees with its TLA+ counterpart, and a bug in any of them is found.
 import { expect, it } from "vitest"
 import { trustedFunctions as trusted } from "../../../../../check/models/proof/code/index.ts"
 import { checkTwins } from "../../../../../check/models/proof/concrete/index.ts"
@@ -13,14 +13,17 @@ const mismatches = (edits, tested = trusted, seed = 0) => {
     .filter(({ mismatch }) => mismatch !== undefined)
 }
 
-it.each(process.env.LOCKSTEP_SWEEP ? [0, 1, 2, 3, 4, 5, 6, 7, 8, 9] : [0])("the trusted functions agree, seed %i", (seed) => {
+const seeds = Array.from({ length: process.env.LOCKSTEP_SWEEP ? 10 : 1 }, (_, n) => n)
+
+it.each(seeds)("the trusted functions agree, seed %i", (seed) => {
   const results = checkTwins({ read: source }, { trusted, seed })
   expect(results.map(({ name }) => name).toSorted()).toEqual(Object.keys(twins).toSorted())
   expect(results.filter(({ cases, mismatch }) => mismatch !== undefined || cases < 150)).toEqual([])
 })
 
 it("refuses a trusted function without a test", () => {
-  expect(() => mismatches([], [...trusted, { name: "termAt", twin: "termAt" }])).toThrow("termAt is trusted, but has no test")
+  expect(() => mismatches([], [...trusted, { name: "termAt", twin: "termAt" }]))
+    .toThrow("termAt is trusted, but has no test")
 })
 
 it("refuses code that does not load", () => {
@@ -32,7 +35,7 @@ it("shows the input on which mutant S07, in the code alone, differs", () => {
   const [found, ...others] = mismatches(mutants.find(({ id }) => id === "S07").edits)
   expect(others).toEqual([])
   expect(found.mismatch.split("\n")).toEqual([
-    expect.stringMatching(/^compact\(log, k\) differs from its TLA\+ counterpart: result.lastIncludedTerm is \d+, expected \d+$/),
+    expect.stringMatching(/^compact\(log, k\) differs .*: result.lastIncludedTerm is \d+, expected \d+$/),
     expect.stringMatching(/^ {2}log = \[lastIncludedIndex \|-> \d+, /),
     expect.stringMatching(/^ {2}k = \d+$/)
   ])
@@ -82,6 +85,7 @@ it("has a bug for each trusted function", () => {
 })
 
 it.each(bugs.map((bug, n) => [n + 1, ...bug]))("finds bug %i, in %s", (_, name, module, from, to) => {
-  const found = mismatches([{ file: `src/raft/${module}.ts`, from, to }], trusted.filter((entry) => entry.name === name))
+  const tested = trusted.filter((entry) => entry.name === name)
+  const found = mismatches([{ file: `src/raft/${module}.ts`, from, to }], tested)
   expect(found.map(({ mismatch }) => mismatch)).toEqual([expect.stringContaining("differs from its TLA+ counterpart")])
 })

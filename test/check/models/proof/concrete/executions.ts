@@ -22,8 +22,10 @@ export interface Execution {
   readonly steps: ReadonlyArray<RealStep>
 }
 
+const folder = new URL("../../../../../traces", import.meta.url)
+
 export const traces = (): Array<Execution> =>
-  readdirSync(new URL("../../../../../traces", import.meta.url)).filter((file) => file.endsWith(".ndjson")).map((name) => {
+  readdirSync(folder).filter((file) => file.endsWith(".ndjson")).map((name) => {
     const { header, steps } = Result.getOrThrow(readTrace(source(`traces/${name}`), name))
     return {
       name,

@@ -1,6 +1,6 @@
 // Goal: real steps are explained by spec/proof/Link.tla, and lead to abstract states in which the invariant holds. This
-// tests the theorem without the solver, the symbolic evaluator and the trusted functions' counterparts. Each step is also
-// held to the assumption and the invariant of spec/proof/Folds.tla.
+// tests the theorem without the solver, the symbolic evaluator and the trusted functions' counterparts. Each step
+// is also held to the assumption and the invariant of spec/proof/Folds.tla.
 import { createRequire } from "node:module"
 import { isDeepStrictEqual } from "node:util"
 import { expect, it } from "vitest"
@@ -29,7 +29,7 @@ const reading = (edits) => {
   return (path: string) => texts.get(path) ?? source(path)
 }
 
-it("each step of traces/ is explained, and keeps the invariant and its consequences; no premise is always false", () => {
+it("each step of traces/ is explained, and keeps the invariant and its consequences, none of them vacuously", () => {
   const observer = new Observer()
   for (const trace of traces()) observer.follow(trace, () => checkState(observer))
   expect(abstractActions.filter((name) => !observer.counts[name])).toEqual([])
@@ -65,9 +65,10 @@ it("30,000 random steps of 5 to 7 servers are explained, with each rule and each
 })
 
 it("a wrong part of the invariant is false in a real state", () => {
-  const edit = { file: "spec/proof/Abstract.tla", from: "e \\preceq A.log[v] \\/ Lost(A, e, A.term[v])", to: "e \\preceq A.log[v]" }
+  const edit = { file: "spec/proof/Abstract.tla", from: "A.log[v] \\/ Lost(A, e, A.term[v])", to: "A.log[v]" }
   const observer = new Observer(proofModules(reading([edit])))
-  expect(() => traces().forEach((trace) => observer.follow(trace, () => checkState(observer)))).toThrow("Invariant, AckedIsKept")
+  expect(() => traces().forEach((trace) => observer.follow(trace, () => checkState(observer))))
+    .toThrow("Invariant, AckedIsKept")
 })
 
 /** The execution up to the first message that the mutant handles differently, with the mutant's step. */
@@ -100,9 +101,11 @@ it("a snapshot that is no function of its log breaks the assumption of Folds.tla
     steps: steps.map((real) => {
       if (real.action !== "SnapshotAction") return real
       const { server } = real.step
-      return { ...real, step: { ...real.step, server: { ...server, snapshot: { ...server.snapshot, data: [server.id] } } } }
+      const snapshot = { ...server.snapshot, data: [server.id] }
+      return { ...real, step: { ...real.step, server: { ...server, snapshot } } }
     })
   })
   const observer = new Observer()
-  expect(() => longer.forEach((execution) => observer.follow(withOwnData(execution)))).toThrow(/IsOwnImage|SnapshotIsImage/)
+  expect(() => longer.forEach((execution) => observer.follow(withOwnData(execution))))
+    .toThrow(/IsOwnImage|SnapshotIsImage/)
 })
