@@ -1,5 +1,5 @@
 /** The obligations of spec/proof/Folds.tla: a snapshot is the fold of its log. They build on the safety proof. */
-import { number, symbol } from "../logic/index.ts"
+import { number, plus, symbol } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { asTerm, extreme, field, sequence, setOf } from "../symbolic/index.ts"
 import type { Operator, Value } from "../symbolic/index.ts"
@@ -77,8 +77,12 @@ function* invariance(theory: Theory, axioms: Facts): Generator<Obligation> {
 /** The machine of World.tla meets the assumptions, and so the invariant implies SnapshotIsFold. */
 function* machineOfWorld(theory: Theory, facts: Facts): Generator<Obligation> {
   const { evaluator, modules } = theory
-  const unfolded = (name: string, first: Value) => (): Value =>
-    evaluator.unfolded(definitionIn(modules, name))(() => first, () => k)
+  // The equation of an endless recursion could be contradictory, and would then prove anything.
+  const unfolded = (name: string, first: Value) => (): Value => {
+    const descending: Operator = (x, index) =>
+      index() === plus(k, -1) ? recursive(name, first)(x, index) : refuse(`${name} may call itself only for k - 1`)
+    return evaluator.unfolded(definitionIn(modules, name), { [name]: descending })(() => first, () => k)
+  }
   // Each lemma is trivial below a bound on k, so it may be assumed of k - 1.
   yield* theory.claim("fold lemma MachineIsImage", {
     facts,
