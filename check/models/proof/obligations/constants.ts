@@ -1,7 +1,7 @@
 /** The solver's symbols for the constants of the specification and of Logs.tla, and for two recursive operators. */
 import { described, forall, some, symbol } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
-import { apply, asFormula, asGroup, asSequence, asTerm, field, record } from "../symbolic/index.ts"
+import { apply, asFormula, asGroup, asSequence, asSet, asTerm, field, filter, once, record } from "../symbolic/index.ts"
 import type { Evaluator, Operator, Scope, Value } from "../symbolic/index.ts"
 import { constants, everything } from "./unknowns.ts"
 
@@ -49,15 +49,21 @@ const recursive = (evaluator: Evaluator): Scope => ({
     ...[field(log(), "lastIncludedIndex"), from(), to()].map((value) => asTerm(value))
   ]),
   // The obligations "link Replicate" prove this contract.
-  Replicate: (s, j) => record({
-    nextIndex: () => {
+  Replicate: (s, j) => {
+    const key = once(() => {
       const log = field(s(), "log")
       const rows = ["nextIndex", "matchIndex"].map((name) => apply(field(s(), name), [asTerm(j())]))
-      const key = [j(), ...rows, keyOf(field(log, "entries")), evaluator.call("lastIndex", log)].map((x) => asTerm(x))
-      return described("Replicate", "Int", key, (n) => asFormula(evaluator.call("GoesNoFurther", n, s(), j())))
-    },
-    sends: () => evaluator.call("AnyBatches", s(), j())
-  })
+      return [j(), ...rows, keyOf(field(log, "entries")), evaluator.call("lastIndex", log)].map((x) => asTerm(x))
+    })
+    const isSent = (m: Value): Term =>
+      some("sent", "Bool", [...key(), asTerm(field(m, "prevLogIndex")), asSequence(field(m, "entries")).length])
+    return record({
+      nextIndex: () =>
+        described("Replicate", "Int", key(), (n) => asFormula(evaluator.call("GoesNoFurther", n, s(), j()))),
+      // Any subset: a rule may test whether a message is among them.
+      sends: () => filter(asSet(evaluator.call("AnyBatches", s(), j())), isSent)
+    })
+  }
 })
 
 export const constantsOf = (evaluator: Evaluator): Scope =>

@@ -37,8 +37,18 @@ IsBatch(m, s, j, from) ==
 AnyBatches(s, j) ==
   UNION {{AppendEntries(s, j, from, to) : to \in from .. lastIndex(s.log)} :
          from \in s.nextIndex[j] .. lastIndex(s.log)}
+\* Some n must satisfy this, because the solver assumes it of each call.
+GoesNoFurther(n, s, j) == s.nextIndex[j] <= n /\ (n = s.nextIndex[j] \/ n <= lastIndex(s.log) + 1)
 Replicates(s, j, result) ==
   GoesNoFurther(result.nextIndex, s, j) /\ \A m \in result.sends : IsBatch(m, s, j, s.nextIndex[j])
+
+\* The obligations "world" assume these parts of each step.
+Simulated(A, s, c, b, step) ==
+  LET x == Explanation(A, s, c, b, step)
+      r == step.server
+      B == x.after
+  IN /\ r.id = s.id /\ x.allowed /\ Is(r, B) /\ Reports(r, A, B)
+     /\ \A m \in step.sends : Means(m, About(m, B.log[s.id], b), B)
 
 \* Induction over logs needs a well-founded order.
 a \prec b == a \preceq b /\ a # b

@@ -46,9 +46,15 @@ export function* linkObligations(theory: Theory): Generator<Obligation, Facts> {
   checkExplanation(theory)
   yield* explainedIsSimulated(theory)
 
-  for (const { action, given, values } of rulesOfNext(theory)) {
+  const rules = rulesOfNext(theory)
+  const received = rules.flatMap(({ type }) => type === undefined ? [] : `"${type}"`).join(", ")
+  for (const { action, given, values } of rules) {
     const goal = "\\A step \\in steps : Explained(A, s, c, b, step)"
     yield* theory.claim(`rule ${action}`, { facts, values, given, goal, depth: 2, source: request.source })
+    if (request.source === "spec") continue
+    // A server hands every message to Handle, but Handle is proved only for the types that Next receives.
+    const areReceived = `\\A step \\in steps : \\A m \\in step.sends : m.type \\in {${received}}`
+    yield* theory.claim(`rule ${action}`, { facts, values, given, goal: areReceived, depth: 1, source: "code" })
   }
   return facts
 }
