@@ -124,17 +124,16 @@ it("every rule runs on deeply frozen servers and messages", async () => {
     Vouches: (s) => [s.currentTerm]
   }
   const taken = new Set()
-  await fuzz({
-    servers: 5, runs: 6, seed: 2, shrink: false,
-    onRun: (run) => {
-      for (const { before, consumed } of run.taken) {
-        const s = frozen(structuredClone(before))
-        const m = frozen(structuredClone(run.sent[consumed]))
-        for (const [rule, args] of Object.entries(calls)) if (raft[rule](s, ...frozen(args(s)))) taken.add(rule)
-        if (m !== undefined && raft.Handle(s, m) !== undefined) taken.add(m.type)
-      }
+  const runs = []
+  await fuzz({ servers: 5, runs: 6, seed: 2, shrink: false, onRun: (run) => runs.push(run) })
+  for (const run of runs) {
+    for (const { before, consumed } of run.taken) {
+      const s = frozen(structuredClone(before))
+      const m = frozen(structuredClone(run.sent[consumed]))
+      for (const [rule, args] of Object.entries(calls)) if (raft[rule](s, ...frozen(args(s)))) taken.add(rule)
+      if (m !== undefined && raft.Handle(s, m) !== undefined) taken.add(m.type)
     }
-  })
+  }
   const messageTypes = 9
   expect([...taken]).toEqual(expect.arrayContaining(Object.keys(calls)))
   expect(taken.size).toBe(Object.keys(calls).length + messageTypes)
