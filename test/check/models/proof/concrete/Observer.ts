@@ -12,7 +12,8 @@ import { Modules } from "../../../../../check/models/proof/tla/index.ts"
 import { source } from "../../../../../check/zoo/mutants/Workshop.ts"
 import type { Execution, RealStep } from "./executions.ts"
 
-const paths = ["Server", "Message", "World", "proof/Logs", "proof/Abstract", "proof/Link", "proof/Folds"]
+const paths = ["Server", "Message", "World", "Properties"]
+  .concat(["Logs", "Abstract", "Link", "Folds", "Reads"].map((name) => `proof/${name}`))
   .map((name) => `spec/${name}.tla`)
 
 export const proofModules = (read = source) => new Modules(Object.fromEntries(paths.map((path) => [path, read(path)])))
