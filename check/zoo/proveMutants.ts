@@ -97,9 +97,10 @@ class Prover {
   ): Promise<string | undefined> {
     const { byName, queries } = this.#baselines[source]!
     const isLikely = (topic: string) => edits.some(({ file }) => likelyTopics[posix.parse(file).name]?.test(topic))
-    for (const wanted of [isLikely, (topic: string) => !isLikely(topic)]) {
+    const rankOf = (topic: string) => isLikely(topic) ? 0 : topic.startsWith("rule ") ? 1 : 2
+    for (const rank of [0, 1, 2]) {
       const hard: Array<{ readonly name: string; readonly query: string; readonly limit: number }> = []
-      for (const obligation of obligations(sources, source, wanted)) {
+      for (const obligation of obligations(sources, source, (topic) => rankOf(topic) === rank)) {
         const [name, query] = [obligation.name, queryOf(obligation)]
         if (queries.has(query)) continue
         const { verdict } = await attempt(this.#solver, query, { limit: isUnsafe ? quickly : defaultLimit })
