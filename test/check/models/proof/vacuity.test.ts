@@ -73,17 +73,20 @@ describe.skipIf(solver === undefined)("the opposite of an obligation (needs z3-s
   it.each(["spec", "code"])("is not proved with the same effort, from %s", async (source) => {
     const topics = new Set()
     Array.from(obligations(sources, source, (topic) => !topics.add(topic)))
-    // The two sources differ only in their rules.
-    const groups = Map.groupBy([...topics].filter((t) => source === "spec" || t.startsWith("rule ")), (t) => t.split(" ")[0])
+    const relevant = [...topics].filter((topic) => source === "spec" || isSweep || topic.startsWith("rule "))
+    const groups = Map.groupBy(relevant, (topic) => topic.split(" ")[0])
     const random = new Random(1)
     const some = (items, count) => isSweep ? items : sample(random, items, count)
-    const chosen = new Set([...groups.values()].flatMap((group) => some(group, 1)))
-    const byTopic = Map.groupBy(obligations(sources, source, (t) => chosen.has(t)), ({ name }) => name.split(" / ")[0])
+    // Most topics of actions have no obligation: the action leaves that part of the invariant unchanged.
+    const chosen = new Set([...groups].flatMap(([group, all]) => some(all, group === "action" ? 12 : 1)))
+    const own = obligations(sources, source, (topic) => chosen.has(topic))
+      .filter((obligation) => source === "spec" || obligation.source === "code")
+    const byTopic = Map.groupBy(own, ({ name }) => name.split(" / ")[0])
     const tried = [...byTopic.values()].flatMap((parts) => some(parts, 2))
     const vacuous = []
     for (const obligation of tried) if (await isOppositeProved(obligation)) vacuous.push(obligation.name)
     expect(vacuous).toEqual([])
-    expect(new Set(tried.map(({ group }) => group))).toEqual(new Set(groups.keys()))
-    expect(groups.has("rule")).toBe(true)
+    const covered = tried.map(({ group }) => group)
+    expect(covered).toEqual(expect.arrayContaining(["rule", ...source === "spec" ? groups.keys() : []]))
   })
 })
