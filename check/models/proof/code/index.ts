@@ -6,7 +6,7 @@ import { evaluate } from "./expressions.ts"
 import { pathOf, Program } from "./Program.ts"
 import type { Definition, Sources } from "./Program.ts"
 import { checkPurity } from "./purity.ts"
-import { refuse } from "./syntax.ts"
+import { parse, refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
 import { checkDigests, twinOf } from "./twins.ts"
 import { Callable, toValue, Unsorted } from "./values.ts"
@@ -26,6 +26,22 @@ const rules: Readonly<Record<string, ReadonlyArray<string>>> = {
   Read: ["ReadIndex", "Confirmed"],
   Vouch: ["Vouches", "ConfirmedBy"],
   Transfer: ["TransferLeadership"]
+}
+
+/** The rules that yield a step. The others only answer a question. */
+export const stepRules: ReadonlyArray<string> =
+  Object.entries(rules).flatMap(([module, names]) => ["Read", "Vouch"].includes(module) ? [] : names)
+
+/** Callers import the rules through index.ts, which must not put other functions in their place. */
+const checkIndex = (sources: Sources): void => {
+  const path = pathOf("index")
+  const exported = parse(path, sources.read(path)).map((node) =>
+    node.type === "ExportAllDeclaration" && !node.exported
+      ? node.source.value
+      : refuse(node, "the index may contain only `export * from`"))
+  // Vouch.ts is imported directly.
+  const missing = Object.keys(rules).find((module) => module !== "Vouch" && !exported.includes(`./${module}.ts`))
+  if (missing !== undefined) throw new Untranslatable(path, 1, `the index must export ${missing}.ts`)
 }
 
 const readerOf = (program: Program, tla: Evaluator): Reader => {
@@ -57,6 +73,7 @@ const operatorOf = (program: Program, definition: Definition, tla: Evaluator): O
  * function has changed. An operator, and the value that it yields, throw it for code that the reader does not know.
  */
 export const rulesOf = (sources: Sources): (evaluator: Evaluator) => Scope => {
+  checkIndex(sources)
   const program = new Program(sources, Object.keys(rules))
   const definitions = new Map(Object.entries(rules).flatMap(([module, names]) => names.map((name) => {
     const definition = program.definitions.get(`${module}.${name}`)
