@@ -1,8 +1,8 @@
 /** What stands in for a trusted function, and the check that the function is still the one that was tested. */
-import { createHash } from "node:crypto"
 import { ite, le, some } from "../logic/index.ts"
 import { asNumber, equal, field, record } from "../symbolic/index.ts"
 import type { Value } from "../symbolic/index.ts"
+import { digestOf } from "./digest.ts"
 import { toSet } from "./lists.ts"
 import type { Definition } from "./Program.ts"
 import { refuse } from "./syntax.ts"
@@ -12,9 +12,6 @@ import type { TrustedFunction } from "./trusted.ts"
 import { Callable, toTerm, toValue, Unsorted } from "./values.ts"
 import type { Lazy, Reader } from "./values.ts"
 
-/** Comments, types and layout have no part in a digest. */
-const layout = new Set(["start", "end", "loc", "range", "raw", "extra"])
-
 /** Refuses a trusted function that has changed, or that calls a function that has. */
 export const checkDigests = (references: ReadonlyMap<Definition, ReadonlyArray<Definition>>): void => {
   for (const definition of references.keys()) {
@@ -23,9 +20,7 @@ export const checkDigests = (references: ReadonlyMap<Definition, ReadonlyArray<D
     const reached = new Set([definition])
     for (const caller of reached) for (const used of references.get(caller)!) if (!trustedAs(used.id)) reached.add(used)
     const parts = [...reached].map((part) => [part.value, references.get(part)!.map(({ id }) => id)])
-    const text = JSON.stringify(parts, (key, value: unknown) =>
-      layout.has(key) ? undefined : typeof value === "bigint" ? `${value}n` : value)
-    const digest = createHash("sha256").update(text).digest("hex").slice(0, 12)
+    const digest = digestOf(parts)
     if (digest === entry.digest) continue
     refuse(definition.value, `${entry.name} is taken on trust, and it or a function that it calls has changed: `
       + `test it against its twin, then set its digest to ${digest} in check/models/proof/code/trusted.ts`)

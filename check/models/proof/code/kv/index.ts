@@ -14,7 +14,7 @@ import type { Datum } from "./data.ts"
 import { Interpreter } from "./Interpreter.ts"
 import { onAllPaths } from "./paths.ts"
 import type { Decide } from "./paths.ts"
-import { executeAt, trusted } from "./trusted.ts"
+import { checkTable, executeAt, trusted } from "./trusted.ts"
 
 export { Contents } from "./data.ts"
 
@@ -80,6 +80,7 @@ const fromCode = (datum: Datum): Value => {
 }
 
 export const sessionRulesOf = (sources: Sources): Scope => {
+  checkTable(sources)
   const definition = definitionsOf(sources)
   const inCode = (run: (decide: Decide) => Value): Value => {
     try {

@@ -6,8 +6,22 @@ import {
 } from "../../symbolic/index.ts"
 import type { Fun, Value } from "../../symbolic/index.ts"
 import { refuse } from "../../tla/index.ts"
+import { digestOf } from "../digest.ts"
+import type { Sources } from "../Program.ts"
+import { parse } from "../syntax.ts"
 import { Contents, contentsOf, emptyTable, objectOf, toTerm, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
+
+const tableDigest = "15ee0e21dcad"
+
+/** Refuses any src/kv/Table.ts but the one that passed its tests. */
+export const checkTable = (sources: Sources): void => {
+  const file = "src/kv/Table.ts"
+  const digest = digestOf(parse(file, sources.read(file)))
+  if (digest === tableDigest) return
+  refuse(`the table is taken on trust, and has changed: run its tests, then set tableDigest to ${digest} in `
+    + "check/models/proof/code/kv/trusted.ts", { file, line: 1 })
+}
 
 const tableOf = (datum: Datum): Fun => asFunction(toValue(datum))
 

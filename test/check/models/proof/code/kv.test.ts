@@ -87,3 +87,11 @@ test.each([
   expect(() => rules.apply(...[stateOf(kv), number(3), symbolic({ time: 0, request })].map((x) => () => x)))
     .toThrow(new RegExp(`^src/kv/Sessions.ts:1\\d\\d: .*${reason}`))
 })
+
+test("a change of the trusted table is refused, and a change of its comments is not", () => {
+  const edited = (from, to) => ({
+    read: (path) => path === "src/kv/Table.ts" ? read(path).replace(from, to) : read(path)
+  })
+  expect(() => sessionRulesOf(edited(" < ", " <= ")).InitKV()).toThrow(/^src\/kv\/Table.ts:1: .*taken on trust/)
+  expect(() => sessionRulesOf(edited("/**", "/** In other words:")).InitKV()).not.toThrow()
+})
