@@ -32,8 +32,9 @@ Install(s, m, data) ==
 \* which is where to go on.
 HandleInstallSnapshotRequest(s0, m) ==
   LET s1 == UpdateTerm(s0, m.term)
-  IN \* Fig13.IS1: a chunk from an older term is rejected.
-     IF m.term < s1.currentTerm THEN Step(s1, {Received(s1, m.source, 0, 0, FALSE, m.round)}, FALSE) ELSE
+  IN \* Fig13.IS1: a chunk from an older term is rejected. The reply has the newer term, so it names no round: a sender
+     \* that also leads that term would count the old round as an answer to one of its new rounds.
+     IF m.term < s1.currentTerm THEN Step(s1, {Received(s1, m.source, 0, 0, FALSE, 0)}, FALSE) ELSE
   LET s == Follow(s1)
       index == m.lastIncludedIndex
       \* Fig13.IS2: the chunk at offset 0 starts a partial snapshot.

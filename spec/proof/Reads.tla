@@ -11,19 +11,7 @@
 (* module. Leases are not covered.                                           *)
 EXTENDS Safety, Vouch
 
-(* The theorem and its assumption. *)
-
-\* A server rejects an InstallSnapshot of an earlier term with its own term and the request's round. If the sender also
-\* leads that later term, it takes the reply for an answer to its own round of that number, and ReadsAreFresh can fail.
-\* So the theorem assumes this of each message m that a server s handles.
-IsNoLateChunk(s, m) == m.type = "InstallSnapshotRequest" /\ m.term < s.currentTerm => m.round = 0
-
-\* The same, of a step of World.tla.
-HandlesNoLateChunk ==
-  \A i \in Server : ReceiveInstallSnapshotRequest(i) =>
-    \E m \in messages : m.dest = i /\ IsNoLateChunk(servers[i], m) /\ Take(i, Handle(servers[i], m))
-
-THEOREM IsNewCluster /\ Spec /\ [][HandlesNoLateChunk]_vars => []ReadsAreFresh
+THEOREM IsNewCluster /\ Spec => []ReadsAreFresh
 
 -----------------------------------------------------------------------------
 (* Lemmas about any state A that satisfies the invariant of Abstract.tla. *)

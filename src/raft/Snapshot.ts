@@ -62,9 +62,10 @@ export const Install = (s: Server, m: InstallSnapshotRequest, data: ReadonlyArra
  */
 export const HandleInstallSnapshotRequest = (s0: Server, m: InstallSnapshotRequest): Step | undefined => {
   const s1 = UpdateTerm(s0, m.term)
-  // Fig13.IS1: a chunk from an older term is rejected.
+  // Fig13.IS1: a chunk from an older term is rejected. The reply has the newer term, so it names no round: a sender
+  // that also leads that term would count the old round as an answer to one of its new rounds.
   if (m.term < s1.currentTerm) {
-    return { server: s1, sends: [Received(s1, m.source, 0, 0, false, m.round)], resetElectionTimer: false }
+    return { server: s1, sends: [Received(s1, m.source, 0, 0, false, 0)], resetElectionTimer: false }
   }
   const s = Follow(s1)
   const index = m.lastIncludedIndex

@@ -56,7 +56,7 @@ const groupTable = ({ obligations }: ProofReport): string =>
 
 /** The further theorems, by the group of their obligations. */
 const theorems: Readonly<Record<string, string>> = {
-  reads: "ReadsAreFresh holds of a leader's reads by ReadIndex, under the assumptions in spec/proof/Reads.tla.",
+  reads: "ReadsAreFresh holds of a leader's reads by ReadIndex.",
   fold: "SnapshotIsFold holds: a snapshot is the image of the committed log up to its index, if TakeSnapshot gets the "
     + "image of the applied log.",
   sessions: "Sessions execute each command at most once, for any log (in src/kv: if the store was never restored from a "

@@ -6,11 +6,13 @@ import {
   raft,
   read,
   saving,
+  snapshot,
   specClocks,
   specElection,
   specRaft,
   specRead,
   specSaving,
+  specSnapshot,
   specVouch,
   transfer,
   vouch
@@ -208,6 +210,14 @@ export const readMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: readRound, from: "round.read !== null || round.number !== number", to: "round.read !== null" }],
     spec: [{ file: specReadRound, from: "round.read # Nil \\/ round.number # number", to: "round.read # Nil" }],
     expected: [{ model: "served-read-rounds", name: "ServedReadsAreFresh" }]
+  },
+  {
+    id: "Q21",
+    rule: "diss. 6.4",
+    title: "the rejection of a chunk of an earlier term repeats the chunk's round",
+    edits: [{ file: snapshot, from: "0, 0, false, 0)", to: "0, 0, false, m.round)" }],
+    spec: [{ file: specSnapshot, from: "0, 0, FALSE, 0)", to: "0, 0, FALSE, m.round)" }],
+    expected: [{ model: "read-late-chunk", name: "ReadsAreFresh" }]
   },
   {
     id: "T03",

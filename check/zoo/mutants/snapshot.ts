@@ -220,7 +220,7 @@ export const snapshotMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: snapshot, from: "  if (m.term < s1.currentTerm) {", to: "  if (false) {" }],
     spec: [{
       file: specSnapshot,
-      from: "IF m.term < s1.currentTerm THEN Step(s1, {Received(s1, m.source, 0, 0, FALSE, m.round)}, FALSE) ELSE",
+      from: "IF m.term < s1.currentTerm THEN Step(s1, {Received(s1, m.source, 0, 0, FALSE, 0)}, FALSE) ELSE",
       to: ""
     }],
     expected: [{ model: "install", name: "WellFormed" }]

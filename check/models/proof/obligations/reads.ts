@@ -113,7 +113,7 @@ export function* readObligations(request: Request): Generator<Obligation> {
     yield* theory.claim(`reads action ${name}`, { facts, values: { ...values, B, v: v! }, given: [may], goal })
   }
   const ofServer = ["TermAndRole(s, A)", "SeenWasBegun(H)", "CountsRounds(s, H)"]
-  const ofMessage = ["m.dest = s.id", "Means(m, b, A)", "NamesRound(m, H)", "IsNoLateChunk(s, m)"]
+  const ofMessage = ["m.dest = s.id", "Means(m, b, A)", "NamesRound(m, H)"]
   for (const rule of rulesOfNext(theory)) {
     yield* theory.claim(`reads rule ${rule.action}`, {
       facts,

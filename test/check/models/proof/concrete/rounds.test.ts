@@ -1,24 +1,21 @@
 // Goal: real steps keep what spec/proof/Reads.tla says of the rounds of heartbeats.
 import { expect, it } from "vitest"
-import { messageValue, serverValue, stepValue } from "../../../../../check/models/proof/concrete/index.ts"
+import { serverValue, stepValue } from "../../../../../check/models/proof/concrete/index.ts"
 import { randomExecutions } from "./executions.ts"
 import { Observer } from "./Observer.ts"
 
 const executions = await randomExecutions(3, 5, 400)
 
-/** Follows each execution as far as it meets the theorem's assumption. Returns the number of responses with a round. */
+/** Follows each execution. Returns the number of responses with a round. */
 const followRounds = (change = (step) => step): number => {
   const observer = new Observer()
   const { evaluator } = observer
   let responses = 0
   for (const execution of executions) {
     let H
-    let isAssumed = true
     observer.follow(execution, (count) => {
-      const { before, message, step } = execution.steps[count - 1]
+      const { before, step } = execution.steps[count - 1]
       const [s, r] = [serverValue(before), serverValue(step.server)]
-      isAssumed &&= message === undefined || evaluator.call("IsNoLateChunk", s, messageValue(message)) === true
-      if (!isAssumed) return
       H ??= evaluator.call("NoRounds")
       observer.check("KeepsRounds", H, s, stepValue(change(step)))
       H = evaluator.call("WithRoundOf", H, r)

@@ -1,4 +1,4 @@
-/** The proof of reads is not vacuous: wrong rules and false claims break it, and it needs its assumption. */
+/** The proof of reads is not vacuous: wrong rules and false claims break it. */
 import { readFileSync } from "node:fs"
 import { beforeAll, describe, expect, it } from "vitest"
 import { startSolver } from "../../../../../check/models/proof/logic/Solver.ts"
@@ -46,7 +46,8 @@ describe.skipIf(!isInstalled)("the proof of reads (needs z3-solver)", { timeout:
     ["Q01", "StaleIsOvertaken"],
     ["Q02", "ConfirmingTakesQuorum"],
     ["Q06", "ConfirmingTakesQuorum"],
-    ["Q13", "ConfirmingTakesQuorum"]
+    ["Q13", "ConfirmingTakesQuorum"],
+    ["Q21", "rule ReceiveInstallSnapshotRequest"]
   ])("fails for the mutant %s at %s, in each source", async (id, name) => {
     const mutant = readMutants.find((each) => each.id === id)
     await expectBroken(name, "spec", mutant.spec)
@@ -69,12 +70,4 @@ describe.skipIf(!isInstalled)("the proof of reads (needs z3-solver)", { timeout:
     ["OvertakenLacksQuorum", "~ HasQuorumFor(s, read, vouchers, A)", "s.role # \"leader\""]
   ])("does not prove a false conclusion from the premises of %s", (name, from, to) =>
     expectBroken(name, "spec", [inProof(from, to)]))
-
-  it("needs IsNoLateChunk, unless a rejected chunk is answered without its round", async () => {
-    const name = "rule ReceiveInstallSnapshotRequest"
-    const unassumed = inProof("m.term < s.currentTerm => m.round = 0", "FALSE => TRUE")
-    const withoutRound = { file: "spec/Snapshot.tla", from: "0, 0, FALSE, m.round)", to: "0, 0, FALSE, 0)" }
-    await expectBroken(name, "spec", [unassumed])
-    expect(await isProved(name, "spec", [unassumed, withoutRound])).toBe(true)
-  })
 })
