@@ -1,0 +1,117 @@
+// Copies a module, its imports and its configuration into a directory in which TLC can run. The copy differs from the
+// files only where TLC would refuse them, and only in text that has no meaning for TLC. Lines keep their numbers.
+import { copyFileSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs"
+import { basename, dirname, join } from "node:path"
+import { withoutProofs } from "./proofs.ts"
+import { blanked, tokensOf, tokensOfModule } from "./tokens.ts"
+import type { Token } from "./tokens.ts"
+
+/** The libraries of the proof system TLAPS, each with the standard modules that it passes on to its importers. */
+export const proofLibraries: ReadonlyMap<string, string> = new Map([
+  ["TLAPS", ""],
+  ["NaturalsInduction", "Integers"],
+  ["WellFoundedInduction", "Integers"],
+  ["FiniteSetTheorems", "Integers, FiniteSets"],
+  ["SequenceTheorems", "Integers, Sequences"],
+  ["FunctionTheorems", "Integers"],
+  ["SequencesExtTheorems", "Integers, Sequences"],
+  ["FiniteSetsExtTheorems", "Integers, FiniteSets"],
+  ["BagsTheorems", "Bags"]
+])
+
+/** A module that `EXTENDS` or `INSTANCE` names, and the place that names it. */
+export interface Import {
+  readonly name: string
+  readonly file: string
+  readonly line: number
+}
+
+export interface Readable {
+  /** How the copy differs from the files, for a finding's notes. Empty if TLC takes the files as they are. */
+  readonly notes: ReadonlyArray<string>
+  /** The original file of each copied module, by the module's name. */
+  readonly files: ReadonlyMap<string, string>
+  /** The imports without a file: TLC's standard modules, proof libraries, and missing modules. */
+  readonly unresolved: ReadonlyArray<Import>
+}
+
+/** One character for each byte, so that a copy has the same bytes in any encoding. A byte order mark is dropped. */
+export const sourceOf = (file: string): string => readFileSync(file, "latin1").replace(/^\xEF\xBB\xBF/, "")
+
+export const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true
+
+function importsOf(module: string): ReadonlyArray<Token> {
+  const tokens = tokensOfModule(module)
+  const inner = new Set(tokens.filter((_, k) => tokens[k - 1]?.text === "MODULE").map(({ text }) => text))
+  const names: Array<Token> = []
+  for (let k = 0; k < tokens.length - 1; k++) {
+    if (tokens[k]!.text === "INSTANCE") names.push(tokens[k + 1]!)
+    if (tokens[k]!.text !== "EXTENDS") continue
+    do names.push(tokens[++k]!)
+    while (tokens[++k]?.text === "," && k < tokens.length - 1)
+  }
+  return names.filter(({ text }) => /^\w+$/.test(text) && !inner.has(text))
+}
+
+/** `ALIAS` changes only how TLC prints a state. */
+function withoutAlias(config: string): string {
+  const tokens = tokensOf(config)
+  const k = tokens.findIndex(({ text }) => text === "ALIAS")
+  const [before, name, after] = [-1, 1, 2].map((offset) => tokens[k + offset]?.text ?? "")
+  // For the pinned TLC, ALIAS is no keyword: it may be the name of a constant or of a model value.
+  const isSection = k >= 0 && /^\w+$/.test(name!) && !/^(?:[A-Z_]{4,})$/.test(name!) &&
+    !/^[=,{-]$/.test(before!) && !/^(?:INVARIANTS?|PROPERTY|PROPERTIES|(?:ACTION_)?CONSTRAINTS?)$/.test(before!) &&
+    !/^[=<]$/.test(after!)
+  return isSection ? blanked(config, tokens[k]!, tokens[k + 1]!) : config
+}
+
+/** TLC replaces a module's operators with the Java class of the same name beside it. */
+function copyOverrides(file: string, to: string): void {
+  const name = basename(file, ".tla")
+  if (!isFile(join(dirname(file), `${name}.class`))) return
+  for (const entry of readdirSync(dirname(file)).filter((entry) => entry.endsWith(".class"))) {
+    copyFileSync(join(dirname(file), entry), join(to, entry))
+  }
+}
+
+/**
+ * Writes `M.tla`, `M.cfg` and the imported modules into `to`. An import is looked for beside the module, then in the
+ * directories of `library`. Proofs are left out only if a proof library is imported and not found.
+ */
+export function copyReadable(
+  module: string,
+  config: string,
+  to: string,
+  library: ReadonlyArray<string> = []
+): Readable {
+  const root = basename(module, ".tla")
+  const files = new Map([[root, module]])
+  const unresolved: Array<Import> = []
+  for (const file of files.values()) {
+    for (const { line, text: name } of importsOf(sourceOf(file))) {
+      const found = [dirname(module), ...library].map((directory) => join(directory, `${name}.tla`)).find(isFile)
+      if (found === undefined) unresolved.push({ name, file, line })
+      else if (!files.has(name)) files.set(name, found)
+    }
+  }
+
+  const notes: Array<string> = []
+  const provers = [...new Set(unresolved.map(({ name }) => name))].filter((name) => proofLibraries.has(name))
+  for (const name of provers) {
+    const standard = proofLibraries.get(name)
+    writeFileSync(join(to, `${name}.tla`), `---- MODULE ${name} ----\n${standard && `EXTENDS ${standard}`}\n====\n`)
+  }
+  if (provers.length > 0) {
+    notes.push(`TLC read a copy without proofs, because these proof libraries were not found: ${provers.join(", ")}.`)
+  }
+  for (const [name, file] of files) {
+    writeFileSync(join(to, `${name}.tla`), provers.length > 0 ? withoutProofs(sourceOf(file)) : sourceOf(file), "latin1")
+    copyOverrides(file, to)
+  }
+
+  const original = sourceOf(config)
+  const plain = withoutAlias(original)
+  if (plain !== original) notes.push(`ALIAS in ${basename(config)} was ignored: states show the module's variables.`)
+  writeFileSync(join(to, `${root}.cfg`), plain, "latin1")
+  return { notes, files, unresolved }
+}
