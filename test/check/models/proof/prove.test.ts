@@ -9,7 +9,7 @@ import { findSlice } from "../../../../check/models/proof/findSlice.ts"
 import { SolverMissing, startSolver } from "../../../../check/models/proof/logic/Solver.ts"
 import { prove } from "../../../../check/models/proof/prove.ts"
 import { findJar } from "../../../../check/tools/tlc/Jar.ts"
-import { edited, withAction } from "./obligations/edited.ts"
+import { edited, withAction } from "./edited.ts"
 
 const root = join(import.meta.dirname, "../../../..")
 const solver = await startSolver().catch((error) => error instanceof SolverMissing ? undefined : Promise.reject(error))

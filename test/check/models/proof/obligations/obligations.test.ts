@@ -5,7 +5,7 @@ import { listed, modulesOf, obligations, queryOf } from "../../../../../check/mo
 import { worldActions } from "../../../../../check/models/proof/obligations/next.ts"
 import { Untranslatable } from "../../../../../check/models/proof/tla/index.ts"
 import { Actions } from "../../../../../src/raft/World.ts"
-import { edited, read, withAction } from "./edited.ts"
+import { edited, read, withAction } from "../edited.ts"
 
 const modules = modulesOf(edited())
 const own = ["Logs", "Abstract", "Link", "Safety"]

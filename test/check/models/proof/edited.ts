@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 
-export const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8")
+export const read = (path) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8")
 
 /** The project's sources with edits [path, from, to], each of which must match exactly once. */
 export const edited = (...edits) => ({
