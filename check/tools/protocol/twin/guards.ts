@@ -1,0 +1,108 @@
+/** Checks that run around the user's functions, and find what freezing alone would let pass. */
+import { changes, numberOf, ProtocolError, same, show } from "../values/index.ts"
+
+export const changedInPlace = (path: string): ProtocolError =>
+  new ProtocolError(`${path} is changed in place: a state is read-only, so return a changed copy`)
+
+const forbidden = (name: string) => (): never => {
+  throw new ProtocolError(`${name} is not a function of the state: use each() for a choice, and a variable for time`)
+}
+const [noRandom, noNow, noDate] = [forbidden("Math.random()"), forbidden("Date.now()"), forbidden("new Date()")]
+const DateWithoutClock = new Proxy(Date, {
+  apply: noDate,
+  construct: (target, args) => args.length === 0 ? noDate() : Reflect.construct(target, args) as object,
+  get: (target, name) => name === "now" ? noNow : Reflect.get(target, name) as unknown
+})
+
+/** Calls a function while `Math.random` and the clock of `Date` throw. */
+export const withoutChance = <A, R>(call: (argument: A) => R, argument: A): R => {
+  const { random } = Math
+  const { Date } = globalThis
+  Math.random = noRandom
+  globalThis.Date = DateWithoutClock
+  try {
+    return call(argument)
+  } finally {
+    Math.random = random
+    globalThis.Date = Date
+  }
+}
+
+type Lookup = (this: object, key: unknown) => unknown
+
+const lookups = [[Set, "has"], [Set, "delete"], [Map, "has"], [Map, "get"], [Map, "delete"]] as const
+
+/** Calls a function while an ordinary Set or Map throws if it misses a record of the state that it has by value. */
+export const withCheckedLookups = <R>(call: () => R): R => {
+  const originals = lookups.map(([kind, name]) => {
+    const original = Reflect.get(kind.prototype, name) as Lookup
+    return { kind, name, original, has: kind.prototype.has as Lookup }
+  })
+  for (const { has, kind, name, original } of originals) {
+    const checked: Lookup = function(key) {
+      if (typeof key === "object" && key !== null && !has.call(this, key) && has.call(this, sameIfValue(key))) {
+        throw new ProtocolError(
+          `${name}(${show(key)}) on a copied ${kind.name} compares by identity and misses: write ${name}(same(…))`
+        )
+      }
+      return original.call(this, key)
+    }
+    Reflect.set(kind.prototype, name, checked)
+  }
+  try {
+    return call()
+  } finally {
+    for (const { kind, name, original } of originals) Reflect.set(kind.prototype, name, original)
+  }
+}
+
+const sameIfValue = (key: object): object => {
+  try {
+    return same(key)
+  } catch {
+    return key
+  }
+}
+
+/** A writable deep copy. Its Sets and Maps still look up by value, so that the user's code takes the same path. */
+const thawed = (value: unknown): unknown => {
+  if (typeof value !== "object" || value === null) return value
+  if (Array.isArray(value)) return value.map(thawed)
+  const has = { value: (key: unknown): boolean => (value as Set<unknown>).has(key) }
+  if (value instanceof Set) return Object.defineProperties(new Set([...value].map(thawed)), { has })
+  if (!(value instanceof Map)) return Object.fromEntries(Object.entries(value).map(([key, at]) => [key, thawed(at)]))
+  const copies = new Map([...value].map(([key, at]) => [key, thawed(at)]))
+  const get = { value: (key: unknown): unknown => copies.get(same(key)) }
+  return Object.defineProperties(new Map([...copies].map(([key, at]) => [thawed(key), at])), { has, get })
+}
+
+/** Calls a function on a writable copy of the state, and throws if the copy changes. The call's result is ignored. */
+export const refuseWrites = <S extends object>(call: (state: S) => unknown, state: S): void => {
+  const copy = thawed(state) as Record<string, unknown>
+  try {
+    withoutChance(call, copy as S)
+  } catch {
+    // The call on the real state reports exceptions.
+  }
+  for (const [name, value] of Object.entries(state)) {
+    let path: string | undefined = name
+    try {
+      path = numberOf(copy[name]) === numberOf(value) ? undefined : changes(value, copy[name], name, 0)[0]!.path
+    } catch {
+      // The variable no longer holds a value, so it has changed.
+    }
+    if (path !== undefined) throw changedInPlace(path)
+  }
+}
+
+type Getter = (target: object, name: string | symbol) => unknown
+
+/**
+ * Wraps a proxy's `get` so that it reports a reader outside strict mode, where a write to a frozen object fails
+ * silently. Only a function that is itself outside strict mode can see such a caller, hence `new Function`.
+ */
+export const reportingSloppy = new Function(
+  "get",
+  "report",
+  "return function probe(target, name) { if (probe.caller) report(); return get(target, name) }"
+) as (get: Getter, report: () => void) => Getter

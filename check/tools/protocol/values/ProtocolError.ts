@@ -1,0 +1,4 @@
+/** Bad input to a tool of `lockstep/protocol`. The message is one line, with file and line where they are known. */
+export class ProtocolError extends Error {
+  override readonly name: string = "ProtocolError"
+}

@@ -1,0 +1,43 @@
+/** The Sets and Maps of states: they cannot be changed, and they look up records and tuples by value. */
+import { ProtocolError } from "./ProtocolError.ts"
+
+const comparisons = [
+  "difference", "intersection", "isDisjointFrom", "isSubsetOf", "isSupersetOf", "symmetricDifference", "union"
+] as const
+
+type Method = (this: object, argument: unknown) => unknown
+
+/** A prototype below `base` whose `lookups` pass their argument through `convert`, and whose `writes` throw. */
+const below = (
+  base: object,
+  writes: ReadonlyArray<string>,
+  lookups: ReadonlyArray<string>,
+  convert: (argument: unknown) => unknown
+): object => {
+  const methods: PropertyDescriptorMap = {}
+  const kind = base.constructor.name
+  for (const name of writes) {
+    const value: Method = () => {
+      throw new ProtocolError(`a ${kind} of the state is changed in place by ${name}(): change a copy, new ${kind}(…)`)
+    }
+    methods[name] = { value }
+  }
+  for (const name of lookups) {
+    const original = Reflect.get(base, name) as Method
+    const value: Method = function(argument) {
+      return original.call(this, convert(argument))
+    }
+    methods[name] = { value }
+  }
+  return Object.create(base, methods) as object
+}
+
+/** The prototypes of Sets and of Maps whose elements and keys have all been returned by `same`. */
+export const prototypesBy = (same: (value: unknown) => unknown): { readonly set: object; readonly map: object } => {
+  const key = (value: unknown): unknown => typeof value === "object" ? same(value) : value
+  const elements = (other: unknown): unknown => same(new Set((other as ReadonlySet<unknown>).keys()))
+  return {
+    set: below(below(Set.prototype, ["add", "delete", "clear"], ["has"], key), [], comparisons, elements),
+    map: below(Map.prototype, ["set", "delete", "clear"], ["has", "get"], key)
+  }
+}
