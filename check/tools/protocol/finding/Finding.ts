@@ -1,0 +1,41 @@
+/** The result of every tool: a verdict and, for a violation, a behaviour that leads to it. */
+import { valueOf } from "../values/index.ts"
+
+export type Verdict = "holds" | "violated" | "undecided"
+
+/** What a tool has counted, by a plural noun: `{ states: 16, edges: 96 }`. */
+export type Counts = Readonly<Record<string, number>>
+
+/** The option of `Limits` that ended a search. */
+export type LimitName = "signal" | "timeoutMs" | "memoryMb" | "maxStates"
+
+/** An action with its arguments, and the state after it. The first step of a behaviour is `Init`. */
+export interface Step<State extends object = object> {
+  readonly action: string
+  readonly args: ReadonlyArray<unknown>
+  readonly state: State
+}
+
+export interface Finding {
+  readonly verdict: Verdict
+  /** One line: what holds, what is violated, or why the check is undecided. */
+  readonly title: string
+  readonly counts: Counts
+  /** The name of the violated property. */
+  readonly property?: string
+  /** The limit at which the check ended undecided. */
+  readonly limit?: LimitName
+  readonly behaviour?: ReadonlyArray<Step>
+  /** The index of the step that follows the last one, forever. The last index means that the behaviour stutters. */
+  readonly loop?: number
+  /** What is wrong at the end of the behaviour, line by line. */
+  readonly detail?: ReadonlyArray<string>
+  /** What was not checked, and assumptions such as symmetry. */
+  readonly notes?: ReadonlyArray<string>
+}
+
+/** `label` is the number of `[action, ...args]`, or negative for an initial state. */
+export const stepOf = <State extends object>(label: number, state: State): Step<State> => {
+  const [action, ...args] = label < 0 ? ["Init"] : valueOf(label) as [string, ...Array<unknown>]
+  return { action, args, state }
+}

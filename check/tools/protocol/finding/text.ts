@@ -1,0 +1,76 @@
+/** A finding as plain text, and the phrases that the tools and the page share. */
+import { grouped } from "../../pages/text.ts"
+import { changes, same, show } from "../values/index.ts"
+import type { Change } from "../values/index.ts"
+import { stepOf } from "./Finding.ts"
+import type { Counts, Finding, Step } from "./Finding.ts"
+
+/** The text shows the initial state and so many of the last steps. The page, JSON and ITF have every step. */
+const shownSteps = 50
+
+/** Writes control characters as escapes, so that a name or a message cannot drive a terminal. */
+export const printable = (line: string): string =>
+  line.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, (character) =>
+    `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)
+
+export const callText = ({ action, args }: Pick<Step, "action" | "args">): string =>
+  args.length === 0 ? action : `${action}(${args.map((arg) => show(arg)).join(", ")})`
+
+export const labelText = (label: number): string => callText(stepOf(label, {}))
+
+export const changeText = ({ after, before, path }: Change): string => {
+  if (before === undefined) return `${path} + ${show(after)}`
+  return after === undefined ? `${path} - ${show(before)}` : `${path}: ${show(before)} -> ${show(after)}`
+}
+
+/** The changes from the specification's state to that of `other`, such as "code" or "log", a line each. */
+export const differenceLines = (found: ReadonlyArray<Change>, other: string): ReadonlyArray<string> => {
+  const shown = (value: unknown) => value === undefined ? "nothing" : show(value)
+  return found.map(({ after, before, inSet, path }) => {
+    if (!inSet) return `  ${path}: specification ${shown(before)}, ${other} ${shown(after)}`
+    return before === undefined
+      ? `  ${path}: only the ${other} has ${show(after)}`
+      : `  ${path}: only the specification has ${show(before)}`
+  })
+}
+
+/** `1 state, 2,000 edges`. */
+export const countsText = (counts: Counts): string =>
+  Object.entries(counts)
+    .map(([noun, n]) => `${grouped(n)} ${n === 1 ? noun.replace(/^(\w+)s\b/, "$1") : noun}`)
+    .join(", ")
+
+export const loopText = ({ behaviour = [], loop }: Finding): string | undefined => {
+  if (loop === undefined) return undefined
+  return loop === behaviour.length - 1
+    ? `the behaviour stays in state ${loop} forever`
+    : `the behaviour returns to state ${loop}, and repeats forever`
+}
+
+const wholeState = (state: object): ReadonlyArray<string> =>
+  Object.entries(state).map(([name, value]) => `${name} = ${show(value)}`).sort()
+
+const behaviourLines = (behaviour: ReadonlyArray<Step>): ReadonlyArray<string> => {
+  const firstShown = behaviour.length > shownSteps + 2 ? behaviour.length - shownSteps : 0
+  return behaviour.flatMap((step, index) => {
+    if (index > 0 && index < firstShown) return index === 1 ? [`  … steps 1 to ${firstShown - 1} are not shown`] : []
+    const lines = index <= firstShown
+      ? wholeState(step.state)
+      : changes(same(behaviour[index - 1]!.state), same(step.state)).map(changeText)
+    return [`${String(index).padStart(3)} ${callText(step)}`, ...lines.map((line) => `      ${line}`)]
+  })
+}
+
+/** The verdict, then each step with what it changes, then what is wrong. */
+export const textOf = (finding: Finding): string => {
+  const { behaviour = [], counts, detail = [], notes = [], title, verdict } = finding
+  const counted = countsText(counts)
+  const loop = loopText(finding)
+  return [
+    `${verdict}: ${title}${counted === "" ? "" : ` (${counted})`}`,
+    ...behaviourLines(behaviour),
+    ...(loop === undefined ? [] : [`    ${loop}`]),
+    ...detail.flatMap((line) => line.split("\n")),
+    ...notes.map((note) => `note: ${note}`)
+  ].map(printable).join("\n")
+}
