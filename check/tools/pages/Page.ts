@@ -2,9 +2,9 @@
  * A picture as one HTML file that needs nothing else: style, script and data are in it, it may load nothing (its
  * Content-Security-Policy says so), and opens from a disk as from a server.
  */
-import { createHash } from "node:crypto"
 import { readFileSync } from "node:fs"
 import { gzipSync } from "node:zlib"
+import { digest, escaped } from "./markup.ts"
 import { withoutTypes } from "./withoutTypes.ts"
 import type { Picture } from "./Picture.ts"
 
@@ -28,11 +28,6 @@ export const page = (picture: Picture): string => {
   }
   return source("page.html").replaceAll(/<!--(\w+)-->|\{\{(\w+)\}\}/g, (_, a: string, b: string) => parts[a ?? b]!)
 }
-
-const digest = (text: string) => `sha256-${createHash("sha256").update(text).digest("base64")}`
-
-const entities: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", "\"": "&quot;", "'": "&#39;" }
-const escaped = (text: string) => text.replaceAll(/[&<>"']/g, (c) => entities[c]!)
 
 /**
  * The modules as one script: with their imports and exports gone they share one scope, so no two may have the same name

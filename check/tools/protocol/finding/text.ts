@@ -47,6 +47,10 @@ export const loopText = ({ behaviour = [], loop }: Finding): string | undefined 
     : `the behaviour returns to state ${loop}, and repeats forever`
 }
 
+/** What the step at `index` changes. */
+export const changesAt = (behaviour: ReadonlyArray<Step>, index: number): ReadonlyArray<Change> =>
+  changes(same(behaviour[index - 1]!.state), same(behaviour[index]!.state))
+
 const wholeState = (state: object): ReadonlyArray<string> =>
   Object.entries(state).map(([name, value]) => `${name} = ${show(value)}`).sort()
 
@@ -54,9 +58,7 @@ const behaviourLines = (behaviour: ReadonlyArray<Step>): ReadonlyArray<string> =
   const firstShown = behaviour.length > shownSteps + 2 ? behaviour.length - shownSteps : 0
   return behaviour.flatMap((step, index) => {
     if (index > 0 && index < firstShown) return index === 1 ? [`  … steps 1 to ${firstShown - 1} are not shown`] : []
-    const lines = index <= firstShown
-      ? wholeState(step.state)
-      : changes(same(behaviour[index - 1]!.state), same(step.state)).map(changeText)
+    const lines = index <= firstShown ? wholeState(step.state) : changesAt(behaviour, index).map(changeText)
     return [`${String(index).padStart(3)} ${callText(step)}`, ...lines.map((line) => `      ${line}`)]
   })
 }

@@ -1,0 +1,44 @@
+/** A finding as JSON that loses nothing. docs/reference/commands.md describes the document. */
+import type { Counts, Finding, LimitName, Verdict } from "./Finding.ts"
+
+export type Json = null | boolean | number | string | ReadonlyArray<Json> | { readonly [key: string]: Json }
+
+/** Every field is always present. */
+export interface FindingJson {
+  readonly verdict: Verdict
+  readonly title: string
+  readonly counts: Counts
+  readonly property: string | null
+  readonly limit: LimitName | null
+  readonly behaviour: ReadonlyArray<{ readonly action: string; readonly args: ReadonlyArray<Json>; readonly state: Json }>
+  readonly loop: number | null
+  readonly detail: ReadonlyArray<string>
+  readonly notes: ReadonlyArray<string>
+}
+
+/** A value that JSON lacks becomes an object with one key, which starts with `#`. */
+const encoded = (value: unknown): Json => {
+  if (typeof value === "bigint") return { "#bigint": String(value) }
+  if (typeof value === "number" && !Number.isFinite(value)) return { "#number": String(value) }
+  if (typeof value !== "object" || value === null) return (value ?? null) as Json
+  if (Array.isArray(value)) return value.map(encoded)
+  if (value instanceof Set) return { "#set": Array.from(value, encoded) }
+  if (value instanceof Map) return { "#map": Array.from(value, encoded) }
+  const fields = Object.entries(value).map(([key, field]) => [key, encoded(field)] as const)
+  return fields.some(([key]) => key.startsWith("#")) ? { "#object": fields } : Object.fromEntries(fields)
+}
+
+export const jsonOf = (finding: Finding): FindingJson => {
+  const { behaviour = [], counts, detail = [], notes = [], title, verdict } = finding
+  return {
+    verdict,
+    title,
+    counts,
+    property: finding.property ?? null,
+    limit: finding.limit ?? null,
+    behaviour: behaviour.map(({ action, args, state }) => ({ action, args: args.map(encoded), state: encoded(state) })),
+    loop: finding.loop ?? null,
+    detail,
+    notes
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * A finding as one HTML file without scripts, which may load nothing. Small states get a column for each variable.
+ * Large states get a list of changes for each step, and the whole state on a click.
+ */
+import { digest, escaped } from "../../pages/markup.ts"
+import { amount } from "../../pages/text.ts"
+import { show } from "../values/index.ts"
+import type { Finding, Step } from "./Finding.ts"
+import { indented } from "./indented.ts"
+import { pageStyle } from "./pageStyle.ts"
+import { callText, changesAt, changeText, countsText, loopText, printable } from "./text.ts"
+
+/** In characters: the widest row of variables, and the longest line of a value. */
+const widestRow = 150
+const widestValue = 100
+/** Large states are written whole for the first step and so many of the last. */
+const wholeStates = 200
+
+/** The text of each variable. */
+type Shown = ReadonlyMap<string, string>
+
+const safe = (text: string): string => escaped(text.split("\n").map(printable).join("\n"))
+
+const shownOf = ({ state }: Step): Shown => new Map(Object.entries(state).map(([name, value]) => [name, show(value)]))
+
+const marked = (html: string, isChanged: boolean): string => isChanged ? `<mark>${html}</mark>` : html
+
+/** The table's class, its heads after "step" and "action", and the cells of a step. */
+interface Layout {
+  readonly name: string
+  readonly heads: ReadonlyArray<string>
+  readonly cells: (index: number) => ReadonlyArray<string>
+}
+
+/** `undefined` if the variables do not fit into a row. */
+const byVariable = (behaviour: ReadonlyArray<Step>): Layout | undefined => {
+  const states: Array<Shown> = []
+  const widths = new Map<string, number>()
+  for (const step of behaviour) {
+    const state = shownOf(step)
+    for (const [name, text] of state) widths.set(name, Math.max(widths.get(name) ?? name.length, text.length))
+    if (widths.values().reduce((sum, width) => sum + width + 3, 0) > widestRow) return undefined
+    states.push(state)
+  }
+  const heads = [...widths.keys()].sort()
+  const cell = (index: number, name: string): string => {
+    const text = states[index]!.get(name)
+    return marked(safe(text ?? ""), index > 0 && text !== states[index - 1]!.get(name))
+  }
+  return { name: "variables", heads, cells: (index) => heads.map((name) => cell(index, name)) }
+}
+
+const byChange = (behaviour: ReadonlyArray<Step>): Layout => {
+  const wholeState = (index: number): string => {
+    const [before, after] = [shownOf(behaviour[Math.max(index - 1, 0)]!), shownOf(behaviour[index]!)]
+    const variables = [...after.keys()].sort().map((name) => {
+      const text = after.get(name)!
+      return `<dt>${marked(safe(name), text !== before.get(name))}</dt><dd>${safe(indented(text, widestValue))}</dd>`
+    })
+    const open = index === behaviour.length - 1 ? " open" : ""
+    return `<details${open}><summary>state ${index}</summary><dl>${variables.join("")}</dl></details>`
+  }
+  const cell = (index: number): string => {
+    if (index === 0) return wholeState(0)
+    const lines = changesAt(behaviour, index).map((change) => `<div><mark>${safe(changeText(change))}</mark></div>`)
+    return (lines.join("") || `<div class="none">no change</div>`)
+      + (index >= behaviour.length - wholeStates ? wholeState(index) : "")
+  }
+  return { name: "changes", heads: ["changes"], cells: (index) => [cell(index)] }
+}
+
+const tableOf = (finding: Finding, behaviour: ReadonlyArray<Step>): string => {
+  const { cells, heads, name } = byVariable(behaviour) ?? byChange(behaviour)
+  const { loop = Infinity } = finding
+  const rows = behaviour.map((step, index) =>
+    `<tr id="step-${index}"${index >= loop ? ` class="loop"` : ""}><th>${index}</th><th>${safe(callText(step))}</th>`
+    + `${cells(index).map((cell) => `<td>${cell}</td>`).join("")}</tr>`
+  )
+  const ending = loopText(finding)
+  const foot = ending === undefined
+    ? ""
+    : `<tfoot><tr><td colspan="${heads.length + 2}"><a href="#step-${loop}">${safe(ending)}</a></td></tr></tfoot>`
+  const last = behaviour.length - 1
+  return `<p>${amount(last, "step")}, with changes <mark>marked</mark>. <a href="#step-${last}">Go to the last state</a></p>
+<table class="${name}">
+<thead><tr>${["step", "action", ...heads].map((head) => `<th>${safe(head)}</th>`).join("")}</tr></thead>
+<tbody>
+${rows.join("\n")}
+</tbody>${foot}
+</table>`
+}
+
+export const pageOf = (finding: Finding): string => {
+  const { behaviour = [], counts, detail = [], notes = [], title, verdict } = finding
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src '${digest(pageStyle)}'">
+<title>${safe(`${verdict}: ${title}`)}</title>
+<style>${pageStyle}</style>
+</head>
+<body class="${safe(verdict)}">
+<h1><span>${safe(verdict)}</span> ${safe(title)}</h1>
+<p>${safe(countsText(counts))}</p>
+${detail.length === 0 ? "" : `<pre>${safe(detail.join("\n"))}</pre>`}
+${notes.map((note) => `<p>Note: ${safe(note)}</p>`).join("\n")}
+${behaviour.length === 0 ? "" : tableOf(finding, behaviour)}
+</body>
+</html>
+`
+}

@@ -1,0 +1,27 @@
+// `import "lockstep/protocol/vitest"`: a matcher for vitest.
+//
+//     expect(await equal(spec, twin)).toHold()
+import "../../../src/node.ts"
+import { expect } from "vitest"
+import { textOf } from "./finding/index.ts"
+import type { Finding } from "./finding/index.ts"
+
+declare module "vitest" {
+  interface Matchers<R extends void | Promise<void> = void | Promise<void>, T = unknown> {
+    /** The finding's verdict is "holds"; with `.not`, it is "violated". An undecided finding fails both. */
+    toHold: () => R
+  }
+}
+
+const isFinding = (value: unknown): value is Finding =>
+  typeof value === "object" && value !== null && "verdict" in value && "title" in value && "counts" in value
+
+expect.extend({
+  toHold(received: unknown) {
+    if (received instanceof Promise) throw new TypeError("toHold needs a finding, not a promise: await the check")
+    if (!isFinding(received)) throw new TypeError("toHold needs the finding of equal, explore, cover, follow or tlc")
+    const isNot = this.isNot === true
+    const isExpected = received.verdict === (isNot ? "violated" : "holds")
+    return { pass: isExpected !== isNot, message: () => textOf(received) }
+  }
+})
