@@ -28,6 +28,8 @@ export interface Finding {
   readonly behaviour?: ReadonlyArray<Step>
   /** The index of the step that follows the last one, forever. The last index means that the behaviour stutters. */
   readonly loop?: number
+  /** The index of an array's first item in paths such as `log[1]`: 1 as in TLA+ (the default), or 0 without a module. */
+  readonly firstIndex?: 0 | 1
   /** What is wrong at the end of the behaviour, line by line. */
   readonly detail?: ReadonlyArray<string>
   /** What was not checked, and assumptions such as symmetry. */

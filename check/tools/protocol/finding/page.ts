@@ -50,7 +50,7 @@ const byVariable = (behaviour: ReadonlyArray<Step>): Layout | undefined => {
   return { name: "variables", heads, cells: (index) => heads.map((name) => cell(index, name)) }
 }
 
-const byChange = (behaviour: ReadonlyArray<Step>): Layout => {
+const byChange = (finding: Finding, behaviour: ReadonlyArray<Step>): Layout => {
   const wholeState = (index: number): string => {
     const [before, after] = [shownOf(behaviour[Math.max(index - 1, 0)]!), shownOf(behaviour[index]!)]
     const variables = [...after.keys()].sort().map((name) => {
@@ -62,7 +62,7 @@ const byChange = (behaviour: ReadonlyArray<Step>): Layout => {
   }
   const cell = (index: number): string => {
     if (index === 0) return wholeState(0)
-    const lines = changesAt(behaviour, index).map((change) => `<div><mark>${safe(changeText(change))}</mark></div>`)
+    const lines = changesAt(finding, index).map((change) => `<div><mark>${safe(changeText(change))}</mark></div>`)
     return (lines.join("") || `<div class="none">no change</div>`)
       + (index >= behaviour.length - wholeStates ? wholeState(index) : "")
   }
@@ -70,7 +70,7 @@ const byChange = (behaviour: ReadonlyArray<Step>): Layout => {
 }
 
 const tableOf = (finding: Finding, behaviour: ReadonlyArray<Step>): string => {
-  const { cells, heads, name } = byVariable(behaviour) ?? byChange(behaviour)
+  const { cells, heads, name } = byVariable(behaviour) ?? byChange(finding, behaviour)
   const { loop = Infinity } = finding
   const rows = behaviour.map((step, index) =>
     `<tr id="step-${index}"${index >= loop ? ` class="loop"` : ""}><th>${index}</th><th>${safe(callText(step))}</th>`

@@ -1,6 +1,6 @@
 /** A finding as plain text, and the phrases that the tools and the page share. */
 import { grouped } from "../../pages/text.ts"
-import { changes, same, show } from "../values/index.ts"
+import { changes, show } from "../values/index.ts"
 import type { Change } from "../values/index.ts"
 import { stepOf } from "./Finding.ts"
 import type { Counts, Finding, Step } from "./Finding.ts"
@@ -48,29 +48,30 @@ export const loopText = ({ behaviour = [], loop }: Finding): string | undefined 
 }
 
 /** What the step at `index` changes. */
-export const changesAt = (behaviour: ReadonlyArray<Step>, index: number): ReadonlyArray<Change> =>
-  changes(same(behaviour[index - 1]!.state), same(behaviour[index]!.state))
+export const changesAt = ({ behaviour = [], firstIndex }: Finding, index: number): ReadonlyArray<Change> =>
+  changes(behaviour[index - 1]!.state, behaviour[index]!.state, "", firstIndex)
 
 const wholeState = (state: object): ReadonlyArray<string> =>
   Object.entries(state).map(([name, value]) => `${name} = ${show(value)}`).sort()
 
-const behaviourLines = (behaviour: ReadonlyArray<Step>): ReadonlyArray<string> => {
+const behaviourLines = (finding: Finding): ReadonlyArray<string> => {
+  const { behaviour = [] } = finding
   const firstShown = behaviour.length > shownSteps + 2 ? behaviour.length - shownSteps : 0
   return behaviour.flatMap((step, index) => {
     if (index > 0 && index < firstShown) return index === 1 ? [`  … steps 1 to ${firstShown - 1} are not shown`] : []
-    const lines = index <= firstShown ? wholeState(step.state) : changesAt(behaviour, index).map(changeText)
+    const lines = index <= firstShown ? wholeState(step.state) : changesAt(finding, index).map(changeText)
     return [`${String(index).padStart(3)} ${callText(step)}`, ...lines.map((line) => `      ${line}`)]
   })
 }
 
 /** The verdict, then each step with what it changes, then what is wrong. */
 export const textOf = (finding: Finding): string => {
-  const { behaviour = [], counts, detail = [], notes = [], title, verdict } = finding
+  const { counts, detail = [], notes = [], title, verdict } = finding
   const counted = countsText(counts)
   const loop = loopText(finding)
   return [
     `${verdict}: ${title}${counted === "" ? "" : ` (${counted})`}`,
-    ...behaviourLines(behaviour),
+    ...behaviourLines(finding),
     ...(loop === undefined ? [] : [`    ${loop}`]),
     ...detail.flatMap((line) => line.split("\n")),
     ...notes.map((note) => `note: ${note}`)
