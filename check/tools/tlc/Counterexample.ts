@@ -21,7 +21,7 @@ export interface Counterexample {
 }
 
 const Heading = /^(?:State )?\d+: (.*)$/
-const Action = /^<(?:([A-Za-z0-9_!]+)(?:\(.*\))? (line .*)|Initial predicate)>$/
+const Action = /^<(?:([^\s(]+)(?:\(.*\))? (line .*)|Initial predicate)>$/
 
 /** Cuts `/\ a = 1\n/\ b = 2` (or `a = 1`, where there is but one variable) into the texts of the values by variable. */
 function variableTexts(state: string): { [variable: string]: string } {

@@ -50,26 +50,32 @@ export interface TlcReport {
   readonly depth: number
   /** The invariant or property that is violated, where TLC names it (it does not for temporal properties). */
   readonly violated?: string
+  /** The file and line of the violated part of a property, where TLC gives that in place of a name. */
+  readonly violatedAt?: string
   /** For "error": one line with file, line and reason. */
   readonly message?: string
   readonly counterexample?: Counterexample
   /** The lines written by PrintT and Print. TLC evaluates an action again to rebuild a trace, and so prints again. */
   readonly printed: ReadonlyArray<string>
   readonly coverage: ReadonlyArray<ActionCoverage>
+  /** TLC's warnings, a line each; absent if it gave none. */
+  readonly warnings?: ReadonlyArray<string>
 }
 
 const Start = /^(.*)@!@!@STARTMSG (\d+):(\d+) @!@!@$/
 const End = /^@!@!@ENDMSG \d+ @!@!@$/
-const Severity = { error: 1, fatal: 2, state: 4 } as const
+const Severity = { error: 1, fatal: 2, warning: 3, state: 4 } as const
 const Code = {
   Assumption: 2104, Where: 2103, InvariantInitial: 2107, PropertyInitial: 2108, Invariant: 2110, ActionProperty: 2112,
   Deadlock: 2114, Temporal: 2116, Back: 2122, Statistics: 2199, Initial: 2189, Depth: 2194, Progress: 2200,
   State: 2217, Stuttering: 2218, SanyEnd: 2219, SanyStart: 2220, CoverageStart: 2201, Coverage: 2772,
-  CoverageOfInit: 2773, Evaluations: 2221, EvaluationsAndCost: 2775
+  CoverageOfInit: 2773, Evaluations: 2221, EvaluationsAndCost: 2775, Fingerprint: 2147
 } as const
 
 /** Codes of a machine that had not enough: memory, or room on its disk. They say nothing of the specification. */
 const exhaustion: ReadonlySet<number> = new Set([1001, 1002, 1003, 2127, 2161, 2163, 2175])
+
+type Verdict = Pick<TlcReport, "outcome" | "violated" | "violatedAt" | "counterexample">
 
 interface Message {
   readonly code: number
@@ -85,6 +91,7 @@ export class ReportReader {
   private readonly sany: Array<string> = []
   private readonly printed: Array<string> = []
   private readonly errors: Array<Message> = []
+  private readonly warnings = new Set<string>()
   private readonly trace: Array<string> = []
   private coverage: Array<ActionCoverage> = []
   /** Where the next expression belongs, by its depth. */
@@ -130,6 +137,7 @@ export class ReportReader {
     else if (code === Code.Initial) this.searched = true
     else if (code === Code.State || code === Code.Stuttering || code === Code.Back) this.trace.push(text)
     else if (code === Code.Where) this.positions = text
+    else if (code === Code.Fingerprint && this.errors.length > 0) this.positions ||= text
     else if (code === Code.CoverageStart) this.coverage = []
     else if (code === Code.Coverage) this.covered(text)
     else if (code === Code.CoverageOfInit) this.within = []
@@ -137,6 +145,7 @@ export class ReportReader {
     else if (code === Code.Depth) this.counts = { ...this.counts, depth: numbers(text)[0] ?? 0 }
     else if (code === Code.Progress || code === Code.Statistics) return this.count(code, text)
     else if (severity === Severity.error || severity === Severity.fatal) this.errors.push(message)
+    else if (severity === Severity.warning) this.warnings.add(oneLine(text))
     return undefined
   }
 
@@ -189,7 +198,8 @@ export class ReportReader {
     const verdict = this.errors.map((error) => this.verdict(error)).find((found) => found !== undefined)
     const error = this.errors[0]
     const { distinct, generated, depth } = this.counts
-    const rest = { distinct, generated, depth, printed: this.printed, coverage: this.coverage }
+    const warnings = this.warnings.size > 0 ? { warnings: [...this.warnings] } : {}
+    const rest = { distinct, generated, depth, printed: this.printed, coverage: this.coverage, ...warnings }
     const trace = this.trace.length > 0 ? { counterexample: parseCounterexample(this.trace) } : {}
     if (verdict) return { ...rest, ...trace, ...verdict }
     if (error) {
@@ -211,9 +221,10 @@ export class ReportReader {
     return error && oneLine(error.text)
   }
 
-  private verdict({ code, text }: Message): Pick<TlcReport, "outcome" | "violated" | "counterexample"> | undefined {
-    const violated = /(?:Invariant|[Pp]roperty) (\S+) is (?:violated|false)/.exec(text)?.[1]
-    const name = violated === undefined ? {} : { violated }
+  private verdict({ code, text }: Message): Verdict | undefined {
+    const violated = /(?:Invariant|[Pp]roperty) (\S+) (?:is|was) (?:violated|false)/.exec(text)?.[1]
+    const violatedAt = this.place(text)
+    const name = violated !== undefined ? { violated } : violatedAt !== undefined ? { violatedAt } : {}
     if (code === Code.Deadlock) return { outcome: "deadlock" }
     if (code === Code.Invariant) return { outcome: "invariant", ...name }
     if (code === Code.ActionProperty || code === Code.Temporal) return { outcome: "property", ...name }
@@ -238,7 +249,8 @@ export class ReportReader {
 function sanyError(lines: ReadonlyArray<string>, module: string): string | undefined {
   const text = lines.filter((line) => !/^(Parsing file|Semantic processing)/.test(line)).join("\n")
   const file = /Could not parse module (\w+)/.exec(text)?.[1] ?? module
-  const syntax = /\*\*\*Parse Error\*\*\*\s*([\s\S]*?)(?:\n\s*\n|$)/.exec(text)?.[1]
+  const syntax = /\*\*\*Parse Error\*\*\*\s*([\s\S]*?)(?:\n\s*\n|$)/.exec(text)?.[1] ??
+    /^Lexical error.*/m.exec(text)?.[0]
   if (syntax !== undefined) {
     const line = /line (\d+)/.exec(syntax)
     return `${file}.tla:${line ? line[1] : "?"}: ${oneLine(syntax)}`
@@ -256,7 +268,7 @@ function sanyError(lines: ReadonlyArray<string>, module: string): string | undef
 
 function reasonOf(text: string): string {
   const exception = /The exception was an? [\w.$]+\s*:?\s*([\s\S]+)$/.exec(text)
-  return oneLine(exception ? exception[1]! : text)
+  return oneLine(exception ? exception[1]! : text).replace(/^[\w.$]+Exception: /, "")
 }
 
 function oneLine(text: string): string {

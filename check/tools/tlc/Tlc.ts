@@ -53,6 +53,10 @@ export interface TlcRun {
   readonly brief?: boolean
   /** Java's arguments up to a main class that takes TLC's, where it isn't TLC's own (`distributed/`). */
   readonly main?: ReadonlyArray<string>
+  /** Further options of Java, for a run that isn't brief. */
+  readonly java?: ReadonlyArray<string>
+  /** Without Memo.java and Resident.java. TLC would take either class for the operators of a module of its name. */
+  readonly plain?: boolean
   /** Called with each line of its output. */
   readonly onLine?: (line: string) => void
   /** Java's largest heap, of a run that isn't brief; by default Java's own choice, a quarter of the memory. */
@@ -94,7 +98,7 @@ export const runTlc = Effect.fnUntraced(function*(run: TlcRun): Effect.fn.Return
     }
     const options = tlcOptions(run, config, temporary, pipe?.path)
     // Whether TLC counts what it evaluates is settled when its classes are loaded.
-    const withClasses = yield* isUsualJar(run.jar)
+    const withClasses = run.plain !== true && (yield* isUsualJar(run.jar))
     const mayShare = withClasses && run.brief === true && run.main === undefined && !options.includes("-coverage")
     const java = mayShare
       ? runResident(run.jar, run.library === undefined ? "" : resolve(run.dir, run.library), [...options, join(run.dir, run.module)], onLine)
@@ -144,6 +148,7 @@ const runJava = Effect.fnUntraced(function*<E, R>(
     ...shared,
     ...javaOptions(temporary, run.heapMb),
     ...(run.brief === true ? quickly : []),
+    ...(run.java ?? []),
     ...(run.library === undefined ? [] : [`-DTLA-Library=${run.library}`]),
     ...(run.main ?? ["-cp", `${run.jar}${delimiter}${classes}`, "tlc2.TLC"]),
     ...options

@@ -2,8 +2,9 @@
 // files only where TLC would refuse them, and only in text that has no meaning for TLC. Lines keep their numbers.
 import { copyFileSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
+import { sectionsOf } from "./config.ts"
 import { withoutProofs } from "./proofs.ts"
-import { blanked, tokensOf, tokensOfModule } from "./tokens.ts"
+import { blanked, tokensOfModule } from "./tokens.ts"
 import type { Token } from "./tokens.ts"
 
 /** The libraries of the proof system TLAPS, each with the standard modules that it passes on to its importers. */
@@ -29,7 +30,7 @@ export interface Import {
 export interface Readable {
   /** How the copy differs from the files, for a finding's notes. Empty if TLC takes the files as they are. */
   readonly notes: ReadonlyArray<string>
-  /** The original file of each copied module, by the module's name. */
+  /** The original file of each copied module, by the module's name. The first is the root module. */
   readonly files: ReadonlyMap<string, string>
   /** The imports without a file: TLC's standard modules, proof libraries, and missing modules. */
   readonly unresolved: ReadonlyArray<Import>
@@ -40,12 +41,12 @@ export const sourceOf = (file: string): string => readFileSync(file, "latin1").r
 
 export const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true
 
-function importsOf(module: string): ReadonlyArray<Token> {
+function importsOf(module: string, { instances = true } = {}): ReadonlyArray<Token> {
   const tokens = tokensOfModule(module)
   const inner = new Set(tokens.filter((_, k) => tokens[k - 1]?.text === "MODULE").map(({ text }) => text))
   const names: Array<Token> = []
   for (let k = 0; k < tokens.length - 1; k++) {
-    if (tokens[k]!.text === "INSTANCE") names.push(tokens[k + 1]!)
+    if (instances && tokens[k]!.text === "INSTANCE") names.push(tokens[k + 1]!)
     if (tokens[k]!.text !== "EXTENDS") continue
     do names.push(tokens[++k]!)
     while (tokens[++k]?.text === "," && k < tokens.length - 1)
@@ -53,16 +54,24 @@ function importsOf(module: string): ReadonlyArray<Token> {
   return names.filter(({ text }) => /^\w+$/.test(text) && !inner.has(text))
 }
 
-/** `ALIAS` changes only how TLC prints a state. */
-function withoutAlias(config: string): string {
-  const tokens = tokensOf(config)
-  const k = tokens.findIndex(({ text }) => text === "ALIAS")
-  const [before, name, after] = [-1, 1, 2].map((offset) => tokens[k + offset]?.text ?? "")
-  // For the pinned TLC, ALIAS is no keyword: it may be the name of a constant or of a model value.
-  const isSection = k >= 0 && /^\w+$/.test(name!) && !/^(?:[A-Z_]{4,})$/.test(name!) &&
-    !/^[=,{-]$/.test(before!) && !/^(?:INVARIANTS?|PROPERTY|PROPERTIES|(?:ACTION_)?CONSTRAINTS?)$/.test(before!) &&
-    !/^[=<]$/.test(after!)
-  return isSection ? blanked(config, tokens[k]!, tokens[k + 1]!) : config
+/** Whether TLC checks any assumption. It leaves out those of instances, `AXIOM`, and `ASSUME … PROVE` in theorems. */
+export function hasAssumption({ files }: Readable): boolean {
+  const extended = new Set([...files.values()].slice(0, 1))
+  for (const file of extended) {
+    const words = tokensOfModule(sourceOf(file)).map(({ text }) => text)
+    const count = (word: string) => words.filter((text) => text === word).length
+    if (count("ASSUME") + count("ASSUMPTION") > count("PROVE")) return true
+    for (const { text } of importsOf(sourceOf(file), { instances: false })) extended.add(files.get(text) ?? file)
+  }
+  return false
+}
+
+/** `ALIAS` changes only how TLC prints a state. The pinned TLC has no such keyword, so a module may define the name. */
+function withoutAlias(config: string, modules: Iterable<string>): string {
+  const alias = sectionsOf(config).find(({ keyword }) => keyword.text === "ALIAS")
+  if (alias?.body.length !== 1) return config
+  const isName = [...modules].some((file) => tokensOfModule(sourceOf(file)).some(({ text }) => text === "ALIAS"))
+  return isName ? config : blanked(config, alias.keyword, alias.body[0]!)
 }
 
 /** TLC replaces a module's operators with the Java class of the same name beside it. */
@@ -105,12 +114,13 @@ export function copyReadable(
     notes.push(`TLC read a copy without proofs, because these proof libraries were not found: ${provers.join(", ")}.`)
   }
   for (const [name, file] of files) {
-    writeFileSync(join(to, `${name}.tla`), provers.length > 0 ? withoutProofs(sourceOf(file)) : sourceOf(file), "latin1")
+    const source = sourceOf(file)
+    writeFileSync(join(to, `${name}.tla`), provers.length > 0 ? withoutProofs(source) : source, "latin1")
     copyOverrides(file, to)
   }
 
   const original = sourceOf(config)
-  const plain = withoutAlias(original)
+  const plain = withoutAlias(original, files.values())
   if (plain !== original) notes.push(`ALIAS in ${basename(config)} was ignored: states show the module's variables.`)
   writeFileSync(join(to, `${root}.cfg`), plain, "latin1")
   return { notes, files, unresolved }

@@ -1,0 +1,126 @@
+// Why TLC cannot run a module: one line with the user's file, the line, the cause, and what to do about it.
+import { readdirSync, statSync } from "node:fs"
+import { basename, dirname } from "node:path"
+import { ProtocolError } from "../values/ProtocolError.ts"
+import { NewerKeyword, sectionsOf } from "./config.ts"
+import { isFile, proofLibraries, sourceOf } from "./readable.ts"
+import type { Readable } from "./readable.ts"
+import { tokensOf, tokensOfModule } from "./tokens.ts"
+
+const newerTlc = "needs a newer TLC: set TLA2TOOLS_JAR to a current tla2tools.jar"
+
+/** Modules of tlaplus/CommunityModules that are written in TLA+. */
+const communityModules = new Set([
+  "BagsExt", "Bitwise", "Combinatorics", "DifferentialEquations", "DyadicRationals", "FiniteSetsExt", "Folds",
+  "Functions", "GraphViz", "Graphs", "HTML", "Quorum", "Relation", "SVG", "SequencesExt", "ShiViz", "Statistics",
+  "UndirectedGraphs", "VectorClocks"
+])
+/** Those whose operators exist only in Java. */
+const communityClasses = new Set(["CSV", "IOUtils"])
+const newerStandardModules = new Set(["TLCExt", "Json"])
+
+function checkText(file: string): void {
+  if (sourceOf(file).includes("\0")) throw new ProtocolError(`${file}:1: the file is UTF-16 or binary: save it as UTF-8`)
+}
+
+/** The reason why a file is not the module of its name. */
+function wrongHeader(file: string): string | undefined {
+  const expected = basename(file, ".tla")
+  const name = tokensOfModule(sourceOf(file))[2]
+  if (name === undefined) return `${file}:1: no module begins here: expected a line "---- MODULE ${expected} ----"`
+  if (name.text === expected) return undefined
+  return `${file}:${name.line}: the module's name is ${name.text}, but its file is ${basename(file)}: rename one of them`
+}
+
+/** Refuses what is wrong with the files themselves, before Java starts. */
+export function checkFiles(module: string, config: string, library: ReadonlyArray<string> = []): void {
+  if (!isFile(module)) throw new ProtocolError(`${module}: no such file`)
+  if (!module.endsWith(".tla")) throw new ProtocolError(`${module}: the name of a module's file must end in .tla`)
+  checkText(module)
+  const header = wrongHeader(module)
+  if (header !== undefined) throw new ProtocolError(header)
+  if (!isFile(config)) {
+    const others = readdirSync(dirname(module)).filter((name) => name.endsWith(".cfg")).sort()
+    const advice = others.length === 0
+      ? "TLC needs a configuration with SPECIFICATION, or with INIT and NEXT"
+      : `choose a configuration with --config (beside the module: ${others.slice(0, 5).join(", ")})`
+    throw new ProtocolError(`${config}: no such file: ${advice}`)
+  }
+  checkText(config)
+  const stray = library.find((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
+  if (stray !== undefined) throw new ProtocolError(`${stray}: no such directory (--library)`)
+}
+
+function missingModule(name: string): string {
+  if (newerStandardModules.has(name)) return `the standard module ${name} ${newerTlc}`
+  if (communityClasses.has(name)) {
+    return `${name} is a community module in Java, and ${newerTlc} with CommunityModules-deps.jar beside it`
+  }
+  if (communityModules.has(name)) {
+    return `${name} is a community module: clone tlaplus/CommunityModules, and add --library CommunityModules/modules`
+  }
+  if (name.endsWith("Theorems")) return `${name}.tla, a library for proofs, was not found: add its directory with --library`
+  return `${name}.tla was not found: put it beside the module, or add its directory with --library`
+}
+
+/** The line of a name that the configuration has and TLC's reason mentions. */
+function lineInConfig(config: string, reason: string): number | undefined {
+  const name = /(\w+),? (?:specified in the configuration file|is equal to)|\bfor (\w+)|identifier (\w+)/.exec(reason)
+  const mentioned = name?.[1] ?? name?.[2] ?? name?.[3]
+  return tokensOf(sourceOf(config)).find(({ text }) => text === mentioned)?.line
+}
+
+function inConfig(config: string, line: number | undefined, reason: string): string {
+  const newer = sectionsOf(sourceOf(config)).find(({ keyword, body }) =>
+    NewerKeyword.test(keyword.text) && keyword.text !== "ALIAS" &&
+    (reason.includes(keyword.text) || line === keyword.line || (line !== undefined && line === body[0]?.line)))?.keyword
+  if (newer !== undefined) return `${config}:${newer.line}: ${newer.text} ${newerTlc}`
+  const at = line ?? lineInConfig(config, reason)
+  return `${config}${at === undefined ? "" : `:${at}`}: ${reason.replace(/ Can also be caused by.*/, "")}`
+}
+
+/** What to add to TLC's own reason. */
+function adviceFor(reason: string, { unresolved }: Readable): string {
+  if (/Lexical error.*Encountered: "\\u/.test(reason)) return ` (Unicode outside comments and strings ${newerTlc})`
+  if (/TLCGet\(\W?(?:config|spec|stats|action|revision|generated|all)\W?\) was undefined/.test(reason)) {
+    return ` (this argument ${newerTlc})`
+  }
+  const provers = [...new Set(unresolved.map(({ name }) => name))].filter((name) => proofLibraries.has(name))
+  return /Unknown operator/.test(reason) && provers.length > 0
+    ? ` (if it comes from the proof library ${provers.join(" or ")}, add that library's directory with --library)`
+    : ""
+}
+
+/** The place of the first definition or declaration of a name. */
+export function placeOfName(name: string, { files }: Readable): string | undefined {
+  const modules = [...files.values()].map((file) => ({ file, tokens: tokensOfModule(sourceOf(file)) }))
+  for (const isDefinition of [true, false]) {
+    for (const { file, tokens } of modules) {
+      const found = tokens.find(({ text }, k) => text === name && (!isDefinition || tokens[k + 1]?.text === "=="))
+      if (found !== undefined) return `${file}:${found.line}`
+    }
+  }
+  return undefined
+}
+
+/** `M.tla:3` of the copy, as a place in the user's file. */
+export const originalPlace = (place: string, { files }: Readable): string =>
+  place.replace(/^(\w+)\.tla/, (copy, name: string) => files.get(name) ?? copy)
+
+/** Rewrites a line of `ReportReader` about the copy as one about the user's files. */
+export function explained(message: string, readable: Readable, config: string): string {
+  const misnamed = [...readable.files.values()].map(wrongHeader).find((header) => header !== undefined)
+  if (misnamed !== undefined) return misnamed
+  const absent = /there is no (\w+)\.tla/.exec(message)?.[1]
+  const missing = readable.unresolved.find(({ name }) => name === absent)
+  if (missing !== undefined) return `${missing.file}:${missing.line}: ${missingModule(missing.name)}`
+
+  const [, file, line, reason = message] = /^(\w+\.(?:tla|cfg))(?::(\d+|\?))?: (.*)$/s.exec(message) ?? []
+  if (file === undefined) return message
+  const named = /Evaluating (?:invariant|action property) (\w+)|constant parameter (\w+)/.exec(reason)
+  const defined = line === undefined && named !== null ? placeOfName(named[1] ?? named[2]!, readable) : undefined
+  if (defined === undefined && file.endsWith(".cfg")) return inConfig(config, Number(line) || undefined, reason)
+  const place = defined ?? originalPlace(Number(line) > 0 ? `${file}:${line}` : file, readable)
+  const plain = reason.replace(/ line \d+, col \d+ to line \d+, col \d+ of module \w+(?= failed| While|$)/, "")
+  return `${place}: ${plain}${adviceFor(reason, readable)}`
+}
