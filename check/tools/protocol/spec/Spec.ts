@@ -1,0 +1,89 @@
+/** A TLA+ module and its configuration as something to ask. States and labels are numbers of values. */
+
+/** A step, or an initial state. */
+export interface Edge {
+  /** The sequence of the action's name and its arguments. */
+  readonly label: number
+  readonly to: number
+  /** False beyond a CONSTRAINT or an ACTION_CONSTRAINT: TLC checks such a step's properties, and goes no further. */
+  readonly inside: boolean
+  /** Shared by the targets that SYMMETRY or VIEW identify. 0 without them, and beyond a constraint. */
+  readonly sameAs: number
+  /** With `properties`: the first false invariant of the target, or else the first false property of the step. */
+  readonly violates?: string
+}
+
+/** A definition that mentions the next state. */
+export interface ActionDefinition {
+  readonly name: string
+  readonly parameters: ReadonlyArray<string>
+  /** As in `Lease.tla:7`. */
+  readonly place: string
+  readonly text: string
+}
+
+export interface Description {
+  readonly variables: ReadonlyArray<string>
+  readonly actions: ReadonlyArray<ActionDefinition>
+  readonly modelValues: ReadonlyArray<string>
+  readonly invariants: ReadonlyArray<string>
+  /** The parts of each PROPERTY that are conditions on initial states or on steps. */
+  readonly stepProperties: ReadonlyArray<string>
+  /** The parts of each PROPERTY that need whole behaviours, such as liveness and fairness. No edge reports them. */
+  readonly unchecked: ReadonlyArray<string>
+  readonly symmetry: boolean
+  readonly view: boolean
+  /** Whether there is a CONSTRAINT or an ACTION_CONSTRAINT. */
+  readonly constraint: boolean
+  /** If true, a state without any edge is an error. As in TLC, an edge beyond a constraint counts. */
+  readonly checksDeadlock: boolean
+  /** How the text that TLC read differs from the files. */
+  readonly notes: ReadonlyArray<string>
+}
+
+export interface InitOptions {
+  /** Evaluates the configuration's invariants and step properties, and sets `violates`. */
+  readonly properties?: boolean
+}
+
+export interface NextOptions extends InitOptions {
+  /** Only the steps that pass through this operator, named after it. The other actions are not evaluated. */
+  readonly action?: string
+}
+
+export interface Spec {
+  readonly name: string
+  /** The model value that is `null` in TypeScript. */
+  readonly nil: string
+  describe(): Promise<Description>
+  /** From now on, a step that passes through one of these operators is named after the outermost of them. */
+  names(names: ReadonlyArray<string>): Promise<void>
+  init(options?: InitOptions): Promise<ReadonlyArray<Edge>>
+  /** The edges of each state, as often as TLC generates them. The states must be targets of this object's edges. */
+  next(states: ReadonlyArray<number>, options?: NextOptions): Promise<ReadonlyArray<ReadonlyArray<Edge>>>
+  /**
+   * The false condition that stops a step, with its file and line. Undefined if the step exists, or if Next does not
+   * apply the action to these arguments. A missing or undefined argument matches any.
+   */
+  whyNot(state: number, action: string, args: ReadonlyArray<unknown>): Promise<string | undefined>
+  /** Ends Java at once. Open and later questions are rejected. */
+  close(): Promise<void>
+  [Symbol.asyncDispose](): Promise<void>
+}
+
+export interface SpecOptions {
+  /** The configuration file. Default: the `.cfg` beside the module. */
+  readonly config?: string | undefined
+  /** Further directories with modules. */
+  readonly library?: ReadonlyArray<string> | undefined
+  /** The model value that is `null` in TypeScript; the others are strings. Default: `Nil`. */
+  readonly nil?: string | undefined
+  /** The path of TLC's jar. Default: `$TLA2TOOLS_JAR`, or else the pinned jar. */
+  readonly jar?: string | undefined
+  /** Further arguments for Java, such as `-Xmx4g`. */
+  readonly java?: ReadonlyArray<string> | undefined
+  /** Closes the specification; questions are then rejected with the signal's reason. */
+  readonly signal?: AbortSignal | undefined
+  /** Receives the output of `Print` and `PrintT`, with file and line. Default: stderr. */
+  readonly onPrint?: ((line: string) => void) | undefined
+}

@@ -1,0 +1,4 @@
+/** A TLA+ module and its configuration, as they are, as something to ask. */
+export { EvaluationError, ToolMissing } from "./errors.ts"
+export type { ActionDefinition, Description, Edge, InitOptions, NextOptions, Spec, SpecOptions } from "./Spec.ts"
+export { refusal, tla } from "./tla.ts"

@@ -1,0 +1,101 @@
+/** Starts the JVM that runs the oracle (java/Oracle.java). The JVM ends when its input does, hence with this process. */
+import { spawn } from "node:child_process"
+import { mkdirSync, writeFileSync } from "node:fs"
+import type { Socket } from "node:net"
+import { delimiter, join } from "node:path"
+import { javaOptions } from "../../tlc/javaOptions.ts"
+import { memoClass } from "../../tlc/memoClass.ts"
+import { ToolMissing } from "./errors.ts"
+import { checkJava, factsOf, findTlc } from "./findTlc.ts"
+import { oracleClasses } from "./oracleClasses.ts"
+
+export interface Launch {
+  /** A temporary directory with `name.tla`, `name.cfg` and the imported modules. */
+  readonly directory: string
+  readonly name: string
+  readonly nil: string
+  readonly jar: string | undefined
+  readonly java: ReadonlyArray<string>
+  /** Kills the JVM. */
+  readonly signal: AbortSignal
+  readonly onOutput: (bytes: Uint8Array) => void
+}
+
+export interface Exit {
+  /** The exit code, or the signal. */
+  readonly status: number | string
+  /** The end of what the JVM wrote to stderr. */
+  readonly messages: string
+}
+
+export interface Jvm {
+  write(line: string): void
+  /** Whether the JVM keeps this process alive. An idle one does not, so a forgotten `close` blocks no exit. */
+  hold(isHeld: boolean): void
+  /** Rejects with ToolMissing if Java or the jar is the cause. */
+  readonly ended: Promise<Exit>
+}
+
+/** The oracle has one thread, and its stdout is for replies alone. */
+const flags = [
+  "-XX:-UseParallelGC", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1",
+  "-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=error:stderr"
+]
+
+/** Oracle.java's exit codes for a module that TLC refuses, and for a jar without the internals that it uses. */
+export const refusedStatus = 2
+const unfitStatus = 4
+
+const writeClasses = (classes: string, withMemo: boolean): void => {
+  const tlcPackage = join(classes, "tlc2", "tool", "impl")
+  mkdirSync(tlcPackage, { recursive: true })
+  for (const [name, bytes] of Object.entries(oracleClasses)) {
+    writeFileSync(join(tlcPackage, `${name}.class`), bytes, "base64")
+  }
+  if (withMemo) writeFileSync(join(classes, "Memo.class"), memoClass)
+}
+
+export const startJvm = async ({ directory, name, nil, onOutput, signal, ...given }: Launch): Promise<Jvm> => {
+  const jar = given.jar ?? await findTlc(signal)
+  const { isPinned, sharing } = await factsOf(jar, signal)
+  signal.throwIfAborted()
+  const classes = join(directory, "classes")
+  writeClasses(classes, isPinned)
+  const java = spawn("java", [
+    ...sharing, ...javaOptions(directory), ...flags, ...given.java, `-Doracle.temporary=${directory}`,
+    "-cp", `${jar}${delimiter}${classes}`, "tlc2.tool.impl.Oracle", name, name, nil
+    // In a process group of its own, the JVM does not fail on a Ctrl-C before this process has handled it.
+  ], { cwd: directory, detached: process.platform !== "win32" })
+
+  let messages = ""
+  java.stdout.on("data", onOutput)
+  java.stderr.setEncoding("utf8").on("data", (text: string) => messages = (messages + text).slice(-1_000_000))
+  // The exit reports the cause of a failed write.
+  java.stdin.on("error", () => {})
+  const hold = (isHeld: boolean): void => {
+    for (const handle of [java, ...[java.stdin, java.stdout, java.stderr] as Array<Socket>]) {
+      if (isHeld) handle.ref()
+      else handle.unref()
+    }
+  }
+  signal.addEventListener("abort", () => {
+    hold(true)
+    // If `java` is a script, the signal ends only the script, and the end of the input ends the JVM.
+    java.stdin.destroy()
+    java.kill("SIGKILL")
+  })
+
+  const ended = new Promise<number | string>((resolve) => {
+    java.on("error", (error) => resolve(error.message))
+    java.on("close", (code, killer) => resolve(code ?? killer!))
+  }).then(async (status): Promise<Exit> => {
+    if (signal.aborted || status === refusedStatus) return { status, messages }
+    await checkJava()
+    if (isPinned || (status !== unfitStatus && !/java\.lang\.(?:NoClassDefFound|Verify)Error/.test(messages))) {
+      return { status, messages }
+    }
+    throw new ToolMissing(`${jar} does not fit: this tool uses internals of the pinned TLC, which that jar lacks. ` +
+      "Unset $TLA2TOOLS_JAR to use the pinned jar")
+  })
+  return { write: (line) => void java.stdin.write(`${line}\n`), hold, ended }
+}

@@ -1,0 +1,102 @@
+/** Opens a module as a `Spec`, whose questions TLC's evaluator answers (java/Oracle.java). */
+import { basename } from "node:path"
+import { fileURLToPath } from "node:url"
+import { normal, numberOf, ProtocolError, valueOf } from "../values/index.ts"
+import { isFile } from "./readable.ts"
+import { Session } from "./Session.ts"
+import { oneLine } from "./Sources.ts"
+import type { ActionDefinition, Description, Spec, SpecOptions } from "./Spec.ts"
+
+/** Only such a name can be an action's, and be a word of a question. */
+const isName = (name: string): boolean => /^[\w!]+$/.test(name)
+
+const describe = async (session: Session, config: string): Promise<Description> => {
+  const { texts } = await session.ask("describe")
+  const [variables = [], invariants = [], initial = [], steps = [], temporal = [], modelValues = [], actions = []] =
+    texts.slice(0, 7).map((text) => text === "" ? [] : text.split("\n"))
+  const [hasSteps, symmetry = false, view = false, constraint = false, checksDeadlock = false] =
+    texts.slice(7).map((text) => text === "true")
+  if (!hasSteps) throw new ProtocolError(`${config}: the configuration needs SPECIFICATION, or INIT and NEXT`)
+  const { readable, replies, sources } = session
+  // TLC names a part of a property that has no definition of its own by its position.
+  const named = (name: string): string =>
+    name.replace(/^line (\d+), col .* of module (\w+)$/, "the property at $2.tla:$1")
+  const distinct = (names: ReadonlyArray<string>): ReadonlyArray<string> => [...new Set(names.map(named))]
+  replies.variables = variables
+  replies.properties = [...invariants, ...initial, ...steps].map(named)
+  return {
+    variables,
+    actions: actions.flatMap((action): ReadonlyArray<ActionDefinition> => {
+      const [span, name, ...parameters] = action.split(",")
+      const excerpt = sources.excerpt(span!)
+      return excerpt === undefined ? [] : [{ name: name!, parameters, ...excerpt }]
+    }),
+    modelValues,
+    invariants: distinct(invariants),
+    stepProperties: distinct([...initial, ...steps]),
+    unchecked: distinct(temporal),
+    symmetry, view, constraint, checksDeadlock,
+    notes: readable.notes
+  }
+}
+
+/** Starts Java in the background. A missing file throws at once; every other failure rejects the questions. */
+export const tla = (file: string | URL, options: SpecOptions = {}): Spec => {
+  const module = file instanceof URL ? fileURLToPath(file) : file
+  const { config = module.replace(/\.tla$/, ".cfg"), nil = "Nil" } = options
+  if (!module.endsWith(".tla")) throw new ProtocolError(`${module}: the name of a module's file ends in .tla`)
+  for (const path of [module, config]) if (!isFile(path)) throw new ProtocolError(`${path}: no such file`)
+  const name = basename(module, ".tla")
+  const session = new Session(module, config, nil, options)
+  const described = describe(session, config)
+  // The questions report the failure.
+  described.catch(() => {})
+
+  const theirs = (state: number): number => {
+    const number = session.replies.theirs.get(state)
+    if (number === undefined) throw new ProtocolError(`${name}.tla: no edge of this specification led to the state`)
+    return number
+  }
+  const ask: Session["ask"] = async (question) => {
+    await described
+    return session.ask(question)
+  }
+  const close = (): Promise<void> => session.close()
+  return {
+    name,
+    nil,
+    describe: () => described,
+    names: async (names) => void await ask(["names", ...names.filter(isName)].join(" ")),
+    init: async ({ properties = false } = {}) => (await ask(`init ${Number(properties)}`)).edges[0]!,
+    next: async (states, { action, properties = false } = {}) => {
+      if (action !== undefined && !isName(action)) return states.map(() => [])
+      return (await ask(`next ${Number(properties)} ${action ?? "*"} ${states.map(theirs).join(" ")}`)).edges
+    },
+    whyNot: async (state, action, args) => {
+      if (!isName(action)) return undefined
+      const wanted = args.map((arg) => arg === undefined ? undefined : valueOf(normal(numberOf(arg))))
+      for (const text of (await ask(`why ${action} ${theirs(state)}`)).texts) {
+        const [number, span] = text.split("\n")
+        const label = valueOf(session.replies.ours[Number(number)]!) as ReadonlyArray<unknown>
+        if (!wanted.every((arg, k) => arg === undefined || arg === label[k + 1])) continue
+        const excerpt = session.sources.excerpt(span!)
+        return excerpt && `${excerpt.place}: ${oneLine(excerpt.text.replace(/\\\*.*/g, ""), 200)}`
+      }
+      return undefined
+    },
+    close,
+    [Symbol.asyncDispose]: close
+  }
+}
+
+/** Why the specification has no such step, as one indented line of a finding. */
+export const refusal = async (
+  spec: Spec,
+  state: number,
+  action: string,
+  args: ReadonlyArray<unknown>
+): Promise<string> => {
+  const condition = await spec.whyNot(state, action, args)
+  if (condition !== undefined) return `  false here: ${condition}`
+  return `  Next does not reach ${action}${args.length === 0 ? "" : " with these arguments"} in this state`
+}

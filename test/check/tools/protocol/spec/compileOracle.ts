@@ -1,0 +1,36 @@
+// Compiles the oracle's Java sources. Run as a program, it rewrites oracleClasses.ts.
+import { execFileSync } from "node:child_process"
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { basename, join } from "node:path"
+import { findTlc } from "../../../../../check/tools/protocol/spec/findTlc.ts"
+
+const spec = join(import.meta.dirname, "../../../../../check/tools/protocol/spec")
+
+/** The bytes of each class in base64, by the class's name. */
+export const compileOracle = async () => {
+  const out = mkdtempSync(join(tmpdir(), "lockstep-oracle-classes-"))
+  try {
+    // String concatenation by invokedynamic would add to the JVM's start-up time.
+    const options = ["-J-XX:TieredStopAtLevel=1", "--release", "11", "-g:none", "-XDstringConcat=inline"]
+    const sources = globSync(join(spec, "java/*.java")).sort()
+    execFileSync("javac", [...options, "-cp", await findTlc(), "-d", out, ...sources], { stdio: "inherit" })
+    const classes = globSync(join(out, "**/*.class")).sort()
+    return Object.fromEntries(classes.map((file) => [basename(file, ".class"), readFileSync(file, "base64")]))
+  } finally {
+    rmSync(out, { recursive: true })
+  }
+}
+
+if (process.argv[1] === import.meta.filename) {
+  const entries = Object.entries(await compileOracle())
+    .map(([name, bytes]) => `  "${name}": \`\n${bytes.replace(/.{1,116}/g, "$&\n")}\``)
+  writeFileSync(join(spec, "oracleClasses.ts"), `/**
+ * The classes of the sources in java/, in base64, so that users need no Java compiler.
+ * \`node test/check/tools/protocol/spec/compileOracle.ts\` writes this file.
+ */
+export const oracleClasses: Readonly<Record<string, string>> = {
+${entries.join(",\n")}
+}
+`)
+}
