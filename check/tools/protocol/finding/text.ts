@@ -19,8 +19,8 @@ export const callText = ({ action, args }: Pick<Step, "action" | "args">): strin
 export const labelText = (label: number): string => callText(stepOf(label, {}))
 
 export const changeText = ({ after, before, path }: Change): string => {
-  if (before === undefined) return `${path} + ${show(after)}`
-  return after === undefined ? `${path} - ${show(before)}` : `${path}: ${show(before)} -> ${show(after)}`
+  if (before === undefined) return `${path}: added ${show(after)}`
+  return after === undefined ? `${path}: removed ${show(before)}` : `${path}: ${show(before)} -> ${show(after)}`
 }
 
 /** The changes from the specification's state to that of `other`, such as "code" or "log", a line each. */
