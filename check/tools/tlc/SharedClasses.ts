@@ -5,13 +5,9 @@
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import * as ChildProcess from "effect/process/ChildProcess"
-import { createHash } from "node:crypto"
-import { existsSync, realpathSync, statSync } from "node:fs"
-import { delimiter, join } from "node:path"
-import { fileURLToPath } from "node:url"
-
-/** That of the jar, too (`findJar`), unless it was given. */
-const cache = fileURLToPath(new URL("../../../.cache/tlc/", import.meta.url))
+import { existsSync } from "node:fs"
+import { join } from "node:path"
+import { archiveOf, cache, sharing } from "./cache.ts"
 
 /** What every model uses of TLC. */
 const tiny = {
@@ -26,14 +22,6 @@ Grows == [][Len(x'.list) > Len(x.list)]_x
 ====
 `,
   "Tiny.cfg": "SPECIFICATION Spec\nINVARIANT Small\nPROPERTY Grows\nCHECK_DEADLOCK FALSE\n"
-}
-
-/** What tells this Java and this jar from others; undefined: there is no Java. */
-const fingerprint = (jar: string): string | undefined => {
-  const java = (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, "java")).find(existsSync)
-  if (java === undefined) return undefined
-  const files = [realpathSync(java), realpathSync(jar)].map((file) => [file, statSync(file).size, statSync(file).mtimeMs])
-  return createHash("sha256").update(JSON.stringify(files)).digest("hex").slice(0, 16)
 }
 
 const make = Effect.fnUntraced(function*(jar: string, archive: string) {
@@ -53,13 +41,11 @@ const tried = new Set<string>()
 
 /** Java's arguments with which it reads TLC's classes from the archive; the class path must begin with the jar. */
 export const sharedClasses = Effect.fnUntraced(function*(jar: string) {
-  const name = fingerprint(jar)
-  if (name === undefined) return []
-  const archive = join(cache, `classes-${name}.jsa`)
+  const archive = archiveOf(jar)
+  if (archive === undefined) return []
   if (!existsSync(archive) && !tried.has(jar)) {
     tried.add(jar)
     yield* Effect.ignore(make(jar, archive))
   }
-  // Java says on its output when it can't use an archive.
-  return existsSync(archive) ? [`-XX:SharedArchiveFile=${archive}`, "-Xlog:disable", "-Xlog:all=error:stderr"] : []
+  return existsSync(archive) ? sharing(archive) : []
 })

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os"
 import { basename, join, resolve } from "node:path"
 import { ReportReader } from "../../tlc/Report.ts"
 import { ProtocolError } from "../values/index.ts"
+import { explained } from "./causes.ts"
 import { EvaluationError } from "./errors.ts"
 import type { Exit, Jvm } from "./jvm.ts"
 import { copyReadable } from "./readable.ts"
@@ -103,10 +104,10 @@ export class Session {
   }
 
   private refusal(exit: Exit): Error {
-    const reader = new ReportReader(this.name, basename(this.config))
+    const reader = new ReportReader(this.name, `${this.name}.cfg`)
     for (const line of exit.messages.split(/\r?\n/)) reader.line(line)
     const message = reader.refusal()
-    return message === undefined ? this.crash(exit) : new ProtocolError(message)
+    return message === undefined ? this.crash(exit) : new ProtocolError(explained(message, this.readable, this.config))
   }
 
   private crash({ messages, status }: Exit): Error {

@@ -1,38 +1,26 @@
-/** Finds Java and TLC's jar for callers without Effect. Import this file lazily, because Effect takes long to load. */
-import * as NodeChildProcessSpawner from "@effect/platform-node/NodeChildProcessSpawner"
-import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
-import * as NodePath from "@effect/platform-node/NodePath"
-import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
-import { fileURLToPath } from "node:url"
+/** Finds Java and TLC's jar for callers without Effect. Once the cache is filled, Effect is not even loaded. */
+import { createHash } from "node:crypto"
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
 import { findProgram } from "../../support/findProgram.ts"
-import { findJar, findJava, isUsualJar, NoJava } from "../../tlc/Jar.ts"
-import { sharedClasses } from "../../tlc/SharedClasses.ts"
+import { archiveOf, cache, JarName, sharing, usualJar } from "../../tlc/cache.ts"
 import { ToolMissing } from "./errors.ts"
+import { isFile } from "./readable.ts"
 
-const project = fileURLToPath(new URL("../../../../", import.meta.url))
-const services = Layer.provideMerge(NodeChildProcessSpawner.layer, Layer.merge(NodeFileSystem.layer, NodePath.layer))
-
-const run = <A>(effect: Effect.Effect<A, Error, Layer.Success<typeof services>>, signal?: AbortSignal): Promise<A> =>
-  Effect.runPromise(
-    effect.pipe(Effect.mapError(({ message }) => new ToolMissing(message)), Effect.provide(services)),
-    { signal }
-  )
+export const isPinnedJar = (jar: string): boolean =>
+  isFile(jar) && createHash("sha256").update(readFileSync(jar)).digest("hex") === usualJar
 
 /** The path of TLC's jar, which is downloaded on first use. Throws ToolMissing without Java or the jar. */
 export const findTlc = async (signal?: AbortSignal): Promise<string> => {
-  if (findProgram(["java"]) === undefined) throw new ToolMissing(new NoJava().message)
-  return run(findJar(project), signal)
+  const cached = join(cache, JarName)
+  if (!process.env["TLA2TOOLS_JAR"] && findProgram(["java"]) !== undefined && isPinnedJar(cached)) return cached
+  return (await import("./setUpTlc.ts")).obtainJar(signal)
 }
 
-export interface JarFacts {
-  readonly isPinned: boolean
-  /** Java's arguments for class data sharing. */
-  readonly sharing: ReadonlyArray<string>
+/** Java's arguments for class data sharing. The archive is made on first use. */
+export const sharingFor = async (jar: string, signal?: AbortSignal): Promise<ReadonlyArray<string>> => {
+  if (!isFile(jar)) throw new ToolMissing(`${jar}: no such file`)
+  const archive = archiveOf(jar)
+  if (archive !== undefined && existsSync(archive)) return sharing(archive)
+  return (await import("./setUpTlc.ts")).makeArchive(jar, signal)
 }
-
-export const factsOf = (jar: string, signal?: AbortSignal): Promise<JarFacts> =>
-  run(Effect.all({ isPinned: isUsualJar(jar), sharing: sharedClasses(jar) }), signal)
-
-/** Throws ToolMissing if Java does not run, or is too old. */
-export const checkJava = async (): Promise<void> => void await run(findJava())

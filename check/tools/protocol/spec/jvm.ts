@@ -2,12 +2,13 @@
 import { spawn } from "node:child_process"
 import { mkdirSync, writeFileSync } from "node:fs"
 import type { Socket } from "node:net"
-import { delimiter, join } from "node:path"
+import { delimiter, join, resolve } from "node:path"
 import { javaOptions } from "../../tlc/javaOptions.ts"
 import { memoClass } from "../../tlc/memoClass.ts"
 import { ToolMissing } from "./errors.ts"
-import { checkJava, factsOf, findTlc } from "./findTlc.ts"
+import { findTlc, isPinnedJar, sharingFor } from "./findTlc.ts"
 import { oracleClasses } from "./oracleClasses.ts"
+import { isFile, sourceOf } from "./readable.ts"
 
 export interface Launch {
   /** A temporary directory with `name.tla`, `name.cfg` and the imported modules. */
@@ -46,6 +47,12 @@ const flags = [
 export const refusedStatus = 2
 const unfitStatus = 4
 
+/** Memo.class overrides the operators of any module with its name, so a user's own module Memo must not get it. */
+const importsMemo = (directory: string): boolean => {
+  const file = join(directory, "Memo.tla")
+  return isFile(file) && sourceOf(file).includes("Memo.java")
+}
+
 const writeClasses = (classes: string, withMemo: boolean): void => {
   const tlcPackage = join(classes, "tlc2", "tool", "impl")
   mkdirSync(tlcPackage, { recursive: true })
@@ -56,11 +63,12 @@ const writeClasses = (classes: string, withMemo: boolean): void => {
 }
 
 export const startJvm = async ({ directory, name, nil, onOutput, signal, ...given }: Launch): Promise<Jvm> => {
-  const jar = given.jar ?? await findTlc(signal)
-  const { isPinned, sharing } = await factsOf(jar, signal)
+  const jar = given.jar === undefined ? await findTlc(signal) : resolve(given.jar)
+  const sharing = await sharingFor(jar, signal)
+  const isPinned = isPinnedJar(jar)
   signal.throwIfAborted()
   const classes = join(directory, "classes")
-  writeClasses(classes, isPinned)
+  writeClasses(classes, isPinned && importsMemo(directory))
   const java = spawn("java", [
     ...sharing, ...javaOptions(directory), ...flags, ...given.java, `-Doracle.temporary=${directory}`,
     "-cp", `${jar}${delimiter}${classes}`, "tlc2.tool.impl.Oracle", name, name, nil
@@ -85,12 +93,12 @@ export const startJvm = async ({ directory, name, nil, onOutput, signal, ...give
     java.kill("SIGKILL")
   })
 
-  const ended = new Promise<number | string>((resolve) => {
-    java.on("error", (error) => resolve(error.message))
-    java.on("close", (code, killer) => resolve(code ?? killer!))
+  const ended = new Promise<number | string>((end) => {
+    java.on("error", (error) => end(error.message))
+    java.on("close", (code, killer) => end(code ?? killer!))
   }).then(async (status): Promise<Exit> => {
     if (signal.aborted || status === refusedStatus) return { status, messages }
-    await checkJava()
+    await (await import("./setUpTlc.ts")).checkJava()
     if (isPinned || (status !== unfitStatus && !/java\.lang\.(?:NoClassDefFound|Verify)Error/.test(messages))) {
       return { status, messages }
     }

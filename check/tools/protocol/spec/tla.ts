@@ -2,7 +2,7 @@
 import { basename } from "node:path"
 import { fileURLToPath } from "node:url"
 import { normal, numberOf, ProtocolError, valueOf } from "../values/index.ts"
-import { isFile } from "./readable.ts"
+import { checkFiles } from "./causes.ts"
 import { Session } from "./Session.ts"
 import { oneLine } from "./Sources.ts"
 import type { ActionDefinition, Description, Spec, SpecOptions } from "./Spec.ts"
@@ -44,8 +44,7 @@ const describe = async (session: Session, config: string): Promise<Description> 
 export const tla = (file: string | URL, options: SpecOptions = {}): Spec => {
   const module = file instanceof URL ? fileURLToPath(file) : file
   const { config = module.replace(/\.tla$/, ".cfg"), nil = "Nil" } = options
-  if (!module.endsWith(".tla")) throw new ProtocolError(`${module}: the name of a module's file ends in .tla`)
-  for (const path of [module, config]) if (!isFile(path)) throw new ProtocolError(`${path}: no such file`)
+  checkFiles(module, config, options.library)
   const name = basename(module, ".tla")
   const session = new Session(module, config, nil, options)
   const described = describe(session, config)
