@@ -27,6 +27,7 @@ const slow = [
   "test/check/models/proof/checkProof.test.ts",
   "test/src/shell/{operating,resp/clients}/**",
   // They run TLC.
+  "test/check/tools/protocol/check/**",
   "test/check/models/{models,Bounds,FromBehaviour,Resident}.test.ts",
   "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",

@@ -69,7 +69,7 @@ const Code = {
   Assumption: 2104, Where: 2103, InvariantInitial: 2107, PropertyInitial: 2108, Invariant: 2110, ActionProperty: 2112,
   Deadlock: 2114, Temporal: 2116, Back: 2122, Statistics: 2199, Initial: 2189, Depth: 2194, Progress: 2200,
   State: 2217, Stuttering: 2218, SanyEnd: 2219, SanyStart: 2220, CoverageStart: 2201, Coverage: 2772,
-  CoverageOfInit: 2773, Evaluations: 2221, EvaluationsAndCost: 2775, Fingerprint: 2147
+  CoverageOfInit: 2773, Evaluations: 2221, EvaluationsAndCost: 2775, Fingerprint: 2147, Incomplete: 2109
 } as const
 
 /** Codes of a machine that had not enough: memory, or room on its disk. They say nothing of the specification. */
@@ -203,7 +203,9 @@ export class ReportReader {
     const trace = this.trace.length > 0 ? { counterexample: parseCounterexample(this.trace) } : {}
     if (verdict) return { ...rest, ...trace, ...verdict }
     if (error) {
-      const place = this.place(this.positions) ?? this.place(error.text)
+      // The heading of the incomplete state has the place of its action.
+      const positions = error.code === Code.Incomplete ? this.trace.at(-1) ?? "" : this.positions
+      const place = this.place(positions) ?? this.place(error.text)
       const reason = reasonOf(error.text)
       return { ...rest, ...trace, outcome: "error", message: `${place ?? `${this.module}.tla`}: ${reason}` }
     }

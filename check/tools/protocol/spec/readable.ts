@@ -1,6 +1,6 @@
 // Copies a module, its imports and its configuration into a directory in which TLC can run. The copy differs from the
 // files only where TLC would refuse them, and only in text that has no meaning for TLC. Lines keep their numbers.
-import { copyFileSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs"
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
 import { sectionsOf } from "./config.ts"
 import { withoutProofs } from "./proofs.ts"
@@ -18,6 +18,11 @@ export const proofLibraries: ReadonlyMap<string, string> = new Map([
   ["SequencesExtTheorems", "Integers, Sequences"],
   ["FiniteSetsExtTheorems", "Integers, FiniteSets"],
   ["BagsTheorems", "Bags"]
+])
+
+/** Those in the pinned jar. */
+const standardModules = new Set([
+  "Bags", "FiniteSets", "Integers", "Naturals", "Randomization", "RealTime", "Reals", "Sequences", "TLC", "Toolbox"
 ])
 
 /** A module that `EXTENDS` or `INSTANCE` names, and the place that names it. */
@@ -70,22 +75,30 @@ export function hasAssumption({ files }: Readable): boolean {
 function withoutAlias(config: string, modules: Iterable<string>): string {
   const alias = sectionsOf(config).find(({ keyword }) => keyword.text === "ALIAS")
   if (alias?.body.length !== 1) return config
-  const isName = [...modules].some((file) => tokensOfModule(sourceOf(file)).some(({ text }) => text === "ALIAS"))
+  const isName = [...modules].some((module) => tokensOfModule(module).some(({ text }) => text === "ALIAS"))
   return isName ? config : blanked(config, alias.keyword, alias.body[0]!)
 }
 
+/** A module that follows the first one in a file, at its own line numbers. A newer TLC finds it there by itself. */
+function laterModule(source: string, name: string): string | undefined {
+  const header = new RegExp(`^-{4,}\\s*MODULE\\s+${name}\\s*-{4,}`, "gm")
+  header.lastIndex = tokensOfModule(source).at(-1)?.at ?? 0
+  const at = standardModules.has(name) ? undefined : header.exec(source)?.index
+  return at === undefined ? undefined : source.slice(0, at).replace(/[^\n]/g, "") + source.slice(at)
+}
+
 /** TLC replaces a module's operators with the Java class of the same name beside it. */
-function copyOverrides(file: string, to: string): void {
-  const name = basename(file, ".tla")
-  if (!isFile(join(dirname(file), `${name}.class`))) return
-  for (const entry of readdirSync(dirname(file)).filter((entry) => entry.endsWith(".class"))) {
-    copyFileSync(join(dirname(file), entry), join(to, entry))
+function copyOverrides(name: string, from: string, to: string): void {
+  if (!isFile(join(from, `${name}.class`))) return
+  for (const entry of readdirSync(from).filter((entry) => entry.endsWith(".class"))) {
+    writeFileSync(join(to, entry), readFileSync(join(from, entry)))
   }
 }
 
 /**
  * Writes `M.tla`, `M.cfg` and the imported modules into `to`. An import is looked for beside the module, then in the
- * directories of `library`. Proofs are left out only if a proof library is imported and not found.
+ * directories of `library`, then after the module in its own file.
+ * Proofs are left out only if a proof library is imported and not found.
  */
 export function copyReadable(
   module: string,
@@ -95,16 +108,24 @@ export function copyReadable(
 ): Readable {
   const root = basename(module, ".tla")
   const files = new Map([[root, module]])
+  const sources = new Map([[root, sourceOf(module)]])
   const unresolved: Array<Import> = []
-  for (const file of files.values()) {
-    for (const { line, text: name } of importsOf(sourceOf(file))) {
+  for (const [importer, source] of sources) {
+    for (const { line, text: name } of importsOf(source)) {
+      if (sources.has(name)) continue
       const found = [dirname(module), ...library].map((directory) => join(directory, `${name}.tla`)).find(isFile)
-      if (found === undefined) unresolved.push({ name, file, line })
-      else if (!files.has(name)) files.set(name, found)
+      const text = found === undefined ? laterModule(sources.get(root)!, name) : sourceOf(found)
+      if (text === undefined) unresolved.push({ name, file: files.get(importer)!, line })
+      else {
+        files.set(name, found ?? module)
+        sources.set(name, text)
+      }
     }
   }
 
   const notes: Array<string> = []
+  const later = [...files].filter(([name, file]) => name !== root && file === module).map(([name]) => name)
+  if (later.length > 0) notes.push(`TLC read these modules of ${root}.tla as files of their own: ${later.join(", ")}.`)
   const provers = [...new Set(unresolved.map(({ name }) => name))].filter((name) => proofLibraries.has(name))
   for (const name of provers) {
     const standard = proofLibraries.get(name)
@@ -113,14 +134,13 @@ export function copyReadable(
   if (provers.length > 0) {
     notes.push(`TLC read a copy without proofs, because these proof libraries were not found: ${provers.join(", ")}.`)
   }
-  for (const [name, file] of files) {
-    const source = sourceOf(file)
+  for (const [name, source] of sources) {
     writeFileSync(join(to, `${name}.tla`), provers.length > 0 ? withoutProofs(source) : source, "latin1")
-    copyOverrides(file, to)
+    copyOverrides(name, dirname(files.get(name)!), to)
   }
 
   const original = sourceOf(config)
-  const plain = withoutAlias(original, files.values())
+  const plain = withoutAlias(original, sources.values())
   if (plain !== original) notes.push(`ALIAS in ${basename(config)} was ignored: states show the module's variables.`)
   writeFileSync(join(to, `${root}.cfg`), plain, "latin1")
   return { notes, files, unresolved }

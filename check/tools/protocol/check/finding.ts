@@ -1,0 +1,143 @@
+// What a run of TLC means: the verdict, what exactly was checked, and the assumptions under which that holds.
+import { basename } from "node:path"
+import type { Progress, TlcReport } from "../../tlc/Report.ts"
+import type { Counts, Finding } from "../finding/index.ts"
+import { explained, originalPlace, placeOfName } from "../spec/causes.ts"
+import { namesIn, sectionsOf } from "../spec/config.ts"
+import { EvaluationError } from "../spec/index.ts"
+import { hasAssumption, sourceOf } from "../spec/readable.ts"
+import type { Readable } from "../spec/readable.ts"
+import { ProtocolError } from "../values/ProtocolError.ts"
+import { behaviourOf } from "./behaviour.ts"
+
+/** What TLC was given. */
+export interface Model {
+  readonly config: string
+  readonly readable: Readable
+  readonly nil: string
+}
+
+/** TLC could not evaluate an expression. `finding` is undecided, and has the behaviour that leads to the error. */
+export class TlcEvaluationError extends EvaluationError {
+  readonly finding: Finding
+
+  constructor(finding: Finding) {
+    super(finding.title, undefined)
+    this.finding = finding
+  }
+}
+
+const printedLines = 20
+/** An error quotes whole values, which may be of any size. */
+const longestMessage = 600
+
+const shortened = (line: string): string => line.length > longestMessage ? `${line.slice(0, longestMessage)} …` : line
+
+const names = ({ config }: Model, keyword: RegExp): ReadonlyArray<string> =>
+  namesIn(sectionsOf(sourceOf(config)), keyword)
+
+export const countsOf = ({ distinct, generated }: Pick<Progress, "distinct" | "generated">): Counts =>
+  ({ states: distinct, "generated states": generated })
+
+/** TLC reports these violations as errors. The result is undefined for any other error. */
+function violationIn(message: string, model: Model): Pick<Finding, "verdict" | "title" | "property"> | undefined {
+  const line = explained(message, model.readable, model.config)
+  const place = /^(.*?\.(?:tla|cfg)(?::\d+)?): /.exec(line)?.[1]
+  const assertion = /The first argument of Assert evaluated to FALSE; the second argument was: (.*)/.exec(line)?.[1]
+  if (assertion !== undefined) {
+    return { verdict: "violated", title: shortened(`Assert at ${place} fails: ${assertion}`) }
+  }
+  if (/: Assumption .* is false/.test(message)) return { verdict: "violated", title: `ASSUME at ${place} is false` }
+  if (/: Postcondition .* is false/.test(message)) return { verdict: "violated", title: "POSTCONDITION is false" }
+  const property = /The (?:invariant|property) of (\w+) is equal to FALSE/.exec(message)?.[1]
+  return property === undefined ? undefined : { verdict: "violated", title: `${property} is always false`, property }
+}
+
+/** The finding of a run that ended before its first state. Throws a ProtocolError unless that was for a violation. */
+export function findingOfRefusal(message: string, model: Model): Finding {
+  const violation = violationIn(message, model)
+  if (violation === undefined) throw new ProtocolError(shortened(explained(message, model.readable, model.config)))
+  return { ...violation, counts: {}, notes: model.readable.notes }
+}
+
+function violatedProperty(report: TlcReport, model: Model): Pick<Finding, "title" | "property"> {
+  const { counterexample, outcome, violated, violatedAt } = report
+  const candidates = violated === undefined ? names(model, /^PROPERT/) : [violated]
+  const isInitial = counterexample?.states.length === 1
+  const kind = outcome === "invariant" ? "invariant"
+    : counterexample?.loop !== undefined ? "temporal property"
+    : isInitial ? "initial condition of the property" : "step property"
+  const property = candidates.length === 1 ? candidates[0] : undefined
+  const place = violatedAt === undefined
+    ? property && placeOfName(property, model.readable)
+    : originalPlace(violatedAt, model.readable)
+  const at = place === undefined ? "" : ` at ${place}`
+  if (property !== undefined) return { title: `the ${kind} ${property}${at} is false`, property }
+  return { title: `one of the properties ${candidates.join(", ")} is false${at}` }
+}
+
+/** The verdict of a search that found no violation. */
+function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdict" | "title"> {
+  const config = basename(model.config)
+  const hasBehaviour = names(model, /^(?:SPECIFICATION|INIT)$/).length > 0
+  const properties = names(model, /^(?:INVARIANT|PROPERT|POSTCONDITION)/)
+  if (report.distinct === 0 && (hasBehaviour || properties.length > 0)) {
+    const reason = !hasBehaviour ? `${config} has neither SPECIFICATION nor INIT`
+      : report.generated === 0 ? "the specification has no initial state"
+      : "every initial state is outside the CONSTRAINT"
+    return { verdict: "undecided", title: `nothing was checked: ${reason}` }
+  }
+  if (report.warnings?.some((warning) => /symmetry during liveness checking/.test(warning))) {
+    return { verdict: "undecided", title: "no violation was found, but SYMMETRY can hide one of a temporal property" }
+  }
+  const checked = [
+    ...properties,
+    ...(hasBehaviour && !names(model, /^CHECK_DEADLOCK$/).includes("FALSE") ? ["no deadlock"] : []),
+    ...(hasAssumption(model.readable) ? ["the assumptions"] : [])
+  ]
+  if (checked.length > 0) return { verdict: "holds", title: checked.join(", ") }
+  const title = `nothing was checked: ${config} has no INVARIANT, no PROPERTY and no deadlock check`
+  return { verdict: "undecided", title }
+}
+
+/** What limits the meaning of a search without a violation. */
+function reductions(model: Model): ReadonlyArray<string> {
+  const note = (keyword: RegExp, text: (listed: string) => string) =>
+    names(model, keyword).length > 0 ? [text(names(model, keyword).join(", "))] : []
+  return [
+    ...note(/CONSTRAINT/, (listed) => `The search stayed within the constraint ${listed}.`),
+    ...note(/^SYMMETRY$/, (name) => `TLC assumed that the specification and its properties are symmetric in ${name}.`),
+    ...note(/^VIEW$/, (name) => `TLC explored one state for each value of the view ${name}.`)
+  ]
+}
+
+function printedBy({ printed }: TlcReport): Pick<Finding, "detail"> {
+  const lines = printed.filter((line) => line.trim() !== "")
+  if (lines.length === 0) return {}
+  const heading = `the module printed${lines.length > printedLines ? ` ${lines.length} lines, and last` : ""}:`
+  return { detail: [heading, ...lines.slice(-printedLines).map((line) => `  ${shortened(line)}`)] }
+}
+
+/** The finding of a run that came to its end. Throws a TlcEvaluationError if that was an error of the module. */
+export function findingOf(report: TlcReport, model: Model): Finding {
+  const { counterexample, message = "", outcome, warnings = [] } = report
+  const notes = [...model.readable.notes, ...warnings.map((warning) => `TLC warns: ${shortened(warning)}`)]
+  const common = { counts: countsOf(report), ...printedBy(report), notes }
+  if (outcome === "stopped") return { verdict: "undecided", title: "TLC ended before its search did", ...common }
+  if (outcome === "ok") {
+    return { ...withoutViolation(report, model), ...common, notes: [...notes, ...reductions(model)] }
+  }
+  // TLC adds the incomplete state to the trace, with `null` for the variables that lack a value.
+  const isIncomplete = /Successor state is not completely specified/.test(message)
+  const trace = counterexample && (isIncomplete ? { states: counterexample.states.slice(0, -1) } : counterexample)
+  const shown = { ...common, ...(trace && behaviourOf(trace, model.nil)) }
+  if (outcome === "deadlock") {
+    const title = "deadlock: no action is enabled in the last state (CHECK_DEADLOCK FALSE allows that)"
+    return { verdict: "violated", title, ...shown }
+  }
+  if (outcome !== "error") return { verdict: "violated", ...violatedProperty(report, model), ...shown }
+  const violation = violationIn(message, model)
+  if (violation !== undefined) return { ...violation, ...shown }
+  const title = shortened(explained(message, model.readable, model.config))
+  throw new TlcEvaluationError({ verdict: "undecided", title, ...shown })
+}

@@ -1,0 +1,156 @@
+// TLC on a user's files: each kind of violation, each cause of a refusal, runs that check nothing, and limits.
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { afterAll, describe, expect, test } from "vitest"
+import { TlcEvaluationError, tlc } from "../../../../../check/tools/protocol/check/index.ts"
+import type { TlcOptions } from "../../../../../check/tools/protocol/check/index.ts"
+import { callText } from "../../../../../check/tools/protocol/finding/index.ts"
+import { ProtocolError } from "../../../../../check/tools/protocol/values/index.ts"
+import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
+
+const hasJava = findProgram(["java"]) !== undefined
+const root = mkdtempSync(join(tmpdir(), "lockstep any module "))
+afterAll(() => rmSync(root, { recursive: true }))
+
+/** `body` begins in line 6. */
+const counter = (body = "", imports = "Naturals, TLC") =>
+  `---- MODULE M ----\nEXTENDS ${imports}\nVARIABLE x\nInit == x = 0\nNext == x' = (x + 1) % 3\n${body}\n====\n`
+const steps = "INIT Init\nNEXT Next\n"
+
+function write(files: Record<string, string | Buffer>): string {
+  const dir = mkdtempSync(join(root, "case "))
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(dir, name)), { recursive: true })
+    writeFileSync(join(dir, name), text)
+  }
+  return dir
+}
+
+const relative = (text: string) => text.replaceAll(/\/[^:]*?\/case \w+\//g, "")
+const run = (files: Record<string, string | Buffer>, options: TlcOptions = {}) =>
+  tlc(join(write(files), "M.tla"), { brief: true, ...options })
+const check = async (module: string, config: string, options: TlcOptions = {}) => {
+  const finding = await run({ "M.tla": module, "M.cfg": config }, options)
+  return { ...finding, title: relative(finding.title), calls: finding.behaviour?.map(callText) }
+}
+const refusal = async (files: Record<string, string | Buffer>, options: TlcOptions = {}) => {
+  const error = await run(files, options).catch((error) => error)
+  expect(error).toBeInstanceOf(ProtocolError)
+  return relative(error.message)
+}
+
+test.for([
+  [{}, "M.tla: no such file"],
+  [{ "M.tla": counter() }, /^M.cfg: no such file: TLC needs a configuration/],
+  [{ "M.tla": counter(), "Small.cfg": steps }, /^M.cfg: no such file: .*--config .*Small.cfg/],
+  [{ "M.tla": "x = 1" }, /^M.tla:1: no module begins here/],
+  [{ "M.tla": "\n---- MODULE N ----\n====" }, /^M.tla:2: the module's name is N, but its file is M.tla/],
+  [{ "M.tla": Buffer.from(counter(), "utf16le") }, /^M.tla:1: the file is UTF-16/]
+] as const)("a wrong file is refused without Java: $1", async ([files, expected]) => {
+  expect(await refusal(files)).toMatch(expected)
+})
+
+describe.skipIf(!hasJava)("with Java", () => {
+  test("BOM, CRLF, spaces in paths, a library, proofs and ALIAS are accepted, and no file is added", async () => {
+    const windows = (text: string) => `\uFEFF${text.replaceAll("\n", "\r\n")}`
+    const dir = write({
+      "M.tla": windows(counter("THEOREM Small(0)\n<1> QED BY PTL\n  Safe == Small(x)", "Bound, TLAPS")),
+      "Other.cfg": windows(`${steps}INVARIANT Safe\nALIAS Safe\n`),
+      "my library/Bound.tla": "---- MODULE Bound ----\nEXTENDS Naturals\nSmall(n) == n < 3\n===="
+    })
+    const options = { brief: true, config: join(dir, "Other.cfg"), library: [join(dir, "my library")], workers: 2 }
+    expect(await tlc(join(dir, "M.tla"), options)).toMatchObject({
+      verdict: "holds", title: "Safe, no deadlock", counts: { states: 3 },
+      notes: [expect.stringContaining("without proofs"), expect.stringContaining("ALIAS")]
+    })
+    expect(readdirSync(dir).sort()).toEqual(["M.tla", "Other.cfg", "my library"])
+  })
+
+  test("an invariant's counterexample has arguments, also where their domain depends on the state", async () => {
+    const module = counter(
+      "CONSTANTS Nil, a\nStart == x = [todo |-> {a}, last |-> Nil]\nTake(j) == x' = [todo |-> {}, last |-> j]\n" +
+        "Step == \\E j \\in x.todo : Take(j)\nIdle == x.last = Nil"
+    )
+    expect(await check(module, "CONSTANTS Nil = Nil a = a INIT Start NEXT Step INVARIANT Idle")).toMatchObject({
+      verdict: "violated", title: "the invariant Idle at M.tla:10 is false", property: "Idle", notes: [],
+      calls: ["Init", "Take(\"a\")"],
+      behaviour: [{ state: { x: { todo: new Set(["a"]), last: null } } }, { state: { x: { last: "a" } } }]
+    })
+  })
+
+  test("a temporal property's counterexample has its loop and the step that closes it", async () => {
+    const module = counter(
+      "Go(n) == n # x /\\ x' = n\nSpec == Init /\\ [][\\E n \\in 1..2 : Go(n)]_x /\\ WF_x(Go(1)) /\\ WF_x(Go(2))\n" +
+        "Settles == <>[](x = 1)"
+    )
+    const { behaviour, detail, loop, ...finding } = await check(module, "SPECIFICATION Spec PROPERTY Settles")
+    expect(finding).toMatchObject({ title: "the temporal property Settles at M.tla:8 is false", property: "Settles" })
+    expect(loop).toBe(1)
+    expect(detail).toEqual([`the step back to state 1 is Go(${behaviour[1].state.x})`])
+  })
+
+  test.for([
+    ["Step == x = 0 /\\ x' = 1", "INIT Init NEXT Step", /^deadlock/, 2],
+    ["Up == x = 0 /\\ [][x' > x]_x", `${steps}PROPERTY Up`, "the step property Up at M.tla:6 is false", 4],
+    ["One == x = 1", `${steps}PROPERTY One`, "the initial condition of the property One at M.tla:6 is false", 1],
+    ["Step == Next /\\ Assert(x < 1, \"big\")", "INIT Init NEXT Step", "Assert at M.tla:6 fails: \"big\"", 2],
+    ["ASSUME 1 > 2", steps, "ASSUME at M.tla:6 is false", undefined],
+    ["Never == FALSE", `${steps}INVARIANT Never`, "Never is always false", undefined]
+  ] as const)("%s is a violation", async ([body, config, title, length]) => {
+    const finding = await check(counter(body), config)
+    expect([finding.verdict, finding.behaviour?.length]).toEqual(["violated", length])
+    expect(finding.title).toMatch(title)
+  })
+
+  test.for([
+    ["", `${steps}CHECK_DEADLOCK FALSE`, /^nothing was checked: M.cfg has no INVARIANT/],
+    ["None == x \\in {}", "INIT None NEXT Next", /^nothing was checked: .* no initial state/],
+    ["Low == x < 0", `${steps}CONSTRAINT Low`, /^nothing was checked: .* outside the CONSTRAINT/],
+    [
+      "CONSTANT S\nAll == Permutations(S)\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nLive == []<>(x = 1)",
+      "CONSTANT S = {a, b} SYMMETRY All SPECIFICATION Spec PROPERTY Live",
+      /SYMMETRY can hide/
+    ]
+  ] as const)("a run is undecided: $2", async ([body, config, title]) => {
+    expect(await check(counter(body), config)).toMatchObject({ verdict: "undecided", title: expect.stringMatching(title) })
+  })
+
+  test.for([
+    [counter("A == (1 +"), steps, /^M.tla:7: Encountered "===="/],
+    [counter("A == y"), steps, /^M.tla:6: Unknown operator: `y'.$/],
+    [counter("A == x ∈ {1}"), steps, /^M.tla:6: .*Unicode.*newer TLC/],
+    [counter("A == IsLemma", "Naturals, TLAPS"), steps, /^M.tla:6: Unknown operator.*proof library TLAPS/],
+    [counter("", "Naturals, Mine"), steps, /^M.tla:2: Mine.tla was not found/],
+    [counter("", "Naturals,\nSequencesExt"), steps, /^M.tla:3: SequencesExt is a community module.*--library/],
+    [counter("CONSTANT K"), steps, /^M.tla:6: The constant parameter K is not assigned/],
+    [counter(), `${steps}CONSTANT N = = 3`, /^M.cfg:3: It was expecting/],
+    [counter(), `${steps}INVARIANT Nope`, /^M.cfg:3: The invariant Nope .* is not defined/],
+    [counter("P == TRUE"), `${steps}POSTCONDITION P`, /^M.cfg:3: POSTCONDITION needs a newer TLC/],
+    [counter("Step == x < 2"), "INIT Init NEXT Step", /^M.tla:6: Successor state is not completely specified/]
+  ] as const)("a refusal names its cause: $2", async ([module, config, expected]) => {
+    expect(await refusal({ "M.tla": module, "M.cfg": config })).toMatch(expected)
+  })
+
+  test("an evaluation error has its line and the behaviour that leads to it", async () => {
+    const error = await check(counter("Step == x' = <<1>>[x + 1]"), "INIT Init NEXT Step").catch((error) => error)
+    expect(error).toBeInstanceOf(TlcEvaluationError)
+    expect(relative(error.message)).toMatch(/^M.tla:6: Attempted to apply tuple <<1>> to integer 2/)
+    expect(error.finding).toMatchObject({ verdict: "undecided", behaviour: [{ state: { x: 0 } }, { state: { x: 1 } }] })
+  })
+
+  test("a user's module named Memo keeps its own definitions", async () => {
+    const Memo = "---- MODULE Memo ----\nDifference(s, t) == s\nASSUME Difference({1}, {1}) = {1}\n===="
+    expect(await run({ "M.tla": counter("", "Naturals, Memo"), "Memo.tla": Memo, "M.cfg": steps }))
+      .toMatchObject({ verdict: "holds" })
+  })
+
+  test("a search without end reports progress, and ends undecided at a signal or a limit", async () => {
+    const endless = [counter("Step == x' = x + 1"), "INIT Init NEXT Step"] as const
+    const controller = new AbortController()
+    const options = { signal: controller.signal, onProgress: () => controller.abort() }
+    expect(await check(...endless, options)).toMatchObject({ verdict: "undecided", limit: "signal" })
+    expect(await check(...endless, { timeoutMs: 1 })).toMatchObject({ verdict: "undecided", limit: "timeoutMs" })
+    expect(await check(counter(), steps, { maxStates: 2 })).toMatchObject({ verdict: "undecided", limit: "maxStates" })
+  })
+})
