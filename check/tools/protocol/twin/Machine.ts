@@ -36,3 +36,7 @@ export class Thrown extends Error {
     this.label = label
   }
 }
+
+/** Whether a table could not grow. That is no fault of the function that was running. */
+export const isOutOfMemory = (error: unknown): error is RangeError =>
+  error instanceof RangeError && /allocation failed|maximum size exceeded/.test(error.message)

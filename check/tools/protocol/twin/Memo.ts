@@ -1,12 +1,10 @@
 /**
  * The results of a pure function of the state, by the variables that it read. It is a decision tree: a node names the
- * variable that the function reads next, and has a branch for each value seen there.
+ * variable that the function reads next, and has a branch for each value seen there. A step property reads two states:
+ * the variables of the second, `after`, are numbered on from those of the first.
  */
 import { absent, PairMap } from "../../explorer/Tables.ts"
 import type { States } from "./States.ts"
-
-/** `PairMap` keeps consecutive second components together, which would make long runs here. */
-const spread = (value: number): number => Math.imul(value, 0x85ebca6b)
 
 export class Memo {
   private readonly states: States<object>
@@ -21,24 +19,31 @@ export class Memo {
   }
 
   /** The result in this state, which is ≥ 0, or -1 if it is not known. */
-  get(state: number): number {
+  get(state: number, after: number): number {
     let node = this.root
-    while (node >= 0) node = this.branches.get(node, spread(this.states.part(state, this.asks[node]!)))
+    while (node >= 0) node = this.branches.get(node, this.key(state, after, this.asks[node]!))
     return -2 - node
   }
 
   /** Records a result that `get` did not know. False if earlier calls on the same values read other variables. */
-  set(state: number, reads: ReadonlyArray<number>, result: number): boolean {
+  set(state: number, after: number, reads: ReadonlyArray<number>, result: number): boolean {
     const entry = (depth: number): number => depth < reads.length ? this.asks.push(reads[depth]!) - 1 : -2 - result
     if (this.root === absent) this.root = entry(0)
     let node = this.root
     for (let depth = 0; node >= 0; depth++) {
       if (this.asks[node] !== reads[depth]) return false
-      const value = spread(this.states.part(state, reads[depth]!))
+      const value = this.key(state, after, reads[depth]!)
       let next = this.branches.get(node, value)
       if (next === absent) this.branches.set(node, value, next = entry(depth + 1))
       node = next
     }
     return true
+  }
+
+  private key(state: number, after: number, place: number): number {
+    const { states } = this
+    const value = place < states.width ? states.part(state, place) : states.part(after, place - states.width)
+    // `PairMap` keeps consecutive second components together, which would make long runs here.
+    return Math.imul(value, 0x85ebca6b)
   }
 }

@@ -40,6 +40,8 @@ export interface Protocol<S extends object> {
   stronglyFair?(action: string, ...args: Array<unknown>): unknown
   /** The state constraint of `explore`: a state outside it is checked, but its steps are not explored. */
   readonly within?: Predicate<S>
+  /** Groups of interchangeable names, such as `[["a", "b"]]`: `explore` visits one state of each class of renamings. */
+  readonly symmetry?: ReadonlyArray<ReadonlyArray<string>>
 }
 
 type Step<S, Args extends Array<unknown>> = (state: S, ...args: Args) => NoInfer<Outcome<S>>

@@ -19,9 +19,8 @@ const combinations = (domains: ReadonlyArray<ReadonlyArray<unknown>>): ReadonlyA
 
 export class Steps<S extends object> {
   /** A row has, for each step: its label, the number of changed variables, and the place and value of each. */
-  readonly lists = new Rows()
-  /** Gives the row of a state's steps. */
-  readonly pure: Pure<S>
+  lists = new Rows()
+  private readonly pure: Pure<S>
   private readonly states: States<S>
   private readonly name: string
   private readonly domains: Each<S>["domains"]
@@ -42,7 +41,7 @@ export class Steps<S extends object> {
     this.fixed = domains.some((domain) => typeof domain === "function") ? undefined : this.choices(domains.map(listOf))
     this.pure = new Pure(states, {
       name: `action ${name}`,
-      evaluate: (object, state) => this.evaluate(object, state),
+      evaluate: (state, object) => this.evaluate(object, state),
       call: (object) => combinations(this.domainsIn(object)).forEach((args) => this.step(object, ...args)),
       label: () => this.label < 0 ? numberOf([name]) : this.label
     })
@@ -50,6 +49,13 @@ export class Steps<S extends object> {
 
   get wasEnabled(): boolean {
     return this.enabled.size > 0
+  }
+
+  /** The row of `lists` that has a state's steps. */
+  at(state: number): number {
+    // Without a memo, nothing refers to earlier rows.
+    if (this.lists.count > 1000 && !this.pure.remembers) this.lists = new Rows()
+    return this.pure.at(state)
   }
 
   private domainsIn(object: S): ReadonlyArray<ReadonlyArray<unknown>> {

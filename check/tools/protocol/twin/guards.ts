@@ -15,13 +15,13 @@ const DateWithoutClock = new Proxy(Date, {
 })
 
 /** Calls a function while `Math.random` and the clock of `Date` throw. */
-export const withoutChance = <A, R>(call: (argument: A) => R, argument: A): R => {
+export const withoutChance = <R>(call: () => R): R => {
   const { random } = Math
   const { Date } = globalThis
   Math.random = noRandom
   globalThis.Date = DateWithoutClock
   try {
-    return call(argument)
+    return call()
   } finally {
     Math.random = random
     globalThis.Date = Date
@@ -76,14 +76,18 @@ const thawed = (value: unknown): unknown => {
   return Object.defineProperties(new Map([...copies].map(([key, at]) => [thawed(key), at])), { has, get })
 }
 
-/** Calls a function on a writable copy of the state, and throws if the copy changes. The call's result is ignored. */
-export const refuseWrites = <S extends object>(call: (state: S) => unknown, state: S): void => {
-  const copy = thawed(state) as Record<string, unknown>
+/** Calls a function on writable copies of states, and throws if a copy changes. The call's result is ignored. */
+export const refuseWrites = <S extends object>(call: (...states: Array<S>) => unknown, states: ReadonlyArray<S>): void => {
+  const copies = states.map(thawed) as Array<S>
   try {
-    withoutChance(call, copy as S)
+    withoutChance(() => call(...copies))
   } catch {
     // The call on the real state reports exceptions.
   }
+  states.forEach((state, k) => refuseChanges(state, copies[k] as Record<string, unknown>))
+}
+
+const refuseChanges = (state: object, copy: Readonly<Record<string, unknown>>): void => {
   for (const [name, value] of Object.entries(state)) {
     let path: string | undefined = name
     try {

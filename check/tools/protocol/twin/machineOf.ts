@@ -1,11 +1,17 @@
 /** The state machine of a protocol. States are numbered 0, 1, … in the order in which they are first reached. */
 import { ProtocolError } from "../values/index.ts"
 import type { Machine } from "./Machine.ts"
-import type { Predicate, Protocol } from "./Protocol.ts"
+import type { Protocol } from "./Protocol.ts"
 import { Pure } from "./Pure.ts"
 import { States } from "./States.ts"
 import { describeResult, Steps } from "./Steps.ts"
 import { validate } from "./validate.ts"
+
+/** A predicate on a numbered state, or on a step from it to `after`. */
+export interface Check {
+  readonly name: string
+  readonly holds: (state: number, after?: number) => boolean
+}
 
 export class Twin<S extends object> implements Machine<S> {
   readonly names: ReadonlyArray<string>
@@ -29,8 +35,9 @@ export class Twin<S extends object> implements Machine<S> {
 
   next(from: number, take: (label: number, to: number) => void): void {
     const { row, states: { rows, width } } = this
-    for (const { lists, pure } of this.actions) {
-      const list = pure.at(from)
+    for (const action of this.actions) {
+      const list = action.at(from)
+      const { lists } = action
       const steps = lists.items
       for (let k = lists.start(list), end = lists.start(list + 1); k < end;) {
         const label = steps[k++]!
@@ -51,14 +58,15 @@ export class Twin<S extends object> implements Machine<S> {
     return this.names.filter((_, k) => !this.actions[k]!.wasEnabled)
   }
 
-  /** A predicate on numbered states, with the same memo and the same checks as an action. */
-  predicate(name: string, holds: Predicate<S>): (state: number) => boolean {
-    const pure = new Pure(this.states, { name, call: holds, evaluate: (object) => Number(truthOf(holds(object))) })
-    return (state) => pure.at(state) === 1
+  /** A predicate of the user. Like an action, it has a memo and is audited. */
+  check(name: string, holds: (state: S, after: S) => boolean): Check {
+    const evaluate = (_: number, state: S, after: S | undefined): number => Number(truthOf(holds(state, after!)))
+    const pure = new Pure(this.states, { name, call: holds, evaluate })
+    return { name, holds: (state, after) => pure.at(state, after) === 1 }
   }
 }
 
-export const truthOf = (result: unknown): boolean => {
+const truthOf = (result: unknown): boolean => {
   if (typeof result === "boolean") return result
   throw new ProtocolError(`the result is ${describeResult(result)}: return true or false`)
 }

@@ -17,7 +17,7 @@ const tables: Readonly<Record<string, readonly [fits: (entry: unknown) => boolea
   leadsTo: [isPair, "a pair of functions"]
 }
 const functions = ["fair", "stronglyFair", "within"]
-const keys = ["init", ...Object.keys(tables), ...functions]
+const keys = ["init", ...Object.keys(tables), ...functions, "symmetry"]
 
 export const validate = <S extends object>(protocol: Protocol<S>): void => {
   const given: unknown = protocol

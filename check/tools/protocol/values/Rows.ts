@@ -1,6 +1,8 @@
 /** Lists of integers, numbered in the order of their first appearance. Whole lists are compared, never just hashes. */
 
 const doubled = (old: Int32Array): Int32Array<ArrayBuffer> => {
+  // Positions must fit in 31 bits.
+  if (old.length >= 2 ** 30) throw new RangeError("table's maximum size exceeded")
   const grown = new Int32Array(2 * old.length)
   grown.set(old)
   return grown

@@ -1,0 +1,219 @@
+/**
+ * The breadth-first search, which checks everything but liveness. A node is a state in the order of discovery; under
+ * symmetry it is the first state of its class.
+ */
+import { Ints } from "../../explorer/Tables.ts"
+import { grouped } from "../../pages/text.ts"
+import { labelText, stepOf } from "../finding/index.ts"
+import type { Counts, Finding, Step } from "../finding/index.ts"
+import { Thrown, Twin } from "../twin/index.ts"
+import type { Check, Protocol } from "../twin/index.ts"
+import { ProtocolError } from "../values/index.ts"
+import { Symmetry } from "./Symmetry.ts"
+
+/** Ends the search with a finding. */
+export class Violation extends Error {
+  readonly finding: Finding
+
+  constructor(finding: Finding) {
+    super(finding.title)
+    this.finding = finding
+  }
+}
+
+/** The steps that change the state. Those of node n are the edges `first[n]` … `first[n + 1] - 1`. */
+export interface Edges {
+  readonly first: Ints
+  readonly to: Ints
+  readonly labels: Ints
+}
+
+export class Search<S extends object> {
+  readonly protocol: Protocol<S>
+  readonly twin: Twin<S>
+  /** Kept only for liveness. */
+  readonly edges: Edges | undefined
+  /** Assumptions that the verdict rests on. */
+  readonly notes: Array<string> = []
+  /** The number of nodes outside `within`. */
+  beyond = 0
+  private readonly deadlock: boolean
+  private readonly invariants: ReadonlyArray<Check>
+  private readonly stepProperties: ReadonlyArray<Check>
+  private goals: ReadonlyArray<Check>
+  private readonly within: Check | undefined
+  private readonly symmetry: Symmetry<S> | undefined
+  /** Per node: the node from which it was first reached, or -1. */
+  private readonly parents = new Ints()
+  /** Per node, if there is a `within`: 1 if it is outside. */
+  private readonly outside = new Ints()
+  /** The node that is being expanded. */
+  private from = -1
+  private generated = 0
+
+  constructor(protocol: Protocol<S>, deadlock: boolean) {
+    this.protocol = protocol
+    this.twin = new Twin(protocol)
+    this.deadlock = deadlock
+    const checks = (key: "always" | "everyStep" | "sometimes"): ReadonlyArray<Check> =>
+      Object.entries(protocol[key] ?? {}).map(([name, holds]) => this.twin.check(name, holds))
+    this.invariants = checks("always")
+    this.stepProperties = checks("everyStep")
+    this.goals = checks("sometimes")
+    this.within = protocol.within && this.twin.check("within", protocol.within)
+    const hasLiveness = Object.keys(protocol.leadsTo ?? {}).length > 0
+    this.edges = hasLiveness ? { first: new Ints(), to: new Ints(), labels: new Ints() } : undefined
+    if (protocol.symmetry === undefined) return
+    if (hasLiveness) throw new ProtocolError("leadsTo cannot be checked under symmetry: remove one of the two")
+    const ofStates = [...this.invariants, ...this.goals, ...(this.within === undefined ? [] : [this.within])]
+    this.symmetry = new Symmetry(this.twin, protocol.symmetry, ofStates, this.stepProperties)
+    this.notes.push(this.symmetry.note)
+  }
+
+  get nodes(): number {
+    return this.parents.length
+  }
+
+  /** The number of distinct states within the bounds. */
+  get states(): number {
+    return this.nodes - this.beyond
+  }
+
+  /** As TLC counts: `generated` is the number of initial states and steps. */
+  get counts(): Counts {
+    return { states: this.states, generated: this.generated }
+  }
+
+  get isComplete(): boolean {
+    return this.from + 1 === this.nodes
+  }
+
+  /** The names in `sometimes` that no state has satisfied. */
+  get unreached(): ReadonlyArray<string> {
+    return this.goals.map(({ name }) => name)
+  }
+
+  isOutside(node: number): boolean {
+    return this.within !== undefined && this.outside.items[node] === 1
+  }
+
+  start(): void {
+    for (const state of this.twin.init) this.reach(state)
+    this.generated = this.twin.init.length
+    if (this.states === 0) throw new ProtocolError("within is false in every initial state, so nothing would be explored")
+    this.edges?.first.push(0)
+  }
+
+  /** Takes the steps of the next node. Throws a `Violation`. */
+  expand(): void {
+    const node = ++this.from
+    if (!this.isOutside(node)) {
+      const before = this.generated
+      try {
+        this.twin.next(this.stateOf(node), this.take)
+      } catch (error) {
+        if (!(error instanceof Thrown)) throw error
+        throw this.violation(`${labelText(error.label)} throws`, this.behaviourTo(node), { detail: [error.message] })
+      }
+      if (this.deadlock && this.generated === before) {
+        throw this.violation("deadlock: no action is enabled", this.behaviourTo(node), { property: "deadlock" })
+      }
+    }
+    this.symmetry?.audit(node, !this.isOutside(node))
+    this.edges?.first.push(this.edges.to.length)
+  }
+
+  private readonly take = (label: number, to: number): void => {
+    this.generated++
+    const from = this.stateOf(this.from)
+    if (to === from) return
+    this.reach(to)
+    for (let k = 0; k < this.stepProperties.length; k++) this.checkStep(this.stepProperties[k]!, label, from, to)
+    this.edges?.to.push(to)
+    this.edges?.labels.push(label)
+  }
+
+  private checkStep({ holds, name }: Check, label: number, from: number, to: number): void {
+    let thrown: Thrown | undefined
+    try {
+      if (holds(from, to)) return
+    } catch (error) {
+      if (!(error instanceof Thrown)) throw error
+      thrown = error
+    }
+    const behaviour = [...this.behaviourTo(this.from), stepOf(label, this.twin.state(to))]
+    if (thrown === undefined) throw this.violation(`step property ${name} is false`, behaviour, { property: name })
+    throw this.violation(`${name} throws`, behaviour, { property: name, detail: [thrown.message] })
+  }
+
+  private reach(state: number): void {
+    const node = this.symmetry === undefined ? state : this.symmetry.nodeOf(state)
+    if (node === this.parents.length) this.discover(node)
+  }
+
+  private discover(node: number): void {
+    this.parents.push(this.from)
+    for (const check of this.invariants) {
+      if (this.test(check, node)) continue
+      throw this.violation(`invariant ${check.name} is false`, this.behaviourTo(node), { property: check.name })
+    }
+    for (const goal of this.goals) if (this.test(goal, node)) this.goals = this.goals.filter((other) => other !== goal)
+    if (this.within === undefined) return
+    const outside = Number(!this.test(this.within, node))
+    this.outside.push(outside)
+    this.beyond += outside
+  }
+
+  /** Evaluates a predicate. An exception in it is a violation. */
+  test({ holds, name }: Check, node: number): boolean {
+    try {
+      return holds(this.stateOf(node))
+    } catch (error) {
+      if (!(error instanceof Thrown)) throw error
+      throw this.violation(`${name} throws`, this.behaviourTo(node), { property: name, detail: [error.message] })
+    }
+  }
+
+  private stateOf(node: number): number {
+    return this.symmetry === undefined ? node : this.symmetry.stateOf(node)
+  }
+
+  private violation(title: string, behaviour: ReadonlyArray<Step>, more: Partial<Finding>): Violation {
+    return new Violation({ verdict: "violated", title, counts: this.counts, behaviour, ...more })
+  }
+
+  /** A shortest behaviour that ends in the node. Labels are not stored: each step is taken again. */
+  behaviourTo(node: number): ReadonlyArray<Step> {
+    const behaviour: Array<Step> = []
+    for (let at = node; at >= 0; at = this.parents.items[at]!) {
+      const parent = this.parents.items[at]!
+      const state = this.stateOf(at)
+      let label = -1
+      try {
+        if (parent >= 0) this.twin.next(this.stateOf(parent), (step, to) => label = label < 0 && to === state ? step : label)
+      } catch (error) {
+        // A later action of the last parent may throw. The search ended before it came to that action.
+        if (label < 0) throw error
+      }
+      if (parent >= 0 && label < 0) throw new ProtocolError("an action is not pure: a step could not be taken again")
+      behaviour.push(stepOf(label, this.twin.state(state)))
+    }
+    return behaviour.reverse()
+  }
+
+  /** For a search that has not ended: the variables with the most values, since one of them may lack a bound. */
+  growth(): ReadonlyArray<string> {
+    const { states } = this.twin
+    const stride = Math.ceil(this.nodes / 100_000)
+    const sizes = states.variables.map((name, place) => {
+      const values = new Set<number>()
+      for (let node = 0; node < this.nodes; node += stride) values.add(states.part(this.stateOf(node), place))
+      return { name, size: values.size }
+    })
+    const largest = sizes.sort((a, b) => b.size - a.size).slice(0, 3).map(({ name, size }) => `${name} ${grouped(size)}`)
+    return [
+      `no violation so far; distinct values${stride > 1 ? " in a sample" : ""}: ${largest.join(", ")}`,
+      "if a variable grows without end, bound it with `within`"
+    ]
+  }
+}

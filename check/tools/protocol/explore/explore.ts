@@ -1,0 +1,58 @@
+/** Checks a protocol's properties in every reachable state, without a specification and without Java. */
+import { amount } from "../../pages/text.ts"
+import { Watch } from "../finding/index.ts"
+import type { Finding, Limits } from "../finding/index.ts"
+import { isOutOfMemory } from "../twin/index.ts"
+import type { Protocol } from "../twin/index.ts"
+import { checkLiveness } from "./liveness.ts"
+import { Search, Violation } from "./Search.ts"
+
+export interface ExploreOptions extends Limits {
+  /** A state in which no action is enabled is a violation (default false). */
+  readonly deadlock?: boolean | undefined
+}
+
+/** The search reads the clock once for so many states. */
+const statesPerLook = 32
+
+const verdictOf = async <S extends object>(search: Search<S>, options: ExploreOptions): Promise<Finding> => {
+  const { always = {}, everyStep = {}, leadsTo = {}, sometimes = {} } = search.protocol
+  const watch = new Watch(options)
+  const { maxStates = Infinity } = options
+  search.start()
+  while (!search.isComplete || search.states > maxStates) {
+    const stopped = watch.isDue(search.states) && await watch.check(search.counts)
+    if (stopped) return stopped.limit === "signal" ? stopped : { ...stopped, detail: search.growth() }
+    for (let k = 0; k < statesPerLook && !search.isComplete && search.states <= maxStates; k++) search.expand()
+  }
+  const { counts } = search
+  const [unreached] = search.unreached
+  if (unreached !== undefined) {
+    const title = `${search.unreached.join(", ")}: true in no reachable state`
+    return { verdict: "violated", title, property: unreached, counts }
+  }
+  const live = await checkLiveness(search, watch)
+  if (live !== undefined) return live
+  const checked = [always, everyStep, sometimes, leadsTo].flatMap((table) => Object.keys(table))
+  if (options.deadlock) checked.push("no deadlock")
+  if (checked.length > 0) return { verdict: "holds", title: checked.join(", "), counts }
+  const title = "nothing to check: the protocol has no property in always, everyStep, sometimes or leadsTo"
+  return { verdict: "undecided", title, counts }
+}
+
+/** A violated invariant or step property comes with a shortest behaviour. Bad input rejects with a ProtocolError. */
+export const explore = async <S extends object>(protocol: Protocol<S>, options: ExploreOptions = {}): Promise<Finding> => {
+  const search = new Search(protocol, options.deadlock ?? false)
+  const finding = await verdictOf(search, options).catch((error: unknown): Finding => {
+    if (error instanceof Violation) return error.finding
+    if (!isOutOfMemory(error)) throw error
+    return { verdict: "undecided", title: `out of memory: ${error.message}`, counts: search.counts, limit: "memoryMb" }
+  })
+  const notes = [...search.notes]
+  if (search.isComplete && finding.behaviour === undefined) {
+    const idle = search.twin.neverEnabled()
+    if (idle.length > 0) notes.push(`never enabled: ${idle.join(", ")}`)
+    if (search.beyond > 0) notes.push(`the steps from ${amount(search.beyond, "state")} outside \`within\` were not explored`)
+  }
+  return { ...finding, firstIndex: 0, ...(notes.length === 0 ? {} : { notes }) }
+}
