@@ -53,6 +53,15 @@ const subcommands = await Promise.all([
       (await import("./commands/prove.ts")).prove)
   ),
   group(
+    "YOUR OWN PROTOCOL (explore, tlc and equal also take your files)",
+    command("twin", "Write the types and the skeleton of a TypeScript twin of a TLA+ module", async () =>
+      (await import("./commands/twin.ts")).twin),
+    command("cover", "Test an implementation along every edge of a TLA+ module's state graph", async () =>
+      (await import("./commands/cover.ts")).cover),
+    command("follow", "Validate a log with partial states against a TLA+ module", async () =>
+      (await import("./commands/follow.ts")).follow)
+  ),
+  group(
     "EXECUTIONS",
     command("fuzz", "Run seeded random executions and check every property after every event", async () =>
       (await import("./commands/fuzz.ts")).fuzz),

@@ -1,5 +1,7 @@
-/** `lockstep equal`: the two graphs of a model, and where they differ. */
+/** `lockstep equal`: the two graphs of a model, or of a user's module and its twin, and where they differ. */
 import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { aborted } from "../../check/suite/rows/Interrupt.ts"
@@ -12,9 +14,12 @@ import { badInput, honouringInterrupts, interrupted, violated } from "../common/
 import { progress } from "../common/progress.ts"
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
 import { equalProgress, liveness, withProgress } from "../common/liveness.ts"
-import { modelName, shown } from "../common/models.ts"
+import { shown } from "../common/models.ts"
 import { replaceFile } from "../common/replaceFile.ts"
-import { json, result } from "../common/results.ts"
+import { result } from "../common/results.ts"
+import {
+  builtInModel, checkFiles, findingFlags, isFile, modelOr, moduleFlags, moduleOf, noProperties, onlyFor
+} from "../protocols/flags.ts"
 import { grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const edges = Flag.Boolean("edges").pipe(
@@ -29,8 +34,25 @@ const pin = Flag.Boolean("pin").pipe(
   Flag.withDefault(false)
 )
 
-export const equal = Command.make("equal", { model: modelName, bounds, edges, pin, liveness, json }, (flags) =>
+const twin = Argument.String("twin").pipe(
+  Argument.withDescription("after a module: a .ts or .js file whose default export is the module's twin"),
+  Argument.optional
+)
+
+const model = modelOr("your TLA+ module")
+const parameters = { model, twin, bounds, edges, pin, liveness, noProperties, ...moduleFlags, ...findingFlags }
+
+export const equal = Command.make("equal", parameters, (flags) =>
   Effect.gen(function*() {
+    if (isFile(flags.model)) {
+      yield* onlyFor(builtInModel, { ...flags.bounds, edges: flags.edges, pin: flags.pin, liveness: flags.liveness })
+      if (Option.isNone(flags.twin)) return yield* badInput("expected two files: lockstep equal Module.tla twin.ts")
+      const [spec, options] = [moduleOf(flags.model, flags), { properties: !flags.noProperties }]
+      return yield* checkFiles({ tool: "equal", spec, file: flags.twin.value, options }, flags)
+    }
+    if (Option.isSome(flags.twin)) return yield* badInput(`${flags.model}: expected a .tla file before the twin`)
+    const { config, html, itf, library, maxStates, memory, nil, noProperties, timeout } = flags
+    yield* onlyFor("a .tla file", { config, html, itf, library, maxStates, memory, nil, noProperties, timeout })
     const bounded = yield* boundedModel(flags.model, flags.bounds)
     const { own, spec } = bounded
     if (own && flags.pin) return yield* badInput(`--pin: spec/models.json has the numbers of ${spec.name} with its own bounds`)

@@ -1,5 +1,6 @@
-/** `lockstep explore`: every reachable world of a model of the TypeScript core. */
+/** `lockstep explore`: every reachable state of a model of the TypeScript core, or of a user's protocol. */
 import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import type { Options } from "../../check/tools/explorer/Result.ts"
@@ -7,45 +8,56 @@ import { exploreModel, exploreModelInParallel } from "../../check/models/checkMo
 import { boundsOf } from "../../check/models/Bounds.ts"
 import { modelOf } from "../../check/models/Layer.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
-import { html } from "../common/html.ts"
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
 import { exploreProgress, liveness, withProgress } from "../common/liveness.ts"
-import { modelName, scenarioOfViolations, shown, summary } from "../common/models.ts"
+import { scenarioOfViolations, shown, summary } from "../common/models.ts"
 import { progress } from "../common/progress.ts"
-import { json, result } from "../common/results.ts"
+import { result } from "../common/results.ts"
 import { writePlayground } from "../common/writePlayground.ts"
+import { builtInModel, checkFiles, findingFlags, isFile, modelOr, onlyFor } from "../protocols/flags.ts"
+import { defaultMemoryMb } from "../protocols/Task.ts"
 import { amount, grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const workers = Flag.Int("workers").pipe(
   Flag.withDescription("number of threads; several help from about a million states (default 1)"),
-  Flag.withDefault(1)
+  Flag.optional
 )
 
-const memory = Flag.Int("memory").pipe(
-  Flag.withDescription("memory limit of the state tables in MiB; at the limit the result is undecided (default 4096)"),
-  Flag.withDefault(4096)
+const deadlock = Flag.Boolean("deadlock").pipe(
+  Flag.withDescription("report a state of your protocol in which no action is enabled as a violation"),
+  Flag.withDefault(false)
 )
 
-export const explore = Command.make("explore", { model: modelName, bounds, workers, memory, liveness, html, json }, (flags) =>
+const model = modelOr("a .ts or .js file whose default export is your protocol")
+
+export const explore = Command.make("explore", { model, bounds, workers, liveness, deadlock, ...findingFlags }, (flags) =>
   Effect.gen(function*() {
+    if (isFile(flags.model)) {
+      yield* onlyFor(builtInModel, { ...flags.bounds, workers: flags.workers, liveness: flags.liveness })
+      return yield* checkFiles({ tool: "explore", file: flags.model, options: { deadlock: flags.deadlock } }, flags)
+    }
+    const { deadlock, itf, maxStates, timeout } = flags
+    yield* onlyFor("a .ts or .js file", { deadlock, itf, maxStates, timeout })
     const bounded = yield* boundedModel(flags.model, flags.bounds)
     const { own, spec } = bounded
-    if (flags.workers < 1) return yield* badInput(`--workers ${flags.workers}: expected at least 1`)
-    if (flags.memory < 1) return yield* badInput(`--memory ${flags.memory}: expected at least 1`)
+    const threads = Option.getOrElse(flags.workers, () => 1)
+    const memory = Option.getOrElse(flags.memory, () => defaultMemoryMb)
+    if (threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)
+    if (memory < 1) return yield* badInput(`--memory ${memory}: expected at least 1`)
     if (flags.liveness) return yield* exploreProgress(yield* withProgress(spec), flags)
     const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) => {
       const options: Options = {
         signal,
-        memory: flags.memory * 2 ** 20,
+        memory: memory * 2 ** 20,
         onProgress: ({ generated, level, queue, states, statesPerSecond }) =>
           progress(
             `${spec.name}: level ${level}, ${grouped(states)} states, ${grouped(generated)} generated, `
               + `${grouped(queue)} to go, ${grouped(statesPerSecond)} states/s`
           )
       }
-      return flags.workers === 1
+      return threads === 1
         ? Effect.map(exploreModel(spec, options), ({ result }) => result)
-        : exploreModelInParallel(spec, flags.workers, options)
+        : exploreModelInParallel(spec, threads, options)
     })
     progress("")
     const { complete, depth, distinct, generated, labels, model, mustReach } = found

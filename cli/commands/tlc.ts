@@ -1,4 +1,4 @@
-/** `lockstep tlc`: the same model by TLC, here or on many machines; or its files, for others to run. */
+/** `lockstep tlc`: checks a model or a user's module with TLC. A model can also be distributed, or saved as files. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Argument from "effect/cli/Argument"
@@ -23,11 +23,11 @@ import type { Address } from "../../src/wire/Address.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { boundedModel, bounds, boundsLines } from "../common/bounds.ts"
 import type { Bounded } from "../common/bounds.ts"
-import { html } from "../common/html.ts"
-import { modelName, scenarioOfWorlds } from "../common/models.ts"
+import { scenarioOfWorlds } from "../common/models.ts"
 import { progress } from "../common/progress.ts"
-import { json, result } from "../common/results.ts"
+import { result } from "../common/results.ts"
 import { writePlayground } from "../common/writePlayground.ts"
+import { builtInModel, checkFiles, findingFlags, isFile, modelOr, moduleFlags, moduleOf, onlyFor } from "../protocols/flags.ts"
 import { grouped, seconds } from "../../check/tools/pages/text.ts"
 
 const workers = Flag.Int("workers").pipe(
@@ -118,13 +118,23 @@ const newsFor = (spec: ModelSpec, address: Address) => {
   }
 }
 
+const model = modelOr("your TLA+ module").pipe(Argument.optional)
+
 export const tlc = Command.make(
   "tlc",
-  { model: modelName.pipe(Argument.optional), bounds, workers, save, distributed, listen, join: joined, html, json },
+  { model, bounds, workers, save, distributed, listen, join: joined, ...moduleFlags, ...findingFlags },
   (flags) =>
     Effect.gen(function*() {
       const threads = Option.getOrUndefined(flags.workers)
       if (threads !== undefined && threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)
+      if (Option.isSome(flags.model) && isFile(flags.model.value)) {
+        const { distributed, join, listen, save } = flags
+        yield* onlyFor(builtInModel, { ...flags.bounds, distributed, join, listen, save })
+        const spec = moduleOf(flags.model.value, flags)
+        return yield* checkFiles({ tool: "tlc", spec, options: { workers: threads ?? 1 } }, flags)
+      }
+      const { config, itf, library, maxStates, memory, nil, timeout } = flags
+      yield* onlyFor("a .tla file", { config, itf, library, maxStates, memory, nil, timeout })
       if (Option.isSome(flags.join)) {
         if (Option.isSome(flags.model)) return yield* badInput("--join takes no model: the server supplies it")
         return yield* work(yield* addressIn("join", flags.join.value), threads ?? availableParallelism(), flags.json)

@@ -1,6 +1,5 @@
 /** What the commands about models have in common. */
 import * as Effect from "effect/Effect"
-import * as Argument from "effect/cli/Argument"
 import { loadModels } from "../../check/models/load.ts"
 import { layerOf } from "../../check/models/Layer.ts"
 import { fromBehaviour } from "../../check/models/FromBehaviour.ts"
@@ -11,10 +10,6 @@ import type { ModelSpec } from "../../check/models/Table.ts"
 import type { ModelResult } from "../../check/models/checkModel.ts"
 import { amount } from "../../check/tools/pages/text.ts"
 import { badInput } from "./Ending.ts"
-
-export const modelName = Argument.String("model").pipe(
-  Argument.withDescription("model name, as listed by `lockstep models`")
-)
 
 /** The model of that name; an unknown one is bad input. */
 export const modelNamed = (name: string) => {

@@ -17,6 +17,8 @@ const pipe = join(directory, "pipe")
 execFileSync("mkfifo", [pipe])
 const noServer = ["--servers", `127.0.0.1:${(await freePorts(1))[0]}`, "--timeout", "600"]
 
+const lease = (name: string): string => join(import.meta.dirname, "../../examples/protocols/lease", name)
+
 /** Arguments that make each command compute or wait. The preloaded module keeps the short commands alive. */
 const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   check: [],
@@ -24,6 +26,9 @@ const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   explore: ["bench", "--workers", "1"],
   tlc: ["bench"],
   equal: ["bench"],
+  twin: [lease("Lease.tla"), "twin.ts"],
+  cover: [lease("Lease.tla"), lease("driver.ts")],
+  follow: [lease("Lease.tla"), "-"],
   fuzz: ["--runs", "1000000"],
   scenario: [join(import.meta.dirname, "../../check/models/scenarios")],
   playground: ["--html", "playground.html"],

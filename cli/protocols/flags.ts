@@ -1,0 +1,76 @@
+/** The arguments and flags of the commands for a user's own module, twin, driver or log. */
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
+import type * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { badInput } from "../common/Ending.ts"
+import { html } from "../common/html.ts"
+import { json } from "../common/results.ts"
+import { defaultMemoryMb } from "./Task.ts"
+import type { ModuleFiles, Task } from "./Task.ts"
+
+const optional = <A>(flag: Flag.Flag<A>, description: string) =>
+  flag.pipe(Flag.withDescription(description), Flag.optional)
+
+/** The first argument of the commands that take a built-in model or a file. */
+export const modelOr = (file: string) =>
+  Argument.String("model").pipe(Argument.withDescription(`model name, as listed by \`lockstep models\`; or ${file}`))
+
+export const moduleFile = Argument.String("module").pipe(Argument.withDescription("your TLA+ module, a .tla file"))
+
+export const moduleFlags = {
+  config: optional(Flag.String("config"), "TLC configuration of your module (default: the module's name with .cfg)"),
+  library: Flag.String("library").pipe(
+    Flag.withDescription("directory of further modules that your module imports; repeat the flag for several"),
+    Flag.atLeast(0)
+  ),
+  nil: optional(Flag.String("nil"), "the model value of your module that stands for null (default Nil)")
+}
+
+export const noProperties = Flag.Boolean("no-properties").pipe(
+  Flag.withDescription("do not check your module's invariants and step properties"),
+  Flag.withDefault(false)
+)
+
+export const findingFlags = {
+  timeout: optional(Flag.Finite("timeout"), "time limit in seconds for your own files (default: none)"),
+  memory: optional(
+    Flag.Int("memory"),
+    `memory limit in MiB; at any limit the result is undecided (default ${defaultMemoryMb})`
+  ),
+  maxStates: optional(Flag.Int("max-states"), "maximum number of states for your own files"),
+  itf: optional(Flag.String("itf"), "write the counterexample for your own files to this file as an ITF trace"),
+  html,
+  json
+}
+
+export type FindingFlags = Command.Command.Config.Infer<typeof findingFlags>
+
+/** No name of a model has a dot or a slash. */
+export const isFile = (argument: string): boolean => /[./\\]/.test(argument)
+
+export const moduleOf = (module: string, flags: Command.Command.Config.Infer<typeof moduleFlags>): ModuleFiles => ({
+  module,
+  config: Option.getOrUndefined(flags.config),
+  library: flags.library,
+  nil: Option.getOrUndefined(flags.nil)
+})
+
+type FlagValue = Option.Option<unknown> | ReadonlyArray<unknown> | boolean
+
+const isGiven = (value: FlagValue): boolean =>
+  typeof value === "boolean" ? value : Option.isOption(value) ? Option.isSome(value) : value.length > 0
+
+/** Refuses those of `flags` that were given: they apply only to another form of the command. */
+export const onlyFor = (form: string, flags: Readonly<Record<string, FlagValue>>) => {
+  const name = Object.keys(flags).find((key) => isGiven(flags[key]!))
+  const flag = name?.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
+  return flag === undefined ? Effect.void : Effect.fail(badInput(`--${flag} applies only to ${form}`))
+}
+
+export const builtInModel = "a model of `lockstep models`, not to a file"
+
+/** Runs the task and reports its finding. The commands load the code for that only when they need it. */
+export const checkFiles = (task: Task, flags: FindingFlags) =>
+  Effect.flatMap(Effect.promise(() => import("./run.ts")), ({ check }) => check(task, flags))

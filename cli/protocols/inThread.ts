@@ -1,0 +1,73 @@
+/**
+ * Runs a task in a thread. Whatever the user's code does there, the command keeps its stdout, its exit code and its
+ * limits: the code may print, call `process.exit`, fill the heap or loop forever.
+ */
+import { Worker } from "node:worker_threads"
+import { grouped } from "../../check/tools/pages/text.ts"
+import type { Counts, LimitName } from "../../check/tools/protocol/finding/index.ts"
+import { defaultMemoryMb, readsStdin, subjectOf } from "./Task.ts"
+import type { Message, Outcome, Task, TaskLimits } from "./Task.ts"
+
+/** The time that a tool has to stop by itself after a signal or the time limit. */
+const graceMs = 4000
+const longestDelayMs = 2 ** 31 - 1
+
+const entry = new URL(import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js", import.meta.url)
+
+export const inThread = (
+  task: Task,
+  limits: TaskLimits,
+  signal: AbortSignal,
+  onProgress: (counts: Counts) => void
+): Promise<Outcome> => {
+  const { memoryMb = defaultMemoryMb, timeoutMs = Infinity } = limits
+  const worker = new Worker(entry, {
+    workerData: { task, limits },
+    stdin: readsStdin(task),
+    stdout: true,
+    execArgv: ["--disable-warning=ExperimentalWarning", "--disable-warning=MODULE_TYPELESS_PACKAGE_JSON"],
+    // Room above the limit lets the tool notice the limit first.
+    resourceLimits: { maxOldGenerationSizeMb: 2 * memoryMb + 64 }
+  })
+  worker.stdout.on("data", (chunk: Buffer) => process.stderr.write(chunk))
+  if (worker.stdin !== null) process.stdin.pipe(worker.stdin)
+
+  let outcome: Outcome | undefined
+  let counts: Counts = {}
+  const stopped = (limit: LimitName, title: string): void => {
+    outcome ??= { kind: "finding", finding: { verdict: "undecided", title, counts, limit } }
+  }
+  const failed = (reason: string): Outcome => outcome ??= { kind: "badInput", message: `${subjectOf(task)}: ${reason}` }
+  const timers: Array<NodeJS.Timeout> = []
+  const terminateAfter = (delayMs: number, limit: LimitName, title: string): void => {
+    // Only the tool can end TLC's process, and no code of the user's keeps it from doing so.
+    if (task.tool === "tlc" || delayMs > longestDelayMs) return
+    timers.push(setTimeout(() => {
+      stopped(limit, `${title}, in a call that did not return`)
+      void worker.terminate()
+    }, delayMs))
+  }
+  const interrupt = (): void => {
+    worker.postMessage("interrupt")
+    terminateAfter(graceMs, "signal", "interrupted")
+  }
+
+  signal.addEventListener("abort", interrupt)
+  terminateAfter(timeoutMs + graceMs, "timeoutMs", `stopped at the time limit of ${timeoutMs / 1000} s`)
+  worker.on("message", (message: Message) => {
+    if (message.kind === "progress") onProgress(counts = message.counts)
+    else outcome ??= message
+  })
+  worker.on("error", (error: NodeJS.ErrnoException | undefined) => {
+    if (error?.code !== "ERR_WORKER_OUT_OF_MEMORY") failed(`an error was not caught: ${String(error)}`)
+    else stopped("memoryMb", `stopped at the memory limit of ${grouped(memoryMb)} MiB`)
+  })
+  return new Promise((resolve) => {
+    worker.on("exit", () => {
+      for (const timer of timers) clearTimeout(timer)
+      if (worker.stdin !== null) process.stdin.destroy()
+      signal.removeEventListener("abort", interrupt)
+      resolve(failed("the check ended without a result: the code calls process.exit, or a promise never settles"))
+    })
+  })
+}

@@ -1,0 +1,60 @@
+/** Does a task with `lockstep/protocol`, in the thread of worker.ts. */
+import {
+  cover, equal, explore, follow, ProtocolError, skeleton, tla, tlc, ToolMissing
+} from "../../check/tools/protocol/index.ts"
+import type { Driver, EqualOptions, Finding, Limits, Protocol, Spec } from "../../check/tools/protocol/index.ts"
+import { loadExports } from "./loadExports.ts"
+import type { ModuleFiles, Outcome, Task } from "./Task.ts"
+
+const withSpec = async <T>({ module, ...options }: ModuleFiles, use: (spec: Spec) => Promise<T>): Promise<T> => {
+  const spec = tla(module, options)
+  try {
+    return await use(spec)
+  } finally {
+    await spec.close()
+  }
+}
+
+/** The flag `--nil` wins over the file's export. */
+const withNil = (spec: ModuleFiles, nil: string | undefined): ModuleFiles => ({ ...spec, nil: spec.nil ?? nil })
+
+const findingOf = async (task: Exclude<Task, { tool: "twin" }>, limits: Limits): Promise<Finding> => {
+  switch (task.tool) {
+    case "explore": {
+      const exports = await loadExports(task.file, "twin")
+      return explore(exports.default as Protocol<object>, { ...task.options, ...limits })
+    }
+    case "tlc": {
+      const { module, ...options } = task.spec
+      return tlc(module, { ...options, ...task.options, ...limits })
+    }
+    case "equal": {
+      const exports = await loadExports(task.file, "twin")
+      const { exact, fromSpec, hidden, refines, toSpec } = exports as EqualOptions<object>
+      const options = { exact, fromSpec, hidden, refines, toSpec, ...task.options, ...limits }
+      return withSpec(withNil(task.spec, exports.nil), (spec) => equal(spec, exports.default as Protocol<object>, options))
+    }
+    case "cover": {
+      const exports = await loadExports(task.file, "driver")
+      const options = { ...task.options, ...limits }
+      return withSpec(withNil(task.spec, exports.nil), (spec) => cover(spec, exports.default as Driver<unknown>, options))
+    }
+    case "follow":
+      return withSpec(task.spec, (spec) => follow(spec, task.file, { ...task.options, ...limits }))
+  }
+}
+
+export const perform = async (task: Task, limits: Limits): Promise<Outcome> => {
+  try {
+    if (task.tool !== "twin") return { kind: "finding", finding: await findingOf(task, limits) }
+    const options = { nil: task.spec.nil, ...limits }
+    return { kind: "skeleton", text: await withSpec(task.spec, (spec) => skeleton(spec, options)) }
+  } catch (error) {
+    if (error instanceof ToolMissing) return { kind: "missingTool", message: error.message }
+    if (!(error instanceof ProtocolError)) return { kind: "defect", error }
+    // The library does not know the file that a twin or a driver came from.
+    const hasPlace = /^[^:]*\.\w+:/.test(error.message) || !("file" in task) || task.tool === "follow"
+    const { finding } = error as { readonly finding?: Finding }
+    return { kind: "badInput", message: hasPlace ? error.message : `${task.file}: ${error.message}`, finding }
+  }
+}

@@ -1,0 +1,34 @@
+/**
+ * The thread that runs a task. The build does not bundle it: the tools and the user's files must share one copy of
+ * `lockstep/protocol`, because its table of values and its classes work by identity.
+ */
+import module from "node:module"
+import { parentPort, workerData } from "node:worker_threads"
+import type { Message, Task, TaskLimits } from "./Task.ts"
+
+module.enableCompileCache()
+
+// The user's project may have another installation of the package, or none.
+const extension = import.meta.url.endsWith(".ts") ? ".ts" : ".js"
+const library = new URL(`../../check/tools/protocol/index${extension}`, import.meta.url).href
+module.registerHooks({
+  resolve: (specifier, context, next) =>
+    specifier === "lockstep/protocol" ? { url: library, shortCircuit: true } : next(specifier, context)
+})
+
+const { limits, task } = workerData as { readonly task: Task; readonly limits: TaskLimits }
+const port = parentPort!
+const send = (message: Message): void => port.postMessage(message)
+const interruption = new AbortController()
+port.once("message", () => interruption.abort())
+// A promise that can never settle then ends the thread.
+port.unref()
+
+const { perform } = await import("./perform.ts")
+send(await perform(task, {
+  ...limits,
+  signal: interruption.signal,
+  onProgress: (counts) => send({ kind: "progress", counts })
+}))
+// The user's code may have left a server or a timer running.
+process.exit()
