@@ -28,6 +28,7 @@ const slow = [
   "test/src/shell/{operating,resp/clients}/**",
   // They run TLC.
   "test/check/tools/protocol/check/**",
+  "test/check/tools/protocol/spec/{tla,jvm}.test.ts",
   "test/check/models/{models,Bounds,FromBehaviour,Resident}.test.ts",
   "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",

@@ -111,10 +111,11 @@ export class Session {
   }
 
   private crash({ messages, status }: Exit): Error {
-    const last = oneLine(messages.trim().split("\n").at(-1)!, 300)
-    const cause = last.includes("OutOfMemoryError")
+    // TLC's reports of its progress have markers; Java's complaint follows them.
+    const last = oneLine(messages.split(/@!@!@ENDMSG.*/).at(-1)!, 300)
+    const cause = messages.includes("OutOfMemoryError")
       ? "Java ran out of memory: choose smaller constants, or a larger heap with -Xmx"
-      : `Java ended unexpectedly (${status})${last === "" || last.startsWith("@!@!@") ? "" : `: ${last}`}`
+      : `Java ended unexpectedly (${status})${last === "" ? "" : `: ${last}`}`
     return new ProtocolError(`${this.name}.tla: ${cause}`)
   }
 
