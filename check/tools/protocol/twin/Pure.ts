@@ -4,7 +4,8 @@
  * repeated, and run on a writable copy of the state.
  */
 import { ProtocolError } from "../values/index.ts"
-import { changedInPlace, refuseWrites, reportingSloppy, withCheckedLookups, withoutChance } from "./guards.ts"
+import { changedInPlace, refuseWrites, reportingSloppy, withoutChance } from "./guards.ts"
+import { withCheckedLookups } from "./lookups.ts"
 import { isOutOfMemory, placeOf, Thrown } from "./Machine.ts"
 import { Memo } from "./Memo.ts"
 import type { States } from "./States.ts"
@@ -45,6 +46,8 @@ export class Pure<S extends object> {
   private hits = 0
   /** The function is outside strict mode: every call is audited for writes. */
   private sloppy = false
+  /** The function looks up new records by identity: every call is audited for missed lookups. */
+  private risky = false
   /** The function passes the state to `structuredClone`, which refuses a proxy. */
   private clones = false
 
@@ -99,7 +102,9 @@ export class Pure<S extends object> {
     const result = this.run(state, after, this.watchers)
     if (this.memo?.set(state, after, this.reads, result) === false) throw this.impure()
     if (this.calls > trialCalls && this.hits < this.calls / 2) this.memo = undefined
-    if (this.suspect) withCheckedLookups(() => this.repeat(state, after, result))
+    if (this.suspect || this.risky) {
+      withCheckedLookups(() => this.repeat(state, after, result), () => this.risky = true)
+    }
     if (this.suspect || this.sloppy || this.clones) this.refuseWrites(state, after)
     return result
   }

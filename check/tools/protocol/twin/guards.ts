@@ -1,5 +1,5 @@
 /** Checks that run around the user's functions, and find what freezing alone would let pass. */
-import { changes, numberOf, ProtocolError, same, show } from "../values/index.ts"
+import { changes, numberOf, ProtocolError, same } from "../values/index.ts"
 
 export const changedInPlace = (path: string): ProtocolError =>
   new ProtocolError(`${path} is changed in place: a state is read-only, so return a changed copy`)
@@ -25,42 +25,6 @@ export const withoutChance = <R>(call: () => R): R => {
   } finally {
     Math.random = random
     globalThis.Date = Date
-  }
-}
-
-type Lookup = (this: object, key: unknown) => unknown
-
-const lookups = [[Set, "has"], [Set, "delete"], [Map, "has"], [Map, "get"], [Map, "delete"]] as const
-
-/** Calls a function while an ordinary Set or Map throws if it misses a record of the state that it has by value. */
-export const withCheckedLookups = <R>(call: () => R): R => {
-  const originals = lookups.map(([kind, name]) => {
-    const original = Reflect.get(kind.prototype, name) as Lookup
-    return { kind, name, original, has: kind.prototype.has as Lookup }
-  })
-  for (const { has, kind, name, original } of originals) {
-    const checked: Lookup = function(key) {
-      if (typeof key === "object" && key !== null && !has.call(this, key) && has.call(this, sameIfValue(key))) {
-        throw new ProtocolError(
-          `${name}(${show(key)}) on a copied ${kind.name} compares by identity and misses: write ${name}(same(…))`
-        )
-      }
-      return original.call(this, key)
-    }
-    Reflect.set(kind.prototype, name, checked)
-  }
-  try {
-    return call()
-  } finally {
-    for (const { kind, name, original } of originals) Reflect.set(kind.prototype, name, original)
-  }
-}
-
-const sameIfValue = (key: object): object => {
-  try {
-    return same(key)
-  } catch {
-    return key
   }
 }
 

@@ -1,0 +1,109 @@
+// Goal: the findings of explore on known protocols, its limits, and symmetry.
+import { describe, expect, test } from "vitest"
+import { explore } from "../../../../../check/tools/protocol/explore/index.ts"
+import { callText } from "../../../../../check/tools/protocol/finding/index.ts"
+import { each } from "../../../../../check/tools/protocol/twin/index.ts"
+import { managers, twoPhase } from "./twoPhase.ts"
+
+const counter = (more: object = {}): any => ({
+  init: [{ n: 0, flag: false }],
+  actions: { Up: (s) => ({ n: s.n + 1 }) },
+  always: { Natural: (s) => s.n >= 0 },
+  ...more
+})
+const calls = ({ behaviour }) => behaviour.map(callText)
+
+test("two-phase commit has the counts that TLC gives", async () => {
+  expect(await explore(twoPhase(3))).toMatchObject({ verdict: "holds", counts: { states: 288, generated: 1146 } })
+})
+
+test("a state outside `within` is checked, and not explored", async () => {
+  const within = (s) => s.n < 3
+  expect(await explore(counter({ within }))).toMatchObject({
+    verdict: "holds",
+    counts: { states: 3 },
+    notes: ["the steps from 1 state outside `within` were not explored"]
+  })
+  expect(await explore(counter({ within, always: { Small: within } }))).toMatchObject({ property: "Small" })
+})
+
+test("a protocol without properties is undecided", async () => {
+  const finding = await explore({ ...twoPhase(2), always: {} })
+  expect(finding).toMatchObject({ verdict: "undecided", title: expect.stringContaining("nothing to check") })
+})
+
+test("an action that is never enabled, and a leadsTo that never starts, are noted", async () => {
+  const { notes } = await explore(counter({ actions: { Idle: () => {} }, leadsTo: { L: [() => false, () => false] } }))
+  expect(notes).toEqual(expect.arrayContaining(["never enabled: Idle", expect.stringContaining("L holds vacuously")]))
+})
+
+test("an exception is a violation with the behaviour before it", async () => {
+  const Up = each([1, 2], (s: any, by) => ({ n: s.n === 2 && by === 2 ? s.flag.a.b : s.n + by }))
+  const finding = await explore(counter({ actions: { Up } }))
+  expect([finding.title, calls(finding)]).toEqual(["Up(2) throws", ["Init", "Up(2)"]])
+  expect(finding.detail![0]).toMatch(/explore\.test\.ts:\d+/)
+  const thrown = await explore(counter({ always: { Odd: (s) => s.n < 1 || s.flag.a.b } }))
+  expect([thrown.title, calls(thrown)]).toEqual(["Odd throws", ["Init", "Up"]])
+})
+
+describe("a search that does not end", () => {
+  test.each([["maxStates", 100], ["timeoutMs", 20], ["memoryMb", 1]])("is undecided at %s", async (limit, value) => {
+    const finding = await explore(counter(), { [limit]: value })
+    expect(finding).toMatchObject({ verdict: "undecided", limit })
+    expect(finding.detail!.join("\n")).toMatch(/distinct values.*: n [\d,]+, flag 1\n.*within/)
+  })
+
+  test("reports progress, and ends on a signal", async () => {
+    const abort = new AbortController()
+    const finding = await explore(counter(), { signal: abort.signal, onProgress: ({ states }) => states > 0 && abort.abort() })
+    expect(finding).toMatchObject({ verdict: "undecided", limit: "signal" })
+  })
+})
+
+test("maxStates allows exactly that many states", async () => {
+  const verdicts = [287, 288].map(async (maxStates) => (await explore(twoPhase(3), { maxStates })).verdict)
+  expect(await Promise.all(verdicts)).toEqual(["undecided", "holds"])
+})
+
+test("there may be more than 31 fair processes", async () => {
+  const ids = Array.from({ length: 40 }, (_, k) => k)
+  const ring = counter({
+    actions: { Pass: each(ids, (s: any, k) => s.n === k && { n: (k + 1) % 40 }) },
+    leadsTo: { Returns: [() => true, (s) => s.n === 0] }
+  })
+  expect((await explore({ ...ring, fair: () => true })).verdict).toBe("holds")
+  expect((await explore({ ...ring, fair: (_, k) => k !== 35 })).loop).toBe(35)
+})
+
+describe("symmetry", () => {
+  const symmetric = (more: object = {}) => ({ ...twoPhase(3), symmetry: [managers(3)], ...more })
+
+  test("leaves one state of each class, and is named as an assumption", async () => {
+    const classes = new Set<string>()
+    const Classify = (s) => {
+      const roles = managers(3).map((rm) => [s.rm[rm], s.prepared.has(rm), s.msgs.has({ type: "Prepared", rm })])
+      return classes.add(JSON.stringify([s.tm, roles.map(String).sort()])).size > 0
+    }
+    await explore({ ...twoPhase(3), always: { Classify } })
+    const { counts, notes } = await explore(symmetric())
+    expect([counts.states, notes]).toEqual([classes.size, [expect.stringContaining("interchangeable")]])
+  })
+
+  test("gives a shortest behaviour of the protocol itself", async () => {
+    const finding = await explore(symmetric({ always: { Undecided: (s) => s.tm !== "committed" } }))
+    expect(calls(finding).toSorted()).toEqual(
+      [...managers(3).map((rm) => `Collect("${rm}")`), "Commit", "Init", ...managers(3).map((rm) => `Prepare("${rm}")`)]
+    )
+  })
+
+  test.each<[string, object]>([
+    ["Third is not symmetric", { always: { Third: (s) => s.rm.r3 !== "prepared" || s.rm.r1 !== "working" } }],
+    ["Last is not symmetric", { everyStep: { Last: (a, b) => a.rm.r3 !== "prepared" || b.rm.r1 !== "working" } }],
+    ["Only is not symmetric", { actions: { Only: (s) => ({ rm: { ...s.rm, r1: "aborted" } }) } }],
+    ["leadsTo cannot be checked under symmetry", { leadsTo: { L: [() => true, () => true] } }],
+    ["groups of distinct strings", { symmetry: ["r1", "r2"] }],
+    ["the limit is 5040", { symmetry: [managers(8)] }]
+  ])("is refused with: %s", async (message, more) => {
+    await expect(explore(symmetric(more))).rejects.toThrow(message)
+  })
+})
