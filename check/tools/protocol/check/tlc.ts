@@ -15,7 +15,7 @@ import { checkFiles } from "../spec/causes.ts"
 import { findTlc } from "../spec/findTlc.ts"
 import { tla, ToolMissing } from "../spec/index.ts"
 import type { Spec, SpecOptions } from "../spec/index.ts"
-import { copyReadable } from "../spec/readable.ts"
+import { copyReadable, isFile } from "../spec/readable.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { withArguments } from "./behaviour.ts"
 import { countsOf, findingOf, findingOfRefusal, TlcEvaluationError } from "./finding.ts"
@@ -33,12 +33,17 @@ const progressEverySeconds = 2
 /** Java does not start with much less. */
 const leastHeapMb = 16
 
+async function jarOf({ jar, signal }: TlcOptions): Promise<string> {
+  if (jar === undefined) return findTlc(signal)
+  if (!isFile(jar)) throw new ToolMissing(`${jar}: no such file`)
+  return resolve(jar)
+}
+
 /** Runs TLC in `dir` until it ends or a limit is reached. Java has ended when the promise settles. */
 async function search(dir: string, module: string, model: Model, options: TlcOptions, watch: Watch): Promise<Finding> {
   const { brief = false, java = [], maxStates = Infinity, memoryMb, onProgress, workers = 1 } = options
   let counts: Counts = {}
-  const given = options.jar === undefined ? undefined : Promise.resolve(resolve(options.jar))
-  const jar = await watch.race(given ?? findTlc(options.signal), () => counts)
+  const jar = await watch.race(jarOf(options), () => counts)
   if ("stopped" in jar) return jar.stopped
 
   const stop = Deferred.makeUnsafe<void>()

@@ -20,7 +20,7 @@ const communityClasses = new Set(["CSV", "IOUtils"])
 const newerStandardModules = new Set(["TLCExt", "Json"])
 
 function checkText(file: string): void {
-  if (sourceOf(file).includes("\0")) throw new ProtocolError(`${file}:1: the file is UTF-16 or binary: save it as UTF-8`)
+  if (sourceOf(file).includes("\0")) throw new ProtocolError(`${file}:1: the file is UTF-16: save it as UTF-8`)
 }
 
 /** The reason why a file is not the module of its name. */
@@ -29,7 +29,7 @@ function wrongHeader(file: string): string | undefined {
   const name = tokensOfModule(sourceOf(file))[2]
   if (name === undefined) return `${file}:1: no module begins here: expected a line "---- MODULE ${expected} ----"`
   if (name.text === expected) return undefined
-  return `${file}:${name.line}: the module's name is ${name.text}, but its file is ${basename(file)}: rename one of them`
+  return `${file}:${name.line}: the module's name is ${name.text}, but its file is ${basename(file)}: rename one`
 }
 
 /** Refuses what is wrong with the files themselves, before Java starts. */
@@ -59,7 +59,7 @@ function missingModule(name: string): string {
   if (communityModules.has(name)) {
     return `${name} is a community module: clone tlaplus/CommunityModules, and add --library CommunityModules/modules`
   }
-  if (name.endsWith("Theorems")) return `${name}.tla, a library for proofs, was not found: add its directory with --library`
+  if (name.endsWith("Theorems")) return `${name} is a proof library: add its directory with --library`
   return `${name}.tla was not found: put it beside the module, or add its directory with --library`
 }
 

@@ -113,7 +113,8 @@ describe.skipIf(!hasJava)("with Java", () => {
       /SYMMETRY can hide/
     ]
   ] as const)("a run is undecided: $2", async ([body, config, title]) => {
-    expect(await check(counter(body), config)).toMatchObject({ verdict: "undecided", title: expect.stringMatching(title) })
+    expect(await check(counter(body), config))
+      .toMatchObject({ verdict: "undecided", title: expect.stringMatching(title) })
   })
 
   test.for([
