@@ -50,11 +50,10 @@ function importsOf(module: string, { instances = true } = {}): ReadonlyArray<Tok
   const tokens = tokensOfModule(module)
   const inner = new Set(tokens.filter((_, k) => tokens[k - 1]?.text === "MODULE").map(({ text }) => text))
   const names: Array<Token> = []
-  for (let k = 0; k < tokens.length - 1; k++) {
-    if (instances && tokens[k]!.text === "INSTANCE") names.push(tokens[k + 1]!)
-    if (tokens[k]!.text !== "EXTENDS") continue
-    do names.push(tokens[++k]!)
-    while (tokens[++k]?.text === "," && k < tokens.length - 1)
+  for (const [k, token] of tokens.entries()) {
+    const before = tokens[k - 1]?.text
+    const continuesList = before === "," && names.length > 0 && names.at(-1) === tokens[k - 2]
+    if (before === "EXTENDS" || continuesList || (instances && before === "INSTANCE")) names.push(token)
   }
   return names.filter(({ text }) => /^\w+$/.test(text) && !inner.has(text))
 }

@@ -51,7 +51,7 @@ describe("the copy", () => {
   test("has the module, its imports and their Java classes unchanged, and no other file", () => {
     const files = {
       "M.tla": module("M", `EXTENDS Naturals, A \\* , Other\n(* é *) ${proved}`),
-      "A.tla": module("A", "I == INSTANCE B"),
+      "A.tla": module("A", "EXTENDS TLC\nINSTANCE B"),
       "A.class": "code",
       "M.cfg": "INIT Init \\* ALIAS Shown"
     }
@@ -59,7 +59,7 @@ describe("the copy", () => {
     const { copied, notes, unresolved } = copy({ ...files, "library/B.tla": B, "library/A.tla": "", "Other.tla": "" })
     expect(copied).toEqual({ ...files, "B.tla": B })
     expect(notes).toEqual([])
-    expect(unresolved).toMatchObject([{ name: "Naturals", line: 2 }])
+    expect(unresolved).toMatchObject([{ name: "Naturals", line: 2 }, { name: "TLC" }])
   })
 
   test("loses its proofs only if a proof library is missing, and says so", () => {
