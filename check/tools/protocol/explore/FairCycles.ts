@@ -128,7 +128,8 @@ export class FairCycles {
     const taken = new Set<number>()
     for (const node of members) {
       for (const kind of [0, 1] as const) {
-        for (const process of this.enabledAt(node, kind)) enabled[kind].set(process, (enabled[kind].get(process) ?? 0) + 1)
+        const states = enabled[kind]
+        for (const process of this.enabledAt(node, kind)) states.set(process, (states.get(process) ?? 0) + 1)
       }
       for (let edge = first.items[node]!; edge < first.items[node + 1]!; edge++) {
         if (this.component[to.items[edge]!] !== this.component[node]) continue

@@ -100,7 +100,7 @@ export class Search<S extends object> {
   start(): void {
     for (const state of this.twin.init) this.reach(state)
     this.generated = this.twin.init.length
-    if (this.states === 0) throw new ProtocolError("within is false in every initial state, so nothing would be explored")
+    if (this.states === 0) throw new ProtocolError("within is false in every initial state: nothing is explored")
     this.edges?.first.push(0)
   }
 
@@ -189,8 +189,11 @@ export class Search<S extends object> {
       const parent = this.parents.items[at]!
       const state = this.stateOf(at)
       let label = -1
+      const find = (step: number, to: number): void => {
+        if (label < 0 && to === state) label = step
+      }
       try {
-        if (parent >= 0) this.twin.next(this.stateOf(parent), (step, to) => label = label < 0 && to === state ? step : label)
+        if (parent >= 0) this.twin.next(this.stateOf(parent), find)
       } catch (error) {
         // A later action of the last parent may throw. The search ended before it came to that action.
         if (label < 0) throw error
@@ -210,7 +213,8 @@ export class Search<S extends object> {
       for (let node = 0; node < this.nodes; node += stride) values.add(states.part(this.stateOf(node), place))
       return { name, size: values.size }
     })
-    const largest = sizes.sort((a, b) => b.size - a.size).slice(0, 3).map(({ name, size }) => `${name} ${grouped(size)}`)
+    sizes.sort((a, b) => b.size - a.size)
+    const largest = sizes.slice(0, 3).map(({ name, size }) => `${name} ${grouped(size)}`)
     return [
       `no violation so far; distinct values${stride > 1 ? " in a sample" : ""}: ${largest.join(", ")}`,
       "if a variable grows without end, bound it with `within`"

@@ -14,7 +14,8 @@ const mostRenamings = 5040
 const [firstAudits, nodesPerAudit] = [5000, 16]
 
 const permutations = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
-  names.length === 0 ? [[]] : names.flatMap((name, k) => permutations(names.toSpliced(k, 1)).map((rest) => [name, ...rest]))
+  names.length === 0 ? [[]]
+    : names.flatMap((name, k) => permutations(names.toSpliced(k, 1)).map((rest) => [name, ...rest]))
 
 /** The identity comes first. */
 const renamingsOf = (groups: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<Renaming> => {
@@ -25,7 +26,8 @@ const renamingsOf = (groups: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArra
   const count = groups.reduce((all, group) => group.reduce((product, _, k) => product * (k + 1), all), 1)
   if (count > mostRenamings) throw new ProtocolError(`symmetry has ${count} renamings; the limit is ${mostRenamings}`)
   return groups
-    .reduce<Array<Array<string>>>((all, group) => all.flatMap((head) => permutations(group).map((p) => [...head, ...p])), [[]])
+    .map(permutations)
+    .reduce((all, orders) => all.flatMap((head) => orders.map((order) => [...head, ...order])))
     .map((images) => new Map(names.map((name, k) => [name, images[k]!])))
 }
 
@@ -61,7 +63,7 @@ export class Symmetry<S extends object> {
     this.renamings = renamingsOf(groups)
     this.ofStates = ofStates
     this.ofSteps = ofSteps
-    this.note = `assumes that the names in ${groups.map(show).join(" and in ")} are interchangeable, which was only sampled`
+    this.note = `assumes that the names in ${groups.map(show).join(" and in ")} are interchangeable`
   }
 
   stateOf(node: number): number {
@@ -94,7 +96,7 @@ export class Symmetry<S extends object> {
     this.audits++
     const other = this.renamedState(state, renaming)
     const asymmetric = (name: string): ProtocolError => {
-      const moved = [...this.renamings[renaming]!].filter(([a, b]) => a !== b).map(([a, b]) => `${show(a)} to ${show(b)}`)
+      const moved = [...this.renamings[renaming]!].flatMap(([a, b]) => a === b ? [] : [`${show(a)} to ${show(b)}`])
       const where = show(this.twin.state(state))
       return new ProtocolError(`${name} is not symmetric: renaming ${moved.join(", ")} changes its result in ${where}`)
     }

@@ -103,7 +103,8 @@ class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
       execution.push(stepOf(label, this.machine.state(state)))
     }
     const counts = { steps: taken.length }
-    const text = () => textOf({ verdict: "violated", title: "in this execution", counts, behaviour: execution, firstIndex: 0 })
+    const text = (): string =>
+      textOf({ verdict: "violated", title: "in this execution", counts, behaviour: execution, firstIndex: 0 })
     Object.defineProperty(execution, fc.toStringMethod, { value: text })
     return new fc.Value(Object.freeze(execution), { start, moves: taken })
   }
@@ -114,6 +115,8 @@ export const executions = <S extends object>(
   protocol: Protocol<S>,
   { length = 100 }: ExecutionOptions = {}
 ): fc.Arbitrary<Execution<S>> => {
-  if (!Number.isInteger(length) || length < 1) throw new ProtocolError(`length is ${length}: expected a positive integer`)
+  if (!Number.isInteger(length) || length < 1) {
+    throw new ProtocolError(`length is ${length}: expected a positive integer`)
+  }
   return new Executions(protocol, length)
 }

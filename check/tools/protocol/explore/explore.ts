@@ -41,7 +41,10 @@ const verdictOf = async <S extends object>(search: Search<S>, options: ExploreOp
 }
 
 /** A violated invariant or step property comes with a shortest behaviour. Bad input rejects with a ProtocolError. */
-export const explore = async <S extends object>(protocol: Protocol<S>, options: ExploreOptions = {}): Promise<Finding> => {
+export const explore = async <S extends object>(
+  protocol: Protocol<S>,
+  options: ExploreOptions = {}
+): Promise<Finding> => {
   const search = new Search(protocol, options.deadlock ?? false)
   const finding = await verdictOf(search, options).catch((error: unknown): Finding => {
     if (error instanceof Violation) return error.finding
@@ -52,7 +55,8 @@ export const explore = async <S extends object>(protocol: Protocol<S>, options: 
   if (search.isComplete && finding.behaviour === undefined) {
     const idle = search.twin.neverEnabled()
     if (idle.length > 0) notes.push(`never enabled: ${idle.join(", ")}`)
-    if (search.beyond > 0) notes.push(`the steps from ${amount(search.beyond, "state")} outside \`within\` were not explored`)
+    const { beyond } = search
+    if (beyond > 0) notes.push(`the steps from ${amount(beyond, "state")} outside \`within\` were not explored`)
   }
   return { ...finding, firstIndex: 0, ...(notes.length === 0 ? {} : { notes }) }
 }

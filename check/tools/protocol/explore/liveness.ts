@@ -23,7 +23,8 @@ const processesOf = <S extends object>({ notes, protocol }: Search<S>, { labels 
         process = protocol[key]?.(...valueOf(label) as [string]) ?? false
         numberOf(process, -1, "the result")
       } catch (error) {
-        throw new ProtocolError(`${key} fails for ${labelText(label)}: ${error instanceof Error ? error.message : error}`)
+        const reason = error instanceof Error ? error.message : String(error)
+        throw new ProtocolError(`${key} fails for ${labelText(label)}: ${reason}`)
       }
       const name = process === true ? labelText(label) : `process ${show(process)}`
       if (process !== false && !byName.has(name)) byName.set(name, count++)
@@ -31,8 +32,9 @@ const processesOf = <S extends object>({ notes, protocol }: Search<S>, { labels 
     }
     const names = [...byName.keys()]
     const more = names.length > namedProcesses ? ` and ${names.length - namedProcesses} more` : ""
-    if (names.length > 0) assumed.push(`assumes ${adjective} fairness of ${names.slice(0, namedProcesses).join(", ")}${more}`)
-    return names.length === 0 ? () => -1 : (label) => byLabel.get(label)!
+    if (names.length === 0) return () => -1
+    assumed.push(`assumes ${adjective} fairness of ${names.slice(0, namedProcesses).join(", ")}${more}`)
+    return (label) => byLabel.get(label)!
   }
   const processOf = [numbered("fair", "weak"), numbered("stronglyFair", "strong")] as const
   notes.push(...(count > 0 ? assumed : ["no step is fair, so a behaviour may stop in any state (see `fair`)"]))
@@ -87,7 +89,10 @@ const lasso = <S extends object>(
 }
 
 /** The violation of a property in `leadsTo`, or the limit that ended the check; undefined if all hold. */
-export const checkLiveness = async <S extends object>(search: Search<S>, watch: Watch): Promise<Finding | undefined> => {
+export const checkLiveness = async <S extends object>(
+  search: Search<S>,
+  watch: Watch
+): Promise<Finding | undefined> => {
   const { counts, edges, nodes, notes, twin } = search
   if (edges === undefined) return undefined
   const processOf = processesOf(search, edges)

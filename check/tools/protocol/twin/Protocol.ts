@@ -71,6 +71,8 @@ export function each(...given: ReadonlyArray<unknown>): Each<unknown> {
 
 /** The values of a domain. A string is refused, since it would count as its characters. */
 export const listOf = (domain: unknown): ReadonlyArray<unknown> => {
-  if (typeof domain === "object" && domain !== null && Symbol.iterator in domain) return [...domain as Iterable<unknown>]
-  throw new ProtocolError(`a domain of each() must be an array, a Set or another iterable, not of type ${typeof domain}`)
+  if (typeof domain === "object" && domain !== null && Symbol.iterator in domain) {
+    return [...domain as Iterable<unknown>]
+  }
+  throw new ProtocolError(`a domain of each() must be an array or another iterable, not of type ${typeof domain}`)
 }

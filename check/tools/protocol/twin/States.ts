@@ -8,7 +8,7 @@ export class States<S extends object> {
   /** The position of each variable in a row. */
   readonly places: ReadonlyMap<string | symbol, number>
   readonly width: number
-  readonly rows = new Rows()
+  readonly rows: Rows
   /** An object with all variables: its copies share one hidden class. */
   private readonly blank: Readonly<Record<string, unknown>>
 
@@ -16,6 +16,7 @@ export class States<S extends object> {
     this.variables = Object.keys(first)
     this.places = new Map(this.variables.map((name, k) => [name, k]))
     this.width = this.variables.length
+    this.rows = new Rows(this.width)
     this.blank = Object.fromEntries(this.variables.map((name) => [name, null]))
   }
 
@@ -24,7 +25,8 @@ export class States<S extends object> {
     if (!isRecord(state)) throw new ProtocolError(`${name} must be a plain object of variables`)
     const own = Object.keys(state)
     if (own.length !== this.width || !own.every((variable) => this.places.has(variable))) {
-      throw new ProtocolError(`${name} has the variables ${own.join(", ")}, but init[0] has ${this.variables.join(", ")}`)
+      const expected = this.variables.join(", ")
+      throw new ProtocolError(`${name} has the variables ${own.join(", ")}, but init[0] has ${expected}`)
     }
     const row = Int32Array.from(this.variables, (variable) => numberOf(state[variable], -1, `${name}.${variable}`))
     return this.rows.add(row, 0, this.width)

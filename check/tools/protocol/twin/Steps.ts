@@ -15,7 +15,10 @@ interface Choice {
 }
 
 const combinations = (domains: ReadonlyArray<ReadonlyArray<unknown>>): ReadonlyArray<ReadonlyArray<unknown>> =>
-  domains.reduce<Array<Array<unknown>>>((all, domain) => all.flatMap((args) => domain.map((arg) => [...args, arg])), [[]])
+  domains.reduce<Array<Array<unknown>>>(
+    (all, domain) => all.flatMap((args) => domain.map((arg) => [...args, arg])),
+    [[]]
+  )
 
 export class Steps<S extends object> {
   /** A row has, for each step: its label, the number of changed variables, and the place and value of each. */
@@ -63,7 +66,8 @@ export class Steps<S extends object> {
   }
 
   private choices(domains: ReadonlyArray<ReadonlyArray<unknown>>): ReadonlyArray<Choice> {
-    const frozen = domains.map((domain) => domain.map((arg) => valueOf(numberOf(arg, -1, `an argument of ${this.name}`))))
+    const subject = `an argument of ${this.name}`
+    const frozen = domains.map((domain) => domain.map((arg) => valueOf(numberOf(arg, -1, subject))))
     return combinations(frozen).map((args) => ({ args, label: numberOf([this.name, ...args]) }))
   }
 
@@ -102,8 +106,10 @@ export class Steps<S extends object> {
 
 /** Describes what a function of the user returned. The rejection of a promise is dropped: the promise is the error. */
 export const describeResult = (result: unknown): string => {
-  if (result instanceof Promise) result.catch(() => {})
-  if (result instanceof Promise) return "a promise (it must not be async)"
+  if (result instanceof Promise) {
+    result.catch(() => {})
+    return "a promise (the function must not be async)"
+  }
   if (typeof result === "function") return "a function"
   return typeof result === "object" && result !== null ? `an instance of ${result.constructor?.name}` : show(result)
 }

@@ -41,7 +41,10 @@ const thawed = (value: unknown): unknown => {
 }
 
 /** Calls a function on writable copies of states, and throws if a copy changes. The call's result is ignored. */
-export const refuseWrites = <S extends object>(call: (...states: Array<S>) => unknown, states: ReadonlyArray<S>): void => {
+export const refuseWrites = <S extends object>(
+  call: (...states: Array<S>) => unknown,
+  states: ReadonlyArray<S>
+): void => {
   const copies = states.map(thawed) as Array<S>
   try {
     withoutChance(() => call(...copies))

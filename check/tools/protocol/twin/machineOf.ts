@@ -42,10 +42,11 @@ export class Twin<S extends object> implements Machine<S> {
       for (let k = lists.start(list), end = lists.start(list + 1); k < end;) {
         const label = steps[k++]!
         const { items } = rows
-        for (let place = 0; place < width; place++) row[place] = items[from * width + place]!
         let changed = false
         for (let count = steps[k++]!; count > 0; count--, k += 2) {
-          changed ||= row[steps[k]!] !== steps[k + 1]
+          if (items[from * width + steps[k]!] === steps[k + 1]) continue
+          if (!changed) for (let place = 0; place < width; place++) row[place] = items[from * width + place]!
+          changed = true
           row[steps[k]!] = steps[k + 1]!
         }
         take(label, changed ? rows.add(row, 0, width) : from)

@@ -15,10 +15,16 @@ export class Rows {
   private starts = new Int32Array(1 << 6)
   /** Two words per slot: the hash, and the row's number + 1 (0: empty). */
   private slots = new Int32Array(1 << 7)
+  private readonly width: number
+
+  /** If all rows have one length, `width` saves the table of their positions, and a cache miss in each lookup. */
+  constructor(width = -1) {
+    this.width = width
+  }
 
   /** The position of a row in `items`. */
   start(row: number): number {
-    return this.starts[row]!
+    return this.width < 0 ? this.starts[row]! : row * this.width
   }
 
   /** The number of the row `from[start]` … `from[end - 1]`, which is added if it is new. */
@@ -28,14 +34,14 @@ export class Rows {
       hash = Math.imul(hash ^ from[k]!, 0x9e3779b1)
       hash ^= hash >>> 15
     }
-    const { items, slots, starts } = this
+    const { items, slots } = this
     const mask = slots.length - 2
     let slot = (hash << 1) & mask
     for (; slots[slot + 1] !== 0; slot = (slot + 2) & mask) {
       if (slots[slot] !== hash) continue
       const row = slots[slot + 1]! - 1
-      let at = starts[row]!
-      if (starts[row + 1]! - at !== end - start) continue
+      let at = this.start(row)
+      if (this.start(row + 1) - at !== end - start) continue
       let k = start
       while (k < end && items[at++] === from[k]) k++
       if (k === end) return row
@@ -44,11 +50,14 @@ export class Rows {
   }
 
   private append(from: Int32Array, start: number, end: number, slot: number, hash: number): number {
-    const at = this.starts[this.count]!
+    const at = this.start(this.count)
     while (at + end - start > this.items.length) this.items = doubled(this.items)
-    if (this.count + 2 > this.starts.length) this.starts = doubled(this.starts)
     for (let k = start; k < end; k++) this.items[at + k - start] = from[k]!
-    this.starts[++this.count] = at + end - start
+    this.count++
+    if (this.width < 0) {
+      if (this.count === this.starts.length) this.starts = doubled(this.starts)
+      this.starts[this.count] = at + end - start
+    }
     this.slots[slot] = hash
     this.slots[slot + 1] = this.count
     if (4 * this.count > this.slots.length) this.rehash()

@@ -18,7 +18,7 @@ const below = (
   const kind = base.constructor.name
   for (const name of writes) {
     const value: Method = () => {
-      throw new ProtocolError(`a ${kind} of the state is changed in place by ${name}(): change a copy, new ${kind}(…)`)
+      throw new ProtocolError(`a ${kind} of the state is changed in place by ${name}(): change a copy of it`)
     }
     methods[name] = { value }
   }

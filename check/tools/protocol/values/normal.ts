@@ -1,4 +1,4 @@
-/** The one form that a value has in TLA+, where sequences and records are functions: `[]` equals `{}` and `new Map()`. */
+/** A value's one form in TLA+, where sequences and records are functions: `[]` equals `{}` and `new Map()`. */
 import { numberOf, valueOf } from "./numbers.ts"
 
 export type Pair = readonly [key: unknown, value: unknown]
