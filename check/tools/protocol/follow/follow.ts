@@ -31,7 +31,8 @@ class Follower {
   readonly #spec: Spec
   readonly #options: FollowOptions
   readonly #maxUnlogged: number
-  readonly #counts = { "lines": 0, "candidate states at most": 0 }
+  /** The candidate states are those of the line with the most. */
+  readonly #counts = { "lines": 0, "candidate states": 0 }
   readonly #budget: Budget
   readonly #steps: Steps
   readonly #notes: Array<string> = []
@@ -62,6 +63,7 @@ class Follower {
     if (skipped.length > 0) this.#notes.push(`not checked: ${skipped.join(", ")}`)
     for (const action of unlogged) requireAction(module, action, 0, "unlogged")
     this.#ways = new Candidates(await this.#steps.initial()).ways
+    this.#counts["candidate states"] = this.#ways.length
     if (this.#ways.length === 0) return this.#finding("undecided", `${name} has no initial state`)
 
     let saysSomething = false
@@ -143,10 +145,10 @@ class Follower {
   }
 
   async #pause({ ways }: Candidates, place: string): Promise<void> {
-    this.#counts["candidate states at most"] = Math.max(this.#counts["candidate states at most"], ways.length)
+    this.#counts["candidate states"] = Math.max(this.#counts["candidate states"], ways.length)
     await this.#budget.pause(ways.length).catch((error: unknown) => {
       if (!(error instanceof Stopped) || error.finding.limit !== "maxStates") throw error
-      const detail = ["Too many states fit the log. Log more arguments or variables, or raise maxStates."]
+      const detail = ["Log more arguments or variables, lower maxUnlogged, or raise maxStates."]
       throw new Stopped({ ...error.finding, title: `${place}: ${error.finding.title}`, detail })
     })
   }

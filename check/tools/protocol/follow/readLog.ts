@@ -3,7 +3,8 @@ import { fileURLToPath } from "node:url"
 import { blocksOf, nameOf } from "../../linearizability/files/blocks.ts"
 import { asUtf8 } from "../../linearizability/files/utf8.ts"
 import { HistoryError } from "../../linearizability/history/History.ts"
-import { ProtocolError, show } from "../values/index.ts"
+import { printable } from "../finding/index.ts"
+import { ProtocolError } from "../values/index.ts"
 import { fromItf } from "./fromItf.ts"
 import type { Log } from "./Line.ts"
 
@@ -53,9 +54,10 @@ const parsed = (raw: string, place: string, nil: string | undefined, isUntermina
   let json: unknown
   try {
     json = JSON.parse(text)
-  } catch {
+  } catch (error) {
     if (isUnterminated && isOpenObject(text)) return [{ place, isTorn: true }]
-    throw bad(`expected one JSON object on each line, and found ${show(text.slice(0, 60))}`)
+    const reason = text === "[" ? "this is an array: `jq -c '.[]'` converts it" : printable((error as Error).message)
+    throw bad(`expected one JSON object on each line: ${reason}`)
   }
   if (text.includes("\uFFFD")) throw bad("the line is not valid UTF-8: save the log as UTF-8")
   try {

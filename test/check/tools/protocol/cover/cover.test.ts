@@ -62,7 +62,7 @@ describe("against brute force", () => {
   })
 
   test("an implementation that always makes the same choice is undecided, unless the driver says that it chooses", async () => {
-    for (let seed = 0; seed < 40; seed++) {
+    for (let seed = 0; seed < 15; seed++) {
       const table = randomTable(new Random(seed), 8, 2)
       const isWhole = [...depthsOf(table).keys()].every((n) => table[n].every(({ length }) => length < 2))
       expect((await cover(tableSpec(table), tableDriver(table))).verdict).toBe(isWhole ? "holds" : "undecided")

@@ -149,6 +149,7 @@ describe("a file", () => {
     ['[{"action":"Tick"}]', "expected one object"],
     ['{"action":"Ti\n{}', "expected one JSON object"],
     ['{"action":"Tick"}{"action":"Tick"}', "expected one JSON object"],
+    ['{"state":{"clock":NaN}}', "expected one JSON object on each line: Unexpected token 'N'"],
     [Buffer.from('{"args":["é"]}', "latin1"), "the line is not valid UTF-8"]
   ])("is bad input with its line: %s", async (line, reason) => {
     await expect(followed(Buffer.concat([Buffer.from(text), Buffer.from(line)]))).rejects.toThrow(`log.ndjson:4: ${reason}`)
