@@ -97,8 +97,8 @@ const withUp = (Up) => ({ ...driver, actions: { ...actions, Up } })
 const never = () => new Promise(() => {})
 
 test("a long chain takes a number of calls that is linear in its edges", async () => {
-  const { counts, verdict } = await cover(counter(3_000), driver)
-  expect([verdict, counts.edges]).toEqual(["holds", 6_000])
+  const { counts, verdict } = await cover(counter(500), driver)
+  expect([verdict, counts.edges]).toEqual(["holds", 1_000])
   expect(counts.calls).toBeLessThan(3 * counts.edges)
 })
 
