@@ -47,11 +47,11 @@ export const shorten = async <Instance>(
       dependsOnHistory = false
       break
     }
-    let cuts = withoutCycles(failure)
+    let cuts = cutsOf(failure)
     for (let replays = 0; replays < maxReplays; replays++) {
       const { value: path } = cuts.next()
       if (path === undefined) break
-      if (await improves(path)) cuts = withoutCycles(failure)
+      if (await improves(path)) cuts = cutsOf(failure)
     }
   } catch (error) {
     // A limit ends the replays, and the violation stands.
@@ -67,13 +67,15 @@ function* callsOf(coverage: Coverage, action: string): Generator<readonly [state
   }
 }
 
-/** The failing run without one of its cycles, the longest first. A refused call is a cycle. */
-function* withoutCycles({ label, visits }: Failure): Generator<Path, undefined> {
+/** The failing run without one of its cycles, the longest first, and then without one call. A refusal is a cycle. */
+function* cutsOf({ label, visits }: Failure): Generator<Path, undefined> {
   const labels = [...visits.slice(1).map((visit) => visit.label), label]
   const cycles = [...Map.groupBy(visits.keys(), (k) => visits[k]!.states.join()).values()].flatMap((returns) =>
     returns.slice(1).flatMap((end, k) => (k === 0 ? [k] : [0, k]).map((at) => ({ start: returns[at]!, end })))
   )
-  for (const { end, start } of cycles.sort((a, b) => b.end - b.start - (a.end - a.start))) {
+  cycles.sort((a, b) => b.end - b.start - (a.end - a.start))
+  const calls = labels.slice(0, -1).map((_, start) => ({ start, end: start + 1 }))
+  for (const { end, start } of [...cycles, ...calls]) {
     yield { init: visits[0]!.states[0]!, labels: labels.toSpliced(start, end - start) }
   }
 }
