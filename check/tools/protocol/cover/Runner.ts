@@ -175,7 +175,11 @@ export class Runner<Instance> {
     }
     if (!isThenable(pending)) return { value: pending }
     const { promise, reject, resolve } = Promise.withResolvers<Result<T>>()
-    pending.then((value) => resolve({ value }), (error: unknown) => resolve({ error }))
+    let result: Result<T> | undefined
+    pending.then((value) => resolve(result = { value }), (error: unknown) => resolve(result = { error }))
+    // Many promises are already settled, and a timer costs more than such a call.
+    await Promise.resolve()
+    if (result !== undefined) return result
     const hang = () => reject(this.#undecided(`${what} has not returned after ${callTimeoutMs / 1000} s`, []))
     const timer = callTimeoutMs < 2 ** 31 ? setTimeout(hang, callTimeoutMs) : undefined
     try {
