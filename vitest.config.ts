@@ -29,6 +29,7 @@ const slow = [
   // They run TLC.
   "test/check/tools/protocol/check/**",
   "test/check/tools/protocol/spec/{tla,jvm}.test.ts",
+  "test/check/tools/protocol/{equal/tlc,skeleton/skeleton}.test.ts",
   "test/check/models/{models,Bounds,FromBehaviour,Resident}.test.ts",
   "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",

@@ -1,6 +1,7 @@
 /** Walks a module and its twin together, breadth first: from each pair of states, both must have the same steps. */
-import { labelText, stepOf, Watch } from "../finding/index.ts"
+import { callText, labelText, stepOf, Watch } from "../finding/index.ts"
 import type { Counts, Step } from "../finding/index.ts"
+import { EvaluationError } from "../spec/index.ts"
 import type { Description, Edge, Spec } from "../spec/index.ts"
 import { machineOf, Thrown } from "../twin/index.ts"
 import type { Machine, Protocol } from "../twin/index.ts"
@@ -84,7 +85,7 @@ class Search<S extends object> {
         inFlight.push(reply)
         asked += batch.length
       }
-      const reply = await this.#watch.race(inFlight.shift()!, this.#counts)
+      const reply = await this.#watch.race(inFlight.shift()!, this.#counts).catch(this.#rethrowWithPath)
       if ("stopped" in reply) return reply.stopped
       for (const ofSpec of reply.value) {
         const stopped = this.#watch.isDue(count.first + count.further) && await this.#watch.check(this.#counts())
@@ -101,6 +102,14 @@ class Search<S extends object> {
     generated: this.#generated,
     depth: this.#depth
   })
+
+  /** TLC's error names a place in the module. The steps that lead to it are known only here. */
+  readonly #rethrowWithPath = (error: unknown): never => {
+    if (!(error instanceof EvaluationError)) throw error
+    const at = this.#matcher.pairs.queue.find((pair) => pair.spec === error.state)
+    const path = behaviourTo(at, (state) => state).map(callText).join(", ")
+    throw at === undefined ? error : new EvaluationError(`${error.message} (after ${path})`, error.state)
+  }
 
   #expand(from: Pair, ofSpec: ReadonlyArray<Edge>): Comparison | Promise<Comparison> | undefined {
     if (from.role === "first") this.#depth = from.depth
@@ -126,7 +135,8 @@ class Search<S extends object> {
   #merge(pair: Pair): Explanation | undefined {
     if (pair.role === "member") return undefined
     if (pair.role === "further") {
-      return explainMerge("code", this.#code.state(this.#matcher.pairs.firstOf(pair)!.code), this.#code.state(pair.code))
+      const first = this.#matcher.pairs.firstOf(pair)!
+      return explainMerge("code", this.#code.state(first.code), this.#code.state(pair.code))
     }
     const partner = this.#partners[pair.code] ??= pair.spec
     if (partner === pair.spec) return undefined

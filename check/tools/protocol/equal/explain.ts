@@ -47,7 +47,7 @@ const onlyInCode = async <S extends object>(
   const here = projection.ofSpec(from.spec)
   const namesakes = ofSpec.filter((edge) => edge.label === label)
   if (namesakes.length > 0) {
-    const heading = namesakes.length === 1 ? `then ${call}:` : `then ${call}, against the specification's closest outcome:`
+    const heading = `then ${call}${namesakes.length === 1 ? "" : ", against the specification's closest outcome"}:`
     return { title: `${call} leads to a different state in the code`, detail: [heading, ...against(namesakes)] }
   }
   const { action, args } = stepOf(label, {})

@@ -31,7 +31,7 @@ const propertyNotes = <S extends object>(
     ? Object.keys({ ...twin.always, ...twin.sometimes, ...twin.everyStep, ...twin.leadsTo })
     : []
   return [
-    ...properties ? listed(refines ? "true in the states and steps that the code reaches" : "also checked", safety) : [],
+    ...properties ? listed(refines ? "checked on the steps that the code takes" : "also checked", safety) : [],
     ...listed("not checked (tlc checks them)", new Set([...properties ? [] : safety, ...unchecked])),
     ...listed("the twin's own properties are not checked (explore checks them)", own),
     ...when(
@@ -67,7 +67,7 @@ const graphNotes = <S extends object>(
         )
       ]
       : [
-        ...when(further > 0, `toSpec merges states: the code has ${amount(further, "state")} more, with the same steps`),
+        ...when(further > 0, `toSpec merges states with the same steps: the code has ${amount(further, "state")} more`),
         ...listed("steps that change no compared variable, in the specification only", actionsOf(tally.silentInSpec)),
         ...listed("steps that change nothing, in the code only", actionsOf(tally.silentInCode))
       ]

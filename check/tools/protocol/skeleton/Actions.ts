@@ -1,10 +1,11 @@
 /** The actions of a twin: each with the domains of its arguments, its TLA+ text, and a body that is left to write. */
 import type { ActionDefinition } from "../spec/index.ts"
 import { pairsOf } from "../values/index.ts"
-import { inferType, keyText } from "./inferType.ts"
-import type { Names, Type } from "./inferType.ts"
+import { keyText } from "./inferType.ts"
+import type { Type } from "./inferType.ts"
 import { commentLines, identifier, listLines } from "./layout.ts"
 import type { Call } from "./sample.ts"
+import type { Types } from "./Types.ts"
 
 export const definitionLines = ({ place, text }: ActionDefinition): ReadonlyArray<string> =>
   commentLines(`${place}\n${text}`)
@@ -18,13 +19,13 @@ export class Actions {
   readonly declarations: Array<string> = []
   usesEach = false
   readonly #constants = new Map<string, string>()
-  readonly #types: ReadonlyMap<string, Type>
-  readonly #names: Names
+  readonly #variables: ReadonlyMap<string, Type>
+  readonly #types: Types
   readonly #taken: Set<string>
 
-  constructor(types: ReadonlyMap<string, Type>, names: Names, taken: Set<string>) {
+  constructor(variables: ReadonlyMap<string, Type>, types: Types, taken: Set<string>) {
+    this.#variables = variables
     this.#types = types
-    this.#names = names
     this.#taken = taken
   }
 
@@ -49,12 +50,14 @@ export class Actions {
   /** A variable that holds the argument in every call, as messages in flight do. Only for records and tuples. */
   #fromState(calls: ReadonlyArray<Call>, k: number): string | undefined {
     if (calls.some(({ args }) => typeof args[k] !== "object" || args[k] === null)) return undefined
-    for (const [variable, { text }] of this.#types) {
+    for (const [variable, { text }] of this.#variables) {
       const holdsAll = (has: (value: object, arg: unknown) => boolean) =>
         calls.every(({ args, from }) => has(from[variable] as object, args[k]))
-      const read = `(s: State) => s${keyText(variable) === variable ? `.${variable}` : `[${keyText(variable)}]`}`
+      const read = `(s: State) => s${keyText(variable) === variable ? `.${variable}` : `["${variable}"]`}`
       if (/^Readonly(Set|Array)<.*>$/.test(text)) {
-        if (holdsAll((value, arg) => value instanceof Set ? value.has(arg) : Object.values(value).includes(arg))) return read
+        if (holdsAll((value, arg) => value instanceof Set ? value.has(arg) : Object.values(value).includes(arg))) {
+          return read
+        }
       } else if (/^ReadonlyMap<.*>$/.test(text)) {
         if (holdsAll((value, arg) => pairsOf(value).some(([key]) => key === arg))) return `${read}.keys()`
       }
@@ -64,7 +67,7 @@ export class Actions {
 
   #constant(parameter: string, calls: ReadonlyArray<Call>, k: number): string {
     const values = [...new Set(calls.map(({ args }) => args[k]))]
-    const type = inferType(values, this.#names)
+    const type = this.#types.of(parameter, values)
     const literals = values.map(type.literal).sort(new Intl.Collator("en", { numeric: true }).compare)
     const key = literals.join()
     let name = this.#constants.get(key)

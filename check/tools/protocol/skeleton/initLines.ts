@@ -10,7 +10,7 @@ const mostListed = 500
 
 const cut = <T>(items: ReadonlyArray<T>, what: string): readonly [ReadonlyArray<T>, ReadonlyArray<string>] => [
   items.slice(0, mostListed),
-  items.length > mostListed ? [`// TODO: these are ${mostListed} of ${grouped(items.length)} ${what}. Compute all.`] : []
+  items.length > mostListed ? [`// TODO: ${mostListed} of ${grouped(items.length)} ${what} follow. Compute all.`] : []
 ]
 
 /** Initial states that are all combinations of the variables' values are written as a product. */

@@ -31,7 +31,7 @@ const perAction = 4
 const variablesOf = (state: number): Variables => valueOf(state) as Variables
 
 /** A limit ends the sampling early. The result is undefined if that happens before the initial states are known. */
-export const sample = async (spec: Spec, watch: Watch): Promise<Sample | undefined> => {
+export const sample = async (spec: Spec, names: ReadonlyArray<string>, watch: Watch): Promise<Sample | undefined> => {
   const seen = new Set<number>()
   const waiting = new Map<string, Array<number>>()
   const calls = new Map<string, Array<Call>>()
@@ -41,7 +41,7 @@ export const sample = async (spec: Spec, watch: Watch): Promise<Sample | undefin
     seen.add(to)
   }
 
-  const initial = await watch.race(spec.init(), counts)
+  const initial = await watch.race(spec.names(names).then(() => spec.init()), counts)
   if ("stopped" in initial) return undefined
   for (const edge of initial.value) meet("", edge)
   const init = [...seen].map(variablesOf)

@@ -1,0 +1,59 @@
+// Goal: `equal` and `skeleton` work with TLC's evaluator. Method: one module, its twin, and wrong twins.
+import { spawnSync } from "node:child_process"
+import { join } from "node:path"
+import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { equal } from "../../../../../check/tools/protocol/equal/index.ts"
+import { textOf } from "../../../../../check/tools/protocol/finding/index.ts"
+import { skeleton } from "../../../../../check/tools/protocol/skeleton/index.ts"
+import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
+import { each } from "../../../../../check/tools/protocol/twin/index.ts"
+
+const java = spawnSync("java", ["-version"]).status === 0
+const file = join(import.meta.dirname, "Queue.tla")
+
+const take = (s, w, job) => ({ held: { ...s.held, [w]: job }, jobs: s.jobs.difference(new Set([job])) })
+const twin = (changed = {}) => ({
+  init: [true, false].map((urgent) => ({ jobs: new Set(), held: { a: null, b: null }, done: [], urgent })),
+  actions: {
+    Submit: each([1, 2], (s, size) => ({ jobs: new Set([...s.jobs, { size, urgent: s.urgent }]) })),
+    Take: each(["a", "b"], (s) => s.jobs, (s, w, job) => s.held[w] === null && take(s, w, job)),
+    Finish: each(["a", "b"], (s, w) =>
+      s.held[w] !== null && { done: [...s.done, s.held[w].size], held: { ...s.held, [w]: null } }),
+    ...changed
+  }
+})
+
+describe.skipIf(!java)(`with TLC${java ? "" : " (not run: no Java)"}`, () => {
+  let spec
+  beforeAll(() => void (spec = tla(file)))
+  afterAll(() => spec.close())
+
+  test("the twin is equal, with TLC's counts under SYMMETRY, and the properties hold", async () => {
+    const found = await equal(spec, twin())
+    expect(found).toMatchObject({ verdict: "holds", counts: { states: 144, generated: 578, depth: 10 } })
+    expect(found.notes).toContain("also checked: Few, OnlyGrows")
+  })
+
+  test("a missing guard is shown with the module's false line", async () => {
+    const found = await equal(spec, twin({ Take: each(["a", "b"], (s) => s.jobs, take) }))
+    expect(found.behaviour.map(({ action }) => action).sort()).toEqual(["Init", "Submit", "Submit", "Take"])
+    expect(textOf(found)).toContain("Queue.tla:9: held[w] = Nil")
+  })
+
+  test("a false step property is a violation, each time that it is checked", async () => {
+    await using wrong = tla(file, { config: join(import.meta.dirname, "NeverDone.cfg") })
+    for (const options of [{}, { refines: true }]) {
+      const found = await equal(wrong, twin(), options)
+      expect(found).toMatchObject({ verdict: "violated", property: "NeverDone" })
+      expect(found.behaviour.map(({ action }) => action)).toEqual(["Init", "Submit", "Take", "Finish"])
+    }
+    expect((await equal(wrong, twin(), { properties: false })).verdict).toBe("holds")
+  })
+
+  test("the skeleton has the module's types, domains and text", async () => {
+    const text = await skeleton(spec)
+    expect(text).toContain("held: Record<string, { size: number; urgent: boolean } | null>")
+    expect(text).toContain("// Take(w, job) == /\\ held[w] = Nil")
+    expect(text).toContain("Take: each(wValues, (s: State) => s.jobs, (s, w, job) => todo(s, w, job))")
+  })
+})
