@@ -30,6 +30,7 @@ const slow = [
   "test/check/tools/protocol/check/**",
   "test/check/tools/protocol/spec/{tla,jvm}.test.ts",
   "test/check/tools/protocol/{equal/tlc,skeleton/skeleton}.test.ts",
+  "examples/protocols/**",
   "test/check/models/{models,Bounds,FromBehaviour,Resident}.test.ts",
   "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",
@@ -47,6 +48,8 @@ const slow = [
 ]
 
 export default defineConfig(({ mode }) => ({
+  // The examples import the library by the name that it has in the package.
+  resolve: { alias: [{ find: /^lockstep\/protocol$/, replacement: `${import.meta.dirname}/check/tools/protocol/index.ts` }] },
   test: {
     exclude: [...defaultExclude, ".cache/**", "dist/**", ...(mode === "quick" ? slow : [])],
     setupFiles: ["test/support/titles.ts"],

@@ -20,6 +20,7 @@ import { Handle } from "../src/raft/Raft.ts"
 import { median } from "../check/tools/support/statistics.ts"
 import { conformance } from "./conform.ts"
 import { pages } from "./pages.ts"
+import { protocols } from "./protocol.ts"
 
 const repeats = 5
 
@@ -111,5 +112,12 @@ const executions = Effect.gen(function*() {
 })
 
 await Effect.runPromise(
-  Effect.all([explorer, core, executions, Effect.promise(async () => say(await conformance())), Effect.promise(async () => (await pages()).forEach(say))], { discard: true }).pipe(Effect.provide(NodeServices.layer))
+  Effect.all([
+    explorer,
+    Effect.promise(async () => say(await protocols())),
+    core,
+    executions,
+    Effect.promise(async () => say(await conformance())),
+    Effect.promise(async () => (await pages()).forEach(say))
+  ], { discard: true }).pipe(Effect.provide(NodeServices.layer))
 )
