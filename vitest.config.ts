@@ -31,7 +31,7 @@ const slow = [
   "test/check/tools/protocol/spec/{tla,jvm}.test.ts",
   "test/check/tools/protocol/{equal/tlc,skeleton/skeleton}.test.ts",
   "examples/protocols/**",
-  "test/check/models/{models,Bounds,FromBehaviour,Resident}.test.ts",
+  "test/check/models/{models,Bounds,FromBehaviour,Resident,compareEdges}.test.ts",
   "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",
   // They are long random campaigns.

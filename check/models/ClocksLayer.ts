@@ -8,10 +8,8 @@ import { nextOf, numbered, section } from "./Module.ts"
 import type { Module } from "./Module.ts"
 import { oneActorLayer } from "./SingleActor.ts"
 import type { RaftWorld } from "./RaftModel.ts"
-import { stateReader } from "./RaftLayer.ts"
 import { moduleOf } from "./RaftModule.ts"
 import type { ClocksSpec } from "./Table.ts"
-import { parseValue } from "../tools/tlc/Value.ts"
 import type { Value } from "../tools/tlc/Value.ts"
 import { clocksLines, clocksModel, worldBefore } from "./ClocksModel.ts"
 
@@ -49,19 +47,11 @@ const worldOf = (
 
 export const clocksLayer = (spec: ClocksSpec): Layer<ClockedWorld, never, null> => {
   const before = worldBefore(spec)
-  const layer = oneActorLayer({
+  return oneActorLayer({
     model: clocksModel(spec, before),
     sometimes: clockedSometimes,
     module: clocksModule(spec, before),
     worldOf: (variables) => worldOf(decodeWorld(variables, spec.settings), variables),
     linesOf: clocksLines
   })
-  return {
-    ...layer,
-    // Servers and messages repeat all the time, clocks are short.
-    stateReader: () => {
-      const read = stateReader(spec.settings)
-      return (texts) => worldOf(read(texts), { clock: parseValue(texts["clock"]!), silence: parseValue(texts["silence"]!) })
-    }
-  }
 }

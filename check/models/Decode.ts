@@ -28,10 +28,23 @@ export type Plain = boolean | number | string | null | ReadonlyArray<Plain> | { 
 const termOf = (value: Plain): number =>
   typeof value === "object" && value !== null && "term" in value ? Number(value.term) : 0
 
-/** The order that the core gives its sets: by term, where the elements have one. */
-const compare = (a: Plain, b: Plain): number => termOf(a) - termOf(b) || (canonical(a) < canonical(b) ? -1 : 1)
+/** Caches a function of objects. The states of one graph share most of their parts, so each part is decoded once. */
+export const cached = <A, B>(compute: (value: A) => B): (value: A) => B => {
+  const results = new WeakMap<object, B>()
+  return (value) => {
+    if (typeof value !== "object" || value === null) return compute(value)
+    let result = results.get(value)
+    if (result === undefined) results.set(value, result = compute(value))
+    return result
+  }
+}
 
-export const plain = (value: Value): Plain => {
+const textOf = cached(canonical)
+
+/** The order that the core gives its sets: by term, where the elements have one. */
+const compare = (a: Plain, b: Plain): number => termOf(a) - termOf(b) || (textOf(a) < textOf(b) ? -1 : 1)
+
+export const plain: (value: Value) => Plain = cached((value) => {
   if (typeof value !== "object") return value
   if (Array.isArray(value)) return value.map(plain)
   if (isSet(value)) return value.$set.map(plain).sort(compare)
@@ -43,7 +56,7 @@ export const plain = (value: Value): Plain => {
   return asInCode(Object.fromEntries(Object.entries(value).map(([field, v]) => {
     return [field, indexes.has(field) && Array.isArray(v) ? {} : tables.has(field) ? table(field, v) : field === "data" ? present(plain(v)) : field === "values" || field === "ends" ? some(plain(v)) : field === "log" ? paged(plain(v)) : plain(v)]
   })))
-}
+})
 
 /** Fields that are functions from ids; from none, they look like a sequence. */
 const indexes: ReadonlySet<string> = new Set(["nextIndex", "matchIndex", "snapshotOffset", "answered"])
@@ -120,12 +133,14 @@ export const variableOf = (variables: Variables, name: string): Plain => {
   return plain(value)
 }
 
+const withSettings = cached((settings: Settings) => cached((s: Omit<Server, "settings">) => ({ ...s, settings })))
+
 /** The world that these values of the variables of spec/World.tla are. Throws a TypeError when one is missing. */
 export const decodeWorld = (variables: Variables, settings: Settings): RaftWorld => {
   const variable = (name: string) => variableOf(variables, name)
   const servers = variable("servers") as unknown as Record<ServerId, Omit<Server, "settings">>
   return {
-    actors: Object.keys(servers).sort().map((id) => ({ ...servers[id]!, settings })),
+    actors: Object.keys(servers).sort().map((id) => withSettings(settings)(servers[id]!)),
     messages: variable("messages") as unknown as ReadonlyArray<Message>,
     left: variable("left") as unknown as Record<keyof Left, number>,
     ghost: variable("ghost") as unknown as Ghost

@@ -11,7 +11,6 @@ import type { Module } from "./Module.ts"
 import { labelsOf, refuted } from "./SingleActor.ts"
 import { reduced } from "./singleCheck.ts"
 import type { DiskSpec } from "./Table.ts"
-import { parseValue } from "../tools/tlc/Value.ts"
 import type { Value } from "../tools/tlc/Value.ts"
 
 /** The constant of spec/Disk.tla, and what is checked. */
@@ -52,14 +51,9 @@ export const diskLayer = (spec: DiskSpec): Layer<Disk, never, null> => {
     reduced: (name) => reduced(model, sometimes, name),
     module: diskModule(spec),
     edgeLabel: (label) => label,
-    stateReader: () => (texts) => worldOf(Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, parseValue(text)]))),
     worldOf,
     actorText: canonical,
     messageText: () => "",
-    differingLines: (tlc, typescript) => {
-      const [theirs, ours] = [worldLines(tlc), worldLines(typescript)]
-      return theirs.flatMap((line, n) => line === ours[n] ? [] : [`- ${line}`, `+ ${ours[n]}`])
-    },
     worldLines,
     refuted: (worlds, property) => refuted(model, worlds, property),
     told: (worlds, title) => {

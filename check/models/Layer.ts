@@ -1,7 +1,6 @@
 /** What tools need of a model, whatever its layer: how it is explored, by us and by TLC, and how it is shown. */
 import type { Model, World } from "../tools/explorer/Model.ts"
 import type { Value } from "../tools/tlc/Value.ts"
-import type { StateTexts } from "../tools/tlc/Dot.ts"
 import { clocksLayer } from "./ClocksLayer.ts"
 import { controllerLayer } from "./ControllerLayer.ts"
 import { diskLayer } from "./DiskLayer.ts"
@@ -27,15 +26,11 @@ export interface Layer<A, M, G> {
   readonly module: Module
   /** TLC's label of an edge, from ours and the actor's name. */
   readonly edgeLabel: (label: string, actor: string) => string
-  /** A reader of states that TLC dumps; it may remember parts that it has read. */
-  readonly stateReader: () => (texts: StateTexts) => World<A, M, G>
-  /** A state of TLC's counterexample. */
+  /** Decodes a state of the specification. */
   readonly worldOf: (variables: { readonly [variable: string]: Value }) => World<A, M, G>
   /** For people: an actor's state, and a message, in a line. */
   readonly actorText: (actor: A) => string
   readonly messageText: (message: M) => string
-  /** A line for whatever only one of two worlds has, `-` TLC's and `+` TypeScript's; and all of one. */
-  readonly differingLines: (tlc: World<A, M, G>, typescript: World<A, M, G>) => ReadonlyArray<string>
   readonly worldLines: (world: World<A, M, G>) => ReadonlyArray<string>
   /** Why TLC's counterexample to a property is none in the code: a step that it lacks, or the property holds. */
   readonly refuted: (worlds: ReadonlyArray<World<A, M, G>>, property: string) => string | undefined

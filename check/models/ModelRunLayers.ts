@@ -24,7 +24,7 @@ import type { Wording } from "./steps/Wording.ts"
 import { contents } from "./story/Notation.ts"
 import type { ModelSpec } from "./Table.ts"
 import { boundsOf, transactionsLines, transactionsModel } from "./TransactionsModel.ts"
-import { worldLines as raftLines } from "./Unequal.ts"
+import { worldLines as raftLines } from "./RaftModel.ts"
 import type { Message } from "../../src/raft/Message.ts"
 
 export type AnyModel = Model<unknown, unknown, unknown>

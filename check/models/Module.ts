@@ -4,7 +4,7 @@ export interface Module {
   readonly name: string
   readonly tla: string
   readonly cfg: string
-  /** The specification's variables, where TLC is to tell its states apart, and show them, by numbers (spec/Memo.tla). */
+  /** The specification's variables, where TLC is to tell its states apart by numbers (spec/Memo.tla). */
   readonly view?: ReadonlyArray<string>
 }
 
@@ -15,6 +15,9 @@ export const numbered = (module: Module, view: ReadonlyArray<string>): Module =>
   tla: module.tla.replace(/====\n$/, `\nMCView == Numbered(<<${view.join(", ")}>>)\n====\n`),
   cfg: module.cfg.replace("CHECK_DEADLOCK", "VIEW MCView\nCHECK_DEADLOCK")
 })
+
+/** The module without that view, for a search that tells states apart by itself. */
+export const withoutView = (module: Module): Module => ({ ...module, cfg: module.cfg.replace("VIEW MCView\n", "") })
 
 /** How TLC labels the steps of one action of one server or client. */
 export const edgeLabel = (action: string, actor: string | number): string => `${action}_${actor}`

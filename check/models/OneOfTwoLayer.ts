@@ -11,11 +11,10 @@ import { checked, nextOf, numbered } from "./Module.ts"
 import { oneOfTwoModel } from "./OneOfTwoModel.ts"
 import { labelsOf, refuted } from "./SingleActor.ts"
 import { raftLayer } from "./RaftLayer.ts"
-import { worldBounds } from "./RaftModel.ts"
+import { worldBounds, worldLines } from "./RaftModel.ts"
 import { moduleOf } from "./RaftModule.ts"
 import { reduced } from "./singleCheck.ts"
 import type { OneOfTwoSpec } from "./Table.ts"
-import { worldLines } from "./Unequal.ts"
 
 export const oneOfTwoLayer = (spec: OneOfTwoSpec): Layer<Server, Message, Ghost> => {
   const raft = raftLayer({ ...spec, layer: "raft", mustReach: [] })

@@ -2,6 +2,7 @@
 import type { Model, World } from "../tools/explorer/Model.ts"
 import { Cluster, serverIds } from "./cluster/Cluster.ts"
 import type { Taken } from "./cluster/Cluster.ts"
+import { boxes, contents, progressLines, stateLine } from "./story/Notation.ts"
 import { runCommand } from "./story/Script.ts"
 import { stateProperties, stepProperties } from "./raft/Properties.ts"
 import { remembered } from "./raft/Ghost.ts"
@@ -81,3 +82,12 @@ export const raftModel = (spec: RaftSpec): RaftModel => {
     mustReach: mustReach(spec.name, spec.mustReach, sometimes)
   }
 }
+
+/** A state as text, in the notation of scenarios. */
+export const worldLines = ({ actors, ghost, left, messages }: RaftWorld): ReadonlyArray<string> => [
+  ...actors.flatMap((s) => [stateLine(s), ...(s.role === "leader" ? progressLines(s) : [])]),
+  ...messages.map((m) => `${m.type} ${m.source}->${m.dest}: ${contents(m)}`).sort(),
+  ...Object.entries(left).map(([budget, n]) => `${budget} left: ${n}`),
+  ...ghost.committed.map(({ entry, term }, n) => `committed ${n + 1}: ${boxes([entry])} in t${term}`),
+  ...ghost.leaders.map(({ leader, term }) => `led t${term}: ${leader}`)
+]

@@ -1,12 +1,11 @@
 /** Models whose global state is a single actor, and the replay of TLC's behaviours in those models. */
 import type { LocalStep, Model, Predicate, World } from "../tools/explorer/Model.ts"
 import { successors } from "../tools/explorer/Naive.ts"
-import { behaviourText, differingLines } from "./kv/Notation.ts"
+import { behaviourText } from "./kv/Notation.ts"
 import { textOf } from "./FromBehaviour.ts"
 import type { Layer } from "./Layer.ts"
 import type { Module } from "./Module.ts"
 import { reduced } from "./singleCheck.ts"
-import { parseValue } from "../tools/tlc/Value.ts"
 
 /** The step of ours that leads from one world to the next, if any. */
 const stepBetween = <A, M, G>(model: Model<A, M, G>, from: World<A, M, G>, to: World<A, M, G>): LocalStep<A, M> | undefined =>
@@ -52,17 +51,9 @@ export const oneActorLayer = <A>({ linesOf, model, module, sometimes, worldOf }:
   reduced: (name) => reduced(model, sometimes, name),
   module,
   edgeLabel: (label) => label,
-  stateReader: () => (texts) => worldOf(Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, parseValue(text)]))),
   worldOf,
   actorText: (world) => linesOf(world).join("; "),
   messageText: () => "",
-  differingLines: (tlc, typescript) => {
-    const lines = differingLines(tlc.actors[0]!, typescript.actors[0]!, linesOf)
-    return lines.length > 0 ? lines : [
-      ...leftLines(tlc).map((line) => `- ${line}`),
-      ...leftLines(typescript).map((line) => `+ ${line}`)
-    ]
-  },
   worldLines: (world) => [...linesOf(world.actors[0]!), ...leftLines(world)],
   refuted: (worlds, property) => refuted(model, worlds, property),
   told: (worlds, title) => ({

@@ -26,7 +26,7 @@ export const projectJar = Effect.gen(function*() {
 export const hasOwnJar = Effect.map(Effect.flatMap(projectJar, isUsualJar), (isUsual) => !isUsual)
 
 /** Writes a module and its configuration into a temporary folder of the scope, beside nothing else. */
-const writeModule = Effect.fnUntraced(function*(module: Module) {
+export const writeModule = Effect.fnUntraced(function*(module: Module) {
   const files = yield* FileSystem.FileSystem
   const dir = yield* files.makeTempDirectoryScoped({ prefix: "lockstep-" })
   yield* files.writeFileString(`${dir}/${module.name}.tla`, module.tla)
@@ -40,14 +40,11 @@ const writeModule = Effect.fnUntraced(function*(module: Module) {
  */
 export const tlcModel = Effect.fnUntraced(function*(
   spec: ModelSpec,
-  options: Pick<TlcRun, "workers" | "onProgress" | "onLine" | "graph" | "stop" | "library" | "brief">
+  options: Pick<TlcRun, "workers" | "onProgress" | "stop" | "library" | "brief">
 ) {
   const jar = yield* projectJar
-  const made = layerOf(spec).module
-  const { dir, module } = yield* writeModule(made)
-  const isNumbered = made.view !== undefined && options.graph !== undefined && !(yield* hasOwnJar)
-  const shown = isNumbered ? { options: ["-view"] } : {}
-  return yield* runTlc({ library: fileURLToPath(specDirectory), ...options, ...shown, jar, dir, module })
+  const { dir, module } = yield* writeModule(layerOf(spec).module)
+  return yield* runTlc({ library: fileURLToPath(specDirectory), ...options, jar, dir, module })
 }, Effect.scoped)
 
 /** TLC on progress in the model (spec/Liveness.tla): the properties of these names. Fails as `findJar` and `runTlc` do. */

@@ -3,15 +3,15 @@ import * as Effect from "effect/Effect"
 import { explore } from "../tools/explorer/Explore.ts"
 import { exploreInParallel } from "../tools/explorer/Parallel.ts"
 import type { Options, Result } from "../tools/explorer/Result.ts"
+import { TlcCrashed } from "../tools/tlc/Tlc.ts"
 import type { TlcResult, TlcRun } from "../tools/tlc/Tlc.ts"
-import { compareGraphs, compareNumbers, TlcGraph } from "./Equal.ts"
-import type { Difference } from "./Equal.ts"
+import { compareEdges } from "./compareEdges.ts"
+import type { Difference } from "./compareGraphs.ts"
 import { digestOf } from "./GraphDigest.ts"
 import { layerModule, layerOf, modelOf } from "./Layer.ts"
 import type { Module } from "./Module.ts"
 import type { ModelSpec, Pinned } from "./Table.ts"
-import { Legend } from "./TlcLegend.ts"
-import { hasOwnJar, projectJar, tlcModel } from "./TlcModel.ts"
+import { projectJar, tlcModel } from "./TlcModel.ts"
 import { checksumOf, usualJar } from "../tools/tlc/Jar.ts"
 import { tlcInputsDigest } from "./TlcInputs.ts"
 
@@ -40,25 +40,35 @@ export interface Comparison {
   readonly made: Required<Pick<Pinned, "graph" | "reads">>
 }
 
+type Numbers = Pick<Pinned, "distinct" | "generated" | "depth">
+
+export const compareNumbers = (tlc: Numbers, typescript: Numbers): ReadonlyArray<Difference> =>
+  (["distinct", "generated", "depth"] as const)
+    .filter((what) => tlc[what] !== typescript[what])
+    .map((what) => ({ what, tlc: String(tlc[what]), typescript: String(typescript[what]) }))
+
 /** Steps generated, of a model on which TLC is done before Java's better compiler pays; more where it remembers results. */
 const fewSteps = ({ view }: Module): number => view === undefined ? 50_000 : 150_000
 
-/** Both graphs of a model, and where they differ. Fails as `tlcModel` does. */
+/**
+ * Both graphs of a model, and where they differ. Fails as `tlcModel` does. TLC's own search runs where only the counts
+ * are compared, and after a comparison of edges that did not hold: its report has the counterexample or the error.
+ */
 export const compareModel = Effect.fnUntraced(function*(
   spec: ModelSpec,
   edges: boolean,
   options: Pick<TlcRun, "library" | "onProgress" | "stop"> = {}
 ) {
-  const { result: typescript, graph } = yield* exploreModel(spec)
+  const exploration = yield* exploreModel(spec)
+  const { graph, result: typescript } = exploration
   const layer = layerOf(spec)
-  const legend = (yield* hasOwnJar) ? undefined : layer.module.view && new Legend(layer.module.view)
-  const dump = new TlcGraph(layer.stateReader(), legend)
   const brief = typescript.generated <= fewSteps(layer.module)
-  const tlc = yield* tlcModel(spec, { ...options, workers: 1, brief, ...(edges ? { graph: dump, onLine: (line) => legend?.line(line) } : {}) })
+  const found = edges && typescript.complete ? yield* compareEdges(layer, exploration, { ...options, brief }) : {}
+  const tlc = found.tlc ?? (yield* tlcModel(spec, { ...options, workers: 1, brief }))
   // Of searches that did not end there is nothing to compare.
   const whole = typescript.complete && tlc.outcome === "ok"
-  const differences = whole ? [...compareNumbers(tlc, typescript)] : []
-  if (whole && edges) differences.push(...compareGraphs(dump, graph, layer))
+  const differences = whole ? [...compareNumbers(tlc, typescript), ...found.differences ?? []] : []
+  if (whole && found.failure !== undefined) return yield* new TlcCrashed({ message: found.failure })
   const made = { graph: digestOf(graph), reads: tlcInputsDigest(layer.module, yield* checksumOf(yield* projectJar)) }
   const comparison: Comparison = { model: spec.name, typescript, tlc, edges, differences, made }
   return comparison

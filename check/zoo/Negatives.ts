@@ -12,10 +12,6 @@ import { checkLinearizable, kv, shard, show } from "../tools/linearizability/ind
 import type { Json, Model, Operation } from "../tools/linearizability/index.ts"
 import { isQuick, proceduresOf } from "../runs/histories/linearizability/procedures.ts"
 import { vocabularies } from "../runs/histories/linearizability/vocabularies.ts"
-import { toTla } from "../models/Encode.ts"
-import { compareGraphs, TlcGraph } from "../models/Equal.ts"
-import type { Difference } from "../models/Equal.ts"
-import { edgeLabel } from "../models/Module.ts"
 import { kvModel } from "../models/KVModel.ts"
 import { kvModels } from "../models/load.ts"
 import { raftLayer } from "../models/RaftLayer.ts"
@@ -29,6 +25,8 @@ import { readTrace } from "../runs/trace/TraceReader.ts"
 import { traceText } from "../runs/trace/TraceWriter.ts"
 import { validateTraces } from "../runs/trace/validate.ts"
 import { raftModelNamed } from "./models.ts"
+import { compareWithAltered } from "./compareWithAltered.ts"
+import type { Alteration } from "./compareWithAltered.ts"
 
 // Traces.
 
@@ -77,37 +75,21 @@ const emptyTraceRefused = Effect.sync(() => {
 // State graphs.
 
 const graphsCompared = Effect.promise(async () => {
-  const spec = raftModelNamed("one-server")
-  const layer = raftLayer(spec)
-  const { model } = layer
-  const { graph } = await explore(model)
-  const texts = ({ actors, ghost, left, messages }: RaftWorld) => ({
-    servers: `[${actors.map((s) => `${s.id} |-> ${toTla(s)}`).join(", ")}]`,
-    messages: `{${messages.map(toTla).join(", ")}}`,
-    left: toTla(left),
-    ghost: toTla(ghost)
-  })
-  const last = graph.size - 1
-  /** What is found when TLC's graph is this one, but for what `alter` does to its edges and states. */
-  const compare = (alter: { readonly edges?: (count: number) => number; readonly lacks?: number } = {}) => {
-    const tlc = new TlcGraph(layer.stateReader())
-    for (let n = 0; n < graph.size; n++) {
-      if (n !== alter.lacks) tlc.state(String(n), texts(graph.world(n)), n === 0)
-    }
-    const edges = [...graph.edges()].filter((edge) => edge.from !== alter.lacks && edge.to !== alter.lacks)
-    const wanted = alter.edges?.(edges.length) ?? edges.length
-    for (let n = 0; n < wanted; n++) {
-      const { actor, from, label, to } = edges[n % edges.length]!
-      tlc.edge(String(from), edgeLabel(label, model.actors[actor]!), String(to))
-    }
-    return compareGraphs(tlc, graph, layer)
+  const layer = raftLayer(raftModelNamed("one-server"))
+  const exploration = await explore(layer.model)
+  const same = await compareWithAltered(layer, exploration)
+  if (same.verdict !== "holds") return `equal graphs differ: ${same.title}`
+  const last = exploration.graph.size - 1
+  const alterations: ReadonlyArray<readonly [what: string, Alteration<RaftWorld>]> = [
+    ["an edge of TypeScript's only", { edges: (all) => all.slice(0, -1) }],
+    ["an edge of TLC's only", { edges: (all) => [...all, [0, "RestartAction_s1", last]] }],
+    ["an edge that TLC has twice", { edges: (all) => [...all, all[0]!] }],
+    ["a state of TypeScript's only", { edges: (all) => all.filter(([, , to]) => to !== last) }]
+  ]
+  for (const [what, alteration] of alterations) {
+    if ((await compareWithAltered(layer, exploration, alteration)).verdict !== "violated") return `not found: ${what}`
   }
-  const found = (differences: ReadonlyArray<Difference>, what: string) =>
-    differences.some((difference) => difference.what === what) ? undefined : `not found: ${what}`
-  if (compare().length > 0) return `equal graphs differ: ${compare()[0]!.what}`
-  return found(compare({ edges: (count) => count - 1 }), "an edge of TypeScript's only")
-    ?? found(compare({ edges: (count) => count + 1 }), "an edge of TLC's only")
-    ?? found(compare({ lacks: last }), "a state of TypeScript's only")
+  return undefined
 })
 
 /** The text of any plain value, whatever the explorer makes of it. */

@@ -3,6 +3,7 @@ import { linearizabilityWatchers } from "./linearizabilityWatchers.ts"
 import type { Watcher } from "./mutants/Mutant.ts"
 
 const trace = "spec/Trace.tla"
+const matcher = "check/tools/protocol/equal/Matcher.ts"
 const isStep = "/\\ stepsOf(server(r[1]), r[2], argumentOf(r)) = Step(server(r[4]), sends, r[6])"
 
 export const watchers: ReadonlyArray<Watcher> = [
@@ -56,29 +57,17 @@ export const watchers: ReadonlyArray<Watcher> = [
   {
     id: "W05",
     title: "edges that TLC's graph alone has aren't looked for",
-    edits: [{
-      file: "check/models/Equal.ts",
-      from: `    differ("an edge of TLC's only", "TLC", byTlc({ from: theirs.get(from)!, label, to: theirs.get(to)! }))\n`,
-      to: ""
-    }],
+    edits: [
+      { file: matcher, from: `return { kind: "specification", edge }`, to: "continue" },
+      { file: matcher, from: "inSpec !== inCode", to: "inSpec < inCode" }
+    ],
     noticedBy: "graphs: an edge or a state more on either side",
     needsTlc: false
   },
   {
     id: "W05b",
     title: "edges and states that TypeScript's graph alone has aren't looked for",
-    edits: [
-      {
-        file: "check/models/Equal.ts",
-        from: `    else differ("an edge of TypeScript's only", "TypeScript", byUs(edge))\n`,
-        to: ""
-      },
-      {
-        file: "check/models/Equal.ts",
-        from: `differ("a state of TypeScript's only", "TypeScript", found(edge, byUs))`,
-        to: ""
-      }
-    ],
+    edits: [{ file: matcher, from: `return { kind: "code", step }`, to: "continue" }],
     noticedBy: "graphs: an edge or a state more on either side",
     needsTlc: false
   },

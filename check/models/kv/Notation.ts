@@ -9,7 +9,6 @@ import type { Client, Outcome } from "../../../src/kv/Client.ts"
 import type { Operation, Response, Said } from "../../../src/kv/Map.ts"
 import type { KV, Reply, Request, Stamped } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
-import { canonical } from "../../tools/explorer/Intern.ts"
 import type { KVServer, KVWorld, Mail } from "./ReplicatedKV.ts"
 
 const response = (value: Response): string => JSON.stringify(value)
@@ -93,11 +92,3 @@ export const behaviourText = <W>(
     const lines = linesOf(world).filter((line) => !before.includes(line))
     return [n === 0 ? "(before)" : `${n} ${labels[n - 1]}`, ...lines.map((line) => `    ${line}`)].join("\n")
   }).join("\n")
-
-/** Lines that only one of two worlds has: `-` of the first, `+` of the second. */
-export const differingLines = <W>(one: W, other: W, linesOf: (world: W) => ReadonlyArray<string>): ReadonlyArray<string> => {
-  const [a, b] = [linesOf(one), linesOf(other)]
-  const lines = [...a.filter((line) => !b.includes(line)).map((line) => `- ${line}`), ...b.filter((line) => !a.includes(line)).map((line) => `+ ${line}`)]
-  // What the notation leaves out.
-  return lines.length > 0 || canonical(one) === canonical(other) ? lines : [`- ${canonical(one)}`, `+ ${canonical(other)}`]
-}

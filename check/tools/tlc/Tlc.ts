@@ -7,12 +7,9 @@ import * as Stream from "effect/Stream"
 import type * as PlatformError from "effect/PlatformError"
 import * as ChildProcess from "effect/process/ChildProcess"
 import type * as ChildProcessSpawner from "effect/process/ChildProcessSpawner"
-import { closeSync, constants, existsSync, openSync } from "node:fs"
-import { Socket } from "node:net"
+import { existsSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { delimiter, join, resolve } from "node:path"
-import { DotReader } from "./Dot.ts"
-import type { GraphSink } from "./Dot.ts"
 import { isUsualJar, NoJava } from "./Jar.ts"
 import { javaOptions, quickly } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
@@ -63,8 +60,6 @@ export interface TlcRun {
   readonly heapMb?: number
   /** Called with each progress report: the first after 3 s, then one a minute (TLC's fixed rate). */
   readonly onProgress?: (progress: Progress) => Effect.Effect<void>
-  /** Takes the state graph while TLC finds it. Not to be combined with symmetry or a view. */
-  readonly graph?: GraphSink
   /** When this completes, TLC is ended and the result is what it had reported so far, with the outcome "stopped". */
   readonly stop?: Effect.Effect<void>
 }
@@ -86,31 +81,22 @@ export const runTlc = Effect.fnUntraced(function*(run: TlcRun): Effect.fn.Return
   const reader = new ReportReader(run.module, config)
   if (!existsSync(run.dir)) return yield* new SpecRefused({ message: `${run.dir}: no such folder` })
 
-  let graphComplete = () => true
   const ended = yield* Effect.scoped(Effect.gen(function*() {
     const temporary = yield* files.makeTempDirectoryScoped({ prefix: "tlc-" })
-    const pipe = run.graph && (yield* graphPipe(join(temporary, "graph.dot"), run.graph))
-    if (pipe) graphComplete = pipe.isComplete
     const onLine = (line: string) => {
       run.onLine?.(line)
       const progress = reader.line(line)
       return progress && run.onProgress ? run.onProgress(progress) : Effect.void
     }
-    const options = tlcOptions(run, config, temporary, pipe?.path)
+    const options = tlcOptions(run, config, temporary)
     // Whether TLC counts what it evaluates is settled when its classes are loaded.
     const withClasses = run.plain !== true && (yield* isUsualJar(run.jar))
     const mayShare = withClasses && run.brief === true && run.main === undefined && !options.includes("-coverage")
     const java = mayShare
       ? runResident(run.jar, run.library === undefined ? "" : resolve(run.dir, run.library), [...options, join(run.dir, run.module)], onLine)
       : runJava(run, [...options, run.module], temporary, withClasses, onLine)
-    const toItsEnd = Effect.gen(function*() {
-      const ended = yield* java
-      if (pipe) yield* pipe.finish
-      return ended
-    })
-    const all = Effect.all([toItsEnd, ...(pipe ? [pipe.drain] : [])], { concurrency: "unbounded" }).pipe(Effect.map(([ended]) => ended))
     const stopped = run.stop?.pipe(Effect.as(undefined))
-    return yield* stopped ? Effect.raceFirst(all, stopped) : all
+    return yield* stopped ? Effect.raceFirst(java, stopped) : java
   })).pipe(Effect.catchTag("PlatformError", (error) => new TlcCrashed({ message: `TLC: ${error.message}` })))
 
   const refusal = reader.refusal()
@@ -124,9 +110,6 @@ export const runTlc = Effect.fnUntraced(function*(run: TlcRun): Effect.fn.Return
     try: () => reader.report(ended === undefined),
     catch: (error) => new TlcCrashed({ message: `TLC: ${(error as Error).message}` })
   })
-  if (report.outcome === "ok" && !graphComplete()) {
-    return yield* new TlcCrashed({ message: "the dump of the state graph ends too early" })
-  }
   return { ...report, seconds: (performance.now() - began) / 1000 }
 })
 
@@ -163,59 +146,14 @@ const runJava = Effect.fnUntraced(function*<E, R>(
 })
 
 // TLC names its state folder by the second it was started in: without folders of their own, two runs at once trip over each
-// other. `-fp 0`, because the polynomial is drawn by lot otherwise and no two dumps name a state alike.
-function tlcOptions(run: TlcRun, config: string, temporary: string, dump: string | undefined): Array<string> {
+// other. `-fp 0`, because the polynomial is drawn by lot otherwise and no two runs give a state the same fingerprint.
+function tlcOptions(run: TlcRun, config: string, temporary: string): Array<string> {
   return [
     ...(run.main === undefined ? ["-workers", String(run.workers ?? availableParallelism())] : []),
     "-tool", "-fp", "0", "-metadir", temporary, "-config", config,
-    ...(dump === undefined ? [] : ["-dump", "dot,actionlabels", dump]),
     ...(run.options ?? [])
   ]
 }
-
-/**
- * A named pipe that hands all that is written into it to the sink. It is held open for writing until `finish`, so
- * that it does not end before TLC opens it, and does end if TLC never opens it; `drain` waits for that end.
- */
-const graphPipe = Effect.fnUntraced(function*(path: string, sink: GraphSink) {
-  const made = yield* ChildProcess.make("mkfifo", [path], { stdin: "ignore" }).pipe(
-    Effect.flatMap((mkfifo) => mkfifo.exitCode),
-    Effect.catch((error) => new TlcCrashed({ message: `no named pipe can be made here: ${error.message}` }))
-  )
-  if (made !== 0) return yield* new TlcCrashed({ message: `mkfifo ended with exit code ${made}` })
-  const socket = yield* Effect.acquireRelease(
-    Effect.sync(() => new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false })),
-    (socket) => Effect.sync(() => void socket.destroy())
-  )
-  let held: number | undefined = openSync(path, "w")
-  const finish = Effect.sync(() => {
-    if (held !== undefined) closeSync(held)
-    held = undefined
-  })
-  yield* Effect.addFinalizer(() => finish)
-
-  const reader = new DotReader(sink)
-  let complete = false
-  const drain = Effect.callback<void, TlcCrashed>((resume) => {
-    const fail = (error: Error) => {
-      socket.destroy()
-      resume(Effect.fail(new TlcCrashed({ message: `the dump of the state graph: ${error.message}` })))
-    }
-    socket.on("data", (bytes) => {
-      try {
-        reader.push(bytes)
-      } catch (error) {
-        fail(error as Error)
-      }
-    })
-    socket.on("error", fail)
-    socket.on("end", () => {
-      complete = reader.end()
-      resume(Effect.void)
-    })
-  })
-  return { path, finish, drain, isComplete: () => complete }
-})
 
 function isNotFound(error: PlatformError.PlatformError): boolean {
   return error.reason._tag === "NotFound"

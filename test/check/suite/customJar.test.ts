@@ -8,10 +8,11 @@ import { join, relative } from "node:path"
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest"
 import type { SuiteOptions } from "../../../check/suite/rows/Options.ts"
 import { modelRow } from "../../../check/suite/rows/models.ts"
-import { compareModel, holds } from "../../../check/models/checkModel.ts"
+import { compareModel } from "../../../check/models/checkModel.ts"
 import { loadModels, modelsFile } from "../../../check/models/load.ts"
 import { tlcModel } from "../../../check/models/TlcModel.ts"
 import { checksumOf, findJar } from "../../../check/tools/tlc/Jar.ts"
+import { mutatedSpec, swapTwoActions } from "../models/mutatedSpec.ts"
 
 const root = join(import.meta.dirname, "../../..")
 const dir = mkdtempSync(join(tmpdir(), "lockstep-own-jar-test-"))
@@ -38,14 +39,15 @@ describe.skipIf(spawnSync("jar", ["--version"]).status !== 0)("With $TLA2TOOLS_J
   })
 
   test("states and edges are compared", async () => {
-    expect(holds(await run(compareModel(spec, true)))).toBe(true)
+    const { differences } = await run(compareModel(spec, true, { library: mutatedSpec(dir, swapTwoActions) }))
+    expect(differences).toMatchObject([{ what: expect.stringContaining("TimeoutAction_s1") }])
   })
 
   test("check pins nothing", async () => {
     const onPinned = vi.fn(() => Effect.void)
     const options = { deep: true, onPinned, onProgress: () => {}, signal: new AbortController().signal }
     const row = modelRow(spec, options as unknown as SuiteOptions, await run(checksumOf(jar)))
-    expect(await run(row.run)).toMatchObject({ status: "ran" })
+    expect(await run(row.run)).toMatchObject({ status: "ran", found: expect.stringContaining("states and edges") })
     expect(onPinned).not.toHaveBeenCalled()
   })
 

@@ -174,12 +174,6 @@ NextBoom == \\E i \\in {"b"} : Boom(i)
     expect(counterexample?.states[0]?.variables).toEqual({ x: { a: 0, b: 0 }, y: [] })
   })
 
-  test("a violation or a refused module is told also when the graph is read", async () => {
-    const graph = { state: () => {}, edge: () => {} }
-    expect(await run(tlc({ config: "Inv.cfg", graph }))).toMatchObject({ outcome: "invariant", violated: "Small" })
-    expect(await failure(tlc({ module: "Unknown", graph }))).toMatch(/^SpecRefused: Unknown\.tla:12/)
-  })
-
   test("an invariant violated at once, an action property, a temporal property and a deadlock are told apart", async () => {
     config("Initial", "SPECIFICATION Spec\nINVARIANT Nonzero")
     expect(await run(tlc({ config: "Initial.cfg" }))).toMatchObject({
@@ -225,27 +219,6 @@ NextBoom == \\E i \\in {"b"} : Boom(i)
     expect(await failure(tlc({ config: "Absent.cfg" }))).toMatch(/^SpecRefused: Absent\.cfg: .*not found/)
   })
 
-  test("the state graph arrives complete: every state, every generated step, self-loops included", async () => {
-    const initial: Array<string> = []
-    const states = new Map<string, unknown>()
-    const edges: Array<string> = []
-    const result = await run(tlc({
-      workers: 2,
-      graph: {
-        state: (fingerprint, variables, isInitial) => {
-          states.set(fingerprint, variables)
-          if (isInitial) initial.push(fingerprint)
-        },
-        edge: (from, label, to) => void edges.push(from === to ? `${label} to itself` : label)
-      }
-    }))
-    expect(states.size).toBe(result.distinct)
-    expect(states.get(initial[0]!)).toEqual({ x: "[a |-> 0, b |-> 0]", y: "<<>>" })
-    expect(initial.length + edges.length).toBe(result.generated)
-    expect(edges.filter((label) => label === "Idle to itself").length).toBe(6)
-    expect(edges.filter((label) => label === "Step").length).toBe(12)
-  })
-
   test("modules are found in a library folder", async () => {
     const library = fresh("library")
     writeFileSync(join(library, "Shared.tla"), Counter.replace("MODULE Counter", "MODULE Shared"))
@@ -283,14 +256,12 @@ NextBoom == \\E i \\in {"b"} : Boom(i)
 
     let ran = () => {}, whileRunning = running()
     const waiting = Effect.promise(() => new Promise<void>((resolve) => ran = resolve))
-    const graph = {
-      state: (_fingerprint: string, _variables: unknown, initial: boolean) => {
-        if (initial) whileRunning = running()
-        ran()
-      },
-      edge: () => {}
+    const onLine = (line: string) => {
+      if (!line.startsWith("Computing initial states")) return
+      whileRunning = running()
+      ran()
     }
-    await run(Effect.raceFirst(waiting, tlc({ module: "Endless", brief, graph })))
+    await run(Effect.raceFirst(waiting, tlc({ module: "Endless", brief, onLine })))
     expect(whileRunning.length).toBe(existsSync("/proc") ? 1 : 0)
     expect([left(), running()]).toEqual([[], []])
   })

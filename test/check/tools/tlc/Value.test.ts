@@ -1,7 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, test } from "vitest"
 import { parseVariables, parseCounterexample } from "../../../../check/tools/tlc/Counterexample.ts"
-import { elements, fields } from "../../../../check/tools/tlc/Slices.ts"
 import { parseValue, tlaFunction, tlaSet, toTla, ValueSyntaxError } from "../../../../check/tools/tlc/Value.ts"
 import type { Value } from "../../../../check/tools/tlc/Value.ts"
 
@@ -54,24 +53,6 @@ describe("TLA+ values", () => {
     expect(refusal("SUBSET {1}")).toBe("not a TLA+ value: expected the end at character 8, found \"{1}\"")
     expect(refusal("\"open")).toMatch(/a closing quote/)
     expect(refusal("")).toMatch(/expected a value at character 1, found the end/)
-  })
-})
-
-describe("slices", () => {
-  test("the parts of a collection are cut where its printed elements end", () => {
-    fc.assert(fc.property(fc.array(value, { maxLength: 5 }), (values) => {
-      expect(elements(toTla(values)).map(parseValue)).toEqual(values)
-      const set = tlaSet(values)
-      expect(elements(toTla(set)).map(parseValue)).toEqual(set.$set)
-    }))
-  })
-
-  test("the fields of a record and the pairs of a function are cut by key", () => {
-    expect(fields("[ s1 |->\n  [a |-> <<1, \"]\">>],\n  s2 |-> {} ]")).toEqual([["s1", "[a |-> <<1, \"]\">>]"], ["s2", "{}"]])
-    fc.assert(fc.property(fc.array(fc.tuple(value, value), { minLength: 1, maxLength: 4 }), (pairs) => {
-      const printed = `(${pairs.map(([key, at]) => `${toTla(key)} :> ${toTla(at)}`).join(" @@ ")})`
-      expect(fields(printed).map(([key, at]) => [parseValue(key), parseValue(at)])).toEqual(pairs)
-    }))
   })
 })
 
