@@ -56,7 +56,7 @@ const byEvaluator = Effect.fnUntraced(function*(layer: AnyLayer, explored: Explo
 
   const java = brief ? [] : ["-XX:TieredStopAtLevel=4"]
   const spec = yield* Effect.acquireRelease(
-    Effect.sync(() => tla(`${dir}/${module}.tla`, { jar, java, library: [library!] })),
+    Effect.sync(() => tla(`${dir}/${module}.tla`, { jar, java, library: [library!], resident: brief })),
     (spec) => Effect.promise(() => spec.close())
   )
   const compare = async (signal: AbortSignal): Promise<EdgeComparison> => {

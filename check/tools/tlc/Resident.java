@@ -2,7 +2,6 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintWriter;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -24,7 +23,6 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import tlc2.TLC;
 import tlc2.output.EC;
-import tlc2.util.StateWriter;
 import util.SimpleFilenameToStream;
 
 /**
@@ -43,7 +41,7 @@ public final class Resident {
   private final ArrayDeque<Object> found = new ArrayDeque<>();
 
   /** Of all classes in the jar, so that none begins to remember later. */
-  private Resident(String jar) throws Exception {
+  public Resident(String jar) throws Exception {
     noteClass("Memo");
     try (JarFile file = new JarFile(jar)) {
       for (JarEntry entry : Collections.list(file.entries())) {
@@ -93,7 +91,7 @@ public final class Resident {
     if (array instanceof Object[]) for (Object element : (Object[]) array) if (element != null) found.add(element);
   }
 
-  private void putBack() throws IllegalAccessException {
+  public void putBack() throws IllegalAccessException {
     for (int i = 0; i < fields.size(); i++) fields.get(i).set(owners.get(i), values.get(i));
     arrays.forEach((array, copy) -> System.arraycopy(copy, 0, array, 0, Array.getLength(array)));
     System.setProperties((Properties) properties.clone());
@@ -102,29 +100,9 @@ public final class Resident {
   /** What TLC's own main method does, up to the end of the process. */
   private static int tlc(String[] args) {
     TLC tlc = new TLC();
-    try {
-      if (!tlc.handleParameters(args)) return EC.ExitStatus.ERROR;
-      tlc.setResolver(new SimpleFilenameToStream());
-      return EC.ExitStatus.errorConstantToExitStatus(tlc.process());
-    } finally {
-      closeGraph(tlc);
-    }
-  }
-
-  /** TLC itself leaves that to the end of the process, where it finds a mistake in a module. */
-  private static void closeGraph(TLC tlc) {
-    Object graph = valueOf(TLC.class, "stateWriter", tlc);
-    if (graph instanceof StateWriter) ((PrintWriter) valueOf(StateWriter.class, "writer", graph)).close();
-  }
-
-  private static Object valueOf(Class<?> type, String name, Object owner) {
-    try {
-      Field field = type.getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
-    } catch (ReflectiveOperationException other) {
-      throw new IllegalStateException(other);
-    }
+    if (!tlc.handleParameters(args)) return EC.ExitStatus.ERROR;
+    tlc.setResolver(new SimpleFilenameToStream());
+    return EC.ExitStatus.errorConstantToExitStatus(tlc.process());
   }
 
   /** In threads that nobody had before, for threads remember, too. */

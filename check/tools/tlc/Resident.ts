@@ -13,7 +13,7 @@ import type { Socket } from "node:net"
 import { tmpdir } from "node:os"
 import { delimiter, join } from "node:path"
 import { NoJava } from "./Jar.ts"
-import { javaOptions, quickly } from "./javaOptions.ts"
+import { javaOptions, quickly, residentOptions } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
 import { residentClass } from "./residentClass.ts"
 import { sharedClasses } from "./SharedClasses.ts"
@@ -47,9 +47,7 @@ const start = (jar: string, shared: ReadonlyArray<string>) =>
       writeFileSync(join(classes, "Resident.class"), residentClass)
       const java = spawn("java", [
         ...shared,
-        ...["java.util", "java.util.concurrent", "java.util.concurrent.atomic"].map((name) => `--add-opens=java.base/${name}=ALL-UNNAMED`),
-        // Java's own threads would outlive a run.
-        "-Djava.util.concurrent.ForkJoinPool.common.parallelism=0",
+        ...residentOptions,
         ...javaOptions(folder, heapMb), ...quickly, "-cp", `${jar}${delimiter}${classes}`, "Resident", jar
       ], { cwd: folder })
       const resident: Resident = { jar, java, folder, ended: new Promise((resolve) => java.once("close", resolve)), complaints: "", isFree: false }

@@ -8,3 +8,9 @@ export const javaOptions = (folder: string, heapMb?: number): ReadonlyArray<stri
 
 /** Java compiles so, rather than well. */
 export const quickly = ["-XX:TieredStopAtLevel=1"]
+
+/** Resident.java restores fields of Java's collections, and Java's own threads would outlive a run. */
+export const residentOptions = [
+  ...["", ".concurrent", ".concurrent.atomic"].map((name) => `--add-opens=java.base/java.util${name}=ALL-UNNAMED`),
+  "-Djava.util.concurrent.ForkJoinPool.common.parallelism=0"
+]

@@ -81,8 +81,9 @@ export class Session {
     return this.finished
   }
 
-  private async run(directory: string, nil: string, { jar, java = [] }: SpecOptions): Promise<void> {
+  private async run(directory: string, nil: string, { jar, java = [], resident }: SpecOptions): Promise<void> {
     const { refusedStatus, startJvm } = await import("./jvm.ts")
+    const start = resident ? (await import("./residentJvm.ts")).residentJvm : startJvm
     const { signal } = this.stop
     const onOutput = (bytes: Uint8Array): void => {
       try {
@@ -92,7 +93,7 @@ export class Session {
       }
     }
     signal.throwIfAborted()
-    const jvm = this.jvm = await startJvm({ directory, name: this.name, nil, jar, java, signal, onOutput })
+    const jvm = this.jvm = await start({ directory, name: this.name, nil, jar, java, signal, onOutput })
     for (const question of this.unsent.splice(0)) jvm.write(question)
     const exit = await jvm.ended
     this.end(exit.status === refusedStatus ? this.refusal(exit) : this.crash(exit))

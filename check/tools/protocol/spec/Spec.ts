@@ -82,6 +82,8 @@ export interface SpecOptions {
   readonly jar?: string | undefined
   /** Further arguments for Java, such as `-Xmx4g`. */
   readonly java?: ReadonlyArray<string> | undefined
+  /** Reuses one JVM for successive small modules. It has no effect without `jar`, or with `java`. */
+  readonly resident?: boolean | undefined
   /** Closes the specification; questions are then rejected with the signal's reason. */
   readonly signal?: AbortSignal | undefined
   /** Receives the output of `Print` and `PrintT`, with file and line. Default: stderr. */

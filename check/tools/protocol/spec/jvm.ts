@@ -3,8 +3,9 @@ import { spawn } from "node:child_process"
 import { mkdirSync, writeFileSync } from "node:fs"
 import type { Socket } from "node:net"
 import { delimiter, join, resolve } from "node:path"
-import { javaOptions } from "../../tlc/javaOptions.ts"
+import { javaOptions, residentOptions } from "../../tlc/javaOptions.ts"
 import { memoClass } from "../../tlc/memoClass.ts"
+import { residentClass } from "../../tlc/residentClass.ts"
 import { ToolMissing } from "./errors.ts"
 import { findTlc, isPinnedJar, sharingFor } from "./findTlc.ts"
 import { oracleClasses } from "./oracleClasses.ts"
@@ -48,7 +49,7 @@ export const refusedStatus = 2
 const unfitStatus = 4
 
 /** Memo.class overrides the operators of any module with its name, so a user's own module Memo must not get it. */
-const importsMemo = (directory: string): boolean => {
+export const importsMemo = (directory: string): boolean => {
   const file = join(directory, "Memo.tla")
   return isFile(file) && sourceOf(file).includes("Memo.java")
 }
@@ -62,16 +63,22 @@ const writeClasses = (classes: string, withMemo: boolean): void => {
   if (withMemo) writeFileSync(join(classes, "Memo.class"), memoClass)
 }
 
-export const startJvm = async ({ directory, name, nil, onOutput, signal, ...given }: Launch): Promise<Jvm> => {
+/** A resident JVM takes its modules from its input (residentJvm.ts). */
+export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm> => {
+  const { directory, name, nil, onOutput, signal, ...given } = launch
   const jar = given.jar === undefined ? await findTlc(signal) : resolve(given.jar)
   const sharing = await sharingFor(jar, signal)
   const isPinned = isPinnedJar(jar)
   signal.throwIfAborted()
   const classes = join(directory, "classes")
-  writeClasses(classes, isPinned && importsMemo(directory))
+  writeClasses(classes, isResident || (isPinned && importsMemo(directory)))
+  if (isResident) writeFileSync(join(classes, "Resident.class"), residentClass)
+  const main = isResident
+    ? [...residentOptions, "tlc2.tool.impl.ResidentOracle", jar]
+    : ["tlc2.tool.impl.Oracle", name, name, nil]
   const java = spawn("java", [
     ...sharing, ...javaOptions(directory), ...flags, ...given.java, `-Doracle.temporary=${directory}`,
-    "-cp", `${jar}${delimiter}${classes}`, "tlc2.tool.impl.Oracle", name, name, nil
+    "-cp", `${jar}${delimiter}${classes}`, ...main
     // In a process group of its own, the JVM does not fail on a Ctrl-C before this process has handled it.
   ], { cwd: directory, detached: process.platform !== "win32" })
 

@@ -37,23 +37,29 @@ public final class Oracle implements INextStateFunctor {
     Questions questions = new Questions();
     questions.start();
     try {
-      // A thread of TLC's own kind has the registers of TLCSet.
-      new IdThread(0) {
-        @Override public void run() {
-          try {
-            Oracle oracle = new Oracle(load(args[0], args[1]), args[2]);
-            for (;;) oracle.reply(questions.lines.take().split(" "));
-          } catch (Throwable error) {
-            crash(error);
-          }
-        }
-      }.start();
+      serve(questions, args);
     } catch (Throwable error) {
       crash(error);
     }
   }
 
-  private static void crash(Throwable error) {
+  /** Answers up to the line "close". A thread of TLC's own kind has the registers of TLCSet. */
+  static Thread serve(Questions questions, String[] args) {
+    Thread thread = new IdThread(0) {
+      @Override public void run() {
+        try {
+          Oracle oracle = new Oracle(load(args[0], args[1]), args[2]);
+          for (String line; !(line = questions.lines.take()).equals("close");) oracle.reply(line.split(" "));
+        } catch (Throwable error) {
+          crash(error);
+        }
+      }
+    };
+    thread.start();
+    return thread;
+  }
+
+  static void crash(Throwable error) {
     try {
       System.err.println(error);
     } finally {
