@@ -33,6 +33,7 @@ export class Search<S extends object> {
   readonly twin: Twin<S>
   /** Kept only for liveness. */
   readonly edges: Edges | undefined
+  readonly symmetry: Symmetry<S> | undefined
   /** Assumptions that the verdict rests on. */
   readonly notes: Array<string> = []
   /** The number of nodes outside `within`. */
@@ -42,7 +43,6 @@ export class Search<S extends object> {
   private readonly stepProperties: ReadonlyArray<Check>
   private goals: ReadonlyArray<Check>
   private readonly within: Check | undefined
-  private readonly symmetry: Symmetry<S> | undefined
   /** Per node: the node from which it was first reached, or -1. */
   private readonly parents = new Ints()
   /** Per node, if there is a `within`: 1 if it is outside. */
@@ -67,7 +67,6 @@ export class Search<S extends object> {
     if (hasLiveness) throw new ProtocolError("leadsTo cannot be checked under symmetry: remove one of the two")
     const ofStates = [...this.invariants, ...this.goals, ...(this.within === undefined ? [] : [this.within])]
     this.symmetry = new Symmetry(this.twin, protocol.symmetry, ofStates, this.stepProperties)
-    this.notes.push(this.symmetry.note)
   }
 
   get nodes(): number {

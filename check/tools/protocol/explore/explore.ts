@@ -51,7 +51,7 @@ export const explore = async <S extends object>(
     if (!isOutOfMemory(error)) throw error
     return { verdict: "undecided", title: `out of memory: ${error.message}`, counts: search.counts, limit: "memoryMb" }
   })
-  const notes = [...search.notes]
+  const notes = [...search.notes, ...search.symmetry === undefined ? [] : [search.symmetry.note]]
   if (search.isComplete && finding.behaviour === undefined) {
     const idle = search.twin.neverEnabled()
     if (idle.length > 0) notes.push(`never enabled: ${idle.join(", ")}`)

@@ -37,6 +37,11 @@ export class States<S extends object> {
     return this.rows.items[state * this.width + place]!
   }
 
+  /** A copy of a state's row. */
+  row(state: number): Int32Array {
+    return this.rows.items.slice(state * this.width, (state + 1) * this.width)
+  }
+
   /** A new object for a state. Its values are frozen; the object itself is not. */
   object(state: number): S {
     const made = { ...this.blank }
