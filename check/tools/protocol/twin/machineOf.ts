@@ -1,5 +1,6 @@
 /** The state machine of a protocol. States are numbered 0, 1, … in the order in which they are first reached. */
 import { ProtocolError } from "../values/index.ts"
+import { Batch } from "./Batch.ts"
 import type { Machine } from "./Machine.ts"
 import type { Protocol } from "./Protocol.ts"
 import { Pure } from "./Pure.ts"
@@ -18,7 +19,7 @@ export class Twin<S extends object> implements Machine<S> {
   readonly init: ReadonlyArray<number>
   readonly states: States<S>
   private readonly actions: ReadonlyArray<Steps<S>>
-  private readonly row: Int32Array
+  private spare: Batch | undefined
 
   constructor(protocol: Protocol<S>) {
     validate(protocol)
@@ -26,7 +27,6 @@ export class Twin<S extends object> implements Machine<S> {
     this.names = Object.keys(protocol.actions)
     this.init = [...new Set(protocol.init.map((state, k) => states.initial(state, `init[${k}]`)))]
     this.actions = Object.entries(protocol.actions).map(([name, action]) => new Steps(states, name, action))
-    this.row = new Int32Array(states.width)
   }
 
   state(state: number): S {
@@ -34,24 +34,17 @@ export class Twin<S extends object> implements Machine<S> {
   }
 
   next(from: number, take: (label: number, to: number) => void): void {
-    const { row, states: { rows, width } } = this
+    // `take` may call `next`, which then needs a batch of its own.
+    const batch = this.spare ?? new Batch(this.states)
+    this.spare = undefined
+    batch.start(from)
     for (const action of this.actions) {
       const list = action.at(from)
       const { lists } = action
-      const steps = lists.items
-      for (let k = lists.start(list), end = lists.start(list + 1); k < end;) {
-        const label = steps[k++]!
-        const { items } = rows
-        let changed = false
-        for (let count = steps[k++]!; count > 0; count--, k += 2) {
-          if (items[from * width + steps[k]!] === steps[k + 1]) continue
-          if (!changed) for (let place = 0; place < width; place++) row[place] = items[from * width + place]!
-          changed = true
-          row[steps[k]!] = steps[k + 1]!
-        }
-        take(label, changed ? rows.add(row, 0, width) : from)
-      }
+      batch.add(lists.items, lists.start(list), lists.start(list + 1))
     }
+    batch.finish(take)
+    this.spare = batch
   }
 
   /** The actions that had no step in any state so far. */

@@ -1,12 +1,24 @@
 /** Lists of integers, numbered in the order of their first appearance. Whole lists are compared, never just hashes. */
 
-const doubled = (old: Int32Array): Int32Array<ArrayBuffer> => {
+export const doubled = (old: Int32Array): Int32Array<ArrayBuffer> => {
   // Positions must fit in 31 bits.
   if (old.length >= 2 ** 30) throw new RangeError("table's maximum size exceeded")
   const grown = new Int32Array(2 * old.length)
   grown.set(old)
   return grown
 }
+
+export const hashOf = (from: Int32Array, start: number, end: number): number => {
+  let hash = end - start
+  for (let k = start; k < end; k++) {
+    hash = Math.imul(hash ^ from[k]!, 0x9e3779b1)
+    hash ^= hash >>> 15
+  }
+  return hash
+}
+
+/** Keeps the compiler from dropping the reads of `prefetch`. */
+const sink = new Int32Array(1)
 
 export class Rows {
   /** All rows, one after the other. The array is replaced when it grows. */
@@ -27,13 +39,20 @@ export class Rows {
     return this.width < 0 ? this.starts[row]! : row * this.width
   }
 
+  /**
+   * Reads the slots of some hashes, so that `add` finds them in the processor's cache. In a loop this tight, the cache
+   * misses overlap.
+   */
+  prefetch(hashes: Int32Array, count: number): void {
+    const { slots } = this
+    const mask = slots.length - 2
+    let sum = 0
+    for (let k = 0; k < count; k++) sum ^= slots[(hashes[k]! << 1) & mask]!
+    sink[0] = sum
+  }
+
   /** The number of the row `from[start]` … `from[end - 1]`, which is added if it is new. */
-  add(from: Int32Array, start: number, end: number): number {
-    let hash = end - start
-    for (let k = start; k < end; k++) {
-      hash = Math.imul(hash ^ from[k]!, 0x9e3779b1)
-      hash ^= hash >>> 15
-    }
+  add(from: Int32Array, start: number, end: number, hash = hashOf(from, start, end)): number {
     const { items, slots } = this
     const mask = slots.length - 2
     let slot = (hash << 1) & mask
