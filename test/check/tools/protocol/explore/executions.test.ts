@@ -4,7 +4,7 @@ import { expect, test } from "vitest"
 import { executions } from "../../../../../check/tools/protocol/explore/index.ts"
 import { callText } from "../../../../../check/tools/protocol/finding/index.ts"
 import { same } from "../../../../../check/tools/protocol/values/index.ts"
-import { twoPhase } from "./twoPhase.ts"
+import { twoPhase } from "../../../../../bench/protocol/twin.ts"
 
 test("every step is a step of the protocol, and a seed gives the same executions", () => {
   const protocol = twoPhase(3)

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest"
 import { explore } from "../../../../../check/tools/protocol/explore/index.ts"
 import { callText } from "../../../../../check/tools/protocol/finding/index.ts"
 import { each } from "../../../../../check/tools/protocol/twin/index.ts"
-import { managers, twoPhase } from "./twoPhase.ts"
+import { managers, twoPhase } from "../../../../../bench/protocol/twin.ts"
 
 const counter = (more: object = {}): any => ({
   init: [{ n: 0, flag: false }],
@@ -78,7 +78,7 @@ test("there may be more than 31 fair processes", async () => {
 describe("symmetry", () => {
   const symmetric = (more: object = {}) => ({ ...twoPhase(3), symmetry: [managers(3)], ...more })
 
-  test("leaves one state of each class, and is named as an assumption", async () => {
+  test("leaves one state of each class, and is named in a note", async () => {
     const classes = new Set<string>()
     const Classify = (s) => {
       const roles = managers(3).map((rm) => [s.rm[rm], s.prepared.has(rm), s.msgs.has({ type: "Prepared", rm })])
@@ -87,6 +87,36 @@ describe("symmetry", () => {
     await explore({ ...twoPhase(3), always: { Classify } })
     const { counts, notes } = await explore(symmetric())
     expect([counts.states, notes]).toEqual([classes.size, [expect.stringContaining("interchangeable")]])
+  })
+
+  // Up to isomorphism, there are 34 graphs on five nodes, and 36 bipartite graphs on three and three.
+  test.each([[34, [managers(5)]], [36, [["a", "b", "c"], ["x", "y", "z"]]]])("counts %i graphs", async (states, symmetry) => {
+    const Link = each(symmetry[0]!, symmetry.at(-1)!, (s: any, a, b) =>
+      a !== b && { links: new Set(s.links).add(new Set([a, b])) })
+    const finding = await explore<any>({ init: [{ links: new Set() }], actions: { Link }, symmetry }, { deadlock: true })
+    expect([finding.counts.states, finding.notes]).toEqual([states, [expect.stringContaining("in every explored class")]])
+  })
+
+  const lamps = (n: number, always: object): any => ({
+    init: [{ on: new Set() }],
+    actions: { Light: each(managers(n), (s: any, lamp) => !s.on.has(lamp) && { on: new Set(s.on).add(lamp) }) },
+    always,
+    symmetry: [managers(n)]
+  })
+
+  test("finds an asymmetry in one state that is no representative, among seven names", async () => {
+    const Odd = (s) => [...s.on].join() !== "r2,r5,r7"
+    await expect(explore(lamps(7, { Odd }))).rejects.toThrow("Odd is not symmetric")
+  })
+
+  test("says when it has compared only a sample of the renamed states", async () => {
+    const { counts, notes } = await explore(lamps(14, { True: () => true }))
+    expect([counts.states, notes]).toEqual([15, [expect.stringMatching(/^assumes .* only a sample/)]])
+  })
+
+  test("refuses a state that needs too many renamings", async () => {
+    const next = Object.fromEntries(managers(9).map((name, k, all) => [name, all.at(k - 1)]))
+    await expect(explore({ ...lamps(9, {}), init: [{ next }] })).rejects.toThrow("more than 40,320 renamings")
   })
 
   test("gives a shortest behaviour of the protocol itself", async () => {
@@ -101,8 +131,7 @@ describe("symmetry", () => {
     ["Last is not symmetric", { everyStep: { Last: (a, b) => a.rm.r3 !== "prepared" || b.rm.r1 !== "working" } }],
     ["Only is not symmetric", { actions: { Only: (s) => ({ rm: { ...s.rm, r1: "aborted" } }) } }],
     ["leadsTo cannot be checked under symmetry", { leadsTo: { L: [() => true, () => true] } }],
-    ["groups of distinct strings", { symmetry: ["r1", "r2"] }],
-    ["the limit is 5040", { symmetry: [managers(8)] }]
+    ["groups of distinct strings", { symmetry: ["r1", "r2"] }]
   ])("is refused with: %s", async (message, more) => {
     await expect(explore(symmetric(more))).rejects.toThrow(message)
   })

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest"
 import { explore } from "../../../../../check/tools/protocol/explore/index.ts"
 import { each } from "../../../../../check/tools/protocol/twin/index.ts"
 import { numberOf, ProtocolError, same } from "../../../../../check/tools/protocol/values/index.ts"
-import { twoPhase } from "../explore/twoPhase.ts"
+import { twoPhase } from "../../../../../bench/protocol/twin.ts"
 
 const first = () => ({
   n: 0,
