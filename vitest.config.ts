@@ -30,6 +30,7 @@ const slow = [
   "test/check/tools/protocol/check/**",
   "test/check/tools/protocol/spec/{tla,jvm}.test.ts",
   "test/check/tools/protocol/{equal/tlc,skeleton/skeleton}.test.ts",
+  "test/check/tools/protocol/cover/modules.test.ts",
   "examples/protocols/**",
   "test/check/models/{models,Bounds,FromBehaviour,Resident,compareEdges}.test.ts",
   "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
