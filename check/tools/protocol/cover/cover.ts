@@ -36,7 +36,7 @@ const check = async <Instance>(spec: Spec, driver: Driver<Instance>, options: Co
   for (const { choose, init } of tour.runs()) {
     const failure = await runner.run(init, choose)
     if (failure !== undefined) {
-      return { ...await violation(spec, runner, await shorten(runner, coverage, failure)), counts }
+      return { ...await violation(spec, runner, coverage, await shorten(runner, coverage, failure)), counts }
     }
     await budget.pause(tour.size)
   }
@@ -65,9 +65,15 @@ const check = async <Instance>(spec: Spec, driver: Driver<Instance>, options: Co
 const violation = async <Instance>(
   spec: Spec,
   runner: Runner<Instance>,
+  coverage: Coverage,
   { dependsOnHistory, failure: { detail, isForbidden, label, state, title, visits } }: Shortened
 ): Promise<Omit<Finding, "counts">> => {
   const { action, args } = stepOf(label, {})
+  // Without a note, a refused call would look like a step of the specification.
+  const refused = [...visits.keys()].filter((k) =>
+    visits[k - 1]?.states.every((before) => coverage.outcomes(before, visits[k]!.label) === undefined)
+  )
+  const calls = `${refused.length === 1 ? "call of step" : "calls of steps"} ${refused.join(", ")}`
   return {
     verdict: "violated",
     title,
@@ -77,8 +83,9 @@ const violation = async <Instance>(
       ...isForbidden ? [await refusal(spec, state, action, args)] : [],
       ...detail
     ],
-    notes: dependsOnHistory
-      ? ["a shorter path to the same state did not fail: the code depends on its history, or on chance"]
-      : []
+    notes: [
+      refused.length > 0 && `the specification forbids the ${calls}, and the code showed no change`,
+      dependsOnHistory && "a shorter path to the same state did not fail: the code depends on its history, or on chance"
+    ].filter((note) => note !== false)
   }
 }

@@ -154,6 +154,7 @@ test("a failure that needs an earlier refusal keeps that refusal, and loses the 
   const finding = await cover(counter(5), { ...driver, actions: { Up, Down } })
   expect(finding.behaviour.map(({ action }) => action)).toEqual(["Init", "Down", "Up", "Up", "Up"])
   expect(textOf(finding)).toContain("depends on its history")
+  expect(finding.notes).toContain("the specification forbids the call of step 1, and the code showed no change")
 })
 
 test("the implementation may change its initial state and its arguments", async () => {
