@@ -52,7 +52,7 @@ export const agrees = (seen: unknown, own: unknown): boolean => {
   if (own instanceof Set) {
     const elements = elementsOf(seen)
     if (elements === undefined || elements.length < own.size) return false
-    return elements.every((element) => own.has(element))
+    return elements.every((element) => typeof element !== "object" && own.has(element))
       ? new Set(elements).size === own.size
       : correspond(elements, [...own], agrees)
   }

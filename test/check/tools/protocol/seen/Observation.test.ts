@@ -8,6 +8,8 @@ test.each([
   ["an array and a set", [2, 1], new Set([1, 2]), true],
   ["an array that lacks an element", [1, 1], new Set([1, 2]), false],
   ["an array with a further element", [1, 2, 3], new Set([1, 2]), false],
+  ["one record twice, and a set of two", [{ m: 1 }, { m: 1 }], new Set([{ m: 1 }, { m: 2 }]), false],
+  ["a record with an undefined field in a set", [{ m: 1, n: undefined }], new Set([{ m: 1 }]), true],
   ["sets in a set", [[2, 1], []], new Set([new Set(), new Set([1, 2])]), true],
   ["a sequence in another order", [2, 1], [1, 2], false],
   ["a set and a sequence", new Set([1]), [1], false],
