@@ -25,9 +25,15 @@ const normals: Array<number | undefined> = []
 
 const normalValue = (part: unknown): unknown => valueOf(normal(numberOf(part)))
 
+/** TLA+ has one kind of integer. */
+const normalAtom = (n: number): number => {
+  const atom = valueOf(n)
+  return typeof atom === "bigint" && Number.isSafeInteger(Number(atom)) ? numberOf(Number(atom)) : n
+}
+
 /** The number of the normal form of the value with number `n`. */
 export const normal = (n: number): number => {
-  if (n < 0) return n
+  if (n < 0) return normalAtom(n)
   while (normals.length <= n) normals.push(undefined)
   const value = valueOf(n) as object
   return normals[n] ??= numberOf(

@@ -38,6 +38,8 @@ test("the Sets and Maps of a state look up records by value, and are ordered by 
 test("the normal form identifies what TLA+ identifies, and nothing else", () => {
   const form = (given: unknown) => normal(numberOf(given))
   expect(new Set([[], {}, new Map()].map(form)).size).toBe(1)
+  expect(form(new Map([[1n, new Set([2n])]]))).toBe(form([new Set([2])]))
+  expect(form(2n ** 53n + 1n)).not.toBe(form(2 ** 53))
   expect(new Set([["x"], { 1: "x" }, new Map([[1, "x"]])].map(form)).size).toBe(1)
   expect(new Set([[], new Set(), ["x"], { 0: "x" }, new Map([["1", "x"]]), new Map([[1.5, "x"]])].map(form)).size).toBe(6)
 })
