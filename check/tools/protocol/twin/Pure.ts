@@ -4,7 +4,7 @@
  * repeated, and run on a writable copy of the state.
  */
 import { ProtocolError } from "../values/index.ts"
-import { changedInPlace, refuseWrites, reportingSloppy, withoutChance } from "./guards.ts"
+import { changedInPlace, isRefusedWrite, refuseWrites, reportingSloppy, withoutChance } from "./guards.ts"
 import { withCheckedLookups } from "./lookups.ts"
 import { isOutOfMemory, placeOf, Thrown } from "./Machine.ts"
 import { Memo } from "./Memo.ts"
@@ -134,7 +134,7 @@ export class Pure<S extends object> {
       }
       const thrown = new Thrown(this.subject.label?.() ?? -1, error)
       this.refuseWrites(state, after, error)
-      throw thrown
+      throw isRefusedWrite(error) ? this.refusal(changedInPlace("a value"), error) : thrown
     }
   }
 

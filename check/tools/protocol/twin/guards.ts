@@ -4,6 +4,10 @@ import { changes, numberOf, ProtocolError, same } from "../values/index.ts"
 export const changedInPlace = (path: string): ProtocolError =>
   new ProtocolError(`${path} is changed in place: a state is read-only, so return a changed copy`)
 
+/** Whether this is the error of a write to a frozen value. The write may have changed nothing, or an argument. */
+export const isRefusedWrite = (error: unknown): boolean =>
+  error instanceof TypeError && /^Cannot (assign to read only|add|delete) property/.test(error.message)
+
 const forbidden = (name: string) => (): never => {
   throw new ProtocolError(`${name} is not a function of the state: use each() for a choice, and a variable for time`)
 }

@@ -20,6 +20,12 @@ const compositeNumber = (value: unknown): number => {
   }
 }
 
+/** Whether this is a composite value other than the one object that `same` returns for it. */
+const isCopy = (value: unknown): boolean => {
+  const number = compositeNumber(value)
+  return number >= 0 && valueOf(number) !== value
+}
+
 /** Calls a function while lookups throw if they miss an equal value. `onRisk` is told of each lookup that could. */
 export const withCheckedLookups = <R>(call: () => R, onRisk: () => void): R => {
   // `numberOf` uses these methods itself.
@@ -28,7 +34,7 @@ export const withCheckedLookups = <R>(call: () => R, onRisk: () => void): R => {
     const wanted = compositeNumber(key)
     if (wanted < 0) return
     const keys = Array.isArray(collection) ? collection : [...collection.keys()]
-    if (valueOf(wanted) !== key) onRisk()
+    if (isCopy(key) || keys.some(isCopy)) onRisk()
     if (keys.includes(key) || !keys.some((other) => compositeNumber(other) === wanted)) return
     throw new ProtocolError(
       `${method}(${show(key)}) compares by identity and misses an equal value: pass both through same()`

@@ -151,3 +151,19 @@ test("repeating a run adds nothing to the table of values", async () => {
   await explore(twoPhase(3))
   expect(numberOf(["after the second run"])).toBe(before + 1)
 })
+
+test.each([
+  ["an assignment of the same value", (s) => ({ n: s.deep.inner.x = 0 })],
+  ["sorting a sorted list", (s) => ({ n: s.list.sort((a, b) => b - a)[0] })],
+  ["a write that is undone", (s) => ({ n: s.list.push(1) && s.list.pop() })],
+  ["a change of an argument", each([{ id: 1 }], (_, message: any) => ({ n: ++message.id }))]
+])("a write to a frozen value is bad input, and not a violation: %s", async (_, Bad) => {
+  expect(await refusal({ actions: { Bad } })).toMatch(/action Bad: .* changed in place/)
+})
+
+test("a lookup of a state's record in a Set of other objects is refused in a late state too", async () => {
+  const wanted = new Set([{ id: 301 }])
+  const actions = { Count: (s) => s.at.id < 400 && { at: { id: s.at.id + 1 } } }
+  const always = { Never: (s) => !wanted.has(s.at) }
+  expect(await refusal({ init: [{ at: { id: 0 } }], actions, always })).toContain("misses an equal value")
+})
