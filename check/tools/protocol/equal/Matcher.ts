@@ -78,10 +78,13 @@ export class Matcher<S extends object> {
         tally.enabledInCode.add(step.label)
         tally.codeMoves ||= target !== here
       }
-      if (isMatched) continue
       const stutters = target === here && !this.#exact && (this.#refines || step.to === from?.code)
-      if (from === undefined || !stutters) return { kind: "code", step }
-      tally.silentInCode.add(step.label)
+      if (from === undefined || !stutters) {
+        if (isMatched) continue
+        return { kind: "code", step }
+      }
+      if (!isMatched) tally.silentInCode.add(step.label)
+      // The module stutters even if it has a matching step, because that step may leave the constraint.
       if (step.to !== from.code) pairs.meet({ label: step.label, to: from.spec, sameAs: from.sameAs }, step.to, from)
     }
 

@@ -56,6 +56,10 @@ export const differences = (ofSpec: unknown, ofCode: unknown, path = ""): Readon
   if (left.has(0) && Array.isArray(ofCode) && right.size === left.size) {
     return [`  ${path}: the specification has a function from 0, and an array counts from 1: write { ...array }`]
   }
+  const isRenumbered = (key: unknown) => typeof key === "string" && /^-?\d+$/.test(key) && right.has(Number(key))
+  if (left.keys().some((key) => isRenumbered(key) && !right.has(key))) {
+    return [`  ${path}: the specification's keys are strings of digits, which only a Map tells from integers`]
+  }
   const near = nearPairs(new Set(left.keys()), new Set(right.keys()))
   const paired = new Set(near.values())
   return [...new Set([...left.keys(), ...right.keys()])].filter((key) => !paired.has(key)).flatMap((key) => [

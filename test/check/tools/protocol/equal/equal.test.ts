@@ -132,3 +132,18 @@ describe("notes", () => {
     expect(textOf(found)).toMatch(/up to VIEW.*assumed to treat the remaining members alike/s)
   })
 })
+
+test("under refines, the code's internal steps are followed where the module's hidden steps are cut off", async () => {
+  const spec = counter({
+    next: ({ x, y }) => [["Tick", { x, y: y + 1 }], ["Set", { x: 1, y }]],
+    inside: ({ y }) => y <= 1
+  })
+  const actions = { Set: () => ({ x: 1 }), Prepare: ({ k }) => k < 3 && { k: k + 1 }, Bad: ({ k }) => k === 3 && { x: 7 } }
+  const options = { refines: true, hidden: ["y"], toSpec: ({ x }) => ({ x }) }
+  expect(await equal(spec, { init: [{ x: 0, k: 0 }], actions }, options))
+    .toMatchObject({ verdict: "violated", title: "Bad is not a step of Fake" })
+})
+
+test("a function on strings of digits is told to be a Map", () => {
+  expect(differences(new Map([["1", 0]]), [0], "f")).toEqual([expect.stringMatching(/f: .* strings of digits.* Map/)])
+})
