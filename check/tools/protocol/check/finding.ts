@@ -76,6 +76,10 @@ function violatedProperty(report: TlcReport, model: Model): Pick<Finding, "title
   return { title: `one of the properties ${candidates.join(", ")} is false${at}` }
 }
 
+/** TLC then takes a path between two renamings of a state for a cycle, so either of its verdicts may be wrong. */
+const hasLivenessUnderSymmetry = ({ warnings = [] }: TlcReport): boolean =>
+  warnings.some((warning) => /symmetry during liveness checking/.test(warning))
+
 /** The verdict of a search that found no violation. */
 function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdict" | "title"> {
   const config = basename(model.config)
@@ -87,7 +91,7 @@ function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdi
       : "every initial state is outside the CONSTRAINT"
     return { verdict: "undecided", title: `nothing was checked: ${reason}` }
   }
-  if (report.warnings?.some((warning) => /symmetry during liveness checking/.test(warning))) {
+  if (hasLivenessUnderSymmetry(report)) {
     return { verdict: "undecided", title: "no violation was found, but SYMMETRY can hide one of a temporal property" }
   }
   const checked = [
@@ -134,6 +138,10 @@ export function findingOf(report: TlcReport, model: Model): Finding {
   if (outcome === "deadlock") {
     const title = "deadlock: no action is enabled in the last state (CHECK_DEADLOCK FALSE allows that)"
     return { verdict: "violated", title, ...shown }
+  }
+  if (counterexample?.loop !== undefined && hasLivenessUnderSymmetry(report)) {
+    const title = "TLC's counterexample to a temporal property may not exist without SYMMETRY: remove that line"
+    return { verdict: "undecided", title, ...shown }
   }
   if (outcome !== "error") return { verdict: "violated", ...violatedProperty(report, model), ...shown }
   const violation = violationIn(message, model)

@@ -111,6 +111,12 @@ describe.skipIf(!hasJava)("with Java", () => {
       "CONSTANT S\nAll == Permutations(S)\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nLive == []<>(x = 1)",
       "CONSTANT S = {a, b} SYMMETRY All SPECIFICATION Spec PROPERTY Live",
       /SYMMETRY can hide/
+    ],
+    [
+      "CONSTANT S\nAll == Permutations(S)\nSwap == x' \\in S \\ {x}\n"
+      + "Spec == x \\in S /\\ [][Swap]_x /\\ WF_x(Swap)\nLive == \\A s \\in S : []<>(x = s)",
+      "CONSTANT S = {a, b} SYMMETRY All SPECIFICATION Spec PROPERTY Live",
+      /may not exist without SYMMETRY/
     ]
   ] as const)("a run is undecided: $2", async ([body, config, title]) => {
     expect(await check(counter(body), config))
