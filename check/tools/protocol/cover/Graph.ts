@@ -27,6 +27,7 @@ const statesPerRequest = 500
 /** With `byView`, only the first state of each class under the VIEW is expanded, because the others may be endless. */
 export const graphOf = async (
   spec: Spec,
+  names: ReadonlyArray<string>,
   budget: Budget,
   counts: { states: number },
   byView: boolean
@@ -44,7 +45,7 @@ export const graphOf = async (
   for (let done = 0; done < queue.length;) {
     const states = queue.slice(done, done + statesPerRequest)
     done += states.length
-    for (const [k, edges] of (await budget.wait(spec.next(states))).entries()) {
+    for (const [k, edges] of (await budget.wait(spec.next(states, { names }))).entries()) {
       const state = states[k]!
       const { calls } = graph.get(state)!
       for (const edge of edges) {

@@ -26,8 +26,7 @@ const check = async <Instance>(spec: Spec, driver: Driver<Instance>, options: Co
   const budget = new Budget({ ...options, maxStates }, counts)
   const module = await budget.wait(spec.describe())
   const { invariants, stepProperties, unchecked, variables, view } = module
-  await budget.wait(spec.names(Object.keys(driver.actions)))
-  const graph = await graphOf(spec, budget, counts, view)
+  const graph = await graphOf(spec, Object.keys(driver.actions), budget, counts, view)
   if (graph.size === 0) return { verdict: "undecided", title: `${spec.name} has no initial state`, counts }
 
   const coverage = new Coverage(spec.name, graph, driver, counts)

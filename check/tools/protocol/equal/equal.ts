@@ -30,7 +30,7 @@ export const equal = async <S extends object>(
   if (options.exact && options.refines) throw new ProtocolError("exact and refines exclude each other")
   const watch = new Watch(options)
   const code = typeof twin === "object" && twin !== null && "next" in twin ? twin : machineOf(twin)
-  const started = await watch.race(spec.names(code.names).then(() => spec.describe()), () => ({ states: 0 }))
+  const started = await watch.race(spec.describe(), () => ({ states: 0 }))
   return "stopped" in started ? started.stopped : new Search(spec, started.value, twin, code, options, watch).run()
 }
 
@@ -68,7 +68,7 @@ class Search<S extends object> {
 
   async run(): Promise<Comparison> {
     const { count, queue } = this.#matcher.pairs
-    const request = { properties: this.#options.properties ?? true }
+    const request = { names: this.#code.names, properties: this.#options.properties ?? true }
     const initial = await this.#watch.race(this.#spec.init(request), this.#counts)
     if ("stopped" in initial) return initial.stopped
     const ofCode = this.#code.init.map((to) => ({ label: -1, to }))

@@ -21,8 +21,6 @@ export class Steps {
   }
 
   async initial(): Promise<Array<Way>> {
-    // A listed name would hide the actions that are nested in it.
-    await this.#budget.wait(this.#spec.names([]))
     const edges = await this.#budget.wait(this.#spec.init({ properties: this.#properties }))
     return edges.map((edge) => extended(undefined, edge, "the initial state"))
   }

@@ -41,7 +41,7 @@ export const sample = async (spec: Spec, names: ReadonlyArray<string>, watch: Wa
     seen.add(to)
   }
 
-  const initial = await watch.race(spec.names(names).then(() => spec.init()), counts)
+  const initial = await watch.race(spec.init(), counts)
   if ("stopped" in initial) return undefined
   for (const edge of initial.value) meet("", edge)
   const init = [...seen].map(variablesOf)
@@ -50,7 +50,7 @@ export const sample = async (spec: Spec, names: ReadonlyArray<string>, watch: Wa
     const batch = [...waiting.values()].flatMap((list) => [...list.splice(-perAction), ...list.splice(0, perAction)])
     isComplete = batch.length === 0
     if (isComplete || await watch.check(counts()) !== undefined) break
-    const reply = await watch.race(spec.next(batch), counts)
+    const reply = await watch.race(spec.next(batch, { names }), counts)
     if ("stopped" in reply) break
     for (const [index, edges] of reply.value.entries()) {
       for (const edge of edges) {

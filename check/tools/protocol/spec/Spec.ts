@@ -47,6 +47,8 @@ export interface InitOptions {
 }
 
 export interface NextOptions extends InitOptions {
+  /** A step that passes through one of these operators is named after the outermost of them. */
+  readonly names?: ReadonlyArray<string>
   /** Only the steps that pass through this operator, named after it. The other actions are not evaluated. */
   readonly action?: string
 }
@@ -56,8 +58,6 @@ export interface Spec {
   /** The model value that is `null` in TypeScript. */
   readonly nil: string
   describe(): Promise<Description>
-  /** From now on, a step that passes through one of these operators is named after the outermost of them. */
-  names(names: ReadonlyArray<string>): Promise<void>
   init(options?: InitOptions): Promise<ReadonlyArray<Edge>>
   /** The edges of each state, as often as TLC generates them. The states must be targets of this object's edges. */
   next(states: ReadonlyArray<number>, options?: NextOptions): Promise<ReadonlyArray<ReadonlyArray<Edge>>>

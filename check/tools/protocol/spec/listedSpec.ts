@@ -20,7 +20,6 @@ export const listedSpec = (name: string, { edges, initial }: Pick<Dump, "edges" 
   return {
     name,
     nil: "Nil",
-    names: async () => {},
     describe: async () => description,
     init: async () => initial.map((index) => edgeOf("Init", index)),
     next: async (states) => states.map(edgesFrom),

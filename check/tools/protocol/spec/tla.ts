@@ -60,16 +60,23 @@ export const tla = (file: string | URL, options: SpecOptions = {}): Spec => {
     await described
     return session.ask(question)
   }
+  // The oracle keeps one list of names, and several tools may be asking it.
+  let listed = "names"
+  const list = (names: ReadonlyArray<string>): Promise<unknown> | undefined => {
+    const question = ["names", ...names.filter(isName)].join(" ")
+    return question === listed ? undefined : ask(listed = question)
+  }
   const close = (): Promise<void> => session.close()
   return {
     name,
     nil,
     describe: () => described,
-    names: async (names) => void await ask(["names", ...names.filter(isName)].join(" ")),
     init: async ({ properties = false } = {}) => (await ask(`init ${Number(properties)}`)).edges[0]!,
-    next: async (states, { action, properties = false } = {}) => {
+    next: async (states, { action, names = [], properties = false } = {}) => {
       if (action !== undefined && !isName(action)) return states.map(() => [])
-      return (await ask(`next ${Number(properties)} ${action ?? "*"} ${states.map(theirs).join(" ")}`)).edges
+      const question = `next ${Number(properties)} ${action ?? "*"} ${states.map(theirs).join(" ")}`
+      const [, { edges }] = await Promise.all([list(names), ask(question)])
+      return edges
     },
     whyNot: async (state, action, args) => {
       if (!isName(action)) return undefined

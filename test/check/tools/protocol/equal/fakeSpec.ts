@@ -18,7 +18,6 @@ export const fakeSpec = (module): Spec => {
   return {
     name: "Fake",
     nil: module.nil ?? "Nil",
-    names: async () => {},
     describe: async () => ({
       variables: Object.keys(init[0] ?? { x: 0 }),
       invariants: module.invariant === undefined ? [] : ["Inv"],

@@ -22,7 +22,6 @@ export const fakeSpec = ({ actions, bad, init, inside = () => true, steps, view 
       notes: [],
       view: view !== undefined
     }),
-    names: async () => {},
     init: async ({ properties } = {}) => init.map((state) => edge(["Init"], state, properties)),
     next: async (states, { action, properties } = {}) =>
       states.map((state) =>

@@ -84,18 +84,20 @@ Next == Twice \/ Within(Nat) \/ Outer \/ Late(101) \/ After(5) \/ \E n \in Node 
   })
 
   test("the outermost listed operator names a step", async () => {
-    await it.spec.names(["Set", "Inner", "no such name"])
-    const labels = await it.labels()
-    await it.spec.names([])
+    const labels = await it.labels({ names: ["Set", "Inner", "no such name"] })
     expect(labels).toEqual([["Twice"], ["Twice"], ["Set", 0], ["Inner"], ["Set", 1], ["Set", 1]])
   })
 
+  test("questions that are open together keep their own names", async () => {
+    const replies = await Promise.all([["Inner"], [], ["Inner"]].map((names) => it.labels({ names })))
+    expect(replies.map((labels) => labels[3])).toEqual([["Inner"], ["Outer"], ["Inner"]])
+  })
+
   test("one action's steps are found inside other actions, whatever the listed names", async () => {
-    await it.spec.names(["Add", "Outer"])
-    expect(await it.labels({ action: "Set" })).toEqual([["Set", 0], ["Set", 9], ["Set", 1], ["Set", 1]])
+    expect(await it.labels({ action: "Set", names: ["Add", "Outer"] }))
+      .toEqual([["Set", 0], ["Set", 9], ["Set", 1], ["Set", 1]])
     expect(await it.labels({ action: "Inner" })).toEqual([["Inner"]])
     expect(await it.labels({ action: "Absent" })).toEqual([])
-    await it.spec.names([])
   })
 
   test("whyNot gives the condition that stops the step, and not a false alternative before it", async () => {
