@@ -114,7 +114,7 @@ export class Runner<Instance> {
         const [{ from }, lines] = seen.nearest(ways, ({ to }) => to, "code")
         const title = coverage.outcomes(from, label) ? `${call} leads to another state in the code`
           : hasThrown ? `the code refuses ${call}, but changes its state`
-          : `the code takes ${call}, and the specification can't`
+          : `the code takes ${call}, and the specification cannot`
         return failure(from, label, title, lines)
       }
       coverage.record(states, label, after, hasThrown)
