@@ -23,7 +23,7 @@ const files = {
   ].join("\n"),
   "Counter.cfg": "INIT Init NEXT Next CHECK_DEADLOCK FALSE",
   "small.cfg": "INIT Init NEXT Next INVARIANT Small",
-  "holds.mjs": twinWith(""),
+  "holds.mjs": twinWith("always: { Small: (s) => s.n <= 3 }"),
   // With a second copy of the library, `has` would miss the record.
   "seen.ts": `
     import { each, same } from "lockstep/protocol"

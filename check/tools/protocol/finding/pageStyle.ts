@@ -34,6 +34,7 @@ pre, table { font: 13px/1.45 ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", 
 pre { margin: 10px 0; padding: 8px 12px; border-left: 4px solid var(--verdict); background: var(--panel); }
 pre, td { white-space: pre-wrap; }
 table { margin-top: 12px; border-spacing: 0; }
+table.variables { overflow-wrap: normal; }
 table.changes { width: 100%; table-layout: fixed; }
 table.changes thead th:nth-child(1) { width: 5em; }
 table.changes thead th:nth-child(2) { width: 26%; }

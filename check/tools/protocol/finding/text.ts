@@ -34,11 +34,11 @@ export const differenceLines = (found: ReadonlyArray<Change>, other: string): Re
   })
 }
 
-/** `1 state, 2,000 edges`. */
-export const countsText = (counts: Counts): string =>
-  Object.entries(counts)
-    .map(([noun, n]) => `${grouped(n)} ${n === 1 ? noun.replace(/^(\w+)s\b/, "$1") : noun}`)
-    .join(", ")
+const countText = ([noun, n]: readonly [string, number]): string =>
+  noun === "depth" ? `depth ${grouped(n)}` : `${grouped(n)} ${n === 1 ? noun.replace(/s\b/, "") : noun}`
+
+/** `1 state, 2,000 edges, depth 7`. */
+export const countsText = (counts: Counts): string => Object.entries(counts).map(countText).join(", ")
 
 export const loopText = ({ behaviour = [], loop }: Finding): string | undefined => {
   if (loop === undefined) return undefined

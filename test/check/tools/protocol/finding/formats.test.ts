@@ -131,3 +131,8 @@ describe("the page", () => {
       .toBe(`Set{\n  {a: "\\"}, "},\n  {a: "x, [y"}\n}`)
   })
 })
+
+it("counts agree with their nouns, and the depth follows its name", () => {
+  const counts = { "candidate states": 1, "edges taken": 1, generated: 1, depth: 7 }
+  expect(textOf({ verdict: "holds", title: "Safe", counts })).toBe("holds: Safe (1 candidate state, 1 edge taken, 1 generated, depth 7)")
+})
