@@ -25,7 +25,8 @@ export const inThread = (
     workerData: { task, limits },
     stdin: readsStdin(task),
     stdout: true,
-    execArgv: ["--disable-warning=ExperimentalWarning", "--disable-warning=MODULE_TYPELESS_PACKAGE_JSON"],
+    // Node warns about type stripping and module formats, and some of these warnings have no code to disable.
+    execArgv: ["--no-warnings"],
     // Room above the limit lets the tool notice the limit first.
     resourceLimits: { maxOldGenerationSizeMb: 2 * memoryMb + 64 }
   })
