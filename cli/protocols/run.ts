@@ -59,6 +59,14 @@ export const check = Effect.fnUntraced(function*(task: Task, flags: FindingFlags
   if (finding.verdict !== "holds") return yield* undecided
 })
 
+const shellWord = (word: string): string => /^[\w./:=+,@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+
+const equalCommand = ({ config, library, module, nil }: ModuleFiles, file: string): string => {
+  const flags = Object.entries({ config: [config], library, nil: [nil] })
+    .flatMap(([flag, values]) => values.flatMap((value) => value === undefined ? [] : [`--${flag}`, value]))
+  return ["lockstep", "equal", module, file, ...flags].map(shellWord).join(" ")
+}
+
 export const writeTwin = Effect.fnUntraced(function*(spec: ModuleFiles, file: string, asJson: boolean) {
   const task = { tool: "twin", spec } as const
   yield* refuse(inputProblem(task) ?? writeProblem(file))
@@ -72,6 +80,6 @@ export const writeTwin = Effect.fnUntraced(function*(spec: ModuleFiles, file: st
     try: () => writeFileSync(file, outcome.text, { flag: "wx" }),
     catch: (error) => badInput(`${file}: cannot be written: ${(error as Error).message}`)
   })
-  const next = `write its actions, then run: lockstep equal ${spec.module} ${file}`
+  const next = `write its actions, then run: ${equalCommand(spec, file)}`
   yield* result(asJson, { module: spec.module, file }, `wrote ${file}\n${next}`)
 })

@@ -162,4 +162,9 @@ describe.skipIf(findProgram(["java"]) === undefined)("with a module (needs Java)
     expect(findingOf("twin Counter.tla")).toEqual({ status: 0, module: "Counter.tla", file: "Counter.ts" })
     expect(read("Counter.ts")).toContain("export default")
   })
+
+  it("twin suggests a command with the same flags, quoted for a shell", () => {
+    expect(lockstep("twin Counter.tla it's.ts --config small.cfg --library lib").stdout)
+      .toContain("lockstep equal Counter.tla 'it'\\''s.ts' --config small.cfg --library lib\n")
+  })
 })
