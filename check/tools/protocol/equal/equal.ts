@@ -151,7 +151,7 @@ class Search<S extends object> {
     if (mismatch.kind !== "property") return this.#violated(steps.from, explained.value)
     // A property may read hidden variables, so this behaviour shows them.
     const last = { label: mismatch.edge.label, spec: mismatch.edge.to, parent: steps.from }
-    const notes = ["the two sides agree up to here; to compare the rest, turn the check of properties off"]
+    const notes = ["the two sides agree up to here; --no-properties (properties: false) compares the rest"]
     const behaviour = behaviourTo(last, (state) => state)
     return { verdict: "violated", ...explained.value, counts: this.#counts(), behaviour, notes }
   }

@@ -30,9 +30,10 @@ const propertyNotes = <S extends object>(
   const own = "actions" in twin
     ? Object.keys({ ...twin.always, ...twin.sometimes, ...twin.everyStep, ...twin.leadsTo })
     : []
+  const temporal = unchecked.map((name) => properties && safety.has(name) ? `the temporal part of ${name}` : name)
   return [
     ...properties ? listed(refines ? "checked on the steps that the code takes" : "also checked", safety) : [],
-    ...listed("not checked (tlc checks them)", new Set([...properties ? [] : safety, ...unchecked])),
+    ...listed("not checked (tlc checks them)", new Set([...properties ? [] : safety, ...temporal])),
     ...listed("the twin's own properties are not checked (explore checks them)", own),
     ...when(
       checksDeadlock && deadlocks > 0,

@@ -5,11 +5,18 @@ type Definitions = ReadonlyArray<ActionDefinition>
 
 const codeOf = ({ text }: ActionDefinition): string => text.replaceAll(/\(\*.*?\*\)|\\\*[^\n]*/gs, "")
 
+/** `A!` for an operator of the instance `A`, and the empty string for one of the module itself. */
+const instanceOf = (name: string): string => name.slice(0, name.lastIndexOf("!") + 1)
+
+/** The full names that a definition mentions. Inside the instance `A`, `Put` is `A!Put`; `B(k)!Put` is `B!Put`. */
+const mentions = (definition: ActionDefinition): ReadonlyArray<string> => {
+  const words = codeOf(definition).replaceAll(/\s*(\([^()]*\))?\s*!\s*(?=\w)/g, "!").match(/\w+(!\w+)*/g)
+  return [...new Set(words)].map((word) => instanceOf(definition.name) + word).filter((name) => name !== definition.name)
+}
+
 /** The operators that use an action, and those that an action uses, directly or not. */
 const relatives = (definitions: Definitions, actions: ReadonlyArray<string>) => {
-  const uses = definitions.flatMap((definition) =>
-    [...new Set(codeOf(definition).match(/\w+/g))].filter((word) => word !== definition.name)
-      .map((word) => [definition.name, word] as const))
+  const uses = definitions.flatMap((definition) => mentions(definition).map((name) => [definition.name, name] as const))
   const closure = (links: ReadonlyArray<readonly [string, string]>): ReadonlySet<string> => {
     const targets = (name: string) => links.filter(([from]) => from === name).map(([, to]) => to)
     const found = new Set(actions.flatMap(targets))
@@ -32,10 +39,15 @@ export const outerActions = (definitions: Definitions, actions: ReadonlyArray<st
     .map(({ name }) => name)
 }
 
-/** The operators that name no step. Related ones hold parts of actions; unrelated ones may be actions that are rare. */
+/**
+ * The operators that name no step. Related ones hold parts of actions; unrelated ones may be actions that are rare.
+ * An instance that takes no part in any step, such as the target of a refinement, is left out.
+ */
 export const otherOperators = (definitions: Definitions, actions: ReadonlyArray<string>) => {
   const { used, users } = relatives(definitions, actions)
   const others = definitions.filter(({ name }) => !actions.includes(name))
   const related = others.filter(({ name }) => used.has(name) || users.has(name))
-  return { related, unrelated: others.filter((definition) => !related.includes(definition)) }
+  const instances = new Set(["", ...[...actions, ...used, ...related.flatMap(mentions)].map(instanceOf)])
+  const unrelated = others.filter((other) => !related.includes(other) && instances.has(instanceOf(other.name)))
+  return { related, unrelated }
 }
