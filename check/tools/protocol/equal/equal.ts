@@ -107,8 +107,7 @@ class Search<S extends object> {
   readonly #rethrowWithPath = (error: unknown): never => {
     if (!(error instanceof EvaluationError)) throw error
     const at = this.#matcher.pairs.queue.find((pair) => pair.spec === error.state)
-    const path = behaviourTo(at, (state) => state).map(callText).join(", ")
-    throw at === undefined ? error : new EvaluationError(`${error.message} (after ${path})`, error.state)
+    throw at === undefined ? error : new EvaluationError(withPath(error, at), error.state)
   }
 
   #expand(from: Pair, ofSpec: ReadonlyArray<Edge>): Comparison | Promise<Comparison> | undefined {
@@ -119,6 +118,7 @@ class Search<S extends object> {
     try {
       this.#code.next(from.code, (label, to) => void ofCode.push({ label: normal(label), to }))
     } catch (error) {
+      if (error instanceof ProtocolError) throw new ProtocolError(withPath(error, from))
       if (!(error instanceof Thrown)) throw error
       return this.#violated(from, { title: `${labelText(error.label)} throws`, detail: error.message.split("\n") })
     }
@@ -205,3 +205,6 @@ const behaviourTo = (last: PathEnd | undefined, shown: (state: number) => number
   }
   return steps.reverse()
 }
+
+const withPath = ({ message }: Error, at: Pair): string =>
+  `${message} (after ${behaviourTo(at, (state) => state).map(callText).join(", ")})`

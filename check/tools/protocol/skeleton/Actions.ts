@@ -14,6 +14,30 @@ export const definitionLines = ({ place, text }: ActionDefinition): ReadonlyArra
 const mostArguments = 4
 const mostListed = 100
 
+/** A kind of variable that holds arguments: its type, whether a value holds one, and the expression for all. */
+interface Holder {
+  readonly type: RegExp
+  readonly has: (value: object, arg: unknown) => boolean
+  readonly elements: (variable: string) => string
+}
+
+const contains: Holder["has"] = (value, arg) =>
+  value instanceof Set ? value.has(arg) : Object.values(value).includes(arg)
+
+const holders: ReadonlyArray<Holder> = [
+  { type: /^Readonly(Set|Array)<.*>$/, has: contains, elements: (variable) => variable },
+  {
+    type: /^ReadonlyMap<.*>$/,
+    has: (value, arg) => pairsOf(value).some(([key]) => key === arg),
+    elements: (variable) => `${variable}.keys()`
+  },
+  {
+    type: /^(Record<\w+, |ReadonlyArray<)Readonly(Set|Array)<.*>>$/,
+    has: (value, arg) => Object.values(value).some((part) => contains(part, arg)),
+    elements: (variable) => `new Set(Object.values(${variable}).flatMap((part) => [...part]))`
+  }
+]
+
 export class Actions {
   /** The declarations of the constant domains that the actions share. */
   readonly declarations: Array<string> = []
@@ -47,20 +71,15 @@ export class Actions {
     ]
   }
 
-  /** A variable that holds the argument in every call, as messages in flight do. Only for records and tuples. */
+  /** A variable that holds the argument in every call, as a network or all inboxes do. Only for records and tuples. */
   #fromState(calls: ReadonlyArray<Call>, k: number): string | undefined {
     if (calls.some(({ args }) => typeof args[k] !== "object" || args[k] === null)) return undefined
     for (const [variable, { text }] of this.#variables) {
-      const holdsAll = (has: (value: object, arg: unknown) => boolean) =>
+      const holdsAll = (has: Holder["has"]) =>
         calls.every(({ args, from }) => has(from[variable] as object, args[k]))
-      const read = `(s: State) => s${keyText(variable) === variable ? `.${variable}` : `["${variable}"]`}`
-      if (/^Readonly(Set|Array)<.*>$/.test(text)) {
-        if (holdsAll((value, arg) => value instanceof Set ? value.has(arg) : Object.values(value).includes(arg))) {
-          return read
-        }
-      } else if (/^ReadonlyMap<.*>$/.test(text)) {
-        if (holdsAll((value, arg) => pairsOf(value).some(([key]) => key === arg))) return `${read}.keys()`
-      }
+      const read = `s${keyText(variable) === variable ? `.${variable}` : `["${variable}"]`}`
+      const holder = holders.find(({ has, type }) => type.test(text) && holdsAll(has))
+      if (holder !== undefined) return `(s: State) => ${holder.elements(read)}`
     }
     return undefined
   }

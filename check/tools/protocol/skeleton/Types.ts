@@ -28,8 +28,8 @@ export class Types {
     if (name === undefined) {
       name = identifier(`${owner.charAt(0).toUpperCase()}${owner.slice(1)}Item`, this.#taken)
       this.#aliases.set(text, name)
-      const body = variants.length === 1 ? ` ${text}` : variants.map((variant) => `\n  | ${variant}`).join("")
-      this.declarations.push(`type ${name} =${body}`)
+      if (variants.length === 1) this.declarations.push(`type ${name} = ${text}`)
+      else this.declarations.push(`type ${name} =`, ...variants.map((variant) => `  | ${variant}`))
     }
     return name
   }

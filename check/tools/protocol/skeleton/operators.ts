@@ -14,6 +14,13 @@ const mentions = (definition: ActionDefinition): ReadonlyArray<string> => {
   return [...new Set(words)].map((word) => instanceOf(definition.name) + word).filter((name) => name !== definition.name)
 }
 
+/** An action that is reached from inside an instance, as through `A!Next`, names its steps `Put` and not `A!Put`. */
+export const definitionOf = (definitions: Definitions, action: string): ActionDefinition | undefined =>
+  definitions.find(({ name }) => name === action) ?? definitions.find(({ name }) => name.endsWith(`!${action}`))
+
+const fullNames = (definitions: Definitions, actions: ReadonlyArray<string>): ReadonlyArray<string> =>
+  actions.map((action) => definitionOf(definitions, action)?.name ?? action)
+
 /** The operators that use an action, and those that an action uses, directly or not. */
 const relatives = (definitions: Definitions, actions: ReadonlyArray<string>) => {
   const uses = definitions.flatMap((definition) => mentions(definition).map((name) => [definition.name, name] as const))
@@ -30,24 +37,30 @@ const relatives = (definitions: Definitions, actions: ReadonlyArray<string>) => 
  * Operators that are better names for steps than the actions that they use: those that are actions too, since the
  * outermost name counts, and those that add a guard to what they call, as a dispatch on a message's type does.
  */
-export const outerActions = (definitions: Definitions, actions: ReadonlyArray<string>): ReadonlyArray<string> => {
+export const outerActions = (definitions: Definitions, labels: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const actions = fullNames(definitions, labels)
   const { users } = relatives(definitions, actions)
   const guards = (definition: ActionDefinition) =>
     definition.parameters.length > 0 && /\/\\|\b(LET|IF|CASE)\b/.test(codeOf(definition))
   return definitions
     .filter((definition) => users.has(definition.name) && (actions.includes(definition.name) || guards(definition)))
-    .map(({ name }) => name)
+    .flatMap((definition) => {
+      const inner = definition.name.slice(instanceOf(definition.name).length)
+      return definitionOf(definitions, inner) === definition ? [definition.name, inner] : [definition.name]
+    })
 }
 
 /**
  * The operators that name no step. Related ones hold parts of actions; unrelated ones may be actions that are rare.
  * An instance that takes no part in any step, such as the target of a refinement, is left out.
  */
-export const otherOperators = (definitions: Definitions, actions: ReadonlyArray<string>) => {
+export const otherOperators = (definitions: Definitions, labels: ReadonlyArray<string>) => {
+  const actions = fullNames(definitions, labels)
   const { used, users } = relatives(definitions, actions)
   const others = definitions.filter(({ name }) => !actions.includes(name))
   const related = others.filter(({ name }) => used.has(name) || users.has(name))
   const instances = new Set(["", ...[...actions, ...used, ...related.flatMap(mentions)].map(instanceOf)])
   const unrelated = others.filter((other) => !related.includes(other) && instances.has(instanceOf(other.name)))
-  return { related, unrelated }
+  // Two instances of one module share their text.
+  return { related: [...new Map(related.map((definition) => [definition.text, definition])).values()], unrelated }
 }

@@ -7,8 +7,8 @@ import { ProtocolError } from "../values/index.ts"
 import { Actions, definitionLines } from "./Actions.ts"
 import { keyText, stringsIn } from "./inferType.ts"
 import { initLines } from "./initLines.ts"
-import { commentLines, indented } from "./layout.ts"
-import { otherOperators, outerActions } from "./operators.ts"
+import { commentLines, indented, wrapped } from "./layout.ts"
+import { definitionOf, otherOperators, outerActions } from "./operators.ts"
 import { sample } from "./sample.ts"
 import type { Sample } from "./sample.ts"
 import { Types } from "./Types.ts"
@@ -60,7 +60,7 @@ export const skeleton = async (spec: Spec, options: SkeletonOptions = {}): Promi
   const variables = new Map(names.toSorted().map((name) => [name, types.of(name, states.map((state) => state[name]))]))
   const initial = initLines(init, variables, taken)
   const actions = new Actions(variables, types, taken)
-  const place = (name: string) => definitions.findIndex((definition) => definition.name === name)
+  const place = (name: string) => definitions.indexOf(definitionOf(definitions, name)!)
   const written = [...calls].sort(([a], [b]) => place(a) - place(b))
     .map(([name, ofAction]) => actions.lines(name, ofAction, definitions[place(name)]))
   const { related, unrelated } = otherOperators(definitions, [...calls.keys()])
@@ -92,7 +92,7 @@ export const skeleton = async (spec: Spec, options: SkeletonOptions = {}): Promi
     ],
     ["export default twin"]
   ]
-  return `${spaced(paragraphs).join("\n")}\n`
+  return `${spaced(paragraphs).flatMap(wrapped).join("\n")}\n`
 }
 
 const spaced = (paragraphs: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<string> =>

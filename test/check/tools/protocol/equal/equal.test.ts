@@ -23,6 +23,7 @@ test.each([
   ["hiding everything", twin, { hidden: ["x", "y"], toSpec: () => ({}) }, "nothing is left to compare"],
   ["a toSpec without a result", twin, { toSpec: () => {} }, "the result of toSpec is not a record"],
   ["a toSpec that throws", twin, { toSpec: (s) => s.z.z }, "toSpec throws"],
+  ["a late typo", { ...twin, actions: { Add: (s) => s.x < 2 ? Add(s) : { z: 1 } } }, {}, "(after Init, Add, Add)"],
   ["exact with refines", twin, { exact: true, refines: true }, "exclude each other"]
 ])("%s is refused", async (_, code, options, message) => {
   const error = await equal(counter(), code, options).catch((thrown) => thrown)
@@ -124,6 +125,11 @@ describe("notes", () => {
       "never enabled in the code: Never",
       "steps that change nothing, in the code only: Idle"
     ])
+  })
+
+  test("a property with a checked and an unchecked part is not listed as both", async () => {
+    const { notes } = await equal(counter({ stepProperties: ["Refines"], unchecked: ["Refines"] }), twin)
+    expect(notes).toEqual(["also checked: Refines", "not checked (tlc checks them): the temporal part of Refines"])
   })
 
   test("a VIEW with endless classes ends, and the assumption is stated", async () => {

@@ -43,6 +43,17 @@ const modules = {
       { name: "Rare", parameters: [], place: "Fake.tla:6", text: "Rare == FALSE" }
     ]
   },
+  instances: {
+    init: [{ inbox: { a: [ping], b: [] }, wide: Array.from({ length: 9 }, () => ({ text: "a, {b}; \"c", ...pong })) }],
+    next: (s) => [["Take", ping, s], ["B!Take", 1, pong, s]],
+    modelValues: ["b"],
+    actions: [
+      ["Next", "Next == A!Next \\/ B(1)!Take(pong)"],
+      ["A!Next", "Next == Take(ping)"], ["A!Take", "Take(m) == TRUE", "m"], ["A!Rare", "Rare == FALSE"],
+      ["B!Next", "Next == Take(ping)", "k"], ["B!Take", "Take(m) == TRUE", "k", "m"],
+      ["Abstract!Next", "Next == Take"], ["Abstract!Take", "Take == TRUE"]
+    ].map(([name, text, ...parameters]) => ({ name, text, parameters, place: `${name}.tla:1` }))
+  },
   product: { init: [1, 2].flatMap((s) => [[], [3]].map((x) => ({ s, x, z: 0 }))), next: (s) => [["Stay", s]] },
   list: { init: [1, 2].map((x) => ({ x, y: x, z: 0 })), next: (s) => [["Stay", s]] },
   ...Object.fromEntries(Array.from({ length: 30 }, (_, seed) => {
@@ -66,6 +77,20 @@ test("types, domains and comments follow the module", async () => {
     "// Next == Fill(a)",
     "//   Rare (Fake.tla:6)"
   ]) expect(text).toContain(part)
+})
+
+test("the actions of instances have their text, and an instance that takes no step is left out", async () => {
+  const text = await skeleton(fakeSpec(modules.instances))
+  expect(text).toMatch(/Take\(m\) == TRUE\n +Take: each\(.*\(s, m\) =>/)
+  expect(text).toContain("//   A!Rare (")
+  expect(text.match(/Next == Take\(ping\)/g)).toHaveLength(1)
+  expect(text).not.toContain("Abstract")
+})
+
+test("a message in an inbox is taken from the state, and long lines are broken", async () => {
+  const text = await skeleton(fakeSpec(modules.instances))
+  expect(text).toContain("Take: each((s: State) => new Set(Object.values(s.inbox).flatMap(")
+  expect(text.split("\n").filter(({ length }) => length > 120)).toEqual([])
 })
 
 test("each skeleton type-checks, and fails equal at an action that is not written", async () => {
