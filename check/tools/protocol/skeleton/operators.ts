@@ -11,7 +11,8 @@ const instanceOf = (name: string): string => name.slice(0, name.lastIndexOf("!")
 /** The full names that a definition mentions. Inside the instance `A`, `Put` is `A!Put`; `B(k)!Put` is `B!Put`. */
 const mentions = (definition: ActionDefinition): ReadonlyArray<string> => {
   const words = codeOf(definition).replaceAll(/\s*(\([^()]*\))?\s*!\s*(?=\w)/g, "!").match(/\w+(!\w+)*/g)
-  return [...new Set(words)].map((word) => instanceOf(definition.name) + word).filter((name) => name !== definition.name)
+  const names = [...new Set(words)].map((word) => instanceOf(definition.name) + word)
+  return names.filter((name) => name !== definition.name)
 }
 
 /** An action that is reached from inside an instance, as through `A!Next`, names its steps `Put` and not `A!Put`. */

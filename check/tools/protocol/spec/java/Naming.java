@@ -15,6 +15,7 @@ import util.UniqueString;
 /**
  * The name and the arguments of a step. Among the actions through which the step passes, the outermost one that the
  * parent has listed names it. Without one, the outermost action that is more than a choice among other actions does.
+ * A listed next-state relation names only the steps that pass through no other listed action.
  */
 final class Naming implements ToolGlobals {
   private static final UniqueString unnamed = UniqueString.uniqueStringOf("Next");
@@ -46,6 +47,10 @@ final class Naming implements ToolGlobals {
     return only == null ? listed.contains(name) : name == only.action;
   }
 
+  private boolean isRelation(OpApplNode action) {
+    return action == tlc.getNextStateSpec().pred || action.getOperator().getName() == unnamed;
+  }
+
   boolean isAction(OpApplNode node) {
     // Inside a listed action, no other action can name the step.
     if (firstListed >= 0 || node.getOperator().getKind() != ASTConstants.UserDefinedOpKind) return false;
@@ -54,7 +59,7 @@ final class Naming implements ToolGlobals {
 
   /** False if no step through this action is wanted; `leave` is then not called. */
   boolean enter(OpApplNode action, Context context, ActionItemList rest) {
-    if (isListed(action.getOperator().getName())) firstListed = depth;
+    if (isListed(action.getOperator().getName()) && (only != null || !isRelation(action))) firstListed = depth;
     else if (only != null && !only.mayApply(action, rest)) return false;
     if (depth == applied.length) {
       applied = Arrays.copyOf(applied, 2 * depth);
@@ -72,7 +77,9 @@ final class Naming implements ToolGlobals {
   /** The position of the action that names the current step, or -1. */
   private int position() {
     if (firstListed >= 0) return firstListed;
+    for (int k = 0; k < depth; k++) if (isListed(applied[k].getOperator().getName())) return k;
     int first = depth > 0 && applied[0] == tlc.getNextStateSpec().pred ? 1 : 0;
+    if (first == 0 && only == null && listed.contains(unnamed)) return -1;
     for (int k = first; k < depth; k++) if (!chooses(((OpDefNode) applied[k].getOperator()).getBody())) return k;
     return depth - 1;
   }

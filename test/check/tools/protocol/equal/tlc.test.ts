@@ -50,6 +50,19 @@ describe.skipIf(!java)(`with TLC${java ? "" : " (not run: no Java)"}`, () => {
     expect((await equal(wrong, twin(), { properties: false })).verdict).toBe("holds")
   })
 
+  test.each(["Mixed.cfg", "MixedNext.cfg"])("Next names the steps without another name: %s", async (name) => {
+    await using mixed = tla(join(import.meta.dirname, "Mixed.tla"), { config: join(import.meta.dirname, name) })
+    const init = [{ count: 0, open: false }]
+    const Open = (s) => !s.open && { open: true }
+    const Close = (s) => s.open && { open: false }
+    const add = (s, k) => s.count + k <= 2 && { count: s.count + k }
+    for (const actions of [
+      { Open, Add: each([1, 2], add), Next: Close },
+      { Next: (s) => [Open(s), Close(s), add(s, 1), add(s, 2)] }
+    ]) expect(await equal(mixed, { init, actions })).toMatchObject({ verdict: "holds", counts: { states: 6 } })
+    expect((await skeleton(mixed)).match(/(?<=^ {4})\w+(?=: )/gm).sort()).toEqual(["Add", "Next", "Open"])
+  })
+
   test("the skeleton has the module's types, domains and text", async () => {
     const text = await skeleton(spec)
     expect(text).toContain("held: Record<string, { size: number; urgent: boolean } | null>")
