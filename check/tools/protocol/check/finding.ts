@@ -1,8 +1,9 @@
 // What a run of TLC means: the verdict, what exactly was checked, and the assumptions under which that holds.
 import { basename } from "node:path"
+import type { Counterexample } from "../../tlc/Counterexample.ts"
 import type { Progress, TlcReport } from "../../tlc/Report.ts"
 import type { Counts, Finding } from "../finding/index.ts"
-import { explained, originalPlace, placeOfName } from "../spec/causes.ts"
+import { explained, originalPlace, placeholders, placeOfName } from "../spec/causes.ts"
 import { namesIn, sectionsOf } from "../spec/config.ts"
 import { EvaluationError } from "../spec/index.ts"
 import { hasAssumption, sourceOf } from "../spec/readable.ts"
@@ -30,6 +31,8 @@ export class TlcEvaluationError extends EvaluationError {
 const printedLines = 20
 /** An error quotes whole values, which may be of any size. */
 const longestMessage = 600
+
+const stuttering = "Only a fairness condition, such as WF_vars(Next), forces an enabled action to happen."
 
 const shortened = (line: string): string => line.length > longestMessage ? `${line.slice(0, longestMessage)} …` : line
 
@@ -94,6 +97,11 @@ function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdi
   if (hasLivenessUnderSymmetry(report)) {
     return { verdict: "undecided", title: "no violation was found, but SYMMETRY can hide one of a temporal property" }
   }
+  // The other placeholders write nothing or fail when they are evaluated. A statistical test would always pass.
+  const placeholder = placeholders(model.readable).find(({ name }) => name === "Statistics")
+  if (placeholder !== undefined) {
+    return { verdict: "undecided", title: `no violation was found, but ${placeholder.cause}` }
+  }
   const checked = [
     ...properties,
     ...(hasBehaviour && !names(model, /^CHECK_DEADLOCK$/).includes("FALSE") ? ["no deadlock"] : []),
@@ -109,6 +117,7 @@ function reductions(model: Model): ReadonlyArray<string> {
   const note = (keyword: RegExp, text: (listed: string) => string) =>
     names(model, keyword).length > 0 ? [text(names(model, keyword).join(", "))] : []
   return [
+    ...new Set(placeholders(model.readable).map(({ name }) => `The sources of ${name} read and write no file.`)),
     ...note(/CONSTRAINT/, (listed) => `The search stayed within the constraint ${listed}.`),
     ...note(/^SYMMETRY$/, (name) => `TLC assumed that the specification and its properties are symmetric in ${name}.`),
     ...note(/^VIEW$/, (name) => `TLC explored one state for each value of the view ${name}.`)
@@ -133,7 +142,8 @@ export function findingOf(report: TlcReport, model: Model): Finding {
   }
   // TLC adds the incomplete state to the trace, with `null` for the variables that lack a value.
   const isIncomplete = /Successor state is not completely specified/.test(message)
-  const trace = counterexample && (isIncomplete ? { states: counterexample.states.slice(0, -1) } : counterexample)
+  const trace: Counterexample | undefined =
+    counterexample && (isIncomplete ? { states: counterexample.states.slice(0, -1) } : counterexample)
   const shown = { ...common, ...(trace && behaviourOf(trace, model.nil)) }
   if (outcome === "deadlock") {
     const title = "deadlock: no action is enabled in the last state (CHECK_DEADLOCK FALSE allows that)"
@@ -143,7 +153,11 @@ export function findingOf(report: TlcReport, model: Model): Finding {
     const title = "TLC's counterexample to a temporal property may not exist without SYMMETRY: remove that line"
     return { verdict: "undecided", title, ...shown }
   }
-  if (outcome !== "error") return { verdict: "violated", ...violatedProperty(report, model), ...shown }
+  if (outcome !== "error") {
+    const stutters = trace?.loop !== undefined && trace.loop === trace.states.length - 1
+    const hint = stutters ? { notes: [...notes, stuttering] } : {}
+    return { verdict: "violated", ...violatedProperty(report, model), ...shown, ...hint }
+  }
   const violation = violationIn(message, model)
   if (violation !== undefined) return { ...violation, ...shown }
   const title = shortened(explained(message, model.readable, model.config))

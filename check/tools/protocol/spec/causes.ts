@@ -1,9 +1,9 @@
 // Why TLC cannot run a module: one line with the user's file, the line, the cause, and what to do about it.
 import { readdirSync, statSync } from "node:fs"
-import { basename, dirname } from "node:path"
+import { basename, dirname, join } from "node:path"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { NewerKeyword, sectionsOf } from "./config.ts"
-import { isFile, proofLibraries, sourceOf } from "./readable.ts"
+import { importsOf, isFile, proofLibraries, sourceOf } from "./readable.ts"
 import type { Readable } from "./readable.ts"
 import { tokensOf, tokensOfModule } from "./tokens.ts"
 
@@ -12,12 +12,20 @@ const newerTlc = "needs a newer TLC: set TLA2TOOLS_JAR to a current tla2tools.ja
 /** Modules of tlaplus/CommunityModules that are written in TLA+. */
 const communityModules = new Set([
   "BagsExt", "Bitwise", "Combinatorics", "DifferentialEquations", "DyadicRationals", "FiniteSetsExt", "Folds",
-  "Functions", "GraphViz", "Graphs", "HTML", "Quorum", "Relation", "SVG", "SequencesExt", "ShiViz", "Statistics",
+  "Functions", "GraphViz", "Graphs", "HTML", "Quorum", "Relation", "SVG", "SequencesExt", "ShiViz",
   "UndirectedGraphs", "VectorClocks"
 ])
 /** Those whose operators exist only in Java. */
-const communityClasses = new Set(["CSV", "IOUtils"])
+const communityClasses = new Set(["CSV", "IOUtils", "Statistics"])
 const newerStandardModules = new Set(["TLCExt", "Json"])
+
+/** The standard modules by the operators that SANY misses without them. */
+const standardOperators: ReadonlyArray<readonly [string, RegExp]> = [
+  ["Integers", /^(?:[-+*%<>^]|-\.|\.\.|=<|<=|>=|\\(?:div|leq|geq)|Nat|Int)$/],
+  ["Sequences", /^(?:Seq|Len|Append|Head|Tail|SubSeq|SelectSeq|\\o)$/],
+  ["FiniteSets", /^(?:Cardinality|IsFiniteSet)$/],
+  ["TLC", /^(?::>|@@|Print|PrintT|Assert|Permutations|ToString)$/]
+]
 
 function checkText(file: string): void {
   if (sourceOf(file).includes("\0")) throw new ProtocolError(`${file}:1: the file is UTF-16: save it as UTF-8`)
@@ -30,6 +38,16 @@ function wrongHeader(file: string): string | undefined {
   if (name === undefined) return `${file}:1: no module begins here: expected a line "---- MODULE ${expected} ----"`
   if (name.text === expected) return undefined
   return `${file}:${name.line}: the module's name is ${name.text}, but its file is ${basename(file)}: rename one`
+}
+
+/** The reason why a file's module has no closing line. */
+function missingEnd(file: string): string | undefined {
+  const source = sourceOf(file)
+  const last = tokensOfModule(source).at(-1)
+  if (last === undefined || last.text.startsWith("====")) return undefined
+  const isInComment = tokensOf(`${source}\n.`, last.at).length === 1
+  const reason = isInComment ? "a comment after this line is not closed: add *)" : "the module does not end: add ===="
+  return `${file}:${last.line}: ${reason}`
 }
 
 /** Refuses what is wrong with the files themselves, before Java starts. */
@@ -63,11 +81,39 @@ function missingModule(name: string): string {
   return `${name}.tla was not found: put it beside the module, or add its directory with --library`
 }
 
+/**
+ * The imports of community modules whose sources have only placeholders, such as `ChiSquare(…) == TRUE`. The pinned TLC
+ * cannot load the classes that replace them.
+ */
+export function placeholders({ files }: Readable): ReadonlyArray<{ readonly name: string; readonly cause: string }> {
+  const isPlaceholder = (name: string) =>
+    (communityClasses.has(name) || name === "Json") && files.has(name) &&
+    isFile(join(dirname(files.get(name)!), "tlc2", "overrides", `${name}.java`))
+  return [...files.values()].flatMap((file) =>
+    importsOf(sourceOf(file)).filter(({ text }) => isPlaceholder(text))
+      .map(({ line, text: name }) => ({ name, cause: `${file}:${line}: ${missingModule(name)}` })))
+}
+
 /** The line of a name that the configuration has and TLC's reason mentions. */
 function lineInConfig(config: string, reason: string): number | undefined {
   const name = /(\w+),? (?:specified in the configuration file|is equal to)|\bfor (\w+)|identifier (\w+)/.exec(reason)
   const mentioned = name?.[1] ?? name?.[2] ?? name?.[3]
   return tokensOf(sourceOf(config)).find(({ text }) => text === mentioned)?.line
+}
+
+/** TLC says only which token it expected. */
+function configSyntax(config: string, line: number | undefined, reason: string): string | undefined {
+  const tokens = tokensOf(sourceOf(config)).filter((token) => token.line === line).map(({ text }) => text)
+  const operator = tokens.findIndex((text, k) => /^(?:[-.+*[(]|<<)$/.test(text) && tokens[k - 1] !== "<")
+  const assigns = tokens.slice(0, Math.max(operator, 0)).lastIndexOf("=")
+  if (assigns > 0 && /It was expecting/.test(reason)) {
+    return "a value here is a natural number, a string, a model value or a set of these: " +
+      `define any other value in the module, and write ${tokens[assigns - 1]} <- Name`
+  }
+  const [first] = tokens
+  return /expecting a keyword/.test(reason) && first !== undefined && sectionsOf(first).length === 0
+    ? `${first} is not a keyword: expected one such as CONSTANT, SPECIFICATION, INIT, NEXT, INVARIANT or PROPERTY`
+    : undefined
 }
 
 function inConfig(config: string, line: number | undefined, reason: string): string {
@@ -76,11 +122,18 @@ function inConfig(config: string, line: number | undefined, reason: string): str
     (reason.includes(keyword.text) || line === keyword.line || (line !== undefined && line === body[0]?.line)))?.keyword
   if (newer !== undefined) return `${config}:${newer.line}: ${newer.text} ${newerTlc}`
   const at = line ?? lineInConfig(config, reason)
-  return `${config}${at === undefined ? "" : `:${at}`}: ${reason.replace(/ Can also be caused by.*/, "")}`
+  const cause = configSyntax(config, line, reason) ?? reason.replace(/ Can also be caused by.*/, "")
+  const advice = /did not specify the initial state/.test(reason) ? " (add SPECIFICATION, or INIT and NEXT)" : ""
+  return `${config}${at === undefined ? "" : `:${at}`}: ${cause}${advice}`
 }
 
 /** What to add to TLC's own reason. */
 function adviceFor(reason: string, { unresolved }: Readable): string {
+  if (/Lexical error.*Encountered: "\\u00a0"/.test(reason)) return " (replace this non-breaking space with a space)"
+  if (/is not a state predicate/.test(reason)) return " (list a temporal formula, or [][Action]_vars, under PROPERTY)"
+  const unknown = /(?:Unknown operator: `|definition of symbol '|resolve \w+ operator symbol `)(.+?)'/.exec(reason)?.[1]
+  const standard = standardOperators.find(([, operators]) => operators.test(unknown ?? ""))?.[0]
+  if (standard !== undefined) return ` (add ${standard} to EXTENDS)`
   if (/Lexical error.*Encountered: "\\u/.test(reason)) return ` (Unicode outside comments and strings ${newerTlc})`
   if (/TLCGet\(\W?(?:config|spec|stats|action|revision|generated|all)\W?\) was undefined/.test(reason)) {
     return ` (this argument ${newerTlc})`
@@ -89,6 +142,15 @@ function adviceFor(reason: string, { unresolved }: Readable): string {
   return /Unknown operator/.test(reason) && provers.length > 0
     ? ` (if it comes from the proof library ${provers.join(" or ")}, add that library's directory with --library)`
     : ""
+}
+
+/** TLC ignores a PlusCal algorithm, which is a comment. */
+function untranslated(file: string): string | undefined {
+  const source = sourceOf(file)
+  const at = source.search(/--(?:fair\s+)?algorithm\b/)
+  if (at < 0 || /BEGIN TRANSLATION[^]*==[^]*END TRANSLATION/.test(source)) return undefined
+  const line = source.slice(0, at).split("\n").length
+  return `${file}:${line}: the PlusCal algorithm is not translated: run java -cp tla2tools.jar pcal.trans on this file`
 }
 
 /** The place of the first definition or declaration of a name. */
@@ -109,18 +171,28 @@ export const originalPlace = (place: string, { files }: Readable): string =>
 
 /** Rewrites a line of `ReportReader` about the copy as one about the user's files. */
 export function explained(message: string, readable: Readable, config: string): string {
-  const misnamed = [...readable.files.values()].map(wrongHeader).find((header) => header !== undefined)
-  if (misnamed !== undefined) return misnamed
+  const lacksDefinition = /configuration file is not defined/.test(message) && /The name |predicate /.test(message)
+  for (const file of readable.files.values()) {
+    const flaw = wrongHeader(file) ?? missingEnd(file) ?? (lacksDefinition ? untranslated(file) : undefined)
+    if (flaw !== undefined) return flaw
+  }
+  const placeholder = placeholders(readable).find(({ name }) => message.startsWith(`${name}.tla:`))
+  if (placeholder !== undefined) return placeholder.cause
+  if (/No next state actions defined/.test(message)) {
+    return `${config}: there is no next-state action: add NEXT, or a SPECIFICATION of the form Init /\\ [][Next]_vars`
+  }
   const absent = /there is no (\w+)\.tla/.exec(message)?.[1]
   const missing = readable.unresolved.find(({ name }) => name === absent)
   if (missing !== undefined) return `${missing.file}:${missing.line}: ${missingModule(missing.name)}`
 
   const [, file, line, reason = message] = /^(\w+\.(?:tla|cfg))(?::(\d+|\?))?: (.*)$/s.exec(message) ?? []
   if (file === undefined) return message
-  const named = /Evaluating (?:invariant|action property) (\w+)|constant parameter (\w+)/.exec(reason)
+  const named = /Evaluating (?:invariant|action property) (\w+)|(?:constant parameter|The invariant(?= \w+ is not a state)) (\w+)/
+    .exec(reason)
   const defined = line === undefined && named !== null ? placeOfName(named[1] ?? named[2]!, readable) : undefined
   if (defined === undefined && file.endsWith(".cfg")) return inConfig(config, Number(line) || undefined, reason)
   const place = defined ?? originalPlace(Number(line) > 0 ? `${file}:${line}` : file, readable)
   const plain = reason.replace(/ line \d+, col \d+ to line \d+, col \d+ of module \w+(?= failed| While|$)/, "")
+    .replace(/ Note that a bug can cause TLC.*/, "")
   return `${place}: ${plain}${adviceFor(reason, readable)}`
 }

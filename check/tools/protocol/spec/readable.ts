@@ -46,7 +46,7 @@ export const sourceOf = (file: string): string => readFileSync(file, "latin1").r
 
 export const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true
 
-function importsOf(module: string, { instances = true } = {}): ReadonlyArray<Token> {
+export function importsOf(module: string, { instances = true } = {}): ReadonlyArray<Token> {
   const tokens = tokensOfModule(module)
   const inner = new Set(tokens.filter((_, k) => tokens[k - 1]?.text === "MODULE").map(({ text }) => text))
   const names: Array<Token> = []

@@ -132,11 +132,38 @@ describe.skipIf(!hasJava)("with Java", () => {
     [counter("", "Naturals,\nSequencesExt"), steps, /^M.tla:3: SequencesExt is a community module.*--library/],
     [counter("CONSTANT K"), steps, /^M.tla:6: The constant parameter K is not assigned/],
     [counter(), `${steps}CONSTANT N = = 3`, /^M.cfg:3: It was expecting/],
+    [counter("CONSTANT N"), `${steps}CONSTANT N = -1`, /^M.cfg:3: a value here is .* N <- Name$/],
+    [counter(), `${steps}INVARIENT I`, /^M.cfg:3: INVARIENT is not a keyword/],
+    [counter(), "INIT Init", /^M.cfg: there is no next-state action/],
+    [counter("(* open"), steps, /^M.tla:5: a comment after this line is not closed/],
+    [counter().replace("====", ""), steps, /^M.tla:5: the module does not end/],
+    [counter("A ==\u00a01"), steps, /^M.tla:6: .*non-breaking space/],
+    [counter("A == Len(x)"), steps, /^M.tla:6: Unknown operator: `Len'. \(add Sequences to EXTENDS\)$/],
+    [counter("", "TLC"), steps, /^M.tla:5: .*\(add Integers to EXTENDS\)$/],
+    [counter("Up == x' > x"), `${steps}INVARIANT Up`, /^M.tla:6: The invariant Up .*\(list .* under PROPERTY\)$/],
+    [counter("(* --algorithm a begin skip end algorithm *)"), "SPECIFICATION Spec", /^M.tla:6: .*PlusCal/],
     [counter(), `${steps}INVARIANT Nope`, /^M.cfg:3: The invariant Nope .* is not defined/],
     [counter("P == TRUE"), `${steps}POSTCONDITION P`, /^M.cfg:3: POSTCONDITION needs a newer TLC/],
     [counter("Step == x < 2"), "INIT Init NEXT Step", /^M.tla:6: Successor state is not completely specified/]
   ] as const)("a refusal names its cause: $2", async ([module, config, expected]) => {
     expect(await refusal({ "M.tla": module, "M.cfg": config })).toMatch(expected)
+  })
+
+  test("a community module that works only in Java gives no pass from its placeholders", async () => {
+    const files = {
+      "Statistics.tla": "---- MODULE Statistics ----\nFits(n) == TRUE\nMean == CHOOSE n : TRUE\n====",
+      "tlc2/overrides/Statistics.java": "",
+      "M.cfg": steps
+    }
+    expect(await run({ ...files, "M.tla": counter("ASSUME Fits(1)", "Naturals, Statistics") }))
+      .toMatchObject({ verdict: "undecided", title: expect.stringContaining("Statistics is a community module") })
+    expect(await refusal({ ...files, "M.tla": counter("ASSUME Mean = 1", "Naturals, Statistics") }))
+      .toMatch(/^M.tla:2: Statistics is a community module in Java/)
+  })
+
+  test("a counterexample that stutters says that fairness would exclude it", async () => {
+    const module = counter("Spec == Init /\\ [][Next]_x\nEnds == <>(x = 2)")
+    expect((await check(module, "SPECIFICATION Spec PROPERTY Ends")).notes).toEqual([expect.stringContaining("WF_")])
   })
 
   test("an evaluation error has its line and the behaviour that leads to it", async () => {
