@@ -94,6 +94,11 @@ export function placeholders({ files }: Readable): ReadonlyArray<{ readonly name
       .map(({ line, text: name }) => ({ name, cause: `${file}:${line}: ${missingModule(name)}` })))
 }
 
+/** TLC gives no place in the module if it fails to enumerate the placeholder of `IOEnv`. */
+const isFailureOf = (module: string, message: string): boolean =>
+  message.startsWith(`${module}.tla:`) || message.endsWith(`of module ${module}`) ||
+  (module === "IOUtils" && /STRING cannot be enumerated/.test(message))
+
 /** The line of a name that the configuration has and TLC's reason mentions. */
 function lineInConfig(config: string, reason: string): number | undefined {
   const name = /(\w+),? (?:specified in the configuration file|is equal to)|\bfor (\w+)|identifier (\w+)/.exec(reason)
@@ -176,7 +181,7 @@ export function explained(message: string, readable: Readable, config: string): 
     const flaw = wrongHeader(file) ?? missingEnd(file) ?? (lacksDefinition ? untranslated(file) : undefined)
     if (flaw !== undefined) return flaw
   }
-  const placeholder = placeholders(readable).find(({ name }) => message.startsWith(`${name}.tla:`))
+  const placeholder = placeholders(readable).find(({ name }) => isFailureOf(name, message))
   if (placeholder !== undefined) return placeholder.cause
   if (/No next state actions defined/.test(message)) {
     return `${config}: there is no next-state action: add NEXT, or a SPECIFICATION of the form Init /\\ [][Next]_vars`
@@ -191,7 +196,10 @@ export function explained(message: string, readable: Readable, config: string): 
     .exec(reason)
   const defined = line === undefined && named !== null ? placeOfName(named[1] ?? named[2]!, readable) : undefined
   if (defined === undefined && file.endsWith(".cfg")) return inConfig(config, Number(line) || undefined, reason)
-  const place = defined ?? originalPlace(Number(line) > 0 ? `${file}:${line}` : file, readable)
+  // In an initial state, the place of this error would be that of the initial predicate.
+  const value = /expected a boolean value.*? line (\d+),.*? of module (\w+)/.exec(reason)
+  const copy = value !== null ? `${value[2]}.tla:${value[1]}` : Number(line) > 0 ? `${file}:${line}` : file
+  const place = defined ?? originalPlace(copy, readable)
   const plain = reason.replace(/ line \d+, col \d+ to line \d+, col \d+ of module \w+(?= failed| While|$)/, "")
     .replace(/ Note that a bug can cause TLC.*/, "")
   return `${place}: ${plain}${adviceFor(reason, readable)}`

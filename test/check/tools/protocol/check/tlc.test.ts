@@ -138,6 +138,7 @@ describe.skipIf(!hasJava)("with Java", () => {
     [counter("(* open"), steps, /^M.tla:5: a comment after this line is not closed/],
     [counter().replace("====", ""), steps, /^M.tla:5: the module does not end/],
     [counter("A ==\u00a01"), steps, /^M.tla:6: .*non-breaking space/],
+    [counter("Sum == x + 1"), `${steps}INVARIANT Sum`, /^M.tla:6: TLC expected a boolean value/],
     [counter("A == Len(x)"), steps, /^M.tla:6: Unknown operator: `Len'. \(add Sequences to EXTENDS\)$/],
     [counter("", "TLC"), steps, /^M.tla:5: .*\(add Integers to EXTENDS\)$/],
     [counter("Up == x' > x"), `${steps}INVARIANT Up`, /^M.tla:6: The invariant Up .*\(list .* under PROPERTY\)$/],
@@ -159,6 +160,9 @@ describe.skipIf(!hasJava)("with Java", () => {
       .toMatchObject({ verdict: "undecided", title: expect.stringContaining("Statistics is a community module") })
     expect(await refusal({ ...files, "M.tla": counter("ASSUME Mean = 1", "Naturals, Statistics") }))
       .toMatch(/^M.tla:2: Statistics is a community module in Java/)
+    const module = counter("CONSTANT K", "Naturals, Statistics")
+    const substituted = { "M.tla": module, "M.cfg": `${steps}CONSTANT K <- Mean` }
+    expect(await refusal({ ...files, ...substituted })).toMatch(/^M.tla:2: Statistics is a community module in Java/)
   })
 
   test("a counterexample that stutters says that fairness would exclude it", async () => {
