@@ -33,16 +33,18 @@ function stepInto(edges: ReadonlyArray<Edge>, { action, state }: Step): Step | u
 /** The finding with the arguments of its steps, and the step that closes its loop. Rejects if a step is not found. */
 export async function withArguments(finding: Finding, spec: Spec): Promise<Finding> {
   const { behaviour = [], detail = [], loop } = finding
-  const closes = loop !== undefined && loop < behaviour.length - 1
-  const path = closes ? [...behaviour, behaviour[loop]!] : behaviour
+  const stepAfter = async ({ state }: Step, next: Step) => stepInto((await spec.next([numberOf(state)]))[0]!, next)
   const named: Array<Step> = []
-  for (const [index, step] of path.entries()) {
-    const edges = index === 0 ? await spec.init() : (await spec.next([numberOf(path[index - 1]!.state)]))[0]!
-    const found = stepInto(edges, step)
+  for (const [index, step] of behaviour.entries()) {
+    const found = index === 0 ? stepInto(await spec.init(), step) : await stepAfter(behaviour[index - 1]!, step)
     if (found === undefined) throw new Error(`step ${index} was not found again`)
     named.push(index === 0 ? step : found)
   }
-  if (!closes) return { ...finding, behaviour: named }
-  const back = `the step back to state ${loop} is ${callText(named.pop()!)}`
+  if (loop === undefined || loop === behaviour.length - 1) return { ...finding, behaviour: named }
+  const closing = await stepAfter(behaviour.at(-1)!, behaviour[loop]!)
+  if (closing === undefined && !(await spec.describe()).view) throw new Error("the loop was not found again")
+  const back = closing === undefined
+    ? `no step leads back to state ${loop} itself: TLC closes the loop at a state with the same VIEW`
+    : `the step back to state ${loop} is ${callText(closing)}`
   return { ...finding, behaviour: named, detail: [back, ...detail] }
 }

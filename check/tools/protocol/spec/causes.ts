@@ -8,6 +8,7 @@ import type { Readable } from "./readable.ts"
 import { tokensOf, tokensOfModule } from "./tokens.ts"
 
 const newerTlc = "needs a newer TLC: set TLA2TOOLS_JAR to a current tla2tools.jar"
+const withCommunityJar = `${newerTlc} with CommunityModules-deps.jar beside it`
 
 /** Modules of tlaplus/CommunityModules that are written in TLA+. */
 const communityModules = new Set([
@@ -71,9 +72,7 @@ export function checkFiles(module: string, config: string, library: ReadonlyArra
 
 function missingModule(name: string): string {
   if (newerStandardModules.has(name)) return `the standard module ${name} ${newerTlc}`
-  if (communityClasses.has(name)) {
-    return `${name} is a community module in Java, and ${newerTlc} with CommunityModules-deps.jar beside it`
-  }
+  if (communityClasses.has(name)) return `${name} is a community module in Java, and ${withCommunityJar}`
   if (communityModules.has(name)) {
     return `${name} is a community module: clone tlaplus/CommunityModules, and add --library CommunityModules/modules`
   }
@@ -81,15 +80,18 @@ function missingModule(name: string): string {
   return `${name}.tla was not found: put it beside the module, or add its directory with --library`
 }
 
+/** Whether a module is read from the community's sources, which have a Java class for it. */
+const hasJavaSource = (name: string, { files }: Readable): boolean =>
+  files.has(name) && isFile(join(dirname(files.get(name)!), "tlc2", "overrides", `${name}.java`))
+
 /**
  * The imports of community modules whose sources have only placeholders, such as `ChiSquare(…) == TRUE`. The pinned TLC
  * cannot load the classes that replace them.
  */
-export function placeholders({ files }: Readable): ReadonlyArray<{ readonly name: string; readonly cause: string }> {
+export function placeholders(readable: Readable): ReadonlyArray<{ readonly name: string; readonly cause: string }> {
   const isPlaceholder = (name: string) =>
-    (communityClasses.has(name) || name === "Json") && files.has(name) &&
-    isFile(join(dirname(files.get(name)!), "tlc2", "overrides", `${name}.java`))
-  return [...files.values()].flatMap((file) =>
+    (communityClasses.has(name) || name === "Json") && hasJavaSource(name, readable)
+  return [...readable.files.values()].flatMap((file) =>
     importsOf(sourceOf(file)).filter(({ text }) => isPlaceholder(text))
       .map(({ line, text: name }) => ({ name, cause: `${file}:${line}: ${missingModule(name)}` })))
 }
@@ -140,7 +142,7 @@ function adviceFor(reason: string, { unresolved }: Readable): string {
   const standard = standardOperators.find(([, operators]) => operators.test(unknown ?? ""))?.[0]
   if (standard !== undefined) return ` (add ${standard} to EXTENDS)`
   if (/Lexical error.*Encountered: "\\u/.test(reason)) return ` (Unicode outside comments and strings ${newerTlc})`
-  if (/TLCGet\(\W?(?:config|spec|stats|action|revision|generated|all)\W?\) was undefined/.test(reason)) {
+  if (/TLCGet\(\W?(?:config|spec|stats|action|revision|generated|all|-D[\w.]+)\W?\) was undefined/.test(reason)) {
     return ` (this argument ${newerTlc})`
   }
   const provers = [...new Set(unresolved.map(({ name }) => name))].filter((name) => proofLibraries.has(name))
@@ -202,5 +204,7 @@ export function explained(message: string, readable: Readable, config: string): 
   const place = defined ?? originalPlace(copy, readable)
   const plain = reason.replace(/ line \d+, col \d+ to line \d+, col \d+ of module \w+(?= failed| While|$)/, "")
     .replace(/ Note that a bug can cause TLC.*/, "")
-  return `${place}: ${plain}${adviceFor(reason, readable)}`
+  const needsClass = /enumera|unbounded CHOOSE/.test(reason) && hasJavaSource(basename(file, ".tla"), readable)
+  const advice = needsClass ? ` (this operator's Java class ${withCommunityJar})` : adviceFor(reason, readable)
+  return `${place}: ${plain}${advice}`
 }

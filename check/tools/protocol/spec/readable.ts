@@ -41,8 +41,12 @@ export interface Readable {
   readonly unresolved: ReadonlyArray<Import>
 }
 
-/** One character for each byte, so that a copy has the same bytes in any encoding. A byte order mark is dropped. */
-export const sourceOf = (file: string): string => readFileSync(file, "latin1").replace(/^\xEF\xBB\xBF/, "")
+/**
+ * One character for each byte, so that a copy has the same bytes in any encoding. A byte order mark is dropped, and a
+ * lone carriage return becomes a line feed.
+ */
+export const sourceOf = (file: string): string =>
+  readFileSync(file, "latin1").replace(/^\xEF\xBB\xBF/, "").replace(/\r(?!\n)/g, "\n")
 
 export const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true
 

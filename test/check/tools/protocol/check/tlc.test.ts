@@ -46,6 +46,7 @@ test.for([
   [{ "M.tla": counter(), "Small.cfg": steps }, /^M.cfg: no such file: .*--config .*Small.cfg/],
   [{ "M.tla": "x = 1" }, /^M.tla:1: no module begins here/],
   [{ "M.tla": "\n---- MODULE N ----\n====" }, /^M.tla:2: the module's name is N, but its file is M.tla/],
+  [{ "M.tla": "\r\r---- MODULE N ----\r====" }, /^M.tla:3: the module's name is N/],
   [{ "M.tla": Buffer.from(counter(), "utf16le") }, /^M.tla:1: the file is UTF-16/]
 ] as const)("a wrong file is refused without Java: $1", async ([files, expected]) => {
   expect(await refusal(files)).toMatch(expected)
@@ -88,6 +89,15 @@ describe.skipIf(!hasJava)("with Java", () => {
     expect(finding).toMatchObject({ title: "the temporal property Settles at M.tla:8 is false", property: "Settles" })
     expect(loop).toBe(1)
     expect(detail).toEqual([`the step back to state 1 is Go(${behaviour[1].state.x})`])
+  })
+
+  test("a loop that closes only in the VIEW is marked, and its steps keep their arguments", async () => {
+    const module = counter(
+      "Add(n) == x' = x + n\nStep == \\E n \\in {1} : Add(n)\nSpec == Init /\\ [][Step]_x /\\ WF_x(Step)\n" +
+        "Parity == x % 2\nSettles == <>[](Parity = 1)"
+    )
+    const { calls, detail } = await check(module, "SPECIFICATION Spec VIEW Parity PROPERTY Settles")
+    expect([calls[1], detail]).toEqual(["Add(1)", [expect.stringContaining("same VIEW")]])
   })
 
   test.for([
@@ -139,6 +149,7 @@ describe.skipIf(!hasJava)("with Java", () => {
     [counter().replace("====", ""), steps, /^M.tla:5: the module does not end/],
     [counter("A ==\u00a01"), steps, /^M.tla:6: .*non-breaking space/],
     [counter("Sum == x + 1"), `${steps}INVARIANT Sum`, /^M.tla:6: TLC expected a boolean value/],
+    [counter("ASSUME TLCGet(\"-Dtlc2.a\")"), steps, /^M.tla:6: .*this argument needs a newer TLC/],
     [counter("A == Len(x)"), steps, /^M.tla:6: Unknown operator: `Len'. \(add Sequences to EXTENDS\)$/],
     [counter("", "TLC"), steps, /^M.tla:5: .*\(add Integers to EXTENDS\)$/],
     [counter("Up == x' > x"), `${steps}INVARIANT Up`, /^M.tla:6: The invariant Up .*\(list .* under PROPERTY\)$/],
@@ -163,6 +174,13 @@ describe.skipIf(!hasJava)("with Java", () => {
     const module = counter("CONSTANT K", "Naturals, Statistics")
     const substituted = { "M.tla": module, "M.cfg": `${steps}CONSTANT K <- Mean` }
     expect(await refusal({ ...files, ...substituted })).toMatch(/^M.tla:2: Statistics is a community module in Java/)
+  })
+
+  test("a community module's operator that TLC cannot enumerate is traced to its missing Java class", async () => {
+    const Graphs = "---- MODULE Graphs ----\nEXTENDS Naturals\nAny(n) == \\E k \\in Nat : k = n\n===="
+    const files = { "Graphs.tla": Graphs, "tlc2/overrides/Graphs.java": "", "M.cfg": `${steps}INVARIANT Safe` }
+    expect(await refusal({ ...files, "M.tla": counter("Safe == Any(x)", "Graphs") }))
+      .toMatch(/^Graphs.tla:3: .*Java class needs a newer TLC/)
   })
 
   test("a counterexample that stutters says that fairness would exclude it", async () => {
