@@ -56,7 +56,12 @@ const onlyInCode = async <S extends object>(
     detail.push(...under("the specification's closest step differs in:", against(ofSpec)))
     return { title: `${call} is not a step of ${spec.name}`, only: "code", detail }
   }
-  detail.push(await refusal(spec, from.spec, action, args))
+  const isOutnamed = action === "Next" && ofSpec.length > 0
+  detail.push(
+    isOutnamed
+      ? "  in this state, each step of the specification has another name"
+      : await refusal(spec, from.spec, action, args)
+  )
   const alias = ofSpec.find((edge) => target !== here && projection.ofSpec(edge.to) === target)
   if (alias !== undefined) detail.push(`  the specification reaches the same state by ${labelText(alias.label)}`)
   if (target === here && to !== from.code) {

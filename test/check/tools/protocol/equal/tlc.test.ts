@@ -60,6 +60,8 @@ describe.skipIf(!java)(`with TLC${java ? "" : " (not run: no Java)"}`, () => {
       { Open, Add: each([1, 2], add), Next: Close },
       { Next: (s) => [Open(s), Close(s), add(s, 1), add(s, 2)] }
     ]) expect(await equal(mixed, { init, actions })).toMatchObject({ verdict: "holds", counts: { states: 6 } })
+    const eager = await equal(mixed, { init, actions: { Open, Add: each([1, 2], add), Next: () => ({ count: 2 }) } })
+    expect(eager.detail).toContain("  in this state, each step of the specification has another name")
     expect((await skeleton(mixed)).match(/(?<=^ {4})\w+(?=: )/gm).sort()).toEqual(["Add", "Next", "Open"])
   })
 
