@@ -73,7 +73,9 @@ final class Evaluator extends Tool {
     if (isAction && !naming.enter(node, c, rest)) return s1;
     try {
       if (obstacles != null) obstacles.enter(node, rest, s0, s1);
-      TLCState result = getNextStatesApplImpl(a, node, rest, c, s0, s1, f, cm);
+      TLCState result = naming.isAwaited(rest, node)
+        ? stepwise(a, node, rest, c, s0, s1, f, cm)
+        : getNextStatesApplImpl(a, node, rest, c, s0, s1, f, cm);
       if (obstacles != null) obstacles.leave();
       return result;
     } catch (RuntimeException | StackOverflowError error) {
@@ -81,6 +83,33 @@ final class Evaluator extends Tool {
       throw error;
     } finally {
       if (isAction) naming.leave();
+    }
+  }
+
+  /**
+   * Once every variable has its next value, TLC evaluates the remaining conjuncts as plain expressions, and an action
+   * among them would not name the step. So TLC gets this conjunct alone, and each of its results is continued here.
+   */
+  private TLCState stepwise(
+    Action a, OpApplNode node, ActionItemList rest, Context c, TLCState s0, TLCState s1, INextStateFunctor f, CostModel cm
+  ) {
+    INextStateFunctor continued = new INextStateFunctor() {
+      @Override public Object addElement(TLCState from, Action action, TLCState to) {
+        naming.isDeferring = false;
+        getNextStates(a, rest.carPred(), rest.cdr(), rest.carContext(), from, to.copy(), f, cm);
+        naming.isDeferring = true;
+        return this;
+      }
+
+      @Override public Object addElement(TLCState initial) {
+        throw new UnsupportedOperationException();
+      }
+    };
+    naming.isDeferring = true;
+    try {
+      return getNextStatesApplImpl(a, node, ActionItemList.Empty, c, s0, s1, continued, cm);
+    } finally {
+      naming.isDeferring = false;
     }
   }
 

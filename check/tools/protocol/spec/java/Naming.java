@@ -3,6 +3,7 @@ package tlc2.tool.impl;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Set;
 import tla2sany.semantic.*;
 import tlc2.tool.*;
@@ -25,6 +26,9 @@ final class Naming implements ToolGlobals {
   private final Set<UniqueString> listed = Collections.newSetFromMap(new IdentityHashMap<>());
   /** If set, only the steps through this action are wanted, and it takes the place of the list. */
   Reach only;
+  /** Whether conjuncts that may apply a listed action remain outside TLC's list (Evaluator.stepwise). */
+  boolean isDeferring;
+  private final Map<UniqueString, Reach> reaches = new IdentityHashMap<>();
 
   /** The applications of actions that the evaluation is in, outermost first. */
   private OpApplNode[] applied = new OpApplNode[16];
@@ -41,6 +45,24 @@ final class Naming implements ToolGlobals {
   void list(String[] names) {
     listed.clear();
     for (String name : names) listed.add(UniqueString.uniqueStringOf(name));
+  }
+
+  Reach reach(UniqueString action) {
+    if (!reaches.containsKey(action)) reaches.put(action, new Reach(tlc, action));
+    return reaches.get(action);
+  }
+
+  /** Whether the step may get its name from one of the conjuncts that remain, and not from this expression. */
+  boolean isAwaited(ActionItemList rest, SemanticNode node) {
+    if (firstListed >= 0 || isDeferring || rest.isEmpty() || rest.carKind() < IActionItemList.PRED) return false;
+    for (; !rest.isEmpty(); rest = rest.cdr()) if (mentionsListed(rest.carPred())) return !mentionsListed(node);
+    return false;
+  }
+
+  private boolean mentionsListed(SemanticNode node) {
+    if (only != null) return only.mentions(node);
+    for (UniqueString name : listed) if (reach(name).mentions(node)) return true;
+    return false;
   }
 
   private boolean isListed(UniqueString name) {
@@ -60,7 +82,7 @@ final class Naming implements ToolGlobals {
   /** False if no step through this action is wanted; `leave` is then not called. */
   boolean enter(OpApplNode action, Context context, ActionItemList rest) {
     if (isListed(action.getOperator().getName()) && (only != null || !isRelation(action))) firstListed = depth;
-    else if (only != null && !only.mayApply(action, rest)) return false;
+    else if (only != null && !isDeferring && !only.mayApply(action, rest)) return false;
     if (depth == applied.length) {
       applied = Arrays.copyOf(applied, 2 * depth);
       contexts = Arrays.copyOf(contexts, 2 * depth);

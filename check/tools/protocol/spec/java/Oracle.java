@@ -93,7 +93,6 @@ public final class Oracle implements INextStateFunctor {
   private final Numbers numbers;
   private final Naming naming;
   private final List<String> variables = new ArrayList<>();
-  private final Map<String, Reach> reaches = new HashMap<>();
   private final boolean reduces;
   private boolean assumptionsHold;
 
@@ -164,8 +163,7 @@ public final class Oracle implements INextStateFunctor {
   }
 
   private Reach reach(String action) {
-    if (!reaches.containsKey(action)) reaches.put(action, new Reach(tlc, UniqueString.uniqueStringOf(action)));
-    return reaches.get(action);
+    return naming.reach(UniqueString.uniqueStringOf(action));
   }
 
   /** As in TLC, an AXIOM is not evaluated. */

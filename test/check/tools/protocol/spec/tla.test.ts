@@ -244,3 +244,23 @@ CHECK_DEADLOCK FALSE`))
     await expect(spec.describe()).rejects.toThrow(message)
   })
 })
+
+describe.skipIf(!hasJava)("an action after every variable has its next value (needs Java)", () => {
+  const it = opened(write("Assigned", String.raw`
+EXTENDS Naturals
+VARIABLES x, y
+Init == x = 5 /\ y = 0
+Tick == y' \in {1, 2}
+Up(k) == x' = x + k
+Down == x' = x - 1
+Next == Tick /\ x' \in 0 .. 9 /\ x' # 7 /\ (Down \/ \E k \in 1 .. 2 : Up(k)) /\ y' < 3
+`))
+
+  test("names the step, and changes no target", async () => {
+    const names = ["Up", "Down"]
+    const targets = async (options) => (await it.steps(options)).map(({ to }) => to)
+    expect(await it.labels({ names })).toEqual([["Down"], ["Up", 1], ["Down"], ["Up", 1]])
+    expect(await targets({ names })).toEqual(await targets({}))
+    expect(await it.labels({ action: "Down" })).toEqual([["Down"], ["Down"]])
+  })
+})
