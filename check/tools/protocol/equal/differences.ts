@@ -1,8 +1,6 @@
 /** The fields in which two states differ. Elements of a set and keys of a bag that nearly agree are shown by field. */
 import { differenceLines } from "../finding/index.ts"
-import { changes, pairsOf, show } from "../values/index.ts"
-
-const isComposite = (value: unknown): value is object => typeof value === "object" && value !== null
+import { changes, isComposite, pairsOf, pathTo, show } from "../values/index.ts"
 
 /** The pairing of elements is quadratic, so it is left out beyond this many on one side. */
 const mostToPair = 50
@@ -35,9 +33,6 @@ const nearLines = (path: string, noun: string, ofSpec: unknown, ofCode: unknown)
 
 const plainLines = (ofSpec: unknown, ofCode: unknown, path: string): ReadonlyArray<string> =>
   differenceLines(changes(ofSpec, ofCode, path), "code")
-
-const pathTo = (path: string, key: unknown): string =>
-  typeof key !== "string" ? `${path}[${show(key)}]` : path === "" ? key : `${path}.${key}`
 
 /** Both values are in normal form, so equal parts are identical. */
 export const differences = (ofSpec: unknown, ofCode: unknown, path = ""): ReadonlyArray<string> => {

@@ -1,5 +1,5 @@
 /** The TypeScript type of a set of TLA+ values, and the literals of those values at that type. */
-import { pairsOf } from "../values/index.ts"
+import { isComposite, pairsOf } from "../values/index.ts"
 
 export interface Type {
   readonly text: string
@@ -16,8 +16,6 @@ export interface Scope {
 
 /** With more sets of fields than this, objects are taken for functions on strings. */
 const mostVariants = 12
-
-const isComposite = (value: unknown): value is object => typeof value === "object" && value !== null
 
 export const keyText = (key: unknown): string => {
   // Unless it is computed, this key sets the prototype.

@@ -12,7 +12,11 @@ export interface Change {
   readonly inSet?: true
 }
 
-const isComposite = (value: unknown): value is object => typeof value === "object" && value !== null
+export const isComposite = (value: unknown): value is object => typeof value === "object" && value !== null
+
+/** The path of the part at this key. */
+export const pathTo = (path: string, key: unknown): string =>
+  typeof key !== "string" || !/^[\w$]+$/.test(key) ? `${path}[${show(key)}]` : path === "" ? key : `${path}.${key}`
 
 /** `path` names the whole value. `firstIndex` is the index of an array's first item: 1 in TLA+, 0 in TypeScript. */
 export const changes = (before: unknown, after: unknown, path = "", firstIndex: 0 | 1 = 1): ReadonlyArray<Change> => {
@@ -34,9 +38,7 @@ export const changes = (before: unknown, after: unknown, path = "", firstIndex: 
   // An array against a function from 0 would differ at every index.
   const shifted = Array.isArray(old) !== Array.isArray(now) && from.has(0) !== to.has(0)
   if (shifted && from.size > 0 && to.size > 0) return whole
-  const pathTo = (key: unknown): string =>
-    typeof key !== "string" || !/^[\w$]+$/.test(key) ? `${path}[${show(key)}]` : path === "" ? key : `${path}.${key}`
   const found = [...new Set([...from.keys(), ...to.keys()])]
-    .flatMap((key) => changes(from.get(key), to.get(key), pathTo(key), firstIndex))
+    .flatMap((key) => changes(from.get(key), to.get(key), pathTo(path, key), firstIndex))
   return found.length > 0 ? found : whole
 }
