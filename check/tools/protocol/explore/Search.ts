@@ -4,22 +4,13 @@
  */
 import { Ints } from "../../explorer/Tables.ts"
 import { grouped } from "../../pages/text.ts"
+import { Stopped } from "../finding/Budget.ts"
 import { labelText, stepOf } from "../finding/index.ts"
 import type { Counts, Finding, Step } from "../finding/index.ts"
 import { Thrown, Twin } from "../twin/index.ts"
 import type { Check, Protocol } from "../twin/index.ts"
 import { ProtocolError } from "../values/index.ts"
 import { Symmetry } from "./Symmetry.ts"
-
-/** Ends the search with a finding. */
-export class Violation extends Error {
-  readonly finding: Finding
-
-  constructor(finding: Finding) {
-    super(finding.title)
-    this.finding = finding
-  }
-}
 
 /** The steps that change the state. Those of node n are the edges `first[n]` … `first[n + 1] - 1`. */
 export interface Edges {
@@ -103,7 +94,7 @@ export class Search<S extends object> {
     this.edges?.first.push(0)
   }
 
-  /** Takes the steps of the next node. Throws a `Violation`. */
+  /** Takes the steps of the next node. Throws a `Stopped`. */
   expand(): void {
     const node = ++this.from
     if (!this.isOutside(node)) {
@@ -177,8 +168,8 @@ export class Search<S extends object> {
     return this.symmetry === undefined ? node : this.symmetry.stateOf(node)
   }
 
-  private violation(title: string, behaviour: ReadonlyArray<Step>, more: Partial<Finding>): Violation {
-    return new Violation({ verdict: "violated", title, counts: this.counts, behaviour, ...more })
+  private violation(title: string, behaviour: ReadonlyArray<Step>, more: Partial<Finding>): Stopped {
+    return new Stopped({ verdict: "violated", title, counts: this.counts, behaviour, ...more })
   }
 
   /** A shortest behaviour that ends in the node. Labels are not stored: each step is taken again. */

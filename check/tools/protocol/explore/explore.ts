@@ -1,11 +1,12 @@
 /** Checks a protocol's properties in every reachable state, without a specification and without Java. */
 import { amount } from "../../pages/text.ts"
+import { Stopped } from "../finding/Budget.ts"
 import { Watch } from "../finding/index.ts"
 import type { Finding, Limits } from "../finding/index.ts"
 import { isOutOfMemory } from "../twin/index.ts"
 import type { Protocol } from "../twin/index.ts"
 import { checkLiveness } from "./liveness.ts"
-import { Search, Violation } from "./Search.ts"
+import { Search } from "./Search.ts"
 
 export interface ExploreOptions extends Limits {
   /** A state in which no action is enabled is a violation (default false). */
@@ -47,7 +48,7 @@ export const explore = async <S extends object>(
 ): Promise<Finding> => {
   const search = new Search(protocol, options.deadlock ?? false)
   const finding = await verdictOf(search, options).catch((error: unknown): Finding => {
-    if (error instanceof Violation) return error.finding
+    if (error instanceof Stopped) return error.finding
     if (!isOutOfMemory(error)) throw error
     return { verdict: "undecided", title: `out of memory: ${error.message}`, counts: search.counts, limit: "memoryMb" }
   })
