@@ -5,11 +5,21 @@
 import { numberOf, ProtocolError, show, valueOf } from "../values/index.ts"
 
 type Collection = ReadonlyArray<unknown> | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>
+type Kind = ArrayConstructor | SetConstructor | MapConstructor
 type Lookup = (this: Collection, key: unknown, ...more: ReadonlyArray<unknown>) => unknown
 
-const methods = ([
-  [Set, "has"], [Set, "delete"], [Map, "has"], [Map, "get"], [Map, "delete"], [Array, "includes"], [Array, "indexOf"]
-] as const).map(([kind, name]) => ({ kind, name, original: Reflect.get(kind.prototype, name) as Lookup }))
+const methodsOf = (role: "lookup" | "comparison" | "insertion", kind: Kind, names: ReadonlyArray<string>) =>
+  names.map((name) => ({ role, kind, name, original: Reflect.get(kind.prototype, name) as Lookup }))
+
+const methods = [
+  ...methodsOf("lookup", Set, ["has", "delete"]),
+  ...methodsOf("lookup", Map, ["has", "get", "delete"]),
+  ...methodsOf("lookup", Array, ["includes", "indexOf"]),
+  ...methodsOf("comparison", Set, ["difference", "intersection", "symmetricDifference"]),
+  ...methodsOf("comparison", Set, ["isDisjointFrom", "isSupersetOf"]),
+  ...methodsOf("insertion", Set, ["add", "union"]),
+  ...methodsOf("insertion", Map, ["set"])
+]
 
 /** The number of a record, tuple, Set or Map; -1 for anything else. */
 const compositeNumber = (value: unknown): number => {
@@ -26,6 +36,19 @@ const isCopy = (value: unknown): boolean => {
   return number >= 0 && valueOf(number) !== value
 }
 
+/** A Set or Map may get a record twice, since the numbering notices that. Its `size` is then wrong, and throws. */
+const checkSize = (collection: Collection, onRisk: () => void): void => {
+  const get = (): number => {
+    onRisk()
+    const numbers = [...collection.keys()].map(compositeNumber)
+    const twice = numbers.find((number, k) => number >= 0 && numbers.indexOf(number) < k)
+    if (twice === undefined) return numbers.length
+    const subject = `${collection.constructor.name}.size`
+    throw new ProtocolError(`${subject} counts ${show(valueOf(twice))} twice: pass it through same() when you add it`)
+  }
+  Object.defineProperty(collection, "size", { get, configurable: true })
+}
+
 /** Calls a function while lookups throw if they miss an equal value. `onRisk` is told of each lookup that could. */
 export const withCheckedLookups = <R>(call: () => R, onRisk: () => void): R => {
   // `numberOf` uses these methods itself.
@@ -40,18 +63,23 @@ export const withCheckedLookups = <R>(call: () => R, onRisk: () => void): R => {
       `${method}(${show(key)}) compares by identity and misses an equal value: pass both through same()`
     )
   }
-  for (const { kind, name, original } of methods) {
+  for (const { kind, name, original, role } of methods) {
     const checked: Lookup = function(key, ...more) {
       // A Set or Map of a state has its own prototype, and has already made the key comparable.
-      if (typeof key === "object" && !checking && Object.getPrototypeOf(this) === kind.prototype) {
-        checking = true
-        try {
-          check(this, key, `${kind.name}.${name}`)
-        } finally {
-          checking = false
-        }
+      if (typeof key !== "object" || checking || Object.getPrototypeOf(this) !== kind.prototype) {
+        return original.call(this, key, ...more)
       }
-      return original.call(this, key, ...more)
+      checking = true
+      try {
+        const keys = role === "lookup" ? [key] : role === "comparison" ? (key as Collection).keys() : []
+        for (const wanted of keys) check(this, wanted, `${kind.name}.${name}`)
+        if (role === "insertion" && name !== "union" && isCopy(key)) checkSize(this, onRisk)
+      } finally {
+        checking = false
+      }
+      const result = original.call(this, key, ...more)
+      if (name === "union" && [...result as Collection].some(isCopy)) checkSize(result as Collection, onRisk)
+      return result
     }
     Reflect.set(kind.prototype, name, checked)
   }

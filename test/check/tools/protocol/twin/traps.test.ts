@@ -91,6 +91,13 @@ test.each<[string, unknown]>([
   ["Array.includes({id: 1}) compares by identity", (s) => [...s.set].includes({ id: 1 }) && { n: 1 }],
   ["Set.has({id: 1}) compares by identity", (s) => !new Set(s.set).has({ id: 302 - s.n }) && { n: s.n + 1 }],
   ["Map.get({id: 1}) compares by identity", (s) => ({ n: new Map(s.map).get({ id: 1 }) === undefined ? 1 : 2 })],
+  ["Set.size counts {id: 1} twice", (s) => new Set([...s.set, { id: 1 }]).size === 1 && { n: 1 }],
+  ["Set.size counts {id: 1} twice", (s) => new Set(s.set).add({ id: 302 - s.n }).size === 2 && s.n < 400 && { n: s.n + 1 }],
+  ["Set.size counts {id: 1} twice", (s) => new Set(s.set).union(new Set([{ id: 1 }])).size === 1 && { n: 1 }],
+  ["Map.size counts {id: 1} twice", (s) => new Map(s.map).set({ id: 1 }, 2).size === 1 && { n: 1 }],
+  ["Set.intersection({id: 1}) compares", (s) => ({ set: new Set([{ id: 1 }, { id: 2 }]).intersection(s.set) })],
+  ["Set.difference({id: 1}) compares", (s) => ({ set: new Set([{ id: 1 }, { id: 2 }]).difference(s.set) })],
+  ["Set.isSupersetOf({id: 1}) compares", (s) => new Set([{ id: 1 }]).isSupersetOf(s.set) && { n: 1 }],
   ["map is a Map with the key {id: 1} twice", (s) => ({ map: new Map(s.map).set({ id: 1 }, 2) })],
   ["a domain of each() must be", each((s: any) => s.n, () => false)],
   ["actions.Bad must be a function", { n: 1 }]
@@ -98,6 +105,11 @@ test.each<[string, unknown]>([
   const { Date, Math: { random }, Set: { prototype: { has } } } = globalThis
   expect(await refusal({ actions: { Bad } })).toContain(message)
   expect([globalThis.Date, Math.random, Set.prototype.has]).toEqual([Date, random, has])
+})
+
+test("a record may be added again to a copy of its Set", async () => {
+  const Resend = (s) => ({ set: new Set(s.set).add({ id: 1 }) })
+  expect(await explore(twin({ actions: { Resend } }))).toMatchObject({ verdict: "holds", counts: { states: 1 } })
 })
 
 test("the memo does not hide a counter that takes effect after some calls", async () => {
