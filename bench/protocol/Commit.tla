@@ -14,7 +14,8 @@ Become(r, state) == rm' = [rm EXCEPT ![r] = state]
 Send(message) == msgs' = msgs \cup {message}
 Vote(r) == [type |-> "Prepared", rm |-> r]
 
-Commit == tm = "init" /\ prepared = Manager /\ tm' = "committed" /\ Send([type |-> "Commit"]) /\ UNCHANGED <<rm, prepared>>
+Commit == /\ tm = "init" /\ prepared = Manager
+          /\ tm' = "committed" /\ Send([type |-> "Commit"]) /\ UNCHANGED <<rm, prepared>>
 Abort == tm = "init" /\ tm' = "aborted" /\ Send([type |-> "Abort"]) /\ UNCHANGED <<rm, prepared>>
 Collect(r) == tm = "init" /\ Vote(r) \in msgs /\ prepared' = prepared \cup {r} /\ UNCHANGED <<rm, tm, msgs>>
 Prepare(r) == rm[r] = "working" /\ Become(r, "prepared") /\ Send(Vote(r)) /\ UNCHANGED <<tm, prepared>>
