@@ -2,6 +2,9 @@ import { globSync, readFileSync } from "node:fs"
 import http from "node:http"
 import { dirname, join, relative } from "node:path"
 
+/** Packages that are not installed with Lockstep. The proof needs the parser, acorn. */
+const inlined = ["@effect/platform-node", "@sveltejs/acorn-typescript", "acorn"]
+
 /**
  * What makes Effect run on Node goes into the modules that use it, and lies where they lay. As a dependency it would take any
  * newer version of its other half, and that a second Effect, whose requests this one never sees.
@@ -9,12 +12,13 @@ import { dirname, join, relative } from "node:path"
 const platform = {
   input: Object.fromEntries(
     globSync("dist/{src,check,cli}/**/*.js")
-      .filter((file) => readFileSync(file, "utf8").includes(`from "@effect/platform-node`))
+      .filter((file) => inlined.some((name) => readFileSync(file, "utf8").includes(`from "${name}`)))
       .map((file) => [file.replace(/^dist.(.*)\.js$/, "$1"), file])
   ),
   platform: "node",
   external: (id, importer, isResolved) =>
-    !isResolved && importer !== undefined && (/^effect\b/.test(id) || (!importer.includes("node_modules") && !id.startsWith("@effect/platform-node"))),
+    !isResolved && importer !== undefined
+    && (/^effect\b/.test(id) || (!importer.includes("node_modules") && !inlined.some((name) => id.startsWith(name)))),
   output: { dir: "dist", entryFileNames: "[name].js", chunkFileNames: "platform/[name].js" }
 }
 

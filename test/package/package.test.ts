@@ -80,7 +80,7 @@ test("the built files import only what is installed with them, and Effect in one
 test("each file that a built file imports is there", () => {
   const all = files(user)
   const imports = [...all].flatMap(([name, text]) => {
-    const found = /^dist\/(?!sources\/).*\.[jt]s$/.test(name) ? text.matchAll(/\b(?:from|import)[ (]*["'](\.[^"']+)["']/g) : []
+    const found = /^dist\/(?!sources\/).*\.[jt]s$/.test(name) ? text.matchAll(/\b(?:from|import)[ (]*["'](\.\.?\/[^"']+)["']/g) : []
     return Array.from(found, ([, path]) => [name, join(dirname(name), name.endsWith(".d.ts") ? path!.replace(/(\.d)?\.[jt]s$/, ".d.ts") : path!)])
   })
   expect(imports.length).toBeGreaterThan(1000)
