@@ -1,0 +1,28 @@
+/** What the driver needs of an implementation, in this process or in another. */
+import type { Reply, Request } from "./protocol.ts"
+
+export interface Adapter {
+  /** Answers one request. The driver validates the reply, and sends no request before it has the previous reply. */
+  ask(request: Request): Reply | Promise<Reply>
+  close(): void | Promise<void>
+  /** The end of what the adapter's process has written to stderr. */
+  stderr?(): string
+}
+
+/** `missing`: the command could not be started. `nonsense`: a reply is not of the protocol. */
+export type Failure = "missing" | "died" | "hung" | "flooded" | "nonsense"
+
+/** The adapter has failed, so the run says nothing about the implementation's safety. */
+export class AdapterError extends Error {
+  override readonly name = "AdapterError"
+  readonly failure: Failure
+  /** The requests of the run so far, from its `reset`. The adapter failed at the last one. */
+  requests: ReadonlyArray<Request> = []
+  /** The end of the adapter's stderr. */
+  stderr = ""
+
+  constructor(failure: Failure, message: string) {
+    super(message)
+    this.failure = failure
+  }
+}

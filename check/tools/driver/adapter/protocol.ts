@@ -1,0 +1,99 @@
+/** The requests and replies between the driver and an adapter; docs/reference/adapters.md defines them. */
+
+/** Servers are numbered from 1. */
+export type ServerId = number
+
+export interface Reset {
+  readonly op: "reset"
+  readonly servers: number
+  readonly seed: number
+}
+
+/** A request that runs one server. */
+export type Step =
+  | { readonly op: "start"; readonly server: ServerId }
+  | { readonly op: "tick"; readonly server: ServerId; readonly ms: number }
+  | { readonly op: "deliver"; readonly server: ServerId; readonly id: number; readonly keep?: boolean }
+  | { readonly op: "lose"; readonly server: ServerId; readonly id: number }
+  | { readonly op: "cut"; readonly server: ServerId; readonly peer: ServerId }
+  | { readonly op: "propose"; readonly server: ServerId; readonly value: number }
+  | { readonly op: "compact"; readonly server: ServerId }
+
+export type Request = Reset | Step
+
+export const transports = ["datagrams", "connections", "calls"] as const
+
+export type Transport = typeof transports[number]
+
+export interface Traits {
+  /** The longest election timeout. */
+  readonly electionTimeoutMs: number
+  readonly heartbeatMs: number
+  /** How long a follower refuses votes after it has heard a leader. */
+  readonly stickyMs: number
+  readonly transport: Transport
+  readonly restart: boolean
+  readonly compact: boolean
+  /** Whether the same requests get the same replies. */
+  readonly deterministic: boolean
+  /** The adapter's process is replaced after so many runs. */
+  readonly runsPerProcess?: number
+}
+
+/** A proposed number, or `null` for an entry of the library's own. */
+export type Value = number | null
+
+export type Entry = readonly [term: number, value: Value]
+
+export interface State {
+  readonly term: number
+  readonly vote: ServerId | null
+  readonly leader: boolean
+  readonly commit: number
+  /** The last entry before `log`. */
+  readonly snapshot: readonly [index: number, term: number]
+  readonly log: ReadonlyArray<Entry>
+  /** The last index on disk, of a leader that sends entries while it saves them. */
+  readonly saved?: number
+}
+
+export interface Sent {
+  readonly id: number
+  readonly to: ServerId
+  readonly text: string
+  /** With calls: the request that this message answers. */
+  readonly replyTo?: number
+}
+
+/** A validated reply to a step, with its defaults filled in. */
+export interface Outcome {
+  /** Only a reply with an `error` may lack the state. */
+  readonly state?: State
+  readonly sent: ReadonlyArray<Sent>
+  readonly applied: ReadonlyArray<readonly [index: number, value: Value]>
+  readonly acked: ReadonlyArray<number>
+  readonly error?: string
+}
+
+/** The fields `Required` of `A`, and the others as optional ones. */
+type Needs<A, Required extends keyof A> =
+  & Pick<A, Required>
+  & { readonly [Field in Exclude<keyof A, Required>]?: A[Field] | null | undefined }
+
+/** A reply as an adapter writes it. */
+export interface Reply {
+  readonly traits?: Needs<Traits, "electionTimeoutMs" | "heartbeatMs" | "transport">
+  readonly state?: Needs<State, "term" | "leader" | "commit" | "log"> | null | undefined
+  readonly sent?: ReadonlyArray<Needs<Sent, "id" | "to">> | null | undefined
+  readonly applied?: Outcome["applied"] | null | undefined
+  readonly acked?: Outcome["acked"] | null | undefined
+  readonly error?: string | null | undefined
+}
+
+/** The index and term of a server's last entry. */
+export const lastOf = ({ log, snapshot }: State): readonly [index: number, term: number] =>
+  [snapshot[0] + log.length, log.at(-1)?.[0] ?? snapshot[1]]
+
+/** A server's entry at an index, unless its snapshot covers the index or its log ends before it. */
+export const entryAt = ({ log, snapshot }: State, index: number): Entry | undefined =>
+  index > snapshot[0] ? log[index - snapshot[0] - 1] : undefined
