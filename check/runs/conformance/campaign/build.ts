@@ -29,6 +29,13 @@ const plant = (folder: string, module: string, changes: NonNullable<Mistake["cha
   return copy
 }
 
+/** Builds the Go program in a directory, with these changes to the library that it uses, and returns its path. */
+export const buildGo = (name: Program, folder: string, changes: Mistake["changes"]): string => {
+  if (changes !== undefined) run(folder, "go", "mod", "edit", "-replace", `${modules[name]}=${plant(folder, modules[name]!, changes)}`)
+  run(folder, "go", "build", "-o", "run", ".")
+  return join(folder, "run")
+}
+
 /** Builds `campaign/NAME` in a folder, and returns the program's path. With `{}` hashicorp/raft is as it was published. */
 export const build = (name: Program, folder: string, { changes }: Partial<Mistake> = name === "hashicorp" ? repaired : {}): string => {
   mkdirSync(folder, { recursive: true })
@@ -41,7 +48,5 @@ export const build = (name: Program, folder: string, { changes }: Partial<Mistak
   }
   const source = readFileSync(emitter(`${name.split("-")[0]}.go`), "utf8")
   writeFileSync(join(folder, "emitter.go"), source.replace(/^package raft$/m, "package main"))
-  if (changes !== undefined) run(folder, "go", "mod", "edit", "-replace", `${modules[name]}=${plant(folder, modules[name]!, changes)}`)
-  run(folder, "go", "build", "-o", "run", ".")
-  return join(folder, "run")
+  return buildGo(name, folder, changes)
 }
