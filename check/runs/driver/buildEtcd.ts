@@ -1,4 +1,4 @@
-/** Builds the adapters of examples/adapters for Go libraries, with or without an injected bug. */
+/** Builds examples/adapters/etcd, with or without a bug injected into etcd's raft. */
 import { cpSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { buildGo } from "../conformance/campaign/build.ts"
@@ -10,8 +10,8 @@ const named = (name: string): Mistake => mistakes.find((mistake) => mistake.name
 export const unsavedVote: Mistake = named("vote forgotten at restart")
 export const figure8: Mistake = named("commits entries of earlier terms by counting")
 
-/** Builds an adapter in `directory`, and returns the program's path. */
-export const buildAdapter = (name: "etcd" | "hashicorp", directory: string, changes?: Mistake["changes"]): string => {
-  cpSync(fileURLToPath(new URL(`../../../examples/adapters/${name}`, import.meta.url)), directory, { recursive: true })
-  return buildGo(name, directory, changes)
+/** Builds the adapter in `directory`, and returns the program's path. */
+export const buildEtcd = (directory: string, bug?: Mistake): string => {
+  cpSync(fileURLToPath(new URL("../../../examples/adapters/etcd", import.meta.url)), directory, { recursive: true })
+  return buildGo("etcd", directory, bug?.changes)
 }

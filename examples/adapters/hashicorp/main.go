@@ -1,0 +1,111 @@
+// An adapter for hashicorp/raft with its production stores: go build -o adapter . && lockstep drive -- ./adapter
+package main
+
+import (
+	"io"
+	"lockstep"
+	"math/rand"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+)
+
+const timeoutMs = 500
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func number[Text ~string | ~[]byte](text Text) int { return must(strconv.Atoi(string(text))) }
+
+// machine is a state machine that only reports its entries.
+type machine struct{ life *lockstep.Life }
+
+func (m machine) Apply(entry *raft.Log) any {
+	m.life.Applied(int(entry.Index), number(entry.Data))
+	return nil
+}
+func (m machine) Snapshot() (raft.FSMSnapshot, error) { return m, nil }
+func (machine) Restore(io.ReadCloser) error           { return nil }
+func (machine) Persist(sink raft.SnapshotSink) error  { return sink.Close() }
+func (machine) Release()                              {}
+
+// configure draws the library's settings from the seed, so that a campaign covers their combinations.
+func configure(life *lockstep.Life) *raft.Config {
+	random, config := rand.New(rand.NewSource(life.Seed)), raft.DefaultConfig()
+	config.LocalID, config.LogOutput, config.LogLevel = raft.ServerID(strconv.Itoa(life.ID)), io.Discard, "off"
+	const timeout = timeoutMs * time.Millisecond
+	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout
+	config.PreVoteDisabled = random.Intn(2) == 0
+	config.MaxAppendEntries = []int{1, 64}[random.Intn(2)]
+	config.TrailingLogs = uint64(random.Intn(3)) // with the default of 10,240, no run would send a snapshot
+	return config
+}
+
+func start(life *lockstep.Life) lockstep.Server {
+	config, network := configure(life), transport{life, make(chan raft.RPC)}
+	snapshots := must(raft.NewFileSnapshotStore(life.Dir, 2, io.Discard))
+	// A crashed life keeps its lock on the database, so the next life takes over the open store.
+	store, restarted := life.Disk["store"].(*raftboltdb.BoltStore)
+	if !restarted {
+		store = must(raftboltdb.New(raftboltdb.Options{Path: filepath.Join(life.Dir, "raft.db"), NoSync: true}))
+		life.Disk["store"] = store
+		var members raft.Configuration
+		for n := range life.Servers {
+			id := strconv.Itoa(n + 1)
+			members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
+		}
+		check(raft.BootstrapCluster(config, store, store, snapshots, network, members))
+	}
+	node := must(raft.NewRaft(config, machine{life}, store, store, snapshots, network))
+	return lockstep.Server{
+		State:    func() lockstep.State { return stateOf(node, store) },
+		Handle:   network.handle,
+		Describe: describe,
+		Compact:  func() { node.Snapshot().Error() },
+		Propose: func(value int) {
+			if node.Apply([]byte(strconv.Itoa(value)), 0).Error() == nil {
+				life.Acked(value)
+			}
+		},
+	}
+}
+
+func stateOf(node *raft.Raft, store *raftboltdb.BoltStore) lockstep.State {
+	stats := node.Stats()
+	state := lockstep.State{
+		Term: int(node.CurrentTerm()), Leader: node.State() == raft.Leader, Commit: int(node.CommitIndex()),
+		Snapshot: [2]int{number(stats["last_snapshot_index"]), number(stats["last_snapshot_term"])},
+	}
+	if term, _ := store.GetUint64([]byte("LastVoteTerm")); term == node.CurrentTerm() {
+		state.Vote = number(must(store.Get([]byte("LastVoteCand"))))
+	}
+	for index := state.Snapshot[0] + 1; index <= number(stats["last_log_index"]); index++ {
+		var entry raft.Log
+		check(store.GetLog(uint64(index), &entry))
+		var value any
+		if entry.Type == raft.LogCommand {
+			value = number(entry.Data)
+		}
+		state.Log = append(state.Log, lockstep.Entry{Term: int(entry.Term), Value: value})
+	}
+	return state
+}
+
+func main() {
+	// A follower checks for its leader every 1 to 2 timeouts, so it may notice the silence only after 3.
+	lockstep.Serve(lockstep.Traits{
+		ElectionTimeoutMs: 3 * timeoutMs, HeartbeatMs: timeoutMs / 5, StickyMs: 3 * timeoutMs,
+		Transport: "calls", Restart: true, Compact: true,
+	}, start)
+}
