@@ -69,8 +69,8 @@ func read(node raft.Server) lockstep.State {
 	for _, stored := range node.LogEntries() {
 		entry := lockstep.Entry{Term: int(stored.Term())}
 		var command write
-		if stored.CommandName() == command.CommandName() {
-			check(json.Unmarshal(stored.Command(), &command))
+		// An entry that a corrupt log file has garbled has no value.
+		if stored.CommandName() == command.CommandName() && json.Unmarshal(stored.Command(), &command) == nil {
 			entry.Value = command.Value
 		}
 		state.Log = append(state.Log, entry)
