@@ -1,0 +1,133 @@
+/** Validates an adapter's replies. The results share nothing with a reply, so an adapter may reuse its arrays. */
+import { AdapterError } from "./Adapter.ts"
+import { transports } from "./protocol.ts"
+import type { Entry, Outcome, Sent, ServerId, State, Traits, Value } from "./protocol.ts"
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** The beginning of a value as JSON, in which no control character reaches a terminal. */
+export const excerpt = (value: unknown): string => {
+  const text = (JSON.stringify(value) ?? "nothing").slice(0, 101).replace(/\p{Cc}/gu, "?")
+  return text.length > 100 ? `${text.slice(0, 100)}…` : text
+}
+
+const wrong = (field: string, expected: string, found: unknown): never => {
+  const problem = found === undefined ? "is missing" : `is ${excerpt(found)}`
+  throw new AdapterError("nonsense", `${field} ${problem}, and must be ${expected}`)
+}
+
+const isAbsent = (value: unknown): value is null | undefined => value === undefined || value === null
+
+const object = (field: string, value: unknown): Fields =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+    ? value as Fields
+    : wrong(field, "a JSON object", value)
+
+const isWhole = (value: unknown, least: number): value is number =>
+  Number.isSafeInteger(value) && (value as number) >= least
+
+const whole = (field: string, value: unknown, least = 0): number =>
+  isWhole(value, least) ? value : wrong(field, `a whole number from ${least} on`, value)
+
+const integer = (field: string, value: unknown): number =>
+  Number.isSafeInteger(value) ? value as number : wrong(field, "an integer below 2^53", value)
+
+const flag = (field: string, value: unknown): boolean =>
+  typeof value === "boolean" ? value : wrong(field, "true or false", value)
+
+const text = (field: string, value: unknown): string =>
+  typeof value === "string" ? value : wrong(field, "a string", value)
+
+const server = (field: string, value: unknown, servers: number): ServerId =>
+  isWhole(value, 1) && value <= servers ? value : wrong(field, `a server from 1 to ${servers}`, value)
+
+const list = (field: string, value: unknown): ReadonlyArray<unknown> =>
+  isAbsent(value) ? [] : Array.isArray(value) ? value : wrong(field, "a list", value)
+
+const isPair = (value: unknown): value is readonly [unknown, unknown] => Array.isArray(value) && value.length === 2
+
+/** A term or an index, and a value. */
+const isValued = (pair: unknown, least: number): pair is readonly [number, Value] =>
+  isPair(pair) && isWhole(pair[0], least) && (pair[1] === null || isWhole(pair[1], 1))
+
+const valued = (first: string): string => `[${first}, value], with a proposed number or null as the value`
+
+/** Unchanged entries are those of the log `before`, so that a transcript needs little memory. */
+const logOf = (value: unknown, before: ReadonlyArray<Entry>): ReadonlyArray<Entry> => {
+  if (value === undefined) wrong("state.log", "a list of [term, value]", value)
+  let isSame = true
+  const log = list("state.log", value).map((entry, n): Entry => {
+    if (!isValued(entry, 0)) return wrong(`state.log[${n}]`, valued("term"), entry)
+    const known = before[n]
+    if (known !== undefined && known[0] === entry[0] && known[1] === entry[1]) return known
+    isSame = false
+    return [entry[0], entry[1]]
+  })
+  return isSame && log.length === before.length ? before : log
+}
+
+const snapshotOf = (value: unknown): State["snapshot"] => {
+  if (isAbsent(value)) return [0, 0]
+  return isPair(value) && isWhole(value[0], 0) && isWhole(value[1], 0) && (value[0] > 0 || value[1] === 0)
+    ? [value[0], value[1]]
+    : wrong("state.snapshot", "[index, term], or [0, 0] without a snapshot", value)
+}
+
+const stateOf = (value: unknown, servers: number, before: State | undefined): State => {
+  const { commit, leader, log, saved, snapshot, term, vote } = object("state", value)
+  return {
+    term: whole("state.term", term),
+    vote: isAbsent(vote) || vote === 0 ? null : server("state.vote", vote, servers),
+    leader: flag("state.leader", leader),
+    commit: whole("state.commit", commit),
+    snapshot: snapshotOf(snapshot),
+    log: logOf(log, before?.log ?? []),
+    ...isAbsent(saved) ? {} : { saved: whole("state.saved", saved) }
+  }
+}
+
+const sentOf = (value: unknown, servers: number): Sent => {
+  const it = object("a message in sent", value)
+  const sent = {
+    id: integer("the id of a message", it["id"]),
+    to: server("the receiver (to) of a message", it["to"], servers),
+    text: text("the text of a message", it["text"] ?? "")
+  }
+  return isAbsent(it["replyTo"]) ? sent : { ...sent, replyTo: integer("replyTo", it["replyTo"]) }
+}
+
+/** The reply to a step of a server whose previous state is `before`. Throws an `AdapterError`. */
+export const parseOutcome = (reply: unknown, servers: number, before?: State): Outcome => {
+  const it = object("the reply", reply)
+  const error = text("error", it["error"] ?? "")
+  return {
+    ...error !== "" && isAbsent(it["state"]) ? {} : { state: stateOf(it["state"], servers, before) },
+    sent: list("sent", it["sent"]).map((sent) => sentOf(sent, servers)),
+    applied: list("applied", it["applied"]).map((pair, n) =>
+      isValued(pair, 1) ? [pair[0], pair[1]] : wrong(`applied[${n}]`, valued("index from 1 on"), pair)
+    ),
+    acked: list("acked", it["acked"]).map((value) => whole("a value in acked", value, 1)),
+    ...error === "" ? {} : { error }
+  }
+}
+
+/** The reply to `reset`. Throws an `AdapterError`. */
+export const parseTraits = (reply: unknown): Traits => {
+  const { error, traits } = object("the reply", reply)
+  if (isAbsent(traits) && typeof error === "string") {
+    throw new AdapterError("nonsense", `the reply to reset is the error ${excerpt(error)}`)
+  }
+  const it = object("traits", traits)
+  const runs = it["runsPerProcess"]
+  return {
+    electionTimeoutMs: whole("traits.electionTimeoutMs", it["electionTimeoutMs"], 1),
+    heartbeatMs: whole("traits.heartbeatMs", it["heartbeatMs"], 1),
+    stickyMs: whole("traits.stickyMs", it["stickyMs"] ?? 0),
+    transport: transports.find((name) => name === it["transport"]) ??
+      wrong("traits.transport", `one of ${transports.join(", ")}`, it["transport"]),
+    restart: flag("traits.restart", it["restart"] ?? false),
+    compact: flag("traits.compact", it["compact"] ?? false),
+    deterministic: flag("traits.deterministic", it["deterministic"] ?? true),
+    ...isAbsent(runs) || runs === 0 ? {} : { runsPerProcess: whole("traits.runsPerProcess", runs, 1) }
+  }
+}
