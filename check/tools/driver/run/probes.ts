@@ -1,0 +1,171 @@
+/** The checks of `drive --check`. They share one run, in this order, and each returns a sentence about what it saw. */
+import type { Adapter } from "../adapter/Adapter.ts"
+import { excerpt } from "../adapter/parseReply.ts"
+import { lastOf } from "../adapter/protocol.ts"
+import type { ServerId } from "../adapter/protocol.ts"
+import { commitValue, leaderOf, patience, runUntil, settle, tickOf, timeToAct } from "./healthy.ts"
+import { Run } from "./Run.ts"
+import { nameOf } from "./Violation.ts"
+
+export interface Result {
+  readonly status: "ok" | "failed" | "skipped"
+  readonly text: string
+}
+
+type Probe = (run: Run, adapter: Adapter) => Promise<Result>
+
+const ok = (text: string): Result => ({ status: "ok", text })
+const failed = (text: string): Result => ({ status: "failed", text })
+const skipped = (text: string): Result => ({ status: "skipped", text })
+
+const hasValue = (run: Run, server: ServerId): boolean => run.state(server).log.some(([, value]) => value !== null)
+
+const followerOf = (run: Run): ServerId => run.servers.find((server) => server !== leaderOf(run))!
+
+const election: Probe = async (run) => {
+  if (await runUntil(run, () => leaderOf(run) !== undefined)) return ok(`${nameOf(leaderOf(run)!)} becomes the leader.`)
+  const sendsAt = (op: string): boolean =>
+    run.transcript.some(({ outcome, step }) => step.op === op && outcome.sent.length > 0)
+  const hasTerms = run.servers.some((server) => run.state(server).term > run.transcript[server - 1]!.outcome.state!.term)
+  const cause = !sendsAt("tick")
+    ? hasTerms
+      ? "Terms rise, but no tick sends a message: the reply must list the server's new messages in \"sent\"."
+      : "No tick has any effect: \"tick\" must advance the server's clock and run its timers."
+    : !sendsAt("deliver")
+    ? "No message is answered: \"deliver\" must hand the message to its receiver, and list the answer in \"sent\"."
+    : "Messages are answered: check \"leader\" in the state, and that every server knows its peers."
+  return failed(`No server becomes the leader in ${patience} election timeouts without faults. ${cause}`)
+}
+
+const commit: Probe = async (run) => {
+  if (await commitValue(run)) return ok("A proposed value is committed.")
+  return failed(run.servers.some((server) => hasValue(run, server))
+    ? "A proposed value is in a log, but is never committed: \"commit\" must be the server's commit index."
+    : "No proposed value appears in a log: \"propose\" must reach the library, and \"log\" must show the value.")
+}
+
+const apply: Probe = async (run) => {
+  const idle = (): ServerId | undefined => run.servers.find((server) => !run.transcript.some(({ outcome, step }) =>
+    step.server === server && outcome.applied.some(([, value]) => value !== null)
+  ))
+  // Some libraries tell followers the commit index only with the next entry.
+  if (!await runUntil(run, () => idle() === undefined, 3)) await commitValue(run)
+  return idle() === undefined
+    ? ok("Every server applies a committed value.")
+    : failed(`${nameOf(idle()!)} applies no value: "applied" must list what its state machine gets, as [index, value].`)
+}
+
+const acknowledge: Probe = async (run) =>
+  await runUntil(run, () => run.counts.acked > 0, 2)
+    ? ok("A committed value is acknowledged.")
+    : skipped("No reply has \"acked\", so the loss of an acknowledged write can't be shown.")
+
+const timeouts: Probe = async (run) => {
+  const { electionTimeoutMs, heartbeatMs } = run.traits
+  if (heartbeatMs >= electionTimeoutMs) return failed("The trait heartbeatMs must be less than electionTimeoutMs.")
+  await runUntil(run, () => leaderOf(run) !== undefined)
+  const heartbeat = await timeToAct(run, leaderOf(run) ?? 1, 10 * electionTimeoutMs)
+  await settle(run)
+  const timeout = await timeToAct(run, followerOf(run), 10 * electionTimeoutMs)
+  const after = (ms: number | undefined): string =>
+    ms === undefined ? `nothing in ${10 * electionTimeoutMs} ms` : `nothing for ${ms} ms`
+  if (heartbeat === undefined || heartbeat > 2 * heartbeatMs + tickOf(run)) {
+    return failed(`The trait heartbeatMs is ${heartbeatMs}, but an idle leader sends ${after(heartbeat)}.`)
+  }
+  if (timeout === undefined || timeout > 1.5 * electionTimeoutMs + tickOf(run)) {
+    const trait = `The trait electionTimeoutMs, the longest timeout, is ${electionTimeoutMs}`
+    return failed(`${trait}, but a follower without a leader does ${after(timeout)}.`)
+  }
+  return ok(`The leader sends a heartbeat within ${heartbeat} ms, and a follower times out after ${timeout} ms.`)
+}
+
+const transport: Probe = async (run) => {
+  const name = run.traits.transport
+  const hasReplies = run.transcript.some(({ outcome }) => outcome.sent.some(({ replyTo }) => replyTo !== undefined))
+  if (name === "calls" && !hasReplies) return failed("The transport is \"calls\", but no message has \"replyTo\".")
+  if (name !== "calls" && hasReplies) return failed(`Messages have "replyTo", but the transport is "${name}".`)
+  for (let n = 0; n < 4; n++) {
+    await runUntil(run, () => leaderOf(run) !== undefined)
+    await timeToAct(run, leaderOf(run) ?? 1, run.traits.electionTimeoutMs)
+    const [message] = run.deliverable
+    if (message === undefined) continue
+    // A request is lost in even rounds, and its answer in odd rounds.
+    if (n % 2 === 1) await run.deliver(message, name === "datagrams")
+    const last = run.inFlight.at(-1)
+    if (last !== undefined) await run.lose(last)
+  }
+  for (const server of run.servers) for (const peer of run.servers.slice(server)) await run.cut(server, peer)
+  const cause = name === "connections" ? "the servers must reconnect after \"cut\"" : "\"lose\" must not block a server"
+  return await commitValue(run)
+    ? ok(`The cluster commits again after the faults of the transport "${name}".`)
+    : failed(`The cluster commits nothing after lost messages: ${cause}.`)
+}
+
+const restart: Probe = async (run) => {
+  if (!run.traits.restart) return skipped("The trait restart is false, so nothing that a server saves is checked.")
+  await commitValue(run)
+  const server = leaderOf(run) ?? 1
+  const before = run.state(server)
+  await run.restart(server)
+  const after = run.state(server)
+  if (after.leader) {
+    return failed(`${nameOf(server)} still leads after a restart: a second "start" must build a new server.`)
+  }
+  if (after.term < before.term && lastOf(after)[0] < before.commit) {
+    const remedy = "\"start\" must give the new server the storage of the old one, or the trait restart must be false"
+    return failed(`${nameOf(server)} has lost its term and its log in a restart: ${remedy}.`)
+  }
+  for (const other of run.servers) if (other !== server) await run.restart(other)
+  return await commitValue(run)
+    ? ok("The cluster commits again after every server has restarted.")
+    : failed("The cluster commits nothing after every server has restarted.")
+}
+
+const compact: Probe = async (run) => {
+  if (!run.traits.compact) return skipped("The trait compact is false, so snapshots are not checked.")
+  const hasMoved = (): boolean =>
+    run.servers.some((server) => run.state(server).snapshot[0] > run.transcript[server - 1]!.outcome.state!.snapshot[0])
+  for (let n = 0; n < 12 && await commitValue(run); n++) {
+    for (const server of run.servers) await run.compact(server)
+    if (await runUntil(run, hasMoved, 1)) return ok("A server replaces the beginning of its log with a snapshot.")
+  }
+  return failed("The trait compact is true, but \"compact\" never advances \"snapshot\" in a server's state.")
+}
+
+const rules: Probe = async (run) => {
+  const violation = run.finish()
+  return violation === undefined
+    ? ok(`No rule is violated in ${run.transcript.length} steps.`)
+    : failed(`The rule ${violation.rule} is violated at step ${violation.step + 1}: ${violation.reason}. ` +
+      "Either the adapter reports the server wrongly, or the library has a bug.")
+}
+
+const reset: Probe = async (run, adapter) => {
+  const again = await Run.begin(adapter, run.setup)
+  const server = run.servers.find((server) =>
+    hasValue(again, server) || again.state(server).term > run.transcript[server - 1]!.outcome.state!.term
+  )
+  return server === undefined
+    ? ok("A reset forgets the previous run.")
+    : failed(`${nameOf(server)} has a term or entries of the previous run: "reset" must delete what servers have saved.`)
+}
+
+const determinism: Probe = async (run, adapter) => {
+  if (!run.traits.deterministic) return skipped("The trait deterministic is false, so a finding may not replay.")
+  const again = await Run.begin(adapter, run.setup)
+  for (const step of run.steps) if (!await again.do(step)) break
+  for (const [n, { outcome, step }] of run.transcript.entries()) {
+    for (const field of ["state", "sent", "applied", "acked"] as const) {
+      const [first, second] = [outcome[field], again.transcript[n]?.outcome[field]]
+      if (JSON.stringify(first) === JSON.stringify(second)) continue
+      return failed(`The same seed and requests give another "${field}" at step ${n + 1}, ${excerpt(step)}: ` +
+        `${excerpt(first)}, and then ${excerpt(second)}. Random numbers must come from the seed and time from ` +
+        "\"tick\", and message ids must begin anew at \"reset\". An adapter with threads sets deterministic to false.")
+    }
+  }
+  return ok("The same seed and requests give the same replies.")
+}
+
+export const probes = {
+  election, commit, apply, acknowledge, timeouts, transport, restart, compact, rules, reset, determinism
+} as const
