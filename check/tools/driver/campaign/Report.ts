@@ -1,0 +1,125 @@
+/** What a campaign takes and what it returns. A report is plain data. */
+import type { Failure, Request, Traits } from "../adapter/protocol.ts"
+import type { Action } from "../moves/actions.ts"
+import type { Exchange } from "../run/Run.ts"
+import type { Rule, Violation } from "../run/Violation.ts"
+
+export const defaults = { seed: 1, runs: 500, steps: 400 } as const
+
+export interface Options {
+  readonly seed?: number | undefined
+  readonly runs?: number | undefined
+  /** A random run takes a quarter, half or all of these steps, and then some to heal the cluster. */
+  readonly steps?: number | undefined
+  /** Default: five servers in every fourth run, otherwise three. */
+  readonly servers?: number | undefined
+  /** Violations of these rules are counted, and the run goes on. */
+  readonly ignore?: ReadonlyArray<Rule> | undefined
+  /** The name of the one scenario that all runs play, or `none` for random runs alone. */
+  readonly scenario?: string | undefined
+  /** The campaign rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined
+  /** Called after each run. */
+  readonly onProgress?: ((progress: Progress) => void) | undefined
+}
+
+export interface Progress {
+  readonly phase: "searching" | "shrinking" | "continuing"
+  readonly summary: Summary
+}
+
+/** What the runs of the search have met, in total. */
+export interface Summary {
+  runs: number
+  steps: number
+  /** The sum of each run's highest term. */
+  terms: number
+  /** Terms with a leader. */
+  leaders: number
+  /** Log entries, the library's own included. */
+  committed: number
+  /** Proposed values, each counted once. */
+  applied: number
+  acked: number
+  snapshotsTaken: number
+  snapshotsInstalled: number
+  truncations: number
+  restarts: number
+  /** Messages that the driver has reported as lost. */
+  lost: number
+  duplicated: number
+  /** Messages delivered after a later one of the same link. */
+  reordered: number
+  /** Broken connections. */
+  cuts: number
+  partitions: number
+  /** The number of runs that violate each ignored rule. */
+  readonly ignored: Partial<Record<Rule, number>>
+}
+
+/** A run that ends in a violation, as it happened. */
+export interface FailingRun {
+  readonly servers: number
+  /** The seed of the run's `reset`. */
+  readonly seed: number
+  readonly traits: Traits
+  readonly violation: Violation
+  readonly transcript: ReadonlyArray<Exchange>
+  /** The run in the format of `lockstep conform`. */
+  readonly lines: ReadonlyArray<object>
+}
+
+/** The content of a replay file. */
+export interface SavedRun {
+  readonly format: "lockstep-drive-1"
+  readonly servers: number
+  readonly seed: number
+  readonly rule: Rule
+  readonly ignore: ReadonlyArray<Rule>
+  readonly actions: ReadonlyArray<Action>
+  /** What the adapter replied. A replay is compared with it, and an adapter with threads may never repeat it. */
+  readonly transcript: ReadonlyArray<Exchange>
+}
+
+export interface Finding extends FailingRun {
+  readonly saved: SavedRun
+  /** The ignored rules that the run also violates. The finding may be their consequence. */
+  readonly after: ReadonlyArray<Rule>
+  /** How the search has come to the finding. A replay has none. */
+  readonly search?: {
+    /** The number of the failing run, from 1, and its length before shrinking. */
+    readonly run: number
+    readonly steps: number
+    readonly scenario?: string | undefined
+    /** The number of moves that were left before single steps were deleted. A scenario has none. */
+    readonly moves?: number | undefined
+    readonly shrinkRuns: number
+    /** Whether one replay of the shrunk run has violated the same rule. */
+    readonly replays: boolean
+  }
+  /** A loss that a client can see. The scenario continues the finding's run, or begins `afresh`. */
+  readonly loss?: FailingRun & { readonly scenario: string; readonly afresh: boolean }
+}
+
+export interface AdapterFailure {
+  readonly failure: Failure
+  readonly message: string
+  /** The requests of the run, from its `reset`. The adapter has failed at the last one. */
+  readonly requests: ReadonlyArray<Request>
+  readonly stderr: string
+}
+
+export type Verdict =
+  | { readonly verdict: "passed" }
+  | { readonly verdict: "violated"; readonly finding: Finding }
+  | { readonly verdict: "undecided"; readonly reason: string }
+  | { readonly verdict: "failed"; readonly failure: AdapterFailure }
+
+export type Report = Verdict & {
+  readonly seed: number
+  readonly summary: Summary
+  /** The traits of the last run. */
+  readonly traits?: Traits | undefined
+  /** Of a replay: the first position at which its transcript differs from the saved one. */
+  readonly differsAt?: number | undefined
+}

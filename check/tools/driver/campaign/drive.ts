@@ -1,0 +1,127 @@
+/** A campaign: scenarios and random runs until one violates a rule, which is then shrunk and continued to a loss. */
+import { Random } from "../../support/Random.ts"
+import { type Adapter, AdapterError } from "../adapter/Adapter.ts"
+import type { Traits } from "../adapter/protocol.ts"
+import { actionsOf, perform } from "../moves/actions.ts"
+import type { Move } from "../moves/Move.ts"
+import { play } from "../moves/play.ts"
+import type { Run } from "../run/Run.ts"
+import { scenarios } from "../scenarios/index.ts"
+import { shrink } from "../shrink/shrink.ts"
+import { type Begin, beginning, findingOf, type Setup, verdictOf, withLoss } from "./finding.ts"
+import { defaults, type Options, type Progress, type Report, type Summary, type Verdict } from "./Report.ts"
+import { Schedule } from "./schedule.ts"
+import { addRun, emptySummary } from "./summary.ts"
+
+type Scenario = typeof scenarios[number]
+
+/** A round begins with each scenario for three servers. An adapter may choose other settings for each seed. */
+const runsPerRound = 50
+
+/** A run of the search that has violated a rule. */
+interface Failing {
+  readonly run: Run
+  readonly setup: Setup
+  readonly scenario?: string | undefined
+  readonly moves?: ReadonlyArray<Move> | undefined
+}
+
+export class Campaign {
+  readonly summary: Summary = emptySummary()
+  traits: Traits | undefined
+  readonly #options: Options
+  readonly #begin: Begin
+
+  constructor(adapter: Adapter, options: Options) {
+    const { scenario, signal } = options
+    const names = [...scenarios.map(({ name }) => name), "none"]
+    if (scenario !== undefined && !names.includes(scenario)) {
+      throw new RangeError(`The scenario "${scenario}" doesn't exist. The choices are ${names.join(", ")}.`)
+    }
+    this.#options = options
+    this.#begin = beginning(adapter, signal)
+  }
+
+  #report(phase: Progress["phase"]): void {
+    this.#options.onProgress?.({ phase, summary: this.summary })
+  }
+
+  #scenarioOf(number: number): Scenario | undefined {
+    const { scenario } = this.#options
+    return scenario === undefined ? scenarios[number % runsPerRound] : scenarios.find(({ name }) => name === scenario)
+  }
+
+  async #playRandomly(run: Run, random: Random): Promise<Array<Move>> {
+    const schedule = new Schedule(run, random)
+    const moves: Array<Move> = []
+    for (const move of schedule.moves((this.#options.steps ?? defaults.steps) / random.of([1, 2, 4]))) {
+      moves.push(move)
+      await play(run, move)
+      if (run.violation) break
+    }
+    this.summary.partitions += schedule.partitions
+    return moves
+  }
+
+  /** Returns the first run that violates a rule. */
+  async search(): Promise<Failing | undefined> {
+    const { seed = defaults.seed, runs = defaults.runs, servers, ignore = [] } = this.#options
+    const seeds = new Random(seed)
+    for (let number = 0; number < runs; number++) {
+      const setup = { servers: servers ?? (number % 4 === 3 ? 5 : 3), seed: seeds.below(2 ** 31), aside: ignore }
+      const run = await this.#begin(setup)
+      this.traits = run.traits
+      const scenario = this.#scenarioOf(number)
+      await scenario?.play(run)
+      const moves = scenario ? undefined : await this.#playRandomly(run, new Random(seeds.below(2 ** 31)))
+      run.finish()
+      addRun(this.summary, run)
+      this.#report("searching")
+      if (run.violation) return { run, setup, scenario: scenario?.name, moves }
+    }
+    return undefined
+  }
+
+  async #replays(failing: Run, setup: Setup): Promise<boolean> {
+    try {
+      const run = await this.#begin(setup)
+      await perform(run, actionsOf(failing))
+      run.finish()
+      return run.violation?.rule === failing.violation!.rule
+    } catch (error) {
+      if (error instanceof AdapterError) return false
+      throw error
+    }
+  }
+
+  async judge(): Promise<Verdict> {
+    const failing = await this.search()
+    if (failing === undefined) {
+      if (this.summary.applied > 0) return { verdict: "passed" }
+      const reason = this.summary.leaders === 0 ? "no server became leader" : "no proposed value was applied"
+      return { verdict: "undecided", reason }
+    }
+    const { setup, scenario } = failing
+    const shrunk = await shrink(failing.run, failing.moves, () => {
+      this.#report("shrinking")
+      return this.#begin(setup)
+    })
+    const search = {
+      run: this.summary.runs,
+      steps: failing.run.transcript.length,
+      scenario,
+      moves: shrunk.moves,
+      shrinkRuns: shrunk.runs + 1,
+      replays: await this.#replays(shrunk.run, setup)
+    }
+    this.#report("continuing")
+    return { verdict: "violated", finding: await withLoss({ ...findingOf(shrunk.run, setup), search }, this.#begin) }
+  }
+}
+
+/** Searches for a violation. The caller closes the adapter. */
+export const drive = async (adapter: Adapter, options: Options = {}): Promise<Report> => {
+  const campaign = new Campaign(adapter, options)
+  const verdict = await verdictOf(() => campaign.judge(), options.signal)
+  return { ...verdict, seed: options.seed ?? defaults.seed, summary: campaign.summary, traits: campaign.traits }
+}

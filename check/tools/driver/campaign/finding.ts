@@ -1,0 +1,73 @@
+/** Turns failing runs and failures of the adapter into the data of a report. */
+import { setImmediate } from "node:timers/promises"
+import { type Adapter, AdapterError } from "../adapter/Adapter.ts"
+import { actionsOf, perform } from "../moves/actions.ts"
+import { Run } from "../run/Run.ts"
+import { allRules, lossRules, type Rule } from "../run/Violation.ts"
+import { continueToLoss } from "../scenarios/index.ts"
+import type { FailingRun, Finding, Verdict } from "./Report.ts"
+import { ignoredIn } from "./summary.ts"
+
+export type Setup = Pick<FailingRun, "servers" | "seed"> & { readonly aside: ReadonlyArray<Rule> }
+
+export type Begin = (setup: Setup) => Promise<Run>
+
+/** Begins runs until the signal aborts. An adapter in this process would otherwise never yield to the event loop. */
+export const beginning = (adapter: Adapter, signal: AbortSignal | undefined): Begin => async (setup) => {
+  await setImmediate()
+  signal?.throwIfAborted()
+  return Run.begin(adapter, setup)
+}
+
+const failingRunOf = (run: Run, seed: number): FailingRun => {
+  const { traits, transcript, lines } = run
+  return { servers: run.servers.length, seed, traits, violation: run.violation!, transcript, lines }
+}
+
+export const findingOf = (run: Run, { servers, seed, aside }: Setup): Finding => ({
+  ...failingRunOf(run, seed),
+  after: ignoredIn(run),
+  saved: {
+    format: "lockstep-drive-1",
+    servers,
+    seed,
+    rule: run.violation!.rule,
+    ignore: aside,
+    actions: actionsOf(run),
+    transcript: run.transcript
+  }
+})
+
+/** Adds a visible loss, if the finding is none and a scenario reaches one. */
+export const withLoss = async (finding: Finding, begin: Begin): Promise<Finding> => {
+  const { servers, seed, rule, actions } = finding.saved
+  if (lossRules.includes(rule)) return finding
+  const aside = allRules.filter((other) => !lossRules.includes(other))
+  const blank = (size: number = servers): Promise<Run> => begin({ servers: size, seed, aside })
+  const replayed = async (): Promise<Run> => {
+    const run = await blank()
+    await perform(run, actions)
+    return run
+  }
+  try {
+    const loss = await continueToLoss({ replayed, blank, rule })
+    if (loss === undefined) return finding
+    return { ...finding, loss: { ...failingRunOf(loss.run, seed), scenario: loss.scenario, afresh: loss.afresh } }
+  } catch (error) {
+    // A broken state may well end the adapter; the finding stands without a loss.
+    if (error instanceof AdapterError) return finding
+    throw error
+  }
+}
+
+/** A failure of the adapter becomes a verdict. */
+export const verdictOf = async (judge: () => Promise<Verdict>, signal: AbortSignal | undefined): Promise<Verdict> => {
+  try {
+    return await judge()
+  } catch (error) {
+    signal?.throwIfAborted()
+    if (!(error instanceof AdapterError)) throw error
+    const { failure, message, requests, stderr } = error
+    return { verdict: "failed", failure: { failure, message, requests, stderr } }
+  }
+}

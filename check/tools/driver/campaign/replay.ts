@@ -1,0 +1,52 @@
+/** Repeats a saved run, and compares the adapter's replies with the saved ones. */
+import type { Adapter } from "../adapter/Adapter.ts"
+import { perform } from "../moves/actions.ts"
+import type { Exchange, Run } from "../run/Run.ts"
+import { beginning, findingOf, verdictOf, withLoss } from "./finding.ts"
+import type { Options, Report, SavedRun, Verdict } from "./Report.ts"
+import { addRun, emptySummary } from "./summary.ts"
+
+/** An adapter with threads may need several attempts. */
+const attemptsWithThreads = 20
+
+/** Leaves out the ids of messages, which an adapter may choose freely. */
+const essenceOf = (exchange: Exchange | undefined): string =>
+  JSON.stringify(exchange && [exchange.step, exchange.outcome], (key, value) =>
+    key === "id" || key === "replyTo" ? undefined : value)
+
+const firstDifference = (one: ReadonlyArray<Exchange>, other: ReadonlyArray<Exchange>): number | undefined => {
+  const at = (one.length > other.length ? one : other).findIndex((_, at) => essenceOf(one[at]) !== essenceOf(other[at]))
+  return at < 0 ? undefined : at
+}
+
+const delivers = (steps: ReadonlyArray<{ readonly op: string }>): boolean => steps.some(({ op }) => op === "deliver")
+
+/** `passed` means that this one run violates no rule, for example after a fix. The caller closes the adapter. */
+export const replay = async (
+  adapter: Adapter,
+  saved: SavedRun,
+  { ignore = [], signal }: Pick<Options, "ignore" | "signal"> = {}
+): Promise<Report> => {
+  const setup = { servers: saved.servers, seed: saved.seed, aside: [...new Set([...saved.ignore, ...ignore])] }
+  const begin = beginning(adapter, signal)
+  const summary = emptySummary()
+  let run: Run | undefined
+  const verdict = await verdictOf(async (): Promise<Verdict> => {
+    do {
+      run = await begin(setup)
+      await perform(run, saved.actions)
+      run.finish()
+      addRun(summary, run)
+    } while (!run.violation && !run.traits.deterministic && summary.runs < attemptsWithThreads)
+    if (run.violation) return { verdict: "violated", finding: await withLoss(findingOf(run, setup), begin) }
+    if (!run.traits.deterministic) {
+      return { verdict: "undecided", reason: `the adapter has threads, and ${summary.runs} replays violated no rule` }
+    }
+    if (run.steps.length === 0 || delivers(saved.actions) && !delivers(run.steps)) {
+      return { verdict: "undecided", reason: "the adapter sent none of the saved run's messages" }
+    }
+    return { verdict: "passed" }
+  }, signal)
+  const differsAt = run && firstDifference(run.transcript, saved.transcript)
+  return { ...verdict, seed: saved.seed, summary, traits: run?.traits, differsAt }
+}
