@@ -1,5 +1,6 @@
 /** What a campaign takes and what it returns. A report is plain data. */
-import type { Failure, Request, Traits } from "../adapter/protocol.ts"
+import type { Failure } from "../adapter/Adapter.ts"
+import type { Request, Traits } from "../adapter/protocol.ts"
 import type { Action } from "../moves/actions.ts"
 import type { Exchange } from "../run/Run.ts"
 import type { Rule, Violation } from "../run/Violation.ts"
