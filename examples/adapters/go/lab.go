@@ -1,0 +1,175 @@
+package lockstep
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"sync"
+)
+
+// Lab is the adapter for the Raft of MIT 6.824 and 6.5840. It uses reflection, because the skeleton's import paths and
+// types differ from year to year.
+type Lab struct {
+	Make              any  // The function Make.
+	State             any  // A func(*Raft) LabState. It runs while the server is at rest, and must not lock.
+	ElectionTimeoutMs int  // The longest election timeout.
+	HeartbeatMs       int  // The heartbeat interval.
+	NoRestarts        bool // True for a Raft that does not persist its state yet.
+}
+
+// LabState is the state of one server. Indexes count from the start of the whole log.
+type LabState struct {
+	Term          int
+	VotedFor      int // An index into peers, or -1.
+	Leader        bool
+	CommitIndex   int
+	SnapshotIndex int // The index and term of the last entry that the snapshot replaces, or 0 and 0.
+	SnapshotTerm  int
+	Log           []Entry // The entries from SnapshotIndex+1 on, without a placeholder entry.
+}
+
+// Serve speaks the adapter protocol until standard input ends, and then exits.
+func (lab Lab) Serve() {
+	makeType, stateType := reflect.TypeOf(lab.Make), reflect.TypeOf(lab.State)
+	switch {
+	case lab.ElectionTimeoutMs <= 0 || lab.HeartbeatMs <= 0:
+		giveUp("lockstep.Lab needs a positive ElectionTimeoutMs and HeartbeatMs")
+	case !isFunction(makeType, 4):
+		giveUp("lockstep.Lab needs Make: a func(peers, me, persister, applyCh) that returns the Raft")
+	case !isFunction(stateType, 1) || stateType.Out(0) != reflect.TypeFor[LabState]():
+		giveUp("lockstep.Lab needs State: a func(*Raft) lockstep.LabState")
+	}
+	traits := Traits{ElectionTimeoutMs: lab.ElectionTimeoutMs, HeartbeatMs: lab.HeartbeatMs, Transport: "calls"}
+	traits.Restart, traits.Compact = !lab.NoRestarts, true
+	Serve(traits, lab.start)
+}
+
+func isFunction(candidate reflect.Type, parameters int) bool {
+	return candidate != nil && candidate.Kind() == reflect.Func && candidate.NumIn() == parameters &&
+		candidate.NumOut() == 1
+}
+
+// labService is the service on top of a lab's Raft. Its state, and so its snapshot, is the list of applied commands.
+type labService struct {
+	life     *Life
+	raft     reflect.Value
+	commands []any
+	covered  int      // The number of commands in the latest snapshot.
+	proposed sync.Map // The values that this server accepted as the leader.
+}
+
+type labRaft interface {
+	Start(command any) (index, term int, isLeader bool)
+	Snapshot(index int, snapshot []byte)
+}
+
+func (lab Lab) start(life *Life) Server {
+	makeRaft := reflect.ValueOf(lab.Make)
+	parameter := makeRaft.Type().In
+	// A crashed server is frozen, so its successor can share the persister, and Kill is never needed.
+	if life.Disk["persister"] == nil {
+		life.Disk["persister"] = reflect.New(parameter(2).Elem()).Interface()
+	}
+	persister := life.Disk["persister"].(interface{ ReadSnapshot() []byte })
+	service := &labService{life: life}
+	if snapshot := persister.ReadSnapshot(); len(snapshot) > 0 {
+		service.restore(snapshot)
+	}
+	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, parameter(3).Elem()), 0)
+	go service.receive(applyCh)
+	peers := labPeers(parameter(0), life, service.handle)
+	made := makeRaft.Call([]reflect.Value{peers, reflect.ValueOf(life.ID - 1), reflect.ValueOf(persister), applyCh})
+	service.raft = reflect.ValueOf(made[0].Interface())
+	raft, complete := made[0].Interface().(labRaft)
+	if !complete {
+		giveUp("the result of Make lacks the skeleton's method Start or Snapshot")
+	}
+	return Server{
+		State: func() State {
+			return reflect.ValueOf(lab.State).Call([]reflect.Value{service.raft})[0].Interface().(LabState).onWire()
+		},
+		Handle:   service.handle,
+		Describe: func(message any) string { return message.(labMessage).text },
+		Propose: func(value int) {
+			if _, _, isLeader := raft.Start(value); isLeader {
+				service.proposed.Store(value, nil)
+			}
+		},
+		Compact: func() {
+			if len(service.commands) > service.covered {
+				service.covered = len(service.commands)
+				snapshot, _ := json.Marshal(service.commands)
+				raft.Snapshot(service.covered, snapshot)
+			}
+		},
+	}
+}
+
+func (lab LabState) onWire() State {
+	state := State{Term: lab.Term, Vote: max(0, lab.VotedFor+1), Leader: lab.Leader, Commit: lab.CommitIndex}
+	state.Snapshot = [2]int{lab.SnapshotIndex, lab.SnapshotTerm}
+	if lab.SnapshotIndex == 0 {
+		state.Snapshot[1] = 0 // Placeholder entries often have the term -1.
+	}
+	for _, entry := range lab.Log {
+		state.Log = append(state.Log, Entry{entry.Term, proposedValue(entry.Value)})
+	}
+	return state
+}
+
+// proposedValue returns nil for a command that the driver cannot have proposed, such as a no-op.
+func proposedValue(command any) any {
+	if value, isInt := command.(int); isInt && value > 0 {
+		return value
+	}
+	return nil
+}
+
+func (service *labService) handle(_ int, request any) any {
+	return request.(labMessage).dispatch(service.raft)
+}
+
+// receive reads applyCh. It panics where the course's tester would fail a test.
+func (service *labService) receive(applyCh reflect.Value) {
+	for applyMsg := range applyCh.Seq() {
+		field := applyMsg.FieldByName
+		if field("SnapshotValid").Bool() {
+			service.install(int(field("SnapshotTerm").Int()), int(field("SnapshotIndex").Int()), field("Snapshot").Bytes())
+		} else if field("CommandValid").Bool() {
+			service.apply(int(field("CommandIndex").Int()), proposedValue(field("Command").Interface()))
+		}
+	}
+}
+
+func (service *labService) apply(index int, value any) {
+	if next := len(service.commands) + 1; index != next {
+		panic(fmt.Sprintf("applyCh delivers index %d, but the service expects index %d", index, next))
+	}
+	service.commands = append(service.commands, value)
+	service.life.Applied(index, value)
+	if _, waiting := service.proposed.LoadAndDelete(value); waiting {
+		service.life.Acked(value.(int))
+	}
+}
+
+func (service *labService) install(term, index int, snapshot []byte) {
+	// Until 2022, the service asks for permission first. Make itself may also deliver a snapshot.
+	if service.raft.IsValid() {
+		raft, asks := service.raft.Interface().(interface{ CondInstallSnapshot(int, int, []byte) bool })
+		if asks && !raft.CondInstallSnapshot(term, index, snapshot) {
+			return
+		}
+	}
+	service.restore(snapshot)
+	if service.covered != index {
+		panic(fmt.Sprintf("applyCh delivers the snapshot of index %d with SnapshotIndex %d", service.covered, index))
+	}
+}
+
+func (service *labService) restore(snapshot []byte) {
+	service.commands = nil
+	if json.Unmarshal(snapshot, &service.commands) != nil {
+		panic(fmt.Sprintf("the service receives a snapshot of %d bytes that it has not written", len(snapshot)))
+	}
+	service.covered = len(service.commands)
+}
