@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"sync"
 )
 
@@ -86,7 +87,9 @@ func (lab Lab) start(life *Life) Server {
 	}
 	return Server{
 		State: func() State {
-			return reflect.ValueOf(lab.State).Call([]reflect.Value{service.raft})[0].Interface().(LabState).onWire()
+			state := reflect.ValueOf(lab.State).Call([]reflect.Value{service.raft})[0].Interface().(LabState).onWire()
+			useLogIndexes(life.applied, state)
+			return state
 		},
 		Handle:   service.handle,
 		Describe: func(message any) string { return message.(labMessage).text },
@@ -115,6 +118,17 @@ func (lab LabState) onWire() State {
 		state.Log = append(state.Log, Entry{entry.Term, proposedValue(entry.Value)})
 	}
 	return state
+}
+
+// useLogIndexes corrects the indexes of a Raft that hides its no-ops from the service, and so has smaller values of
+// CommandIndex than its log has indexes.
+func useLogIndexes(applied [][2]any, state State) {
+	for n, pair := range applied {
+		at := slices.IndexFunc(state.Log, func(entry Entry) bool { return entry.Value == pair[1] })
+		if pair[1] != nil && at >= 0 {
+			applied[n][0] = max(pair[0].(int), state.Snapshot[0]+1+at)
+		}
+	}
 }
 
 // proposedValue returns nil for a command that the driver cannot have proposed, such as a no-op.
