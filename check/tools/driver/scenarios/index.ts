@@ -1,13 +1,83 @@
-/** Scripted runs, and the continuation of a finding to a visible loss. */
+/** Scripted scenarios, and the search for a loss that a client can see. */
+import { Random } from "../../support/Random.ts"
+import { play } from "../moves/play.ts"
+import { Schedule } from "../moves/schedule.ts"
 import type { Run } from "../run/Run.ts"
 import type { Rule } from "../run/Violation.ts"
+import { erasedVote, forgottenVote } from "./doubleVotes.ts"
+import { figure8 } from "./figure8.ts"
+import { staleTail } from "./staleTail.ts"
+import { takeover } from "./takeover.ts"
 
-export const scenarios: ReadonlyArray<{ readonly name: string; play(run: Run): Promise<void> }> = []
+export interface Scenario {
+  readonly name: string
+  /** Plays until the script ends, the servers refuse to follow it, or a rule is violated. */
+  play(run: Run): Promise<void>
+}
 
-/** So far only the finding's own run is tried. */
-export const continueToLoss = async (
-  { replayed }: { replayed: () => Promise<Run>; blank: (servers?: number) => Promise<Run>; rule: Rule }
-): Promise<{ run: Run; scenario: string; afresh: boolean } | undefined> => {
-  const run = await replayed()
-  return run.finish() && { run, scenario: "none", afresh: false }
+const script = (name: string, play: Scenario["play"]): Scenario => ({
+  name,
+  play: async (run) => run.servers.length < 3 ? undefined : play(run)
+})
+
+/** Each one begins with servers that have just started. */
+export const scenarios: ReadonlyArray<Scenario> = [
+  script("forgotten-vote", forgottenVote),
+  script("figure-8", figure8),
+  script("stale-tail", staleTail),
+  script("erased-vote", erasedVote)
+]
+
+/** More entries than a common limit of 64 a message. */
+const longFigure8 = script("figure-8", (run) => figure8(run, 70))
+
+const randomContinuations = 12
+const randomSteps = 200
+
+const randomMoves = (seed: number): Scenario => ({
+  name: "random",
+  play: async (run) => {
+    for (const move of new Schedule(run, new Random(seed)).moves(run.transcript.length + randomSteps)) {
+      await play(run, move)
+      if (run.violation) return
+    }
+  }
+})
+
+/** Both functions give a new run in which only a visible loss is a violation. */
+export interface Starts {
+  /** The run has repeated the finding. */
+  readonly replayed: () => Promise<Run>
+  /** The run's servers have just started. */
+  readonly blank: () => Promise<Run>
+  /** The rule that the finding violates. */
+  readonly rule: Rule
+}
+
+export interface Loss {
+  readonly run: Run
+  readonly scenario: string
+  readonly afresh: boolean
+}
+
+/** Returns no loss if none of its attempts shows one. A run without the finding's rule would show another bug. */
+export const continueToLoss = async ({ blank, replayed, rule }: Starts): Promise<Loss | undefined> => {
+  const { servers } = await replayed()
+  const takeovers = [false, true].flatMap((leadersFirst) =>
+    servers.map((rival): Scenario => ({ name: "takeover", play: (run) => takeover(run, rival, leadersFirst) }))
+  )
+  const attempts = [
+    { afresh: false, scripts: takeovers },
+    { afresh: true, scripts: [...scenarios, longFigure8] },
+    { afresh: false, scripts: Array.from({ length: randomContinuations }, (_, seed) => randomMoves(seed)) }
+  ]
+  for (const { afresh, scripts } of attempts) {
+    for (const scenario of scripts) {
+      const run = await (afresh ? blank() : replayed())
+      await scenario.play(run)
+      run.finish()
+      if (run.loss !== undefined && run.violations.has(rule)) return { run, scenario: scenario.name, afresh }
+    }
+  }
+  return undefined
 }

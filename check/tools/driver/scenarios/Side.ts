@@ -1,0 +1,77 @@
+/** The roles of a scenario: two rivals with a minority each, and the swing voters who give either one a majority. */
+import type { ServerId } from "../adapter/protocol.ts"
+import type { Until } from "../moves/Move.ts"
+import { play } from "../moves/play.ts"
+import type { Run } from "../run/Run.ts"
+
+/** A would-be leader and the servers that it can reach. Each method returns whether it has reached its goal. */
+export class Side {
+  readonly #run: Run
+  readonly leader: ServerId
+  readonly peers: ReadonlyArray<ServerId>
+
+  constructor(run: Run, leader: ServerId, peers: ReadonlyArray<ServerId>) {
+    this.#run = run
+    this.leader = leader
+    this.peers = peers.filter((peer) => peer !== leader)
+  }
+
+  get members(): ReadonlyArray<ServerId> {
+    return [this.leader, ...this.peers]
+  }
+
+  readonly leads = (): boolean => this.#run.state(this.leader).leader
+
+  campaign(): Promise<boolean> {
+    return play(this.#run, { move: "campaign", server: this.leader })
+  }
+
+  elect(): Promise<boolean> {
+    return play(this.#run, { move: "elect", server: this.leader, voters: this.peers })
+  }
+
+  write(count: number): Promise<boolean> {
+    return play(this.#run, { move: "write", server: this.leader, count })
+  }
+
+  replicate(until: Until): Promise<boolean> {
+    return play(this.#run, { move: "replicate", server: this.leader, peers: this.peers, until })
+  }
+
+  /** Writes a value, and replicates until the peers know that it is committed. */
+  async commit(): Promise<boolean> {
+    return await this.write(1) && this.replicate("quiet")
+  }
+
+  /** Loses the leader's messages. */
+  isolate(): Promise<boolean> {
+    return play(this.#run, { move: "isolate", server: this.leader })
+  }
+
+  /** Loses the leader's messages, and restarts the leader if the adapter can. */
+  async crash(): Promise<void> {
+    await this.isolate()
+    await play(this.#run, { move: "restart", server: this.leader })
+  }
+}
+
+export interface Roles {
+  readonly first: Side
+  readonly second: Side
+  readonly swing: ReadonlyArray<ServerId>
+}
+
+/** The cluster must have at least three servers. */
+export const rolesIn = (run: Run): Roles => {
+  const minority = (run.servers.length - 1) >> 1
+  const swing = run.servers.slice(2 * minority)
+  const side = (parity: number): Side => {
+    const own = run.servers.slice(0, 2 * minority).filter((server) => server % 2 === parity)
+    return new Side(run, own[0]!, [...own, ...swing])
+  }
+  return { first: side(1), second: side(0), swing }
+}
+
+export const tickEach = async (run: Run, servers: ReadonlyArray<ServerId>, ms: number): Promise<void> => {
+  for (const server of servers) await play(run, { move: "tick", server, ms })
+}

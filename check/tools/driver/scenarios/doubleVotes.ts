@@ -1,0 +1,78 @@
+/** Two candidates of one term, and a voter that may vote for both. */
+import { exchange, play } from "../moves/play.ts"
+import type { Message, Run } from "../run/Run.ts"
+import { rolesIn, Side, tickEach } from "./Side.ts"
+
+/** Delivers the chosen ones among the messages that are in flight now, until `done` holds. */
+const deliverChosen = async (
+  run: Run,
+  chosen: (message: Message) => boolean,
+  done: () => boolean = () => false
+): Promise<void> => {
+  for (const message of run.inFlight.filter(chosen)) if (!run.violation && !done()) await run.deliver(message)
+}
+
+/** Returns a test of whether the side's leader has entered a later term than its present one. */
+const watchTerm = (run: Run, { leader }: Side): () => boolean => {
+  const { term } = run.state(leader)
+  return () => run.state(leader).term > term
+}
+
+const finishRace = async (run: Run, first: Side, second: Side): Promise<void> => {
+  if (!await exchange(run, second.members, second.leads)) return
+  await first.commit()
+  await second.commit()
+}
+
+/** The voter restarts between the two requests. */
+export const forgottenVote = async (run: Run): Promise<void> => {
+  const { first, second, swing } = rolesIn(run)
+  const [firstStands, secondStands] = [watchTerm(run, first), watchTerm(run, second)]
+  await first.campaign()
+  const preVote = !firstStands()
+  // The second candidate collects its pre-votes early, from servers whose restart will not lose them.
+  if (preVote) {
+    await second.campaign()
+    await deliverChosen(run, ({ from, to }) => from === second.leader && !swing.includes(to))
+  }
+  if (!await exchange(run, first.members, first.leads)) return
+
+  for (const server of swing) await play(run, { move: "restart", server })
+  if (preVote) {
+    await tickEach(run, swing, run.traits.stickyMs)
+    await deliverChosen(run, ({ to }) => to === second.leader, secondStands)
+  } else await second.campaign()
+  await finishRace(run, first, second)
+}
+
+/** Makes the side's leader a candidate whose requests are in flight. Returns whether it has needed pre-votes. */
+const nominate = async (run: Run, side: Side): Promise<boolean> => {
+  const stands = watchTerm(run, side)
+  await side.campaign()
+  const preVote = !stands()
+  await exchange(run, side.members, stands)
+  return preVote
+}
+
+/**
+ * The voter hears the winner between the two requests, and may erase its vote as it becomes a follower. The voter's
+ * log is behind, so it refuses the winner's first entries and the loser's log stays up to date.
+ */
+export const erasedVote = async (run: Run): Promise<void> => {
+  const { first, second, swing } = rolesIn(run)
+  const ahead = new Side(run, first.leader, run.servers.filter((server) => !swing.includes(server)))
+  if (run.traits.restart) {
+    const everybody = new Side(run, first.leader, run.servers)
+    if (!await everybody.elect() || !await everybody.commit() || !await ahead.commit()) return
+    await first.crash()
+    await tickEach(run, everybody.peers.filter((server) => server !== second.leader), run.traits.stickyMs)
+  }
+  await nominate(run, second)
+  const preVote = await nominate(run, first)
+  if (!await exchange(run, first.members, first.leads)) return
+
+  if (preVote) for (const server of swing) await play(run, { move: "campaign", server })
+  await deliverChosen(run, ({ from, to }) => from === first.leader && swing.includes(to))
+  await tickEach(run, swing, run.traits.stickyMs)
+  await finishRace(run, first, second)
+}

@@ -1,0 +1,55 @@
+/** Figure 8 of the paper: a leader copies an entry of its earlier term to a majority, and a rival overwrites it. */
+import { lastOf } from "../adapter/protocol.ts"
+import { play } from "../moves/play.ts"
+import type { Message, Run } from "../run/Run.ts"
+import { rolesIn, Side, tickEach } from "./Side.ts"
+
+const heartbeats = 4
+const deliveries = 60
+
+/**
+ * Copies the log up to `index` and no further: a peer that has reached the index gets no more messages, because the
+ * next one may carry the leader's no-op.
+ */
+const copyOldEntry = async (run: Run, side: Side, index: number, term: number): Promise<void> => {
+  const { leader, peers } = side
+  const lacks = (peer: number): boolean => {
+    const [lastIndex, lastTerm] = lastOf(run.state(peer))
+    return lastIndex < index || lastTerm < term
+  }
+  const next = (): Message | undefined =>
+    run.deliverable.find(({ from, to }) => to === leader && peers.includes(from)) ??
+      run.deliverable.find(({ from, to }) => from === leader && peers.includes(to) && lacks(to))
+  let ticks = 0
+  for (let left = deliveries; left > 0 && !run.violation && run.state(leader).commit < index; left--) {
+    const message = next()
+    if (message !== undefined) await run.deliver(message)
+    else if (ticks++ < heartbeats) await tickEach(run, side.members, run.traits.heartbeatMs)
+    else return
+  }
+}
+
+/**
+ * A leader that opens its term with a no-op can commit an old entry by itself only if a message is too small for both.
+ * So the old entries, `backlog` of them, must fill one message.
+ */
+export const figure8 = async (run: Run, backlog = 3): Promise<void> => {
+  const { first, second } = rolesIn(run)
+  const everybody = new Side(run, first.leader, run.servers)
+  if (!await everybody.elect() || !await everybody.commit()) return
+  const [common, term] = [lastOf(run.state(first.leader))[0], run.state(first.leader).term]
+  await first.write(backlog)
+  await first.crash()
+
+  if (!await second.elect()) return
+  await second.write(1)
+  await second.crash()
+
+  if (!await first.elect()) return
+  await copyOldEntry(run, first, common + 1, term)
+  // Some libraries apply on their next tick.
+  await play(run, { move: "tick", server: first.leader, ms: run.traits.heartbeatMs })
+  await first.isolate()
+
+  if (await second.elect()) await second.commit()
+}
