@@ -5,12 +5,12 @@ import type { Traits } from "../adapter/protocol.ts"
 import { actionsOf, perform } from "../moves/actions.ts"
 import type { Move } from "../moves/Move.ts"
 import { play } from "../moves/play.ts"
+import { Schedule } from "../moves/schedule.ts"
 import type { Run } from "../run/Run.ts"
 import { scenarios } from "../scenarios/index.ts"
 import { shrink } from "../shrink/shrink.ts"
 import { type Begin, beginning, findingOf, type Setup, verdictOf, withLoss } from "./finding.ts"
 import { defaults, type Options, type Progress, type Report, type Summary, type Verdict } from "./Report.ts"
-import { Schedule } from "./schedule.ts"
 import { addRun, emptySummary } from "./summary.ts"
 
 type Scenario = typeof scenarios[number]

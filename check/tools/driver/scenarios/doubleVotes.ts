@@ -18,6 +18,9 @@ const watchTerm = (run: Run, { leader }: Side): () => boolean => {
   return () => run.state(leader).term > term
 }
 
+const votersIn = (run: Run, ...sides: ReadonlyArray<Side>): ReadonlyArray<number> =>
+  run.servers.filter((server) => sides.every(({ leader }) => leader !== server))
+
 const finishRace = async (run: Run, first: Side, second: Side): Promise<void> => {
   if (!await exchange(run, second.members, second.leads)) return
   await first.commit()
@@ -32,6 +35,7 @@ export const forgottenVote = async (run: Run): Promise<void> => {
   const preVote = !firstStands()
   // The second candidate collects its pre-votes early, from servers whose restart will not lose them.
   if (preVote) {
+    await tickEach(run, votersIn(run, first, second), run.traits.stickyMs)
     await second.campaign()
     await deliverChosen(run, ({ from, to }) => from === second.leader && !swing.includes(to))
   }
@@ -65,8 +69,8 @@ export const erasedVote = async (run: Run): Promise<void> => {
     const everybody = new Side(run, first.leader, run.servers)
     if (!await everybody.elect() || !await everybody.commit() || !await ahead.commit()) return
     await first.crash()
-    await tickEach(run, everybody.peers.filter((server) => server !== second.leader), run.traits.stickyMs)
   }
+  await tickEach(run, votersIn(run, first, second), run.traits.stickyMs)
   await nominate(run, second)
   const preVote = await nominate(run, first)
   if (!await exchange(run, first.members, first.leads)) return

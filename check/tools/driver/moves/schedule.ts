@@ -4,7 +4,7 @@
  */
 import type { Random } from "../../support/Random.ts"
 import { lastOf, type ServerId } from "../adapter/protocol.ts"
-import type { Move, Until } from "../moves/Move.ts"
+import type { Move, Until } from "./Move.ts"
 import type { Run } from "../run/Run.ts"
 
 type Choice = readonly [weight: number, moves: () => Iterable<Move>]
