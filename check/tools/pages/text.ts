@@ -40,3 +40,8 @@ export const wrap = (words: ReadonlyArray<string>, width: number): Array<string>
   if (line !== "") lines.push(line)
   return lines
 }
+
+/** Writes control characters as escapes, so that a name or a message cannot drive a terminal. */
+export const printable = (line: string): string =>
+  line.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, (character) =>
+    `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)

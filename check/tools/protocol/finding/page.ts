@@ -3,12 +3,12 @@
  * Large states get a list of changes for each step, and the whole state on a click.
  */
 import { digest, escaped } from "../../pages/markup.ts"
-import { amount } from "../../pages/text.ts"
+import { pageStyle } from "../../pages/pageStyle.ts"
+import { amount, printable } from "../../pages/text.ts"
 import { show } from "../values/index.ts"
 import type { Finding, Step } from "./Finding.ts"
 import { indented } from "./indented.ts"
-import { pageStyle } from "./pageStyle.ts"
-import { callText, changesAt, changeText, countsText, loopText, printable } from "./text.ts"
+import { callText, changesAt, changeText, countsText, loopText } from "./text.ts"
 
 /** In characters: the widest row of variables, and the longest line of a value. */
 const widestRow = 150

@@ -1,5 +1,5 @@
 /** A finding as plain text, and the phrases that the tools and the page share. */
-import { grouped } from "../../pages/text.ts"
+import { grouped, printable } from "../../pages/text.ts"
 import { changes, show } from "../values/index.ts"
 import type { Change } from "../values/index.ts"
 import { stepOf } from "./Finding.ts"
@@ -7,11 +7,6 @@ import type { Counts, Finding, Step } from "./Finding.ts"
 
 /** The text shows the initial state and so many of the last steps. The page, JSON and ITF have every step. */
 const shownSteps = 50
-
-/** Writes control characters as escapes, so that a name or a message cannot drive a terminal. */
-export const printable = (line: string): string =>
-  line.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, (character) =>
-    `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)
 
 export const callText = ({ action, args }: Pick<Step, "action" | "args">): string =>
   args.length === 0 ? action : `${action}(${args.map((arg) => show(arg)).join(", ")})`

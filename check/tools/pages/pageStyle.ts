@@ -1,4 +1,4 @@
-/** The style sheet of a finding's page, in the colours of check/tools/pages/browser/page.css. */
+/** The style sheet of the pages without scripts, in the colours of browser/page.css. */
 export const pageStyle = `
 :root {
   color-scheme: light dark;

@@ -1,0 +1,132 @@
+/** A report in sentences and stories. The text and the page lay out the same account. */
+import { amount, grouped } from "../../pages/text.ts"
+import type { AdapterFailure, FailingRun, Finding, Report, Summary } from "../campaign/Report.ts"
+import { driverRuleTexts, nameOf } from "../run/Violation.ts"
+import { metLines, unjudgedLines } from "./coverage.ts"
+import { storyOf } from "./story.ts"
+import type { Event } from "./story.ts"
+
+/** The steps of one run, which end in a violation. */
+export interface Chapter {
+  readonly heading: string
+  /** The whole run. An earlier chapter has told the events before the position `from`. */
+  readonly events: ReadonlyArray<Event>
+  readonly from: number
+  /** The numbers of the step that violates the rule, and of the step that it contradicts. */
+  readonly violating: number
+  readonly against: number | undefined
+  readonly conclusion: ReadonlyArray<string>
+}
+
+export interface List {
+  readonly heading: string
+  readonly lines: ReadonlyArray<string>
+}
+
+export interface Account {
+  readonly verdict: Report["verdict"]
+  readonly headline: string
+  readonly notes: ReadonlyArray<string>
+  readonly chapters: ReadonlyArray<Chapter>
+  readonly lists: ReadonlyArray<List>
+}
+
+/** A failed adapter's report shows so many of its last requests, and of the last lines of its stderr. */
+const shownRequests = 12
+const shownLines = 20
+
+const ruleLine = ({ violation: { rule } }: FailingRun): string => `Rule ${rule}. ${driverRuleTexts[rule]}.`
+
+const chapterOf = (heading: string, run: FailingRun, toldSteps: number): Chapter => {
+  const { against, reason, step } = run.violation
+  const events = storyOf(run.transcript, [step, against ?? step, toldSteps - 1])
+  const contradicts = against === undefined || against === step ? "" : ` (compare step ${against + 1})`
+  return {
+    heading,
+    events,
+    from: events.filter(({ number }) => number <= Math.min(toldSteps, step)).length,
+    violating: step + 1,
+    against: against === undefined ? undefined : against + 1,
+    conclusion: [`Step ${step + 1}: ${reason}${contradicts}.`, ruleLine(run)]
+  }
+}
+
+/** The number of steps with which two runs begin alike. */
+const sharedSteps = (a: FailingRun, b: FailingRun): number => {
+  const differs = a.transcript.findIndex((one, n) => JSON.stringify(one) !== JSON.stringify(b.transcript[n]))
+  return differs < 0 ? a.transcript.length : differs
+}
+
+const sizeOf = ({ servers, transcript }: FailingRun): string =>
+  `${amount(servers, "server")}, ${amount(transcript.length, "step")}`
+
+const chaptersOf = (finding: Finding): ReadonlyArray<Chapter> => {
+  const first = chapterOf(`The run (${sizeOf(finding)})`, finding, 0)
+  const { loss } = finding
+  if (loss === undefined) return [first]
+  const shared = loss.afresh ? 0 : sharedSteps(finding, loss)
+  const heading = shared === 0
+    ? `A loss that a client can see, in a new run of the scenario ${loss.scenario} (${sizeOf(loss)})`
+    : `A loss that a client can see: the scenario ${loss.scenario} continues the run after step ${shared}`
+  return [first, chapterOf(heading, loss, shared)]
+}
+
+const searchNotes = ({ search, transcript }: Finding, { seed, summary }: Report): ReadonlyArray<string> =>
+  search === undefined ? [] : [
+    `Found in run ${grouped(search.run)} of seed ${seed}` +
+    `${search.scenario === undefined ? "" : ` (scenario ${search.scenario})`}, after ${amount(summary.steps, "step")}. ` +
+    `Shrunk from ${grouped(search.steps)} to ${amount(transcript.length, "step")} in ${amount(search.shrinkRuns, "run")}.`,
+    ...search.replays ? [] : ["A replay did not repeat the violation: the adapter is not deterministic."]
+  ]
+
+const ignoredNotes = ({ ignored }: Summary): ReadonlyArray<string> =>
+  Object.entries(ignored).map(([rule, runs]) => `The ignored rule ${rule} was violated in ${amount(runs, "run")}.`)
+
+const replayNotes = ({ differsAt }: Report): ReadonlyArray<string> =>
+  differsAt === undefined ? [] : [`The replay differs from the saved run from step ${differsAt + 1} on.`]
+
+const failureLists = ({ requests, stderr }: AdapterFailure): ReadonlyArray<List> => {
+  const shown = requests.slice(-shownRequests)
+  const lines = stderr.trim() === "" ? [] : stderr.trimEnd().split(/\r?\n/).slice(-shownLines)
+  return [
+    {
+      heading: shown.length < requests.length ? "The last requests (--json has all)" : "The requests",
+      lines: shown.map((request) => JSON.stringify(request))
+    },
+    { heading: "The end of the adapter's stderr", lines: lines.map((line) => line.replaceAll("\t", "    ")) }
+  ].filter(({ lines }) => lines.length > 0)
+}
+
+export const countsText = ({ runs, steps }: Summary): string => `${amount(runs, "run")}, ${amount(steps, "step")}`
+
+export const accountOf = (report: Report): Account => {
+  const { seed, summary, verdict } = report
+  const notes = [...replayNotes(report), ...ignoredNotes(summary)]
+  if (verdict === "failed") {
+    return { verdict, headline: report.failure.message, notes, chapters: [], lists: failureLists(report.failure) }
+  }
+  if (verdict === "violated") {
+    const { finding } = report
+    const { reason, rule, server } = finding.violation
+    const consequence = finding.after.map((other) => `This run also violates the ignored rule ${other}, which may be the cause.`)
+    return {
+      verdict,
+      headline: `${rule} at ${nameOf(server)}: ${reason}`,
+      notes: [...searchNotes(finding, report), ...notes, ...consequence],
+      chapters: chaptersOf(finding),
+      lists: []
+    }
+  }
+  const counts = `${countsText(summary)}, seed ${seed}`
+  const others = Object.keys(summary.ignored).length === 0 ? "rule" : "other rule"
+  return {
+    verdict,
+    headline: verdict === "passed" ? `no ${others} was violated in ${counts}` : `${report.reason} (${counts})`,
+    notes,
+    chapters: [],
+    lists: [
+      { heading: "Met", lines: metLines(summary) },
+      { heading: "Not judged", lines: unjudgedLines(summary, report.traits) }
+    ]
+  }
+}

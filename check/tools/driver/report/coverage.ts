@@ -1,0 +1,34 @@
+/** What a campaign has met, and what its verdict therefore does not cover. */
+import { amount, grouped } from "../../pages/text.ts"
+import type { Traits } from "../adapter/protocol.ts"
+import type { Summary } from "../campaign/Report.ts"
+
+export const metLines = (met: Summary): ReadonlyArray<string> => [
+  `elections: ${amount(met.terms, "term")}, ${grouped(met.leaders)} with a leader`,
+  `logs: ${amount(met.committed, "entry")} committed, ${amount(met.truncations, "truncation")}`,
+  `writes: ${grouped(met.applied)} applied, ${grouped(met.acked)} acknowledged`,
+  `snapshots: ${grouped(met.snapshotsTaken)} taken, ${grouped(met.snapshotsInstalled)} installed`,
+  `messages: ${grouped(met.lost)} lost, ${grouped(met.duplicated)} duplicated, ${grouped(met.reordered)} reordered`,
+  `faults: ${amount(met.restarts, "restart")}, ${amount(met.partitions, "partition")}, ` +
+  amount(met.cuts, "broken connection")
+]
+
+const because = (trait: keyof Traits, traits: Traits | undefined, otherwise: string): string =>
+  traits?.[trait] === false ? `the adapter's trait "${trait}" is false` : otherwise
+
+export const unjudgedLines = (met: Summary, traits: Traits | undefined): ReadonlyArray<string> => {
+  const gaps: ReadonlyArray<readonly [count: number, line: string]> = [
+    [met.restarts, `persistence: ${because("restart", traits, "no server restarted")}`],
+    [met.snapshotsInstalled, `snapshot transfer: ${because("compact", traits, "no server installed a snapshot")}`],
+    [met.truncations, "conflicting entries: no server truncated its log"],
+    [met.applied, "applied entries: no reply had a proposed value in \"applied\""],
+    [met.acked, "acknowledged writes: no reply had \"acked\""],
+    [met.duplicated, `duplicated messages: none was delivered${traits ? ` (transport: ${traits.transport})` : ""}`],
+    [met.reordered, `reordered messages: none was delivered${traits ? ` (transport: ${traits.transport})` : ""}`]
+  ]
+  return [
+    ...gaps.flatMap(([count, line]) => count === 0 ? [line] : []),
+    "reads, membership changes, liveness, and crashes in the middle of a step: the driver has no such test",
+    "other schedules: a pass is not a proof"
+  ]
+}

@@ -1,0 +1,58 @@
+/** A report as one HTML file without scripts, which may load nothing. */
+import { digest, escaped } from "../../pages/markup.ts"
+import { printable } from "../../pages/text.ts"
+import type { Report } from "../campaign/Report.ts"
+import { nameOf } from "../run/Violation.ts"
+import { accountOf } from "./account.ts"
+import type { Chapter, List } from "./account.ts"
+import { diagram } from "./diagram.ts"
+import { commandLine } from "./quoted.ts"
+import { style } from "./style.ts"
+import { statesTable } from "./text.ts"
+import type { ReportOptions } from "./text.ts"
+
+const legend = "Time runs downwards. A box is a server's new state, with the end of its log: each entry has " +
+  "index/term above its value, and is filled once the server knows it to be committed. A dashed box follows a " +
+  "restart. Arrows are the messages that arrive, and crosses those that are lost."
+
+const safe = (text: string): string => escaped(printable(text))
+
+const block = (lines: ReadonlyArray<string>, look = ""): string =>
+  `<pre class="${look}">${lines.map(safe).join("\n")}</pre>`
+
+const chapterHtml = ({ against, conclusion, events, from, heading, violating }: Chapter): string => {
+  const marks = new Map([[against ?? violating, "against"], [violating, "violating"]])
+  const shown = events.slice(from)
+  const servers = [...new Set(events.map(({ server }) => server))].sort((a, b) => a - b)
+  const rows = shown.map(({ action, effects, number, server }) =>
+    `<li class="${marks.get(number) ?? ""}"><b>${number}</b><div>${safe(action)}` +
+    `${effects.map((effect) => `<em>${nameOf(server)} ${safe(effect)}</em>`).join("")}</div></li>`
+  )
+  return `<h2>${safe(heading)}</h2>
+<div class="run"><ol>${rows.join("\n")}</ol>${diagram(shown, servers, marks)}</div>
+${block(statesTable(events), "states")}
+${block(conclusion)}`
+}
+
+const listHtml = ({ heading, lines }: List): string => `<h2>${safe(heading)}</h2>\n${block(lines)}`
+
+export const pageOf = (report: Report, { replay }: ReportOptions = {}): string => {
+  const { chapters, headline, lists, notes, verdict } = accountOf(report)
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src '${digest(style)}'">
+<title>${safe(`${verdict}: ${headline}`)}</title>
+<style>${style}</style>
+</head>
+<body class="${verdict}">
+<h1><span>${verdict}</span> ${safe(headline)}</h1>
+${[...notes, ...chapters.length === 0 ? [] : [legend]].map((note) => `<p>${safe(note)}</p>`).join("\n")}
+${[...chapters.map(chapterHtml), ...lists.map(listHtml)].join("\n")}
+${replay === undefined ? "" : `<h2>Replay</h2>\n${block([commandLine(replay)], "command")}`}
+</body>
+</html>
+`
+}

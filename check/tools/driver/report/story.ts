@@ -1,0 +1,120 @@
+/** A transcript as a story: numbered events in words, each with its effects. The text and the page share it. */
+import { amount, grouped } from "../../pages/text.ts"
+import type { Entry, ServerId, State, Value } from "../adapter/protocol.ts"
+import type { Exchange } from "../run/Run.ts"
+import { nameOf } from "../run/Violation.ts"
+
+export type Role = "follower" | "candidate" | "leader"
+
+/** One step, or consecutive ticks of one server of which only the last has an effect. */
+export interface Event {
+  /** The step's number, from 1. Of joined ticks, the last one's. */
+  readonly number: number
+  readonly server: ServerId
+  readonly op: Exchange["step"]["op"] | "restart"
+  readonly action: string
+  readonly effects: ReadonlyArray<string>
+  /** The server's state afterwards. A server that fails at its first start has none. */
+  readonly state: State | undefined
+  readonly isChanged: boolean
+  /** The message that the step delivers or loses, with the number of the step that sent it. */
+  readonly message?: { readonly from: ServerId; readonly to: ServerId; readonly sentIn: number }
+}
+
+/** A state in the story shows so many of the log's last entries. */
+const shownEntries = 8
+
+export const legend = "A log entry is written index/term=value; the library's own entries have no value."
+
+export const roleOf = (server: ServerId, { leader, vote }: State): Role =>
+  leader ? "leader" : vote === server ? "candidate" : "follower"
+
+const entryText = (index: number, [term, value]: Entry): string =>
+  `${index}/${term}${value === null ? "" : `=${value}`}`
+
+/** `[snapshot 2/1, 3/1=5, 4/2]`, with at most `shown` entries. */
+export const logText = ({ log, snapshot: [index, term] }: State, shown: number): string => {
+  const entries = log.map((entry, n) => entryText(index + n + 1, entry))
+  const left = entries.length > shown ? [`${grouped(entries.length - shown)} more`] : []
+  return `[${[...index === 0 ? [] : [`snapshot ${index}/${term}`], ...left, ...entries.slice(-shown)].join(", ")}]`
+}
+
+export const voteText = ({ vote }: State): string => vote === null ? "none" : nameOf(vote)
+
+export const stateText = (server: ServerId, state: State): string =>
+  `${roleOf(server, state)}, term ${state.term}, vote ${voteText(state)}, commit ${state.commit}, ` +
+  `log ${logText(state, shownEntries)}`
+
+const actionOf = ({ message, step }: Exchange, isRestart: boolean): string => {
+  const name = nameOf(step.server)
+  const about = message === undefined ? "" : ` (sent in step ${message.step + 1})${message.text && `: ${message.text}`}`
+  switch (step.op) {
+    case "start":
+      return isRestart ? `${name} crashes and restarts` : `${name} starts`
+    case "tick":
+      return `${name}'s clock advances by ${grouped(step.ms)} ms`
+    case "deliver":
+      return `${name} receives from ${nameOf(message!.from)}${about}`
+    case "lose":
+      return `a message from ${nameOf(message!.from)} to ${nameOf(message!.to)} is lost${about}`
+    case "cut":
+      return `${name}'s connection to ${nameOf(step.peer)} breaks`
+    case "propose":
+      return `a client proposes ${step.value} to ${name}`
+    case "compact":
+      return `${name} may take a snapshot`
+  }
+}
+
+const appliedText = ([index, value]: readonly [number, Value]): string =>
+  `${value ?? "an entry of the library"} at index ${index}`
+
+const effectsOf = ({ outcome: { acked, applied, error } }: Exchange): ReadonlyArray<string> => [
+  ...applied.length === 0 ? [] : [
+    applied.length <= shownEntries
+      ? `applies ${applied.map(appliedText).join(", ")}`
+      : `applies ${amount(applied.length, "entry")}, the last ${appliedText(applied.at(-1)!)}`
+  ],
+  ...acked.length === 0 ? [] : [`acknowledges ${acked.join(", ")} as committed`],
+  ...error === undefined ? [] : [`fails: ${error}`]
+]
+
+/** The events of a transcript. The steps at the positions `kept` are not joined with later ones. */
+export const storyOf = (transcript: ReadonlyArray<Exchange>, kept: ReadonlyArray<number>): ReadonlyArray<Event> => {
+  const states = new Map<ServerId, State | undefined>()
+  const events: Array<Event> = []
+  let waitedMs = 0
+  for (const [position, exchange] of transcript.entries()) {
+    const { message, outcome, step } = exchange
+    const { server } = step
+    const isRestart = step.op === "start" && states.has(server)
+    const state = outcome.state ?? states.get(server)
+    const isChanged = JSON.stringify(state) !== JSON.stringify(states.get(server))
+    const effects = effectsOf(exchange)
+    states.set(server, state)
+    const next = transcript[position + 1]?.step
+    const isIdle = !isChanged && effects.length === 0 && outcome.sent.length === 0 && !kept.includes(position)
+    if (step.op === "tick" && isIdle && next?.op === "tick" && next.server === server) {
+      waitedMs += step.ms
+      continue
+    }
+    const joined = step.op === "tick" ? { ...exchange, step: { ...step, ms: step.ms + waitedMs } } : exchange
+    waitedMs = 0
+    events.push({
+      number: position + 1,
+      server,
+      op: isRestart ? "restart" : step.op,
+      action: actionOf(joined, isRestart),
+      effects,
+      state,
+      isChanged,
+      ...message === undefined ? {} : { message: { from: message.from, to: message.to, sentIn: message.step + 1 } }
+    })
+  }
+  return events
+}
+
+/** Each server's state after the events, by its number. */
+export const lastStates = (events: ReadonlyArray<Event>): ReadonlyArray<readonly [ServerId, State]> =>
+  [...new Map(events.flatMap(({ server, state }) => state === undefined ? [] : [[server, state] as const]))]
+    .sort(([a], [b]) => a - b)

@@ -1,0 +1,40 @@
+/** The style sheet of a report's page. */
+import { pageStyle } from "../../pages/pageStyle.ts"
+import { headHeight, rowHeight } from "./diagram.ts"
+
+const hues = [0, 215, 35, 285, 170]
+
+export const style = `${pageStyle}
+body.passed { --verdict: var(--holds); }
+body.failed { --verdict: var(--violated); }
+h2 { margin: 24px 0 6px; font-size: 15px; }
+pre.states { border-left-color: var(--line); white-space: pre; overflow-x: auto; }
+pre.command { user-select: all; }
+.run { display: flex; overflow-x: auto; border: 1px solid var(--line); border-radius: 4px; }
+.run ol { flex: 1 0 380px; max-width: 640px; margin: ${headHeight}px 0 0; padding: 0; list-style: none; }
+.run li { display: flex; gap: 10px; height: ${rowHeight}px; padding: 2px 8px; border-top: 1px solid var(--line); }
+.run li b { flex: none; width: 2em; align-self: center; text-align: right; color: var(--muted); }
+.run li div { max-height: 100%; margin: auto 0; overflow-y: auto; font-size: 13px; }
+.run li em { display: block; color: var(--link); font-style: normal; }
+.run li.violating { box-shadow: inset 4px 0 var(--violated); background: var(--panel); }
+.run li.against { box-shadow: inset 4px 0 var(--loop); background: var(--panel); }
+svg { flex: none; font-size: 11px; }
+text, circle, marker path { fill: var(--text); }
+.small { font-size: 9px; }
+.muted { fill: var(--muted); }
+.middle { text-anchor: middle; }
+.name { font-size: 14px; font-weight: bold; }
+.lane { stroke: var(--line); stroke-width: 2; }
+.message { stroke: var(--muted); stroke-width: 1.4; marker-end: url(#head); }
+.lost { stroke: var(--violated); stroke-dasharray: 4 3; }
+.cross { fill: var(--violated); font-size: 20px; }
+.state { fill: light-dark(#eef0f3, #262b34); stroke: var(--line); }
+.state.candidate { fill: light-dark(#fdf3cf, #453c19); }
+.state.leader { fill: light-dark(#d5f0db, #1c4229); }
+.state.restart { stroke: var(--text); stroke-dasharray: 4 3; }
+.state.violating { stroke: var(--violated); stroke-width: 3; }
+.state.against { stroke: var(--loop); stroke-width: 3; }
+.entry { fill: var(--ground); stroke: hsl(var(--hue) 55% 55%); stroke-dasharray: 2 1.5; }
+.entry.committed { fill: light-dark(hsl(var(--hue) 75% 80%), hsl(var(--hue) 45% 32%)); stroke-dasharray: none; }
+${hues.map((hue, n) => `.term${n} { --hue: ${hue}; }`).join("\n")}
+`

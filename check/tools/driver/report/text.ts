@@ -1,0 +1,63 @@
+/** A report as plain text. No control character of the adapter's reaches the terminal. */
+import { printable, table } from "../../pages/text.ts"
+import type { Report } from "../campaign/Report.ts"
+import { nameOf } from "../run/Violation.ts"
+import { accountOf } from "./account.ts"
+import type { Chapter } from "./account.ts"
+import { commandLine } from "./quoted.ts"
+import { lastStates, legend, logText, roleOf, stateText, voteText } from "./story.ts"
+import type { Event } from "./story.ts"
+
+export interface ReportOptions {
+  /** The words of the command that replays the finding. */
+  readonly replay?: ReadonlyArray<string> | undefined
+}
+
+const words = { passed: "passed   ", violated: "VIOLATED ", undecided: "undecided", failed: "FAILED   " } as const
+
+/** The table of states shows so many of each log's last entries. */
+const shownEntries = 24
+
+const indented = (lines: ReadonlyArray<string>, width: number): ReadonlyArray<string> =>
+  lines.map((line) => " ".repeat(width) + line)
+
+const eventLines = (event: Event, { against, violating }: Chapter): ReadonlyArray<string> => {
+  const { action, effects, isChanged, number, op, server, state } = event
+  const mark = number === violating ? "!" : number === against ? "*" : " "
+  const shown = state !== undefined && (isChanged || op === "restart") ? [stateText(server, state)] : []
+  return [
+    `${mark}${String(number).padStart(4)}  ${action}`,
+    ...indented([...shown, ...effects].map((effect) => `→ ${nameOf(server)}: ${effect}`), 9)
+  ]
+}
+
+/** The servers' states after some events, as a table. */
+export const statesTable = (events: ReadonlyArray<Event>): ReadonlyArray<string> =>
+  table(
+    ["server", "role", "term", "vote", "commit", "log"],
+    lastStates(events).map(([server, state]) => [
+      nameOf(server), roleOf(server, state), `${state.term}`, voteText(state), `${state.commit}`,
+      logText(state, shownEntries)
+    ])
+  ).split("\n")
+
+const chapterLines = (chapter: Chapter): ReadonlyArray<string> => [
+  "",
+  `${chapter.heading}:`,
+  ...chapter.events.slice(chapter.from).flatMap((event) => eventLines(event, chapter)),
+  "",
+  ...indented(statesTable(chapter.events), 2),
+  "",
+  ...chapter.conclusion
+]
+
+export const textOf = (report: Report, { replay }: ReportOptions = {}): string => {
+  const { chapters, headline, lists, notes, verdict } = accountOf(report)
+  return [
+    `${words[verdict]} ${headline}`,
+    ...indented([...notes, ...chapters.length === 0 ? [] : [legend]], 10),
+    ...chapters.flatMap(chapterLines),
+    ...lists.flatMap(({ heading, lines }) => ["", `${heading}:`, ...indented(lines, 2)]),
+    ...replay === undefined ? [] : ["", "Replay:", `  ${commandLine(replay)}`]
+  ].map(printable).join("\n")
+}
