@@ -78,6 +78,8 @@ const subcommands = await Promise.all([
       (await import("./commands/validate.ts")).validate),
     command("conform", "Check the state logs of any Raft implementation against the protocol", async () =>
       (await import("./commands/conform.ts")).conform),
+    command("drive", "Find bugs in any Raft implementation: play its network, clocks and crashes", async () =>
+      (await import("./commands/drive.ts")).drive),
     command("verify", "Check histories for linearizability or isolation, and explain violations", async () =>
       (await import("./commands/verify.ts")).verify)
   ),

@@ -43,7 +43,7 @@ export const writeProblem = (path: string): string | undefined => {
   }
 }
 
-const areSame = (a: string, b: string): boolean => {
+export const areSame = (a: string, b: string): boolean => {
   const [one, other] = [statOf(a), statOf(b)]
   return resolve(a) === resolve(b) || (one !== undefined && one.ino === other?.ino && one.dev === other.dev)
 }

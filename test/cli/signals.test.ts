@@ -36,6 +36,7 @@ const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   zoo: [],
   validate: [join(import.meta.dirname, "../../traces/request.ndjson")],
   conform: ["-"],
+  drive: ["--runs", "1000000", "--", process.execPath, join(import.meta.dirname, "../../examples/adapters/typescript/main.ts")],
   verify: ["-"],
   init: [],
   get: ["k", ...noServer],

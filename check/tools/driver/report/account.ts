@@ -6,6 +6,13 @@ import { metLines, unjudgedLines } from "./coverage.ts"
 import { storyOf } from "./story.ts"
 import type { Event } from "./story.ts"
 
+export interface ReportOptions {
+  /** The words of the command that shows the finding or the failure again. */
+  readonly replay?: ReadonlyArray<string> | undefined
+  /** Whether the report is about one saved run, and not about a search. */
+  readonly isReplay?: boolean | undefined
+}
+
 /** The steps of one run, which end in a violation. */
 export interface Chapter {
   readonly heading: string
@@ -99,7 +106,7 @@ const failureLists = ({ requests, stderr }: AdapterFailure): ReadonlyArray<List>
 
 export const countsText = ({ runs, steps }: Summary): string => `${amount(runs, "run")}, ${amount(steps, "step")}`
 
-export const accountOf = (report: Report): Account => {
+export const accountOf = (report: Report, isReplay: boolean): Account => {
   const { seed, summary, verdict } = report
   const notes = [...replayNotes(report), ...ignoredNotes(summary)]
   if (verdict === "failed") {
@@ -117,14 +124,14 @@ export const accountOf = (report: Report): Account => {
       lists: []
     }
   }
-  const counts = `${countsText(summary)}, seed ${seed}`
+  const counts = isReplay ? `the replay of ${amount(summary.steps, "step")}` : `${countsText(summary)}, seed ${seed}`
   const others = Object.keys(summary.ignored).length === 0 ? "rule" : "other rule"
   return {
     verdict,
     headline: verdict === "passed" ? `no ${others} was violated in ${counts}` : `${report.reason} (${counts})`,
     notes,
     chapters: [],
-    lists: [
+    lists: isReplay ? [{ heading: "Not judged", lines: ["other runs: search again without --replay"] }] : [
       { heading: "Met", lines: metLines(summary) },
       { heading: "Not judged", lines: unjudgedLines(summary, report.traits) }
     ]

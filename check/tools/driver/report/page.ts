@@ -4,12 +4,11 @@ import { printable } from "../../pages/text.ts"
 import type { Report } from "../campaign/Report.ts"
 import { nameOf } from "../run/Violation.ts"
 import { accountOf } from "./account.ts"
-import type { Chapter, List } from "./account.ts"
+import type { Chapter, List, ReportOptions } from "./account.ts"
 import { diagram } from "./diagram.ts"
 import { commandLine } from "./quoted.ts"
 import { style } from "./style.ts"
 import { statesTable } from "./text.ts"
-import type { ReportOptions } from "./text.ts"
 
 const legend = "Time runs downwards. A box is a server's new state, with the end of its log: each entry has " +
   "index/term above its value, and is filled once the server knows it to be committed. A dashed box follows a " +
@@ -36,8 +35,8 @@ ${block(conclusion)}`
 
 const listHtml = ({ heading, lines }: List): string => `<h2>${safe(heading)}</h2>\n${block(lines)}`
 
-export const pageOf = (report: Report, { replay }: ReportOptions = {}): string => {
-  const { chapters, headline, lists, notes, verdict } = accountOf(report)
+export const pageOf = (report: Report, { isReplay = false, replay }: ReportOptions = {}): string => {
+  const { chapters, headline, lists, notes, verdict } = accountOf(report, isReplay)
   return `<!doctype html>
 <html lang="en">
 <head>

@@ -1,17 +1,13 @@
 /** A report as plain text. No control character of the adapter's reaches the terminal. */
 import { printable, table } from "../../pages/text.ts"
 import type { Report } from "../campaign/Report.ts"
+import type { checkAdapter } from "../run/checkAdapter.ts"
 import { nameOf } from "../run/Violation.ts"
 import { accountOf } from "./account.ts"
-import type { Chapter } from "./account.ts"
+import type { Chapter, ReportOptions } from "./account.ts"
 import { commandLine } from "./quoted.ts"
 import { lastStates, legend, logText, roleOf, stateText, voteText } from "./story.ts"
 import type { Event } from "./story.ts"
-
-export interface ReportOptions {
-  /** The words of the command that replays the finding. */
-  readonly replay?: ReadonlyArray<string> | undefined
-}
 
 const words = { passed: "passed   ", violated: "VIOLATED ", undecided: "undecided", failed: "FAILED   " } as const
 
@@ -51,8 +47,8 @@ const chapterLines = (chapter: Chapter): ReadonlyArray<string> => [
   ...chapter.conclusion
 ]
 
-export const textOf = (report: Report, { replay }: ReportOptions = {}): string => {
-  const { chapters, headline, lists, notes, verdict } = accountOf(report)
+export const textOf = (report: Report, { isReplay = false, replay }: ReportOptions = {}): string => {
+  const { chapters, headline, lists, notes, verdict } = accountOf(report, isReplay)
   return [
     `${words[verdict]} ${headline}`,
     ...indented([...notes, ...chapters.length === 0 ? [] : [legend]], 10),
@@ -61,3 +57,12 @@ export const textOf = (report: Report, { replay }: ReportOptions = {}): string =
     ...replay === undefined ? [] : ["", "Replay:", `  ${commandLine(replay)}`]
   ].map(printable).join("\n")
 }
+
+export const checksText = ({ checks, ok }: Awaited<ReturnType<typeof checkAdapter>>): string => [
+  ...checks.flatMap(({ name, status, text }) =>
+    `${(status === "failed" ? "FAILED" : status).padEnd(10)}${name}: ${text}`.split("\n")
+      .map((line, n) => n === 0 ? line : " ".repeat(10) + line.replaceAll("\t", "    "))
+  ),
+  "",
+  ok ? "The adapter follows the protocol. Run the command without --check to search for bugs." : "The adapter needs a fix."
+].map(printable).join("\n")

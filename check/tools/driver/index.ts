@@ -1,0 +1,15 @@
+/** `lockstep/drive`: plays network, clock and crashes for any Raft implementation, and judges its runs. */
+import "../../../src/node.ts"
+
+export { AdapterError } from "./adapter/Adapter.ts"
+export type { Adapter, Failure } from "./adapter/Adapter.ts"
+export type { Reply, Request, State, Step, Traits } from "./adapter/protocol.ts"
+export { spawnAdapter } from "./adapter/spawnAdapter.ts"
+export { drive } from "./campaign/drive.ts"
+export { replay } from "./campaign/replay.ts"
+export type { Finding, Options, Report, SavedRun, Summary } from "./campaign/Report.ts"
+export { pageOf } from "./report/page.ts"
+export { BadSavedRun, parseSavedRun, savedRunText } from "./report/savedRun.ts"
+export { textOf } from "./report/text.ts"
+export { checkAdapter } from "./run/checkAdapter.ts"
+export type { Rule, Violation } from "./run/Violation.ts"

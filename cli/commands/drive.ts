@@ -1,0 +1,13 @@
+/** `lockstep drive`: searches for bugs in any Raft implementation, which an adapter process runs step by step. */
+import * as Effect from "effect/Effect"
+import * as Command from "effect/cli/Command"
+import { printable } from "../../check/tools/pages/text.ts"
+import { badInput } from "../common/Ending.ts"
+import { flags, usageProblem } from "../drive/flags.ts"
+import { runCampaign, runCheck } from "../drive/run.ts"
+
+export const drive = Command.make("drive", flags, (given) => {
+  const problem = usageProblem(given)
+  if (problem !== undefined) return Effect.fail(badInput(printable(problem)))
+  return given.check ? runCheck(given) : runCampaign(given)
+})

@@ -1,0 +1,98 @@
+/** The flags of `lockstep drive`, and the check of their values before the adapter starts. */
+import * as Option from "effect/Option"
+import * as Argument from "effect/cli/Argument"
+import type * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import { defaults } from "../../check/tools/driver/campaign/Report.ts"
+import { serverRange } from "../../check/tools/driver/report/savedRun.ts"
+import { allRules } from "../../check/tools/driver/run/Violation.ts"
+import { scenarios } from "../../check/tools/driver/scenarios/index.ts"
+import { html } from "../common/html.ts"
+import { json } from "../common/results.ts"
+import { areSame, writeProblem } from "../protocols/files.ts"
+
+export const defaultSave = "drive-finding.json"
+export const defaultTimeout = 30
+const maxTimeout = 86_400
+
+const integer = (name: string, about: string) => Flag.Int(name).pipe(Flag.withDescription(about), Flag.optional)
+const file = (name: string, about: string) => Flag.String(name).pipe(Flag.withDescription(about), Flag.optional)
+
+export const flags = {
+  words: Argument.String("command").pipe(
+    Argument.withDescription("the adapter's command and its arguments, after --"),
+    Argument.variadic({ min: 1 })
+  ),
+  seed: integer("seed", `seed of the schedules (default ${defaults.seed})`),
+  runs: integer("runs", `number of runs (default ${defaults.runs})`),
+  steps: integer("steps", `maximum number of steps with faults in a random run (default ${defaults.steps})`),
+  servers: integer("servers", "number of servers (default: 5 in every fourth run, otherwise 3)"),
+  scenario: Flag.Literals("scenario", [...scenarios.map(({ name }) => name), "none"]).pipe(
+    Flag.withDescription("play only this scenario, or with none only random runs"),
+    Flag.optional
+  ),
+  ignore: Flag.String("ignore").pipe(
+    Flag.withDescription("count violations of this rule and continue, to see the next finding; may be repeated"),
+    Flag.atLeast(0)
+  ),
+  timeout: Flag.Finite("timeout").pipe(
+    Flag.withDescription(`seconds that the adapter has for each reply (default ${defaultTimeout})`),
+    Flag.optional
+  ),
+  save: file("save", `write a finding's run to this file, for --replay (default ${defaultSave})`),
+  replay: file("replay", "repeat the saved run in this file, and do not search"),
+  lines: file("lines", "write a finding's run to this file as input for lockstep conform"),
+  check: Flag.Boolean("check").pipe(
+    Flag.withDescription("test whether the adapter follows the protocol, and do not search"),
+    Flag.withDefault(false)
+  ),
+  html,
+  json
+}
+
+export type Flags = Command.Command.Config.Infer<typeof flags>
+
+const searchFlags = ["seed", "runs", "steps", "scenario"] as const
+const fileFlags = ["replay", "save", "lines", "html"] as const
+
+const rangeProblem = (given: Flags): string | undefined => {
+  const ranges = [
+    ["seed", 0, 2 ** 32 - 1],
+    ["runs", 1, 1e9],
+    ["steps", 1, 1e5],
+    ["servers", serverRange.least, serverRange.most],
+    ["timeout", 0.001, maxTimeout]
+  ] as const
+  for (const [name, least, most] of ranges) {
+    const value = Option.getOrElse(given[name], () => least)
+    if (value < least || value > most) return `--${name} ${value}: expected ${least} to ${most}`
+  }
+  const unknown = given.ignore.find((name) => !allRules.some((rule) => rule === name))
+  return unknown === undefined ? undefined : `--ignore ${unknown}: expected one of ${allRules.join(", ")}`
+}
+
+const modeProblem = (given: Flags): string | undefined => {
+  const unused = given.check
+    ? [...searchFlags, ...fileFlags].find((name) => Option.isSome(given[name])) ?? (given.ignore[0] && "ignore")
+    : Option.isSome(given.replay) && [...searchFlags, "servers" as const].find((name) => Option.isSome(given[name]))
+  return unused ? `--${unused} has no effect with --${given.check ? "check" : "replay"}` : undefined
+}
+
+const fileProblem = (given: Flags): string | undefined => {
+  const files = { ...given, save: Option.isSome(given.replay) ? given.save : Option.orElseSome(given.save, () => defaultSave) }
+  const named = fileFlags.flatMap((name) => Option.toArray(files[name]).map((path) => ({ name, path })))
+  for (const [n, { name, path }] of named.entries()) {
+    if (name === "replay") continue
+    const other = named.slice(0, n).find((earlier) => areSame(earlier.path, path))
+    if (other !== undefined) return `--${other.name} and --${name} name the same file, ${path}`
+    if (Option.isNone(given[name])) continue
+    if (given.words.some((word) => areSame(word, path))) return `--${name} ${path}: the adapter's command names this file`
+    const problem = writeProblem(path)
+    if (problem !== undefined) return problem
+  }
+  return undefined
+}
+
+/** Why the flags are refused. */
+export const usageProblem = (given: Flags): string | undefined =>
+  given.words[0] === "" ? "the adapter's command is empty" : rangeProblem(given) ?? modeProblem(given) ?? fileProblem(given)

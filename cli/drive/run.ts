@@ -1,0 +1,139 @@
+/** Runs a campaign, a replay or the check of an adapter, and writes the results. */
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import { AdapterError } from "../../check/tools/driver/adapter/Adapter.ts"
+import type { Adapter } from "../../check/tools/driver/adapter/Adapter.ts"
+import { spawnAdapter } from "../../check/tools/driver/adapter/spawnAdapter.ts"
+import { drive } from "../../check/tools/driver/campaign/drive.ts"
+import { replay } from "../../check/tools/driver/campaign/replay.ts"
+import { defaults } from "../../check/tools/driver/campaign/Report.ts"
+import type { AdapterFailure, Options, Report, SavedRun } from "../../check/tools/driver/campaign/Report.ts"
+import { emptySummary } from "../../check/tools/driver/campaign/summary.ts"
+import { countsText } from "../../check/tools/driver/report/account.ts"
+import { pageOf } from "../../check/tools/driver/report/page.ts"
+import { commandLine } from "../../check/tools/driver/report/quoted.ts"
+import { BadSavedRun, parseSavedRun, savedRunText } from "../../check/tools/driver/report/savedRun.ts"
+import { checksText, textOf } from "../../check/tools/driver/report/text.ts"
+import { checkAdapter } from "../../check/tools/driver/run/checkAdapter.ts"
+import type { Rule } from "../../check/tools/driver/run/Violation.ts"
+import { amount, printable } from "../../check/tools/pages/text.ts"
+import { badInput, honouringInterrupts, interrupted, missingTool, undecided, violated } from "../common/Ending.ts"
+import type { Ending } from "../common/Ending.ts"
+import { progress } from "../common/progress.ts"
+import { readFile } from "../common/readFile.ts"
+import { replaceFile } from "../common/replaceFile.ts"
+import { result } from "../common/results.ts"
+import { defaultSave, defaultTimeout } from "./flags.ts"
+import type { Flags } from "./flags.ts"
+
+/** The work's result, or `undefined` after a signal. The adapter's processes have ended in either case. */
+const withAdapter = <A>(
+  { timeout, words: [command, ...args] }: Flags,
+  work: (adapter: Adapter, signal: AbortSignal) => Promise<A>
+): Effect.Effect<A | undefined, Ending> =>
+  honouringInterrupts((signal) =>
+    Effect.tryPromise({
+      try: async () => {
+        const timeoutMs = 1000 * Option.getOrElse(timeout, () => defaultTimeout)
+        const adapter = spawnAdapter(command!, args, { timeoutMs, signal })
+        try {
+          return await work(adapter, signal)
+        } finally {
+          await adapter.close()
+          progress("")
+        }
+      },
+      catch: (error) => error
+    }).pipe(Effect.catch((error) => {
+      if (signal.aborted) return Effect.succeed(undefined)
+      return error instanceof AdapterError ? Effect.fail(failureEnding(error)) : Effect.die(error)
+    }))
+  ).pipe(Effect.map(({ value, wasInterrupted }) => wasInterrupted ? undefined : value))
+
+/** A death or a hang in a run may be the library's bug. The other failures are the adapter's or the command's. */
+const failureEnding = ({ failure, message, requests }: AdapterFailure): Ending => {
+  if (failure === "missing") return missingTool(printable(message))
+  return failure !== "nonsense" && requests.length > 1 ? violated : badInput(printable(message))
+}
+
+export const runCheck = Effect.fnUntraced(function*(given: Flags) {
+  const options = Option.isSome(given.servers) ? { servers: given.servers.value } : {}
+  const checked = yield* withAdapter(given, (adapter) => checkAdapter(adapter, options))
+  if (checked === undefined) return yield* interrupted
+  yield* result(given.json, checked, checksText(checked))
+  if (!checked.ok) return yield* violated
+})
+
+const readSavedRun = (path: string): Effect.Effect<SavedRun, Ending> =>
+  Effect.flatMap(readFile(path), (text) => Effect.try({ try: () => parseSavedRun(text, path), catch: (error) => error }).pipe(
+    Effect.catch((error) => error instanceof BadSavedRun ? Effect.fail(badInput(error.message)) : Effect.die(error))
+  ))
+
+const searchOptions = (given: Flags): Options => ({
+  seed: Option.getOrUndefined(given.seed),
+  runs: Option.getOrUndefined(given.runs),
+  steps: Option.getOrUndefined(given.steps),
+  servers: Option.getOrUndefined(given.servers),
+  scenario: Option.getOrUndefined(given.scenario)
+})
+
+const flagWords = (name: string, value: string | number | undefined): ReadonlyArray<string> =>
+  value === undefined ? [] : [`--${name}`, `${value}`.replace(/^-/, "./-")]
+
+/** The command that shows the report again: from the saved run if there is one, and otherwise from the seed. */
+const replayWords = (given: Flags, file: string | undefined): ReadonlyArray<string> => [
+  "lockstep",
+  "drive",
+  ...file === undefined
+    ? Object.entries(searchOptions(given)).flatMap(([name, value]) => flagWords(name, value as string | number))
+    : flagWords("replay", file),
+  ...file === undefined || Option.isSome(given.replay) ? given.ignore.flatMap((rule) => flagWords("ignore", rule)) : [],
+  ...flagWords("timeout", Option.getOrUndefined(given.timeout)),
+  "--",
+  ...given.words
+]
+
+const write = (file: Option.Option<string>, text: () => string): Effect.Effect<void, Ending> =>
+  Option.isSome(file) ? replaceFile(file.value, text()) : Effect.void
+
+/** Prints the report before it writes any file, so that a full disk loses no finding. */
+const publish = Effect.fnUntraced(function*(given: Flags, report: Report) {
+  const finding = report.verdict === "violated" ? report.finding : undefined
+  const save = Option.isSome(given.replay) ? given.save : Option.orElseSome(given.save, () => defaultSave)
+  const file = Option.getOrUndefined(finding === undefined ? given.replay : Option.orElse(given.replay, () => save))
+  const options = {
+    replay: finding !== undefined || report.verdict === "failed" ? replayWords(given, file) : undefined,
+    isReplay: Option.isSome(given.replay)
+  }
+  yield* result(given.json, { ...report, replay: options.replay && commandLine(options.replay) }, textOf(report, options))
+  if (finding !== undefined) {
+    yield* write(save, () => savedRunText(finding.saved))
+    yield* write(given.lines, () => finding.lines.map((line) => `${JSON.stringify(line)}\n`).join(""))
+  }
+  yield* write(given.html, () => pageOf(report, options))
+})
+
+export const runCampaign = Effect.fnUntraced(function*(given: Flags) {
+  const saved = Option.isSome(given.replay) ? yield* readSavedRun(given.replay.value) : undefined
+  const ignore = given.ignore as ReadonlyArray<Rule>
+  let summary = emptySummary()
+  let reason = "interrupted"
+  const onProgress: Options["onProgress"] = ({ phase, summary: latest }) => {
+    summary = latest
+    if (phase !== "searching") reason = "interrupted after a rule was violated: run the command again to see it"
+    progress(`${phase}: ${countsText(summary)}, ${amount(summary.applied, "write")} applied`)
+  }
+  const report = yield* withAdapter(given, (adapter, signal) =>
+    saved === undefined
+      ? drive(adapter, { ...searchOptions(given), ignore, signal, onProgress })
+      : replay(adapter, saved, { ignore, signal }))
+  if (report === undefined) {
+    const seed = saved?.seed ?? Option.getOrElse(given.seed, () => defaults.seed)
+    yield* publish(given, { verdict: "undecided", reason, seed, summary })
+    return yield* interrupted
+  }
+  if (report.verdict === "failed" && report.failure.failure === "missing") return yield* failureEnding(report.failure)
+  yield* publish(given, report)
+  if (report.verdict === "failed") return yield* failureEnding(report.failure)
+  if (report.verdict !== "passed") return yield* (report.verdict === "violated" ? violated : undecided)
+})
