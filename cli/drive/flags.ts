@@ -12,7 +12,7 @@ import { json } from "../common/results.ts"
 import { areSame, writeProblem } from "../protocols/files.ts"
 
 export const defaultSave = "drive-finding.json"
-export const defaultTimeout = 30
+export const defaultTimeout = 10
 const maxTimeout = 86_400
 
 const integer = (name: string, about: string) => Flag.Int(name).pipe(Flag.withDescription(about), Flag.optional)
@@ -36,7 +36,7 @@ export const flags = {
     Flag.atLeast(0)
   ),
   timeout: Flag.Finite("timeout").pipe(
-    Flag.withDescription(`seconds that the adapter has for each reply (default ${defaultTimeout})`),
+    Flag.withDescription(`seconds that the adapter has for each reply; ten times as long for its first (default ${defaultTimeout})`),
     Flag.optional
   ),
   save: file("save", `write a finding's run to this file, for --replay (default ${defaultSave})`),

@@ -53,7 +53,7 @@ const withAdapter = <A>(
 /** A death or a hang in a run may be the library's bug. The other failures are the adapter's or the command's. */
 const failureEnding = ({ failure, message, requests }: AdapterFailure): Ending => {
   if (failure === "missing") return missingTool(printable(message))
-  return failure !== "nonsense" && requests.length > 1 ? violated : badInput(printable(message))
+  return (failure === "died" || failure === "hung") && requests.length > 1 ? violated : badInput(printable(message))
 }
 
 export const runCheck = Effect.fnUntraced(function*(given: Flags) {

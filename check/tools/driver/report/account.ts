@@ -92,7 +92,7 @@ const ignoredNotes = ({ ignored }: Summary): ReadonlyArray<string> =>
 const replayNotes = ({ differsAt }: Report): ReadonlyArray<string> =>
   differsAt === undefined ? [] : [`The replay differs from the saved run from step ${differsAt + 1} on.`]
 
-const failureLists = ({ requests, stderr }: AdapterFailure): ReadonlyArray<List> => {
+export const failureLists = ({ requests, stderr }: AdapterFailure): ReadonlyArray<List> => {
   const shown = requests.slice(-shownRequests)
   const lines = stderr.trim() === "" ? [] : stderr.trimEnd().split(/\r?\n/).slice(-shownLines)
   return [

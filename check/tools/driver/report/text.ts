@@ -1,10 +1,10 @@
 /** A report as plain text. No control character of the adapter's reaches the terminal. */
 import { printable, table } from "../../pages/text.ts"
 import type { Report } from "../campaign/Report.ts"
-import type { checkAdapter } from "../run/checkAdapter.ts"
+import type { AdapterCheck } from "../run/checkAdapter.ts"
 import { nameOf } from "../run/Violation.ts"
-import { accountOf } from "./account.ts"
-import type { Chapter, ReportOptions } from "./account.ts"
+import { accountOf, failureLists } from "./account.ts"
+import type { Chapter, List, ReportOptions } from "./account.ts"
 import { commandLine } from "./quoted.ts"
 import { lastStates, legend, logText, roleOf, stateText, voteText } from "./story.ts"
 import type { Event } from "./story.ts"
@@ -47,22 +47,21 @@ const chapterLines = (chapter: Chapter): ReadonlyArray<string> => [
   ...chapter.conclusion
 ]
 
+const listLines = ({ heading, lines }: List): ReadonlyArray<string> => ["", `${heading}:`, ...indented(lines, 2)]
+
 export const textOf = (report: Report, { isReplay = false, replay }: ReportOptions = {}): string => {
   const { chapters, headline, lists, notes, verdict } = accountOf(report, isReplay)
   return [
     `${words[verdict]} ${headline}`,
     ...indented([...notes, ...chapters.length === 0 ? [] : [legend]], 10),
     ...chapters.flatMap(chapterLines),
-    ...lists.flatMap(({ heading, lines }) => ["", `${heading}:`, ...indented(lines, 2)]),
+    ...lists.flatMap(listLines),
     ...replay === undefined ? [] : ["", "Replay:", `  ${commandLine(replay)}`]
   ].map(printable).join("\n")
 }
 
-export const checksText = ({ checks, ok }: Awaited<ReturnType<typeof checkAdapter>>): string => [
-  ...checks.flatMap(({ name, status, text }) =>
-    `${(status === "failed" ? "FAILED" : status).padEnd(10)}${name}: ${text}`.split("\n")
-      .map((line, n) => n === 0 ? line : " ".repeat(10) + line.replaceAll("\t", "    "))
-  ),
-  "",
-  ok ? "The adapter follows the protocol. Run the command without --check to search for bugs." : "The adapter needs a fix."
+export const checksText = ({ checks, error, ok }: AdapterCheck): string => [
+  ...checks.map(({ name, status, text }) => `${(status === "failed" ? "FAILED" : status).padEnd(10)}${name}: ${text}`),
+  ...error === undefined ? [] : failureLists(error).flatMap(listLines),
+  ...ok ? ["", "No check failed. Run the command without --check to search for bugs."] : []
 ].map(printable).join("\n")
