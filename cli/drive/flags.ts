@@ -73,8 +73,8 @@ const rangeProblem = (given: Flags): string | undefined => {
 
 const modeProblem = (given: Flags): string | undefined => {
   const unused = given.check
-    ? [...searchFlags, ...fileFlags].find((name) => Option.isSome(given[name])) ?? (given.ignore[0] && "ignore")
-    : Option.isSome(given.replay) && [...searchFlags, "servers" as const].find((name) => Option.isSome(given[name]))
+    ? [...searchFlags, ...fileFlags].find((name) => Option.isSome<unknown>(given[name])) ?? (given.ignore[0] && "ignore")
+    : Option.isSome(given.replay) && [...searchFlags, "servers" as const].find((name) => Option.isSome<unknown>(given[name]))
   return unused ? `--${unused} has no effect with --${given.check ? "check" : "replay"}` : undefined
 }
 
