@@ -9,6 +9,16 @@ export interface Adapter {
   stderr?(): string
 }
 
+export interface ProcessOptions {
+  /** The time for a reply, by default 10 s. The first reply has ten times as long, for a command that compiles. */
+  readonly timeoutMs?: number | undefined
+  /** Ends the process; `ask` then throws the signal's reason. */
+  readonly signal?: AbortSignal | undefined
+  readonly cwd?: string | undefined
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined
+  readonly onStderr?: ((text: string) => void) | undefined
+}
+
 /** `missing`: the command could not be started. `nonsense`: a reply is not of the protocol. */
 export type Failure = "missing" | "died" | "hung" | "flooded" | "nonsense"
 

@@ -1,20 +1,11 @@
 /** One process of an adapter: a line in, a line out. Every failure ends the process and its children. */
 import { spawn } from "node:child_process"
-import type { ChildProcessWithoutNullStreams } from "node:child_process"
+import type { ChildProcess } from "node:child_process"
 import { AdapterError } from "./Adapter.ts"
-import type { Failure } from "./Adapter.ts"
+import type { Failure, ProcessOptions } from "./Adapter.ts"
+import { BlockingPipe } from "./BlockingPipe.ts"
 import { excerpt } from "./parseReply.ts"
 import type { Reply, Request } from "./protocol.ts"
-
-export interface ProcessOptions {
-  /** The time for a reply, by default 10 s. The first reply has ten times as long, for a command that compiles. */
-  readonly timeoutMs?: number | undefined
-  /** Ends the process; `ask` then throws the signal's reason. */
-  readonly signal?: AbortSignal | undefined
-  readonly cwd?: string | undefined
-  readonly env?: Readonly<Record<string, string | undefined>> | undefined
-  readonly onStderr?: ((text: string) => void) | undefined
-}
 
 const longestReply = 2 ** 24
 const keptStderr = 2 ** 13
@@ -23,9 +14,18 @@ const longestTimerMs = 2 ** 31 - 1
 /** The time for a process to exit by itself, and for its pipes to drain. */
 const graceMs = 1000
 
+const notStarted = (command: string, error: unknown): AdapterError => {
+  const { code } = error as { readonly code?: string }
+  const reason = code === "ENOENT" ? "was not found" : `could not be started (${code})`
+  return new AdapterError("missing", `the command ${excerpt(command)} ${reason}`)
+}
+
 export class AdapterProcess {
   stderr = ""
-  readonly #child: ChildProcessWithoutNullStreams
+  /** Whether a request has failed. */
+  hasFailed = false
+  readonly #child: ChildProcess
+  readonly #pipe = BlockingPipe.open()
   readonly #signal: AbortSignal | undefined
   readonly #timeoutMs: number
   readonly #closed: Promise<void>
@@ -40,36 +40,38 @@ export class AdapterProcess {
     const { cwd, env, onStderr, signal, timeoutMs = 10_000 } = options
     this.#signal = signal
     this.#timeoutMs = timeoutMs
-    // The process leads a group of its own, so that its children can be ended with it.
-    const child = this.#child = spawn(command, args, { cwd, env, detached: process.platform !== "win32" })
-    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text))
-    child.stderr.setEncoding("utf8").on("data", (text: string) => {
+    try {
+      // The process leads a group of its own, so that its children can be ended with it.
+      const detached = process.platform !== "win32"
+      this.#child = spawn(command, args, { cwd, env, detached, stdio: ["pipe", this.#pipe?.writing ?? "pipe", "pipe"] })
+    } catch (error) {
+      void this.#pipe?.close()
+      throw notStarted(command, error)
+    }
+    const child = this.#child
+    child.stdout?.setEncoding("utf8").on("data", (text: string) => this.#read(text))
+    child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       this.stderr = (this.stderr + text).slice(-keptStderr)
       onStderr?.(text)
     })
     // A broken pipe is reported as the exit that has caused it.
-    child.stdin.on("error", () => {})
-    child.on("error", (error: NodeJS.ErrnoException) => {
-      const reason = error.code === "ENOENT" ? "was not found" : `could not be started (${error.code})`
-      this.#fail("missing", `the command ${excerpt(command)} ${reason}`)
-    })
+    child.stdin?.on("error", () => {})
+    child.on("error", (error) => this.#end(notStarted(command, error)))
     child.on("exit", () => {
       this.#kill()
       // A child that has left the group may hold the pipes open.
-      setTimeout(() => [child.stdout, child.stderr].forEach((pipe) => pipe.destroy()), graceMs).unref()
+      setTimeout(() => [child.stdout, child.stderr].forEach((pipe) => pipe?.destroy()), graceMs).unref()
     })
-    this.#closed = new Promise((resolve) => child.on("close", (code, killer) => {
+    this.#closed = new Promise((resolve) => child.on("close", async (code, killer) => {
+      await this.#pipe?.drain()
       this.#fail("died", `the adapter ${killer === null ? `exited with code ${code}` : `was ended by ${killer}`}`)
       process.off("exit", this.#kill)
       signal?.removeEventListener("abort", this.#abort)
-      resolve()
+      resolve(this.#pipe?.close())
     }))
     process.on("exit", this.#kill)
     signal?.addEventListener("abort", this.#abort)
   }
-
-  /** Whether a request has been refused because the process has ended. */
-  hasFailed = false
 
   ask(request: Request): Promise<Reply> {
     return new Promise((resolve, reject) => {
@@ -77,13 +79,14 @@ export class AdapterProcess {
       if (this.#failure !== undefined) return this.#end(this.#failure.reason)
       if (this.#replies > 1) this.#timer!.refresh()
       else this.#startTimer(this.#timeoutMs * (this.#replies === 0 ? 10 : 1))
-      this.#child.stdin.write(`${JSON.stringify(request)}\n`)
+      this.#child.stdin?.write(`${JSON.stringify(request)}\n`)
+      this.#pipe?.pump(() => this.#waiting !== undefined, (text) => this.#read(text))
     })
   }
 
   /** Lets the process exit at the end of its input, and ends it if it doesn't. */
   async close(): Promise<void> {
-    this.#child.stdin.end()
+    this.#child.stdin?.end()
     const timer = setTimeout(this.#kill, graceMs)
     await this.#closed
     clearTimeout(timer)

@@ -1,7 +1,6 @@
 /** An adapter that is a command. */
-import type { Adapter } from "./Adapter.ts"
+import type { Adapter, ProcessOptions } from "./Adapter.ts"
 import { AdapterProcess } from "./AdapterProcess.ts"
-import type { ProcessOptions } from "./AdapterProcess.ts"
 import type { Reply, Request } from "./protocol.ts"
 
 /**

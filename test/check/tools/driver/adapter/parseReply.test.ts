@@ -1,0 +1,44 @@
+import { expect, test } from "vitest"
+import { parseOutcome, parseTraits } from "../../../../../check/tools/driver/adapter/parseReply.ts"
+
+const state = { term: 1, leader: false, commit: 0, log: [] }
+const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "calls" }
+
+test.for([
+  ["the reply is null", null],
+  ["state is missing", {}],
+  ["state.term is \"1\"", { state: { ...state, term: "1" } }],
+  ["state.vote is 4, and must be a server from 1 to 3", { state: { ...state, vote: 4 } }],
+  ["state.leader is missing", { state: { ...state, leader: undefined } }],
+  ["state.commit is -1", { state: { ...state, commit: -1 } }],
+  ["state.log is missing", { state: { ...state, log: undefined } }],
+  ["state.log[1] is [1,0]", { state: { ...state, log: [[1, 1], [1, 0]] } }],
+  ["state.snapshot is [0,1]", { state: { ...state, snapshot: [0, 1] } }],
+  ["(to) of a message is 0", { state, sent: [{ id: 1, to: 0 }] }],
+  ["the id of a message is missing", { state, sent: [{ to: 1 }] }],
+  ["applied[0] is [0,1]", { state, applied: [[0, 1]] }],
+  ["acked is 5", { state, acked: 5 }]
+] as const)("a reply is refused because %s", ([text, reply]) => {
+  expect(() => parseOutcome(reply, 3)).toThrow(text)
+})
+
+test("Go's zero values stand for absent fields", () => {
+  const reply = { state: { ...state, vote: 0, log: null, snapshot: null }, sent: null, acked: null, error: "" }
+  expect(parseOutcome(reply, 3))
+    .toEqual({ state: { ...state, vote: null, snapshot: [0, 0] }, sent: [], applied: [], acked: [] })
+})
+
+test("an outcome keeps its log when the adapter reuses its arrays", () => {
+  const entry = [1, 5]
+  const outcome = parseOutcome({ state: { ...state, log: [entry] } }, 3)
+  entry[1] = 6
+  expect(outcome.state?.log).toEqual([[1, 5]])
+})
+
+test("traits have defaults, and wrong ones are named", () => {
+  expect(parseTraits({ traits })).toEqual({ ...traits, stickyMs: 0, restart: false, compact: false, deterministic: true })
+  expect(() => parseTraits({ state })).toThrow("traits is missing")
+  expect(() => parseTraits({ error: "no disk" })).toThrow("no disk")
+  expect(() => parseTraits({ traits: { ...traits, transport: "tcp" } })).toThrow("one of datagrams, connections, calls")
+  expect(() => parseTraits({ traits: { ...traits, heartbeatMs: 0 } })).toThrow("traits.heartbeatMs is 0")
+})
