@@ -6,7 +6,6 @@ import { judge } from "../../../../../check/tools/conformance/judge.ts"
 import type { Entry, State } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
-import { BUGS } from "../../../../../examples/adapters/typescript/raft.ts"
 import { puppet } from "./Puppet.ts"
 import type { Puppet } from "./Puppet.ts"
 
@@ -178,7 +177,7 @@ describe("violations", () => {
   })
 })
 
-test.for([undefined, ...BUGS])("conform agrees about random runs of the example with the bug %s", async (bug) => {
+test.for([undefined, "unsaved-vote", "figure-8"] as const)("conform agrees about random runs with the bug %s", async (bug) => {
   let seed = 1
   const below = (n: number): number => (seed = seed * 48271 % 2147483647) % n
   let [rejected, applied] = [0, 0]
