@@ -92,10 +92,8 @@ export interface Finding extends FailingRun {
     readonly run: number
     readonly steps: number
     readonly scenario?: string | undefined
-    /** The number of moves that were left before single steps were deleted. A scenario has none. */
-    readonly moves?: number | undefined
     readonly shrinkRuns: number
-    /** Whether one replay of the shrunk run has violated the same rule. */
+    /** Whether a replay of the shrunk run has violated the same rule. An adapter with threads gets five. */
     readonly replays: boolean
   }
   /** A loss that a client can see. The scenario continues the finding's run, or begins `afresh`. */

@@ -1,22 +1,19 @@
 /** A campaign: scenarios and random runs until one violates a rule, which is then shrunk and continued to a loss. */
 import { Random } from "../../support/Random.ts"
-import { type Adapter, AdapterError } from "../adapter/Adapter.ts"
+import type { Adapter } from "../adapter/Adapter.ts"
 import type { Traits } from "../adapter/protocol.ts"
-import { actionsOf, perform } from "../moves/actions.ts"
 import type { Move } from "../moves/Move.ts"
 import { play } from "../moves/play.ts"
 import { Schedule } from "../moves/schedule.ts"
 import type { Run } from "../run/Run.ts"
-import { scenarios } from "../scenarios/index.ts"
+import { type Scenario, scenarios } from "../scenarios/index.ts"
 import { shrink } from "../shrink/shrink.ts"
 import { type Begin, beginning, findingOf, type Setup, verdictOf, withLoss } from "./finding.ts"
 import { defaults, type Options, type Progress, type Report, type Summary, type Verdict } from "./Report.ts"
 import { addRun, emptySummary } from "./summary.ts"
 
-type Scenario = typeof scenarios[number]
-
-/** A round begins with each scenario for three servers. An adapter may choose other settings for each seed. */
-const runsPerRound = 50
+/** Each round begins with the scenarios, since an adapter may vary its settings. An odd length varies their size. */
+const runsPerRound = 49
 
 /** A run of the search that has violated a rule. */
 interface Failing {
@@ -26,6 +23,19 @@ interface Failing {
   readonly moves?: ReadonlyArray<Move> | undefined
 }
 
+const validate = ({ scenario, seed, runs, steps, servers }: Options): void => {
+  const names = [...scenarios.map(({ name }) => name), "none"]
+  if (scenario !== undefined && !names.includes(scenario)) {
+    throw new RangeError(`The scenario "${scenario}" doesn't exist. The choices are ${names.join(", ")}.`)
+  }
+  if (seed !== undefined && !Number.isSafeInteger(seed)) throw new RangeError("The seed must be an integer.")
+  for (const [name, value, least] of [["runs", runs, 1], ["steps", steps, 1], ["servers", servers, 2]] as const) {
+    if (value !== undefined && !(Number.isSafeInteger(value) && value >= least)) {
+      throw new RangeError(`The number of ${name} must be an integer of at least ${least}.`)
+    }
+  }
+}
+
 export class Campaign {
   readonly summary: Summary = emptySummary()
   traits: Traits | undefined
@@ -33,13 +43,9 @@ export class Campaign {
   readonly #begin: Begin
 
   constructor(adapter: Adapter, options: Options) {
-    const { scenario, signal } = options
-    const names = [...scenarios.map(({ name }) => name), "none"]
-    if (scenario !== undefined && !names.includes(scenario)) {
-      throw new RangeError(`The scenario "${scenario}" doesn't exist. The choices are ${names.join(", ")}.`)
-    }
+    validate(options)
     this.#options = options
-    this.#begin = beginning(adapter, signal)
+    this.#begin = beginning(adapter, options.signal)
   }
 
   #report(phase: Progress["phase"]): void {
@@ -82,18 +88,6 @@ export class Campaign {
     return undefined
   }
 
-  async #replays(failing: Run, setup: Setup): Promise<boolean> {
-    try {
-      const run = await this.#begin(setup)
-      await perform(run, actionsOf(failing))
-      run.finish()
-      return run.violation?.rule === failing.violation!.rule
-    } catch (error) {
-      if (error instanceof AdapterError) return false
-      throw error
-    }
-  }
-
   async judge(): Promise<Verdict> {
     const failing = await this.search()
     if (failing === undefined) {
@@ -110,9 +104,8 @@ export class Campaign {
       run: this.summary.runs,
       steps: failing.run.transcript.length,
       scenario,
-      moves: shrunk.moves,
-      shrinkRuns: shrunk.runs + 1,
-      replays: await this.#replays(shrunk.run, setup)
+      shrinkRuns: shrunk.runs,
+      replays: shrunk.replays
     }
     this.#report("continuing")
     return { verdict: "violated", finding: await withLoss({ ...findingOf(shrunk.run, setup), search }, this.#begin) }

@@ -61,7 +61,8 @@ const elect = async (run: Run, { server, voters }: MoveOf<"elect">): Promise<boo
     if (attempt > 0) await unblock(run, server, others)
     for (const voter of others) {
       const { leader, term } = run.state(voter)
-      const refuses = run.traits.stickyMs > 0 && (leader || attempt === 0 && term > 0)
+      // Only some libraries refuse votes after their first start, so the first attempt doesn't wait for that.
+      const refuses = run.traits.stickyMs > 0 && (leader || attempt % 2 === (term > 0 ? 0 : 1))
       if (refuses && !run.violation) await run.tick(voter, run.traits.stickyMs)
       // A deposed leader may learn the later term only from a request.
       if (attempt > 0 && run.state(server).leader && term > run.state(server).term) await campaign(run, voter)

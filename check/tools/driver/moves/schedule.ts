@@ -46,6 +46,7 @@ export class Schedule {
       single(2 * compactions, () => ({ move: "compact", server: this.#recent() })),
       single(rate(), () => ({ move: "campaign", server: this.#recent() })),
       [steps * rate(), () => this.#partition()],
+      [terms * rate() / 3, () => this.#catchUp()],
       [terms, () => this.#term()]
     ]
   }
@@ -150,6 +151,26 @@ export class Schedule {
     }
     if (random.percent(40)) yield { move: "isolate", server }
     if (random.percent(this.#restarts)) yield { move: "restart", server }
+  }
+
+  /** A follower falls behind the leader, and catches up in several tries whose replies may be lost. */
+  *#catchUp(): Generator<Move> {
+    const random = this.#random
+    const server = this.#writer()
+    if (!this.#run.state(server).leader) return
+    const laggard = random.of(this.#others(server))
+    const peers = this.#others(server).filter((peer) => peer !== laggard)
+    for (let rounds = 1 + random.below(2); rounds > 0; rounds--) {
+      yield { move: "write", server, count: random.of([1, 2, 3]) }
+      yield { move: "replicate", server, peers, until: "quiet" }
+      if (random.percent(2 * this.#compactions)) yield { move: "compact", server }
+    }
+    if (random.percent(50)) yield { move: "write", server, count: random.of([1, 2]) }
+    for (let tries = 1 + random.below(3); tries > 0; tries--) {
+      if (random.percent(70)) yield { move: "isolate", server: laggard }
+      yield { move: "replicate", server, peers: [laggard], until: random.of(["changed", "changed", "quiet"] as const) }
+      yield* this.#upset(laggard)
+    }
   }
 
   *#upset(server: ServerId): Generator<Move> {

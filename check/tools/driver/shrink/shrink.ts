@@ -6,8 +6,9 @@ import { play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
 import { guesses } from "./guesses.ts"
 
-/** One more run, which confirms the result, makes 200. */
-const maxRuns = 199
+/** Replays confirm the result; an adapter with threads may need several. */
+const maxReplays = 5
+const maxRuns = 200 - maxReplays
 const maxRunsForMoves = 70
 /** Each failure of the adapter may cost a timeout. */
 const maxFailures = 3
@@ -15,8 +16,9 @@ const maxFailures = 3
 export interface Shrunk {
   /** The shortest run that has violated the rule, as it happened. */
   readonly run: Run
-  readonly moves: number | undefined
   readonly runs: number
+  /** Whether a replay of that run has violated the rule again. */
+  readonly replays: boolean
 }
 
 class Shrinker {
@@ -36,7 +38,6 @@ class Shrinker {
 
   /** A run becomes the best one if it violates the same rule within `steps`. */
   async #improves(execute: (run: Run) => Promise<void>, steps: number): Promise<boolean> {
-    if (!this.#within(maxRuns)) return false
     this.runs++
     try {
       const run = await this.#begin()
@@ -52,12 +53,20 @@ class Shrinker {
     }
   }
 
-  #tryActions(actions: ReadonlyArray<Action>): Promise<boolean> {
-    return this.#improves((run) => perform(run, actions), this.best.transcript.length - 1)
+  async #tryActions(actions: ReadonlyArray<Action>): Promise<void> {
+    if (this.#within(maxRuns)) await this.#improves((run) => perform(run, actions), this.best.transcript.length - 1)
   }
 
-  /** Deletes halves, quarters and so on. Returns the number of moves that are left. */
-  async deleteMoves(all: ReadonlyArray<Move>): Promise<number> {
+  async replays(): Promise<boolean> {
+    const { best } = this
+    for (let left = best.traits.deterministic ? 1 : maxReplays; left > 0; left--) {
+      if (await this.#improves((run) => perform(run, actionsOf(best)), best.transcript.length)) return true
+    }
+    return false
+  }
+
+  /** Deletes halves, quarters and so on. */
+  async deleteMoves(all: ReadonlyArray<Move>): Promise<void> {
     let moves = all
     for (let size = Math.ceil(moves.length / 2); size >= 1; size = size > 1 ? Math.ceil(size / 2) : 0) {
       for (let from = 0; from < moves.length && size < moves.length && this.#within(maxRunsForMoves);) {
@@ -73,7 +82,6 @@ class Shrinker {
         else from += size
       }
     }
-    return moves.length
   }
 
   async #guess(): Promise<void> {
@@ -115,7 +123,8 @@ export const shrink = async (
   begin: () => Promise<Run>
 ): Promise<Shrunk> => {
   const shrinker = new Shrinker(failing, begin)
-  const left = moves && await shrinker.deleteMoves(moves)
+  if (moves) await shrinker.deleteMoves(moves)
   await shrinker.deleteSteps()
-  return { run: shrinker.best, moves: left, runs: shrinker.runs }
+  const replays = await shrinker.replays()
+  return { run: shrinker.best, runs: shrinker.runs, replays }
 }
