@@ -66,4 +66,5 @@ export const addRun = (summary: Summary, run: Run): void => {
 }
 
 /** The rules that a run violates although they are set aside. */
-export const ignoredIn = (run: Run): Array<Rule> => [...run.setup.aside ?? []].filter((rule) => run.violations.has(rule))
+export const ignoredIn = (run: Run): Array<Rule> =>
+  [...run.setup.aside ?? []].filter((rule) => run.violations.has(rule))

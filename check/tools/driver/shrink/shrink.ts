@@ -5,11 +5,14 @@ import type { Move } from "../moves/Move.ts"
 import { play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
 import { guesses } from "./guesses.ts"
+import { outlineOf } from "./outline.ts"
 
 /** Replays confirm the result; an adapter with threads may need several. */
 const maxReplays = 5
 const maxRuns = 200 - maxReplays
-const maxRunsForMoves = 70
+const maxRunsForMoves = 60
+/** Up to this number of steps, the budget suffices to try each step alone. */
+const longRun = 50
 /** Each failure of the adapter may cost a timeout. */
 const maxFailures = 3
 
@@ -25,6 +28,7 @@ class Shrinker {
   best: Run
   runs = 0
   #failures = 0
+  #outlined = false
   readonly #begin: () => Promise<Run>
 
   constructor(failing: Run, begin: () => Promise<Run>) {
@@ -36,15 +40,14 @@ class Shrinker {
     return this.runs < limit && this.#failures < maxFailures
   }
 
-  /** A run becomes the best one if it violates the same rule within `steps`. */
-  async #improves(execute: (run: Run) => Promise<void>, steps: number): Promise<boolean> {
+  /** Returns whether a run violates the same rule. If it is also shorter, it becomes the best run. */
+  async #fails(execute: (run: Run) => Promise<void>): Promise<boolean> {
     this.runs++
     try {
       const run = await this.#begin()
       await execute(run)
-      run.finish()
-      if (run.violation?.rule !== this.best.violation!.rule || run.transcript.length > steps) return false
-      this.best = run
+      if (run.finish()?.rule !== this.best.violation!.rule) return false
+      if (run.transcript.length < this.best.transcript.length) this.best = run
       return true
     } catch (error) {
       if (!(error instanceof AdapterError)) throw error
@@ -54,34 +57,49 @@ class Shrinker {
   }
 
   async #tryActions(actions: ReadonlyArray<Action>): Promise<void> {
-    if (this.#within(maxRuns)) await this.#improves((run) => perform(run, actions), this.best.transcript.length - 1)
+    if (this.#within(maxRuns)) await this.#fails((run) => perform(run, actions))
   }
 
-  async replays(): Promise<boolean> {
-    const { best } = this
-    for (let left = best.traits.deterministic ? 1 : maxReplays; left > 0; left--) {
-      if (await this.#improves((run) => perform(run, actionsOf(best)), best.transcript.length)) return true
-    }
-    return false
+  /** If the moves violate the rule, returns those that have taken a step. */
+  async #tryMoves(moves: ReadonlyArray<Move>): Promise<Array<Move> | undefined> {
+    const effective: Array<Move> = []
+    const fails = this.#within(maxRuns) && await this.#fails(async (run) => {
+      for (const move of moves) {
+        const before = run.transcript.length
+        await play(run, move)
+        if (run.transcript.length > before) effective.push(move)
+      }
+    })
+    return fails ? effective : undefined
   }
 
   /** Deletes halves, quarters and so on. */
   async deleteMoves(all: ReadonlyArray<Move>): Promise<void> {
+    const limit = Math.min(maxRuns, this.runs + maxRunsForMoves)
     let moves = all
     for (let size = Math.ceil(moves.length / 2); size >= 1; size = size > 1 ? Math.ceil(size / 2) : 0) {
-      for (let from = 0; from < moves.length && size < moves.length && this.#within(maxRunsForMoves);) {
-        const effective: Array<Move> = []
-        const execute = async (run: Run): Promise<void> => {
-          for (const move of moves.toSpliced(from, size)) {
-            const before = run.transcript.length
-            await play(run, move)
-            if (run.transcript.length > before) effective.push(move)
-          }
-        }
-        if (await this.#improves(execute, this.best.transcript.length)) moves = effective
+      for (let from = 0; from < moves.length && size < moves.length && this.#within(limit);) {
+        const fewer = await this.#tryMoves(moves.toSpliced(from, size))
+        if (fewer) moves = fewer
         else from += size
       }
     }
+  }
+
+  /** Returns whether the outline of the best run violates the rule, and has been shrunk. */
+  async deleteFromOutline(): Promise<boolean> {
+    const outline = await this.#tryMoves(outlineOf(this.best))
+    if (outline) await this.deleteMoves(outline)
+    this.#outlined = outline !== undefined
+    return this.#outlined
+  }
+
+  async replays(): Promise<boolean> {
+    const actions = actionsOf(this.best)
+    for (let left = this.best.traits.deterministic ? 1 : maxReplays; left > 0; left--) {
+      if (await this.#fails((run) => perform(run, actions))) return true
+    }
+    return false
   }
 
   async #guess(): Promise<void> {
@@ -107,7 +125,8 @@ class Shrinker {
     await this.#guess()
     for (let before = Infinity; this.best.transcript.length < before;) {
       before = this.best.transcript.length
-      for (let parts = 2; parts <= 16 && this.best.transcript.length > 50; parts *= 2) {
+      for (let parts = 2; parts <= 16 && this.best.transcript.length > longRun; parts *= 2) {
+        if (!this.#outlined) await this.deleteFromOutline()
         await this.#deleteActions(Math.ceil(this.best.transcript.length / parts), () => true)
       }
       await this.#deleteActions(1, ({ op }) => op !== "deliver")
@@ -123,7 +142,7 @@ export const shrink = async (
   begin: () => Promise<Run>
 ): Promise<Shrunk> => {
   const shrinker = new Shrinker(failing, begin)
-  if (moves) await shrinker.deleteMoves(moves)
+  if (!await shrinker.deleteFromOutline() && moves) await shrinker.deleteMoves(moves)
   await shrinker.deleteSteps()
   const replays = await shrinker.replays()
   return { run: shrinker.best, runs: shrinker.runs, replays }

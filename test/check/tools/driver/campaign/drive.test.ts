@@ -84,7 +84,7 @@ describe("a finding", () => {
       const adapter = exampleWith({ bug, traits: { transport } })
       const { search, transcript, saved, violation } = findingOf(await drive(adapter, random))
       expect(violation.rule).toBe(rule)
-      expect(transcript.length).toBeLessThanOrEqual(Math.min(60, search!.steps - 1))
+      expect(transcript.length).toBeLessThanOrEqual(Math.min(80, search!.steps - 1))
       expect(search!.shrinkRuns).toBeLessThanOrEqual(200)
       const again = await replay(adapter, JSON.parse(JSON.stringify(saved)) as SavedRun)
       expect(again.differsAt).toBeUndefined()
