@@ -14,7 +14,7 @@ export interface Options {
   readonly steps?: number | undefined
   /** Default: five servers in every fourth run, otherwise three. */
   readonly servers?: number | undefined
-  /** Violations of these rules are counted, and the run goes on. */
+  /** Violations of these rules are only counted. What follows them is reported if the search finds nothing else. */
   readonly ignore?: ReadonlyArray<Rule> | undefined
   /** The name of the one scenario that all runs play, or `none` for random runs alone. */
   readonly scenario?: string | undefined

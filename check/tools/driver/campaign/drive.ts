@@ -5,6 +5,7 @@ import type { Traits } from "../adapter/protocol.ts"
 import type { Move } from "../moves/Move.ts"
 import { play } from "../moves/play.ts"
 import { Schedule } from "../moves/schedule.ts"
+import { ignoredIn } from "../run/ignoredIn.ts"
 import type { Run } from "../run/Run.ts"
 import { type Scenario, scenarios } from "../scenarios/index.ts"
 import { shrink } from "../shrink/shrink.ts"
@@ -18,6 +19,7 @@ const runsPerRound = 49
 /** A run of the search that has violated a rule. */
 interface Failing {
   readonly run: Run
+  readonly number: number
   readonly setup: Setup
   readonly scenario?: string | undefined
   readonly moves?: ReadonlyArray<Move> | undefined
@@ -69,10 +71,11 @@ export class Campaign {
     return moves
   }
 
-  /** Returns the first run that violates a rule. */
+  /** Returns the first run that violates a rule. One that violates an ignored rule too counts only if no other does. */
   async search(): Promise<Failing | undefined> {
     const { seed = defaults.seed, runs = defaults.runs, servers, ignore = [] } = this.#options
     const seeds = new Random(seed)
+    let consequence: Failing | undefined
     for (let number = 0; number < runs; number++) {
       const setup = { servers: servers ?? (number % 4 === 3 ? 5 : 3), seed: seeds.below(2 ** 31), aside: ignore }
       const run = await this.#begin(setup)
@@ -83,9 +86,12 @@ export class Campaign {
       run.finish()
       addRun(this.summary, run)
       this.#report("searching")
-      if (run.violation) return { run, setup, scenario: scenario?.name, moves }
+      if (!run.violation) continue
+      const failing = { run, number, setup, scenario: scenario?.name, moves }
+      if (ignoredIn(run).length === 0) return failing
+      consequence ??= failing
     }
-    return undefined
+    return consequence
   }
 
   async judge(): Promise<Verdict> {
@@ -101,7 +107,7 @@ export class Campaign {
       return this.#begin(setup)
     })
     const search = {
-      run: this.summary.runs,
+      run: failing.number + 1,
       steps: failing.run.transcript.length,
       scenario,
       shrinkRuns: shrunk.runs,

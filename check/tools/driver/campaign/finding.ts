@@ -2,11 +2,11 @@
 import { setImmediate } from "node:timers/promises"
 import { type Adapter, AdapterError } from "../adapter/Adapter.ts"
 import { actionsOf, perform } from "../moves/actions.ts"
+import { ignoredIn } from "../run/ignoredIn.ts"
 import { Run } from "../run/Run.ts"
 import { allRules, lossRules, type Rule } from "../run/Violation.ts"
 import { continueToLoss } from "../scenarios/index.ts"
 import type { FailingRun, Finding, Verdict } from "./Report.ts"
-import { ignoredIn } from "./summary.ts"
 
 export type Setup = Pick<FailingRun, "servers" | "seed"> & { readonly aside: ReadonlyArray<Rule> }
 

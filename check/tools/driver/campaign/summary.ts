@@ -1,7 +1,7 @@
 /** Counts what runs have met, so that a pass shows how much it is worth. */
 import { entryAt, lastOf, type ServerId, type State } from "../adapter/protocol.ts"
+import { ignoredIn } from "../run/ignoredIn.ts"
 import type { Run } from "../run/Run.ts"
-import type { Rule } from "../run/Violation.ts"
 import type { Summary } from "./Report.ts"
 
 export const emptySummary = (): Summary => ({
@@ -64,7 +64,3 @@ export const addRun = (summary: Summary, run: Run): void => {
   summary.cuts += Math.ceil(cutEnds / 2)
   for (const rule of ignoredIn(run)) summary.ignored[rule] = (summary.ignored[rule] ?? 0) + 1
 }
-
-/** The rules that a run violates although they are set aside. */
-export const ignoredIn = (run: Run): Array<Rule> =>
-  [...run.setup.aside ?? []].filter((rule) => run.violations.has(rule))

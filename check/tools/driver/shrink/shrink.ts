@@ -3,6 +3,7 @@ import { AdapterError } from "../adapter/Adapter.ts"
 import { type Action, actionsOf, perform } from "../moves/actions.ts"
 import type { Move } from "../moves/Move.ts"
 import { play } from "../moves/play.ts"
+import { ignoredIn } from "../run/ignoredIn.ts"
 import type { Run } from "../run/Run.ts"
 import { guesses } from "./guesses.ts"
 import { outlineOf } from "./outline.ts"
@@ -40,13 +41,14 @@ class Shrinker {
     return this.runs < limit && this.#failures < maxFailures
   }
 
-  /** Returns whether a run violates the same rule. If it is also shorter, it becomes the best run. */
+  /** Returns whether a run violates the same rule, and no further ignored one. A shorter run becomes the best. */
   async #fails(execute: (run: Run) => Promise<void>): Promise<boolean> {
     this.runs++
     try {
       const run = await this.#begin()
       await execute(run)
       if (run.finish()?.rule !== this.best.violation!.rule) return false
+      if (ignoredIn(run).some((rule) => !this.best.violations.has(rule))) return false
       if (run.transcript.length < this.best.transcript.length) this.best = run
       return true
     } catch (error) {

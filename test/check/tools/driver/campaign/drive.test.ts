@@ -98,11 +98,17 @@ describe("a finding", () => {
     expect(await replay(exampleWith(), saved)).toMatchObject({ verdict: "passed", differsAt: violation.step })
   })
 
-  test("can be set aside, so that the next rule shows", async () => {
-    const report = await drive(exampleWith({ bug: "unsaved-vote" }), { ignore: ["votedFor"] })
-    expect(findingOf(report).violation.rule).not.toBe("votedFor")
-    expect(findingOf(report).after).toEqual(["votedFor"])
-    expect(report.summary.ignored.votedFor).toBeGreaterThan(0)
+  test("can be set aside, so that another bug shows before its consequences", async () => {
+    const [known, other] = [exampleWith({ bug: "unsaved-vote" }), exampleWith({ bug: "figure-8" })]
+    const options = { ignore: ["votedFor"], runs: 8 } as const
+    const consequence = await drive(known, options)
+    expect(findingOf(consequence).after).toEqual(["votedFor"])
+    expect(consequence.summary.ignored.votedFor).toBeGreaterThan(0)
+
+    let runs = 0
+    const both = { ...known, ask: (request: Request) => (runs < options.runs ? known : other).ask(request) }
+    const next = await drive(both, { ...options, runs: 100, onProgress: ({ summary }) => void (runs = summary.runs) })
+    expect(findingOf(next)).toMatchObject({ violation: { rule: "Fig2.L4" }, after: [] })
   })
 
   test("keeps the failing run of an adapter that never repeats it, and no replay passes", async () => {
