@@ -28,6 +28,8 @@ def describe(message):
         if not message["serialized"]:
             return f"{head}, snapshot not ready"
         return f"{head}, {'last' if message['serialized'][2] else 'first'} chunk of a snapshot"
+    if kind == "next_node_idx":
+        return f"next_node_idx {message[kind]}, {'success' if message['success'] else 'failure'}"
     return " ".join([kind] + [f"{key} {value}" for key, value in message.items() if key not in ("type", "command")])
 
 
