@@ -25,6 +25,7 @@ const slow = [
   "test/check/runs/labs/{labs,Progress}.test.ts",
   "test/check/tools/pages/page.test.ts",
   "test/check/models/proof/checkProof.test.ts",
+  "test/examples/adapters/python.test.ts",
   "test/src/shell/{operating,resp/clients}/**",
   // They run TLC.
   "test/check/tools/protocol/check/**",
