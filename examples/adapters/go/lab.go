@@ -3,6 +3,7 @@ package lockstep
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"reflect"
 	"slices"
 	"sync"
@@ -143,7 +144,7 @@ func (service *labService) handle(_ int, request any) any {
 	return request.(labMessage).dispatch(service.raft)
 }
 
-// receive reads applyCh. It panics where the course's tester would fail a test.
+// receive reads applyCh. It makes the checks that the course's tester makes.
 func (service *labService) receive(applyCh reflect.Value) {
 	for applyMsg := range applyCh.Seq() {
 		field := applyMsg.FieldByName
@@ -157,7 +158,7 @@ func (service *labService) receive(applyCh reflect.Value) {
 
 func (service *labService) apply(index int, value any) {
 	if next := len(service.commands) + 1; index != next {
-		panic(fmt.Sprintf("applyCh delivers index %d, but the service expects index %d", index, next))
+		fail("applyCh delivers index %d, but the service expects index %d", index, next)
 	}
 	service.commands = append(service.commands, value)
 	service.life.Applied(index, value)
@@ -167,8 +168,10 @@ func (service *labService) apply(index int, value any) {
 }
 
 func (service *labService) install(term, index int, snapshot []byte) {
-	// Until 2022, the service asks for permission first. Make itself may also deliver a snapshot.
-	if service.raft.IsValid() {
+	// Until 2022, the service asks for permission first, unless Make itself delivers the snapshot. The persister tells
+	// the year, because a later Raft may have a CondInstallSnapshot that its tester never calls.
+	_, until2022 := service.life.Disk["persister"].(interface{ SaveStateAndSnapshot(state, snapshot []byte) })
+	if until2022 && service.raft.IsValid() {
 		raft, asks := service.raft.Interface().(interface{ CondInstallSnapshot(int, int, []byte) bool })
 		if asks && !raft.CondInstallSnapshot(term, index, snapshot) {
 			return
@@ -176,14 +179,20 @@ func (service *labService) install(term, index int, snapshot []byte) {
 	}
 	service.restore(snapshot)
 	if service.covered != index {
-		panic(fmt.Sprintf("applyCh delivers the snapshot of index %d with SnapshotIndex %d", service.covered, index))
+		fail("applyCh delivers the snapshot of index %d with SnapshotIndex %d", service.covered, index)
 	}
 }
 
 func (service *labService) restore(snapshot []byte) {
 	service.commands = nil
 	if json.Unmarshal(snapshot, &service.commands) != nil {
-		panic(fmt.Sprintf("the service receives a snapshot of %d bytes that it has not written", len(snapshot)))
+		fail("the service receives a snapshot of %d bytes that it has not written", len(snapshot))
 	}
 	service.covered = len(service.commands)
+}
+
+// fail ends the run. The last line of its output becomes the finding.
+func fail(format string, values ...any) {
+	fmt.Fprintf(os.Stderr, "\n"+format+"\n", values...)
+	os.Exit(exitFailed)
 }

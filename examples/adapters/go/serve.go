@@ -14,7 +14,9 @@ import (
 
 const (
 	runVariable = "LOCKSTEP_RUN_DIRECTORY"
+	exitCrashed = 2 // Go's runtime exits with this code after a panic.
 	exitGaveUp  = 70
+	exitFailed  = 71
 )
 
 // wire is the real standard output. Whatever else is written to os.Stdout goes to standard error.
@@ -136,11 +138,16 @@ func (c *child) end() {
 
 func (c *child) causeOfDeath() string {
 	output := strings.TrimSpace(string(c.output))
-	if at := max(strings.LastIndex(output, "panic: "), strings.LastIndex(output, "fatal error: ")); at >= 0 {
-		cause, stack, _ := strings.Cut(output[at:], "\n")
+	lastLine := output[strings.LastIndex(output, "\n")+1:]
+	crash := max(strings.LastIndex(output, "panic: "), strings.LastIndex(output, "fatal error: "))
+	switch code := c.process.ProcessState.ExitCode(); {
+	case code == exitFailed:
+		return lastLine
+	case code == exitCrashed && crash >= 0:
+		cause, stack, _ := strings.Cut(output[crash:], "\n")
 		return cause + panicSite(stack)
 	}
-	return fmt.Sprintf("%v: %s", c.process.ProcessState, output[strings.LastIndex(output, "\n")+1:])
+	return fmt.Sprintf("%v: %s", c.process.ProcessState, lastLine)
 }
 
 func panicSite(stack string) string {
