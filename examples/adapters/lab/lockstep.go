@@ -628,11 +628,16 @@ func supervise() (exitCode int) {
 		reply, err := current.replies.ReadBytes('\n')
 		if err != nil {
 			current.process.Wait()
-			// A signal comes from outside the library, for example when memory runs out.
-			if code := current.process.ProcessState.ExitCode(); code == exitGaveUp || code < 0 {
+			code, cause := current.process.ProcessState.ExitCode(), current.causeOfDeath()
+			if code == exitGaveUp {
 				return exitGaveUp
 			}
-			reply, _ = json.Marshal(map[string]string{"error": current.causeOfDeath()})
+			// A signal comes from outside the library, and a limit of synctest is no bug of the library.
+			if code < 0 || strings.Contains(cause, "bubble") {
+				fmt.Fprintln(os.Stderr, "the adapter cannot continue:", cause)
+				return exitGaveUp
+			}
+			reply, _ = json.Marshal(map[string]string{"error": cause})
 			reply = append(reply, '\n')
 		}
 		wire.Write(reply)

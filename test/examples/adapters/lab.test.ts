@@ -55,17 +55,18 @@ const hiddenNoOps = [
 /** Each of these values makes Start misbehave. */
 const misbehaving = [
   inRaft("\t\"math/rand\"", "\t\"log\"\n\t\"math/rand\""),
-  inRaft("go rf.ticker()", "go rf.ticker()\nservice = applyCh"),
-  inRaft("func (rf *Raft) Start(command interface{}) (int, int, bool) {", `var service chan ApplyMsg
+  inRaft("go rf.ticker()", "go rf.ticker()\nservices[me] = applyCh"),
+  inRaft("func (rf *Raft) Start(command interface{}) (int, int, bool) {", `var services [3]chan ApplyMsg
 func (rf *Raft) Start(command interface{}) (int, int, bool) {
 switch command {
 case 1: go rf.at(7)
 case 2: log.New(log.Writer(), "", 0).Fatal("no way")
-case 3: service <- ApplyMsg{CommandValid: true, CommandIndex: 2}
-case 4: service <- ApplyMsg{SnapshotValid: true, SnapshotIndex: 2, Snapshot: []byte("[1]")}
-case 5: service <- ApplyMsg{SnapshotValid: true, SnapshotIndex: 2}
+case 3: services[0] <- ApplyMsg{CommandValid: true, CommandIndex: 2}
+case 4: services[0] <- ApplyMsg{SnapshotValid: true, SnapshotIndex: 2, Snapshot: []byte("[1]")}
+case 5: services[0] <- ApplyMsg{SnapshotValid: true, SnapshotIndex: 2}
 case 6: rf.log = nil
 case 7: rf.mu.Lock()
+case 8: services[1] <- ApplyMsg{}
 }`)
 ]
 
@@ -113,6 +114,7 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
     const died = (text: RegExp): object => ({ failure: "died", stderr: expect.stringMatching(text) })
     await expect(reasonFor(6)).rejects.toMatchObject(died(/cannot read server 1: .* at lockstep_test\.go:\d+/))
     await expect(reasonFor(7)).rejects.toMatchObject(died(/raft\.go:\d+ .*Mutex\.Lock[^]*does not come to rest/))
-    expect(await reasonFor(8)).toBeUndefined()
+    await expect(reasonFor(8)).rejects.toMatchObject(died(/cannot continue: .*outside bubble at raft\.go/))
+    expect(await reasonFor(9)).toBeUndefined()
   })
 })
