@@ -712,10 +712,7 @@ func (c *child) causeOfDeath() string {
 }
 
 func panicSite(stack string) string {
-	if _, below, found := strings.Cut(stack, "\npanic("); found {
-		stack = below
-	}
-	if line := sourceLine(stack); line != "" {
+	if line := sourceLine(stack[max(0, strings.Index(stack, "\npanic(")):]); line != "" {
 		return " at " + line
 	}
 	return ""
