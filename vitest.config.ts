@@ -23,6 +23,7 @@ const slow = [
   "test/check/{suite,zoo,playground/browser}/**",
   "test/check/runs/{nemesis,conformance/campaign}/**",
   "test/check/runs/labs/{labs,Progress}.test.ts",
+  "test/examples/adapters/**",
   "test/check/tools/pages/page.test.ts",
   "test/check/models/proof/checkProof.test.ts",
   "test/examples/adapters/python.test.ts",
