@@ -11,7 +11,7 @@ import { html } from "../common/html.ts"
 import { json } from "../common/results.ts"
 import { areSame, writeProblem } from "../protocols/files.ts"
 
-export const defaultSave = "drive-finding.json"
+const defaultSave = "drive-finding.json"
 export const defaultTimeout = 10
 const maxTimeout = 86_400
 
@@ -36,7 +36,7 @@ export const flags = {
     Flag.atLeast(0)
   ),
   timeout: Flag.Finite("timeout").pipe(
-    Flag.withDescription(`seconds that the adapter has for each reply; ten times as long for its first (default ${defaultTimeout})`),
+    Flag.withDescription(`seconds for each reply; the first has ten times as long (default ${defaultTimeout})`),
     Flag.optional
   ),
   save: file("save", `write a finding's run to this file, for --replay (default ${defaultSave})`),
@@ -52,7 +52,6 @@ export const flags = {
 
 export type Flags = Command.Command.Config.Infer<typeof flags>
 
-const searchFlags = ["seed", "runs", "steps", "scenario"] as const
 const fileFlags = ["replay", "save", "lines", "html"] as const
 
 const rangeProblem = (given: Flags): string | undefined => {
@@ -72,21 +71,26 @@ const rangeProblem = (given: Flags): string | undefined => {
 }
 
 const modeProblem = (given: Flags): string | undefined => {
+  if (!given.check && Option.isNone(given.replay)) return undefined
   const unused = given.check
-    ? [...searchFlags, ...fileFlags].find((name) => Option.isSome<unknown>(given[name])) ?? (given.ignore[0] && "ignore")
-    : Option.isSome(given.replay) && [...searchFlags, "servers" as const].find((name) => Option.isSome<unknown>(given[name]))
-  return unused ? `--${unused} has no effect with --${given.check ? "check" : "replay"}` : undefined
+    ? ["runs", "steps", "scenario", "ignore", ...fileFlags] as const
+    : ["runs", "steps", "scenario", "seed", "servers"] as const
+  const name = unused.find((name) => name === "ignore" ? given.ignore.length > 0 : Option.isSome<unknown>(given[name]))
+  return name && `--${name} has no effect with --${given.check ? "check" : "replay"}`
 }
 
+/** The file for a finding's run. A replay has no default, and neither has a directory that cannot be written. */
+export const saveFile = ({ replay, save }: Flags): Option.Option<string> =>
+  Option.isSome(save) || Option.isSome(replay) || writeProblem(defaultSave) ? save : Option.some(defaultSave)
+
 const fileProblem = (given: Flags): string | undefined => {
-  const files = { ...given, save: Option.isSome(given.replay) ? given.save : Option.orElseSome(given.save, () => defaultSave) }
+  const files = { ...given, save: saveFile(given) }
   const named = fileFlags.flatMap((name) => Option.toArray(files[name]).map((path) => ({ name, path })))
   for (const [n, { name, path }] of named.entries()) {
     if (name === "replay") continue
     const other = named.slice(0, n).find((earlier) => areSame(earlier.path, path))
     if (other !== undefined) return `--${other.name} and --${name} name the same file, ${path}`
-    if (Option.isNone(given[name])) continue
-    if (given.words.some((word) => areSame(word, path))) return `--${name} ${path}: the adapter's command names this file`
+    if (given.words.some((word) => areSame(word, path))) return `--${name} ${path}: the command names this file`
     const problem = writeProblem(path)
     if (problem !== undefined) return problem
   }
@@ -95,4 +99,6 @@ const fileProblem = (given: Flags): string | undefined => {
 
 /** Why the flags are refused. */
 export const usageProblem = (given: Flags): string | undefined =>
-  given.words[0] === "" ? "the adapter's command is empty" : rangeProblem(given) ?? modeProblem(given) ?? fileProblem(given)
+  given.words[0] === ""
+    ? "the adapter's command is empty"
+    : rangeProblem(given) ?? modeProblem(given) ?? fileProblem(given)

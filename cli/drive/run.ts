@@ -23,7 +23,7 @@ import { progress } from "../common/progress.ts"
 import { readFile } from "../common/readFile.ts"
 import { replaceFile } from "../common/replaceFile.ts"
 import { result } from "../common/results.ts"
-import { defaultSave, defaultTimeout } from "./flags.ts"
+import { defaultTimeout, saveFile } from "./flags.ts"
 import type { Flags } from "./flags.ts"
 
 /** The work's result, or `undefined` after a signal. The adapter's processes have ended in either case. */
@@ -53,20 +53,26 @@ const withAdapter = <A>(
 /** A death or a hang in a run may be the library's bug. The other failures are the adapter's or the command's. */
 const failureEnding = ({ failure, message, requests }: AdapterFailure): Ending => {
   if (failure === "missing") return missingTool(printable(message))
-  return (failure === "died" || failure === "hung") && requests.length > 1 ? violated : badInput(printable(message))
+  const isInRun = (failure === "died" || failure === "hung") && requests.length > 1
+  return isInRun ? violated : badInput(printable(message))
 }
 
+const failureData = ({ failure, message, requests, stderr }: AdapterError): AdapterFailure =>
+  ({ failure, message, requests, stderr })
+
 export const runCheck = Effect.fnUntraced(function*(given: Flags) {
-  const options = Option.isSome(given.servers) ? { servers: given.servers.value } : {}
-  const checked = yield* withAdapter(given, (adapter) => checkAdapter(adapter, options))
+  const checked = yield* withAdapter(given, (adapter) => checkAdapter(adapter, searchOptions(given)))
   if (checked === undefined) return yield* interrupted
-  yield* result(given.json, checked, checksText(checked))
+  const error = checked.error && failureData(checked.error)
+  yield* result(given.json, { ...checked, error }, checksText(checked))
   if (!checked.ok) return yield* violated
 })
 
 const readSavedRun = (path: string): Effect.Effect<SavedRun, Ending> =>
-  Effect.flatMap(readFile(path), (text) => Effect.try({ try: () => parseSavedRun(text, path), catch: (error) => error }).pipe(
-    Effect.catch((error) => error instanceof BadSavedRun ? Effect.fail(badInput(error.message)) : Effect.die(error))
+  readFile(path).pipe(Effect.flatMap((text) =>
+    Effect.try({ try: () => parseSavedRun(text, path), catch: (error) => error }).pipe(
+      Effect.catch((error) => error instanceof BadSavedRun ? Effect.fail(badInput(error.message)) : Effect.die(error))
+    )
   ))
 
 const searchOptions = (given: Flags): Options => ({
@@ -87,7 +93,7 @@ const replayWords = (given: Flags, file: string | undefined): ReadonlyArray<stri
   ...file === undefined
     ? Object.entries(searchOptions(given)).flatMap(([name, value]) => flagWords(name, value as string | number))
     : flagWords("replay", file),
-  ...file === undefined || Option.isSome(given.replay) ? given.ignore.flatMap((rule) => flagWords("ignore", rule)) : [],
+  ...given.ignore.flatMap((rule) => flagWords("ignore", rule)),
   ...flagWords("timeout", Option.getOrUndefined(given.timeout)),
   "--",
   ...given.words
@@ -99,13 +105,14 @@ const write = (file: Option.Option<string>, text: () => string): Effect.Effect<v
 /** Prints the report before it writes any file, so that a full disk loses no finding. */
 const publish = Effect.fnUntraced(function*(given: Flags, report: Report) {
   const finding = report.verdict === "violated" ? report.finding : undefined
-  const save = Option.isSome(given.replay) ? given.save : Option.orElseSome(given.save, () => defaultSave)
+  const save = saveFile(given)
   const file = Option.getOrUndefined(finding === undefined ? given.replay : Option.orElse(given.replay, () => save))
   const options = {
     replay: finding !== undefined || report.verdict === "failed" ? replayWords(given, file) : undefined,
     isReplay: Option.isSome(given.replay)
   }
-  yield* result(given.json, { ...report, replay: options.replay && commandLine(options.replay) }, textOf(report, options))
+  const data = { ...report, replay: options.replay && commandLine(options.replay) }
+  yield* result(given.json, data, textOf(report, options))
   if (finding !== undefined) {
     yield* write(save, () => savedRunText(finding.saved))
     yield* write(given.lines, () => finding.lines.map((line) => `${JSON.stringify(line)}\n`).join(""))

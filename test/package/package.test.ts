@@ -1,6 +1,6 @@
 // Goal: whoever installs the package has all of it, and nothing else. Method: a fresh clone is installed into empty projects,
 // from git and as a tarball, and used there, also with the oldest Node that will do, and with one that won't.
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import packageJson from "../../package.json" with { type: "json" }
@@ -103,6 +103,13 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
 
   test("explore explores", () => {
     expect(lockstep("explore", "election", "--workers", "2")).toMatchObject({ status: 0, stdout: expect.stringMatching(/^election: 21,771 distinct states/) })
+  })
+
+  test("drive finds a bug with a copy of the shipped adapter, and draws it", () => {
+    cpSync(join(user, "node_modules/lockstep/examples/adapters/typescript"), join(user, "adapter"), { recursive: true })
+    const driven = lockstep("drive", "--html", "drive.html", "--", node(), "adapter/main.ts", "--bug", "unsaved-vote")
+    expect(driven).toMatchObject({ status: 1, stderr: "", stdout: expect.stringMatching(/^VIOLATED +votedFor/) })
+    expect(readFileSync(join(user, "drive.html"), "utf8")).toContain("<svg")
   })
 
   test("the playground is prebuilt, and opens scenarios and counterexamples", () => {

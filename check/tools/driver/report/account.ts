@@ -1,7 +1,8 @@
 /** A report in sentences and stories. The text and the page lay out the same account. */
 import { amount, grouped } from "../../pages/text.ts"
 import type { AdapterFailure, FailingRun, Finding, Report, Summary } from "../campaign/Report.ts"
-import { driverRuleTexts, nameOf } from "../run/Violation.ts"
+import { driverRuleTexts, lossRules } from "../run/Violation.ts"
+import type { Violation } from "../run/Violation.ts"
 import { metLines, unjudgedLines } from "./coverage.ts"
 import { storyOf } from "./story.ts"
 import type { Event } from "./story.ts"
@@ -42,19 +43,21 @@ export interface Account {
 const shownRequests = 12
 const shownLines = 20
 
-const ruleLine = ({ violation: { rule } }: FailingRun): string => `Rule ${rule}. ${driverRuleTexts[rule]}.`
+const conclusionOf = ({ against, reason, rule, step }: Violation): ReadonlyArray<string> => [
+  `Step ${step + 1}: ${reason}${against === undefined || against === step ? "" : ` (compare step ${against + 1})`}.`,
+  `Rule ${rule}. ${driverRuleTexts[rule]}.`
+]
 
 const chapterOf = (heading: string, run: FailingRun, toldSteps: number): Chapter => {
-  const { against, reason, step } = run.violation
+  const { against, step } = run.violation
   const events = storyOf(run.transcript, [step, against ?? step, toldSteps - 1])
-  const contradicts = against === undefined || against === step ? "" : ` (compare step ${against + 1})`
   return {
     heading,
     events,
-    from: events.filter(({ number }) => number <= Math.min(toldSteps, step)).length,
+    from: events.filter(({ number }) => number <= toldSteps).length,
     violating: step + 1,
     against: against === undefined ? undefined : against + 1,
-    conclusion: [`Step ${step + 1}: ${reason}${contradicts}.`, ruleLine(run)]
+    conclusion: conclusionOf(run.violation)
   }
 }
 
@@ -72,6 +75,9 @@ const chaptersOf = (finding: Finding): ReadonlyArray<Chapter> => {
   const { loss } = finding
   if (loss === undefined) return [first]
   const shared = loss.afresh ? 0 : sharedSteps(finding, loss)
+  if (loss.violation.step < shared) {
+    return [{ ...first, conclusion: [...first.conclusion, ...conclusionOf(loss.violation)] }]
+  }
   const heading = shared === 0
     ? `A loss that a client can see, in a new run of the scenario ${loss.scenario} (${sizeOf(loss)})`
     : `A loss that a client can see: the scenario ${loss.scenario} continues the run after step ${shared}`
@@ -81,10 +87,16 @@ const chaptersOf = (finding: Finding): ReadonlyArray<Chapter> => {
 const searchNotes = ({ search, transcript }: Finding, { seed, summary }: Report): ReadonlyArray<string> =>
   search === undefined ? [] : [
     `Found in run ${grouped(search.run)} of seed ${seed}` +
-    `${search.scenario === undefined ? "" : ` (scenario ${search.scenario})`}, after ${amount(summary.steps, "step")}. ` +
-    `Shrunk from ${grouped(search.steps)} to ${amount(transcript.length, "step")} in ${amount(search.shrinkRuns, "run")}.`,
+    `${search.scenario === undefined ? "" : ` (scenario ${search.scenario})`}, ` +
+    `after ${amount(summary.steps, "step")}. Shrunk from ${grouped(search.steps)} ` +
+    `to ${amount(transcript.length, "step")} in ${amount(search.shrinkRuns, "run")}.`,
     ...search.replays ? [] : ["A replay did not repeat the violation: the adapter is not deterministic."]
   ]
+
+const lossNotes = ({ loss, violation }: Finding): ReadonlyArray<string> => {
+  if (loss !== undefined) return [`A client can see a loss: ${loss.violation.reason}.`]
+  return lossRules.includes(violation.rule) ? [] : ["No scenario has led from here to a loss that a client can see."]
+}
 
 const ignoredNotes = ({ ignored }: Summary): ReadonlyArray<string> =>
   Object.entries(ignored).map(([rule, runs]) => `The ignored rule ${rule} was violated in ${amount(runs, "run")}.`)
@@ -114,12 +126,11 @@ export const accountOf = (report: Report, isReplay: boolean): Account => {
   }
   if (verdict === "violated") {
     const { finding } = report
-    const { reason, rule, server } = finding.violation
-    const consequence = finding.after.map((other) => `This run also violates the ignored rule ${other}, which may be the cause.`)
+    const causes = finding.after.map((rule) => `This run also violates the ignored rule ${rule}, a possible cause.`)
     return {
       verdict,
-      headline: `${rule} at ${nameOf(server)}: ${reason}`,
-      notes: [...searchNotes(finding, report), ...notes, ...consequence],
+      headline: `${finding.violation.rule}: ${finding.violation.reason}`,
+      notes: [...lossNotes(finding), ...searchNotes(finding, report), ...notes, ...causes],
       chapters: chaptersOf(finding),
       lists: []
     }

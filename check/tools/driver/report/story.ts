@@ -24,8 +24,6 @@ export interface Event {
 /** A state in the story shows so many of the log's last entries. */
 const shownEntries = 8
 
-export const legend = "A log entry is written index/term=value; the library's own entries have no value."
-
 export const roleOf = (server: ServerId, { leader, vote }: State): Role =>
   leader ? "leader" : vote === server ? "candidate" : "follower"
 
@@ -45,7 +43,7 @@ export const stateText = (server: ServerId, state: State): string =>
   `${roleOf(server, state)}, term ${state.term}, vote ${voteText(state)}, commit ${state.commit}, ` +
   `log ${logText(state, shownEntries)}`
 
-const actionOf = ({ message, step }: Exchange, isRestart: boolean): string => {
+const actionOf = ({ message, step }: Exchange, isRestart: boolean, isChanged: boolean): string => {
   const name = nameOf(step.server)
   const about = message === undefined ? "" : ` (sent in step ${message.step + 1})${message.text && `: ${message.text}`}`
   switch (step.op) {
@@ -62,7 +60,7 @@ const actionOf = ({ message, step }: Exchange, isRestart: boolean): string => {
     case "propose":
       return `a client proposes ${step.value} to ${name}`
     case "compact":
-      return `${name} may take a snapshot`
+      return isChanged ? `${name} takes a snapshot` : `${name} is asked to take a snapshot`
   }
 }
 
@@ -104,7 +102,7 @@ export const storyOf = (transcript: ReadonlyArray<Exchange>, kept: ReadonlyArray
       number: position + 1,
       server,
       op: isRestart ? "restart" : step.op,
-      action: actionOf(joined, isRestart),
+      action: actionOf(joined, isRestart, isChanged),
       effects,
       state,
       isChanged,

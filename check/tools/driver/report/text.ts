@@ -6,10 +6,12 @@ import { nameOf } from "../run/Violation.ts"
 import { accountOf, failureLists } from "./account.ts"
 import type { Chapter, List, ReportOptions } from "./account.ts"
 import { commandLine } from "./quoted.ts"
-import { lastStates, legend, logText, roleOf, stateText, voteText } from "./story.ts"
+import { lastStates, logText, roleOf, stateText, voteText } from "./story.ts"
 import type { Event } from "./story.ts"
 
 const words = { passed: "passed   ", violated: "VIOLATED ", undecided: "undecided", failed: "FAILED   " } as const
+
+const legend = "Entries are written index/term=value. The step with ! violates the rule, and contradicts the one with *."
 
 /** The table of states shows so many of each log's last entries. */
 const shownEntries = 24
@@ -37,17 +39,32 @@ export const statesTable = (events: ReadonlyArray<Event>): ReadonlyArray<string>
     ])
   ).split("\n")
 
+/** Servers that start alike share one line. */
+const storyLines = (chapter: Chapter): ReadonlyArray<string> => {
+  const events = chapter.events.slice(chapter.from)
+  const starts = events.filter(({ op }) => op === "start")
+  const states = new Set(starts.map(({ server, state }) => state && stateText(server, state)))
+  const isPlain = ({ effects, number }: Event): boolean =>
+    effects.length === 0 && number !== chapter.violating && number !== chapter.against
+  const isJoined = starts.length === starts.at(-1)?.number && states.size === 1 && starts.every(isPlain)
+  return [
+    ...isJoined ? [`  1-${starts.length}  all servers start: ${[...states].join()}`] : [],
+    ...events.slice(isJoined ? starts.length : 0).flatMap((event) => eventLines(event, chapter))
+  ]
+}
+
 const chapterLines = (chapter: Chapter): ReadonlyArray<string> => [
   "",
   `${chapter.heading}:`,
-  ...chapter.events.slice(chapter.from).flatMap((event) => eventLines(event, chapter)),
+  ...storyLines(chapter),
   "",
   ...indented(statesTable(chapter.events), 2),
   "",
   ...chapter.conclusion
 ]
 
-const listLines = ({ heading, lines }: List): ReadonlyArray<string> => ["", `${heading}:`, ...indented(lines, 2)]
+const listLines = ({ heading, lines }: List): ReadonlyArray<string> =>
+  ["", `${heading}:`, ...indented(lines, 2)]
 
 export const textOf = (report: Report, { isReplay = false, replay }: ReportOptions = {}): string => {
   const { chapters, headline, lists, notes, verdict } = accountOf(report, isReplay)

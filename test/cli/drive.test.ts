@@ -1,0 +1,84 @@
+// Goal: `lockstep drive` ends as its page says. Method: the program, with the example adapter and with broken ones.
+import { spawn, spawnSync } from "node:child_process"
+import { once } from "node:events"
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, expect, test } from "vitest"
+import { until } from "../../check/tools/support/until.ts"
+import { runCommand } from "../docs/Page.ts"
+import { main } from "../support/Program.ts"
+
+const cwd = mkdtempSync(join(tmpdir(), "lockstep-drive-"))
+afterAll(() => rmSync(cwd, { recursive: true }))
+
+const lockstep = (...args: ReadonlyArray<string>) =>
+  spawnSync(process.execPath, [main(), ...args], { cwd, encoding: "utf8" })
+
+const correct = ["--", process.execPath, join(import.meta.dirname, "../../examples/adapters/typescript/main.ts")]
+const forgetful = [...correct, "--bug", "unsaved-vote"]
+
+/** An adapter that answers `reset`, and runs this code for each other request. */
+const scripted = (code: string): ReadonlyArray<string> => ["--", process.execPath, "-e", `
+  require("readline").createInterface({ input: process.stdin }).on("line", (line) => {
+    if (line.includes("reset")) console.log('{"traits":{"electionTimeoutMs":9,"heartbeatMs":1,"transport":"calls"}}')
+    else { ${code} }
+  })`]
+
+test("the printed command replays a finding, conform rejects its lines, and the fixed adapter passes", async () => {
+  const found = lockstep("drive", "--save", "it's mine.json", "--lines", "lines", "--html", "page", ...forgetful)
+  expect(found).toMatchObject({ status: 1, stderr: "" })
+  const replayed = await runCommand({ command: found.stdout.trimEnd().split("\n").at(-1)! }, cwd)
+  expect(replayed).toEqual({ status: 1, stderr: "", stdout: found.stdout.replace(/ +Found in run.*\n/, "") })
+  expect(lockstep("conform", "lines").status).toBe(1)
+  expect(readFileSync(join(cwd, "page"), "utf8")).toContain("<svg")
+  const fixed = lockstep("drive", "--replay", "it's mine.json", ...correct)
+  expect(fixed).toMatchObject({ status: 0, stdout: expect.stringContaining("differs from the saved run from step 6") })
+})
+
+test("--json is one document, --ignore shows the next finding, and the run is saved by default", () => {
+  const { status, stdout } = lockstep("drive", "--json", "--ignore", "votedFor", ...forgetful)
+  expect(status).toBe(1)
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: "violated",
+    finding: { after: ["votedFor"], saved: JSON.parse(readFileSync(join(cwd, "drive-finding.json"), "utf8")) },
+    replay: expect.stringContaining("--replay drive-finding.json")
+  })
+})
+
+test.for([
+  ["idle servers", 3, /^undecided no server/, scripted(`console.log('{"state":{"term":0,"leader":false,"commit":0,"log":[]}}')`)],
+  ["a death", 1, /exited with code 7[^]*"op":"start"[^]*last words/, scripted(`console.error("last words"); process.exit(7)`)],
+  ["nonsense", 2, /^FAILED .*not JSON/, scripted(`console.log("hello")`)],
+  ["a death at the start", 2, /^FAILED .*exited with code 0/, ["--", process.execPath, "-e", ""]],
+  ["a missing command", 4, /^$/, ["--", "./absent"]],
+  ["a failed check", 1, /^FAILED +protocol: .*state is missing/, ["--check", ...scripted(`console.log("{}")`)]]
+] as const)("%s: the exit code is %i", ([, status, stdout, args]) => {
+  const runs = args[0] === "--check" ? [] : ["--runs", "1"]
+  expect(lockstep("drive", ...runs, ...args)).toMatchObject({ status, stdout: expect.stringMatching(stdout) })
+})
+
+test.for([
+  ["--runs 0", "--runs 0: expected 1 to"],
+  ["--ignore vote", "--ignore vote: expected one of"],
+  ["--replay a --seed 2", "--seed has no effect with --replay"],
+  ["--replay a --html ./a", "--replay and --html name the same file"],
+  ["--save absent/a", "there is no directory absent"],
+  ["--save adapter", "the command names this file"],
+  ["--replay absent", "absent: cannot be read"]
+] as const)("%s is refused in one line before the adapter starts", ([flags, message]) => {
+  const { status, stderr, stdout } = lockstep("drive", ...flags.split(" "), "--", "./adapter")
+  expect({ status, stdout, lines: stderr.trimEnd().split("\n") })
+    .toEqual({ status: 2, stdout: "", lines: [expect.stringContaining(message)] })
+})
+
+test("SIGTERM ends an adapter that hangs, and leaves a partial result", async () => {
+  const hanging = scripted(`fs.writeFileSync("new", String(process.pid)); fs.renameSync("new", "pid"); for (;;);`)
+  const child = spawn(process.execPath, [main(), "drive", "--json", "--timeout", "600", ...hanging], { cwd })
+  const stdout = child.stdout.toArray()
+  await until("the adapter to hang", () => existsSync(join(cwd, "pid")))
+  child.kill("SIGTERM")
+  expect(await once(child, "exit")).toEqual([130, null])
+  expect(JSON.parse((await stdout).join(""))).toMatchObject({ verdict: "undecided", reason: "interrupted" })
+  expect(() => process.kill(Number(readFileSync(join(cwd, "pid"), "utf8")), 0)).toThrow("ESRCH")
+})
