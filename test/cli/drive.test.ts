@@ -24,6 +24,8 @@ const scripted = (code: string): ReadonlyArray<string> => ["--", process.execPat
     if (line.includes("reset")) console.log('{"traits":{"electionTimeoutMs":9,"heartbeatMs":1,"transport":"calls"}}')
     else { ${code} }
   })`]
+const idle = scripted(`console.log('{"state":{"term":0,"leader":false,"commit":0,"log":[]}}')`)
+const dying = scripted(`console.error("last words"); process.exit(7)`)
 
 test("the printed command replays a finding, conform rejects its lines, and the fixed adapter passes", async () => {
   const found = lockstep("drive", "--save", "it's mine.json", "--lines", "lines", "--html", "page", ...forgetful)
@@ -47,8 +49,8 @@ test("--json is one document, --ignore shows the next finding, and the run is sa
 })
 
 test.for([
-  ["idle servers", 3, /^undecided no server/, scripted(`console.log('{"state":{"term":0,"leader":false,"commit":0,"log":[]}}')`)],
-  ["a death", 1, /exited with code 7[^]*"op":"start"[^]*last words/, scripted(`console.error("last words"); process.exit(7)`)],
+  ["idle servers", 3, /^undecided no server/, idle],
+  ["a death", 1, /exited with code 7[^]*"op":"start"[^]*last words/, dying],
   ["nonsense", 2, /^FAILED .*not JSON/, scripted(`console.log("hello")`)],
   ["a death at the start", 2, /^FAILED .*exited with code 0/, ["--", process.execPath, "-e", ""]],
   ["a missing command", 4, /^$/, ["--", "./absent"]],

@@ -19,7 +19,8 @@ const isObject = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value)
 
 export const savedRunText = ({ actions, transcript, ...head }: SavedRun): string => {
-  const list = (items: ReadonlyArray<object>): string => `[\n${items.map((item) => JSON.stringify(item)).join(",\n")}\n]`
+  const list = (items: ReadonlyArray<object>): string =>
+    `[\n${items.map((item) => JSON.stringify(item)).join(",\n")}\n]`
   return `${JSON.stringify(head).slice(0, -1)},\n"actions":${list(actions)},\n"transcript":${list(transcript)}}\n`
 }
 

@@ -11,7 +11,8 @@ import type { Event } from "./story.ts"
 
 const words = { passed: "passed   ", violated: "VIOLATED ", undecided: "undecided", failed: "FAILED   " } as const
 
-const legend = "Entries are written index/term=value. The step with ! violates the rule, and contradicts the one with *."
+const legend =
+  "Entries are written index/term=value. The step with ! violates the rule, and contradicts the one with *."
 
 /** The table of states shows so many of each log's last entries. */
 const shownEntries = 24

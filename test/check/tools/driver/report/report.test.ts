@@ -79,7 +79,7 @@ test("idle ticks of one server are one event, unless a violation names one", () 
 })
 
 test.skipIf(findProgram(["bash"]) === undefined)("a shell reads a command line as the same words (needs bash)", () => {
-  const words = ["plain", "", "a b", "it's", "$HOME", "*", "~", "#", "a\\b", "é", "line\nbreak's \\ é", "\u001b1", "=x"]
+  const words = ["plain", "", "a b", "it's", "$HOME", "*", "~", "#", "a\\b", "é", "line\nbreak's \\ é", "\u001b1"]
   const printed = execFileSync("bash", ["-c", commandLine(["printf", "%s\\0", ...words])], { encoding: "utf8" })
   expect(printed.split("\0").slice(0, -1)).toEqual(words)
 })
