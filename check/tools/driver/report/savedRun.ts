@@ -31,7 +31,7 @@ const parse = (text: string, file: string): unknown => {
   } catch (error) {
     const { message } = error as Error
     const line = /\(line (\d+)/.exec(message)?.[1]
-    const reason = printable(message.replace(/ (in JSON )?at position.*|, (\.\.\.)?".*/s, ""))
+    const reason = printable(message.replace(/ (in JSON )?at position.*| is not valid JSON$/, ""))
     throw new BadSavedRun(`${file}${line === undefined ? "" : `:${line}`}: not a JSON document: ${reason}`)
   }
 }
