@@ -94,7 +94,9 @@ const searchNotes = ({ search, transcript }: Finding, { seed, summary }: Report)
   ]
 
 const lossNotes = ({ loss, violation }: Finding): ReadonlyArray<string> => {
-  if (loss !== undefined) return [`A client can see a loss: ${loss.violation.reason}.`]
+  if (loss !== undefined) {
+    return [`A client can see a loss${loss.afresh ? " in a second run" : ""}: ${loss.violation.reason}.`]
+  }
   return lossRules.includes(violation.rule) ? [] : ["No scenario has led from here to a loss that a client can see."]
 }
 

@@ -25,7 +25,7 @@ const chapterHtml = ({ against, conclusion, events, from, heading, violating }: 
   const servers = [...new Set(events.map(({ server }) => server))].sort((a, b) => a - b)
   const rows = shown.map(({ action, effects, number, server }) =>
     `<li class="${marks.get(number) ?? ""}"><b>${number}</b><div>${safe(action)}` +
-    `${effects.map((effect) => `<em>${nameOf(server)} ${safe(effect)}</em>`).join("")}</div></li>`
+    `${effects.length === 0 ? "" : `<em>${nameOf(server)} ${safe(effects.join("; "))}</em>`}</div></li>`
   )
   return `<h2>${safe(heading)}</h2>
 <div class="run"><ol>${rows.join("\n")}</ol>${diagram(shown, servers, marks)}</div>

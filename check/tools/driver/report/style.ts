@@ -2,7 +2,7 @@
 import { pageStyle } from "../../pages/pageStyle.ts"
 import { headHeight, rowHeight } from "./diagram.ts"
 
-const hues = [0, 215, 35, 285, 170]
+const hues = [85, 215, 35, 285, 170]
 
 export const style = `${pageStyle}
 body.passed { --verdict: var(--holds); }
@@ -14,7 +14,7 @@ pre.command { user-select: all; }
 .run ol { flex: 1 0 380px; max-width: 640px; margin: ${headHeight}px 0 0; padding: 0; list-style: none; }
 .run li { display: flex; gap: 10px; height: ${rowHeight}px; padding: 2px 8px; border-top: 1px solid var(--line); }
 .run li b { flex: none; width: 2em; align-self: center; text-align: right; color: var(--muted); }
-.run li div { max-height: 100%; margin: auto 0; overflow-y: auto; font-size: 13px; }
+.run li div { max-height: 100%; margin: auto 0; overflow-y: auto; font-size: 12px; line-height: 14px; }
 .run li em { display: block; color: var(--link); font-style: normal; }
 .run li.violating { box-shadow: inset 4px 0 var(--violated); background: var(--panel); }
 .run li.against { box-shadow: inset 4px 0 var(--loop); background: var(--panel); }
