@@ -13,7 +13,6 @@ export interface Effects {
   readonly acked: Array<number>
 }
 
-export const nameOf = (server: number): Raft.ServerId => `s${server}`
 export const numberOf = (name: Raft.ServerId): number => Number(name.slice(1))
 
 const valueOf = (entry: Raft.Entry): Value => entry.type === "command" ? Number(entry.value) : null

@@ -1,9 +1,10 @@
 /** Lockstep's Raft core as an adapter for `lockstep drive`. */
 import * as Raft from "../../../src/raft/index.ts"
 import type { Adapter } from "../../tools/driver/adapter/Adapter.ts"
-import type { Reply, Reset, Sent, Step, Transport } from "../../tools/driver/adapter/protocol.ts"
+import { type Reply, type Reset, type Sent, type Step, type Transport, transports } from "../../tools/driver/adapter/protocol.ts"
+import { nameOf } from "../../tools/driver/run/Violation.ts"
 import { Random } from "../../tools/support/Random.ts"
-import { CoreServer, electionTimeoutMs, heartbeatMs, nameOf, numberOf } from "./CoreServer.ts"
+import { CoreServer, electionTimeoutMs, heartbeatMs, numberOf } from "./CoreServer.ts"
 
 export interface CoreOptions extends Partial<Raft.Settings> {
   readonly transport?: Transport
@@ -18,6 +19,11 @@ const defaults: Raft.Settings = {
   maxInflight: 4,
   chunkSize: 2
 }
+
+/** Each transport, with and without PreVote and CheckQuorum. */
+export const variants: ReadonlyArray<CoreOptions> = transports.flatMap((transport) =>
+  [true, false].flatMap((preVote) => [true, false].map((checkQuorum) => ({ transport, preVote, checkQuorum })))
+)
 
 const describe = ({ dest: _dest, source: _source, type, ...fields }: Raft.Message): string => {
   const words = Object.entries(fields).map(([name, value]) => `${name} ${Array.isArray(value) ? value.length : value}`)
