@@ -1,7 +1,7 @@
 /** The roles of a scenario: two rivals with a minority each, and the swing voters who give either one a majority. */
 import type { ServerId } from "../adapter/protocol.ts"
 import type { Until } from "../moves/Move.ts"
-import { play } from "../moves/play.ts"
+import { exchange, play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
 
 /** A would-be leader and the servers that it can reach. Each method returns whether it has reached its goal. */
@@ -74,4 +74,25 @@ export const rolesIn = (run: Run): Roles => {
 
 export const tickEach = async (run: Run, servers: ReadonlyArray<ServerId>, ms: number): Promise<void> => {
   for (const server of servers) await play(run, { move: "tick", server, ms })
+}
+
+/** Elects the side's leader by all servers, and commits one write on all of them. */
+export const establish = async (run: Run, { leader }: Side): Promise<boolean> => {
+  const everybody = new Side(run, leader, run.servers)
+  return await everybody.elect() && everybody.commit()
+}
+
+/** Returns a test of whether the side's leader has entered a later term than its present one. */
+export const watchTerm = (run: Run, { leader }: Side): () => boolean => {
+  const { term } = run.state(leader)
+  return () => run.state(leader).term > term
+}
+
+/** Makes the side's leader a candidate whose requests are in flight. Returns whether it has needed pre-votes. */
+export const nominate = async (run: Run, side: Side): Promise<boolean> => {
+  const stands = watchTerm(run, side)
+  await side.campaign()
+  const preVote = !stands()
+  await exchange(run, side.members, stands)
+  return preVote
 }

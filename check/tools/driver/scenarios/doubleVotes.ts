@@ -1,7 +1,7 @@
 /** Two candidates of one term, and a voter that may vote for both. */
 import { exchange, play } from "../moves/play.ts"
 import type { Message, Run } from "../run/Run.ts"
-import { rolesIn, Side, tickEach } from "./Side.ts"
+import { establish, nominate, rolesIn, Side, tickEach, watchTerm } from "./Side.ts"
 
 /** Delivers the chosen ones among the messages that are in flight now, until `done` holds. */
 const deliverChosen = async (
@@ -10,12 +10,6 @@ const deliverChosen = async (
   done: () => boolean = () => false
 ): Promise<void> => {
   for (const message of run.inFlight.filter(chosen)) if (!run.violation && !done()) await run.deliver(message)
-}
-
-/** Returns a test of whether the side's leader has entered a later term than its present one. */
-const watchTerm = (run: Run, { leader }: Side): () => boolean => {
-  const { term } = run.state(leader)
-  return () => run.state(leader).term > term
 }
 
 const votersIn = (run: Run, ...sides: ReadonlyArray<Side>): ReadonlyArray<number> =>
@@ -49,15 +43,6 @@ export const forgottenVote = async (run: Run): Promise<void> => {
   await finishRace(run, first, second)
 }
 
-/** Makes the side's leader a candidate whose requests are in flight. Returns whether it has needed pre-votes. */
-const nominate = async (run: Run, side: Side): Promise<boolean> => {
-  const stands = watchTerm(run, side)
-  await side.campaign()
-  const preVote = !stands()
-  await exchange(run, side.members, stands)
-  return preVote
-}
-
 /**
  * The voter hears the winner between the two requests, and may erase its vote as it becomes a follower. The voter's
  * log is behind, so it refuses the winner's first entries and the loser's log stays up to date.
@@ -66,8 +51,7 @@ export const erasedVote = async (run: Run): Promise<void> => {
   const { first, second, swing } = rolesIn(run)
   const ahead = new Side(run, first.leader, run.servers.filter((server) => !swing.includes(server)))
   if (run.traits.restart) {
-    const everybody = new Side(run, first.leader, run.servers)
-    if (!await everybody.elect() || !await everybody.commit() || !await ahead.commit()) return
+    if (!await establish(run, first) || !await ahead.commit()) return
     await first.crash()
   }
   await tickEach(run, votersIn(run, first, second), run.traits.stickyMs)

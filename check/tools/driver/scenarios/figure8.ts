@@ -2,7 +2,7 @@
 import { lastOf } from "../adapter/protocol.ts"
 import { play } from "../moves/play.ts"
 import type { Message, Run } from "../run/Run.ts"
-import { rolesIn, Side, tickEach } from "./Side.ts"
+import { establish, rolesIn, type Side, tickEach } from "./Side.ts"
 
 const heartbeats = 4
 const deliveries = 60
@@ -35,8 +35,7 @@ const copyOldEntry = async (run: Run, side: Side, index: number, term: number): 
  */
 export const figure8 = async (run: Run, backlog = 3): Promise<void> => {
   const { first, second } = rolesIn(run)
-  const everybody = new Side(run, first.leader, run.servers)
-  if (!await everybody.elect() || !await everybody.commit()) return
+  if (!await establish(run, first)) return
   const [common, term] = [lastOf(run.state(first.leader))[0], run.state(first.leader).term]
   await first.write(backlog)
   await first.crash()

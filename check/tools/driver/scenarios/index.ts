@@ -4,6 +4,7 @@ import { play } from "../moves/play.ts"
 import { Schedule } from "../moves/schedule.ts"
 import type { Run } from "../run/Run.ts"
 import type { Rule } from "../run/Violation.ts"
+import { duplicatedReplies, shortCandidate, staleCandidate } from "./badCandidates.ts"
 import { erasedVote, forgottenVote } from "./doubleVotes.ts"
 import { figure8 } from "./figure8.ts"
 import { staleTail } from "./staleTail.ts"
@@ -25,7 +26,10 @@ export const scenarios: ReadonlyArray<Scenario> = [
   script("forgotten-vote", forgottenVote),
   script("figure-8", figure8),
   script("stale-tail", staleTail),
-  script("erased-vote", erasedVote)
+  script("erased-vote", erasedVote),
+  script("stale-candidate", staleCandidate),
+  script("duplicated-replies", duplicatedReplies),
+  script("short-candidate", shortCandidate)
 ]
 
 /** More entries than a common limit of 64 a message. */

@@ -1,7 +1,7 @@
 /** A deposed leader with uncommitted entries receives a snapshot that ends within those entries. */
 import { play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
-import { rolesIn, Side, tickEach } from "./Side.ts"
+import { establish, rolesIn, Side, tickEach } from "./Side.ts"
 
 /** Some libraries keep their last few entries when they compact. */
 const committedWrites = 3
@@ -12,8 +12,7 @@ const rounds = 12
 export const staleTail = async (run: Run): Promise<void> => {
   const { first, second } = rolesIn(run)
   const { heartbeatMs } = run.traits
-  const everybody = new Side(run, first.leader, run.servers)
-  if (!await everybody.elect() || !await everybody.commit()) return
+  if (!await establish(run, first)) return
   await first.write(staleWrites)
   await first.isolate()
 
