@@ -1,0 +1,70 @@
+import { describe, expect, test } from "vitest"
+import { coreAdapter, variants } from "../../../../../check/runs/driver/coreAdapter.ts"
+import type { Adapter } from "../../../../../check/tools/driver/adapter/Adapter.ts"
+import { Run } from "../../../../../check/tools/driver/run/Run.ts"
+import type { Rule } from "../../../../../check/tools/driver/run/Violation.ts"
+import { continueToLoss, type Loss, scenarios } from "../../../../../check/tools/driver/scenarios/index.ts"
+import { rolesIn } from "../../../../../check/tools/driver/scenarios/Side.ts"
+import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
+import { lenientRun, playScenario, stepsToLoss } from "./playing.ts"
+
+const injected = [["unsaved-vote", "forgotten-vote"], ["figure-8", "figure-8"], ["stale-tail", "stale-tail"]] as const
+
+describe.each([3, 4, 5])("%i servers", (servers) => {
+  test.each(injected)("the bug %s is a visible loss within 300 steps of %s", async (bug, name) => {
+    expect(await stepsToLoss(name, createAdapter(bug), servers)).toBeLessThan(300)
+  })
+
+  test.each(scenarios.map(({ name }) => name))("%s elects a leader in a correct Raft, without an alarm", async (name) => {
+    for (const adapter of [createAdapter(), ...variants.map(coreAdapter)]) {
+      const run = await playScenario(name, await Run.begin(adapter, { servers, seed: 1 }))
+      expect(run.violation).toBeUndefined()
+      expect(run.counts.terms).toBeGreaterThan(0)
+    }
+  })
+})
+
+test.each([1, 2])("no scenario takes a step with %i servers", async (servers) => {
+  for (const { name } of scenarios) {
+    expect((await playScenario(name, await lenientRun(createAdapter(), servers))).steps).toEqual([])
+  }
+})
+
+test.each(variants)("stale-tail makes a deposed leader install a snapshot: %j", async (variant) => {
+  const run = await playScenario("stale-tail", await lenientRun(coreAdapter(variant), 3))
+  expect(run.state(1).snapshot[0]).toBeGreaterThan(0)
+})
+
+describe("continueToLoss", () => {
+  const continued = (adapter: Adapter, rule: Rule, finding: (run: Run) => Promise<unknown>): Promise<Loss | undefined> => {
+    const blank = (): Promise<Run> => lenientRun(adapter, 3)
+    const replayed = async (): Promise<Run> => {
+      const run = await blank()
+      await finding(run)
+      return run
+    }
+    return continueToLoss({ blank, replayed, rule })
+  }
+
+  const forgetVote = async (run: Run): Promise<void> => {
+    await rolesIn(run).first.elect()
+    await run.restart(3)
+  }
+
+  test("continues the finding's own run where a rival can take over", async () => {
+    const loss = await continued(createAdapter("unsaved-vote"), "votedFor", forgetVote)
+    expect(loss).toMatchObject({ scenario: "takeover", afresh: false, run: { loss: { rule: "WriteLost" } } })
+  })
+
+  test("starts afresh where the finding's run has missed its chance", async () => {
+    const loss = await continued(createAdapter("unsaved-vote"), "votedFor", async (run) => {
+      await rolesIn(run).first.campaign()
+      await run.restart(1)
+    })
+    expect(loss).toMatchObject({ scenario: "forgotten-vote", afresh: true })
+  })
+
+  test("does not blame a finding for the loss of another bug", async () => {
+    expect(await continued(createAdapter("figure-8"), "votedFor", async () => {})).toBeUndefined()
+  })
+})
