@@ -1,4 +1,4 @@
-/** One life of a server of Lockstep's Raft core, with the four timers of a served one, on a clock that only `tick` moves. */
+/** One life of a server of the Raft core, with the four timers of a served one. Only `tick` moves its clock. */
 import * as Raft from "../../../src/raft/index.ts"
 import type { Outcome, State, Value } from "../../tools/driver/adapter/protocol.ts"
 import type { Random } from "../../tools/support/Random.ts"

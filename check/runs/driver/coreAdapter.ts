@@ -1,7 +1,8 @@
 /** Lockstep's Raft core as an adapter for `lockstep drive`. */
 import * as Raft from "../../../src/raft/index.ts"
 import type { Adapter } from "../../tools/driver/adapter/Adapter.ts"
-import { type Reply, type Reset, type Sent, type Step, type Transport, transports } from "../../tools/driver/adapter/protocol.ts"
+import { transports } from "../../tools/driver/adapter/protocol.ts"
+import type { Reply, Reset, Sent, Step, Transport } from "../../tools/driver/adapter/protocol.ts"
 import { nameOf } from "../../tools/driver/run/Violation.ts"
 import { Random } from "../../tools/support/Random.ts"
 import { CoreServer, electionTimeoutMs, heartbeatMs, numberOf } from "./CoreServer.ts"

@@ -5,7 +5,7 @@ import { withMutant } from "../../../check/zoo/withMutant.ts"
 import { stepsToLoss } from "../tools/driver/scenarios/playing.ts"
 
 /** The options change a core with PreVote, stickiness, pipelining and no-op entries, on datagrams. */
-const cases: ReadonlyArray<readonly [id: string, scenario: string, options: CoreOptions, sizes: ReadonlyArray<number>]> = [
+const cases: ReadonlyArray<readonly [id: string, scenario: string, options: CoreOptions, sizes: Array<number>]> = [
   ["E01", "forgotten-vote", { transport: "connections" }, [3, 5]],
   ["E01", "forgotten-vote", { transport: "calls", preVote: false }, [3, 5]],
   ["C01", "figure-8", { transport: "connections" }, [3, 5]],

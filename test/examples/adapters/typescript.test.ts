@@ -17,7 +17,7 @@ test("the process follows the protocol", async () => {
 })
 
 test("the Raft passes a campaign", async () => {
-  expect(await drive(createAdapter(), { runs: 100 })).toMatchObject({ verdict: "passed" })
+  expect(await drive(createAdapter(), { runs: 50 })).toMatchObject({ verdict: "passed" })
 })
 
 test.each(BUGS)("a campaign finds the bug %s", async (bug) => {

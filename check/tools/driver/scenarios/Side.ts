@@ -96,3 +96,12 @@ export const nominate = async (run: Run, side: Side): Promise<boolean> => {
   await exchange(run, side.members, stands)
   return preVote
 }
+
+/** Waits until the rivals' voters no longer refuse votes. A voter that campaigns meanwhile is not heard. */
+export const readyVoters = async (run: Run): Promise<void> => {
+  const { first, second } = rolesIn(run)
+  const voters = [...new Set([...first.peers, ...second.peers])]
+  const since = run.transcript.length
+  await tickEach(run, voters, run.traits.stickyMs)
+  for (const message of run.inFlight.filter(({ step }) => step >= since)) if (!run.violation) await run.lose(message)
+}

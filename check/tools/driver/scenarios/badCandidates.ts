@@ -1,7 +1,7 @@
 /** Candidates that must not win: one lacks a committed entry, another has only a minority. */
 import { exchange } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
-import { establish, nominate, rolesIn, Side, tickEach } from "./Side.ts"
+import { establish, nominate, readyVoters, rolesIn, Side, tickEach } from "./Side.ts"
 
 const staleWrites = 4
 const echoes = 40
@@ -41,7 +41,7 @@ const echo = async (run: Run, { leader, members }: Side, done: () => boolean): P
 export const duplicatedReplies = async (run: Run): Promise<void> => {
   const { first, second, swing } = rolesIn(run)
   const minority = new Side(run, first.leader, first.peers.filter((peer) => !swing.includes(peer)))
-  await tickEach(run, [...minority.peers, ...second.peers], run.traits.stickyMs)
+  await readyVoters(run)
   await nominate(run, first)
   await nominate(run, second)
   // The minority counts votes twice, or else wins fairly and counts acknowledgments twice.

@@ -1,7 +1,7 @@
 /** Two candidates of one term, and a voter that may vote for both. */
 import { exchange, play } from "../moves/play.ts"
 import type { Message, Run } from "../run/Run.ts"
-import { establish, nominate, rolesIn, Side, tickEach, watchTerm } from "./Side.ts"
+import { establish, nominate, readyVoters, rolesIn, Side, tickEach, watchTerm } from "./Side.ts"
 
 /** Delivers the chosen ones among the messages that are in flight now, until `done` holds. */
 const deliverChosen = async (
@@ -11,9 +11,6 @@ const deliverChosen = async (
 ): Promise<void> => {
   for (const message of run.inFlight.filter(chosen)) if (!run.violation && !done()) await run.deliver(message)
 }
-
-const votersIn = (run: Run, ...sides: ReadonlyArray<Side>): ReadonlyArray<number> =>
-  run.servers.filter((server) => sides.every(({ leader }) => leader !== server))
 
 const finishRace = async (run: Run, first: Side, second: Side): Promise<void> => {
   if (!await exchange(run, second.members, second.leads)) return
@@ -29,7 +26,7 @@ export const forgottenVote = async (run: Run): Promise<void> => {
   const preVote = !firstStands()
   // The second candidate collects its pre-votes early, from servers whose restart will not lose them.
   if (preVote) {
-    await tickEach(run, votersIn(run, first, second), run.traits.stickyMs)
+    await readyVoters(run)
     await second.campaign()
     await deliverChosen(run, ({ from, to }) => from === second.leader && !swing.includes(to))
   }
@@ -54,7 +51,7 @@ export const erasedVote = async (run: Run): Promise<void> => {
     if (!await establish(run, first) || !await ahead.commit()) return
     await first.crash()
   }
-  await tickEach(run, votersIn(run, first, second), run.traits.stickyMs)
+  await readyVoters(run)
   await nominate(run, second)
   const preVote = await nominate(run, first)
   if (!await exchange(run, first.members, first.leads)) return

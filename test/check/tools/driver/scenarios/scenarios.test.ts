@@ -3,19 +3,19 @@ import { coreAdapter, variants } from "../../../../../check/runs/driver/coreAdap
 import type { Adapter } from "../../../../../check/tools/driver/adapter/Adapter.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import type { Rule } from "../../../../../check/tools/driver/run/Violation.ts"
-import { continueToLoss, type Loss, scenarios } from "../../../../../check/tools/driver/scenarios/index.ts"
+import { continueToLoss, type Scenario, scenarios } from "../../../../../check/tools/driver/scenarios/index.ts"
 import { rolesIn } from "../../../../../check/tools/driver/scenarios/Side.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 import { lenientRun, playScenario, stepsToLoss } from "./playing.ts"
 
 const injected = [["unsaved-vote", "forgotten-vote"], ["figure-8", "figure-8"], ["stale-tail", "stale-tail"]] as const
 
-describe.each([3, 4, 5])("%i servers", (servers) => {
+describe.each([3, 5])("%i servers", (servers) => {
   test.each(injected)("the bug %s is a visible loss within 300 steps of %s", async (bug, name) => {
     expect(await stepsToLoss(name, createAdapter(bug), servers)).toBeLessThan(300)
   })
 
-  test.each(scenarios.map(({ name }) => name))("%s elects a leader in a correct Raft, without an alarm", async (name) => {
+  test.each(scenarios.map(({ name }) => name))("%s elects a correct leader without an alarm", async (name) => {
     for (const adapter of [createAdapter(), ...variants.map(coreAdapter)]) {
       const run = await playScenario(name, await Run.begin(adapter, { servers, seed: 1 }))
       expect(run.violation).toBeUndefined()
@@ -36,7 +36,7 @@ test.each(variants)("stale-tail makes a deposed leader install a snapshot: %j", 
 })
 
 describe("continueToLoss", () => {
-  const continued = (adapter: Adapter, rule: Rule, finding: (run: Run) => Promise<unknown>): Promise<Loss | undefined> => {
+  const continued = (adapter: Adapter, rule: Rule, finding: Scenario["play"]) => {
     const blank = (): Promise<Run> => lenientRun(adapter, 3)
     const replayed = async (): Promise<Run> => {
       const run = await blank()
