@@ -67,9 +67,10 @@ func start(life *lockstep.Life) lockstep.Server {
 		}
 		check(raft.BootstrapCluster(config, store, store, snapshots, network, members))
 	}
-	node := must(raft.NewRaft(config, machine{life}, store, store, snapshots, network))
+	logs := must(raft.NewLogCache(512, store))
+	node := must(raft.NewRaft(config, machine{life}, logs, store, snapshots, network))
 	return lockstep.Server{
-		State:    func() lockstep.State { return stateOf(node, store) },
+		State:    func() lockstep.State { return stateOf(node, logs, store) },
 		Handle:   network.handle,
 		Describe: describe,
 		Compact:  func() { node.Snapshot().Error() },
@@ -81,7 +82,7 @@ func start(life *lockstep.Life) lockstep.Server {
 	}
 }
 
-func stateOf(node *raft.Raft, store *raftboltdb.BoltStore) lockstep.State {
+func stateOf(node *raft.Raft, logs raft.LogStore, store raft.StableStore) lockstep.State {
 	stats := node.Stats()
 	state := lockstep.State{
 		Term: int(node.CurrentTerm()), Leader: node.State() == raft.Leader, Commit: int(node.CommitIndex()),
@@ -92,7 +93,7 @@ func stateOf(node *raft.Raft, store *raftboltdb.BoltStore) lockstep.State {
 	}
 	for index := state.Snapshot[0] + 1; index <= number(stats["last_log_index"]); index++ {
 		var entry raft.Log
-		check(store.GetLog(uint64(index), &entry))
+		check(logs.GetLog(uint64(index), &entry))
 		var value any
 		if entry.Type == raft.LogCommand {
 			value = number(entry.Data)
