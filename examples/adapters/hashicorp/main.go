@@ -48,7 +48,7 @@ func configure(life *lockstep.Life) *raft.Config {
 	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout
 	config.PreVoteDisabled = random.Intn(2) == 0
 	config.MaxAppendEntries = []int{1, 64}[random.Intn(2)]
-	config.TrailingLogs = uint64(random.Intn(3)) // with the default of 10,240, no run would send a snapshot
+	config.TrailingLogs = []uint64{0, 2, 6}[random.Intn(3)] // with the default of 10,240, no run would send a snapshot
 	return config
 }
 
