@@ -13,6 +13,10 @@ const modules: Partial<Record<Program, string>> = { etcd: "go.etcd.io/raft/v3", 
 const run = (folder: string, program: string, ...args: ReadonlyArray<string>): string =>
   execFileSync(program, args, { cwd: folder, encoding: "utf8", env: { ...process.env, GOFLAGS: "-buildvcs=false" }, stdio: ["ignore", "pipe", "pipe"] }).trim()
 
+/** Whether a build has failed because it could not download its packages. */
+export const isOffline = (error: unknown): boolean =>
+  /dial tcp|lookup|timeout|resolve host|network/i.test(String((error as { readonly stderr?: string }).stderr))
+
 /** A copy of a module with other texts in it. */
 const plant = (folder: string, module: string, changes: NonNullable<Mistake["changes"]>): string => {
   const copy = join(folder, "planted")

@@ -7,7 +7,7 @@ import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
 import { judge } from "../../../../../check/tools/conformance/judge.ts"
-import { build } from "../../../../../check/runs/conformance/campaign/build.ts"
+import { build, isOffline } from "../../../../../check/runs/conformance/campaign/build.ts"
 import type { Program } from "../../../../../check/runs/conformance/campaign/build.ts"
 
 const programs: ReadonlyArray<readonly [Program, ...ReadonlyArray<string>]> = [
@@ -26,8 +26,7 @@ for (const tool of ["go", "cargo"]) {
     try {
       program = build(name, join(folder, name))
     } catch (error) {
-      // Without a network, packages that aren't there already can't be had.
-      if (/dial tcp|lookup|timeout|resolve host|network/i.test(String((error as { readonly stderr?: string }).stderr))) skip(`the packages of ${name} can't be reached`)
+      if (isOffline(error)) skip(`the packages of ${name} can't be reached`)
       throw error
     }
     execFileSync(program, [...args, ...name === "lab" ? [] : ["-out", out]], { env: { ...process.env, CONFORM: out } })
