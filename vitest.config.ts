@@ -22,6 +22,7 @@ const slow = [
   "test/{bench,cli,docs,package}/**",
   "test/check/{suite,zoo,playground/browser}/**",
   "test/check/runs/{nemesis,conformance/campaign}/**",
+  "test/check/runs/driver/etcd.test.ts",
   "test/check/runs/labs/{labs,Progress}.test.ts",
   "test/examples/adapters/**",
   "test/check/tools/pages/page.test.ts",
