@@ -7,6 +7,8 @@ export interface Adapter {
   close(): void | Promise<void>
   /** The end of what the adapter's process has written to stderr. */
   stderr?(): string
+  /** Ends the adapter's process after a failure, so that its stderr is complete. The next `reset` starts another. */
+  stop?(): Promise<void>
 }
 
 export interface ProcessOptions {

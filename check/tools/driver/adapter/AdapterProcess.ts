@@ -22,8 +22,8 @@ const notStarted = (command: string, error: unknown): AdapterError => {
 
 export class AdapterProcess {
   stderr = ""
-  /** Whether a request has failed. */
-  hasFailed = false
+  /** Whether a request has failed, or `close` has been called. */
+  hasEnded = false
   readonly #child: ChildProcess
   readonly #pipe = BlockingPipe.open()
   readonly #signal: AbortSignal | undefined
@@ -86,6 +86,7 @@ export class AdapterProcess {
 
   /** Lets the process exit at the end of its input, and ends it if it doesn't. */
   async close(): Promise<void> {
+    this.hasEnded = true
     this.#child.stdin?.end()
     const timer = setTimeout(this.#kill, graceMs)
     await this.#closed
@@ -140,7 +141,7 @@ export class AdapterProcess {
     clearTimeout(this.#timer)
     this.#kill()
     if (waiting === undefined) return
-    this.hasFailed = true
+    this.hasEnded = true
     // Once the pipes are closed, stderr is complete.
     void this.#closed.then(() => waiting.reject(failure.reason))
   }

@@ -15,7 +15,7 @@ export const spawnAdapter = (command: string, args: ReadonlyArray<string>, optio
   const close = async (): Promise<void> => current?.close()
 
   const reset = async (request: Request): Promise<Reply> => {
-    if (current === undefined || current.hasFailed || runs >= mostRuns) {
+    if (current === undefined || current.hasEnded || runs >= mostRuns) {
       await close()
       options.signal?.throwIfAborted()
       current = new AdapterProcess(command, args, options)
@@ -30,6 +30,7 @@ export const spawnAdapter = (command: string, args: ReadonlyArray<string>, optio
   return {
     ask: (request) => request.op === "reset" || current === undefined ? reset(request) : current.ask(request),
     close,
+    stop: close,
     stderr: () => current?.stderr ?? ""
   }
 }

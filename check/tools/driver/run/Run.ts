@@ -43,9 +43,12 @@ export interface Counts {
   readonly acked: number
 }
 
-/** Adds the context to an adapter's failure. */
-const explained = (error: unknown, adapter: Adapter, requests: ReadonlyArray<Request>): unknown =>
-  error instanceof AdapterError ? Object.assign(error, { requests, stderr: adapter.stderr?.() ?? "" }) : error
+/** Ends an adapter that has failed, and adds the context to its failure. */
+const explained = async (error: unknown, adapter: Adapter, requests: ReadonlyArray<Request>): Promise<unknown> => {
+  if (!(error instanceof AdapterError)) return error
+  await adapter.stop?.()
+  return Object.assign(error, { requests, stderr: adapter.stderr?.() ?? "" })
+}
 
 const resetOf = ({ seed, servers }: Setup): Reset => ({ op: "reset", servers, seed })
 
@@ -82,7 +85,7 @@ export class Run {
     try {
       traits = parseTraits(await adapter.ask(resetOf(setup)))
     } catch (error) {
-      throw explained(error, adapter, [resetOf(setup)])
+      throw await explained(error, adapter, [resetOf(setup)])
     }
     const run = new Run(adapter, setup, traits)
     for (const server of run.servers) await run.#send({ op: "start", server }, true)
@@ -219,7 +222,7 @@ export class Run {
       this.#judge(step, outcome, at)
     } catch (error) {
       const earlier = this.#transcript.slice(0, at).map((exchange) => exchange.step)
-      throw explained(error, this.#adapter, [resetOf(this.setup), ...earlier, step])
+      throw await explained(error, this.#adapter, [resetOf(this.setup), ...earlier, step])
     }
   }
 

@@ -25,8 +25,8 @@ export class StateJudge {
   /** The state of each server's latest line. */
   readonly #shown = new Map<ServerId, State>()
   /**
-   * A server need not save a change before something depends on it. So a follower's changes wait here until it sends,
-   * applies or commits something, and a restart drops them.
+   * A server need not save a change before something depends on it. So its changes wait here until it sends, applies or
+   * commits something or becomes the leader, and a restart drops them.
    */
   readonly #unexposed = new Map<ServerId, Array<Change>>()
   /** The first lines, until every server has one. */
@@ -52,7 +52,8 @@ export class StateJudge {
     const before = changes.at(-1)?.state ?? shown
     if (isStart || !isSameState(before, state)) changes.push({ state, step, isRestart: isStart })
     const isQuiet = sent.length + applied.length + acked.length === 0 && state.commit === before.commit
-    if (isStart || state.leader || !isQuiet) this.#expose(server)
+    const isElected = state.leader && !(before.leader && before.term === state.term)
+    if (isStart || isElected || !isQuiet) this.#expose(server)
   }
 
   finish(): void {

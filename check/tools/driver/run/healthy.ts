@@ -1,6 +1,6 @@
 /** A network without faults, on which `checkAdapter` tries an adapter. */
 import type { ServerId } from "../adapter/protocol.ts"
-import type { Run } from "./Run.ts"
+import type { Message, Run } from "./Run.ts"
 
 /** The time that a cluster gets for anything, in election timeouts. */
 export const patience = 30
@@ -14,8 +14,12 @@ const mostTicksPerTimeout = 40
 export const tickOf = ({ traits: { electionTimeoutMs, heartbeatMs } }: Run): number =>
   Math.ceil(Math.max(Math.min(heartbeatMs, electionTimeoutMs / 10), electionTimeoutMs / mostTicksPerTimeout))
 
-export const settle = async (run: Run): Promise<void> => {
-  for (let n = 0; n < mostDeliveries && run.inFlight.length > 0; n++) await run.deliver(run.deliverable[0]!)
+/** Delivers the messages in flight and their answers, but loses those whose link `isCut`. */
+export const settle = async (run: Run, isCut = (_: Message): boolean => false): Promise<void> => {
+  for (let n = 0; n < mostDeliveries && run.inFlight.length > 0; n++) {
+    const message = run.deliverable[0]!
+    await (isCut(message) ? run.lose(message) : run.deliver(message))
+  }
 }
 
 /** Advances all clocks evenly and delivers every message, until a condition holds; false if it never does. */

@@ -2,9 +2,10 @@
 import type { Adapter } from "../adapter/Adapter.ts"
 import { excerpt } from "../adapter/parseReply.ts"
 import { lastOf } from "../adapter/protocol.ts"
-import type { ServerId } from "../adapter/protocol.ts"
+import type { ServerId, State } from "../adapter/protocol.ts"
 import { commitValue, leaderOf, patience, runUntil, settle, tickOf, timeToAct } from "./healthy.ts"
 import { Run } from "./Run.ts"
+import type { Message } from "./Run.ts"
 import { nameOf } from "./Violation.ts"
 
 export interface Result {
@@ -20,13 +21,16 @@ const skipped = (text: string): Result => ({ status: "skipped", text })
 
 const hasValue = (run: Run, server: ServerId): boolean => run.state(server).log.some(([, value]) => value !== null)
 
+/** A server's state at its first start. */
+const firstState = (run: Run, server: ServerId): State => run.transcript[server - 1]!.outcome.state!
+
 const followerOf = (run: Run): ServerId => run.servers.find((server) => server !== leaderOf(run))!
 
 const election: Probe = async (run) => {
   if (await runUntil(run, () => leaderOf(run) !== undefined)) return ok(`${nameOf(leaderOf(run)!)} becomes the leader.`)
   const sendsAt = (op: string): boolean =>
     run.transcript.some(({ outcome, step }) => step.op === op && outcome.sent.length > 0)
-  const hasTerms = run.servers.some((server) => run.state(server).term > run.transcript[server - 1]!.outcome.state!.term)
+  const hasTerms = run.servers.some((server) => run.state(server).term > firstState(run, server).term)
   const cause = !sendsAt("tick")
     ? hasTerms
       ? "Terms rise, but no tick sends a message: the reply must list the server's new messages in \"sent\"."
@@ -79,6 +83,30 @@ const timeouts: Probe = async (run) => {
   return ok(`The leader sends a heartbeat within ${heartbeat} ms, and a follower times out after ${timeout} ms.`)
 }
 
+/** With the leader cut off, one follower campaigns. The other clocks advance only by `stickyMs`, and then by more. */
+const sticky: Probe = async (run) => {
+  const { electionTimeoutMs, stickyMs } = run.traits
+  await commitValue(run)
+  await runUntil(run, () => false, 1)
+  const [leader, candidate] = [leaderOf(run), followerOf(run)]
+  const voters = run.servers.filter((server) => server !== leader && server !== candidate)
+  const advance = async (server: ServerId, ms: number, isCut: (message: Message) => boolean): Promise<void> => {
+    for (let time = 0; time < ms && !run.state(candidate).leader; time += tickOf(run)) {
+      await run.tick(server, tickOf(run))
+      await settle(run, isCut)
+    }
+  }
+  const winsAfter = async (ms: number): Promise<boolean> => {
+    for (const voter of voters) await advance(voter, ms, () => true)
+    await advance(candidate, 8 * electionTimeoutMs, ({ from, to }) => from === leader || to === leader)
+    return run.state(candidate).leader
+  }
+  if (await winsAfter(stickyMs)) return ok(`A follower grants its vote ${stickyMs} ms after it has heard the leader.`)
+  return await winsAfter(electionTimeoutMs)
+    ? failed(`The trait stickyMs is ${stickyMs}, but followers refuse their votes for longer after a heartbeat.`)
+    : skipped("A follower can't be elected without the leader, so the trait stickyMs is not checked.")
+}
+
 const transport: Probe = async (run) => {
   const name = run.traits.transport
   const hasReplies = run.transcript.some(({ outcome }) => outcome.sent.some(({ replyTo }) => replyTo !== undefined))
@@ -124,7 +152,7 @@ const restart: Probe = async (run) => {
 const compact: Probe = async (run) => {
   if (!run.traits.compact) return skipped("The trait compact is false, so snapshots are not checked.")
   const hasMoved = (): boolean =>
-    run.servers.some((server) => run.state(server).snapshot[0] > run.transcript[server - 1]!.outcome.state!.snapshot[0])
+    run.servers.some((server) => run.state(server).snapshot[0] > firstState(run, server).snapshot[0])
   for (let n = 0; n < 12 && await commitValue(run); n++) {
     for (const server of run.servers) await run.compact(server)
     if (await runUntil(run, hasMoved, 1)) return ok("A server replaces the beginning of its log with a snapshot.")
@@ -143,11 +171,11 @@ const rules: Probe = async (run) => {
 const reset: Probe = async (run, adapter) => {
   const again = await Run.begin(adapter, run.setup)
   const server = run.servers.find((server) =>
-    hasValue(again, server) || again.state(server).term > run.transcript[server - 1]!.outcome.state!.term
+    hasValue(again, server) || again.state(server).term > firstState(run, server).term
   )
   return server === undefined
     ? ok("A reset forgets the previous run.")
-    : failed(`${nameOf(server)} has a term or entries of the previous run: "reset" must delete what servers have saved.`)
+    : failed(`${nameOf(server)} has a term or entries of the previous run: "reset" must delete the saved state.`)
 }
 
 const determinism: Probe = async (run, adapter) => {
@@ -167,5 +195,5 @@ const determinism: Probe = async (run, adapter) => {
 }
 
 export const probes = {
-  election, commit, apply, acknowledge, timeouts, transport, restart, compact, rules, reset, determinism
+  election, commit, apply, acknowledge, timeouts, sticky, transport, restart, compact, rules, reset, determinism
 } as const

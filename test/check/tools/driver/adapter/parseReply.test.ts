@@ -36,7 +36,8 @@ test("an outcome keeps its log when the adapter reuses its arrays", () => {
 })
 
 test("traits have defaults, and wrong ones are named", () => {
-  expect(parseTraits({ traits })).toEqual({ ...traits, stickyMs: 0, restart: false, compact: false, deterministic: true })
+  expect(parseTraits({ traits }))
+    .toEqual({ ...traits, stickyMs: 0, restart: false, compact: false, deterministic: true })
   expect(() => parseTraits({ state })).toThrow("traits is missing")
   expect(() => parseTraits({ error: "no disk" })).toThrow("no disk")
   expect(() => parseTraits({ traits: { ...traits, transport: "tcp" } })).toThrow("one of datagrams, connections, calls")

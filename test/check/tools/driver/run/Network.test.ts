@@ -12,7 +12,8 @@ const busy = async (transport: Transport): Promise<Run> => {
   return run
 }
 
-const requests = (run: Run): string => run.transcript.slice(6).map(({ step }) => Object.values(step).join(" ")).join(", ")
+const requests = (run: Run): string =>
+  run.transcript.slice(6).map(({ step }) => Object.values(step).join(" ")).join(", ")
 
 test.for([
   ["datagrams", [1, 2, 3, 4], true, false],

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, test } from "vitest"
 import { judge } from "../../../../../check/tools/conformance/judge.ts"
 import type { Entry, State } from "../../../../../check/tools/driver/adapter/protocol.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
+import type { Rule } from "../../../../../check/tools/driver/run/Violation.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 import { puppet } from "./Puppet.ts"
 import type { Puppet } from "./Puppet.ts"
@@ -114,6 +115,13 @@ describe("safe variants", () => {
     await accepted(it)
   })
 
+  test("a restart loses the entries that a leader has not sent", async () => {
+    const it = await replicated([])
+    await it.act(1, { log }, {})
+    await it.act({ op: "start", server: 1 }, { leader: false, log: log.slice(0, 1) })
+    await accepted(it)
+  })
+
   test("a restart loses the entries that a leader has not saved", async () => {
     const it = await replicated([])
     await it.act(1, { log, saved: 1 })
@@ -128,7 +136,8 @@ describe("violations", () => {
     ["log: s2 had", ({ act }) => act({ op: "start", server: 2 }, { log: [] })],
     ["Fig2.AE3: s2 had", ({ act }) => act(2, { log: [] }, {})],
     ["LogMatching: s2 entry 2 of term 1 holds no value", ({ act }) => act(2, { log: log.with(1, [1, null]) })],
-    ["Fig2.AE3: s2 writes entry 1 of term 2", ({ act }) => act(2, { term: 2, vote: null, snapshot: [1, 2], log: log.slice(1) })]
+    ["Fig2.AE3: s2 writes entry 1 of term 2", ({ act }) =>
+      act(2, { term: 2, vote: null, snapshot: [1, 2], log: log.slice(1) })]
   ])("%s, also by conform", async ([text, step]) => {
     const it = await replicated(log)
     await step(it)
@@ -150,7 +159,8 @@ describe("violations", () => {
   })
 
   test("a rule that is set aside is counted, and the run goes on to the loss", async () => {
-    const it = await replicated([[1, 1]], { aside: ["Fig2.RV2", "LeaderCompleteness", "StateMachineSafety", "Fig2.AE3"] })
+    const aside: Array<Rule> = ["Fig2.RV2", "LeaderCompleteness", "StateMachineSafety", "Fig2.AE3"]
+    const it = await replicated([[1, 1]], { aside })
     await it.act(1, { commit: 1 }, { applied: [[1, 1]], acked: [1] })
     const ack = it.run.transcript.length - 1
     await elect(it, 3, 2, 2)
@@ -177,7 +187,7 @@ describe("violations", () => {
   })
 })
 
-test.for([undefined, "unsaved-vote", "figure-8"] as const)("conform agrees about random runs with the bug %s", async (bug) => {
+test.for([undefined, "unsaved-vote", "figure-8"] as const)("conform agrees with the bug %s", async (bug) => {
   let seed = 1
   const below = (n: number): number => (seed = seed * 48271 % 2147483647) % n
   let [rejected, applied] = [0, 0]
@@ -186,7 +196,8 @@ test.for([undefined, "unsaved-vote", "figure-8"] as const)("conform agrees about
     for (let k = 0; k < 500 && run.violation === undefined; k++) {
       const [kind, server, message] = [below(90), below(3) + 1, run.inFlight[below(run.inFlight.length || 1)]]
       if (kind < 55) await (message && (kind < 40 ? run.deliver(message, kind < 4) : run.lose(message)))
-      else await (kind < 75 ? run.tick(server, 100) : kind < 83 ? run.propose(server) : kind < 85 ? run.restart(server) : run.compact(server))
+      else if (kind < 83) await (kind < 75 ? run.tick(server, 100) : run.propose(server))
+      else await (kind < 85 ? run.restart(server) : run.compact(server))
     }
     const own = verdict(run)
     if (own !== undefined || n < 20) expect(await conform(run)).toBe(own)

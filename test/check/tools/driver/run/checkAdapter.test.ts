@@ -28,9 +28,26 @@ const afterRestart = (change: (request: Request, ask: (request: Request) => Repl
   return (request, ask) => request.op === "start" && ++starts > 3 ? change(request, ask) : ask(request)
 }
 
+/** Followers ignore candidates for 100 ms after any AppendEntries. */
+const sticking = (): Fault => {
+  const texts = new Map<number, string>()
+  const quiet = new Map<number, number>()
+  return (request, ask) => {
+    if (request.op === "tick") quiet.set(request.server, (quiet.get(request.server) ?? Infinity) + request.ms)
+    if (request.op === "deliver") {
+      const text = texts.get(request.id)!
+      if (text.startsWith("AppendEntries")) quiet.set(request.server, 0)
+      if (text.startsWith("RequestVote") && quiet.get(request.server)! < 100) return ask({ ...request, op: "lose" })
+    }
+    const reply = ask(request)
+    for (const { id, text } of reply.sent ?? []) texts.set(id, text ?? "")
+    return reply
+  }
+}
+
 test("a correct adapter passes every check", async () => {
   const { checks, ok } = await checkAdapter(createAdapter())
-  expect([ok, checks.length, checks.filter(({ status }) => status !== "ok")]).toEqual([true, 12, []])
+  expect([ok, checks.length, checks.filter(({ status }) => status !== "ok")]).toEqual([true, 13, []])
 })
 
 test.for<readonly [string, string, Fault]>([
@@ -41,13 +58,16 @@ test.for<readonly [string, string, Fault]>([
   ["election", "No message is answered", ignoring("deliver")],
   ["election", "check \"leader\"", changing("state", { leader: false })],
   ["commit", "No proposed value appears", ignoring("propose")],
-  ["commit", "is never committed", (request, ask) => ({ ...changing("state", { commit: 0 })(request, ask, 0)!, applied: [] })],
+  ["commit", "is never committed", (request, ask) =>
+    ({ ...changing("state", { commit: 0 })(request, ask, 0)!, applied: [] })],
   ["apply", "applies no value", replacing({ applied: null })],
   ["timeouts", "heartbeatMs is 5, but", changing("traits", { heartbeatMs: 5 })],
   ["timeouts", "the longest timeout, is 80", changing("traits", { electionTimeoutMs: 80 })],
+  ["sticky", "stickyMs is 0, but", sticking()],
   ["transport", "no message has \"replyTo\"", changing("traits", { transport: "calls" })],
   ["restart", "still leads", afterRestart((request, ask) => ignoring("start")(request, ask, 0))],
-  ["restart", "has lost its term and its log", afterRestart(() => ({ state: { term: 0, leader: false, commit: 0, log: [] } }))],
+  ["restart", "has lost its term and its log",
+    afterRestart(() => ({ state: { term: 0, leader: false, commit: 0, log: [] } }))],
   ["compact", "never advances", ignoring("compact")],
   ["rules", "AppliedUncommitted", (request, ask) => {
     const reply = ask(request)
@@ -55,7 +75,8 @@ test.for<readonly [string, string, Fault]>([
   }],
   ["reset", "of the previous run", (request, ask, resets) =>
     request.op === "reset" && resets > 1 ? createAdapter().ask(request) : ask(request)],
-  ["determinism", "give another", (request, ask, resets) => ask(request.op === "reset" ? { ...request, seed: resets * 999 } : request)]
+  ["determinism", "give another", (request, ask, resets) =>
+    ask(request.op === "reset" ? { ...request, seed: resets * 999 } : request)]
 ])("the check %s fails first, with: %s", async ([name, text, fault]) => {
   const { checks, ok } = await checkAdapter(faulty(fault))
   expect(ok).toBe(false)
@@ -63,7 +84,9 @@ test.for<readonly [string, string, Fault]>([
 })
 
 test("what an adapter does not claim is skipped", async () => {
-  const { checks, ok } = await checkAdapter(faulty(changing("traits", { restart: false, compact: false, deterministic: false })))
+  const traits = { restart: false, compact: false, deterministic: false }
+  const { checks, ok } = await checkAdapter(faulty(changing("traits", traits)))
   expect(ok).toBe(true)
-  expect(checks.filter(({ status }) => status === "skipped").map(({ name }) => name)).toEqual(["restart", "compact", "determinism"])
+  expect(checks.filter(({ status }) => status === "skipped").map(({ name }) => name))
+    .toEqual(["restart", "compact", "determinism"])
 })
