@@ -26,6 +26,7 @@ const slow = [
   "test/check/runs/labs/{labs,Progress}.test.ts",
   "test/examples/adapters/**",
   "test/check/tools/pages/page.test.ts",
+  "test/check/tools/driver/adapter/spawnAdapter.test.ts",
   "test/check/models/proof/checkProof.test.ts",
   "test/examples/adapters/python.test.ts",
   "test/src/shell/{operating,resp/clients}/**",
