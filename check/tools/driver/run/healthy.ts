@@ -15,10 +15,10 @@ export const tickOf = ({ traits: { electionTimeoutMs, heartbeatMs } }: Run): num
   Math.ceil(Math.max(Math.min(heartbeatMs, electionTimeoutMs / 10), electionTimeoutMs / mostTicksPerTimeout))
 
 /** Delivers the messages in flight and their answers, but loses those whose link `isCut`. */
-export const settle = async (run: Run, isCut = (_: Message): boolean => false): Promise<void> => {
+export const settle = async (run: Run, isCut?: (message: Message) => boolean): Promise<void> => {
   for (let n = 0; n < mostDeliveries && run.inFlight.length > 0; n++) {
     const message = run.deliverable[0]!
-    await (isCut(message) ? run.lose(message) : run.deliver(message))
+    await (isCut?.(message) ? run.lose(message) : run.deliver(message))
   }
 }
 
