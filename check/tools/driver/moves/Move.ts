@@ -17,6 +17,8 @@ export type Move =
     readonly peers: ReadonlyArray<ServerId>
     readonly until: Until
     readonly index?: number
+    /** Whether the messages that are already in flight stay there, to arrive late. */
+    readonly overtake?: boolean
   }
   | { readonly move: "write"; readonly server: ServerId; readonly count: number }
   /** Delivers the messages among these servers until none is left. */

@@ -98,11 +98,14 @@ const replicate = async (run: Run, move: MoveOf<"replicate">): Promise<boolean> 
   const { server, until } = move
   const peers = move.peers.filter((peer) => peer !== server)
   const reached = goalOf(run, { ...move, peers })
+  const since = move.overtake ? run.transcript.length : 0
   const deposed = (): boolean => !run.state(server).leader
   for (let round = 0; round <= replicationRounds && !run.violation && !deposed(); round++) {
     if (round > 2) await unblock(run, server, peers)
     if (round > 0 && !run.violation) await run.tick(server, run.traits.heartbeatMs)
-    await exchange(run, [server, ...peers], () => deposed() || until !== "quiet" && reached())
+    // A leader may send nothing new while it waits for an earlier reply.
+    const oldest = round > 2 ? 0 : since
+    await exchange(run, [server, ...peers], () => deposed() || until !== "quiet" && reached(), oldest)
     if (reached()) break
   }
   return reached()
