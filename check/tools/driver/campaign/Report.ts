@@ -12,7 +12,7 @@ export interface Options {
   readonly runs?: number | undefined
   /** A random run takes a quarter, half or all of these steps, and then some to heal the cluster. */
   readonly steps?: number | undefined
-  /** Default: five servers in every fourth run, otherwise three. */
+  /** Default: five servers in about every fourth run, otherwise three. */
   readonly servers?: number | undefined
   /** Violations of these rules are only counted. What follows them is reported if the search finds nothing else. */
   readonly ignore?: ReadonlyArray<Rule> | undefined

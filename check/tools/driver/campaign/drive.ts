@@ -13,8 +13,8 @@ import { type Begin, beginning, findingOf, type Setup, verdictOf, withLoss } fro
 import { defaults, type Options, type Progress, type Report, type Summary, type Verdict } from "./Report.ts"
 import { addRun, emptySummary } from "./summary.ts"
 
-/** Each round begins with the scenarios, since an adapter may vary its settings. An odd length varies their size. */
-const runsPerRound = 49
+/** Each round begins with the scenarios, since an adapter may vary its settings. */
+const runsPerRound = 50
 
 /** A run of the search that has violated a rule. */
 interface Failing {
@@ -59,6 +59,12 @@ export class Campaign {
     return scenario === undefined ? scenarios[number % runsPerRound] : scenarios.find(({ name }) => name === scenario)
   }
 
+  /** The scenarios that begin a round have five servers in every second round. */
+  #sizeOf(number: number): number {
+    const beginsRound = this.#options.scenario === undefined && this.#scenarioOf(number) !== undefined
+    return (beginsRound ? Math.floor(number / runsPerRound) % 2 === 1 : number % 4 === 3) ? 5 : 3
+  }
+
   async #playRandomly(run: Run, random: Random): Promise<Array<Move>> {
     const schedule = new Schedule(run, random)
     const moves: Array<Move> = []
@@ -71,13 +77,13 @@ export class Campaign {
     return moves
   }
 
-  /** Returns the first run that violates a rule. One that violates an ignored rule too counts only if no other does. */
+  /** Returns the first run that violates a rule. One that also violates an ignored rule is the last choice. */
   async search(): Promise<Failing | undefined> {
     const { seed = defaults.seed, runs = defaults.runs, servers, ignore = [] } = this.#options
     const seeds = new Random(seed)
     let consequence: Failing | undefined
     for (let number = 0; number < runs; number++) {
-      const setup = { servers: servers ?? (number % 4 === 3 ? 5 : 3), seed: seeds.below(2 ** 31), aside: ignore }
+      const setup = { servers: servers ?? this.#sizeOf(number), seed: seeds.below(2 ** 31), aside: ignore }
       const run = await this.#begin(setup)
       this.traits = run.traits
       const scenario = this.#scenarioOf(number)
