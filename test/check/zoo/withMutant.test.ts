@@ -21,6 +21,12 @@ test.each(cases)("mutant %s is a visible loss within 300 steps of %s: %j", (id, 
     for (const servers of sizes) expect(await stepsToLoss(scenario, adapter, servers)).toBeLessThan(300)
   }))
 
+test("only long-figure-8 fills a message that holds dozens of entries", () =>
+  withMutant("C01", { maxBatchBytes: 150, maxInflight: 1000 }, async (adapter) => {
+    expect(await stepsToLoss("figure-8", adapter, 3)).toBe(Infinity)
+    expect(await stepsToLoss("long-figure-8", adapter, 3)).toBeLessThan(Infinity)
+  }))
+
 test("a default campaign finds the mutant that counts copies of an old entry, and shows the loss", async () => {
   expect(await withMutant("C01", {}, drive)).toMatchObject({
     finding: { violation: { rule: "Fig2.L4" }, loss: { violation: { rule: "AppliedDiffers" } } }

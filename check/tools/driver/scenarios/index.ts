@@ -7,18 +7,22 @@ import type { Rule } from "../run/Violation.ts"
 import { duplicatedReplies, shortCandidate, staleCandidate } from "./badCandidates.ts"
 import { erasedVote, forgottenVote } from "./doubleVotes.ts"
 import { figure8 } from "./figure8.ts"
+import { stalePrefix } from "./stalePrefix.ts"
 import { staleTail } from "./staleTail.ts"
 import { takeover } from "./takeover.ts"
 
 export interface Scenario {
   readonly name: string
+  /** In a smaller cluster the scenario takes no step. */
+  readonly servers: number
   /** Plays until the script ends, the servers refuse to follow it, or a rule is violated. */
   play(run: Run): Promise<void>
 }
 
-const script = (name: string, play: Scenario["play"]): Scenario => ({
+const script = (name: string, play: Scenario["play"], servers = 3): Scenario => ({
   name,
-  play: async (run) => run.servers.length < 3 ? undefined : play(run)
+  servers,
+  play: async (run) => run.servers.length < servers ? undefined : play(run)
 })
 
 /** Each one begins with servers that have just started. */
@@ -28,17 +32,19 @@ export const scenarios: ReadonlyArray<Scenario> = [
   script("stale-tail", staleTail),
   script("erased-vote", erasedVote),
   script("stale-candidate", staleCandidate),
-  script("duplicated-replies", duplicatedReplies),
-  script("short-candidate", shortCandidate)
+  script("duplicated-replies", duplicatedReplies, 5),
+  script("short-candidate", shortCandidate),
+  script("stale-prefix", stalePrefix, 5),
+  // The backlog exceeds a common limit of 64 entries a message.
+  script("long-figure-8", (run) => figure8(run, 70))
 ]
 
-/** More entries than a common limit of 64 a message. */
-const longFigure8 = script("figure-8", (run) => figure8(run, 70))
+type Attempt = Pick<Scenario, "name" | "play">
 
 const randomContinuations = 12
 const randomSteps = 200
 
-const randomMoves = (seed: number): Scenario => ({
+const randomMoves = (seed: number): Attempt => ({
   name: "random",
   play: async (run) => {
     for (const move of new Schedule(run, new Random(seed)).moves(run.transcript.length + randomSteps)) {
@@ -68,11 +74,11 @@ export interface Loss {
 export const continueToLoss = async ({ blank, replayed, rule }: Starts): Promise<Loss | undefined> => {
   const { servers } = await replayed()
   const takeovers = [false, true].flatMap((leadersFirst) =>
-    servers.map((rival): Scenario => ({ name: "takeover", play: (run) => takeover(run, rival, leadersFirst) }))
+    servers.map((rival): Attempt => ({ name: "takeover", play: (run) => takeover(run, rival, leadersFirst) }))
   )
   const attempts = [
     { afresh: false, scripts: takeovers },
-    { afresh: true, scripts: [...scenarios, longFigure8] },
+    { afresh: true, scripts: scenarios },
     { afresh: false, scripts: Array.from({ length: randomContinuations }, (_, seed) => randomMoves(seed)) }
   ]
   for (const { afresh, scripts } of attempts) {

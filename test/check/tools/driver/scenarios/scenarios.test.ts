@@ -15,7 +15,8 @@ describe.each([3, 5])("%i servers", (servers) => {
     expect(await stepsToLoss(name, createAdapter(bug), servers)).toBeLessThan(300)
   })
 
-  test.each(scenarios.map(({ name }) => name))("%s elects a correct leader without an alarm", async (name) => {
+  const names = scenarios.filter((scenario) => scenario.servers <= servers).map(({ name }) => name)
+  test.each(names)("%s elects a correct leader without an alarm", async (name) => {
     for (const adapter of [createAdapter(), ...variants.map(coreAdapter)]) {
       const run = await playScenario(name, await Run.begin(adapter, { servers, seed: 1 }))
       expect(run.violation).toBeUndefined()
@@ -33,6 +34,13 @@ test.each([1, 2])("no scenario takes a step with %i servers", async (servers) =>
 test.each(variants)("stale-tail makes a deposed leader install a snapshot: %j", async (variant) => {
   const run = await playScenario("stale-tail", await lenientRun(coreAdapter(variant), 3))
   expect(run.state(1).snapshot[0]).toBeGreaterThan(0)
+})
+
+test.each(variants)("stale-prefix re-elects a server that has a snapshot: %j", async (variant) => {
+  const run = await playScenario("stale-prefix", await lenientRun(coreAdapter(variant), 5))
+  expect(run.state(1).leader).toBe(true)
+  expect(run.state(1).snapshot[0]).toBeGreaterThan(0)
+  expect(run.state(5).commit).toBe(run.state(1).commit)
 })
 
 describe("continueToLoss", () => {
