@@ -39,7 +39,7 @@ test("the printed command replays a finding, conform rejects its lines, and the 
 })
 
 test("--json is one document, --ignore shows the next finding, and the run is saved by default", () => {
-  const { status, stdout } = lockstep("drive", "--json", "--ignore", "votedFor", ...forgetful)
+  const { status, stdout } = lockstep("drive", "--json", "--runs", "2", "--ignore", "votedFor", ...forgetful)
   expect(status).toBe(1)
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: "violated",

@@ -50,7 +50,10 @@ const conclusionOf = ({ against, reason, rule, step }: Violation): ReadonlyArray
 
 const chapterOf = (heading: string, run: FailingRun, toldSteps: number): Chapter => {
   const { against, step } = run.violation
-  const events = storyOf(run.transcript, [step, against ?? step, toldSteps - 1])
+  const all = storyOf(run.transcript, [step, against ?? step, toldSteps - 1])
+  const matters = ({ effects, isChanged, number }: Event): boolean =>
+    number <= step + 1 || isChanged || effects.length > 0 || !run.transcript[number - 1]!.entailed
+  const events = all.slice(0, all.findLastIndex(matters) + 1)
   return {
     heading,
     events,

@@ -1,7 +1,7 @@
 /** Events as a space-time diagram in SVG: a lane for each server, a row for each event, an arrow for each message. */
 import type { ServerId, State } from "../adapter/protocol.ts"
 import { nameOf } from "../run/Violation.ts"
-import { roleOf, voteText } from "./story.ts"
+import { voteText } from "./story.ts"
 import type { Event } from "./story.ts"
 
 /** Pixels. The page's list of events has rows of the same height. */
@@ -37,9 +37,8 @@ const cells = ({ commit, log, snapshot: [base, baseTerm] }: State, x: number, y:
   }).join("")
 }
 
-const box = (server: ServerId, state: State, y: number, mark: string): string => {
+const box = ({ role, server }: Event, state: State, y: number, mark: string): string => {
   const [x, top] = [laneX(server) - boxWidth / 2, y - boxHeight / 2]
-  const role = roleOf(server, state)
   return rect(`state ${role} ${mark}`, x, top, boxWidth, boxHeight) +
     text("", x + 6, top + 15, `${role}, term ${state.term}, vote ${voteText(state)}`) +
     cells(state, x + 6, top + 21)
@@ -76,7 +75,7 @@ export const diagram = (
   })
   const points = events.map((event, row) =>
     hasBox(event)
-      ? box(event.server, event.state!, rowY(row), marks.get(event.number) ?? (event.op === "restart" ? "restart" : ""))
+      ? box(event, event.state!, rowY(row), marks.get(event.number) ?? (event.op === "restart" ? "restart" : ""))
       : `<circle cx="${laneX(event.server)}" cy="${rowY(row)}" r="4"/>`
   )
   const head = `<marker id="head" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="6" markerHeight="6" orient="auto">` +

@@ -7,6 +7,7 @@ import { accountOf } from "./account.ts"
 import type { Chapter, List, ReportOptions } from "./account.ts"
 import { diagram } from "./diagram.ts"
 import { commandLine } from "./quoted.ts"
+import { lastEvents } from "./story.ts"
 import { style } from "./style.ts"
 import { statesTable } from "./text.ts"
 
@@ -22,7 +23,7 @@ const block = (lines: ReadonlyArray<string>, look = ""): string =>
 const chapterHtml = ({ against, conclusion, events, from, heading, violating }: Chapter): string => {
   const marks = new Map([[against ?? violating, "against"], [violating, "violating"]])
   const shown = events.slice(from)
-  const servers = [...new Set(events.map(({ server }) => server))].sort((a, b) => a - b)
+  const servers = lastEvents(events).map(({ server }) => server)
   const rows = shown.map(({ action, effects, number, server }) =>
     `<li class="${marks.get(number) ?? ""}"><b>${number}</b><div>${safe(action)}` +
     `${effects.length === 0 ? "" : `<em>${nameOf(server)} ${safe(effects.join("; "))}</em>`}</div></li>`

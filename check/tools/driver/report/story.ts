@@ -16,6 +16,7 @@ export interface Event {
   readonly effects: ReadonlyArray<string>
   /** The server's state afterwards. A server that fails at its first start has none. */
   readonly state: State | undefined
+  readonly role: Role
   readonly isChanged: boolean
   /** The message that the step delivers or loses, with the number of the step that sent it. */
   readonly message?: { readonly from: ServerId; readonly to: ServerId; readonly sentIn: number }
@@ -24,8 +25,11 @@ export interface Event {
 /** A state in the story shows so many of the log's last entries. */
 const shownEntries = 8
 
-export const roleOf = (server: ServerId, { leader, vote }: State): Role =>
-  leader ? "leader" : vote === server ? "candidate" : "follower"
+/** A reply doesn't name candidates. A server is one from its vote for itself until its state changes again. */
+const roleOf = (server: ServerId, state: State | undefined, before: State | undefined): Role => {
+  if (state?.leader) return "leader"
+  return state?.vote === server && (before?.vote !== server || before.term !== state.term) ? "candidate" : "follower"
+}
 
 const entryText = (index: number, [term, value]: Entry): string =>
   `${index}/${term}${value === null ? "" : `=${value}`}`
@@ -39,8 +43,8 @@ export const logText = ({ log, snapshot: [index, term] }: State, shown: number):
 
 export const voteText = ({ vote }: State): string => vote === null ? "none" : nameOf(vote)
 
-export const stateText = (server: ServerId, state: State): string =>
-  `${roleOf(server, state)}, term ${state.term}, vote ${voteText(state)}, commit ${state.commit}, ` +
+export const stateText = (role: Role, state: State): string =>
+  `${role}, term ${state.term}, vote ${voteText(state)}, commit ${state.commit}, ` +
   `log ${logText(state, shownEntries)}`
 
 const actionOf = ({ message, step }: Exchange, isRestart: boolean, isChanged: boolean): string => {
@@ -79,17 +83,19 @@ const effectsOf = ({ outcome: { acked, applied, error } }: Exchange): ReadonlyAr
 
 /** The events of a transcript. The steps at the positions `kept` are not joined with later ones. */
 export const storyOf = (transcript: ReadonlyArray<Exchange>, kept: ReadonlyArray<number>): ReadonlyArray<Event> => {
-  const states = new Map<ServerId, State | undefined>()
+  const latest = new Map<ServerId, Pick<Event, "state" | "role">>()
   const events: Array<Event> = []
   let waitedMs = 0
   for (const [position, exchange] of transcript.entries()) {
     const { message, outcome, step } = exchange
     const { server } = step
-    const isRestart = step.op === "start" && states.has(server)
-    const state = outcome.state ?? states.get(server)
-    const isChanged = JSON.stringify(state) !== JSON.stringify(states.get(server))
+    const before = latest.get(server)
+    const isRestart = step.op === "start" && before !== undefined
+    const state = outcome.state ?? before?.state
+    const isChanged = JSON.stringify(state) !== JSON.stringify(before?.state)
+    const role = before === undefined || isChanged || isRestart ? roleOf(server, state, before?.state) : before.role
     const effects = effectsOf(exchange)
-    states.set(server, state)
+    latest.set(server, { state, role })
     const next = transcript[position + 1]?.step
     const isIdle = !isChanged && effects.length === 0 && outcome.sent.length === 0 && !kept.includes(position)
     if (step.op === "tick" && isIdle && next?.op === "tick" && next.server === server) {
@@ -105,6 +111,7 @@ export const storyOf = (transcript: ReadonlyArray<Exchange>, kept: ReadonlyArray
       action: actionOf(joined, isRestart, isChanged),
       effects,
       state,
+      role,
       isChanged,
       ...message === undefined ? {} : { message: { from: message.from, to: message.to, sentIn: message.step + 1 } }
     })
@@ -112,7 +119,6 @@ export const storyOf = (transcript: ReadonlyArray<Exchange>, kept: ReadonlyArray
   return events
 }
 
-/** Each server's state after the events, by its number. */
-export const lastStates = (events: ReadonlyArray<Event>): ReadonlyArray<readonly [ServerId, State]> =>
-  [...new Map(events.flatMap(({ server, state }) => state === undefined ? [] : [[server, state] as const]))]
-    .sort(([a], [b]) => a - b)
+/** The last event of each server, in the order of the servers. */
+export const lastEvents = (events: ReadonlyArray<Event>): ReadonlyArray<Event> =>
+  [...new Map(events.map((event) => [event.server, event])).values()].sort((a, b) => a.server - b.server)

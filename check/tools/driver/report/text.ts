@@ -6,7 +6,7 @@ import { nameOf } from "../run/Violation.ts"
 import { accountOf, failureLists } from "./account.ts"
 import type { Chapter, List, ReportOptions } from "./account.ts"
 import { commandLine } from "./quoted.ts"
-import { lastStates, logText, roleOf, stateText, voteText } from "./story.ts"
+import { lastEvents, logText, stateText, voteText } from "./story.ts"
 import type { Event } from "./story.ts"
 
 const words = { passed: "passed   ", violated: "VIOLATED ", undecided: "undecided", failed: "FAILED   " } as const
@@ -21,9 +21,9 @@ const indented = (lines: ReadonlyArray<string>, width: number): ReadonlyArray<st
   lines.map((line) => " ".repeat(width) + line)
 
 const eventLines = (event: Event, { against, violating }: Chapter): ReadonlyArray<string> => {
-  const { action, effects, isChanged, number, op, server, state } = event
+  const { action, effects, isChanged, number, op, role, server, state } = event
   const mark = number === violating ? "!" : number === against ? "*" : " "
-  const shown = state !== undefined && (isChanged || op === "restart") ? [stateText(server, state)] : []
+  const shown = state !== undefined && (isChanged || op === "restart") ? [stateText(role, state)] : []
   return [
     `${mark}${String(number).padStart(4)}  ${action}`,
     ...indented([...shown, ...effects].map((effect) => `→ ${nameOf(server)}: ${effect}`), 9)
@@ -34,9 +34,8 @@ const eventLines = (event: Event, { against, violating }: Chapter): ReadonlyArra
 export const statesTable = (events: ReadonlyArray<Event>): ReadonlyArray<string> =>
   table(
     ["server", "role", "term", "vote", "commit", "log"],
-    lastStates(events).map(([server, state]) => [
-      nameOf(server), roleOf(server, state), `${state.term}`, voteText(state), `${state.commit}`,
-      logText(state, shownEntries)
+    lastEvents(events).flatMap(({ role, server, state }) => state === undefined ? [] : [
+      [nameOf(server), role, `${state.term}`, voteText(state), `${state.commit}`, logText(state, shownEntries)]
     ])
   ).split("\n")
 
@@ -44,7 +43,7 @@ export const statesTable = (events: ReadonlyArray<Event>): ReadonlyArray<string>
 const storyLines = (chapter: Chapter): ReadonlyArray<string> => {
   const events = chapter.events.slice(chapter.from)
   const starts = events.filter(({ op }) => op === "start")
-  const states = new Set(starts.map(({ server, state }) => state && stateText(server, state)))
+  const states = new Set(starts.map(({ role, state }) => state && stateText(role, state)))
   const isPlain = ({ effects, number }: Event): boolean =>
     effects.length === 0 && number !== chapter.violating && number !== chapter.against
   const isJoined = starts.length === starts.at(-1)?.number && states.size === 1 && starts.every(isPlain)

@@ -83,3 +83,27 @@ test.skipIf(findProgram(["bash"]) === undefined)("a shell reads a command line a
   const printed = execFileSync("bash", ["-c", commandLine(["printf", "%s\\0", ...words])], { encoding: "utf8" })
   expect(printed.split("\0").slice(0, -1)).toEqual(words)
 })
+
+test("a server that has voted for itself is no candidate after a restart, or after it has led", () => {
+  const roles = (...steps: ReadonlyArray<readonly [op: "start" | "compact", term: number, leader?: boolean]>) =>
+    storyOf(steps.map(([op, term, leader = false]): Exchange => {
+      const state = { term, vote: term === 0 ? null : 1, leader, commit: 0, snapshot: [0, 0], log: [] } as const
+      return { step: { op, server: 1 }, outcome: { state, sent: [], applied: [], acked: [] }, entailed: false }
+    }), []).map(({ role }) => role).join(" ")
+  expect(roles(["start", 0], ["compact", 1], ["compact", 1], ["start", 1], ["compact", 1]))
+    .toBe("follower candidate candidate follower follower")
+  expect(roles(["start", 0], ["compact", 1, true], ["compact", 1], ["compact", 2]))
+    .toBe("follower leader follower candidate")
+})
+
+test("the story leaves out what a violating restart entails without effect", async () => {
+  const report = await drive(createAdapter("unsaved-vote"))
+  if (report.verdict !== "violated") throw new Error("the bug was not found")
+  const { finding } = report
+  const last = finding.transcript.at(-1)!
+  const cut: Exchange = { ...last, step: { op: "cut", server: last.step.server, peer: 1 }, entailed: true }
+  const told = (extra: Exchange): string =>
+    textOf({ ...report, finding: { ...finding, transcript: [...finding.transcript, extra] } })
+  expect(told(cut)).not.toContain("breaks")
+  expect(told({ ...cut, outcome: { ...cut.outcome, acked: [1] } })).toContain("breaks")
+})
