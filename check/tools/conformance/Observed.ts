@@ -121,6 +121,8 @@ const isCut = (f: Facts, a: Observation, b: Observation): boolean => b.restart &
 const Sent: Rule = (f, i, a, b) => {
   if (b.leader || isSame(a.last, b.last) || isCut(f, a, b)) return undefined
   if (mayBecome(f, i, a.last, b.last, a.term, b.term)) return undefined
+  // A log that a restart has shortened was lost from the disk, and not taken from a leader.
+  if (b.restart && begins(f, b.last, a.last)) return Kept(f, i, a, b)
   const [known] = leadersIn(f, a.term, b.term)
   if (known === undefined) {
     return { rule: "Fig2.AE4", why: `now has ${upTo(b.last)}, and nobody leads in term ${b.term}`, awaits: f.servers }

@@ -134,6 +134,7 @@ describe("violations", () => {
   test.for<readonly [string, (it: Puppet) => Promise<void>]>([
     ["votedFor: s2 voted for s1", ({ act }) => act({ op: "start", server: 2 }, { vote: null })],
     ["log: s2 had", ({ act }) => act({ op: "start", server: 2 }, { log: [] })],
+    ["log: s1 had", ({ act }) => act({ op: "start", server: 1 }, { leader: false, log: [] })],
     ["Fig2.AE3: s2 had", ({ act }) => act(2, { log: [] }, {})],
     ["LogMatching: s2 entry 2 of term 1 holds no value", ({ act }) => act(2, { log: log.with(1, [1, null]) })],
     ["Fig2.AE3: s2 writes entry 1 of term 2", ({ act }) =>
