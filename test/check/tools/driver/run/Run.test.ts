@@ -101,6 +101,14 @@ describe("safe variants", () => {
     await accepted(it)
   })
 
+  test("a snapshot sets a state machine back, and the server applies the later entries again", async () => {
+    const it = await replicated(log)
+    await it.act(1, { commit: 3 })
+    await it.act(2, { commit: 2 }, { applied: [[1, 1], [2, 2]] })
+    await it.act(2, { snapshot: [1, 1], log: log.slice(1) }, { applied: [[2, 2]] })
+    await accepted(it)
+  })
+
   test("a forwarded proposal is in the log twice, and may be applied twice or once", async () => {
     const it = await replicated([[1, 1], [1, 1], [1, 2]])
     await it.act(1, { commit: 3 }, { applied: [[1, 1], [2, 1], [3, 2]], acked: [1, 1, 2] })
