@@ -1,11 +1,11 @@
 /**
  * Measures `lockstep drive`.
  *
- *   node bench/drive.ts speed
+ *   node bench/drive.ts speed [-- COMMAND ARGS]
  *   node bench/drive.ts search [--seeds N] [--scenario NAME] [--ignore RULE]... [--shrink] -- COMMAND ARGS
  *
- * `speed` drives the TypeScript example in a process of its own. `search` runs one campaign for each seed, and prints
- * the steps until a rule is violated; with `--shrink`, also the length of the shrunk run and the loss.
+ * `speed` times one default campaign, by default with a trivial adapter. `search` runs one campaign for each seed, and
+ * prints the steps until a rule is violated; with `--shrink`, also the length of the shrunk run and the loss.
  */
 import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
@@ -27,10 +27,10 @@ const { values, positionals: [mode, command, ...args] } = parseArgs({
 })
 
 const speed = async (adapter: Adapter): Promise<void> => {
-  const began = performance.now()
+  const [began, cpu] = [performance.now(), process.cpuUsage()]
   const { verdict, summary: { steps } } = await drive(adapter)
   const rate = Math.round(steps / (performance.now() - began) * 1000)
-  const { user, system } = process.cpuUsage()
+  const { user, system } = process.cpuUsage(cpu)
   const cost = ((user + system) / steps).toFixed(1)
   console.log(`${verdict}: ${steps} steps, ${rate} a second; the driver's CPU time is ${cost} µs a step`)
 }
@@ -60,16 +60,16 @@ const search = async (adapter: Adapter): Promise<void> => {
   console.log(`median ${median(all)} steps, at most ${Math.max(...all)}`)
 }
 
-const example = fileURLToPath(new URL("../examples/adapters/typescript/main.ts", import.meta.url))
+const trivial = fileURLToPath(new URL("trivialAdapter.ts", import.meta.url))
 
 if (mode === "speed" || mode === "search" && command !== undefined) {
-  const adapter = command === undefined ? spawnAdapter(process.execPath, [example]) : spawnAdapter(command, args)
+  const adapter = command === undefined ? spawnAdapter(process.execPath, [trivial]) : spawnAdapter(command, args)
   try {
     await (mode === "speed" ? speed : search)(adapter)
   } finally {
     await adapter.close()
   }
 } else {
-  console.error("usage: node bench/drive.ts speed | search [FLAGS] -- COMMAND ARGS")
+  console.error("usage: node bench/drive.ts speed [-- COMMAND ARGS] | search [FLAGS] -- COMMAND ARGS")
   process.exitCode = 2
 }
