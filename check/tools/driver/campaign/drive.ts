@@ -61,8 +61,10 @@ export class Campaign {
 
   /** The scenarios that begin a round have five servers in every second round. */
   #sizeOf(number: number): number {
-    const beginsRound = this.#options.scenario === undefined && this.#scenarioOf(number) !== undefined
-    return (beginsRound ? Math.floor(number / runsPerRound) % 2 === 1 : number % 4 === 3) ? 5 : 3
+    const scenario = this.#scenarioOf(number)
+    const beginsRound = scenario !== undefined && this.#options.scenario === undefined
+    const large = beginsRound ? Math.floor(number / runsPerRound) % 2 === 1 : number % 4 === 3
+    return large ? 5 : scenario?.servers ?? 3
   }
 
   async #playRandomly(run: Run, random: Random): Promise<Array<Move>> {

@@ -32,6 +32,12 @@ describe("a campaign without a finding", () => {
     expect(new Set(sizes)).toEqual(new Set([3, 5]))
   })
 
+  test("gives a scenario the servers that it needs", async () => {
+    const adapter = exampleWith()
+    await drive(adapter, { scenario: "duplicated-replies", runs: 1 })
+    expect(adapter.requests[0]).toMatchObject({ servers: 5 })
+  })
+
   test("sends the same requests for the same seed, and others for another", async () => {
     const requestsOf = async (seed: number): Promise<string> => {
       const adapter = exampleWith()
