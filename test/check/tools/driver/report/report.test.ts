@@ -25,7 +25,7 @@ test("a finding has its steps, the rule with its place in the paper, the loss an
 
 test("a loss within the finding's own steps is not told a second time", async () => {
   const text = textOf(await drive(createAdapter("stale-tail"), { scenario: "stale-tail" }))
-  expect(text.match(/^!/gm)).toHaveLength(1)
+  expect(text).not.toMatch(/^A loss/m)
   expect(text.match(/^Rule /gm)).toHaveLength(2)
 })
 
