@@ -10,7 +10,7 @@ const header = `// Code generated from examples/adapters/go by scripts/labAdapte
 //go:build go1.25
 
 // Package lockstep connects the Raft of MIT 6.824 and 6.5840 to \`lockstep drive\`. Copy this file to
-// src/lockstep/lockstep.go in your lab, and follow docs/how-to/drive-your-lab.md.
+// ./src/lockstep/lockstep.go in your lab, and follow docs/how-to/drive-your-lab.md.
 package lockstep
 `
 

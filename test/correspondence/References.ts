@@ -51,8 +51,10 @@ export const findDangling = (project: Project): ((file: string) => ReadonlyArray
     const isThere = path.includes("*") ? files.some((file) => pattern.test(file)) : known.has(path.replace(/\/$/, ""))
     return isThere && (anchor === undefined || hasAnchor(path, anchor))
   }
+  // The words after `--` are another program's.
   const isCommand = (name: string, rest: string): boolean =>
-    flags.has(name) && Array.from(rest.matchAll(/--([a-z-]+)/g)).every(([, flag]) => flags.get(name)!.includes(flag!))
+    flags.has(name) && Array.from(rest.split(" -- ")[0]!.matchAll(/--([a-z-]+)/g))
+      .every(([, flag]) => flags.get(name)!.includes(flag!))
   return (file) => {
     const isPage = file.endsWith(".md")
     return readFileSync(join(root, file), "utf8").split("\n").flatMap((text, n) => {
