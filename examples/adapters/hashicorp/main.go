@@ -69,8 +69,9 @@ func start(life *lockstep.Life) lockstep.Server {
 	}
 	logs := must(raft.NewLogCache(512, store))
 	node := must(raft.NewRaft(config, machine{life}, logs, store, snapshots, network))
+	var snapshot [2]int
 	return lockstep.Server{
-		State:    func() lockstep.State { return stateOf(node, logs, store) },
+		State:    func() lockstep.State { return stateOf(node, logs, store, &snapshot) },
 		Handle:   network.handle,
 		Describe: describe,
 		Compact:  func() { node.Snapshot().Error() },
@@ -82,11 +83,15 @@ func start(life *lockstep.Life) lockstep.Server {
 	}
 }
 
-func stateOf(node *raft.Raft, logs raft.LogStore, store raft.StableStore) lockstep.State {
+func stateOf(node *raft.Raft, logs raft.LogStore, store raft.StableStore, newest *[2]int) lockstep.State {
 	stats := node.Stats()
+	// The library also installs a snapshot that is older than its own. The log then still follows the newest one.
+	if index := number(stats["last_snapshot_index"]); index > newest[0] {
+		*newest = [2]int{index, number(stats["last_snapshot_term"])}
+	}
 	state := lockstep.State{
 		Term: int(node.CurrentTerm()), Leader: node.State() == raft.Leader, Commit: int(node.CommitIndex()),
-		Snapshot: [2]int{number(stats["last_snapshot_index"]), number(stats["last_snapshot_term"])},
+		Snapshot: *newest,
 	}
 	if term, _ := store.GetUint64([]byte("LastVoteTerm")); term == node.CurrentTerm() {
 		state.Vote = number(must(store.Get([]byte("LastVoteCand"))))
