@@ -7,7 +7,8 @@ import type { Event } from "./story.ts"
 /** Pixels. The page's list of events has rows of the same height. */
 export const rowHeight = 62
 export const headHeight = 30
-const laneWidth = 212
+/** Five lanes and the list of events fit a window of 1,366 pixels. */
+const laneWidth = 196
 const boxWidth = 172
 const boxHeight = 54
 const cellWidth = 27

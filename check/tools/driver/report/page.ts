@@ -13,7 +13,8 @@ import { statesTable } from "./text.ts"
 
 const legend = "Time runs downwards. A box is a server's new state, with the end of its log: each entry has " +
   "index/term above its value, and is filled once the server knows it to be committed. A dashed box follows a " +
-  "restart. Arrows are the messages that arrive, and crosses those that are lost."
+  "restart. Arrows are the messages that arrive, and crosses those that are lost. A red frame marks the step that " +
+  "violates the rule, and a purple frame the step that it contradicts."
 
 const safe = (text: string): string => escaped(printable(text))
 

@@ -11,7 +11,7 @@ h2 { margin: 24px 0 6px; font-size: 15px; }
 pre.states { border-left-color: var(--line); white-space: pre; overflow-x: auto; }
 pre.command { user-select: all; }
 .run { display: flex; overflow-x: auto; border: 1px solid var(--line); border-radius: 4px; }
-.run ol { flex: 1 0 380px; max-width: 640px; margin: ${headHeight}px 0 0; padding: 0; list-style: none; }
+.run ol { flex: 1 0 330px; max-width: 640px; margin: ${headHeight}px 0 0; padding: 0; list-style: none; }
 .run li { display: flex; gap: 10px; height: ${rowHeight}px; padding: 2px 8px; border-top: 1px solid var(--line); }
 .run li b { flex: none; width: 2em; align-self: center; text-align: right; color: var(--muted); }
 .run li div { max-height: 100%; margin: auto 0; overflow-y: auto; font-size: 12px; line-height: 14px; }
