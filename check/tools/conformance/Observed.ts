@@ -46,7 +46,7 @@ const leadersOf = (f: Facts, { leader }: Observation): ReadonlyArray<Id> => lead
 
 /** A server that is as at the very first: mostly the file has another run in it. */
 const lost = ({ last, restart, term }: Observation): string =>
-  term === 0 && last[0] === 0 ? ": another run begins here, or nothing was on disk" : restart ? ": it wasn't on disk when it was told" : ""
+  term === 0 && last[0] === 0 ? ": another run begins here, or nothing was on disk" : restart ? ": the server had not saved it to disk" : ""
 
 /** votedFor is on disk: a vote is for the whole of the term. */
 const Votes: Rule = (_f, _i, a, b) =>

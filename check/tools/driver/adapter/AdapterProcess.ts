@@ -17,7 +17,8 @@ const graceMs = 1000
 const notStarted = (command: string, error: unknown): AdapterError => {
   const { code } = error as { readonly code?: string }
   const reason = code === "ENOENT" ? "was not found" : `could not be started (${code})`
-  return new AdapterError("missing", `the command ${excerpt(command)} ${reason}`)
+  const hint = code === "ENOENT" && command.includes(" ") ? ": no shell runs it, so give each argument separately" : ""
+  return new AdapterError("missing", `the command ${excerpt(command)} ${reason}${hint}`)
 }
 
 export class AdapterProcess {

@@ -39,7 +39,7 @@ const text = (field: string, value: unknown): string =>
   typeof value === "string" ? value : wrong(field, "a string", value)
 
 const server = (field: string, value: unknown, servers: number): ServerId =>
-  isWhole(value, 1) && value <= servers ? value : wrong(field, `a server from 1 to ${servers}`, value)
+  isWhole(value, 1) && value <= servers ? value : wrong(field, `a server's number, 1 to ${servers}`, value)
 
 const list = (field: string, value: unknown): ReadonlyArray<unknown> =>
   isAbsent(value) ? [] : Array.isArray(value) ? value : wrong(field, "a list", value)

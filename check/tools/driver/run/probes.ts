@@ -165,7 +165,8 @@ const rules: Probe = async (run) => {
   return violation === undefined
     ? ok(`No rule is violated in ${run.transcript.length} steps.`)
     : failed(`The rule ${violation.rule} is violated at step ${violation.step + 1}: ${violation.reason}. ` +
-      "Either the adapter reports the server wrongly, or the library has a bug.")
+      "Either the adapter reports the server wrongly, or the library has a bug. " +
+      "Run the command without --check to search for a short run that shows each step.")
 }
 
 const reset: Probe = async (run, adapter) => {

@@ -8,7 +8,7 @@ test.for([
   ["the reply is null", null],
   ["state is missing", {}],
   ["state.term is \"1\"", { state: { ...state, term: "1" } }],
-  ["state.vote is 4, and must be a server from 1 to 3", { state: { ...state, vote: 4 } }],
+  ["state.vote is 4, and must be a server's number, 1 to 3", { state: { ...state, vote: 4 } }],
   ["state.leader is missing", { state: { ...state, leader: undefined } }],
   ["state.commit is -1", { state: { ...state, commit: -1 } }],
   ["state.log is missing", { state: { ...state, log: undefined } }],

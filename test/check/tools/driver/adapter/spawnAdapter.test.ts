@@ -104,3 +104,7 @@ test("close ends an adapter that ignores the end of its input", async () => {
 test.for(["lockstep-has-no-such-command", "", "/"])("the command '%s' is missing", async (command) => {
   await expect(begin(spawnAdapter(command, []))).rejects.toMatchObject({ failure: "missing" })
 })
+
+test("a command that is quoted with its arguments gets a hint", async () => {
+  await expect(begin(spawnAdapter("node adapter.js", []))).rejects.toThrow("give each argument separately")
+})
