@@ -26,11 +26,11 @@ import { result } from "../common/results.ts"
 import { defaultTimeout, saveFile } from "./flags.ts"
 import type { Flags } from "./flags.ts"
 
-/** The work's result, or `undefined` after a signal. The adapter's processes have ended in either case. */
+/** The work's value, or `undefined` if a signal prevents it. The adapter's processes have ended in either case. */
 const withAdapter = <A>(
   { timeout, words: [command, ...args] }: Flags,
   work: (adapter: Adapter, signal: AbortSignal) => Promise<A>
-): Effect.Effect<A | undefined, Ending> =>
+): Effect.Effect<{ readonly value: A | undefined; readonly wasInterrupted: boolean }, Ending> =>
   honouringInterrupts((signal) =>
     Effect.tryPromise({
       try: async () => {
@@ -48,7 +48,7 @@ const withAdapter = <A>(
       if (signal.aborted) return Effect.succeed(undefined)
       return error instanceof AdapterError ? Effect.fail(failureEnding(error)) : Effect.die(error)
     }))
-  ).pipe(Effect.map(({ value, wasInterrupted }) => wasInterrupted ? undefined : value))
+  )
 
 /** A death or a hang in a run may be the library's bug. The other failures are the adapter's or the command's. */
 const failureEnding = ({ failure, message, requests }: AdapterFailure): Ending => {
@@ -61,8 +61,9 @@ const failureData = ({ failure, message, requests, stderr }: AdapterError): Adap
   ({ failure, message, requests, stderr })
 
 export const runCheck = Effect.fnUntraced(function*(given: Flags) {
-  const checked = yield* withAdapter(given, (adapter) => checkAdapter(adapter, searchOptions(given)))
-  if (checked === undefined) return yield* interrupted
+  const { value: checked, wasInterrupted } =
+    yield* withAdapter(given, (adapter) => checkAdapter(adapter, searchOptions(given)))
+  if (checked === undefined || wasInterrupted) return yield* interrupted
   const error = checked.error && failureData(checked.error)
   yield* result(given.json, { ...checked, error }, checksText(checked))
   if (!checked.ok) return yield* violated
@@ -124,19 +125,18 @@ export const runCampaign = Effect.fnUntraced(function*(given: Flags) {
   const saved = Option.isSome(given.replay) ? yield* readSavedRun(given.replay.value) : undefined
   const ignore = given.ignore as ReadonlyArray<Rule>
   let summary = emptySummary()
-  let reason = "interrupted"
   const onProgress: Options["onProgress"] = ({ phase, summary: latest }) => {
     summary = latest
-    if (phase !== "searching") reason = "interrupted after a rule was violated: run the command again to see it"
     progress(`${phase}: ${countsText(summary)}, ${amount(summary.applied, "write")} applied`)
   }
-  const report = yield* withAdapter(given, (adapter, signal) =>
+  const { value: report, wasInterrupted } = yield* withAdapter(given, (adapter, signal) =>
     saved === undefined
       ? drive(adapter, { ...searchOptions(given), ignore, signal, onProgress })
       : replay(adapter, saved, { ignore, signal }))
-  if (report === undefined) {
+  if (report === undefined || wasInterrupted) {
     const seed = saved?.seed ?? Option.getOrElse(given.seed, () => defaults.seed)
-    yield* publish(given, { verdict: "undecided", reason, seed, summary })
+    const partial: Report = { verdict: "undecided", reason: "interrupted", seed, summary }
+    yield* publish(given, report?.verdict === "violated" ? report : partial)
     return yield* interrupted
   }
   if (report.verdict === "failed" && report.failure.failure === "missing") return yield* failureEnding(report.failure)

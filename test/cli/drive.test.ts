@@ -84,3 +84,17 @@ test("SIGTERM ends an adapter that hangs, and leaves a partial result", async ()
   expect(JSON.parse((await stdout).join(""))).toMatchObject({ verdict: "undecided", reason: "interrupted" })
   expect(() => process.kill(Number(readFileSync(join(cwd, "pid"), "utf8")), 0)).toThrow("ESRCH")
 })
+
+test("SIGTERM during shrinking prints and saves the finding", async () => {
+  const panicsOnce = scripted(`
+    if ((globalThis.starts = (globalThis.starts ?? 0) + 1) <= 3) console.log('{"error":"panic"}')
+    else fs.writeFileSync("shrinking", "")`)
+  const flags = ["--json", "--timeout", "600", "--save", "kept.json"]
+  const child = spawn(process.execPath, [main(), "drive", ...flags, ...panicsOnce], { cwd })
+  const stdout = child.stdout.toArray()
+  await until("the shrinking", () => existsSync(join(cwd, "shrinking")))
+  child.kill("SIGTERM")
+  expect(await once(child, "exit")).toEqual([130, null])
+  expect(JSON.parse((await stdout).join(""))).toMatchObject({ verdict: "violated", finding: { interrupted: true } })
+  expect(JSON.parse(readFileSync(join(cwd, "kept.json"), "utf8"))).toMatchObject({ rule: "Error" })
+})

@@ -18,7 +18,7 @@ export interface Options {
   readonly ignore?: ReadonlyArray<Rule> | undefined
   /** The name of the one scenario that all runs play, or `none` for random runs alone. */
   readonly scenario?: string | undefined
-  /** The campaign rejects with the signal's reason. */
+  /** The campaign rejects with the signal's reason, unless it has a finding. */
   readonly signal?: AbortSignal | undefined
   /** Called after each run. */
   readonly onProgress?: ((progress: Progress) => void) | undefined
@@ -86,6 +86,8 @@ export interface Finding extends FailingRun {
   readonly saved: SavedRun
   /** The ignored rules that the run also violates. The finding may be their consequence. */
   readonly after: ReadonlyArray<Rule>
+  /** Whether a signal has ended the work on the finding, which may then be long, and lack `replays` and `loss`. */
+  readonly interrupted?: true
   /** How the search has come to the finding. A replay has none. */
   readonly search?: {
     /** The number of the failing run, from 1, and its length before shrinking. */
@@ -94,7 +96,7 @@ export interface Finding extends FailingRun {
     readonly scenario?: string | undefined
     readonly shrinkRuns: number
     /** Whether a replay of the shrunk run has violated the same rule. An adapter with threads gets five. */
-    readonly replays: boolean
+    readonly replays?: boolean | undefined
   }
   /** A loss that a client can see. The scenario continues the finding's run, or begins `afresh`. */
   readonly loss?: FailingRun & { readonly scenario: string; readonly afresh: boolean }
@@ -121,4 +123,6 @@ export type Report = Verdict & {
   readonly traits?: Traits | undefined
   /** Of a replay: the first position at which its transcript differs from the saved one. */
   readonly differsAt?: number | undefined
+  /** Of a replay: the number of saved actions that it could not take. */
+  readonly skipped?: number | undefined
 }

@@ -43,6 +43,9 @@ export class Campaign {
   traits: Traits | undefined
   readonly #options: Options
   readonly #begin: Begin
+  /** The first failing run that also violates an ignored rule. */
+  #consequence: Failing | undefined
+  #hasReachedPoint = false
 
   constructor(adapter: Adapter, options: Options) {
     validate(options)
@@ -83,13 +86,12 @@ export class Campaign {
   async search(): Promise<Failing | undefined> {
     const { seed = defaults.seed, runs = defaults.runs, servers, ignore = [] } = this.#options
     const seeds = new Random(seed)
-    let consequence: Failing | undefined
     for (let number = 0; number < runs; number++) {
       const setup = { servers: servers ?? this.#sizeOf(number), seed: seeds.below(2 ** 31), aside: ignore }
       const run = await this.#begin(setup)
       this.traits = run.traits
       const scenario = this.#scenarioOf(number)
-      await scenario?.play(run)
+      if (await scenario?.play(run)) this.#hasReachedPoint = true
       const moves = scenario ? undefined : await this.#playRandomly(run, new Random(seeds.below(2 ** 31)))
       run.finish()
       addRun(this.summary, run)
@@ -97,23 +99,37 @@ export class Campaign {
       if (!run.violation) continue
       const failing = { run, number, setup, scenario: scenario?.name, moves }
       if (ignoredIn(run).length === 0) return failing
-      consequence ??= failing
+      this.#consequence ??= failing
     }
-    return consequence
+    return this.#consequence
+  }
+
+  /** Why runs without a violation are no pass. */
+  #doubt(): string | undefined {
+    const scenario = scenarios.find(({ name }) => name === this.#options.scenario)
+    if (scenario !== undefined && (this.#options.servers ?? Infinity) < scenario.servers) {
+      return `the scenario ${scenario.name} needs ${scenario.servers} servers`
+    }
+    if (this.summary.leaders === 0) return "no server became leader"
+    if (scenario === undefined) return this.summary.applied > 0 ? undefined : "no proposed value was applied"
+    return this.#hasReachedPoint ? undefined : `no run reached the point of the scenario ${scenario.name}`
   }
 
   async judge(): Promise<Verdict> {
-    const failing = await this.search()
+    const { signal } = this.#options
+    const failing = await this.search().catch((error: unknown) => {
+      if (signal?.aborted && this.#consequence) return this.#consequence
+      throw error
+    })
     if (failing === undefined) {
-      if (this.summary.applied > 0) return { verdict: "passed" }
-      const reason = this.summary.leaders === 0 ? "no server became leader" : "no proposed value was applied"
-      return { verdict: "undecided", reason }
+      const reason = this.#doubt()
+      return reason === undefined ? { verdict: "passed" } : { verdict: "undecided", reason }
     }
     const { setup, scenario } = failing
     const shrunk = await shrink(failing.run, failing.moves, () => {
       this.#report("shrinking")
       return this.#begin(setup)
-    })
+    }, signal)
     const search = {
       run: failing.number + 1,
       steps: failing.run.transcript.length,
@@ -122,7 +138,8 @@ export class Campaign {
       replays: shrunk.replays
     }
     this.#report("continuing")
-    return { verdict: "violated", finding: await withLoss({ ...findingOf(shrunk.run, setup), search }, this.#begin) }
+    const finding = await withLoss({ ...findingOf(shrunk.run, setup), search }, this.#begin, signal)
+    return { verdict: "violated", finding }
   }
 }
 

@@ -39,8 +39,9 @@ export const findingOf = (run: Run, { servers, seed, aside }: Setup): Finding =>
 })
 
 /** Adds a visible loss, if the finding is none and a scenario reaches one. */
-export const withLoss = async (finding: Finding, begin: Begin): Promise<Finding> => {
+export const withLoss = async (finding: Finding, begin: Begin, signal: AbortSignal | undefined): Promise<Finding> => {
   const { servers, seed, rule, actions } = finding.saved
+  if (signal?.aborted) return { ...finding, interrupted: true }
   if (lossRules.includes(rule)) return finding
   const aside = allRules.filter((other) => !lossRules.includes(other))
   const blank = (size: number = servers): Promise<Run> => begin({ servers: size, seed, aside })
@@ -54,6 +55,7 @@ export const withLoss = async (finding: Finding, begin: Begin): Promise<Finding>
     if (loss === undefined) return finding
     return { ...finding, loss: { ...failingRunOf(loss.run, seed), scenario: loss.scenario, afresh: loss.afresh } }
   } catch (error) {
+    if (signal?.aborted) return { ...finding, interrupted: true }
     // A broken state may well end the adapter; the finding stands without a loss.
     if (error instanceof AdapterError) return finding
     throw error

@@ -1,6 +1,6 @@
 /** Repeats a saved run, and compares the adapter's replies with the saved ones. */
 import type { Adapter } from "../adapter/Adapter.ts"
-import { perform } from "../moves/actions.ts"
+import { type Action, perform, type Skipped } from "../moves/actions.ts"
 import type { Exchange, Run } from "../run/Run.ts"
 import { beginning, findingOf, verdictOf, withLoss } from "./finding.ts"
 import type { Options, Report, SavedRun, Verdict } from "./Report.ts"
@@ -19,7 +19,15 @@ const firstDifference = (one: ReadonlyArray<Exchange>, other: ReadonlyArray<Exch
   return at < 0 ? undefined : at
 }
 
-const delivers = (steps: ReadonlyArray<{ readonly op: string }>): boolean => steps.some(({ op }) => op === "deliver")
+const deliveries = (actions: ReadonlyArray<Action>): number => actions.filter(({ op }) => op === "deliver").length
+
+/** Why a replay without a violation is no pass. A fix may well remove some of the messages. */
+const doubtOf = ({ actions }: SavedRun, { forbidden: [forbidden], missing }: Skipped): string | undefined => {
+  if (forbidden) return `the adapter's traits forbid a saved step (${"keep" in forbidden ? "duplicate" : forbidden.op})`
+  const [absent, all] = [deliveries(missing), deliveries(actions)]
+  if (2 * absent > all) return `the adapter did not send ${absent} of the saved run's ${all} delivered messages`
+  return missing.length === actions.length ? "the replay took no saved step" : undefined
+}
 
 /** `passed` means that this one run violates no rule, for example after a fix. The caller closes the adapter. */
 export const replay = async (
@@ -31,22 +39,22 @@ export const replay = async (
   const begin = beginning(adapter, signal)
   const summary = emptySummary()
   let run: Run | undefined
+  let skipped: Skipped = { missing: [], forbidden: [] }
   const verdict = await verdictOf(async (): Promise<Verdict> => {
     do {
       run = await begin(setup)
-      await perform(run, saved.actions)
+      skipped = await perform(run, saved.actions)
       run.finish()
       addRun(summary, run)
     } while (!run.violation && !run.traits.deterministic && summary.runs < attemptsWithThreads)
-    if (run.violation) return { verdict: "violated", finding: await withLoss(findingOf(run, setup), begin) }
+    if (run.violation) return { verdict: "violated", finding: await withLoss(findingOf(run, setup), begin, signal) }
     if (!run.traits.deterministic) {
       return { verdict: "undecided", reason: `the adapter has threads, and ${summary.runs} replays violated no rule` }
     }
-    if (run.steps.length === 0 || delivers(saved.actions) && !delivers(run.steps)) {
-      return { verdict: "undecided", reason: "the adapter sent none of the saved run's messages" }
-    }
-    return { verdict: "passed" }
+    const reason = doubtOf(saved, skipped)
+    return reason === undefined ? { verdict: "passed" } : { verdict: "undecided", reason }
   }, signal)
   const differsAt = run && firstDifference(run.transcript, saved.transcript)
-  return { ...verdict, seed: saved.seed, summary, traits: run?.traits, differsAt }
+  const count = skipped.missing.length + skipped.forbidden.length
+  return { ...verdict, seed: saved.seed, summary, traits: run?.traits, differsAt, skipped: count }
 }

@@ -51,13 +51,22 @@ const keyOf = ({ from, to, sentAt, position }: MessageName): string => `${from} 
 /** By convention, a message's text begins with its type. */
 const kindOf = (text: string): string => /[a-z_]*/i.exec(text)![0]
 
-/** Executes actions until a rule is violated. An action whose message doesn't exist is skipped. */
-export const perform = async (run: Run, actions: ReadonlyArray<Action>): Promise<void> => {
+/** The actions that a run could not take. */
+export interface Skipped {
+  /** Their message doesn't exist. */
+  readonly missing: Array<Action>
+  /** The adapter's traits don't allow them. */
+  readonly forbidden: Array<Action>
+}
+
+/** Executes actions until a rule is violated. */
+export const perform = async (run: Run, actions: ReadonlyArray<Action>): Promise<Skipped> => {
+  const skipped: Skipped = { missing: [], forbidden: [] }
   const wanted = new Set(actions.flatMap((action) => "message" in action ? [keyOf(action.message)] : []))
   const names = new Names()
   for (const exchange of run.transcript) names.add(exchange, 0)
   for (const action of actions) {
-    if (run.violation) return
+    if (run.violation) break
     const since = run.transcript.length
     if ("message" in action) {
       const name = action.message
@@ -66,7 +75,10 @@ export const perform = async (run: Run, actions: ReadonlyArray<Action>): Promise
       const spare = similar.filter(({ id }) => !wanted.has(keyOf(names.get(id)!)))
       const message = similar.find(({ id }) => keyOf(names.get(id)!) === keyOf(name)) ??
         spare.find(({ text }) => text === name.text) ?? spare.at(-1)
-      if (message === undefined) continue
+      if (message === undefined) {
+        skipped.missing.push(action)
+        continue
+      }
       if (action.op === "lose") await run.lose(message)
       else {
         const ahead = run.traits.transport === "connections" ? link.slice(0, link.indexOf(message)) : []
@@ -76,6 +88,8 @@ export const perform = async (run: Run, actions: ReadonlyArray<Action>): Promise
       const { label: _, ...step } = action
       await run.do(step)
     }
+    if (run.transcript.length === since) skipped.forbidden.push(action)
     for (const exchange of run.transcript.slice(since)) names.add(exchange, action.label)
   }
+  return skipped
 }

@@ -93,12 +93,17 @@ const searchNotes = ({ search, transcript }: Finding, { seed, summary }: Report)
     `${search.scenario === undefined ? "" : ` (scenario ${search.scenario})`}, ` +
     `after ${amount(summary.steps, "step")}. Shrunk from ${grouped(search.steps)} ` +
     `to ${amount(transcript.length, "step")} in ${amount(search.shrinkRuns, "run")}.`,
-    ...search.replays ? [] : ["A replay did not repeat the violation: the adapter is not deterministic."]
+    ...search.replays === false ? ["A replay did not repeat the violation: the adapter varies, or has failed."] : []
   ]
 
-const lossNotes = ({ loss, violation }: Finding): ReadonlyArray<string> => {
+const lossNotes = ({ interrupted, loss, violation }: Finding): ReadonlyArray<string> => {
+  if (interrupted) return ["The work was interrupted: a shorter run, or a loss that a client can see, may exist."]
   if (loss !== undefined) {
-    return [`A client can see a loss${loss.afresh ? " in a second run" : ""}: ${loss.violation.reason}.`]
+    const error = loss.transcript.slice(0, loss.violation.step).findIndex(({ outcome }) => outcome.error !== undefined)
+    return [
+      `A client can see a loss${loss.afresh ? " in a second run" : ""}: ${loss.violation.reason}.`,
+      ...error < 0 ? [] : [`The loss follows an error in step ${error + 1}, at which a real server may have stopped.`]
+    ]
   }
   return lossRules.includes(violation.rule) ? [] : ["No scenario has led from here to a loss that a client can see."]
 }
@@ -106,8 +111,10 @@ const lossNotes = ({ loss, violation }: Finding): ReadonlyArray<string> => {
 const ignoredNotes = ({ ignored }: Summary): ReadonlyArray<string> =>
   Object.entries(ignored).map(([rule, runs]) => `The ignored rule ${rule} was violated in ${amount(runs, "run")}.`)
 
-const replayNotes = ({ differsAt }: Report): ReadonlyArray<string> =>
-  differsAt === undefined ? [] : [`The replay differs from the saved run from step ${differsAt + 1} on.`]
+const replayNotes = ({ differsAt, skipped }: Report): ReadonlyArray<string> => [
+  ...differsAt === undefined ? [] : [`The replay differs from the saved run from step ${differsAt + 1} on.`],
+  ...skipped ? [`The replay skipped ${amount(skipped, "saved step")}.`] : []
+]
 
 export const failureLists = ({ requests, stderr }: AdapterFailure): ReadonlyArray<List> => {
   const shown = requests.slice(-shownRequests)

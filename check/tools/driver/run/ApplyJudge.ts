@@ -14,6 +14,8 @@ export class ApplyJudge {
   readonly #first = new Map<number, { readonly value: Value; readonly server: ServerId; readonly step: number }>()
   /** The last index that each server has applied since its start. */
   readonly #last = new Map<ServerId, number>()
+  /** The highest index that each server has applied, also before its restarts. */
+  readonly #highest = new Map<ServerId, number>()
   /** A snapshot may move a state machine to any committed index, so the order is judged only until one may exist. */
   #maySkip = false
 
@@ -52,14 +54,15 @@ export class ApplyJudge {
       const disorder = this.#disorder(server, state, index)
       if (disorder !== undefined) report("ApplyOrder", disorder)
       this.#last.set(server, index)
+      this.#highest.set(server, Math.max(index, this.#highest.get(server) ?? 0))
     }
   }
 
   /** A server may omit the library's own entries, and a value that is in the log twice. */
   #disorder(server: ServerId, state: State, index: number): string | undefined {
-    const last = this.#last.get(server)
-    if (last === undefined || this.#maySkip) return undefined
-    if (index <= last) return `after index ${last}`
+    if (this.#maySkip) return undefined
+    const last = this.#last.get(server) ?? this.#highest.get(server) ?? 0
+    if (this.#last.has(server) && index <= last) return `after index ${last}`
     const skipped = state.log.findIndex(([, value], n) => {
       const at = state.snapshot[0] + n + 1
       return at > last && at < index && value !== null && state.log.findIndex((entry) => entry[1] === value) === n

@@ -88,6 +88,12 @@ export const watchTerm = (run: Run, { leader }: Side): () => boolean => {
   return () => run.state(leader).term > term
 }
 
+/** Returns a test of whether the side's leader has a later snapshot than its present one. */
+export const watchSnapshot = (run: Run, { leader }: Side): () => boolean => {
+  const [index] = run.state(leader).snapshot
+  return () => run.state(leader).snapshot[0] > index
+}
+
 /** Makes the side's leader a candidate whose requests are in flight. Returns whether it has needed pre-votes. */
 export const nominate = async (run: Run, side: Side): Promise<boolean> => {
   const stands = watchTerm(run, side)

@@ -19,7 +19,7 @@ const finishRace = async (run: Run, first: Side, second: Side): Promise<void> =>
 }
 
 /** The voter restarts between the two requests. */
-export const forgottenVote = async (run: Run): Promise<void> => {
+export const forgottenVote = async (run: Run): Promise<boolean> => {
   const { first, second, swing } = rolesIn(run)
   const [firstStands, secondStands] = [watchTerm(run, first), watchTerm(run, second)]
   await first.campaign()
@@ -30,7 +30,7 @@ export const forgottenVote = async (run: Run): Promise<void> => {
     await second.campaign()
     await deliverChosen(run, ({ from, to }) => from === second.leader && !swing.includes(to))
   }
-  if (!await exchange(run, first.members, first.leads)) return
+  if (!await exchange(run, first.members, first.leads)) return false
 
   for (const server of swing) await play(run, { move: "restart", server })
   if (preVote) {
@@ -38,26 +38,28 @@ export const forgottenVote = async (run: Run): Promise<void> => {
     await deliverChosen(run, ({ to }) => to === second.leader, secondStands)
   } else await second.campaign()
   await finishRace(run, first, second)
+  return run.traits.restart
 }
 
 /**
  * The voter hears the winner between the two requests, and may erase its vote as it becomes a follower. The voter's
  * log is behind, so it refuses the winner's first entries and the loser's log stays up to date.
  */
-export const erasedVote = async (run: Run): Promise<void> => {
+export const erasedVote = async (run: Run): Promise<boolean> => {
   const { first, second, swing } = rolesIn(run)
   const ahead = new Side(run, first.leader, run.servers.filter((server) => !swing.includes(server)))
   if (run.traits.restart) {
-    if (!await establish(run, first) || !await ahead.commit()) return
+    if (!await establish(run, first) || !await ahead.commit()) return false
     await first.crash()
   }
   await readyVoters(run)
   await nominate(run, second)
   const preVote = await nominate(run, first)
-  if (!await exchange(run, first.members, first.leads)) return
+  if (!await exchange(run, first.members, first.leads)) return false
 
   if (preVote) for (const server of swing) await play(run, { move: "campaign", server })
   await deliverChosen(run, ({ from, to }) => from === first.leader && swing.includes(to))
   await tickEach(run, swing, run.traits.stickyMs)
   await finishRace(run, first, second)
+  return true
 }

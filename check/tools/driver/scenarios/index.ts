@@ -15,14 +15,17 @@ export interface Scenario {
   readonly name: string
   /** In a smaller cluster the scenario takes no step. */
   readonly servers: number
-  /** Plays until the script ends, the servers refuse to follow it, or a rule is violated. */
-  play(run: Run): Promise<void>
+  /**
+   * Plays until the script ends, the servers refuse to follow it, or a rule is violated. Returns whether the run has
+   * reached the scenario's point: the situation in which its bug would show.
+   */
+  play(run: Run): Promise<boolean>
 }
 
 const script = (name: string, play: Scenario["play"], servers = 3): Scenario => ({
   name,
   servers,
-  play: async (run) => run.servers.length < servers ? undefined : play(run)
+  play: async (run) => run.servers.length >= servers && play(run)
 })
 
 /** Each one begins with servers that have just started. */
@@ -39,7 +42,10 @@ export const scenarios: ReadonlyArray<Scenario> = [
   script("long-figure-8", (run) => figure8(run, 70))
 ]
 
-type Attempt = Pick<Scenario, "name" | "play">
+interface Attempt {
+  readonly name: string
+  play(run: Run): Promise<unknown>
+}
 
 const randomContinuations = 12
 const randomSteps = 200

@@ -4,21 +4,22 @@
  */
 import { play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
-import { establish, Side } from "./Side.ts"
+import { establish, Side, watchSnapshot } from "./Side.ts"
 
 const staleWrites = 2
 /** Some libraries keep their last few entries when they compact. */
 const committedWrites = 9
 
-export const stalePrefix = async (run: Run): Promise<void> => {
+export const stalePrefix = async (run: Run): Promise<boolean> => {
   // The last server hears nothing between the first write and the last.
   const voters = run.servers.slice(2, -1)
   const [first, second] = [new Side(run, 1, voters), new Side(run, 2, voters)]
-  if (!await establish(run, first)) return
+  if (!await establish(run, first)) return false
+  const hasInstalled = watchSnapshot(run, first)
   await first.write(staleWrites)
   await first.isolate()
 
-  if (!await second.elect()) return
+  if (!await second.elect()) return false
   await second.write(committedWrites)
   await second.replicate("quiet")
   await play(run, { move: "compact", server: second.leader })
@@ -26,5 +27,7 @@ export const stalePrefix = async (run: Run): Promise<void> => {
   await new Side(run, second.leader, first.members).commit()
   await second.isolate()
 
-  if (await first.elect()) await new Side(run, first.leader, run.servers.slice(2)).commit()
+  if (!await first.elect()) return false
+  await new Side(run, first.leader, run.servers.slice(2)).commit()
+  return hasInstalled()
 }

@@ -1,7 +1,7 @@
 /** A deposed leader with uncommitted entries receives a snapshot that ends within those entries. */
 import { play } from "../moves/play.ts"
 import type { Run } from "../run/Run.ts"
-import { establish, rolesIn, Side, tickEach } from "./Side.ts"
+import { establish, rolesIn, Side, tickEach, watchSnapshot } from "./Side.ts"
 
 /** Some libraries keep their last few entries when they compact. */
 const committedWrites = 3
@@ -9,14 +9,15 @@ const committedWrites = 3
 const staleWrites = committedWrites + 2
 const rounds = 12
 
-export const staleTail = async (run: Run): Promise<void> => {
+export const staleTail = async (run: Run): Promise<boolean> => {
   const { first, second } = rolesIn(run)
   const { heartbeatMs } = run.traits
-  if (!await establish(run, first)) return
+  if (!await establish(run, first)) return false
+  const hasInstalled = watchSnapshot(run, first)
   await first.write(staleWrites)
   await first.isolate()
 
-  if (!await second.elect()) return
+  if (!await second.elect()) return false
   await second.write(committedWrites)
   await second.replicate("quiet")
   await play(run, { move: "compact", server: second.leader })
@@ -32,4 +33,5 @@ export const staleTail = async (run: Run): Promise<void> => {
     await tickEach(run, [message?.to ?? second.leader], message === undefined ? heartbeatMs : 1)
   }
   await new Side(run, second.leader, run.servers).commit()
+  return hasInstalled()
 }

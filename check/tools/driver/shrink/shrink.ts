@@ -21,8 +21,8 @@ export interface Shrunk {
   /** The shortest run that has violated the rule, as it happened. */
   readonly run: Run
   readonly runs: number
-  /** Whether a replay of that run has violated the rule again. */
-  readonly replays: boolean
+  /** Whether a replay of that run has violated the rule again. It is absent if a signal has ended the shrinking. */
+  readonly replays?: boolean
 }
 
 class Shrinker {
@@ -42,7 +42,7 @@ class Shrinker {
   }
 
   /** Returns whether a run violates the same rule, and no further ignored one. A shorter run becomes the best. */
-  async #fails(execute: (run: Run) => Promise<void>): Promise<boolean> {
+  async #fails(execute: (run: Run) => Promise<unknown>): Promise<boolean> {
     this.runs++
     try {
       const run = await this.#begin()
@@ -141,11 +141,17 @@ class Shrinker {
 export const shrink = async (
   failing: Run,
   moves: ReadonlyArray<Move> | undefined,
-  begin: () => Promise<Run>
+  begin: () => Promise<Run>,
+  signal: AbortSignal | undefined
 ): Promise<Shrunk> => {
   const shrinker = new Shrinker(failing, begin)
-  if (!await shrinker.deleteFromOutline() && moves) await shrinker.deleteMoves(moves)
-  await shrinker.deleteSteps()
-  const replays = await shrinker.replays()
-  return { run: shrinker.best, runs: shrinker.runs, replays }
+  try {
+    if (!await shrinker.deleteFromOutline() && moves) await shrinker.deleteMoves(moves)
+    await shrinker.deleteSteps()
+    const replays = await shrinker.replays()
+    return { run: shrinker.best, runs: shrinker.runs, replays }
+  } catch (error) {
+    if (!signal?.aborted) throw error
+    return { run: shrinker.best, runs: shrinker.runs }
+  }
 }

@@ -159,6 +159,7 @@ describe("violations", () => {
     ["AppliedUncommitted: s1 applies value 1 at index 2, where its log", 3, { applied: [[2, 1]] }],
     ["ApplyOrder: s1 applies value 1 at index 1, after index 1", 3, { applied: [[1, 1], [1, 1]] }],
     ["ApplyOrder: s1 applies value 3 at index 3, and has skipped index 2", 3, { applied: [[1, 1], [3, 3]] }],
+    ["ApplyOrder: s1 applies value 2 at index 2, and has skipped index 1", 3, { applied: [[2, 2]] }],
     ["WriteLost: s1 acknowledges value 3, which no server has committed", 2, { acked: [3] }],
     ["Error: s1 fails: panic", 0, { error: "panic" }]
   ] as const)("%s", async ([text, commit, effects]) => {
@@ -166,6 +167,16 @@ describe("violations", () => {
     await act(1, { commit }, effects)
     expect(verdict(run)).toContain(text)
   })
+
+  test.for([[2, undefined], [3, "ApplyOrder"]] as const)(
+    "a server that has applied index 1 restarts and continues at index %i: %s",
+    async ([index, rule]) => {
+      const { act, run } = await replicated(log)
+      await act(1, { commit: 3 }, { applied: [[1, 1]] })
+      await act({ op: "start", server: 1 }, { leader: false }, { applied: [[index, index]] })
+      expect(run.finish()?.rule).toBe(rule)
+    }
+  )
 
   test("a rule that is set aside is counted, and the run goes on to the loss", async () => {
     const aside: Array<Rule> = ["Fig2.RV2", "LeaderCompleteness", "StateMachineSafety", "Fig2.AE3"]

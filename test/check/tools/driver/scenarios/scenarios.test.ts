@@ -3,7 +3,7 @@ import { coreAdapter, variants } from "../../../../../check/runs/driver/coreAdap
 import type { Adapter } from "../../../../../check/tools/driver/adapter/Adapter.ts"
 import { Run } from "../../../../../check/tools/driver/run/Run.ts"
 import type { Rule } from "../../../../../check/tools/driver/run/Violation.ts"
-import { continueToLoss, type Scenario, scenarios } from "../../../../../check/tools/driver/scenarios/index.ts"
+import { continueToLoss, scenarios } from "../../../../../check/tools/driver/scenarios/index.ts"
 import { rolesIn } from "../../../../../check/tools/driver/scenarios/Side.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 import { lenientRun, playScenario, stepsToLoss } from "./playing.ts"
@@ -44,7 +44,7 @@ test.each(variants)("stale-prefix re-elects a server that has a snapshot: %j", a
 })
 
 describe("continueToLoss", () => {
-  const continued = (adapter: Adapter, rule: Rule, finding: Scenario["play"]) => {
+  const continued = (adapter: Adapter, rule: Rule, finding: (run: Run) => Promise<void>) => {
     const blank = (): Promise<Run> => lenientRun(adapter, 3)
     const replayed = async (): Promise<Run> => {
       const run = await blank()
