@@ -36,7 +36,9 @@ export const sampleSteps = async (each, seed = 2) => {
       for (const { action, before, consumed, step: { server: after, sends } } of taken) {
         if (action === "ReadAction" || before.log.pages.flat().length > 6) continue
         const changes = ["role", "log", "commitIndex"].filter((name) => after[name] !== before[name])
-        const kind = [action, ...changes, sends[0]?.success, sends[0]?.done].join()
+        // Unknown sizes decide whether a request is sent on at once, so only an unsent one has a single result.
+        const isUnsent = action === "ClientRequestAction" && sends.length === 0
+        const kind = [action, ...changes, isUnsent, sends[0]?.success, sends[0]?.done].join()
         const steps = byKind.get(kind) ?? []
         if (steps.length < each) byKind.set(kind, [...steps, { action, before, message: sent[consumed], after, sends }])
       }
