@@ -33,4 +33,6 @@ const quickly = async (): Promise<boolean> => {
   }
 }
 
+if (command === "drive") process.argv.splice(3, Infinity, ...(await import("./drive/withSeparator.ts")).withSeparator(args))
+
 if (!(await quickly())) await import("./lockstep.ts")

@@ -98,3 +98,9 @@ test("SIGTERM during shrinking prints and saves the finding", async () => {
   expect(JSON.parse((await stdout).join(""))).toMatchObject({ verdict: "violated", finding: { interrupted: true } })
   expect(JSON.parse(readFileSync(join(cwd, "kept.json"), "utf8"))).toMatchObject({ rule: "Error" })
 })
+
+test("without --, the words from the adapter's command on belong to the adapter", () => {
+  const { status, stdout } = lockstep("drive", "--runs", "5", "--seed=2", "--json", ...forgetful.slice(1))
+  expect(status).toBe(1)
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: "violated", seed: 2 })
+})
