@@ -11,15 +11,17 @@ import * as Runtime from "effect/Runtime"
 import type * as Scope from "effect/Scope"
 import * as net from "node:net"
 import * as tls from "node:tls"
+import { type Limits, limitsFor } from "../../kv/Limits.ts"
 import { roleOf, unrestricted } from "../../wire/Authorization.ts"
 import { exposure, textOf } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { now as monotonicNow } from "../../wire/Timer.ts"
 import { Replica } from "../replica/Replica.ts"
-import { atFirst, type Client, type Directory, type Limits, type Surroundings } from "./Command.ts"
+import { atFirst, type Client, type Directory, type Surroundings } from "./Command.ts"
 import { Conversation } from "./Conversation.ts"
 import { OptimisticCommands } from "./OptimisticCommands.ts"
 import { usualPatience } from "../../client/Clerk.ts"
+import { CurrentLimits } from "../../client/CurrentLimits.ts"
 import { Front } from "../../client/Frontend.ts"
 import { Gateway } from "../../client/Gateway.ts"
 
@@ -35,7 +37,7 @@ export interface RespServerOptions {
   /** For those who look for the leader. */
   readonly addresses: Directory
   readonly maxClients?: number
-  readonly limits?: Limits
+  readonly limits?: Pick<Limits, "key" | "value">
   /** Milliseconds in which a command is answered that clients may ask again. */
   readonly commandTimeout?: number
 }
@@ -59,8 +61,6 @@ export class RespServer extends Context.Service<RespServer, {
   static readonly layer = (options: RespServerOptions) => Layer.effect(RespServer, serve(options))
 }
 
-const defaultLimits: Limits = { key: 65_536, value: 8 * 2 ** 20 }
-
 /** Handshakes that may be under way besides the clients there are. */
 const handshakesLimit = 1000
 const handshakeTimeout = 5000
@@ -73,7 +73,8 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
   RespError,
   Scope.Scope | Front | Gateway | Replica
 > {
-  const { addresses, commandTimeout = usualPatience, limits = defaultLimits, maxClients = 10_000 } = options
+  const { addresses, commandTimeout = usualPatience, maxClients = 10_000 } = options
+  const limits = options.limits === undefined ? yield* CurrentLimits : limitsFor(options.limits)
   const gateway = yield* Gateway
   const front = yield* Front
   const replica = yield* Replica

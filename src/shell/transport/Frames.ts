@@ -5,9 +5,10 @@
  *
  * What a peer says is not believed: a frame takes as much memory as has come of it, not as much as it announces.
  */
+import { defaultLimits } from "../../kv/Limits.ts"
 
 /** The longest body, in bytes. There is room for a batch of entries, or a chunk of a snapshot, of tens of megabytes. */
-export const longestFrame = 64 * 2 ** 20
+export const longestFrame = defaultLimits.frame
 
 const headerLength = 4
 
