@@ -3,7 +3,7 @@
  * file.
  */
 import * as Effect from "effect/Effect"
-import { open, rm } from "node:fs/promises"
+import { open } from "node:fs/promises"
 import { epochField, joined, storedPieces } from "../../src/shell/backup/BackupFile.ts"
 import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { controllerIn, groupsAmong, takeCut } from "../../src/shell/backup/BackupCoordinator.ts"
@@ -18,6 +18,7 @@ import { diskFailure } from "../../src/shell/storage/Disk.ts"
 import { fileMode } from "../../src/shell/storage/filePermissions.ts"
 import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
+import { undecodable } from "./decodeBackup.ts"
 import { badInput } from "./Ending.ts"
 import type { Ending } from "./Ending.ts"
 import { findShardedServers, leadersIn } from "./discovery.ts"
@@ -44,10 +45,9 @@ export interface Download extends Taken {
   readonly about: BackupMetadata
 }
 
-/** The names of the temporary files are added to `files`. */
+/** The downloads are named `file.GROUP`, and the caller removes them. */
 export const overHttp = (
-  { addresses, fetched, file }: ShardedBackupOptions,
-  files: Set<string>
+  { addresses, fetched, file }: ShardedBackupOptions
 ): CutServers<Download, Ending | StorageError> => {
   const known = new Map<string, Address>()
   return {
@@ -69,7 +69,6 @@ export const overHttp = (
     },
     fetch: Effect.fnUntraced(function*(server, id, group) {
       const own = `${file}.${group}`
-      files.add(own)
       const { about } = yield* fetched(known.get(server)!, `/backup/${id}/${group}`, server, own)
       return { ...about, about, file: own, pieces: storedPieces(own) }
     })
@@ -100,7 +99,6 @@ export const aboutOf = (
 export const write = (file: string, bytes: Iterable<Uint8Array>): Effect.Effect<void, StorageError> =>
   Effect.tryPromise({
     try: async () => {
-      await rm(file, { force: true })
       const handle = await open(file, "w", fileMode)
       try {
         for (const part of bytes) await handle.writeFile(part)
@@ -110,20 +108,21 @@ export const write = (file: string, bytes: Iterable<Uint8Array>): Effect.Effect<
       }
     },
     catch: (cause) => diskFailure(file, "write", cause)
-  }).pipe(Effect.tapError(() => Effect.promise(() => rm(file, { force: true }))))
+  })
 
-export const backupOfGroups = (options: ShardedBackupOptions): Effect.Effect<BackupMetadata, Ending | StorageError> => {
-  const files = new Set<string>()
-  return Effect.gen(function*() {
-    const cut = yield* takeCut(overHttp(options, files))
-    if (typeof cut === "string") {
-      return yield* badInput(`no backup: ${cut}. After a loss of quorum, use --from, --data or --without`)
-    }
-    const other = groupsAmong(cut.keys()).find((g) =>
-      cut.get(`${g}`)!.about.cluster !== cut.get(controllerName)!.about.cluster)
-    if (other !== undefined) return yield* badInput(`no backup: group ${other} belongs to another cluster`)
-    const about = aboutOf(cut, cut.get(controllerName)!.about, options.sharing)
-    yield* write(options.file, joined(new Map([...cut].map(([name, { file }]) => [name, file])), about))
-    return about
-  }).pipe(Effect.ensuring(Effect.promise(() => Promise.all([...files].map((file) => rm(file, { force: true }))))))
-}
+/** The downloads stay beside the file. */
+export const backupOfGroups = Effect.fnUntraced(function*(
+  options: ShardedBackupOptions
+): Effect.fn.Return<BackupMetadata, Ending | StorageError> {
+  const cut = yield* Effect.catchDefect(takeCut(overHttp(options)), (cause) =>
+    cause instanceof SyntaxError ? badInput(`no backup: ${undecodable(cause)}`) : Effect.die(cause))
+  if (typeof cut === "string") {
+    return yield* badInput(`no backup: ${cut}. After a loss of quorum, use --from, --data or --without`)
+  }
+  const other = groupsAmong(cut.keys()).find((g) =>
+    cut.get(`${g}`)!.about.cluster !== cut.get(controllerName)!.about.cluster)
+  if (other !== undefined) return yield* badInput(`no backup: group ${other} belongs to another cluster`)
+  const about = aboutOf(cut, cut.get(controllerName)!.about, options.sharing)
+  yield* write(options.file, joined(new Map([...cut].map(([name, { file }]) => [name, file])), about))
+  return about
+})

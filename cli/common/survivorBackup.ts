@@ -21,7 +21,9 @@ import type { Address } from "../../src/wire/Address.ts"
 import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import { aboutOf, overHttp, write } from "./shardedBackup.ts"
 import type { ShardedBackupOptions } from "./shardedBackup.ts"
+import { undecodable } from "./decodeBackup.ts"
 import { badInput } from "./Ending.ts"
+import type { Ending } from "./Ending.ts"
 import { findPlaces, findShardedServers } from "./discovery.ts"
 import { progress } from "./progress.ts"
 
@@ -108,7 +110,7 @@ const fromServers = Effect.fnUntraced(function*(
 /** A consistent cut of the groups that have a leader. */
 const fromLeaders = Effect.fnUntraced(function*(options: SurvivorsOptions, sharing: Sharding, scratch: string) {
   const { cluster: { addresses }, fetched } = options
-  const servers = overHttp({ addresses, fetched, sharing, file: path.join(scratch, "leader") }, new Set())
+  const servers = overHttp({ addresses, fetched, sharing, file: path.join(scratch, "leader") })
   const cut = yield* takeLeaders(servers)
   if (typeof cut === "string") return yield* badInput(`no backup: ${cut}`)
   return [...cut].map(([group, { about, file }]) => candidateOf(group, "its leader", file, about))
@@ -131,13 +133,16 @@ const caveatOf = ({ group, source }: Candidate, all: ReadonlyArray<Candidate>): 
   return `${nameOf(group)} has the whole log of ${source}${choice}, which no quorum has confirmed: ${lossesOfOneLog}`
 }
 
+const decoded = <A>(decode: () => A): Effect.Effect<A, Ending> =>
+  Effect.try({ try: decode, catch: (cause) => badInput(`no backup: ${undecodable(cause)}`) })
+
 const writeUnsharded = Effect.fnUntraced(function*(file: string, found: Candidate, caveats: ReadonlyArray<string>) {
   const about: BackupMetadata = {
     cluster: found.cluster,
     index: found.index,
     term: found.term,
     date: new Date().toISOString(),
-    ...epochField(mapMachine.fromPieces([...found.pieces()])),
+    ...epochField(yield* decoded(() => mapMachine.fromPieces([...found.pieces()]))),
     ...caveats.length === 0 ? {} : { unconfirmed: true, caveats }
   }
   yield* write(file, framesOfState(found.pieces, about))
@@ -150,7 +155,7 @@ const writeSharded = Effect.fnUntraced(function*(
   chosen: ReadonlyMap<GroupName, Candidate>,
   ofLogs: ReadonlyArray<string>
 ) {
-  const { absent, cut, emptyShards, shards } = salvage(chosen, sharing.shards)
+  const { absent, cut, emptyShards, shards } = yield* decoded(() => salvage(chosen, sharing.shards))
   if (shards !== sharing.shards) {
     return yield* badInput(`no backup: the data has ${shards} shards, unlike the cluster file`)
   }

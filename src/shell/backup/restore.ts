@@ -106,6 +106,9 @@ const makeDatabase = (part: Part): Effect.Effect<void, StorageError> =>
 export const cutIn = (file: string, { groups = {} }: BackupMetadata): Cut =>
   new Map(Object.entries(groups).map(([name, at]) => [name, { ...at, pieces: storedPieces(file, name) }]))
 
+/** The root of a new ext4 volume has this directory, and counts as empty. */
+const fsckDirectory = "lost+found"
+
 /** The folder, ours alone, with the data. */
 const make = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Disk, StorageError, Scope.Scope> {
   yield* claim(part.folder, () => false)
@@ -121,7 +124,7 @@ const make = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Disk, Sto
 export const restore = Effect.fnUntraced(function*(options: RestoreOptions): Effect.fn.Return<void, StorageError, Scope.Scope> {
   const { about, cluster: { cluster, groups, servers, storage }, file, folder, id } = options
   const found = yield* Effect.try({
-    try: () => fs.existsSync(folder) ? fs.readdirSync(folder) : [],
+    try: () => fs.existsSync(folder) ? fs.readdirSync(folder).filter((name) => name !== fsckDirectory) : [],
     catch: (cause) => diskFailure(folder, "list", cause)
   })
   if (found.length > 0) {

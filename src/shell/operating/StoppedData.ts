@@ -28,7 +28,7 @@ export interface StoppedLog extends Taken, LogEnd {
   readonly hashTags: boolean
 }
 
-const afterWholeLog = <State, Request, Reply>(
+export const afterWholeLog = <State, Request, Reply>(
   machine: Machine<State, Request, Reply>,
   found: Durable
 ): Taken & LogEnd => {
@@ -49,9 +49,13 @@ const logIn = Effect.fnUntraced(function*(directory: string, shards: number, scr
   if (cluster === undefined || id === undefined) return undefined
   const found = yield* readStopped(directory, scratch)
   if (found === undefined) return undefined
-  const taken = group === defaultGroup || group === controllerName
-    ? afterWholeLog(mapMachine, found)
-    : afterWholeLog(groupMachine(Number(group), shards), found)
+  const taken = yield* Effect.try({
+    try: () => group === defaultGroup || group === controllerName
+      ? afterWholeLog(mapMachine, found)
+      : afterWholeLog(groupMachine(Number(group), shards), found),
+    catch: (cause) =>
+      new StorageError({ kind: "corrupt", file: directory, reason: `a state cannot be decoded: ${(cause as Error).message}` })
+  })
   return taken.index === 0 ? undefined : { ...taken, cluster, id, group, hashTags } satisfies StoppedLog
 })
 

@@ -3,7 +3,7 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
@@ -50,6 +50,8 @@ test.each(["file", "sqlite"] as const)("into folders of any number of servers, w
   expect(await Effect.runPromise(checkBackup(file))).toEqual(about)
   const servers = ["s1", "s2", "s3", "s4", "s5"]
   const data = newFolder()
+  // The root of a new volume counts as empty.
+  mkdirSync(join(data, "s1", "lost+found"), { recursive: true })
   for (const id of servers) {
     await Effect.runPromise(Effect.scoped(restore({ file, about, cluster: { cluster: "new", storage, servers }, id, folder: join(data, id) })))
   }
@@ -81,6 +83,7 @@ test.each(["file", "sqlite"] as const)("of several groups in one file, each with
   expect(await Effect.runPromise(checkBackup(file))).toEqual(all)
   const members = new Map([["1", ["s1"]], ["controller", ["s1", "s2"]]])
   const data = newFolder()
+  mkdirSync(join(data, "s2", "lost+found"), { recursive: true })
   for (const id of ["s1", "s2"]) {
     const cluster = { cluster: "new", storage, servers: ["s1", "s2"], groups: members }
     await Effect.runPromise(Effect.scoped(restore({ file, about: all, cluster, id, folder: join(data, id) })))
