@@ -37,11 +37,54 @@ export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
 const simulations = ["test/check/runs/simulation/shards/*.test.ts", "test/check/runs/simulation/system/Fuzz.test.ts"]
 const sharding = ["test/src/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]
 
+const backups = [
+  "test/src/shell/backup/*.test.ts",
+  "test/src/shell/replica/survivorState.test.ts",
+  "test/cli/*Backup.test.ts",
+  "test/src/shell/operating/{StoppedData,backup,backupCompleteness,recovery,shardedBackup}.test.ts",
+  ...simulations
+]
+const commands = ["test/src/shell/resp/*.test.ts", "test/src/shell/resp/redis/*.test.ts"]
+
 const areas: ReadonlyArray<Area> = [
+  { name: "salvage", sources: ["src/shell/backup/salvage.ts", "src/shell/replica/survivorState.ts"], tests: backups },
+  {
+    name: "directories",
+    sources: ["cli/common/survivorBackup.ts", "src/shell/operating/StoppedData.ts", "src/shell/storage/readStopped.ts"],
+    tests: backups
+  },
+  {
+    name: "cut",
+    sources: ["src/shell/backup/{BackupCoordinator,ConsistentCut,cutCompleteness}.ts"],
+    tests: backups
+  },
+  {
+    name: "replies",
+    sources: [
+      "src/client/{RespConnection,RemoteServers}.ts",
+      "src/shell/replica/{Requests,ReadIndexMessages}.ts",
+      "src/shell/resp/Conversation.ts",
+      "src/wire/ReplyTimeouts.ts"
+    ],
+    tests: [
+      "test/src/client/{Re*,ServerConnection,ServerSideReads}.test.ts",
+      "test/src/shell/replica/{Request*,Read*}.test.ts",
+      "test/src/shell/resp/{Conversation*,Fuzz,RespServer}.test.ts",
+      "test/src/shell/operating/LocalRouting.test.ts",
+      "test/src/wire/ReplyTimeouts.test.ts",
+      ...simulations
+    ]
+  },
+  {
+    name: "watch",
+    sources: ["src/shell/resp/{TransactionCommands,TransactionView,OptimisticCommands}.ts"],
+    tests: commands
+  },
+  { name: "resp", sources: ["src/shell/resp/*.ts"], tests: commands },
   {
     name: "reads",
     sources: [
-      "src/shell/replica/{Reads,ReadRouting,ReadIndexMessages,ReadQuorum}.ts",
+      "src/shell/replica/{Reads,ReadRouting,ReadQuorum}.ts",
       "src/shell/operating/UnshardedFront.ts",
       "src/kv/Reads.ts",
       "src/shards/Access.ts"
@@ -70,16 +113,7 @@ const areas: ReadonlyArray<Area> = [
     sources: ["src/shell/shards/*.ts", "src/shards/{shardOf,KeyListing}.ts", "src/shell/operating/LocalRouting.ts"],
     tests: [...sharding, "test/src/shell/operating/{LocalRouting,sharding}.test.ts"]
   },
-  {
-    name: "backup",
-    sources: ["src/shell/backup/*.ts", "src/shell/replica/survivorState.ts"],
-    tests: [
-      "test/src/shell/backup/*.test.ts",
-      "test/src/shell/replica/survivorState.test.ts",
-      "test/src/shell/operating/{backup,shardedBackup}.test.ts",
-      ...simulations
-    ]
-  },
+  { name: "backup", sources: ["src/shell/backup/*.ts"], tests: backups },
   {
     name: "client",
     sources: ["src/client/*.ts", "src/shards/Transactions.ts"],

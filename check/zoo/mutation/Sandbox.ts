@@ -39,7 +39,7 @@ export class Sandbox {
     fs.writeFileSync(join(this.root, file), text)
   }
 
-  /** A digest of a test file and of the modules that it reaches: all of `src` if it can start a process. */
+  /** A digest of a test file and of the modules that it reaches: all of `src` and `cli` if it can start a process. */
   fingerprint(test: string): string {
     const texts = new Map<string, string>()
     const visit = (file: string): void => {
@@ -50,7 +50,7 @@ export class Sandbox {
     }
     visit(test)
     if (texts.values().some((text) => text.includes("node:child_process"))) {
-      for (const file of filesOf(this.root, ["src/**/*.ts"])) texts.set(file, this.read(file))
+      for (const file of filesOf(this.root, ["{src,cli}/**/*.ts"])) texts.set(file, this.read(file))
     }
     return digest(...[...texts].flat())
   }
