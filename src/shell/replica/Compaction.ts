@@ -1,6 +1,6 @@
 /** When a server takes a snapshot. That is about the size of what is stored, and none of Raft's business. */
 import { InForce, lastIndex, sizeOf } from "../../raft/Server.ts"
-import type { Log, Server } from "../../raft/Server.ts"
+import type { Log, Server, Snapshot } from "../../raft/Server.ts"
 import type { Configuration } from "../Configuration.ts"
 import { lastCommon } from "./Perform.ts"
 
@@ -14,6 +14,16 @@ export const logSize = (log: Log): number => sizeOf(log, log.lastIncludedIndex +
 export const snapshotIsDue = (s: Server, maxRaftStateBytes: number, size?: number): boolean =>
   maxRaftStateBytes >= 0 && s.lastApplied > s.log.lastIncludedIndex && (size ?? logSize(s.log)) >= maxRaftStateBytes
 
+/** The size of a snapshot in bytes. */
+export const snapshotSize = ({ data }: Pick<Snapshot, "data">): number => data.reduce((size, piece) => size + piece.length, 0)
+
+/**
+ * The log size up to which a leader postpones a snapshot for a follower that receives the previous one. The log grows
+ * by less than twice the snapshot if the follower's link is at least 1.5 times as fast as the writes.
+ */
+export const postponedLogLimit = (maxRaftStateBytes: number, snapshot: Snapshot): number =>
+  Math.max(16 * maxRaftStateBytes, 2 * snapshotSize(snapshot))
+
 /** By how much sooner the last of many members takes a snapshot than the first. */
 const spread = 0.2
 
@@ -25,10 +35,10 @@ const spread = 0.2
  */
 export const logLimit = (
   { maxRaftStateBytes, snapshotRatio = 0 }: Pick<Configuration, "maxRaftStateBytes" | "snapshotRatio">,
-  { id, members, snapshot: { data } }: Pick<Server, "id" | "members" | "snapshot">
+  { id, members, snapshot }: Pick<Server, "id" | "members" | "snapshot">
 ): number => {
   if (maxRaftStateBytes < 0 || snapshotRatio === 0) return maxRaftStateBytes
-  const most = Math.max(maxRaftStateBytes, snapshotRatio * data.reduce((size, piece) => size + piece.length, 0))
+  const most = Math.max(maxRaftStateBytes, snapshotRatio * snapshotSize(snapshot))
   return most * (1 - spread * Math.max(0, members.indexOf(id)) / Math.max(1, members.length))
 }
 

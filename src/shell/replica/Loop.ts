@@ -17,6 +17,7 @@ import { TakeSnapshot } from "../../raft/Snapshot.ts"
 import { receiveAction } from "../../raft/World.ts"
 import type { Parcel } from "../Transport.ts"
 import type { Changes } from "./AdminChanges.ts"
+import type { CatchUp } from "./CatchUp.ts"
 import type { MachineClock } from "./MachineClock.ts"
 import type { Changed, Wish } from "./MembershipStatus.ts"
 import type { PeerContact } from "./PeerContact.ts"
@@ -78,6 +79,7 @@ export interface LoopOptions<State, Request, Reply> {
   readonly requests: Requests<Request, Reply>
   readonly changes: Changes
   readonly contact: PeerContact
+  readonly catchUp: CatchUp
   readonly reads: Reads<State>
   readonly snapshots: Snapshots<State>
   readonly quota: Quota<State, Request>
@@ -129,6 +131,7 @@ export class Loop<State, Request, Reply> {
         const { message } = input.parcel
         steps.take(receiveAction(message), Handle(server, message), [], input.parcel)
         this.#of.contact.record(steps.server, message)
+        this.#of.catchUp.record(steps.server, message)
         if (steps.state !== state) clock.installed(steps.state)
         return
       }
@@ -233,6 +236,6 @@ export class Loop<State, Request, Reply> {
       clock.applied(state, entry, role === "leader" ? currentTerm : 0)
       steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
     }
-    if (snapshots.isDue(steps.server, steps.state)) snapshots.begin(steps.server, steps.state)
+    if (snapshots.isDue(steps.server, steps.state, this.#of.catchUp)) snapshots.begin(steps.server, steps.state)
   }
 }

@@ -1,6 +1,7 @@
 /** Chooses the path of a read: served locally, or after a confirmation from the leader. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import type { Answer } from "../../client/Servers.ts"
 import { HeartbeatTimeout } from "../../raft/Replication.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
 import type { Mail } from "../Transport.ts"
@@ -21,6 +22,8 @@ export interface ReadingOptions<State> {
   readonly wake: () => void
   /** The server ends, and no read begins any more. */
   readonly isOver: () => boolean
+  /** The reply to every read while the server cannot serve reads. */
+  readonly unavailable?: () => Answer<never> | undefined
   /** Members whose programs know nothing of such reads: they answer no rounds, and have nothing to say of them. */
   readonly older: () => ReadonlyArray<ServerId>
   /** Absent: only the leader answers. */
@@ -31,10 +34,12 @@ export interface ReadingOptions<State> {
 }
 
 export const reading = <State>(
-  { elapsed, gather, isOver, life, mail, older, proceed, reads, steps, wake }: ReadingOptions<State>
+  { elapsed, gather, isOver, life, mail, older, proceed, reads, steps, unavailable, wake }: ReadingOptions<State>
 ): Pick<Readable<State, never, unknown>, "glance" | "read"> => {
   /** Who is alone waits for nobody; where several shared the latest round, more are likely to come. */
   const begin = (wanted: Look<State>): void => {
+    const refusal = unavailable?.()
+    if (refusal !== undefined) return wanted.refuse(refusal)()
     if (isOver() || !reads.answers(wanted.mode)) return wanted.refuse({ type: "notLeader", leader: steps.leader })()
     if (!reads.ask(wanted) || reads.isUnderWay) return
     if (reads.areShared) gather()

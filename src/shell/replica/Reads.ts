@@ -83,6 +83,8 @@ export class Reads<State> {
   #underWay: Sharing<State> | undefined
   /** They wait until so much is applied. */
   #confirmed: Array<Waiting<State> & { readonly index: Index }> = []
+  /** Reads whose reply waits for the disk. */
+  readonly #unsaved = new Set<Look<State>>()
   #round = 0
   #questions: Array<Question> = []
   /** Others that are asked are sent a heartbeat, too. */
@@ -210,7 +212,15 @@ export class Reads<State> {
     const { lastApplied } = steps.server
     const told = look.see(steps.state, lastApplied)
     if (lastApplied <= saved()) told()
-    else steps.aside(told)
+    else steps.aside(this.#afterSave(look, told))
+  }
+
+  /** A reply that waits for the disk, unless `end` has refused the read by then. */
+  #afterSave(look: Look<State>, told: Told): Told {
+    this.#unsaved.add(look)
+    return () => {
+      if (this.#unsaved.delete(look)) told()
+    }
   }
 
   /** Whether more are likely to come at once: some have since the last turn, and there were several in the round before. */
@@ -256,19 +266,24 @@ export class Reads<State> {
 
   /** Who waits for a round is to ask elsewhere. */
   #refuse(): ReadonlyArray<Told> {
+    return this.#takeUnconfirmed().map((look) => this.#elsewhere(look))
+  }
+
+  #takeUnconfirmed(): ReadonlyArray<Look<State>> {
     const looks = [...this.#underWay?.looks ?? [], ...this.#asked?.looks ?? []]
     this.#asked = this.#underWay = undefined
-    return looks.map((look) => this.#elsewhere(look))
+    return looks
   }
 
-  #elsewhere({ refuse }: Look<State>): Told {
-    return refuse({ type: "notLeader", leader: this.#of.steps.leader })
+  #elsewhere(look: Look<State>): Told {
+    return this.#afterSave(look, look.refuse({ type: "notLeader", leader: this.#of.steps.leader }))
   }
 
-  /** The server ends: whoever waits is to ask elsewhere. */
-  end(): ReadonlyArray<Told> {
-    const confirmed = this.#confirmed.flatMap(({ looks }) => looks)
+  /** Refuses every pending read, because the server stops or cannot serve reads for now. */
+  end(answer: Answer<never> = { type: "notLeader", leader: this.#of.steps.leader }): ReadonlyArray<Told> {
+    const pending = [...this.#takeUnconfirmed(), ...this.#confirmed.flatMap(({ looks }) => looks), ...this.#unsaved]
     this.#confirmed = []
-    return [...this.#refuse(), ...confirmed.map((look) => this.#elsewhere(look))]
+    this.#unsaved.clear()
+    return pending.map((look) => look.refuse(answer))
   }
 }

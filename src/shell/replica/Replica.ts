@@ -32,6 +32,9 @@ import type { StorageError } from "../Storage.ts"
 import { Transport } from "../Transport.ts"
 import { Changes } from "./AdminChanges.ts"
 import { ActiveConfiguration } from "./ActiveConfiguration.ts"
+import { CatchUp } from "./CatchUp.ts"
+import { snapshotSize } from "./Compaction.ts"
+import { DiskWatch } from "./DiskWatch.ts"
 import { kept } from "./survivorState.ts"
 import type { Kept } from "./survivorState.ts"
 import { Loop } from "./Loop.ts"
@@ -121,13 +124,22 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     })
     const contact = new PeerContact(() => now(clock), 2 * patience)
     const changes = new Changes({ contact, steps, now: () => now(clock), patience })
-    const writer = new Writer(persistent(server), storage, transport, observer)
+    const catchUp = new CatchUp(() => now(clock), 20 * patience)
+    const otherLeader = (): ServerId | null => steps.leader === id ? null : steps.leader
+    /** The reply to a request that the server does not take, because its disk is stalled. */
+    const stalled = (): Answer<never> => ({ type: "notLeader", leader: otherLeader(), reason: `the disk of ${id} is stalled` })
+    const onStall = Effect.sync(() => {
+      const untaken = requests.take().map((one) => requests.answer(one, { type: "notLeader", leader: otherLeader() }))
+      for (const told of [...untaken, ...requests.dismiss(otherLeader()), ...reads.end(stalled())]) told()
+    })
+    const disk = new DiskWatch({ id, clock, timeoutMs: 2 * patience, onStall })
+    const writer = new Writer(persistent(server), storage, transport, observer, disk)
     const metrics = new ReplicaMetrics(writer.fsync, configuration.maxStateBytes)
     const startedAt = now(clock)
     const elapsed = () => Math.max(1, Math.floor(10 * (now(clock) - startedAt)))
     const machineClock = new MachineClock(clock, machine, steps.state)
-    const reads = new Reads({ steps, elapsed, patience, saved: () => lastIndex(writer.saved.log), asksLeader: transport.mail !== undefined })
-    const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, contact, reads, snapshots, quota })
+    const reads: Reads<State> = new Reads({ steps, elapsed, patience, saved: () => lastIndex(writer.saved.log), asksLeader: transport.mail !== undefined })
+    const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, contact, catchUp, reads, snapshots, quota })
     const course = new ActiveConfiguration()
 
     const log = (what: string) =>
@@ -143,6 +155,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
 
     /** What has been taken goes to the writer. */
     const handOver = Effect.fnUntraced(function*() {
+      for (const line of catchUp.takeLogLines()) yield* Effect.annotateLogs(line, { server: id })
       const work = steps.handOver()
       if (work.steps.length === 0 && work.asides.length === 0) return
       const { leader } = steps
@@ -231,8 +244,10 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const ends = <A>(fiber: Effect.Effect<A, StorageError>) =>
       Effect.tapCause(fiber, (cause) => Deferred.failCause(failed, cause)).pipe(Effect.ignoreCause, Effect.forkScoped)
     for (const run of [...timers.run, requests.patience.run]) yield* Effect.forkScoped(run)
+    yield* Effect.forkScoped(disk.run)
     yield* ends(writer.run)
-    yield* ends(snapshots.run(storage, (index, pieces) => Queue.offer(inbox, { type: "made", index, pieces })))
+    const stage = (data: ReadonlyArray<string>) => disk.watch(snapshotSize({ data }), storage.stage(data))
+    yield* ends(snapshots.run({ stage }, (index, pieces) => Queue.offer(inbox, { type: "made", index, pieces })))
     const looping = yield* ends(Effect.whileLoop({ while: () => !loop.stopped, body: () => turn, step: () => {} }))
     yield* ends(transport.receive.pipe(
       Effect.flatMap((parcels) => Queue.offerAll(inbox, parcels.map((parcel) => ({ type: "parcel" as const, parcel })))),
@@ -277,8 +292,8 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
 
     const whileLeading = (change: Effect.Effect<Changed>): Effect.Effect<Changed> =>
       Effect.suspend(() =>
-        loop.stopping || steps.server.role !== "leader"
-          ? Effect.succeed<Changed>({ type: "notLeader", leader: steps.leader })
+        loop.stopping || disk.isStalled || steps.server.role !== "leader"
+          ? Effect.succeed<Changed>({ type: "notLeader", leader: disk.isStalled ? otherLeader() : steps.leader })
           : change)
     /** Members whose programs don't know what a change of members is, nor how to take over. */
     const older = () => transport.understood?.("members") ?? []
@@ -290,6 +305,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       gather,
       wake,
       isOver: () => loop.stopping,
+      unavailable: () => disk.isStalled ? stalled() : undefined,
       elapsed: (state) => machineClock.elapsed(state),
       older,
       mail: transport.mail,
@@ -302,6 +318,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       ask: (request, milliseconds) =>
         Effect.suspend(() => {
           if (loop.stopping) return Effect.succeed<Answer<Reply>>({ type: "notLeader", leader: steps.leader })
+          if (disk.isStalled) return Effect.succeed(stalled())
           const answer = Deferred.makeUnsafe<Answer<Reply>>()
           if (milliseconds !== undefined) requests.patience.wait(answer, milliseconds)
           return offer({ type: "request", request, answer }, answer)
@@ -322,6 +339,8 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
           ...membersStatus(server),
           unresponsive: server.role === "leader" ? contact.unresponsive(server) : [],
           matchIndex: server.role === "leader" ? server.matchIndex : {},
+          ...catchUp.status(server),
+          ...disk.stalledMs === undefined ? {} : { stalledMs: disk.stalledMs },
           waiting: requests.size,
           steps: number,
           saves: writer.count.saves,

@@ -25,6 +25,12 @@ export interface ReplicaStatus extends MembersStatus {
   readonly matchIndex: Readonly<Record<ServerId, Index>>
   /** As a leader: the members without a recent response. Earlier versions omit the field. */
   readonly unresponsive?: ReadonlyArray<ServerId>
+  /** On a leader: the members that respond but do not catch up. Absent if there are none. */
+  readonly lagging?: ReadonlyArray<ServerId>
+  /** Present on a follower that hears its leader but does not catch up. */
+  readonly catchingUp?: boolean
+  /** Present while the disk is stalled: the milliseconds for which no write has completed. */
+  readonly stalledMs?: number
   /** Clients that wait for an answer. */
   readonly waiting: number
   readonly steps: number

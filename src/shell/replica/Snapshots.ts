@@ -9,19 +9,33 @@ import type { Machine } from "../../raft/Machine.ts"
 import type { Index, Server, Snapshot } from "../../raft/Server.ts"
 import type { Configuration } from "../Configuration.ts"
 import type { Storage, StorageError } from "../Storage.ts"
-import { isAwaited, LogMeter, logLimit, snapshotIsDue, snapshotPays } from "./Compaction.ts"
+import type { CatchUp } from "./CatchUp.ts"
+import { isAwaited, LogMeter, logLimit, postponedLogLimit, snapshotIsDue, snapshotPays } from "./Compaction.ts"
 import { tell } from "./Requests.ts"
 import type { Told } from "./Requests.ts"
 
 /** Characters of a snapshot in a piece of it. V8 moves texts that are shorter than this about in its memory while they are new. */
 const pieceSize = 2 ** 17
 
+interface LogLimits {
+  readonly snapshot: Snapshot
+  readonly bytes: number
+  /** The limit while a follower receives the snapshot. */
+  readonly postponed: number
+}
+
+const logLimits = (configuration: Configuration, server: Server): LogLimits => ({
+  snapshot: server.snapshot,
+  bytes: logLimit(configuration, server),
+  postponed: postponedLogLimit(configuration.maxRaftStateBytes, server.snapshot)
+})
+
 export class Snapshots<State> {
   readonly #machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">
   readonly #configuration: Configuration
   readonly #meter: LogMeter
   /** The limit for the log after this snapshot. */
-  #limit: { readonly snapshot: Snapshot; readonly bytes: number }
+  #limit: LogLimits
   /** What a snapshot is being made of. */
   #source: { readonly index: Index; readonly state: State } | undefined
   readonly #making = Latch.makeUnsafe(false)
@@ -32,7 +46,7 @@ export class Snapshots<State> {
     this.#machine = machine
     this.#configuration = configuration
     this.#meter = new LogMeter(server.log)
-    this.#limit = { snapshot: server.snapshot, bytes: logLimit(configuration, server) }
+    this.#limit = logLimits(configuration, server)
   }
 
   /** What the log measures, in bytes. */
@@ -40,11 +54,11 @@ export class Snapshots<State> {
     return this.#meter.measure(log)
   }
 
-  isDue(server: Server, state: State): boolean {
+  isDue(server: Server, state: State, catchUp: Pick<CatchUp, "isTransferring">): boolean {
     const { lastApplied, log, snapshot } = server
-    if (snapshot !== this.#limit.snapshot) this.#limit = { snapshot, bytes: logLimit(this.#configuration, server) }
+    if (snapshot !== this.#limit.snapshot) this.#limit = logLimits(this.#configuration, server)
     const size = this.logBytes(server)
-    if (snapshotIsDue(server, this.#limit.bytes, size)) return true
+    if (snapshotIsDue(server, this.#limit.bytes, size)) return size >= this.#limit.postponed || !catchUp.isTransferring(server)
     const { maxRaftStateBytes } = this.#configuration
     return lastApplied > log.lastIncludedIndex && snapshotPays(maxRaftStateBytes, size, this.#machine.size?.bytes(state) ?? Infinity) && isAwaited(server)
   }

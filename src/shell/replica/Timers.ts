@@ -30,7 +30,7 @@ export interface Timers {
  * Bytes a millisecond that a follower has on its disk at the least: so much longer a leader waits for answers. A follower says
  * nothing more while it saves a large batch.
  */
-const slowestDisk = 2_000
+export const slowestDisk = 2_000
 
 /** A timer that is so many milliseconds late was held up with all else here: messages that came in time are still to be read. */
 const late = 20

@@ -5,9 +5,12 @@
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
+import { Size } from "../../raft/Server.ts"
 import { Histogram, startTime } from "../Histogram.ts"
 import type { Storage, StorageError, StorageRecord, Persistent } from "../Storage.ts"
 import type { Parcel, Transport } from "../Transport.ts"
+import { logSize, snapshotSize } from "./Compaction.ts"
+import type { DiskWatch } from "./DiskWatch.ts"
 import { Heartbeats } from "./Heartbeats.ts"
 import type { Watching } from "./Observer.ts"
 import { perform, recordBetween, samePersistent } from "./Perform.ts"
@@ -61,7 +64,15 @@ const together = (before: Persistent, steps: ReadonlyArray<UnderWay>): Together 
   return { atOnce, record: recordBetween(before, saved, sequence), saved, afterwards }
 }
 
+/** About how many bytes the record writes. A snapshot rewrites the log, and the server's own snapshot is already staged. */
+const bytesOf = ({ log, snapshot }: StorageRecord, saved: Persistent, steps: ReadonlyArray<UnderWay>): number => {
+  if (snapshot === undefined) return log.append.reduce((bytes, entry) => bytes + Size(entry), 0)
+  const isStaged = steps.some(({ action, step }) => action === "SnapshotAction" && step.server.snapshot === saved.snapshot)
+  return logSize(saved.log) + (isStaged ? 0 : snapshotSize(snapshot))
+}
+
 export class Writer {
+  readonly #disk: DiskWatch
   readonly #storage: Storage["Service"]
   readonly #transport: Transport["Service"]
   readonly #observer: Watching
@@ -79,7 +90,8 @@ export class Writer {
   readonly #questions = new ProbeThrottle()
   #isSaving = false
 
-  constructor(saved: Persistent, storage: Storage["Service"], transport: Transport["Service"], observer: Watching) {
+  constructor(saved: Persistent, storage: Storage["Service"], transport: Transport["Service"], observer: Watching, disk: DiskWatch) {
+    this.#disk = disk
     this.#saved = saved
     this.#storage = storage
     this.#transport = transport
@@ -103,7 +115,8 @@ export class Writer {
     this.#idle.closeUnsafe()
     this.#work.openUnsafe()
     const beat = steps.findLast(({ action, only }) => action === "HeartbeatTimeoutAction" && only === undefined)
-    const again = beat === undefined ? [] : this.#heartbeats.again(beat.step.server, this.#isSaving)
+    // Repeated heartbeats would keep a leader in office that can commit nothing.
+    const again = beat === undefined || this.#disk.isStalled ? [] : this.#heartbeats.again(beat.step.server, this.#isSaving)
     return again.length === 0 ? this.#room.await : Effect.andThen(this.#transport.send(again), this.#room.await)
   }
 
@@ -131,7 +144,7 @@ export class Writer {
     else {
       this.#isSaving = true
       const start = startTime()
-      const save = this.#storage.save(record)
+      const save = this.#disk.watch(bytesOf(record, saved, steps), this.#storage.save(record))
       if (isSilent(atOnce)) yield* save
       else {
         const saving = yield* Effect.forkChild(save, { startImmediately: true })

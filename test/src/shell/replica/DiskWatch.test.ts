@@ -1,0 +1,86 @@
+// Goal: a disk that hangs stops only its own server, and no caller waits for it. Method: replicas on virtual time.
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import { expect, test } from "vitest"
+import { counter } from "./Counter.ts"
+import { electionTimeout, onVirtualCluster } from "./virtualCluster.ts"
+
+const stalled = { type: "notLeader", reason: expect.stringMatching(/^the disk of s\d is stalled$/) }
+
+test("a leader whose disk hangs is replaced within four election timeouts, says so, and rejoins later", () =>
+  onVirtualCluster(counter, {}, function*({ leader, members, now }) {
+    const old = yield* leader()
+    yield* Effect.sleep(500)
+    old.disk.closeUnsafe()
+    const since = now()
+    const pending = yield* Effect.forkChild(old.replica.ask(100))
+    const next = yield* leader(members.filter((one) => one !== old))
+    expect(now() - since).toBeLessThan(4 * electionTimeout.max)
+    // The entry is in the log, so the reply must not promise that the request was not taken.
+    expect(yield* Fiber.join(pending)).toEqual({ type: "notLeader", leader: null })
+    expect(yield* old.replica.ask(1)).toMatchObject(stalled)
+    expect(yield* old.replica.transfer()).toMatchObject({ type: "notLeader" })
+    expect((yield* old.replica.status).stalledMs).toBeGreaterThan(2 * electionTimeout.max)
+    expect(old.lines.filter((line) => line.startsWith("the disk is stalled"))).toHaveLength(1)
+
+    yield* next.replica.ask(5)
+    old.disk.openUnsafe()
+    yield* Effect.sleep(1000)
+    expect(yield* old.replica.status).not.toHaveProperty("stalledMs")
+    expect(old.lines.filter((line) => line.startsWith("the disk responds again"))).toHaveLength(1)
+    expect(yield* old.replica.read("follower", (sum) => sum)).toEqual({ type: "replied", reply: 5 })
+  }))
+
+test.each(["follower", "stale"] as const)("a %s read at a follower whose disk hangs is sent to the leader", (mode) =>
+  onVirtualCluster(counter, {}, function*({ leader, members }) {
+    const first = yield* leader()
+    const follower = members.find((one) => one !== first)!
+    yield* Effect.sleep(500)
+    follower.disk.closeUnsafe()
+    yield* first.replica.ask(7)
+    yield* Effect.sleep(200)
+    // The first read waits for the disk when the stall is noticed. The others come later.
+    expect(yield* follower.replica.read(mode, (sum) => sum)).toMatchObject({ type: "notLeader", leader: first.id })
+    expect(yield* follower.replica.read(mode, (sum) => sum)).toMatchObject({ ...stalled, leader: first.id })
+    const told: Array<unknown> = []
+    follower.replica.glance(mode, (sum) => sum, (seen) => told.push(seen))
+    expect(told).toEqual([undefined])
+  }))
+
+test("a read that was refused for a stall gets no second reply when the disk responds", () =>
+  onVirtualCluster(counter, {}, function*({ leader, members }) {
+    const first = yield* leader()
+    const follower = members.find((one) => one !== first)!
+    follower.disk.closeUnsafe()
+    yield* first.replica.ask(7)
+    yield* Effect.sleep(200)
+    const told: Array<unknown> = []
+    follower.replica.glance("stale", (sum) => sum, (seen) => told.push(seen))
+    yield* Effect.sleep(5000)
+    follower.disk.openUnsafe()
+    yield* Effect.sleep(100)
+    expect(told).toEqual([undefined])
+  }))
+
+test("a snapshot that hangs on an idle server is a stall", () =>
+  onVirtualCluster(counter, {}, function*({ leader }) {
+    const { disk, replica } = yield* leader()
+    yield* Effect.sleep(500)
+    disk.closeUnsafe()
+    yield* Effect.forkChild(replica.snapshot)
+    yield* Effect.sleep(3 * electionTimeout.max)
+    expect(yield* replica.status).toHaveProperty("stalledMs")
+  }))
+
+test("a leader keeps its term through a slow fsync, and through a longer one of a large entry", () =>
+  onVirtualCluster({ ...counter, encode: (n) => String(n).padStart(n) }, {}, function*({ leader }) {
+    const first = yield* leader()
+    yield* Effect.sleep(500)
+    const { term } = yield* first.replica.status
+    first.saveMs = 1.9 * electionTimeout.max
+    expect(yield* first.replica.ask(1)).toMatchObject({ type: "replied" })
+    first.saveMs = 4000
+    expect(yield* first.replica.ask(8_000_000)).toMatchObject({ type: "replied" })
+    expect(yield* first.replica.status).toMatchObject({ role: "leader", term })
+    expect(first.lines.filter((line) => line.includes("disk"))).toEqual([])
+  }))

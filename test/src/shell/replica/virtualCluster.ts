@@ -1,0 +1,97 @@
+/** Three replicas on virtual time, with disks that can hang and links that can be slow. */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
+import * as Queue from "effect/Queue"
+import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
+import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
+import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
+import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
+import type { Machine } from "../../../../src/raft/Machine.ts"
+import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
+import type { Configuration } from "../../../../src/shell/Configuration.ts"
+import { replicate } from "../../../../src/shell/replica/Replica.ts"
+import type { Readable } from "../../../../src/shell/replica/Replica.ts"
+import { Storage } from "../../../../src/shell/Storage.ts"
+import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
+import { Transport } from "../../../../src/shell/Transport.ts"
+import type { Letter, Parcel } from "../../../../src/shell/Transport.ts"
+
+export interface Member<State> {
+  readonly id: string
+  readonly replica: Readable<State, number, number>
+  /** While it is closed, no write completes. */
+  readonly disk: Latch.Latch
+  /** Milliseconds that each save takes. */
+  saveMs: number
+  /** Milliseconds that a message takes to this server. `Infinity` loses it. */
+  delay: (parcel: Parcel) => number
+  readonly lines: Array<string>
+}
+
+export interface VirtualCluster<State> {
+  readonly members: ReadonlyArray<Member<State>>
+  readonly now: () => number
+  /** Waits for a leader that has committed a write. */
+  readonly leader: (among?: ReadonlyArray<Member<State>>) => Effect.Effect<Member<State>>
+}
+
+export const electionTimeout = { min: 300, max: 600 }
+
+export const onVirtualCluster = <State, A>(
+  machine: Machine<State, number, number>,
+  changes: Partial<Configuration>,
+  scenario: (cluster: VirtualCluster<State>) => Generator<Effect.Effect<unknown>, A, never>
+): A => {
+  const simulator = new Simulator(new Choices([]))
+  const { context } = new Host(simulator, new Chance(1))
+  const servers = ["s1", "s2", "s3"]
+  const configuration = { servers, electionTimeout, heartbeatInterval: 60, maxRaftStateBytes: -1, settings: servedSettings, ...changes }
+  const members: Array<Member<State>> = []
+  const inboxes = new Map<string, Queue.Queue<Parcel>>()
+  const listeners = new Map<string, (letter: Letter) => void>()
+  const after = (ms: number, task: () => void) => void (ms < Infinity && simulator.clock.after(ms, task))
+
+  const start = Effect.fnUntraced(function*(id: string) {
+    const inbox = yield* Queue.unbounded<Parcel>()
+    inboxes.set(id, inbox)
+    const member = { id, disk: Latch.makeUnsafe(true), saveMs: 1, delay: () => 1, lines: [] as Array<string> }
+    const storage = Context.get(yield* Layer.build(layerMemory([])), Storage)
+    const slowly = <E>(write: Effect.Effect<void, E>) =>
+      member.disk.await.pipe(Effect.andThen(() => Effect.sleep(member.saveMs)), Effect.andThen(write))
+    const deliver = (parcel: Parcel) => {
+      const { dest } = parcel.message
+      after(members.find((one) => one.id === dest)!.delay(parcel), () => Queue.offerUnsafe(inboxes.get(dest)!, parcel))
+    }
+    const replica = yield* replicate(machine, id, configuration).pipe(
+      Effect.provideService(Storage, { ...storage, save: (record) => slowly(storage.save(record)), stage: (data) => slowly(storage.stage(data)) }),
+      Effect.provideService(Transport, {
+        send: (parcels) => Effect.sync(() => parcels.forEach(deliver)),
+        receive: Queue.takeAll(inbox),
+        mail: {
+          post: (to, text) => after(1, () => listeners.get(to)!({ source: id, text })),
+          listen: (listener) => void listeners.set(id, listener)
+        } as NonNullable<Transport["Service"]["mail"]>
+      }),
+      Effect.provideService(Logger.CurrentLoggers, new Set([Logger.make(({ message }) => void member.lines.push(String(message)))]))
+    )
+    members.push(Object.assign(member, { replica }))
+  })
+
+  const leader = Effect.fnUntraced(function*(among: ReadonlyArray<Member<State>> = members) {
+    for (;; yield* Effect.sleep(10)) {
+      for (const member of among) if ((yield* member.replica.ask(0, 5000)).type === "replied") return member
+    }
+  })
+  const program = Effect.gen(function*() {
+    yield* Effect.forEach(servers, start)
+    const result = yield* Effect.gen(() => scenario({ members, now: () => simulator.now, leader }))
+    for (const { disk } of members) disk.openUnsafe()
+    return result
+  })
+  const ending = simulator.run(Effect.scoped(program), context, 300_000)
+  if (ending.type !== "done") throw new Error(`the scenario is ${ending.type} at ${simulator.now} ms`)
+  return Effect.runSync(ending.exit)
+}
