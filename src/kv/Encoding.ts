@@ -15,6 +15,8 @@
  *     restored  = "restored" epoch offset                    if the state was ever restored from a backup
  *     ends      = "ends" count (key end)*                    if not all keys last for ever
  */
+import { completed } from "../raft/Machine.ts"
+import type { Sliced } from "../raft/Machine.ts"
 import type { Entry } from "../raft/Server.ts"
 import type { Add, Ends, KeyOperation, Operation, Response, Said } from "./Map.ts"
 import { withEnds, withRestore } from "./expiringKeys.ts"
@@ -176,24 +178,44 @@ export const sessionFrom = (reader: Reader): Session => {
 }
 
 /** The state that `toPieces` made this of; without pieces: the one at the beginning. */
-export const fromPieces = (pieces: ReadonlyArray<string>): KV => {
-  if (pieces.length === 0) return InitKV
-  return kvFrom(new Reader("", pieces))
+export const fromPieces = (pieces: ReadonlyArray<string>): KV => completed(restore(pieces))
+
+/** `fromPieces` in slices. */
+export function* restore(pieces: ReadonlyArray<string>): Sliced<KV> {
+  return pieces.length === 0 ? InitKV : yield* readKV(new Reader("", pieces))
+}
+
+/** A count and so many entries, as a table. */
+function* readTable<K extends Table.Key, A>(
+  reader: Reader,
+  entry: () => readonly [K, A],
+  measure: (value: A) => number = () => 0
+): Sliced<Table.Table<K, A>> {
+  const table = new Table.Builder<K, A>()
+  for (let left = reader.number(); left > 0; left--) {
+    const [key, value] = entry()
+    table.add(key, value, measure(value))
+    if (reader.endsSlice()) yield
+  }
+  return table.finish()
 }
 
 /** The state that `textOf` made this of. */
-export const kvFrom = (reader: Reader): KV => {
+export function* readKV(reader: Reader): Sliced<KV> {
+  if (reader.endsSlice()) yield
   // A program that knows no ends finds no number here, and doesn't start with keys that would last for ever.
   const word = reader.atNumber ? undefined : reader.word()
   if (word === "restored") {
     const restored = { epoch: reader.number(), offset: reader.number() }
-    return withRestore(kvFrom(reader), restored)
+    return withRestore(yield* readKV(reader), restored)
   }
   const ends: Ends = word !== "ends"
     ? Table.empty
-    : Table.tableOf(reader.many(() => [reader.text(), reader.number()] as const), (end) => end)
+    : yield* readTable(reader, () => [reader.text(), reader.number()] as const, (end) => end)
   const time = reader.number()
-  const data = Table.tableOf(reader.many(() => [reader.text(), reader.text()] as const))
-  const sessions = Table.tableOf(reader.many(() => [reader.number(), sessionFrom(reader)] as const), deadline)
+  const data = yield* readTable(reader, () => [reader.text(), reader.text()] as const)
+  const sessions = yield* readTable(reader, () => [reader.number(), sessionFrom(reader)] as const, deadline)
   return withEnds({ time, data, sessions }, ends)
 }
+
+export const kvFrom = (reader: Reader): KV => completed(readKV(reader))

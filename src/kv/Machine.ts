@@ -1,6 +1,7 @@
 /** The replicated state machine of the key-value store with its client sessions. */
-import type { Machine } from "../raft/Machine.ts"
-import { encode, fromPieces, piecesOf, requestIn } from "./Encoding.ts"
+import { completed } from "../raft/Machine.ts"
+import type { Machine, Sliced } from "../raft/Machine.ts"
+import { encode, piecesOf, requestIn, restore } from "./Encoding.ts"
 import { BeginEpoch, epochIn } from "./Epochs.ts"
 import { pulse, slicesOf } from "./Expiry.ts"
 import { keysOf, valueOf } from "./Map.ts"
@@ -31,10 +32,15 @@ export const grown = (before: Data, after: Data, keys: Iterable<string>): number
   return by
 }
 
+const keysPerSlice = 2 ** 16
+
 /** What all keys and values measure. */
-export const bytesOf = (data: Data): number => {
+export function* countBytes(data: Data): Sliced<number> {
   let bytes = 0
-  for (const [key, value] of Table.walk(data)) bytes += key.length + value.length
+  for (const part of Table.partsOf(data, keysPerSlice)) {
+    bytes += Table.sum(part, (key, value) => key.length + value.length)
+    yield
+  }
   return bytes
 }
 
@@ -54,10 +60,13 @@ export const keptReply = ({ sessions }: KV, request: Request): Reply | undefined
   return response === undefined ? undefined : { status: "OK", session, seq, response }
 }
 
-const measured = (kv: KV): MeasuredKV => ({ ...kv, bytes: bytesOf(kv.data) })
+function* restoreMeasured(pieces: ReadonlyArray<string>): Sliced<MeasuredKV> {
+  const kv = yield* restore(pieces)
+  return { ...kv, bytes: yield* countBytes(kv.data) }
+}
 
 export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions" | "bytes"> = {
-  init: measured(InitKV),
+  init: { ...InitKV, bytes: 0 },
   encode: (request, elapsed, state) => encode({ time: Reading(state, elapsed), request }),
   timeOf: ({ time }) => time,
   expiry: {
@@ -83,7 +92,8 @@ export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions"
     return { state: { ...kv, bytes: state.bytes + by }, reply }
   },
   piecesOf,
-  fromPieces: (pieces) => measured(fromPieces(pieces)),
+  fromPieces: (pieces) => completed(restoreMeasured(pieces)),
+  restore: restoreMeasured,
   size: {
     bytes: ({ bytes }) => bytes,
     // A compare and swap may make the state smaller; who needs that can delete.

@@ -6,12 +6,32 @@
 export const netstring = (text: string): string => `${text.length}:${text} `
 
 /** As many units as a number can have, and what ends it. */
-const longestNumber = 17
+const longestNumber = 25
 
-/** Reads encoded text token by token, and throws on malformed input. */
+/** The units that one slice of a sliced decoding reads. */
+const sliceUnits = 2 ** 16
+
+/** How JavaScript prints a natural number, whatever its size. */
+const printedNumber = /^(\d+(\.\d+)?(e\+\d+)?|Infinity)$/
+
+/** V8 copies a part of a string that is shorter than this by itself. */
+const shortestView = 13
+
+/** The text in memory of its own. `join` makes a flat string, where `+` and `slice` refer to their operands. */
+const copied = (text: string): string => text.length < shortestView ? text : [text[0], text.slice(1)].join("")
+
+/**
+ * Reads encoded text token by token, and throws on malformed input.
+ *
+ * The numbers of a log entry are safe integers: every version ignores an entry with a larger one, so that rule cannot
+ * change. A snapshot, which is read from `pieces`, holds whatever the state has made of them, such as the sum of log
+ * time and a TTL.
+ */
 export class Reader {
   #text: string
   #at = 0
+  /** The position in the text at which the current slice ends. */
+  #sliceEnd = sliceUnits
   /** What follows the text. */
   readonly #pieces: Iterator<string> | undefined
 
@@ -26,8 +46,16 @@ export class Reader {
       const next = this.#pieces?.next()
       if (next === undefined || next.done === true) return
       this.#text = this.#text.slice(this.#at) + next.value
+      this.#sliceEnd -= this.#at
       this.#at = 0
     }
+  }
+
+  /** Whether a slice was read since this last returned true. */
+  endsSlice(): boolean {
+    if (this.#at < this.#sliceEnd) return false
+    this.#sliceEnd = this.#at + sliceUnits
+    return true
   }
 
   get done(): boolean {
@@ -60,8 +88,11 @@ export class Reader {
     for (let digit; (digit = this.#text.charCodeAt(this.#at) - 0x30) >= 0 && digit <= 9; this.#at++) {
       number = 10 * number + digit
     }
-    if (this.#at === from || this.#text[this.#at++] !== end || !Number.isSafeInteger(number)) throw new SyntaxError("no number")
-    return number
+    if (this.#at > from && this.#text[this.#at++] === end && Number.isSafeInteger(number)) return number
+    this.#at = from
+    const word = this.#pieces !== undefined && end === " " ? this.word() : ""
+    if (!printedNumber.test(word) || Number(word) <= Number.MAX_SAFE_INTEGER) throw new SyntaxError("no number")
+    return Number(word)
   }
 
   text(): string {
@@ -71,8 +102,8 @@ export class Reader {
     if (this.#text[end] !== " ") throw new SyntaxError("no text")
     const text = this.#text.slice(this.#at, end)
     this.#at = end + 1
-    // Engines let a part keep the whole text alive: small ones that are to last are copied out of it.
-    return 2 * length < this.#text.length ? ` ${text}`.slice(1) : text
+    // A part keeps the whole text alive, so it is copied unless it is nearly all of it.
+    return length + length / 16 < this.#text.length ? copied(text) : text
   }
 
   /** So many, each read when it is taken. */

@@ -308,3 +308,85 @@ export const tableOf = <K extends Key, A>(
 
 /** The measure of numbered entries, of which the lowest are over first. */
 export const byNumber = (_: unknown, n: number): number => n
+
+/** The level below all bits of a hash, where keys of one hash are in the order of the keys. */
+const lastLevel = 7
+
+/**
+ * Builds a table from entries that come in the order of `walk`, as a snapshot has them. Each branch is allocated once,
+ * whereas `set` copies a path for each entry. An entry out of that order costs a `set`.
+ */
+export class Builder<K extends Key, A> {
+  /** By level: the finished nodes of the branch that leads to the latest leaf, and their ways. */
+  readonly #open = Array.from({ length: lastLevel + 1 }, () => ({ ways: 0, nodes: [] as Array<Table<K, A>> }))
+  /** The deepest level that has such a branch. */
+  #depth = -1
+  #latest: Leaf<K, A> | undefined
+  #hash = 0
+  readonly #unordered: Array<Leaf<K, A>> = []
+
+  add(key: K, value: A, measure: number): void {
+    const leaf: Leaf<K, A> = { size: 1, least: measure, key, value }
+    const hash = hashOf(key)
+    if (this.#latest !== undefined) {
+      const differing = hash ^ this.#hash
+      const level = differing === 0 ? lastLevel : Math.floor((31 - Math.clz32(differing & -differing)) / 5)
+      const follows = differing === 0 ? key > this.#latest.key : (hash >>> 5 * level & 31) > (this.#hash >>> 5 * level & 31)
+      if (!follows) return void this.#unordered.push(leaf)
+      this.#attach(level, this.#closeBelow(level))
+      this.#depth = level
+    }
+    this.#latest = leaf
+    this.#hash = hash
+  }
+
+  /** The table; of two entries with the same key, it has the later one. The builder is of no use afterwards. */
+  finish(): Table<K, A> {
+    if (this.#latest === undefined) return empty
+    return this.#unordered.reduce((table, { key, least, value }) => set(table, key, value, least), this.#closeBelow(-1))
+  }
+
+  #attach(level: number, node: Table<K, A>): void {
+    const branch = this.#open[level]!
+    branch.ways |= wayOf(this.#hash, 5 * level)
+    branch.nodes.push(node)
+  }
+
+  /** Finishes the branches below a level, and returns the node that holds the latest leaf. */
+  #closeBelow(level: number): Table<K, A> {
+    let node: Table<K, A> = this.#latest!
+    for (let depth = this.#depth; depth > level; depth--) {
+      this.#attach(depth, node)
+      const branch = this.#open[depth]!
+      const nodes = branch.nodes.splice(0)
+      node = { size: nodes.reduce<number>((size, each) => size + each.size, 0), least: leastOf(nodes), ways: branch.ways, nodes }
+      branch.ways = 0
+    }
+    return node
+  }
+}
+
+/** The sum of a number over all entries. */
+export const sum = <K extends Key, A>(table: Table<K, A>, of: (key: K, value: A) => number): number => {
+  if ("key" in table) return of(table.key, table.value)
+  let total = 0
+  for (const node of table.nodes) total += sum(node, of)
+  return total
+}
+
+/** `sum` of `to` less `sum` of `from`. What both tables share is passed over, as in `changes`. */
+export const growth = <K extends Key, A>(from: Table<K, A>, to: Table<K, A>, of: (key: K, value: A) => number): number => {
+  if (from === to) return 0
+  if ("key" in from || "key" in to || from.ways === 0 || to.ways === 0) return sum(to, of) - sum(from, of)
+  let total = 0
+  for (let ways = from.ways | to.ways; ways !== 0; ways &= ways - 1) {
+    total += growth(nodeAt(from, ways & -ways), nodeAt(to, ways & -ways), of)
+  }
+  return total
+}
+
+/** The table in disjoint parts of about `size` entries at most. A part serves `walk` and `sum`, but no lookup. */
+export function* partsOf<K extends Key, A>(table: Table<K, A>, size: number): Generator<Table<K, A>> {
+  if ("key" in table || table.size <= size) yield table
+  else for (const node of table.nodes) yield* partsOf(node, size)
+}

@@ -1,6 +1,16 @@
 /** The interface of a replicated state machine. Every server applies the same log entries in the same order. */
 import type { Entry, Index } from "./Server.ts"
 
+/** A long computation that yields after each slice of its work. */
+export type Sliced<A> = Generator<void, A>
+
+/** Runs all slices at once. */
+export const completed = <A>(work: Sliced<A>): A => {
+  let step = work.next()
+  while (step.done !== true) step = work.next()
+  return step.value
+}
+
 /** A number that a state can be asked for, such as how many keys it has. */
 export interface Gauge<State> {
   /** In some words, for `/metrics`. */
@@ -50,6 +60,8 @@ export interface Machine<State, Request, Reply, Gauges extends string = string> 
   readonly piecesOf: (state: State, size: number) => Iterable<string>
   /** The state that `piecesOf` made these of; never called without pieces. */
   readonly fromPieces: (pieces: ReadonlyArray<string>) => State
+  /** `fromPieces` in slices of a few milliseconds, so that other work has its turn in between. */
+  readonly restore?: (pieces: ReadonlyArray<string>) => Sliced<State>
   readonly gauges: Readonly<Record<Gauges, Gauge<State>>>
   /** With it, a leader takes no request that makes the state larger once its `bytes` are the most that it may have. */
   readonly size?: {

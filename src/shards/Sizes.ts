@@ -2,8 +2,10 @@
  * The size in bytes of a group's keys and values: per shard, and for outgoing shards also per configuration. The sizes
  * are updated incrementally, because a full count takes as long as a snapshot.
  */
-import { bytesOf, grown, touched } from "../kv/Machine.ts"
+import { countBytes, grown, touched } from "../kv/Machine.ts"
 import * as Table from "../kv/Table.ts"
+import { completed } from "../raft/Machine.ts"
+import type { Sliced } from "../raft/Machine.ts"
 import type { Shard } from "./Configs.ts"
 import { InitShard } from "./Group.ts"
 import type { Content, Group } from "./Group.ts"
@@ -36,16 +38,21 @@ const intentsGrown = ({ ledger: old = EmptyLedger }: Content, { ledger: now = Em
   return by
 }
 
-const contentBytes = (content: Content): number => bytesOf(content.kv.data) + intentsGrown(InitShard, content)
-
 /** Added up. */
-export const sizesOf = (g: Group): Sizes => {
+export function* countSizes(g: Group): Sliced<Sizes> {
+  const copies = [
+    ...Table.entries(g.shards).map(([shard, content]) => ({ content, place: placeOf(g, shard) })),
+    ...Table.entries(g.arriving).map(([shard, { content }]) => ({ content, place: placeOf(g, shard) })),
+    ...g.leaving.map(({ content, num, shard }) => ({ content, place: placeOf(g, shard, num) }))
+  ]
   let all: Sizes = { sizes: Table.empty, bytes: 0 }
-  for (const [s, content] of Table.entries(g.shards)) all = resized(all, placeOf(g, s), contentBytes(content))
-  for (const [s, { content }] of Table.entries(g.arriving)) all = resized(all, placeOf(g, s), contentBytes(content))
-  for (const { content, num, shard } of g.leaving) all = resized(all, placeOf(g, shard, num), contentBytes(content))
+  for (const { content, place } of copies) {
+    all = resized(all, place, (yield* countBytes(content.kv.data)) + intentsGrown(InitShard, content))
+  }
   return all
 }
+
+export const sizesOf = (g: Group): Sizes => completed(countSizes(g))
 
 /** After an entry, which has made `after` of `before`: it takes as long as the entry is large. */
 export const sizesAfter = (before: Group & Sizes, after: Group, request: GroupRequest): Sizes => {
