@@ -46,6 +46,8 @@ export interface ClusterFile {
   readonly commandTimeout: number
   /** Absent: without TLS, on loopback only unless `insecure`. */
   readonly certificates?: Certificates
+  /** The absolute paths from which `certificates` were read. */
+  readonly certificatePaths?: Certificates
   /** Whether certificates have roles, and the HTTP port has TLS. Only with `certificates`. */
   readonly roles?: boolean
   /** More host names under which the HTTP port serves administration. */
@@ -247,7 +249,8 @@ export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect
   }
   const current = yield* CurrentCluster
   if (tls === undefined) return current.file = read
-  const beside = (name: string) => textOf(path.resolve(path.dirname(file), name))
-  const certificates = { ca: yield* beside(tls.ca), cert: yield* beside(tls.cert), key: yield* beside(tls.key) }
-  return current.file = { ...read, certificates, ...tls.roles === true ? { roles: true } : {} }
+  const beside = (name: string) => path.resolve(path.dirname(file), name)
+  const certificatePaths = { ca: beside(tls.ca), cert: beside(tls.cert), key: beside(tls.key) }
+  const certificates = { ca: yield* textOf(certificatePaths.ca), cert: yield* textOf(certificatePaths.cert), key: yield* textOf(certificatePaths.key) }
+  return current.file = { ...read, certificates, certificatePaths, ...tls.roles === true ? { roles: true } : {} }
 })
