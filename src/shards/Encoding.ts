@@ -15,16 +15,19 @@
  *     epoch     = "restored" number                    if the shard, or the group, was ever restored from a backup
  *     content   = ledger? opened kv
  */
-import { decode, encode, kvFrom, newest, numbersFrom, numbersText, responseText, sessionFrom, sessionText, textOf, valueFrom } from "../kv/Encoding.ts"
+import { decode, encode, newest, numbersFrom, numbersText, readKV, responseText, sessionFrom, sessionText, textOf, valueFrom } from "../kv/Encoding.ts"
 import { deadline } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import { inPieces, netstring, Reader } from "../kv/Netstrings.ts"
+import { completed } from "../raft/Machine.ts"
+import type { Sliced } from "../raft/Machine.ts"
 import type { Config, Shard } from "./Configs.ts"
 import type { GroupEpoch } from "./Epochs.ts"
-import type { Content, Group, Piece } from "./Group.ts"
+import type { Content, Group, Leaving, Piece } from "./Group.ts"
 import { EmptyLedger, withChange } from "./Ledger.ts"
 import { ledgerFrom, ledgerText, transactionFrom, transactionText } from "./LedgerEncoding.ts"
 import type { GroupRequest } from "./Machine.ts"
+import { withSafeNumbers } from "./safeNumbers.ts"
 
 /** A request with the group's log time, as the leader reads it. */
 export interface StampedRequest {
@@ -51,7 +54,7 @@ const epochFrom = (reader: Reader): GroupEpoch => {
 
 /** A piece as a text, for the log and for the way to it. */
 export const pieceText = ({ change, copy, done, num, offset, shard }: Piece): string => {
-  const { ends, ledger, opened, sessions, time, values } = change
+  const { ends, ledger, opened, sessions, time, values } = withSafeNumbers(change)
   let text = `${epochText(change)}${shard} ${num} ${copy} ${offset} ${done ? 1 : 0} ${opened} ${time} ${values.size} `
   for (const [key, value] of Table.walk(values)) text += netstring(key) + responseText(value)
   text += `${sessions.size} `
@@ -162,24 +165,30 @@ function* stateText({ ahead, arriving, config, leaving, shards, time, ...rest }:
 /** The state as a snapshot's pieces, as `piecesOf` of `../kv/Encoding.ts` has them of a map. */
 export const piecesOf = (state: Kept, size: number): Generator<string> => inPieces(stateText(state), size)
 
-const contentFrom = (reader: Reader): Content => {
+function* readContent(reader: Reader): Sliced<Content> {
   const ledger = reader.atNumber ? {} : { ledger: withChange(EmptyLedger, ledgerFrom(reader)) }
-  return { opened: reader.number(), kv: kvFrom(reader), ...ledger }
+  return { opened: reader.number(), kv: yield* readKV(reader), ...ledger }
 }
 
-/** The state that `piecesOf` made this of. */
-export const fromPieces = (pieces: Iterable<string>): Kept => {
+/** The state that `piecesOf` made this of, in slices. */
+export function* restore(pieces: Iterable<string>): Sliced<Kept> {
   const reader = new Reader("", pieces)
   const epoch = epochFrom(reader)
   const time = reader.number()
   const config = configFrom(reader)
   const ahead = Table.tableOf(reader.many(() => [reader.number(), Number(reader.word())] as const))
-  const shards = Table.tableOf(reader.many(() => [reader.number(), contentFrom(reader)] as const))
-  const arriving = Table.tableOf(reader.many(() =>
-    [reader.number(), { copy: reader.number(), pieces: reader.number(), content: contentFrom(reader) }] as const
-  ))
-  const leaving = [...reader.many(() =>
-    ({ shard: reader.number(), num: reader.number(), dest: reader.number(), content: contentFrom(reader) })
-  )]
+  let shards: Kept["shards"] = Table.empty
+  for (const shard of reader.many(() => reader.number())) shards = Table.set(shards, shard, yield* readContent(reader))
+  let arriving: Kept["arriving"] = Table.empty
+  for (const shard of reader.many(() => reader.number())) {
+    const [copy, count] = [reader.number(), reader.number()]
+    arriving = Table.set(arriving, shard, { copy, pieces: count, content: yield* readContent(reader) })
+  }
+  const leaving: Array<Leaving> = []
+  for (const shard of reader.many(() => reader.number())) {
+    leaving.push({ shard, num: reader.number(), dest: reader.number(), content: yield* readContent(reader) })
+  }
   return { config, shards, arriving, leaving, time, ahead, ...epoch }
 }
+
+export const fromPieces = (pieces: Iterable<string>): Kept => completed(restore(pieces))

@@ -1,12 +1,13 @@
 /** The replicated state machine of a group and its shards. */
-import type { Machine } from "../raft/Machine.ts"
+import { completed } from "../raft/Machine.ts"
+import type { Machine, Sliced } from "../raft/Machine.ts"
 import type { Term } from "../raft/Server.ts"
 import { keptReply, writes } from "../kv/Machine.ts"
 import type { KV, Request, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import type { Config, GroupId, Shard } from "./Configs.ts"
 import { Convert } from "./Conversion.ts"
-import { decodeRequest, encodeRequest, fromPieces, piecesOf } from "./Encoding.ts"
+import { decodeRequest, encodeRequest, piecesOf, restore } from "./Encoding.ts"
 import type { StampedRequest } from "./Encoding.ts"
 import { afterRestore, keepingEpoch } from "./Epochs.ts"
 import type { GroupEpoch } from "./Epochs.ts"
@@ -16,7 +17,7 @@ import type { Arrival, Group, Piece, ShardReply } from "./Group.ts"
 import { Transact } from "./Intents.ts"
 import type { TransactionRequest, Vote } from "./Intents.ts"
 import { EmptyLedger } from "./Ledger.ts"
-import { sizesAfter, sizesOf } from "./Sizes.ts"
+import { countSizes, sizesAfter } from "./Sizes.ts"
 import type { Sizes } from "./Sizes.ts"
 import { isQuotaFree } from "./Transactions.ts"
 
@@ -148,6 +149,11 @@ const sum = (g: Group, of: (kv: KV) => { readonly size: number }): number =>
 const migrations = (g: Group, i: GroupId): number =>
   new Set([...awaited(g, i), ...Table.entries(g.arriving).map(([shard]) => shard)]).size + g.leaving.length
 
+function* restoreMeasured(pieces: ReadonlyArray<string>): Sliced<GroupState> {
+  const kept = yield* restore(pieces)
+  return { ...kept, ...yield* countSizes(kept) }
+}
+
 /** The state machine of group `i`, in a cluster with this number of shards. */
 export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, GroupRequest, GroupReply, Gauges> => ({
   init: { ...InitGroup(shards), time: 0, ahead: Table.empty, sizes: Table.empty, bytes: 0 },
@@ -164,10 +170,8 @@ export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, Gr
     return { state: keepingEpoch<GroupState>(state, after), reply }
   },
   piecesOf,
-  fromPieces: (pieces) => {
-    const kept = fromPieces(pieces)
-    return { ...kept, ...sizesOf(kept) }
-  },
+  fromPieces: (pieces) => completed(restoreMeasured(pieces)),
+  restore: restoreMeasured,
   size: { bytes: ({ bytes }) => bytes, grows },
   once: {
     idOf,
