@@ -21,10 +21,12 @@ import * as Runtime from "effect/Runtime"
 import * as Semaphore from "effect/Semaphore"
 import { commandOf, Hear, InitClient, Invoke } from "../kv/Client.ts"
 import type { Client } from "../kv/Client.ts"
+import { defaultLimits, operationProblem } from "../kv/Limits.ts"
 import { keysOf } from "../kv/Map.ts"
 import type { Operation, Response, Said, Swap } from "../kv/Map.ts"
 import type { Reply } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
+import { CurrentLimits } from "./CurrentLimits.ts"
 import { leaders, transferTime } from "./Leader.ts"
 import type { Asked, Leader } from "./Leader.ts"
 import { perShard, shardOfAll } from "./perShard.ts"
@@ -51,6 +53,7 @@ export class OutcomeUnknown extends Data.TaggedError("OutcomeUnknown")<{
 
 /** The command took effect once, before this answer, or not at all, and won't any more: who looks now can know. */
 export class SessionExpired extends Data.TaggedError("SessionExpired")<{ readonly operation: Operation }> {
+  readonly reason = "the session expired"
   override readonly message = "outcome unknown: the session expired, so if it hasn't taken effect by now, it won't"
   override readonly [Runtime.errorExitCode] = 3
 }
@@ -116,7 +119,7 @@ const unheardOf = (reply: Reply) => Effect.die(new Error(`not an answer to a cle
 export type Perform = (operation: Operation, deadline: number) => Effect.Effect<Response, ClerkError>
 
 /** Asks together with others, who learn from one another who leads. */
-export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = usualSessionTimeout): Perform => {
+export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = usualSessionTimeout, limits = defaultLimits): Perform => {
   const opening = Semaphore.makeUnsafe(1)
   let latest: Session | undefined
 
@@ -206,7 +209,10 @@ export const performer = (leader: Leader, clock: Clock.Clock, sessionTimeout = u
       : Effect.flatMap(session(operation, deadline), (other) => performIn(other, operation, deadline))
   }
 
-  return perform
+  return (operation, deadline) => {
+    const reason = operationProblem(operation, limits)
+    return reason === undefined ? perform(operation, deadline) : Effect.fail(new Unavailable({ operation, reason }))
+  }
 }
 
 /** Asks by itself: in one session, or where the map is shared out, in one with each shard. */
@@ -221,9 +227,10 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
   }
   const servers = yield* Servers
   const clock = yield* Clock.Clock
+  const limits = yield* CurrentLimits
   const makeLeader = yield* leaders
   const leaderOf = perShard((shard) => makeLeader(null, shard))
-  const performerOf = perShard((shard) => performer(leaderOf(shard), clock, sessionTimeout))
+  const performerOf = perShard((shard) => performer(leaderOf(shard), clock, sessionTimeout, limits))
   const whole = performerOf(undefined)
 
   /** Any server answers most reads, so they stay with the one that did, whoever leads. */

@@ -15,7 +15,8 @@ import type { Shard } from "../shards/Configs.ts"
 import { performer, usualPatience, usualSessionTimeout } from "./Clerk.ts"
 import type { ClerkOptions, Perform } from "./Clerk.ts"
 import { attemptTimeout, leaders, transferTime } from "./Leader.ts"
-import { Gateway } from "./Gateway.ts"
+import { CurrentLimits } from "./CurrentLimits.ts"
+import { Gateway, notDone } from "./Gateway.ts"
 import type { Refusal } from "./Gateway.ts"
 import { perShard, shardOfAll } from "./perShard.ts"
 import { isReadMode } from "./ReadMode.ts"
@@ -33,20 +34,19 @@ const most = 1_024
 export const layerClerks = (first: ServerId, options: ClerkOptions = {}): Layer.Layer<Gateway, never, Servers> =>
   Layer.effect(Gateway, make(first, options))
 
-const refusal = (reason: string): Refusal => ({ _tag: "Unavailable", message: `not done: ${reason}` })
-
 const make = Effect.fnUntraced(function*(
   first: ServerId,
   { patience: usual = usualPatience, sessionTimeout }: ClerkOptions
 ): Effect.fn.Return<Gateway["Service"], never, Servers> {
   const servers = yield* Servers
   const clock = yield* Clock.Clock
+  const limits = yield* CurrentLimits
   const makeLeader = yield* leaders
   /** One for each, so that a shard whose servers don't answer holds up no commands on the others. */
   const poolOf = perShard((shard) => {
     const leader = makeLeader(first, shard)
     const idle: Array<Perform> = []
-    return { places: Semaphore.makeUnsafe(most), idle, leader, make: () => performer(leader, clock, sessionTimeout) }
+    return { places: Semaphore.makeUnsafe(most), idle, leader, make: () => performer(leader, clock, sessionTimeout, limits) }
   })
 
   const executeAt = (shard: Shard | undefined, operation: Operation, deadline: number): Effect.Effect<Response, Refusal> => {
@@ -75,7 +75,7 @@ const make = Effect.fnUntraced(function*(
   const lookInLog = (keys: ReadonlyArray<string>, deadline: number, trouble: string, mode: InternalReadMode): Effect.Effect<Values, Refusal> => {
     const left = deadline - now(clock)
     const isPlain = keys.length === 1 && isReadMode(mode) && !trouble.includes(isConverted)
-    if (left <= 0 || (!isPlain && !trouble.includes(isDoubted))) return Effect.fail(refusal(trouble))
+    if (left <= 0 || (!isPlain && !trouble.includes(isDoubted))) return Effect.fail(notDone(trouble))
     const first = execute({ op: "get", key: keys[0]! }, left)
     return isPlain
       ? Effect.map(first, (value) => [value as string | null])
@@ -107,8 +107,8 @@ const make = Effect.fnUntraced(function*(
     shardOf: (key) => servers.shardOf!(key)!,
     leaderOf: servers.transact === undefined ? undefined : (shard) => poolOf(shard).leader,
     sessionTimeoutMs: sessionTimeout ?? usualSessionTimeout,
-    notDone: (_, reason) => refusal(reason),
-    unknown: (_, reason) => ({ _tag: "OutcomeUnknown", message: `outcome unknown: ${reason}` })
+    notDone: (_, reason) => notDone(reason),
+    unknown: (_, reason) => ({ _tag: "OutcomeUnknown", message: `outcome unknown: ${reason}`, reason })
   })
 
   const look: Gateway["Service"]["look"] = (keys, patience = usual, mode) =>

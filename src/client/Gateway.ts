@@ -4,6 +4,7 @@ import type * as Effect from "effect/Effect"
 import type { Operation, Response } from "../kv/Map.ts"
 import type { Coordinator } from "../shards/Coordinator.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
+import { isOlder } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
 
 /**
@@ -13,7 +14,15 @@ import type { Values } from "./Servers.ts"
 export interface Refusal {
   readonly _tag: "Unavailable" | "OutcomeUnknown" | "SessionExpired"
   readonly message: string
+  /** The message without the words that state the outcome. */
+  readonly reason?: string
 }
+
+/** The refusal of an operation that had no effect. */
+export const notDone = (reason: string): Refusal => ({ _tag: "Unavailable", message: `not done: ${reason}`, reason })
+
+/** Whether the operation was refused because a server lacks it. Only then may a caller try a weaker operation instead. */
+export const isVersionRefusal = ({ _tag, message }: Refusal): boolean => _tag === "Unavailable" && message.includes(isOlder)
 
 export class Gateway extends Context.Service<Gateway, {
   /** The operation takes effect once, between the call and the response, which comes within `patience` milliseconds. */

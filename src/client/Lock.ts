@@ -14,6 +14,7 @@ import * as Random from "effect/Random"
 import * as Runtime from "effect/Runtime"
 import type * as Scope from "effect/Scope"
 import { epochFrom, epochKey, isCurrent, TakeAbove, tokenFloor } from "../kv/Epochs.ts"
+import { maxDurationMs } from "../kv/Limits.ts"
 import { Guarded, isToken, Release, Renew, Take, tokenAfter, tokenKey } from "../kv/Locks.ts"
 import type { Said } from "../kv/Map.ts"
 import { now } from "../wire/Timer.ts"
@@ -27,7 +28,7 @@ export class LockLost extends Data.TaggedError("LockLost")<{ readonly name: stri
 }
 
 export interface LockOptions {
-  /** Milliseconds that the lock lasts when its holder is gone; default 10,000. */
+  /** Milliseconds that the lock lasts when its holder is gone; default 10,000. A lease above 2^52 counts as 2^52. */
   readonly lease?: number | undefined
   /** Milliseconds to wait until it is free; default 10,000. */
   readonly patience?: number | undefined
@@ -60,9 +61,10 @@ const renewedAfter = 1 / 3
 export const lock = Effect.fnUntraced(function*(
   clerk: Clerk,
   name: string,
-  { lease = defaultLeaseMs, patience = usualPatience }: LockOptions = {}
+  { lease: asked = defaultLeaseMs, patience = usualPatience }: LockOptions = {}
 ): Effect.fn.Return<Lock, ClerkError, Scope.Scope> {
-  if (!Number.isSafeInteger(lease) || lease < 1) return yield* Effect.die(new TypeError(`lease ${lease}: expected milliseconds, 1 or more`))
+  if (!Number.isSafeInteger(asked) || asked < 1) return yield* Effect.die(new TypeError(`lease ${asked}: expected milliseconds, 1 or more`))
+  const lease = Math.min(asked, maxDurationMs)
   const clock = yield* Clock.Clock
   const deadline = now(clock) + patience
   const lost = Deferred.makeUnsafe<void>()

@@ -7,6 +7,8 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import { lastingFrom } from "../kv/expiringKeys.ts"
+import { exceeded, maxDurationMs, numberProblem, operationBytes } from "../kv/Limits.ts"
+import type { Limits } from "../kv/Limits.ts"
 import { keysOf, livesOf } from "../kv/Map.ts"
 import type { Operation, Said, Swap } from "../kv/Map.ts"
 import {
@@ -15,6 +17,7 @@ import {
 import { now } from "../wire/Timer.ts"
 import { cleanupTimeoutMs, contended, holdMs, partsOf } from "./CrossShard.ts"
 import type { OneShard } from "./CrossShard.ts"
+import { CurrentLimits } from "./CurrentLimits.ts"
 import type { Refusal } from "./Gateway.ts"
 import { transferTime } from "./Leader.ts"
 
@@ -29,7 +32,20 @@ export interface LockProtocol<E> {
 const longestPauseMs = 10
 
 /** The size, in characters, at which a request that frees keys is full. */
-const batchSize = 2 ** 20
+const batchSize = ({ value }: Limits): number => value / 8
+
+/**
+ * The longest lock, which holds its new value as JSON. The request that frees a key must fit a log entry, or the key
+ * would stay locked. That request has the lock, the old value, the new value, and the rest of a batch.
+ */
+const maxLockLength = (limits: Limits): number => limits.entry - 2 * limits.value - 4 * (batchSize(limits) + limits.key)
+
+/** `LockKeys`; `undefined`: the locks are too large. Each lock repeats the home key, so their size is estimated first. */
+const lockKeysWithin = (limits: Limits, id: string, home: string, part: Swap): Swap | undefined => {
+  if (operationBytes(part) + keysOf(part).length * JSON.stringify(home).length > limits.entry) return undefined
+  const locking = LockKeys(id, home, part)
+  return locking.to.every(([, lock]) => lock!.length <= maxLockLength(limits)) ? locking : undefined
+}
 
 /** `mismatch`: a comparison failed. `retry`: the attempt was aborted, or a value that it had read has changed. */
 type Ending = "committed" | "mismatch" | "retry"
@@ -38,14 +54,15 @@ const isOf = (id: string, lock: string | null | undefined): lock is string =>
   typeof lock === "string" && isLockText(lock) && lockFrom(lock).id === id
 
 /** The swaps joined into few, each of which takes effect if all of its members would. */
-const batched = (swaps: ReadonlyArray<Swap>): ReadonlyArray<Swap> => {
+const batched = (swaps: ReadonlyArray<Swap>, limits: Limits): ReadonlyArray<Swap> => {
   let size = 0
   const batches = Map.groupBy(swaps, ({ from }) => {
     size += from.reduce((sum, [key, value]) => sum + key.length + (value?.length ?? 0), 0)
-    return Math.floor(size / batchSize)
+    return Math.floor(size / batchSize(limits))
   })
   return [...batches.values()].map((batch) => {
-    const lives = batch.flatMap(livesOf)
+    // Earlier versions put TTLs of any length into locks.
+    const lives = batch.flatMap(livesOf).map(([key, life]) => [key, life && Math.min(life, maxDurationMs)] as const)
     const [from, to] = [batch.flatMap((swap) => swap.from), batch.flatMap((swap) => swap.to)]
     return { op: "swap", from, to, ...lives.length === 0 ? {} : { lives } }
   })
@@ -81,6 +98,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
 ): Effect.fn.Return<LockProtocol<E>> {
   const clock = yield* Clock.Clock
   const random = yield* Random.Random
+  const limits = yield* CurrentLimits
 
   const pause = Effect.suspend(() => Effect.sleep(Math.ceil(longestPauseMs * random.nextDoubleUnsafe())))
 
@@ -104,7 +122,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     while (now(clock) < deadline) {
       const finishes = (yield* inspect(keys, deadline))
         .flatMap(({ key, lock, value }) => isOf(id, lock) ? [Finish(key, value, lock, committed)] : [])
-      const done = yield* Effect.forEach(batched(finishes), (batch) => execute(batch, deadline))
+      const done = yield* Effect.forEach(batched(finishes, limits), (batch) => execute(batch, deadline))
       if (!done.includes(false)) return
     }
     // The record must stay while a lock does.
@@ -195,7 +213,9 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
       const values = unread.length === 0 ? [] : yield* look(unread, deadline)
       const part = explicit(asked, unread.map((key, n) => [key, values[n]!]))
       if (part === undefined) return "mismatch"
-      const ending = yield* lockPart(LockKeys(id, home, part), part, asked.from.length, deadline)
+      const locking = lockKeysWithin(limits, id, home, part)
+      if (locking === undefined) return yield* Effect.fail(notDone(part, exceeded.entry(limits)))
+      const ending = yield* lockPart(locking, part, asked.from.length, deadline)
       if (ending !== undefined) return ending
       first ??= part
     }
@@ -207,7 +227,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     const parts = [...partsOf(swap, shardOf).values()]
     const home = keysOf(parts[0]!)[0]!
     const id = `${shardOf(home)}.${Math.min(retries, 6)}.${random.nextIntUnsafe().toString(36)}${random.nextIntUnsafe().toString(36)}`
-    return Effect.mapError(lockAll(id, home, parts, deadline), ({ message }) => notDone(swap, message)).pipe(
+    return Effect.mapError(lockAll(id, home, parts, deadline), ({ message, reason = message }) => notDone(swap, reason)).pipe(
       Effect.flatMap((locked): Effect.Effect<Ending, E> =>
         typeof locked === "string"
           ? Effect.succeed(locked)
@@ -227,6 +247,8 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     free: (key, deadline) =>
       Effect.flatMap(look([lockOf(key)], deadline), ([lock]) => lock === null ? Effect.void : freeAll([{ key, lock: lock! }], deadline)),
     swap: Effect.fnUntraced(function*(swap: Swap, deadline: number): Effect.fn.Return<boolean, E> {
+      const problem = numberProblem(swap)
+      if (problem !== undefined) return yield* Effect.fail(notDone(swap, problem))
       for (let retries = 0; now(clock) < deadline; retries++) {
         const ending = yield* attempt(swap, retries, deadline)
         if (ending !== "retry") return ending === "committed"

@@ -9,11 +9,13 @@ import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"
 import * as tls from "node:tls"
 import type { ServerId } from "../raft/Server.ts"
+import { operationProblem } from "../kv/Limits.ts"
 import type { Operation, Response } from "../kv/Map.ts"
 import type { Command, Reply, Request } from "../kv/Sessions.ts"
 import { addressOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
+import { CurrentLimits } from "./CurrentLimits.ts"
 import { KnownServers } from "./KnownServers.ts"
 import type { Located } from "./KnownServers.ts"
 import { link } from "./ServerConnection.ts"
@@ -24,9 +26,9 @@ import type { Shard } from "../shards/Configs.ts"
 import { votes } from "../shards/Intents.ts"
 import type { Vote } from "../shards/Intents.ts"
 import { shardOf, shardOfBytes } from "../shards/shardOf.ts"
-import { readInteger } from "../wire/Resp.ts"
+import { readInteger, replyItemsLimit } from "../wire/Resp.ts"
 import type { Bytes, RespValue } from "../wire/Resp.ts"
-import { patiently, Servers, silent } from "./Servers.ts"
+import { hasNoRoom, isOlder, knowsNoCommand, knowsNoOperation, patiently, Servers, silent } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
 import { swapArguments } from "./swapArguments.ts"
 import { transactionArguments } from "./transactionArguments.ts"
@@ -125,6 +127,8 @@ const refusalOf = ({ seq, session }: Command, status: "SESSION_EXPIRED" | "STALE
 const countOf = (mode: InternalReadMode, keys: number): number | undefined =>
   mode === "scan" ? undefined : mode === "version" ? 1 : mode === "versioned" || mode === "versioned-ends" ? keys + 1 : keys
 
+const tooManyValues = `ERR a read of more than ${replyItemsLimit} values from another server`
+
 // Servers.
 
 /** Milliseconds after which a client that has something to ask asks for the servers, too. */
@@ -166,6 +170,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
   if (certificates !== undefined) yield* usable(certificates)
   const scope = yield* Scope.Scope
   const clock = yield* Clock.Clock
+  const limits = yield* CurrentLimits
   /** How many there are, as soon as a server has said so. */
   let shards: number | undefined
   let hashTags = false
@@ -182,15 +187,15 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
     if (request.type === "command" && (kind === "SESSIONEXPIRED" || kind === "STALE")) {
       return refusalOf(request, kind === "STALE" ? kind : "SESSION_EXPIRED")
     }
-    if (value.text === "ERR syntax error") return { type: "refused", reason: "the program of a server is older, and doesn't know this operation: upgrade all first" }
+    if (value.text === knowsNoOperation) return { type: "refused", reason: `${isOlder}, and doesn't know this operation: upgrade all first` }
     return troubleIn(value.text)
   }
 
   /** What so many keys have; `undefined`: any number. */
   const valuesIn = (value: RespValue, count: number | undefined): Answer<Values> => {
     if (value.type === "error") {
-      const isOlder = value.text.startsWith("ERR unknown command")
-      return isOlder ? { type: "refused", reason: "its program is older, and reads only by the log" } : troubleIn(value.text)
+      const isUnknown = value.text.startsWith(knowsNoCommand)
+      return isUnknown ? { type: "refused", reason: "its program is older, and reads only by the log" } : troubleIn(value.text)
     }
     const items = value.type === "array" ? value.items : [value]
     const reply = items.flatMap((item) => item.type === "null" ? [null] : item.type === "bulk" ? [text.fromBytes(item.value)] : [])
@@ -219,9 +224,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
       case "BUSY":
         return more[0] === "LOCKED" ? { type: "busy", locked: true } : { type: "busy" }
     }
-    // As Redis words it: another server may have room.
-    const full = said === "ERR max number of clients reached"
-    return { type: full ? "unreachable" : "refused", reason: said }
+    return { type: said === hasNoRoom ? "unreachable" : "refused", reason: said }
   }
 
   /** What waits for an answer, by what goes on with it. */
@@ -281,10 +284,18 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
         return putTo(server, () => words(request, shard, text), (said) => answerIn(said, request), milliseconds)
       }),
     look: (server, keys, mode, milliseconds) =>
-      Effect.suspend(() =>
-        putTo(server, () => ["LOCKSTEP.READ", mode, ...keys.map(text.toBytes)], (said) => valuesIn(said, countOf(mode, keys.length)), milliseconds)),
+      Effect.suspend(() => {
+        const count = countOf(mode, keys.length)
+        // A longer reply would end the connection, which other requests share.
+        if ((count ?? 0) > replyItemsLimit) return Effect.succeed<Answer<Values>>({ type: "refused", reason: tooManyValues })
+        return putTo(server, () => ["LOCKSTEP.READ", mode, ...keys.map(text.toBytes)], (said) => valuesIn(said, count), milliseconds)
+      }),
     transact: (server, request, milliseconds, shard) =>
-      Effect.suspend(() => putTo(server, () => ["LOCKSTEP.TXN", `${shard}`, ...transactionArguments(request, text.toBytes)], voteIn, milliseconds))
+      Effect.suspend(() => {
+        const reason = "swap" in request ? operationProblem(request.swap, limits) : undefined
+        if (reason !== undefined) return Effect.succeed<Answer<Vote>>({ type: "refused", reason })
+        return putTo(server, () => ["LOCKSTEP.TXN", `${shard}`, ...transactionArguments(request, text.toBytes)], voteIn, milliseconds)
+      })
   })
   return { servers: service, known }
 })

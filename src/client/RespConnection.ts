@@ -100,9 +100,11 @@ const open = ({ connectTimeout, host, port, tls: secure }: ConnectOptions) =>
     const send: RespConnection["send"] = (args, tell) => {
       if (lost === undefined && waiting.length - answered >= waitingLimit) lose("answers nothing")
       if (lost !== undefined) return tell(lost)
+      // A command that is too long for a string throws here, before it is counted among those that wait for a reply.
+      const bytes = unsent + encodeCommand(args)
       waiting.push(tell)
       if (unsent === "") queueMicrotask(flush)
-      unsent += encodeCommand(args)
+      unsent = bytes
       if (unsent.length > unsentLimit) flush()
     }
 

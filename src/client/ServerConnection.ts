@@ -34,14 +34,15 @@ export interface Link {
 }
 
 export const link = ({ address, certificates, server }: LinkOptions, scope: Scope.Scope, clock: Clock.Clock): Link => {
-  const tls = certificates && { ...certificates, ...server === undefined ? {} : { server: serverNameOf(server) } }
+  // A server renews its certificates in place, so each connection reads them again.
+  const tls = () => certificates && { tls: { ...certificates, ...server === undefined ? {} : { server: serverNameOf(server) } } }
   let present: RespConnection | undefined
   let attempted: Deferred.Deferred<RespConnection, ConnectionLost> | undefined
   let pause = shortestPause
   let failed: { readonly error: ConnectionLost; readonly until: number } | undefined
 
   const keep = (connected: Deferred.Deferred<RespConnection, ConnectionLost>) =>
-    connect({ ...address, connectTimeout, ...tls === undefined ? {} : { tls } }).pipe(
+    connect({ ...address, connectTimeout, ...tls() }).pipe(
       Effect.tap((connection) => {
         pause = shortestPause
         failed = undefined

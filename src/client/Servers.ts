@@ -27,6 +27,9 @@ export type Answer<R = Reply> =
   | { readonly type: "busy"; readonly locked?: true }
   | { readonly type: "unsent" | "unreachable" | "refused"; readonly reason: string }
 
+// Clients and servers of every version choose their next step by the following texts. They are wire protocol: none may
+// change (docs/reference/wire-protocol.md).
+
 /** Why a server doesn't say what keys have without an entry of the log. */
 export const isDoubted = "a key may have ended: only the log can tell"
 
@@ -35,6 +38,18 @@ export const isConverted = "ERR the shard is converted to intents: reserved keys
 
 /** How a server of an earlier version refuses a mode of reading that it lacks. */
 export const knowsNoMode = "ERR mode is none of"
+
+/** How the version gate begins its refusal of an operation that a server of an earlier version lacks. */
+export const isOlder = "the program of a server is older"
+
+/** How a server refuses an operation of LOCKSTEP.DO that it does not know. */
+export const knowsNoOperation = "ERR syntax error"
+
+/** How a server begins its refusal of a command that it does not know. */
+export const knowsNoCommand = "ERR unknown command"
+
+/** How a server refuses a connection, in the words of Redis. Another server may have room. */
+export const hasNoRoom = "ERR max number of clients reached"
 
 /** What keys have at one moment, in their order; null where one is absent. */
 export type Values = ReadonlyArray<string | null>

@@ -24,12 +24,13 @@ export interface Limits {
   readonly reply: number
 }
 
-/** The limits that follow from those of a key and a value. */
-export const limitsFor = ({ key, value }: Pick<Limits, "key" | "value">): Limits => {
-  const frame = 8 * value
+/** The limits of a key and a value, and any others that are not to follow from these. */
+export type GivenLimits = Pick<Limits, "key" | "value"> & Partial<Limits>
+
+/** The given limits, and those that follow from them. */
+export const limitsFor = (given: GivenLimits): Limits => {
+  const { key, value, frame = 8 * value } = given
   return {
-    key,
-    value,
     // A compare-and-swap has two values.
     command: 2 * (key + value),
     // Between servers, an MSETNX of 400,000 keys has five arguments for each key.
@@ -37,7 +38,8 @@ export const limitsFor = ({ key, value }: Pick<Limits, "key" | "value">): Limits
     // The header has two server ids, a group id and a few numbers.
     entry: frame - Math.max(512, Math.floor(frame / 1024)),
     frame,
-    reply: 64 * value
+    reply: 64 * value,
+    ...given
   }
 }
 
@@ -80,9 +82,9 @@ export const isDuration = (ms: number): boolean => isNatural(ms) && ms <= maxDur
 
 /** The errors of the limits. Each begins with `ERR`, so it reaches a Redis client unchanged, and no client retries. */
 export const exceeded = {
-  key: ({ key }: Limits): string => `ERR key longer than ${key} bytes`,
-  value: ({ value }: Limits): string => `ERR value longer than ${value} bytes`,
-  grownValue: ({ value }: Limits): string => `ERR value would be longer than ${value} bytes`,
+  key: ({ key }: GivenLimits): string => `ERR key longer than ${key} bytes`,
+  value: ({ value }: GivenLimits): string => `ERR value longer than ${value} bytes`,
+  grownValue: ({ value }: GivenLimits): string => `ERR value would be longer than ${value} bytes`,
   entry: ({ entry }: Limits): string => `ERR the request needs a log entry of more than ${entry} bytes`,
   reply: ({ reply }: Limits): string => `ERR reply of more than ${reply} bytes`,
   duration: `ERR a TTL, lease or timeout is not a whole number of milliseconds from 0 to ${maxDurationMs}`,
@@ -95,3 +97,7 @@ export const numberProblem = (operation: Operation): string | undefined => {
   if (livesOf(operation).some(([, life]) => life !== null && !isDuration(life))) return exceeded.duration
   return untilOf(operation).some(([, end]) => end !== null && !isNatural(end)) ? exceeded.number : undefined
 }
+
+/** The error for an operation that no log entry can hold, as far as a client can tell; `undefined`: there is none. */
+export const operationProblem = (operation: Operation, limits: Limits): string | undefined =>
+  operationBytes(operation) > limits.entry ? exceeded.entry(limits) : numberProblem(operation)

@@ -242,7 +242,7 @@ const unquote = (piece: Bytes): Bytes =>
 
 /** As Redis' proto-max-bulk-len: what a server answers may have grown by appending. */
 const replyBytesLimit = 512 * 2 ** 20
-const replyItemsLimit = 2 ** 20
+export const replyItemsLimit = 2 ** 20
 const replyDepthLimit = 16
 
 /** An array or map, some of whose items are still to come. */

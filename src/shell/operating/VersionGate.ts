@@ -5,6 +5,7 @@
  * an older server is present.
  */
 import * as Effect from "effect/Effect"
+import { isOlder } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
 import { untilOf } from "../../kv/Map.ts"
 import type { Request } from "../../kv/Sessions.ts"
@@ -19,7 +20,7 @@ const isNewer = (request: Request): boolean =>
 /** There may be another way to swap one value, or to add to it, so whoever wants it is told at once. */
 const refusal = (request: Request) =>
   request.type === "command" && request.operation.op !== "cas"
-    ? { type: "refused", reason: `the program of a server is older, and can't ${request.operation.op === "add" ? "add to a number" : "swap several keys"}: upgrade all first` } as const
+    ? { type: "refused", reason: `${isOlder}, and can't ${request.operation.op === "add" ? "add to a number" : "swap several keys"}: upgrade all first` } as const
     : { type: "busy" } as const
 
 /**
@@ -35,7 +36,7 @@ export const withVersionGate = (replica: Replica["Service"], areThere: Effect.Ef
 
 const wantsEnds = (request: Request): boolean => request.type === "command" && untilOf(request.operation).length > 0
 
-const unknownEnds: Answer = { type: "refused", reason: "the program of a server is older, and can't tell when keys end: upgrade all first" }
+const unknownEnds: Answer = { type: "refused", reason: `${isOlder}, and can't tell when keys end: upgrade all first` }
 
 /** Proposes no swap with expiry times while a peer is known to run a version without them. */
 export const withExpiryVersionGate = <Rest extends ReadonlyArray<unknown>>(

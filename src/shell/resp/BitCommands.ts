@@ -1,5 +1,6 @@
 /** Redis commands on values as bit arrays. Bit 0 is the most significant bit of the first byte. */
 import { Buffer } from "node:buffer"
+import { exceeded, limitsFor } from "../../kv/Limits.ts"
 import { numberIn } from "../../kv/Map.ts"
 import type { Command } from "./Command.ts"
 import { syntaxError } from "./Command.ts"
@@ -27,34 +28,40 @@ const onesIn = (byte: number): number => {
   return ones
 }
 
-/** The bits that are set in some of the values' bytes at this place; beyond its end a value has none. */
-const some = (values: ReadonlyArray<Uint8Array>, at: number): number => {
-  let bits = 0
-  for (const value of values) bits |= value[at] ?? 0
-  return bits
+/** The bits that are set at one place in some, all, an odd number, and several of the values after the first. */
+type BitOperation = (first: number, some: number, all: number, odd: number, several: number) => number
+
+/** What BITOP makes of the first value's byte and of the others. `values`: how many it needs, or more. */
+const operations: Readonly<Record<string, { readonly values: number; readonly byte: BitOperation }>> = {
+  AND: { values: 1, byte: (first, _, all) => first & all },
+  OR: { values: 1, byte: (first, some) => first | some },
+  XOR: { values: 1, byte: (first, _, __, odd) => first ^ odd },
+  NOT: { values: 1, byte: (first) => ~first },
+  DIFF: { values: 2, byte: (first, some) => first & ~some },
+  DIFF1: { values: 2, byte: (first, some) => ~first & some },
+  ANDOR: { values: 2, byte: (first, some) => first & some },
+  ONE: { values: 1, byte: (first, some, _, __, several) => (first ^ some) & ~several }
 }
 
-/** What BITOP makes of the first value's byte, and of those of the others at the same place. `values`: how many it needs, or more. */
-const operations: Readonly<Record<string, { readonly values: number; readonly byte: (first: number, others: ReadonlyArray<Uint8Array>, at: number) => number }>> = {
-  AND: { values: 1, byte: (first, others, at) => others.reduce((bits, value) => bits & (value[at] ?? 0), first) },
-  OR: { values: 1, byte: (first, others, at) => first | some(others, at) },
-  XOR: { values: 1, byte: (first, others, at) => others.reduce((bits, value) => bits ^ (value[at] ?? 0), first) },
-  NOT: { values: 1, byte: (first) => ~first },
-  DIFF: { values: 2, byte: (first, others, at) => first & ~some(others, at) },
-  DIFF1: { values: 2, byte: (first, others, at) => ~first & some(others, at) },
-  ANDOR: { values: 2, byte: (first, others, at) => first & some(others, at) },
-  ONE: {
-    values: 1,
-    byte: (first, others, at) => {
-      let [once, more] = [first, 0]
-      for (const value of others) {
-        const bits = value[at] ?? 0
-        more |= once & bits
-        once |= bits
-      }
-      return once & ~more
+/** The result of BITOP, in time linear in the values' total length. Beyond its end a value has no bits set. */
+const combined = (operation: BitOperation, [first, ...others]: ReadonlyArray<Bytes>): Bytes => {
+  const length = others.reduce((most, value) => Math.max(most, value.length), first!.length)
+  const shortest = others.reduce((least, value) => Math.min(least, value.length), length)
+  const [some, odd, several] = [Buffer.alloc(length), Buffer.alloc(length), Buffer.alloc(length)]
+  const all = Buffer.alloc(length).fill(0xff, 0, shortest)
+  for (const value of others) {
+    for (let at = 0; at < value.length; at++) {
+      const bits = value.charCodeAt(at)
+      several[at]! |= some[at]! & bits
+      some[at]! |= bits
+      all[at]! &= bits
+      odd[at]! ^= bits
     }
   }
+  const made = Buffer.alloc(length)
+  made.write(first!, "latin1")
+  for (let at = 0; at < length; at++) made[at] = operation(made[at]!, some[at]!, all[at]!, odd[at]!, several[at]!)
+  return made.toString("latin1")
 }
 
 const one = { keys: [1, 1, 1] } as const
@@ -75,12 +82,12 @@ export const bitCommands: Readonly<Record<string, Command>> = {
     arity: 4,
     writes: true,
     summary: "SETBIT key offset 0|1: changes a bit; what it was.",
-    does: ([, key, offset, bit], view, { value: limit }) => {
+    does: ([, key, offset, bit], view, limits) => {
       const place = placeOf(offset!)
       if (place === undefined) return notOffset
       if (bit !== "0" && bit !== "1") return error("ERR bit is not an integer or out of range")
       const { byte, mask } = place
-      if (byte >= limit) return error(`ERR value would be longer than ${limit} bytes`)
+      if (byte >= limits.value) return error(exceeded.grownValue(limits))
       const before = (view.get(key!) ?? "").padEnd(byte + 1, "\0")
       const changed = bit === "1" ? before.charCodeAt(byte) | mask : before.charCodeAt(byte) & ~mask
       view.set(key!, before.slice(0, byte) + String.fromCharCode(changed) + before.slice(byte + 1), null)
@@ -93,16 +100,17 @@ export const bitCommands: Readonly<Record<string, Command>> = {
     arity: -4,
     writes: true,
     summary: `BITOP ${Object.keys(operations).join("|")} key from ...: gives a key what comes of others' bits; its length.`,
-    does: ([, word, key, ...from], view) => {
+    does: ([, word, key, ...from], view, limits) => {
       const name = word!.toUpperCase()
       const operation = Object.hasOwn(operations, name) ? operations[name]! : undefined
       if (operation === undefined) return syntaxError
       if (name === "NOT" && from.length > 1) return error("ERR BITOP NOT must be called with a single source key.")
       if (from.length < operation.values) return error(`ERR BITOP ${name} must be called with at least two source keys.`)
-      const [first, ...others] = from.map((each) => Buffer.from(view.get(each) ?? "", "latin1"))
-      const made = Buffer.alloc(others.reduce((most, { length }) => Math.max(most, length), first!.length))
-      for (let at = 0; at < made.length; at++) made[at] = operation.byte(first![at] ?? 0, others, at)
-      view.set(key!, made.length === 0 ? null : made.toString("latin1"))
+      const values = from.map((each) => view.get(each) ?? "")
+      const { reply: most } = limitsFor(limits)
+      if (values.reduce((sum, { length }) => sum + length, 0) > most) return error(`ERR BITOP sources of more than ${most} bytes`)
+      const made = combined(operation.byte, values)
+      view.set(key!, made === "" ? null : made)
       return integer(made.length)
     }
   }),

@@ -1,11 +1,14 @@
 /** What a command is, and what it may use. */
 import * as Effect from "effect/Effect"
+import { limitsFor } from "../../kv/Limits.ts"
+import type { GivenLimits } from "../../kv/Limits.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
 import type { Replica } from "../replica/Replica.ts"
 import type { Front } from "../../client/Frontend.ts"
 import type { Gateway, Refusal } from "../../client/Gateway.ts"
 import { shardOfAll } from "../../client/perShard.ts"
 import type { InternalReadMode, ReadMode } from "../../client/ReadMode.ts"
+import { knowsNoOperation } from "../../client/Servers.ts"
 import type { Values } from "../../client/Servers.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
@@ -50,15 +53,10 @@ export interface Transaction {
 /** What a connection is like at first, and after RESET. */
 export const atFirst = { protocol: 2, name: "", transaction: undefined, watched: undefined, read: "linearizable", astray: false, unheard: 0 } as const
 
-/** Bytes of a command, and of a transaction: two of the longest values, and what goes with them. */
-export const bytesLimit = ({ key, value }: Limits): number => 2 * (key + value)
+/** Bytes of a command, and of a transaction. */
+export const bytesLimit = (limits: Limits): number => limitsFor(limits).command
 
-export interface Limits {
-  /** Of a key, in bytes. */
-  readonly key: number
-  /** Of any other argument, in bytes; also of a value that grows. */
-  readonly value: number
-}
+export type Limits = GivenLimits
 
 /** Where clients reach each server, as HOST:PORT. It changes with the cluster. */
 export type Directory = ReadonlyMap<ServerId, string> & {
@@ -92,7 +90,7 @@ export interface Later {
   readonly type: "later"
   readonly alone: boolean
   readonly answer: Effect.Effect<RespValue>
-  /** Tells the answer without a fiber, if it can; `undefined`: `answer` is to be waited for. */
+  /** Tells the answer without a fiber, if it can; `undefined`: `answer` is to be waited for. It may also tell nothing. */
   readonly soon?: ((tell: (said: RespValue | undefined) => void) => void) | undefined
 }
 
@@ -141,7 +139,16 @@ export const soonBy = (front: Front["Service"], keys: ReadonlyArray<Bytes>, mode
   const { glanceAt } = front
   const shard = shardOfKeys(keys, front)
   if (glanceAt === undefined || shard === null) return undefined
-  return (tell) => glanceAt(keys, mode, (values) => tell(values && said(values)), shard)
+  return (tell) => glanceAt(keys, mode, (values) => tell(values && unlessDefect(said, values)), shard)
+}
+
+/** The replica's loop calls this, so nothing may be thrown. The fiber of `answer` meets the defect again, and reports it. */
+const unlessDefect = (said: (values: Values) => RespValue, values: Values): RespValue | undefined => {
+  try {
+    return said(values)
+  } catch {
+    return undefined
+  }
 }
 
 /** Whose requests those on these keys are; null: those of several shards. */
@@ -156,5 +163,5 @@ export const releases = ({ gateway }: Surroundings, key: Bytes, from: Bytes) =>
 export const wrongNumber = (name: string): RespValue =>
   error(`ERR wrong number of arguments for '${name.toLowerCase()}' command`)
 
-export const syntaxError = error("ERR syntax error")
+export const syntaxError = error(knowsNoOperation)
 export const ok: RespValue = { type: "simple", text: "OK" }

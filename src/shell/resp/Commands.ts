@@ -7,6 +7,8 @@ import { expiryCommands } from "./ExpiryCommands.ts"
 import { lockCommands } from "./LockCommands.ts"
 import { keyspaceCommands } from "./KeyspaceCommands.ts"
 import { numberCommands } from "./NumberCommands.ts"
+import { knowsNoCommand } from "../../client/Servers.ts"
+import { exceeded } from "../../kv/Limits.ts"
 import { denial, roleForCommand } from "../../wire/Authorization.ts"
 import { array, bulk, type Bytes, error, integer, map, nil, type RespValue, simple } from "../../wire/Resp.ts"
 import { isReserved } from "../../shards/Transactions.ts"
@@ -33,12 +35,12 @@ export const answer = (words: ReadonlyArray<Bytes>, client: Client, server: Surr
 const find = (name: Bytes): Command | undefined => table.get(name) ?? table.get(name.toUpperCase())
 
 const notAllowed = (words: ReadonlyArray<Bytes>, { keys, keysCounted }: Command, { front, limits }: Surroundings): RespValue | undefined => {
-  if (words.some((word) => word.length > limits.value)) return error(`ERR value longer than ${limits.value} bytes`)
+  if (words.some((word) => word.length > limits.value)) return error(exceeded.value(limits))
   if (keys === undefined) return undefined
   const [first, usualLast, step] = keys
   const last = keysCounted === undefined ? usualLast : first + Number(words[keysCounted]) - 1
   for (let at = first; at < words.length && (last < 0 || at <= last); at += step) {
-    if (words[at]!.length > limits.key) return error(`ERR key longer than ${limits.key} bytes`)
+    if (words[at]!.length > limits.key) return error(exceeded.key(limits))
     // Clients with sessions set locks themselves.
     if (front.shards !== undefined && isReserved(words[at]!) && !Object.hasOwn(sessionCommands, words[0]!.toUpperCase())) return error("ERR names of locks between shards are the servers' own")
   }
@@ -72,7 +74,7 @@ const unknown = ([name, ...words]: ReadonlyArray<Bytes>, client: Client): RespVa
     if (beginning.length >= 128) break
     beginning += `'${word.slice(0, 128 - beginning.length)}' `
   }
-  return error(`ERR unknown command '${name!.slice(0, 128)}', with args beginning with: ${beginning}`)
+  return error(`${knowsNoCommand} '${name!.slice(0, 128)}', with args beginning with: ${beginning}`)
 }
 
 /** As COMMAND tells of it. */
@@ -97,10 +99,14 @@ const document = ([name, { summary }]: readonly [string, Command]): readonly [Re
   map([[bulk("summary"), bulk(summary)], [bulk("since"), bulk("1.0.0")], [bulk("group"), bulk("generic")]])
 ]
 
+/** A description takes a hundred times the memory of its name. */
+const maxNames = 10_000
+
 const about: Command = {
   arity: -1,
   summary: "COMMAND [COUNT | LIST | INFO [name ...] | DOCS [name ...]]: about commands.",
   run: ([, subcommand = "INFO", ...names]) => {
+    if (names.length > maxNames) return error(`ERR more than ${maxNames} command names`)
     const named = names.map((name): readonly [string, Command | undefined] => [name, find(name)])
     const found = names.length === 0
       ? [...table]
@@ -124,7 +130,7 @@ const about: Command = {
   }
 }
 
-const table: ReadonlyMap<string, Command> = new Map(
+export const table: ReadonlyMap<string, Command> = new Map(
   Object.entries({
     ...keyCommands,
     ...numberCommands,

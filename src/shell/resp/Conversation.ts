@@ -3,7 +3,7 @@
  * socket: only when to stop reading, and when somebody doesn't.
  *
  * What it holds is bounded. A command is taken out of the bytes only when it can begin: not while a plain command is
- * under way, too many others are, or the client doesn't take its answers. Meanwhile the bytes wait, and if many do,
+ * under way, too many or too large others are, or the client doesn't take its answers. Meanwhile the bytes wait, and if many do,
  * nothing more is read. Answers that wait share the memory of what they tell until they leave.
  */
 import * as Cause from "effect/Cause"
@@ -11,12 +11,14 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Fiber from "effect/Fiber"
 import type { Buffer } from "node:buffer"
+import { defaultLimits, exceeded, limitsFor } from "../../kv/Limits.ts"
+import type { Limits } from "../../kv/Limits.ts"
 import { startTime } from "../Histogram.ts"
-import { bytesLimit } from "./Command.ts"
 import type { Client, Later, Surroundings } from "./Command.ts"
 import { answer } from "./Commands.ts"
 import { requestMetrics } from "./RequestMetrics.ts"
-import { type Bytes, CommandParser, encode, error, ProtocolError, type RespValue, tooLarge } from "../../wire/Resp.ts"
+import { replyBytes, replyParts } from "../../wire/replyParts.ts"
+import { type Bytes, CommandParser, encode, error, type Protocol, ProtocolError, type RespValue, tooLarge } from "../../wire/Resp.ts"
 
 /** The way back to the client. */
 export interface Output {
@@ -34,18 +36,30 @@ export type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>
 
 /** Commands of one client that may be under way at once. */
 const underWayLimit = 1024
-/** Words of a command: between servers, an MSETNX of 400,000 keys has five for each. */
-const wordsLimit = 2 ** 21
+/** The memory that they may take, about: as much as a leader has uncommitted. */
+const weightLimit = defaultLimits.frame
+/** Bytes of memory that an argument takes beside its content, about. */
+const wordOverhead = 32
 /** Bytes that may wait, not understood, before nothing more is read; and bytes of answers that leave at once. */
 const heldLimit = 65_536
 const flushLimit = 65_536
 
 /** An answer, when it is there. */
 interface Slot {
-  bytes: Bytes | undefined
+  /** A long array is encoded part by part, as the client takes it. */
+  bytes: Bytes | Iterator<Bytes, undefined> | undefined
+  /** The memory that its command takes, about. */
+  readonly weight: number
+  /** Takes the slow path if the fast path of a read stays silent; `undefined`: the slot is not on the fast path. */
+  hurry: (() => void) | undefined
   /** Waits no longer; `undefined`: it waits for nothing. */
   breakOff: (() => void) | undefined
 }
+
+const encoded = (said: RespValue, protocol: Protocol): Slot["bytes"] =>
+  said.type === "array" && replyBytes(said) > flushLimit ? replyParts(said, protocol) : encode(said, protocol)
+
+const weightOf = (words: ReadonlyArray<Bytes>): number => words.reduce((sum, word) => sum + wordOverhead + word.length, 0)
 
 /** Conversations that go on in a moment. They do so together: a microtask for each would cost more than what it does. */
 let woken: Array<() => void> = []
@@ -63,9 +77,14 @@ export class Conversation {
   readonly #server: Surroundings
   readonly #output: Output
   readonly #fork: Fork
+  readonly #limits: Limits
   readonly #parser: CommandParser
   /** Answers that are not there yet, and those behind them. */
   readonly #slots: Array<Slot> = []
+  /** The sum of the slots' weights. */
+  #weight = 0
+  /** Runs while reads wait on the fast path. */
+  #watchdog: Fiber.Fiber<void> | undefined
   #out: Bytes = ""
   /** A plain command is under way. */
   #busy = false
@@ -87,7 +106,8 @@ export class Conversation {
     this.#server = server
     this.#output = output
     this.#fork = fork
-    this.#parser = new CommandParser({ arguments: wordsLimit, bytes: bytesLimit(server.limits) })
+    this.#limits = limitsFor(server.limits)
+    this.#parser = new CommandParser({ arguments: this.#limits.words, bytes: this.#limits.command })
   }
 
   receive(chunk: Buffer): void {
@@ -111,6 +131,7 @@ export class Conversation {
   /** The client is gone: nobody wants to hear what is under way, and nothing more is written. */
   abandon(): void {
     this.#over = true
+    this.#watchdog?.interruptUnsafe()
     for (const slot of this.#slots.splice(0)) slot.breakOff?.()
   }
 
@@ -123,6 +144,7 @@ export class Conversation {
 
   get #mayBegin(): boolean {
     return !this.#busy && this.#writable && !this.#client.leaving && this.#slots.length < underWayLimit
+      && this.#weight < weightLimit
   }
 
   /** Begins what may begin, and lets go what may go. */
@@ -139,6 +161,7 @@ export class Conversation {
     const finished = this.#client.leaving || (this.#heardAll && this.#mayBegin)
     if (finished && this.#slots.length === 0 && this.#out === "") {
       this.#over = true
+      this.#watchdog?.interruptUnsafe()
       return this.#output.end()
     }
     this.#throttle()
@@ -151,7 +174,7 @@ export class Conversation {
     if (transaction !== undefined && (said.type === "error" || said.type === "later")) transaction.isBroken = true
     const heard = this.#client.unheard === 0
     if (!heard) this.#client.unheard--
-    if (said.type === "later") return this.#expect(said, heard)
+    if (said.type === "later") return this.#expect(said, heard, Array.isArray(command) ? weightOf(command) : 0)
     requestMetrics.count(said)
     if (heard) this.#put(said)
   }
@@ -162,7 +185,7 @@ export class Conversation {
       return error(`ERR ${command.message}`)
     }
     if (command === tooLarge) {
-      return error(`ERR command of more than ${wordsLimit} words or ${bytesLimit(this.#server.limits)} bytes`)
+      return error(`ERR command of more than ${this.#limits.words} words or ${this.#limits.command} bytes`)
     }
     try {
       return answer(command, this.#client, this.#server)
@@ -175,44 +198,65 @@ export class Conversation {
     const bytes = encode(said, this.#client.protocol)
     // The common case: nothing waits.
     if (this.#slots.length === 0) this.#out += bytes
-    else this.#slots.push({ bytes, breakOff: undefined })
+    else this.#slots.push({ bytes, weight: 0, hurry: undefined, breakOff: undefined })
   }
 
-  #expect(later: Later, heard: boolean): void {
+  #expect(later: Later, heard: boolean, weight: number): void {
     const { alone } = later
     const start = startTime()
     // Whatever the client changes in the meantime.
     const { protocol } = this.#client
-    const slot: Slot = { bytes: undefined, breakOff: undefined }
-    const tell = (said: RespValue) => {
+    const slot: Slot = { bytes: undefined, weight, hurry: undefined, breakOff: undefined }
+    const tell = (reply: RespValue) => {
       if (slot.bytes !== undefined) return
+      // Only reads get here with so long a reply: EXEC measures its own before it writes.
+      const said = reply.type === "array" && replyBytes(reply) > this.#limits.reply ? error(exceeded.reply(this.#limits)) : reply
       // A command whose client has disconnected has no reply.
       if (!this.#over) {
         requestMetrics.count(said)
         requestMetrics.latency.observeSince(start)
       }
-      slot.bytes = heard ? encode(said, protocol) : ""
-      slot.breakOff = undefined
+      slot.bytes = heard ? encoded(said, protocol) : ""
+      slot.hurry = slot.breakOff = undefined
       if (alone) this.#busy = false
       this.#wake()
     }
     const wait = () => {
+      slot.hurry = undefined
       const fiber = this.#fork(later.answer)
       slot.breakOff = () => fiber.interruptUnsafe()
       fiber.addObserver((exit) => tell(this.#outcome(exit, alone)))
     }
     this.#slots.push(slot)
+    this.#weight += weight
     if (alone) this.#busy = true
     if (later.soon === undefined) wait()
     else {
       slot.breakOff = () => tell(brokenOff(alone))
+      slot.hurry = wait
       later.soon((said) => {
+        if (slot.hurry === undefined) return
         if (said !== undefined) tell(said)
-        else if (slot.bytes === undefined) wait()
+        else wait()
       })
+      if (slot.hurry !== undefined) this.#watch()
     }
     // It is there at once, and nothing waits.
-    if (slot.bytes !== undefined && this.#slots.length === 1) this.#out += this.#slots.pop()!.bytes
+    if (typeof slot.bytes === "string" && this.#slots.length === 1) {
+      this.#out += slot.bytes
+      this.#weight -= this.#slots.pop()!.weight
+    }
+  }
+
+  /**
+   * The fast path of a read has no timeout, since a timer would cost more than the read. One timer for the connection
+   * sends all reads that wait there to the slow path, which ends by `commandTimeout`.
+   */
+  #watch(): void {
+    this.#watchdog ??= this.#fork(Effect.map(Effect.sleep(this.#server.commandTimeout / 4), () => {
+      this.#watchdog = undefined
+      for (const slot of this.#slots.slice()) slot.hurry?.()
+    }))
   }
 
   /** Goes on in a moment: who has answered has more to do first, and other answers may come with it. */
@@ -228,8 +272,10 @@ export class Conversation {
   #flush(): void {
     while (this.#writable) {
       let ready = 0
-      for (let bytes; this.#out.length < flushLimit && (bytes = this.#slots[ready]?.bytes) !== undefined; ready++) {
-        this.#out += bytes
+      for (let bytes; this.#out.length < flushLimit && (bytes = this.#slots[ready]?.bytes) !== undefined;) {
+        const part = typeof bytes === "string" ? bytes : bytes.next().value
+        this.#out += part ?? ""
+        if (typeof bytes === "string" || part === undefined) this.#weight -= this.#slots[ready++]!.weight
       }
       if (ready > 0) this.#slots.splice(0, ready)
       if (this.#out === "") return

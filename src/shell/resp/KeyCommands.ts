@@ -4,6 +4,7 @@
  */
 import * as Effect from "effect/Effect"
 import type { Refusal } from "../../client/Gateway.ts"
+import { exceeded, maxDurationMs } from "../../kv/Limits.ts"
 import { numberIn } from "../../kv/Map.ts"
 import type { Operation, Said } from "../../kv/Map.ts"
 import { alone, type Client, type Command, ok, releases, seen, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
@@ -112,19 +113,19 @@ const present = ([, ...keys]: ReadonlyArray<Bytes>, view: View): RespValue => in
 const pairsOf = ([, ...words]: ReadonlyArray<Bytes>): ReadonlyArray<readonly [key: Bytes, value: Bytes]> | undefined =>
   words.length % 2 === 1 ? undefined : words.flatMap((key, at) => at % 2 === 0 ? [[key, words[at + 1]!] as const] : [])
 
-const tooLong = (limit: number): RespValue => error(`ERR value would be longer than ${limit} bytes`)
-
 const part = ([, key, first, last]: ReadonlyArray<Bytes>, view: View): RespValue => {
   const [from, to] = [numberIn(first!), numberIn(last!)]
   if (from === null || to === null) return error("ERR value is not an integer or out of range")
   const value = view.get(key!) ?? ""
-  return bulk(value.slice(...byteRange(from, to, value.length)))
+  const bytes = value.slice(...byteRange(from, to, value.length))
+  // A slice keeps its whole value alive, and a transaction may make a new value before each GETRANGE. A short one is copied.
+  return bulk(2 * bytes.length < value.length ? ` ${bytes}`.slice(1) : bytes)
 }
 
 /** Gives one key what another has, for as long; whether that one is there. */
 const copied = (view: View, from: Bytes, to: Bytes): boolean => {
   const [left, value] = [view.left(from), view.get(from)]
-  if (value !== null) view.set(to, value, left ?? undefined)
+  if (value !== null) view.set(to, value, left === null ? undefined : Math.min(left, maxDurationMs))
   return value !== null
 }
 
@@ -178,9 +179,9 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     arity: 3,
     writes: true,
     summary: "Adds to the end of a value; the new length in bytes.",
-    does: ([, key, tail], view, { value: limit }) => {
+    does: ([, key, tail], view, limits) => {
       const value = (view.get(key!) ?? "") + tail!
-      if (value.length > limit) return tooLong(limit)
+      if (value.length > limits.value) return error(exceeded.grownValue(limits))
       view.set(key!, value, null)
       return integer(value.length)
     }
@@ -201,13 +202,13 @@ export const keyCommands: Readonly<Record<string, Command>> = {
     arity: 4,
     writes: true,
     summary: "Replaces bytes of a value, from one on; the new length.",
-    does: ([, key, offset, bytes], view, { value: limit }) => {
+    does: ([, key, offset, bytes], view, limits) => {
       const from = parseOffset(offset!)
       if (from === undefined) return error("ERR value is not an integer or out of range")
       if (from < 0) return error("ERR offset is out of range")
       const value = view.get(key!) ?? ""
       if (bytes === "") return integer(value.length)
-      if (from + bytes!.length > limit) return tooLong(limit)
+      if (from + bytes!.length > limits.value) return error(exceeded.grownValue(limits))
       const after = value.slice(0, from).padEnd(from, "\0") + bytes! + value.slice(from + bytes!.length)
       view.set(key!, after, null)
       return integer(after.length)

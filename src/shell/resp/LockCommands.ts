@@ -1,5 +1,6 @@
 /** Commands for a lock with a fencing token, for clients in any language. src/kv/Locks.ts has the locking rules. */
 import { Claims, epochFrom, epochKey } from "../../kv/Epochs.ts"
+import { exceeded } from "../../kv/Limits.ts"
 import { isToken, tokenKey } from "../../kv/Locks.ts"
 import type { Swap } from "../../kv/Map.ts"
 import type { Command } from "./Command.ts"
@@ -7,6 +8,8 @@ import { parsePositiveTtlMs, units } from "./ttlArguments.ts"
 import { onKeys } from "./defineKeyCommand.ts"
 import type { View } from "./TransactionView.ts"
 import { error, integer, nil } from "../../wire/Resp.ts"
+
+const maxTokenDigits = 16
 
 /** Whether all is as the swap says; then it is done. */
 const isDone = (view: View, { from, lives = [], to }: Swap): boolean => {
@@ -22,9 +25,12 @@ export const lockCommands: Readonly<Record<string, Command>> = {
     arity: 4,
     writes: true,
     summary: "LOCKSTEP.LOCK key owner milliseconds: takes a lock, or keeps it for so long; its token, or null while somebody else has it.",
-    does: ([, key, owner, word], view) => {
+    does: ([, key, owner, word], view, limits) => {
       const [name, life] = [key!, parsePositiveTtlMs(units.PX, word!, "lockstep.lock")]
       if (typeof life !== "number") return life
+      // The keys and values that the lock adds must be within the limits too.
+      if (tokenKey(name).length > limits.key) return error(exceeded.key(limits))
+      if (maxTokenDigits + 1 + owner!.length > limits.value) return error(exceeded.grownValue(limits))
       const greatest = view.get(tokenKey(name))
       if (!isToken(greatest)) return error(`ERR ${tokenKey(name)} has a value that is no token`)
       const epoch = epochFrom(view.constant(epochKey(name)))

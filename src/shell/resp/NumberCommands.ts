@@ -1,6 +1,8 @@
 /** Redis commands on numeric values. */
 import * as Effect from "effect/Effect"
+import { isVersionRefusal } from "../../client/Gateway.ts"
 import type { Refusal } from "../../client/Gateway.ts"
+import { exceeded } from "../../kv/Limits.ts"
 import { numberIn } from "../../kv/Map.ts"
 import { alone, type Command } from "./Command.ts"
 import * as LongDouble from "./LongDouble.ts"
@@ -35,7 +37,7 @@ const adding = (arity: 2 | 3, summary: string, byOf: (word: Bytes | undefined) =
       const turn = turns.take({ keys: [key!], weight: 0, run: (view) => add(view, key!, by) })
       const sum = gateway.execute({ op: "add", key: key!, value: `${by}` }) as Effect.Effect<string | null, Refusal>
       return alone(Effect.flatMap(
-        Effect.catch(sum, (refusal) => refusal.message.includes("program of a server is older") ? Effect.succeed(null) : Effect.fail(refusal)),
+        Effect.catch(sum, (refusal) => isVersionRefusal(refusal) ? Effect.succeed(null) : Effect.fail(refusal)),
         (found) => found === null ? turn : Effect.succeed(answer(BigInt(found)))
       ))
     }
@@ -55,12 +57,13 @@ export const numberCommands: Readonly<Record<string, Command>> = {
     ...one,
     arity: 3,
     summary: "Adds a number with a fraction; the new one.",
-    does: ([, key, by], view) => {
+    does: ([, key, by], view, limits) => {
       const [before, more] = [LongDouble.parse(view.get(key!) ?? "0"), LongDouble.parse(by!)]
       if (before === undefined || more === undefined) return error("ERR value is not a valid float")
       const sum = LongDouble.add(before, more)
       if (sum === undefined) return error("ERR increment would produce NaN or Infinity")
       const text = LongDouble.format(sum)
+      if (text.length > limits.value) return error(exceeded.grownValue(limits))
       view.set(key!, text, null)
       return bulk(text)
     }

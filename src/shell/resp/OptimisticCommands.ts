@@ -9,9 +9,11 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Random from "effect/Random"
+import { isVersionRefusal, notDone } from "../../client/Gateway.ts"
 import type { Gateway, Refusal } from "../../client/Gateway.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import type { Bytes, RespValue } from "../../wire/Resp.ts"
+import { LimitExceeded } from "./LimitExceeded.ts"
 import { View } from "./TransactionView.ts"
 import type { Seen } from "./TransactionView.ts"
 
@@ -30,6 +32,8 @@ interface Waiting extends Job {
   readonly answer: Deferred.Deferred<RespValue, Refusal>
 }
 
+type Outcome = Exit.Exit<RespValue, Refusal>
+
 export interface OptimisticCommandsOptions {
   readonly gateway: Gateway["Service"]
   /** Milliseconds. */
@@ -46,6 +50,18 @@ const patientAttempts = 3
 const longestPause = 8
 
 const tooMany: Refusal = { _tag: "Unavailable", message: "others change the key all the time; nothing was stored" }
+
+const repliesOf = (jobs: ReadonlyArray<Job>, view: View): ReadonlyArray<RespValue> | LimitExceeded => {
+  try {
+    return jobs.map(({ run }) => run(view))
+  } catch (thrown) {
+    if (thrown instanceof LimitExceeded) return thrown
+    throw thrown
+  }
+}
+
+/** Whether the content of the batch was refused, as a limit does. Some of its jobs may succeed alone. */
+const isOfContent = ({ _tag, message }: Refusal): boolean => _tag === "Unavailable" && /\bERR /.test(message)
 
 export class OptimisticCommands {
   readonly #options: OptimisticCommandsOptions
@@ -108,12 +124,24 @@ export class OptimisticCommands {
   }
 
   #turn(jobs: ReadonlyArray<Waiting>): Effect.Effect<void> {
-    const end = (exit: Exit.Exit<ReadonlyArray<RespValue>, Refusal>) => {
+    const end = (exit: Exit.Exit<ReadonlyArray<Outcome>>) => {
       for (const { keys } of jobs) for (const key of keys) this.#keys.delete(key)
-      const tell = jobs.map(({ answer }, n) => Deferred.done(answer, Exit.map(exit, (answers) => answers[n]!)))
+      const tell = jobs.map(({ answer }, n) => Deferred.done(answer, Exit.isSuccess(exit) ? exit.value[n]! : Exit.failCause(exit.cause)))
       return Effect.andThen(Effect.all(tell, { discard: true }), this.#begin)
     }
-    return Effect.ignoreCause(Effect.onExit(this.#attempts(jobs), end))
+    return Effect.ignoreCause(Effect.onExit(this.#outcomes(jobs), end))
+  }
+
+  /** A batch whose content is refused is halved, so that no job is refused for the size of another. */
+  #outcomes(jobs: ReadonlyArray<Waiting>): Effect.Effect<ReadonlyArray<Outcome>> {
+    return Effect.matchEffect(this.#attempts(jobs), {
+      onSuccess: (answers) => Effect.succeed<ReadonlyArray<Outcome>>(answers.map((answer) => Exit.succeed(answer))),
+      onFailure: (refusal) => {
+        if (jobs.length === 1 || !isOfContent(refusal)) return Effect.succeed(jobs.map(() => Exit.fail(refusal)))
+        const halves = [jobs.slice(0, jobs.length >> 1), jobs.slice(jobs.length >> 1)]
+        return Effect.map(Effect.forEach(halves, (half) => this.#outcomes(half)), (outcomes) => outcomes.flat())
+      }
+    })
   }
 
   readonly #attempts = Effect.fnUntraced(function*(this: OptimisticCommands, jobs: ReadonlyArray<Waiting>): Effect.fn.Return<ReadonlyArray<RespValue>, Refusal> {
@@ -124,7 +152,8 @@ export class OptimisticCommands {
     const constants = new Map<Bytes, string | null>()
     for (let attempts = 1, left; (left = deadline - now()) > 0;) {
       const view = new View(seen, hasEnds, constants)
-      const answers = jobs.map(({ run }) => run(view))
+      const answers = repliesOf(jobs, view)
+      if (answers instanceof LimitExceeded) return yield* Effect.fail(notDone(answers.message))
       for (const key of view.unseenConstants) constants.set(key, (yield* gateway.look([key], left))[0]!)
       if (view.unseen.size > 0) {
         // Also what was seen before: all of it at one moment.
@@ -139,7 +168,7 @@ export class OptimisticCommands {
       if (operation === undefined) return answers
       const changed = gateway.execute(operation, left)
       const done = operation.op !== "swap" || older === undefined ? changed : Effect.catch(changed, (refusal) =>
-        refusal._tag === "Unavailable" && deadline > now() ? gateway.execute(older, deadline - now()) : Effect.fail(refusal))
+        isVersionRefusal(refusal) && deadline > now() ? gateway.execute(older, deadline - now()) : Effect.fail(refusal))
       if ((yield* done) !== false) return answers
       seen = new Map()
       // Another server whose turns take as long would come between each time.

@@ -26,20 +26,23 @@
  * asked for by `WRONGGROUP [<id> <host:port>]`: not taken.
  */
 import * as Effect from "effect/Effect"
+import { exceeded, numberProblem } from "../../kv/Limits.ts"
 import { keysOf } from "../../kv/Map.ts"
 import type { Operation } from "../../kv/Map.ts"
 import type { Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { isPartName } from "../../shards/KeyListing.ts"
+import { transferTime } from "../../client/Leader.ts"
 import { isReadMode, readModes, specialModes } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
-import { isDoubted, knowsNoMode } from "../../client/Servers.ts"
+import { isDoubted, knowsNoMode, patiently } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { swapIn } from "../../client/swapArguments.ts"
 import { transactionIn } from "../../client/transactionArguments.ts"
 import { transactionProblem } from "./transactionProblem.ts"
 import { type Client, type Command, type Later, ok, shardOfKeys, soonBy, type Surroundings, syntaxError, wrongNumber } from "./Command.ts"
+import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue, simple } from "../../wire/Resp.ts"
 
 /** 1, 2, … */
@@ -85,7 +88,7 @@ const told = <R>(answer: Answer<R>, replied: (reply: R) => RespValue, server: Su
       return error("BUSY too much is not committed yet; not taken, ask again later")
     case "refused":
       return error(answer.reason)
-    // A replica in the same process says none of these.
+    // The command has timed out, and may still take effect.
     case "unsent":
     case "unreachable":
       return error("NOTLEADER")
@@ -107,12 +110,15 @@ const replied = (reply: (Answer & { readonly type: "replied" })["reply"], reques
   }
 }
 
+const timeoutOf = (operation: Operation | undefined, { commandTimeout }: Surroundings): number =>
+  commandTimeout + (operation === undefined ? 0 : transferTime(operation))
+
 /** Others of this client go on meanwhile: their session has their order. */
-const ask = (request: Request, server: Surroundings, shard?: Shard): Later => ({
-  type: "later",
-  alone: false,
-  answer: Effect.map(server.front.ask(request, undefined, shard), (answer) => told(answer, (reply) => replied(reply, request), server))
-})
+const ask = (request: Request, server: Surroundings, shard?: Shard): Later => {
+  const timeout = timeoutOf(request.type === "command" ? request.operation : undefined, server)
+  const answer = server.front.ask(request, timeout, shard)
+  return { type: "later", alone: false, answer: Effect.map(answer, (said) => told(said, (reply) => replied(reply, request), server)) }
+}
 
 const valueOrNil = (value: string | null): RespValue => value === null ? nil : bulk(value)
 
@@ -133,7 +139,9 @@ const read = (keys: ReadonlyArray<Bytes>, mode: InternalReadMode, client: Client
         })
         : Effect.succeed(answer))
   const settles = client.role === "read-only" && mode !== "scan"
-  const answer = Effect.suspend(() => Effect.map(settles ? settled() : look(keys, mode, shard), (answer) =>
+  const until = server.now() + server.commandTimeout + extraTimeoutMs(keys.length)
+  const inTime = (): Effect.Effect<Answer<Values>> => patiently(settles ? settled() : look(keys, mode, shard), Math.max(1, until - server.now()))
+  const answer = Effect.suspend(() => Effect.map(inTime(), (answer) =>
     // Whoever wants any server is not to be sent to the leader.
     told(mode === "follower" && answer.type === "notLeader" ? { ...answer, leader: null } : answer, valuesOf, server)))
   return { type: "later", alone: false, answer, soon: soonBy(server.front, keys, mode, valuesOf) }
@@ -178,9 +186,9 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
       if (first > seq) return error("ERR first is more than seq")
       const operation = operationOf(words.slice(3))
       if (operation === undefined) return syntaxError
-      const { key: limit } = server.limits
       const keys = keysOf(operation)
-      if (keys.some((key) => key.length > limit)) return error(`ERR key longer than ${limit} bytes`)
+      const problem = keys.some((key) => key.length > server.limits.key) ? exceeded.key(server.limits) : numberProblem(operation)
+      if (problem !== undefined) return error(problem)
       const shard = shardOfKeys(keys, server.front)
       if (shard === null) return severalShards("changed")
       return ask({ type: "command", session, seq, first, operation }, server, shard)
@@ -217,7 +225,8 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
       if (request === undefined) return syntaxError
       const problem = transactionProblem(request, shard, server)
       if (problem !== undefined) return error(problem)
-      return { type: "later", alone: false, answer: Effect.map(transact(request, undefined, shard), (answer) => told(answer, simple, server)) }
+      const vote = transact(request, timeoutOf("swap" in request ? request.swap : undefined, server), shard)
+      return { type: "later", alone: false, answer: Effect.map(vote, (answer) => told(answer, simple, server)) }
     }
   },
 

@@ -9,6 +9,10 @@
 import * as Effect from "effect/Effect"
 import { createHash } from "node:crypto"
 import { alone, bytesLimit, type Client, type Command, keysIn, type Later, ok, type Surroundings } from "./Command.ts"
+import { LimitExceeded } from "./LimitExceeded.ts"
+import type { View } from "./TransactionView.ts"
+import { exceeded, limitsFor } from "../../kv/Limits.ts"
+import { replyBytes } from "../../wire/replyParts.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import { array, type Bytes, error, nilArray, type RespValue, simple } from "../../wire/Resp.ts"
 
@@ -25,7 +29,8 @@ export const keep = (words: ReadonlyArray<Bytes>, command: Command, { transactio
   const name = words[0]!.toUpperCase()
   if (transaction === undefined || within.has(name)) return undefined
   if (command.does === undefined && !besides.has(name)) return error(`ERR ${name} can't be part of a transaction`)
-  transaction.bytes += words.reduce((sum, word) => sum + word.length, 0)
+  // An empty argument takes memory too.
+  transaction.bytes += words.reduce((sum, word) => sum + Math.max(1, word.length), 0)
   const limit = bytesLimit(server.limits)
   if (transaction.bytes > limit) return error(`ERR transaction of more than ${limit} bytes`)
   transaction.commands.push({ command, words })
@@ -49,6 +54,19 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
   if (transaction.isBroken) return error("EXECABORT Transaction discarded because of previous errors.")
   const { bytes, commands } = transaction
   const plain = commands.map(({ command, words }) => command.does === undefined ? command.run(words, client, server) as RespValue : undefined)
+  const limits = limitsFor(server.limits)
+  // Each shard has an entry of its own.
+  const mostWritten = server.front.shards === undefined ? limits.entry : limits.reply
+  /** A short command can make a long value or reply, so both are measured after each command. */
+  const replies = (view: View): ReadonlyArray<RespValue> => {
+    let replied = 0
+    return commands.map(({ command, words }, n) => {
+      const reply = plain[n] ?? command.does!(words, view, limits)
+      if ((replied += replyBytes(reply)) > limits.reply) throw new LimitExceeded(exceeded.reply(limits))
+      if (view.writtenBytes > mostWritten) throw new LimitExceeded(exceeded.entry(limits))
+      return reply
+    })
+  }
   return alone(server.turns.take({
     keys: [...new Set([...watched.map(([key]) => key), ...commands.flatMap(({ command, words }) => keysIn(words, command))])],
     weight: bytes,
@@ -56,7 +74,7 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
       // Every watched key is read, so that one read of the store fetches them all.
       watched.filter(([key, digest]) => digestOf(view.get(key)) !== digest).length > 0
         ? nilArray
-        : array(commands.map(({ command, words }, n) => plain[n] ?? command.does!(words, view, server.limits)))
+        : array(replies(view))
   }))
 }
 

@@ -24,6 +24,7 @@ export class View {
   /** When keys end, of those where that matters. */
   readonly #until = new Map<Bytes, number | null>()
   #looksAtEnds: boolean
+  #writtenBytes = 0
 
   constructor(seen: Seen, hasEnds = false, constants: Seen = new Map()) {
     this.#seen = seen
@@ -35,6 +36,11 @@ export class View {
   /** Whether it matters when keys end. */
   get looksAtEnds(): boolean {
     return this.#looksAtEnds
+  }
+
+  /** The total length of the values that are to be written. */
+  get writtenBytes(): number {
+    return this.#writtenBytes
   }
 
   /** The key's value, as commands before have left it; null when absent. */
@@ -61,6 +67,7 @@ export class View {
   set(key: Bytes, value: string | null, life?: number | null): void {
     // What commands before have said of it goes on to hold.
     const isSaid = this.#to.has(key) || this.#lives.has(key)
+    this.#writtenBytes += (value?.length ?? 0) - (this.#to.get(key)?.length ?? 0)
     this.#to.set(key, value)
     if (value === null || life === undefined) this.#lives.delete(key)
     else if (life !== null || !isSaid) this.#lives.set(key, life)

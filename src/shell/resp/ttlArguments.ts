@@ -1,4 +1,5 @@
 /** Parses the TTL arguments of Redis commands: EX, PX, EXAT and PXAT. */
+import { maxRedisTtlMs } from "../../kv/Limits.ts"
 import { type Bytes, error, type RespValue } from "../../wire/Resp.ts"
 import { parseOffset } from "./offsets.ts"
 
@@ -15,9 +16,6 @@ export const units = {
   PXAT: { milliseconds: 1, isMoment: true }
 } as const
 
-/** A thousand years: the sum with a time of the log stays exact. */
-const longest = 2 ** 45
-
 const invalid = (command: string): RespValue => error(`ERR invalid expire time in '${command}' command`)
 
 /** The TTL in milliseconds from now, or an error reply. */
@@ -25,7 +23,7 @@ export const parseTtlMs = ({ isMoment, milliseconds }: Unit, word: Bytes, comman
   const n = parseOffset(word)
   if (n === undefined) return error("ERR value is not an integer or out of range")
   const life = n * milliseconds - (isMoment ? Date.now() : 0)
-  return Math.abs(life) > longest ? invalid(command) : life
+  return Math.abs(life) > maxRedisTtlMs ? invalid(command) : life
 }
 
 /** The TTL that accompanies a value: the duration or timestamp must be positive. A past timestamp gives a TTL of 0. */
