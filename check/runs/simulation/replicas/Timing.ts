@@ -57,8 +57,8 @@ export class Timing {
     if (leads && !led) {
       this.#set.delete("TimeoutAction")
       this.#set.set("HeartbeatTimeoutAction", now)
-      // Alone, it is a quorum, and nothing happens.
-      if (this.#checkQuorum && s.members.length > 1) this.#set.set("CheckQuorumAction", now)
+      // The timer also runs while the leader is alone: its check becomes a step once the cluster has grown.
+      if (this.#checkQuorum) this.#set.set("CheckQuorumAction", now)
     }
     if (led && !leads) {
       this.#set.delete("HeartbeatTimeoutAction")
