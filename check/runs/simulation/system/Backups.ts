@@ -1,15 +1,23 @@
 /** Backups by the served coordinator, and restores of them onto new disks. The history records both. */
 import * as Effect from "effect/Effect"
+import { mapMachine } from "../../../../src/kv/Machine.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
+import { groupMachine } from "../../../../src/shards/Machine.ts"
 import { takeCut, vacantGroup } from "../../../../src/shell/backup/BackupCoordinator.ts"
 import type { Cut, CutServers } from "../../../../src/shell/backup/BackupCoordinator.ts"
 import type { ConsistentCuts, Taken } from "../../../../src/shell/backup/ConsistentCut.ts"
 import { restoreFiles } from "../../../../src/shell/backup/restore.ts"
+import { mostUpToDate, salvage } from "../../../../src/shell/backup/salvage.ts"
+import type { LogEnd } from "../../../../src/shell/backup/salvage.ts"
+import { controllerName } from "../../../../src/shell/GroupMembership.ts"
+import { afterWholeLog } from "../../../../src/shell/operating/StoppedData.ts"
+import { fileLog } from "../../../../src/shell/storage/FileLog.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
 import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import { folderOf } from "../replicas/SimulatedDisk.ts"
 import type { History, Outcome } from "./History.ts"
 import type { Words } from "./Model.ts"
+import { segmentBytes } from "./Server.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 import type { Family } from "./Workload.ts"
 
@@ -56,6 +64,36 @@ export class Backups {
     for (const id of world.ids) if (id !== survivor) world.crash(id)
     if (this.#keep(yield* this.#takeWhole(survivor), from) === undefined) world.happens("backupsOfSurvivor")
   })
+
+  /**
+   * All servers lose power, and the disks of a majority of each log give a backup, as with `lockstep admin backup --data`.
+   * The disk of `survivor` is among them.
+   */
+  readonly takeFromDisks = Effect.fnUntraced({ self: this }, function*(survivor: ServerId) {
+    const world = this.#world
+    for (const id of world.ids) world.crash(id)
+    const found = new Map<string, Taken>()
+    for (const [log, members] of world.logs) {
+      const quorum = (members.length >> 1) + 1
+      const others = world.chance.shuffled(members.filter((id) => id !== survivor))
+      const majority = world.chance.shuffled([...members.includes(survivor) ? [survivor] : [], ...others].slice(0, quorum))
+      const logs = (yield* Effect.forEach(majority, (id) => this.#readDisk(id, log))).filter((one) => one !== undefined)
+      if (new Set(logs.map(({ index }) => index)).size > 1) world.happens("salvagesOfUnequalLogs")
+      if (logs.length > 0) found.set(log, mostUpToDate(logs))
+    }
+    const cut = world.sharing === undefined ? found : salvage(found, world.shards).cut
+    if (this.#keep(cut, world.now) === undefined) world.happens("salvages")
+  })
+
+  /** The state after the whole log on the disk of a stopped server. */
+  #readDisk(id: ServerId, log: string): Effect.Effect<Taken & LogEnd | undefined> {
+    const world = this.#world
+    const loaded = Effect.flatMap(fileLog(folderOf(world.copyOfDisk(id), log), segmentBytes), ({ load }) => load)
+    return Effect.map(Effect.orDie(Effect.scoped(loaded)), (found) =>
+      found && (log === defaultGroup || log === controllerName
+        ? afterWholeLog(mapMachine, found)
+        : afterWholeLog(groupMachine(Number(log), world.shards), found)))
+  }
 
   /** The backup of a cluster without shards, by this server. */
   #takeWhole(id: ServerId | undefined): Effect.Effect<Cut | string> {

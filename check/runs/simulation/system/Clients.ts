@@ -2,12 +2,15 @@
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
+import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
 import { ownerKey, tokenKey } from "../../../../src/kv/Locks.ts"
+import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Chance } from "../rules/Chance.ts"
 import type { History, Outcome } from "./History.ts"
 import { LibraryClient } from "./LibraryClient.ts"
 import type { Words } from "./Model.ts"
 import { RedisClient } from "./RedisClient.ts"
+import { limits } from "./Server.ts"
 import { Process } from "./Sockets.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
 import type { Workload } from "./Workload.ts"
@@ -44,15 +47,18 @@ export class Clients {
         this.#world.sockets.reap()
       }
       const process = Process.of({ address: `c${number}`, isAlive: () => isAlive, run: (callback) => callback() })
-      return Effect.provideService(Effect.scoped(program(number, kill)), Process, process)
+      return Effect.scoped(program(number, kill)).pipe(
+        Effect.provideService(Process, process),
+        Effect.provideService(CurrentLimits, limits)
+      )
     })
   }
 
-  /** Connects a Redis client to some server; `undefined` if that fails. */
-  withRedis<A>(use: (client: RedisClient) => Effect.Effect<A>): Effect.Effect<A | undefined> {
+  /** Connects a Redis client to one of these servers; `undefined` if that fails. */
+  withRedis<A>(use: (client: RedisClient) => Effect.Effect<A>, servers = this.#world.ids): Effect.Effect<A | undefined> {
     const world = this.#world
     return this.#process((number) =>
-      Effect.flatMap(RedisClient.connect(world, this.#history, number, this.#chance.pick(world.ids)), use)
+      Effect.flatMap(RedisClient.connect(world, this.#history, number, this.#chance.pick(servers)), use)
     ).pipe(Effect.catch(() => Effect.as(Effect.sleep(reconnectMs), undefined)))
   }
 
@@ -118,6 +124,15 @@ export class Clients {
   each(commands: ReadonlyArray<Words>): Effect.Effect<void> {
     return this.withRedis((client) =>
       Effect.forEach(commands, (words) => client.perform({ commands: [words] }), { discard: true }))
+  }
+
+  /** One client of these servers reads every key. */
+  readAllAt(servers: ReadonlyArray<ServerId>): Effect.Effect<void> {
+    const keys = this.#workload.families.flatMap((family) => family.keys)
+    return this.withRedis((client) =>
+      Effect.forEach(keys, (key) => client.isBroken ? Effect.void : client.perform({ commands: [["GET", key]] }), {
+        discard: true
+      }), servers)
   }
 
   /** Writers that keep changing keys in all shards, until they are interrupted. */

@@ -31,6 +31,12 @@ export const gates: ReadonlyArray<string> = [
   "clocks.day",
   "idleRestarts",
   "leadershipTransfers",
+  "stalledFsyncs",
+  "failoversFromStall",
+  "writesBesideStall",
+  "repliesDuringStall",
+  "snapshotsInstalled",
+  "snapshotsLoaded",
   // Administration.
   "migrations",
   "migrationsWithTtl",
@@ -44,7 +50,12 @@ export const gates: ReadonlyArray<string> = [
   "restoresAgain",
   "requestsAcrossRestore",
   "outlivedRestore",
-  "sessionsAfterRestore"
+  "sessionsAfterRestore",
+  "serversAdded",
+  "addedServersLead",
+  "salvages.migration",
+  "salvages.transaction",
+  "salvagesOfUnequalLogs"
 ]
 
 /** Two runs of each profile: the fewest that have each kind of event in their plans. */

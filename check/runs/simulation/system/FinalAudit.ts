@@ -2,17 +2,17 @@
 import * as Effect from "effect/Effect"
 import * as Table from "../../../../src/kv/Table.ts"
 import { lockKeys } from "./Clients.ts"
-import type { Stage } from "./Events.ts"
-import { settle } from "./Events.ts"
 import type { Outcome } from "./History.ts"
 import { heldKeys } from "./Monitor.ts"
+import { settle } from "./Operator.ts"
 import type { RedisClient } from "./RedisClient.ts"
+import type { Stage } from "./Stage.ts"
 import type { Task } from "./Workload.ts"
 
 export const recoveryLimitMs = 10_000
 
 /** Retries, each time on a new connection, until the request is done. */
-const insist = Effect.fnUntraced(function*(
+export const insist = Effect.fnUntraced(function*(
   { clients, world }: Stage,
   what: string,
   request: (client: RedisClient) => Effect.Effect<Outcome>

@@ -4,6 +4,7 @@
  */
 import { add } from "../../fuzz/Richness.ts"
 import type { Richness } from "../../fuzz/Richness.ts"
+import { isUndecided } from "../../fuzz/Run.ts"
 import type { Violation } from "../../fuzz/Run.ts"
 import type { FuzzOptions, RuntimeFuzzFailure, RuntimeFuzzResult } from "../replicas/Fuzz.ts"
 import { Chance } from "../rules/Chance.ts"
@@ -16,6 +17,8 @@ import type { SystemRun } from "./Run.ts"
 export interface SystemFuzzOptions extends FuzzOptions<SystemRun> {
   /** The profile of all runs; by default they take turns. */
   readonly profile?: Profile | undefined
+  /** The memory of each search for a linearization; default 512 MiB. */
+  readonly searchBytes?: number
 }
 
 /** The run's number, and the events that are left out. */
@@ -27,6 +30,9 @@ const planAt = ({ profile, seed, servers }: SystemFuzzOptions, [run, ...omitted]
   return { ...plan, events: plan.events.filter((_, n) => !omitted.includes(n)) }
 }
 
+const runAt = (options: SystemFuzzOptions, path: Path): SystemRun =>
+  runSystemPlan(planAt(options, path), options.searchBytes)
+
 /** Lets signal handlers run. */
 const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
@@ -37,7 +43,7 @@ const shrink = async (options: SystemFuzzOptions, run: number, { property }: Vio
     await yieldToEventLoop()
     if (options.signal?.aborted === true) break
     const shorter: Path = [...path, n]
-    if (runSystemPlan(planAt(options, shorter)).violation?.property === property) path = shorter
+    if (runAt(options, shorter).violation?.property === property) path = shorter
   }
   return path
 }
@@ -50,7 +56,10 @@ const failureAt = (options: SystemFuzzOptions, path: Path, { story, violation }:
   story: `${planText(planAt(options, path))}\n\n${story}`
 })
 
-/** Runs up to the first failure. A violation does not reject the promise. Its steps are Raft messages. */
+/**
+ * Runs up to the first violation, which does not reject the promise. An undecided run does not end the batch: without a
+ * violation, the first such run is the batch's failure. Steps are Raft messages.
+ */
 export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuzzResult> => {
   const { onProgress, onRun, profile, seed, servers, signal } = options
   const richness: Richness = {}
@@ -65,28 +74,36 @@ export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuz
   }
   if (options.path !== undefined) {
     const path = options.path.split(":").map(Number) as [number, ...Array<number>]
-    const ran = runSystemPlan(planAt(options, path))
+    const ran = runAt(options, path)
     return result(ran.violation && failureAt(options, path, ran))
   }
+  let firstUndecided: RuntimeFuzzFailure | undefined
+  const undecided = (): RuntimeFuzzFailure | undefined =>
+    firstUndecided && { ...firstUndecided, detail: `${firstUndecided.detail} in ${richness["undecidedRuns"]} of ${runs} runs` }
   while (runs < options.runs) {
     await yieldToEventLoop()
-    if (signal?.aborted === true) return result()
+    if (signal?.aborted === true) return result(undecided())
     const run = runs++
-    const ran = runSystemPlan(planAt(options, [run]))
+    const ran = runAt(options, [run])
     onRun?.(ran, run)
     add(richness, ran.counts)
     time += ran.time
     seconds = (performance.now() - start) / 1000
     onProgress?.({ runs, steps: richness["messages"] ?? 0 })
     if (ran.violation === undefined) continue
+    if (isUndecided(ran.violation)) {
+      add(richness, { undecidedRuns: 1 })
+      firstUndecided ??= failureAt(options, [run], ran)
+      continue
+    }
     const path = options.shrink === false ? [run] as const : await shrink(options, run, ran.violation)
-    const again = runSystemPlan(planAt(options, path))
+    const again = runAt(options, path)
     return result(again.violation === undefined
       ? { ...ran.violation, seed, isReproducible: false, story: "" }
       : failureAt(options, path, again))
   }
   const missed = profile === undefined && runs >= leastRuns && servers >= 3 ? missedGates(richness) : []
-  if (missed.length === 0) return result()
+  if (missed.length === 0) return result(undecided())
   const detail = `never met: ${missed.join(", ")}`
   return result({ property: "Richness", detail, seed, isReproducible: true, story: "" })
 }

@@ -16,9 +16,14 @@ const separately = (backup: Operation): ReadonlyArray<Operation> => {
   return request.commands.map((words) => ({ ...backup, value: { ...request, commands: [words] }, output: ["OK"] }))
 }
 
-const verdictOn = (operations: ReadonlyArray<Operation>, timing: Timing, waived?: Waived): Verdict => {
+const verdictOn = (
+  operations: ReadonlyArray<Operation>,
+  timing: Timing,
+  waived?: Waived,
+  memoryBytes = budget.memoryBytes
+): Verdict => {
   const check = (some: ReadonlyArray<Operation>): Verdict =>
-    checkLinearizable(some, modelOf(timing, waived), budget).verdict
+    checkLinearizable(some, modelOf(timing, waived), { ...budget, memoryBytes }).verdict
   const others = operations.filter(({ op }) => op !== "BACKUP")
   const restore = operations.find(({ op }) => op === "RESTORE")
   if (restore === undefined) return check(others)
@@ -59,10 +64,14 @@ const explain = (operations: ReadonlyArray<Operation>, timing: Timing): Judgemen
   }
 }
 
-export const judgeHistory = (history: ReadonlyArray<Operation>, timing: Timing): Judgement | undefined => {
+export const judgeHistory = (
+  history: ReadonlyArray<Operation>,
+  timing: Timing,
+  memoryBytes?: number
+): Judgement | undefined => {
   let undecided: Judgement | undefined
   for (const operations of Map.groupBy(history, ({ key }) => key).values()) {
-    const verdict = verdictOn(operations, timing)
+    const verdict = verdictOn(operations, timing, undefined, memoryBytes)
     if (verdict === "illegal") return explain(operations, timing)
     if (verdict === "unknown") undecided ??= { ...searchGivenUp, requests: operations.map(describe) }
   }

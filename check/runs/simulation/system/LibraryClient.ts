@@ -1,7 +1,7 @@
 /** A program with the client library: a clerk with sessions, which coordinates its own cross-shard swaps, and locks. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import type * as Scope from "effect/Scope"
+import * as Scope from "effect/Scope"
 import { makeClerk } from "../../../../src/client/Clerk.ts"
 import type { Clerk, ClerkError } from "../../../../src/client/Clerk.ts"
 import { lock } from "../../../../src/client/Lock.ts"
@@ -76,6 +76,20 @@ export class LibraryClient {
   /** Writes a name that the servers reserve for transactions. Refused or not, the write must harm nothing else. */
   writeReserved(name: string): Effect.Effect<void> {
     return Effect.map(Effect.ignore(this.#clerk.put(name, "hello")), () => this.#world.happens("reservedKeys"))
+  }
+
+  /** Appends to a key that the model does not judge. Returns whether the server has acknowledged that. */
+  append(key: string, value: string): Effect.Effect<boolean> {
+    return Effect.isSuccess(this.#clerk.append(key, value))
+  }
+
+  /** Takes a lock, and calls `die` as its holder. Returns whether the lock was granted. */
+  abandonLock(name: string, ttlMs: number, die: () => void): Effect.Effect<boolean> {
+    const taken = Effect.map(lock(this.#clerk, name, { lease: ttlMs, patience: 1 }), die)
+    return Effect.suspend(() => {
+      // The scope stays open, because a dead process releases nothing.
+      return Effect.isSuccess(Scope.provide(taken, Scope.makeUnsafe()))
+    })
   }
 
   /** Takes a lock, waits, writes under it, and releases it. */

@@ -26,6 +26,8 @@ export type Event = { readonly at: number } & (
   | { readonly type: "turn"; readonly group: GroupId }
   /** Group 1 leaves under steady writes, which must take no longer than `migrationLimitMs`. */
   | { readonly type: "drain" }
+  /** Group 1 leaves and joins again, and then group 2 leaves: every shard migrates. */
+  | { readonly type: "evacuate" }
   /** Group 2 leaves and stops; then a backup must succeed. */
   | { readonly type: "retire" }
   /** `isFileStale`: the first attempt is made with a cluster file that lacks group 2. */
@@ -34,6 +36,20 @@ export type Event = { readonly at: number } & (
   /** Right after a write, all servers but a follower are lost. Its backup is restored. */
   | { readonly type: "disaster" }
   | { readonly type: "convert" }
+  /** Each log grows from its first server to all of them. */
+  | { readonly type: "grow" }
+  /** Group 2 leaves, stops, starts again with empty disks, and is asked to join. */
+  | { readonly type: "recreate" }
+  /** The fsyncs of a server in this role hang for many election timeouts. */
+  | { readonly type: "stall"; readonly role: "leader" | "follower" }
+  /** All servers lose power. A backup is made from the disks of a majority of each log, and restored. */
+  | { readonly type: "salvage"; readonly during: "migration" | "transaction" }
+  /** One client fills and frees the quota, while others change keys and keep their TTLs. */
+  | { readonly type: "raceQuota"; readonly forMs: number; readonly quotaBytes: number }
+  /** A client sends sizes and numbers at the limits. What was accepted must survive the events `between`. */
+  | { readonly type: "probeLimits"; readonly between: ReadonlyArray<Event> }
+  /** Every server takes its snapshots, loses power, and starts from them. */
+  | { readonly type: "reload" }
 )
 
 export interface SystemPlan {
@@ -46,6 +62,10 @@ export interface SystemPlan {
   readonly shards: number
   /** Whether the cluster starts with intents, or with the lock protocol of earlier versions. */
   readonly isConverted: boolean
+  /** The groups of the first configuration; by default both. */
+  readonly firstGroups?: ReadonlyArray<GroupId>
+  /** Whether each log begins with one of its servers. */
+  readonly startsAlone?: boolean
   readonly network: Conditions
   readonly maxStateBytes?: number
   readonly maxRaftStateBytes: number
@@ -155,14 +175,17 @@ const variations = {
     }
   },
 
-  quota: (chance, base) => ({
-    maxStateBytes: 250 + chance.below(250),
-    events: [
-      work(0, 2000),
-      ...scattered(chance, 2000, 2000, migration(chance, base)),
-      ...scattered(chance, 2000, 500, wallClockJump(chance, base))
-    ]
-  }),
+  quota: (chance, base) => {
+    const quotaBytes = 250 + chance.below(250)
+    return {
+      maxStateBytes: quotaBytes,
+      events: [
+        work(700, 2000),
+        ...scattered(chance, 2700, 2000, migration(chance, base)),
+        ...scattered(chance, 2700, 500, wallClockJump(chance, base))
+      ]
+    }
+  },
 
   migration: (chance) => ({
     network: lossy,
@@ -206,6 +229,39 @@ const variations = {
       ? [work(0, 2500), ...faults, backup(500), { at: 1500, type: "restore" }]
       : [work(0, 1000), { at: 1200, type: "disaster" }, work(1300, 1500)]
     return { shards: 0, events }
+  },
+
+  /** A cluster grows from one server in each log, under load. The added servers get a snapshot. */
+  growth: (chance, base, round) => ({
+    ...round % 2 === 0 ? {} : { shards: 0 },
+    startsAlone: true,
+    maxRaftStateBytes: 3000,
+    events: [
+      work(0, 1800),
+      { at: 300 + chance.below(300), type: "grow" },
+      ...round % 2 === 0 ? [migration(chance, base)(chance.below(1000))] : [],
+      backup(chance.below(1800))
+    ]
+  }),
+
+  stall: (chance, _, round) => ({
+    ...round % 3 === 2 ? { shards: 0 } : {},
+    events: [work(0, 1500), { at: 200 + chance.below(300), type: "stall", role: round % 3 === 1 ? "follower" : "leader" }]
+  }),
+
+  /** The cluster is rebuilt from its disks, which have lost power during a migration or a transaction. */
+  salvage: (chance, base, round) => {
+    const isSharded = round % 5 !== 4
+    return {
+      ...isSharded ? { pieceSize: 100 } : { shards: 0 },
+      events: [
+        { at: 0, type: "setTtls", ttlMs: 4000 },
+        work(0, 1400),
+        ...isSharded ? [{ at: 50, type: "move", shard: 1 + chance.below(base.shards) } as const] : [],
+        { at: 200, type: "salvage", during: round % 2 === 0 ? "migration" : "transaction" },
+        { at: 2200, type: "readTtls" }
+      ]
+    }
   }
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>
 
@@ -222,7 +278,7 @@ export const planOf = (profile: Profile, round: number, servers: number, chance:
     isConverted: (profiles.indexOf(profile) + round + (round >> 2)) % 2 === 0,
     network: chance.pick([calm, jittery]),
     maxRaftStateBytes: chance.pick([-1, 3000, 20_000]),
-    pieceSize: chance.pick([100, 100_000]),
+    pieceSize: chance.pick([100, 8000]),
     tape: chance.percent(30) ? [] : tape(chance, 200, 2500),
     seed: chance.below(2 ** 31)
   }

@@ -79,8 +79,8 @@ export class RedisClient {
     return Effect.map(connection, (opened) => new RedisClient(world, history, number, opened))
   }
 
-  /** Sends the commands in one pipeline; the outcome of the last one. `refusal`: an error that is in order for it. */
-  send(pipeline: ReadonlyArray<Words>, refusal?: string): Effect.Effect<Outcome> {
+  /** Sends the commands in one pipeline; the outcome of the last one. `refusals`: errors that are in order. */
+  send(pipeline: ReadonlyArray<Words>, ...refusals: ReadonlyArray<string>): Effect.Effect<Outcome> {
     return Effect.suspend(() => {
       for (const words of pipeline.slice(0, -1)) this.#connection.send(words, () => {})
       return this.#connection.command(pipeline.at(-1)!)
@@ -94,7 +94,7 @@ export class RedisClient {
         onSuccess: (reply): Outcome => {
           if (reply.type !== "error") return { type: "done", output: jsonOf(reply) }
           const [kind] = reply.text.split(" ")
-          if (reply.text.includes("internal error") || !["UNKNOWN", "BUSY", "OOM", refusal].includes(kind)) {
+          if (reply.text.includes("internal error") || !["UNKNOWN", "BUSY", "OOM", ...refusals].includes(kind!)) {
             this.#world.violate("RepliesFit", `${pipeline.join("; ").slice(0, 200)}: ${reply.text}`)
           }
           return kind === "UNKNOWN" ? unknown : { type: "refused", reason: reply.text }
@@ -115,7 +115,7 @@ export class RedisClient {
     }
     const [first] = commands as [Words]
     const sent = commands.length === 1
-      ? mapOutput(this.send([onTheWire(first)], first[0] === "DISABLED" ? "ERR" : undefined), (reply) => [reply])
+      ? mapOutput(this.send([onTheWire(first)], ...first[0] === "DISABLED" ? ["ERR"] : []), (reply) => [reply])
       : mapOutput(this.send([["MULTI"], ...commands, ["EXEC"]]), (replies) => replies ?? aborted)
     const outcome = yield* this.#history.record(this.#number, { commands, ...watch }, sent)
     if (first[0] === "DISABLED" && outcome.type !== "unknown") world.happens("disabledScripts")
@@ -144,7 +144,7 @@ export class RedisClient {
     if (outcome.type !== "done" || world.restores.some((at) => at >= from)) return undefined
     const names = outcome.output as ReadonlyArray<string>
     world.happens("done.KEYS")
-    const foreign = names.find((name) => !isKey(name) && !/^(lock|steady)/.test(name))
+    const foreign = names.find((name) => !isKey(name) && !/^(lock|steady|probe)/.test(name))
     if (foreign !== undefined) world.violate("RepliesFit", `KEYS lists ${JSON.stringify(foreign)}`)
     for (const key of known) {
       const output = [Number(names.includes(key))]

@@ -1,6 +1,7 @@
 /** One run of a plan, and its verdict. */
 import * as Effect from "effect/Effect"
 import type { Operation } from "../../../tools/linearizability/index.ts"
+import { defaultLimits } from "../../../../src/kv/Limits.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { Sharding } from "../../../../src/shell/Sharding.ts"
@@ -15,13 +16,15 @@ import { deleteEverything, readEverything, recoveryLimitMs } from "./FinalAudit.
 import { Backups } from "./Backups.ts"
 import { Clients } from "./Clients.ts"
 import { ExpiryDelays } from "./ExpiryDelays.ts"
-import { carryOutAll, reconfigure, settle } from "./Events.ts"
-import type { Stage } from "./Events.ts"
+import { carryOutAll } from "./Events.ts"
 import { History } from "./History.ts"
 import { judgeHistory, judgeLocks } from "./HistoryCheck.ts"
 import { Monitor } from "./Monitor.ts"
+import { reconfigure, settle } from "./Operator.ts"
 import { machinesOf } from "./Plan.ts"
 import type { SystemPlan } from "./Plan.ts"
+import { limits } from "./Server.ts"
+import type { Stage } from "./Stage.ts"
 import { SystemWorld } from "./SystemWorld.ts"
 import { Workload } from "./Workload.ts"
 
@@ -49,10 +52,11 @@ const sharingOf = (plan: SystemPlan): Sharding | undefined => {
   return { shards: plan.shards, groups: new Map([[1, first], [2, second]]), controller: first }
 }
 
-const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, { events, network }: SystemPlan) {
+const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, plan: SystemPlan) {
+  const { events, firstGroups: groups = [1, 2], network } = plan
   const { backups, delays, world } = stage
   yield* Effect.forkChild(monitor.run)
-  if (world.sharing !== undefined) yield* reconfigure(world, () => ({ type: "join", groups: [1, 2] }), recoveryLimitMs)
+  if (world.sharing !== undefined) yield* reconfigure(world, () => ({ type: "join", groups }), recoveryLimitMs)
   yield* settle(stage, recoveryLimitMs)
   yield* world.until(() => world.leading !== undefined)
   const start = world.now
@@ -70,16 +74,20 @@ const scenario = Effect.fnUntraced(function*(stage: Stage, monitor: Monitor, { e
   yield* deleteEverything(stage)
 })
 
-export const runSystemPlan = (plan: SystemPlan): SystemRun => {
+/** `searchBytes`: the memory of each search for a linearization. */
+export const runSystemPlan = (plan: SystemPlan, searchBytes?: number): SystemRun => {
   const { maxRaftStateBytes, maxStateBytes, isConverted, pieceSize } = plan
   const counts: Record<string, number> = {}
   const chance = new Chance(plan.seed)
-  const configuration = configurationOf({ servers: machinesOf(plan), maxRaftStateBytes, settings: servedSettings })
+  const maxBatchBytes = Math.ceil(servedSettings.maxBatchBytes * limits.frame / defaultLimits.frame)
+  const settings = { ...servedSettings, maxBatchBytes }
+  const configuration = configurationOf({ servers: machinesOf(plan), maxRaftStateBytes, settings })
   const world = new SystemWorld({
     sharing: sharingOf(plan),
     configuration: { ...configuration, ...maxStateBytes === undefined ? {} : { maxStateBytes } },
     pieceSize,
     isConverted,
+    startsAlone: plan.startsAlone,
     choices: new Choices(plan.tape),
     chance: chance.branch(),
     skews: wallClocks,
@@ -97,7 +105,7 @@ export const runSystemPlan = (plan: SystemPlan): SystemRun => {
   backups.record(history, workload.families)
   // A run that was stopped has requests in flight, which its history lacks.
   const timing = { drift, deadline: delays.deadline }
-  const judgement = stopped === undefined ? judgeHistory(history.operations, timing) : undefined
+  const judgement = stopped === undefined ? judgeHistory(history.operations, timing, searchBytes) : undefined
   const found = stopped ?? judgeLocks(history.grants, world.restores, drift) ?? monitor.violation
   const violation = judgement === undefined || (found !== undefined && isUndecided(judgement)) ? found : judgement
   counts["locksGranted"] = history.grants.length

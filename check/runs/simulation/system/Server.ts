@@ -8,6 +8,8 @@ import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"
 import { layerClerks } from "../../../../src/client/Clerks.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
+import { limitsFor } from "../../../../src/kv/Limits.ts"
+import type { Limits } from "../../../../src/kv/Limits.ts"
 import { mapMachine } from "../../../../src/kv/Machine.ts"
 import type { KV } from "../../../../src/kv/Sessions.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
@@ -25,13 +27,11 @@ import { layerFront, layerLocks, layerReplica } from "../../../../src/shell/oper
 import { backupState } from "../../../../src/shell/replica/survivorState.ts"
 import { Replica } from "../../../../src/shell/replica/Replica.ts"
 import type { Replicated } from "../../../../src/shell/replica/Replica.ts"
-import type { Limits } from "../../../../src/shell/resp/Command.ts"
 import { RespServer } from "../../../../src/shell/resp/RespServer.ts"
 import { controllerName, GroupMembership } from "../../../../src/shell/GroupMembership.ts"
 import type { GroupReplica } from "../../../../src/shell/shards/MigrationDriver.ts"
 import { serveShards } from "../../../../src/shell/shards/Shards.ts"
 import type { Shards } from "../../../../src/shell/shards/Shards.ts"
-import { groupsOf } from "../../../../src/shell/Sharding.ts"
 import type { Sharding } from "../../../../src/shell/Sharding.ts"
 import { Storage } from "../../../../src/shell/Storage.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
@@ -44,11 +44,11 @@ import { TransportCounts } from "../../../../src/shell/transport/Tcp.ts"
 import { textOf } from "../../../../src/wire/Address.ts"
 import type { Address } from "../../../../src/wire/Address.ts"
 
-/** Small, so that an oversized command is cheap. */
-export const limits: Limits = { key: 256, value: 4096 }
+/** The real limits, scaled down so that a request at a limit is cheap: a frame has 32 KiB. */
+export const limits: Limits = limitsFor({ key: 256, value: 4096 })
 export const commandTimeoutMs = 1500
 /** Of a log file; small, so that a log has several. */
-const segmentBytes = 20_000
+export const segmentBytes = 20_000
 
 /** A simulated listener is found by its host alone. */
 export const addressOf = (id: ServerId): Address => ({ host: id, port: 1 })
@@ -56,10 +56,15 @@ export const addressOf = (id: ServerId): Address => ({ host: id, port: 1 })
 /** What the simulation gives a server. A log is named as its group is. */
 export interface Surroundings {
   readonly id: ServerId
+  /** Its `servers` are all servers of the cluster. */
   readonly configuration: Configuration
+  /** The servers with which each log began, as the cluster file has them. */
+  readonly founders: ReadonlyMap<string, ReadonlyArray<ServerId>>
   readonly disk: (log: string) => Disk
   readonly peers: (log: string) => Transport["Service"]
   readonly mail: Mail["Service"]
+  /** Counts an event. */
+  readonly happens: (what: string) => void
   /** Sees each reply to a request of a session, and passes it on. */
   readonly watch: (answer: Answer, shard?: Shard) => Answer
 }
@@ -88,12 +93,21 @@ const clientPort = ({ configuration: { servers: ids }, id }: Surroundings) => {
   )
 }
 
+const openLog = ({ disk, happens }: Surroundings, log: string) =>
+  Effect.map(fileLog(disk(log), segmentBytes), (storage) => Storage.of({
+    ...storage,
+    load: Effect.tap(storage.load, (found) => Effect.sync(() => {
+      if ((found?.snapshot?.data.length ?? 0) > 0) happens("snapshotsLoaded")
+    }))
+  }))
+
 export const startUnsharded = Effect.fnUntraced(function*(
   surroundings: Surroundings
 ): Effect.fn.Return<Server, StorageError, Scope.Scope> {
-  const { configuration, disk, id, mail, peers, watch } = surroundings
-  const replica = yield* serveGroup(mapMachine, id, configuration).pipe(
-    Effect.provideServiceEffect(Storage, fileLog(disk(defaultGroup), segmentBytes)),
+  const { configuration, founders, id, mail, peers, watch } = surroundings
+  const first = founders.get(defaultGroup)!
+  const replica = yield* serveGroup(mapMachine, id, { ...configuration, servers: first.includes(id) ? first : [] }).pipe(
+    Effect.provideServiceEffect(Storage, openLog(surroundings, defaultGroup)),
     Effect.provideService(SharedTransport, { of: (log) => Effect.sync(() => ({ ...peers(log), mail })) })
   )
   const watched = Replica.of({
@@ -116,7 +130,7 @@ export const startUnsharded = Effect.fnUntraced(function*(
 })
 
 export interface ShardedOptions {
-  readonly sharing: Sharding
+  readonly shards: number
   readonly pieceSize: number
   /** Whether shards may be converted to intents by now. */
   readonly converts: () => boolean
@@ -124,13 +138,20 @@ export interface ShardedOptions {
 
 export const startSharded = Effect.fnUntraced(function*(
   surroundings: Surroundings,
-  { converts, pieceSize, sharing }: ShardedOptions
+  { converts, pieceSize, shards: count }: ShardedOptions
 ): Effect.fn.Return<Server, StorageError, Scope.Scope> {
-  const { configuration, id, peers, watch } = surroundings
+  const { configuration, founders, id, peers, watch } = surroundings
+  const sharing: Sharding = {
+    shards: count,
+    groups: new Map([...founders].flatMap(([log, ids]) => log === controllerName ? [] : [[Number(log), ids] as const])),
+    controller: founders.get(controllerName)!
+  }
   const scope = yield* Effect.scope
   const roster = new GroupMembership(sharing)
   const mail = routeByGroup(surroundings.mail)
-  const served = yield* Effect.provideService(serveShards({ sharing: roster, pieceSize, converts }), Mail, mail.own)
+  const served = yield* serveShards({ sharing: roster, roster, id, pieceSize, converts }).pipe(
+    Effect.provideService(Mail, mail.own)
+  )
   const replicas = new Map<GroupId, GroupReplica>()
   const shards: Shards = {
     ...served,
@@ -146,10 +167,12 @@ export const startSharded = Effect.fnUntraced(function*(
   }
   const open = Effect.fnUntraced(function*(log: string) {
     const [own, disk] = [yield* Scope.fork(scope), surroundings.disk(log)]
-    const storage = yield* Scope.provide(fileLog(disk, segmentBytes), own)
+    const storage = yield* Scope.provide(openLog(surroundings, log), own)
     return { disk, fileName: Effect.succeed, storage: Context.make(Storage, storage), scope: own }
   })
-  const first = [...groupsOf(sharing, id).map(String), ...sharing.controller.includes(id) ? [controllerName] : []]
+  const first = [...founders].flatMap(([log, ids]) => ids.includes(id) ? [log] : [])
+  const used: Array<string> = []
+  for (const log of founders.keys()) if ((yield* surroundings.disk(log).names).length > 0) used.push(log)
   const trusting = Context.get(yield* Layer.build(Standing.trusting), Standing)
   const standing = { ...trusting, holds: () => Effect.succeed(true) }
   const transport = Context.make(SharedTransport, {
@@ -157,7 +180,7 @@ export const startSharded = Effect.fnUntraced(function*(
   })
   const part = yield* hostGroups<never>(
     { file: { addresses: new Map(), configuration }, id, sharing, observer: () => Layer.empty },
-    { data: { first, open, opened: new Map(), standing, used: [] }, roster, shards, transport }
+    { data: { first, open, opened: new Map(), standing, used }, roster, shards, transport }
   )
   const groups = SharedGroups.of({ ...part, sharing: roster, shards })
   yield* Effect.orDie(Layer.build(layerLocks.pipe(

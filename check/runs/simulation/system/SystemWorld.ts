@@ -1,6 +1,7 @@
 /** A cluster of whole servers on simulated machines. Raft's own properties are left to the other simulations. */
 import * as Effect from "effect/Effect"
 import * as Scope from "effect/Scope"
+import { CurrentLimits } from "../../../../src/client/CurrentLimits.ts"
 import type { Answer } from "../../../../src/client/Servers.ts"
 import * as Table from "../../../../src/kv/Table.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
@@ -12,14 +13,17 @@ import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { controllerName } from "../../../../src/shell/GroupMembership.ts"
 import type { Sharding } from "../../../../src/shell/Sharding.ts"
 import type { StorageError } from "../../../../src/shell/Storage.ts"
+import type { Disk } from "../../../../src/shell/storage/Disk.ts"
 import { defaultGroup } from "../../../../src/shell/Transport.ts"
-import type { Parcel, Transport } from "../../../../src/shell/Transport.ts"
+import type { Mail, Parcel, Transport } from "../../../../src/shell/Transport.ts"
+import { decodeParcels, encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 import type { Violation } from "../../fuzz/Run.ts"
+import { ForgetfulDisk } from "../disk/ForgetfulDisk.ts"
 import { Machines } from "../replicas/Machines.ts"
 import type { CrashKind, Life, MachinesOptions, Serving } from "../replicas/Machines.ts"
 import { Port } from "../replicas/Port.ts"
 import { ofLeaders } from "../shards/ShardedSimulation.ts"
-import { startSharded, startUnsharded } from "./Server.ts"
+import { limits, startSharded, startUnsharded } from "./Server.ts"
 import type { LogReplica, Server, Surroundings } from "./Server.ts"
 import { Process, Sockets } from "./Sockets.ts"
 
@@ -29,6 +33,8 @@ export interface SystemOptions extends MachinesOptions {
   readonly configuration: Configuration
   readonly pieceSize: number
   readonly isConverted: boolean
+  /** Whether each log begins with one of its servers. The others wait until they are added. */
+  readonly startsAlone?: boolean | undefined
 }
 
 /** A shard that a group serves. A cluster without shards counts as shard 1 of group 1. */
@@ -44,6 +50,12 @@ export class SystemWorld extends Machines<Program> {
   readonly shards: number
   /** The servers of each log, by its name. */
   readonly logs: ReadonlyMap<string, ReadonlyArray<ServerId>>
+  /** The servers with which each log began. */
+  founders: ReadonlyMap<string, ReadonlyArray<ServerId>>
+  /** The groups whose servers were replaced by empty ones. */
+  readonly recreated = new Set<GroupId>()
+  /** The servers whose fsyncs hang. */
+  readonly stalled = new Set<ServerId>()
   readonly sockets: Sockets
   /** The real times at which the cluster was replaced by a restored one. */
   readonly restores: Array<number> = []
@@ -66,6 +78,9 @@ export class SystemWorld extends Machines<Program> {
     this.logs = sharing === undefined
       ? new Map([[defaultGroup, this.ids]])
       : new Map([...sharing.groups].map(([g, ids]) => [`${g}`, ids])).set(controllerName, sharing.controller)
+    // Group 2 has the last server to itself.
+    const alone = (log: string, ids: ReadonlyArray<ServerId>) => log === "2" ? ids.slice(-1) : ids.slice(0, 1)
+    this.founders = new Map([...this.logs].map(([log, ids]) => [log, options.startsAlone === true ? alone(log, ids) : ids]))
     const happens = (what: string): void => this.happens(what)
     this.sockets = new Sockets({ simulator, network, chance: this.chance.branch(), happens })
   }
@@ -131,7 +146,19 @@ export class SystemWorld extends Machines<Program> {
     for (const id of this.ids) this.crash(id)
     this.#groups.clear()
     this.#map = undefined
+    this.founders = this.logs
     this.restores.push(this.now)
+  }
+
+  /** New servers with empty disks take the place of a group's servers, which are in no other group. */
+  replaceGroup(group: GroupId): void {
+    const ids = this.logs.get(`${group}`)!
+    for (const id of ids) this.crash(id, "kill")
+    this.tell("adm", `starts group ${group} again with empty disks`)
+    for (const id of ids) this.giveDisk(id, new ForgetfulDisk())
+    this.#groups.delete(group)
+    this.recreated.add(group)
+    for (const id of ids) this.start(id)
   }
 
   override crash(id: ServerId, kind?: CrashKind): void {
@@ -148,14 +175,16 @@ export class SystemWorld extends Machines<Program> {
     const surroundings: Surroundings = {
       id,
       configuration,
-      disk: (log) => this.diskOf(id, life, log),
+      founders: this.founders,
+      disk: (log) => this.#stallable(id, this.diskOf(id, life, log)),
+      happens: (what) => this.happens(what),
       peers: (log) => this.#peers(id, life, log),
-      mail: this.mail(id, life),
+      mail: this.#mail(id, life),
       watch: (answer, shard) => life.over ? answer : this.#watchSessions(answer, shard)
     }
     const started = sharing === undefined
       ? startUnsharded(surroundings)
-      : startSharded(surroundings, { sharing, pieceSize, converts: () => this.converts })
+      : startSharded(surroundings, { shards: this.shards, pieceSize, converts: () => this.converts })
     return Effect.flatMap(started, (server) => {
       const all = (): ReadonlyArray<LogReplica> => [...this.logs.keys()].flatMap((log) => server.replicaOf(log) ?? [])
       return this.serves(life, {
@@ -166,6 +195,7 @@ export class SystemWorld extends Machines<Program> {
       })
     }).pipe(
       Effect.provideService(Scope.Scope, life.scope),
+      Effect.provideService(CurrentLimits, limits),
       Effect.provideService(Process, {
         address: id,
         isAlive: () => !life.over,
@@ -174,14 +204,47 @@ export class SystemWorld extends Machines<Program> {
     )
   }
 
-  /** Messages travel as JSON: sender and receiver share nothing. */
+  #stallable(id: ServerId, disk: Disk): Disk {
+    const after = <E>(sync: Effect.Effect<void, E>): Effect.Effect<void, E> =>
+      Effect.suspend(() => {
+        if (!this.stalled.has(id)) return sync
+        this.happens("stalledFsyncs")
+        return Effect.andThen(this.until(() => !this.stalled.has(id)), sync)
+      })
+    return { ...disk, sync: (name) => after(disk.sync(name)), syncFolder: after(disk.syncFolder) }
+  }
+
+  /** FramesFit: the real transport drops a frame above the limit, and its sender retries for ever. */
+  #checkFrame(source: ServerId, what: string, bytes: number): void {
+    if (bytes > limits.frame) this.violate("FramesFit", `${source} sends ${what} of ${bytes} bytes; a frame has ${limits.frame}`)
+    else if (bytes > 0.9 * limits.frame) this.happens("framesNearLimit")
+  }
+
+  #mail(id: ServerId, life: Life<Program>): Mail["Service"] {
+    const mail = this.mail(id, life)
+    const post = (dest: ServerId, text: string): void => {
+      this.#checkFrame(id, "a control message", Buffer.byteLength(text))
+      mail.post(dest, text)
+    }
+    return { ...mail, post, send: (dest, text) => Effect.sync(() => post(dest, text)) }
+  }
+
+  /** Messages travel in the encoding of the real transport. */
   #peers(id: ServerId, life: Life<Program>, log: string): Transport["Service"] {
     const port = new Port<Parcel>()
     life.ports.set(log, port)
     const send = (parcel: Parcel): void => {
-      const text = JSON.stringify(parcel)
+      const { message } = parcel
+      const body = encodeParcels([log === defaultGroup ? parcel : { ...parcel, group: log }])
       this.happens("messages")
-      this.deliver(id, parcel.message.dest, ({ ports }) => ports.get(log)?.put(JSON.parse(text) as Parcel))
+      // The size of a snapshot's chunks is a constant, which is not scaled down.
+      if (message.type !== "InstallSnapshotRequest") this.#checkFrame(id, `an ${message.type}`, body.length)
+      if (message.type === "InstallSnapshotResponse" && message.done) this.happens("snapshotsInstalled")
+      this.deliver(id, message.dest, ({ ports }) => {
+        const decoded = decodeParcels(message, body)
+        if (typeof decoded === "string") this.violate("FramesFit", `${message.dest} cannot decode a frame: ${decoded}`)
+        else ports.get(log)?.put(decoded[0]!)
+      })
     }
     return { send: (parcels) => Effect.sync(() => life.over || parcels.forEach(send)), receive: port.receive }
   }

@@ -60,6 +60,16 @@ export class Workload {
     return { kind, keys }
   }
 
+  /** Keys that the model does not judge. They take the first `shards` shards in turn. */
+  probeKeys(name: string, count: number, shards = this.#shards): ReadonlyArray<string> {
+    const keys: Array<string> = []
+    for (let n = 0; keys.length < count; n++) {
+      const key = `probe ${name} ${n}`
+      if (shardOf(key, this.#shards) === 1 + keys.length % Math.min(shards, this.#shards)) keys.push(key)
+    }
+    return keys
+  }
+
   /** A value that no other request writes. */
   value(key: string): string {
     const value = `v${++this.#values}`.padEnd(this.#chance.below(this.#paddingBytes + 1), ".")

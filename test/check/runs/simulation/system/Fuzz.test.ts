@@ -26,6 +26,14 @@ describe("The whole system in a simulation", () => {
     expect(replaced()).toEqual(before)
   })
 
+  it("goes on after an undecided run, and is undecided in the end", { timeout: 300_000 }, async () => {
+    const options = { servers: 1, runs: 2, seed: 1, profile: "stall", searchBytes: 1 } as const
+    const { failure, richness, runs } = await fuzzSystem(options)
+    expect([runs, richness["undecidedRuns"]]).toEqual([2, 2])
+    expect(failure).toMatchObject({ property: "LinearizabilityUndecided", path: "0" })
+    expect(failure?.detail).toContain("in 2 of 2 runs")
+  })
+
   it("names each kind of event that a batch has not met", () => {
     const plenty = Object.fromEntries(gates.map((name) => [name, 1]))
     expect(missedGates({ ...plenty, restores: 0 })).toEqual(["restores"])

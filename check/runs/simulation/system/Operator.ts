@@ -1,0 +1,207 @@
+/** What the operator of a cluster does: each procedure follows the manual, and checks that it comes to an end. */
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import type { ServerId } from "../../../../src/raft/Server.ts"
+import type { Config, Wish } from "../../../../src/shards/Configs.ts"
+import { awaited } from "../../../../src/shards/Group.ts"
+import { controllerName } from "../../../../src/shell/GroupMembership.ts"
+import { nextStep } from "../../../../src/shell/operating/MembershipPlan.ts"
+import type { ControllerRequests } from "../../../../src/shell/shards/ControllerRequests.ts"
+import { placeText } from "../../../../src/wire/ServerAddresses.ts"
+import { heldKeys } from "./Monitor.ts"
+import { addressOf } from "./Server.ts"
+import type { Stage } from "./Stage.ts"
+import type { SystemWorld } from "./SystemWorld.ts"
+
+const migrationLimitMs = 15_000
+
+/** Asks the controller's leader until it replies, or until the timeout. */
+const askController = Effect.fnUntraced(function*(
+  world: SystemWorld,
+  request: (wishes: ControllerRequests) => ControllerRequests["latest"],
+  timeoutMs: number
+): Effect.fn.Return<Config | undefined> {
+  for (const end = world.now + timeoutMs; world.now < end; yield* Effect.sleep(50)) {
+    const leader = world.leaderOf(controllerName)
+    const wishes = leader === undefined ? undefined : world.program(leader)?.sharded!.shards.wishes()
+    if (wishes === undefined) continue
+    const outcome = yield* Effect.timeoutOption(world.within(leader!, request(wishes)), 1000)
+    if (outcome._tag === "None") continue
+    if (outcome.value.type === "done") return outcome.value.config
+    if (outcome.value.type === "refused") break
+  }
+  return undefined
+})
+
+const latestConfig = (world: SystemWorld, timeoutMs: number): Effect.Effect<Config | undefined> =>
+  askController(world, ({ latest }) => latest, timeoutMs)
+
+/** Changes the configuration. `wishFor` gives the request by the latest one, or none. */
+export const reconfigure = Effect.fnUntraced(function*(
+  world: SystemWorld,
+  wishFor: (config: Config) => Wish | undefined,
+  timeoutMs = 2000
+) {
+  const before = yield* latestConfig(world, timeoutMs)
+  const wish = before && wishFor(before)
+  if (wish === undefined) return
+  const after = yield* askController(world, ({ grant }) => grant(wish), timeoutMs)
+  const outcome = after === undefined ? "no reply" : `holders ${after.holder.join(" ")}`
+  world.tell("adm", `${JSON.stringify(wish)}: ${outcome}`)
+})
+
+/** Waits until all groups have what the latest configuration gives them. */
+export const settle = Effect.fnUntraced(function*({ world }: Stage, limitMs: number) {
+  if (world.sharing === undefined) return
+  const end = world.now + limitMs
+  const config = yield* latestConfig(world, limitMs)
+  const isSettled = (): boolean => {
+    const states = world.groups
+    // A re-created group need not follow the configurations before it has joined.
+    return config !== undefined && [1, 2].every((g) => {
+      const state = states.get(g)
+      if (world.recreated.has(g) && !config.groups.includes(g)) return true
+      return state !== undefined && state.config.num >= config.num && state.leaving.length + awaited(state, g).length === 0
+    })
+  }
+  while (!isSettled() && world.now < end) yield* Effect.sleep(25)
+  if (!isSettled()) world.violate("MigrationsEnd", `configuration ${config?.num} is not in place within ${limitMs} ms`)
+})
+
+export const leave = (group: number) => ({ groups }: Config): Wish | undefined =>
+  groups.length === 2 ? { type: "leave", groups: [group] } : undefined
+
+export const drain = Effect.fnUntraced(function*(stage: Stage) {
+  const { clients, world } = stage
+  const writers = yield* Effect.forkChild(clients.writeSteadily)
+  yield* Effect.sleep(500)
+  yield* reconfigure(world, leave(1), migrationLimitMs)
+  yield* settle(stage, migrationLimitMs)
+  world.happens("migrationsUnderLoss")
+  yield* Fiber.interrupt(writers)
+})
+
+export const retire = Effect.fnUntraced(function*(stage: Stage) {
+  const { backups, world } = stage
+  yield* reconfigure(world, leave(2))
+  yield* settle(stage, migrationLimitMs)
+  for (const id of world.logs.get("2")!) world.crash(id, "kill")
+  const refusal = yield* backups.take(3000)
+  if (refusal === undefined) return world.happens("backupsWithoutGroup")
+  world.violate("BackupsSucceed", `after group 2 has left and stopped: ${refusal}`)
+})
+
+/** As `lockstep admin convert`: each leader converts its shards, one at a time here, until all are converted. */
+export const convert = Effect.fnUntraced(function*(world: SystemWorld) {
+  world.converts = true
+  const end = world.now + migrationLimitMs
+  for (let shard = 1; shard <= world.shards; yield* Effect.sleep(world.chance.between(10, 100))) {
+    if (world.now > end) return world.violate("ConversionEnds", `shard ${shard} is not converted`)
+    const served = world.served.get(shard)
+    const leader = served && world.leaderOf(`${served.group}`)
+    if (served?.content.ledger !== undefined) shard++
+    else if (leader !== undefined) {
+      const { router } = world.program(leader)!.sharded!.shards
+      yield* Effect.timeoutOption(world.within(leader, router.transact({ type: "convert" }, 1000, shard)), 1000)
+    }
+  }
+  world.tell("adm", "has converted all shards")
+  world.happens("conversions")
+})
+
+const join = (group: number) => ({ groups }: Config): Wish | undefined =>
+  groups.includes(group) ? undefined : { type: "join", groups: [group] }
+
+export const evacuate = (stage: Stage): Effect.Effect<void> =>
+  Effect.forEach([leave(1), join(1), leave(2)], (wishFor) =>
+    Effect.andThen(reconfigure(stage.world, wishFor, migrationLimitMs), settle(stage, migrationLimitMs)), { discard: true })
+
+/**
+ * Group 2 leaves and stops. New servers with empty disks start under its number, and the operator asks it to join. The
+ * cluster may refuse that; the clients' history shows whether it has lost anything.
+ */
+export const recreate = Effect.fnUntraced(function*(stage: Stage) {
+  const { backups, world } = stage
+  for (const wishFor of [join(2), leave(2)]) {
+    yield* reconfigure(world, wishFor, migrationLimitMs)
+    yield* settle(stage, migrationLimitMs)
+    yield* Effect.sleep(world.chance.between(0, 200))
+  }
+  world.replaceGroup(2)
+  yield* world.until(() => world.leaderOf("2") !== undefined)
+  world.happens("groupsRecreated")
+  // The new group has the time to learn the configurations, and clients reach its servers.
+  yield* Effect.sleep(600)
+  yield* stage.clients.readAllAt(world.logs.get("2")!)
+  yield* reconfigure(world, join(2))
+  yield* settle(stage, migrationLimitMs)
+  world.happens(world.groups.get(2)?.shards.size === 0 ? "recreatedGroupsKeptOut" : "recreatedGroupsJoined")
+  yield* backups.take(1500)
+})
+
+/** As `lockstep admin add`: the server becomes a learner, and votes once it has caught up. */
+const addServer = Effect.fnUntraced(function*(world: SystemWorld, log: string, id: ServerId) {
+  const place = placeText({ peers: addressOf(id), clients: addressOf(id) })
+  for (const end = world.now + migrationLimitMs; world.now < end; yield* Effect.sleep(50)) {
+    const status = world.statusesOf(log).find(({ role }) => role === "leader")
+    if (status === undefined) continue
+    const next = nextStep({ type: "add", id, place, learner: false }, status)
+    if (next.type === "done") return world.happens("serversAdded")
+    if (next.type !== "change") continue
+    world.tell("adm", `in ${log}, ${next.does}`)
+    const change = world.program(status.id)!.replicaOf(log)!.reconfigure({ ...next.wish, guarded: true })
+    yield* Effect.timeoutOption(world.within(status.id, change), 1000)
+  }
+  world.violate("GrowthEnds", `${id} is no voter of ${log} after ${migrationLimitMs} ms`)
+})
+
+/** Each log grows to all of its servers. Its first server then loses power, and an added one must take over. */
+export const grow = (world: SystemWorld): Effect.Effect<void> =>
+  Effect.forEach(world.logs, Effect.fnUntraced(function*([log, members]) {
+    for (const id of members) yield* addServer(world, log, id)
+  }), { concurrency: "unbounded", discard: true }).pipe(Effect.andThen(Effect.gen(function*() {
+    const [log, members] = world.chance.pick([...world.logs])
+    if (members.length < 3) return
+    const founder = world.founders.get(log)![0]!
+    world.crash(founder)
+    const end = world.now + migrationLimitMs
+    yield* world.until(() => world.leaderOf(log) !== undefined || world.now > end)
+    const leader = world.leaderOf(log)
+    if (leader === undefined) world.violate("GrowthEnds", `no added server leads ${log} without ${founder}`)
+    else if (leader !== founder) world.happens("addedServersLead")
+    world.start(founder)
+  })))
+
+/**
+ * A server is cut off, so that its log is short, or long and of an old term. All servers then lose power during a
+ * migration or a transaction, and the cluster is rebuilt from a majority of the disks that includes this server's.
+ */
+export const salvageDisks = Effect.fnUntraced(function*({ backups, world }: Stage, during: "migration" | "transaction") {
+  const members = world.chance.pick([...world.logs].filter(([log]) => log !== controllerName))[1]
+  const survivor = world.chance.pick(members)
+  if (members.length >= 3) world.disconnect(survivor)
+  yield* Effect.sleep(world.chance.between(100, 500))
+  if (world.sharing !== undefined) {
+    const isMoment = during === "migration"
+      ? () => [...world.groups.values()].some(({ leaving }) => leaving.length > 0)
+      : () => [...world.served.values()].some(({ content }) => heldKeys(content).length > 0)
+    const departure = yield* Effect.forkChild(reconfigure(world, leave(1 + world.chance.below(2)), migrationLimitMs))
+    const end = world.now + 3000
+    while (!isMoment() && world.now < end) yield* Effect.sleep(1)
+    if (isMoment()) world.happens(`salvages.${during}`)
+    departure.interruptUnsafe()
+  }
+  yield* backups.takeFromDisks(survivor)
+  world.connect(survivor)
+  yield* backups.restore()
+})
+
+/** Every server takes its snapshots, loses power, and starts from them. */
+export const reload = Effect.fnUntraced(function*(world: SystemWorld) {
+  yield* Effect.forEach(world.ids, (id) => {
+    const snapshot = world.program(id)?.snapshot
+    return snapshot === undefined ? Effect.void : Effect.timeoutOption(world.within(id, snapshot), 1000)
+  }, { concurrency: "unbounded", discard: true })
+  for (const id of world.ids) world.crash(id)
+  for (const id of world.ids) world.start(id)
+})

@@ -1,0 +1,16 @@
+import type { Backups } from "./Backups.ts"
+import type { Clients } from "./Clients.ts"
+import type { ExpiryDelays } from "./ExpiryDelays.ts"
+import type { SystemWorld } from "./SystemWorld.ts"
+import type { Family, Workload } from "./Workload.ts"
+
+/** The parts of a run. */
+export interface Stage {
+  readonly world: SystemWorld
+  readonly clients: Clients
+  readonly workload: Workload
+  readonly backups: Backups
+  readonly delays: ExpiryDelays
+  /** The keys of `setTtls`. */
+  readonly probes: Array<Family>
+}
