@@ -14,6 +14,8 @@ module.enableCompileCache()
 
 const [command, ...args] = process.argv.slice(2)
 
+if (command === "serve") (await import("./common/serverProcess.ts")).protectServerProcess()
+
 /** Whether it is a command for which there is a quick way, and that has done it all. */
 const quickly = async (): Promise<boolean> => {
   switch (command) {

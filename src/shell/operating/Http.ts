@@ -9,13 +9,17 @@ import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { createServer } from "node:http"
+import type { Server } from "node:http"
 import { createServer as createSecureServer } from "node:https"
 import type { ServerId } from "../../raft/Server.ts"
 import { exposure, isLoopback, textOf } from "../../wire/Address.ts"
 import type { Address } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
+import { ConnectionPool } from "../transport/ConnectionPool.ts"
+import { followRenewals } from "../transport/RenewableCertificates.ts"
 import { tlsOptions } from "../transport/Tls.ts"
+import { budgetOf } from "./Descriptors.ts"
 import { policyOf, refusalOf } from "./HttpAccess.ts"
 import type { HttpPolicy } from "./HttpAccess.ts"
 import { portsOf } from "./Ports.ts"
@@ -42,7 +46,16 @@ const guard = (policy: HttpPolicy) =>
 const serverWith = (tls: Certificates | undefined) =>
   tls === undefined
     ? createServer()
-    : createSecureServer({ ...tlsOptions(tls), requestCert: true, rejectUnauthorized: false, handshakeTimeout: 5000 })
+    : followRenewals(createSecureServer({ ...tlsOptions(tls), requestCert: true, rejectUnauthorized: false, handshakeTimeout: 5000 }), tls, tlsOptions)
+
+/** At the limit, a new connection replaces one that has no request in flight. */
+const bounded = (server: Server, maxConnections: number): Server => {
+  const pool = new ConnectionPool(server, maxConnections)
+  return server.on("request", ({ socket }, response) => {
+    pool.markBusy(socket)
+    response.once("close", () => pool.markIdle(socket))
+  })
+}
 
 /** The server's HTTP port, if it has one. Without `tls.roles` it has no TLS, and needs `insecure` beyond loopback. */
 export const layerHttp = <R>(file: ClusterFile, id: ServerId, routes: Routes<R>) =>
@@ -60,7 +73,7 @@ export const layerHttp = <R>(file: ClusterFile, id: ServerId, routes: Routes<R>)
     }
     const guarded = Layer.merge(routes, guard(policyOf(file, id)))
     return HttpRouter.serve(guarded, { disableLogger: true, disableListenLog: true }).pipe(
-      Layer.provide(NodeHttpServer.layerServer(() => serverWith(tls), { ...address, gracefulShutdownTimeout: 100 })),
+      Layer.provide(NodeHttpServer.layerServer(() => bounded(serverWith(tls), budgetOf(file).http), { ...address, gracefulShutdownTimeout: 100 })),
       Layer.catchTag("ServeError", ({ cause }) =>
         Layer.effectDiscard(Effect.fail(
           new HttpError({ address, reason: cause instanceof Error ? cause.message : String(cause) })

@@ -13,6 +13,8 @@ import { layerLocalRouting } from "./LocalRouting.ts"
 import { watchConnectivity } from "./Connectivity.ts"
 import type { Contact } from "./Connectivity.ts"
 import type { Directory } from "./AddressBook.ts"
+import { budgetOf } from "./Descriptors.ts"
+import { layerProcessHealth } from "./ProcessHealth.ts"
 import { awaitHostResolution } from "./HostResolution.ts"
 
 /** Where the server itself listens. */
@@ -32,21 +34,28 @@ export const peersOf = (file: ClusterFile, id: ServerId) => ({
   cluster: file.cluster,
   id,
   listen: portsOf(file, id).peers,
+  maxPending: budgetOf(file).pendingPeers,
   reached: file.addresses.get(serverNameOf(id))!.peers,
   peers: new Map([...file.addresses].filter(([j]) => j !== serverNameOf(id)).map(([j, { peers }]) => [j, peers])),
   ...securedOf(file)
 })
 
-/** The clients' port. */
+/** The client port, and the health of the process, which includes that port's connections. */
 export const layerClients = (file: ClusterFile, id: ServerId, directory: Directory) => {
   const { addresses, certificates, commandTimeout } = file
-  return RespServer.layer({
+  const budget = budgetOf(file)
+  const port = RespServer.layer({
     listen: portsOf(file, id).clients,
+    maxClients: budget.clients,
+    maxForwarders: budget.forwarders,
+    maxPending: budget.pendingClients,
     commandTimeout,
     addresses: directory,
     roles: file.roles === true,
     ...securedOf(file)
-  }).pipe(
+  })
+  return layerProcessHealth(certificates, id).pipe(
+    Layer.provideMerge(port),
     Layer.provideMerge(layerClerks(id, { patience: commandTimeout })),
     Layer.provide(layerLocalRouting({
       servers: new Map([...addresses].map(([j, { clients }]) => [j === serverNameOf(id) ? id : j, clients])),

@@ -7,6 +7,8 @@ export interface Measurements {
   readonly leaderChanges: number
   /** Absent: the state has no quota. */
   readonly quotaBytes?: number | undefined
+  /** The heap that the state needs at its peak, by estimate, and the estimate at which writes are refused. Absent: no guard. */
+  readonly memory?: { readonly estimatedBytes: number; readonly limitBytes: number } | undefined
 }
 
 export class ReplicaMetrics {
@@ -28,7 +30,7 @@ export class ReplicaMetrics {
     this.#leaderChanges++
   }
 
-  read(): Measurements {
-    return { fsync: this.#fsync.read(), leaderChanges: this.#leaderChanges, quotaBytes: this.#quotaBytes }
+  read(memory?: Measurements["memory"]): Measurements {
+    return { fsync: this.#fsync.read(), leaderChanges: this.#leaderChanges, quotaBytes: this.#quotaBytes, memory }
   }
 }

@@ -17,6 +17,9 @@ import { exposure, textOf } from "../../wire/Address.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { now as monotonicNow } from "../../wire/Timer.ts"
 import { Replica } from "../replica/Replica.ts"
+import { ConnectionPool } from "../transport/ConnectionPool.ts"
+import { followRenewals } from "../transport/RenewableCertificates.ts"
+import { ReservedSlots } from "../transport/ReservedSlots.ts"
 import { atFirst, type Client, type Directory, type Surroundings } from "./Command.ts"
 import { Conversation } from "./Conversation.ts"
 import { OptimisticCommands } from "./OptimisticCommands.ts"
@@ -24,6 +27,7 @@ import { usualPatience } from "../../client/Clerk.ts"
 import { CurrentLimits } from "../../client/CurrentLimits.ts"
 import { Front } from "../../client/Frontend.ts"
 import { Gateway } from "../../client/Gateway.ts"
+import { hasNoRoom } from "../../client/Servers.ts"
 
 export interface RespServerOptions {
   /** Port 0: any that is free. */
@@ -37,6 +41,10 @@ export interface RespServerOptions {
   /** For those who look for the leader. */
   readonly addresses: Directory
   readonly maxClients?: number
+  /** Further connections, for servers that forward commands; absent: none. */
+  readonly maxForwarders?: number
+  /** Further connections that are in a TLS handshake or are being refused. */
+  readonly maxPending?: number
   readonly limits?: Pick<Limits, "key" | "value">
   /** Milliseconds in which a command is answered that clients may ask again. */
   readonly commandTimeout?: number
@@ -57,12 +65,16 @@ export class RespServer extends Context.Service<RespServer, {
   readonly port: number
   /** Who is connected now. */
   readonly clients: Effect.Effect<number>
+  readonly maxClients: number
+  /** The connections that were refused at `maxClients`. */
+  readonly refused: Effect.Effect<number>
 }>()("lockstep/shell/resp/RespServer") {
   static readonly layer = (options: RespServerOptions) => Layer.effect(RespServer, serve(options))
 }
 
-/** Handshakes that may be under way besides the clients there are. */
-const handshakesLimit = 1000
+type Welcome = (socket: net.Socket, pool: ConnectionPool) => void
+
+export const defaultMaxClients = 10_000
 const handshakeTimeout = 5000
 /** Milliseconds for the last answers to arrive, before a connection is cut. */
 const lingering = 1000
@@ -73,7 +85,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
   RespError,
   Scope.Scope | Front | Gateway | Replica
 > {
-  const { addresses, commandTimeout = usualPatience, maxClients = 10_000 } = options
+  const { addresses, commandTimeout = usualPatience, maxClients = defaultMaxClients, maxForwarders = 0, maxPending = 1000 } = options
   const limits = options.limits === undefined ? yield* CurrentLimits : limitsFor(options.limits)
   const gateway = yield* Gateway
   const front = yield* Front
@@ -98,10 +110,20 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
     clients: () => [...connected.keys()]
   }
   let lastId = 0
+  let refused = 0
+  const reserved = new ReservedSlots(maxForwarders)
 
-  const welcome = (socket: net.Socket): void => {
+  const welcome: Welcome = (socket, pool) => {
     socket.on("error", () => socket.destroy())
-    if (connected.size >= maxClients) return part(socket, "-ERR max number of clients reached\r\n")
+    if (connected.size - reserved.used < maxClients) return void admit(socket, pool)
+    reserved.request(socket, (first) => admit(socket, pool).receive(first), () => {
+      refused++
+      part(socket, `-${hasNoRoom}\r\n`)
+    })
+  }
+
+  const admit = (socket: net.Socket, pool: ConnectionPool): Conversation => {
+    pool.markBusy(socket)
     const client: Client = {
       id: ++lastId,
       address: `${socket.remoteAddress}:${socket.remotePort}`,
@@ -125,6 +147,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
       connected.delete(client)
       conversation.abandon()
     })
+    return conversation
   }
 
   /** Also those who are not let in yet, or not any more. */
@@ -136,7 +159,7 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
       // Even if it takes no answers.
       for (const socket of open) cutLater(socket)
     })
-  const listener = yield* Effect.acquireRelease(listen(options, welcome, maxClients + handshakesLimit), stop)
+  const listener = yield* Effect.acquireRelease(listen(options, welcome, maxClients + maxForwarders + maxPending), stop)
   listener.on("error", ({ message }) => fork(Effect.logWarning(`clients' port: ${message}`)))
   listener.on("connection", (socket: net.Socket) => {
     open.add(socket)
@@ -144,7 +167,9 @@ const serve = Effect.fnUntraced(function*(options: RespServerOptions): Effect.fn
   })
   return RespServer.of({
     port: (listener.address() as net.AddressInfo).port,
-    clients: Effect.sync(() => connected.size)
+    clients: Effect.sync(() => connected.size),
+    maxClients,
+    refused: Effect.sync(() => refused)
   })
 })
 
@@ -160,9 +185,12 @@ const cutLater = (socket: net.Socket): void => {
   socket.once("close", () => clearTimeout(patience))
 }
 
+/** Unlike the other ports, this one accepts TLS 1.2, which some Redis clients need. */
+const contextOf = ({ ca, cert, key }: Certificates): tls.SecureContextOptions => ({ ca, cert, key })
+
 const listen = (
   options: RespServerOptions,
-  welcome: (socket: net.Socket) => void,
+  welcome: Welcome,
   maxConnections: number
 ): Effect.Effect<net.Server, RespError> =>
   Effect.callback((resume) => {
@@ -174,15 +202,18 @@ const listen = (
     // Who has said everything may still wait for answers (`printf ... | nc`).
     const plain = { allowHalfOpen: true, noDelay: true, keepAlive: true }
     const mutual = { requestCert: true, rejectUnauthorized: true, handshakeTimeout }
+    const connected = (socket: net.Socket): void => welcome(socket, pool)
     let listener: net.Server
     try {
       listener = secure === undefined
-        ? net.createServer(plain, welcome)
-        : tls.createServer({ ...plain, ...mutual, ca: secure.ca, cert: secure.cert, key: secure.key }, welcome)
+        ? net.createServer(plain, connected)
+        : followRenewals(tls.createServer({ ...plain, ...mutual, ...contextOf(secure) }, connected), secure, contextOf)
     } catch (cause) {
       return fail("bad certificate", (cause as Error).message)
     }
-    listener.maxConnections = maxConnections
+    const pool = new ConnectionPool(listener, maxConnections)
+    // Node reports a handshake that timed out, and leaves its connection open.
+    listener.on("tlsClientError", (_: Error, socket: net.Socket) => socket.destroy())
     listener.once("error", ({ code, message }: NodeJS.ErrnoException) =>
       code === "EADDRINUSE" ? fail("in use", "is in use already") : fail("failed", message))
     listener.listen({ host, port }, () => {

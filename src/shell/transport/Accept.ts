@@ -27,6 +27,7 @@ import {
   refusal,
   silenceLimit
 } from "./Handshake.ts"
+import { ConnectionPool } from "./ConnectionPool.ts"
 import { isControlFrame, decodeControlFrame } from "./ControlFrames.ts"
 import { isPriorityFrame } from "./PriorityFrames.ts"
 import type { Line, PriorityChannels } from "./PriorityFrames.ts"
@@ -35,6 +36,7 @@ import { isFragment, Reassembler } from "./Fragments.ts"
 import { type Inbox, Inboxes } from "./Inboxes.ts"
 import { Beginning } from "./Peers.ts"
 import type { PeerDirectory, Refusal } from "./Peers.ts"
+import { followRenewals } from "./RenewableCertificates.ts"
 import { makeReports } from "./Reports.ts"
 import { otherThan } from "../../wire/Certificates.ts"
 import type { Certificates } from "../../wire/Certificates.ts"
@@ -55,15 +57,14 @@ export interface Acceptor {
   readonly review: () => void
 }
 
-/** Connections, strangers' included. */
-const mostConnections = 256
+const defaultMaxPending = 256
 const pulse = frame("")
 /** Said for each part. */
 const taken = frame("+")
 
 /** Listens until the scope closes. Fails with `inUse` or `listen`. */
 export const accept = Effect.fnUntraced(function*(
-  { called, files, left, letters, listen, notes, peers, self }: {
+  { called, files, left, letters, listen, maxPending = defaultMaxPending, notes, peers, self }: {
     readonly self: () => Identity
     readonly peers: PeerDirectory
     /** This one has been let in, or isn't connected any more. */
@@ -72,6 +73,8 @@ export const accept = Effect.fnUntraced(function*(
     readonly letters: Inbox<Letter>
     readonly notes: PriorityChannels
     readonly listen: Address
+    /** The maximum number of connections that have not completed the handshake. */
+    readonly maxPending: number | undefined
     /** Absent: no TLS. */
     readonly files: Certificates | undefined
   }
@@ -140,6 +143,7 @@ export const accept = Effect.fnUntraced(function*(
     const welcome = (hello: Hello): void => {
       const { id, incarnation } = hello
       clearTimeout(patience)
+      pending.exempt(socket)
       countsOf(id).isOlder = hello.agreement === undefined
       const known = starts.get(id)
       if (known?.latest !== incarnation) starts.set(id, { latest: incarnation, before: known?.latest })
@@ -211,8 +215,8 @@ export const accept = Effect.fnUntraced(function*(
 
   const server = files === undefined
     ? net.createServer(connected)
-    : tls.createServer({ ...tlsOptions(files), requestCert: true, handshakeTimeout: silenceLimit }, connected)
-  server.maxConnections = mostConnections
+    : followRenewals(tls.createServer({ ...tlsOptions(files), requestCert: true, handshakeTimeout: silenceLimit }, connected), files, tlsOptions)
+  const pending = new ConnectionPool(server, maxPending)
   // With TLS, before it is agreed upon: a close must not wait for that.
   server.on("connection", (socket: net.Socket) => {
     sockets.add(socket)

@@ -2,6 +2,7 @@
  * What still has to go to one peer: the newest messages only. Raft asks again for what it needs, so a peer that is slow
  * or away costs a bounded amount of memory, and is sent little stale news when it is back.
  */
+import { longestFrame } from "./Frames.ts"
 
 /** The most that waits. */
 export interface OutboxLimits {
@@ -10,7 +11,7 @@ export interface OutboxLimits {
 }
 
 /** For a peer that is connected, and takes its time. */
-export const whileConnected: OutboxLimits = { messages: 4096, bytes: 64 * 2 ** 20 }
+export const whileConnected: OutboxLimits = { messages: 4096, bytes: longestFrame }
 /** Without a connection: what is said at a start, and just before one is back. */
 export const whileAway: OutboxLimits = { messages: 64, bytes: 2 ** 20 }
 

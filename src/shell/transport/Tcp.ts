@@ -41,6 +41,8 @@ export interface TcpOptions extends Identity {
   /** Where groups share the keys out: who takes part in each. Absent: all groups have all servers, and the log of the default group says who they are. */
   readonly roster?: GroupMembership
   readonly tls?: Certificates
+  /** The maximum number of incoming connections that have not completed the handshake. */
+  readonly maxPending?: number
   /** Without TLS, lets it listen where other machines can reach it: everyone there may then speak for any server. */
   readonly insecure?: boolean
 }
@@ -145,7 +147,7 @@ const make = Effect.fnUntraced(function*(options: TcpOptions): Effect.fn.Return<
     peers.left(j)
     run(dial)
   }
-  const acceptor = yield* accept({ called, left, letters, listen, notes, peers, self, files: tls })
+  const acceptor = yield* accept({ called, left, letters, listen, maxPending: options.maxPending, notes, peers, self, files: tls })
   yield* dial
   roster?.watch(() => run(dial))
 

@@ -1,0 +1,48 @@
+/** Health means that a server can serve. `/health`, `/status` and `lockstep admin status` report the same problems. */
+import type { ReplicaStatus } from "../replica/Replica.ts"
+
+export interface Problem {
+  /** An error keeps the server from serving. With a warning, the server still serves. */
+  readonly severity: "error" | "warning"
+  readonly text: string
+}
+
+export const error = (text: string): Problem => ({ severity: "error", text })
+export const warning = (text: string): Problem => ({ severity: "warning", text })
+
+export const canServe = (problems: ReadonlyArray<Problem>): boolean =>
+  problems.every(({ severity }) => severity !== "error")
+
+export const lineOf = ({ severity, text }: Problem): string => severity === "error" ? text : `warning: ${text}`
+
+/** The part of a limit from which its use is a warning. */
+export const nearLimit = 0.8
+
+const usage = (fraction: number, limit: string): ReadonlyArray<Problem> =>
+  fraction >= nearLimit ? [warning(`the state uses ${Math.floor(100 * fraction)}% of ${limit}`)] : []
+
+type Figures = Pick<ReplicaStatus, "catchingUp" | "lagging" | "measurements" | "stalledMs"> & { readonly bytes?: number }
+
+/** The problems of a replica, other than the lack of a leader. `group` names it in a sharded cluster. */
+export const replicaProblems = (status: Figures, group?: string): ReadonlyArray<Problem> => {
+  const { bytes = 0, catchingUp, lagging = [], measurements, stalledMs } = status
+  const { memory, quotaBytes = Infinity } = measurements ?? {}
+  const problems: Array<Problem> = []
+  if (stalledMs !== undefined) {
+    problems.push(error(`the disk is stalled: a write has been pending for ${(stalledMs / 1000).toFixed(1)} s`))
+  }
+  if (catchingUp === true) problems.push(error("this server does not catch up with the leader"))
+  for (const follower of lagging) problems.push(warning(`the follower ${follower} responds, but does not catch up`))
+  problems.push(...usage(bytes / quotaBytes, "its quota (maxStateBytes)"))
+  if (memory !== undefined) {
+    problems.push(...usage(memory.estimatedBytes / memory.limitBytes, "its memory limit (--max-old-space-size)"))
+  }
+  return group === undefined ? problems : problems.map((one) => ({ ...one, text: `group ${group}: ${one.text}` }))
+}
+
+/** The response of `/health`. Its first line is `ok`, or the first error. */
+export const healthOf = (problems: ReadonlyArray<Problem>): { readonly status: number; readonly text: string } => {
+  const { error: errors = [], warning: warnings = [] } = Object.groupBy(problems, ({ severity }) => severity)
+  const lines = [...errors.length === 0 ? ["ok"] : errors.map(lineOf), ...warnings.map(lineOf)]
+  return { status: errors.length === 0 ? 200 : 503, text: `${lines.join("\n")}\n` }
+}

@@ -1,0 +1,98 @@
+/** The health of the process, apart from its replicas: certificates, connections and memory. */
+import * as Clock from "effect/Clock"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Schedule from "effect/Schedule"
+import { getHeapStatistics } from "node:v8"
+import type { ServerId } from "../../raft/Server.ts"
+import type { Certificates } from "../../wire/Certificates.ts"
+import { RespServer } from "../resp/RespServer.ts"
+import { RenewableCertificates } from "../transport/RenewableCertificates.ts"
+import { expiryProblems, inspectCertificates } from "./CertificateChecks.ts"
+import type { CertificateReport } from "./CertificateChecks.ts"
+import { descriptorLimit } from "./Descriptors.ts"
+import { nearLimit, warning } from "./Health.ts"
+import type { Problem } from "./Health.ts"
+
+export interface ProcessFigures extends CertificateReport {
+  /** Milliseconds since 1970. */
+  readonly now: number
+  readonly clients: number
+  readonly maxClients: number
+  readonly refusedClients: number
+  readonly maxDescriptors: number
+  readonly heapBytes: number
+  readonly maxHeapBytes: number
+}
+
+export class ProcessHealth extends Context.Service<ProcessHealth, Effect.Effect<ProcessFigures>>()(
+  "lockstep/shell/ProcessHealth"
+) {}
+
+/** The heap includes garbage, so its warning starts later than the others. */
+const nearHeapLimit = 0.9
+
+/** A text has no figure that changes often, because each new text is logged. */
+export const processProblems = (figures: ProcessFigures): ReadonlyArray<Problem> => {
+  const { clients, defects, heapBytes, maxClients, maxDescriptors, maxHeapBytes, now, validities } = figures
+  const problems = [...expiryProblems(validities, now), ...defects.map(warning)]
+  const connections = `${maxClients} client connections are in use (the process has ${maxDescriptors} file descriptors)`
+  if (clients >= maxClients) problems.push(warning(`new clients are refused: all ${connections}`))
+  else if (clients >= nearLimit * maxClients) problems.push(warning(`over ${100 * nearLimit}% of the ${connections}`))
+  if (heapBytes >= nearHeapLimit * maxHeapBytes) {
+    problems.push(warning(`memory is nearly exhausted: over ${100 * nearHeapLimit}% of the heap limit of ${maxHeapBytes} bytes is in use`))
+  }
+  return problems
+}
+
+/** Each run logs the problems that are new since the previous run, and the end of the last one. */
+export const logChanges = (problems: Effect.Effect<ReadonlyArray<Problem>>): Effect.Effect<void> => {
+  let logged: ReadonlyArray<string> = []
+  return Effect.flatMap(problems, (found) => {
+    const before = logged
+    logged = found.map(({ text }) => text)
+    return before.length > 0 && logged.length === 0
+      ? Effect.logInfo("has no warning about certificates, connections or memory any more")
+      : Effect.forEach(logged.filter((text) => !before.includes(text)), (text) => Effect.logWarning(text), { discard: true })
+  })
+}
+
+/** A certificate that TLS accepts and the checks cannot parse must not end the server. */
+const reportOn = (certificates: Certificates | undefined, id: ServerId): CertificateReport => {
+  try {
+    return certificates === undefined ? { validities: [], defects: [] } : inspectCertificates(certificates, id)
+  } catch (error) {
+    return { validities: [], defects: [`the certificates cannot be checked: ${(error as Error).message}`] }
+  }
+}
+
+/** Also logs the problems of the process. */
+export const layerProcessHealth = (certificates: Certificates | undefined, id: ServerId): Layer.Layer<ProcessHealth, never, RespServer> =>
+  Layer.effect(ProcessHealth, Effect.gen(function*() {
+    const port = yield* RespServer
+    let report = reportOn(certificates, id)
+    if (certificates instanceof RenewableCertificates) {
+      const stop = certificates.onRenewal(() => report = reportOn(certificates, id))
+      yield* Effect.addFinalizer(() => Effect.sync(stop))
+    }
+    const figures = Effect.gen(function*(): Effect.fn.Return<ProcessFigures> {
+      const heap = getHeapStatistics()
+      return {
+        ...report,
+        now: yield* Clock.currentTimeMillis,
+        clients: yield* port.clients,
+        maxClients: port.maxClients,
+        refusedClients: yield* port.refused,
+        maxDescriptors: descriptorLimit(),
+        heapBytes: heap.used_heap_size,
+        maxHeapBytes: heap.heap_size_limit
+      }
+    })
+    yield* logChanges(Effect.map(figures, processProblems)).pipe(
+      Effect.repeat(Schedule.spaced("1 second")),
+      Effect.annotateLogs({ server: id }),
+      Effect.forkScoped
+    )
+    return figures
+  }))
