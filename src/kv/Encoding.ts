@@ -129,11 +129,13 @@ export const requestIn = (entry: Entry): Stamped | undefined => entry.type === "
 /** A text is a netstring, anything else a word: `null`, `true`, `false`. */
 export const responseText = (response: Response): string => typeof response === "string" ? netstring(response) : `${response} `
 
-export const sessionText = ({ first, replies, timeout, used }: Session): string => {
-  let text = `${timeout} ${used} ${first} ${replies.size} `
-  for (const [seq, response] of Table.walk(replies)) text += `${seq} ${responseText(response)}`
-  return text
+/** In parts, for the replies of one session can be too much for one text. */
+function* sessionParts(id: string, { first, replies, timeout, used }: Session): Generator<string> {
+  yield `${id}${timeout} ${used} ${first} ${replies.size} `
+  for (const [seq, response] of Table.walk(replies)) yield `${seq} ${responseText(response)}`
 }
+
+export const sessionText = (session: Session): string => [...sessionParts("", session)].join("")
 
 /** In parts, for a large state is too much for one text. */
 export function* textOf({ data, ends, restored, sessions, time }: KV): Generator<string> {
@@ -145,7 +147,7 @@ export function* textOf({ data, ends, restored, sessions, time }: KV): Generator
   yield `${time} ${data.size} `
   for (const [key, value] of Table.walk(data)) yield netstring(key) + netstring(value)
   yield `${sessions.size} `
-  for (const [id, session] of Table.walk(sessions)) yield `${id} ${sessionText(session)}`
+  for (const [id, session] of Table.walk(sessions)) yield* sessionParts(`${id} `, session)
 }
 
 /**

@@ -1,14 +1,17 @@
 /** The replicated state machine of the key-value store with its client sessions. */
 import { completed } from "../raft/Machine.ts"
 import type { Machine, Sliced } from "../raft/Machine.ts"
+import { mapDemands, writes } from "./Demands.ts"
 import { encode, piecesOf, requestIn, restore } from "./Encoding.ts"
 import { BeginEpoch, epochIn } from "./Epochs.ts"
 import { pulse, slicesOf } from "./Expiry.ts"
 import { keysOf, valueOf } from "./Map.ts"
-import type { Data, Operation } from "./Map.ts"
+import type { Data } from "./Map.ts"
 import { apply, InitKV, Reading } from "./Sessions.ts"
 import type { KV, Reply, Request } from "./Sessions.ts"
 import * as Table from "./Table.ts"
+
+export { writes }
 
 /** The state, and what its keys and values measure: counted on the way, since to add them up takes as long as a snapshot. */
 export interface MeasuredKV extends KV {
@@ -20,10 +23,6 @@ export const bytesAt = (data: Data, key: string): number => {
   const value = valueOf(data, key)
   return value === null ? 0 : key.length + value.length
 }
-
-/** Whether it may leave a value behind. */
-export const writes = (o: Operation): boolean =>
-  o.op === "put" || o.op === "append" || o.op === "add" || (o.op === "cas" && o.to !== null) || (o.op === "swap" && o.to.some(([, value]) => value !== null))
 
 /** By how much larger the map is, when only these keys have changed. */
 export const grown = (before: Data, after: Data, keys: Iterable<string>): number => {
@@ -99,6 +98,7 @@ export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions"
     // A compare and swap may make the state smaller; who needs that can delete.
     grows: (request) => request.type === "command" && writes(request.operation)
   },
+  demands: mapDemands,
   once: {
     idOf: (request) => request.type === "command" ? `${request.session} ${request.seq}` : undefined,
     replyIn: keptReply

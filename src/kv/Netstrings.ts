@@ -126,9 +126,9 @@ export function* inPieces(texts: Iterable<string>, size: number): Generator<stri
     // The unit behind it says whether one is cut in two.
     while (text.length > size) {
       const end = cutAt(text, size)
-      yield text.slice(0, end)
+      yield copied(text.slice(0, end))
       text = text.slice(end)
     }
   }
-  if (text.length > 0) yield text
+  if (text.length > 0) yield copied(text)
 }

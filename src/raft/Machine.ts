@@ -38,6 +38,43 @@ export interface Expiry<State, Request> {
   readonly sweep: (state: State, entry: Entry, size: number, apply: (state: State) => State) => Iterator<Swept<State>>
 }
 
+/** Bytes of heap that a state needs at its peak, beside those for its `size.bytes`. */
+export interface Footprint {
+  readonly keys: number
+  /** For sessions and their cached replies. */
+  readonly sessions: number
+}
+
+/** What a request needs. A size is `Infinity` if the state does not tell it yet. */
+export interface Demand {
+  /**
+   * Which memory the request may use. `write`: that below the limit. `reserve`: also the reserve above it. `session`:
+   * any, while sessions are not what fills it. `release`: any, for the request frees memory or ends a transaction.
+   */
+  readonly kind: "write" | "reserve" | "session" | "release"
+  /** The bytes of heap that it adds at most. */
+  readonly heap: number
+  /** The size of the value that it extends, afterwards. */
+  readonly value?: number
+  /** The size of the reply that it caches beside earlier ones. */
+  readonly reply?: number
+  /** The size of something else that it stores, and that a migration cannot divide. */
+  readonly item?: number
+  /** Whether it has a number that a log entry cannot hold. */
+  readonly isUnreadable?: boolean
+}
+
+/** What a leader needs to know to keep a state within its limits. No entry's effect depends on it. */
+export interface Demands<State, Request> {
+  /** The footprint of `after` less that of `before`. It takes as long as the two states differ. */
+  readonly growth: (before: State, after: State) => Footprint
+  readonly of: (state: State, request: Request) => Demand
+  /** False for a request that would change no key, such as a retry of one that has taken effect. */
+  readonly takesEffect: (state: State, request: Request) => boolean
+  /** The size of the cached replies that the request's session keeps after the request's acknowledgement. */
+  readonly cachedBytes: (state: State, request: Request) => number
+}
+
 /**
  * States are values: a snapshot is made of one while others follow it. No function may read a clock, roll dice or know which
  * server it runs on, or servers with the same log would differ.
@@ -68,6 +105,7 @@ export interface Machine<State, Request, Reply, Gauges extends string = string> 
     readonly bytes: (state: State) => number
     readonly grows: (request: Request) => boolean
   }
+  readonly demands?: Demands<State, Request>
   /**
    * For requests that take effect once, however many copies are in the log. With it, a leader takes none of a request that it has taken:
    * whoever asks again is told what became of the first.

@@ -21,6 +21,7 @@ import { decodeText } from "../wire/decodeText.ts"
 import { isServerId, serverNameOf } from "../wire/ServerAddresses.ts"
 import { readConfiguration, SettingsSchema } from "./Configuration.ts"
 import type { Configuration } from "./Configuration.ts"
+import { heapShare } from "./heapShare.ts"
 import { maxGroupsPerProcess, shardingOf, shardingProblem } from "./Sharding.ts"
 import type { Sharding } from "./Sharding.ts"
 
@@ -82,8 +83,7 @@ const usual = {
 const usualSnapshotRatio = 2
 
 /**
- * A server's memory has the state, its log of up to twice as much, its latest snapshot and the next one: five times the state at
- * worst, and something for each key.
+ * About what a heap of the default size holds in large values. Small keys reach the memory limit first (`replica/Quota.ts`).
  */
 const usualMaxStateBytes = (): number => Math.floor(getHeapStatistics().heap_size_limit / 6)
 
@@ -232,6 +232,7 @@ export const readClusterFile = Effect.fnUntraced(function*(file: string): Effect
     ...usual,
     snapshotRatio: timing.maxRaftStateBytes === undefined ? usualSnapshotRatio : 0,
     maxStateBytes: Math.floor(usualMaxStateBytes() / maxGroupsPerProcess(sharing)),
+    heapBytes: heapShare(maxGroupsPerProcess(sharing)),
     ...timing,
     servers: [...addresses.keys()].sort(),
     settings: { ...servedSettings, ...settings }

@@ -4,7 +4,7 @@ import * as Result from "effect/Result"
 import * as Runtime from "effect/Runtime"
 import * as Schema from "effect/Schema"
 import * as SchemaIssue from "effect/SchemaIssue"
-import type { ServerId } from "../raft/Server.ts"
+import type { ServerId, Settings } from "../raft/Server.ts"
 import { agreementOf, differences } from "./ClusterSettings.ts"
 
 const Count = Schema.Int.check(Schema.makeFilter((n) => n >= 1 || "expected at least 1"))
@@ -25,6 +25,19 @@ export const SettingsSchema = Schema.Struct({
   checkQuorum: Schema.Boolean,
   /** In tenths of milliseconds, as the rounds of heartbeats are named. */
   lease: Schema.optionalKey(Count)
+})
+
+/** The most bytes of a snapshot's piece in a message. */
+const longestPiece = 2 ** 18
+
+/**
+ * The settings that a server runs with: a batch of entries or a chunk of a snapshot fits a frame, also with two bytes
+ * for each character. Servers still compare the settings of their files.
+ */
+export const settingsWithin = (settings: Settings, frameBytes: number): Settings => ({
+  ...settings,
+  maxBatchBytes: Math.min(settings.maxBatchBytes, Math.floor(frameBytes / 4)),
+  chunkSize: Math.min(settings.chunkSize, Math.max(1, Math.floor(frameBytes / 2 / longestPiece)))
 })
 
 /** The longest lease that no other leader can fall into, in milliseconds; one step of the clock is lost to naming rounds. */
@@ -53,6 +66,8 @@ export const Configuration = Schema.Struct({
   ),
   /** What the state may measure before its leader takes no more that makes it larger; absent: anything. */
   maxStateBytes: Schema.optionalKey(Count),
+  /** The heap that one Raft group may use (`heapShare.ts`); absent: any. A cluster file has no such field. */
+  heapBytes: Schema.optionalKey(Count),
   /**
    * By how many milliseconds two servers' clocks may come apart within `electionTimeout.min`, at the most; absent: a hundredth of that.
    * Leases are safe only as long as that is so.

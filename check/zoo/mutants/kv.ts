@@ -315,7 +315,7 @@ export const kvMutants: ReadonlyArray<Mutant> = [
     rule: "diss. 6.3",
     title: "a snapshot has the map without the sessions",
     edits: [
-      { file: encoding, from: "  yield `${sessions.size} `\n  for (const [id, session] of Table.walk(sessions)) yield `${id} ${sessionText(session)}`\n", to: "  yield \"0 \"\n" },
+      { file: encoding, from: "  yield `${sessions.size} `\n  for (const [id, session] of Table.walk(sessions)) yield* sessionParts(`${id} `, session)\n", to: "  yield \"0 \"\n" },
       { file: world, from: "snapshot: { index: s.applied, kv: s.kv } }", to: "snapshot: { index: s.applied, kv: { ...s.kv, sessions: InitKV.sessions } } }" }
     ],
     spec: [{

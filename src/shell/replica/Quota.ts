@@ -1,9 +1,15 @@
-/** The limit on the size of the state. A server that runs out of memory exits, and all replicas would, permanently. */
-import type { Machine } from "../../raft/Machine.ts"
+/** The limits on the size of the state. A server that runs out of memory exits, and all replicas would, permanently. */
+import { heapPerByte } from "../../kv/Demands.ts"
+import type { Demand, Machine } from "../../raft/Machine.ts"
+import { lastIndex } from "../../raft/Server.ts"
+import type { Server } from "../../raft/Server.ts"
+import type { Configuration } from "../Configuration.ts"
+import { LogMeter } from "./Compaction.ts"
 
-/** The part of the quota that is worth a warning. */
+/** The part of a limit that is worth a warning. */
 const nearlyFull = 0.8
 
+/** The limit on the bytes of keys and values, `maxStateBytes`. */
 export class Quota<State, Request> {
   readonly #size: Machine<State, Request, unknown>["size"]
   readonly #most: number
@@ -29,5 +35,97 @@ export class Quota<State, Request> {
     if (isNear === this.#warned) return undefined
     this.#warned = isNear
     return isNear ? `the state has ${bytes} of at most ${this.#most} bytes (maxStateBytes); at the quota, writes are refused` : undefined
+  }
+}
+
+export interface MemoryUse {
+  /** The heap that the state needs at its peak. */
+  readonly estimatedBytes: number
+  /** No write takes the estimate beyond this. */
+  readonly limitBytes: number
+}
+
+/** The part of a group's heap above the limit. It is for the log, and for the requests that a full server still takes. */
+const reserve = 1 / 8
+
+/** The heap for a log entry, beside its bytes. */
+const heapPerLogEntry = 128
+
+/**
+ * The limit on the heap that the state needs. The estimate follows from the state, and not from the process's garbage,
+ * so a leader that keeps it within the limit does so for every follower with as large a heap.
+ */
+export class MemoryGuard<State> {
+  readonly #machine: Pick<Machine<State, never, unknown>, "demands" | "size">
+  readonly #heap: number
+  readonly #limit: number
+  /** Without automatic snapshots, the log counts as part of the state. */
+  readonly #compacts: boolean
+  readonly reason: string
+  /** The state that was measured last, and its footprint. */
+  #state: State
+  #keys = 0
+  #sessions = 0
+  #meter: LogMeter | undefined
+  #log = 0
+  #warned = false
+
+  constructor(
+    machine: Pick<Machine<State, never, unknown>, "demands" | "init" | "size">,
+    { heapBytes = Infinity, maxRaftStateBytes }: Pick<Configuration, "heapBytes" | "maxRaftStateBytes">
+  ) {
+    this.#machine = machine
+    this.#state = machine.init
+    this.#heap = heapBytes
+    this.#limit = Math.floor((1 - reserve) * heapBytes)
+    this.#compacts = maxRaftStateBytes >= 0
+    this.reason = `OOM the state has reached its memory limit of ${this.#limit} bytes (--max-old-space-size): only reads and deletions are taken`
+  }
+
+  /** The other members describe the state and the log that were measured last. */
+  measure({ log }: Pick<Server, "log">, state: State): void {
+    this.#meter ??= new LogMeter(log)
+    this.#log = this.#meter.measure(log) + heapPerLogEntry * (lastIndex(log) - log.lastIncludedIndex)
+    if (state === this.#state || this.#machine.demands === undefined) return
+    const { keys, sessions } = this.#machine.demands.growth(this.#state, state)
+    this.#keys += keys
+    this.#sessions += sessions
+    this.#state = state
+  }
+
+  get #estimate(): number {
+    const bytes = this.#machine.size?.bytes(this.#state) ?? 0
+    return heapPerByte * bytes + this.#keys + this.#sessions + (this.#compacts ? 0 : this.#log)
+  }
+
+  get use(): MemoryUse | undefined {
+    return this.#heap === Infinity ? undefined : { estimatedBytes: this.#estimate, limitBytes: this.#limit }
+  }
+
+  /** An upper bound of the size of all cached replies. */
+  get sessionBytes(): number {
+    return this.#sessions / heapPerByte
+  }
+
+  get isLogFull(): boolean {
+    return this.#compacts && this.#log > Math.max(this.#heap - this.#estimate, reserve * this.#heap / 2)
+  }
+
+  /** Whether there is room for the request, after earlier ones have taken `pending` bytes. */
+  admits({ heap, kind }: Demand, pending: number): boolean {
+    if (kind === "release" || this.#estimate + pending + heap <= (kind === "write" ? this.#limit : this.#heap)) return true
+    // Deletions need sessions, also on a server that has started with less heap than its state needs.
+    return kind === "session" && this.#sessions + pending <= reserve * this.#heap
+  }
+
+  /** What there is to say, once each time that the state comes near the limit. */
+  warning(): string | undefined {
+    // Sessions come and go, so the estimate must fall well below the mark before the next warning.
+    const isNear = this.#estimate >= (this.#warned ? 0.95 : 1) * nearlyFull * this.#limit
+    if (isNear === this.#warned) return undefined
+    this.#warned = isNear
+    return isNear
+      ? `the state needs about ${this.#estimate} of at most ${this.#limit} bytes of heap (--max-old-space-size); at the limit, writes are refused`
+      : undefined
   }
 }

@@ -1,0 +1,26 @@
+/** The part of a process's heap that is left for the states, snapshots and logs of its Raft groups. */
+import { getHeapStatistics } from "node:v8"
+
+const mebibyte = 2 ** 20
+
+/** V8's young generation at its largest. `heap_size_limit` includes it, but nothing stays there. */
+const youngBytes = 192 * mebibyte
+
+/** The heap for the program, its connections and the requests in flight. */
+const programBytes = 64 * mebibyte
+
+/** Garbage collection takes over the process when less than the rest is free. */
+const usable = 0.85
+
+/** The size of V8's old generation. `options`: those of Node, of which the last one counts. */
+export const oldSpaceBytes = (heapLimit: number, options: string): number => {
+  const flag = [...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)
+  const flagged = Number(flag?.[1] ?? 0) * mebibyte
+  return flagged > 0 ? Math.min(flagged, heapLimit) : heapLimit - Math.min(youngBytes, heapLimit / 4)
+}
+
+/** Each group gets an equal share, so a leader's limit also holds on a follower that hosts more groups. */
+export const heapShare = (groups: number): number => {
+  const old = oldSpaceBytes(getHeapStatistics().heap_size_limit, `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`)
+  return Math.floor(usable * Math.max(old - programBytes, old / 8) / groups)
+}

@@ -1,0 +1,181 @@
+/**
+ * The leader's last check before the log. It keeps out what could not be replicated, stored or migrated, and what the
+ * quota or the heap has no room for. No limit is checked when an entry is applied, so replicas may differ in their
+ * limits and versions.
+ *
+ * Most requests pass on bounds from the applied state. Any other request is judged on the state after the leader's
+ * whole log, which is the state that the request would meet. A request without an effect on that state, such as a
+ * retry, goes into the log and gets its reply there.
+ */
+import type { Answer } from "../../client/Servers.ts"
+import { exceeded, fitsEntry } from "../../kv/Limits.ts"
+import type { Limits } from "../../kv/Limits.ts"
+import type { Demand, Machine } from "../../raft/Machine.ts"
+import { entryAt, lastIndex, sizeOf } from "../../raft/Server.ts"
+import type { Index, Server } from "../../raft/Server.ts"
+import type { Configuration } from "../Configuration.ts"
+import { MemoryGuard, Quota } from "./Quota.ts"
+import type { MemoryUse } from "./Quota.ts"
+
+type Leader = Pick<Server, "currentTerm" | "lastApplied" | "log">
+
+type Refusal = Extract<Answer<never>, { readonly type: "busy" }> | { readonly type: "refused"; readonly reason: string }
+
+export interface Screened<Asked> {
+  readonly admitted: ReadonlyArray<Asked>
+  /** The values of their entries. */
+  readonly values: ReadonlyArray<string>
+  readonly refused: ReadonlyArray<readonly [Asked, Refusal]>
+}
+
+/** What the requests that are admitted and not applied add at most: heap, and bytes of cached replies. */
+interface Pending {
+  heap: number
+  replies: number
+}
+
+const busy: Refusal = { type: "busy" }
+
+const refusal = (reason: string): Refusal => ({ type: "refused", reason })
+
+const noDemand: Demand = { kind: "release", heap: 0 }
+
+/** The state after the log and after the values that are about to be appended to it. It is computed on demand. */
+const lookAhead = <State>(
+  { apply }: Pick<Machine<State, never, unknown>, "apply">,
+  { currentTerm, lastApplied, log }: Leader,
+  applied: State,
+  values: ReadonlyArray<string>
+): (() => State) => {
+  const last = lastIndex(log)
+  let [state, index] = [applied, lastApplied]
+  return () => {
+    while (index < last + values.length) {
+      index++
+      const entry = index <= last ? entryAt(log, index) : { term: currentTerm, type: "command" as const, value: values[index - last - 1]! }
+      state = apply(state, index, entry).state
+    }
+    return state
+  }
+}
+
+export class Admission<State, Request> {
+  readonly #machine: Machine<State, Request, unknown>
+  readonly #limits: Limits
+  readonly #quota: Quota<State, Request>
+  readonly #memory: MemoryGuard<State>
+  /** The batches that were admitted and are not applied, each with the index of its last entry. */
+  #batches: Array<Pending & { readonly last: Index }> = []
+
+  constructor(
+    machine: Machine<State, Request, unknown>,
+    configuration: Pick<Configuration, "heapBytes" | "maxRaftStateBytes" | "maxStateBytes">,
+    limits: Limits
+  ) {
+    this.#machine = machine
+    this.#limits = limits
+    this.#quota = new Quota(machine, configuration.maxStateBytes)
+    this.#memory = new MemoryGuard(machine, configuration)
+  }
+
+  /** Divides a batch into the requests that the leader may append, in their order, and the others. */
+  screen<Asked extends { readonly request: Request }>(
+    leader: Leader,
+    state: State,
+    batch: ReadonlyArray<Asked>,
+    elapsed: number
+  ): Screened<Asked> {
+    const { lastApplied, log } = leader
+    const [admitted, values, refused]: [Array<Asked>, Array<string>, Array<readonly [Asked, Refusal]>] = [[], [], []]
+    const ahead = lookAhead(this.#machine, leader, state, values)
+    const earlier = this.#pendingAt(leader)
+    const pending = { ...earlier }
+    // No value grows by more than the entries before a request hold.
+    let slack = sizeOf(log, lastApplied + 1, lastIndex(log))
+    this.#memory.measure(leader, state)
+    for (const asked of batch) {
+      const { request } = asked
+      const value = this.#machine.encode(request, elapsed, state)
+      const demand = this.#machine.demands?.of(state, request) ?? noDemand
+      const verdict = this.#formRefusal(request, value, demand, ahead)
+        ?? this.#roomRefusal(request, state, demand, pending, ahead)
+        ?? this.#growthRefusal(request, demand, slack, pending, ahead)
+      if (verdict !== undefined) {
+        refused.push([asked, verdict])
+        continue
+      }
+      admitted.push(asked)
+      values.push(value)
+      pending.heap += demand.heap
+      if (demand.reply !== undefined) pending.replies += Math.min(demand.reply + slack, this.#limits.entry)
+      slack += value.length
+    }
+    const own = { heap: pending.heap - earlier.heap, replies: pending.replies - earlier.replies }
+    if (values.length > 0) this.#batches.push({ ...own, last: lastIndex(log) + values.length })
+    return { admitted, values, refused }
+  }
+
+  /** What there is to say about this state, once each time that it comes near a limit. */
+  warnings(server: Leader, state: State): ReadonlyArray<string> {
+    this.#memory.measure(server, state)
+    return [this.#quota.warning(state), this.#memory.warning()].filter((warning) => warning !== undefined)
+  }
+
+  /** `undefined`: the memory is not guarded. */
+  memory(server: Leader, state: State): MemoryUse | undefined {
+    this.#memory.measure(server, state)
+    return this.#memory.use
+  }
+
+  /** Whether the log has filled the heap that the state leaves, so that a snapshot must replace it now. */
+  needsSnapshot(server: Leader, state: State): boolean {
+    this.#memory.measure(server, state)
+    return this.#memory.isLogFull
+  }
+
+  /** A batch beyond the end of the log was not appended. */
+  #pendingAt({ lastApplied, log }: Leader): Pending {
+    this.#batches = this.#batches.filter(({ last }) => last > lastApplied && last <= lastIndex(log))
+    return this.#batches.reduce<Pending>(
+      (sum, { heap, replies }) => ({ heap: sum.heap + heap, replies: sum.replies + replies }),
+      { heap: 0, replies: 0 }
+    )
+  }
+
+  #takesEffect(state: State, request: Request): boolean {
+    return this.#machine.demands?.takesEffect(state, request) ?? true
+  }
+
+  /** Against an entry that no log may get. A leader of an earlier version may have appended it: then a retry gets the reply. */
+  #formRefusal(request: Request, value: string, { isUnreadable }: Demand, ahead: () => State): Refusal | undefined {
+    if (isUnreadable === true) return refusal(exceeded.number)
+    if (fitsEntry(value, this.#limits)) return undefined
+    return this.#machine.once?.replyIn(ahead(), request) === undefined ? refusal(exceeded.entry(this.#limits)) : busy
+  }
+
+  /** Against a request for which the quota or the heap has no room, or has none until earlier requests are applied. */
+  #roomRefusal(request: Request, state: State, demand: Demand, pending: Pending, ahead: () => State): Refusal | undefined {
+    const verdict = this.#quota.refuses(state, request) ? refusal(this.#quota.reason)
+      : !this.#memory.admits(demand, 0) ? refusal(this.#memory.reason)
+      : !this.#memory.admits(demand, pending.heap) ? busy
+      : undefined
+    return verdict !== undefined && this.#takesEffect(ahead(), request) ? verdict : undefined
+  }
+
+  /** Against a value, an intent or a session that would be too large for a chunk of a migration. */
+  #growthRefusal(request: Request, demand: Demand, slack: number, pending: Pending, ahead: () => State): Refusal | undefined {
+    const limits = this.#limits
+    const largestItem = limits.entry - limits.value
+    const largestCache = limits.entry / 2
+    const isDoubtful = (demand.value !== undefined && demand.value + slack > limits.value)
+      || (demand.item !== undefined && demand.item > largestItem)
+      || (demand.reply !== undefined && this.#memory.sessionBytes + pending.replies + demand.reply + slack > largestCache)
+    if (!isDoubtful || !this.#takesEffect(ahead(), request)) return undefined
+    const { cachedBytes, of } = this.#machine.demands!
+    const { item = 0, reply = 0, value = 0 } = of(ahead(), request)
+    if (value > limits.value) return refusal(exceeded.grownValue(limits))
+    if (item > largestItem) return refusal(exceeded.entry(limits))
+    // The client makes room when it acknowledges earlier replies. Short replies are exempt, for counting takes time.
+    return reply > limits.value / 2048 && cachedBytes(ahead(), request) + reply > largestCache ? busy : undefined
+  }
+}
