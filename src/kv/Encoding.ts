@@ -219,5 +219,3 @@ export function* readKV(reader: Reader): Sliced<KV> {
   const sessions = yield* readTable(reader, () => [reader.number(), sessionFrom(reader)] as const, deadline)
   return withEnds({ time, data, sessions }, ends)
 }
-
-export const kvFrom = (reader: Reader): KV => completed(readKV(reader))
