@@ -8,6 +8,7 @@ import * as path from "node:path"
 import packageJson from "../../package.json" with { type: "json" }
 import type { ServerId, Settings } from "../../src/raft/Server.ts"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
+import { closingMs, OnClosing } from "../../src/shell/operating/GracefulShutdown.ts"
 import { presentId } from "../../src/shell/operating/Identity.ts"
 import { layerServer } from "../../src/shell/operating/Server.ts"
 import type { ShardedServerOptions } from "../../src/shell/operating/ShardedServer.ts"
@@ -18,6 +19,8 @@ import { isServerId, serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import { badInput, Ending } from "./Ending.ts"
 import { addressFromFlags } from "./addressFromFlags.ts"
 import type { Ports } from "./addressFromFlags.ts"
+import { exitDeadline } from "./exitDeadline.ts"
+import { reloadOnHangUp } from "./reloadOnHangUp.ts"
 
 export interface ServingFlags extends Ports {
   readonly cluster: string
@@ -71,7 +74,7 @@ type How = { readonly type: "stopped" } | { readonly type: "removed" } | { reado
 
 export const serving = (flags: ServingFlags) =>
   Effect.gen(function*() {
-    const file = yield* fileFor(flags)
+    const file = yield* Effect.provide(reloadOnHangUp(yield* fileFor(flags), flags.id), logs)
     const { configuration: { servers, settings }, sharing } = file
     const traceOf = (path: string, servers: ReadonlyArray<ServerId>) => layerTrace(path, servers, settings)
     const layerOf = (id: ServerId) => {
@@ -87,6 +90,7 @@ export const serving = (flags: ServingFlags) =>
     }
     const log = (id: ServerId, line: string) => Effect.annotateLogs(Effect.logInfo(line), { server: id })
     const signal = yield* Effect.forkScoped(toldToStop)
+    const deadline = yield* exitDeadline
     /** Until it ends, or is to go on by another id. */
     const live = (id: ServerId) => {
       const stopped = Fiber.join(signal).pipe(Effect.tap((name) => log(id, `stops after ${name}`)), Effect.as({ type: "stopped" } satisfies How))
@@ -103,14 +107,15 @@ export const serving = (flags: ServingFlags) =>
           Effect.as(removed, { type: "removed" } satisfies How),
           stopped
         ])
-      }).pipe(Effect.provide(layerOf(id)))
+      }).pipe(Effect.provide(layerOf(id)), Effect.provideService(OnClosing, deadline.set))
       // Who serves ends in order, which an interrupt would cut short.
-      const gaveUp = Effect.flatMap(Fiber.join(signal), () => serves ? Effect.never : stopped)
+      const gaveUp = Effect.flatMap(Fiber.join(signal), () => serves ? Effect.never : Effect.andThen(Effect.sync(() => deadline.set(closingMs.usual)), stopped))
       return Effect.raceFirst(started, gaveUp)
     }
     yield* Effect.gen(function*() {
       for (let id = yield* presentId(flags.data, flags.id);;) {
         const how: How = yield* live(id)
+        deadline.clear()
         if (how.type === "stopped") return
         if (how.type === "removed") return yield* new Ending({ ending: "removed", message: `${id} was removed: the cluster goes on without it` })
         yield* log(how.id, `has the place of ${id} from now on`)

@@ -42,9 +42,9 @@ export const large = 2 ** 18
 /**
  * What programs of one version have learnt since its first: letters, large messages in parts, that the members of a cluster can
  * change, and those of groups that share the keys out, entries that begin with `**` (`Packed.ts`), notes (`transport/PriorityFrames.ts`),
- * and entries that begin with `***`.
+ * entries that begin with `***`, and entries that begin with `****`: the identities of groups.
  */
-export type Extension = "mail" | "parts" | "members" | "groups" | "until" | "notes" | "intents"
+export type Extension = "mail" | "parts" | "members" | "groups" | "until" | "notes" | "intents" | "identity"
 
 /** The transport of one group's replica. Without the optional ones, its members never change. */
 export class Transport extends Context.Service<Transport, {

@@ -2,6 +2,7 @@
  * Graceful shutdown, while the ports are still open. A leader transfers leadership, so its clients wait for a few
  * messages instead of an election timeout (diss. 3.10). Every server takes a snapshot if that speeds up its restart.
  */
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
@@ -15,6 +16,12 @@ import { SharedGroups } from "./ShardedGroups.ts"
 /** For others that have yet to catch up, as after a restart: so long they have, or nothing could be committed without this server. */
 const patience = "5 seconds"
 
+/** The milliseconds that a server has to close its storage, with a disk that responded so far and with a stalled one. */
+export const closingMs = { usual: 10_000, stalled: 1_000 }
+
+/** Receives the time that the server has left to close its storage. A process should end by force after it. */
+export const OnClosing = Context.Reference<(milliseconds: number) => void>("lockstep/shell/OnClosing", { defaultValue: () => () => {} })
+
 type Standing = Pick<ReplicaStatus, "configuration" | "id" | "lastIndex" | "matchIndex" | "role">
 
 /** Whether the other servers can continue without delay, as far as they could before. */
@@ -27,22 +34,31 @@ export const canShutDown = ({ configuration: { voters }, id, lastIndex, matchInd
 
 type Leaving = Pick<Replicated<never, unknown, "bytes">, "failed" | "snapshot" | "status" | "transfer">
 
-const leave = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, status, transfer }: Leaving): Effect.Effect<unknown> => {
+/** Returns whether the replica's disk is stalled. */
+const leave = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, status, transfer }: Leaving): Effect.Effect<boolean> => {
   const othersAreReady = Effect.repeat(status, { until: canShutDown, schedule: Schedule.spaced(20) })
   const handOn = Effect.andThen(Effect.timeoutOption(othersAreReady, patience), Effect.suspend(() => transfer()))
   const condense = Effect.flatMap(status, ({ bytes, logBytes }) => snapshotPays(maxRaftStateBytes, logBytes, bytes) ? snapshot : Effect.void)
-  // A server whose disk has failed does neither any more.
-  return Effect.interruptible(Effect.raceFirst(Effect.andThen(handOn, condense), Effect.exit(failed)))
+  const isStalled = Effect.map(status, ({ stalledMs }) => stalledMs !== undefined)
+  const stalls = Effect.repeat(isStalled, { until: (stalled) => stalled, schedule: Schedule.spaced(100) })
+  // A server whose disk has failed or stalled does neither any more.
+  const left = Effect.raceAllFirst([stalls, Effect.andThen(handOn, condense), Effect.exit(failed)])
+  return Effect.andThen(Effect.interruptible(left), isStalled)
 }
+
+const leaveAll = Effect.fnUntraced(function*(configuration: Configuration, replicas: ReadonlyArray<Leaving>) {
+  const stalled = yield* Effect.forEach(replicas, (replica) => leave(configuration, replica), { concurrency: "unbounded" })
+  const onClosing = yield* OnClosing
+  onClosing(stalled.includes(true) ? closingMs.stalled : closingMs.usual)
+})
 
 /** Build this layer last, so that it is released first. */
 export const layerGracefulShutdown = (configuration: Configuration) =>
-  Layer.effectDiscard(Replica.use((replica) => Effect.addFinalizer(() => leave(configuration, replica))))
+  Layer.effectDiscard(Replica.use((replica) => Effect.addFinalizer(() => leaveAll(configuration, [replica]))))
 
 /** Graceful shutdown for every group of a sharded server. */
 export const layerGracefulShutdownAll = (configuration: Configuration) => Layer.effectDiscard(SharedGroups.use(({ controller, groups }) =>
   Effect.addFinalizer(() => {
     const one = controller()
-    const all: ReadonlyArray<Leaving> = [...groups.values(), ...one === undefined ? [] : [one]]
-    return Effect.forEach(all, (replica) => leave(configuration, replica), { concurrency: "unbounded" })
+    return leaveAll(configuration, [...groups.values(), ...one === undefined ? [] : [one]])
   })))

@@ -8,7 +8,7 @@ import { bytewise } from "../../client/RemoteServers.ts"
 import type { RemoteOptions } from "../../client/RemoteServers.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
-import { Servers } from "../../client/Servers.ts"
+import { patiently, Servers } from "../../client/Servers.ts"
 import type { Answer } from "../../client/Servers.ts"
 import type { Directory } from "../resp/Command.ts"
 
@@ -45,7 +45,7 @@ export const layerLocalRouting = ({ directory = new Map(), ...options }: LocalRo
         const shard = shards === undefined ? undefined : shardOfBytes(keys[0]!, shards, hashTags)
         return front.look === undefined
           ? Effect.succeed({ type: "refused", reason: "reads only by its log" })
-          : Effect.map(front.look(keys, mode, shard), translated)
+          : Effect.map(patiently(front.look(keys, mode, shard), patience), translated)
       }
     })
   }))

@@ -58,8 +58,8 @@ const appliesPerTurn = 256
 export const checkpointPeriodMs = 5000
 
 /** T2. A server that does not lead has nothing to wait for: it sends its clients to the leader. */
-const mustWait = ({ currentTerm, lastApplied, log, role }: Server): boolean =>
-  role === "leader" && !MayStamp(currentTerm, lastApplied < lastIndex(log) ? termAt(log, lastApplied + 1) : currentTerm)
+const mustWait = ({ isRestoring, server: { currentTerm, lastApplied, log, role } }: Pick<Steps<never>, "isRestoring" | "server">): boolean =>
+  role === "leader" && (isRestoring || !MayStamp(currentTerm, lastApplied < lastIndex(log) ? termAt(log, lastApplied + 1) : currentTerm))
 
 /** What the rules do when a timer runs out. `now`: what the server's clock shows. */
 const timeouts: Readonly<Record<TimerName, readonly [action: string, rule: (s: Server, now: number) => Step | undefined]>> = {
@@ -90,6 +90,8 @@ export class Loop<State, Request, Reply> {
   readonly #sweeper: Sweeper<State, Request>
   /** The last entry of the latest pulses. No more are proposed in that term until it is applied. */
   #pulsed: { readonly term: Term; readonly index: Index } | undefined
+  /** Callers that wait until an installed snapshot is decoded. */
+  readonly #looks: Array<() => Told> = []
   /** Messages that have come in. */
   received = 0
   /** No more requests are taken; and later, nothing at all. */
@@ -101,25 +103,37 @@ export class Loop<State, Request, Reply> {
     this.#sweeper = new Sweeper(options.machine)
   }
 
-  /** Whether the latest turn has expired so many keys that the event loop is to run before the next. */
+  /** Whether the latest turn has done a slice of long work, so that the event loop must run before the next. */
   get yields(): boolean {
-    return this.#sweeper.isSpent
+    return this.#sweeper.isSpent || this.#of.steps.isRestoring
   }
 
   /** Handles what has come in, and applies what is committed; whether there is more to apply. */
   turn(inputs: ReadonlyArray<Input<Request, Reply>>): boolean {
     const { changes, reads, requests, steps } = this.#of
     for (const input of inputs) this.#handle(input)
-    this.#applyCommitted()
+    if (steps.isRestoring) this.#restore()
+    if (!steps.isRestoring) {
+      if (this.#looks.length > 0) steps.aside(...this.#looks.splice(0).map((look) => look()))
+      this.#applyCommitted()
+    }
     changes.proceed()
     // Whoever waits for more reads would wait for a batch to be taken, too: better before.
     reads.proceed(requests.isDue(reads.size))
     if (!changes.holds) {
       // Clients that waited for the next leader.
       if (steps.server.role !== "leader") steps.aside(...requests.dismiss(steps.leader))
-      if (requests.isDue(reads.size) && !mustWait(steps.server)) this.#propose(requests.take())
+      if (requests.isDue(reads.size) && !mustWait(steps)) this.#propose(requests.take())
     }
-    return steps.server.lastApplied < steps.server.commitIndex
+    return steps.isRestoring || steps.server.lastApplied < steps.server.commitIndex
+  }
+
+  /** Decodes more of an installed snapshot; all of it in the last turn, since callers may still ask for the state. */
+  #restore(): void {
+    const { clock, steps } = this.#of
+    do steps.restore()
+    while (this.stopped && steps.isRestoring)
+    if (!steps.isRestoring) clock.installed(steps.state)
   }
 
   #handle(input: Input<Request, Reply>): void {
@@ -133,6 +147,7 @@ export class Loop<State, Request, Reply> {
         this.#of.contact.record(steps.server, message)
         this.#of.catchUp.record(steps.server, message)
         if (steps.state !== state) clock.installed(steps.state)
+        if (steps.isRestoring) steps.aside(...reads.end())
         return
       }
       case "request":
@@ -158,7 +173,8 @@ export class Loop<State, Request, Reply> {
         changes.transfer(input.to, input.older, input.answer)
         return
       case "look":
-        steps.aside(input.look())
+        if (steps.isRestoring) this.#looks.push(input.look)
+        else steps.aside(input.look())
         return
       case "made":
         snapshots.made()
@@ -194,7 +210,7 @@ export class Loop<State, Request, Reply> {
   #pulse(periodMs: number): void {
     const { clock, machine, steps } = this.#of
     const { server, state } = steps
-    if (machine.expiry === undefined || server.role !== "leader" || mustWait(server)) return
+    if (machine.expiry === undefined || server.role !== "leader" || mustWait(steps)) return
     if (this.#pulsed?.term === server.currentTerm && this.#pulsed.index > server.lastApplied) return
     const time = clock.timeOf(state)
     const due = Pulses(machine.expiry.earliest(state), time, time + clock.elapsed(state), periodMs)

@@ -126,8 +126,9 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const changes = new Changes({ contact, steps, now: () => now(clock), patience })
     const catchUp = new CatchUp(() => now(clock), 20 * patience)
     const otherLeader = (): ServerId | null => steps.leader === id ? null : steps.leader
-    /** The reply to a request that the server does not take, because its disk is stalled. */
-    const stalled = (): Answer<never> => ({ type: "notLeader", leader: otherLeader(), reason: `the disk of ${id} is stalled` })
+    /** A reason tells the client that the request has had no effect. */
+    const notTaken = (reason: string): Answer<never> => ({ type: "notLeader", leader: otherLeader(), reason })
+    const stalled = (): Answer<never> => notTaken(`the disk of ${id} is stalled`)
     const onStall = Effect.sync(() => {
       const untaken = requests.take().map((one) => requests.answer(one, { type: "notLeader", leader: otherLeader() }))
       for (const told of [...untaken, ...requests.dismiss(otherLeader()), ...reads.end(stalled())]) told()
@@ -305,7 +306,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       gather,
       wake,
       isOver: () => loop.stopping,
-      unavailable: () => disk.isStalled ? stalled() : undefined,
+      unavailable: () => disk.isStalled ? stalled() : steps.isRestoring ? notTaken(`${id} is installing a snapshot`) : undefined,
       elapsed: (state) => machineClock.elapsed(state),
       older,
       mail: transport.mail,

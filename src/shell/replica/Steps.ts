@@ -27,19 +27,23 @@ export interface StepsOptions<State> {
   readonly server: Server
   /** Of the last step before this life. */
   readonly number: number
-  readonly machine: Pick<Machine<State, never, unknown>, "init" | "fromPieces">
+  readonly machine: Pick<Machine<State, never, unknown>, "init" | "fromPieces" | "restore">
   readonly timers: Timers
   /** The server doesn't lead any more: what its clients are told. */
   readonly deposed: (leader: ServerId | null) => ReadonlyArray<Told>
 }
+
+/** The slices of a snapshot that one turn of the loop decodes. A slice takes a few milliseconds at most. */
+const slicesPerTurn = 4
 
 export class Steps<State> {
   readonly #options: StepsOptions<State>
   #server: Server
   #number: number
   #leader: ServerId | null = null
-  /** What the entries applied have made of the machine. */
+  /** The result of the applied entries; while `isRestoring`, an earlier state. */
   state: State
+  #restoring: Iterator<void, State> | undefined
   #taken: Array<UnderWay> = []
   #asides: Array<Told> = []
   readonly #announced = new Map<ServerId, Index>()
@@ -82,6 +86,28 @@ export class Steps<State> {
     return data.length === 0 ? machine.init : machine.fromPieces(data)
   }
 
+  /** Whether an installed snapshot is still being decoded. Raft goes on meanwhile, but nothing may apply or read. */
+  get isRestoring(): boolean {
+    return this.#restoring !== undefined
+  }
+
+  /** Decodes the next slices of an installed snapshot, and replaces `state` after the last one. */
+  restore(): void {
+    for (let n = 0; n < slicesPerTurn && this.#restoring !== undefined; n++) {
+      const slice = this.#restoring.next()
+      if (slice.done !== true) continue
+      this.state = slice.value
+      this.#restoring = undefined
+    }
+  }
+
+  #install(): void {
+    const { data } = this.#server.snapshot
+    this.#restoring = data.length === 0 ? undefined : this.#options.machine.restore?.(data)
+    if (this.#restoring === undefined) this.state = this.#installed()
+    else this.restore()
+  }
+
   /** Takes the step, if there is one; whether there was. `consumed`: the message that it comes of; `only`: as in `UnderWay`. */
   take(
     action: string,
@@ -102,7 +128,7 @@ export class Steps<State> {
     if (consumed !== undefined && fromLeader(consumed.message) && consumed.message.term === server.currentTerm) {
       this.#leader = consumed.message.source
     }
-    if (server.snapshot !== before.snapshot && action !== "SnapshotAction") this.state = this.#installed()
+    if (server.snapshot !== before.snapshot && action !== "SnapshotAction") this.#install()
     for (const m of step.sends) {
       if (m.type === "AppendEntriesRequest" && only?.includes(m.dest) !== false) this.#announced.set(m.dest, m.leaderCommit)
     }

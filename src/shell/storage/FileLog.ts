@@ -33,7 +33,7 @@ import { packRecords, pieceParts, recordsIn } from "./Records.ts"
 import { Staging } from "./SnapshotStaging.ts"
 
 /** A segment that has grown this long, in bytes, is the last but one. */
-const segmentLength = 16 * 2 ** 20
+export const segmentLength = 16 * 2 ** 20
 /** What a segment grows by for frames to come. More would hold up the frame that it grows with. */
 const room = new Uint8Array(2 ** 16)
 

@@ -4,6 +4,7 @@
  * else. Lanes are served round-robin, one frame each. A large message is sent in fragments, so that other lanes can
  * overtake it. Only one message is fragmented at a time, so the peer buffers only one.
  */
+import type { Message } from "../../raft/Message.ts"
 import { defaultGroup, large, weight } from "../Transport.ts"
 import type { Extension, GroupId, Parcel } from "../Transport.ts"
 import { frame, longestFrame } from "./Frames.ts"
@@ -17,6 +18,8 @@ import { Fragmenter, maxFragmentsInFlight } from "./Fragments.ts"
 const nothing: OutboxLimits = { messages: 0, bytes: 0 }
 
 class Lane<A> extends Outbox<A> {
+  /** The latest message, if that is large. */
+  latestLarge: Message | undefined
   readonly #encode: (some: ReadonlyArray<A>) => Buffer
   readonly #toOlder: (some: ReadonlyArray<A>, takes: ReadonlySet<Extension>) => ReadonlyArray<A>
 
@@ -52,6 +55,16 @@ class Lane<A> extends Outbox<A> {
   }
 }
 
+/** Whether a leader's message carries the same batch or snapshot chunk as an earlier one. */
+const repeats = (m: Message, earlier: Message): boolean => {
+  if (m.term !== earlier.term) return false
+  if (m.type === "AppendEntriesRequest" && earlier.type === m.type) {
+    return m.prevLogIndex === earlier.prevLogIndex && m.entries.at(-1) === earlier.entries.at(-1)
+  }
+  return m.type === "InstallSnapshotRequest" && earlier.type === m.type
+    && m.lastIncludedIndex === earlier.lastIncludedIndex && m.offset === earlier.offset
+}
+
 const parcelLane = (): Lane<Parcel> => new Lane(({ message }) => weight(message), encodeParcels, parcelsToOlder)
 
 export class SendQueue {
@@ -69,6 +82,8 @@ export class SendQueue {
   #cutter = new Fragmenter()
   /** Where the message comes from that is being cut. */
   #inParts: Lane<Parcel> | Lane<string> | undefined
+  /** The lane of the latest fragmented message. */
+  #fragmented: Lane<Parcel> | Lane<string> | undefined
   #partsOnTheirWay = 0
 
   /** `tooLong` hears of messages that no frame can hold: they are dropped. */
@@ -88,7 +103,19 @@ export class SendQueue {
     const { again, group = defaultGroup, message: { type } } = parcel
     const isLeaders = type === "AppendEntriesRequest" || type === "InstallSnapshotRequest"
     const lane = isLeaders && !again ? this.#leaders.get(group) ?? this.#open(group) : this.#small
+    const bytes = weight(parcel.message)
+    // The lane would drop such a message without a report.
+    if (bytes > longestFrame) return this.#dropTooLong(bytes)
+    // On a slow link, the copies of a probe would pile up ahead of the next one.
+    const isInFlight = lane.length > 0 || lane === this.#inParts || (lane === this.#fragmented && this.#partsOnTheirWay > 0)
+    if (isInFlight && lane.latestLarge !== undefined && repeats(parcel.message, lane.latestLarge)) return
+    lane.latestLarge = bytes > large ? parcel.message : undefined
     lane.add(parcel)
+  }
+
+  #dropTooLong(bytes: number): void {
+    this.#tooLongCount++
+    this.#tooLong(bytes)
   }
 
   #open(group: GroupId): Lane<Parcel> {
@@ -153,13 +180,12 @@ export class SendQueue {
       if (next === undefined) continue
       const { body, count } = next
       if (body.length > longestFrame) {
-        this.#tooLongCount++
-        this.#tooLong(body.length)
+        this.#dropTooLong(body.length)
         continue
       }
       this.messages += count
       if (!inParts) return [frame(body)]
-      this.#inParts = lane
+      this.#inParts = this.#fragmented = lane
       this.#cutter.begin(body)
       return this.#part()
     }
