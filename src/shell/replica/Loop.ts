@@ -16,12 +16,12 @@ import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
 import { TakeSnapshot } from "../../raft/Snapshot.ts"
 import { receiveAction } from "../../raft/World.ts"
 import type { Parcel } from "../Transport.ts"
+import type { Admission } from "./Admission.ts"
 import type { Changes } from "./AdminChanges.ts"
 import type { CatchUp } from "./CatchUp.ts"
 import type { MachineClock } from "./MachineClock.ts"
 import type { Changed, Wish } from "./MembershipStatus.ts"
 import type { PeerContact } from "./PeerContact.ts"
-import type { Quota } from "./Quota.ts"
 import type { Reads } from "./Reads.ts"
 import type { Asked, Requests, Told } from "./Requests.ts"
 import type { Snapshots } from "./Snapshots.ts"
@@ -82,7 +82,7 @@ export interface LoopOptions<State, Request, Reply> {
   readonly catchUp: CatchUp
   readonly reads: Reads<State>
   readonly snapshots: Snapshots<State>
-  readonly quota: Quota<State, Request>
+  readonly admission: Admission<State, Request>
 }
 
 export class Loop<State, Request, Reply> {
@@ -195,14 +195,13 @@ export class Loop<State, Request, Reply> {
    * to the other servers than its client waits would never be done.
    */
   #request(request: Request, answer: Deferred.Deferred<Answer<Reply>>): void {
-    const { machine, quota, requests, steps } = this.#of
+    const { machine, requests, steps } = this.#of
     const { state } = steps
     const id = machine.once?.idOf(request)
     if (requests.joins(id, answer)) return
     const leads = steps.server.role === "leader"
     const reply = leads && id !== undefined ? machine.once!.replyIn(state, request) : undefined
     if (reply !== undefined) steps.aside(requests.tell(answer, { type: "replied", reply }))
-    else if (leads && quota.refuses(state, request)) steps.aside(requests.tell(answer, { type: "refused", reason: quota.reason }))
     else requests.ask(request, answer, id)
   }
 
@@ -220,20 +219,23 @@ export class Loop<State, Request, Reply> {
   }
 
   /** These requests are stamped now (T2) and appended together; if that is too much, as many as there is room for. */
-  #propose(asked: ReadonlyArray<Asked<Request, Reply>>): void {
-    if (asked.length === 0) return
-    const { clock, machine, requests, steps } = this.#of
-    const leads = steps.server.role === "leader" && !this.stopping
-    const elapsed = clock.elapsed(steps.state)
-    const values = leads ? asked.map(({ request }) => machine.encode(request, elapsed, steps.state)) : []
-    if (leads && steps.take("ClientRequestAction", ClientRequest(steps.server, values))) {
-      const { currentTerm, log } = steps.server
-      requests.proposed(asked, lastIndex(log) - asked.length + 1, currentTerm)
-    } else if (leads && asked.length > 1) {
-      for (const one of asked) this.#propose([one])
+  #propose(batch: ReadonlyArray<Asked<Request, Reply>>): void {
+    if (batch.length === 0) return
+    const { admission, clock, requests, steps } = this.#of
+    const { leader, server, state } = steps
+    if (server.role !== "leader" || this.stopping) {
+      for (const one of batch) steps.aside(requests.answer(one, { type: "notLeader", leader }))
+      return
+    }
+    const { admitted, refused, values } = admission.screen(server, state, batch, clock.elapsed(state))
+    for (const [one, answer] of refused) steps.aside(requests.answer(one, answer))
+    if (admitted.length === 0) return
+    if (steps.take("ClientRequestAction", ClientRequest(server, values))) {
+      requests.proposed(admitted, lastIndex(server.log) + 1, server.currentTerm)
+    } else if (admitted.length > 1) {
+      for (const one of admitted) this.#propose([one])
     } else {
-      const { leader } = steps
-      for (const one of asked) steps.aside(requests.answer(one, leads ? { type: "busy" } : { type: "notLeader", leader }))
+      steps.aside(requests.answer(admitted[0]!, { type: "busy" }))
     }
   }
 
@@ -252,6 +254,7 @@ export class Loop<State, Request, Reply> {
       clock.applied(state, entry, role === "leader" ? currentTerm : 0)
       steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
     }
-    if (snapshots.isDue(steps.server, steps.state, this.#of.catchUp)) snapshots.begin(steps.server, steps.state)
+    const isDue = snapshots.isDue(steps.server, steps.state, this.#of.catchUp) || this.#of.admission.needsSnapshot(steps.server, steps.state)
+    if (isDue) snapshots.begin(steps.server, steps.state)
   }
 }

@@ -16,6 +16,7 @@ import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
 import * as Scheduler from "effect/Scheduler"
 import type * as Scope from "effect/Scope"
+import { CurrentLimits } from "../../client/CurrentLimits.ts"
 import type { Answer } from "../../client/Servers.ts"
 import { mapMachine } from "../../kv/Machine.ts"
 import type { MeasuredKV } from "../../kv/Machine.ts"
@@ -26,10 +27,12 @@ import { InitServer, lastIndex, NoConfiguration } from "../../raft/Server.ts"
 import type { Index, Server, ServerId } from "../../raft/Server.ts"
 import { now } from "../../wire/Timer.ts"
 import { awaitsEpoch } from "../backup/firstStart.ts"
+import { settingsWithin } from "../Configuration.ts"
 import type { Configuration } from "../Configuration.ts"
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 import { Transport } from "../Transport.ts"
+import { Admission } from "./Admission.ts"
 import { Changes } from "./AdminChanges.ts"
 import { ActiveConfiguration } from "./ActiveConfiguration.ts"
 import { CatchUp } from "./CatchUp.ts"
@@ -45,7 +48,6 @@ import { MachineClock } from "./MachineClock.ts"
 import { membersStatus } from "./MembershipStatus.ts"
 import type { Changed } from "./MembershipStatus.ts"
 import { PeerContact } from "./PeerContact.ts"
-import { Quota } from "./Quota.ts"
 import { reading } from "./ReadRouting.ts"
 import { Reads } from "./Reads.ts"
 import type { Applied, Readable, ReplicaStatus, Replicated } from "./Replicated.ts"
@@ -90,7 +92,9 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
   configuration: Configuration
 ): Effect.Effect<Readable<State, Request, Reply, Gauges> & Kept<State>, StorageError, Scope.Scope | Storage | Transport> =>
   Effect.gen(function*() {
-    const { servers, settings } = configuration
+    const { servers } = configuration
+    const limits = yield* CurrentLimits
+    const settings = settingsWithin(configuration.settings, limits.frame)
     const storage = yield* Storage
     const transport = yield* Transport
     const observer = yield* Observer
@@ -112,7 +116,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const requests = new Requests<Request, Reply>(clock, settings.maxBatchBytes, (request) =>
       machine.encode(request, 0, steps.state).length)
     const snapshots = new Snapshots(machine, configuration, server)
-    const quota = new Quota(machine, configuration.maxStateBytes)
+    const admission = new Admission(machine, configuration, limits)
     /** Milliseconds for what takes another server: if it is there, it says so within that. */
     const patience = configuration.electionTimeout.max
     const steps: Steps<State> = new Steps({
@@ -140,7 +144,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const elapsed = () => Math.max(1, Math.floor(10 * (now(clock) - startedAt)))
     const machineClock = new MachineClock(clock, machine, steps.state)
     const reads: Reads<State> = new Reads({ steps, elapsed, patience, saved: () => lastIndex(writer.saved.log), asksLeader: transport.mail !== undefined })
-    const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, contact, catchUp, reads, snapshots, quota })
+    const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, contact, catchUp, reads, snapshots, admission })
     const course = new ActiveConfiguration()
 
     const log = (what: string) =>
@@ -165,8 +169,9 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
         announced = leader
         yield* log(leader === null ? "knows no leader" : leader === id ? "leads" : `follows ${leader}`)
       }
-      const warning = quota.warning(steps.state)
-      if (warning !== undefined) yield* Effect.logWarning(warning).pipe(Effect.annotateLogs({ server: id }))
+      for (const warning of admission.warnings(steps.server, steps.state)) {
+        yield* Effect.logWarning(warning).pipe(Effect.annotateLogs({ server: id }))
+      }
       if (work.steps.length > 0) yield* observer.taken(work.steps)
       yield* steer
       // A leader has done without itself; as a learner it stays.
@@ -345,7 +350,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
           waiting: requests.size,
           steps: number,
           saves: writer.count.saves,
-          measurements: metrics.read(),
+          measurements: metrics.read(admission.memory(server, state)),
           sent: writer.count.sent,
           received: loop.received
         }
