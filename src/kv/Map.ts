@@ -1,4 +1,5 @@
 /** The sequential map: what an operation does when nothing else happens. Twin of spec/Map.tla. */
+import { extended } from "./extended.ts"
 import * as Table from "./Table.ts"
 
 /** What a client asks for. An absent key is a value of its own, written null. */
@@ -94,7 +95,7 @@ export const execute = (data: Data, operation: Operation): { readonly data: Data
       return { data: Table.set(data, key, operation.value), response: null }
     // KV.Append: to an absent key it is a Put.
     case "append":
-      return { data: Table.set(data, key, (valueOf(data, key) ?? "") + operation.value), response: null }
+      return { data: Table.set(data, key, extended(valueOf(data, key) ?? "", operation.value)), response: null }
     // KV.Add: the new number; null, and no effect, if it would be none.
     case "add": {
       const [by, before] = [numberIn(operation.value), numberIn(valueOf(data, key))]
