@@ -82,10 +82,15 @@ const keyPrefix = "\0epoch"
  */
 export const epochKey = (name: string): string => keyPrefix + name
 
-export const isEpochKey = (kv: Pick<KV, "restored">, key: string): boolean =>
-  kv.restored !== undefined && key.startsWith(keyPrefix)
+export const hasEpochPrefix = (key: string): boolean => key.startsWith(keyPrefix)
 
-/** The value that a read of the key returns. */
+export const isEpochKey = (kv: Pick<KV, "restored">, key: string): boolean => kv.restored !== undefined && hasEpochPrefix(key)
+
+/** The value that a read without a log entry returns. The epoch does not hide a value that a client has stored. */
+export const visibleValue = (kv: Pick<KV, "data" | "restored">, key: string): string | null =>
+  valueOf(kv.data, key) ?? (isEpochKey(kv, key) ? `${epochOf(kv)}` : null)
+
+/** The reply to a `get` in the log. It is part of the replicated state, so all versions must compute the same. */
 export const readValue = (kv: Pick<KV, "data" | "restored">, key: string): string | null =>
   isEpochKey(kv, key) ? `${epochOf(kv)}` : valueOf(kv.data, key)
 
