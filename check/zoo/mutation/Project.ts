@@ -41,7 +41,7 @@ const backups = [
   "test/src/shell/backup/*.test.ts",
   "test/src/shell/replica/survivorState.test.ts",
   "test/cli/*Backup.test.ts",
-  "test/src/shell/operating/{StoppedData,backup,backupCompleteness,recovery,shardedBackup}.test.ts",
+  "test/src/shell/operating/{BackupHttp,backup,backupCompleteness,recovery,shardedBackup}.test.ts",
   ...simulations
 ]
 const commands = ["test/src/shell/resp/*.test.ts", "test/src/shell/resp/redis/*.test.ts"]
@@ -113,7 +113,7 @@ const areas: ReadonlyArray<Area> = [
     sources: ["src/shell/shards/*.ts", "src/shards/{shardOf,KeyListing}.ts", "src/shell/operating/LocalRouting.ts"],
     tests: [...sharding, "test/src/shell/operating/{LocalRouting,sharding}.test.ts"]
   },
-  { name: "backup", sources: ["src/shell/backup/*.ts"], tests: backups },
+  { name: "backup", sources: ["src/shell/backup/*.ts", "src/shell/operating/BackupHttp.ts"], tests: backups },
   {
     name: "client",
     sources: ["src/client/*.ts", "src/shards/Transactions.ts"],

@@ -11,7 +11,7 @@ Injects a seeded sample of mutants into the served code, one at a time, and runs
 Results are cached in .cache/mutation, so a repeated command resumes.
 
   --seed N          Seed of the sample (default: 1)
-  --per-area N      Mutants in each area: reads, migration, routing, backup, client (default: 22)
+  --per-area N      Mutants in each area of check/zoo/mutation/Project.ts (default: 17)
   --only FILTER     Only the sampled mutants of an area or of a glob of files, or the mutant with an id; repeatable
   --without GLOB    Do not run these test files; repeatable
   --budget SECONDS  Maximum CPU time of the tests for one mutant (default: 60)
@@ -27,7 +27,7 @@ const readFlags = () => {
     return parseArgs({
       options: {
         seed: { type: "string", default: "1" },
-        "per-area": { type: "string", default: "22" },
+        "per-area": { type: "string", default: "17" },
         only: { type: "string", multiple: true, default: [] },
         without: { type: "string", multiple: true, default: [] },
         budget: { type: "string", default: "60" },

@@ -6,6 +6,7 @@ import type { Answer } from "../../../../src/client/Servers.ts"
 import { figure2, InitServer, replaceAfter } from "../../../../src/raft/Server.ts"
 import { blank } from "../../../../src/shell/operating/AwaitingAdmission.ts"
 import { backupState, kept } from "../../../../src/shell/replica/survivorState.ts"
+import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
 import { counter } from "./Counter.ts"
 
 const first = InitServer("s1", ["s1", "s2", "s3"], figure2)
@@ -27,4 +28,13 @@ test.each<[string, string, Answer<never> | undefined, object]>([
     read: (_, look) => Effect.succeed(failure ?? { type: "replied", reply: look(3, 1, 0) }),
     status: Effect.succeed({ ...blank, id: "s1", term: 1 })
   }))).toEqual(expected)
+})
+
+test("a leader whose read gets no reply offers its whole log as unconfirmed, with the term of the last entry", () => {
+  const log = replaceAfter(server.log, 2, [{ term: 2, type: "command", value: "10" }])
+  expect(runVirtually(backupState<number>({
+    kept: Effect.sync(() => kept(counter, { log }, { state: 3, index: 1, term: 5, leader: "s1" })),
+    read: () => Effect.never,
+    status: Effect.succeed({ ...blank, id: "s1", term: 5 })
+  }))).toEqual({ state: 17, index: 3, term: 5, isUnconfirmed: true, lastTerm: 2 })
 })

@@ -1,0 +1,70 @@
+// Goal: details of commands that clients rely on, which the long dialogues reach late or never. Method: a store in memory.
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Latch from "effect/Latch"
+import { expect, onTestFinished, test, vi } from "vitest"
+import { isDoubted } from "../../../../src/client/Servers.ts"
+import { RequestMetrics } from "../../../../src/shell/resp/RequestMetrics.ts"
+import { encodeCommand, error, nil } from "../../../../src/wire/Resp.ts"
+import { runDialogue } from "./dialogue.ts"
+import { MemoryGateway, memoryReplica, serverOf, Terminal, testClient, testLimits, testServer } from "./fakes.ts"
+
+test("a value of the maximum size is stored, echoed and described", () => {
+  const value = "v".repeat(testLimits.value)
+  return runDialogue([
+    [`SET k ${value}`, "+OK"],
+    [`ECHO ${value}`, `$${value.length} | ${value}`],
+    ["OBJECT ENCODING k", "$3 | raw"],
+    ["QUIT with words", "+OK"]
+  ])
+})
+
+test("EXPIRETIME and PEXPIRETIME add the TTL to the wall clock", () => {
+  const clock = vi.spyOn(Date, "now").mockReturnValue(1_000_000)
+  onTestFinished(() => clock.mockRestore())
+  return runDialogue([["SET k v PX 2500", "+OK"], ["PEXPIRETIME k", ":1002500"], ["EXPIRETIME k", ":1003"]])
+})
+
+test("a loaded script stays known when another one is loaded", async () => {
+  const terminal = new Terminal(testServer())
+  const script = `if redis.call("get",KEYS[1]) == ARGV[1] then return redis.call("del",KEYS[1]) else return 0 end`
+  const digests: Array<string> = []
+  for (const text of [script, `${script} `]) {
+    digests.push((await terminal.hear(encodeCommand(["SCRIPT", "LOAD", text]))).split("\r\n")[1]!)
+  }
+  expect(await terminal.hear(encodeCommand(["SCRIPT", "EXISTS", ...digests]))).toBe("*2\r\n:1\r\n:1\r\n")
+})
+
+test("a client that can settle a doubtful expiry itself is told of it, and the server appends no entry", async () => {
+  const gateway = new MemoryGateway()
+  const look = () => Effect.sync(() =>
+    gateway.operations.length === 0 ? { type: "refused", reason: isDoubted } as const : { type: "replied", reply: [null] } as const)
+  const server = testServer(gateway.service, memoryReplica(), { ...memoryReplica(), look })
+  const terminal = new Terminal(server, { ...testClient(), role: "read-write" })
+  expect(await terminal.hear("LOCKSTEP.READ linearizable k\r\n")).toContain(isDoubted)
+  expect(gateway.operations).toEqual([])
+})
+
+test("a command that waits behind another waiting one is dropped when its client leaves", async () => {
+  const gate = Latch.makeUnsafe(false)
+  const gateway = new MemoryGateway(() => gate.await)
+  const { turns } = serverOf(gateway)
+  const [first, second, gone] = [["a"], ["a", "b"], ["b"]].map((keys, n) => Effect.runFork(turns.take({
+    keys,
+    weight: 1,
+    run: (view) => {
+      for (const key of keys) view.set(key, `${n}`)
+      return nil
+    }
+  })))
+  await Effect.runPromise(Fiber.interrupt(gone!))
+  gate.openUnsafe()
+  await Effect.runPromise(Fiber.joinAll([first!, second!]))
+  expect(gateway.execute({ op: "get", key: "b" })).toBe("1")
+})
+
+test("error replies are counted by their first word", () => {
+  const metrics = new RequestMetrics()
+  for (const reply of [error("OOM full"), nil, error("OOM"), error("WHAT ever")]) metrics.count(reply)
+  expect([metrics.replies, [...metrics.errors].filter(([, count]) => count !== 0)]).toEqual([4, [["OOM", 2], ["other", 1]]])
+})
