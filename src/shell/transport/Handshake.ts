@@ -121,7 +121,7 @@ export const meet = (standing: Standing["Service"], own: ServerId, hello: Hello)
 export const quote = (text: string): string => JSON.stringify(text)
 
 /** A peer is sent these only if its welcome says that it takes them. */
-const extensions: ReadonlyArray<Extension> = ["mail", "parts", "members", "groups", "until", "notes", "intents"]
+const extensions: ReadonlyArray<Extension> = ["mail", "parts", "members", "groups", "until", "notes", "intents", "identity"]
 
 /** What an acceptor says of itself, and what of the extensions it takes. */
 export interface Welcome extends Partial<Disk> {

@@ -120,7 +120,7 @@ describe("what must agree is compared by field,", () => {
 describe("the answer", () => {
   test("is welcome, and says what the peer takes", () => {
     const disk = { disk: "a1b2", starts: 3, blank: false }
-    expect(answer(encodeWelcome(disk))).toEqual({ takes: new Set(["mail", "parts", "members", "groups", "until", "notes", "intents"]), ...disk })
+    expect(answer(encodeWelcome(disk))).toEqual({ takes: new Set(["mail", "parts", "members", "groups", "until", "notes", "intents", "identity"]), ...disk })
   })
   test("is welcome by an older program, or a newer one", () => {
     const said = { protocol: "lockstep-peer", version: protocolVersion, welcome: true }
