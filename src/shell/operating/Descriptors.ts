@@ -6,6 +6,7 @@ import { readdirSync } from "node:fs"
 import type { ClusterFile } from "../ClusterFile.ts"
 import { defaultMaxClients } from "../resp/RespServer.ts"
 import { maxGroupsPerProcess } from "../Sharding.ts"
+import { segmentLength } from "../storage/FileLog.ts"
 
 /** The maximum numbers of connections. */
 export interface DescriptorBudget {
@@ -25,8 +26,6 @@ const forProcess = 32
 const perLog = 12
 /** A peer connection each way, a forwarding connection, and one that is being replaced. */
 const perServer = 4
-/** A segment of the log stays open until a snapshot replaces it. */
-const segmentBytes = 16 * 2 ** 20
 
 const clamp = (value: number, least: number, most: number): number => Math.max(least, Math.min(Math.floor(value), most))
 
@@ -37,7 +36,8 @@ export const reservedDescriptors = ({ addresses, configuration, sharing }: Clust
   const { maxRaftStateBytes, maxStateBytes = 0, snapshotRatio = 0 } = configuration
   const logs = sharing === undefined ? 1 : maxGroupsPerProcess(sharing) + 1
   const logBytes = maxRaftStateBytes < 0 ? Infinity : Math.max(maxRaftStateBytes, snapshotRatio * maxStateBytes)
-  const segments = logs * Math.ceil(logBytes / segmentBytes)
+  // A segment stays open until a snapshot replaces it.
+  const segments = logs * Math.ceil(logBytes / segmentLength)
   // Servers and groups can be added at run time. Under a low limit, the longest possible log would leave no room at all.
   const forGrowth = Math.min(segments + limit / 16, limit / 4)
   return forProcess + perLog * logs + perServer * addresses.size + Math.ceil(forGrowth)
