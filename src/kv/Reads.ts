@@ -1,6 +1,6 @@
 /** The values that a read without a log entry returns. Sharded and unsharded servers both use this module. */
 import { isDoubtful, lastingText } from "./expiringKeys.ts"
-import { readValue } from "./Epochs.ts"
+import { visibleValue } from "./Epochs.ts"
 import type { KV, Time } from "./Sessions.ts"
 
 /** `ends`: each value with its expiry. `stale`: values whose expiry may have passed will do. */
@@ -14,5 +14,5 @@ export const valuesAt = (
   detail: Detail
 ): ReadonlyArray<string | null> | "overdue" => {
   if (detail !== "stale" && isDoubtful(kv, time, keys)) return "overdue"
-  return keys.map((key) => detail === "ends" ? lastingText(kv, time, key) : readValue(kv, key))
+  return keys.map((key) => detail === "ends" ? lastingText(kv, time, key) : visibleValue(kv, key))
 }
