@@ -68,6 +68,7 @@ const { cluster, servers } = flags
 export const lock = Command.make("lock", { name, words, lease, wait, grace, servers, cluster }, Effect.fnUntraced(function*(given) {
   const patience = Option.getOrElse(given.wait, () => Infinity)
   if (!(given.lease >= 0.001)) return yield* badInput(`--lease ${given.lease}: expected more than 0`)
+  if (!Number.isSafeInteger(Math.round(1000 * given.lease))) return yield* badInput(`--lease ${given.lease}: too long`)
   if (!(patience >= 0)) return yield* badInput(`--wait ${patience}: expected 0 or more`)
   if (!(given.grace >= 0 && given.grace <= maxGrace)) {
     return yield* badInput(`--grace ${given.grace}: expected 0 to ${maxGrace}`)

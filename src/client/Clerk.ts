@@ -34,6 +34,7 @@ import type { InternalReadMode, ReadMode } from "./ReadMode.ts"
 import { isDoubted, Servers } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
+import { withinLimits } from "./withinLimits.ts"
 import { now } from "../wire/Timer.ts"
 
 /** No server has taken the command: it had no effect, and won't have any. `reason` says whether to ask again makes sense. */
@@ -229,7 +230,7 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
   const clock = yield* Clock.Clock
   const limits = yield* CurrentLimits
   const makeLeader = yield* leaders
-  const leaderOf = perShard((shard) => makeLeader(null, shard))
+  const leaderOf = perShard((shard) => withinLimits(makeLeader(null, shard), limits))
   const performerOf = perShard((shard) => performer(leaderOf(shard), clock, sessionTimeout, limits))
   const whole = performerOf(undefined)
 

@@ -24,6 +24,7 @@ import type { InternalReadMode } from "./ReadMode.ts"
 import { isConverted, isDoubted, Servers } from "./Servers.ts"
 import type { Answer, Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
+import { withinLimits } from "./withinLimits.ts"
 import { extraTimeoutMs } from "../wire/ReplyTimeouts.ts"
 import { now } from "../wire/Timer.ts"
 
@@ -44,7 +45,7 @@ const make = Effect.fnUntraced(function*(
   const makeLeader = yield* leaders
   /** One for each, so that a shard whose servers don't answer holds up no commands on the others. */
   const poolOf = perShard((shard) => {
-    const leader = makeLeader(first, shard)
+    const leader = withinLimits(makeLeader(first, shard), limits)
     const idle: Array<Perform> = []
     return { places: Semaphore.makeUnsafe(most), idle, leader, make: () => performer(leader, clock, sessionTimeout, limits) }
   })

@@ -9,13 +9,11 @@ import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"
 import * as tls from "node:tls"
 import type { ServerId } from "../raft/Server.ts"
-import { operationProblem } from "../kv/Limits.ts"
 import type { Operation, Response } from "../kv/Map.ts"
 import type { Command, Reply, Request } from "../kv/Sessions.ts"
 import { addressOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import type { Certificates } from "../wire/Certificates.ts"
-import { CurrentLimits } from "./CurrentLimits.ts"
 import { KnownServers } from "./KnownServers.ts"
 import type { Located } from "./KnownServers.ts"
 import { link } from "./ServerConnection.ts"
@@ -170,7 +168,6 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
   if (certificates !== undefined) yield* usable(certificates)
   const scope = yield* Scope.Scope
   const clock = yield* Clock.Clock
-  const limits = yield* CurrentLimits
   /** How many there are, as soon as a server has said so. */
   let shards: number | undefined
   let hashTags = false
@@ -291,11 +288,7 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
         return putTo(server, () => ["LOCKSTEP.READ", mode, ...keys.map(text.toBytes)], (said) => valuesIn(said, count), milliseconds)
       }),
     transact: (server, request, milliseconds, shard) =>
-      Effect.suspend(() => {
-        const reason = "swap" in request ? operationProblem(request.swap, limits) : undefined
-        if (reason !== undefined) return Effect.succeed<Answer<Vote>>({ type: "refused", reason })
-        return putTo(server, () => ["LOCKSTEP.TXN", `${shard}`, ...transactionArguments(request, text.toBytes)], voteIn, milliseconds)
-      })
+      Effect.suspend(() => putTo(server, () => ["LOCKSTEP.TXN", `${shard}`, ...transactionArguments(request, text.toBytes)], voteIn, milliseconds))
   })
   return { servers: service, known }
 })

@@ -1,5 +1,6 @@
 /** What a command is, and what it may use. */
 import * as Effect from "effect/Effect"
+import { hasEpochPrefix } from "../../kv/Epochs.ts"
 import { limitsFor } from "../../kv/Limits.ts"
 import type { GivenLimits } from "../../kv/Limits.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
@@ -13,6 +14,7 @@ import type { Values } from "../../client/Servers.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
 import type { OptimisticCommands } from "./OptimisticCommands.ts"
+import { lookStored } from "./storedValues.ts"
 import type { View } from "./TransactionView.ts"
 import type { Role } from "../../wire/Authorization.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
@@ -130,8 +132,8 @@ export const seen = (keys: ReadonlyArray<Bytes>, { read }: { readonly read: Inte
   return {
     type: "later",
     alone: true,
-    answer: Effect.suspend(() => told(Effect.map(gateway.look(keys, Math.max(1, until - now()), read), said))),
-    soon: soonBy(front, keys, read, said)
+    answer: Effect.suspend(() => told(Effect.map(lookStored(gateway, keys, Math.max(1, until - now()), read), said))),
+    soon: keys.some(hasEpochPrefix) ? undefined : soonBy(front, keys, read, said)
   }
 }
 

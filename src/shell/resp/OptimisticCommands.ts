@@ -14,6 +14,7 @@ import type { Gateway, Refusal } from "../../client/Gateway.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import type { Bytes, RespValue } from "../../wire/Resp.ts"
 import { LimitExceeded } from "./LimitExceeded.ts"
+import { lookStored } from "./storedValues.ts"
 import { View } from "./TransactionView.ts"
 import type { Seen } from "./TransactionView.ts"
 
@@ -60,8 +61,8 @@ const repliesOf = (jobs: ReadonlyArray<Job>, view: View): ReadonlyArray<RespValu
   }
 }
 
-/** Whether the content of the batch was refused, as a limit does. Some of its jobs may succeed alone. */
-const isOfContent = ({ _tag, message }: Refusal): boolean => _tag === "Unavailable" && /\bERR /.test(message)
+/** Whether the content of the batch was refused, by a limit or the quota. Some of its jobs may succeed alone. */
+const isOfContent = ({ _tag, message }: Refusal): boolean => _tag === "Unavailable" && /\b(ERR|OOM) /.test(message)
 
 export class OptimisticCommands {
   readonly #options: OptimisticCommandsOptions
@@ -159,7 +160,7 @@ export class OptimisticCommands {
         // Also what was seen before: all of it at one moment.
         const keys = view.looked
         hasEnds = view.looksAtEnds
-        const values = yield* gateway.look(keys, left, hasEnds ? "ends" : undefined)
+        const values = yield* lookStored(gateway, keys, left, hasEnds ? "ends" : undefined)
         seen = new Map(keys.map((key, n) => [key, values[n]!]))
         continue
       }

@@ -1,0 +1,34 @@
+// Goal: the error texts by which clients and servers of released versions decide never change. Method: the literal
+// texts, beside the replies of a server and the manual.
+import * as Effect from "effect/Effect"
+import { readFileSync } from "node:fs"
+import { expect, test } from "vitest"
+import { hasNoRoom, isConverted, isDoubted, isOlder, knowsNoCommand, knowsNoMode, knowsNoOperation } from "../../../src/client/Servers.ts"
+import { withVersionGate } from "../../../src/shell/operating/VersionGate.ts"
+import { memoryReplica, Terminal, testServer } from "../shell/resp/fakes.ts"
+
+const manual = readFileSync(new URL("../../../docs/reference/wire-protocol.md", import.meta.url), "utf8")
+
+test.each([
+  ["a key may have ended: only the log can tell", isDoubted],
+  ["ERR the shard is converted to intents: reserved keys are refused, and cross-shard operations need a newer client library", isConverted],
+  ["ERR mode is none of", knowsNoMode],
+  ["the program of a server is older", isOlder],
+  ["ERR syntax error", knowsNoOperation],
+  ["ERR unknown command", knowsNoCommand],
+  ["ERR max number of clients reached", hasNoRoom]
+])("text %# stays, and the manual has it", (released, text) => {
+  expect(text).toBe(released)
+  expect(manual).toContain(`\`${released}\``)
+})
+
+test.each([
+  ["LOCKSTEP.READ other k", `-${knowsNoMode} `],
+  ["LOCKSTEP.DO 1 1 1 other k", `-${knowsNoOperation}\r\n`],
+  ["LOCKSTEP.OTHER", `-${knowsNoCommand} `],
+  ["LOCKSTEP.DO 1 1 1 add k 1", `-${isOlder}, `],
+  ["LOCKSTEP.DO 1 1 1 swap put k v", `-${isOlder}, `]
+])("a server replies to %s with its text", async (command, beginning) => {
+  const terminal = new Terminal(testServer(undefined, withVersionGate(memoryReplica(), Effect.succeed(true))))
+  expect((await terminal.hear(`${command}\r\n`)).slice(0, beginning.length)).toBe(beginning)
+})

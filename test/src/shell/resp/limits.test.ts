@@ -1,0 +1,257 @@
+// Goal: a request beyond a limit is refused at once and without effect, and the server goes on. Method: one server with
+// small limits on virtual time, and conversations over fakes.
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import { describe, expect, test } from "vitest"
+import { makeClerk } from "../../../../src/client/Clerk.ts"
+import type { Front } from "../../../../src/client/Frontend.ts"
+import { lock } from "../../../../src/client/Lock.ts"
+import { isOlder, Servers } from "../../../../src/client/Servers.ts"
+import type { Answer } from "../../../../src/client/Servers.ts"
+import { exceeded, maxDurationMs } from "../../../../src/kv/Limits.ts"
+import { writes } from "../../../../src/kv/Machine.ts"
+import { lockOf, lockText, recordOf, recordText } from "../../../../src/shards/Transactions.ts"
+import { shardOf } from "../../../../src/shards/shardOf.ts"
+import { Gateway } from "../../../../src/client/Gateway.ts"
+import { layerClerks } from "../../../../src/client/Clerks.ts"
+import { array, bulk, encode, encodeCommand, error, integer, nil, simple } from "../../../../src/wire/Resp.ts"
+import type { RespValue } from "../../../../src/wire/Resp.ts"
+import { nowMs } from "../../../check/runs/simulation/replicas/virtualTime.ts"
+import { MemoryGateway, memoryReplica, serverOf, Terminal, testServer } from "./fakes.ts"
+import { commandTimeout, runSmall, shards, smallLimits, startSmallServer, topologies } from "./SmallServer.ts"
+import type { Send, SmallServer, Topology } from "./SmallServer.ts"
+
+type Words = ReadonlyArray<string>
+
+const ok = simple("OK")
+const longest = "v".repeat(smallLimits.value)
+const keysIn = (shard: number, count: number): Words =>
+  Array.from({ length: 400 }, (_, n) => `k${n}`).filter((key) => shardOf(key, shards) === shard).slice(0, count)
+const [a, b] = [keysIn(1, 1)[0]!, keysIn(2, 1)[0]!]
+
+const withServer = <A>(
+  topology: Topology,
+  use: (send: Send, server: SmallServer) => Generator<Effect.Effect<unknown, unknown, Scope.Scope | Servers>, A, never>,
+  wrap?: (front: Front["Service"]) => Front["Service"]
+): A =>
+  runSmall(Effect.gen(function*() {
+    const server = yield* startSmallServer(topology, wrap)
+    const send = yield* server.connect
+    return yield* Effect.provideService(Effect.gen(() => use(send, server)), Servers, server.servers)
+  }))
+
+const exec = (send: Send, commands: ReadonlyArray<Words>): Effect.Effect<RespValue> =>
+  Effect.andThen(Effect.forEach([["MULTI"], ...commands], (words) => send(...words)), send("EXEC"))
+
+const numberIn = (reply: RespValue): number => Number(reply.type === "integer" ? reply.value : reply.type === "simple" ? reply.text : NaN)
+
+describe.each(topologies)("%s", (topology) => {
+  test("a transaction whose entry would exceed the limit is refused, and a smaller one succeeds", () =>
+    withServer(topology, function*(send) {
+      const keys = keysIn(1, 9)
+      for (const key of keys) yield* send("SET", key, longest)
+      expect(yield* exec(send, [["DEL", b, ...keys]])).toEqual(error(exceeded.entry(smallLimits)))
+      expect(yield* send("EXISTS", ...keys)).toEqual(integer(9))
+      expect(yield* exec(send, [["DEL", ...keys.slice(0, 7)]])).toEqual(array([integer(7)]))
+    }))
+
+  test("a reply beyond the limit is refused, and its transaction has no effect", () =>
+    withServer(topology, function*(send) {
+      yield* send("SET", a, longest)
+      const most = Array.from({ length: smallLimits.reply / smallLimits.value }, () => a)
+      const refused = error(exceeded.reply(smallLimits))
+      expect(yield* send("MGET", ...most)).toEqual(array(most.map(() => bulk(longest))))
+      expect(yield* send("MGET", ...most, a)).toEqual(refused)
+      expect(yield* send("LOCKSTEP.READ", "ends", ...most, a)).toEqual(refused)
+      expect(yield* exec(send, [["SET", b, "1"], ["MGET", ...most], ["GET", a]])).toEqual(refused)
+      expect(yield* send("GET", b)).toEqual(nil)
+    }))
+
+  test("a swap that is longer than any string is refused", () =>
+    withServer(topology, function*(send) {
+      const value = "v".repeat(2 ** 28)
+      const refusal = yield* Effect.flip((yield* makeClerk()).swap([], [[a, value], [a, value], [a, value], [b, "1"]]))
+      expect(refusal.message).toBe(`not done: ${exceeded.entry(smallLimits)}`)
+      expect(yield* send("GET", b)).toEqual(nil)
+    }))
+
+  test("a lease of Number.MAX_SAFE_INTEGER counts as the longest one", () =>
+    withServer(topology, function*(send) {
+      yield* lock(yield* makeClerk(), "job", { lease: Number.MAX_SAFE_INTEGER })
+      const left = numberIn(yield* send("PTTL", "job"))
+      expect([left > maxDurationMs - 1000, left <= maxDurationMs]).toEqual([true, true])
+    }))
+
+  test.each([maxDurationMs + 1, -1, 1.5, NaN])("the library refuses a TTL of %d without an entry", (ttl) =>
+    withServer(topology, function*(_, { entries }) {
+      const to = [[a, "1"], [b, "1"]] as const
+      const refusal = yield* Effect.flip((yield* makeClerk()).execute({ op: "swap", from: [], to, lives: [[a, ttl]] }))
+      expect(refusal).toMatchObject({ _tag: "Unavailable", message: expect.stringContaining(exceeded.duration) })
+      expect(entries.filter(({ value }) => value.includes(`:${a} `))).toEqual([])
+    }))
+})
+
+test("LOCKSTEP.DO and LOCKSTEP.TXN refuse a longer duration than the longest", () =>
+  withServer("intents", function*(send) {
+    const session = `${numberIn(yield* send("LOCKSTEP.OPEN", "60000", "1"))}`
+    const requests = (ms: string): ReadonlyArray<Words> => [
+      ["LOCKSTEP.DO", session, "1", "1", "swap", "put", a, "1", "last", a, ms],
+      ["LOCKSTEP.TXN", "1", "decide", `1.${session}.2`, "2", "put", a, "1", "last", a, ms],
+      ["LOCKSTEP.TXN", "1", "prepare", "2.1.1", session, "3", ms, "put", a, "1"],
+      ["LOCKSTEP.TXN", "1", "prepare", "2.1.1", session, "3", "100", "put", a, "1", "last", a, ms]
+    ]
+    for (const words of requests(`${maxDurationMs + 1}`)) expect(yield* send(...words)).toEqual(error(exceeded.duration))
+    for (const words of requests(`${maxDurationMs}`)) expect((yield* send(...words)).type).not.toBe("error")
+  }))
+
+describe("the lock protocol", () => {
+  test("a lock that no entry could free is refused", () =>
+    withServer("locks", function*(send) {
+      expect(yield* send("MSET", a, "1", b, "\0".repeat(smallLimits.value))).toEqual(error(exceeded.entry(smallLimits)))
+      expect(yield* send("MSET", a, "1", b, longest)).toEqual(ok)
+    }))
+
+  test("a lock of an earlier version with an endless TTL is freed", () =>
+    withServer("locks", function*(send) {
+      const [clerk, id] = [yield* makeClerk(), "1.0.x"]
+      yield* clerk.swap([], [[lockOf(b), lockText({ id, home: a, to: ["1"], life: Number.MAX_SAFE_INTEGER })]])
+      const session = `${numberIn(yield* send("LOCKSTEP.OPEN", "60000", "1"))}`
+      yield* send("LOCKSTEP.DO", session, "1", "1", "swap", "put", recordOf(id), recordText([a, b]))
+      yield* Effect.provide(Gateway.use(({ free }) => free(b)), layerClerks("s1"))
+      expect(yield* send("GET", b)).toEqual(bulk("1"))
+    }))
+
+  test("an error states the outcome once", () =>
+    withServer("locks", function*(send) {
+      expect(yield* send("MSET", a, "1", b, "1")).toEqual(error("BUSY not done: s1: full"))
+      expect((yield* Effect.flip((yield* makeClerk()).swap([], [[a, "1"], [b, "1"]]))).message).toBe("not done: s1: full")
+    }, (front) => ({ ...front, ask: () => Effect.succeed({ type: "refused", reason: "full" }) })))
+})
+
+describe.each([["APPEND", "k", "2"], ["SET", "k", "12", "KEEPTTL"], ["SETRANGE", "k", "1", "2"]])("%s", (...words) => {
+  const refusingSwaps = (reason: () => string | undefined) => (front: Front["Service"]): Front["Service"] => ({
+    ...front,
+    ask: (request, ...rest) =>
+      request.type === "command" && request.operation.op === "swap" && reason() !== undefined
+        ? Effect.succeed<Answer>({ type: "refused", reason: reason()! })
+        : front.ask(request, ...rest)
+  })
+
+  test("a refusal by the quota does not drop the TTL", () => {
+    let reason: string | undefined
+    withServer("unsharded", function*(send) {
+      yield* send("SET", "k", "1", "EX", "100")
+      reason = "OOM full"
+      expect([yield* send(...words), yield* send("TTL", "k")]).toEqual([error("OOM full"), integer(100)])
+    }, refusingSwaps(() => reason))
+  })
+
+  test("a server without swaps gets an operation that it knows", () =>
+    withServer("unsharded", function*(send) {
+      yield* send("SET", "k", "1")
+      yield* send(...words)
+      expect(yield* send("GET", "k")).toEqual(bulk("12"))
+    }, refusingSwaps(() => `${isOlder}, and can't swap several keys`)))
+})
+
+test("a command is not refused for the size of another in its batch", () =>
+  withServer("unsharded", function*(send, { connect }) {
+    const keys = keysIn(1, 9)
+    for (const key of keys) yield* send("SET", key, longest)
+    const [large, small] = [yield* connect, yield* connect]
+    yield* Effect.forEach([["MULTI"], ["DEL", "n", ...keys]], (words) => large(...words))
+    const replies = yield* Effect.all([send("APPEND", "n", "1"), large("EXEC"), small("APPEND", "n", "2")], { concurrency: "unbounded" })
+    expect(replies).toEqual([integer(1), error(exceeded.entry(smallLimits)), integer(2)])
+  }))
+
+test("a deletion is not refused because a write in its batch meets the quota", () => {
+  const full = (front: Front["Service"]): Front["Service"] => ({
+    ...front,
+    ask: (request, ...rest) =>
+      request.type === "command" && writes(request.operation) && request.operation.op !== "put"
+        ? Effect.succeed<Answer>({ type: "refused", reason: "OOM full" })
+        : front.ask(request, ...rest)
+  })
+  withServer("unsharded", function*(send, { connect }) {
+    yield* send("SET", "k", "1")
+    const [deleter, writer] = [yield* connect, yield* connect]
+    const commands = [send("APPEND", "k", "2"), deleter("GETDEL", "k"), writer("APPEND", "k", "3")]
+    expect(yield* Effect.all(commands, { concurrency: "unbounded" })).toEqual([error("OOM full"), bulk("1"), error("OOM full")])
+  }, full)
+})
+
+test.each([
+  ["GET", "k"], ["MGET", "k", "l"], ["TTL", "k"], ["EXISTS", "k"], ["WATCH", "k"], ["APPEND", "k", "v"], ["SET", "k", "v"],
+  ["DBSIZE"], ["LOCKSTEP.READ", "follower", "k"], ["LOCKSTEP.OPEN", "1000"], ["LOCKSTEP.DO", "1", "1", "1", "get", "k"]
+])("%s ends by commandTimeout at a replica that never replies", (...words) => {
+  const silent = (front: Front["Service"]): Front["Service"] => ({
+    ...front,
+    ask: (_, patience = Infinity) => Effect.as(Effect.sleep(patience), { type: "unreachable", reason: "silent" }),
+    look: () => Effect.never,
+    glanceAt: () => {},
+    map: Effect.never
+  })
+  withServer("unsharded", function*(send) {
+    const start = yield* nowMs
+    expect((yield* send(...words)).type).toBe("error")
+    expect((yield* nowMs) - start).toBeLessThanOrEqual(1.1 * commandTimeout)
+  }, silent)
+})
+
+describe("the memory of a connection", () => {
+  const limits = { key: 64, value: 2 ** 23 }
+
+  test("a long reply leaves in parts, as the client takes them", async () => {
+    const [gateway, value] = [new MemoryGateway(), "v".repeat(100_000)]
+    gateway.execute({ op: "put", key: "k", value })
+    const terminal = new Terminal({ ...serverOf(gateway), limits })
+    terminal.takes = false
+    expect((await terminal.hear("MGET k k k none\r\nPING\r\n")).length).toBeLessThan(2 * value.length)
+    terminal.takes = true
+    terminal.conversation.drained()
+    expect(terminal.output).toBe(`${encode(array([bulk(value), bulk(value), bulk(value), nil]), 2)}+PONG\r\n`)
+  })
+
+  test("large session commands wait while 64 MiB of them are in flight", () => {
+    let asked = 0
+    const replica = memoryReplica(undefined, Effect.suspend(() => Effect.andThen(Effect.sync(() => asked++), Effect.never)))
+    const terminal = new Terminal({ ...testServer(undefined, replica), limits })
+    const command = encodeCommand(["LOCKSTEP.DO", "1", "1", "1", "put", "k", "v".repeat(limits.value)])
+    for (let sent = 0; sent < 12 && !terminal.paused; sent++) terminal.send(command)
+    terminal.conversation.abandon()
+    expect([asked, terminal.paused]).toEqual([8, true])
+  })
+
+  test("a transaction stops as soon as its values are too large", () =>
+    withServer("unsharded", function*(send) {
+      const growing = keysIn(1, 8).map((key) => ["SETBIT", key, `${8 * smallLimits.value - 1}`, "1"])
+      expect(yield* exec(send, [...growing, ["DEL", ...keysIn(1, 8)]])).toEqual(error(exceeded.entry(smallLimits)))
+    }))
+
+  test("empty arguments count towards the size of a transaction", () =>
+    withServer("unsharded", function*(send) {
+      yield* send("MULTI")
+      const reply = yield* send("MGET", ...Array.from({ length: smallLimits.command }, () => ""))
+      expect(reply).toEqual(error(`ERR transaction of more than ${smallLimits.command} bytes`))
+    }))
+
+  test("BITOP and COMMAND refuse work that only repeats one argument", () =>
+    withServer("unsharded", function*(send) {
+      yield* send("SET", "k", longest)
+      const reply = yield* send("BITOP", "OR", "to", ...Array.from({ length: 65 }, () => "k"))
+      expect(reply).toEqual(error(`ERR BITOP sources of more than ${smallLimits.reply} bytes`))
+      expect(yield* send("COMMAND", "INFO", ...Array.from({ length: 10_001 }, () => ""))).toEqual(error("ERR more than 10000 command names"))
+    }))
+})
+
+test("an exception on the fast path of a read does not reach the replica", async () => {
+  const replica = memoryReplica()
+  let finish = (): void => {}
+  // A value with an expiry that is no text makes TTL throw.
+  const front: Front["Service"] = { ...replica, glanceAt: (_, __, tell) => finish = () => tell([0 as unknown as string]) }
+  const terminal = new Terminal(testServer(undefined, replica, front))
+  terminal.send("TTL k\r\n")
+  finish()
+  await terminal.hear("QUIT\r\n")
+  expect(terminal.output).toBe(":-2\r\n+OK\r\n")
+})
