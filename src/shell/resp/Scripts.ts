@@ -64,7 +64,7 @@ const left = (key: Bytes, token: Bytes, { gateway }: Surroundings): Effect.Effec
 const tellLeft: Act = { keys: 1, arguments: 1, run: ([key], token, server) => left(key!, token, server) }
 
 /** By their fingerprints. */
-const acts: ReadonlyMap<string, Act | LibraryScript> = new Map<string, Act | LibraryScript>([
+export const acts: ReadonlyMap<string, Act | LibraryScript> = new Map<string, Act | LibraryScript>([
   ...libraryScripts,
   // As Redis' documentation shows it, and variants of it; redis-py, pottery, redis-semaphore.
   ["f60f587e4adba62087ce53b45d1ee4facbaea43c", release],

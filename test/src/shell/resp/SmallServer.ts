@@ -25,6 +25,7 @@ import { layerFront } from "../../../../src/shell/operating/UnshardedFront.ts"
 import { Replica, replicate } from "../../../../src/shell/replica/Replica.ts"
 import { Conversation } from "../../../../src/shell/resp/Conversation.ts"
 import { OptimisticCommands } from "../../../../src/shell/resp/OptimisticCommands.ts"
+import { acts } from "../../../../src/shell/resp/Scripts.ts"
 import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
 import { route } from "../../../../src/shell/shards/Router.ts"
 import { layerMemory } from "../../../../src/shell/storage/Memory.ts"
@@ -122,7 +123,9 @@ export const startSmallServer = Effect.fnUntraced(function*(
   const fork = Effect.runForkWith(yield* Effect.context<never>())
   const timing = { now: () => now(clock), commandTimeout }
   const turns = new OptimisticCommands({ gateway, ...timing })
-  const surroundings = { ...testServer(gateway), ...timing, front, turns, limits: smallLimits }
+  // The server has seen every known script, with its fingerprint as its digest.
+  const scripts = new Map([...acts.keys()].map((fingerprint) => [fingerprint, fingerprint]))
+  const surroundings = { ...testServer(gateway), ...timing, front, turns, scripts, limits: smallLimits }
   const connect = Effect.gen(function*() {
     const [parser, replies] = [new ReplyParser(), yield* Queue.unbounded<RespValue>()]
     const write = (bytes: string): boolean => {
