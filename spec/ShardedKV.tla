@@ -5,7 +5,7 @@
 (* what one of them says late is a message under way. So an entry is        *)
 (* decided, applied and answered in one step. Twin of                       *)
 (* check/models/shards/ShardedKV.ts.                                               *)
-EXTENDS Group, Client
+EXTENDS GroupIdentity, Client
 
 CONSTANTS Group,       \* numbers, from 1
           Client,      \* ids, as strings
@@ -20,16 +20,25 @@ CONSTANTS Group,       \* numbers, from 1
 
 VARIABLES configs,     \* those that the controller has decided, as far as any group has heard
           groups,      \* [Group -> group record]
+          logs,        \* [Group -> which logs have had the number (`InitLogs`)]
           clients,     \* [Client -> [Shard -> client record]]: a session with each shard
           terms,       \* [Group -> by number of the term: what its leader knows that no log has (`InitLeader`)]. One that is deposed
                        \* may not know, and goes on.
           messages,    \* every message ever sent: so loss, delay, reordering and duplication need no actions
-          left         \* what may still happen: [opens, calls, copies, terms]
-vars == <<configs, groups, clients, terms, messages, left>>
+          left         \* what may still happen: [opens, calls, copies, terms, recreations]
+vars == <<configs, groups, logs, clients, terms, messages, left>>
 
 InitLeader ==
   [sent |-> {}]   \* of each shard that it copies: [shard, num |-> for which configuration, pieces |-> how many were sent,
                   \* content |-> what they amount to]
+
+InitLogs ==
+  [owners |-> [n \in DOMAIN Plan |-> Nil],   \* the controller's record: the log that owns the tenure which begins with n
+   since  |-> 0,                             \* the configuration to which the present log has last skipped
+   former |-> <<>>]                          \* each earlier log as it ended: [group, since]. Only the properties read them.
+
+\* The identity of the present log. The code draws it at random.
+identityOf(l) == Len(l.former) + 1
 
 \* Whose operation it is: all of its keys are of one shard.
 shardOf(operation) == ShardOf[CHOOSE key \in keysOf(operation) : TRUE]
@@ -81,7 +90,7 @@ OpenAction(c) ==
   /\ \E s \in Shard :
        LET m == Ask(c, s, [type |-> "open", timeout |-> Timeout])
        IN ~ clients[c][s].open /\ m \notin messages /\ messages' = messages \cup {m}
-  /\ UNCHANGED <<configs, groups, clients, terms, left>>
+  /\ UNCHANGED <<configs, groups, clients, terms, left, logs>>
 
 \* Client c calls.
 CallAction(c) ==
@@ -92,31 +101,56 @@ CallAction(c) ==
             /\ clients' = [clients EXCEPT ![c][s] = next]
             /\ messages' = messages \cup {Ask(c, s, commandOf(next, next.seq))}
   /\ left' = [left EXCEPT !.calls = @ - 1]
-  /\ UNCHANGED <<configs, groups, terms>>
+  /\ UNCHANGED <<configs, groups, terms, logs>>
 
 \* Client c hears a reply. (WRONG_GROUP and LOCKED tell it nothing but to ask again.)
 HearAction(c) ==
   /\ clients' \in UNION {{[clients EXCEPT ![c][m.shard] = next] : next \in Hear(clients[c][m.shard], m.reply)} :
                           m \in {m \in messages : m.type = "Reply" /\ m.dest = c}}
-  /\ UNCHANGED <<configs, groups, terms, messages, left>>
+  /\ UNCHANGED <<configs, groups, terms, messages, left, logs>>
 
 \* Group i opens a session. (A copy of the request opens another one.)
 BeginAction(i) ==
   /\ left.opens > 0
   /\ TakeRequest(i, "open")
   /\ left' = [left EXCEPT !.opens = @ - 1]
-  /\ UNCHANGED <<configs, clients>>
+  /\ UNCHANGED <<configs, clients, logs>>
 
 \* Group i has a command in its log.
 ServeAction(i) ==
   /\ TakeRequest(i, "command")
-  /\ UNCHANGED <<configs, clients, left>>
+  /\ UNCHANGED <<configs, clients, left, logs>>
 
-\* Group i takes the next configuration.
+\* Group i takes the next configuration, and first claims a tenure that begins with it. (An owner never changes, so the
+\* claim and the entry are one step.)
 ReconfigureAction(i) ==
   /\ \E n \in DOMAIN Plan : \E config \in Possible(n) :
-       Learn(n, config) /\ Apply(i, Reconfigure(groups[i], i, config).group, {})
+       LET identity == identityOf(logs[i])
+           owner == IF joins(groups[i].config, config, i) THEN Claim(logs[i].owners[n], identity) ELSE logs[i].owners[n]
+       IN /\ MayTake(groups[i], i, config, owner, identity) = TRUE   \* as a value: TLC would take one step for each disjunct
+          /\ Learn(n, config) /\ Apply(i, Reconfigure(groups[i], i, config).group, {})
+          /\ logs' = [logs EXCEPT ![i].owners[n] = owner]
   /\ UNCHANGED <<clients, left>>
+
+\* The next tenure of group i belongs to another log, and has ended.
+SkipAction(i) ==
+  /\ LET n == groups[i].config.num + 1 IN
+     \E m \in n + 1 .. Len(Plan) : \E config \in Possible(m) :
+       /\ logs[i].owners[n] \notin {Nil, identityOf(logs[i])}
+       /\ ~ isNamed(config, i) /\ {k \in n .. m - 1 : ~ isNamed(configs[k], i)} = {}
+       /\ Learn(m, config) /\ Apply(i, Skip(groups[i], i, config), {})
+       /\ logs' = [logs EXCEPT ![i].since = m]
+  /\ UNCHANGED <<clients, left>>
+
+\* Group i starts again empty, at any moment: after it was removed, or because all of its disks are lost.
+RecreateAction(i) ==
+  /\ left.recreations > 0
+  /\ i \notin Down
+  /\ groups' = [groups EXCEPT ![i] = InitGroup]
+  /\ logs' = [logs EXCEPT ![i].since = 0, ![i].former = Append(@, [group |-> groups[i], since |-> logs[i].since])]
+  /\ terms' = [terms EXCEPT ![i] = <<InitLeader>>]
+  /\ left' = [left EXCEPT !.recreations = @ - 1]
+  /\ UNCHANGED <<configs, clients, messages>>
 
 \* A leader of group i knows the next configuration, and copies a shard to the group that will have it, or what has changed since
 \* it did. Its own group serves the shard meanwhile (SKV.CopyAhead).
@@ -132,7 +166,7 @@ CopyAction(i) ==
           /\ messages' = messages \cup Offers(terms[i][t], t, l, FALSE)
           /\ terms' = [terms EXCEPT ![i][t].sent = (@ \ {sent}) \cup {[sent EXCEPT !.pieces = @ + Pieces, !.content = l.content]}]
   /\ left' = [left EXCEPT !.copies = @ - 1]
-  /\ UNCHANGED <<groups, clients>>
+  /\ UNCHANGED <<groups, clients, logs>>
 
 \* Group i has another leader, which begins with what the log has.
 LeadAction(i) ==
@@ -141,22 +175,23 @@ LeadAction(i) ==
   /\ terms' = [terms EXCEPT ![i] = Append(@, InitLeader)]
   /\ messages' = messages \cup Handing(groups[i], terms'[i])
   /\ left' = [left EXCEPT !.terms = @ - 1]
-  /\ UNCHANGED <<configs, groups, clients>>
+  /\ UNCHANGED <<configs, groups, clients, logs>>
 
 \* Group i gets a piece of a shard. (Here, too: those that do the same are one step.)
 InstallAction(i) ==
-  /\ \E done \in {Install(groups[i], i, m) : m \in {m \in messages : m.type = "Offer" /\ m.dest = i}} :
+  /\ \E done \in {Install(groups[i], i, m) : m \in {m \in messages : m.type = "Offer" /\ m.dest = i /\ answersFor(logs[i].since, m.num)}} :
        Apply(i, done.group, {Arrived(a.shard, a.num) : a \in done.says})
-  /\ UNCHANGED <<configs, clients, left>>
+  /\ UNCHANGED <<configs, clients, left, logs>>
 
 \* Group i hears that a shard has arrived.
 ForgetAction(i) ==
   /\ \E m \in messages : m.type = "Arrived" /\ Apply(i, Forget(groups[i], m.shard, m.num).group, {})
-  /\ UNCHANGED <<configs, clients, left>>
+  /\ UNCHANGED <<configs, clients, left, logs>>
 
 Init ==
   /\ configs = Root.configs
   /\ groups = Root.groups
+  /\ logs = Root.logs
   /\ clients = Root.clients
   /\ terms = Root.terms
   /\ messages = Root.messages
@@ -171,6 +206,8 @@ Next ==
        \/ BeginAction(i)
        \/ ServeAction(i)
        \/ ReconfigureAction(i)
+       \/ SkipAction(i)
+       \/ RecreateAction(i)
        \/ CopyAction(i)
        \/ LeadAction(i)
        \/ InstallAction(i)
@@ -180,6 +217,10 @@ Spec == Init /\ [][Next]_vars
 
 (* What must hold. *)
 
+\* Every log that has had number i, by its identity. What a former log had is out of reach, and is still the truth.
+LogsOf(i) == Append(logs[i].former, [group |-> groups[i], since |-> logs[i].since])
+AllLogs == UNION {{[id |-> <<i, k>>, group |-> LogsOf(i)[k].group] : k \in DOMAIN LogsOf(i)} : i \in Group}
+
 \* A group has only what its configuration gives it, waits for nothing else, and hands on only what was its own.
 HasOnlyItsOwn ==
   \A i \in Group : LET g == groups[i] IN
@@ -188,23 +229,26 @@ HasOnlyItsOwn ==
     /\ \A s \in DOMAIN g.arriving : s \in awaited(g, i) \/ \E n \in g.config.num + 1 .. Len(configs) : configs[n].holder[s] = i
     /\ \A l \in g.leaving : l.num \in 1 .. g.config.num /\ l.dest = configs[l.num].holder[l.shard] /\ l.dest # i
 
-\* At any time at most one group has a shard to serve.
-OneServes == \A i, j \in Group : i # j => DOMAIN groups[i].shards \cap DOMAIN groups[j].shards = {}
+\* At any time at most one log has a shard to serve.
+OneServes == \A a, b \in AllLogs : a.id # b.id => DOMAIN a.group.shards \cap DOMAIN b.group.shards = {}
 
 \* A copy is deleted only when the group that it was for has the shard, or had it.
 DeletedAfterArrival ==
   [][\A i \in Group : \A l \in groups[i].leaving :
        \/ \E still \in groups'[i].leaving : still.shard = l.shard /\ still.num = l.num
-       \/ LET g == groups[l.dest] IN g.config.num > l.num \/ (g.config.num = l.num /\ l.shard \in DOMAIN g.shards)]_groups
+       \/ logs'[i].former # logs[i].former
+       \/ \E k \in DOMAIN LogsOf(l.dest) : LET g == LogsOf(l.dest)[k].group IN
+            /\ l.num > LogsOf(l.dest)[k].since
+            /\ g.config.num > l.num \/ (g.config.num = l.num /\ l.shard \in DOMAIN g.shards)]_groups
 
 (* Refinement: the map is what the groups have, each shard where it was last; a client's session with a shard is a client *)
 (* of KV.                                                                                                                *)
 
 \* What a shard amounts to: where it is served, or what was frozen last.
 ContentOf(s) ==
-  LET having == {i \in Group : s \in DOMAIN groups[i].shards}
-      frozen == {l \in UNION {groups[i].leaving : i \in Group} : l.shard = s}
-  IN IF having # {} THEN groups[Min(having)].shards[s]
+  LET having == {a \in AllLogs : s \in DOMAIN a.group.shards}
+      frozen == {l \in UNION {a.group.leaving : a \in AllLogs} : l.shard = s}
+  IN IF having # {} THEN (CHOOSE a \in having : TRUE).group.shards[s]
      ELSE IF frozen # {} THEN (CHOOSE l \in frozen : \A other \in frozen : l.num >= other.num).content
      ELSE InitShard
 
@@ -250,10 +294,15 @@ Settled ==
        \/ configs[Len(Plan)].holder[s] \in Down
        \/ \A seq \in outstanding(client) : isLocked(ContentOf(s).kv, commandOf(client, seq))
 
+\* A log has ended before it was removed by the manual: its tenure was not over, or it had shards to deliver.
+IsLost == \E i \in Group : \E k \in DOMAIN logs[i].former :
+  LET g == logs[i].former[k].group IN isNamed(g.config, i) \/ g.leaving # {}
+
 EndsSettled ==
   \/ Settled
+  \/ IsLost
   \* TLC asks until one can happen; whether somebody hears an answer it finds out soonest, and whether a request is served last.
   \/ ENABLED \E c \in Client : HearAction(c)
-  \/ ENABLED \E i \in Group : ReconfigureAction(i) \/ InstallAction(i) \/ ForgetAction(i)
+  \/ ENABLED \E i \in Group : ReconfigureAction(i) \/ SkipAction(i) \/ InstallAction(i) \/ ForgetAction(i)
   \/ ENABLED \E i \in Group : ServeAction(i)
 =============================================================================

@@ -161,9 +161,12 @@ export const decodeKVWorld = (variables: Variables): KVModelWorld => {
 /** The world that these values of the variables of spec/ShardedKV.tla are. Throws a TypeError when one is missing. */
 export const decodeShardedWorld = (variables: Variables): ShardsModelWorld => {
   const variable = (name: string) => variableOf(variables, name) as unknown
+  const ordered = (g: ShardedWorld["groups"][number]) => ({ ...g, leaving: inOrder(g.leaving) })
   const world = {
     configs: variable("configs"),
-    groups: (variable("groups") as ShardedWorld["groups"]).map((g) => ({ ...g, leaving: inOrder(g.leaving) })),
+    groups: (variable("groups") as ShardedWorld["groups"]).map(ordered),
+    logs: (variable("logs") as ShardedWorld["logs"]).map((all) =>
+      ({ ...all, former: all.former.map((log) => ({ ...log, group: ordered(log.group) })) })),
     clients: variable("clients"),
     terms: (variable("terms") as ShardedWorld["terms"]).map((leaders) => leaders.map(({ sent }) => ({ sent: inOrder(sent) }))),
     messages: variable("messages")

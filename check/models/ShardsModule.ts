@@ -13,9 +13,9 @@ import type { Value } from "../tools/tlc/Value.ts"
 
 /** The world as a record of the specification's variables. */
 export const tlaOfWorld = ({ shardOf }: ShardsSpec, { actors: [world], left }: ShardsModelWorld): string => {
-  const { clients, configs, groups, messages, terms } = complete(world!, Object.keys(shardOf)) as typeof world & object
+  const { clients, configs, groups, logs, messages, terms } = complete(world!, Object.keys(shardOf)) as typeof world & object
   // (A configuration's `groups` are a set, and the world's a function from their numbers.)
-  return `[groups |-> ${toTla(groups)}, ${toTla({ configs, clients, terms, messages, left }).slice(1)}`
+  return `[groups |-> ${toTla(groups)}, ${toTla({ configs, logs, clients, terms, messages, left }).slice(1)}`
 }
 
 /** Locks have names that TLA+ can't write. */

@@ -186,7 +186,7 @@ export const ShardsSpec = Schema.Struct({
   pieces: Schema.Literals([1, 2]),
   /** Groups that do nothing. */
   down: Schema.Array(Count),
-  left: Schema.Struct({ opens: Count, calls: Count, copies: Count, terms: Count })
+  left: Schema.Struct({ opens: Count, calls: Count, copies: Count, terms: Count, recreations: Count })
 })
 export type ShardsSpec = typeof ShardsSpec.Type
 

@@ -76,7 +76,7 @@ describe("Operators and exported functions correspond one to one", () => {
     })
   }
 
-  for (const module of ["Configs", "Controller", "Group", "Intents", "Coordinator"]) {
+  for (const module of ["Configs", "Controller", "Group", "GroupIdentity", "Intents", "Coordinator"]) {
     it(`spec/${module}.tla and src/shards/${module}.ts`, () => {
       const spec = core(operators(read(`spec/${module}.tla`)), onlySpec[module] ?? [])
       expect(spec.length).toBeGreaterThan(1)
@@ -91,9 +91,9 @@ describe("Operators and exported functions correspond one to one", () => {
     const next = /^Next ==\n([\s\S]*?)\n\n/m.exec(text)![1]!
     expect([...next.matchAll(/\\\/ (\w+Action)\(/g)].map(([, name]) => name)).toEqual(shardsActions.map(({ name }) => name))
     expect(model.filter(isAction).map(({ name }) => name)).toEqual(shardsActions.map(({ name }) => name))
-    const lifting = ["vars", "InitLeader", "Handing", "Apply", "Possible", "Learn", "TakeRequest", "Init", "Next", "Spec"]
+    const lifting = ["vars", "InitLeader", "InitLogs", "Handing", "Apply", "Possible", "Learn", "TakeRequest", "Init", "Next", "Spec"]
     expect(core(functions(read("check/models/shards/ShardedKV.ts")), ["InitWorld", "inOrder"])).toEqual(core(model.filter((d) => !isAction(d)), lifting))
-    const helpers = ["ContentOf", "AnswerGiven", "Settled"]
+    const helpers = ["LogsOf", "AllLogs", "ContentOf", "AnswerGiven", "Settled", "IsLost"]
     const bounds = { groups: 1, shards: 1, operations: {}, shardOf: {}, timeout: 0, clock: [], plan: [], pieces: 1, down: [] } as const
     const names = claims.map(({ name }) => name).filter((name) => name !== "Promise" && !helpers.includes(name))
     expect(shardsProperties(bounds).map(({ name }) => name)).toEqual(names)
@@ -235,7 +235,7 @@ describe("Operators and exported functions correspond one to one", () => {
     const twins = [
       ...["Commit", "Election", "Replication", "Snapshot"].map((module) => [module, `src/raft/${module}.ts`] as const),
       ...["Map", "Sessions", "Client"].map((module) => [module, `src/kv/${module}.ts`] as const),
-      ...["Configs", "Controller", "Group", "Intents", "Coordinator"].map((module) => [module, `src/shards/${module}.ts`] as const)
+      ...["Configs", "Controller", "Group", "GroupIdentity", "Intents", "Coordinator"].map((module) => [module, `src/shards/${module}.ts`] as const)
     ]
     for (const [module, file] of twins) {
       const ids = ruleIds(read(`spec/${module}.tla`))
@@ -245,7 +245,7 @@ describe("Operators and exported functions correspond one to one", () => {
   })
 
   it("each rule of sessions, clients and shards has a test with its id in the title", () => {
-    for (const module of ["kv/Map", "kv/Sessions", "kv/Client", "shards/Configs", "shards/Group"]) {
+    for (const module of ["kv/Map", "kv/Sessions", "kv/Client", "shards/Configs", "shards/Group", "shards/GroupIdentity"]) {
       const titles = [...read(`test/src/${module}.test.ts`).matchAll(/\bit\("([^"]+)"/g)].map(([, title]) => title!)
       expect(ruleIds(read(`src/${module}.ts`)).filter((id) => !titles.some((title) => title.startsWith(`${id}:`)))).toEqual([])
     }

@@ -14,7 +14,7 @@ import type { Term } from "../../../src/raft/Server.ts"
 import type { Config } from "../../../src/shards/Configs.ts"
 import { withCarriedTime } from "../../../src/shards/Expiry.ts"
 import { groupMachine } from "../../../src/shards/Machine.ts"
-import type { GroupRequest, GroupState } from "../../../src/shards/Machine.ts"
+import type { GroupCommand, GroupState } from "../../../src/shards/Machine.ts"
 import type { Predicate } from "../../tools/explorer/Model.ts"
 
 export interface Bounds {
@@ -100,7 +100,7 @@ const summaryOf = ({ ahead, shards, time }: GroupState): Summary => {
 }
 
 /** The state after the whole log and this request, which the leader stamps now. */
-const after = (w: TimeWorld, g: number, request: GroupRequest): GroupState => {
+const after = (w: TimeWorld, g: number, request: GroupCommand): GroupState => {
   const { apply, encode } = machines[g - 1]!
   const s = LeaderOf(w, g)
   const { state } = serverOf(w, s)
@@ -108,7 +108,7 @@ const after = (w: TimeWorld, g: number, request: GroupRequest): GroupState => {
   return apply(stateOf(g, lastOf(w, g)), 1, { type: "command", term: OwnTerm, value }).state
 }
 
-const command = (operation: Operation): GroupRequest =>
+const command = (operation: Operation): GroupCommand =>
   ({ type: "serve", shard, request: { type: "command", session: 1, seq: 1, first: 1, operation } })
 
 // Reads.
@@ -143,7 +143,7 @@ const Propose = ({ lag }: Bounds, w: TimeWorld, g: number, next: GroupState): Re
   return [{ ...w, last: w.last.with(g - 1, state), servers }]
 }
 
-const duePulses = ({ period }: Bounds, w: TimeWorld, g: number): ReadonlyArray<{ readonly pulse: GroupRequest }> => {
+const duePulses = ({ period }: Bounds, w: TimeWorld, g: number): ReadonlyArray<{ readonly pulse: GroupCommand }> => {
   const s = LeaderOf(w, g)
   const { backlog, state } = serverOf(w, s)
   if (backlog.length > 0) return []
@@ -159,7 +159,7 @@ const SetAction: Action = (bounds, w, g) => {
   return Propose(bounds, { ...w, age: 0 }, g, after(w, g, set))
 }
 
-const writing = (request: GroupRequest): Action => (bounds, w, g) =>
+const writing = (request: GroupCommand): Action => (bounds, w, g) =>
   lastOf(w, g).has ? Propose(bounds, w, g, after(w, g, request)) : []
 
 const PulseAction: Action = (bounds, w, g) =>

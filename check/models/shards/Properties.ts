@@ -11,16 +11,24 @@ import type { Data } from "../../../src/kv/Map.ts"
 import { commandOf, outstanding } from "../../../src/kv/Client.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { holderOf, InitConfig } from "../../../src/shards/Configs.ts"
-import type { Shard } from "../../../src/shards/Configs.ts"
+import type { GroupId, Shard } from "../../../src/shards/Configs.ts"
 import { obstacleTo } from "../../../src/shards/Access.ts"
 import { awaited, InitShard, Look } from "../../../src/shards/Group.ts"
-import type { Content } from "../../../src/shards/Group.ts"
+import type { Content, Group } from "../../../src/shards/Group.ts"
+import { isNamed } from "../../../src/shards/GroupIdentity.ts"
 import { lockedBy } from "../../../src/shards/Transactions.ts"
 import type { Predicate } from "../../tools/explorer/Model.ts"
 import { Actions } from "./ShardedKV.ts"
-import type { Bounds, ClientId, ShardedWorld } from "./ShardedKV.ts"
+import type { Bounds, ClientId, Log, ShardedWorld } from "./ShardedKV.ts"
 
 type Property = Predicate<ShardedWorld, never, null>
+
+/** Every log that has had number `i`, by its identity. */
+const LogsOf = ({ groups, logs }: ShardedWorld, i: GroupId): ReadonlyArray<Log> =>
+  [...logs[i - 1]!.former, { group: groups[i - 1]!, since: logs[i - 1]!.since }]
+
+const AllLogs = (world: ShardedWorld): ReadonlyArray<Group> =>
+  world.groups.flatMap((_, n) => LogsOf(world, n + 1).map(({ group }) => group))
 
 export const HasOnlyItsOwn: Property = {
   name: "HasOnlyItsOwn",
@@ -42,7 +50,7 @@ export const OneServes: Property = {
   name: "OneServes",
   reads: "actors",
   holds: ([world]) => {
-    const served = world!.groups.flatMap(({ shards }) => Table.keys(shards))
+    const served = AllLogs(world!).flatMap(({ shards }) => Table.keys(shards))
     return new Set(served).size === served.length
   }
 }
@@ -54,14 +62,16 @@ export const DeletedAfterArrival: Property = {
     before.groups.every(({ leaving }, n) =>
       leaving.every(({ dest, num, shard }) => {
         if (after.groups[n]!.leaving.some((l) => l.shard === shard && l.num === num)) return true
-        const { config, shards } = before.groups[dest - 1]!
-        return config.num > num || (config.num === num && Table.get(shards, shard) !== undefined)
+        if (after.logs[n]!.former.length !== before.logs[n]!.former.length) return true
+        return LogsOf(before, dest).some(({ group: { config, shards }, since }) =>
+          num > since && (config.num > num || (config.num === num && Table.get(shards, shard) !== undefined)))
       })
     )
 }
 
 /** What a shard amounts to: where it is served, or what was frozen last. */
-export const ContentOf = ({ groups }: ShardedWorld, s: Shard): Content => {
+export const ContentOf = (world: ShardedWorld, s: Shard): Content => {
+  const groups = AllLogs(world)
   const served = groups.map(({ shards }) => Table.get(shards, s)).find((content) => content !== undefined)
   const frozen = groups.flatMap(({ leaving }) => leaving.filter(({ shard }) => shard === s)).sort((a, b) => b.num - a.num)
   return served ?? frozen[0]?.content ?? InitShard
@@ -142,6 +152,10 @@ const Settled = ({ down, plan }: Bounds, world: ShardedWorld): boolean => {
   )
 }
 
+/** Whether a log has ended before it was removed by the manual. */
+export const IsLost = ({ logs }: ShardedWorld): boolean =>
+  logs.some(({ former }, n) => former.some(({ group }) => isNamed(group.config, n + 1) || group.leaving.length > 0))
+
 /** Whether something can happen, besides what need not. */
 const goesOn = (bounds: Bounds, world: ShardedWorld): boolean =>
   Actions.some((action) =>
@@ -153,7 +167,7 @@ const goesOn = (bounds: Bounds, world: ShardedWorld): boolean =>
 const EndsSettled = (bounds: Bounds): Property => ({
   name: "EndsSettled",
   reads: "actors",
-  holds: ([world]) => Settled(bounds, world!) || goesOn(bounds, world!)
+  holds: ([world]) => Settled(bounds, world!) || IsLost(world!) || goesOn(bounds, world!)
 })
 
 export const properties = (bounds: Bounds): ReadonlyArray<Property> => [

@@ -4,7 +4,7 @@ import { awaited } from "../../../src/shards/Group.ts"
 import { lockedBy } from "../../../src/shards/Transactions.ts"
 import type { LocalStep, Predicate } from "../../tools/explorer/Model.ts"
 import { actionBetween, actions } from "../kv/KV.ts"
-import { promised } from "./Properties.ts"
+import { IsLost, promised } from "./Properties.ts"
 import type { ShardedWorld } from "./ShardedKV.ts"
 
 type Sometimes = Predicate<ShardedWorld, never, null>
@@ -41,6 +41,10 @@ const all: ReadonlyArray<Sometimes> = [
   world("BackBeforeForgotten", ({ groups }) => groups.some(({ leaving, shards }) => leaving.some((l) => Table.get(shards, l.shard) !== undefined))),
   world("FarBehind", ({ groups }) => groups.some((a) => groups.some((b) => a.config.num > b.config.num + 1))),
   world("NobodyServes", ({ configs }) => configs.some(({ groups }) => groups.length === 0)),
+  world("LogIsLost", IsLost),
+  // A log that has skipped its predecessor's tenure serves a shard in its own.
+  step("SuccessorServes", (s) => is(s, "ServeAction") && s.before.logs[actor(s) - 1]!.since > 0),
+  step("SkipDropsPieces", (s) => is(s, "SkipAction") && s.before.groups[actor(s) - 1]!.arriving.size > 0),
   world("Settled", ({ groups }) =>
     groups.every((g, n) => g.config.num === groups[0]!.config.num && g.config.num > 1 && g.leaving.length === 0 && awaited(g, n + 1).length === 0))
 ]

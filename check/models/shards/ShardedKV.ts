@@ -14,6 +14,8 @@ import type { Term } from "../../../src/raft/Server.ts"
 import type { Config, GroupId, Shard } from "../../../src/shards/Configs.ts"
 import { Forget, InitGroup, InitShard, Install, Reconfigure, Serve } from "../../../src/shards/Group.ts"
 import type { Arrival, Change, Content, Group, Leaving, Piece } from "../../../src/shards/Group.ts"
+import { answersFor, Claim, isNamed, joins, MayTake, Skip } from "../../../src/shards/GroupIdentity.ts"
+import type { Identity } from "../../../src/shards/GroupIdentity.ts"
 import { partsOf } from "../../../src/shards/ShardDiff.ts"
 import { departuresOf } from "../../../src/shards/MigrationChunks.ts"
 import { canonical } from "../../tools/explorer/Intern.ts"
@@ -41,11 +43,25 @@ export interface Leader {
   readonly sent: ReadonlyArray<Sent>
 }
 
+/** One log of a group, and the configuration to which it has last skipped. */
+export interface Log {
+  readonly group: Group
+  readonly since: number
+}
+
+/** The logs that have had one number. The fields are explained in `InitLogs` of the specification. */
+export interface Logs {
+  readonly owners: ReadonlyArray<Identity | null>
+  readonly since: number
+  readonly former: ReadonlyArray<Log>
+}
+
 export interface ShardedWorld {
   /** Those that the controller has decided, as far as any group has heard. */
   readonly configs: ReadonlyArray<Config>
   /** From group 1 on. */
   readonly groups: ReadonlyArray<Group>
+  readonly logs: ReadonlyArray<Logs>
   /** By client, and by shard from 1: a session with each. */
   readonly clients: Readonly<Record<ClientId, ReadonlyArray<Client>>>
   /** From group 1 on, by number from 1: what a term's leader knows that no log has. */
@@ -62,6 +78,8 @@ export interface Left {
   readonly copies: number
   /** Changes of leaders. */
   readonly terms: number
+  /** Groups that start again empty. */
+  readonly recreations: number
 }
 
 /** What bounds a model; the constants of the same names in the specification. */
@@ -83,13 +101,17 @@ export interface Bounds {
 
 const InitLeader: Leader = { sent: [] }
 
-export const InitWorld = ({ groups, operations, shards }: Bounds): ShardedWorld => ({
+export const InitWorld = ({ groups, operations, plan, shards }: Bounds): ShardedWorld => ({
   configs: [],
   groups: Array.from({ length: groups }, () => InitGroup(shards)),
+  logs: Array.from({ length: groups }, () => ({ owners: plan.map(() => null), since: 0, former: [] })),
   clients: Object.fromEntries(Object.keys(operations).map((c) => [c, Array.from({ length: shards }, () => InitClient)])),
   terms: Array.from({ length: groups }, () => [InitLeader]),
   messages: []
 })
+
+/** The identity of the present log. */
+export const identityOf = (l: Logs): Identity => l.former.length + 1
 
 export const Ask = (source: ClientId, shard: Shard, request: Request): Mail => ({ type: "Request", source, shard, request })
 
@@ -208,12 +230,40 @@ const Possible = ({ plan }: Bounds, { configs }: ShardedWorld, n: number): Reado
 const Learn = (w: ShardedWorld, n: number, config: Config): ShardedWorld =>
   n <= w.configs.length ? w : { ...w, configs: [...w.configs, config] }
 
-const ReconfigureAction: Action<GroupId> = (bounds, w, i) =>
-  bounds.plan.flatMap((_, n) =>
-    Possible(bounds, w, n + 1).flatMap((config) =>
-      Apply(bounds, w, i, Reconfigure(w.groups[i - 1]!, i, config).group, []).map((next) => Learn(next, n + 1, config))
-    )
+const withLogs = (w: ShardedWorld, i: GroupId, changes: Partial<Logs>): ShardedWorld =>
+  ({ ...w, logs: w.logs.with(i - 1, { ...w.logs[i - 1]!, ...changes }) })
+
+const ReconfigureAction: Action<GroupId> = (bounds, w, i) => {
+  const [group, { owners }, identity] = [w.groups[i - 1]!, w.logs[i - 1]!, identityOf(w.logs[i - 1]!)]
+  return bounds.plan.flatMap((_, n) =>
+    Possible(bounds, w, n + 1).flatMap((config) => {
+      const owner = joins(group.config, config, i) ? Claim(owners[n]!, identity) : owners[n]!
+      if (!MayTake(group, i, config, owner, identity)) return []
+      return Apply(bounds, w, i, Reconfigure(group, i, config).group, [])
+        .map((next) => Learn(next, n + 1, config))
+        .map((next) => withLogs(next, i, { owners: owners.with(n, owner) }))
+    })
   )
+}
+
+const SkipAction: Action<GroupId> = (bounds, w, i) => {
+  const [group, logs] = [w.groups[i - 1]!, w.logs[i - 1]!]
+  const owner = logs.owners[group.config.num] ?? null
+  if (owner === null || owner === identityOf(logs)) return []
+  const end = w.configs.slice(group.config.num).find((config) => !isNamed(config, i))?.num ?? w.configs.length + 1
+  return Possible(bounds, w, end).filter((config) => !isNamed(config, i)).flatMap((config) =>
+    Apply(bounds, w, i, Skip(group, i, config), []).map((next) => withLogs(Learn(next, end, config), i, { since: end }))
+  )
+}
+
+const RecreateAction: Action<GroupId> = ({ down, shards }, w, i) => {
+  const { former, since } = w.logs[i - 1]!
+  return down.includes(i) ? [] : [{
+    ...withLogs(w, i, { since: 0, former: [...former, { group: w.groups[i - 1]!, since }] }),
+    groups: w.groups.with(i - 1, InitGroup(shards)),
+    terms: w.terms.with(i - 1, [InitLeader])
+  }]
+}
 
 /** As `leaving` has them. */
 export const inOrder = <A extends Arrival>(all: ReadonlyArray<A>): ReadonlyArray<A> => all.toSorted((a, b) => a.num - b.num || a.shard - b.shard)
@@ -246,7 +296,7 @@ const LeadAction: Action<GroupId> = (bounds, w, i) => {
 
 const InstallAction: Action<GroupId> = (bounds, w, i) =>
   w.messages.flatMap((m) => {
-    if (m.type !== "Offer" || m.dest !== i) return []
+    if (m.type !== "Offer" || m.dest !== i || !answersFor(w.logs[i - 1]!.since, m.num)) return []
     const { group, says } = Install(w.groups[i - 1]!, i, m)
     return Apply(bounds, w, i, group, says.map(({ num, shard }) => Arrived(shard, num)))
   })
@@ -269,6 +319,8 @@ export const Actions: ReadonlyArray<Named<"client", ClientId> | Named<"group", G
   { name: "BeginAction", of: "group", spends: "opens", outcomes: BeginAction },
   { name: "ServeAction", of: "group", outcomes: ServeAction },
   { name: "ReconfigureAction", of: "group", outcomes: ReconfigureAction },
+  { name: "SkipAction", of: "group", outcomes: SkipAction },
+  { name: "RecreateAction", of: "group", spends: "recreations", outcomes: RecreateAction },
   { name: "CopyAction", of: "group", spends: "copies", outcomes: CopyAction },
   { name: "LeadAction", of: "group", spends: "terms", outcomes: LeadAction },
   { name: "InstallAction", of: "group", outcomes: InstallAction },

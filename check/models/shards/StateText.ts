@@ -11,7 +11,7 @@ import type { Config } from "../../../src/shards/Configs.ts"
 import { awaited } from "../../../src/shards/Group.ts"
 import type { Change, Content, Group } from "../../../src/shards/Group.ts"
 import { clientLine, mapText, replyText, requestText } from "../kv/Notation.ts"
-import type { Leader, Mail, ShardedWorld } from "./ShardedKV.ts"
+import type { Leader, Logs, Mail, ShardedWorld } from "./ShardedKV.ts"
 
 const contentText = ({ kv, opened }: Content): string => `${mapText(kv)}, ${opened} opened`
 
@@ -55,10 +55,22 @@ const leaderLines = (i: number, leaders: ReadonlyArray<Leader>): ReadonlyArray<s
       `has sent ${pieces} chunks of shard ${shard} for config ${num}: ${contentText(content)}`)].join("; ")
   )
 
+/** A number that has had only one log needs no line. */
+const formerLines = (i: number, { former, owners, since }: Logs): ReadonlyArray<string> =>
+  former.length === 0 ? [] : [
+    [
+      `group ${i} is log ${former.length + 1}`,
+      ...since === 0 ? [] : [`has skipped to config ${since}`],
+      ...owners.flatMap((owner, n) => owner === null ? [] : [`log ${owner} owns the tenure from config ${n + 1}`])
+    ].join("; "),
+    ...former.map(({ group }, n) => `log ${n + 1} ended as ${groupLine(group, i)}`)
+  ]
+
 /** Each configuration, group, client and message. */
-export const worldLines = ({ clients, configs, groups, messages, terms }: ShardedWorld): ReadonlyArray<string> => [
+export const worldLines = ({ clients, configs, groups, logs, messages, terms }: ShardedWorld): ReadonlyArray<string> => [
   ...configs.map(configLine),
   ...groups.map((g, n) => groupLine(g, n + 1)),
+  ...logs.flatMap((all, n) => formerLines(n + 1, all)),
   ...terms.flatMap((leaders, n) => leaderLines(n + 1, leaders)),
   ...Object.entries(clients).flatMap(([c, all]) => all.map((client, n) => clientLine(`${c} at shard ${n + 1}`, client))),
   ...messages.map(mailLine)

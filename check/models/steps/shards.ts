@@ -95,6 +95,7 @@ export const shardsWording: Wording<ShardedWorld> = {
   line: (step) => {
     const m = requestIn(step)
     if (step.action === "Lead") return `elect ${actor(step.of)}`
+    if (step.action === "Recreate") return `recreate ${actor(step.of)}`
     if (m === undefined) return undefined
     return step.action === "Open" ? `open ${step.of} shard ${m.shard}` : `call ${step.of} ${operationIn(m)}`
   },
@@ -102,6 +103,8 @@ export const shardsWording: Wording<ShardedWorld> = {
     if (alone !== undefined) return delivered(step, alone.messages[0]!)
     if (step.action === "Reconfigure") return reconfigured(step)
     if (step.action === "Lead") return `${actor(step.of)} elects a new leader, which restarts any migration`
+    if (step.action === "Recreate") return `${actor(step.of)} starts again empty, as a new log with the same number`
+    if (step.action === "Skip") return `${actor(step.of)} skips the configurations that belong to an earlier log with its number`
     if (step.action === "Copy") return `${actor(step.of)} copies a shard ahead of its migration, and still serves it`
     const m = requestIn(step)
     return m === undefined ? `${step.of} sends a request` : `${step.of} sends ${requestName(m)} for shard ${m.shard}`

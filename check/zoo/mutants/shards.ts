@@ -9,6 +9,8 @@ const world = "check/models/shards/ShardedKV.ts"
 const executions = "check/models/shards/Executions.ts"
 const configs = "src/shards/Configs.ts"
 const controller = "src/shards/Controller.ts"
+const identity = "src/shards/GroupIdentity.ts"
+const specIdentity = "spec/GroupIdentity.tla"
 const specGroup = "spec/Group.tla"
 const specConfigs = "spec/Configs.tla"
 const specController = "spec/Controller.tla"
@@ -224,6 +226,38 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: group, from: "Table.get(g.shards, s)!.kv : undefined", to: "Table.get(g.shards, s)!.kv : g.leaving.find((l) => l.shard === s)?.content.kv" }],
     spec: [{ file: specGroup, from: "THEN {g.shards[s].kv} ELSE {}", to: "THEN {g.shards[s].kv} ELSE {l.content.kv : l \\in {l \\in g.leaving : l.shard = s}}" }],
     expected: [{ model: "shards-move", name: "LooksAreFresh" }]
+  },
+  {
+    id: "G21",
+    rule: "SKV.Owner",
+    title: "a group is only its number: one that starts again empty takes the configurations from 1",
+    edits: [{ file: identity, from: "!joins(g.config, config, i) || owner === identity", to: "true" }],
+    spec: [{ file: specIdentity, from: "~ joins(g.config, config, i) \\/ owner = identity", to: "TRUE" }],
+    expected: [{ model: "shards-recreate", name: "OneServes" }]
+  },
+  {
+    id: "G22",
+    rule: "SKV.Claim",
+    title: "the latest claim of a tenure wins",
+    edits: [{ file: identity, from: "owner ?? identity", to: "identity" }],
+    spec: [{ file: specIdentity, from: "IF owner = Nil THEN identity ELSE owner", to: "identity" }],
+    expected: [{ model: "shards-recreate", name: "OneServes" }]
+  },
+  {
+    id: "G23",
+    rule: "SKV.Since",
+    title: "a log reports the arrival of a shard that was sent to its predecessor",
+    edits: [{ file: identity, from: "since === 0 || num > since", to: "true" }],
+    spec: [{ file: specIdentity, from: "since = 0 \\/ num > since", to: "TRUE" }],
+    expected: [{ model: "shards-recreate-later", name: "DeletedAfterArrival" }]
+  },
+  {
+    id: "G24",
+    rule: "SKV.Skip",
+    title: "a log keeps the chunks that were copied ahead for a tenure which it skips",
+    edits: [{ file: identity, from: "{ ...g, config, arriving: Table.empty }", to: "{ ...g, config }" }],
+    spec: [{ file: specIdentity, from: "!.config = config, !.arriving = NoTable", to: "!.config = config" }],
+    expected: [{ model: "shards-recreate-later", name: "HasOnlyItsOwn" }]
   },
   {
     id: "G09b",
