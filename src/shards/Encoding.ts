@@ -8,10 +8,13 @@
  *               | "***" entry                          one that versions without intents would misread, which is one of:
  *               | "start" time config                  the first configuration of a cluster that starts converted
  *               | "txn" time shard transaction         as `LedgerEncoding.ts` has it; or a piece with a ledger
+ *               | "****identify" identity inherited    inherited: 1, or 0. Versions without group identities lack these two
+ *               | "****skip" config
  *     config    = num count group* count holder*       a shard without a holder has 0
  *     piece     = epoch? shard num copy offset last opened time count (key value)* count (session …)* (count (key end)*)? ledger?
  *                                                      last: 1, or 0; a key that is gone has the value "null"
  *     snapshot  = epoch? time config count (shard ahead)* count (shard content)* count (shard copy pieces content)* count (shard num dest content)*
+ *                 ("identity" identity inherited since)?
  *     epoch     = "restored" number                    if the shard, or the group, was ever restored from a backup
  *     content   = ledger? opened kv
  */
@@ -24,6 +27,7 @@ import type { Sliced } from "../raft/Machine.ts"
 import type { Config, Shard } from "./Configs.ts"
 import type { GroupEpoch } from "./Epochs.ts"
 import type { Content, Group, Leaving, Piece } from "./Group.ts"
+import type { Identified, IdentityRequest } from "./IdentityEntries.ts"
 import { EmptyLedger, withChange } from "./Ledger.ts"
 import { ledgerFrom, ledgerText, transactionFrom, transactionText } from "./LedgerEncoding.ts"
 import type { GroupRequest } from "./Machine.ts"
@@ -138,8 +142,34 @@ export const decodeRequest = (value: string): StampedRequest | undefined => {
   return stamped && { time: stamped.time, request: { type: "serve", shard, request: stamped.request } }
 }
 
+/** Begins the entries that versions without group identities do not know. */
+const withIdentity = "****"
+
+export const encodeIdentityRequest = (request: IdentityRequest): string =>
+  withIdentity + (request.type === "skip" ? `skip ${configText(request.config)}` : `identify ${request.id} ${Number(request.inherited)} `)
+
+const identityRequestFrom = (reader: Reader): IdentityRequest => {
+  const type = reader.word()
+  if (type === "skip") return { type, config: configFrom(reader) }
+  if (type === "identify") return { type, id: reader.number(), inherited: reader.number() === 1 }
+  throw new SyntaxError("no request")
+}
+
+/** The request that `encodeIdentityRequest` made this of; `undefined` for anything else. */
+export const decodeIdentityRequest = (value: string): IdentityRequest | undefined =>
+  value.startsWith(withIdentity) ? whole(value.slice(withIdentity.length), identityRequestFrom) : undefined
+
+const identityText = ({ identity }: Identified): string =>
+  identity === undefined ? "" : `identity ${identity.id} ${Number(identity.inherited)} ${identity.since} `
+
+const identityFrom = (reader: Reader): Identified => {
+  if (reader.done) return {}
+  if (reader.word() !== "identity") throw new SyntaxError("no identity")
+  return { identity: { id: reader.number(), inherited: reader.number() === 1, since: reader.number() } }
+}
+
 /** What a snapshot has of a group's state. */
-export interface Kept extends Group, GroupEpoch {
+export interface Kept extends Group, GroupEpoch, Identified {
   readonly time: number
   readonly ahead: Table.Table<number, number>
 }
@@ -160,6 +190,7 @@ function* stateText({ ahead, arriving, config, leaving, shards, time, ...rest }:
   for (const [s, { content, copy, pieces }] of Table.entries(arriving)) yield* contentText(`${s} ${copy} ${pieces}`, content)
   yield `${leaving.length} `
   for (const { content, dest, num, shard } of leaving) yield* contentText(`${shard} ${num} ${dest}`, content)
+  yield identityText(rest)
 }
 
 /** The state as a snapshot's pieces, as `piecesOf` of `../kv/Encoding.ts` has them of a map. */
@@ -188,7 +219,7 @@ export function* restore(pieces: Iterable<string>): Sliced<Kept> {
   for (const shard of reader.many(() => reader.number())) {
     leaving.push({ shard, num: reader.number(), dest: reader.number(), content: yield* readContent(reader) })
   }
-  return { config, shards, arriving, leaving, time, ahead, ...epoch }
+  return { config, shards, arriving, leaving, time, ahead, ...epoch, ...identityFrom(reader) }
 }
 
 export const fromPieces = (pieces: Iterable<string>): Kept => completed(restore(pieces))

@@ -1,23 +1,27 @@
 /** The replicated state machine of a group and its shards. */
-import { completed } from "../raft/Machine.ts"
 import type { Machine, Sliced } from "../raft/Machine.ts"
-import type { Term } from "../raft/Server.ts"
-import { keptReply, writes } from "../kv/Machine.ts"
+import type { Entry, Term } from "../raft/Server.ts"
+import { writes } from "../kv/Demands.ts"
+import { keptReply } from "../kv/Machine.ts"
 import type { KV, Request, Time } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import type { Config, GroupId, Shard } from "./Configs.ts"
 import { Convert } from "./Conversion.ts"
-import { decodeRequest, encodeRequest, piecesOf, restore } from "./Encoding.ts"
+import { groupDemands } from "./Demands.ts"
+import { decodeIdentityRequest, decodeRequest, encodeIdentityRequest, encodeRequest, fromPieces, piecesOf, restore } from "./Encoding.ts"
 import type { StampedRequest } from "./Encoding.ts"
 import { afterRestore, keepingEpoch } from "./Epochs.ts"
 import type { GroupEpoch } from "./Epochs.ts"
 import { groupExpiry } from "./Expiry.ts"
 import { arrivingIn, awaited, Forget, hasArrived, InitGroup, Install, Look, Reconfigure, Serve, serves } from "./Group.ts"
 import type { Arrival, Group, Piece, ShardReply } from "./Group.ts"
+import { answersFor } from "./GroupIdentity.ts"
+import { afterIdentityRequest } from "./IdentityEntries.ts"
+import type { Identified, IdentityRequest } from "./IdentityEntries.ts"
 import { Transact } from "./Intents.ts"
 import type { TransactionRequest, Vote } from "./Intents.ts"
 import { EmptyLedger } from "./Ledger.ts"
-import { countSizes, sizesAfter } from "./Sizes.ts"
+import { countSizes, sizesAfter, sizesOf } from "./Sizes.ts"
 import type { Sizes } from "./Sizes.ts"
 import { isQuotaFree } from "./Transactions.ts"
 
@@ -34,21 +38,26 @@ export type GroupRequest =
   /** The news that a shard has arrived that this group handed on. */
   | { readonly type: "forget"; readonly arrival: Arrival }
 
+/** All that a group's log takes. */
+export type GroupCommand = GroupRequest | IdentityRequest
+
+const isOfIdentity = (command: GroupCommand): command is IdentityRequest => command.type === "identify" || command.type === "skip"
+
 export type GroupReply =
   | ShardReply
   /** To `transact`. */
   | { readonly status: "VOTED"; readonly vote: Vote }
-  /** To `reconfigure`: the configuration that the group is in now. */
+  /** To `reconfigure`, `identify` and `skip`: the configuration that the group is in now. */
   | { readonly status: "IN"; readonly num: number }
   /** To `install`: the shard is whole. */
   | { readonly status: "ARRIVED"; readonly shard: Shard; readonly num: number }
   /** To `install`: the piece that is wanted next; of a later copy, when another leader has begun one. */
   | { readonly status: "EXPECTS"; readonly shard: Shard; readonly num: number; readonly copy: Term; readonly offset: number }
-  /** To `install`, of the last piece: the group isn't in the configuration yet. */
+  /** To `install`, of the last piece: the group isn't in the configuration yet. Also to a piece for another log. */
   | { readonly status: "NOT_YET" }
   | { readonly status: "FORGOTTEN" }
 
-export interface GroupState extends Group, GroupEpoch, Sizes {
+export interface GroupState extends Group, GroupEpoch, Identified, Sizes {
   /** The group's log time. Each shard has its own, which goes on from where it was when the shard came. */
   readonly time: Time
   /** By shard: what its time is ahead of the group's; 0 where nothing is said. */
@@ -94,14 +103,14 @@ const withLedgers = (g: Group): Group =>
  * Whether the quota refuses the request. What another group hands on has no other place to be, and a transaction that was
  * charged when it locked its keys must be able to end.
  */
-const grows = (entry: GroupRequest): boolean => {
+const grows = (entry: GroupCommand): boolean => {
   if (entry.type === "transact") return "swap" in entry.request && writes(entry.request.swap)
   if (entry.type !== "serve" || entry.request.type !== "command") return false
   return writes(entry.request.operation) && !isQuotaFree(entry.request.operation)
 }
 
 /** What all copies of a request have in common. A `settle` is no copy of its transaction's `decide`. */
-const idOf = (entry: GroupRequest): string | undefined => {
+const idOf = (entry: GroupCommand): string | undefined => {
   if (entry.type === "transact") {
     return "swap" in entry.request ? `${entry.shard} ${entry.request.type} ${entry.request.id}` : undefined
   }
@@ -127,12 +136,21 @@ const applied = (state: GroupState, i: GroupId, { request, time }: StampedReques
     }
     case "install": {
       const { done, num } = request.piece
+      if (!answersFor(state.identity?.since ?? 0, num)) return { group: state, reply: { status: "NOT_YET" } }
       const { group } = Install(state, i, request.piece)
       return { group, reply: done && num > group.config.num ? { status: "NOT_YET" } : replyTo(group, i, request.piece) }
     }
     case "forget":
       return { group: Forget(state, request.arrival.shard, request.arrival.num).group, reply: { status: "FORGOTTEN" } }
   }
+}
+
+/** An entry that is no `GroupRequest`. */
+const appliedWithoutTime = (state: GroupState, i: GroupId, entry: Entry): { state: GroupState; reply: GroupReply | undefined } => {
+  const request = entry.type === "command" ? decodeIdentityRequest(entry.value) : undefined
+  if (request === undefined) return { state: afterRestore(state, entry), reply: undefined }
+  const after = afterIdentityRequest(state, i, request)
+  return { state: after, reply: { status: "IN", num: after.config.num } }
 }
 
 /** A shard that has come with this entry goes on with its own time. */
@@ -155,24 +173,30 @@ function* restoreMeasured(pieces: ReadonlyArray<string>): Sliced<GroupState> {
 }
 
 /** The state machine of group `i`, in a cluster with this number of shards. */
-export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, GroupRequest, GroupReply, Gauges> => ({
+export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, GroupCommand, GroupReply, Gauges> => ({
   init: { ...InitGroup(shards), time: 0, ahead: Table.empty, sizes: Table.empty, bytes: 0 },
-  encode: (request, elapsed, { time }) => encodeRequest({ time: time + elapsed, request }),
+  encode: (request, elapsed, { time }) =>
+    isOfIdentity(request) ? encodeIdentityRequest(request) : encodeRequest({ time: time + elapsed, request }),
   timeOf: ({ time }) => time,
   expiry: groupExpiry,
   apply: (state, _, entry) => {
     const stamped = entry.type === "command" ? decodeRequest(entry.value) : undefined
-    if (stamped === undefined) return { state: afterRestore(state, entry), reply: undefined }
+    if (stamped === undefined) return appliedWithoutTime(state, i, entry)
     const now = { request: stamped.request, time: Math.max(state.time, stamped.time) }
     const { group, reply } = applied(state, i, now)
     const { bytes, sizes } = sizesAfter(state, group, now.request)
-    const after = { ...group, time: now.time, ahead: aheadAfter(state, group, now), sizes, bytes }
+    const kept = now.request.type === "reconfigure" ? { ...state, ...group } : group
+    const after = { ...kept, time: now.time, ahead: aheadAfter(state, group, now), sizes, bytes }
     return { state: keepingEpoch<GroupState>(state, after), reply }
   },
   piecesOf,
-  fromPieces: (pieces) => completed(restoreMeasured(pieces)),
+  fromPieces: (pieces) => {
+    const kept = fromPieces(pieces)
+    return { ...kept, ...sizesOf(kept) }
+  },
   restore: restoreMeasured,
   size: { bytes: ({ bytes }) => bytes, grows },
+  demands: groupDemands(i),
   once: {
     idOf,
     replyIn: (state, entry) => {

@@ -84,18 +84,18 @@ export const unpack = (bytes: Buffer): Unpacked | string => {
  * An entry in a head: its term, the length of its value, which is among the texts, and its type unless it is a command that
  * every program knows. A command that begins with `*` is a newer one: programs that don't know it would pass over it and have
  * another state than the others from then on, but they refuse a message in which a command's type is said. Those that know it refuse a
- * type that they don't know: so those that begin with `**` or `***`, which are newer still, have such types.
+ * type that they don't know: so those that begin with `**`, `***` or `****`, which are newer still, have such types.
  */
 export type Row = readonly [term: number, length: number, type?: Entry["type"] | NewerType]
 
-type NewerType = "until" | "intents"
+type NewerType = "until" | "intents" | "identity"
 
-const isNewerType = (x: unknown): x is NewerType => x === "until" || x === "intents"
+const isNewerType = (x: unknown): x is NewerType => x === "until" || x === "intents" || x === "identity"
 
 /** `undefined`: every program knows it. */
 const typeOf = ({ type, value }: Entry): Row[2] => {
   if (type !== "command") return type
-  return value[0] !== "*" ? undefined : value[1] !== "*" ? "command" : value[2] !== "*" ? "until" : "intents"
+  return value[0] !== "*" ? undefined : value[1] !== "*" ? "command" : value[2] !== "*" ? "until" : value[3] !== "*" ? "intents" : "identity"
 }
 
 /** Whether it can be the type of a row. */

@@ -13,6 +13,7 @@ import { Replica } from "../replica/Replica.ts"
 import { GroupMembership } from "../GroupMembership.ts"
 import type { Sharding } from "../Sharding.ts"
 import { recoverTransactions } from "../shards/TransactionRecovery.ts"
+import type { Support } from "../shards/TenureClaims.ts"
 import { serveShards } from "../shards/Shards.ts"
 import { StorageError } from "../Storage.ts"
 import { Mail, SharedTransport } from "../Transport.ts"
@@ -66,7 +67,12 @@ const start = <E>(options: ShardedServerOptions<E>, directory: Directory) => Eff
     })
   )
   const converts = (): boolean => Effect.runSync(allKnowIntents(Context.get(connections, TransportCounts)))
-  const shards = yield* Effect.provideContext(serveShards({ sharing: roster, roster, id, converts }), transport)
+  const support = (servers: ReadonlyArray<ServerId>): Support => {
+    const peers = Effect.runSync(Context.get(connections, TransportCounts))
+    const known = servers.filter((j) => j !== id).map((j) => peers.get(j)?.takes?.has("identity"))
+    return known.includes(false) ? "lacking" : known.includes(undefined) ? "unknown" : "all"
+  }
+  const shards = yield* Effect.provideContext(serveShards({ sharing: roster, roster, id, converts, support }), transport)
   const own = yield* hostGroups(options, { data, roster, shards, transport })
   // That somebody who watches a group can't, ends the server, too.
   const failed = Effect.catch(own.failed, (error) => error instanceof StorageError ? Effect.fail(error) : Effect.die(error))
@@ -127,10 +133,10 @@ export const layerShardedServer = <E>(options: ShardedServerOptions<E>) => {
   const { file, id } = options
   const directory = new Directory(file.addresses)
   const ports = Layer.mergeAll(
-    Layer.provideMerge(layerLocks, layerClients(file, id, directory)),
+    layerLocks,
     layerContact(file, id),
     layerHttp(file, id, Layer.mergeAll(shardedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))
-  )
+  ).pipe(Layer.provideMerge(layerClients(file, id, directory)))
   return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerGracefulShutdownAll(file.configuration).pipe(
     Layer.provideMerge(ports),
     Layer.provideMerge(Layer.mergeAll(layerReplica, layerFront)),

@@ -25,6 +25,7 @@ const together = 64
 export class ConfigCache {
   /** From number 0 on. */
   readonly #configs: Array<Config>
+  #witnessed = 0
 
   constructor(shards: number) {
     this.#configs = [InitConfig(shards)]
@@ -32,6 +33,15 @@ export class ConfigCache {
 
   get latest(): Config {
     return this.#configs.at(-1)!
+  }
+
+  /** The highest configuration that a group or another process is known to have. A controller that lacks it has lost its data. */
+  get witnessed(): number {
+    return this.#witnessed
+  }
+
+  witness(num: number): void {
+    this.#witnessed = Math.max(this.#witnessed, num)
   }
 
   /** `undefined`: nobody has told this process of it. */
@@ -73,7 +83,8 @@ export const syncConfigs = (
       const { applied, servers } = now()
       if (applied !== undefined) return learnFrom(catalogue, (yield* applied).state)
       turn ??= yield* Random.nextIntBetween(0, servers.length)
-      yield* mail.send(servers[turn++ % servers.length]!, encodeShardMessage({ type: "configsAfter", num: catalogue.latest.num }))
+      const { latest: { num }, witnessed } = catalogue
+      yield* mail.send(servers[turn++ % servers.length]!, encodeShardMessage({ type: "configsAfter", num, witnessed }))
     })
     return yield* Effect.repeat(look, Schedule.spaced(interval))
   })
@@ -83,7 +94,10 @@ export const syncConfigs = (
  * this one that it is connected.
  */
 export const hear = (catalogue: ConfigCache, word: Extract<ShardMessage, { readonly type: "configs" | "configsAfter" }>): ShardMessage | undefined => {
-  if (word.type === "configsAfter") return { type: "configs", configs: catalogue.after(word.num) }
+  if (word.type === "configsAfter") {
+    catalogue.witness(Math.max(word.num, word.witnessed ?? 0))
+    return { type: "configs", configs: catalogue.after(word.num) }
+  }
   catalogue.learn(word.configs)
   return undefined
 }

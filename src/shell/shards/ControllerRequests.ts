@@ -6,14 +6,20 @@ import { Servers } from "../../client/Servers.ts"
 import type { MeasuredKV } from "../../kv/Machine.ts"
 import type { Reply, Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
-import { holderOf } from "../../shards/Configs.ts"
+import { change, holderOf } from "../../shards/Configs.ts"
 import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
 import { Begin, Step, Wanted } from "../../shards/Controller.ts"
 import type { Task, TaskEvent } from "../../shards/Controller.ts"
-import type { Readable } from "../replica/Replica.ts"
+import { joins } from "../../shards/GroupIdentity.ts"
+import type { Identity } from "../../shards/GroupIdentity.ts"
+import type { Readable, ReplicaStatus } from "../replica/Replica.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
+import { claimTenure, openTenure } from "./TenureRecords.ts"
+import type { TenureClaim } from "./TenureRecords.ts"
 
-export type ControllerReplica = Pick<Readable<MeasuredKV, Request, Reply>, "applied" | "ask" | "id">
+export type ControllerReplica = Pick<Readable<MeasuredKV, Request, Reply>, "applied" | "ask" | "id"> & {
+  readonly status: Effect.Effect<Pick<ReplicaStatus, "stalledMs">>
+}
 
 /** What became of it. */
 export type Outcome =
@@ -31,6 +37,8 @@ export interface ControllerRequests {
   readonly grant: (wish: Wish) => Effect.Effect<Outcome>
   /** The latest configuration, through the log. */
   readonly latest: Effect.Effect<Outcome>
+  /** The tenure's owner after the claim; `undefined`: this server cannot tell now. */
+  readonly claim: (claim: TenureClaim) => Effect.Effect<Identity | undefined>
 }
 
 /** Milliseconds for each entry. */
@@ -62,34 +70,79 @@ const outcomeOf = ({ known, phase, wish }: Task, reason: string): Outcome => {
   return { type: phase === "notDone" ? "notDone" : "unknown", reason }
 }
 
+const forgetfulText = (latest: number, witnessed: number): string =>
+  `the controller has ${latest} configurations, but a server is in configuration ${witnessed}, so the controller has lost its data. `
+  + "Start the original controller (the field `controller` of the cluster file), or restore a backup: lockstep restore"
+
 export interface ControllerRequestsOptions {
   readonly replica: ControllerReplica
   readonly catalogue: ConfigCache
   /** Those that the cluster file has. */
   readonly groups: ReadonlyArray<GroupId>
+  /** Whether the group claims its tenures: none of its servers is known to run an earlier version. Absent: all groups do. */
+  readonly claims?: (group: GroupId) => boolean
 }
 
-export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, groups, replica }: ControllerRequestsOptions): Effect.fn.Return<ControllerRequests> {
+export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, claims = () => true, groups, replica }: ControllerRequestsOptions): Effect.fn.Return<ControllerRequests> {
   // One that leads asks nobody else.
   const self = Servers.of({ ids: [replica.id], ask: (_, request, patience) => replica.ask(request, patience) })
   const clerk = yield* Effect.provideService(makeClerk({ patience }), Servers, self)
 
-  /** Executes the task's operations until it has an outcome. `reason`: why the latest one got no reply. */
-  const drive = (task: Task, reason = ""): Effect.Effect<Outcome> => {
-    catalogue.learn([task.known])
+  /** Opens the tenures that begin with the configuration which the task is about to write. */
+  const openTenures = ({ known, phase, wish }: Task): Effect.Effect<void, ClerkError> => {
+    if (phase !== "write") return Effect.void
+    const next = change(known, wish!)!
+    const joining = next.groups.filter((group) => joins(known, next, group) && claims(group))
+    return Effect.forEach(joining, (group) => openTenure(clerk, { group, num: next.num }), { concurrency: "unbounded", discard: true })
+  }
+
+  /**
+   * Executes the task's operations until it has an outcome. `witnessed`: a configuration that existed before the task
+   * began. `reason`: why the latest operation got no reply.
+   */
+  const drive = (task: Task, witnessed: number, reason = ""): Effect.Effect<Outcome> => {
+    const { known, phase } = task
+    catalogue.learn([known])
+    if ((phase === "write" || phase === "refused") && known.num < witnessed) {
+      return Effect.succeed({ type: "refused", reason: forgetfulText(known.num, witnessed) })
+    }
     const operation = Wanted(task)
     if (operation === undefined) return Effect.succeed(outcomeOf(task, reason))
-    return Effect.matchEffect(clerk.execute(operation), {
-      onSuccess: (response) => drive(Step(task, { type: "reply", response })),
-      onFailure: (error) => drive(Step(task, eventOf(error)), error.message)
+    return Effect.matchEffect(openTenures(task), {
+      onFailure: (error) => drive(Step(task, { type: "failure" }), witnessed, error.message),
+      onSuccess: () =>
+        Effect.matchEffect(clerk.execute(operation), {
+          onSuccess: (response) => drive(Step(task, { type: "reply", response }), witnessed),
+          onFailure: (error) => drive(Step(task, eventOf(error)), witnessed, error.message)
+        })
     })
   }
 
-  const run = (wish: Wish | null): Effect.Effect<Outcome> => Effect.suspend(() => drive(Begin(wish, catalogue.latest)))
+  const run = (wish: Wish | null): Effect.Effect<Outcome> =>
+    Effect.suspend(() => drive(Begin(wish, catalogue.latest), catalogue.witnessed))
+
+  /** `applied` waits for the disk, so a server whose disk has stalled names no leader. */
+  const currentLeader = Effect.flatMap(replica.status, ({ stalledMs }) =>
+    stalledMs === undefined ? Effect.map(replica.applied, ({ leader }) => leader) : Effect.succeed(null))
+
+  /** The tenures with a claim in progress. Claims are repeated, and must not pile up behind a slow log. */
+  const claiming = new Set<string>()
+
+  const claim = (claimed: TenureClaim): Effect.Effect<Identity | undefined> =>
+    Effect.suspend(() => {
+      const name = `${claimed.group} ${claimed.num}`
+      if (claiming.has(name) || claimed.num > catalogue.latest.num) return Effect.undefined
+      claiming.add(name)
+      return currentLeader.pipe(
+        Effect.flatMap((leader) => leader === replica.id ? claimTenure(clerk, claimed) : Effect.undefined),
+        Effect.orElseSucceed(() => undefined),
+        Effect.ensuring(Effect.sync(() => claiming.delete(name)))
+      )
+    })
 
   /** Only the leader's word counts. */
   const leading = (work: Effect.Effect<Outcome>): Effect.Effect<Outcome> =>
-    Effect.flatMap(replica.applied, ({ leader }) =>
+    Effect.flatMap(currentLeader, (leader) =>
       leader === replica.id ? work : Effect.succeed<Outcome>({ type: "notLeader", leader }))
 
   return {
@@ -100,6 +153,7 @@ export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, g
         ? leading(run(wish))
         : Effect.succeed<Outcome>({ type: "refused", reason: `there is no group ${unknown} (the cluster file has ${list(groups)})` })
     },
-    latest: leading(run(null))
+    latest: leading(run(null)),
+    claim
   }
 })

@@ -27,6 +27,8 @@ export class GroupProbe {
   readonly #send: (dest: ServerId, text: string) => Effect.Effect<void>
   /** By group, the number of replies from a leader so far. */
   readonly #replies = new Map<GroupId, number>()
+  /** By group, why its leader takes no shard, if its latest reply said so. */
+  readonly #refusals = new Map<GroupId, string | undefined>()
 
   constructor(
     serversOf: (group: GroupId) => ReadonlyArray<ServerId>,
@@ -37,11 +39,22 @@ export class GroupProbe {
   }
 
   hear({ opinion, to }: Extract<ShardMessage, { readonly type: "opinion" }>): void {
-    if (opinion.type !== "notLeader") this.#replies.set(to, (this.#replies.get(to) ?? 0) + 1)
+    if (opinion.type === "notLeader") return
+    this.#replies.set(to, (this.#replies.get(to) ?? 0) + 1)
+    this.#refusals.set(to, opinion.type === "notYet" ? opinion.refusal : undefined)
+  }
+
+  /** Why one of `groups` cannot take shards; `undefined` if all can. */
+  objection(groups: ReadonlyArray<GroupId>): Effect.Effect<string | undefined> {
+    return Effect.map(this.#leaderless(groups), (down) =>
+      down.length === 0
+        ? groups.map((g) => this.#refusals.get(g)).find((refusal) => refusal !== undefined)
+        : `no leader of group ${down.join(", ")} responds, so shards that move there `
+          + "would be unavailable: start its servers first (--force overrides this check)")
   }
 
   /** Those of `groups` from which no leader replies within two seconds. */
-  leaderless(groups: ReadonlyArray<GroupId>): Effect.Effect<ReadonlyArray<GroupId>> {
+  #leaderless(groups: ReadonlyArray<GroupId>): Effect.Effect<ReadonlyArray<GroupId>> {
     return Effect.gen({ self: this }, function*() {
       const before = new Map(this.#replies)
       let silent = groups

@@ -14,7 +14,7 @@ import { withCarriedTime } from "../../shards/Expiry.ts"
 import { awaited } from "../../shards/Group.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
 import { replyTo } from "../../shards/Machine.ts"
-import type { GroupReply, GroupRequest, GroupState } from "../../shards/Machine.ts"
+import type { GroupCommand, GroupReply, GroupState } from "../../shards/Machine.ts"
 import { departuresOf, turn } from "../../shards/MigrationChunks.ts"
 import type { Departure, Readiness } from "../../shards/MigrationChunks.ts"
 import { now } from "../../wire/Timer.ts"
@@ -28,8 +28,9 @@ import type { Letter } from "./MigrationQueue.ts"
 import { Pacer } from "./Pacer.ts"
 import { encodeShardMessage } from "./ShardMessages.ts"
 import type { Opinion, ShardMessage } from "./ShardMessages.ts"
+import type { TenureClaims } from "./TenureClaims.ts"
 
-export type GroupReplica = Pick<Readable<GroupState, GroupRequest, GroupReply>, "applied" | "ask" | "glance" | "id" | "read">
+export type GroupReplica = Pick<Readable<GroupState, GroupCommand, GroupReply>, "applied" | "ask" | "glance" | "id" | "read">
 
 /** Milliseconds between two looks at what the group has applied, at the most. */
 const interval = 50
@@ -37,7 +38,7 @@ const interval = 50
 /** Milliseconds for an entry of these; then the group is looked at anew. */
 const patience = 1000
 
-export type GroupWord = Extract<ShardMessage, { readonly type: "offer" | "piece" | "opinion" }>
+export type GroupWord = Extract<ShardMessage, { readonly type: "offer" | "piece" | "opinion" | "owner" }>
 
 /** Milliseconds for which the next configuration waits for groups that are down, or wait for others. */
 const longestWait = 1000
@@ -46,6 +47,7 @@ export interface MigrationDriverOptions {
   readonly group: GroupId
   readonly replica: GroupReplica
   readonly catalogue: ConfigCache
+  readonly tenures: TenureClaims
   /** The servers of each group. */
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   /** Of `Copy`; absent: the usual one. */
@@ -60,13 +62,15 @@ export interface MigrationDriver {
   readonly replica: GroupReplica
   /** What the group had applied at the latest look; none yet: `undefined`. */
   readonly seen: () => Applied<GroupState> | undefined
+  /** At the leader: why the group cannot take its shards, if only an operator can change that. */
+  readonly refusal: () => string | undefined
   /** Takes a word that is meant for the group. */
   readonly hear: (source: ServerId, word: GroupWord) => Effect.Effect<void>
 }
 
 /** Drives the group's migrations until the scope closes. */
 export const driveMigrations = Effect.fnUntraced(function*(
-  { catalogue, group, groups, pieceSize, replica, traffic = new ClientTraffic() }: MigrationDriverOptions
+  { catalogue, group, groups, pieceSize, replica, tenures, traffic = new ClientTraffic() }: MigrationDriverOptions
 ): Effect.fn.Return<MigrationDriver, never, Mail | Scope.Scope> {
   const mail = yield* Mail
   const clock = yield* Clock.Clock
@@ -84,6 +88,7 @@ export const driveMigrations = Effect.fnUntraced(function*(
   let readiness: Readiness = { num: 0, copies: false }
   /** Since when only groups that are down, or wait for others, speak against the next configuration. */
   let waitsSince: number | undefined
+  let refusal: string | undefined
 
   const post = (letters: ReadonlyArray<Letter>) =>
     Effect.forEach(letters, ({ dest, text }) => mail.send(dest, text), { discard: true })
@@ -92,7 +97,7 @@ export const driveMigrations = Effect.fnUntraced(function*(
   const aside = (work: Effect.Effect<unknown>) => Effect.asVoid(Effect.forkIn(work, scope, { startImmediately: true }))
 
   /** Puts it into the log; if that succeeds, there is something to see. */
-  const enter = (request: GroupRequest) =>
+  const enter = (request: GroupCommand) =>
     Effect.map(replica.ask(request, patience), ({ type }) => {
       if (type === "replied") news.openUnsafe()
     })
@@ -136,17 +141,30 @@ export const driveMigrations = Effect.fnUntraced(function*(
   }
 
   const stepDown = (): void => {
+    refusal = undefined
     queues.clear()
     incoming.dropEarly()
   }
 
+  /** The next configuration, if the group may take it. */
+  const admitted = Effect.fnUntraced(function*(state: GroupState, next: Config | undefined): Effect.fn.Return<Config | undefined> {
+    yield* tenures.claim(state, now(clock))
+    const course = yield* tenures.course(state, next)
+    const before = refusal
+    refusal = course.type === "refuse" ? course.reason : undefined
+    if (refusal !== undefined && refusal !== before) yield* Effect.annotateLogs(Effect.logError(refusal), { server: replica.id, group })
+    if (course.type === "enter") yield* enter(course.request)
+    return course.type === "take" ? next : undefined
+  })
+
   const look = Effect.gen(function*() {
     news.closeUnsafe()
     const { leader, state, term } = seen = yield* replica.applied
+    catalogue.witness(state.config.num)
     if (leader !== replica.id) return stepDown()
     const waiting = awaited(state, group).length
     yield* announce(state, waiting)
-    const next = waiting === 0 ? catalogue.at(state.config.num + 1) : undefined
+    const next = yield* admitted(state, waiting === 0 ? catalogue.at(state.config.num + 1) : undefined)
     follow(departuresOf(state, group, next).map((departure) => withCarriedTime(state, departure)), term)
     const at = lookedAt = now(clock)
     for (const queue of queues.values()) yield* post(queue.tick(at))
@@ -168,7 +186,10 @@ export const driveMigrations = Effect.fnUntraced(function*(
 
   /** Puts a piece into the log, unless it is known to be of no use there. */
   const take = (piece: Piece): Effect.Effect<Opinion> => {
-    if (piece.done && (seen === undefined || piece.num > seen.state.config.num)) return Effect.succeed({ type: "notYet" })
+    if (seen === undefined || (piece.done && piece.num > seen.state.config.num)) return Effect.succeed({ type: "notYet" })
+    if (!tenures.receives(seen.state, piece.num)) {
+      return Effect.succeed(seen.leader === replica.id ? { type: "notYet" } : { type: "notLeader", leader: seen.leader })
+    }
     const isIdle = traffic.idleSinceNow(piece.shard)
     return Effect.map(replica.ask({ type: "install", piece }, patience), (answer): Opinion => {
       if (answer.type !== "replied") return answer.type === "notLeader" ? answer : { type: "notYet" }
@@ -195,10 +216,13 @@ export const driveMigrations = Effect.fnUntraced(function*(
         // The reply to that chunk serves as the reply to the probe. An earlier one would have the chunk resent.
         if (incoming.isPending(arrival)) return Effect.void
         return aside(Effect.flatMap(replica.applied, ({ leader, state }) =>
-          answer(source, from, arrival, leader === replica.id
-            ? opinionIn(replyTo(state, group, { ...arrival, copy }), { echo: sentAt })
-            : { type: "notLeader", leader })))
+          answer(source, from, arrival, leader !== replica.id ? { type: "notLeader", leader }
+            : refusal !== undefined || !tenures.receives(state, arrival.num) ? { type: "notYet", refusal }
+            : opinionIn(replyTo(state, group, { ...arrival, copy }), { echo: sentAt }))))
       }
+      case "owner":
+        tenures.hear(word.num, word.owner)
+        return Effect.asVoid(news.open)
       case "piece":
         return aside(receive(source, word.from, word.piece))
       case "opinion": {
@@ -231,5 +255,5 @@ export const driveMigrations = Effect.fnUntraced(function*(
     Effect.tapDefect((defect) => Effect.logError(`no shard of group ${group} moves any more`, defect)),
     Effect.forkScoped
   )
-  return { group, replica: served, seen: () => seen, hear }
+  return { group, replica: served, seen: () => seen, refusal: () => refusal, hear }
 })

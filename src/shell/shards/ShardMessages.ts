@@ -2,9 +2,11 @@
 import type { Config, GroupId } from "../../shards/Configs.ts"
 import { pieceIn, pieceText } from "../../shards/Encoding.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
+import type { Identity } from "../../shards/GroupIdentity.ts"
 import type { Readiness } from "../../shards/MigrationChunks.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import type { Enrolled } from "../GroupMembership.ts"
+import type { Tenure, TenureClaim } from "./TenureRecords.ts"
 
 /** What a group makes of a shard that is offered to it, or of a piece. */
 export type Opinion =
@@ -22,17 +24,24 @@ export type Opinion =
     readonly echo?: number | undefined
   }
   /** It isn't in the configuration by which it gets the shard, and so can't use the last piece; or it has no room. */
-  | { readonly type: "notYet" }
+  | {
+    readonly type: "notYet"
+    /** Why the group takes no shard at all: its tenure belongs to another log. */
+    readonly refusal?: string | undefined
+  }
   /** The server that was asked doesn't lead the group. */
   | { readonly type: "notLeader"; readonly leader: ServerId | null }
 
 export type ShardMessage =
-  /** Which configurations follow this one? */
-  | { readonly type: "configsAfter"; readonly num: number }
+  /** Which configurations follow this one? `witnessed`: as `ConfigCache` has it; older versions omit the field. */
+  | { readonly type: "configsAfter"; readonly num: number; readonly witnessed?: number }
   | { readonly type: "configs"; readonly configs: ReadonlyArray<Config> }
   /** Which changes of groups' members follow these? By group, the entries that are known. */
   | { readonly type: "membersAfter"; readonly indices: Readonly<Record<string, Index>> }
   | { readonly type: "members"; readonly groups: ReadonlyArray<readonly [group: string, Enrolled]> }
+  /** A group's leader claims a tenure, and the controller's leader answers. Older versions ignore both. */
+  | { readonly type: "claim" } & TenureClaim
+  | { readonly type: "owner"; readonly owner: Identity } & Tenure
   /** How much has group `to` of this shard of group `from`? */
   | {
     readonly type: "offer"
@@ -62,4 +71,4 @@ export const decodeShardMessage = (text: string): ShardMessage | undefined => {
   return piece && { type: "piece", from: Number(from), to: Number(to), piece }
 }
 
-const types: ReadonlySet<string> = new Set<ShardMessage["type"]>(["configsAfter", "configs", "membersAfter", "members", "offer", "opinion"])
+const types: ReadonlySet<string> = new Set<ShardMessage["type"]>(["configsAfter", "configs", "membersAfter", "members", "claim", "owner", "offer", "opinion"])

@@ -19,6 +19,9 @@ import { makeControllerRequests } from "./ControllerRequests.ts"
 import type { ControllerReplica, ControllerRequests } from "./ControllerRequests.ts"
 import { decodeShardMessage, encodeShardMessage } from "./ShardMessages.ts"
 import type { ShardMessage } from "./ShardMessages.ts"
+import { TenureClaims } from "./TenureClaims.ts"
+import type { Support } from "./TenureClaims.ts"
+import type { TenureClaim } from "./TenureRecords.ts"
 
 export interface ShardsOptions {
   readonly sharing: Sharding
@@ -30,6 +33,8 @@ export interface ShardsOptions {
   readonly pieceSize?: number
   /** Whether shards may be converted to intents now: no server is known to run an earlier version. Absent: always. */
   readonly converts?: () => boolean
+  /** Whether these servers know group identities. Absent: all do. */
+  readonly support?: (servers: ReadonlyArray<ServerId>) => Support
 }
 
 export interface Shards {
@@ -59,10 +64,11 @@ const startingConverted = (replica: GroupReplica, converts: () => boolean): Grou
 
 /** Runs the sharding tasks until the scope closes. */
 export const serveShards = Effect.fnUntraced(function*(
-  { converts = () => true, id, pieceSize, roster, sharing }: ShardsOptions
+  { converts = () => true, id, pieceSize, roster, sharing, support = () => "all" }: ShardsOptions
 ): Effect.fn.Return<Shards, never, Mail | Scope.Scope> {
   const { groups } = sharing
   const mail = yield* Mail
+  const scope = yield* Effect.scope
   const catalogue = new ConfigCache(sharing.shards)
   const handovers = new Map<GroupId, MigrationDriver>()
   const traffic = new ClientTraffic()
@@ -70,6 +76,25 @@ export const serveShards = Effect.fnUntraced(function*(
   let controller: { readonly replica: ControllerReplica; readonly wishes: ControllerRequests } | undefined
 
   const reply = (source: ServerId, word: ShardMessage | undefined) => word === undefined ? Effect.void : mail.send(source, encodeShardMessage(word))
+  const membersOf = (group: GroupId): ReadonlyArray<ServerId> => roster?.membersOf(`${group}`) ?? groups.get(group) ?? []
+
+  /** A log on servers that the controller does not know as the group would get no shard, so its claim does not count. */
+  const answerClaim = (source: ServerId, claim: TenureClaim): Effect.Effect<void> => {
+    const { group, num } = claim
+    if (controller === undefined || !membersOf(group).includes(source)) return Effect.void
+    const answered = Effect.flatMap(controller.wishes.claim(claim), (owner) =>
+      owner === undefined ? Effect.void : reply(source, { type: "owner", group, num, owner }))
+    return Effect.asVoid(Effect.forkIn(answered, scope))
+  }
+
+  const tenuresOf = (group: GroupId): TenureClaims =>
+    new TenureClaims({
+      group,
+      catalogue,
+      support: () => ({ members: support(membersOf(group)), controller: support(sharing.controller) }),
+      send: (claim) => Effect.forEach(sharing.controller, (dest) => reply(dest, { type: "claim", ...claim }), { discard: true })
+    })
+
   const take = (source: ServerId, text: string): Effect.Effect<void> => {
     const word = decodeShardMessage(text)
     switch (word?.type) {
@@ -81,6 +106,10 @@ export const serveShards = Effect.fnUntraced(function*(
       case "members":
       case "membersAfter":
         return roster === undefined ? Effect.void : reply(source, handleMembershipGossip(roster, word))
+      case "claim":
+        return answerClaim(source, word)
+      case "owner":
+        return handovers.get(word.group)?.hear(source, word) ?? Effect.void
       case "offer":
       case "piece":
         return handovers.get(word.to)?.hear(source, word) ?? Effect.void
@@ -98,18 +127,17 @@ export const serveShards = Effect.fnUntraced(function*(
     catalogue,
     handovers,
     wishes: () => controller?.wishes,
-    objection: (config, wish) =>
-      Effect.map(probe.leaderless(receiversOf(config, wish).filter((g) => groups.has(g))), (down) =>
-        down.length === 0 ? undefined : `no leader of group ${down.join(", ")} responds, so shards that move there `
-          + "would be unavailable: start its servers first (--force overrides this check)"),
+    objection: (config, wish) => probe.objection(receiversOf(config, wish).filter((g) => groups.has(g))),
     router: yield* route({ catalogue, here: handovers, groups, converts }),
     serve: Effect.fnUntraced(function*(group, given) {
       const replica = startingConverted(given, converts)
-      handovers.set(group, yield* Effect.provideService(driveMigrations({ group, replica, catalogue, groups, pieceSize, traffic }), Mail, mail))
+      const options = { group, replica, catalogue, tenures: tenuresOf(group), groups, pieceSize, traffic }
+      handovers.set(group, yield* Effect.provideService(driveMigrations(options), Mail, mail))
       yield* Effect.addFinalizer(() => Effect.sync(() => handovers.delete(group)))
     }),
     control: Effect.fnUntraced(function*(replica) {
-      controller = { replica, wishes: yield* makeControllerRequests({ replica, catalogue, groups: [...groups.keys()] }) }
+      const claims = (group: GroupId): boolean => support(membersOf(group)) !== "lacking"
+      controller = { replica, wishes: yield* makeControllerRequests({ replica, catalogue, claims, groups: [...groups.keys()] }) }
       yield* Effect.addFinalizer(() => Effect.sync(() => { controller = undefined }))
     })
   }

@@ -18,7 +18,7 @@ import { InitConfig } from "../../../../src/shards/Configs.ts"
 import type { Config, GroupId, Shard } from "../../../../src/shards/Configs.ts"
 import { awaited } from "../../../../src/shards/Group.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
-import type { GroupReply, GroupRequest, GroupState } from "../../../../src/shards/Machine.ts"
+import type { GroupReply, GroupCommand, GroupState } from "../../../../src/shards/Machine.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import type { Configuration } from "../../../../src/shell/Configuration.ts"
 import { Observer } from "../../../../src/shell/replica/Observer.ts"
@@ -218,6 +218,7 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
     const worldWith = (state: GroupState): ShardedWorld => ({
       configs: this.#configs,
       groups: [...this.groups].map(([h, { state: other }]) => h === g ? state : other),
+      logs: [...this.groups].map(() => ({ owners: [], since: 0, former: [] })),
       clients: {},
       messages: [],
       terms: []
@@ -267,7 +268,7 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
     const { sharing } = this
     const started = Effect.gen({ self: this }, function*() {
       const mail = routeByGroup(this.mail(id, life))
-      const groups = new Map<GroupId, Readable<GroupState, GroupRequest, GroupReply>>()
+      const groups = new Map<GroupId, Readable<GroupState, GroupCommand, GroupReply>>()
       for (const g of groupsOf(sharing, id)) {
         groups.set(g, yield* this.#replica(id, life, groupMachine(g, sharing.shards), String(g), this.groups.get(g)!, mail))
       }

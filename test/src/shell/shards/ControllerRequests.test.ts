@@ -2,43 +2,17 @@
 // controller's map in memory, whose answers are withheld where the story says so.
 import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
-import type { Answer } from "../../../../src/client/Servers.ts"
-import { mapMachine } from "../../../../src/kv/Machine.ts"
-import { execute } from "../../../../src/kv/Map.ts"
+import { execute, keysOf } from "../../../../src/kv/Map.ts"
 import type { Request } from "../../../../src/kv/Sessions.ts"
 import type { Wish } from "../../../../src/shards/Configs.ts"
 import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
 import { makeControllerRequests } from "../../../../src/shell/shards/ControllerRequests.ts"
-import type { ControllerReplica } from "../../../../src/shell/shards/ControllerRequests.ts"
+import { Controller } from "./InMemoryController.ts"
 
-class Controller {
-  state = mapMachine.init
-  index = 0
-  leader = "s1"
-  /** Before it takes a request, and instead of its answer. */
-  before: (request: Request) => void = () => {}
-  instead: (request: Request) => Answer | undefined = () => undefined
+const isCas = (request: Request) => request.type === "command" && request.operation.op === "cas"
 
-  readonly replica: ControllerReplica = {
-    id: "s1",
-    applied: Effect.sync(() => ({ state: this.state, index: 0, term: 1, leader: this.leader })),
-    ask: (request) =>
-      Effect.sync(() => {
-        this.before(request)
-        const value = mapMachine.encode(request, 0, this.state)
-        const { reply, state } = mapMachine.apply(this.state, ++this.index, { type: "command", term: 1, value })
-        this.state = state
-        return this.instead(request) ?? { type: "replied", reply: reply! }
-      })
-  }
-
-  /** So many configurations have been made. */
-  get made(): number {
-    return this.state.data.size
-  }
-}
-
-const isWrite = (request: Request) => request.type === "command" && request.operation.op === "cas"
+/** Whether the request writes a configuration. */
+const isWrite = (request: Request) => request.type === "command" && isCas(request) && /^\d+$/.test(keysOf(request.operation)[0]!)
 
 const grant = (controller: Controller, ...wishes: ReadonlyArray<Wish>) =>
   Effect.runPromise(Effect.gen(function*() {
@@ -108,4 +82,19 @@ test("the latest configuration is the log's, not what a server remembers that wa
   expect(await Effect.runPromise(latest)).toMatchObject({ type: "done", config: { num: 2 } })
   controller.instead = () => ({ type: "unreachable", reason: "cut off" })
   expect(await Effect.runPromise(latest)).toMatchObject({ type: "notDone" })
+})
+
+test("a server whose disk has stalled answers without waiting for its log", async () => {
+  const controller = new Controller()
+  controller.status = { stalledMs: 5000 }
+  const replica = { ...controller.replica, applied: Effect.never }
+  const { latest } = await Effect.runPromise(makeControllerRequests({ replica, catalogue: new ConfigCache(4), groups: [1] }))
+  expect(await Effect.runPromise(latest)).toEqual({ type: "notLeader", leader: null })
+})
+
+test("a join whose tenure cannot be recorded makes no configuration", async () => {
+  const controller = new Controller()
+  controller.instead = (request) => isCas(request) && !isWrite(request) ? { type: "refused", reason: "full" } : undefined
+  expect(await grant(controller, { type: "join", groups: [1] })).toMatchObject([{ type: "notDone" }])
+  expect(controller.made).toBe(0)
 })

@@ -11,13 +11,14 @@ import type { ServerId } from "../../../../src/raft/Server.ts"
 import { change, InitConfig } from "../../../../src/shards/Configs.ts"
 import type { Config, GroupId, Wish } from "../../../../src/shards/Configs.ts"
 import { groupMachine } from "../../../../src/shards/Machine.ts"
-import type { GroupReply, GroupRequest, GroupState } from "../../../../src/shards/Machine.ts"
+import type { GroupCommand, GroupReply, GroupState } from "../../../../src/shards/Machine.ts"
 import { ConfigCache } from "../../../../src/shell/shards/ConfigCache.ts"
 import { ClientTraffic } from "../../../../src/shell/shards/ClientTraffic.ts"
 import { driveMigrations } from "../../../../src/shell/shards/MigrationDriver.ts"
 import type { GroupReplica, MigrationDriver } from "../../../../src/shell/shards/MigrationDriver.ts"
 import { decodeShardMessage, encodeShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
 import type { ShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
+import { TenureClaims } from "../../../../src/shell/shards/TenureClaims.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
 import type { Letter } from "../../../../src/shell/Transport.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
@@ -33,7 +34,7 @@ export const latency = { log: 3, mail: 1 }
 export class LogInMemory {
   readonly group: GroupId
   readonly #machine: ReturnType<typeof groupMachine>
-  readonly entries: Array<GroupRequest> = []
+  readonly entries: Array<GroupCommand> = []
   state: GroupState
   term = 1
   /** Nobody leads: `null`. */
@@ -51,7 +52,7 @@ export class LogInMemory {
     this.term++
   }
 
-  enter(request: GroupRequest): GroupReply {
+  enter(request: GroupCommand): GroupReply {
     this.entries.push(request)
     const value = this.#machine.encode(request, 0, this.state)
     const { reply, state } = this.#machine.apply(this.state, this.entries.length, { type: "command", term: this.term, value })
@@ -137,7 +138,10 @@ export class InMemoryGroups {
       Effect.gen({ self: this }, function*() {
         const options = { group: g, replica: this.logs.get(g)!.replicaOf(id), catalogue: this.#catalogue, groups: this.#servers }
         const traffic = new ClientTraffic()
-        const handover: MigrationDriver = yield* driveMigrations({ ...options, traffic })
+        // There is no controller, so the groups run as they do beside an earlier version.
+        const support = () => ({ members: "lacking", controller: "lacking" }) as const
+        const tenures = new TenureClaims({ group: g, catalogue: this.#catalogue, support, send: () => Effect.void })
+        const handover: MigrationDriver = yield* driveMigrations({ ...options, tenures, traffic })
         this.traffic.set(id, traffic)
         this.handovers.set(id, handover)
         const mail = yield* Mail

@@ -1,0 +1,145 @@
+/**
+ * A group leader's side of group identity (`src/shards/GroupIdentity.ts`): it gives the log an identity, claims its
+ * tenures at the controller, and decides whether the group takes the next configuration, skips it, or waits.
+ */
+import * as Effect from "effect/Effect"
+import * as Random from "effect/Random"
+import type { Config, GroupId } from "../../shards/Configs.ts"
+import { answersFor, isNamed, joins, MayTake } from "../../shards/GroupIdentity.ts"
+import type { Identity } from "../../shards/GroupIdentity.ts"
+import type { IdentityRequest, LogIdentity } from "../../shards/IdentityEntries.ts"
+import type { GroupState } from "../../shards/Machine.ts"
+import type { ConfigCache } from "./ConfigCache.ts"
+import type { TenureClaim } from "./TenureRecords.ts"
+
+/** Whether some servers know identities: all do, one does not, or one has not been met. */
+export type Support = "all" | "lacking" | "unknown"
+
+export interface TenureClaimsOptions {
+  readonly group: GroupId
+  readonly catalogue: ConfigCache
+  readonly support: () => { readonly members: Support; readonly controller: Support }
+  /** Sends the claim to the controller's servers. */
+  readonly send: (claim: TenureClaim) => Effect.Effect<void>
+}
+
+/** What a leader does about the next configuration. */
+export type Course =
+  | { readonly type: "take" | "wait" }
+  | { readonly type: "enter"; readonly request: IdentityRequest }
+  | { readonly type: "refuse"; readonly reason: string }
+
+const retryMs = 100
+
+const foreignText = (group: GroupId, num: number): string =>
+  `group ${group} has started empty, but it joined in configuration ${num} with other data, so it serves no shard. `
+  + "Start its servers on their original data directories. If those are lost, restore a backup: lockstep restore"
+
+const upgradeText = (group: GroupId): string =>
+  `group ${group} has started empty under a number that was used before. It waits until its servers and those of the `
+  + "controller are upgraded"
+
+export class TenureClaims {
+  readonly #options: TenureClaimsOptions
+  /** The controller's answers, by the first configuration of the tenure. An owner never changes. */
+  readonly #owners = new Map<number, Identity>()
+  /** The configuration up to which `#present` is known, and the start of the group's tenure in it. */
+  #present: { readonly at: number; readonly num: number | undefined } = { at: 0, num: undefined }
+  #retryAt = -Infinity
+
+  constructor(options: TenureClaimsOptions) {
+    this.#options = options
+  }
+
+  hear(num: number, owner: Identity): void {
+    this.#owners.set(num, owner)
+    this.#retryAt = -Infinity
+  }
+
+  /** Sends the claims that have no answer yet: for the next tenure, and for one that the log entered without a claim. */
+  claim({ config, identity }: GroupState, now: number): Effect.Effect<void> {
+    if (identity === undefined || now < this.#retryAt) return Effect.void
+    const { group, send } = this.#options
+    const open = [this.#presentTenure(config), this.#nextTenure(config)?.num]
+      .filter((num) => num !== undefined).filter((num) => !this.#owners.has(num))
+    if (open.length > 0) this.#retryAt = now + retryMs
+    const { id, inherited } = identity
+    return Effect.forEach(open, (num) => send({ group, num, identity: id, inherited }), { discard: true })
+  }
+
+  /** `next`: the next configuration, if it is known and the group awaits no shard. */
+  course(state: GroupState, next: Config | undefined): Effect.Effect<Course> {
+    const { config, identity } = state
+    if (identity !== undefined) return Effect.succeed(next === undefined ? { type: "wait" } : this.#decide(state, identity, next))
+    const { group, support } = this.#options
+    const isNew = config.num === 0
+    const isMixed = this.#isMixed
+    const used = isNew && isMixed ? this.#nextTenure(config) : undefined
+    if (used !== undefined && this.#endOf(used) !== undefined) return Effect.succeed({ type: "refuse", reason: upgradeText(group) })
+    // A member that has not been met may be unable to read the entry, so the entry waits until it is needed.
+    const isNeeded = isNew ? next !== undefined : this.#nextTenure(config) !== undefined
+    const { members } = support()
+    const isDue = isNeeded ? members !== "lacking" : members === "all" && !isNew
+    if (!isDue) return Effect.succeed({ type: next === undefined ? "wait" : "take" })
+    return Effect.map(Random.nextIntBetween(1, 2 ** 48), (id) =>
+      ({ type: "enter", request: { type: "identify", id, inherited: !isNew || isMixed } }))
+  }
+
+  /** Whether the log may answer an offer or store a chunk for configuration `num`. */
+  receives({ config, identity }: GroupState, num: number): boolean {
+    if (!answersFor(identity?.since ?? 0, num)) return false
+    if (num <= config.num || this.#isMixed) return true
+    // A skip drops the chunks that were copied ahead, and their sender would not send them again.
+    const { catalogue, group } = this.#options
+    for (let before = config; before.num < num;) {
+      const after = catalogue.at(before.num + 1)
+      if (after === undefined) return isNamed(before, group) && before.num + 1 === num
+      if (joins(before, after, group) && (identity === undefined || this.#owners.get(after.num) !== identity.id)) return false
+      before = after
+    }
+    return true
+  }
+
+  /** During a rolling upgrade a claim may get no answer, and the group goes on as earlier versions do. */
+  get #isMixed(): boolean {
+    return Object.values(this.#options.support()).includes("lacking")
+  }
+
+  #decide(state: GroupState, { id }: LogIdentity, next: Config): Course {
+    const { group } = this.#options
+    const owner = this.#owners.get(next.num) ?? null
+    if (MayTake(state, group, next, owner, id)) return { type: "take" }
+    if (owner === null) return { type: this.#isMixed ? "take" : "wait" }
+    const end = this.#endOf(next)
+    if (end === undefined) return { type: "refuse", reason: foreignText(group, next.num) }
+    return { type: "enter", request: { type: "skip", config: end } }
+  }
+
+  /** The first configuration of the group's first tenure after `config`, if one is known. */
+  #nextTenure(config: Config): Config | undefined {
+    const { catalogue, group } = this.#options
+    for (let before = config, after; (after = catalogue.at(before.num + 1)) !== undefined; before = after) {
+      if (joins(before, after, group)) return after
+    }
+    return undefined
+  }
+
+  /** The configuration that ends the tenure, if one is known. */
+  #endOf(first: Config): Config | undefined {
+    const { catalogue, group } = this.#options
+    let config: Config | undefined = first
+    while (config !== undefined && isNamed(config, group)) config = catalogue.at(config.num + 1)
+    return config
+  }
+
+  /** The number of the first configuration of the tenure in which the group is. */
+  #presentTenure(config: Config): number | undefined {
+    const { catalogue, group } = this.#options
+    if (this.#present.at !== config.num && catalogue.at(config.num) !== undefined) {
+      let num = config.num + 1
+      while (isNamed(catalogue.at(num - 1)!, group)) num--
+      this.#present = { at: config.num, num: num > config.num ? undefined : num }
+    }
+    return this.#present.num
+  }
+}
