@@ -50,6 +50,15 @@ const expectSnapshot = (server: SmallServer): void => {
   expect(textOf(server, server.machine.fromPieces(pieces))).toBe(pieces.join(""))
 }
 
+/** Checks the entries since the last call, and the state after them. */
+const expectLog = (server: SmallServer): void => {
+  const entries = server.entries.splice(0)
+  if (entries.length === 0) return
+  for (const entry of entries) expect(replicated(entry).value).toBe(entry.value)
+  expectSnapshot(server)
+  server.contents().forEach(expectExactEnds)
+}
+
 const expectBackup = (server: SmallServer): void => {
   const { machine } = server
   const file = join(directory, "backup")
@@ -75,15 +84,14 @@ const expectMigration = (content: Content): void => {
   expect(summary(arrived)).toBe(summary(content))
 }
 
-/** No lock is left, and each stored key can be read and written back. */
+/** No lock is left, and each stored key can be read. */
 const expectReturned = Effect.fnUntraced(function*(server: SmallServer) {
   const send = yield* server.connect
-  for (const { kv, ledger } of server.contents()) {
+  for (const { kv } of server.contents()) {
     for (const [key, value] of Table.entries(kv.data)) {
       expect(value.length).toBeLessThanOrEqual(smallLimits.value)
-      // A TTL may pass meanwhile, and an intent that the test has prepared holds its key.
-      const mayDiffer = (Table.get(kv.ends ?? Table.empty, key) ?? Infinity) < kv.time + 5000 || (ledger?.intents.size ?? 0) > 0
-      if (!mayDiffer) expect([key, yield* send("GET", key)]).toEqual([key, bulk(value)])
+      const mayExpire = (Table.get(kv.ends ?? Table.empty, key) ?? Infinity) < kv.time + 5000
+      if (!mayExpire) expect([key, yield* send("GET", key)]).toEqual([key, bulk(value)])
     }
   }
 })
@@ -106,16 +114,18 @@ const run = Effect.fnUntraced(function*(topology: Topology, batches: ReadonlyArr
       send(...words.map((word) => word.replace(session, `${opened.value}`).replace(seq, `${n + 1}`))))
     const errors = replies.flatMap(errorsIn)
     // Without faults, a refusal is final and says so.
-    expect(errors.filter((text) => !/^(ERR|EXECABORT|CROSSSLOT|NOPROTO|SESSIONEXPIRED|STALE|SHARDED|BUSY LOCKED)/.test(text))).toEqual([])
+    expect(errors.filter((text) => !/^(ERR|EXECABORT|CROSSSLOT|NOPROTO|SESSIONEXPIRED|STALE|SHARDED)/.test(text))).toEqual([])
     if (errors.length === 0) accepted++
-    const entries = server.entries.splice(0)
-    for (const entry of entries) expect(replicated(entry).value).toBe(entry.value)
-    if (entries.length === 0) continue
-    expectSnapshot(server)
-    server.contents().forEach(expectExactEnds)
+    expectLog(server)
+    // The command may have prepared a transaction, whose intent must migrate and commit.
+    if (!server.contents().some(({ ledger }) => (ledger?.intents.size ?? 0) > 0)) continue
+    server.contents().forEach(expectMigration)
+    yield* send("LOCKSTEP.TXN", "1", "commit", `2:1:${n + 1}`)
+    expectLog(server)
   }
   // Transactions clean up after their replies.
   yield* Effect.sleep(50)
+  expectLog(server)
   expectBackup(server)
   server.contents().forEach(expectMigration)
   yield* expectReturned(server)

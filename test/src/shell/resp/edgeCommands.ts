@@ -39,7 +39,7 @@ const keys = fc.oneof(repeated(key, 1, 3), fc.subarray([...fullKeys], { minLengt
 
 const numberEdges = [0, maxValue, 8 * maxValue, 2 ** 32, Math.floor(maxRedisTtlMs / 1000), maxRedisTtlMs, maxDurationMs, Number.MAX_SAFE_INTEGER, 2n ** 63n, -(2n ** 63n)]
 const number = fc.oneof(fc.constantFrom("0", "1", "1", "60000"), fc.constantFrom(...around(...numberEdges), "1.5", "1e1100", "NaN"))
-const duration = fc.constantFrom("60000", ...around(1, maxDurationMs, Number.MAX_SAFE_INTEGER))
+const duration = fc.oneof(fc.constantFrom(`${maxDurationMs}`, `${Number.MAX_SAFE_INTEGER}`), fc.constantFrom("60000", ...around(1, maxDurationMs, Number.MAX_SAFE_INTEGER)))
 
 /** JSON takes six characters for a zero byte. */
 const value = fc.tuple(fc.constantFrom("v", "\0", "\xff"), fc.constantFrom(0, 1, maxValue / 2, maxValue - 17, maxValue - 1, maxValue, maxValue + 1))
@@ -57,7 +57,7 @@ const clauses = (one: fc.Arbitrary<string>): fc.Arbitrary<Words> =>
 export const [session, seq] = ["<session>", "<seq>"]
 
 const keyOfShard1 = mostly(fc.constantFrom(fullKeys[0]!, fullKeys[1]!), longKey)
-const transactionId = mostly(fc.constant(`1.${session}.${seq}`), fc.constantFrom(0, 1).map((more) => "1.".padEnd(maxTransactionIdLength + more, "9")))
+const transactionId = mostly(fc.constant(`1:${session}:${seq}`), fc.constantFrom(0, 1).map((more) => "1:".padEnd(maxTransactionIdLength + more, "9")))
 const releaseScript = `if redis.call("get",KEYS[1]) == ARGV[1] then return redis.call("del",KEYS[1]) else return 0 end`
 
 /** The arguments of commands whose table entry does not describe them. */
@@ -71,7 +71,7 @@ const grammars: Readonly<Record<string, fc.Arbitrary<Words>>> = {
     sequence("swap", clauses(keyOfShard1))
   )),
   "LOCKSTEP.TXN": sequence("1", fc.oneof(
-    sequence("prepare", `2.1.${seq}`, session, mostly(fc.constant(seq), duration), duration, clauses(keyOfShard1)),
+    sequence("prepare", `2:1:${seq}`, session, mostly(fc.constant(seq), duration), mostly(fc.constant("100"), duration), clauses(keyOfShard1)),
     sequence("decide", transactionId, mostly(fc.constant("2"), fc.constant("2,".repeat(maxValue / 2 - 1) + "2")), clauses(keyOfShard1)),
     sequence(fc.constantFrom("settle", "commit", "abort", "forget"), transactionId)
   )),

@@ -96,9 +96,9 @@ test("LOCKSTEP.DO and LOCKSTEP.TXN refuse a longer duration than the longest", (
     const session = `${numberIn(yield* send("LOCKSTEP.OPEN", "60000", "1"))}`
     const requests = (ms: string): ReadonlyArray<Words> => [
       ["LOCKSTEP.DO", session, "1", "1", "swap", "put", a, "1", "last", a, ms],
-      ["LOCKSTEP.TXN", "1", "decide", `1.${session}.2`, "2", "put", a, "1", "last", a, ms],
-      ["LOCKSTEP.TXN", "1", "prepare", "2.1.1", session, "3", ms, "put", a, "1"],
-      ["LOCKSTEP.TXN", "1", "prepare", "2.1.1", session, "3", "100", "put", a, "1", "last", a, ms]
+      ["LOCKSTEP.TXN", "1", "decide", `1:${session}:2`, "2", "put", a, "1", "last", a, ms],
+      ["LOCKSTEP.TXN", "1", "prepare", "2:1:1", session, "3", ms, "put", a, "1"],
+      ["LOCKSTEP.TXN", "1", "prepare", "2:1:1", session, "3", "100", "put", a, "1", "last", a, ms]
     ]
     for (const words of requests(`${maxDurationMs + 1}`)) expect(yield* send(...words)).toEqual(error(exceeded.duration))
     for (const words of requests(`${maxDurationMs}`)) expect((yield* send(...words)).type).not.toBe("error")
