@@ -15,7 +15,7 @@ import { backup } from "../common/backupCommand.ts"
 import { convert } from "../common/convertCommand.ts"
 import { badInput, violated } from "../common/Ending.ts"
 import { findPlaces, findServers } from "../common/discovery.ts"
-import { askAll } from "../common/adminHttp.ts"
+import { askAll, defaultReplyTimeoutMs, ReplyTimeout } from "../common/adminHttp.ts"
 import type { Asked } from "../common/adminHttp.ts"
 import { json, result } from "../common/results.ts"
 import { configText, lookAtShards, sharedStatusOf } from "../common/shardedStatus.ts"
@@ -32,9 +32,19 @@ const look = ({ addresses, sharing }: ClusterFile): Effect.Effect<Shown & { read
     ? Effect.map(findServers(addresses), (found) => ({ servers: found.servers, ...statusOf(found) }))
     : Effect.map(lookAtShards(addresses), (servers) => ({ servers, ...sharedStatusOf(servers, sharing) }))
 
-const status = Command.make("status", { cluster, json }, (flags) =>
+const timeout = Flag.Finite("timeout").pipe(
+  Flag.withDescription(`seconds after which a server counts as unreachable (default ${defaultReplyTimeoutMs / 1000})`),
+  Flag.withDefault(defaultReplyTimeoutMs / 1000)
+)
+const maxTimeout = 86_400
+
+const status = Command.make("status", { cluster, json, timeout }, (flags) =>
   Effect.gen(function*() {
-    const { servers, text, works } = yield* look(yield* readClusterFile(flags.cluster))
+    if (flags.timeout <= 0 || flags.timeout > maxTimeout) {
+      return yield* badInput(`--timeout ${flags.timeout}: expected more than 0, and at most ${maxTimeout}`)
+    }
+    const file = yield* readClusterFile(flags.cluster)
+    const { servers, text, works } = yield* Effect.provideService(look(file), ReplyTimeout, Math.ceil(1000 * flags.timeout))
     yield* result(flags.json, { servers, works }, text)
     if (!works) return yield* violated
   })).pipe(

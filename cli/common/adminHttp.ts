@@ -1,4 +1,5 @@
 /** The HTTP client with which `lockstep admin` queries the servers of a cluster. */
+import * as Context from "effect/Context"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import { request as ask } from "node:http"
@@ -15,8 +16,10 @@ import type { Address } from "../../src/wire/Address.ts"
 import { namesServer } from "../../src/wire/Certificates.ts"
 import type { Place } from "../../src/wire/ServerAddresses.ts"
 
-/** A server that doesn't answer within so many milliseconds isn't reachable. */
-const usualPatience = 2000
+export const defaultReplyTimeoutMs = 2000
+
+/** A server that does not reply within this many milliseconds is unreachable, unless the question allows more. */
+export const ReplyTimeout = Context.Reference<number>("lockstep/cli/ReplyTimeout", { defaultValue: () => defaultReplyTimeoutMs })
 
 export interface Question {
   readonly method: "GET" | "POST"
@@ -71,22 +74,22 @@ export const reasonIn = (code: number, said: string): string =>
     ? (JSON.parse(said) as { readonly reason: string }).reason
     : `HTTP status ${code}${said.trim() === "" ? "" : `: ${said.trim()}`}`
 
-const exchange = async (file: ClusterFile | undefined, http: Address, question: Question) => {
-  const signal = AbortSignal.timeout(question.patience ?? usualPatience)
+const exchange = async (file: ClusterFile | undefined, http: Address, question: Question, timeoutMs: number) => {
+  const signal = AbortSignal.timeout(timeoutMs)
   try {
     const response = await send(file, http, question, signal)
     return { code: response.statusCode!, said: await text(response) }
   } catch (error) {
-    throw signal.aborted ? signal.reason : error
+    throw signal.aborted ? new Error(`timeout: no reply within ${timeoutMs / 1000} s`) : error
   }
 }
 
 /** What the server says, and with which code. */
 export const request = <A>({ http }: Pick<Place, "http">, question: Question) => {
   if (http === undefined) return Effect.fail(new Unanswered({ message: "no http address is known", isUnsent: true }))
-  return CurrentCluster.use(({ file }) => Effect.tryPromise({
+  return Effect.flatMap(Effect.all([CurrentCluster, ReplyTimeout]), ([{ file }, timeoutMs]) => Effect.tryPromise({
     try: async () => {
-      const { code, said } = await exchange(file, http, question)
+      const { code, said } = await exchange(file, http, question, question.patience ?? timeoutMs)
       if (code === 404) throw new Unanswered({ message: "the server runs an older version: upgrade all servers first", isUnsent: true, isOlder: true })
       // A refused change is a reply like any other refusal, which its command reports without a retry.
       if (code === 403 && question.method === "GET") {

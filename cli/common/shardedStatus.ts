@@ -17,7 +17,7 @@ import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import { nameOf } from "./membershipChanges.ts"
 import { configurationsIn, findShardedServers, pause } from "./discovery.ts"
 import type { Asked } from "./adminHttp.ts"
-import { awaitingText, leaderOf, recoveryHint, summaryOf, unreachableIn, versionsIn } from "./status.ts"
+import { awaitingText, leaderOf, outageIn, problemsIn, recoveryHint, summaryOf, unreachableIn, versionsIn } from "./status.ts"
 import type { Shown } from "./status.ts"
 
 /** `1-3, 7`. */
@@ -147,6 +147,7 @@ export const sharedStatusOf = (servers: Servers, { controller, groups }: Shardin
     const found = leader === undefined ? ["-"] : [leader.id, String(leader.term), String(leader.config), String(leader.keys), ranges(leader.has), underWay(leader)]
     return [String(g), voters, ...found]
   })
+  if (troubles.length === 0) troubles.push(...outageIn(answers))
   const members = new Set([...configurations.values()].flatMap(Members).map(serverNameOf))
   // The cluster file may name some that have gone, or have moved.
   const awaited = members.size === 0 ? servers : servers.filter(({ id }) => members.has(serverNameOf(id)) && !answers.some((one) => serverNameOf(one.id) === serverNameOf(id)))
@@ -154,7 +155,7 @@ export const sharedStatusOf = (servers: Servers, { controller, groups }: Shardin
   const head = ["group", "servers", "leader", "term", "configuration", "keys", "shards", "migrations"]
   const verdict = latest?.groups.length === 0 ? "no group has joined, so no client is served: lockstep admin join" : "all groups that have joined are available"
   const text = table(head, [["controller", controllers, ...first === undefined ? ["-"] : [first.id, String(first.term), String(latest!.num)]], ...rows])
-  return { works: troubles.length === 0, text: [text, "", ...versionsIn(answers), ...unreachableIn(awaited), ...answers.flatMap(waitingText), ...recoveryHint(answers), ...troubles, ...troubles.length === 0 ? [verdict] : []].join("\n") }
+  return { works: troubles.length === 0, text: [text, "", ...versionsIn(answers), ...unreachableIn(awaited), ...answers.flatMap(waitingText), ...recoveryHint(answers), ...problemsIn(answers), ...troubles, ...troubles.length === 0 ? [verdict] : []].join("\n") }
 }
 
 /** A configuration: which group has which shards. */

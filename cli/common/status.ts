@@ -5,6 +5,8 @@ import type { ServerId } from "../../src/raft/Server.ts"
 import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import { whatFor } from "../../src/shell/operating/AwaitingAdmission.ts"
 import type { ServerStatus } from "../../src/shell/operating/AwaitingAdmission.ts"
+import { canServe, lineOf } from "../../src/shell/operating/Health.ts"
+import type { Problem } from "../../src/shell/operating/Health.ts"
 import type { ReplicaStatus, Status } from "../../src/shell/replica/Replica.ts"
 import type { Found } from "./discovery.ts"
 import type { Asked } from "./adminHttp.ts"
@@ -45,8 +47,14 @@ export const summaryOf = (
   if (leader === undefined) return { works: false, line: "unavailable: no leader" }
   const strays = answers.filter((one) => one.leader !== leader.id)
   const follow = answers.filter((one) => !strays.includes(one)).map(({ id }) => id)
-  const works = voters.every((group) => 2 * group.filter((id) => follow.includes(id)).length > group.length)
+  const isQuorum = (ids: ReadonlyArray<ServerId>): boolean =>
+    voters.every((group) => 2 * group.filter((id) => ids.includes(id)).length > group.length)
+  const works = isQuorum(follow)
   if (!works) return { works, line: `unavailable: no majority ${strays.length === 0 ? "responds" : `follows ${leader.id}`}` }
+  const stalled = answers.filter(({ stalledMs }) => stalledMs !== undefined).map(({ id }) => id)
+  if (stalled.includes(leader.id) || !isQuorum(follow.filter((id) => !stalled.includes(id)))) {
+    return { works: false, line: `unavailable: the disk is stalled on ${stalled.join(", ")}` }
+  }
   const line = `${leader.id} leads term ${leader.term}; ${answers.length} of ${servers} servers respond`
   const astray = strays.map((one) => `${one.id} follows ${one.leader ?? "no leader"}`)
   return { works, line: astray.length === 0 ? line : `${line}, but ${astray.join(", ")}: see the server's log` }
@@ -54,6 +62,19 @@ export const summaryOf = (
 
 export const unreachableIn = (servers: ReadonlyArray<Asked<unknown>>): ReadonlyArray<string> =>
   servers.flatMap((one) => "answer" in one ? [] : [`${one.id} is unreachable: ${one.unreachable}`])
+
+/** A server's status. Earlier versions report no problems. */
+interface Diagnosed {
+  readonly id: ServerId
+  readonly problems?: ReadonlyArray<Problem>
+}
+
+export const problemsIn = (answers: ReadonlyArray<Diagnosed>): ReadonlyArray<string> =>
+  answers.flatMap(({ id, problems = [] }) => problems.map((problem) => `${id}: ${lineOf(problem)}`))
+
+/** A leader and a quorum are of no use if no client can connect, as when all certificates have expired. */
+export const outageIn = (answers: ReadonlyArray<Diagnosed>): ReadonlyArray<string> =>
+  answers.length === 0 || answers.some(({ problems = [] }) => canServe(problems)) ? [] : ["unavailable: no server can serve"]
 
 /** One line, or none if no server replies. */
 export const versionsIn = (answers: ReadonlyArray<Pick<ServerStatus, "id" | "version">>): ReadonlyArray<string> => {
@@ -103,5 +124,6 @@ export const statusOf = (found: Found): Shown => {
   const { line, works } = answers.length === 0
     ? { line: "no server responds: the cluster is down, or none of its current servers is in the cluster file", works: false }
     : summaryOf(answers, configuration?.voters ?? [servers.map(({ id }) => id)], servers.length)
-  return { works, text: [table(["server", ...columns.map(([name]) => name)], rows), "", ...versionsIn(answers), ...unreachableIn(servers), ...membersIn(found), ...recoveryHint(answers), line].join("\n") }
+  const [outage] = works ? outageIn(answers) : []
+  return { works: works && outage === undefined, text: [table(["server", ...columns.map(([name]) => name)], rows), "", ...versionsIn(answers), ...unreachableIn(servers), ...membersIn(found), ...recoveryHint(answers), ...problemsIn(answers), outage ?? line].join("\n") }
 }

@@ -169,3 +169,123 @@ tests:
           - exp_labels: { severity: warning, job: lockstep, instance: a, group: "1" }
             exp_annotations:
               summary: A migration is in flight, and no shard has arrived or left for 15 minutes.
+  - interval: 1m
+    input_series:
+      - series: 'lockstep_disk_stalled_seconds{job="lockstep",instance="a"}'
+        values: 0x18 5+60x11
+      - series: 'lockstep_disk_stalled_seconds{job="lockstep",instance="b"}'
+        values: 0x30
+    alert_rule_test:
+      - alertname: LockstepDiskStalled
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: lockstep, instance: a }
+            exp_annotations:
+              summary: A write to the disk does not complete, so the server cannot serve.
+  - interval: 1m
+    input_series:
+      - series: 'lockstep_follower_lagging{job="lockstep",instance="a"}'
+        values: 1x30
+      - series: 'lockstep_follower_lagging{job="lockstep",instance="b"}'
+        values: 0x19 1 0x10
+    alert_rule_test:
+      - alertname: LockstepFollowerNotCatchingUp
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: lockstep, instance: a }
+            exp_annotations:
+              summary: A follower responds to the leader, but does not catch up.
+  - interval: 1m
+    input_series:
+      - series: 'lockstep_memory_estimate_bytes{job="lockstep",instance="a"}'
+        values: 81x30
+      - series: 'lockstep_memory_limit_bytes{job="lockstep",instance="a"}'
+        values: 100x30
+      - series: 'lockstep_memory_estimate_bytes{job="lockstep",instance="b"}'
+        values: 79x30
+      - series: 'lockstep_memory_limit_bytes{job="lockstep",instance="b"}'
+        values: 100x30
+    alert_rule_test:
+      - alertname: LockstepMemoryNearlyFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: lockstep, instance: a }
+            exp_annotations:
+              summary: The state exceeds 80% of its memory limit. At the limit, writes are refused.
+  - interval: 1m
+    input_series:
+      - series: 'lockstep_heap_bytes{job="lockstep",instance="a"}'
+        values: 91x30
+      - series: 'lockstep_heap_limit_bytes{job="lockstep",instance="a"}'
+        values: 100x30
+      - series: 'lockstep_heap_bytes{job="lockstep",instance="b"}'
+        values: 50x19 95 50x10
+      - series: 'lockstep_heap_limit_bytes{job="lockstep",instance="b"}'
+        values: 100x30
+    alert_rule_test:
+      - alertname: LockstepHeapNearlyExhausted
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: lockstep, instance: a }
+            exp_annotations:
+              summary: The heap exceeds 90% of its limit. At the limit, the process exits.
+  - interval: 1m
+    input_series:
+      - series: 'lockstep_clients{job="lockstep",instance="a"}'
+        values: 81x30
+      - series: 'lockstep_max_clients{job="lockstep",instance="a"}'
+        values: 100x30
+      - series: 'lockstep_clients{job="lockstep",instance="b"}'
+        values: 79x30
+      - series: 'lockstep_max_clients{job="lockstep",instance="b"}'
+        values: 100x30
+    alert_rule_test:
+      - alertname: LockstepClientsNearLimit
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: lockstep, instance: a }
+            exp_annotations:
+              summary: Over 80% of the client connections are in use. At the limit, new clients are refused.
+  - interval: 1m
+    input_series:
+      - series: 'lockstep_open_fds{job="lockstep",instance="a"}'
+        values: 81x30
+      - series: 'lockstep_max_fds{job="lockstep",instance="a"}'
+        values: 100x30
+      - series: 'lockstep_open_fds{job="lockstep",instance="b"}'
+        values: 79x30
+      - series: 'lockstep_max_fds{job="lockstep",instance="b"}'
+        values: 100x30
+    alert_rule_test:
+      - alertname: LockstepDescriptorsNearLimit
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: lockstep, instance: a }
+            exp_annotations:
+              summary: Over 80% of the file descriptors are in use.
+  - interval: 1m
+    input_series:
+      - series: 'lockstep_certificate_expiry_timestamp_seconds{job="lockstep",instance="a"}'
+        values: 2592600x30
+      - series: 'lockstep_certificate_expiry_timestamp_seconds{job="lockstep",instance="b"}'
+        values: 2678400x30
+    alert_rule_test:
+      - alertname: LockstepCertificateExpiresSoon
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: lockstep, instance: a }
+            exp_annotations:
+              summary: A certificate expires within 30 days.
+  - interval: 1m
+    input_series:
+      - series: 'lockstep_certificate_expiry_timestamp_seconds{job="lockstep",instance="a"}'
+        values: 600x30
+      - series: 'lockstep_certificate_expiry_timestamp_seconds{job="lockstep",instance="b"}'
+        values: 345600x30
+    alert_rule_test:
+      - alertname: LockstepCertificateExpiryImminent
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: lockstep, instance: a }
+            exp_annotations:
+              summary: A certificate expires within 3 days, or has expired.

@@ -63,3 +63,48 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: A migration is in flight, and no shard has arrived or left for 15 minutes.
+      - alert: LockstepDiskStalled
+        expr: lockstep_disk_stalled_seconds > 0
+        labels: { severity: critical }
+        annotations:
+          summary: A write to the disk does not complete, so the server cannot serve.
+      - alert: LockstepFollowerNotCatchingUp
+        expr: lockstep_follower_lagging == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: A follower responds to the leader, but does not catch up.
+      - alert: LockstepMemoryNearlyFull
+        expr: lockstep_memory_estimate_bytes / lockstep_memory_limit_bytes > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The state exceeds 80% of its memory limit. At the limit, writes are refused.
+      - alert: LockstepHeapNearlyExhausted
+        expr: lockstep_heap_bytes / lockstep_heap_limit_bytes > 0.9
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: The heap exceeds 90% of its limit. At the limit, the process exits.
+      - alert: LockstepClientsNearLimit
+        expr: lockstep_clients / lockstep_max_clients > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Over 80% of the client connections are in use. At the limit, new clients are refused.
+      - alert: LockstepDescriptorsNearLimit
+        expr: lockstep_open_fds / lockstep_max_fds > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Over 80% of the file descriptors are in use.
+      - alert: LockstepCertificateExpiresSoon
+        expr: lockstep_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: A certificate expires within 30 days.
+      - alert: LockstepCertificateExpiryImminent
+        expr: lockstep_certificate_expiry_timestamp_seconds - time() < 3 * 86400
+        labels: { severity: critical }
+        annotations:
+          summary: A certificate expires within 3 days, or has expired.

@@ -1,8 +1,17 @@
 // Goal: `admin status` says what an operator can do next. Method: what servers say, made up.
-import { expect, test } from "vitest"
+import { spawnSync } from "node:child_process"
+import { once } from "node:events"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { createServer } from "node:net"
+import type { AddressInfo } from "node:net"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, onTestFinished, test } from "vitest"
 import { silenceIn } from "../../cli/common/discovery.ts"
 import { statusOf } from "../../cli/common/status.ts"
+import { error, warning } from "../../src/shell/operating/Health.ts"
 import { status } from "../src/shell/resp/fakes.ts"
+import { main } from "../support/Program.ts"
 
 test("when one of two has lost its disk, nobody leads, and the way out is named", () => {
   const configuration = { voters: [["s1", "s2"]], learners: [] }
@@ -33,4 +42,42 @@ test("the server that is too old for membership changes is named, and not the fi
   const older = { ...status, id: "s2", configuration: undefined as never }
   expect(silenceIn({ servers: [{ id: "s1", answer: status }, { id: "s2", answer: older }] }))
     .toBe("an older version runs on s2: upgrade all servers first")
+})
+
+const configuration = { voters: [["s1", "s2", "s3"]], learners: [] }
+const three = (...more: ReadonlyArray<object>) => statusOf({
+  configuration,
+  servers: ["s1", "s2", "s3"].map((id, n) =>
+    ({ id, answer: { ...status, id, configuration, role: n === 0 ? "leader" : "follower", ...more[n] } as const }))
+})
+
+test("each server's problems are shown, and a cluster with a minority of them works", () => {
+  const { text, works } = three({ problems: [warning("a")] }, { stalledMs: 5000, problems: [error("b")] })
+  expect([works, text.split("\n").slice(-3, -1)]).toEqual([true, ["s1: warning: a", "s2: b"]])
+})
+
+test("a cluster is unavailable if the disk of its leader or of a majority is stalled, or no server can serve", () => {
+  const [stalled, expired] = [{ stalledMs: 5000 }, { problems: [error("expired")] }]
+  const verdicts = [three(stalled), three({}, stalled, stalled), three(expired, expired, expired)]
+  expect(verdicts.map(({ text, works }) => [works, text.split("\n").at(-1)])).toEqual([
+    [false, "unavailable: the disk is stalled on s1"],
+    [false, "unavailable: the disk is stalled on s2, s3"],
+    [false, "unavailable: no server can serve"]
+  ])
+})
+
+test("--timeout sets the time after which a silent server is unreachable", async () => {
+  const silent = createServer((socket) => socket.on("error", () => {}).resume()).listen(0, "127.0.0.1")
+  await once(silent, "listening")
+  const directory = mkdtempSync(join(tmpdir(), "lockstep-status-"))
+  onTestFinished(() => {
+    silent.close()
+    rmSync(directory, { recursive: true })
+  })
+  const at = `127.0.0.1:${(silent.address() as AddressInfo).port}`
+  writeFileSync(join(directory, "lockstep.json"), JSON.stringify({ cluster: "c", servers: { s1: { peers: at, clients: at, http: at } } }))
+  const run = (seconds: string) =>
+    spawnSync(process.execPath, [main(), "admin", "status", "--timeout", seconds], { cwd: directory, encoding: "utf8" })
+  expect(run("0.05")).toMatchObject({ status: 1, stdout: expect.stringContaining("s1 is unreachable: timeout: no reply within 0.05 s") })
+  expect(run("0")).toMatchObject({ status: 2, stderr: expect.stringContaining("--timeout 0: expected more than 0") })
 })

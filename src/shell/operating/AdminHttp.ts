@@ -9,11 +9,34 @@ import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import packageJson from "../../../package.json" with { type: "json" }
 import { mapMachine } from "../../kv/Machine.ts"
 import { Replica } from "../replica/Replica.ts"
+import { error, healthOf, replicaProblems } from "./Health.ts"
+import type { Problem } from "./Health.ts"
 import { metricsOf } from "./Metrics.ts"
+import { ProcessHealth, processProblems } from "./ProcessHealth.ts"
 
-export const statusRoute = (status: Effect.Effect<object>) =>
-  HttpRouter.add("GET", "/status", Effect.map(status, (found) =>
-    HttpServerResponse.jsonUnsafe({ ...found, version: packageJson.version })))
+/** What a server's status means for its health. */
+export interface Diagnosis<Status> {
+  /** The problems of its replicas. */
+  readonly problems: (status: Status) => ReadonlyArray<Problem>
+  /** Why the server has no leader. Only `/health` states it, because the status has fields for it. */
+  readonly outage: (status: Status) => string | undefined
+}
+
+/** `/status` and `/health`. */
+export const healthRoutes = <Status extends object>(status: Effect.Effect<Status>, { outage, problems }: Diagnosis<Status>) =>
+  Layer.unwrap(ProcessHealth.useSync((figures) => {
+    const examined = Effect.zipWith(status, figures, (found, process) =>
+      ({ ...found, problems: [...problems(found), ...processProblems(process)] }))
+    return Layer.mergeAll(
+      HttpRouter.add("GET", "/status", Effect.map(examined, (found) =>
+        HttpServerResponse.jsonUnsafe({ ...found, version: packageJson.version }))),
+      HttpRouter.add("GET", "/health", Effect.map(examined, (found) => {
+        const reason = outage(found)
+        const { status, text } = healthOf([...reason === undefined ? [] : [error(reason)], ...found.problems])
+        return HttpServerResponse.text(text, { status })
+      }))
+    )
+  }))
 
 export const metricsRoute = (metrics: Effect.Effect<string>) =>
   HttpRouter.add("GET", "/metrics", Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" })))
@@ -25,16 +48,7 @@ export const adminRoutes = Layer.unwrap(Effect.gen(function*() {
   const metrics = yield* metricsOf(() => measured)
 
   return Layer.mergeAll(
-    statusRoute(replica.status),
-    HttpRouter.add(
-      "GET",
-      "/health",
-      // A server that knows no leader can't serve anybody.
-      Effect.map(replica.status, ({ leader }) =>
-        leader === null
-          ? HttpServerResponse.text("no leader\n", { status: 503 })
-          : HttpServerResponse.text("ok\n"))
-    ),
+    healthRoutes(replica.status, { problems: replicaProblems, outage: ({ leader }) => leader === null ? "no leader" : undefined }),
     metricsRoute(metrics),
     HttpRouter.add("POST", "/snapshot", Effect.map(replica.snapshot, (index) => HttpServerResponse.jsonUnsafe({ index })))
   )

@@ -2,11 +2,14 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import { monitorEventLoopDelay } from "node:perf_hooks"
 import type { Machine } from "../../raft/Machine.ts"
 import { now } from "../../wire/Timer.ts"
 import type { ReplicaStatus } from "../replica/Replica.ts"
 import { requestMetrics } from "../resp/RequestMetrics.ts"
+import { openDescriptors } from "./Descriptors.ts"
+import { eventLoopDelay } from "./EventLoopDelay.ts"
+import { ProcessHealth } from "./ProcessHealth.ts"
+import type { ProcessFigures } from "./ProcessHealth.ts"
 import { Exposition } from "./PrometheusFormat.ts"
 import type { Labels } from "./PrometheusFormat.ts"
 
@@ -28,6 +31,8 @@ const addRaft = (out: Exposition, s: ReplicaStatus, labels: Labels): void => {
   out.gauge("snapshot_index", "index of the last entry in the latest snapshot", s.snapshotIndex, labels)
   out.gauge("log_bytes", "size of the log", s.logBytes, labels)
   out.gauge("waiting", "requests in flight", s.waiting, labels)
+  out.gauge("disk_stalled_seconds", "time for which the disk has been stalled; 0 if it is not", (s.stalledMs ?? 0) / 1000, labels)
+  out.gauge("catching_up", "1 if this follower hears its leader but does not catch up", s.catchingUp === true ? 1 : 0, labels)
   out.counter("steps_total", "Raft steps taken", s.steps, labels)
   out.counter("saves_total", "records written and fsynced", s.saves, labels)
   out.counter("messages_sent_total", "Raft messages passed to the transport", s.sent, labels)
@@ -41,15 +46,20 @@ const addLag = (out: Exposition, s: ReplicaStatus, labels: Labels): void => {
     if (follower === s.id) continue
     const lag = s.lastIndex - (s.matchIndex[follower] ?? 0)
     out.gauge("follower_lag_entries", "entries that the follower has not acknowledged", lag, { ...labels, follower })
+    const isLagging = s.lagging?.includes(follower) === true
+    out.gauge("follower_lagging", "1 if the follower responds but does not catch up", isLagging ? 1 : 0, { ...labels, follower })
   }
 }
 
 const addMeasurements = (out: Exposition, { measurements }: ReplicaStatus, labels: Labels): void => {
   if (measurements === undefined) return
-  const { fsync, leaderChanges, quotaBytes } = measurements
+  const { fsync, leaderChanges, memory, quotaBytes } = measurements
   out.histogram("fsync_duration_seconds", "time to write and fsync one record", fsync, labels)
   out.counter("leader_changes_total", "terms in which this server saw a leader", leaderChanges, labels)
   if (quotaBytes !== undefined) out.gauge("quota_bytes", "the quota, maxStateBytes", quotaBytes, labels)
+  if (memory === undefined) return
+  out.gauge("memory_estimate_bytes", "heap that the state needs at its peak, by estimate", memory.estimatedBytes, labels)
+  out.gauge("memory_limit_bytes", "the estimate at which writes are refused", memory.limitBytes, labels)
 }
 
 const addRequests = (out: Exposition): void => {
@@ -59,14 +69,28 @@ const addRequests = (out: Exposition): void => {
   for (const [kind, count] of errors) out.counter("request_errors_total", "error replies, by kind", count, { kind })
 }
 
+const addProcess = (out: Exposition, figures: ProcessFigures): void => {
+  out.gauge("resident_bytes", "resident memory of the process", process.memoryUsage.rss())
+  out.gauge("heap_bytes", "used JavaScript heap, including garbage", figures.heapBytes)
+  out.gauge("heap_limit_bytes", "the heap size at which the process exits", figures.maxHeapBytes)
+  const open = openDescriptors()
+  if (open !== undefined) out.gauge("open_fds", "open file descriptors", open)
+  out.gauge("max_fds", "the limit of file descriptors", figures.maxDescriptors)
+  out.gauge("clients", "connections on the client port", figures.clients)
+  out.gauge("max_clients", "the number of connections at which new clients are refused", figures.maxClients)
+  out.counter("clients_refused_total", "connections refused at that limit", figures.refusedClients)
+  for (const { certificate, to } of figures.validities) {
+    out.gauge("certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", to / 1000, { certificate })
+  }
+}
+
 /** The text of a scrape. `replicas`: those that run at that moment. */
 export const metricsOf = <Gauges extends string>(
   replicas: () => Iterable<Measured<Gauges>>
-): Effect.Effect<Effect.Effect<string>, never, Scope.Scope> =>
+): Effect.Effect<Effect.Effect<string>, never, ProcessHealth | Scope.Scope> =>
   Effect.gen(function*() {
-    const loop = monitorEventLoopDelay({ resolution: 10 })
-    loop.enable()
-    yield* Effect.addFinalizer(() => Effect.sync(() => loop.disable()))
+    const delay = yield* eventLoopDelay
+    const figures = yield* ProcessHealth
     const clock = yield* Clock.Clock
     return Effect.gen(function*() {
       const out = new Exposition()
@@ -76,10 +100,9 @@ export const metricsOf = <Gauges extends string>(
         for (const name in gauges) out.gauge(name, gauges[name].description, found[name], attributes)
       }
       addRequests(out)
-      out.gauge("resident_bytes", "resident memory of the process", process.memoryUsage.rss())
+      addProcess(out, yield* figures)
       out.gauge("clock_seconds", "the monotonic clock of timers and leases", now(clock) / 1000)
-      out.gauge("event_loop_delay_seconds", "longest event loop delay since the last scrape", loop.max / 1e9)
-      loop.reset()
+      out.gauge("event_loop_delay_seconds", "longest event loop delay of the last minute", delay())
       return out.text
     })
   })

@@ -46,15 +46,22 @@ export const processProblems = (figures: ProcessFigures): ReadonlyArray<Problem>
   return problems
 }
 
-/** Each run logs the problems that are new since the previous run, and the end of the last one. */
-export const logChanges = (problems: Effect.Effect<ReadonlyArray<Problem>>): Effect.Effect<void> => {
-  let logged: ReadonlyArray<string> = []
-  return Effect.flatMap(problems, (found) => {
-    const before = logged
-    logged = found.map(({ text }) => text)
-    return before.length > 0 && logged.length === 0
-      ? Effect.logInfo("has no warning about certificates, connections or memory any more")
-      : Effect.forEach(logged.filter((text) => !before.includes(text)), (text) => Effect.logWarning(text), { discard: true })
+/**
+ * Each run logs the problems that have begun, and the end of the last one. A problem ends when `quietRuns` runs have not
+ * found it, so a figure that wavers around its threshold is logged once.
+ */
+export const logChanges = (problems: Effect.Effect<ReadonlyArray<Problem>>, quietRuns = 10): Effect.Effect<void> => {
+  const lastFound = new Map<string, number>()
+  let run = 0
+  return Effect.gen(function*() {
+    const hadProblems = lastFound.size > 0
+    run++
+    for (const { text } of yield* problems) {
+      if (!lastFound.has(text)) yield* Effect.logWarning(text)
+      lastFound.set(text, run)
+    }
+    for (const [text, found] of lastFound) if (run - found >= quietRuns) lastFound.delete(text)
+    if (hadProblems && lastFound.size === 0) yield* Effect.logInfo("has no warning about certificates, connections or memory any more")
   })
 }
 

@@ -77,6 +77,6 @@ export const layerServer = ({ file, folder, id, joins = false }: ServerOptions) 
     yield* Effect.forkScoped(Effect.andThen(counts, watch(file, id, Effect.map(status, ({ leader }) => leader))))
   }))
   const routes = Layer.mergeAll(adminRoutes, membersRoutes(addresses), backupRoute(cluster))
-  const ports = Layer.mergeAll(clients, contact, layerHttp(file, id, routes))
+  const ports = Layer.mergeAll(contact, layerHttp(file, id, routes)).pipe(Layer.provideMerge(clients))
   return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerGracefulShutdown(configuration).pipe(Layer.provideMerge(ports), Layer.provideMerge(replica))))
 }

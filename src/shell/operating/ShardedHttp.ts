@@ -18,7 +18,10 @@ import type { ReplicaStatus, Status } from "../replica/Replica.ts"
 import { controllerName } from "../GroupMembership.ts"
 import type { MigrationDriver } from "../shards/MigrationDriver.ts"
 import type { Outcome } from "../shards/ControllerRequests.ts"
-import { metricsRoute, statusRoute } from "./AdminHttp.ts"
+import { healthRoutes, metricsRoute } from "./AdminHttp.ts"
+import type { Diagnosis } from "./AdminHttp.ts"
+import { replicaProblems } from "./Health.ts"
+import type { Problem } from "./Health.ts"
 import { answersOf } from "./MembersHttp.ts"
 import type { Answered } from "./MembersHttp.ts"
 import { metricsOf } from "./Metrics.ts"
@@ -44,6 +47,8 @@ export interface ShardedStatus {
   readonly id: string
   /** Of the program. Earlier versions omit the field. */
   readonly version?: string
+  /** Earlier versions omit the field. */
+  readonly problems?: ReadonlyArray<Problem>
   readonly controller?: Status
   /** Those that the server is in. */
   readonly groups: Readonly<Record<GroupId, GroupStatus>>
@@ -63,6 +68,20 @@ const statusOf = (handover: MigrationDriver | undefined, status: Omit<GroupStatu
     has: state.config.holder.flatMap((_, n) => serves(state, handover.group, n + 1) ? [n + 1] : []),
     awaits: awaited(state, handover.group),
     hands: state.leaving.map(({ dest, shard }) => ({ shard, to: dest }))
+  }
+}
+
+const replicasIn = ({ controller, groups }: ShardedStatus): ReadonlyArray<readonly [GroupName, ReplicaStatus]> =>
+  [...Object.entries(groups), ...controller === undefined ? [] : [[controllerName, controller] as const]]
+
+const diagnosis: Diagnosis<ShardedStatus> = {
+  problems: (status) => replicasIn(status).flatMap(([name, replica]) => replicaProblems(replica, name)),
+  outage: (status) => {
+    const { id, lost, waitsFor } = status
+    if (waitsFor !== undefined) return whatFor(id, waitsFor)
+    if (lost !== undefined) return whatIsLost(id, lost)
+    const leaderless = replicasIn(status).flatMap(([name, { leader }]) => leader === null ? [name] : [])
+    return leaderless.length === 0 ? undefined : `no leader of group ${leaderless.join(", ")}`
   }
 }
 
@@ -108,17 +127,6 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwr
     }
   })
 
-  const health = Effect.gen(function*() {
-    const waitsFor = yield* waitingFor
-    if (waitsFor !== undefined) return HttpServerResponse.text(`${whatFor(id, waitsFor)}\n`, { status: 503 })
-    if (lost.size > 0) return HttpServerResponse.text(`${whatIsLost(id, [...lost])}\n`, { status: 503 })
-    const leaderless: Array<string> = []
-    for (const { name, replica } of all()) if ((yield* replica.status).leader === null) leaderless.push(name)
-    return leaderless.length === 0
-      ? HttpServerResponse.text("ok\n")
-      : HttpServerResponse.text(`no leader of group ${leaderless.join(", ")}\n`, { status: 503 })
-  })
-
   const latest = Effect.suspend(() => wishes()?.latest ?? Effect.succeed<Outcome>({ type: "notLeader", leader: null }))
   const configuration = Effect.zipWith(HttpRouter.params, latest, ({ num }, outcome): Outcome => {
     if (outcome.type !== "done") return outcome
@@ -155,8 +163,7 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwr
   return Layer.mergeAll(
     changing("members"),
     changing("transfer"),
-    statusRoute(status),
-    HttpRouter.add("GET", "/health", health),
+    healthRoutes(status, diagnosis),
     metricsRoute(metrics),
     HttpRouter.add("POST", "/snapshot", Effect.map(
       Effect.suspend(() => Effect.forEach(all(), ({ name, replica }) => Effect.map(replica.snapshot, (index) => [name, index] as const))),

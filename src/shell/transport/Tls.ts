@@ -3,7 +3,7 @@
  * alternative (SAN), is the server's id. So a server can't pass for another one.
  */
 import * as Effect from "effect/Effect"
-import { X509Certificate } from "node:crypto"
+import { createPrivateKey, X509Certificate } from "node:crypto"
 import * as tls from "node:tls"
 import type { Certificates } from "../../wire/Certificates.ts"
 import { TransportError } from "./TransportError.ts"
@@ -19,6 +19,10 @@ export const checkFiles = (files: Certificates): Effect.Effect<void, TransportEr
       // OpenSSL takes an authority that it can't read for none at all.
       new X509Certificate(files.ca)
       tls.createSecureContext(tlsOptions(files))
+      // A context also accepts an empty key, and a key of another algorithm.
+      if (files.key === "" || !new X509Certificate(files.cert).checkPrivateKey(createPrivateKey(files.key))) {
+        throw new Error("the key is not the certificate's")
+      }
     },
     catch: (cause) => new TransportError({ kind: "certificate", message: `TLS files: ${reasonOf(cause)}` })
   })

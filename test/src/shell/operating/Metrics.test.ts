@@ -15,11 +15,14 @@ import { Histogram } from "../../../../src/shell/Histogram.ts"
 import { Exposition } from "../../../../src/shell/operating/PrometheusFormat.ts"
 import { metricsOf } from "../../../../src/shell/operating/Metrics.ts"
 import { blank } from "../../../../src/shell/operating/AwaitingAdmission.ts"
+import { ProcessHealth } from "../../../../src/shell/operating/ProcessHealth.ts"
+import type { ProcessFigures } from "../../../../src/shell/operating/ProcessHealth.ts"
 import type { Status } from "../../../../src/shell/replica/Replica.ts"
 import { ReplicaMetrics } from "../../../../src/shell/replica/ReplicaMetrics.ts"
 import { RequestMetrics } from "../../../../src/shell/resp/RequestMetrics.ts"
 import { error } from "../../../../src/wire/Resp.ts"
 import { ServedCluster } from "../../../support/ServedCluster.ts"
+import { figures } from "./processFigures.ts"
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url))
 const read = (file: string): string => readFileSync(`${root}${file}`, "utf8")
@@ -38,6 +41,26 @@ const unlessMissing = noPromtool ? " (not run: no promtool on the PATH)" : ""
 /** NaN: the scrape has no such series. */
 const valueOf = (scrape: string, series: string): number =>
   Number(scrape.split("\n").find((line) => line.startsWith(`lockstep_${series} `))?.split(" ")[1])
+
+const scraper = (status: () => Status, process: ProcessFigures = figures) =>
+  Effect.provideService(metricsOf<never>(() => [{ status: Effect.sync(status), gauges: {} }]), ProcessHealth, Effect.succeed(process))
+
+const scrapeOf = (status: Partial<Status>, process?: ProcessFigures): string =>
+  Effect.runSync(Effect.scoped(Effect.flatten(scraper(() => ({ ...blank, id: "s1", ...status }), process))))
+
+const withCertificates = (): string =>
+  scrapeOf({}, { ...figures, validities: [{ certificate: "server", from: 0, to: 5000 }, { certificate: "authority", from: 0, to: 9000 }] })
+
+test("a scrape shows a stalled disk, a follower that does not catch up, memory and the expiry of certificates", () => {
+  const configuration = { voters: [["s1", "s2", "s3"]], learners: [] }
+  const measurements = new ReplicaMetrics(new Histogram(), undefined).read({ estimatedBytes: 7, limitBytes: 8 })
+  const leader = scrapeOf({ role: "leader", configuration, lagging: ["s3"], stalledMs: 1500, measurements })
+  const series = ["disk_stalled_seconds", "catching_up", "memory_estimate_bytes", "memory_limit_bytes"]
+  expect(series.map((name) => valueOf(leader, name))).toEqual([1.5, 0, 7, 8])
+  expect(all(leader, /lagging{follower="(\w+)"} (\d+)/g)).toEqual(["s2 0", "s3 1"])
+  expect(series.map((name) => valueOf(scrapeOf({ catchingUp: true }), name))).toEqual([0, 1, NaN, NaN])
+  expect(all(withCertificates(), /expiry_timestamp_seconds{certificate="(\w+)"} (\d+)/g)).toEqual(["authority 9", "server 5"])
+})
 
 test("a histogram's buckets are cumulative and include their upper bound", () => {
   const [histogram, out] = [new Histogram(), new Exposition()]
@@ -67,8 +90,8 @@ test("a leader reports the lag of each other member, and stops when it is depose
     const configuration = { ...blank.configuration, voters: [["s1", "s2"], ["s2", "s3"]], learners: ["s4"] }
     const matchIndex = { s2: 10, s3: 7, s9: 1 }
     let status: Status = { ...blank, id: "s1", role: "leader", lastIndex: 10, configuration, matchIndex }
-    const scrape = yield* metricsOf<never>(() => [{ status: Effect.succeed(status), gauges: {} }])
-    expect(all(yield* scrape, /follower="(\w+)"} (\d+)/g)).toEqual(["s2 0", "s3 3", "s4 10"])
+    const scrape = yield* scraper(() => status)
+    expect(all(yield* scrape, /lag_entries{follower="(\w+)"} (\d+)/g)).toEqual(["s2 0", "s3 3", "s4 10"])
     status = { ...status, role: "follower" }
     expect(yield* scrape).not.toContain("follower_lag")
   }))))
@@ -155,13 +178,13 @@ describe("real servers", () => {
   })
 
   test(`scrapes pass promtool check metrics${unlessMissing}`, { skip: noPromtool }, () => {
-    for (const scrape of Object.values(scrapes)) {
+    for (const scrape of [...Object.values(scrapes), withCertificates()]) {
       expect(promtool("check metrics", scrape)).toEqual({ status: 0, output: "" })
     }
   })
 
   test("the reference lists exactly the exposed metrics, and the alerts and the text name no others", () => {
-    const both = scrapes.unsharded + scrapes.sharded
+    const both = scrapes.unsharded + scrapes.sharded + withCertificates()
     expect(all(reference, /^\| `(lockstep_\w+)` \| (\w+) \|/gm)).toEqual(all(both, /^# TYPE (\w+) (\w+)$/gm))
     const exposed = all(both, /\b(lockstep_\w+)/g)
     expect(all(rules + reference + howTo, /\b(lockstep_\w+)/g).filter((name) => !exposed.includes(name))).toEqual([])

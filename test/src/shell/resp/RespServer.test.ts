@@ -110,6 +110,25 @@ describe("clients", () => {
     await until("an answer", () => next.heard() === "+PONG\r\n")
   })
 
+  test("at the limit, a server that forwards commands still gets one of the reserved connections", async () => {
+    const { clients, port } = await start({ maxClients: 1, maxForwarders: 1 })
+    await dial(port)
+    await until("the number of clients", async () => await clients() === 1)
+    const refusal = "-ERR max number of clients reached\r\n"
+    const ask = async (command: string) => {
+      const one = await dial(port)
+      one.socket.write(command)
+      await until("a reply", () => one.heard() !== "")
+      return one
+    }
+    const forwarded = "*1\r\n$16\r\nLOCKSTEP.SERVERS\r\n"
+    expect((await ask("")).heard()).toBe(refusal)
+    expect((await ask("*1\r\n$4\r\nPING\r\n")).heard()).toBe(refusal)
+    const isAdmitted = async () => (await ask(forwarded)).heard().startsWith("*")
+    await until("a reserved connection", isAdmitted)
+    expect(await clients()).toBe(2)
+  })
+
   test("one that doesn't read takes nothing from the others, nor much memory", async () => {
     const gateway = new MemoryGateway()
     gateway.data = tableOf([["big", "v".repeat(2 ** 18)]])
@@ -239,6 +258,13 @@ describe.skipIf(!openssl)("with TLS (needs openssl)", () => {
       const { command } = yield* connect({ host: "127.0.0.1", port, connectTimeout: 60_000, ...tls === undefined ? {} : { tls } })
       return yield* command(["PING"])
     })).pipe(Effect.match({ onFailure: ({ reason }) => reason, onSuccess: ({ type }) => type })))
+
+  test("connections that never start a handshake replace each other, and keep no client out", async () => {
+    const { port } = await start({ tls: certificate("ours", "s1"), maxClients: 1, maxPending: 2 })
+    const silent = await Promise.all(Array.from({ length: 10 }, () => dial(port)))
+    expect(await ping(port, certificate("ours", "client"))).toBe("simple")
+    await until("all but the last few are closed", () => silent.filter(({ socket }) => !socket.destroyed).length <= 2)
+  })
 
   test("only clients and servers that the same authority knows speak with each other", async () => {
     const server = certificate("ours", "s1")

@@ -122,13 +122,13 @@ describe("delivery", () => {
     }
   })
 
-  test("a message that no frame can hold is dropped, and said so", async () => {
+  // A character beyond Latin-1 takes two bytes.
+  test.each([["€", longestFrame / 2], ["v", longestFrame]])("a message of %s that no frame can hold is dropped, and logged", async (character, count) => {
     const [o1, o2] = await options(2)
     const [s1, s2] = [await start(o1), await start(o2)]
     await connected(s1, s2)
     const long = append("s1", "s2", 1, 1)
-    // Each of its characters takes two bytes.
-    const entries = [{ term: 3, type: "command", value: "€".repeat(longestFrame / 2) } as const]
+    const entries = [{ term: 3, type: "command", value: character.repeat(count) } as const]
     s1.send({ ...long, message: { ...long.message, entries } as typeof long.message })
     await flows(s1, s2)
     expect(s2.received).toHaveLength(1)
@@ -356,6 +356,21 @@ describe("what isn't a message", () => {
       expect.stringContaining("a frame of 5000 bytes, where at most 4096 are let in"),
       expect.stringContaining("isn't this protocol")
     ])
+  })
+
+  test("silent connections replace each other, and neither keep a peer out nor replace it", async () => {
+    const [o1, o2] = await options(2)
+    const s1 = await start({ ...o1, maxPending: 2 })
+    const flood = async () => {
+      const silent = Array.from({ length: 10 }, () => raw(s1.port))
+      await until("all but two are closed", () => silent.filter(({ closed }) => !closed).length <= 2)
+    }
+    await flood()
+    const s2 = await start(o2)
+    await connected(s1, s2)
+    await flood()
+    await flows(s2, s1)
+    expect(s2.counts("s1").out.connections).toBe(1)
   })
 
   test("nothing at all: ends its connection after a while", async () => {
