@@ -14,11 +14,11 @@ import { alone } from "../common/aloneCommand.ts"
 import { backup } from "../common/backupCommand.ts"
 import { convert } from "../common/convertCommand.ts"
 import { badInput, violated } from "../common/Ending.ts"
-import { findPlaces, findServers } from "../common/discovery.ts"
+import { findPlaces, findServers, findShardedServers } from "../common/discovery.ts"
 import { askAll, defaultReplyTimeoutMs, ReplyTimeout } from "../common/adminHttp.ts"
 import type { Asked } from "../common/adminHttp.ts"
 import { json, result } from "../common/results.ts"
-import { configText, lookAtShards, sharedStatusOf } from "../common/shardedStatus.ts"
+import { configText, emptyControllerText, isControllerEmpty, lookAtShards, sharedStatusOf } from "../common/shardedStatus.ts"
 import { statusOf } from "../common/status.ts"
 import type { Shown } from "../common/status.ts"
 import { configOf, wishFor } from "../common/controllerRequests.ts"
@@ -94,6 +94,9 @@ const sharedFile = Effect.fnUntraced(function*(file: string, groups: ReadonlyArr
 /** Makes the next configuration, and shows it. */
 const change = Effect.fnUntraced(function*(flags: { readonly cluster: string; readonly json: boolean; readonly force: boolean }, wish: Wish) {
   const addresses = yield* wish.type === "move" ? sharedFile(flags.cluster, [wish.group], wish.shard) : sharedFile(flags.cluster, wish.groups)
+  // An empty controller would assign empty shards. One look can mislead while another command makes the first change.
+  const looksEmpty = Effect.map(findShardedServers(addresses), isControllerEmpty)
+  if ((yield* looksEmpty) && (yield* looksEmpty)) return yield* badInput(emptyControllerText)
   const config = yield* wishFor(addresses, wish, flags.force)
   yield* result(flags.json, config, configText(config))
 })

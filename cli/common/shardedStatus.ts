@@ -69,6 +69,16 @@ const unservedShards = (servers: Servers): ReadonlyArray<Shard> => {
   return groups.length === 0 ? [] : holder.map((_, n) => n + 1).filter((shard) => !served.has(shard))
 }
 
+/** The shards that more than one leader serves. */
+const duplicatedShards = (servers: Servers): ReadonlyArray<Shard> => {
+  const served = leadersIn(servers).flatMap(({ has }) => has).toSorted((a, b) => a - b)
+  return [...new Set(served.filter((shard, n) => shard === served[n + 1]))]
+}
+
+const duplicatedText = (shards: ReadonlyArray<Shard>): string =>
+  `more than one group serves ${shards.length === 1 ? "shard" : "shards"} ${ranges(shards)}: `
+  + "an earlier version let a group start empty under a used number. Stop that group's servers"
+
 /** The unserved shards that one of `groups` waits for, although no leader has them to send. */
 export const lostShards = (servers: Servers, groups: ReadonlyArray<GroupId>): ReadonlyArray<Shard> => {
   const sent = sentShards(servers)
@@ -87,25 +97,29 @@ export const lossText = (shards: ReadonlyArray<Shard>): string =>
   `${unservedText(shards)}: no running group has the data. `
   + "If a group has lost all of its disks, restore a backup: lockstep restore"
 
-/** The servers' status. It is read again for two seconds while a shard is unserved, as it briefly is in a migration. */
+/**
+ * The servers' status. It is read again for two seconds while a shard is not served by exactly one group: the replies
+ * are not simultaneous, and a migration leaves a shard unserved briefly.
+ */
 export const lookAtShards = Effect.fnUntraced(function*(
   addresses: ClusterFile["addresses"]
 ): Effect.fn.Return<Servers> {
   const deadline = (yield* Clock.currentTimeMillis) + 2000
   for (;;) {
     const servers = yield* findShardedServers(addresses)
-    if (unservedShards(servers).length === 0 || (yield* Clock.currentTimeMillis) > deadline) return servers
+    const isSettled = unservedShards(servers).length === 0 && duplicatedShards(servers).length === 0
+    if (isSettled || (yield* Clock.currentTimeMillis) > deadline) return servers
     yield* Effect.sleep(pause)
   }
 })
 
 /** Whether the controller's leader has no configuration, although a group is in one. */
-const isControllerEmpty = (servers: Servers): boolean =>
+export const isControllerEmpty = (servers: Servers): boolean =>
   leadersIn(servers).some(({ config }) => config > 0)
   && answersIn(servers).some(({ config, controller: one }) =>
     config.num === 0 && one?.role === "leader" && one.keys === 0 && one.lastApplied === one.lastIndex)
 
-const emptyControllerText = "the controller has no configurations, so no shard can move. "
+export const emptyControllerText = "the controller has no configurations, so no shard can move. "
   + "If it has lost all of its disks, restore a backup: lockstep restore"
 
 const shardTroubles = (servers: Servers, groups: ReadonlyArray<GroupId>): ReadonlyArray<string> => {
@@ -114,7 +128,10 @@ const shardTroubles = (servers: Servers, groups: ReadonlyArray<GroupId>): Readon
   const others = unservedShards(servers).filter((shard) => !lost.includes(shard))
   const byCause = Map.groupBy(others, (shard) =>
     sent.has(shard) ? "a migration is in flight" : "the owning group is down or behind")
+  const duplicated = duplicatedShards(servers)
   return [
+    ...leadersIn(servers).flatMap(({ refusal }) => refusal ?? []),
+    ...duplicated.length === 0 ? [] : [duplicatedText(duplicated)],
     ...isControllerEmpty(servers) ? [emptyControllerText] : [],
     ...lost.length === 0 ? [] : [lossText(lost)],
     ...[...byCause].map(([cause, shards]) => `${unservedText(shards)}: ${cause}`)

@@ -1,6 +1,7 @@
 // Goal: `admin status` tells which group can't serve, and who is in it. Method: what servers of two groups say, made up.
 import { expect, test } from "vitest"
 import { sharedStatusOf } from "../../cli/common/shardedStatus.ts"
+import { replicaProblems } from "../../src/shell/operating/Health.ts"
 import type { GroupStatus, ShardedStatus } from "../../src/shell/operating/ShardedHttp.ts"
 import type { Sharding } from "../../src/shell/Sharding.ts"
 import { status } from "../src/shell/resp/fakes.ts"
@@ -21,6 +22,29 @@ test("a group that is down is there with its present members", () => {
   const { text, works } = sharedStatusOf(said([1, 2], { has: [1] }), sharing)
   expect(text).toMatch(/^2 +s4 s5 +-$/m)
   expect([works, text.split("\n").at(-1)]).toEqual([false, "group 2: unavailable: no leader"])
+})
+
+test("a shard that two groups serve, and a group that refuses its shards, make the cluster unavailable", () => {
+  const [first] = said([1], { has: [1, 2] })
+  const withSecond = (more: Partial<GroupStatus>) => {
+    const groups = { ...first!.answer.groups, 2: { ...status, config: 1, has: [], awaits: [], hands: [], ...more } }
+    const { text, works } = sharedStatusOf([{ id: "s1", answer: { ...first!.answer, groups } }], sharing)
+    return [works, text.split("\n").at(-1)]
+  }
+  expect(withSecond({})[0]).toBe(true)
+  expect(withSecond({ has: [2] })).toEqual([false, expect.stringMatching(/^more than one group serves shard 2: /)])
+  expect(withSecond({ refusal: "the reason" })).toEqual([false, "the reason"])
+})
+
+test("a server's problems are shown, and a stalled disk at a group's leader makes the group unavailable", () => {
+  const { answer } = said([1], { has: [1, 2] })[0]!
+  const groups = { 1: { ...answer.groups[1]!, stalledMs: 2000 } }
+  const { text, works } = sharedStatusOf([{ id: "s1", answer: { ...answer, groups, problems: replicaProblems(groups[1], "1") } }], sharing)
+  expect([works, ...text.split("\n").slice(-2)]).toEqual([
+    false,
+    "s1: group 1: the disk is stalled: a write has been pending for 2.0 s",
+    "group 1: unavailable: the disk is stalled on s1"
+  ])
 })
 
 test("one that takes no part any more is needed while others wait for its shards", () => {

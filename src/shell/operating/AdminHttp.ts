@@ -18,7 +18,7 @@ import { ProcessHealth, processProblems } from "./ProcessHealth.ts"
 export interface Diagnosis<Status> {
   /** The problems of its replicas. */
   readonly problems: (status: Status) => ReadonlyArray<Problem>
-  /** Why the server has no leader. Only `/health` states it, because the status has fields for it. */
+  /** Why the server lacks a leader or its data. Only `/health` states it, because the status has fields for it. */
   readonly outage: (status: Status) => string | undefined
 }
 

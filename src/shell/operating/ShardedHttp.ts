@@ -41,6 +41,8 @@ export interface GroupStatus extends ReplicaStatus {
   readonly has: ReadonlyArray<Shard>
   readonly awaits: ReadonlyArray<Shard>
   readonly hands: ReadonlyArray<{ readonly shard: Shard; readonly to: GroupId }>
+  /** At the leader: why the group cannot take its shards, if only an operator can change that. */
+  readonly refusal?: string | undefined
 }
 
 export interface ShardedStatus {
@@ -67,7 +69,8 @@ const statusOf = (handover: MigrationDriver | undefined, status: Omit<GroupStatu
     ...status,
     has: state.config.holder.flatMap((_, n) => serves(state, handover.group, n + 1) ? [n + 1] : []),
     awaits: awaited(state, handover.group),
-    hands: state.leaving.map(({ dest, shard }) => ({ shard, to: dest }))
+    hands: state.leaving.map(({ dest, shard }) => ({ shard, to: dest })),
+    refusal: handover.refusal()
   }
 }
 
@@ -77,9 +80,11 @@ const replicasIn = ({ controller, groups }: ShardedStatus): ReadonlyArray<readon
 const diagnosis: Diagnosis<ShardedStatus> = {
   problems: (status) => replicasIn(status).flatMap(([name, replica]) => replicaProblems(replica, name)),
   outage: (status) => {
-    const { id, lost, waitsFor } = status
+    const { groups, id, lost, waitsFor } = status
     if (waitsFor !== undefined) return whatFor(id, waitsFor)
     if (lost !== undefined) return whatIsLost(id, lost)
+    const refusals = Object.values(groups).flatMap(({ refusal }) => refusal ?? [])
+    if (refusals.length > 0) return refusals.join("\n")
     const leaderless = replicasIn(status).flatMap(([name, { leader }]) => leader === null ? [name] : [])
     return leaderless.length === 0 ? undefined : `no leader of group ${leaderless.join(", ")}`
   }
