@@ -99,7 +99,7 @@ export const groupDemands = (i: GroupId): Demands<Group, GroupCommand> => ({
     if (entry.type !== "serve") return release
     const { request, shard } = entry
     if (request.type === "open") return demandOf(undefined, request)
-    if (isQuotaFree(request.operation)) return release
+    if (writes(request.operation) && isQuotaFree(request.operation)) return release
     const looks = request.operation.op === "get" || request.operation.op === "append"
     return demandOf(looks ? storeFor(g, i, shard, request) : undefined, request)
   },
