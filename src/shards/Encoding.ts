@@ -8,8 +8,9 @@
  *               | "***" entry                          one that versions without intents would misread, which is one of:
  *               | "start" time config                  the first configuration of a cluster that starts converted
  *               | "txn" time shard transaction         as `LedgerEncoding.ts` has it; or a piece with a ledger
- *               | "****identify" identity inherited    inherited: 1, or 0. Versions without group identities lack these two
+ *               | "****identify" identity inherited    inherited: 1, or 0. Versions without group identities lack these three
  *               | "****skip" config
+ *               | "****piece" time "appends" piece     a further slice of a long value
  *     config    = num count group* count holder*       a shard without a holder has 0
  *     piece     = epoch? shard num copy offset last opened time count (key value)* count (session …)* (count (key end)*)? ledger?
  *                                                      last: 1, or 0; a key that is gone has the value "null"
@@ -26,7 +27,7 @@ import { completed } from "../raft/Machine.ts"
 import type { Sliced } from "../raft/Machine.ts"
 import type { Config, Shard } from "./Configs.ts"
 import type { GroupEpoch } from "./Epochs.ts"
-import type { Content, Group, Leaving, Piece } from "./Group.ts"
+import type { Change, Content, Group, Leaving, Piece } from "./Group.ts"
 import type { Identified, IdentityRequest } from "./IdentityEntries.ts"
 import { EmptyLedger, withChange } from "./Ledger.ts"
 import { ledgerFrom, ledgerText, transactionFrom, transactionText } from "./LedgerEncoding.ts"
@@ -50,16 +51,20 @@ const configFrom = (reader: Reader): Config => ({
 
 const epochText = ({ epoch }: GroupEpoch): string => epoch === undefined ? "" : `restored ${epoch} `
 
-const epochFrom = (reader: Reader): GroupEpoch => {
+/** The optional words before the first number of a piece or a snapshot. */
+const headFrom = (reader: Reader): Pick<Change, "appends" | "epoch"> => {
   if (reader.atNumber) return {}
-  if (reader.word() !== "restored") throw new SyntaxError("no epoch")
+  const word = reader.word()
+  if (word === "appends") return { appends: true, ...headFrom(reader) }
+  if (word !== "restored") throw new SyntaxError("no epoch")
   return { epoch: reader.number() }
 }
 
 /** A piece as a text, for the log and for the way to it. */
 export const pieceText = ({ change, copy, done, num, offset, shard }: Piece): string => {
   const { ends, ledger, opened, sessions, time, values } = withSafeNumbers(change)
-  let text = `${epochText(change)}${shard} ${num} ${copy} ${offset} ${done ? 1 : 0} ${opened} ${time} ${values.size} `
+  let text = change.appends === true ? "appends " : ""
+  text += `${epochText(change)}${shard} ${num} ${copy} ${offset} ${done ? 1 : 0} ${opened} ${time} ${values.size} `
   for (const [key, value] of Table.walk(values)) text += netstring(key) + responseText(value)
   text += `${sessions.size} `
   for (const [id, session] of Table.walk(sessions)) text += `${id} ${sessionText(session)}`
@@ -68,14 +73,14 @@ export const pieceText = ({ change, copy, done, num, offset, shard }: Piece): st
 }
 
 const pieceFrom = (reader: Reader): Piece => {
-  const epoch = epochFrom(reader)
+  const head = headFrom(reader)
   const [shard, num, copy, offset, done] = [reader.number(), reader.number(), reader.number(), reader.number(), reader.number() === 1]
   const [opened, time] = [reader.number(), reader.number()]
   const values = Table.tableOf(reader.many(() => [reader.text(), valueFrom(reader)] as const))
   const sessions = Table.tableOf(reader.many(() => [reader.number(), sessionFrom(reader)] as const), deadline)
   const ends = reader.atNumber ? { ends: Table.tableOf(numbersFrom(reader)) } : {}
   const ledger = reader.done ? {} : { ledger: ledgerFrom(reader) }
-  return { shard, num, copy, offset, done, change: { opened, time, values, ...ends, sessions, ...ledger, ...epoch } }
+  return { shard, num, copy, offset, done, change: { opened, time, values, ...ends, sessions, ...ledger, ...head } }
 }
 
 /** All of a text by one of these; `undefined` for anything else. */
@@ -95,6 +100,11 @@ export const pieceIn = (text: string): Piece | undefined => whole(text, pieceFro
 /** Begins the entries that versions without intents do not know. `src/shell/Packed.ts` keeps those from them. */
 const withIntents = "***"
 
+/** Begins the entries that versions without group identities do not know. */
+const withIdentity = "****"
+
+const prefixOf = ({ appends, ledger }: Change): string => appends === true ? withIdentity : ledger === undefined ? "" : withIntents
+
 const requestText = (shard: Shard, text: string): string =>
   text.startsWith(newest) ? `${newest}${shard} ${text.slice(newest.length)}` : `${shard} ${text}`
 
@@ -106,7 +116,7 @@ export const encodeRequest = ({ request, time }: StampedRequest): string => {
     case "reconfigure":
       return `${request.converted === true ? `${withIntents}start` : "config"} ${time} ${configText(request.config)}`
     case "install":
-      return `${request.piece.change.ledger === undefined ? "" : withIntents}piece ${time} ${pieceText(request.piece)}`
+      return `${prefixOf(request.piece.change)}piece ${time} ${pieceText(request.piece)}`
     case "transact":
       return `${withIntents}txn ${time} ${request.shard} ${transactionText(request.request)}`
     case "forget":
@@ -135,15 +145,14 @@ const ownFrom = (reader: Reader): StampedRequest => {
 
 /** The request that `encodeRequest` made this of; `undefined` for anything else. */
 export const decodeRequest = (value: string): StampedRequest | undefined => {
-  if (value.startsWith(withIntents)) return whole(value.slice(withIntents.length), ownFrom)
+  if (value.startsWith(withIntents)) {
+    return whole(value.slice((value.startsWith(withIdentity) ? withIdentity : withIntents).length), ownFrom)
+  }
   const shard = Number.parseInt(value.startsWith(newest) ? value.slice(newest.length) : value, 10)
   if (Number.isNaN(shard)) return whole(value, ownFrom)
   const stamped = decode(value.slice(value.indexOf(" ") + 1))
   return stamped && { time: stamped.time, request: { type: "serve", shard, request: stamped.request } }
 }
-
-/** Begins the entries that versions without group identities do not know. */
-const withIdentity = "****"
 
 export const encodeIdentityRequest = (request: IdentityRequest): string =>
   withIdentity + (request.type === "skip" ? `skip ${configText(request.config)}` : `identify ${request.id} ${Number(request.inherited)} `)
@@ -204,7 +213,7 @@ function* readContent(reader: Reader): Sliced<Content> {
 /** The state that `piecesOf` made this of, in slices. */
 export function* restore(pieces: Iterable<string>): Sliced<Kept> {
   const reader = new Reader("", pieces)
-  const epoch = epochFrom(reader)
+  const epoch = headFrom(reader)
   const time = reader.number()
   const config = configFrom(reader)
   const ahead = Table.tableOf(reader.many(() => [reader.number(), Number(reader.word())] as const))

@@ -12,6 +12,14 @@ const sizeOf = ({ replies }: Session): number => {
   return size
 }
 
+/**
+ * Earlier versions let `append` grow a value without a bound. A longer one than this may not fit into a log entry, at
+ * two bytes for each unit, and migrates in slices. Shorter ones stay whole, because earlier versions cannot read a slice.
+ */
+const longestWhole = 31 * 2 ** 20
+
+const sliceLength = 4 * 2 ** 20
+
 /** What has changed, in parts of about `size` units, one by one: at least one, and `last` says which is the last. */
 export function* partsOf(before: Content, after: Content, size: number): Generator<{ readonly change: Change; readonly last: boolean }> {
   const { kv: { data, restored, sessions, time }, opened } = after
@@ -35,6 +43,14 @@ export function* partsOf(before: Content, after: Content, size: number): Generat
   }
   for (const [key, value] of Table.changes(before.kv.data, data)) {
     if (room <= 0) yield part(false)
+    if (value !== undefined && value.length > longestWhole) {
+      for (let at = 0; at < value.length; at += sliceLength) {
+        values = Table.set(values, key, value.slice(at, at + sliceLength))
+        const { change } = part(false)
+        yield { change: at === 0 ? change : { ...change, appends: true }, last: false }
+      }
+      continue
+    }
     values = Table.set(values, key, value ?? null)
     room -= key.length + (value?.length ?? 0)
   }

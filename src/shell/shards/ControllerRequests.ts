@@ -11,11 +11,10 @@ import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
 import { Begin, Step, Wanted } from "../../shards/Controller.ts"
 import type { Task, TaskEvent } from "../../shards/Controller.ts"
 import { joins } from "../../shards/GroupIdentity.ts"
-import type { Identity } from "../../shards/GroupIdentity.ts"
 import type { Readable, ReplicaStatus } from "../replica/Replica.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
 import { claimTenure, openTenure } from "./TenureRecords.ts"
-import type { TenureClaim } from "./TenureRecords.ts"
+import type { Owner, TenureClaim } from "./TenureRecords.ts"
 
 export type ControllerReplica = Pick<Readable<MeasuredKV, Request, Reply>, "applied" | "ask" | "id"> & {
   readonly status: Effect.Effect<Pick<ReplicaStatus, "stalledMs">>
@@ -38,7 +37,7 @@ export interface ControllerRequests {
   /** The latest configuration, through the log. */
   readonly latest: Effect.Effect<Outcome>
   /** The tenure's owner after the claim; `undefined`: this server cannot tell now. */
-  readonly claim: (claim: TenureClaim) => Effect.Effect<Identity | undefined>
+  readonly claim: (claim: TenureClaim, isListed: boolean) => Effect.Effect<Owner | undefined>
 }
 
 /** Milliseconds for each entry. */
@@ -125,16 +124,17 @@ export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, c
   const currentLeader = Effect.flatMap(replica.status, ({ stalledMs }) =>
     stalledMs === undefined ? Effect.map(replica.applied, ({ leader }) => leader) : Effect.succeed(null))
 
-  /** The tenures with a claim in progress. Claims are repeated, and must not pile up behind a slow log. */
+  /** The claims in progress. Claims are repeated, and must not pile up behind a slow log. */
   const claiming = new Set<string>()
 
-  const claim = (claimed: TenureClaim): Effect.Effect<Identity | undefined> =>
+  const claim = (claimed: TenureClaim, isListed: boolean): Effect.Effect<Owner | undefined> =>
     Effect.suspend(() => {
-      const name = `${claimed.group} ${claimed.num}`
+      const name = `${claimed.group} ${claimed.num} ${claimed.identity}`
       if (claiming.has(name) || claimed.num > catalogue.latest.num) return Effect.undefined
       claiming.add(name)
       return currentLeader.pipe(
-        Effect.flatMap((leader) => leader === replica.id ? claimTenure(clerk, claimed) : Effect.undefined),
+        Effect.flatMap((leader): Effect.Effect<Owner | undefined, ClerkError> =>
+          leader !== replica.id ? Effect.undefined : isListed ? claimTenure(clerk, claimed) : Effect.succeed("unlisted")),
         Effect.orElseSucceed(() => undefined),
         Effect.ensuring(Effect.sync(() => claiming.delete(name)))
       )

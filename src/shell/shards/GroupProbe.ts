@@ -50,7 +50,8 @@ export class GroupProbe {
       down.length === 0
         ? groups.map((g) => this.#refusals.get(g)).find((refusal) => refusal !== undefined)
         : `no leader of group ${down.join(", ")} responds, so shards that move there `
-          + "would be unavailable: start its servers first (--force overrides this check)")
+          + "would be unavailable: start its servers first (--force overrides this check). "
+          + "Servers that have started empty under names that were used before are refused: give them new names")
   }
 
   /** Those of `groups` from which no leader replies within two seconds. */

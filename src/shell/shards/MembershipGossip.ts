@@ -4,7 +4,12 @@
  */
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
+import { Members } from "../../raft/Server.ts"
 import type { ServerId } from "../../raft/Server.ts"
+import type { Config } from "../../shards/Configs.ts"
+import { isNamed } from "../../shards/GroupIdentity.ts"
+import { serverNameOf } from "../../wire/ServerAddresses.ts"
+import { controllerName } from "../GroupMembership.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import { Mail } from "../Transport.ts"
 import { encodeShardMessage } from "./ShardMessages.ts"
@@ -31,6 +36,20 @@ export const gossipMembership = Effect.fnUntraced(function*(roster: GroupMembers
     return Effect.forEach(dests, (dest) => mail.send(dest, text), { discard: true })
   }), Schedule.spaced(interval))
 })
+
+/**
+ * The message without the members of groups that were created anew. A group counts as such while it has no tenure, if
+ * this server knows it by entirely different servers. The former members would otherwise outlive every rolling restart.
+ */
+export const withoutFormerGroups = (word: MembersWord, roster: GroupMembership, latest: Config, id?: ServerId): MembersWord => {
+  if (word.type !== "members") return word
+  const groups = word.groups.filter(([name, { configuration }]) => {
+    const known = new Set(roster.membersOf(name).map(serverNameOf))
+    return name === controllerName || known.size === 0 || isNamed(latest, Number(name))
+      || Members(configuration).some((j) => j === id || known.has(serverNameOf(j)))
+  })
+  return { type: "members", groups }
+}
 
 /** Handles a gossip message and replies if necessary. */
 export const handleMembershipGossip = (roster: GroupMembership, word: MembersWord): ShardMessage | undefined => {

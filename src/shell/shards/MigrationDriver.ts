@@ -187,7 +187,7 @@ export const driveMigrations = Effect.fnUntraced(function*(
   /** Puts a piece into the log, unless it is known to be of no use there. */
   const take = (piece: Piece): Effect.Effect<Opinion> => {
     if (seen === undefined || (piece.done && piece.num > seen.state.config.num)) return Effect.succeed({ type: "notYet" })
-    if (!tenures.receives(seen.state, piece.num)) {
+    if (!tenures.receives(seen.state, piece.num) || (piece.change.appends === true && tenures.isMixed)) {
       return Effect.succeed(seen.leader === replica.id ? { type: "notYet" } : { type: "notLeader", leader: seen.leader })
     }
     const isIdle = traffic.idleSinceNow(piece.shard)

@@ -2,11 +2,10 @@
 import type { Config, GroupId } from "../../shards/Configs.ts"
 import { pieceIn, pieceText } from "../../shards/Encoding.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
-import type { Identity } from "../../shards/GroupIdentity.ts"
 import type { Readiness } from "../../shards/MigrationChunks.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import type { Enrolled } from "../GroupMembership.ts"
-import type { Tenure, TenureClaim } from "./TenureRecords.ts"
+import type { Owner, Tenure, TenureClaim } from "./TenureRecords.ts"
 
 /** What a group makes of a shard that is offered to it, or of a piece. */
 export type Opinion =
@@ -41,7 +40,7 @@ export type ShardMessage =
   | { readonly type: "members"; readonly groups: ReadonlyArray<readonly [group: string, Enrolled]> }
   /** A group's leader claims a tenure, and the controller's leader answers. Older versions ignore both. */
   | { readonly type: "claim" } & TenureClaim
-  | { readonly type: "owner"; readonly owner: Identity } & Tenure
+  | { readonly type: "owner"; readonly owner: Owner } & Tenure
   /** How much has group `to` of this shard of group `from`? */
   | {
     readonly type: "offer"

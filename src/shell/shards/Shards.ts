@@ -12,7 +12,7 @@ import { ClientTraffic } from "./ClientTraffic.ts"
 import { GroupProbe, prober, receiversOf } from "./GroupProbe.ts"
 import { driveMigrations } from "./MigrationDriver.ts"
 import type { GroupReplica, MigrationDriver } from "./MigrationDriver.ts"
-import { gossipMembership, handleMembershipGossip } from "./MembershipGossip.ts"
+import { gossipMembership, handleMembershipGossip, withoutFormerGroups } from "./MembershipGossip.ts"
 import { route } from "./Router.ts"
 import type { Router } from "./Router.ts"
 import { makeControllerRequests } from "./ControllerRequests.ts"
@@ -78,11 +78,10 @@ export const serveShards = Effect.fnUntraced(function*(
   const reply = (source: ServerId, word: ShardMessage | undefined) => word === undefined ? Effect.void : mail.send(source, encodeShardMessage(word))
   const membersOf = (group: GroupId): ReadonlyArray<ServerId> => roster?.membersOf(`${group}`) ?? groups.get(group) ?? []
 
-  /** A log on servers that the controller does not know as the group would get no shard, so its claim does not count. */
   const answerClaim = (source: ServerId, claim: TenureClaim): Effect.Effect<void> => {
     const { group, num } = claim
-    if (controller === undefined || !membersOf(group).includes(source)) return Effect.void
-    const answered = Effect.flatMap(controller.wishes.claim(claim), (owner) =>
+    if (controller === undefined) return Effect.void
+    const answered = Effect.flatMap(controller.wishes.claim(claim, membersOf(group).includes(source)), (owner) =>
       owner === undefined ? Effect.void : reply(source, { type: "owner", group, num, owner }))
     return Effect.asVoid(Effect.forkIn(answered, scope))
   }
@@ -105,7 +104,7 @@ export const serveShards = Effect.fnUntraced(function*(
         return reply(source, hear(catalogue, word))
       case "members":
       case "membersAfter":
-        return roster === undefined ? Effect.void : reply(source, handleMembershipGossip(roster, word))
+        return roster === undefined ? Effect.void : reply(source, handleMembershipGossip(roster, withoutFormerGroups(word, roster, catalogue.latest, id)))
       case "claim":
         return answerClaim(source, word)
       case "owner":

@@ -10,7 +10,7 @@ import type { Identity } from "../../shards/GroupIdentity.ts"
 import type { IdentityRequest, LogIdentity } from "../../shards/IdentityEntries.ts"
 import type { GroupState } from "../../shards/Machine.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
-import type { TenureClaim } from "./TenureRecords.ts"
+import type { Owner, TenureClaim } from "./TenureRecords.ts"
 
 /** Whether some servers know identities: all do, one does not, or one has not been met. */
 export type Support = "all" | "lacking" | "unknown"
@@ -35,6 +35,10 @@ const foreignText = (group: GroupId, num: number): string =>
   `group ${group} has started empty, but it joined in configuration ${num} with other data, so it serves no shard. `
   + "Start its servers on their original data directories. If those are lost, restore a backup: lockstep restore"
 
+const unlistedText = (group: GroupId): string =>
+  `group ${group} takes no shard, because the controller knows other servers under that number. If the group was `
+  + "created anew, put its servers into every cluster file, with a rolling restart. Otherwise stop these servers"
+
 const upgradeText = (group: GroupId): string =>
   `group ${group} has started empty under a number that was used before. It waits until its servers and those of the `
   + "controller are upgraded"
@@ -46,12 +50,16 @@ export class TenureClaims {
   /** The configuration up to which `#present` is known, and the start of the group's tenure in it. */
   #present: { readonly at: number; readonly num: number | undefined } = { at: 0, num: undefined }
   #retryAt = -Infinity
+  /** Whether the controller's latest answer was that it does not know this server as one of the group. */
+  #isUnlisted = false
 
   constructor(options: TenureClaimsOptions) {
     this.#options = options
   }
 
-  hear(num: number, owner: Identity): void {
+  hear(num: number, owner: Owner): void {
+    this.#isUnlisted = owner === "unlisted"
+    if (owner === "unlisted") return
     this.#owners.set(num, owner)
     this.#retryAt = -Infinity
   }
@@ -73,7 +81,7 @@ export class TenureClaims {
     if (identity !== undefined) return Effect.succeed(next === undefined ? { type: "wait" } : this.#decide(state, identity, next))
     const { group, support } = this.#options
     const isNew = config.num === 0
-    const isMixed = this.#isMixed
+    const isMixed = this.isMixed
     const used = isNew && isMixed ? this.#nextTenure(config) : undefined
     if (used !== undefined && this.#endOf(used) !== undefined) return Effect.succeed({ type: "refuse", reason: upgradeText(group) })
     // A member that has not been met may be unable to read the entry, so the entry waits until it is needed.
@@ -88,7 +96,7 @@ export class TenureClaims {
   /** Whether the log may answer an offer or store a chunk for configuration `num`. */
   receives({ config, identity }: GroupState, num: number): boolean {
     if (!answersFor(identity?.since ?? 0, num)) return false
-    if (num <= config.num || this.#isMixed) return true
+    if (num <= config.num || this.isMixed) return true
     // A skip drops the chunks that were copied ahead, and their sender would not send them again.
     const { catalogue, group } = this.#options
     for (let before = config; before.num < num;) {
@@ -100,8 +108,8 @@ export class TenureClaims {
     return true
   }
 
-  /** During a rolling upgrade a claim may get no answer, and the group goes on as earlier versions do. */
-  get #isMixed(): boolean {
+  /** Whether a server runs an earlier version. A claim may then get no answer, and the group goes on without one. */
+  get isMixed(): boolean {
     return Object.values(this.#options.support()).includes("lacking")
   }
 
@@ -109,7 +117,8 @@ export class TenureClaims {
     const { group } = this.#options
     const owner = this.#owners.get(next.num) ?? null
     if (MayTake(state, group, next, owner, id)) return { type: "take" }
-    if (owner === null) return { type: this.#isMixed ? "take" : "wait" }
+    if (owner === null && this.#isUnlisted) return { type: "refuse", reason: unlistedText(group) }
+    if (owner === null) return { type: this.isMixed ? "take" : "wait" }
     const end = this.#endOf(next)
     if (end === undefined) return { type: "refuse", reason: foreignText(group, next.num) }
     return { type: "enter", request: { type: "skip", config: end } }

@@ -21,6 +21,12 @@ export interface TenureClaim extends Tenure {
   readonly inherited: boolean
 }
 
+/**
+ * The answer to a claim. `unlisted`: the controller does not know the sender as a server of the group. Its log would
+ * get no shard, so its claim does not count.
+ */
+export type Owner = Identity | "unlisted"
+
 /** The owner of a tenure without a record. No log has this identity. */
 const unrecorded: Identity = 0
 

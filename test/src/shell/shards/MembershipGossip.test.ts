@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { Configuration } from "../../../../src/raft/Server.ts"
 import { GroupMembership } from "../../../../src/shell/GroupMembership.ts"
-import { gossipMembership, handleMembershipGossip } from "../../../../src/shell/shards/MembershipGossip.ts"
+import { gossipMembership, handleMembershipGossip, withoutFormerGroups } from "../../../../src/shell/shards/MembershipGossip.ts"
 import type { ShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
 import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"
@@ -33,6 +33,18 @@ test("a change reaches the other server, whichever of the two asks, and then the
   expect(converse(ahead, behind)).toEqual(["membersAfter", "membersAfter", "members"])
   expect(behind.groups.get(2)).toEqual(["s4"])
   expect(converse(ahead, behind)).toEqual(["membersAfter"])
+})
+
+test("a server whose cluster file has a removed group on new servers ignores that group's former members", () => {
+  const heard = (roster: GroupMembership, groups: ReadonlyArray<number>, id: string) => {
+    const word = { type: "members", groups: [["2", enrolled(5, "s3.2", "s4")]] } as const
+    handleMembershipGossip(roster, withoutFormerGroups(word, roster, { num: 3, groups, holder: [1, 1] }, id))
+    return roster.groups.get(2)
+  }
+  expect(heard(newRoster(["s7"]), [1], "s7")).toEqual(["s7"])
+  // The group is the same if it shares a server with the file's, has a tenure, or has added this server.
+  expect([heard(newRoster(), [1], "s1"), heard(newRoster(["s7"]), [1, 2], "s1"), heard(newRoster(["s7"]), [1], "s4")])
+    .toEqual([1, 2, 3].map(() => ["s3.2", "s4"]))
 })
 
 /** Whom s1 asks in each of its first six intervals. `change` happens during the fourth. */

@@ -107,6 +107,7 @@ test("a former log that still runs cannot claim a tenure once the cluster files 
     yield* cluster.start("c", 2)
     yield* cluster.stop("c")
     yield* cluster.change(join(2))
+    expect(cluster.refusalOf("b")).toContain("the controller knows other servers")
     yield* cluster.start("c", 2)
     yield* cluster.settle
     expect([cluster.keysAt("b"), cluster.keysAt("c")]).toEqual([{}, upper])
