@@ -64,3 +64,13 @@ test("a cut needs a member without shards, and the last holder after all groups 
   expect(whyMissing([{ num: 1, groups: [], holder: [3] }], [1])).toMatch(/^group 3 is missing/)
   expect(whyMissing([{ num: 1, groups: [1], holder: [1, null] }], [1])).toBeUndefined()
 })
+
+test.each([
+  ["this migration", { shard: 1, num: 4 }, true],
+  ["an earlier migration of the shard", { shard: 1, num: 2 }, false],
+  ["another shard", { shard: 2, num: 4 }, false]
+])("a shard in flight counts only by its own frozen copy: the source keeps that of %s", (_, kept, isKept) => {
+  const configs = [1, 2, 1, 2].map((group, n): Config => ({ num: n + 1, groups: [1, 2], holder: [group, group] }))
+  const placements = new Map([[1, { config: 4, awaits: [], leaving: [kept] }], [2, { config: 4, awaits: [1], leaving: [] }]])
+  expect(whyNotWhole(configs, placements) === undefined).toBe(isKept)
+})

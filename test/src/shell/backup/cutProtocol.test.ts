@@ -35,7 +35,7 @@ const cluster = Effect.fnUntraced(function*(random: Random, refusals: Set<string
     return Effect.andThen(log.isDeposed ? append : servers.get(leaders.get(name)!)!.pass(append), Effect.sleep(10))
   })
   const depose = Effect.gen(function*() {
-    yield* Effect.sleep(random.below(3000))
+    yield* Effect.sleep(random.below(1200))
     const log = random.of([...logs.values()])
     log.isDeposed = true
     yield* Effect.sleep(random.below(300))
@@ -52,7 +52,9 @@ const cluster = Effect.fnUntraced(function*(random: Random, refusals: Set<string
   } satisfies CutServers<Taken, never>
 })
 
-test.each([["takeCut", takeCut], ["takeLeaders", takeLeaders]] as const)("%s returns a prefix of the client's writes", (_, take) => {
+const coordinators = [["takeCut", takeCut], ["takeLeaders", takeLeaders]] as const
+
+test.each(coordinators)("%s returns a prefix of the client's writes", (_, take) => {
   const refusals = new Set<string>()
   let cuts = 0
   for (let seed = 0; seed < 80; seed++) {
@@ -69,4 +71,20 @@ test.each([["takeCut", takeCut], ["takeLeaders", takeLeaders]] as const)("%s ret
     "release: group has had another leader",
     "release: requests have waited too long"
   ]))
+})
+
+test.each(coordinators)("%s fetches nothing if any step fails on any server, and retries under a new id", (_, take) => {
+  for (const failing of ["hold", "take", "release"].flatMap((step) => [`${step} s1`, `${step} s2`])) {
+    const released: Array<string> = []
+    expect(runVirtually(take({
+      leaders: Effect.succeed(leaders),
+      tell: (server, step, id) => Effect.sync(() => {
+        if (step === "release") released.push(`${server} ${id}`)
+        return `${step} ${server}` === failing ? failing : undefined
+      }),
+      fetch: () => Effect.die("a failed cut is fetched")
+    }))).toBe(failing)
+    expect(released.length).toBeGreaterThan(2)
+    expect(new Set(released).size).toBe(released.length)
+  }
 })

@@ -92,6 +92,16 @@ test("a group's configuration goes before the controller's uncommitted one of th
   expect([configsIn(controllerIn(cut)), statesIn(cut).get(2)!.config]).toEqual([[first], first])
 })
 
+test("of two frozen copies that one group has kept, the later one is taken", () => {
+  const configs = [1, 2, 1, 2].map((holder, n): Config => ({ ...first, num: n + 1, holder: [holder, 1, 1] }))
+  const leaving = [2, 4].map((num) => {
+    const content = { ...InitShard, kv: { ...InitShard.kv, data: Table.tableOf([["version", `${num}`]]) } }
+    return { shard: 1, num, dest: 2, content }
+  })
+  const source = { ...serving, config: configs[3]!, shards: Table.remove(serving.shards, 1), leaving }
+  expect(newestVersion(statesIn(salvage(cutOf(new Map([[1, source]]), configs), 3).cut), 1)).toBe(4)
+})
+
 test("the data decides the number of shards, and the cluster file only before the first configuration", () => {
   expect(salvage(cutOf(new Map([[1, serving]])), 8).shards).toBe(3)
   const { absent, cut, emptyShards, shards: count } = salvage(cutOf(new Map(), []), 8)

@@ -45,11 +45,11 @@ test("a client that can settle a doubtful expiry itself is told of it, and the s
   expect(gateway.operations).toEqual([])
 })
 
-test("a command that waits behind another waiting one is dropped when its client leaves", async () => {
+test.each([false, true])("a command does not overtake a waiting one, and is dropped if its client leaves: %s", async (leaves) => {
   const gate = Latch.makeUnsafe(false)
   const gateway = new MemoryGateway(() => gate.await)
   const { turns } = serverOf(gateway)
-  const [first, second, gone] = [["a"], ["a", "b"], ["b"]].map((keys, n) => Effect.runFork(turns.take({
+  const [first, second, third] = [["a"], ["a", "b"], ["b"]].map((keys, n) => Effect.runFork(turns.take({
     keys,
     weight: 1,
     run: (view) => {
@@ -57,10 +57,10 @@ test("a command that waits behind another waiting one is dropped when its client
       return nil
     }
   })))
-  await Effect.runPromise(Fiber.interrupt(gone!))
+  if (leaves) await Effect.runPromise(Fiber.interrupt(third!))
   gate.openUnsafe()
-  await Effect.runPromise(Fiber.joinAll([first!, second!]))
-  expect(gateway.execute({ op: "get", key: "b" })).toBe("1")
+  await Effect.runPromise(Fiber.awaitAll([first!, second!, third!]))
+  expect(gateway.execute({ op: "get", key: "b" })).toBe(leaves ? "1" : "2")
 })
 
 test("error replies are counted by their first word", () => {

@@ -172,6 +172,17 @@ test("WATCH and EXEC read the latest values, also on a connection that has asked
   expect(modes.map((mode) => mode ?? "linearizable")).toEqual(["linearizable", "linearizable"])
 })
 
+test.each([
+  ["only in its last byte", `${"x".repeat(255)}a`, `${"x".repeat(255)}b`],
+  ["only in case", "a", "A"],
+  ["only in a space", "a", "a "],
+  ["only as a text", "1", "01"]
+])("EXEC fails if the watched value differs %s", async (_, before, after) => {
+  const commands = [["SET", "k", before], ["WATCH", "k"], ["SET", "k", after], ["MULTI"], ["EXEC"]]
+  expect(await new Terminal(serverOf(new MemoryGateway())).hear(commands.map(encodeCommand).join("")))
+    .toBe(`${"+OK\r\n".repeat(4)}*-1\r\n`)
+})
+
 test("a WATCH that fails keeps the keys that were watched before", async () => {
   let fails = false
   const gateway = new MemoryGateway(() => fails ? Effect.fail({ _tag: "Unavailable", message: "no leader" }) : Effect.void)
