@@ -65,7 +65,7 @@ const planOf = (options: SuiteOptions, threads: Threads, jar: string | undefined
     runtimeRow(3, scaled(options, 100, 200, 7_000), traces, options),
     runtimeRow(5, scaled(options, 50, 100, 3_000), traces, options),
     shardsRow(scaled(options, 40, 80, 2_000), traces, options),
-    systemRow(scaled(options, 27, 54, 2_700), options),
+    systemRow(scaled(options, 28, 56, 2_800), options),
     progressAloneRow(explored, options),
     ...modelRows(false)
   ]

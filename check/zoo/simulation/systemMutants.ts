@@ -19,6 +19,9 @@ const epochs = "src/kv/Epochs.ts"
 const transactions = "src/shards/Transactions.ts"
 const transfer = "src/shell/shards/ShardTransfer.ts"
 const cut = "src/shell/backup/BackupCoordinator.ts"
+const limits = "src/kv/Limits.ts"
+const optimistic = "src/shell/resp/OptimisticCommands.ts"
+const salvage = "src/shell/backup/salvage.ts"
 
 /** A lost write of a key with a TTL looks like an early expiry. */
 const wrongReply = ["Linearizability", "NeverEarly"]
@@ -235,5 +238,51 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       // The bug needs the fixed retransmission timeout that it came with.
       edit(transfer, "this.#options.timeout.after(this.#retries)", "1000")
     ]
+  },
+  "recreated-group": {
+    title: "a group that starts again empty takes the shards of the former group with its number",
+    profile: "recreation",
+    properties: [...wrongReply, "NeverAgain", "MigrationsEnd"],
+    edits: [edit("src/shards/GroupIdentity.ts", "!joins(g.config, config, i) || owner === identity", "true")]
+  },
+  "endless-lease": {
+    title: "a lease of any length is accepted, and its expiry time makes the snapshot unreadable",
+    profile: "limits",
+    properties: ["Exception"],
+    edits: [
+      edit("src/client/Lock.ts", "Math.min(asked, maxDurationMs)", "asked"),
+      edit(limits, "isNatural(ms) && ms <= maxDurationMs", "isNatural(ms)"),
+      edit("src/kv/Netstrings.ts", `this.#pieces !== undefined && end === " " ? this.word() : ""`, `""`)
+    ]
+  },
+  "dropped-ttl": {
+    title: "any refusal of a write that keeps a TTL triggers the fallback for earlier versions, which drops the TTL",
+    profile: "quota",
+    properties: wrongReply,
+    edits: [edit(optimistic, "isVersionRefusal(refusal) && deadline", `refusal._tag === "Unavailable" && deadline`)]
+  },
+  "oversized-entry": {
+    title: "a log entry has no size limit",
+    profile: "limits",
+    properties: ["FramesFit"],
+    edits: [edit(limits, "entry: frame - Math.max(512, Math.floor(frame / 1024)),", "entry: Infinity,")]
+  },
+  "stalled-leader": {
+    title: "a leader whose disk stalls keeps sending heartbeats",
+    profile: "stall",
+    properties: ["StallIsSurvived"],
+    edits: [edit("src/shell/replica/Writer.ts", "|| this.#disk.isStalled", "")]
+  },
+  "longest-log": {
+    title: "a salvage takes the longest log of a group, whatever its last term",
+    profile: "salvage",
+    properties: [...wrongReply, "NeverAgain"],
+    edits: [edit(salvage, "(log.lastTerm - best.lastTerm || log.index - best.index)", "log.index - best.index")]
+  },
+  "frozen-lost": {
+    title: "a salvage loses a shard that is in flight",
+    profile: "salvage",
+    properties: [...wrongReply, "NeverAgain"],
+    edits: [edit(salvage, "leaving.filter((l) => l.shard === shard)", "leaving.slice(0, 0)")]
   }
 }

@@ -78,7 +78,6 @@ export class Backups {
       const others = world.chance.shuffled(members.filter((id) => id !== survivor))
       const majority = world.chance.shuffled([...members.includes(survivor) ? [survivor] : [], ...others].slice(0, quorum))
       const logs = (yield* Effect.forEach(majority, (id) => this.#readDisk(id, log))).filter((one) => one !== undefined)
-      if (new Set(logs.map(({ index }) => index)).size > 1) world.happens("salvagesOfUnequalLogs")
       if (logs.length > 0) found.set(log, mostUpToDate(logs))
     }
     const cut = world.sharing === undefined ? found : salvage(found, world.shards).cut

@@ -16,6 +16,14 @@ export const gates: ReadonlyArray<string> = [
   "locksGranted",
   "fencedWrites",
   "refusedAtQuota",
+  "ttlWritesAfterRefusal",
+  ...["key", "value", "append", "entry", "reply", "ttl"].map((name) => `limit.${name}`),
+  "framesNearLimit",
+  "endlessLeases",
+  "endlessTtls.done",
+  "endlessTtls.refused",
+  "endlessIntents",
+  "limitsReadBack",
   "keysExpired",
   "seen.locks",
   "seen.intents",
@@ -53,9 +61,10 @@ export const gates: ReadonlyArray<string> = [
   "sessionsAfterRestore",
   "serversAdded",
   "addedServersLead",
+  "groupsRecreated",
+  "recreatedGroupsJoined",
   "salvages.migration",
-  "salvages.transaction",
-  "salvagesOfUnequalLogs"
+  "salvages.failover"
 ]
 
 /** Two runs of each profile: the fewest that have each kind of event in their plans. */

@@ -6,8 +6,8 @@ import * as Effect from "effect/Effect"
 import { maxDurationMs, maxRedisTtlMs } from "../../../../src/kv/Limits.ts"
 import type { ServerId } from "../../../../src/raft/Server.ts"
 import type { Shard } from "../../../../src/shards/Configs.ts"
+import { transactionId } from "../../../../src/shards/Ledger.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
-import { defaultGroup } from "../../../../src/shell/Transport.ts"
 import { insist } from "./FinalAudit.ts"
 import type { Outcome } from "./History.ts"
 import type { Words } from "./Model.ts"
@@ -29,7 +29,7 @@ const send = ({ client }: Probe, ...pipeline: ReadonlyArray<Words>): Effect.Effe
 
 /** The shard's leader, which takes requests that have passed no other server. Without one, any server will do. */
 const leaderOf = (world: SystemWorld, shard: Shard): ReadonlyArray<ServerId> => {
-  const leader = world.leaderOf(world.sharing === undefined ? defaultGroup : `${world.served.get(shard)?.group}`)
+  const leader = world.leaderOf(world.logOf(shard))
   return leader === undefined ? world.ids : [leader]
 }
 
@@ -88,17 +88,25 @@ const probeDurations = Effect.fnUntraced(function*(probe: Probe, ms: number) {
     world.happens("endlessLeases")
   }
 
-  const [lasting, until] = workload.probeKeys(`for ${ms}`, 2, 1) as [string, string]
+  const [lasting, until, prepared] = workload.probeKeys(`for ${ms}`, 3, 1) as [string, string, string]
   const shard = shardOf(lasting, world.shards)
   yield* clients.withRedis(Effect.fnUntraced(function*(client) {
     const ask = (...words: ReadonlyArray<string | number>) => client.send([words.map(String)], "ERR", "NOTLEADER")
     const opened = yield* ask("LOCKSTEP.OPEN", ms, ...world.sharing === undefined ? [] : [shard])
     if (opened.type !== "done") return
+    const session = opened.output as number
     for (const [seq, key, clause] of [[1, lasting, "last"], [2, until, "until"]] as const) {
-      const { type } = yield* ask("LOCKSTEP.DO", opened.output as number, seq, seq, "swap", "put", key, "v", clause, key, ms)
-      if (type === "done") kept.set(key, "v")
-      world.happens(`endlessTtls.${type}`)
+      const outcome = yield* ask("LOCKSTEP.DO", session, seq, seq, "swap", "put", key, "v", clause, key, ms)
+      kept.set(key, outcome.type === "done" && outcome.output === 1 ? "v" : null)
+      if (clause === "last") world.happens(`endlessTtls.${outcome.type}`)
     }
+    if (world.sharing === undefined) return
+    const id = transactionId(shard, { session, seq: 3 })
+    const step = (...words: ReadonlyArray<string | number>) => ask("LOCKSTEP.TXN", shard, ...words)
+    const vote = yield* step("prepare", id, session, 3, ms, "put", prepared, "v", "last", prepared, ms)
+    if (vote.type !== "done" || vote.output !== "yes") return
+    if ((yield* step("commit", id)).type === "done") kept.set(prepared, "v")
+    world.happens("endlessIntents")
   }), leaderOf(world, shard))
 })
 

@@ -8,7 +8,6 @@ import { controllerName } from "../../../../src/shell/GroupMembership.ts"
 import { nextStep } from "../../../../src/shell/operating/MembershipPlan.ts"
 import type { ControllerRequests } from "../../../../src/shell/shards/ControllerRequests.ts"
 import { placeText } from "../../../../src/wire/ServerAddresses.ts"
-import { heldKeys } from "./Monitor.ts"
 import { addressOf } from "./Server.ts"
 import type { Stage } from "./Stage.ts"
 import type { SystemWorld } from "./SystemWorld.ts"
@@ -57,10 +56,8 @@ export const settle = Effect.fnUntraced(function*({ world }: Stage, limitMs: num
   const config = yield* latestConfig(world, limitMs)
   const isSettled = (): boolean => {
     const states = world.groups
-    // A re-created group need not follow the configurations before it has joined.
     return config !== undefined && [1, 2].every((g) => {
       const state = states.get(g)
-      if (world.recreated.has(g) && !config.groups.includes(g)) return true
       return state !== undefined && state.config.num >= config.num && state.leaving.length + awaited(state, g).length === 0
     })
   }
@@ -117,8 +114,8 @@ export const evacuate = (stage: Stage): Effect.Effect<void> =>
     Effect.andThen(reconfigure(stage.world, wishFor, migrationLimitMs), settle(stage, migrationLimitMs)), { discard: true })
 
 /**
- * Group 2 leaves and stops. New servers with empty disks start under its number, and the operator asks it to join. The
- * cluster may refuse that; the clients' history shows whether it has lost anything.
+ * Group 2 leaves and stops. New servers with empty disks start under its number, and the group joins. It must serve
+ * nothing before that, which the clients' history shows, and get its shards afterwards.
  */
 export const recreate = Effect.fnUntraced(function*(stage: Stage) {
   const { backups, world } = stage
@@ -133,9 +130,9 @@ export const recreate = Effect.fnUntraced(function*(stage: Stage) {
   // The new group has the time to learn the configurations, and clients reach its servers.
   yield* Effect.sleep(600)
   yield* stage.clients.readAllAt(world.logs.get("2")!)
-  yield* reconfigure(world, join(2))
+  yield* reconfigure(world, join(2), migrationLimitMs)
   yield* settle(stage, migrationLimitMs)
-  world.happens(world.groups.get(2)?.shards.size === 0 ? "recreatedGroupsKeptOut" : "recreatedGroupsJoined")
+  if ([...world.served.values()].some(({ group }) => group === 2)) world.happens("recreatedGroupsJoined")
   yield* backups.take(1500)
 })
 
@@ -172,30 +169,6 @@ export const grow = (world: SystemWorld): Effect.Effect<void> =>
     world.start(founder)
   })))
 
-/**
- * A server is cut off, so that its log is short, or long and of an old term. All servers then lose power during a
- * migration or a transaction, and the cluster is rebuilt from a majority of the disks that includes this server's.
- */
-export const salvageDisks = Effect.fnUntraced(function*({ backups, world }: Stage, during: "migration" | "transaction") {
-  const members = world.chance.pick([...world.logs].filter(([log]) => log !== controllerName))[1]
-  const survivor = world.chance.pick(members)
-  if (members.length >= 3) world.disconnect(survivor)
-  yield* Effect.sleep(world.chance.between(100, 500))
-  if (world.sharing !== undefined) {
-    const isMoment = during === "migration"
-      ? () => [...world.groups.values()].some(({ leaving }) => leaving.length > 0)
-      : () => [...world.served.values()].some(({ content }) => heldKeys(content).length > 0)
-    const departure = yield* Effect.forkChild(reconfigure(world, leave(1 + world.chance.below(2)), migrationLimitMs))
-    const end = world.now + 3000
-    while (!isMoment() && world.now < end) yield* Effect.sleep(1)
-    if (isMoment()) world.happens(`salvages.${during}`)
-    departure.interruptUnsafe()
-  }
-  yield* backups.takeFromDisks(survivor)
-  world.connect(survivor)
-  yield* backups.restore()
-})
-
 /** Every server takes its snapshots, loses power, and starts from them. */
 export const reload = Effect.fnUntraced(function*(world: SystemWorld) {
   yield* Effect.forEach(world.ids, (id) => {
@@ -204,4 +177,5 @@ export const reload = Effect.fnUntraced(function*(world: SystemWorld) {
   }, { concurrency: "unbounded", discard: true })
   for (const id of world.ids) world.crash(id)
   for (const id of world.ids) world.start(id)
+  yield* world.until(() => [...world.logs.keys()].every((log) => world.leaderOf(log) !== undefined))
 })

@@ -7,6 +7,7 @@ import type { Fault, FaultType } from "../replicas/Faults.ts"
 import { calm } from "../replicas/Network.ts"
 import type { Conditions } from "../replicas/Network.ts"
 import type { Chance } from "../rules/Chance.ts"
+import type { Moment } from "./Salvage.ts"
 
 /** `at`: milliseconds from the moment at which the cluster first serves all shards. */
 export type Event = { readonly at: number } & (
@@ -43,7 +44,7 @@ export type Event = { readonly at: number } & (
   /** The fsyncs of a server in this role hang for many election timeouts. */
   | { readonly type: "stall"; readonly role: "leader" | "follower" }
   /** All servers lose power. A backup is made from the disks of a majority of each log, and restored. */
-  | { readonly type: "salvage"; readonly during: "migration" | "transaction" }
+  | { readonly type: "salvage"; readonly during: Moment }
   /** One client fills and frees the quota, while others change keys and keep their TTLs. */
   | { readonly type: "raceQuota"; readonly forMs: number; readonly quotaBytes: number }
   /** A client sends sizes and numbers at the limits. What was accepted must survive the events `between`. */
@@ -180,6 +181,7 @@ const variations = {
     return {
       maxStateBytes: quotaBytes,
       events: [
+        { at: 0, type: "raceQuota", forMs: 600, quotaBytes },
         work(700, 2000),
         ...scattered(chance, 2700, 2000, migration(chance, base)),
         ...scattered(chance, 2700, 500, wallClockJump(chance, base))
@@ -244,24 +246,42 @@ const variations = {
     ]
   }),
 
+  /** The number of a group is used again. In every other run, the old group has joined after the first configuration. */
+  recreation: (_, __, round) => ({
+    areDisjoint: true,
+    firstGroups: round % 2 === 0 ? [1, 2] : [1],
+    events: [work(0, 2000), { at: 0, type: "setTtls", ttlMs: 60_000 }, { at: 300, type: "recreate" }]
+  }),
+
   stall: (chance, _, round) => ({
     ...round % 3 === 2 ? { shards: 0 } : {},
     events: [work(0, 1500), { at: 200 + chance.below(300), type: "stall", role: round % 3 === 1 ? "follower" : "leader" }]
   }),
 
-  /** The cluster is rebuilt from its disks, which have lost power during a migration or a transaction. */
-  salvage: (chance, base, round) => {
-    const isSharded = round % 5 !== 4
+  /** The cluster is rebuilt from its disks. */
+  salvage: (chance, _, round) => {
+    const during = (["migration", "failover", "transaction", "failover"] as const)[round % 4]!
     return {
-      ...isSharded ? { pieceSize: 100 } : { shards: 0 },
+      ...round % 4 === 3 ? { shards: 0 } : { pieceSize: 100 },
       events: [
         { at: 0, type: "setTtls", ttlMs: 4000 },
-        work(0, 1400),
-        ...isSharded ? [{ at: 50, type: "move", shard: 1 + chance.below(base.shards) } as const] : [],
-        { at: 200, type: "salvage", during: round % 2 === 0 ? "migration" : "transaction" },
+        work(0, during === "failover" ? 300 : 1400),
+        { at: 300 + chance.below(100), type: "salvage", during },
         { at: 2200, type: "readTtls" }
       ]
     }
+  },
+
+  /** What is accepted at the limits is replicated, migrated, loaded from a snapshot, backed up and restored. */
+  limits: (_, __, round) => {
+    const isSharded = round % 3 !== 1
+    const between: ReadonlyArray<Event> = [
+      { at: 0, type: "reload" },
+      ...isSharded ? [{ at: 0, type: "evacuate" } as const] : [],
+      backup(0),
+      { at: 0, type: "restore" }
+    ]
+    return { ...isSharded ? { isConverted: round % 3 === 0 } : { shards: 0 }, events: [{ at: 0, type: "probeLimits", between }] }
   }
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>
 

@@ -1,7 +1,6 @@
 /** One run of a plan, and its verdict. */
 import * as Effect from "effect/Effect"
 import type { Operation } from "../../../tools/linearizability/index.ts"
-import { defaultLimits } from "../../../../src/kv/Limits.ts"
 import { shardOf } from "../../../../src/shards/shardOf.ts"
 import { servedSettings } from "../../../../src/shell/ClusterFile.ts"
 import type { Sharding } from "../../../../src/shell/Sharding.ts"
@@ -23,7 +22,6 @@ import { Monitor } from "./Monitor.ts"
 import { reconfigure, settle } from "./Operator.ts"
 import { machinesOf } from "./Plan.ts"
 import type { SystemPlan } from "./Plan.ts"
-import { limits } from "./Server.ts"
 import type { Stage } from "./Stage.ts"
 import { SystemWorld } from "./SystemWorld.ts"
 import { Workload } from "./Workload.ts"
@@ -79,9 +77,7 @@ export const runSystemPlan = (plan: SystemPlan, searchBytes?: number): SystemRun
   const { maxRaftStateBytes, maxStateBytes, isConverted, pieceSize } = plan
   const counts: Record<string, number> = {}
   const chance = new Chance(plan.seed)
-  const maxBatchBytes = Math.ceil(servedSettings.maxBatchBytes * limits.frame / defaultLimits.frame)
-  const settings = { ...servedSettings, maxBatchBytes }
-  const configuration = configurationOf({ servers: machinesOf(plan), maxRaftStateBytes, settings })
+  const configuration = configurationOf({ servers: machinesOf(plan), maxRaftStateBytes, settings: servedSettings })
   const world = new SystemWorld({
     sharing: sharingOf(plan),
     configuration: { ...configuration, ...maxStateBytes === undefined ? {} : { maxStateBytes } },

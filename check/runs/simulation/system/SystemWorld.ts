@@ -52,8 +52,6 @@ export class SystemWorld extends Machines<Program> {
   readonly logs: ReadonlyMap<string, ReadonlyArray<ServerId>>
   /** The servers with which each log began. */
   founders: ReadonlyMap<string, ReadonlyArray<ServerId>>
-  /** The groups whose servers were replaced by empty ones. */
-  readonly recreated = new Set<GroupId>()
   /** The servers whose fsyncs hang. */
   readonly stalled = new Set<ServerId>()
   readonly sockets: Sockets
@@ -112,6 +110,11 @@ export class SystemWorld extends Machines<Program> {
     return this.statusesOf(log).find(({ role }) => role === "leader")?.id
   }
 
+  /** The log of the group that serves the shard, or of group 1 while none does. */
+  logOf(shard: Shard): string {
+    return this.sharing === undefined ? defaultGroup : `${this.served.get(shard)?.group ?? 1}`
+  }
+
   override get leading(): ServerId | undefined {
     return this.leaderOf(this.chance.pick([...this.logs.keys()].filter((log) => log !== controllerName)))
   }
@@ -157,7 +160,6 @@ export class SystemWorld extends Machines<Program> {
     this.tell("adm", `starts group ${group} again with empty disks`)
     for (const id of ids) this.giveDisk(id, new ForgetfulDisk())
     this.#groups.delete(group)
-    this.recreated.add(group)
     for (const id of ids) this.start(id)
   }
 

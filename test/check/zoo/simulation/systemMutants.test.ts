@@ -11,7 +11,9 @@ describe("A known bug", () => {
     for (const [file, text] of mutate(name, edits, source)) expect(text).not.toBe(source(file))
   })
 
-  it.each(["clock-ahead", "no-carry", "no-epoch"])("is found, and replays: %s", { timeout: 600_000 }, (name) => {
+  const searched = ["clock-ahead", "no-carry", "no-epoch", "recreated-group", "endless-lease", "dropped-ttl", "oversized-entry"]
+
+  it.each(searched)("is found, and replays: %s", { timeout: 600_000 }, (name) => {
     const { failure } = searchFor(name)
     expect(mistakes[name]!.properties).toContain(failure?.property)
     expect(failure).toMatchObject({ isReproducible: true, path: expect.stringMatching(/^\d+$/) })
