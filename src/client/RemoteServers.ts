@@ -218,8 +218,11 @@ const remoteServers = Effect.fnUntraced(function*({ certificates, servers }: Rem
         shards = readInteger(more[0]!)
         hashTags = kind === "TAGGED"
         break
-      case "BUSY":
-        return more[0] === "LOCKED" ? { type: "busy", locked: true } : { type: "busy" }
+      case "BUSY": {
+        if (more[0] !== "LOCKED") return { type: "busy" }
+        const retryAfterMs = readInteger(more[1] ?? "") ?? 0
+        return retryAfterMs > 0 ? { type: "busy", locked: true, retryAfterMs } : { type: "busy", locked: true }
+      }
     }
     return { type: said === hasNoRoom ? "unreachable" : "refused", reason: said }
   }

@@ -15,7 +15,7 @@ import type { InternalReadMode } from "./ReadMode.ts"
  * - `elsewhere`: the request was not taken, since another group of servers has its shard, or will soon. `server`: one of them, as
  *   far as this server knows.
  * - `busy`: it leads, but has too much that is not committed yet (`Full`), or a transaction has one of the keys (`locked`); the
- *   request was not taken.
+ *   request was not taken. `retryAfterMs`: it has a place in the leader's queue, and keeps it by a retry after this time.
  * - `unsent`: it can't be reached, so the request wasn't put to it.
  * - `unreachable`: nothing came back, or not in time; whether the request got there is unknown.
  * - `refused`: no server takes such a request, however often it is asked: too large a value, say.
@@ -24,7 +24,7 @@ export type Answer<R = Reply> =
   | { readonly type: "replied"; readonly reply: R }
   | { readonly type: "notLeader"; readonly leader: ServerId | null; readonly reason?: string }
   | { readonly type: "elsewhere"; readonly server: ServerId | null }
-  | { readonly type: "busy"; readonly locked?: true }
+  | { readonly type: "busy"; readonly locked?: true; readonly retryAfterMs?: number }
   | { readonly type: "unsent" | "unreachable" | "refused"; readonly reason: string }
 
 // Clients and servers of every version choose their next step by the following texts. They are wire protocol: none may
