@@ -35,8 +35,11 @@ export interface Leader {
    * `request` is called for each anew: what a client says with it may have changed.
    */
   readonly ask: (request: () => Request, deadline: number) => Effect.Effect<Asked>
-  /** In the same way, what keys have, without an entry of the log. Other servers than the leader may say it, too. */
-  readonly look: (keys: ReadonlyArray<string>, mode: InternalReadMode, deadline: number) => Effect.Effect<Asked<Values>>
+  /**
+   * In the same way, what keys have, without an entry of the log. Other servers than the leader may say it, too. `lockedMs`: once a key
+   * has been locked for so long, the read ends with the trouble `isLocked`.
+   */
+  readonly look: (keys: ReadonlyArray<string>, mode: InternalReadMode, deadline: number, lockedMs?: number) => Effect.Effect<Asked<Values>>
   /** In the same way, a coordinator's request. Only where the servers have `transact`. */
   readonly transact: (request: TransactionRequest, deadline: number) => Effect.Effect<Asked<Vote>>
 }
@@ -56,6 +59,8 @@ const arrivalPause = 25
 
 /** While a key is locked, the pause is this part of the time waited so far: most locks last a few milliseconds. */
 const lockedPause = 1 / 4
+
+export const isLocked = "a transaction has locked one of the keys"
 
 /** The trouble of who hasn't asked anybody. */
 const untried = "no time left"
@@ -106,7 +111,7 @@ const leaderOf = (
   }
 
   // Written out, since every command comes this way: a generator takes longer.
-  const put = <R>(to: (server: ServerId, left: number, silences: number) => Effect.Effect<Answer<R>>, deadline: number): Effect.Effect<Asked<R>> => Effect.suspend(() => {
+  const put = <R>(to: (server: ServerId, left: number, silences: number) => Effect.Effect<Answer<R>>, deadline: number, lockedMs = Infinity): Effect.Effect<Asked<R>> => Effect.suspend(() => {
     let asked: Array<ServerId> = []
     let pause = shortestPause
     let puts = 0
@@ -173,8 +178,12 @@ const leaderOf = (
           puts--
           guess = server
           asked.push(...servers.ids)
-          trouble = answer.locked === true ? "a transaction has locked one of the keys" : `${server} is busy`
-          if (answer.locked === true) pause = Math.min(longestPause, 2 + lockedPause * (now(clock) - (lockedSince ??= now(clock))))
+          trouble = answer.locked === true ? isLocked : `${server} is busy`
+          if (answer.locked === true) {
+            const waited = now(clock) - (lockedSince ??= now(clock))
+            if (waited >= lockedMs) return Effect.succeed({ reply: undefined, puts, trouble })
+            pause = Math.min(longestPause, answer.retryAfterMs ?? 2 + lockedPause * waited)
+          }
           return attempt()
         case "unsent":
         case "unreachable":
@@ -199,10 +208,10 @@ const leaderOf = (
         const patience = attemptTimeout + (asks.type === "command" ? (1 + silences) * transferTime(asks.operation) : 0)
         return servers.ask(server, asks, Math.min(left, patience), shard)
       }, deadline),
-    look: (keys, mode, deadline) =>
+    look: (keys, mode, deadline, lockedMs) =>
       put((server, left) =>
         servers.look?.(server, keys, mode, Math.min(left, attemptTimeout + extraTimeoutMs(keys.length)))
-          ?? Effect.succeed({ type: "refused", reason: "reads only by its log" }), deadline),
+          ?? Effect.succeed({ type: "refused", reason: "reads only by its log" }), deadline, lockedMs),
     transact: (request, deadline) =>
       put((server, left, silences) => {
         const patience = attemptTimeout + ("swap" in request ? (1 + silences) * transferTime(request.swap) : 0)
