@@ -67,6 +67,15 @@ describe.each(topologies)("%s", (topology) => {
       expect(yield* send("GET", b)).toEqual(nil)
     }))
 
+  test("the library cannot append beyond the value limit", () =>
+    withServer(topology, function*(send) {
+      const clerk = yield* makeClerk()
+      yield* clerk.append(a, longest)
+      const refusal = yield* Effect.flip(clerk.append(a, "v"))
+      expect(refusal).toMatchObject({ _tag: "Unavailable", reason: `s1: ${exceeded.grownValue(smallLimits)}` })
+      expect(yield* send("GET", a)).toEqual(bulk(longest))
+    }))
+
   test("a swap that is longer than any string is refused", () =>
     withServer(topology, function*(send) {
       const value = "v".repeat(2 ** 28)
