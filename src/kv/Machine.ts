@@ -2,7 +2,7 @@
 import { completed } from "../raft/Machine.ts"
 import type { Machine, Sliced } from "../raft/Machine.ts"
 import { mapDemands, writes } from "./Demands.ts"
-import { encode, piecesOf, requestIn, restore } from "./Encoding.ts"
+import { encode, fromPieces, piecesOf, requestIn, restore } from "./Encoding.ts"
 import { BeginEpoch, epochIn } from "./Epochs.ts"
 import { pulse, slicesOf } from "./Expiry.ts"
 import { keysOf, valueOf } from "./Map.ts"
@@ -10,8 +10,6 @@ import type { Data } from "./Map.ts"
 import { apply, InitKV, Reading } from "./Sessions.ts"
 import type { KV, Reply, Request } from "./Sessions.ts"
 import * as Table from "./Table.ts"
-
-export { writes }
 
 /** The state, and what its keys and values measure: counted on the way, since to add them up takes as long as a snapshot. */
 export interface MeasuredKV extends KV {
@@ -59,8 +57,7 @@ export const keptReply = ({ sessions }: KV, request: Request): Reply | undefined
   return response === undefined ? undefined : { status: "OK", session, seq, response }
 }
 
-function* restoreMeasured(pieces: ReadonlyArray<string>): Sliced<MeasuredKV> {
-  const kv = yield* restore(pieces)
+function* measured(kv: KV): Sliced<MeasuredKV> {
   return { ...kv, bytes: yield* countBytes(kv.data) }
 }
 
@@ -91,8 +88,10 @@ export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions"
     return { state: { ...kv, bytes: state.bytes + by }, reply }
   },
   piecesOf,
-  fromPieces: (pieces) => completed(restoreMeasured(pieces)),
-  restore: restoreMeasured,
+  fromPieces: (pieces) => completed(measured(fromPieces(pieces))),
+  *restore(pieces) {
+    return yield* measured(yield* restore(pieces))
+  },
   size: {
     bytes: ({ bytes }) => bytes,
     // A compare and swap may make the state smaller; who needs that can delete.

@@ -25,6 +25,7 @@ import { Configuration, figure2, InitServer } from "../../../src/raft/Server.ts"
 import { Ticket, Vouches } from "../../../src/raft/Vouch.ts"
 import { Actions, BeginRead, InitGhost, Remember } from "../../../src/raft/World.ts"
 import * as Table from "../../../src/kv/Table.ts"
+import "./exerciseSizes.ts"
 
 const scenarios = new URL("../../models/scenarios/", import.meta.url)
 for (const file of readdirSync(scenarios).filter((name) => name.endsWith(".txt"))) {
