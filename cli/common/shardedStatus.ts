@@ -79,6 +79,15 @@ const duplicatedText = (shards: ReadonlyArray<Shard>): string =>
   `more than one group serves ${shards.length === 1 ? "shard" : "shards"} ${ranges(shards)}: `
   + "an earlier version let a group start empty under a used number. Stop that group's servers"
 
+/** The groups whose leader knows no configuration, although other servers know one. */
+const isolatedGroups = (servers: Servers): ReadonlyArray<string> =>
+  (latestIn(servers)?.num ?? 0) === 0 ? [] : answersIn(servers).flatMap(({ config, groups }) =>
+    config.num > 0 ? [] : Object.entries(groups).flatMap(([g, one]) => one.role === "leader" && one.config === 0 ? [g] : []))
+
+const isolatedText = (group: string): string =>
+  `group ${group} does not reach the controller. If its servers have started empty under names that were used before, `
+  + "the others refuse them: give them new names"
+
 /** The unserved shards that one of `groups` waits for, although no leader has them to send. */
 export const lostShards = (servers: Servers, groups: ReadonlyArray<GroupId>): ReadonlyArray<Shard> => {
   const sent = sentShards(servers)
@@ -98,8 +107,8 @@ export const lossText = (shards: ReadonlyArray<Shard>): string =>
   + "If a group has lost all of its disks, restore a backup: lockstep restore"
 
 /**
- * The servers' status. It is read again for two seconds while a shard is not served by exactly one group: the replies
- * are not simultaneous, and a migration leaves a shard unserved briefly.
+ * The servers' status. It is read again for two seconds while a group is isolated, or a shard is not served by exactly
+ * one group: the replies are not simultaneous, and a migration leaves a shard unserved briefly.
  */
 export const lookAtShards = Effect.fnUntraced(function*(
   addresses: ClusterFile["addresses"]
@@ -107,7 +116,7 @@ export const lookAtShards = Effect.fnUntraced(function*(
   const deadline = (yield* Clock.currentTimeMillis) + 2000
   for (;;) {
     const servers = yield* findShardedServers(addresses)
-    const isSettled = unservedShards(servers).length === 0 && duplicatedShards(servers).length === 0
+    const isSettled = [unservedShards, duplicatedShards, isolatedGroups].every((find) => find(servers).length === 0)
     if (isSettled || (yield* Clock.currentTimeMillis) > deadline) return servers
     yield* Effect.sleep(pause)
   }
@@ -132,7 +141,7 @@ const shardTroubles = (servers: Servers, groups: ReadonlyArray<GroupId>): Readon
   return [
     ...leadersIn(servers).flatMap(({ refusal }) => refusal ?? []),
     ...duplicated.length === 0 ? [] : [duplicatedText(duplicated)],
-    ...isControllerEmpty(servers) ? [emptyControllerText] : [],
+    ...isControllerEmpty(servers) ? [emptyControllerText] : isolatedGroups(servers).map(isolatedText),
     ...lost.length === 0 ? [] : [lossText(lost)],
     ...[...byCause].map(([cause, shards]) => `${unservedText(shards)}: ${cause}`)
   ]

@@ -47,6 +47,14 @@ test("a server's problems are shown, and a stalled disk at a group's leader make
   ])
 })
 
+test("a group whose leader knows no configuration is named", () => {
+  const [first] = said([1], { has: [1, 2] })
+  const group = { ...status, id: "s2", leader: "s2", config: 0, has: [], awaits: [], hands: [] }
+  const answer = { id: "s2", config: { num: 0, groups: [], holder: [] }, groups: { 2: group } }
+  expect(sharedStatusOf([first!, { id: "s2", answer }], sharing))
+    .toMatchObject({ works: false, text: expect.stringContaining("\ngroup 2 does not reach the controller.") })
+})
+
 test("one that takes no part any more is needed while others wait for its shards", () => {
   expect(sharedStatusOf(said([1], { has: [1], awaits: [2] }), sharing).works).toBe(false)
   expect(sharedStatusOf(said([1], { has: [1, 2] }), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nall groups that have joined are available$/) })
