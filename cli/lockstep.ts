@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import packageJson from "../package.json" with { type: "json" }
 import { exitCodeOf } from "./common/exitCodeOf.ts"
 import { progress } from "./common/progress.ts"
+import { protectServerProcess } from "./common/serverProcess.ts"
 import { handleSignals } from "./common/signals.ts"
 
 /** Shells complete all commands, and the wizard asks for one. */
@@ -122,6 +123,8 @@ const presenter = CliOutput.layerPresenter({
 // `serve` and `lock` shut down gracefully, with deadlines of their own.
 const commandName = process.argv.slice(2).find((word, n, words) => !word.startsWith("-") && words[n - 1] !== "--log-level")
 if (commandName !== undefined && commandName !== "serve" && commandName !== "lock") await handleSignals()
+// A global flag before the command hides it from main.ts.
+if (commandName === "serve" && process.argv[2] !== "serve") protectServerProcess()
 
 const exit = await Effect.runPromiseExit(
   Command.run(lockstep, { version: packageJson.version }).pipe(Effect.provide(presenter), Effect.provide(NodeServices.layer))

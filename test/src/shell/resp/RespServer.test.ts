@@ -124,9 +124,8 @@ describe("clients", () => {
     const forwarded = "*1\r\n$16\r\nLOCKSTEP.SERVERS\r\n"
     expect((await ask("")).heard()).toBe(refusal)
     expect((await ask("*1\r\n$4\r\nPING\r\n")).heard()).toBe(refusal)
-    const isAdmitted = async () => (await ask(forwarded)).heard().startsWith("*")
-    await until("a reserved connection", isAdmitted)
-    expect(await clients()).toBe(2)
+    await until("a reserved connection", async () => (await ask(forwarded)).heard().startsWith("*"))
+    await until("the end of the idle reserved connection", async () => await clients() === 1)
   })
 
   test("one that doesn't read takes nothing from the others, nor much memory", async () => {
@@ -259,11 +258,11 @@ describe.skipIf(!openssl)("with TLS (needs openssl)", () => {
       return yield* command(["PING"])
     })).pipe(Effect.match({ onFailure: ({ reason }) => reason, onSuccess: ({ type }) => type })))
 
-  test("connections that never start a handshake replace each other, and keep no client out", async () => {
+  test("connections that never start a handshake keep no client out, and are closed", async () => {
     const { port } = await start({ tls: certificate("ours", "s1"), maxClients: 1, maxPending: 2 })
     const silent = await Promise.all(Array.from({ length: 10 }, () => dial(port)))
     expect(await ping(port, certificate("ours", "client"))).toBe("simple")
-    await until("all but the last few are closed", () => silent.filter(({ socket }) => !socket.destroyed).length <= 2)
+    await until("all are closed", () => silent.every(({ socket }) => socket.destroyed))
   })
 
   test("only clients and servers that the same authority knows speak with each other", async () => {
