@@ -1,3 +1,4 @@
+import type { Time } from "../kv/Sessions.ts"
 import type { ReadKind } from "../shards/Access.ts"
 
 /**
@@ -17,10 +18,34 @@ export const isReadMode = (word: string): word is ReadMode => readModes.some((mo
 /** Linearizable reads that return more than values, or other things (`ReadKind` of src/shards/Access.ts). */
 export const specialModes = ["ends", "scan", "version", "versioned", "versioned-ends"] as const
 
-export type InternalReadMode = ReadMode | (typeof specialModes)[number]
+type WireReadMode = ReadMode | (typeof specialModes)[number]
+
+const afterEntryPrefix = "after-entry "
+
+/** The modes with the prefix stay inside a server: see `afterEntry`. */
+export type InternalReadMode = WireReadMode | `${typeof afterEntryPrefix}${WireReadMode}`
+
+const hasEntry = (mode: InternalReadMode): boolean => mode.startsWith(afterEntryPrefix)
+
+const plainOf = (mode: InternalReadMode): WireReadMode => (hasEntry(mode) ? mode.slice(afterEntryPrefix.length) : mode) as WireReadMode
+
+/**
+ * The mode for a read that has put an entry into the shard's log since it began. The read takes effect as that entry
+ * would, so log time says which keys have expired. By the server's reading, the next key would be overdue by now (T5).
+ */
+export const afterEntry = (mode: InternalReadMode): InternalReadMode => `${afterEntryPrefix}${plainOf(mode)}`
+
+/** The time by which a read in this mode judges expiry. */
+export const timeOf = (mode: InternalReadMode, logTime: Time, reading: Time): Time => hasEntry(mode) ? logTime : reading
 
 /** Where a server reads what it has applied: whoever doesn't lead has linearizable reads by a word from the leader, too. */
-export const readModeOf = (mode: InternalReadMode): ReadMode => mode === "lease" || mode === "stale" ? mode : "follower"
+export const readModeOf = (mode: InternalReadMode): ReadMode => {
+  const plain = plainOf(mode)
+  return plain === "lease" || plain === "stale" ? plain : "follower"
+}
 
 /** What a read in this mode wants to see. */
-export const kindOf = (mode: InternalReadMode): ReadKind => mode === "linearizable" || mode === "lease" || mode === "follower" ? "values" : mode
+export const kindOf = (mode: InternalReadMode): ReadKind => {
+  const plain = plainOf(mode)
+  return plain === "linearizable" || plain === "lease" || plain === "follower" ? "values" : plain
+}

@@ -17,8 +17,8 @@ import { twoPhaseCommit } from "./TwoPhaseCommit.ts"
 export interface Transactions<E> {
   /** All or nothing, at one moment, wherever the keys are. */
   readonly swap: (swap: Swap, deadline: number) => Effect.Effect<boolean, E>
-  /** The values of these keys at one moment, wherever they are. */
-  readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, E>
+  /** The values of these keys at one moment, wherever they are. `reservation`: the id of one that the caller holds for them. */
+  readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode, reservation?: string) => Effect.Effect<Values, E>
   /** Waits for the transaction of the lock protocol that has locked this key, or aborts it. */
   readonly free: (key: string, deadline: number) => Effect.Effect<void, E>
   /** Runs a recovery (`RecoverIntent`, `RecoverRecord`) to its end. */

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Front } from "../../client/Frontend.ts"
 import type { WholeMap } from "../../client/Frontend.ts"
-import { readModeOf } from "../../client/ReadMode.ts"
+import { kindOf, readModeOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isDoubted } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
@@ -21,7 +21,8 @@ const certain = <A>(answer: Effect.Effect<Answer<A | undefined>> | undefined): E
 
 /** What the keys have; `undefined`: that depends on whether one has ended. */
 const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: InternalReadMode): Values | undefined => {
-  const values = valuesAt(kv, kv.time + elapsed, keys, mode === "stale" || mode === "ends" ? mode : "values")
+  const kind = kindOf(mode)
+  const values = valuesAt(kv, timeOf(mode, kv.time, kv.time + elapsed), keys, kind === "stale" || kind === "ends" ? kind : "values")
   return values === "overdue" ? undefined : values
 }
 

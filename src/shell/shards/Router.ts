@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
-import { kindOf, readModeOf } from "../../client/ReadMode.ts"
+import { kindOf, readModeOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
 import { isConverted, isDoubted } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
@@ -90,8 +90,8 @@ export interface Router {
 const seeIn = (g: GroupId, shard: Shard, keys: ReadonlyArray<string>, mode: InternalReadMode) =>
 (state: GroupState, _: Index, elapsed: number): Seen | undefined => {
   const kv = Look(state, g, shard)
-  const time = state.time + elapsed + (Table.get(state.ahead, shard) ?? 0)
-  return kv && Read({ kv, ledger: Table.get(state.shards, shard)?.ledger }, time, keys, kindOf(mode))
+  const reading = state.time + elapsed + (Table.get(state.ahead, shard) ?? 0)
+  return kv && Read({ kv, ledger: Table.get(state.shards, shard)?.ledger }, timeOf(mode, kv.time, reading), keys, kindOf(mode))
 }
 
 const unfinishedIn = ({ shards }: GroupState): ReadonlyArray<Unfinished> =>
