@@ -27,10 +27,11 @@ import type { Operation, Response, Said, Swap } from "../kv/Map.ts"
 import type { Reply } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import { CurrentLimits } from "./CurrentLimits.ts"
-import { leaders, transferTime } from "./Leader.ts"
+import { isLocked, leaders, transferTime } from "./Leader.ts"
 import type { Asked, Leader } from "./Leader.ts"
 import { perShard, shardOfAll } from "./perShard.ts"
 import type { InternalReadMode, ReadMode } from "./ReadMode.ts"
+import { lockedReadMs } from "./ServerReads.ts"
 import { isDoubted, Servers } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
@@ -280,13 +281,18 @@ export const makeClerk = Effect.fnUntraced(function*({ patience = usualPatience,
       if (servers.look === undefined && mode === "linearizable") return execute(operation) as Effect.Effect<string | null, ClerkError>
       const deadline = now(clock) + patience
       const whom = mode === "lease" ? leaderOf : nearestOf
-      return Effect.flatMap(whom(servers.shardOf?.(key)).look([key], mode, deadline), ({ reply, trouble }) => {
-        if (reply !== undefined) return Effect.succeed(reply[0]!)
-        const left = deadline - now(clock)
-        // It was refused, by an older program maybe, or since the key may have ended; the log says the same.
-        if ((mode === "linearizable" || trouble.includes(isDoubted)) && left > 0) return execute(operation, left) as Effect.Effect<string | null, ClerkError>
-        return Effect.fail(new Unavailable({ operation, reason: trouble }))
-      })
+      const look = (lockedMs?: number): Effect.Effect<string | null, ClerkError> =>
+        Effect.flatMap(whom(servers.shardOf?.(key)).look([key], mode, deadline, lockedMs), ({ reply, trouble }) => {
+          if (reply !== undefined) return Effect.succeed(reply[0]!)
+          const left = deadline - now(clock)
+          const isLogged = mode === "linearizable" || trouble === isLocked || trouble.includes(isDoubted)
+          if (!isLogged || left <= 0) return Effect.fail(new Unavailable({ operation, reason: trouble }))
+          // It was refused, by an older program maybe, or since the key may have ended or is locked; the log says the same.
+          return Effect.catch(execute(operation, left) as Effect.Effect<string | null, ClerkError>, ({ reason }) =>
+            // A read-only client has no session, and can only wait. A read has no effect, so its outcome is never unknown.
+            trouble === isLocked && now(clock) < deadline ? look() : Effect.fail(new Unavailable({ operation, reason })))
+        })
+      return look(lockedReadMs)
     })
 
   return {

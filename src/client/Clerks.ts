@@ -14,18 +14,17 @@ import type { ServerId } from "../raft/Server.ts"
 import type { Shard } from "../shards/Configs.ts"
 import { performer, usualPatience, usualSessionTimeout } from "./Clerk.ts"
 import type { ClerkOptions, Perform } from "./Clerk.ts"
-import { attemptTimeout, leaders, transferTime } from "./Leader.ts"
+import { leaders, transferTime } from "./Leader.ts"
 import { CurrentLimits } from "./CurrentLimits.ts"
-import { Gateway, notDone } from "./Gateway.ts"
-import type { Refusal } from "./Gateway.ts"
+import { Gateway, isVersionRefusal, notDone } from "./Gateway.ts"
+import type { KeyAccess, Refusal } from "./Gateway.ts"
 import { perShard, shardOfAll } from "./perShard.ts"
-import { isReadMode } from "./ReadMode.ts"
-import type { InternalReadMode } from "./ReadMode.ts"
-import { isConverted, isDoubted, Servers } from "./Servers.ts"
-import type { Answer, Values } from "./Servers.ts"
+import { asHolder, reservations } from "./Reservations.ts"
+import { asNotDone, serverReads } from "./ServerReads.ts"
+import { knowsNoOperation, Servers } from "./Servers.ts"
+import type { Values } from "./Servers.ts"
 import { transactions } from "./Transactions.ts"
 import { withinLimits } from "./withinLimits.ts"
-import { extraTimeoutMs } from "../wire/ReplyTimeouts.ts"
 import { now } from "../wire/Timer.ts"
 
 /** Commands under way at a time, on each shard where the map is shared out; more of them wait. Each has a session, which all servers keep. */
@@ -65,46 +64,14 @@ const make = Effect.fnUntraced(function*(
       return shard === null ? several.swap(operation as Swap, deadline) : executeAt(shard, operation, deadline)
     })
 
-  /** Whom to ask when the nearest server can't say. */
-  const othersOf = perShard((shard) => makeLeader(null, shard))
-
-  const lookElsewhere = (keys: ReadonlyArray<string>, shard: Shard | undefined, deadline: number, mode: InternalReadMode): Effect.Effect<Values, Refusal> =>
-    Effect.flatMap(othersOf(shard).look(keys, mode, deadline), ({ reply, trouble }) =>
-      reply === undefined ? lookInLog(keys, deadline, trouble, mode) : Effect.succeed(reply))
-
-  /** Beside older programs the log says the same, of one key at a time. So it does when a key may have ended; then all can be seen. */
-  const lookInLog = (keys: ReadonlyArray<string>, deadline: number, trouble: string, mode: InternalReadMode): Effect.Effect<Values, Refusal> => {
-    const left = deadline - now(clock)
-    const isPlain = keys.length === 1 && isReadMode(mode) && !trouble.includes(isConverted)
-    if (left <= 0 || (!isPlain && !trouble.includes(isDoubted))) return Effect.fail(notDone(trouble))
-    const first = execute({ op: "get", key: keys[0]! }, left)
-    return isPlain
-      ? Effect.map(first, (value) => [value as string | null])
-      : Effect.flatMap(first, () => look(keys, deadline - now(clock), mode))
-  }
-
-  const lookAt = (
-    keys: ReadonlyArray<string>,
-    shard: Shard | undefined,
-    deadline: number,
-    mode: InternalReadMode = "linearizable"
-  ): Effect.Effect<Values, Refusal> => {
-    const near = servers.look?.(first, keys, mode, Math.min(deadline - now(clock), attemptTimeout + extraTimeoutMs(keys.length)))
-    return Effect.flatMap(near ?? Effect.succeed<Answer<Values>>({ type: "refused", reason: "reads only by its log" }), (answer) => {
-      switch (answer.type) {
-        case "replied":
-          return Effect.succeed(answer.reply)
-        case "refused":
-          return lookInLog(keys, deadline, answer.reason, mode)
-        default:
-          return lookElsewhere(keys, shard, deadline, mode)
-      }
-    })
-  }
+  const executeOne = (operation: Operation, deadline: number): Effect.Effect<Response, Refusal> =>
+    executeAt(shardOfAll(keysOf(operation), servers)!, operation, deadline)
+  const reserve = reservations(executeOne, (key) => servers.shardOf?.(key))
+  const lookAt = serverReads({ servers, own: first, clock, makeLeader, execute: executeOne, reserve })
 
   const several = yield* transactions<Refusal>({
-    execute: (operation, deadline) => executeAt(shardOfAll(keysOf(operation), servers)!, operation, deadline),
-    look: (keys, deadline, mode) => lookAt(keys, servers.shardOf!(keys[0]!), deadline, mode),
+    execute: executeOne,
+    look: lookAt,
     shardOf: (key) => servers.shardOf!(key)!,
     leaderOf: servers.transact === undefined ? undefined : (shard) => poolOf(shard).leader,
     sessionTimeoutMs: sessionTimeout ?? usualSessionTimeout,
@@ -112,17 +79,33 @@ const make = Effect.fnUntraced(function*(
     unknown: (_, reason) => ({ _tag: "OutcomeUnknown", message: `outcome unknown: ${reason}`, reason })
   })
 
-  const look: Gateway["Service"]["look"] = (keys, patience = usual, mode) =>
+  /** `reservation`: the id of the one that the caller holds. */
+  const lookWith = (reservation?: string): Gateway["Service"]["look"] => (keys, patience = usual, mode) =>
     Effect.suspend((): Effect.Effect<Values, Refusal> => {
       if (keys.length === 0) return Effect.succeed([])
-      const shard = shardOfAll(keys, servers)
       const deadline = now(clock) + patience
-      return shard === null ? several.look(keys, deadline, mode) : lookAt(keys, shard, deadline, mode)
+      const values = shardOfAll(keys, servers) === null ? several.look(keys, deadline, mode, reservation) : lookAt(keys, deadline, mode)
+      return Effect.mapError(values, asNotDone)
     })
 
+  const holderOf = (id: string): KeyAccess => ({
+    look: lookWith(id),
+    execute: (operation, patience = usual) => {
+      const deadline = now(clock) + patience
+      // An older version may have become the leader since.
+      return Effect.catch(execute(asHolder(operation, id), patience), (refusal) =>
+        isVersionRefusal(refusal) || (refusal._tag === "Unavailable" && refusal.message.includes(knowsNoOperation))
+          ? execute(operation, deadline - now(clock))
+          : Effect.fail(refusal))
+    }
+  })
+
+  const look = lookWith()
   return Gateway.of({
     execute,
     look,
+    reserve: (keys, patience, work) =>
+      Effect.suspend(() => reserve(keys, "write", now(clock) + patience, (id) => work(id === undefined ? { execute, look } : holderOf(id)))),
     free: (key) => Effect.suspend(() => several.free(key, now(clock) + usual)),
     recover: several.recover
   })

@@ -24,15 +24,24 @@ export const notDone = (reason: string): Refusal => ({ _tag: "Unavailable", mess
 /** Whether the operation was refused because a server lacks it. Only then may a caller try a weaker operation instead. */
 export const isVersionRefusal = ({ _tag, message }: Refusal): boolean => _tag === "Unavailable" && message.includes(isOlder)
 
-export class Gateway extends Context.Service<Gateway, {
+export interface KeyAccess {
   /** The operation takes effect once, between the call and the response, which comes within `patience` milliseconds. */
   readonly execute: (operation: Operation, patience?: number) => Effect.Effect<Response, Refusal>
   /**
    * What all these keys have at one moment between the call and the response, or in the past if `mode` allows that; absent:
-   * `linearizable`. It costs no entry of the log, unless the keys are in several shards and writes keep disturbing the read, or the
-   * shards are not converted. Keys of several shards are always read linearizably.
+   * `linearizable`. It costs no entry of the log, unless a key is due to expire, writes keep disturbing the read, or the
+   * keys are in several shards that are not converted. Keys of several shards are always read linearizably. It fails only as `Unavailable`.
    */
   readonly look: (keys: ReadonlyArray<string>, patience?: number, mode?: InternalReadMode) => Effect.Effect<Values, Refusal>
+}
+
+export class Gateway extends Context.Service<Gateway, KeyAccess & {
+  /** Runs `work` while the leader delays other writes to these keys (Reservations.ts). Not there: writes do not compete. */
+  readonly reserve?: <A>(
+    keys: ReadonlyArray<string>,
+    patience: number,
+    work: (holder: KeyAccess) => Effect.Effect<A, Refusal>
+  ) => Effect.Effect<A, Refusal>
   /** Waits for whoever has locked this key, or undoes what it has begun. */
   readonly free: (key: string) => Effect.Effect<void, Refusal>
   /** Runs the recovery of a transaction to its end. Not there: there are no shards. */

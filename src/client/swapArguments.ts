@@ -5,8 +5,12 @@
  *     put <key> <value>  delete <key>     writes, applied if the preconditions hold
  *     last <key> <ms>    keep <key>       set the key's TTL; keep its current TTL
  *     until <key> <ms>   ever <key>       set the key's expiry, in log time; remove its expiry
+ *     reservation <step> <id>             the swap's part in a reservation (Reservations.ts); the last one counts
  */
+import { keysOf } from "../kv/Map.ts"
 import type { Said, Swap } from "../kv/Map.ts"
+import { reservationSteps } from "./Reservations.ts"
+import type { Reservation, ReservingSwap } from "./Reservations.ts"
 import { readInteger } from "../wire/Resp.ts"
 import type { Bytes } from "../wire/Resp.ts"
 
@@ -18,11 +22,12 @@ const said = (all: ReadonlyArray<Said>, present: string, absent: string, toBytes
 const numbers = (all: Numbers, some: string, none: string, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> =>
   all.flatMap(([key, number]) => number === null ? [none, toBytes(key)] : [some, toBytes(key), `${number}`])
 
-export const swapArguments = ({ from, lives = [], to, until = [] }: Swap, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> => [
+export const swapArguments = ({ from, lives = [], reservation, to, until = [] }: ReservingSwap, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> => [
   ...said(from, "is", "absent", toBytes),
   ...said(to, "put", "delete", toBytes),
   ...numbers(lives, "last", "keep", toBytes),
-  ...numbers(until, "until", "ever", toBytes)
+  ...numbers(until, "until", "ever", toBytes),
+  ...reservation === undefined ? [] : ["reservation", reservation.step, reservation.id]
 ]
 
 /** Where each word's key goes, and whether something follows it. */
@@ -37,12 +42,26 @@ const kinds: Readonly<Record<string, readonly [list: "from" | "to" | "lives" | "
   ever: ["until", false]
 }
 
+const maxIdLength = 64
+
+const reservationIn = (word: Bytes | undefined, id: Bytes | undefined): Reservation | undefined => {
+  const step = reservationSteps.find((one) => one === word?.toLowerCase())
+  return step === undefined || id === undefined || id.length > maxIdLength ? undefined : { step, id }
+}
+
 /** The swap in these words; `undefined`: there is none. */
-export const swapIn = (words: ReadonlyArray<Bytes>): Swap | undefined => {
+export const swapIn = (words: ReadonlyArray<Bytes>): ReservingSwap | undefined => {
   const said: { readonly from: Array<Said>; readonly to: Array<Said> } = { from: [], to: [] }
   const numbers: { readonly lives: Array<Numbers[number]>; readonly until: Array<Numbers[number]> } = { lives: [], until: [] }
+  let reservation: Reservation | undefined
   for (let at = 0; at < words.length;) {
     const name = words[at]!.toLowerCase()
+    if (name === "reservation") {
+      reservation = reservationIn(words[at + 1], words[at + 2])
+      if (reservation === undefined) return undefined
+      at += 3
+      continue
+    }
     if (!Object.hasOwn(kinds, name)) return undefined
     const [list, hasMore] = kinds[name]!
     const [key, value] = [words[at + 1], hasMore ? words[at + 2] : null]
@@ -56,5 +75,8 @@ export const swapIn = (words: ReadonlyArray<Bytes>): Swap | undefined => {
     at += hasMore ? 3 : 2
   }
   const { lives, until } = numbers
-  return { op: "swap", ...said, ...lives.length === 0 ? {} : { lives }, ...until.length === 0 ? {} : { until } }
+  const swap: Swap = { op: "swap", ...said, ...lives.length === 0 ? {} : { lives }, ...until.length === 0 ? {} : { until } }
+  if (reservation === undefined) return swap
+  // The keys choose the shard.
+  return keysOf(swap).length === 0 ? undefined : { ...swap, reservation }
 }

@@ -1,6 +1,7 @@
 /**
  * Optimistic concurrency for read-modify-write commands: read, decide, and write with one conditional operation; retry
- * on a conflict. A command takes effect atomically at that operation, or at the read if it writes nothing.
+ * on a conflict. A command takes effect atomically at that operation, or at the read if it writes nothing. After
+ * repeated conflicts the keys are reserved, so that no writer can starve the command.
  *
  * Commands on the same server and key would only conflict with each other. So they are queued, and all that wait for a
  * key run in the next batch, which costs as much as a single command.
@@ -10,7 +11,9 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Random from "effect/Random"
 import { isVersionRefusal, notDone } from "../../client/Gateway.ts"
-import type { Gateway, Refusal } from "../../client/Gateway.ts"
+import type { Gateway, KeyAccess, Refusal } from "../../client/Gateway.ts"
+import { shouldReserve } from "../../client/Reservations.ts"
+import { keysOf } from "../../kv/Map.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import type { Bytes, RespValue } from "../../wire/Resp.ts"
 import { LimitExceeded } from "./LimitExceeded.ts"
@@ -35,6 +38,9 @@ interface Waiting extends Job {
 
 type Outcome = Exit.Exit<RespValue, Refusal>
 
+/** The replies, or the keys on which others have come between too often. */
+type Tried = ReadonlyArray<RespValue> | { readonly contended: ReadonlyArray<Bytes> }
+
 export interface OptimisticCommandsOptions {
   readonly gateway: Gateway["Service"]
   /** Milliseconds. */
@@ -46,8 +52,7 @@ export interface OptimisticCommandsOptions {
 /** So many bytes have a turn together, and so many commands. */
 const together = { weight: 2 ** 20, jobs: 1024 }
 
-/** Attempts after which it isn't chance that others come between, and the longest pause then, in milliseconds. */
-const patientAttempts = 3
+/** The longest pause after a reservation has not helped, in milliseconds. */
 const longestPause = 8
 
 const tooMany: Refusal = { _tag: "Unavailable", message: "others change the key all the time; nothing was stored" }
@@ -148,10 +153,28 @@ export class OptimisticCommands {
   readonly #attempts = Effect.fnUntraced(function*(this: OptimisticCommands, jobs: ReadonlyArray<Waiting>): Effect.fn.Return<ReadonlyArray<RespValue>, Refusal> {
     const { gateway, now } = this.#options
     const deadline = Math.min(...jobs.map((job) => job.deadline))
+    const tryBy = (access: KeyAccess): Effect.Effect<Tried, Refusal> => this.#try(jobs, access, deadline)
+    let tried = yield* tryBy(gateway)
+    for (let rounds = 0; "contended" in tried; rounds++) {
+      // Without reservations, as under an older leader, a server whose attempts take as long would come between each time.
+      if (rounds > 0) yield* Effect.sleep((yield* Random.next) * longestPause)
+      tried = yield* gateway.reserve?.(tried.contended, deadline - now(), tryBy) ?? tryBy(gateway)
+    }
+    return tried
+  }).bind(this)
+
+  readonly #try = Effect.fnUntraced(function*(
+    this: OptimisticCommands,
+    jobs: ReadonlyArray<Waiting>,
+    gateway: KeyAccess,
+    deadline: number
+  ): Effect.fn.Return<Tried, Refusal> {
+    const { now } = this.#options
     let seen: Seen = new Map()
     let hasEnds = false
     const constants = new Map<Bytes, string | null>()
-    for (let attempts = 1, left; (left = deadline - now()) > 0;) {
+    const began = now()
+    for (let conflicts = 0, left; (left = deadline - now()) > 0;) {
       const view = new View(seen, hasEnds, constants)
       const answers = repliesOf(jobs, view)
       if (answers instanceof LimitExceeded) return yield* Effect.fail(notDone(answers.message))
@@ -171,9 +194,8 @@ export class OptimisticCommands {
       const done = operation.op !== "swap" || older === undefined ? changed : Effect.catch(changed, (refusal) =>
         isVersionRefusal(refusal) && deadline > now() ? gateway.execute(older, deadline - now()) : Effect.fail(refusal))
       if ((yield* done) !== false) return answers
+      if (shouldReserve(++conflicts, now() - began)) return { contended: keysOf(operation) }
       seen = new Map()
-      // Another server whose turns take as long would come between each time.
-      if (++attempts > patientAttempts) yield* Effect.sleep((yield* Random.next) * Math.min(longestPause, attempts))
     }
     return yield* Effect.fail(tooMany)
   }).bind(this)

@@ -19,7 +19,7 @@
  *     LOCKSTEP.SERVERS                                             -> <index>, then `<id> <host:port>` of each server
  *
  * Errors that a program may want to know: `NOTLEADER [<id> <host:port>]` (who leads, if that is known; the command may
- * still take effect), `BUSY [LOCKED]` (it was not taken), `SESSIONEXPIRED` and `STALE` (see `Reply` in src/kv/Sessions.ts).
+ * still take effect), `BUSY [LOCKED [<ms>]]` (it was not taken), `SESSIONEXPIRED` and `STALE` (see `Reply` in src/kv/Sessions.ts).
  *
  * Where groups share the map out, each session is with one shard, and has the commands on the shard's keys. To open one without a
  * shard is answered by `SHARDED <count>`, or `TAGGED <count>` where hash tags say the shards of keys, and what another group is to be
@@ -32,10 +32,11 @@ import type { Operation } from "../../kv/Map.ts"
 import type { Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import type { Shard } from "../../shards/Configs.ts"
-import { isPartName } from "../../shards/KeyListing.ts"
+import { isScanName } from "../../shards/KeyListing.ts"
 import { transferTime } from "../../client/Leader.ts"
-import { isReadMode, readModes, specialModes } from "../../client/ReadMode.ts"
+import { afterEntry, isReadMode, readModes, specialModes } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
+import { entryFor } from "../../client/ServerReads.ts"
 import { isDoubted, knowsNoMode, patiently } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { swapIn } from "../../client/swapArguments.ts"
@@ -84,6 +85,7 @@ const told = <R>(answer: Answer<R>, replied: (reply: R) => RespValue, server: Su
     case "elsewhere":
       return hint("WRONGGROUP", answer.server, server)
     case "busy":
+      if (answer.retryAfterMs !== undefined) return error(`BUSY LOCKED ${answer.retryAfterMs} ms until the retry; not taken, others wait for the keys`)
       if (answer.locked === true) return error("BUSY LOCKED a transaction has one of the keys; not taken, retry later")
       return error("BUSY too much is not committed yet; not taken, ask again later")
     case "refused":
@@ -124,23 +126,32 @@ const valueOrNil = (value: string | null): RespValue => value === null ? nil : b
 
 const valuesOf = (values: Values): RespValue => values.length === 1 ? valueOrNil(values[0]!) : array(values.map(valueOrNil))
 
+/** The connections that have asked for the list of servers, as client libraries and other servers do at once. */
+const libraries = new WeakSet<Client>()
+
 const read = (keys: ReadonlyArray<Bytes>, mode: InternalReadMode, client: Client, server: Surroundings): Later | RespValue => {
   const { look } = server.front
   if (look === undefined) return error("ERR only the log can be read here")
   const shard = shardOfKeys(keys, server.front)
   if (shard === null) return severalShards("looked at")
-  // Only a log entry settles whether a key has just expired. A read-only client has no session to append one with.
-  const settled = (): Effect.Effect<Answer<Values>> =>
-    Effect.flatMap(look(keys, mode, shard), (answer) =>
-      answer.type === "refused" && answer.reason === isDoubted
-        ? Effect.matchEffect(server.gateway.execute({ op: "get", key: keys[0]! }), {
-          onFailure: () => Effect.succeed(answer),
-          onSuccess: settled
-        })
-        : Effect.succeed(answer))
-  const settles = client.role === "read-only" && mode !== "scan"
   const until = server.now() + server.commandTimeout + extraTimeoutMs(keys.length)
-  const inTime = (): Effect.Effect<Answer<Values>> => patiently(settles ? settled() : look(keys, mode, shard), Math.max(1, until - server.now()))
+  // Only a log entry settles whether a key has just expired. By the client's own next try, another key might be overdue.
+  const settled = (answer: Answer<Values>): Effect.Effect<Answer<Values>> =>
+    answer.type === "refused" && answer.reason === isDoubted
+      ? Effect.matchEffect(server.gateway.execute(entryFor(keys[0]!, shard)), {
+        onFailure: () => Effect.succeed(answer),
+        onSuccess: () => look(keys, afterEntry(mode), shard)
+      })
+      : Effect.succeed(answer)
+  // A read that waits holds up the later replies of its connection. A coordinator may need those to end its transaction.
+  const unlocked = (answer: Answer<Values>): Effect.Effect<Answer<Values>> =>
+    answer.type === "busy" && answer.locked === true && (client.role === "read-only" || !libraries.has(client))
+      ? Effect.match(server.gateway.look(keys, until - server.now(), mode), {
+        onFailure: () => answer,
+        onSuccess: (reply) => ({ type: "replied", reply })
+      })
+      : Effect.succeed(answer)
+  const inTime = (): Effect.Effect<Answer<Values>> => patiently(look(keys, mode, shard).pipe(Effect.flatMap(settled), Effect.flatMap(unlocked)), Math.max(1, until - server.now()))
   const answer = Effect.suspend(() => Effect.map(inTime(), (answer) =>
     // Whoever wants any server is not to be sent to the leader.
     told(mode === "follower" && answer.type === "notLeader" ? { ...answer, leader: null } : answer, valuesOf, server)))
@@ -203,7 +214,7 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
       const mode = word!.toLowerCase()
       if (mode === "ends" && keys.length > 0) return read(keys, mode, client, server)
       const special = server.front.shards === undefined ? undefined : specialModes.find((one) => one === mode)
-      const fits = special === "scan" ? keys.length === 1 && isPartName(keys[0]!) : keys.length > 0
+      const fits = special === "scan" ? keys.length === 1 && isScanName(keys[0]!) : keys.length > 0
       if (special !== undefined && fits) return read(keys, special, client, server)
       if (!isReadMode(mode)) return error(`${knowsNoMode} ${readModes.join(", ")}`)
       if (keys.length > 0) return read(keys, mode, client, server)
@@ -233,6 +244,9 @@ export const sessionCommands: Readonly<Record<string, Command>> = {
   "LOCKSTEP.SERVERS": {
     arity: 1,
     summary: "LOCKSTEP.SERVERS: the index of the latest configuration that this server knows, then each server with its address.",
-    run: (_, __, { addresses }) => array([integer(addresses.index ?? 0), ...[...addresses].map(([id, at]) => bulk(`${id} ${at}`))])
+    run: (_, client, { addresses }) => {
+      libraries.add(client)
+      return array([integer(addresses.index ?? 0), ...[...addresses].map(([id, at]) => bulk(`${id} ${at}`))])
+    }
   }
 }

@@ -1,0 +1,82 @@
+/**
+ * Reservations: the bounded path of an optimistic read or write that others keep disturbing. The leader delays other
+ * writes to reserved keys (src/shell/queueing/), so the next attempt meets no conflict. A reservation only orders
+ * requests. The attempt makes the same checks as ever, so a reservation that is lost costs a retry and nothing else.
+ */
+import * as Effect from "effect/Effect"
+import * as Random from "effect/Random"
+import type { Operation, Response, Swap } from "../kv/Map.ts"
+import type { Shard } from "../shards/Configs.ts"
+import { partName } from "../shards/KeyListing.ts"
+
+/** `read` and `write` reserve the swap's keys; readers share them. `use` is the holder's own write. `end` releases. */
+export const reservationSteps = ["read", "write", "use", "end"] as const
+
+export interface Reservation {
+  readonly step: (typeof reservationSteps)[number]
+  readonly id: string
+}
+
+/** The leader reads `reservation`, and the log does not store it. */
+export interface ReservingSwap extends Swap {
+  readonly reservation?: Reservation
+}
+
+export const reservationOf = (operation: Operation): Reservation | undefined => (operation as ReservingSwap).reservation
+
+/** The same write as a swap that passes the reservation `id`; `undefined`: there is no reservation. */
+export const asHolder = (operation: Operation, id: string | undefined): Operation => {
+  if (id === undefined) return operation
+  const reservation = { step: "use", id } as const
+  if (operation.op === "swap") return { ...operation, reservation } as ReservingSwap
+  if (operation.op !== "cas" && operation.op !== "put") return operation
+  const { key } = operation
+  const [from, to] = operation.op === "cas" ? [[[key, operation.from] as const], operation.to] : [[], operation.value]
+  return { op: "swap", from, to: [[key, to]], reservation } as ReservingSwap
+}
+
+/**
+ * Runs `work` while the keys are reserved. `work` gets the reservation's id, or `undefined` if a shard has not granted
+ * it: its leader runs an older version, or did not reply in time.
+ */
+export type Reserve = <A, E>(
+  keys: ReadonlyArray<string>,
+  step: "read" | "write",
+  deadline: number,
+  work: (id: string | undefined) => Effect.Effect<A, E>
+) => Effect.Effect<A, E>
+
+/** Whether optimistic attempts have had their chance. A slow one has waited in a queue, and the next would wait again. */
+export const shouldReserve = (conflicts: number, elapsedMs: number): boolean => conflicts >= 2 || (conflicts === 1 && elapsedMs >= 50)
+
+/** A release may take this long past the caller's deadline. No caller waits for it. */
+const releaseTimeoutMs = 1000
+
+/** A key in the same shard that no transaction can lock. Without shards, that is the key itself. */
+export const unlockedKey = (key: string, shard: Shard | undefined): string => shard === undefined ? key : partName(shard, 0, 0)
+
+/** A swap that writes nothing. Like any command, it waits for the intents on its keys, and advances log time. */
+const stepOn = (keys: ReadonlyArray<string>, reservation: Reservation): ReservingSwap =>
+  ({ op: "swap", from: keys.map((key) => [key, null]), to: [], reservation })
+
+export const reservations = (
+  execute: (operation: Operation, deadline: number) => Effect.Effect<Response, unknown>,
+  shardOf: (key: string) => Shard | undefined
+): Reserve =>
+  Effect.fnUntraced(function*(keys, step, deadline, work) {
+    const id = `${(yield* Random.nextInt).toString(36)}${(yield* Random.nextInt).toString(36)}`
+    // In ascending order, as intents are written, so no deadlock arises.
+    const parts = [...Map.groupBy(new Set(keys), (key) => shardOf(key) ?? 0)].sort(([s], [t]) => s - t).map(([, part]) => part)
+    const granted: Array<string> = []
+    const reserveAll = Effect.forEach(parts, (part) =>
+      Effect.map(execute(stepOn(part, { step, id }), deadline), () => granted.push(part[0]!)), { discard: true })
+    const releaseAll = Effect.suspend(() =>
+      Effect.forEach(granted.splice(0), (key) => {
+        const released = execute(stepOn([unlockedKey(key, shardOf(key))], { step: "end", id }), deadline + releaseTimeoutMs)
+        return Effect.forkDetach(Effect.ignore(released), { startImmediately: true })
+      }, { discard: true }))
+    return yield* Effect.ensuring(
+      Effect.matchEffect(reserveAll, { onSuccess: () => work(id), onFailure: () => Effect.andThen(releaseAll, work(undefined)) }),
+      releaseAll
+    )
+  })

@@ -1,0 +1,107 @@
+/**
+ * A server's reads of one shard, for its clients. Its own replica serves them if it can. Two things can stop such a
+ * read, and each costs a bounded number of steps: a key that is due to expire, and an intent.
+ */
+import type * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import type { Operation, Response } from "../kv/Map.ts"
+import type { ServerId } from "../raft/Server.ts"
+import type { Shard } from "../shards/Configs.ts"
+import { extraTimeoutMs } from "../wire/ReplyTimeouts.ts"
+import { now } from "../wire/Timer.ts"
+import { notDone } from "./Gateway.ts"
+import type { Refusal } from "./Gateway.ts"
+import { attemptTimeout, isLocked } from "./Leader.ts"
+import type { MakeLeader } from "./Leader.ts"
+import { perShard } from "./perShard.ts"
+import { afterEntry, isReadMode } from "./ReadMode.ts"
+import type { InternalReadMode } from "./ReadMode.ts"
+import { unlockedKey } from "./Reservations.ts"
+import type { Reserve } from "./Reservations.ts"
+import { isConverted, isDoubted } from "./Servers.ts"
+import type { Servers, Values } from "./Servers.ts"
+
+export interface ServerReadsOptions {
+  readonly servers: Servers["Service"]
+  /** This server. */
+  readonly own: ServerId
+  readonly clock: Clock.Clock
+  readonly makeLeader: MakeLeader
+  readonly execute: (operation: Operation, deadline: number) => Effect.Effect<Response, Refusal>
+  readonly reserve: Reserve
+}
+
+/** The values of keys of one shard. */
+export type ServerRead = (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, Refusal>
+
+interface Read {
+  readonly keys: ReadonlyArray<string>
+  readonly mode: InternalReadMode
+  readonly deadline: number
+  /** Whether an entry that was proposed during this read has reached the shard. */
+  readonly hasEntry: boolean
+  /** When the read has first met an intent. */
+  readonly lockedAt?: number
+  /** Whether it has reserved its keys, or tried to. */
+  readonly hasQueued?: true
+}
+
+/** A read retries for so long before it joins the leader's queue, which costs entries. Most intents end sooner. */
+export const lockedReadMs = 12
+
+const longestPauseMs = 100
+
+/** An operation that only advances the log time of the key's shard. No intent or reservation holds it up. */
+export const entryFor = (key: string, shard: Shard | undefined): Operation => ({ op: "get", key: unlockedKey(key, shard) })
+
+export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers }: ServerReadsOptions): ServerRead => {
+  const othersOf = perShard((shard: Shard | undefined) => makeLeader(null, shard))
+
+  /** Whether one `get` in the log gives the same reply. */
+  const isPlain = ({ keys, mode }: Read): boolean => keys.length === 1 && isReadMode(mode)
+
+  const getByLog = ({ deadline, keys }: Read): Effect.Effect<Values, Refusal> =>
+    Effect.map(execute({ op: "get", key: keys[0]! }, deadline), (value) => [value as string | null])
+
+  /** An older version reads only by its log. An overdue key needs an entry, whose log time then judges all keys (T5). */
+  const refused = (read: Read, reason: string): Effect.Effect<Values, Refusal> => {
+    if (now(clock) >= read.deadline || reason.includes(isConverted)) return Effect.fail(notDone(reason))
+    if (isPlain(read)) return getByLog(read)
+    if (!reason.includes(isDoubted)) return Effect.fail(notDone(reason))
+    return Effect.flatMap(execute(entryFor(read.keys[0]!, servers.shardOf?.(read.keys[0]!)), read.deadline), () => here({ ...read, hasEntry: true }))
+  }
+
+  const elsewhere = (read: Read): Effect.Effect<Values, Refusal> =>
+    Effect.flatMap(othersOf(servers.shardOf?.(read.keys[0]!)).look(read.keys, read.mode, read.deadline, 0), ({ reply, trouble }) =>
+      reply !== undefined ? Effect.succeed(reply) : trouble === isLocked ? locked(read) : refused(read, trouble))
+
+  const locked = (read: Read): Effect.Effect<Values, Refusal> => {
+    const { deadline, hasEntry, hasQueued, keys, lockedAt = now(clock), mode } = read
+    const waitedMs = now(clock) - lockedAt
+    const pauseMs = Math.min(longestPauseMs, Math.ceil(2 + waitedMs / 2))
+    if (now(clock) + pauseMs >= deadline) return Effect.fail(notDone(isLocked))
+    // A scan names no keys that it could reserve.
+    if (waitedMs < lockedReadMs || hasQueued === true || mode === "scan") return Effect.delay(here({ ...read, lockedAt }), pauseMs)
+    if (isPlain(read)) return getByLog(read)
+    return reserve(keys, "read", deadline, (id) => here({ ...read, hasQueued: true, hasEntry: hasEntry || id !== undefined }))
+  }
+
+  const here = (read: Read): Effect.Effect<Values, Refusal> =>
+    Effect.suspend(() => {
+      const { deadline, hasEntry, keys, mode } = read
+      const patience = Math.min(deadline - now(clock), attemptTimeout + extraTimeoutMs(keys.length))
+      const asked = servers.look?.(own, keys, hasEntry ? afterEntry(mode) : mode, patience)
+      if (asked === undefined) return refused(read, "reads only by its log")
+      return Effect.flatMap(asked, (answer) => {
+        if (answer.type === "replied") return Effect.succeed(answer.reply)
+        if (answer.type === "refused") return refused(read, answer.reason)
+        return answer.type === "busy" && answer.locked === true ? locked(read) : elsewhere(read)
+      })
+    })
+
+  return (keys, deadline, mode = "linearizable") => here({ keys, mode, deadline, hasEntry: false })
+}
+
+/** A read has no effect, so its outcome is never unknown, even if that of an entry that it has needed is. */
+export const asNotDone = (refusal: Refusal): Refusal =>
+  refusal._tag === "Unavailable" ? refusal : notDone(refusal.reason ?? refusal.message)
