@@ -190,6 +190,7 @@ describe.each([["without shards", unsharded], ["with shards", sharded]] as const
     for (const request of [command({ op: "get", key }), command(swap({ lives: [[key, 50]] })), command({ op: "delete", key })]) {
       expect(leader.do(request)).toBe("ok")
     }
+    leader.do(command({ op: "delete", key: "1".padStart(16) }))
     expect(leader.do(put(key, 16))).toBe("ok")
     expect(leader.do(open)).toBe("ok")
   })
