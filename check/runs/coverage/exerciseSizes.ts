@@ -3,7 +3,7 @@ import { demandOf, mapDemands } from "../../../src/kv/Demands.ts"
 import { readKV, restore, sessionText } from "../../../src/kv/Encoding.ts"
 import { BeginEpoch, epochKey, visibleValue } from "../../../src/kv/Epochs.ts"
 import { extended } from "../../../src/kv/extended.ts"
-import { defaultLimits, exceeded, fitsEntry, numberProblem, operationBytes } from "../../../src/kv/Limits.ts"
+import { defaultLimits, exceeded, fitsEntry, operationProblem } from "../../../src/kv/Limits.ts"
 import { mapMachine } from "../../../src/kv/Machine.ts"
 import type { Operation } from "../../../src/kv/Map.ts"
 import { Reader } from "../../../src/kv/Netstrings.ts"
@@ -60,8 +60,7 @@ extended("x".repeat(4096), "y")
 for (const known of [state, BeginEpoch(state, 1, 5)]) for (const key of ["k1", epochKey("k1")]) visibleValue(known, key)
 
 for (const operation of operations) {
-  operationBytes(operation)
-  numberProblem(operation)
+  for (const entry of [0, Infinity]) operationProblem(operation, { ...defaultLimits, entry })
 }
 for (const value of ["x", "xxx", "中中中"]) fitsEntry(value, { ...defaultLimits, entry: 4 })
 for (const error of Object.values(exceeded)) if (typeof error === "function") error(defaultLimits)
