@@ -7,6 +7,7 @@ import { firstHoldMs } from "../shards/Transactions.ts"
 import type { Refusal } from "./Gateway.ts"
 import type { Leader } from "./Leader.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
+import { reservationOf } from "./Reservations.ts"
 import type { Values } from "./Servers.ts"
 
 /** A client's access to single shards. Deadlines are times of the clock in Timer.ts. */
@@ -39,11 +40,13 @@ export const partsOf = (swap: Swap, shardOf: (key: string) => Shard): ReadonlyMa
   const byShard = <Pair extends readonly [string, unknown]>(pairs: ReadonlyArray<Pair> = []): Map<Shard, Array<Pair>> =>
     Map.groupBy(pairs, ([key]) => shards.get(key)!)
   const [from, to, lives, until] = [byShard(swap.from), byShard(swap.to), byShard(swap.lives), byShard(swap.until)]
+  const reservation = reservationOf(swap)
   return new Map([...new Set(shards.values())].sort((a, b) => a - b).map((s) => [s, {
     op: "swap",
     from: from.get(s) ?? [],
     to: to.get(s) ?? [],
     ...lives.has(s) ? { lives: lives.get(s)! } : {},
-    ...until.has(s) ? { until: until.get(s)! } : {}
+    ...until.has(s) ? { until: until.get(s)! } : {},
+    ...reservation && { reservation }
   }]))
 }

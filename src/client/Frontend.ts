@@ -11,7 +11,7 @@ import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import type { Answer, Values } from "./Servers.ts"
 
-/** All values and expiry times, at the current log time. */
+/** All values and expiry times, and the server's reading of log time. Keys that are overdue by that reading are included. */
 export type WholeMap = Pick<KV, "data" | "ends" | "time">
 
 export class Front extends Context.Service<Front, {

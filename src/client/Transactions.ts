@@ -2,14 +2,17 @@
  * Writes and reads of keys in several shards. A client uses the lock protocol until a shard shows that it is converted to
  * intents, and two-phase commit from then on. Its requests then convert every other shard that they reach.
  */
+import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { lastingFrom } from "../kv/expiringKeys.ts"
 import type { Swap } from "../kv/Map.ts"
 import type { Coordinator } from "../shards/Coordinator.ts"
+import { now } from "../wire/Timer.ts"
 import type { OneShard } from "./CrossShard.ts"
 import type { Refusal } from "./Gateway.ts"
 import { lockProtocol } from "./LockProtocol.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
+import { asHolder, reservations, shouldReserve } from "./Reservations.ts"
 import { isConverted, knowsNoMode } from "./Servers.ts"
 import type { Values } from "./Servers.ts"
 import { twoPhaseCommit } from "./TwoPhaseCommit.ts"
@@ -25,8 +28,11 @@ export interface Transactions<E> {
   readonly recover: (coordinator: Coordinator) => Effect.Effect<void>
 }
 
-/** A read that writes have disturbed so often locks its keys. */
-const optimisticReads = 3
+/**
+ * After so many conflicts a read locks its keys. So it does if it gets no reservation: writes to other keys of the same
+ * hash buckets could then change the versions each time, and locks compare values.
+ */
+const versionedAttempts = 3
 
 /** A swap that writes nothing, and succeeds if the keys still are as they were read. */
 const unchanged = (seen: ReadonlyMap<string, string | null>, mode: InternalReadMode | undefined): Swap => {
@@ -44,8 +50,10 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
   shards: OneShard<E>
 ): Effect.fn.Return<Transactions<E>> {
   const { leaderOf, shardOf } = shards
+  const clock = yield* Clock.Clock
   const locks = yield* lockProtocol(shards)
   const intents = leaderOf === undefined ? undefined : yield* twoPhaseCommit(shards, leaderOf)
+  const reserve = reservations(shards.execute, shardOf)
   let hasSeenConverted = false
 
   /** Runs `otherwise` if a converted shard has refused the lock protocol, which then has had no effect. */
@@ -70,23 +78,34 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
       error.message.includes(knowsNoMode) ? plain : Effect.fail(error))
   }
 
-  const look = Effect.fnUntraced(function*(
+  /** One attempt; `undefined`: a write has disturbed it. The values are confirmed by their versions, or else by locks. */
+  const attempt = Effect.fnUntraced(function*(
     keys: ReadonlyArray<string>,
     deadline: number,
-    mode?: InternalReadMode
-  ): Effect.fn.Return<Values, E> {
+    mode: InternalReadMode | undefined,
+    { byLocks, reservation }: { readonly byLocks: boolean; readonly reservation?: string | undefined }
+  ): Effect.fn.Return<Values | undefined, E> {
     const parts = [...Map.groupBy(new Set(keys), shardOf).values()]
     const ofEach = (read: (part: ReadonlyArray<string>) => Effect.Effect<Values, E>): Effect.Effect<Array<Values>, E> =>
       Effect.forEach(parts, read, { concurrency: "unbounded" })
-    for (let failures = 0;; failures++) {
-      const first = yield* ofEach((part) => versioned(part, deadline, mode))
-      const seen = new Map(parts.flatMap((part, p) => part.map((key, n) => [key, first[p]![n + 1]!] as const)))
-      hasSeenConverted ||= first.some(([version]) => version !== null)
-      // Txn.Version: each shard was read at a moment of its own. If none has changed since, all held between the rounds.
-      const isOneMoment = failures < optimisticReads && first.every(([version]) => version !== null)
-        ? (yield* ofEach((part) => shards.look(part, deadline, "version"))).every(([version], p) => version === first[p]![0])
-        : yield* swap(unchanged(seen, mode), deadline)
-      if (isOneMoment) return keys.map((key) => seen.get(key)!)
+    const first = yield* ofEach((part) => versioned(part, deadline, mode))
+    const seen = new Map(parts.flatMap((part, p) => part.map((key, n) => [key, first[p]![n + 1]!] as const)))
+    hasSeenConverted ||= first.some(([version]) => version !== null)
+    // Txn.Version: each shard was read at a moment of its own. If none has changed since, all held between the rounds.
+    const isOneMoment = !byLocks && first.every(([version]) => version !== null)
+      ? (yield* ofEach((part) => shards.look(part, deadline, "version"))).every(([version], p) => version === first[p]![0])
+      : yield* swap(asHolder(unchanged(seen, mode), reservation) as Swap, deadline)
+    return isOneMoment ? keys.map((key) => seen.get(key)!) : undefined
+  })
+
+  const look: Transactions<E>["look"] = Effect.fnUntraced(function*(keys, deadline, mode, held) {
+    const began = now(clock)
+    for (let conflicts = 0;; conflicts++) {
+      const byLocks = conflicts >= versionedAttempts
+      const values = yield* held !== undefined || !shouldReserve(conflicts, now(clock) - began)
+        ? attempt(keys, deadline, mode, { byLocks, reservation: held })
+        : reserve(keys, "read", deadline, (id) => attempt(keys, deadline, mode, { byLocks: byLocks || id === undefined, reservation: id }))
+      if (values !== undefined) return values
     }
   })
 

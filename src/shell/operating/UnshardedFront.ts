@@ -1,4 +1,5 @@
 /** The client front end of an unsharded server: its one replica serves all requests. */
+import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { Front } from "../../client/Frontend.ts"
@@ -9,6 +10,7 @@ import { isDoubted } from "../../client/Servers.ts"
 import type { Answer, Values } from "../../client/Servers.ts"
 import { valuesAt } from "../../kv/Reads.ts"
 import type { KV } from "../../kv/Sessions.ts"
+import { KeyQueue } from "../queueing/KeyQueue.ts"
 import { Replica } from "../replica/Replica.ts"
 
 const doubted = { type: "refused", reason: isDoubted } as const
@@ -26,9 +28,10 @@ const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: In
   return values === "overdue" ? undefined : values
 }
 
-export const layerFront = Layer.effect(Front, Replica.useSync((replica) => ({
+const frontOf = (replica: Replica["Service"], queue: KeyQueue): Front["Service"] => ({
   id: replica.id,
-  ask: replica.ask,
+  ask: (request, patience) =>
+    request.type === "command" ? queue.submit(0, request, replica.ask(request, patience)) : replica.ask(request, patience),
   look: (keys, mode) =>
     Effect.suspend(() => certain<Values>(replica.read?.(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode)))),
   glanceAt: (keys, mode, tell) =>
@@ -37,6 +40,10 @@ export const layerFront = Layer.effect(Front, Replica.useSync((replica) => ({
       : replica.glance(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode), tell),
   map: Effect.suspend(() => certain<WholeMap>(replica.read?.("follower", (kv, _, elapsed) => {
     const time = kv.time + elapsed
-    return kv.ends === undefined ? { data: kv.data, time } : kv.ends.least < time ? undefined : { data: kv.data, ends: kv.ends, time }
+    return kv.ends === undefined ? { data: kv.data, time } : { data: kv.data, ends: kv.ends, time }
   })))
-})))
+})
+
+export const layerFront = Layer.effect(Front, Effect.gen(function*() {
+  return frontOf(yield* Replica, new KeyQueue(yield* Clock.Clock))
+}))

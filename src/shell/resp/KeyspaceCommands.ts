@@ -3,7 +3,8 @@ import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import type { Refusal } from "../../client/Gateway.ts"
 import type { WholeMap } from "../../client/Frontend.ts"
-import { isDoubted, patiently } from "../../client/Servers.ts"
+import { asNotDone } from "../../client/ServerReads.ts"
+import { patiently } from "../../client/Servers.ts"
 import type { Data } from "../../kv/Map.ts"
 import * as Table from "../../kv/Table.ts"
 import { alone, type Command, type Later, ok, type Surroundings, syntaxError } from "./Command.ts"
@@ -17,12 +18,15 @@ const pause = 20
 /** Only where `front.map` is there. */
 const whole = Effect.fnUntraced(function*({ commandTimeout, front, gateway, now }: Surroundings): Effect.fn.Return<WholeMap, Refusal> {
   const deadline = now() + commandTimeout
-  for (let left; (left = deadline - now()) > 0;) {
+  for (let hasEntry = false, left; (left = deadline - now()) > 0;) {
     const answer = yield* patiently(front.map!, left)
-    if (answer.type === "replied") return answer.reply
-    // An entry passes the time, and takes what has ended.
-    if (answer.type === "refused" && answer.reason === isDoubted) yield* gateway.execute({ op: "get", key: "" }, left)
-    else yield* Effect.sleep(Math.min(pause, left))
+    if (answer.type !== "replied") yield* Effect.sleep(Math.min(pause, left))
+    // T5: one entry removes the overdue keys. Those that are due after it were there at a moment of this command.
+    else if (hasEntry || (answer.reply.ends?.least ?? Infinity) >= answer.reply.time) return answer.reply
+    else {
+      yield* Effect.mapError(gateway.execute({ op: "get", key: "" }, Math.max(1, deadline - now())), asNotDone)
+      hasEntry = true
+    }
   }
   return yield* Effect.fail<Refusal>({ _tag: "Unavailable", message: "no leader was reached in time" })
 })
@@ -78,23 +82,26 @@ const scanned = (next: number, keys: ReadonlyArray<Bytes>, { isWanted }: ScanOpt
 /** Keys that are deleted by one operation, and their bytes, at most. */
 const deletedTogether = { keys: 10_000, bytes: 2 ** 20 }
 
-/** All keys, in parts. */
-const partsOf = (keys: Iterable<Bytes>): ReadonlyArray<ReadonlyArray<Bytes>> => {
+/** What a key adds to an operation, beside its own bytes. */
+const bytesPerKey = 16
+
+/** All keys, in parts of at most so many bytes. */
+const partsOf = (keys: Iterable<Bytes>, maxBytes: number): ReadonlyArray<ReadonlyArray<Bytes>> => {
   const parts: Array<Array<Bytes>> = []
   let bytes = Infinity
   for (const key of keys) {
-    bytes += key.length
-    if (bytes > deletedTogether.bytes || parts.at(-1)!.length === deletedTogether.keys) {
+    bytes += key.length + bytesPerKey
+    if (bytes > maxBytes || parts.at(-1)!.length === deletedTogether.keys) {
       parts.push([])
-      bytes = key.length
+      bytes = key.length + bytesPerKey
     }
     parts.at(-1)!.push(key)
   }
   return parts
 }
 
-const removeAll = (keys: Iterable<Bytes>, { gateway }: Surroundings): Effect.Effect<void, Refusal> =>
-  Effect.forEach(partsOf(keys), (part) => gateway.execute({ op: "swap", from: [], to: part.map((key) => [key, null]) }), { discard: true })
+const removeAll = (parts: ReadonlyArray<ReadonlyArray<Bytes>>, { gateway }: Surroundings): Effect.Effect<void, Refusal> =>
+  Effect.forEach(parts, (part) => gateway.execute({ op: "swap", from: [], to: part.map((key) => [key, null]) }), { discard: true })
 
 const flush = (summary: string): Command => ({
   arity: -1,
@@ -106,10 +113,11 @@ const flush = (summary: string): Command => ({
     if (!/^a?sync$/i.test(mode) || more.length > 0) return syntaxError
     // That one part wasn't deleted says nothing of those before.
     const inDoubt = Effect.mapError(({ message }: Refusal): Refusal => ({ _tag: "OutcomeUnknown", message: `some of the keys may be deleted: ${message}` }))
+    const maxBytes = Math.min(deletedTogether.bytes, server.limits.value)
     return ofAll(server, ({ data }) => {
-      const deleted = removeAll(Array.from(Table.walk(data), ([key]) => key), server)
-      return Effect.as(data.size <= deletedTogether.keys ? deleted : inDoubt(deleted), ok)
-    }, () => Effect.as(inDoubt(eachPart(server, (keys) => removeAll(keys, server))), ok))
+      const parts = partsOf(Array.from(Table.walk(data), ([key]) => key), maxBytes)
+      return Effect.as(parts.length <= 1 ? removeAll(parts, server) : inDoubt(removeAll(parts, server)), ok)
+    }, () => Effect.as(inDoubt(eachPart(server, (keys) => removeAll(partsOf(keys, maxBytes), server))), ok))
   }
 })
 

@@ -1,13 +1,16 @@
 /**
- * Keyspace commands in a sharded cluster. They read shard by shard, in pages that are each a snapshot of their own. A
- * shard is read wherever it currently is, so a migration causes no missed keys.
+ * Keyspace commands in a sharded cluster. They read shard by shard, in pages. A shard is read wherever it
+ * currently is, so a migration causes no missed keys.
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import type { Refusal } from "../../client/Gateway.ts"
+import { asNotDone } from "../../client/ServerReads.ts"
+import { knowsNoMode } from "../../client/Servers.ts"
 import type { Shard } from "../../shards/Configs.ts"
-import { partIn, partName } from "../../shards/KeyListing.ts"
+import { openPartName, partIn, partName } from "../../shards/KeyListing.ts"
 import type { Part } from "../../shards/KeyListing.ts"
+import { lockedBy } from "../../shards/Transactions.ts"
 import type { Surroundings } from "./Command.ts"
 import type { Bytes } from "../../wire/Resp.ts"
 
@@ -17,8 +20,25 @@ const places = 2 ** 32
 /** Keys that are asked for at once. */
 const atOnce = 10_000
 
-const partOf = ({ gateway }: Surroundings, shard: Shard, from: number, count: number): Effect.Effect<Part, Refusal> =>
-  Effect.map(gateway.look([partName(shard, from, count)], undefined, "scan"), partIn)
+/** Undecided keys that are read at once. */
+const together = 64
+
+const read = ({ gateway }: Surroundings, name: string): Effect.Effect<Part, Refusal> =>
+  Effect.map(gateway.look([name], undefined, "scan"), partIn)
+
+/**
+ * Under steady transactions, some key of a shard is always about to be created or deleted. The page does not wait for a
+ * moment without one: each such key is read by itself afterwards, which waits for its own transaction only.
+ */
+const partOf = Effect.fnUntraced(function*(server: Surroundings, shard: Shard, from: number, count: number): Effect.fn.Return<Part, Refusal> {
+  const { keys, next, size } = yield* Effect.catch(read(server, openPartName(shard, from, count)), (refusal) =>
+    refusal.message.includes(knowsNoMode) ? read(server, partName(shard, from, count)) : Effect.fail(refusal))
+  const undecided = keys.flatMap((name) => lockedBy(name) ?? [])
+  if (undecided.length === 0) return { keys, next, size }
+  const present = yield* Effect.filter(undecided, (key) => Effect.map(server.gateway.look([key]), ([value]) => value !== null), { concurrency: together })
+  const decided = keys.filter((name) => lockedBy(name) === undefined)
+  return { keys: count === 0 ? decided : [...decided, ...present], next, size: size + present.length }
+})
 
 /** A page of keys and the next cursor, which is 0 at the end. A cursor encodes a shard and a position in it. */
 export const scanSharded = Effect.fnUntraced(function*(server: Surroundings, cursor: number, count: number): Effect.fn.Return<{
@@ -55,7 +75,7 @@ export const eachPart = Effect.fnUntraced(function*<E>(
 const sizeOf = Effect.fnUntraced(function*(server: Surroundings, shard: Shard): Effect.fn.Return<number, Refusal> {
   const { keys: [overdue], size } = yield* partOf(server, shard, 0, 0)
   if (overdue === undefined) return size
-  yield* server.gateway.execute({ op: "get", key: overdue })
+  yield* Effect.mapError(server.gateway.execute({ op: "get", key: partName(shard, 0, 0) }), asNotDone)
   return (yield* partOf(server, shard, 0, 0)).size
 })
 

@@ -2,6 +2,7 @@
  * Routes a client's request to the group that owns its shard, and decides the reply if that group is not in this
  * process.
  */
+import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
@@ -22,6 +23,8 @@ import { Look, serves } from "../../shards/Group.ts"
 import type { TransactionRequest, Vote } from "../../shards/Intents.ts"
 import type { GroupReply, GroupState } from "../../shards/Machine.ts"
 import { firstHoldMs, isWellFormed } from "../../shards/Transactions.ts"
+import { KeyQueue } from "../queueing/KeyQueue.ts"
+import type { Blocked } from "../queueing/KeyQueue.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
 import type { GroupReplica, MigrationDriver } from "./MigrationDriver.ts"
 
@@ -109,6 +112,7 @@ const remembered = 1000
 export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect.fn.Return<Router> {
   const { converts, groups, here } = options
   const locked = yield* Queue.dropping<Unfinished | string>(remembered)
+  const queue = new KeyQueue(yield* Clock.Clock)
 
   /** Not here: one of the servers of that group knows who leads it. */
   const elsewhere = (shard: Shard): Effect.Effect<Answer<never>> => {
@@ -127,10 +131,24 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
   }
 
   /** A reply that is no result of the request. */
-  const notTaken = (shard: Shard, reply: GroupReply): Effect.Effect<Answer<never>> =>
-    reply.status === "LOCKED" || reply.status === "RESERVED" ? obstructed(shard, reply) : elsewhere(shard)
+  const notTaken = (shard: Shard, reply: GroupReply): Effect.Effect<Answer<never> | Blocked> => {
+    if (reply.status !== "LOCKED" && reply.status !== "RESERVED") return elsewhere(shard)
+    const answer = obstructed(shard, reply)
+    return reply.status === "LOCKED" && "id" in reply.by ? Effect.as(answer, { type: "blocked", by: reply.by.id }) : answer
+  }
 
-  const told = (shard: Shard, answer: Answer<GroupReply>): Effect.Effect<Answer> => {
+  /** Only a request with keys can be blocked. */
+  const inTurn = <R>(shard: Shard, request: Request | TransactionRequest, propose: Effect.Effect<Answer<R> | Blocked>): Effect.Effect<Answer<R>> =>
+    request.type === "command" || "swap" in request ? queue.submit(shard, request, propose) : propose as Effect.Effect<Answer<R>>
+
+  const voted = (shard: Shard, request: TransactionRequest, answer: Answer<GroupReply>): Effect.Effect<Answer<Vote> | Blocked> => {
+    if (answer.type !== "replied") return Effect.succeed(answer)
+    if (answer.reply.status !== "VOTED") return notTaken(shard, answer.reply)
+    if (request.type === "commit" || request.type === "abort") queue.ended(shard, request.id)
+    return Effect.succeed({ type: "replied", reply: answer.reply.vote })
+  }
+
+  const told = (shard: Shard, answer: Answer<GroupReply>): Effect.Effect<Answer | Blocked> => {
     if (answer.type !== "replied") return Effect.succeed(answer)
     const { reply } = answer
     switch (reply.status) {
@@ -161,17 +179,15 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
         if (found === undefined) return elsewhere(shard)
         const ledger = Table.get(here.get(found.g)!.seen()?.state.shards ?? Table.empty, shard)?.ledger
         if (ledger === undefined && converts?.() === false) return Effect.succeed(olderServers)
-        return Effect.flatMap(found.replica.ask({ type: "transact", shard, request }, patience), (answer): Effect.Effect<Answer<Vote>> =>
-          answer.type !== "replied" ? Effect.succeed(answer)
-            : answer.reply.status === "VOTED" ? Effect.succeed({ type: "replied", reply: answer.reply.vote })
-            : notTaken(shard, answer.reply))
+        const asked = found.replica.ask({ type: "transact", shard, request }, patience)
+        return inTurn(shard, request, Effect.flatMap(asked, (answer) => voted(shard, request, answer)))
       }),
     ask: (request, patience, shard) =>
       Effect.suspend(() => {
         if (request.type === "command" && !isWellFormed(request.operation)) return Effect.succeed(malformed)
         const found = near(shard)
         if (found === undefined) return elsewhere(shard)
-        return Effect.flatMap(found.replica.ask({ type: "serve", shard, request }, patience), (answer) => told(shard, answer))
+        return inTurn(shard, request, Effect.flatMap(found.replica.ask({ type: "serve", shard, request }, patience), (answer) => told(shard, answer)))
       }),
     look: (keys, mode, shard) =>
       Effect.suspend(() => {

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { expect, test } from "vitest"
 import { Front } from "../../../../src/client/Frontend.ts"
+import { afterEntry } from "../../../../src/client/ReadMode.ts"
 import type { InternalReadMode, ReadMode } from "../../../../src/client/ReadMode.ts"
 import { isDoubted } from "../../../../src/client/Servers.ts"
 import { lastingFrom } from "../../../../src/kv/expiringKeys.ts"
@@ -55,9 +56,14 @@ test("a key is read until it is due to expire, and then only by a stale read", (
   expect([at(101).read(["lasting"]), at(101).read(["k"], "stale")]).toEqual([["w"], ["v"]])
 })
 
-test("the whole store is read with its expiries and the present time, unless a key is due to expire", () => {
+test("a read that has put an entry into the log judges expiry by log time", () => {
+  expect(at(101).read(["k", "lasting"], afterEntry("linearizable"))).toEqual(["v", "w"])
+  expect(at(101).read(["k"], afterEntry("ends"))).toEqual(["1000 1100 v"])
+})
+
+test("the whole store is read with its expiries and the present time", () => {
   expect(at(100).map()).toEqual({ type: "replied", reply: { data: expiring.data, ends: expiring.ends, time: 1_100 } })
-  expect(at(101).map()).toEqual(overdue)
+  expect(at(101).map()).toMatchObject({ reply: { data: expiring.data, time: 1_101 } })
   expect(at(500, stateWith({})).map()).toEqual({ type: "replied", reply: { data: expiring.data, time: 1_500 } })
 })
 

@@ -6,6 +6,7 @@ import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
 import { createHash } from "node:crypto"
 import { describe, expect, test } from "vitest"
+import { defaultLimits } from "../../../../src/kv/Limits.ts"
 import { keysOf, valueOf } from "../../../../src/kv/Map.ts"
 import type { Operation } from "../../../../src/kv/Map.ts"
 import { encodeCommand } from "../../../../src/wire/Resp.ts"
@@ -229,7 +230,7 @@ describe("on all keys", () => {
     const gateway = new MemoryGateway()
     for (let n = 0; n < 10_001; n++) gateway.execute({ op: "put", key: `${n}`, value: "" })
     gateway.operations.length = 0
-    await runDialogue([["FLUSHDB", "+OK"], ["DBSIZE", ":0"]], serverOf(gateway))
+    await runDialogue([["FLUSHDB", "+OK"], ["DBSIZE", ":0"]], { ...serverOf(gateway), limits: defaultLimits })
     expect(gateway.operations).toHaveLength(2)
   })
 })

@@ -1,0 +1,194 @@
+/**
+ * The leader's queue for contended keys. A request that meets an intent gets a ticket, and later requests for its keys
+ * line up behind it. A reservation (src/client/Reservations.ts) keeps its ticket after its reply, until it is released.
+ * The queue is in memory, and only chooses when a request is proposed: the log decides what the request does.
+ *
+ * No request waits here. It is refused as locked, and its retry finds its ticket. A connection replies in order, so a
+ * request that waited would hold up the replies to the transaction that it waits for.
+ */
+import type * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import { reservationOf } from "../../client/Reservations.ts"
+import type { Answer } from "../../client/Servers.ts"
+import { keysOf } from "../../kv/Map.ts"
+import type { Operation } from "../../kv/Map.ts"
+import type { Command } from "../../kv/Sessions.ts"
+import type { Shard } from "../../shards/Configs.ts"
+import type { DecideRequest, PrepareRequest } from "../../shards/Intents.ts"
+import { bucketOf } from "../../shards/Ledger.ts"
+import type { TransactionId } from "../../shards/Ledger.ts"
+import { firstHoldMs, isReserved } from "../../shards/Transactions.ts"
+import { now } from "../../wire/Timer.ts"
+import { Lanes } from "./Lanes.ts"
+import type { Kind, Place } from "./Lanes.ts"
+
+/** A ticket lapses if the retry is this late. */
+export const graceMs = 100
+
+/** A reservation lapses if it is not released within this time. So does the ticket of a request in the log. */
+export const reservationMs = 500
+
+/** A blocked request is proposed again at least this often, since each try may start a recovery. */
+export const retryIntervalMs = 50
+
+/** An intent that blocks for so long cannot be recovered at present. Its waiters get no ticket, which would block other keys. */
+export const stalledMs = 2 * firstHoldMs
+
+/** The number of blocking intents that are remembered. One that ends under another leader is never reported here. */
+const remembered = 1000
+
+const locked = { type: "busy", locked: true } as const
+
+const sweepIntervalMs = 5
+const longestPauseMs = 250
+
+/** A request has met this transaction's intent, and has left no trace. */
+export interface Blocked {
+  readonly type: "blocked"
+  readonly by: TransactionId
+}
+
+export type KeyRequest = Command | PrepareRequest | DecideRequest
+
+interface Ticket extends Place {
+  lapsesAt: number
+  /** The intent that has blocked the latest try, and the time of that try. */
+  blocked?: { readonly intent: string; readonly at: number }
+  /** What the request waits for, and since when. */
+  awaited?: { readonly what: string; readonly since: number }
+}
+
+const operationOf = (request: KeyRequest): Operation => request.type === "command" ? request.operation : request.swap
+
+/** What all copies of a request have in common. */
+const nameOf = (shard: Shard, request: KeyRequest): string =>
+  request.type === "command" ? `${shard} command ${request.session} ${request.seq}` : `${shard} ${request.type} ${request.id}`
+
+/** Versions count the writes to a hash bucket, so a lane is a bucket: a reservation keeps the versions of its keys. */
+const lanesOf = (shard: Shard, keys: ReadonlyArray<string>): ReadonlySet<number> =>
+  new Set(keys.map((key) => shard * 2 ** 16 + bucketOf(key)))
+
+const kindOf = (request: KeyRequest): Kind => {
+  const operation = operationOf(request)
+  const step = reservationOf(operation)?.step
+  if (request.type === "prepare" || step === "write") return "exclusive"
+  return step === "read" || operation.op === "get" ? "read" : "write"
+}
+
+export class KeyQueue {
+  readonly #clock: Clock.Clock
+  readonly #lanes = new Lanes()
+  /** By the name of a request, or of a reservation that is held. */
+  readonly #tickets = new Map<string, Ticket>()
+  /** The intents that have blocked a request and are not known to have ended, with the time of the first such request. */
+  readonly #intents = new Map<string, number>()
+  #sweptAt = -Infinity
+
+  constructor(clock: Clock.Clock) {
+    this.#clock = clock
+  }
+
+  /** Runs `propose` if it is the request's turn. `shard` is 0 in a cluster without shards. */
+  submit<R>(shard: Shard, request: KeyRequest, propose: Effect.Effect<Answer<R> | Blocked>): Effect.Effect<Answer<R>> {
+    return Effect.suspend(() => {
+      const operation = operationOf(request)
+      const reservation = reservationOf(operation)
+      if (this.#tickets.size === 0 && reservation === undefined) return this.#atOnce(shard, request, propose)
+      this.#sweep()
+      const held = `${shard} reservation ${reservation?.id}`
+      if (reservation?.step === "end") this.#drop(held)
+      if (reservation?.step === "end" || (reservation !== undefined && this.#tickets.has(held))) {
+        return Effect.map(propose, (answer) => answer.type === "blocked" ? locked : answer)
+      }
+      const reserves = reservation !== undefined && reservation.step !== "use"
+      return reserves || this.#tickets.has(nameOf(shard, request)) || this.#isContended(shard, operation)
+        ? this.#inTurn(shard, request, propose, reserves ? held : undefined)
+        : this.#atOnce(shard, request, propose)
+    })
+  }
+
+  /** The transaction's intent in this shard is gone. */
+  ended(shard: Shard, id: TransactionId): void {
+    if (this.#intents.size > 0) this.#intents.delete(`${shard} ${id}`)
+  }
+
+  #isContended(shard: Shard, operation: Operation): boolean {
+    // A `get` disturbs no reservation.
+    if (operation.op === "get") return false
+    const keys = keysOf(operation)
+    // The lock protocol frees keys by ordinary commands, which must not line up behind the requests that they unblock.
+    return !keys.some(isReserved) && lanesOf(shard, keys).values().some((lane) => this.#lanes.isBusy(lane))
+  }
+
+  #atOnce<R>(shard: Shard, request: KeyRequest, propose: Effect.Effect<Answer<R> | Blocked>): Effect.Effect<Answer<R>> {
+    return Effect.map(propose, (answer) => answer.type === "blocked" ? this.#block(shard, request, answer) : answer)
+  }
+
+  /** `held`: the name under which a reservation keeps the ticket. */
+  #inTurn<R>(shard: Shard, request: KeyRequest, propose: Effect.Effect<Answer<R> | Blocked>, held?: string): Effect.Effect<Answer<R>> {
+    const ticket = this.#ticketOf(shard, request)
+    const { blocked } = ticket
+    const isBlocked = blocked !== undefined && this.#intents.has(blocked.intent) && now(this.#clock) < blocked.at + retryIntervalMs
+    if (isBlocked || this.#lanes.ahead(ticket) > 0) return Effect.succeed(this.#retryLater(ticket))
+    ticket.lapsesAt = now(this.#clock) + reservationMs
+    return Effect.map(propose, (answer) => {
+      if (answer.type === "blocked") return this.#block(shard, request, answer)
+      const name = nameOf(shard, request)
+      if (held === undefined || answer.type !== "replied" || this.#tickets.get(name) !== ticket || this.#tickets.has(held)) this.#drop(name)
+      else {
+        this.#tickets.delete(name)
+        this.#tickets.set(held, ticket)
+        ticket.lapsesAt = now(this.#clock) + reservationMs
+      }
+      return answer
+    })
+  }
+
+  #ticketOf(shard: Shard, request: KeyRequest): Ticket {
+    const name = nameOf(shard, request)
+    const known = this.#tickets.get(name)
+    if (known !== undefined) return known
+    const ticket = { kind: kindOf(request), lanes: lanesOf(shard, keysOf(operationOf(request))), lapsesAt: 0 }
+    this.#tickets.set(name, ticket)
+    this.#lanes.join(ticket)
+    return ticket
+  }
+
+  #block(shard: Shard, request: KeyRequest, { by }: Blocked): Answer<never> {
+    const [intent, at] = [`${shard} ${by}`, now(this.#clock)]
+    const since = this.#intents.get(intent) ?? at
+    if (this.#intents.size >= remembered) this.#intents.clear()
+    this.#intents.set(intent, since)
+    if (at - since >= stalledMs) {
+      this.#drop(nameOf(shard, request))
+      return locked
+    }
+    const ticket = this.#ticketOf(shard, request)
+    ticket.blocked = { intent, at }
+    return this.#retryLater(ticket)
+  }
+
+  /** The pause grows with the turns ahead, and with the time for which the queue has not moved. */
+  #retryLater(ticket: Ticket): Answer<never> {
+    const [time, ahead] = [now(this.#clock), this.#lanes.ahead(ticket)]
+    const what = `${ahead} ${ticket.blocked?.intent}`
+    if (ticket.awaited?.what !== what) ticket.awaited = { what, since: time }
+    const retryAfterMs = Math.min(longestPauseMs, Math.ceil(1 + 2 * ahead + (time - ticket.awaited.since) / 4))
+    ticket.lapsesAt = time + retryAfterMs + graceMs
+    return { type: "busy", locked: true, retryAfterMs }
+  }
+
+  #drop(name: string): void {
+    const ticket = this.#tickets.get(name)
+    if (ticket === undefined) return
+    this.#tickets.delete(name)
+    this.#lanes.leave(ticket)
+  }
+
+  #sweep(): void {
+    const time = now(this.#clock)
+    if (time < this.#sweptAt + sweepIntervalMs) return
+    this.#sweptAt = time
+    for (const [name, { lapsesAt }] of this.#tickets) if (lapsesAt < time) this.#drop(name)
+  }
+}

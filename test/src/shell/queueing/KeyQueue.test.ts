@@ -1,0 +1,121 @@
+// Goal: contended requests are proposed in the order of their arrival, and no client that goes away blocks a key for long.
+// Method: the queue alone, with a clock that the test sets and proposals whose results it chooses.
+import type * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import { describe, expect, test } from "vitest"
+import type { Reservation, ReservingSwap } from "../../../../src/client/Reservations.ts"
+import type { Answer } from "../../../../src/client/Servers.ts"
+import { swapArguments, swapIn } from "../../../../src/client/swapArguments.ts"
+import { encode } from "../../../../src/kv/Encoding.ts"
+import type { Operation } from "../../../../src/kv/Map.ts"
+import type { Command } from "../../../../src/kv/Sessions.ts"
+import { lockOf } from "../../../../src/shards/Transactions.ts"
+import { graceMs, KeyQueue, reservationMs, retryIntervalMs, stalledMs } from "../../../../src/shell/queueing/KeyQueue.ts"
+import type { Blocked, KeyRequest } from "../../../../src/shell/queueing/KeyQueue.ts"
+
+const swapOn = (keys: string, reservation?: Reservation): ReservingSwap =>
+  ({ op: "swap", from: [...keys].map((key) => [key, null]), to: [], ...reservation && { reservation } })
+const command = (session: number, operation: Operation): Command => ({ type: "command", session, seq: 1, first: 1, operation })
+const write = (session: number, keys: string): Command => command(session, swapOn(keys))
+const step = (session: number, keys: string, name: Reservation["step"], id = "r"): Command => command(session, swapOn(keys, { step: name, id }))
+const prepare = (id: string, keys: string): KeyRequest => ({ type: "prepare", id, slot: { session: 1, seq: 1 }, swap: swapOn(keys), timeoutMs: 1 })
+
+const done: Answer<string> = { type: "replied", reply: "done" }
+const blocked: Blocked = { type: "blocked", by: "intent" }
+
+const leader = () => {
+  const time = { ms: 0 }
+  const queue = new KeyQueue({ monotonicTimeNanosUnsafe: () => BigInt(time.ms * 1e6) } as Clock.Clock)
+  const answerTo = (request: KeyRequest, result: Answer<string> | Blocked = done, shard = 1) => {
+    let isProposed = false
+    const answer = Effect.runSync(queue.submit(shard, request, Effect.sync(() => (isProposed = true, result))))
+    return { answer, isProposed }
+  }
+  return { time, queue, answerTo, proposes: (...args: Parameters<typeof answerTo>): boolean => answerTo(...args).isProposed }
+}
+
+describe("A request that an intent has blocked", () => {
+  test("goes before later requests for its keys, and holds up no other key, shard or get", () => {
+    const { proposes, queue } = leader()
+    const [first, second, third] = [prepare("1", "ab"), write(2, "bc"), prepare("3", "c")]
+    expect([proposes(first, blocked), proposes(second), proposes(third)]).toEqual([true, false, false])
+    expect([proposes(write(4, "d")), proposes(write(5, "a"), done, 2), proposes(command(6, { op: "get", key: "a" }))]).toEqual([true, true, true])
+    queue.ended(1, "intent")
+    expect([third, second, first, third, second, third].map((request) => proposes(request))).toEqual([false, false, true, false, true, true])
+  })
+
+  test("is proposed again after the retry interval, which may start a recovery", () => {
+    const { proposes, time } = leader()
+    proposes(write(1, "a"), blocked)
+    time.ms = retryIntervalMs - 1
+    expect(proposes(write(1, "a"))).toBe(false)
+    time.ms = retryIntervalMs
+    expect(proposes(write(1, "a"))).toBe(true)
+  })
+
+  test("is told a pause that grows with the turns ahead", () => {
+    const { answerTo } = leader()
+    expect([answerTo(prepare("1", "a"), blocked), answerTo(prepare("2", "a")), answerTo(prepare("3", "a"))].map(({ answer }) => answer))
+      .toEqual([1, 3, 5].map((retryAfterMs) => ({ type: "busy", locked: true, retryAfterMs })))
+  })
+
+  test("loses its place if its client does not retry", () => {
+    const { proposes, time } = leader()
+    proposes(prepare("1", "a"), blocked)
+    time.ms = graceMs - 10
+    expect(proposes(write(2, "a"))).toBe(false)
+    time.ms = graceMs + 10
+    expect(proposes(write(2, "a"))).toBe(true)
+  })
+
+  test("gives up its other keys if the intent cannot be recovered", () => {
+    const { answerTo, proposes, time } = leader()
+    for (; time.ms < stalledMs; time.ms += retryIntervalMs) proposes(prepare("1", "ab"), blocked)
+    expect(answerTo(prepare("1", "ab"), blocked).answer).toEqual({ type: "busy", locked: true })
+    expect(proposes(write(2, "b"))).toBe(true)
+  })
+})
+
+describe("A reservation", () => {
+  test("lets only its holder write, until it ends", () => {
+    const { proposes } = leader()
+    expect([step(1, "ab", "write"), write(2, "b"), step(3, "a", "use", "another"), step(4, "ab", "use")].map((request) => proposes(request)))
+      .toEqual([true, false, false, true])
+    expect([proposes(step(5, "z", "end")), proposes(write(2, "b"))]).toEqual([true, true])
+  })
+
+  test("is shared by readers, but a later reader does not overtake a writer", () => {
+    const { proposes } = leader()
+    expect([step(1, "a", "read", "x"), step(2, "a", "read", "y"), write(3, "a"), step(4, "a", "read", "z")].map((request) => proposes(request)))
+      .toEqual([true, true, false, false])
+  })
+
+  test("lapses if its holder has gone", () => {
+    const { proposes, time } = leader()
+    proposes(step(1, "a", "write"))
+    time.ms = reservationMs - 10
+    expect(proposes(write(2, "a"))).toBe(false)
+    time.ms = reservationMs + 10
+    expect(proposes(write(2, "a"))).toBe(true)
+  })
+
+  test("is not held by a server that does not lead", () => {
+    const { proposes } = leader()
+    proposes(step(1, "a", "write"), { type: "notLeader", leader: "s2" })
+    expect(proposes(write(2, "a"))).toBe(true)
+  })
+
+  test("does not hold up the lock protocol, which frees the keys that it may wait for", () => {
+    const { proposes } = leader()
+    proposes(step(1, "a", "write"))
+    expect(proposes(command(2, { op: "swap", from: [], to: [["a", "v"], [lockOf("a"), null]] }))).toBe(true)
+  })
+
+  test("travels as a clause of a swap, and stays out of the log", () => {
+    const reserving = swapOn("ab", { step: "write", id: "r" })
+    expect(swapIn(swapArguments(reserving, (text) => text))).toEqual(reserving)
+    expect(encode({ time: 1, request: command(1, reserving) })).toBe(encode({ time: 1, request: write(1, "ab") }))
+    const malformed = [["reservation", "write", "r"], ["absent", "a", "reservation", "keep", "r"], ["absent", "a", "reservation", "read"]]
+    for (const words of malformed) expect(swapIn(words), words.join(" ")).toBeUndefined()
+  })
+})
