@@ -163,7 +163,7 @@ export class MigrationQueue {
       this.#tryNextServer(now)
       this.#pausedUntil = now + noLeaderDelayMs
     }
-    for (const transfer of this.#transfers.values()) transfer.probe()
+    for (const transfer of this.#transfers.values()) transfer.redirect()
   }
 
   #tryNextServer(now: number): void {

@@ -108,6 +108,12 @@ export class ShardTransfer {
     this.#deadline = Infinity
   }
 
+  /** Makes a probe due, without backoff: a reply has shown that the target can be reached. */
+  redirect(): void {
+    this.#retries = 0
+    this.probe()
+  }
+
   /** Whether a probe is due. If so, the caller sends it. */
   offer(now: number): boolean {
     if (!this.#isProbing || this.#deadline < Infinity || now < this.#pausedUntil) return false
