@@ -14,6 +14,7 @@ import type { Values } from "../../client/Servers.ts"
 import type { Shard } from "../../shards/Configs.ts"
 import { shardOfBytes } from "../../shards/shardOf.ts"
 import type { OptimisticCommands } from "./OptimisticCommands.ts"
+import type { RequestLimits } from "./requestLimits.ts"
 import { lookStored } from "./storedValues.ts"
 import type { View } from "./TransactionView.ts"
 import type { Role } from "../../wire/Authorization.ts"
@@ -48,6 +49,7 @@ export interface Client {
 export interface Transaction {
   readonly commands: Array<{ readonly command: Command; readonly words: ReadonlyArray<Bytes> }>
   bytes: number
+  words: number
   /** One of them was refused: none will take effect. */
   isBroken: boolean
 }
@@ -74,6 +76,8 @@ export interface Surroundings {
   readonly replica: Pick<Replica["Service"], "status">
   readonly addresses: Directory
   readonly limits: Limits
+  /** Absent: those of this process's heap. */
+  readonly requestLimits?: RequestLimits
   readonly turns: OptimisticCommands
   /** Milliseconds in which a command is answered that clients may ask again. */
   readonly commandTimeout: number

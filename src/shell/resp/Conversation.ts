@@ -16,6 +16,7 @@ import type { Limits } from "../../kv/Limits.ts"
 import { startTime } from "../Histogram.ts"
 import type { Client, Later, Surroundings } from "./Command.ts"
 import { answer } from "./Commands.ts"
+import { requestLimitsOf } from "./requestLimits.ts"
 import { requestMetrics } from "./RequestMetrics.ts"
 import { replyBytes, replyParts } from "../../wire/replyParts.ts"
 import { type Bytes, CommandParser, encode, error, type Protocol, ProtocolError, type RespValue, tooLarge } from "../../wire/Resp.ts"
@@ -106,7 +107,8 @@ export class Conversation {
     this.#server = server
     this.#output = output
     this.#fork = fork
-    this.#limits = limitsFor(server.limits)
+    const limits = limitsFor(server.limits)
+    this.#limits = { ...limits, words: Math.min(limits.words, requestLimitsOf(server).words) }
     this.#parser = new CommandParser({ arguments: this.#limits.words, bytes: this.#limits.command })
   }
 

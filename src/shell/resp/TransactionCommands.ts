@@ -10,6 +10,7 @@ import * as Effect from "effect/Effect"
 import { createHash } from "node:crypto"
 import { alone, bytesLimit, type Client, type Command, keysIn, type Later, ok, type Surroundings } from "./Command.ts"
 import { LimitExceeded } from "./LimitExceeded.ts"
+import { requestLimitsOf } from "./requestLimits.ts"
 import { lookStored } from "./storedValues.ts"
 import type { View } from "./TransactionView.ts"
 import { exceeded, limitsFor } from "../../kv/Limits.ts"
@@ -30,8 +31,10 @@ export const keep = (words: ReadonlyArray<Bytes>, command: Command, { transactio
   const name = words[0]!.toUpperCase()
   if (transaction === undefined || within.has(name)) return undefined
   if (command.does === undefined && !besides.has(name)) return error(`ERR ${name} can't be part of a transaction`)
-  // An empty argument takes memory too.
-  transaction.bytes += words.reduce((sum, word) => sum + Math.max(1, word.length), 0)
+  transaction.bytes += words.reduce((sum, word) => sum + word.length, 0)
+  transaction.words += words.length
+  const most = requestLimitsOf(server).words
+  if (transaction.words > most) return error(`ERR transaction of more than ${most} words`)
   const limit = bytesLimit(server.limits)
   if (transaction.bytes > limit) return error(`ERR transaction of more than ${limit} bytes`)
   transaction.commands.push({ command, words })
@@ -56,15 +59,17 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
   const { bytes, commands } = transaction
   const plain = commands.map(({ command, words }) => command.does === undefined ? command.run(words, client, server) as RespValue : undefined)
   const limits = limitsFor(server.limits)
-  // Each shard has an entry of its own.
-  const mostWritten = server.front.shards === undefined ? limits.entry : limits.reply
+  const { madeBytes } = requestLimitsOf(server)
   /** A short command can make a long value or reply, so both are measured after each command. */
   const replies = (view: View): ReadonlyArray<RespValue> => {
-    let replied = 0
+    let [replied, repliedAfterWrite] = [0, 0]
     return commands.map(({ command, words }, n) => {
       const reply = plain[n] ?? command.does!(words, view, limits)
-      if ((replied += replyBytes(reply)) > limits.reply) throw new LimitExceeded(exceeded.reply(limits))
-      if (view.writtenBytes > mostWritten) throw new LimitExceeded(exceeded.entry(limits))
+      const length = replyBytes(reply)
+      if ((replied += length) > limits.reply) throw new LimitExceeded(exceeded.reply(limits))
+      // Such a reply may keep a value alive that a later command has replaced.
+      if (view.writtenBytes > 0) repliedAfterWrite += length
+      if (view.writtenBytes + repliedAfterWrite > madeBytes) throw new LimitExceeded(`ERR transaction makes more than ${madeBytes} bytes of values`)
       return reply
     })
   }
@@ -88,6 +93,8 @@ const watch = (keys: ReadonlyArray<Bytes>, client: Client, server: Surroundings)
     const bytes = added.keys().reduce((sum, key) => sum + key.length, watched.bytes)
     const limit = bytesLimit(server.limits)
     if (bytes > limit) return error(`ERR watched keys of more than ${limit} bytes`)
+    const most = requestLimitsOf(server).words
+    if (watched.digests.size + added.size > most) return error(`ERR more than ${most} watched keys`)
     for (const [key, value] of added) watched.digests.set(key, digestOf(value))
     watched.bytes = bytes
     return ok
@@ -100,7 +107,7 @@ export const transactionCommands: Readonly<Record<string, Command>> = {
     summary: "Begins a transaction: the commands up to EXEC take effect at one moment.",
     run: (_, client) => {
       if (client.transaction !== undefined) return error("ERR MULTI calls can not be nested")
-      client.transaction = { commands: [], bytes: 0, isBroken: false }
+      client.transaction = { commands: [], bytes: 0, words: 0, isBroken: false }
       return ok
     }
   },

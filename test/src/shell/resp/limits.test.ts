@@ -17,6 +17,7 @@ import { layerClerks } from "../../../../src/client/Clerks.ts"
 import { array, bulk, encode, encodeCommand, error, integer, nil, simple } from "../../../../src/wire/Resp.ts"
 import type { RespValue } from "../../../../src/wire/Resp.ts"
 import { nowMs } from "../../../check/runs/simulation/replicas/virtualTime.ts"
+import { runDialogue } from "./dialogue.ts"
 import { MemoryGateway, memoryReplica, serverOf, Terminal, testServer } from "./fakes.ts"
 import { commandTimeout, runSmall, shards, smallLimits, startSmallServer, topologies } from "./SmallServer.ts"
 import type { Send, SmallServer, Topology } from "./SmallServer.ts"
@@ -231,18 +232,23 @@ describe("the memory of a connection", () => {
     expect([asked, terminal.paused]).toEqual([8, true])
   })
 
-  test("a transaction stops as soon as its values are too large", () =>
-    withServer("unsharded", function*(send) {
-      const growing = keysIn(1, 8).map((key) => ["SETBIT", key, `${8 * smallLimits.value - 1}`, "1"])
-      expect(yield* exec(send, [...growing, ["DEL", ...keysIn(1, 8)]])).toEqual(error(exceeded.entry(smallLimits)))
-    }))
+  const smallHeap = () => ({ ...testServer(), requestLimits: { words: 8, madeBytes: 300 } })
+  const tooMuch = "-ERR transaction makes more than 300 bytes of values"
 
-  test("empty arguments count towards the size of a transaction", () =>
-    withServer("unsharded", function*(send) {
-      yield* send("MULTI")
-      const reply = yield* send("MGET", ...Array.from({ length: smallLimits.command }, () => ""))
-      expect(reply).toEqual(error(`ERR transaction of more than ${smallLimits.command} bytes`))
-    }))
+  test("the heap bounds the arguments of a command and of a transaction, and the watched keys", () =>
+    runDialogue([
+      [encodeCommand("EXISTS 1 2 3 4 5 6 7".split(" ")).trimEnd(), ":0"],
+      [encodeCommand("EXISTS 1 2 3 4 5 6 7 8".split(" ")).trimEnd(), "-ERR command of more than 8 words or 640 bytes"],
+      ["WATCH 1 2 3 4 5 6 7", "+OK"], ["WATCH 7 8", "+OK"], ["WATCH 9", "-ERR more than 8 watched keys"],
+      ["MULTI", "+OK"], [`MGET "" "" "" "" "" "" ""`, "+QUEUED"], ["PING", "-ERR transaction of more than 8 words"]
+    ], smallHeap()))
+
+  test("the heap bounds the values that a transaction makes, with those that only its reply keeps", () =>
+    runDialogue([
+      ["MULTI", "+OK"], ["SETBIT a 1600 1", "+QUEUED"], ["SETBIT b 1600 1", "+QUEUED"], ["EXEC", tooMuch],
+      ["MULTI", "+OK"], ["SETBIT a 1600 1", "+QUEUED"], ["GET a", "+QUEUED"], ["EXEC", tooMuch],
+      ["EXISTS a b", ":0"]
+    ], smallHeap()))
 
   test("BITOP and COMMAND refuse work that only repeats one argument", () =>
     withServer("unsharded", function*(send) {
