@@ -23,10 +23,10 @@ import { Lanes } from "./Lanes.ts"
 import type { Kind, Place } from "./Lanes.ts"
 
 /** A ticket lapses if the retry is this late. */
-export const graceMs = 100
+export const graceMs = 200
 
 /** A reservation lapses if it is not released within this time. So does the ticket of a request in the log. */
-export const reservationMs = 500
+export const reservationMs = 1000
 
 /** A blocked request is proposed again at least this often, since each try may start a recovery. */
 export const retryIntervalMs = 50

@@ -1,0 +1,117 @@
+// Goal: the bounded paths take the steps that make them correct, also beside older servers and when a step fails.
+// Method: commands on a map in memory, and a server's client with scripted servers on virtual time.
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import { describe, expect, test } from "vitest"
+import { layerClerks } from "../../../../src/client/Clerks.ts"
+import { Gateway, notDone } from "../../../../src/client/Gateway.ts"
+import type { Refusal } from "../../../../src/client/Gateway.ts"
+import { reservationOf } from "../../../../src/client/Reservations.ts"
+import { isDoubted, isOlder, knowsNoMode, Servers } from "../../../../src/client/Servers.ts"
+import type { Answer, Values } from "../../../../src/client/Servers.ts"
+import { tableOf } from "../../../../src/kv/Table.ts"
+import { openPartName } from "../../../../src/shards/KeyListing.ts"
+import { lockOf } from "../../../../src/shards/Transactions.ts"
+import { onVirtualTime, ScriptedServers } from "../../client/ScriptedServers.ts"
+import { runDialogue } from "./dialogue.ts"
+import { MemoryGateway, memoryReplica, testServer } from "./fakes.ts"
+
+describe("DBSIZE without shards", () => {
+  /** Another key is overdue at every look, and each entry removes one. */
+  const serverWith = (gateway: MemoryGateway) => {
+    const map = Effect.sync(() => {
+      const keys = ["a", "b", "c"].slice(gateway.operations.length)
+      const [data, ends] = [tableOf(keys.map((key) => [key, "v"])), tableOf(keys.map((key) => [key, 1]), (end) => end)]
+      return { type: "replied", reply: { data, ends, time: 2 } } as const
+    })
+    return testServer(gateway.service, memoryReplica(), { ...memoryReplica(), map })
+  }
+
+  test("counts after exactly one entry while keys keep expiring", async () => {
+    const gateway = new MemoryGateway()
+    await runDialogue([["DBSIZE", ":2"]], serverWith(gateway))
+    expect(gateway.operations).toHaveLength(1)
+  })
+
+  test("is refused, and not unknown, if that entry gets no reply", () => {
+    const gateway = new MemoryGateway(() => Effect.fail({ _tag: "OutcomeUnknown", message: "outcome unknown: silence", reason: "silence" }))
+    return runDialogue([["DBSIZE", "-BUSY not done: silence"]], serverWith(gateway))
+  })
+})
+
+describe("A listing of a shard", () => {
+  const serverWith = (look: (key: string) => Effect.Effect<Values, Refusal>) =>
+    testServer({ ...new MemoryGateway().service, look: ([key]) => look(key!) }, memoryReplica(), { ...memoryReplica(), shards: 1 })
+
+  test("reads each undecided key by itself", () => {
+    const undecided = [lockOf("created"), lockOf("deleted")]
+    const replies: Record<string, Values> = {
+      [openPartName(1, 0, 0)]: [null, "1", ...undecided],
+      [openPartName(1, 0, 10_000)]: [null, "1", "stays", ...undecided],
+      created: ["v"],
+      deleted: [null]
+    }
+    return runDialogue([["DBSIZE", ":2"], ["KEYS *", "*2 | $5 | stays | $7 | created"]], serverWith((key) => Effect.succeed(replies[key]!)))
+  })
+
+  test("asks an older server for the page that it knows", () =>
+    runDialogue([["DBSIZE", ":7"]], serverWith((key) =>
+      key === openPartName(1, 0, 0) ? Effect.fail(notDone(`s2: ${knowsNoMode} linearizable`)) : Effect.succeed([null, "7"]))))
+})
+
+describe("The client inside a server", () => {
+  const older: Answer = { type: "refused", reason: isOlder }
+  const put = { op: "put", key: "k", value: "v" } as const
+
+  /** `says`: the answer to a command with this step of a reservation, instead of its result. */
+  const run = <A>(
+    work: (gateway: Gateway["Service"]) => Effect.Effect<A, Refusal>,
+    says: (step: string) => Answer | undefined = () => undefined,
+    look: (mode: string, steps: ReadonlyArray<string>) => Answer<Values> = () => ({ type: "replied", reply: [] })
+  ) => {
+    const scripted = new ScriptedServers()
+    const steps: Array<string> = []
+    const layer = layerClerks("s1")
+    const exit = onVirtualTime(scripted, Servers.use((servers) =>
+      Effect.provideService(Effect.provide(Effect.match(Gateway.use(work), { onSuccess: (a) => a, onFailure: ({ _tag }) => _tag }), layer), Servers, {
+        ...servers,
+        look: (_, __, mode) => Effect.sync(() => look(mode, steps)),
+        ask: (server, request, ...rest) => {
+          if (request.type === "open") return servers.ask(server, request, ...rest)
+          const step = reservationOf(request.operation)?.step ?? request.operation.op
+          if (steps.at(-1) !== step) steps.push(step)
+          const answer = says(step)
+          return answer === undefined ? servers.ask(server, request, ...rest) : Effect.succeed(answer)
+        }
+      })))
+    if (Exit.isFailure(exit)) throw exit.cause
+    return { result: exit.value, steps }
+  }
+  const reservedPut = (gateway: Gateway["Service"]) => gateway.reserve!(["k"], 1000, (holder) => holder.execute(put))
+
+  test("reserves, writes as the holder and releases, also if the write fails", () => {
+    expect(run(reservedPut)).toEqual({ result: true, steps: ["write", "use", "end"] })
+    expect(run(reservedPut, (step) => step === "use" ? { type: "refused", reason: "OOM" } : undefined))
+      .toEqual({ result: "Unavailable", steps: ["write", "use", "end"] })
+  })
+
+  test("writes without a reservation under an older leader, also one that has taken over meanwhile", () => {
+    expect(run(reservedPut, (step) => step === "put" ? undefined : older).steps).toEqual(["write", "put"])
+    expect(run(reservedPut, (step) => step === "use" ? older : undefined).steps).toEqual(["write", "use", "put", "end"])
+  })
+
+  test("reads keys that are always locked by the log, or under a reservation", () => {
+    const look = (_: string, steps: ReadonlyArray<string>): Answer<Values> =>
+      steps.at(-1) === "read" ? { type: "replied", reply: ["a", "b"] } : { type: "busy", locked: true }
+    expect(run((gateway) => gateway.look(["k"]), undefined, look)).toEqual({ result: [null], steps: ["get"] })
+    expect(run((gateway) => gateway.look(["k", "l"]), undefined, look)).toEqual({ result: ["a", "b"], steps: ["read", "end"] })
+  })
+
+  test("reads by log time only after its entry has a reply, and is refused without one", () => {
+    const look = (mode: string): Answer<Values> =>
+      mode === "linearizable" ? { type: "refused", reason: isDoubted } : { type: "replied", reply: ["a", "b"] }
+    const read = (gateway: Gateway["Service"]) => gateway.look(["k", "l"], 1000)
+    expect(run(read, undefined, look)).toEqual({ result: ["a", "b"], steps: ["get"] })
+    expect(run(read, () => ({ type: "unreachable", reason: "silence" }), look).result).toBe("Unavailable")
+  })
+})
