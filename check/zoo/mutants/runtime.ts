@@ -42,7 +42,7 @@ export const runtimeMutants: ReadonlyArray<Mutant> = [
   mutant("X24", "with the steps that have nothing to save, the first that has speaks during the sync",
     [writer, "= saved === before ?", `= ${noneBefore} ?`], [writer, "(saved === before ?", `(${noneBefore} ?`]),
   mutant("X12", "a save that failed is taken for done",
-    [writer, "const save = this.#storage.save(record)", "const save = Effect.ignore(this.#storage.save(record))"]),
+    [writer, "this.#storage.save(record)", "Effect.ignore(this.#storage.save(record))"]),
   mutant("X13", "a restart finds its snapshot, and forgets it",
     [at("Replica"), "snapshot: found.snapshot ?? first.snapshot", "snapshot: first.snapshot"]),
   mutant("X14", "after a restart the machine begins empty, snapshot or not",
