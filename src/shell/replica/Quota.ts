@@ -39,7 +39,7 @@ export class Quota<State, Request> {
 }
 
 export interface MemoryUse {
-  /** The heap that the state needs at its peak. */
+  /** The heap that the state needs at its peak, less the sessions that the reserve holds. */
   readonly estimatedBytes: number
   /** No write takes the estimate beyond this. */
   readonly limitBytes: number
@@ -93,9 +93,14 @@ export class MemoryGuard<State> {
     this.#state = state
   }
 
-  get #estimate(): number {
+  get #total(): number {
     const bytes = this.#machine.size?.bytes(this.#state) ?? 0
     return heapPerByte * bytes + this.#keys + this.#sessions + (this.#compacts ? 0 : this.#log)
+  }
+
+  /** Sessions count against half of the reserve first. Otherwise the sessions of deletions would take the room that they make. */
+  get #estimate(): number {
+    return this.#total - Math.min(this.#sessions, Math.floor(reserve * this.#heap / 2))
   }
 
   get use(): MemoryUse | undefined {
@@ -108,19 +113,20 @@ export class MemoryGuard<State> {
   }
 
   get isLogFull(): boolean {
-    return this.#compacts && this.#log > Math.max(this.#heap - this.#estimate, reserve * this.#heap / 2)
+    return this.#compacts && this.#log > Math.max(this.#heap - this.#total, reserve * this.#heap / 2)
   }
 
   /** Whether there is room for the request, after earlier ones have taken `pending` bytes. */
   admits({ heap, kind }: Demand, pending: number): boolean {
-    if (kind === "release" || this.#estimate + pending + heap <= (kind === "write" ? this.#limit : this.#heap)) return true
+    if (kind === "write") return this.#estimate + pending + heap <= this.#limit
+    if (kind === "release" || this.#total + pending + heap <= this.#heap) return true
     // Deletions need sessions, also on a server that has started with less heap than its state needs.
     return kind === "session" && this.#sessions + pending <= reserve * this.#heap
   }
 
   /** What there is to say, once each time that the state comes near the limit. */
   warning(): string | undefined {
-    // Sessions come and go, so the estimate must fall well below the mark before the next warning.
+    // A state that hovers at the mark gives one warning.
     const isNear = this.#estimate >= (this.#warned ? 0.95 : 1) * nearlyFull * this.#limit
     if (isNear === this.#warned) return undefined
     this.#warned = isNear

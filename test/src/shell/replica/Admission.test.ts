@@ -195,6 +195,14 @@ describe.each([["without shards", unsharded], ["with shards", sharded]] as const
     expect(leader.do(open)).toBe("ok")
   })
 
+  test("a deletion makes room for a write, though it opens a session", () => {
+    const leader = lead(heap)
+    fill(leader, (n) => put(`${n}`, 1000))
+    for (const request of [...Array.from({ length: 7 }, () => open), command({ op: "delete", key: "0" }), put("0", 1000)]) {
+      expect(leader.do(request)).toBe("ok")
+    }
+  })
+
   test("keys with a TTL fill the memory sooner", () => {
     const [plain] = fill(lead(heap), (n) => put(`${n}`, 1))
     const [expiring] = fill(lead(heap), (n) => command(swap({ to: [[`${n}`, "x"]], lives: [[`${n}`, 1e6]] })))
@@ -294,7 +302,9 @@ describe("transactions and migrations", () => {
   })
 
   test("the estimate that follows each entry equals that of a server which starts from the snapshot", () => {
-    const leader = sharded(heap)
+    // The reserve is too small to hide the sessions.
+    const small = { heapBytes: 18_000 }
+    const leader = sharded(small)
     const expiring = swap({ to: [["t", "x"]], lives: [["t", 50]] })
     const steps: ReadonlyArray<() => unknown> = [
       () => leader.do(command(expiring)),
@@ -309,7 +319,7 @@ describe("transactions and migrations", () => {
       step()
       leader.apply()
       const started = leader.machine.fromPieces([...leader.machine.piecesOf(leader.state, 50)])
-      expect(sharded(heap).admission.memory(leader, started)!.estimatedBytes).toBe(leader.estimate)
+      expect(sharded(small).admission.memory(leader, started)!.estimatedBytes).toBe(leader.estimate)
       return leader.estimate
     })
     expect(estimates.slice(1).map((bytes, n) => Math.sign(bytes - estimates[n]!))).toEqual([1, 1, -1, 1, -1, -1])
