@@ -45,5 +45,6 @@ const frontOf = (replica: Replica["Service"], queue: KeyQueue): Front["Service"]
 })
 
 export const layerFront = Layer.effect(Front, Effect.gen(function*() {
-  return frontOf(yield* Replica, new KeyQueue(yield* Clock.Clock))
+  const replica = yield* Replica
+  return frontOf(replica, new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader")))
 }))

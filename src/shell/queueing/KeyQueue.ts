@@ -77,6 +77,7 @@ const kindOf = (request: KeyRequest): Kind => {
 
 export class KeyQueue {
   readonly #clock: Clock.Clock
+  readonly #leads: (shard: Shard) => Effect.Effect<boolean>
   readonly #lanes = new Lanes()
   /** By the name of a request, or of a reservation that is held. */
   readonly #tickets = new Map<string, Ticket>()
@@ -84,8 +85,10 @@ export class KeyQueue {
   readonly #intents = new Map<string, number>()
   #sweptAt = -Infinity
 
-  constructor(clock: Clock.Clock) {
+  /** `leads`: whether this server leads the shard's group. It is asked only before a request is told to wait. */
+  constructor(clock: Clock.Clock, leads: (shard: Shard) => Effect.Effect<boolean>) {
     this.#clock = clock
+    this.#leads = leads
   }
 
   /** Runs `propose` if it is the request's turn. `shard` is 0 in a cluster without shards. */
@@ -129,7 +132,15 @@ export class KeyQueue {
     const ticket = this.#ticketOf(shard, request)
     const { blocked } = ticket
     const isBlocked = blocked !== undefined && this.#intents.has(blocked.intent) && now(this.#clock) < blocked.at + retryIntervalMs
-    if (isBlocked || this.#lanes.ahead(ticket) > 0) return Effect.succeed(this.#retryLater(ticket))
+    if (isBlocked || this.#lanes.ahead(ticket) > 0) {
+      const later = this.#retryLater(ticket)
+      return Effect.flatMap(this.#leads(shard), (leads) => {
+        if (leads) return Effect.succeed(later)
+        // The tickets of a former leader must not keep a client from its redirect.
+        this.#drop(nameOf(shard, request))
+        return this.#atOnce(shard, request, propose)
+      })
+    }
     ticket.lapsesAt = now(this.#clock) + reservationMs
     return Effect.map(propose, (answer) => {
       if (answer.type === "blocked") return this.#block(shard, request, answer)

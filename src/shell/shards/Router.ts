@@ -112,7 +112,11 @@ const remembered = 1000
 export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect.fn.Return<Router> {
   const { converts, groups, here } = options
   const locked = yield* Queue.dropping<Unfinished | string>(remembered)
-  const queue = new KeyQueue(yield* Clock.Clock)
+  const queue = new KeyQueue(yield* Clock.Clock, (shard) =>
+    Effect.sync(() => {
+      const found = near(shard)
+      return found !== undefined && here.get(found.g)!.seen()?.leader === found.replica.id
+    }))
 
   /** Not here: one of the servers of that group knows who leads it. */
   const elsewhere = (shard: Shard): Effect.Effect<Answer<never>> => {

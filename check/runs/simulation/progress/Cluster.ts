@@ -54,7 +54,9 @@ export const migrateSteadily = Effect.fnUntraced(function*(world: SystemWorld) {
   }
 })
 
-const keyOf = (shard: number): string => [..."abcdefghijklmnopqrstuvwxyz"].map((letter) => `k1${letter}`).find((key) => shardOf(key, shards) === shard)!
+/** A key of this shard. The history check judges the keys of a family together. */
+export const keyOf = (shard: number, family = 1): string =>
+  [..."abcdefghijklmnopqrstuvwxyz"].map((letter) => `k${family}${letter}`).find((key) => shardOf(key, shards) === shard)!
 
 /** The keys that all clients compete for, each in a shard of its own. */
 export const [a, b, c] = [keyOf(1), keyOf(3), keyOf(4)]

@@ -12,7 +12,7 @@ import { judgeHistory } from "../system/HistoryCheck.ts"
 import type { Words } from "../system/Model.ts"
 import { Monitor } from "../system/Monitor.ts"
 import { RedisClient } from "../system/RedisClient.ts"
-import { a, b, c, clusterOf, inProcess, migrateSteadily, untilServing } from "./Cluster.ts"
+import { a, b, c, clusterOf, inProcess, keyOf, migrateSteadily, untilServing } from "./Cluster.ts"
 
 export interface ContentionPlan {
   readonly isSharded: boolean
@@ -58,7 +58,11 @@ export const runContention = ({ forMs, isSharded, migrates = false, seed }: Cont
     const [key, other] = chance.shuffled([a, b, c]) as [string, string, string]
     return redis.perform({ commands: chance.pick(role(key, other, () => `v${++values}`)) })
   }
-  const list = (redis: RedisClient): Effect.Effect<unknown> => Effect.delay(redis.listKeys([a, b, c]), 10)
+  // The listing follows the reply at once, while the transaction's intent may still be there.
+  const own = [keyOf(1, 2), keyOf(2, 2)]
+  const list = (redis: RedisClient): Effect.Effect<unknown> =>
+    Effect.forEach([own.map((key) => ["SET", key, `v${++values}`]), own.map((key) => ["DEL", key])], (commands) =>
+      Effect.andThen(redis.perform({ commands }), redis.listKeys([a, b, c, ...own])))
 
   const stopped = world.run(Effect.gen(function*() {
     yield* untilServing(world)

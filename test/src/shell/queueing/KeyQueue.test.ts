@@ -24,14 +24,14 @@ const done: Answer<string> = { type: "replied", reply: "done" }
 const blocked: Blocked = { type: "blocked", by: "intent" }
 
 const leader = () => {
-  const time = { ms: 0 }
-  const queue = new KeyQueue({ monotonicTimeNanosUnsafe: () => BigInt(time.ms * 1e6) } as Clock.Clock)
+  const [time, server] = [{ ms: 0 }, { leads: true }]
+  const queue = new KeyQueue({ monotonicTimeNanosUnsafe: () => BigInt(time.ms * 1e6) } as Clock.Clock, () => Effect.succeed(server.leads))
   const answerTo = (request: KeyRequest, result: Answer<string> | Blocked = done, shard = 1) => {
     let isProposed = false
     const answer = Effect.runSync(queue.submit(shard, request, Effect.sync(() => (isProposed = true, result))))
     return { answer, isProposed }
   }
-  return { time, queue, answerTo, proposes: (...args: Parameters<typeof answerTo>): boolean => answerTo(...args).isProposed }
+  return { server, time, queue, answerTo, proposes: (...args: Parameters<typeof answerTo>): boolean => answerTo(...args).isProposed }
 }
 
 describe("A request that an intent has blocked", () => {
@@ -102,6 +102,13 @@ describe("A reservation", () => {
   test("is not held by a server that does not lead", () => {
     const { proposes } = leader()
     proposes(step(1, "a", "write"), { type: "notLeader", leader: "s2" })
+    expect(proposes(write(2, "a"))).toBe(true)
+  })
+
+  test("delays no redirect once its server has lost the leadership or the shard", () => {
+    const { proposes, server } = leader()
+    proposes(step(1, "a", "write"))
+    server.leads = false
     expect(proposes(write(2, "a"))).toBe(true)
   })
 
