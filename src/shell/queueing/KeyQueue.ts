@@ -38,6 +38,7 @@ export const stalledMs = 2 * firstHoldMs
 const remembered = 1000
 
 const locked = { type: "busy", locked: true } as const
+const contended = { type: "refused", reason: "ERR other requests wait for the keys" } as const
 
 const sweepIntervalMs = 5
 const longestPauseMs = 250
@@ -70,9 +71,9 @@ const lanesOf = (shard: Shard, keys: ReadonlyArray<string>): ReadonlySet<number>
 
 const kindOf = (request: KeyRequest): Kind => {
   const operation = operationOf(request)
-  const step = reservationOf(operation)?.step
-  if (request.type === "prepare" || step === "write") return "exclusive"
-  return step === "read" || operation.op === "get" ? "read" : "write"
+  const step = reservationOf(operation)?.step ?? ""
+  if (request.type === "prepare" || step.endsWith("write")) return "exclusive"
+  return step.endsWith("read") || operation.op === "get" ? "read" : "write"
 }
 
 export class KeyQueue {
@@ -103,10 +104,15 @@ export class KeyQueue {
       if (reservation?.step === "end" || (reservation !== undefined && this.#tickets.has(held))) {
         return Effect.map(propose, (answer) => answer.type === "blocked" ? locked : answer)
       }
-      const reserves = reservation !== undefined && reservation.step !== "use"
-      return reserves || this.#tickets.has(nameOf(shard, request)) || this.#isContended(shard, operation)
-        ? this.#inTurn(shard, request, propose, reserves ? held : undefined)
-        : this.#atOnce(shard, request, propose)
+      if (reservation === undefined || reservation.step === "use") {
+        const waits = this.#tickets.has(nameOf(shard, request)) || this.#isContended(shard, operation)
+        return waits ? this.#inTurn(shard, request, propose) : this.#atOnce(shard, request, propose)
+      }
+      return Effect.map(this.#inTurn(shard, request, propose, held), (answer) => {
+        if (answer.type !== "busy" || !reservation.step.startsWith("try-")) return answer
+        this.#drop(nameOf(shard, request))
+        return contended
+      })
     })
   }
 

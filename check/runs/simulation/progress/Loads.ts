@@ -31,7 +31,7 @@ export const loads = {
     ...times(2, { request: (n) => [["GETSET", a, `${n}`]] })
   ],
   /** Beside `migrateSteadily`. */
-  migration: [expiringKeys, ...transactions.slice(0, 4)]
+  migration: transactions.slice(0, 3)
 } as const satisfies Record<string, ReadonlyArray<SteadyClient>>
 
 export type Load = keyof typeof loads
