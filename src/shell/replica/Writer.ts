@@ -165,7 +165,8 @@ export class Writer {
   /** The answers are last, since a client that hears one goes on at once. */
   readonly #speak = Effect.fnUntraced({ self: this }, function*({ parcels, steps }: Speech) {
     if (steps.length > 0) yield* this.#observer.durable(steps)
-    const leaving = this.#questions.leave(parcels, (step) =>
+    // The write that hangs may be a snapshot's, which does not hold up the writer.
+    const leaving = this.#disk.isStalled ? [] : this.#questions.leave(parcels, (step) =>
       steps.some(({ action, number }) => number === step && action === "HeartbeatTimeoutAction"))
     this.count.sent += leaving.length
     this.#heartbeats.leave(leaving)

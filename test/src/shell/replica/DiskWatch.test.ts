@@ -62,14 +62,15 @@ test("a read that was refused for a stall gets no second reply when the disk res
     expect(told).toEqual([undefined])
   }))
 
-test("a snapshot that hangs on an idle server is a stall", () =>
-  onVirtualCluster(counter, {}, function*({ leader }) {
-    const { disk, replica } = yield* leader()
+test("a snapshot that hangs on an idle leader is a stall, and the leader is replaced", () =>
+  onVirtualCluster(counter, {}, function*({ leader, members }) {
+    const { disk, id, replica } = yield* leader()
     yield* Effect.sleep(500)
     disk.closeUnsafe()
     yield* Effect.forkChild(replica.snapshot)
     yield* Effect.sleep(3 * electionTimeout.max)
     expect(yield* replica.status).toHaveProperty("stalledMs")
+    expect(yield* leader(members.filter((one) => one.id !== id))).toBeDefined()
   }))
 
 test("a leader keeps its term through a slow fsync, and through a longer one of a large entry", () =>
