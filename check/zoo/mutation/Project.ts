@@ -69,7 +69,7 @@ const areas: ReadonlyArray<Area> = [
     tests: [
       "test/src/client/{Re*,ServerConnection,ServerSideReads}.test.ts",
       "test/src/shell/replica/{Request*,Read*}.test.ts",
-      "test/src/shell/resp/{Conversation*,Fuzz,RespServer}.test.ts",
+      "test/src/shell/resp/{Conversation*,commandDetails,Fuzz,RespServer}.test.ts",
       "test/src/shell/operating/LocalRouting.test.ts",
       "test/src/wire/ReplyTimeouts.test.ts",
       ...simulations

@@ -6,7 +6,7 @@ import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import { once } from "node:events"
 import * as net from "node:net"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, onTestFinished, test, vi } from "vitest"
 import { Random } from "../../../check/tools/support/Random.ts"
 import { layer } from "../../../src/client/RemoteServers.ts"
 import { connect, ConnectionLost } from "../../../src/client/RespConnection.ts"
@@ -103,4 +103,14 @@ test("a late reply, after a timeout or an interruption, is not taken for the rep
     sockets[0]!.destroy()
     expect(yield* Fiber.join(cutOff)).toMatchObject({ type: "unreachable" })
   })))
+})
+
+test("an interrupted attempt to connect leaves no socket open", async () => {
+  const { address } = await heldServer()
+  const dial = vi.spyOn(net.Socket.prototype, "connect")
+  onTestFinished(() => dial.mockRestore())
+  const attempt = Effect.runFork(Effect.scoped(connect({ ...address, connectTimeout: never })))
+  const socket = dial.mock.contexts[0] as net.Socket
+  await Effect.runPromise(Fiber.interrupt(attempt))
+  expect(socket.destroyed).toBe(true)
 })

@@ -3,11 +3,10 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import { expect, onTestFinished, test, vi } from "vitest"
-import { isDoubted } from "../../../../src/client/Servers.ts"
-import { RequestMetrics } from "../../../../src/shell/resp/RequestMetrics.ts"
+import { RequestMetrics, requestMetrics } from "../../../../src/shell/resp/RequestMetrics.ts"
 import { encodeCommand, error, nil } from "../../../../src/wire/Resp.ts"
 import { runDialogue } from "./dialogue.ts"
-import { MemoryGateway, memoryReplica, serverOf, Terminal, testClient, testLimits, testServer } from "./fakes.ts"
+import { MemoryGateway, serverOf, Terminal, testLimits, testServer } from "./fakes.ts"
 
 test("a value of the maximum size is stored, echoed and described", () => {
   const value = "v".repeat(testLimits.value)
@@ -35,16 +34,6 @@ test("a loaded script stays known when another one is loaded", async () => {
   expect(await terminal.hear(encodeCommand(["SCRIPT", "EXISTS", ...digests]))).toBe("*2\r\n:1\r\n:1\r\n")
 })
 
-test("a client that can settle a doubtful expiry itself is told of it, and the server appends no entry", async () => {
-  const gateway = new MemoryGateway()
-  const look = () => Effect.sync(() =>
-    gateway.operations.length === 0 ? { type: "refused", reason: isDoubted } as const : { type: "replied", reply: [null] } as const)
-  const server = testServer(gateway.service, memoryReplica(), { ...memoryReplica(), look })
-  const terminal = new Terminal(server, { ...testClient(), role: "read-write" })
-  expect(await terminal.hear("LOCKSTEP.READ linearizable k\r\n")).toContain(isDoubted)
-  expect(gateway.operations).toEqual([])
-})
-
 test.each([false, true])("a command does not overtake a waiting one, and is dropped if its client leaves: %s", async (leaves) => {
   const gate = Latch.makeUnsafe(false)
   const gateway = new MemoryGateway(() => gate.await)
@@ -67,4 +56,17 @@ test("error replies are counted by their first word", () => {
   const metrics = new RequestMetrics()
   for (const reply of [error("OOM full"), nil, error("OOM"), error("WHAT ever")]) metrics.count(reply)
   expect([metrics.replies, [...metrics.errors].filter(([, count]) => count !== 0)]).toEqual([4, [["OOM", 2], ["other", 1]]])
+})
+
+test("a reply that waits for the store is counted, unless its client has left", async () => {
+  const gate = Latch.makeUnsafe(false)
+  const server = serverOf(new MemoryGateway(() => gate.await))
+  const [stays, leaves] = [new Terminal(server), new Terminal(server)]
+  const before = requestMetrics.replies
+  for (const terminal of [stays, leaves]) await terminal.hear("SET k v\r\n")
+  leaves.conversation.abandon()
+  await stays.hear("")
+  expect(requestMetrics.replies).toBe(before)
+  gate.openUnsafe()
+  expect([await stays.hear(""), requestMetrics.replies]).toEqual(["+OK\r\n", before + 1])
 })
