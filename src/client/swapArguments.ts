@@ -7,6 +7,7 @@
  *     until <key> <ms>   ever <key>       set the key's expiry, in log time; remove its expiry
  *     reservation <step> <id>             the swap's part in a reservation (Reservations.ts); the last one counts
  */
+import { maxDurationMs } from "../kv/Limits.ts"
 import { keysOf } from "../kv/Map.ts"
 import type { Said, Swap } from "../kv/Map.ts"
 import { reservationSteps } from "./Reservations.ts"
@@ -70,7 +71,8 @@ export const swapIn = (words: ReadonlyArray<Bytes>): ReservingSwap | undefined =
     else {
       const number = value === null ? null : readInteger(value)
       if (number === undefined || (number !== null && number < 0)) return undefined
-      numbers[list].push([key, number])
+      // Earlier libraries send an endless lease as it is.
+      numbers[list].push([key, list === "lives" ? number && Math.min(number, maxDurationMs) : number])
     }
     at += hasMore ? 3 : 2
   }

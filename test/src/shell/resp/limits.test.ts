@@ -101,17 +101,22 @@ describe.each(topologies)("%s", (topology) => {
     }))
 })
 
-test("LOCKSTEP.DO and LOCKSTEP.TXN refuse a longer duration than the longest", () =>
+test("LOCKSTEP.DO and LOCKSTEP.TXN shorten an endless TTL, which earlier libraries send, and refuse an endless timeout", () =>
   withServer("intents", function*(send) {
     const session = `${numberIn(yield* send("LOCKSTEP.OPEN", "60000", "1"))}`
-    const requests = (ms: string): ReadonlyArray<Words> => [
-      ["LOCKSTEP.DO", session, "1", "1", "swap", "put", a, "1", "last", a, ms],
-      ["LOCKSTEP.TXN", "1", "decide", `1:${session}:2`, "2", "put", a, "1", "last", a, ms],
-      ["LOCKSTEP.TXN", "1", "prepare", "2:1:1", session, "3", ms, "put", a, "1"],
-      ["LOCKSTEP.TXN", "1", "prepare", "2:1:1", session, "3", "100", "put", a, "1", "last", a, ms]
+    const endless = ["put", a, "1", "last", a, `${Number.MAX_SAFE_INTEGER}`]
+    const requests: ReadonlyArray<Words> = [
+      ["LOCKSTEP.DO", session, "1", "1", "swap", ...endless],
+      ["LOCKSTEP.TXN", "1", "decide", `1:${session}:2`, "2", ...endless]
     ]
-    for (const words of requests(`${maxDurationMs + 1}`)) expect(yield* send(...words)).toEqual(error(exceeded.duration))
-    for (const words of requests(`${maxDurationMs}`)) expect((yield* send(...words)).type).not.toBe("error")
+    for (const words of requests) {
+      yield* send("DEL", a)
+      expect((yield* send(...words)).type).not.toBe("error")
+      expect(Math.abs(numberIn(yield* send("PTTL", a)) - maxDurationMs)).toBeLessThan(1000)
+    }
+    const prepare = (ms: number) => send("LOCKSTEP.TXN", "1", "prepare", "2:1:1", session, "3", `${ms}`, ...endless)
+    expect(yield* prepare(maxDurationMs + 1)).toEqual(error(exceeded.duration))
+    expect((yield* prepare(maxDurationMs)).type).not.toBe("error")
   }))
 
 describe("the lock protocol", () => {
