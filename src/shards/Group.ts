@@ -75,7 +75,7 @@ export interface Change {
   readonly time: Time
   /** Keys with the values that they have by now; null: the key is gone. */
   readonly values: Table.Table<string, string | null>
-  /** The values are the next slices of values that are too long for one piece. */
+  /** The values are the next slices of values that are too long for one piece (`withWholeValues`). */
   readonly appends?: true
   /** Their last moments; null: they last for ever by now. Absent: none has changed. */
   readonly ends?: Table.Table<string, Time | null>
@@ -94,9 +94,7 @@ export interface Change {
 export const joined = (content: Content, news: Change): Content => {
   let ends = content.kv.ends ?? Table.empty
   let { data, sessions, time } = Advance(withEnds(content.kv, Table.empty), news.time)
-  for (const [key, value] of Table.walk(news.values)) {
-    data = value === null ? Table.remove(data, key) : Table.set(data, key, news.appends === true ? Table.get(data, key)! + value : value)
-  }
+  for (const [key, value] of Table.walk(news.values)) data = value === null ? Table.remove(data, key) : Table.set(data, key, value)
   for (const [id, session] of Table.walk(news.sessions)) sessions = Table.set(sessions, id, session, deadline(session))
   for (const [key, end] of Table.walk(news.ends ?? Table.empty)) ends = end === null ? Table.remove(ends, key) : Table.set(ends, key, end, end)
   const ledger = news.ledger === undefined ? {} : { ledger: withChange(content.ledger ?? EmptyLedger, news.ledger) }

@@ -21,6 +21,7 @@ import type { Identified, IdentityRequest } from "./IdentityEntries.ts"
 import { Transact } from "./Intents.ts"
 import type { TransactionRequest, Vote } from "./Intents.ts"
 import { EmptyLedger } from "./Ledger.ts"
+import { withWholeValues } from "./ShardDiff.ts"
 import { countSizes, sizesAfter, sizesOf } from "./Sizes.ts"
 import type { Sizes } from "./Sizes.ts"
 import { isQuotaFree } from "./Transactions.ts"
@@ -135,9 +136,10 @@ const applied = (state: GroupState, i: GroupId, { request, time }: StampedReques
       return { group: starts ? withLedgers(group) : group, reply: { status: "IN", num: group.config.num } }
     }
     case "install": {
-      const { done, num } = request.piece
+      const { change, copy, done, num, shard } = request.piece
       if (!answersFor(state.identity?.since ?? 0, num)) return { group: state, reply: { status: "NOT_YET" } }
-      const { group } = Install(state, i, request.piece)
+      const whole = withWholeValues(arrivingIn(state, shard, copy).content, change)
+      const { group } = Install(state, i, { ...request.piece, change: whole })
       return { group, reply: done && num > group.config.num ? { status: "NOT_YET" } : replyTo(group, i, request.piece) }
     }
     case "forget":

@@ -1,4 +1,5 @@
 /** The difference between two contents of a shard, in chunks of a bounded size. `joined` of Group.ts applies a chunk. */
+import { valueOf } from "../kv/Map.ts"
 import { deadline } from "../kv/Sessions.ts"
 import type { Session, SessionId } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
@@ -19,6 +20,13 @@ const sizeOf = ({ replies }: Session): number => {
 const longestWhole = 31 * 2 ** 20
 
 const sliceLength = 4 * 2 ** 20
+
+/** The change with each slice appended to what `content` has of its value, as `joined` takes it. */
+export const withWholeValues = ({ kv }: Content, { appends, ...change }: Change): Change => {
+  if (appends !== true) return change
+  const values = Table.entries(change.values).map(([key, slice]) => [key, (valueOf(kv.data, key) ?? "") + slice] as const)
+  return { ...change, values: Table.tableOf(values) }
+}
 
 /** What has changed, in parts of about `size` units, one by one: at least one, and `last` says which is the last. */
 export function* partsOf(before: Content, after: Content, size: number): Generator<{ readonly change: Change; readonly last: boolean }> {
