@@ -40,22 +40,33 @@ const refusal = (reason: string): Refusal => ({ type: "refused", reason })
 
 const noDemand: Demand = { kind: "release", heap: 0 }
 
-/** The state after the log and after the values that are about to be appended to it. It is computed on demand. */
+/** The keys that may expire in a look ahead. More would block the server, which removes them in slices. */
+const expiriesAhead = 4096
+
+/** Judges a request on the state that it would meet; `busy` while that state takes too long to compute. */
+type Ahead<State> = (judge: (state: State) => Refusal | undefined) => Refusal | undefined
+
+/** Computes, on demand, the state after the log and after the values that are about to be appended to it. */
 const lookAhead = <State>(
-  { apply }: Pick<Machine<State, never, unknown>, "apply">,
+  { apply, expiry }: Pick<Machine<State, unknown, unknown>, "apply" | "expiry">,
   { currentTerm, lastApplied, log }: Leader,
   applied: State,
   values: ReadonlyArray<string>
-): (() => State) => {
+): Ahead<State> => {
   const last = lastIndex(log)
-  let [state, index] = [applied, lastApplied]
-  return () => {
-    while (index < last + values.length) {
+  let [state, index, room] = [applied, lastApplied, expiriesAhead]
+  return (judge) => {
+    while (room > 0 && index < last + values.length) {
       index++
       const entry = index <= last ? entryAt(log, index) : { term: currentTerm, type: "command" as const, value: values[index - last - 1]! }
-      state = apply(state, index, entry).state
+      const at = index
+      const applying = (before: State): State => apply(before, at, entry).state
+      const slice = expiry?.sweep(state, entry, room, applying).next()
+      const swept = slice === undefined || slice.done === true ? { state, keys: 0 } : slice.value
+      room -= swept.keys
+      if (room > 0) state = applying(swept.state)
     }
-    return state
+    return room > 0 ? judge(state) : busy
   }
 }
 
@@ -147,35 +158,38 @@ export class Admission<State, Request> {
   }
 
   /** Against an entry that no log may get. A leader of an earlier version may have appended it: then a retry gets the reply. */
-  #formRefusal(request: Request, value: string, { isUnreadable }: Demand, ahead: () => State): Refusal | undefined {
+  #formRefusal(request: Request, value: string, { isUnreadable }: Demand, ahead: Ahead<State>): Refusal | undefined {
     if (isUnreadable === true) return refusal(exceeded.number)
     if (fitsEntry(value, this.#limits)) return undefined
-    return this.#machine.once?.replyIn(ahead(), request) === undefined ? refusal(exceeded.entry(this.#limits)) : busy
+    return ahead((met) => this.#machine.once?.replyIn(met, request) === undefined ? refusal(exceeded.entry(this.#limits)) : busy)
   }
 
   /** Against a request for which the quota or the heap has no room, or has none until earlier requests are applied. */
-  #roomRefusal(request: Request, state: State, demand: Demand, pending: Pending, ahead: () => State): Refusal | undefined {
+  #roomRefusal(request: Request, state: State, demand: Demand, pending: Pending, ahead: Ahead<State>): Refusal | undefined {
     const verdict = this.#quota.refuses(state, request) ? refusal(this.#quota.reason)
       : !this.#memory.admits(demand, 0) ? refusal(this.#memory.reason)
       : !this.#memory.admits(demand, pending.heap) ? busy
       : undefined
-    return verdict !== undefined && this.#takesEffect(ahead(), request) ? verdict : undefined
+    return verdict && ahead((met) => this.#takesEffect(met, request) ? verdict : undefined)
   }
 
   /** Against a value, an intent or a session that would be too large for a chunk of a migration. */
-  #growthRefusal(request: Request, demand: Demand, slack: number, pending: Pending, ahead: () => State): Refusal | undefined {
+  #growthRefusal(request: Request, demand: Demand, slack: number, pending: Pending, ahead: Ahead<State>): Refusal | undefined {
     const limits = this.#limits
     const largestItem = limits.entry - limits.value
     const largestCache = limits.entry / 2
     const isDoubtful = (demand.value !== undefined && demand.value + slack > limits.value)
       || (demand.item !== undefined && demand.item > largestItem)
       || (demand.reply !== undefined && this.#memory.sessionBytes + pending.replies + demand.reply + slack > largestCache)
-    if (!isDoubtful || !this.#takesEffect(ahead(), request)) return undefined
-    const { cachedBytes, of } = this.#machine.demands!
-    const { item = 0, reply = 0, value = 0 } = of(ahead(), request)
-    if (value > limits.value) return refusal(exceeded.grownValue(limits))
-    if (item > largestItem) return refusal(exceeded.entry(limits))
-    // The client makes room when it acknowledges earlier replies. Short replies are exempt, for counting takes time.
-    return reply > limits.value / 2048 && cachedBytes(ahead(), request) + reply > largestCache ? busy : undefined
+    if (!isDoubtful) return undefined
+    return ahead((met) => {
+      const { cachedBytes, of, takesEffect } = this.#machine.demands!
+      if (!takesEffect(met, request)) return undefined
+      const { item = 0, reply = 0, value = 0 } = of(met, request)
+      if (value > limits.value) return refusal(exceeded.grownValue(limits))
+      if (item > largestItem) return refusal(exceeded.entry(limits))
+      // The client makes room when it acknowledges earlier replies. Short replies are exempt, for counting takes time.
+      return reply > limits.value / 2048 && cachedBytes(met, request) + reply > largestCache ? busy : undefined
+    })
   }
 }

@@ -61,8 +61,8 @@ class Leader<State, R> {
     return this.propose(...requests.map(this.#wrap))
   }
 
-  inherit(request: Request): void {
-    this.append(this.#wrap(request))
+  inherit(request: Request, elapsed = 0): void {
+    this.#add([this.machine.encode(this.#wrap(request), elapsed, this.state)])
   }
 
   /** Asks, and applies the log. */
@@ -165,6 +165,17 @@ describe.each([["without shards", unsharded], ["with shards", sharded]] as const
     const request = put("k", limits.entry)
     leader.inherit(request)
     expect(leader.ask(request)).toEqual(["busy"])
+  })
+
+  test.each([[10, /^OOM/], [5000, /^busy$/]])("a full leader does not look past the expiry of many keys: %i keys", (count, verdict) => {
+    const leader = lead({ maxStateBytes: 10 })
+    const keys = Array.from({ length: count }, (_unused, n) => `${n}`)
+    leader.inherit(command(swap({ to: keys.map((key) => [key, "x"]), lives: keys.map((key) => [key, 5]) })))
+    leader.apply()
+    leader.inherit(open, 10)
+    expect(leader.ask(put("k", 1))[0]).toMatch(verdict)
+    leader.apply()
+    expect(leader.do(put("k", 1))).toBe("ok")
   })
 
   test("a session caches no more replies than a migration carries, until it acknowledges them", () => {
