@@ -20,22 +20,29 @@ const places = 2 ** 32
 /** Keys that are asked for at once. */
 const atOnce = 10_000
 
-/** Undecided keys that are read at once. */
-const together = 64
+/** Undecided keys in one read: few enough that their values fit a reply. */
+const together = 32
+
+const presentAmong = ({ gateway }: Surroundings, keys: ReadonlyArray<Bytes>): Effect.Effect<ReadonlyArray<Bytes>, Refusal> =>
+  Effect.map(
+    Effect.forEach(Map.groupBy(keys, (_, n) => Math.floor(n / together)).values(), (some) =>
+      Effect.map(gateway.look(some), (values) => some.filter((_, n) => values[n] !== null)), { concurrency: 16 }),
+    (found) => found.flat()
+  )
 
 const read = ({ gateway }: Surroundings, name: string): Effect.Effect<Part, Refusal> =>
   Effect.map(gateway.look([name], undefined, "scan"), partIn)
 
 /**
  * Under steady transactions, some key of a shard is always about to be created or deleted. The page does not wait for a
- * moment without one: each such key is read by itself afterwards, which waits for its own transaction only.
+ * moment without one: such keys are read afterwards, which takes a bounded time.
  */
 const partOf = Effect.fnUntraced(function*(server: Surroundings, shard: Shard, from: number, count: number): Effect.fn.Return<Part, Refusal> {
   const { keys, next, size } = yield* Effect.catch(read(server, openPartName(shard, from, count)), (refusal) =>
     refusal.message.includes(knowsNoMode) ? read(server, partName(shard, from, count)) : Effect.fail(refusal))
   const undecided = keys.flatMap((name) => lockedBy(name) ?? [])
   if (undecided.length === 0) return { keys, next, size }
-  const present = yield* Effect.filter(undecided, (key) => Effect.map(server.gateway.look([key]), ([value]) => value !== null), { concurrency: together })
+  const present = yield* presentAmong(server, undecided)
   const decided = keys.filter((name) => lockedBy(name) === undefined)
   return { keys: count === 0 ? decided : [...decided, ...present], next, size: size + present.length }
 })

@@ -43,13 +43,12 @@ describe("A listing of a shard", () => {
   const serverWith = (look: (key: string) => Effect.Effect<Values, Refusal>) =>
     testServer({ ...new MemoryGateway().service, look: ([key]) => look(key!) }, memoryReplica(), { ...memoryReplica(), shards: 1 })
 
-  test("reads each undecided key by itself", () => {
+  test("reads the undecided keys afterwards", () => {
     const undecided = [lockOf("created"), lockOf("deleted")]
     const replies: Record<string, Values> = {
       [openPartName(1, 0, 0)]: [null, "1", ...undecided],
       [openPartName(1, 0, 10_000)]: [null, "1", "stays", ...undecided],
-      created: ["v"],
-      deleted: [null]
+      created: ["v", null]
     }
     return runDialogue([["DBSIZE", ":2"], ["KEYS *", "*2 | $5 | stays | $7 | created"]], serverWith((key) => Effect.succeed(replies[key]!)))
   })
