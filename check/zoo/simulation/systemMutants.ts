@@ -251,6 +251,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     properties: ["Exception"],
     edits: [
       edit("src/client/Lock.ts", "Math.min(asked, maxDurationMs)", "asked"),
+      edit("src/client/swapArguments.ts", "Math.min(number, maxDurationMs)", "number"),
       edit(limits, "isNatural(ms) && ms <= maxDurationMs", "isNatural(ms)"),
       edit("src/kv/Netstrings.ts", `this.#pieces !== undefined && end === " " ? this.word() : ""`, `""`)
     ]

@@ -97,8 +97,9 @@ const probeDurations = Effect.fnUntraced(function*(probe: Probe, ms: number) {
     const session = opened.output as number
     for (const [seq, key, clause] of [[1, lasting, "last"], [2, until, "until"]] as const) {
       const outcome = yield* ask("LOCKSTEP.DO", session, seq, seq, "swap", "put", key, "v", clause, key, ms)
-      kept.set(key, outcome.type === "done" && outcome.output === 1 ? "v" : null)
-      if (clause === "last") world.happens(`endlessTtls.${outcome.type}`)
+      const isSwapped = outcome.type === "done" && outcome.output === 1
+      kept.set(key, isSwapped ? "v" : null)
+      if (isSwapped) world.happens("endlessTtls")
     }
     if (world.sharing === undefined) return
     const id = transactionId(shard, { session, seq: 3 })
