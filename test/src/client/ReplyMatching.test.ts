@@ -6,6 +6,8 @@ import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import { once } from "node:events"
 import * as net from "node:net"
+import { setFlagsFromString } from "node:v8"
+import { runInNewContext } from "node:vm"
 import { expect, onTestFinished, test, vi } from "vitest"
 import { Random } from "../../../check/tools/support/Random.ts"
 import { layer } from "../../../src/client/RemoteServers.ts"
@@ -113,4 +115,24 @@ test("an interrupted attempt to connect leaves no socket open", async () => {
   const socket = dial.mock.contexts[0] as net.Socket
   await Effect.runPromise(Fiber.interrupt(attempt))
   expect(socket.destroyed).toBe(true)
+})
+
+test("a connection keeps nothing of a request that it has answered", async () => {
+  setFlagsFromString("--expose-gc")
+  const collect = runInNewContext("gc") as () => void
+  const { address, held, sockets } = await heldServer()
+  await Effect.runPromise(Effect.scoped(Effect.gen(function*() {
+    const { send } = yield* connect({ ...address, connectTimeout: never })
+    let replies = 0
+    const callers = ["1", "2", "3"].map((word) => {
+      const tell = (): void => void replies++
+      send([word], tell)
+      return new WeakRef(tell)
+    })
+    yield* until(() => held.length === callers.length)
+    sockets[0]!.write(held.join(""))
+    yield* until(() => replies === callers.length)
+    collect()
+    expect(callers.filter((caller) => caller.deref() !== undefined)).toEqual([])
+  })))
 })
