@@ -3,10 +3,20 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import { expect, onTestFinished, test, vi } from "vitest"
+import type { Job } from "../../../../src/shell/resp/OptimisticCommands.ts"
 import { RequestMetrics, requestMetrics } from "../../../../src/shell/resp/RequestMetrics.ts"
 import { encodeCommand, error, nil } from "../../../../src/wire/Resp.ts"
 import { runDialogue } from "./dialogue.ts"
 import { MemoryGateway, serverOf, Terminal, testLimits, testServer } from "./fakes.ts"
+
+const writing = (keys: ReadonlyArray<string>, value: string, weight = 1): Job => ({
+  keys,
+  weight,
+  run: (view) => {
+    for (const key of keys) view.set(key, value)
+    return nil
+  }
+})
 
 test("a value of the maximum size is stored, echoed and described", () => {
   const value = "v".repeat(testLimits.value)
@@ -38,14 +48,7 @@ test.each([false, true])("a command does not overtake a waiting one, and is drop
   const gate = Latch.makeUnsafe(false)
   const gateway = new MemoryGateway(() => gate.await)
   const { turns } = serverOf(gateway)
-  const [first, second, third] = [["a"], ["a", "b"], ["b"]].map((keys, n) => Effect.runFork(turns.take({
-    keys,
-    weight: 1,
-    run: (view) => {
-      for (const key of keys) view.set(key, `${n}`)
-      return nil
-    }
-  })))
+  const [first, second, third] = [["a"], ["a", "b"], ["b"]].map((keys, n) => Effect.runFork(turns.take(writing(keys, `${n}`))))
   if (leaves) await Effect.runPromise(Fiber.interrupt(third!))
   gate.openUnsafe()
   await Effect.runPromise(Fiber.awaitAll([first!, second!, third!]))
@@ -69,4 +72,18 @@ test("a reply that waits for the store is counted, unless its client has left", 
   expect(requestMetrics.replies).toBe(before)
   gate.openUnsafe()
   expect([await stays.hear(""), requestMetrics.replies]).toEqual(["+OK\r\n", before + 1])
+})
+
+test.each([
+  ["on one key share an entry", ["a", "a"], 1, 1],
+  ["on different keys, perhaps of different shards, do not", ["a", "b"], 1, 2],
+  ["that are large do not", ["a", "a"], 2 ** 20, 2]
+])("waiting commands %s", async (_, keys, weight, entries) => {
+  const gate = Latch.makeUnsafe(false)
+  const gateway = new MemoryGateway(() => gate.await)
+  const { turns } = serverOf(gateway)
+  const fibers = [["a", "b"], ...keys.map((key) => [key])].map((own) => Effect.runFork(turns.take(writing(own, "v", weight))))
+  gate.openUnsafe()
+  await Effect.runPromise(Fiber.awaitAll(fibers))
+  expect(gateway.operations).toHaveLength(1 + entries)
 })
