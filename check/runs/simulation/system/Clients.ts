@@ -139,7 +139,7 @@ export class Clients {
   readonly writeSteadily: Effect.Effect<void> = Effect.forEach([0, 1, 2], (writer) => {
     let writes = 0
     const write = (client: RedisClient): Effect.Effect<Outcome> =>
-      client.send([["SET", `steady ${writer} ${++writes % 8}`, `${writes}`.padEnd(30)]])
+      client.send([["SET", `steady ${writer} ${++writes % 8}`, `${writes}`.padEnd(100)]])
     return Effect.forever(Effect.suspend(() => this.withRedis((client) =>
       this.#repeat(() => !client.isBroken, () => Effect.andThen(write(client), Effect.sleep(20))))))
   }, { concurrency: "unbounded", discard: true })
