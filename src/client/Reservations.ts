@@ -9,8 +9,11 @@ import type { Operation, Response, Swap } from "../kv/Map.ts"
 import type { Shard } from "../shards/Configs.ts"
 import { partName } from "../shards/KeyListing.ts"
 
-/** `read` and `write` reserve the swap's keys; readers share them. `use` is the holder's own write. `end` releases. */
-export const reservationSteps = ["read", "write", "use", "end"] as const
+/**
+ * `read` and `write` reserve the swap's keys; readers share them. With `try-`, the leader refuses instead of queueing the
+ * request. `use` is the holder's own write. `end` releases.
+ */
+export const reservationSteps = ["read", "write", "try-read", "try-write", "use", "end"] as const
 
 export interface Reservation {
   readonly step: (typeof reservationSteps)[number]
@@ -52,6 +55,8 @@ export const shouldReserve = (conflicts: number, elapsedMs: number): boolean => 
 /** A release may take this long past the caller's deadline. No caller waits for it. */
 const releaseTimeoutMs = 1000
 
+const atOnce = { concurrency: "unbounded", discard: true } as const
+
 /** A key in the same shard that no transaction can lock. Without shards, that is the key itself. */
 export const unlockedKey = (key: string, shard: Shard | undefined): string => shard === undefined ? key : partName(shard, 0, 0)
 
@@ -65,16 +70,23 @@ export const reservations = (
 ): Reserve =>
   Effect.fnUntraced(function*(keys, step, deadline, work) {
     const id = `${(yield* Random.nextInt).toString(36)}${(yield* Random.nextInt).toString(36)}`
-    // In ascending order, as intents are written, so no deadlock arises.
     const parts = [...Map.groupBy(new Set(keys), (key) => shardOf(key) ?? 0)].sort(([s], [t]) => s - t).map(([, part]) => part)
-    const granted: Array<string> = []
-    const reserveAll = Effect.forEach(parts, (part) =>
-      Effect.map(execute(stepOn(part, { step, id }), deadline), () => granted.push(part[0]!)), { discard: true })
-    const releaseAll = Effect.suspend(() =>
-      Effect.forEach(granted.splice(0), (key) => {
-        const released = execute(stepOn([unlockedKey(key, shardOf(key))], { step: "end", id }), deadline + releaseTimeoutMs)
-        return Effect.forkDetach(Effect.ignore(released), { startImmediately: true })
-      }, { discard: true }))
+    const granted = new Set<ReadonlyArray<string>>()
+    const take = (part: ReadonlyArray<string>, how: Reservation["step"]): Effect.Effect<unknown, unknown> =>
+      Effect.map(execute(stepOn(part, { step: how, id }), deadline), () => granted.add(part))
+    const release = (some: ReadonlyArray<ReadonlyArray<string>>, until: number): Effect.Effect<void> =>
+      Effect.forEach(some.filter((part) => granted.delete(part)), ([key]) =>
+        Effect.ignore(execute(stepOn([unlockedKey(key!, shardOf(key!))], { step: "end", id }), until)), atOnce)
+    const releaseAll = Effect.suspend(() => Effect.forkDetach(release(parts, deadline + releaseTimeoutMs), { startImmediately: true }))
+
+    // All shards at once, if none has a queue. A request that waits holds only lower shards, so no deadlock arises.
+    const reserveAll = Effect.gen(function*() {
+      if (parts.length > 1) yield* Effect.forEach(parts, (part) => Effect.ignore(take(part, `try-${step}`)), atOnce)
+      const first = parts.findIndex((part) => !granted.has(part))
+      if (first < 0) return
+      yield* release(parts.slice(first), deadline)
+      for (const part of parts.slice(first)) yield* take(part, step)
+    })
     return yield* Effect.ensuring(
       Effect.matchEffect(reserveAll, { onSuccess: () => work(id), onFailure: () => Effect.andThen(releaseAll, work(undefined)) }),
       releaseAll
