@@ -90,6 +90,13 @@ describe("A reservation", () => {
       .toEqual([true, true, false, false])
   })
 
+  test("that is only tried is granted on free keys, and is otherwise refused without a ticket", () => {
+    const { answerTo, proposes } = leader()
+    expect([answerTo(step(1, "a", "try-write")), answerTo(step(2, "ab", "try-read", "x")), answerTo(step(3, "c", "try-read", "y"), blocked)]
+      .map(({ answer }) => answer.type)).toEqual(["replied", "refused", "refused"])
+    expect([write(4, "a"), write(5, "b"), write(6, "c")].map((request) => proposes(request))).toEqual([false, true, true])
+  })
+
   test("lapses if its holder has gone", () => {
     const { proposes, time } = leader()
     proposes(step(1, "a", "write"))
