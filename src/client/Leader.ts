@@ -209,8 +209,9 @@ const leaderOf = (
         return servers.ask(server, asks, Math.min(left, patience), shard)
       }, deadline),
     look: (keys, mode, deadline, lockedMs) =>
-      put((server, left) =>
-        servers.look?.(server, keys, mode, Math.min(left, attemptTimeout + extraTimeoutMs(keys.length)))
+      // The size of the reply is unknown, and each retry makes a server send all of it again.
+      put((server, left, silences) =>
+        servers.look?.(server, keys, mode, Math.min(left, 2 ** silences * attemptTimeout + extraTimeoutMs(keys.length)))
           ?? Effect.succeed({ type: "refused", reason: "reads only by its log" }), deadline, lockedMs),
     transact: (request, deadline) =>
       put((server, left, silences) => {

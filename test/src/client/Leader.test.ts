@@ -162,6 +162,21 @@ describe("The timeout of an attempt", () => {
     expect(ask(() => replied, { deadlineMs: 0 })).toMatchObject({ attempts: [], puts: 0, trouble: "no time left" })
   })
 
+  test("doubles for a read after each attempt that timed out, since its reply may be large", () => {
+    const timeouts: Array<number> = []
+    const servers = Servers.of({
+      ids,
+      ask: () => Effect.die("a read needs no entry"),
+      look: (_server, _keys, _mode, timeoutMs) =>
+        Effect.succeed(timeouts.push(timeoutMs) <= 3 ? { type: "unreachable", reason: "silent" } : { type: "replied", reply: [null] })
+    })
+    runVirtually(Effect.gen(function*() {
+      const leader = (yield* Effect.provideService(leaders, Servers, servers))("s1")
+      yield* leader.look(["key"], "linearizable", (yield* nowMs) + 60_000)
+    }))
+    expect(timeouts).toEqual([1_000, 2_000, 4_000, 8_000])
+  })
+
   test("grows with a large value, and again after each attempt that timed out", () => {
     const operation: Operation = { op: "put", key: "k", value }
     const request: Request = { type: "command", session: 1, seq: 1, first: 1, operation }
