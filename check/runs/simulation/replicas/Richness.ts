@@ -56,7 +56,7 @@ export const gates: Readonly<Record<string, number>> = {
   overlapping: 8.6,
   retries: 26,
   sessionsOpened: 2.4,
-  sessionsExpired: 0.21,
+  sessionsExpired: 0.06,
   clientsGone: 0.45,
   requestsTogether: 0.12,
   "reads.linearizable": 0.6,
