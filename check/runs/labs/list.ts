@@ -76,7 +76,7 @@ export const sections: ReadonlyArray<Section> = [
       ["KS-1", "Basic2"],
       ["KS-2", "Concurrent2"],
       ["KS-3", "Unreliable2"],
-      ["KS-5", "MemGet2, MemPut2, MemAppend2; the last answer of each client is kept until it goes on"],
+      ["KS-5", "MemGet2, MemPut2, MemAppend2 with values of 4 MiB, for a value grows to 8 MiB at most; the last answer of each client is kept until it goes on"],
       ["KS-6", "MemPutManyClients, MemGetManyClients with 300 clients, MemManyAppends; a get's session, too, costs what a put's does until it expires"],
       ["KV1-1", "ReliablePut; a version is part of the value, and a put a Cas from that value"],
       ["KV1-2", "PutConcurrentReliable"],

@@ -10,7 +10,8 @@ import { getVersioned, putVersioned } from "./Versioned.ts"
 import { begin, generic } from "./workloads.ts"
 
 const MiB = 2 ** 20
-const large = 10 * MiB
+/** Two of these make the largest value that a server lets grow by appends. */
+const large = 4 * MiB
 
 /** What the one server's store measures, once all is applied. */
 const stored = (s: Service): Effect.Effect<number> => Effect.map(s.settled, () => s.stateBytes(s.ids[0]!))
@@ -81,7 +82,7 @@ export const single: ReadonlyArray<Lab> = [
     return yield* generic(s, { clients: 5, lasts: 2000 })
   }),
 
-  service("KS-5", "MemGet2, MemPut2, MemAppend2: of values of 10 MiB only those that are there are kept", 1, function*(s) {
+  service("KS-5", "MemGet2, MemPut2, MemAppend2: of values of 4 MiB only those that are there are kept", 1, function*(s) {
     const [a, b] = yield* s.clients(2)
     const value = "v".repeat(large)
     yield* a!.put("k", value)
@@ -90,15 +91,15 @@ export const single: ReadonlyArray<Lab> = [
     // A client may ask for its last answer again, until it goes on.
     yield* b!.get("k")
     const afterGet = yield* stored(s)
-    s.expect(afterGet < large, `less than 10 MiB are kept of what was read and overwritten, not ${afterGet} B`)
+    s.expect(afterGet < large, `less than 4 MiB are kept of what was read and overwritten, not ${afterGet} B`)
     yield* a!.put("k", value)
     yield* b!.put("k", "")
     const afterPut = yield* stored(s)
-    s.expect(afterPut < large, `less than 10 MiB are kept of what was overwritten, not ${afterPut} B`)
+    s.expect(afterPut < large, `less than 4 MiB are kept of what was overwritten, not ${afterPut} B`)
     yield* a!.append("k", value)
     yield* b!.append("k", value)
     const afterAppend = yield* stored(s)
-    s.expect(afterAppend <= 3 * large, `at most 30 MiB are kept of two appends of 10 MiB, not ${afterAppend} B`)
+    s.expect(afterAppend <= 3 * large, `at most 12 MiB are kept of two appends of 4 MiB, not ${afterAppend} B`)
     return `${afterGet} B, ${afterPut} B, ${(afterAppend / MiB).toFixed(1)} MiB`
   }),
 
