@@ -1,7 +1,13 @@
 // Goal: a disk that hangs stops only its own server, and no caller waits for it. Method: replicas on virtual time.
+import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
+import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
+import { Host } from "../../../../check/runs/simulation/replicas/Host.ts"
+import { Simulator } from "../../../../check/runs/simulation/replicas/Simulator.ts"
+import { Chance } from "../../../../check/runs/simulation/rules/Chance.ts"
+import { DiskWatch } from "../../../../src/shell/replica/DiskWatch.ts"
 import { counter } from "./Counter.ts"
 import { electionTimeout, onVirtualCluster } from "./virtualCluster.ts"
 
@@ -85,3 +91,18 @@ test("a leader keeps its term through a slow fsync, and through a longer one of 
     expect(yield* first.replica.status).toMatchObject({ role: "leader", term })
     expect(first.lines.filter((line) => line.includes("disk"))).toEqual([])
   }))
+
+test.each([[false, 1], [true, 0]])("a late write, with a process that was paused meanwhile: %s, gives %i stalls", (isPaused, expected) => {
+  const simulator = new Simulator(new Choices([]))
+  const host = new Host(simulator, new Chance(1))
+  let stalls = 0
+  if (isPaused) simulator.clock.after(100, () => host.pause())
+  simulator.clock.after(5000, () => host.resume())
+  const ending = simulator.run(Effect.gen(function*() {
+    const disk = new DiskWatch({ id: "s1", clock: yield* Clock.Clock, timeoutMs: 1000, onStall: Effect.sync(() => void stalls++) })
+    yield* Effect.forkChild(disk.run)
+    // As in Node, the timer runs before the process sees the completion.
+    yield* disk.watch(0, Effect.andThen(host.takes(1100), host.takes(1)))
+  }), host.context)
+  expect([ending.type, stalls]).toEqual(["done", expected])
+})

@@ -5,6 +5,7 @@ import * as Fiber from "effect/Fiber"
 import { expect, test } from "vitest"
 import { counter } from "./Counter.ts"
 import { onVirtualCluster } from "./virtualCluster.ts"
+import type { VirtualCluster } from "./virtualCluster.ts"
 
 test("a follower replicates while it decodes a snapshot, and serves nothing from the old state", () => {
   const slices = 1000
@@ -39,5 +40,65 @@ test("a follower replicates while it decodes a snapshot, and serves nothing from
     expect([[3, 5], [4, 7]]).toContainEqual([applied.index, applied.state])
     yield* Effect.sleep(200)
     expect(yield* follower.replica.read("follower", (sum) => sum)).toEqual({ type: "replied", reply: 7 })
+  })
+})
+
+/** Decoding goes on while `isHeld`. It takes no virtual time, and other fibers run between its slices. */
+const heldMachine = (decoding: { isHeld: boolean; slices: number }) => ({
+  ...counter,
+  *restore(pieces: ReadonlyArray<string>) {
+    while (decoding.isHeld || decoding.slices < 100) yield void decoding.slices++
+    return counter.fromPieces(pieces)
+  }
+})
+
+/** A follower that has missed a write of 5, which is now the end of the leader's snapshot. */
+const behindSnapshot = Effect.fnUntraced(function*({ leader, members }: VirtualCluster<number>) {
+  const first = yield* leader()
+  const follower = members.find((one) => one !== first)!
+  follower.delay = () => Infinity
+  yield* first.replica.ask(5)
+  yield* first.replica.snapshot
+  return { first, follower }
+})
+
+test("a read that waits for an index is not answered from the old state when a snapshot brings that index", () =>
+  onVirtualCluster(heldMachine({ isHeld: false, slices: 0 }), {}, function*(cluster) {
+    const { first, follower } = yield* behindSnapshot(cluster)
+    const read = yield* Effect.forkChild(follower.replica.read("follower", (sum) => sum))
+    yield* Effect.sleep(10)
+    follower.delay = () => 1
+    expect(yield* Fiber.join(read)).toEqual({ type: "notLeader", leader: first.id })
+    expect((yield* follower.replica.status).snapshotIndex).toBeGreaterThan(0)
+  }))
+
+test("a server that becomes the leader while it decodes a snapshot appends no request until it has the state", () => {
+  const decoding = { isHeld: true, slices: 0 }
+  const machine = heldMachine(decoding)
+  onVirtualCluster(machine, {}, function*(cluster) {
+    const { first, follower } = yield* behindSnapshot(cluster)
+    const installing = yield* Effect.forkChild(Effect.callback<void>((resume) => {
+      follower.delay = ({ message }) => {
+        if (message.type === "InstallSnapshotRequest") resume(Effect.void)
+        return 0
+      }
+    }), { startImmediately: true })
+    for (const member of cluster.members) member.saveMs = 0
+    for (const member of cluster.members) if (member !== follower) member.delay = () => 0
+    yield* Fiber.join(installing)
+    const afterSlices = Effect.gen(function*() {
+      for (let n = 0; n < 500; n++) yield* Effect.yieldNow
+    })
+    yield* afterSlices
+    yield* Effect.forkChild(first.replica.transfer(follower.id))
+    yield* afterSlices
+    const { lastIndex, role } = yield* follower.replica.status
+    const reply = yield* Effect.forkChild(follower.replica.ask(2))
+    yield* afterSlices
+    const later = yield* follower.replica.status
+    decoding.isHeld = false
+    expect(decoding.slices).toBeGreaterThan(100)
+    expect([role, later.lastIndex]).toEqual(["leader", lastIndex])
+    expect(yield* Fiber.join(reply)).toEqual({ type: "replied", reply: 7 })
   })
 })

@@ -26,7 +26,7 @@ export interface Member<State> {
   readonly disk: Latch.Latch
   /** Milliseconds that each save takes. */
   saveMs: number
-  /** Milliseconds that a message takes to this server. `Infinity` loses it. */
+  /** Milliseconds that a message takes to this server. `Infinity` loses it, and with 0 it needs no virtual time. */
   delay: (parcel: Parcel) => number
   readonly lines: Array<string>
 }
@@ -52,7 +52,7 @@ export const onVirtualCluster = <State, A>(
   const members: Array<Member<State>> = []
   const inboxes = new Map<string, Queue.Queue<Parcel>>()
   const listeners = new Map<string, (letter: Letter) => void>()
-  const after = (ms: number, task: () => void) => void (ms < Infinity && simulator.clock.after(ms, task))
+  const after = (ms: number, task: () => void) => ms === 0 ? simulator.soon(task) : void (ms < Infinity && simulator.clock.after(ms, task))
 
   const start = Effect.fnUntraced(function*(id: string) {
     const inbox = yield* Queue.unbounded<Parcel>()
@@ -60,7 +60,7 @@ export const onVirtualCluster = <State, A>(
     const member = { id, disk: Latch.makeUnsafe(true), saveMs: 1, delay: () => 1, lines: [] as Array<string> }
     const storage = Context.get(yield* Layer.build(layerMemory([])), Storage)
     const slowly = <E>(write: Effect.Effect<void, E>) =>
-      member.disk.await.pipe(Effect.andThen(() => Effect.sleep(member.saveMs)), Effect.andThen(write))
+      member.disk.await.pipe(Effect.andThen(() => member.saveMs === 0 ? Effect.void : Effect.sleep(member.saveMs)), Effect.andThen(write))
     const deliver = (parcel: Parcel) => {
       const { dest } = parcel.message
       after(members.find((one) => one.id === dest)!.delay(parcel), () => Queue.offerUnsafe(inboxes.get(dest)!, parcel))
