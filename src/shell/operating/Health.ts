@@ -1,4 +1,5 @@
 /** Health means that a server can serve. `/health`, `/status` and `lockstep admin status` report the same problems. */
+import { nearLimit } from "../replica/Quota.ts"
 import type { ReplicaStatus } from "../replica/Replica.ts"
 
 export interface Problem {
@@ -14,9 +15,6 @@ export const canServe = (problems: ReadonlyArray<Problem>): boolean =>
   problems.every(({ severity }) => severity !== "error")
 
 export const lineOf = ({ severity, text }: Problem): string => severity === "error" ? text : `warning: ${text}`
-
-/** The part of a limit from which its use is a warning. */
-export const nearLimit = 0.8
 
 const usage = (fraction: number, limit: string): ReadonlyArray<Problem> =>
   fraction >= nearLimit ? [warning(`the state uses ${Math.floor(100 * fraction)}% of ${limit}`)] : []

@@ -12,7 +12,8 @@ import { RenewableCertificates } from "../transport/RenewableCertificates.ts"
 import { expiryProblems, inspectCertificates } from "./CertificateChecks.ts"
 import type { CertificateReport } from "./CertificateChecks.ts"
 import { descriptorLimit } from "./Descriptors.ts"
-import { nearLimit, warning } from "./Health.ts"
+import { nearLimit } from "../replica/Quota.ts"
+import { warning } from "./Health.ts"
 import type { Problem } from "./Health.ts"
 
 export interface ProcessFigures extends CertificateReport {

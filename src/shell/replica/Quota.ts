@@ -6,8 +6,8 @@ import type { Server } from "../../raft/Server.ts"
 import type { Configuration } from "../Configuration.ts"
 import { LogMeter } from "./Compaction.ts"
 
-/** The part of a limit that is worth a warning. */
-const nearlyFull = 0.8
+/** The part of a limit from which its use is a warning, in the log and in the health of the server. */
+export const nearLimit = 0.8
 
 /** The limit on the bytes of keys and values, `maxStateBytes`. */
 export class Quota<State, Request> {
@@ -31,7 +31,7 @@ export class Quota<State, Request> {
   /** What there is to say about this state, once each time that it comes near its quota. */
   warning(state: State): string | undefined {
     const bytes = this.#size?.bytes(state) ?? 0
-    const isNear = bytes >= nearlyFull * this.#most
+    const isNear = bytes >= nearLimit * this.#most
     if (isNear === this.#warned) return undefined
     this.#warned = isNear
     return isNear ? `the state has ${bytes} of at most ${this.#most} bytes (maxStateBytes); at the quota, writes are refused` : undefined
@@ -127,7 +127,7 @@ export class MemoryGuard<State> {
   /** What there is to say, once each time that the state comes near the limit. */
   warning(): string | undefined {
     // A state that hovers at the mark gives one warning.
-    const isNear = this.#estimate >= (this.#warned ? 0.95 : 1) * nearlyFull * this.#limit
+    const isNear = this.#estimate >= (this.#warned ? 0.95 : 1) * nearLimit * this.#limit
     if (isNear === this.#warned) return undefined
     this.#warned = isNear
     return isNear
