@@ -1,6 +1,7 @@
 /** `lockstep/protocol`: checks a protocol in TypeScript, an implementation or a log against any TLA+ module. */
 import "../../../src/node.ts"
 import type { TlcOptions } from "./check/index.ts"
+import { withOptions } from "./finding/index.ts"
 import type { Finding } from "./finding/index.ts"
 
 export type { TlcOptions } from "./check/index.ts"
@@ -24,5 +25,5 @@ export type { Action, Domain, Each, Outcome, Predicate, Protocol } from "./twin/
 export { ProtocolError, same, show } from "./values/index.ts"
 
 /** Runs TLC on a module, with everything that its configuration asks for. TLC's runner is loaded on the first call. */
-export const tlc = async (file: string | URL, options?: TlcOptions): Promise<Finding> =>
-  (await import("./check/index.ts")).tlc(file, options)
+export const tlc = (file: string | URL, options: TlcOptions = {}): Promise<Finding> =>
+  withOptions("tlc", options, async () => (await import("./check/index.ts")).tlc(file, options))

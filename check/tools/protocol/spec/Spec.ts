@@ -53,6 +53,9 @@ export interface NextOptions extends InitOptions {
   readonly action?: string
 }
 
+/** A state, or the states before and after a step. A state is an edge's target, or any record of the variables. */
+export type Subject = readonly [number] | readonly [before: number, after: number]
+
 export interface Spec {
   readonly name: string
   /** The model value that is `null` in TypeScript. */
@@ -66,6 +69,15 @@ export interface Spec {
    * apply the action to these arguments. A missing or undefined argument matches any.
    */
   whyNot(state: number, action: string, args: ReadonlyArray<unknown>): Promise<string | undefined>
+  /**
+   * The truth of a definition without parameters, for each subject; undefined where TLC cannot evaluate it. `[]P` counts
+   * as P, and `[][A]_v` as `[A]_v`. The whole result is undefined if the module has no such predicate of that kind.
+   */
+  judge?(
+    name: string,
+    kind: "state" | "step",
+    subjects: ReadonlyArray<Subject>
+  ): Promise<ReadonlyArray<boolean | undefined> | undefined>
   /** Ends Java at once. Open and later questions are rejected. */
   close(): Promise<void>
   [Symbol.asyncDispose](): Promise<void>
