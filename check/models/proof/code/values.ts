@@ -128,3 +128,6 @@ export const branch = (test: Term, yes: Lazy, no: Lazy, node: AnyNode): Datum =>
   const [x, y] = [toNumber(a, node), toNumber(b, node)]
   return maybe(ite(c, x.value, y.value), ite(c, x.defined, y.defined))
 }
+
+/** What an entry point returns, as the specification has it. */
+export const toResult = toValue
