@@ -1,7 +1,9 @@
 /** The solver's symbols for the constants of the specification and of Logs.tla, and for two recursive operators. */
 import { described, forall, some, symbol } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
-import { apply, asFormula, asGroup, asSequence, asSet, asTerm, field, filter, once, record } from "../symbolic/index.ts"
+import {
+  apply, asFormula, asGroup, asSequence, asSet, asTerm, field, filter, nil, once, record
+} from "../symbolic/index.ts"
 import type { Evaluator, Operator, Scope, Value } from "../symbolic/index.ts"
 import { constants, everything } from "./unknowns.ts"
 
@@ -34,7 +36,7 @@ const ofLogs = (evaluator: Evaluator): Scope => ({
 })
 
 const ofSpecification: Scope = {
-  Nil: uninterpreted("Nil", "Id"),
+  Nil: () => nil,
   ApplyAlone: uninterpreted("ApplyAlone", "Bool"),
   Settings: () => record({
     ...constants("Settings", "Int", "maxBatchBytes maxInflight maxUncommittedBytes chunkSize lease"),

@@ -74,7 +74,7 @@ const valuesIn = (theory: Theory): Values => {
 }
 
 /** The operators that begin and confirm a read. With the source "code", they are read from src/raft. */
-const readOperators = ["ReadIndex", "Confirmed", "Vouches", "ConfirmedBy"]
+export const readOperators = ["ReadIndex", "Confirmed", "Vouches", "ConfirmedBy"]
 
 /** The obligations that Reads.tla states whole, and whether each depends on one of those operators. */
 const statements: Readonly<Record<string, boolean>> = {

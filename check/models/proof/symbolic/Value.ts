@@ -2,7 +2,7 @@
  * Symbolic values. Records, sets and functions exist only during the translation: the solver receives terms for
  * numbers, strings, servers, entries and formulas.
  */
-import { and, builtIn, FALSE, implies, not, ofSort, TRUE } from "../logic/index.ts"
+import { and, builtIn, FALSE, implies, not, ofSort, symbol, TRUE } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { refuse } from "../tla/index.ts"
 
@@ -72,6 +72,17 @@ export const isSet = (v: Value): v is Sets => !isTerm(v) && v.kind === "set"
 export const isFunction = (v: Value): v is Fun => !isTerm(v) && v.kind === "function"
 export const isSequence = (v: Value): v is Sequence => isFunction(v) && v.length !== undefined
 export const isEither = (v: Value): v is Either => !isTerm(v) && v.kind === "either"
+
+/** The specification's model value `Nil`, and the code's `null`. It has the sort of servers. */
+export const nil: Term = symbol("Nil", [], "Id")
+
+export const isNil = (v: Value): boolean => v === nil
+
+/** Whether one value is `Nil` and the other is a number or a record, which `Nil` never equals. */
+export const isNilAndOther = (a: Value, b: Value): boolean => {
+  const other = isNil(a) ? b : isNil(b) ? a : undefined
+  return other !== undefined && (isTerm(other) ? other.sort === "Int" : isRecord(other))
+}
 
 export const kindOf = (v: Value): string =>
   isTerm(v) ? v.sort : isSequence(v) ? "a sequence" : isEither(v) ? "a value of varying shape" : `a ${v.kind}`

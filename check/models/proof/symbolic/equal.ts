@@ -1,9 +1,11 @@
-/** Equality of symbolic values. Values of different shapes are refused, never called unequal. */
-import { and, eq } from "../logic/index.ts"
+/** Equality of symbolic values. Values of different shapes are refused, unless one of them is `Nil`. */
+import { and, eq, FALSE } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { refuse } from "../tla/index.ts"
 import { asArgument, asSet } from "./sets.ts"
-import { each, inOneSort, isEither, isFunction, isRecord, isSet, isTerm, kindOf, shapeOf } from "./Value.ts"
+import {
+  each, inOneSort, isEither, isFunction, isNilAndOther, isRecord, isSet, isTerm, kindOf, shapeOf
+} from "./Value.ts"
 import type { Fun, Value } from "./Value.ts"
 
 const equalFunctions = (a: Fun, b: Fun): Term => {
@@ -14,6 +16,7 @@ const equalFunctions = (a: Fun, b: Fun): Term => {
 }
 
 export const equal = (a: Value, b: Value): Term => {
+  if (isNilAndOther(a, b)) return FALSE
   if (isTerm(a) && isTerm(b)) return eq(...inOneSort(a, b))
   if (isEither(a) || isEither(b)) return each(a, (x) => each(b, (y) => equal(x, y)))
   if (isSet(a) || isSet(b)) return and(asSet(a).all(asSet(b).has), asSet(b).all(asSet(a).has))

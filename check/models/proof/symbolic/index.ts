@@ -8,6 +8,6 @@ export { except, field, record } from "./records.ts"
 export { asGroup, asSet, exists, extreme, filter, range, setWhere, union } from "./sets.ts"
 export {
   asEntryValue, asFormula, asFunction, asNumber, asRecord, asSequence, asTerm, cases, each, isEither, isFunction,
-  isRecord, isSequence, isSet, isTerm, once, provided
+  isNil, isRecord, isSequence, isSet, isTerm, nil, once, provided
 } from "./Value.ts"
 export type { Either, Fun, Operator, Rec, Scope, Sequence, Sets, Value } from "./Value.ts"

@@ -4,7 +4,9 @@ import type { Term } from "../logic/index.ts"
 import { refuse } from "../tla/index.ts"
 import { sequence } from "./collections.ts"
 import { asSet } from "./sets.ts"
-import { cases, inOneSort, isFunction, isRecord, isSet, isTerm, mapFields, shapeOf } from "./Value.ts"
+import {
+  cases, inOneSort, isEither, isFunction, isNilAndOther, isRecord, isSet, isTerm, mapFields, shapeOf
+} from "./Value.ts"
 import type { Fun, Sets, Value } from "./Value.ts"
 
 /** An equivalent formula without quantifiers: a quantified condition is replaced by a symbol that is defined as it. */
@@ -36,6 +38,7 @@ const mergeFunctions = (c: Term, a: Fun, b: Fun): Fun => {
 export const merge = (c: Term, a: Value, b: Value): Value => {
   if (c === TRUE || a === b) return a
   if (c === FALSE) return b
+  if (isNilAndOther(a, b) || isEither(a) || isEither(b)) return { kind: "either", c, a, b }
   if (isTerm(a) && isTerm(b)) return ite(c, ...inOneSort(a, b))
   if (isTerm(a) || isTerm(b) || (isSet(a) && isSet(b))) return mergeSets(c, asSet(a), asSet(b))
   if (isFunction(a) && isFunction(b)) return mergeFunctions(c, a, b)

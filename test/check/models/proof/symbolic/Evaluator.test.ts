@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest"
 import { and, FALSE, not, smt, symbol, TRUE } from "../../../../../check/models/proof/logic/index.ts"
-import { equal, Evaluator, sequence, setWhere } from "../../../../../check/models/proof/symbolic/index.ts"
+import { equal, Evaluator, nil, sequence, setWhere } from "../../../../../check/models/proof/symbolic/index.ts"
 import { Modules, parseExpression, Untranslatable } from "../../../../../check/models/proof/tla/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { solver, withoutSolver } from "../solver.ts"
@@ -9,7 +9,7 @@ import { inputTypes, literal, randomExpression, randomInputs, types, Undefined }
 const anySequence = (name) =>
   sequence(symbol(`${name}.length`, [], "Int"), (n) => symbol(name, [n], "Int"), { unknown: true })
 const unknowns = {
-  x: symbol("x", [], "Int"), y: symbol("y", [], "Int"), p: symbol("p", [], "Bool"),
+  x: symbol("x", [], "Int"), y: symbol("y", [], "Int"), p: symbol("p", [], "Bool"), Nil: nil, j: symbol("j", [], "Id"),
   S: setWhere("Int", (k) => symbol("S", [k], "Bool")), s: anySequence("s"), t: anySequence("t")
 }
 const scopeOf = (values) => Object.fromEntries(Object.entries(values).map(([name, v]) => [name, () => v]))
@@ -29,6 +29,9 @@ describe("The symbolic evaluator", () => {
     ["Twice(Next, x)", "x + 2"],
     ["Twice(LAMBDA n : n + y, x)", "x + y + y"],
     ["Sum(4)", "10"],
+    ["x = Nil \\/ Nil = [a |-> 1]", "FALSE"],
+    ["(IF p THEN Nil ELSE x) = Nil", "p"],
+    ["(IF p THEN [a |-> 1] ELSE Nil) # Nil", "p"],
     ["[term |-> x, type |-> \"noop\", value |-> \"\"].term", "x"]
   ])("gives %s and %s the same term", (a, b) => {
     expect(value(a)).toBe(value(b))
@@ -65,6 +68,8 @@ describe("The symbolic evaluator", () => {
     ["DOMAIN [a, b \\in S |-> a]", "E:1: DOMAIN of a function of several arguments is not translated"],
     ["{a + b : a, b \\in S}", "E:1: a set comprehension with several variables is not translated"],
     ["[a |-> 1] = [b |-> 1]", "E:1: records with different fields cannot be compared"],
+    ["j = 1", "E:1: expected Id, found Int"],
+    ["(IF p THEN Nil ELSE x) + 1", "E:1: expected Int, found a value of varying shape"],
     ["[a |-> 1].b", "E:1: a record has no field b"],
     ["[[a |-> 1] EXCEPT !.b = 2]", "E:1: a record has no field b"],
     ["[term |-> 1, type |-> 2, value |-> \"\"]", "E:1: expected Word, found Int"],
