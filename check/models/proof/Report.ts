@@ -1,8 +1,10 @@
 /** The outcome of `lockstep prove`: plain data for `--json`, and its text. */
 import { amount, grouped, seconds, table, wrap } from "../../tools/pages/text.ts"
+import { nameIn } from "./code/index.ts"
 import { counterexampleText } from "./counterexample/index.ts"
 import type { Counterexample } from "./counterexample/index.ts"
 import type { Source } from "./obligations/index.ts"
+import { unprovedRules } from "./unproved.ts"
 import type { ObligationResult, Verdict } from "./Verdict.ts"
 
 export interface ProofReport {
@@ -71,8 +73,8 @@ const claim = ({ obligations, sources, trusted }: ProofReport): ReadonlyArray<st
   "Trusted: Z3, the translation, the axioms of spec/proof, and the induction that joins the obligations."
   + (trusted.length === 0 ? "" : ` ${amount(trusted.length, "function")} of src/raft are not proved, but agree with `
     + `their TLA+ counterparts in ${amount(trusted.reduce((sum, { cases }) => sum + cases, 0), "random test")}.`),
-  "Not covered: liveness, leases, follower reads, GoOnAlone, disks, and the code around the rules. "
-  + "docs/explanation/proof.md states all assumptions."
+  `Not covered: ${Object.entries(unprovedRules).map(([id, what]) => `${what} (${nameIn(id)})`).join(", ")}, liveness, `
+  + "disks, and the code around the rules. docs/explanation/proof.md states all assumptions."
 ]
 
 const conclusion = (report: ProofReport): ReadonlyArray<string> => {

@@ -7,6 +7,7 @@ import * as Schema from "effect/Schema"
 import packageJson from "../../../package.json" with { type: "json" }
 import { specDirectory } from "../load.ts"
 import { withoutComments } from "../TlcInputs.ts"
+import { servedIn } from "./coverage.ts"
 import type { Sources } from "./obligations/index.ts"
 import { filesIn, projectSources } from "./projectSources.ts"
 
@@ -34,9 +35,13 @@ const solverVersion = (): string => {
   }
 }
 
-/** A short digest of the specification without its comments, the hints, the rules, the translator and Z3's version. */
+/**
+ * A short digest of the specification without its comments, the hints, the rules, the names that the server imports
+ * from them, the translator and Z3's version.
+ */
 export const inputsDigest = (sources: Sources = projectSources, solver: string = solverVersion()): string => {
   const hash = createHash("sha256").update(solver)
+  hash.update([...new Set(servedIn(sources).map(({ id }) => id))].sort().join())
   const paths = ["spec", "src/raft", "src/kv", "check/models/proof"].flatMap(filesIn)
   for (const path of paths.filter((each) => /\.(tla|hints|ts)$/.test(each))) {
     const text = sources.read(path).replaceAll("\r\n", "\n")

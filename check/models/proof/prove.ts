@@ -1,4 +1,5 @@
 /** Has the solver check each obligation of the proof. */
+import { checkCoverage } from "./coverage.ts"
 import { startSolver } from "./logic/Solver.ts"
 import type { Answer, Solver, SolverOptions } from "./logic/Solver.ts"
 import { obligations, queryOf } from "./obligations/index.ts"
@@ -39,6 +40,7 @@ export const attempt = (solver: Solver, query: string, effort: Effort = {}): Pro
 
 function* selected({ sources, source, only, wanted }: ProofOptions): Generator<Obligation> {
   for (const [n, each] of [...new Set([source].flat())].entries()) {
+    if (each === "code") checkCoverage(sources)
     for (const obligation of obligations(sources, each, wanted)) {
       const isRepeated = n > 0 && obligation.source === "both"
       if (!isRepeated && (only === undefined || obligation.name.search(only) >= 0)) yield obligation

@@ -1,48 +1,26 @@
 /** Reads the rules from src/raft, so that the obligations of the specification can be proved of the code. */
 import { once } from "../symbolic/index.ts"
 import type { Evaluator, Operator, Scope } from "../symbolic/index.ts"
-import { Untranslatable } from "../tla/index.ts"
+import { exportsOf, moduleIn, nameIn } from "./exports.ts"
 import { evaluate } from "./expressions.ts"
-import { pathOf, Program } from "./Program.ts"
+import { argumentsOf } from "./parameters.ts"
+import { Program } from "./Program.ts"
 import type { Definition, Sources } from "./Program.ts"
 import { checkPurity } from "./purity.ts"
-import { parse, refuse } from "./syntax.ts"
+import { refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
 import { checkDigests, twinOf } from "./twins.ts"
 import { Callable, toValue, Unsorted } from "./values.ts"
 import type { Reader } from "./values.ts"
 
+export { exportsOf, importsOf, moduleAt, nameIn } from "./exports.ts"
+export type { Mention } from "./exports.ts"
+export { refuse as refuseAt } from "./syntax.ts"
 export { trustedFunctions } from "./trusted.ts"
 export type { TrustedFunction } from "./trusted.ts"
 
-/** The functions that a server's shell calls, by module. Each stands in for the operator of the same name. */
-const rules: Readonly<Record<string, ReadonlyArray<string>>> = {
-  Raft: ["Handle", "Restart"],
-  Election: ["Timeout", "LeaderContactLost"],
-  Replication: ["ClientRequest", "HeartbeatTimeout", "CheckQuorum"],
-  Commit: ["Apply"],
-  Snapshot: ["TakeSnapshot"],
-  Membership: ["ChangeMembers", "FinishChange"],
-  Read: ["ReadIndex", "Confirmed"],
-  Vouch: ["Vouches", "ConfirmedBy"],
-  Transfer: ["TransferLeadership"]
-}
-
-/** The rules that yield a step. The others only answer a question. */
-export const stepRules: ReadonlyArray<string> =
-  Object.entries(rules).flatMap(([module, names]) => ["Read", "Vouch"].includes(module) ? [] : names)
-
-/** Callers import the rules through index.ts, which must not put other functions in their place. */
-const checkIndex = (sources: Sources): void => {
-  const path = pathOf("index")
-  const exported = parse(path, sources.read(path)).map((node) =>
-    node.type === "ExportAllDeclaration" && !node.exported
-      ? node.source.value
-      : refuse(node, "the index may contain only `export * from`"))
-  // Vouch.ts is imported directly.
-  const missing = Object.keys(rules).find((module) => module !== "Vouch" && !exported.includes(`./${module}.ts`))
-  if (missing !== undefined) throw new Untranslatable(path, 1, `the index must export ${missing}.ts`)
-}
+/** The environment of the models. The proof reads it from spec/World.tla alone. */
+const environment = "World"
 
 const readerOf = (program: Program, tla: Evaluator): Reader => {
   const sites = new Map<AnyNode, number>()
@@ -58,29 +36,45 @@ const readerOf = (program: Program, tla: Evaluator): Reader => {
   return reader
 }
 
-const operatorOf = (program: Program, definition: Definition, tla: Evaluator): Operator => (...args) => {
+const operatorOf = (sources: Sources, program: Program, definition: Definition, tla: Evaluator): Operator =>
+(...args) => {
   const node = definition.value
   const rule = readerOf(program, tla).definition(definition)
   if (!(rule instanceof Callable)) refuse(node, `${definition.id} must be a function`)
   // An operator's lists of voters and learners come as they are.
   const given = args.map((argument, n) => () =>
     definition.id === "Membership.ChangeMembers" && n > 0 ? new Unsorted(argument()) : argument())
-  return toValue(rule.call(given, [], node), node)
+  return toValue(rule.call(argumentsOf(sources, definition, given), [], node), node)
+}
+
+export interface Code {
+  readonly program: Program
+  /** What `lockstep/raft` exports, by name. */
+  readonly exported: ReadonlyMap<string, Definition>
+  /** The definitions to which each of those refers, and so on. */
+  readonly references: ReadonlyMap<Definition, ReadonlyArray<Definition>>
+}
+
+/** Throws `Untranslatable` if the code may change a value in place, or if a trusted function has changed. */
+export const codeOf = (sources: Sources): Code => {
+  const mentions = exportsOf(sources, "index").filter(({ id }) => moduleIn(id) !== environment)
+  const program = new Program(sources, mentions.map(({ id }) => moduleIn(id)))
+  const exported = new Map<string, Definition>()
+  for (const { id, node } of mentions) {
+    if (exported.has(nameIn(id))) refuse(node, `${nameIn(id)} is exported twice`)
+    exported.set(nameIn(id), program.definitions.get(id) ?? refuse(node, `${nameIn(id)} cannot be read`))
+  }
+  const references = checkPurity(program, exported.values())
+  checkDigests(references)
+  return { program, exported, references }
 }
 
 /**
- * The rules of the code as operators. Throws `Untranslatable` if the code may change a value in place, or if a trusted
- * function has changed. An operator, and the value that it yields, throw it for code that the reader does not know.
+ * The exports of the code as operators. Each stands in for the TLA+ operator of the same name. An operator, and the
+ * value that it yields, throw `Untranslatable` for code that the reader does not know.
  */
 export const rulesOf = (sources: Sources): (evaluator: Evaluator) => Scope => {
-  checkIndex(sources)
-  const program = new Program(sources, Object.keys(rules))
-  const definitions = new Map(Object.entries(rules).flatMap(([module, names]) => names.map((name) => {
-    const definition = program.definitions.get(`${module}.${name}`)
-    if (definition === undefined) throw new Untranslatable(pathOf(module), 1, `the rule ${name} is missing`)
-    return [name, definition] as const
-  })))
-  checkDigests(checkPurity(program, definitions.values()))
+  const { exported, program } = codeOf(sources)
   return (evaluator) =>
-    Object.fromEntries([...definitions].map(([name, definition]) => [name, operatorOf(program, definition, evaluator)]))
+    Object.fromEntries([...exported].map(([name, each]) => [name, operatorOf(sources, program, each, evaluator)]))
 }

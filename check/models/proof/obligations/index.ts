@@ -2,8 +2,10 @@
 import { foldObligations } from "./folds.ts"
 import { checkFrame } from "./frame.ts"
 import { linkObligations } from "./link.ts"
+import { modulesOf } from "./modules.ts"
+import { worldActions } from "./next.ts"
 import type { Obligation, Source, Sources } from "./Obligation.ts"
-import { readObligations } from "./reads.ts"
+import { readObligations, readOperators } from "./reads.ts"
 import { sessionObligations } from "./sessions.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
@@ -18,6 +20,10 @@ export { rulesOfNext } from "./rules.ts"
 export type { Rule } from "./rules.ts"
 export { Theory } from "./Theory.ts"
 export { anyMessage, anyServer } from "./unknowns.ts"
+
+/** The functions that the obligations read from src/raft: the rules of `Next`, and those that confirm a read. */
+export const operatorsFromCode = (sources: Sources): ReadonlyArray<string> =>
+  [...new Set([...worldActions(modulesOf(sources)).flatMap(({ rule }) => rule?.operator ?? []), ...readOperators])]
 
 function* safety(request: Request): Generator<Obligation> {
   const theory = new Theory(request, "Safety")

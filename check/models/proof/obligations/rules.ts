@@ -1,5 +1,5 @@
 /** The rules of `Next`, applied to an arbitrary server with arbitrary arguments, and read from either source. */
-import { rulesOf, stepRules } from "../code/index.ts"
+import { rulesOf } from "../code/index.ts"
 import { once } from "../symbolic/index.ts"
 import type { Value } from "../symbolic/index.ts"
 import { refuse } from "../tla/index.ts"
@@ -48,18 +48,13 @@ export const argumentsFor = ({ node, operator, params, type }: Call): Record<str
 
 export const rulesOfNext = ({ evaluator, modules, request }: Theory): Rule[] => {
   const code = once(() => rulesOf(request.sources)(evaluator))
-  const actions = worldActions(modules)
-  const omitted = stepRules.find((name) => !actions.some(({ rule }) => rule?.operator === name))
-  if (request.source === "code" && omitted !== undefined) {
-    refuse(`Next has no action for the rule ${omitted} of src/raft`, modules.placeOf("Next"))
-  }
-  return actions.flatMap(({ name: action, rule }) => {
+  return worldActions(modules).flatMap(({ name: action, rule }) => {
     if (rule === undefined) return []
     const { node, operator, params, type } = rule
     const args = { s: anyServer("s"), ...argumentsFor(rule) }
     const steps = (): Value => {
       if (request.source === "spec") return evaluator.call(operator, ...Object.values(args))
-      if (!Object.hasOwn(code(), operator)) refuse(`the proof reads no rule ${operator} from src/raft`, node)
+      if (!Object.hasOwn(code(), operator)) refuse(`src/raft/index.ts exports no rule ${operator}`, node)
       return code()[operator]!(...Object.values(args).map((arg) => () => arg))
     }
     const given = [

@@ -21,8 +21,8 @@ test.each([
   ["an unsatisfiable contract", "spec", "spec/proof/Link.tla", "s.nextIndex[j] <= n /\\", "n < n /\\", /GoesNoFurther/],
   ["a step without guards", "spec", "spec/proof/Safety.tla", "x.allowed /\\ Is", "Is", /Simulated/],
   ["an endless recursion", "spec", "spec/World.tla", "MachineAt(s, k - 1)", "MachineAt(s, k)", /k - 1/],
-  ["a rule that Next omits", "code", "spec/World.tla", "\\/ RestartAction(i)", "\\/ ApplyAction(i)", /Restart/],
-  ["a rule from another module", "code", "src/raft/index.ts", "./Election.ts", "./Alone.ts", /Election/],
+  ["a rule that the index omits", "code", "src/raft/index.ts", `export * from "./Transfer.ts"`, "",
+    /TransferLeadership/],
   ["a rule that the index hides", "code", "src/raft/index.ts", `"./World.ts"`, `"./World.ts"\nexport const Apply = 0`,
     /export \*/]
 ])("%s is refused", (_, source, file, from, to, reason) => {

@@ -18,7 +18,7 @@ const refused = [
   ["a top-level let", topLevel("let calls = 0"), "only imports, types and constants"],
   ["a function declaration", topLevel("function f() {}"), "only imports, types and constants"],
   ["an enum", topLevel("enum E { a }"), "only imports, types and constants"],
-  ["an export under another name", topLevel("export { KnowsCommitted as Other }"), "only imports, types and constants"],
+  ["an export under another name", topLevel("export { KnowsCommitted as Other }"), "export each value where"],
   ["an import of a package", topLevel(`import { f } from "effect"`), "only from src/raft"],
   ["an import of a missing file", topLevel(`import { f } from "./Missing.ts"`), "cannot be read"],
   ["a default import", topLevel(`import f from "./Server.ts"`), "default import"],
@@ -79,9 +79,8 @@ describe("the static checks", () => {
     expect(lines).toContain(error.line)
   })
 
-  it("refuse recursion and a missing rule", () => {
+  it("refuse recursion", () => {
     expect(() => rulesOf(edited(...inTimeout("const x = Timeout(s)")).sources)).toThrow("Election.Timeout is recursive")
-    expect(() => rulesOf(edited("Commit", "const Apply", "const Other").sources)).toThrow("the rule Apply is missing")
   })
 })
 

@@ -59,7 +59,7 @@ describe("the actions of Next", () => {
     expect(refusal(withAction("Take(i, Odd(servers[i], 1))", "Odd(s, x) == {}"))).toContain("parameter x of Odd")
     const sources = withAction("Take(i, Odd(servers[i]))", "Odd(s) == Apply(s)")
     expect(about(sources, "rule NewAction")).not.toEqual([])
-    expect(refusal(sources, "rule NewAction", "code")).toContain("reads no rule Odd")
+    expect(refusal(sources, "rule NewAction", "code")).toContain("exports no rule Odd")
   })
 })
 

@@ -1,0 +1,40 @@
+/**
+ * The arguments with which the proof calls a function of src/raft. A real caller may pass any argument that the
+ * function declares, so each parameter is arbitrary, or the function's result must not depend on it.
+ */
+import type { Definition, Sources } from "./Program.ts"
+import { nameIn } from "./exports.ts"
+import { placeOf, refuse } from "./syntax.ts"
+import type { AnyNode } from "./syntax.ts"
+import type { Lazy } from "./values.ts"
+
+/** A default that is one of the arbitrary values. */
+const isPlainDefault = (node: AnyNode): boolean => node.type === "Literal" && node.value !== null
+
+/** Whether the declaration lets a caller pass something other than an arbitrary value, such as `undefined`. */
+const mayBeAbsent = (parameter: AnyNode, text: string): boolean =>
+  parameter.type === "AssignmentPattern"
+    ? !isPlainDefault(parameter.right)
+    : /^\w+\s*\?|:.*\b(undefined|void|any|unknown)\b/s.test(text)
+
+/** `arbitrary` has the arguments of the TLA+ operator. Each further argument is refused when it is used. */
+export const argumentsOf = (
+  sources: Sources,
+  { id, value }: Definition,
+  arbitrary: ReadonlyArray<Lazy>
+): ReadonlyArray<Lazy> => {
+  const name = nameIn(id)
+  if (!("params" in value)) refuse(value, `${name} must be declared as a function, with its parameters`)
+  const source = sources.read(placeOf(value).file)
+  return value.params.map((parameter, n) => {
+    const text = source.slice(parameter.start, parameter.end)
+    const what = `the parameter \`${text.replace(/\s+/g, " ")}\` of ${name}`
+    const argument = arbitrary[n]
+    if (parameter.type === "RestElement") refuse(parameter, `${what} stands for any number of arguments`)
+    if (argument === undefined) {
+      return () => refuse(parameter, `the result depends on ${what}, which the TLA+ operator lacks: add it there too`)
+    }
+    if (mayBeAbsent(parameter, text)) refuse(parameter, `${what} may be absent, and has no literal default`)
+    return argument
+  })
+}

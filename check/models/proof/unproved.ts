@@ -1,0 +1,40 @@
+/**
+ * The exports of src/raft that the proof does not cover. `prove` refuses any other export that no proved rule uses, and
+ * any other function that the server calls without a proof. This list is trusted.
+ */
+
+const ids = (module: string, names: string): ReadonlyArray<string> =>
+  names.split(" ").map((name) => `${module}.${name}`)
+
+/** Rules that the server calls, and what each decides. Each result of `prove` names them. */
+export const unprovedRules: Readonly<Record<string, string>> = {
+  "Alone.GoOnAlone": "recovery from quorum loss",
+  "Read.HoldsLease": "lease reads",
+  "ReadRound.BeginRound": "rounds of reads",
+  "ReadRound.Vouched": "rounds of reads",
+  "ReadRound.Told": "rounds of reads",
+  "ReadRound.RoundIndex": "rounds of reads",
+  "Vouch.Ticket": "follower reads"
+}
+
+/** The server calls these too. None of them yields a step or confirms a read. */
+export const utilities: ReadonlyArray<string> = [
+  // Questions about a log or a configuration.
+  ...ids("Server", "lastIndex entryAt termAt entriesFrom Size sizeOf"),
+  ...ids("Server", "configurationIndex configurationAt InForce Voters Members Peers IsQuorum"),
+  "Election.Electors",
+  "Membership.ConfigurationIsCommitted",
+  // Values that the server builds from its settings, its disk and the network.
+  ...ids("Server", "figure2 InitServer Configuration NoConfiguration namedBy replaceAfter"),
+  "Machine.completed",
+  "World.receiveAction"
+]
+
+/** Only the models use these. The server must not call them. */
+export const ofModels: ReadonlyArray<string> = [
+  ...ids("Raft", "Dead Heard"),
+  ...ids("World", "InitGhost Remember BeginRead Fold MachineAt Settle Batches Actions")
+]
+
+/** Only the unproved rules use these. */
+export const ofUnprovedRules: ReadonlyArray<string> = ["Alone.IsIndispensable"]
