@@ -10,7 +10,7 @@ import { checkPurity } from "./purity.ts"
 import { refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
 import { checkDigests, twinOf } from "./twins.ts"
-import { Callable, toValue, Unsorted } from "./values.ts"
+import { Callable, toResult, Unsorted } from "./values.ts"
 import type { Reader } from "./values.ts"
 
 export { exportsOf, importsOf, moduleAt, nameIn } from "./exports.ts"
@@ -44,7 +44,7 @@ const operatorOf = (sources: Sources, program: Program, definition: Definition, 
   // An operator's lists of voters and learners come as they are.
   const given = args.map((argument, n) => () =>
     definition.id === "Membership.ChangeMembers" && n > 0 ? new Unsorted(argument()) : argument())
-  return toValue(rule.call(argumentsOf(sources, definition, given), [], node), node)
+  return toResult(rule.call(argumentsOf(sources, definition, given), [], node), node)
 }
 
 export interface Code {
