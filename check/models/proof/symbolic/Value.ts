@@ -26,6 +26,8 @@ export interface Sets {
   readonly group?: Term | undefined
   /** Must be true unless the set is known to be finite. */
   readonly infinite?: boolean | undefined
+  /** For a list of TypeScript: the condition under which it has a server twice. */
+  readonly repeats?: Term | undefined
 }
 
 /** A function or a sequence. */

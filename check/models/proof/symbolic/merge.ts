@@ -21,7 +21,8 @@ const mergeSets = (c: Term, a: Sets, b: Sets): Value => {
     kind: "set",
     all: (holds) => cases(c, () => a.all(holds), () => b.all(holds)),
     has: (x) => ite(c, a.has(x), b.has(x)),
-    infinite: a.infinite || b.infinite
+    infinite: a.infinite || b.infinite,
+    repeats: (a.repeats ?? b.repeats) && ite(c, a.repeats ?? FALSE, b.repeats ?? FALSE)
   }
 }
 
