@@ -15,6 +15,7 @@ import { delimiter, join } from "node:path"
 import { NoJava } from "./Jar.ts"
 import { javaOptions, quickly, residentOptions } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
+import { mended } from "./mended.ts"
 import { residentClass } from "./residentClass.ts"
 import { sharedClasses } from "./SharedClasses.ts"
 
@@ -48,7 +49,8 @@ const start = (jar: string, shared: ReadonlyArray<string>) =>
       const java = spawn("java", [
         ...shared,
         ...residentOptions,
-        ...javaOptions(folder, heapMb), ...quickly, "-cp", `${jar}${delimiter}${classes}`, "Resident", jar
+        ...javaOptions(folder, heapMb), ...quickly, "-cp", `${jar}${delimiter}${classes}`,
+        ...mended(classes, "Resident"), jar
       ], { cwd: folder })
       const resident: Resident = { jar, java, folder, ended: new Promise((resolve) => java.once("close", resolve)), complaints: "", isFree: false }
       java.stderr.setEncoding("utf8").on("data", (text: string) => resident.complaints += text)

@@ -5,6 +5,7 @@ import type { Socket } from "node:net"
 import { delimiter, join, resolve } from "node:path"
 import { javaOptions, residentOptions } from "../../tlc/javaOptions.ts"
 import { memoClass } from "../../tlc/memoClass.ts"
+import { mended } from "../../tlc/mended.ts"
 import { residentClass } from "../../tlc/residentClass.ts"
 import { ToolMissing } from "./errors.ts"
 import { findTlc, isPinnedJar, sharingFor } from "./findTlc.ts"
@@ -44,6 +45,8 @@ const flags = [
   "-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=error:stderr"
 ]
 
+const oracle = "tlc2.tool.impl.Oracle"
+
 /** Oracle.java's exit codes for a module that TLC refuses, and for a jar without the internals that it uses. */
 export const refusedStatus = 2
 const unfitStatus = 4
@@ -74,8 +77,8 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
   writeClasses(classes, isResident || (isPinned && importsMemo(directory)))
   if (isResident) writeFileSync(join(classes, "Resident.class"), residentClass)
   const main = isResident
-    ? [...residentOptions, "tlc2.tool.impl.ResidentOracle", jar]
-    : ["tlc2.tool.impl.Oracle", name, name, nil]
+    ? [...residentOptions, ...mended(classes, "tlc2.tool.impl.ResidentOracle"), jar]
+    : [...isPinned ? mended(classes, oracle) : [oracle], name, name, nil]
   const java = spawn("java", [
     ...sharing, ...javaOptions(directory), ...flags, ...given.java, `-Doracle.temporary=${directory}`,
     "-cp", `${jar}${delimiter}${classes}`, ...main
@@ -109,8 +112,8 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
     if (isPinned || (status !== unfitStatus && !/java\.lang\.(?:NoClassDefFound|Verify)Error/.test(messages))) {
       return { status, messages }
     }
-    throw new ToolMissing(`${jar} does not fit: this tool uses internals of the pinned TLC, which that jar lacks. ` +
-      "Unset $TLA2TOOLS_JAR to use the pinned jar")
+    throw new ToolMissing(`${jar} does not fit: this tool uses internals of TLC that this build lacks. ` +
+      "Use another build, or unset $TLA2TOOLS_JAR and the option jar to use the pinned one")
   })
   return { write: (line) => void java.stdin.write(`${line}\n`), hold, ended }
 }

@@ -20,11 +20,12 @@ import util.UniqueString;
  * Arguments: the module, the configuration without ".cfg", and the model value that stands for null.
  *
  *   question, one a line             reply (Wire.java)
- *   describe                         a TEXT for each list of names
+ *   describe                         a TEXT for each list of names, for each fact, and for the version of TLC
  *   names NAME ...                   nothing; these operators name the steps from now on
  *   init CHECK                       EDGES
  *   next CHECK ACTION STATE ...      EDGES for each state; ACTION is "*" for all
  *   why ACTION STATE                 a TEXT for each list of arguments: the label, and the place of the false condition
+ *   judge NAME KIND SUBJECT ...      the truth of a definition in any states (Judge.java)
  *
  * CHECK is 1 if the properties are to be evaluated. An edge is five integers: its label, its target, whether it is within
  * the constraints, the target's class under SYMMETRY or VIEW (or 0), and the position of a false property (or -1).
@@ -63,20 +64,22 @@ public final class Oracle implements INextStateFunctor {
     try {
       System.err.println(error);
     } finally {
-      Runtime.getRuntime().halt(error instanceof LinkageError ? 4 : 1);
+      boolean isUnfit = error instanceof LinkageError || error instanceof ReflectiveOperationException;
+      Runtime.getRuntime().halt(isUnfit ? 4 : 1);
     }
   }
 
-  private static Evaluator load(String module, String config) {
+  private static Evaluator load(String module, String config) throws ReflectiveOperationException {
     ToolIO.out = System.err;
     TLCGlobals.tool = true;
     FP64.Init(0);
-    tlc2.module.TLC.OUTPUT = new BufferedWriter(Writer.nullWriter()) {
+    // The field's type differs between versions of TLC.
+    tlc2.module.TLC.class.getField("OUTPUT").set(null, new BufferedWriter(Writer.nullWriter()) {
       @Override public void write(String text) {
         Wire.send(Wire.PRINTED, (Evaluator.printing == null ? "" : Evaluator.place(Evaluator.printing)) + "\n" + text);
         Wire.flush();
       }
-    };
+    });
     try {
       Evaluator tlc = new Evaluator(module, config);
       TLCGlobals.tool = false;
@@ -92,6 +95,7 @@ public final class Oracle implements INextStateFunctor {
   private final Evaluator tlc;
   private final Numbers numbers;
   private final Naming naming;
+  private final Judge judge;
   private final List<String> variables = new ArrayList<>();
   private final boolean reduces;
   private boolean assumptionsHold;
@@ -103,6 +107,7 @@ public final class Oracle implements INextStateFunctor {
     for (int k = 0; k < names.length; k++) variables.add((names[k] = declared[k].getName()).toString());
     numbers = new Numbers(names, nil);
     naming = tlc.naming = new Naming(tlc, numbers);
+    judge = new Judge(tlc, numbers, nil);
     reduces = tlc.getViewSpec() != null || tlc.hasSymmetry();
   }
 
@@ -157,6 +162,9 @@ public final class Oracle implements INextStateFunctor {
         expand(Integer.parseInt(words[2]));
         tlc.obstacles.send();
         break;
+      case "judge":
+        judge.answer(words);
+        break;
       default:
         throw new IllegalArgumentException("unknown question " + words[0]);
     }
@@ -182,7 +190,7 @@ public final class Oracle implements INextStateFunctor {
     ModelConfig config = tlc.getModelConfig();
     List<String> modelValues = new ArrayList<>(), actions = new ArrayList<>();
     for (ModelValue value : ModelValue.mvs) modelValues.add(value.val.toString());
-    for (OpDefNode definition : tlc.getRootModule().getOpDefs()) {
+    for (OpDefNode definition : tlc.getSpecProcessor().getRootModule().getOpDefs()) {
       if (definition.getLevel() != LevelConstants.ActionLevel) continue;
       StringBuilder action = new StringBuilder(Evaluator.place(definition.getSource()) + "," + definition.getName());
       for (FormalParamNode parameter : definition.getParams()) {
@@ -200,6 +208,20 @@ public final class Oracle implements INextStateFunctor {
       tlc.hasStateOrActionConstraints(), config.getCheckDeadlock()
     };
     for (boolean fact : facts) Wire.send(Wire.TEXT, String.valueOf(fact));
+    Wire.send(Wire.TEXT, version());
+  }
+
+  /** As in "Version 2.18 of 20 March 2023", or empty. A current TLC has a method in the place of the field. */
+  private static String version() {
+    try {
+      try {
+        return (String) TLCGlobals.class.getField("versionOfTLC").get(null);
+      } catch (NoSuchFieldException isNewer) {
+        return (String) Class.forName("tlc2.TLCGlobals$Version").getMethod("get").invoke(null);
+      }
+    } catch (ReflectiveOperationException unknown) {
+      return "";
+    }
   }
 
   // Steps

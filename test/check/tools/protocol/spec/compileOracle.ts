@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process"
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
-import { findTlc } from "../../../../../check/tools/protocol/spec/findTlc.ts"
+import { pinnedJar } from "../../tlc/jars.ts"
 
 const spec = join(import.meta.dirname, "../../../../../check/tools/protocol/spec")
 
@@ -14,7 +14,7 @@ export const compileOracle = async () => {
     // String concatenation by invokedynamic would add to the JVM's start-up time.
     const options = ["-J-XX:TieredStopAtLevel=1", "--release", "11", "-g:none", "-XDstringConcat=inline"]
     const sources = globSync(join(spec, "java/*.java")).sort()
-    execFileSync("javac", [...options, "-cp", await findTlc(), "-d", out, ...sources], { stdio: "inherit" })
+    execFileSync("javac", [...options, "-cp", await pinnedJar(), "-d", out, ...sources], { stdio: "inherit" })
     const classes = globSync(join(out, "**/*.class")).sort()
     return Object.fromEntries(classes.map((file) => [basename(file, ".class"), readFileSync(file, "base64")]))
   } finally {
