@@ -4,10 +4,12 @@
  * taken, until there are none. Between levels, and while tables grow, the threads rest and this one decides.
  */
 import { Worker } from "node:worker_threads"
+import { kinds, wrongValue } from "../support/fields.ts"
 import { ledgerBuffers, type LedgerBuffers } from "./Ledger.ts"
 import { modelFrom, type ModelRef } from "./ModelRef.ts"
 import { conclude, type Options, type Result } from "./Result.ts"
 import type { Report } from "./Search.ts"
+import { refuse, validate } from "./validate.ts"
 import { emptyTables, sharedInts, SharedWorlds, type WorldTables } from "./Worlds.ts"
 
 /** Words of the control block: the next world to expand, where the level ends, and whether to stop. */
@@ -62,6 +64,8 @@ export const exploreInParallel = async (
   const { memory = Infinity, onProgress, signal } = options
   const began = performance.now()
   const model = await modelFrom(ref)
+  validate(model, options)
+  refuse(wrongValue({ threads: threads ?? null }, { threads: kinds.count }))
   const worlds = new SharedWorlds(emptyTables(model.actors.length + 2, sharedInts))
   const control = sharedInts(3)
   const generated = new Float64Array(new SharedArrayBuffer(8 * threads))

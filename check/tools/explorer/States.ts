@@ -1,6 +1,8 @@
 /** Models with a single global state, such as shared memory, a database, or a step-by-step procedure. */
+import { kinds, wrongField } from "../support/fields.ts"
 import { changedInPlace, silent } from "./Model.ts"
 import type { Model } from "./Model.ts"
+import { refuse, refuseAsync } from "./validate.ts"
 
 export interface States<State> {
   readonly name: string
@@ -12,6 +14,9 @@ export interface States<State> {
   /** What holds in some state, by name: a model that never gets there shows nothing. */
   readonly sometimes?: Readonly<Record<string, (state: State) => boolean>>
 }
+
+const { any, record, string } = kinds
+const fields = { name: string, first: any, steps: record, always: record, sometimes: record }
 
 /** A deep copy of a plain value that is not frozen. */
 const thawed = <T>(value: T): T => {
@@ -43,7 +48,10 @@ const successors = <State>(step: States<State>["steps"][string], state: State): 
 }
 
 /** A model for `explore` with one actor, which holds the state, and no messages. */
-export const modelOfStates = <State>({ always, first, name, sometimes = {}, steps }: States<State>): Model<State, never, null> => {
+export const modelOfStates = <State>(states: States<State>): Model<State, never, null> => {
+  refuse(wrongField("modelOfStates", "field", states, fields))
+  const { always, first, name, sometimes = {}, steps } = states
+  for (const [key, holds] of [...Object.entries(always), ...Object.entries(sometimes)]) refuseAsync(key, holds)
   const predicates = (of: States<State>["always"]) =>
     Object.entries(of).map(([name, holds]) => ({ name, reads: "actors" as const, holds: ([state]: ReadonlyArray<State>) => holds(state!) }))
   return {

@@ -8,6 +8,9 @@ export interface Kind {
 
 export type Kinds = Readonly<Record<string, Kind>>
 
+/** The `X` of `[object X]`: `Object` for a plain object or an instance of the user's class. */
+export const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1)
+
 const isString = (value: unknown): boolean => typeof value === "string"
 const isFunction = (value: unknown): boolean => typeof value === "function"
 
@@ -17,6 +20,9 @@ export const kinds = {
   strings: { expected: "an array of strings", fits: (value) => Array.isArray(value) && value.every(isString) },
   path: { expected: "a path", fits: (value) => isString(value) || value instanceof URL },
   function: { expected: "a function", fits: isFunction },
+  any: { expected: "any value", fits: () => true },
+  record: { expected: "an object with names as its keys", fits: (value) => /^(Object|Module)$/.test(tagOf(value)) },
+  object: { expected: "an object", fits: (value) => typeof value === "object" && value !== null },
   listener: { expected: "a function", fits: (value) => value === null || isFunction(value) },
   signal: { expected: "an AbortSignal", fits: (value) => value === null || "aborted" in Object(value) },
   positive: { expected: "a positive number", fits: (value) => typeof value === "number" && value > 0 },
@@ -51,9 +57,6 @@ export const didYouMean = (name: string, known: Iterable<string>): string => {
   const meant = similarName(name, known)
   return meant === undefined ? "" : `; did you mean ${meant}?`
 }
-
-/** The `X` of `[object X]`: `Object` for a plain object or an instance of the user's class. */
-export const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1)
 
 const described = (value: unknown): string => {
   if (typeof value === "string") return JSON.stringify(value)

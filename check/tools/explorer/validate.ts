@@ -1,0 +1,29 @@
+/** Refuses a model or options of the wrong shape, which would otherwise leave a property unchecked. */
+import { didYouMean, kinds, misspeltField, tagOf, wrongField } from "../support/fields.ts"
+import type { Model } from "./Model.ts"
+
+const { boolean, listener, nonNegative, object, signal, string } = kinds
+const optionKinds = { signal, memory: nonNegative, onProgress: listener, progressInterval: nonNegative }
+const readings: ReadonlyArray<string> = ["step", "message", "actors", "world"]
+
+export const refuse = (problem: string | undefined): void => {
+  if (problem !== undefined) throw new TypeError(problem)
+}
+
+/** A promise counts as true. */
+export const refuseAsync = (name: string, holds: unknown): void =>
+  refuse(tagOf(holds) === "AsyncFunction" ? `${name} is async: a predicate must return true or false` : undefined)
+
+export const validate = <A, M, G>(model: Model<A, M, G>, options: object): void => {
+  refuse(wrongField("explore", "option", options, optionKinds))
+  refuse(misspeltField("model's field", model, { properties: object, mustReach: object, isKnownPure: boolean }))
+  for (const action of model.actions) {
+    refuse(misspeltField("action's field", action, { spends: string, perMessage: boolean }))
+  }
+  for (const { holds, name, reads } of [...model.properties, ...model.mustReach]) {
+    refuseAsync(name, holds)
+    if (readings.includes(reads)) continue
+    const hint = didYouMean(String(reads), readings)
+    refuse(`${name} reads ${JSON.stringify(reads)}: expected ${readings.join(", ")}${hint}`)
+  }
+}
