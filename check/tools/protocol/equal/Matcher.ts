@@ -17,6 +17,13 @@ export interface Steps {
   readonly ofCode: ReadonlyArray<CodeStep>
 }
 
+/** A step that both sides take, or an initial state of both. `code` is the code's state after it. */
+export interface Move {
+  readonly from: Pair | undefined
+  readonly edge: Pick<Edge, "inside" | "label" | "to">
+  readonly code: number
+}
+
 export type Mismatch =
   | { readonly kind: "code"; readonly step: CodeStep }
   | { readonly kind: "specification"; readonly edge: Edge }
@@ -46,8 +53,14 @@ export class Matcher<S extends object> {
   readonly #projection: Projection<S>
   readonly #refines: boolean
   readonly #exact: boolean
+  readonly #onMove: ((move: Move) => void) | undefined
 
-  constructor(projection: Projection<S>, { exact = false, refines = false }: EqualOptions<S>) {
+  constructor(
+    projection: Projection<S>,
+    { exact = false, refines = false }: EqualOptions<S>,
+    onMove?: (move: Move) => void
+  ) {
+    this.#onMove = onMove
     this.#projection = projection
     this.#refines = refines
     this.#exact = exact
@@ -72,6 +85,7 @@ export class Matcher<S extends object> {
         if (byName && edge.label !== step.label) continue
         isMatched = true
         matches.set(edge, (matches.get(edge) ?? 0) + 1)
+        this.#onMove?.({ from, edge, code: step.to })
         if (edge.inside) pairs.meet(edge, step.to, from)
       }
       if (from !== undefined) {
@@ -85,7 +99,10 @@ export class Matcher<S extends object> {
       }
       if (!isMatched) tally.silentInCode.add(step.label)
       // The module stutters even if it has a matching step, because that step may leave the constraint.
-      if (step.to !== from.code) pairs.meet({ label: step.label, to: from.spec, sameAs: from.sameAs }, step.to, from)
+      if (step.to === from.code) continue
+      const stutter = { label: step.label, to: from.spec, sameAs: from.sameAs, inside: true }
+      this.#onMove?.({ from, edge: stutter, code: step.to })
+      pairs.meet(stutter, step.to, from)
     }
 
     let violation: Mismatch | undefined
@@ -101,6 +118,7 @@ export class Matcher<S extends object> {
         const stutters = projection.ofSpec(edge.to) === here && !this.#exact
         if (from === undefined || !stutters) return { kind: "specification", edge }
         tally.silentInSpec.add(edge.label)
+        this.#onMove?.({ from, edge, code: from.code })
         if (edge.inside) pairs.meet(edge, from.code, from)
       }
       if (edge.violates !== undefined) violation ??= { kind: "property", edge, property: edge.violates }

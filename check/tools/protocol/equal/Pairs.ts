@@ -33,7 +33,10 @@ export class Pairs {
   readonly count = { first: 0, further: 0, member: 0 }
   hasSkippedMembers = false
   readonly #firsts = new Map<number, Pair>()
+  /** By the two states. */
   readonly #others = new Map<string, Pair["role"]>()
+  /** The class and the code's state of each further pair. */
+  readonly #furthers = new Set<string>()
   readonly #mustCompare: (code: number, first: number) => boolean
 
   /** `mustCompare`: whether a state of the code needs its own comparison, given the first one of its class. */
@@ -48,12 +51,13 @@ export class Pairs {
   meet({ label, sameAs, to }: Target, code: number, parent: Pair | undefined): void {
     const key = sameAs || to
     const first = this.#firsts.get(key)
-    if (first?.code === code) return
+    if (first?.code === code && first.spec === to) return
     const role = parent?.role === "member" ? "member"
       : first === undefined ? "first"
-      : this.#mustCompare(code, first.code) ? "further"
+      : code !== first.code && !this.#furthers.has(`${key} ${code}`) && this.#mustCompare(code, first.code) ? "further"
       : "member"
-    if (role !== "first" && !this.#admits(`${key} ${code}`, role)) return
+    if (role !== "first" && !this.#admits(`${to} ${code}`, role)) return
+    if (role === "further") this.#furthers.add(`${key} ${code}`)
     const pair = { spec: to, sameAs, code, parent, label, depth: (parent?.depth ?? 0) + 1, role } as const
     if (role === "first") this.#firsts.set(key, pair)
     this.count[role]++

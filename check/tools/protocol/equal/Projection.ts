@@ -1,4 +1,5 @@
 /** The part of a state that is compared: the module's variables without the hidden ones, in normal form. */
+import { didYouMean } from "../../support/fields.ts"
 import type { Machine } from "../twin/index.ts"
 import { normal, numberOf, ProtocolError, valueOf } from "../values/index.ts"
 import type { EqualOptions } from "./Comparison.ts"
@@ -20,7 +21,6 @@ export class Projection<S extends object> {
     this.#code = code
     this.#toSpec = toSpec
     this.#fromSpec = fromSpec
-    if (!Array.isArray(hidden)) throw new ProtocolError("hidden must be an array of variable names")
     if (fromSpec !== undefined && hidden.length > 0) throw new ProtocolError("fromSpec and hidden exclude each other")
     const unknown = hidden.find((name) => !variables.includes(name))
     if (unknown !== undefined) throw this.#noVariable("hidden names", unknown)
@@ -35,17 +35,17 @@ export class Projection<S extends object> {
     let projected = this.#ofSpec.get(state)
     if (projected === undefined) {
       const variables = valueOf(state) as object
-      projected = this.#numberOf(this.#fromSpec === undefined ? variables : this.#fromSpec(variables))
+      projected = this.#numberOf(this.#fromSpec === undefined ? variables : decoded(this.#fromSpec, variables))
       this.#ofSpec.set(state, projected)
     }
     return projected
   }
 
   ofCode(state: number): number {
-    return this.#ofCode[state] ??= this.#project(this.#code.state(state))
+    return this.#ofCode[state] ??= this.ofState(this.#code.state(state))
   }
 
-  #project(state: S): number {
+  ofState(state: S): number {
     try {
       const record = this.#toSpec === undefined ? state : this.#toSpec(state)
       if (this.#fromSpec === undefined) this.#checkVariables(record)
@@ -80,8 +80,15 @@ export class Projection<S extends object> {
   }
 
   #noVariable(subject: string, name: string): ProtocolError {
-    return new ProtocolError(
-      `${subject} ${name}, which is not a variable of ${this.#module} (its variables: ${this.#variables.join(", ")})`
-    )
+    const hint = didYouMean(name, this.#variables) || ` (its variables: ${this.#variables.join(", ")})`
+    return new ProtocolError(`${subject} ${name}, which is not a variable of ${this.#module}${hint}`)
+  }
+}
+
+const decoded = (fromSpec: (variables: object) => object, variables: object): object => {
+  try {
+    return fromSpec(variables)
+  } catch (cause) {
+    throw new ProtocolError(`fromSpec throws: ${cause instanceof Error ? cause.message : String(cause)}`, { cause })
   }
 }

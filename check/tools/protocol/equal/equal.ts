@@ -1,35 +1,50 @@
 /** Walks a module and its twin together, breadth first: from each pair of states, both must have the same steps. */
-import { callText, labelText, stepOf, Watch } from "../finding/index.ts"
+import { callText, labelText, stepOf, Watch, withOptions } from "../finding/index.ts"
 import type { Counts, Step } from "../finding/index.ts"
-import { EvaluationError } from "../spec/index.ts"
+import { EvaluationError, requireSpec } from "../spec/index.ts"
 import type { Description, Edge, Spec } from "../spec/index.ts"
 import { machineOf, Thrown } from "../twin/index.ts"
-import type { Machine, Protocol } from "../twin/index.ts"
+import type { Machine, Protocol, Twin } from "../twin/index.ts"
 import { normal, ProtocolError, valueOf } from "../values/index.ts"
+import { Bounds } from "./Bounds.ts"
 import type { Comparison, EqualOptions } from "./Comparison.ts"
+import { Counterparts } from "./Counterparts.ts"
 import { explain, explainMerge } from "./explain.ts"
 import type { Explanation } from "./explain.ts"
 import { Matcher } from "./Matcher.ts"
-import type { CodeStep, Mismatch, Steps } from "./Matcher.ts"
+import type { CodeStep, Mismatch, Move, Steps } from "./Matcher.ts"
 import { notesOf, reductionOf } from "./notes.ts"
 import type { Pair } from "./Pairs.ts"
 import { Projection } from "./Projection.ts"
+import { probesOf } from "./weakness.ts"
 
 /** States in one request. Two requests are in flight, so TLC evaluates one while the other is compared. */
 const batchSize = 256
 
+const endedEarly = "the search ended at this difference, so the specification's properties are not fully checked"
+
 /**
  * Whether the module and the twin have the same state graph. If not, the finding has a shortest path to a difference,
- * or to a violation of one of the module's invariants and step properties.
+ * to a violation of one of the module's invariants and step properties, or to a disagreement of the twin's with them.
  */
-export const equal = async <S extends object>(
+export const equal = <S extends object>(
   spec: Spec,
   twin: Protocol<S> | Machine<S>,
   options: EqualOptions<S> = {}
+): Promise<Comparison> => withOptions("equal", options, () => compare(spec, twin, options))
+
+const isMachine = <S extends object>(twin: Protocol<S> | Machine<S>): twin is Machine<S> =>
+  typeof twin === "object" && twin !== null && "next" in twin && "names" in twin && !("actions" in twin)
+
+const compare = async <S extends object>(
+  spec: Spec,
+  twin: Protocol<S> | Machine<S>,
+  options: EqualOptions<S>
 ): Promise<Comparison> => {
+  requireSpec(spec)
   if (options.exact && options.refines) throw new ProtocolError("exact and refines exclude each other")
   const watch = new Watch(options)
-  const code = typeof twin === "object" && twin !== null && "next" in twin ? twin : machineOf(twin)
+  const code = isMachine(twin) ? twin : machineOf(twin)
   const started = await watch.race(spec.describe(), () => ({ states: 0 }))
   return "stopped" in started ? started.stopped : new Search(spec, started.value, twin, code, options, watch).run()
 }
@@ -43,6 +58,8 @@ class Search<S extends object> {
   readonly #watch: Watch
   readonly #projection: Projection<S>
   readonly #matcher: Matcher<S>
+  readonly #counterparts: Counterparts<S>
+  readonly #bounds: Bounds | undefined
   /** Under `exact`, the module's state for each state of the code. */
   readonly #partners: Array<number> = []
   #generated = 0
@@ -63,16 +80,28 @@ class Search<S extends object> {
     this.#options = options
     this.#watch = watch
     this.#projection = new Projection(spec.name, description.variables, code, options)
-    this.#matcher = new Matcher(this.#projection, options)
+    this.#counterparts = new Counterparts(spec)
+    const within = isMachine(twin) ? undefined : twin.within
+    this.#bounds = within && new Bounds((code as Twin<S>).check("within", within))
+    const onMove = (move: Move): void => {
+      this.#counterparts.add(move)
+      this.#bounds?.add(move)
+    }
+    this.#matcher = new Matcher(this.#projection, options, isMachine(twin) ? undefined : onMove)
   }
 
   async run(): Promise<Comparison> {
     const { count, queue } = this.#matcher.pairs
     const request = { names: this.#code.names, properties: this.#options.properties ?? true }
+    if (!isMachine(this.#twin)) {
+      const finding = this.#counterparts.find(this.#twin, this.#code as Twin<S>, this.#description, request.properties)
+      const found = await this.#watch.race(finding, this.#counts)
+      if ("stopped" in found) return found.stopped
+    }
     const initial = await this.#watch.race(this.#spec.init(request), this.#counts)
     if ("stopped" in initial) return initial.stopped
     const ofCode = this.#code.init.map((to) => ({ label: -1, to }))
-    const atStart = this.#compare({ from: undefined, ofSpec: initial.value, ofCode })
+    const atStart = this.#compare({ from: undefined, ofSpec: initial.value, ofCode }) ?? await this.#disagreement()
     if (atStart !== undefined) return atStart
 
     const inFlight: Array<Promise<ReadonlyArray<ReadonlyArray<Edge>>>> = []
@@ -93,6 +122,8 @@ class Search<S extends object> {
         const found = this.#expand(queue[done++]!, ofSpec)
         if (found !== undefined) return found
       }
+      const disagreement = await this.#disagreement()
+      if (disagreement !== undefined) return disagreement
     }
     return this.#conclusion()
   }
@@ -131,6 +162,17 @@ class Search<S extends object> {
     return mismatch === undefined ? undefined : this.#report(steps, mismatch)
   }
 
+  /** The finding, if one of the twin's properties has differed from its counterpart since the last call. */
+  async #disagreement(): Promise<Comparison | undefined> {
+    if (this.#counterparts.isEmpty) return undefined
+    const compared = await this.#watch.race(this.#counterparts.compare(), this.#counts)
+    if ("stopped" in compared) return compared.stopped
+    if (compared.value === undefined) return undefined
+    const { move: { edge, from }, ...explanation } = compared.value
+    const behaviour = behaviourBy(from, edge)
+    return { verdict: "violated", ...explanation, counts: this.#counts(), behaviour, notes: [endedEarly] }
+  }
+
   /** Whether the pair shows that the states do not correspond one to one. */
   #merge(pair: Pair): Explanation | undefined {
     if (pair.role === "member") return undefined
@@ -149,15 +191,15 @@ class Search<S extends object> {
     const explained = await this.#watch.race(explain(sides, steps, mismatch), this.#counts)
     if ("stopped" in explained) return explained.stopped
     if (mismatch.kind !== "property") return this.#violated(steps.from, explained.value)
-    // A property may read hidden variables, so this behaviour shows them.
-    const last = { label: mismatch.edge.label, spec: mismatch.edge.to, parent: steps.from }
     const notes = ["the two sides agree up to here; --no-properties (properties: false) compares the rest"]
-    const behaviour = behaviourTo(last, (state) => state)
-    return { verdict: "violated", ...explained.value, counts: this.#counts(), behaviour, notes }
+    const behaviour = behaviourBy(steps.from, mismatch.edge)
+    const detail = this.#counterparts.missed(mismatch.property, mismatch.edge)
+    const finding = { verdict: "violated", ...explained.value, counts: this.#counts(), behaviour, notes } as const
+    return detail.length === 0 ? finding : { ...finding, detail }
   }
 
   #violated(at: Pair | undefined, explanation: Explanation): Comparison {
-    const notes = ["the search ended at this difference, so the specification's properties are not fully checked"]
+    const notes = [endedEarly]
     const first = at?.role === "member" ? this.#matcher.pairs.firstOf(at) : undefined
     const { queue } = this.#matcher.pairs
     if (at !== undefined && first !== undefined && queue.indexOf(first) < queue.indexOf(at)) {
@@ -171,7 +213,7 @@ class Search<S extends object> {
     return { verdict: "violated", ...explanation, counts: this.#counts(), behaviour, notes }
   }
 
-  #conclusion(): Comparison {
+  async #conclusion(): Promise<Comparison> {
     const { pairs, tally } = this.#matcher
     const { name } = this.#spec
     const counts = this.#counts()
@@ -191,8 +233,19 @@ class Search<S extends object> {
     const title = this.#options.refines
       ? `the code refines ${name}`
       : `${name} and the code have the same state graph${upTo === "" ? "" : `, up to ${upTo}`}`
-    const notes = notesOf(this.#description, this.#twin, this.#code, this.#options, this.#matcher)
-    return { verdict: "holds", title, counts, notes }
+    // An altered state of the twin must give all of the module's variables.
+    const canAlter = !this.#counterparts.isEmpty && !this.#options.fromSpec && !this.#options.hidden?.length
+    const probes = canAlter ? probesOf(pairs.queue, this.#code, this.#projection) : []
+    const own = await this.#watch.race(this.#counterparts.conclude(probes), this.#counts)
+    if ("stopped" in own) return own.stopped
+    const { weaker } = own.value
+    const notes = [
+      ...own.value.notes,
+      ...this.#bounds === undefined ? [] : [this.#bounds.note()],
+      ...notesOf(this.#description, this.#twin, this.#code, this.#options, this.#matcher)
+    ]
+    const warning = weaker.length === 0 ? "" : `, but the twin has a weaker ${weaker.join(", ")}`
+    return { verdict: "holds", title: title + warning, counts, notes }
   }
 }
 
@@ -205,6 +258,10 @@ const behaviourTo = (last: PathEnd | undefined, shown: (state: number) => number
   }
   return steps.reverse()
 }
+
+/** The behaviour that ends with this step. A property may read hidden variables, so the behaviour shows them. */
+const behaviourBy = (from: Pair | undefined, { label, to }: Move["edge"]): ReadonlyArray<Step> =>
+  behaviourTo({ label, spec: to, parent: from }, (state) => state)
 
 const withPath = ({ message }: Error, at: Pair): string =>
   `${message} (after ${behaviourTo(at, (state) => state).map(callText).join(", ")})`

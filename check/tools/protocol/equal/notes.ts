@@ -10,7 +10,7 @@ import type { Matcher } from "./Matcher.ts"
 export const reductionOf = ({ symmetry, view }: Description): string =>
   [...symmetry ? ["SYMMETRY"] : [], ...view ? ["VIEW"] : []].join(" and ")
 
-const listed = (heading: string, names: Iterable<string>): ReadonlyArray<string> => {
+export const listed = (heading: string, names: Iterable<string>): ReadonlyArray<string> => {
   const list = [...names].join(", ")
   return list === "" ? [] : [`${heading}: ${list}`]
 }
@@ -28,13 +28,17 @@ const propertyNotes = <S extends object>(
 ): ReadonlyArray<string> => {
   const safety = new Set([...invariants, ...stepProperties])
   const own = "actions" in twin
-    ? Object.keys({ ...twin.always, ...twin.sometimes, ...twin.everyStep, ...twin.leadsTo })
+    ? Object.keys({ ...twin.sometimes, ...twin.leadsTo })
     : []
   const temporal = unchecked.map((name) => properties && safety.has(name) ? `the temporal part of ${name}` : name)
   return [
     ...properties ? listed(refines ? "checked on the steps that the code takes" : "also checked", safety) : [],
     ...listed("not checked (tlc checks them)", new Set([...properties ? [] : safety, ...temporal])),
-    ...listed("the twin's own properties are not checked (explore checks them)", own),
+    ...listed("the twin's sometimes and leadsTo are not checked (explore checks them)", own),
+    ...when(
+      "actions" in twin && (twin.fair ?? twin.stronglyFair),
+      "the twin's fairness is not compared with the specification's"
+    ),
     ...when(
       checksDeadlock && deadlocks > 0,
       `the specification has no step in ${amount(deadlocks, "state")}, which tlc reports as a deadlock`
@@ -45,7 +49,7 @@ const propertyNotes = <S extends object>(
 const graphNotes = <S extends object>(
   description: Description,
   { names }: Machine<S>,
-  { hidden = [], refines }: EqualOptions<S>,
+  { exact, fromSpec, hidden = [], refines }: EqualOptions<S>,
   { pairs, tally }: Matcher<S>
 ): ReadonlyArray<string> => {
   const reduction = reductionOf(description)
@@ -58,6 +62,7 @@ const graphNotes = <S extends object>(
     ...when(description.constraint, "the states beyond the configuration's constraint were not explored"),
     ...when(reduction !== "", reduced),
     ...listed("hidden, and not compared", hidden),
+    ...when(fromSpec !== undefined && !exact, "only what fromSpec returns was compared"),
     ...listed("never enabled in the code", new Set(names).difference(actionsOf(tally.enabledInCode))),
     ...refines
       ? [

@@ -1,5 +1,8 @@
 /** A TLA+ module and its configuration, as they are, as something to ask. */
 export { EvaluationError, ToolMissing } from "./errors.ts"
 export { findTlc } from "./findTlc.ts"
-export type { ActionDefinition, Description, Edge, InitOptions, NextOptions, Spec, SpecOptions } from "./Spec.ts"
+export { requireSpec } from "./requireSpec.ts"
+export type {
+  ActionDefinition, Description, Edge, InitOptions, NextOptions, Spec, SpecOptions, Subject
+} from "./Spec.ts"
 export { refusal, tla } from "./tla.ts"

@@ -85,7 +85,7 @@ test.each([["plain", 1], ["plain", 2], ["exact", 1], ["refines", 1], ["refines",
     for (const seed of range(500)) {
       const given = randomCase(new Random(seed), copies)
       const { counts, failsAt, isVacuous } = byDefinition(given, mode)
-      const found = await compare(given, { [mode]: true })
+      const found = await compare(given, { exact: mode === "exact", refines: mode === "refines" })
       verdicts[found.verdict]++
       expect(found.verdict, `seed ${seed}`).toBe(failsAt < Infinity ? "violated" : isVacuous ? "undecided" : "holds")
       if (found.verdict === "holds") expect(found.counts, `seed ${seed}`).toEqual(counts)

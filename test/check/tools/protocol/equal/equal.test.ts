@@ -118,8 +118,8 @@ describe("notes", () => {
     const spec = counter({ invariant: () => false, unchecked: ["Live"], checksDeadlock: true })
     const code = { ...withoutY, actions: { Add, Never: () => false, Idle: () => ({}) }, always: { Own: () => false } }
     expect((await equal(spec, code, { hidden: ["y"], properties: false })).notes).toEqual([
+      "the twin's properties without a counterpart are not checked (explore checks them): Own",
       "not checked (tlc checks them): Inv, Live",
-      "the twin's own properties are not checked (explore checks them): Own",
       "the specification has no step in 1 state, which tlc reports as a deadlock",
       "hidden, and not compared: y",
       "never enabled in the code: Never",
