@@ -1,5 +1,6 @@
 /** The edges and refusals that have to be tested, and the record of those that were. */
 import { amount } from "../../pages/text.ts"
+import { similarName } from "../../support/fields.ts"
 import { ProtocolError } from "../values/index.ts"
 import type { Driver } from "./Driver.ts"
 import { actionOf } from "./Graph.ts"
@@ -30,6 +31,9 @@ export class Coverage {
   /** The labels that were refused, by state. */
   readonly #refused = new Map<number, Set<number>>()
   readonly #stuttering = new Set<string>()
+  /** The actions with an edge that changes the state, and those after which `observe` has shown a change. */
+  readonly #changing = new Set<string>()
+  readonly #seenChanging = new Set<string>()
   #isAmbiguous = false
 
   constructor(module: string, graph: Graph, { actions, chooses = [], refuses = [] }: Actions, counts: CoverCounts) {
@@ -43,6 +47,7 @@ export class Coverage {
         if (Object.hasOwn(actions, action)) {
           this.#labels.add(label)
           if (refuses.includes(action)) this.#refusable.add(label)
+          if (outcomes.some((outcome) => outcome.counts && outcome.to !== state)) this.#changing.add(action)
           counts.edges += outcomes.filter((outcome) => outcome.counts).length
         } else {
           (outcomes.every(({ to }) => to === state) ? this.#stuttering : lacking).add(action)
@@ -50,10 +55,13 @@ export class Coverage {
         }
       }
     }
-    if (lacking.size > 0) {
-      throw new ProtocolError(`the driver has no action ${[...lacking].join(", ")}, which ${module} takes`)
-    }
     const taken = new Set([...this.#labels].map(actionOf))
+    if (lacking.size > 0) {
+      const [first] = lacking
+      const own = similarName(first!, Object.keys(actions).filter((action) => !taken.has(action)))
+      const hint = own === undefined ? "" : `; is ${own} misspelt?`
+      throw new ProtocolError(`the driver has no action ${[...lacking].join(", ")}, which ${module} takes${hint}`)
+    }
     const unused = Object.keys(actions).filter((action) => !taken.has(action))
     if (unused.length > 0) {
       throw new ProtocolError(`the driver has the action ${unused.join(", ")}, which ${module} never takes`)
@@ -106,6 +114,15 @@ export class Coverage {
     }
   }
 
+  recordChange(label: number): void {
+    this.#seenChanging.add(actionOf(label))
+  }
+
+  /** Whether the specification changes its state, and no observation has shown any of it. */
+  get seesNoChange(): boolean {
+    return this.#changing.size > 0 && this.#seenChanging.size === 0
+  }
+
   /**
    * What was not tested, by action. It is `excused` if the choices of `chooses` explain all of it: each gap is another
    * outcome of such a call, or lies in a state that was never reached.
@@ -141,7 +158,9 @@ export class Coverage {
         actionOf(label) === action && this.graph.values().some(({ calls }) => !calls.has(label))
       )
     const guarded = [...unrefused].filter(isGuarded)
+    const unseen = [...this.#changing.difference(this.#seenChanging)]
     return [
+      unseen.length > 0 && `no effect was observed, so an empty function would pass: ${unseen.join(", ")}`,
       guarded.length > 0 && `not called where forbidden, because refuses lacks them: ${guarded.join(", ")}`,
       this.#stuttering.size > 0 && `not called, because they change nothing: ${[...this.#stuttering].join(", ")}`,
       this.#isAmbiguous && "observe does not tell all outcomes of a call apart: each edge that fits counts as taken"

@@ -1,4 +1,5 @@
 /** What the user gives to `cover`: the adapter between a specification and an implementation, and the options. */
+import { didYouMean, givenNames, kinds, misspeltField } from "../../support/fields.ts"
 import type { Limits } from "../finding/index.ts"
 import type { Seen } from "../seen/index.ts"
 import { ProtocolError, show } from "../values/index.ts"
@@ -28,12 +29,19 @@ export interface CoverOptions extends Limits {
   readonly callTimeoutMs?: number | undefined
 }
 
-/** Drivers come from files that no compiler has checked. */
-export const validate = <Instance>(driver: Driver<Instance>): void => {
+export const driverFields = {
+  start: kinds.function, actions: kinds.object, observe: kinds.function, stop: kinds.function,
+  refuses: kinds.strings, chooses: kinds.strings
+}
+
+/** Drivers come from files that no compiler has checked. A driver may have fields of its own, which a note lists. */
+export const validate = <Instance>(driver: Driver<Instance>): ReadonlyArray<string> => {
   const bad = (reason: string) => new ProtocolError(`the driver's ${reason}`)
   if (typeof driver?.actions !== "object" || driver.actions === null) {
     throw new ProtocolError("expected a driver: an object with start, actions and observe")
   }
+  const misspelt = misspeltField("driver's field", driver, driverFields)
+  if (misspelt !== undefined) throw new ProtocolError(misspelt)
   const { actions, observe, start, stop = () => {} } = driver
   for (const [name, call] of [...Object.entries({ start, observe, stop }), ...Object.entries(actions)]) {
     if (typeof call !== "function") throw bad(`${name} is not a function`)
@@ -42,6 +50,10 @@ export const validate = <Instance>(driver: Driver<Instance>): void => {
     const names = driver[list] ?? []
     if (!Array.isArray(names)) throw bad(`${list} is not an array of action names`)
     const unknown = names.find((name) => !Object.hasOwn(actions, name))
-    if (unknown !== undefined) throw bad(`${list} names ${show(unknown)}, which is not among its actions`)
+    if (unknown === undefined) continue
+    const hint = didYouMean(String(unknown), Object.keys(actions))
+    throw bad(`${list} names ${show(unknown)}, which is not among its actions${hint}`)
   }
+  const own = givenNames(driver).filter((name) => !Object.hasOwn(driverFields, name))
+  return own.length === 0 ? [] : [`fields of the driver that cover does not read: ${own.join(", ")}`]
 }

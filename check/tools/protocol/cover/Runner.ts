@@ -118,6 +118,7 @@ export class Runner<Instance> {
         return failure(from, label, title, lines)
       }
       coverage.record(states, label, after, hasThrown)
+      if (!states.every((from) => seen.fits(from))) coverage.recordChange(label)
       states = after.sort((a, b) => a - b)
       visits.push({ label, states, hasThrown })
     }

@@ -1,8 +1,8 @@
 /** Tests a stateful implementation along every edge of a specification's graph, and with the calls that it forbids. */
 import { Budget, within } from "../finding/Budget.ts"
-import { labelText, stepOf } from "../finding/index.ts"
+import { labelText, stepOf, withOptions } from "../finding/index.ts"
 import type { Finding } from "../finding/index.ts"
-import { refusal } from "../spec/index.ts"
+import { refusal, requireSpec } from "../spec/index.ts"
 import type { Spec } from "../spec/index.ts"
 import { ProtocolError } from "../values/index.ts"
 import { Coverage, newCounts } from "./Coverage.ts"
@@ -16,12 +16,12 @@ import { Tour } from "./Tour.ts"
 
 /** Calls are made one after the other, so races between calls are not found. */
 export const cover = <Instance>(spec: Spec, driver: Driver<Instance>, options: CoverOptions = {}): Promise<Finding> =>
-  within(check(spec, driver, options))
+  withOptions("cover", options, () => within(check(spec, driver, options)))
 
 const check = async <Instance>(spec: Spec, driver: Driver<Instance>, options: CoverOptions): Promise<Finding> => {
   const { callTimeoutMs = 10_000, maxStates = 200_000 } = options
-  if (!(callTimeoutMs > 0)) throw new ProtocolError(`callTimeoutMs is ${callTimeoutMs}: expected a positive number`)
-  validate(driver)
+  requireSpec(spec)
+  const driverNotes = validate(driver)
   const counts = newCounts()
   const budget = new Budget({ ...options, maxStates }, counts)
   const module = await budget.wait(spec.describe())
@@ -46,12 +46,18 @@ const check = async <Instance>(spec: Spec, driver: Driver<Instance>, options: Co
   const properties = [...invariants, ...stepProperties, ...unchecked]
   const notes = [
     ...module.notes,
+    ...driverNotes,
     ...coverage.notes(),
     unobserved.length > 0 && `not observed: ${unobserved.join(", ")}`,
+    module.constraint && "the states beyond the configuration's constraint were not tested",
     view && "one state of each class under the VIEW was tested",
     properties.length > 0 && `the module's properties are not checked by cover: ${properties.join(", ")}`
   ].filter((note) => note !== false)
   const { excused, lines } = coverage.gaps()
+  if (excused && coverage.seesNoChange) {
+    const title = "no call changed what observe returns, so code that does nothing would pass"
+    return { verdict: "undecided", title, counts, detail: ["Observe a variable that the actions change."], notes }
+  }
   if (excused) {
     const title = `the code follows ${spec.name} on every edge${lines.length > 0 ? " that it chooses" : ""}`
     return { verdict: "holds", title, counts, notes: [...lines, ...notes] }

@@ -1,5 +1,6 @@
 /** A line of a log, and its validation. */
 import { amount } from "../../pages/text.ts"
+import { didYouMean, tagOf } from "../../support/fields.ts"
 import { Observation } from "../seen/index.ts"
 import type { Seen } from "../seen/index.ts"
 import type { Description } from "../spec/index.ts"
@@ -27,17 +28,18 @@ export interface Entry {
   readonly seen: Observation
 }
 
-const fields = ["action", "args", "state"]
+export const lineFields: ReadonlyArray<string> = ["action", "args", "state"]
 
-const isRecord = (value: unknown): value is Seen =>
-  typeof value === "object" && value !== null && !(Symbol.iterator in value)
+/** A promise is none. It has no fields, so it would fit any step and any state. */
+const isRecord = (value: unknown): value is Seen => tagOf(value) === "Object" && !(Symbol.iterator in (value as object))
 
 /** Refuses an action that the module doesn't define, or more arguments than it takes. */
 export const requireAction = ({ actions }: Description, action: string, given: number, place: string): void => {
   const arities = actions.filter(({ name }) => name === action).map(({ parameters }) => parameters.length)
   if (arities.length === 0) {
-    const names = [...new Set(actions.map(({ name }) => name))].join(", ")
-    throw new ProtocolError(`${place}: ${show(action)} is not an action${names === "" ? "" : `: expected ${names}`}`)
+    const names = [...new Set(actions.map(({ name }) => name))]
+    const expected = names.length === 0 ? "" : `: expected ${names.join(", ")}`
+    throw new ProtocolError(`${place}: ${show(action)} is not an action${expected}${didYouMean(action, names)}`)
   }
   const arity = Math.max(...arities)
   if (given > arity) {
@@ -50,13 +52,13 @@ export const entryOf = (line: unknown, place: string, module: Description, ignor
   const { variables } = module
   const bad = (reason: string) => new ProtocolError(`${place}: ${reason}`)
   if (!isRecord(line)) throw bad("expected one object on each line, with some of action, args and state")
-  const unknown = Object.keys(line).find((field) => !fields.includes(field) && !ignore.includes(field))
+  const unknown = Object.keys(line).find((field) => !lineFields.includes(field) && !ignore.includes(field))
   if (unknown !== undefined) {
     const advice = variables.includes(unknown) ? "variables belong in state" : "the option ignore skips other fields"
     throw bad(`unknown field ${show(unknown)}: expected action, args or state; ${advice}`)
   }
   const [action, args = [], state = {}] =
-    fields.map((field) => ignore.includes(field) ? undefined : line[field] ?? undefined)
+    lineFields.map((field) => ignore.includes(field) ? undefined : line[field] ?? undefined)
   if (action !== undefined && typeof action !== "string") throw bad("action is not a string")
   if (!Array.isArray(args)) throw bad("args is not an array")
   if (!isRecord(state)) throw bad("state is not an object of variables")

@@ -1,12 +1,14 @@
 /** Decides whether a log is a behaviour of a specification, by following all states that the system may be in. */
 import { amount } from "../../pages/text.ts"
 import { Budget, Stopped, within } from "../finding/Budget.ts"
+import { withOptions } from "../finding/index.ts"
 import type { Finding, Limits } from "../finding/index.ts"
+import { requireSpec } from "../spec/index.ts"
 import type { Spec } from "../spec/index.ts"
 import { ProtocolError } from "../values/index.ts"
 import { behaviourOf, Candidates } from "./Candidates.ts"
 import type { Violation, Way } from "./Candidates.ts"
-import { entryOf, requireAction } from "./Line.ts"
+import { entryOf, lineFields, requireAction } from "./Line.ts"
 import type { Entry, Log } from "./Line.ts"
 import { readLog } from "./readLog.ts"
 import { hasArguments, wrongStart, wrongStep } from "./rejection.ts"
@@ -24,8 +26,8 @@ export interface FollowOptions extends Limits {
   readonly properties?: boolean | undefined
 }
 
-export const follow = async (spec: Spec, log: Log, options: FollowOptions = {}): Promise<Finding> =>
-  within(new Follower(spec, options).follow(log))
+export const follow = (spec: Spec, log: Log, options: FollowOptions = {}): Promise<Finding> =>
+  withOptions("follow", options, () => within(new Follower(spec, options).follow(log)))
 
 class Follower {
   readonly #spec: Spec
@@ -42,9 +44,7 @@ class Follower {
 
   constructor(spec: Spec, options: FollowOptions) {
     const { maxStates = 100_000, maxUnlogged = 20, properties = true } = options
-    if (!Number.isInteger(maxUnlogged) || maxUnlogged < 1) {
-      throw new ProtocolError(`maxUnlogged is ${maxUnlogged}: expected a positive integer`)
-    }
+    requireSpec(spec)
     this.#spec = spec
     this.#options = options
     this.#maxUnlogged = maxUnlogged
@@ -61,12 +61,15 @@ class Follower {
     const [checked, skipped] = properties ? [[...invariants, ...stepProperties], unchecked]
       : [[], [...invariants, ...stepProperties, ...unchecked]]
     if (skipped.length > 0) this.#notes.push(`not checked: ${skipped.join(", ")}`)
+    const skippedFields = lineFields.filter((field) => ignore.includes(field))
+    if (skippedFields.length > 0) this.#notes.push(`ignored in every line: ${skippedFields.join(", ")}`)
     for (const action of unlogged) requireAction(module, action, 0, "unlogged")
     this.#ways = new Candidates(await this.#steps.initial()).ways
     this.#counts["candidate states"] = this.#ways.length
     if (this.#ways.length === 0) return this.#finding("undecided", `${name} has no initial state`)
 
     let saysSomething = false
+    let showsStep = false
     const reads = readLog(log, { signal, nil: modelValues.includes(nil) ? nil : undefined })
     try {
       for (let read; (read = (await this.#budget.wait(reads.next())).value) !== undefined;) {
@@ -78,6 +81,7 @@ class Follower {
         const entry = entryOf(read.line, read.place, module, ignore)
         const { action = "Init", args, seen } = entry
         saysSomething ||= action !== "Init" || args.length > 0 || seen.fields.some(({ value }) => value !== undefined)
+        showsStep ||= action !== "Init" || args.length > 0 || !this.#ways.some(({ state }) => seen.fits(state))
         const finding = await this.#advance(entry)
         if (finding !== undefined) return finding
       }
@@ -92,6 +96,7 @@ class Follower {
       const title = `${violation.place}: ${violation.property} is violated in only some behaviours that fit the log`
       return { ...this.#violated(violation), verdict: "undecided", title }
     }
+    if (!showsStep) this.#notes.push("no line shows a step: the whole log fits an initial state")
     const title = `the log is a behaviour of ${name}`
     if (checked.length === 0) return this.#finding("holds", title)
     if (this.#cutAt !== undefined) this.#notes.push(`the properties were checked ${this.#bound()}`)

@@ -23,6 +23,9 @@ export async function* readLog(log: Log, options: ReadOptions): AsyncGenerator<R
   if (typeof log === "string" || log instanceof URL) {
     return yield* readFile(log instanceof URL ? fileURLToPath(log) : log, options)
   }
+  if (!(Symbol.iterator in Object(log) || Symbol.asyncIterator in Object(log))) {
+    throw new ProtocolError("a log must be the path of a file, or an iterable of lines")
+  }
   let number = 0
   for await (const line of log) yield { place: `line ${++number}`, line }
 }

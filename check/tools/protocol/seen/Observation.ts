@@ -29,11 +29,19 @@ const partAt = (part: unknown, key: string): unknown => {
 const ownAt = (state: number, { keys, variable }: Field): unknown =>
   keys.reduce(partAt, (valueOf(state) as Seen)[variable])
 
+/** Whether `Object.entries` misses this field, as it misses the getter of a class. */
+const isHidden = (seen: Seen, name: string): boolean =>
+  name in seen && typeof seen[name] !== "function" && !Object.prototype.propertyIsEnumerable.call(seen, name)
+
 export class Observation {
   readonly fields: ReadonlyArray<Field>
 
   /** `source` begins the message about a path that is malformed or names no variable. */
   constructor(seen: Seen, variables: ReadonlyArray<string>, source: string) {
+    const inherited = variables.find((name) => isHidden(seen, name))
+    if (inherited !== undefined) {
+      throw new ProtocolError(`${source}: ${inherited} is not an own, enumerable field: use a plain object`)
+    }
     this.fields = Object.entries(seen).map(([path, value]) => {
       if (variables.includes(path)) return { path, variable: path, keys: [], value }
       const variable = /^[^.[]*/.exec(path)![0]

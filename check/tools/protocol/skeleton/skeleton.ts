@@ -1,7 +1,8 @@
 /** Writes the file of a twin: the type of a state, the initial states, and actions whose bodies are left to write. */
 import { amount } from "../../pages/text.ts"
-import { Watch } from "../finding/index.ts"
+import { checkOptions, Watch } from "../finding/index.ts"
 import type { Limits } from "../finding/index.ts"
+import { requireSpec } from "../spec/index.ts"
 import type { ActionDefinition, Description, Spec } from "../spec/index.ts"
 import { ProtocolError } from "../values/index.ts"
 import { Actions, definitionLines } from "./Actions.ts"
@@ -50,6 +51,8 @@ const study = async (spec: Spec, watch: Watch): Promise<readonly [Description, S
 
 /** The text of a TypeScript file that type-checks and loads. `equal` reports each action that is not written yet. */
 export const skeleton = async (spec: Spec, options: SkeletonOptions = {}): Promise<string> => {
+  checkOptions("skeleton", options)
+  requireSpec(spec)
   const { from = "lockstep/protocol" } = options
   const [{ actions: definitions, modelValues, variables: names }, sampled] = await study(spec, new Watch(options))
   const { calls, init, states } = sampled
