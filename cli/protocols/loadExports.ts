@@ -10,10 +10,6 @@ export interface Exports {
   readonly nil?: string
 }
 
-const exportTypes = {
-  toSpec: "function", fromSpec: "function", hidden: "array", refines: "boolean", exact: "boolean", nil: "string"
-}
-
 const ownFiles = new URL("../../check/", import.meta.url).href
 
 /** The first `file:line` in a stack that belongs to the user. */
@@ -57,12 +53,6 @@ export const loadExports = async (file: string, what: string): Promise<Exports> 
   const { actions } = Object(exports.default) as { readonly actions?: unknown }
   if (typeof exports.default !== "object" || actions === undefined) {
     throw refusal(`the default export is not a ${what}: expected an object with ${what === "twin" ? "init" : "start"} and actions`)
-  }
-  for (const [name, type] of Object.entries(exportTypes)) {
-    const value = exports[name]
-    if (value !== undefined && (Array.isArray(value) ? "array" : typeof value) !== type) {
-      throw refusal(`the export ${name} must be of type ${type}`)
-    }
   }
   return { ...exports, default: exports.default as object }
 }

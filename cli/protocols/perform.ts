@@ -1,9 +1,13 @@
 /** Does a task with `lockstep/protocol`, in the thread of worker.ts. */
+import { withNotes } from "../../check/tools/protocol/finding/index.ts"
 import {
   cover, equal, explore, follow, ProtocolError, skeleton, tla, tlc, ToolMissing
 } from "../../check/tools/protocol/index.ts"
 import type { Driver, EqualOptions, Finding, Limits, Protocol, Spec } from "../../check/tools/protocol/index.ts"
+import { checkExports } from "./checkExports.ts"
+import type { Command } from "./checkExports.ts"
 import { loadExports } from "./loadExports.ts"
+import type { Exports } from "./loadExports.ts"
 import type { ModuleFiles, Outcome, Task } from "./Task.ts"
 
 const withSpec = async <T>({ module, ...options }: ModuleFiles, use: (spec: Spec) => Promise<T>): Promise<T> => {
@@ -18,27 +22,33 @@ const withSpec = async <T>({ module, ...options }: ModuleFiles, use: (spec: Spec
 /** The flag `--nil` wins over the file's export. */
 const withNil = (spec: ModuleFiles, nil: string | undefined): ModuleFiles => ({ ...spec, nil: spec.nil ?? nil })
 
+/** Checks the twin or the driver in a file. */
+const withExports = async (file: string, command: Command, check: (exports: Exports) => Promise<Finding>) => {
+  const exports = await loadExports(file, command === "cover" ? "driver" : "twin")
+  const notes = checkExports(file, command, exports)
+  return withNotes(await check(exports), notes)
+}
+
 const findingOf = async (task: Exclude<Task, { tool: "twin" }>, limits: Limits): Promise<Finding> => {
   switch (task.tool) {
-    case "explore": {
-      const exports = await loadExports(task.file, "twin")
-      return explore(exports.default as Protocol<object>, { ...task.options, ...limits })
-    }
+    case "explore":
+      return withExports(task.file, "explore", ({ default: twin }) =>
+        explore(twin as Protocol<object>, { ...task.options, ...limits }))
     case "tlc": {
       const { module, ...options } = task.spec
       return tlc(module, { ...options, ...task.options, ...limits })
     }
-    case "equal": {
-      const exports = await loadExports(task.file, "twin")
-      const { exact, fromSpec, hidden, refines, toSpec } = exports as EqualOptions<object>
-      const options = { exact, fromSpec, hidden, refines, toSpec, ...task.options, ...limits }
-      return withSpec(withNil(task.spec, exports.nil), (spec) => equal(spec, exports.default as Protocol<object>, options))
-    }
-    case "cover": {
-      const exports = await loadExports(task.file, "driver")
-      const options = { ...task.options, ...limits }
-      return withSpec(withNil(task.spec, exports.nil), (spec) => cover(spec, exports.default as Driver<unknown>, options))
-    }
+    case "equal":
+      return withExports(task.file, "equal", ({ default: twin, nil, ...exports }) => {
+        const { exact, fromSpec, hidden, refines, toSpec } = exports as EqualOptions<object>
+        const options = { exact, fromSpec, hidden, refines, toSpec, ...task.options, ...limits }
+        return withSpec(withNil(task.spec, nil), (spec) => equal(spec, twin as Protocol<object>, options))
+      })
+    case "cover":
+      return withExports(task.file, "cover", ({ default: driver, nil }) => {
+        const options = { ...task.options, ...limits }
+        return withSpec(withNil(task.spec, nil), (spec) => cover(spec, driver as Driver<unknown>, options))
+      })
     case "follow":
       return withSpec(task.spec, (spec) => follow(spec, task.file, { ...task.options, ...limits }))
   }
@@ -47,8 +57,7 @@ const findingOf = async (task: Exclude<Task, { tool: "twin" }>, limits: Limits):
 export const perform = async (task: Task, limits: Limits): Promise<Outcome> => {
   try {
     if (task.tool !== "twin") return { kind: "finding", finding: await findingOf(task, limits) }
-    const options = { nil: task.spec.nil, ...limits }
-    return { kind: "skeleton", text: await withSpec(task.spec, (spec) => skeleton(spec, options)) }
+    return { kind: "skeleton", text: await withSpec(task.spec, (spec) => skeleton(spec, limits)) }
   } catch (error) {
     if (error instanceof ToolMissing) return { kind: "missingTool", message: error.message }
     if (!(error instanceof ProtocolError)) return { kind: "defect", error }
