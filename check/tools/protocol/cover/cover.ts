@@ -40,7 +40,7 @@ const check = async <Instance>(spec: Spec, driver: Driver<Instance>, options: Co
     await budget.pause(tour.size)
   }
   if (runner.observed.size === 0) throw new ProtocolError("observe observes nothing: all its values are undefined")
-  if (counts.calls === 0) return { verdict: "undecided", title: `${spec.name} has no step to test`, counts }
+  if (counts.edges === 0) return { verdict: "undecided", title: `${spec.name} has no step to test`, counts }
 
   const unobserved = variables.filter((variable) => !runner.observed.has(variable))
   const properties = [...invariants, ...stepProperties, ...unchecked]

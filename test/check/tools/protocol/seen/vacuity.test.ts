@@ -22,6 +22,14 @@ test("an observation of a constant is undecided", async () => {
   expect(await cover(spec, { ...idle, observe: ({ id }) => ({ id }) })).toMatchObject({ verdict: "undecided" })
 })
 
+test("a constraint that leaves no edge is undecided, although forbidden calls were made", async () => {
+  const init = [{ open: false }, { open: true }]
+  const steps = ({ open }) => open ? [] : [["Open", [], { open: "wide" }]]
+  const bounded = fakeSpec({ actions: ["Open"], init, steps, inside: ({ open }) => open !== "wide" })
+  const driver = { ...idle, actions: { Open: () => {} }, observe: (it) => it, refuses: ["Open"] }
+  expect(await cover(bounded, driver)).toMatchObject({ verdict: "undecided", title: "Fake has no step to test" })
+})
+
 test("a note names each action whose effect is never observed", async () => {
   const actions = { ...idle.actions, Open: (it) => it.open = true }
   const { notes, verdict } = await cover(spec, { ...idle, actions, observe: ({ open }) => ({ open }) })
