@@ -4,6 +4,7 @@ import * as FileSystem from "effect/FileSystem"
 import { fileURLToPath } from "node:url"
 import { findProgram } from "../tools/support/findProgram.ts"
 import { settled } from "../tools/explorer/Naive.ts"
+import { packageRoot } from "../tools/tlc/cache.ts"
 import { findJar, isUsualJar, NoJava } from "../tools/tlc/Jar.ts"
 import { runTlc } from "../tools/tlc/Tlc.ts"
 import type { TlcRun } from "../tools/tlc/Tlc.ts"
@@ -14,12 +15,10 @@ import { raftModel } from "./RaftModel.ts"
 import { livenessModule } from "./RaftModule.ts"
 import type { ModelSpec, RaftSpec } from "./Table.ts"
 
-const project = fileURLToPath(new URL("../../", import.meta.url))
-
-/** The jar in the project's cache, or wherever `findJar` finds it. Without Java nobody needs it, so that is what they are told first. */
+/** The jar that `findJar` finds. Without Java nobody needs it, so that is what they are told first. */
 export const projectJar = Effect.gen(function*() {
   if (findProgram(["java"]) === undefined) return yield* new NoJava()
-  return yield* findJar(project)
+  return yield* findJar(packageRoot)
 })
 
 /** Whether TLC is that of a user's own jar: it runs without Memo.java, and nothing is pinned with it. */

@@ -11,8 +11,10 @@ import type mvn from "mvn-artifact-download"
 import { createHash } from "node:crypto"
 import { createRequire } from "node:module"
 import { homedir } from "node:os"
-import { join, resolve } from "node:path"
-import { JarName, usualJar } from "./cache.ts"
+import { dirname, join, resolve } from "node:path"
+import { writableCache } from "../support/userCache.ts"
+import type { Environment } from "../support/userCache.ts"
+import { cachedJar, JarName, usualJar } from "./cache.ts"
 
 /** A CommonJS module whose default export Node and bundlers disagree about, hence not imported; some Nodes warn when it is loaded. */
 const download: typeof mvn.default = (...args) => (createRequire(import.meta.url)("mvn-artifact-download") as typeof mvn).default(...args)
@@ -47,8 +49,6 @@ export class DownloadFailed extends Data.TaggedError("DownloadFailed")<{ readonl
   override readonly [Runtime.errorExitCode] = 4
 }
 
-type Environment = { readonly [name: string]: string | undefined }
-
 /** The major version of the Java on the path of `env`. */
 export const findJava = Effect.fnUntraced(function*(env: Environment = process.env): Effect.fn.Return<
   number,
@@ -64,7 +64,7 @@ export const findJava = Effect.fnUntraced(function*(env: Environment = process.e
 })
 
 /**
- * The path of a jar: any with TLC that `$TLA2TOOLS_JAR` names; the usual one in `.cache/tlc/`; or downloaded there from
+ * The path of a jar: any with TLC that `$TLA2TOOLS_JAR` names; the pinned one in a cache (cache.ts); or downloaded from
  * Maven Central, or the mirror that Maven's settings name for it, or by `mvn` itself, which knows proxies and
  * passwords too. Nothing half-written or unverified is ever left under the jar's name.
  */
@@ -82,23 +82,27 @@ export const findJar = Effect.fnUntraced(function*(root: string, env: Environmen
     if (!Buffer.from(bytes).includes("tlc2/TLC.class")) return yield* refused("not a jar with TLC")
     return resolve(given)
   }
-  const cache = join(root, ".cache", "tlc")
+  const cached = cachedJar(root, env)
+  const cache = cached === undefined ? writableCache(env) : dirname(cached)
+  if (cache === undefined) {
+    const message = "no directory for TLC's jar can be written: set XDG_CACHE_HOME, or TLA2TOOLS_JAR"
+    return yield* new DownloadFailed({ message })
+  }
   const jar = join(cache, JarName)
   return yield* Effect.gen(function*() {
-    if (yield* files.exists(jar)) {
-      yield* verify(jar, "delete it to have it downloaded again: ")
-      return jar
+    if (cached === undefined) {
+      const temporary = yield* files.makeTempDirectoryScoped({ directory: cache, prefix: "download-" })
+      const downloaded = yield* byRegistry(temporary, env).pipe(
+        Effect.catchTag("DownloadFailed", (first) =>
+          byMaven(temporary, env).pipe(
+            Effect.mapError((second) => new DownloadFailed({ message: `${first.message}; ${second.message}` }))
+          ))
+      )
+      yield* verify(downloaded, "as downloaded: ")
+      // Another process may have been faster, and be running its jar.
+      if (!(yield* files.exists(jar))) yield* files.rename(downloaded, jar)
     }
-    yield* files.makeDirectory(cache, { recursive: true })
-    const temporary = yield* files.makeTempDirectoryScoped({ directory: cache, prefix: "download-" })
-    const downloaded = yield* byRegistry(temporary, env).pipe(
-      Effect.catchTag("DownloadFailed", (first) =>
-        byMaven(temporary, env).pipe(
-          Effect.mapError((second) => new DownloadFailed({ message: `${first.message}; ${second.message}` }))
-        ))
-    )
-    yield* verify(downloaded, "as downloaded: ")
-    yield* files.rename(downloaded, jar)
+    yield* verify(jar, "delete it to have it downloaded again: ")
     return jar
   }).pipe(
     Effect.scoped,
@@ -137,7 +141,7 @@ const byRegistry = Effect.fnUntraced(function*(directory: string, env: Environme
 
 const byMaven = Effect.fnUntraced(function*(directory: string, env: Environment) {
   const options = ["-B", "-q", MavenCopy, `-Dartifact=${Coordinates}`, `-DoutputDirectory=${directory}`]
-  const { exitCode, text } = yield* run("mvn", options, env).pipe(
+  const { exitCode, text } = yield* run("mvn", options, env, directory).pipe(
     Effect.mapError(() => new DownloadFailed({ message: "and there is no mvn to try it with" }))
   )
   if (exitCode === 0) return join(directory, JarName)
@@ -158,9 +162,11 @@ export function mirrorOfCentral(settings: string): string | undefined {
   return undefined
 }
 
-const run = (command: string, options: ReadonlyArray<string>, env: Environment) =>
+const run = (command: string, options: ReadonlyArray<string>, env: Environment, cwd?: string) =>
   Effect.scoped(Effect.gen(function*() {
-    const child = yield* ChildProcess.make(command, options, { env: { ...env }, extendEnv: false, stdin: "ignore" })
+    const child = yield* ChildProcess.make(command, options, {
+      cwd, env: { ...env }, extendEnv: false, stdin: "ignore"
+    })
     const text = yield* child.all.pipe(Stream.decodeText(), Stream.mkString)
     return { exitCode: yield* child.exitCode, text }
   }))

@@ -5,9 +5,10 @@
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import * as ChildProcess from "effect/process/ChildProcess"
-import { existsSync } from "node:fs"
+import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path"
-import { archiveOf, cache, sharing } from "./cache.ts"
+import { writableCache } from "../support/userCache.ts"
+import { archiveName, sharing } from "./cache.ts"
 
 /** What every model uses of TLC. */
 const tiny = {
@@ -24,16 +25,28 @@ Grows == [][Len(x'.list) > Len(x.list)]_x
   "Tiny.cfg": "SPECIFICATION Spec\nINVARIANT Small\nPROPERTY Grows\nCHECK_DEADLOCK FALSE\n"
 }
 
-const make = Effect.fnUntraced(function*(jar: string, archive: string) {
+/** Each update of Java and each jar of the user's adds an archive of some megabytes. */
+const keptArchives = 6
+
+const removeOldArchives = (cache: string): void => {
+  const archives = readdirSync(cache).filter((name) => /^classes-\w+\.jsa$/.test(name)).map((name) => join(cache, name))
+  const newestFirst = archives.toSorted((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)
+  for (const archive of newestFirst.slice(keptArchives)) rmSync(archive, { force: true })
+}
+
+const make = Effect.fnUntraced(function*(jar: string) {
   const files = yield* FileSystem.FileSystem
-  yield* files.makeDirectory(cache, { recursive: true })
+  const name = archiveName(jar)
+  const cache = name && writableCache()
+  if (!name || !cache) return
   const dir = yield* files.makeTempDirectoryScoped({ directory: cache, prefix: "classes-" })
   for (const [name, text] of Object.entries(tiny)) yield* files.writeFileString(join(dir, name), text)
   const made = join(dir, "classes.jsa")
   const options = [`-XX:ArchiveClassesAtExit=${made}`, "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1", `-Djava.io.tmpdir=${dir}`]
   const tlc = ["-cp", jar, "tlc2.TLC", "-workers", "1", "-tool", "-metadir", dir, "-config", "Tiny.cfg", "Tiny"]
   const java = yield* ChildProcess.make("java", [...options, ...tlc], { cwd: dir, stdin: "ignore", stdout: "ignore", stderr: "ignore" })
-  if ((yield* java.exitCode) === 0 && existsSync(made)) yield* files.rename(made, archive)
+  if ((yield* java.exitCode) === 0 && existsSync(made)) yield* files.rename(made, join(cache, name))
+  yield* Effect.try(() => removeOldArchives(cache))
 }, Effect.scoped)
 
 /** Jars for which this process has looked already: a Java before 13 can't make one. */
@@ -41,11 +54,9 @@ const tried = new Set<string>()
 
 /** Java's arguments with which it reads TLC's classes from the archive; the class path must begin with the jar. */
 export const sharedClasses = Effect.fnUntraced(function*(jar: string) {
-  const archive = archiveOf(jar)
-  if (archive === undefined) return []
-  if (!existsSync(archive) && !tried.has(jar)) {
+  if (sharing(jar) === undefined && !tried.has(jar)) {
     tried.add(jar)
-    yield* Effect.ignore(make(jar, archive))
+    yield* Effect.ignore(make(jar))
   }
-  return existsSync(archive) ? sharing(archive) : []
+  return sharing(jar) ?? []
 })

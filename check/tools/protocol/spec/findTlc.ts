@@ -1,9 +1,8 @@
 /** Finds Java and TLC's jar for callers without Effect. Once the cache is filled, Effect is not even loaded. */
 import { createHash } from "node:crypto"
-import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
+import { readFileSync } from "node:fs"
 import { findProgram } from "../../support/findProgram.ts"
-import { archiveOf, cache, JarName, sharing, usualJar } from "../../tlc/cache.ts"
+import { cachedJar, packageRoot, sharing, usualJar } from "../../tlc/cache.ts"
 import { ToolMissing } from "./errors.ts"
 import { isFile } from "./readable.ts"
 
@@ -12,15 +11,13 @@ export const isPinnedJar = (jar: string): boolean =>
 
 /** The path of TLC's jar, which is downloaded on first use. Throws ToolMissing without Java or the jar. */
 export const findTlc = async (signal?: AbortSignal): Promise<string> => {
-  const cached = join(cache, JarName)
-  if (!process.env["TLA2TOOLS_JAR"] && findProgram(["java"]) !== undefined && isPinnedJar(cached)) return cached
+  const cached = process.env["TLA2TOOLS_JAR"] ? undefined : cachedJar(packageRoot)
+  if (cached !== undefined && findProgram(["java"]) !== undefined && isPinnedJar(cached)) return cached
   return (await import("./setUpTlc.ts")).obtainJar(signal)
 }
 
 /** Java's arguments for class data sharing. The archive is made on first use. */
 export const sharingFor = async (jar: string, signal?: AbortSignal): Promise<ReadonlyArray<string>> => {
   if (!isFile(jar)) throw new ToolMissing(`${jar}: no such file`)
-  const archive = archiveOf(jar)
-  if (archive !== undefined && existsSync(archive)) return sharing(archive)
-  return (await import("./setUpTlc.ts")).makeArchive(jar, signal)
+  return sharing(jar) ?? (await import("./setUpTlc.ts")).makeArchive(jar, signal)
 }

@@ -4,13 +4,12 @@ import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
 import * as NodePath from "@effect/platform-node/NodePath"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { fileURLToPath } from "node:url"
 import { findProgram } from "../../support/findProgram.ts"
+import { packageRoot } from "../../tlc/cache.ts"
 import { findJar, findJava, NoJava } from "../../tlc/Jar.ts"
 import { sharedClasses } from "../../tlc/SharedClasses.ts"
 import { ToolMissing } from "./errors.ts"
 
-const project = fileURLToPath(new URL("../../../../", import.meta.url))
 const services = Layer.provideMerge(NodeChildProcessSpawner.layer, Layer.merge(NodeFileSystem.layer, NodePath.layer))
 
 const run = <A>(effect: Effect.Effect<A, Error, Layer.Success<typeof services>>, signal?: AbortSignal): Promise<A> =>
@@ -21,7 +20,7 @@ const run = <A>(effect: Effect.Effect<A, Error, Layer.Success<typeof services>>,
 
 export const obtainJar = async (signal?: AbortSignal): Promise<string> => {
   if (findProgram(["java"]) === undefined) throw new ToolMissing(new NoJava().message)
-  return run(findJar(project), signal)
+  return run(findJar(packageRoot), signal)
 }
 
 export const makeArchive = (jar: string, signal?: AbortSignal): Promise<ReadonlyArray<string>> =>

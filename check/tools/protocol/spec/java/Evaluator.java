@@ -19,6 +19,8 @@ final class Evaluator extends Tool {
   // Static, because TLC evaluates the constants in its constructor, before the fields of a subclass exist.
   private static final UniqueString print = UniqueString.uniqueStringOf("Print");
   private static final UniqueString printT = UniqueString.uniqueStringOf("PrintT");
+  private static final UniqueString tlcGet = UniqueString.uniqueStringOf("TLCGet");
+  private static final UniqueString trace = UniqueString.uniqueStringOf("Trace");
   /** The latest application of Print or PrintT. */
   static SemanticNode printing;
   /** For each module, the innermost expression that the current exception has passed; innermost module first. */
@@ -51,6 +53,20 @@ final class Evaluator extends Tool {
   private static void notePrint(OpApplNode node) {
     UniqueString name = node.getOperator().getName();
     if (name == print || name == printT) printing = node;
+  }
+
+  /** The oracle's states have no history. A current TLC would answer as if each of them were an initial state. */
+  private void refuseHistory(OpApplNode node, Context c, TLCState s0, TLCState s1, int control, CostModel cm) {
+    if (!(node.getOperator() instanceof OpDefNode)) return;
+    OpDefNode definition = ((OpDefNode) node.getOperator()).getSource();
+    if (definition.getName() == trace && definition.getLocation().source().equals("TLCExt")) {
+      throw new IllegalStateException("Trace has a value only in TLC's own search: use a variable instead");
+    }
+    if (definition.getName() != tlcGet || !definition.getLocation().source().equals("TLC")) return;
+    String key = evalImpl(node.getArgs()[0], c, s0, s1, control, cm).toString();
+    if (key.equals("\"level\"") || key.equals("\"action\"")) {
+      throw new IllegalStateException("TLCGet(" + key + ") was undefined.");
+    }
   }
 
   @Override protected void getInitStatesAppl(
@@ -123,6 +139,7 @@ final class Evaluator extends Tool {
   @Override protected Value evalAppl(OpApplNode node, Context c, TLCState s0, TLCState s1, int control, CostModel cm) {
     notePrint(node);
     try {
+      refuseHistory(node, c, s0, s1, control, cm);
       return evalApplImpl(node, c, s0, s1, control, cm);
     } catch (RuntimeException | StackOverflowError error) {
       failsAt(node);

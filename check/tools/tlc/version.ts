@@ -1,0 +1,18 @@
+/** What a result says about the TLC that made it. docs/reference/tlc-versions.md describes the faults. */
+
+const seeManual = "see docs/reference/tlc-versions.md"
+
+/** A TLC whose version is a date from this one on has the fixes of all the faults below. */
+const allFixed = "2026.03.10"
+
+/** One line for a finding's notes. `banner` contains TLC's own words, as in `Version 2.18 of 20 March 2023`. */
+export const versionNote = (banner: string): string => {
+  const version = /Version ([^(\n]*)/.exec(banner)?.[1]?.trim() ?? "of an unknown version"
+  // Mend.java adds this word.
+  if (banner.includes("(mended)")) {
+    return `TLC ${version} (pinned) has known faults: it can misjudge ENABLED under INSTANCE (tlaplus issue 725; ` +
+      `Lockstep works around 971, 1145 and 1302); ${seeManual}`
+  }
+  if (/^\d{4}\.\d\d\.\d\d/.test(version) && version >= allFixed) return `TLC ${version}`
+  return `TLC ${version} may have known faults that hide a violation (tlaplus issues 725, 1145, 1302); ${seeManual}`
+}
