@@ -1,7 +1,7 @@
 /** Lockstep's directory in the user's cache, and its substitute where the home is missing or read-only. */
-import { accessSync, constants, existsSync, lstatSync, mkdirSync } from "node:fs"
+import { accessSync, constants, existsSync, lstatSync, mkdirSync, statSync } from "node:fs"
 import { homedir, tmpdir } from "node:os"
-import { isAbsolute, join } from "node:path"
+import { dirname, isAbsolute, join } from "node:path"
 
 export type Environment = { readonly [name: string]: string | undefined }
 
@@ -39,12 +39,20 @@ const isPrivate = (directory: string): boolean => {
 export const cacheDirectories = (env: Environment = process.env): ReadonlyArray<string> =>
   [userCache(env), isPrivate(substitute(env)) ? substitute(env) : undefined].filter((path) => path !== undefined)
 
-const makeWritable = (directory: string): boolean =>
-  attempt(() => {
-    mkdirSync(directory, { recursive: true, mode: 0o700 })
+/** Node's recursive `mkdir` never returns under /proc. Another process may be creating the same directories. */
+const make = (directory: string): void => {
+  if (existsSync(directory) || dirname(directory) === directory) return
+  make(dirname(directory))
+  attempt(() => mkdirSync(directory, 0o700))
+}
+
+const makeWritable = (directory: string): boolean => {
+  make(directory)
+  return attempt(() => {
     accessSync(directory, constants.W_OK)
-    return true
+    return statSync(directory).isDirectory()
   }) ?? false
+}
 
 /** The directory for new files, which is created if necessary. Undefined if none can be written. */
 export const writableCache = (env: Environment = process.env): string | undefined => {

@@ -78,8 +78,8 @@ describe("finding Java and the jar", () => {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/maven`
     writeFileSync(join(home, ".m2/settings.xml"),
       `<settings><mirrors><mirror><mirrorOf>*</mirrorOf><url>${url}</url></mirror></mirrors></settings>`)
-    const env = { HOME: home, PATH: join(folder, "empty-path") }
-    const cached = () => readdirSync(join(project, ".cache/tlc"))
+    const env = { HOME: home, XDG_CACHE_HOME: home, TMPDIR: home, PATH: join(folder, "empty-path") }
+    const cached = () => readdirSync(join(home, "lockstep"))
 
     expect(await failure(findJar(project, env))).toMatch(/^WrongChecksum: as downloaded: /)
     expect(cached()).toEqual([])
