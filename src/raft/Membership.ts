@@ -8,7 +8,8 @@ import type { Places, Server, ServerId } from "./Server.ts"
 /** Sorted, each once. */
 const sorted = (ids: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> => [...new Set(ids)].sort()
 
-const same = (a: ReadonlyArray<ServerId>, b: ReadonlyArray<ServerId>): boolean => a.join() === b.join()
+const same = (a: ReadonlyArray<ServerId>, b: ReadonlyArray<ServerId>): boolean =>
+  a.every((j) => b.includes(j)) && b.every((j) => a.includes(j))
 
 /** The configuration with the places of its members, as far as they are known. */
 const placed = (configuration: Configuration, places: Places | undefined): Configuration => {

@@ -216,9 +216,15 @@ export const Conflict = (
   conflictIndex
 }, round)
 
+/** Throws if the offset is missing or negative: `slice` would take it for the start, or count from the end. */
+const checkOffset = (offset: number): void => {
+  if (!(offset >= 0)) throw new RangeError(`no chunk begins at ${offset}`)
+}
+
 /** Figure 13: the next chunk of the leader's snapshot, after what `j` has acknowledged of it. */
 export const InstallSnapshot = (s: Server, j: ServerId): InstallSnapshotRequest => {
   const offset = s.snapshotOffset[j]!
+  checkOffset(offset)
   const end = Math.min(offset + s.settings.chunkSize, s.snapshot.data.length)
   const { configuration, members } = s.snapshot
   return inRound({
@@ -230,7 +236,7 @@ export const InstallSnapshot = (s: Server, j: ServerId): InstallSnapshotRequest 
     lastIncludedTerm: s.log.lastIncludedTerm,
     members,
     offset,
-    data: s.snapshot.data.slice(offset, end),
+    data: s.snapshot.data.slice(offset, Math.max(offset, end)),
     done: end === s.snapshot.data.length,
     ...(configuration === undefined ? {} : { configuration })
   }, s.round)

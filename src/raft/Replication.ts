@@ -6,8 +6,18 @@ import type { AppendEntriesRequest, AppendEntriesResponse, Message, Step } from 
 import { entryAt, IsQuorum, lastIndex, Meet, Peers, replaceAfter, Size, sizeOf, termAt } from "./Server.ts"
 import type { Entry, Index, Log, Server, ServerId } from "./Server.ts"
 
+/** Throws if `last` is past the log, or is NaN. */
+const checkEnd = (log: Log, last: Index): void => {
+  if (!(last <= lastIndex(log))) throw new RangeError(`a batch cannot end at ${last}`)
+}
+
+const checkRows = (s: Server, j: ServerId): void => {
+  if (s.nextIndex[j] === undefined || s.matchIndex[j] === undefined) throw new RangeError(`${s.id} has no row for ${j}`)
+}
+
 /** The last index of a batch that begins at `next`: one entry, and as many more up to `last` as measure `maxBatchBytes`. */
 export const batchEnd = (s: Server, next: Index, last: Index): Index => {
+  checkEnd(s.log, last)
   let end = next
   let size = Size(entryAt(s.log, next))
   while (end < last && (size += Size(entryAt(s.log, end + 1))) <= s.settings.maxBatchBytes) end++
@@ -34,6 +44,7 @@ export const Replicate = (
   s: Server,
   j: ServerId
 ): { readonly nextIndex: Index; readonly sends: ReadonlyArray<AppendEntriesRequest> } => {
+  checkRows(s, j)
   const last = Math.min(lastIndex(s.log), s.matchIndex[j]! + s.settings.maxInflight)
   const sends: Array<AppendEntriesRequest> = []
   let next = s.nextIndex[j]!

@@ -218,8 +218,15 @@ export const lastTerm = (log: Log): Term => termAt(log, lastIndex(log))
  */
 export const Size = (entry: Entry): number => entry.type === "configuration" ? 1 : 1 + entry.value.length
 
+/** Throws unless the range is empty or inside the log. A loop alone would take a bound of NaN for an empty range. */
+const checkRange = (log: Log, from: Index, to: Index): void => {
+  if (from > to || (from > log.lastIncludedIndex && to <= lastIndex(log))) return
+  throw new RangeError(`no entries ${from} to ${to}: the log holds ${log.lastIncludedIndex + 1} to ${lastIndex(log)}`)
+}
+
 /** What the entries `from`..`to` measure. */
 export const sizeOf = (log: Log, from: Index, to: Index): number => {
+  checkRange(log, from, to)
   let size = 0
   for (let k = from; k <= to; k++) size += Size(entryAt(log, k))
   return size
@@ -227,6 +234,7 @@ export const sizeOf = (log: Log, from: Index, to: Index): number => {
 
 /** The entries `from`..`to`, for `lastIncludedIndex < from` and `to <= lastIndex`. */
 export const entriesFrom = (log: Log, from: Index, to: Index): ReadonlyArray<Entry> => {
+  checkRange(log, from, to)
   const entries: Array<Entry> = []
   for (let k = from; k <= to; k++) entries.push(entryAt(log, k))
   return entries
@@ -241,15 +249,23 @@ export const compact = (log: Log, k: Index): Log =>
     lastIncludedIndex: k,
     lastIncludedTerm: termAt(log, k),
     pages: Pages.replaceAfter([], k, k, entriesFrom(log, k + 1, lastIndex(log)))
-  }, log.configurationIndex ?? 0)
+  }, log.configurationIndex ?? k)
 
-/** The log up to and including `k`, for `lastIncludedIndex <= k <= lastIndex`, then `entries`. */
+/** The index from `lastIncludedIndex` to `lastIndex` that is nearest to `k`. */
+const within = (log: Log, k: Index): Index => {
+  const nearest = Math.max(log.lastIncludedIndex, Math.min(k, lastIndex(log)))
+  if (nearest >= log.lastIncludedIndex) return nearest
+  throw new RangeError(`${k} is not an index`)
+}
+
+/** The entries that the log has up to and including `k`, then `entries`. */
 export const replaceAfter = (log: Log, k: Index, entries: ReadonlyArray<Entry>): Log => {
   const { lastIncludedIndex, lastIncludedTerm } = log
+  const cut = within(log, k)
   const last = entries.findLastIndex(({ type }) => type === "configuration")
   return configuredAt(
-    { lastIncludedIndex, lastIncludedTerm, pages: Pages.replaceAfter(log.pages, lastIncludedIndex, k, entries) },
-    last < 0 ? configurationIndex(log, k) : k + 1 + last
+    { lastIncludedIndex, lastIncludedTerm, pages: Pages.replaceAfter(log.pages, lastIncludedIndex, cut, entries) },
+    last < 0 ? configurationIndex(log, cut) : cut + 1 + last
   )
 }
 
@@ -259,13 +275,14 @@ export const configurationIndex = (log: Log, k: Index): Index => {
   if (last <= k) return last
   let n = k
   while (n > log.lastIncludedIndex && entryAt(log, n).type !== "configuration") n--
-  return n
+  return within(log, n)
 }
 
 const configurations = new WeakMap<Entry, Configuration>()
 
 /** The configuration that an entry says; it is read once. */
 export const configurationIn = (entry: Entry): Configuration => {
+  if (entry.type !== "configuration") throw new RangeError(`a ${entry.type} is not a configuration`)
   let known = configurations.get(entry)
   if (known === undefined) configurations.set(entry, known = JSON.parse(entry.value) as Configuration)
   return known
@@ -314,13 +331,29 @@ export const Peers = (s: Server): ReadonlyArray<ServerId> => s.members.filter((j
 export const IsQuorum = (s: Server, ids: ReadonlyArray<ServerId>): boolean =>
   InForce(s).voters.every((voters) => 2 * ids.filter((j) => voters.includes(j)).length > voters.length)
 
+/** Whether a table of `s` has a row for each member; unless `s` leads, only those rows, each with its initial value. */
+const hasRows = (s: Server, table: Readonly<Record<ServerId, number>>, initial: number): boolean => {
+  const leads = s.role === "leader"
+  for (const j of s.members) if (leads ? table[j] === undefined : table[j] !== initial) return false
+  return leads || Object.keys(table).length === s.members.length
+}
+
+const isSameList = (a: ReadonlyArray<ServerId>, b: ReadonlyArray<ServerId>): boolean =>
+  a === b || (a.length === b.length && a.every((j, n) => j === b[n]))
+
+/** Whether `s` has these members already, and the rows for them. */
+const hasMet = (s: Server, members: ReadonlyArray<ServerId>): boolean =>
+  isSameList(members, s.members)
+  && hasRows(s, s.nextIndex, 1) && hasRows(s, s.matchIndex, 0) && hasRows(s, s.snapshotOffset, 0)
+
 /**
  * `s`, whose log may have another last configuration than before, with the members that this has, and a row for each of them in
- * every table. A leader keeps the others' rows, too: what it knows of their logs is still true when they come back.
+ * every table. A leader keeps the others' rows, too: what it knows of their logs is still true when they come back. Any other
+ * server gets the initial rows. The result is `s` itself if nothing changes.
  */
 export const Meet = (s: Server): Server => {
   const members = Members(InForce(s))
-  if (members === s.members || members.join() === s.members.join()) return s
+  if (hasMet(s, members)) return s
   const rows = (table: Readonly<Record<ServerId, number>>, value: number) => ({
     ...forAll(members, value),
     ...(s.role === "leader" ? table : {})

@@ -15,9 +15,9 @@ type Change<K extends Table.Key> =
 const changes = <K extends Table.Key>(key: fc.Arbitrary<K>): fc.Arbitrary<ReadonlyArray<Change<K>>> =>
   fc.array(
     fc.oneof(
-      { weight: 8, arbitrary: fc.record({ type: fc.constant("set" as const), key, value: fc.integer({ min: 0, max: 20 }) }) },
+      { weight: 8, arbitrary: fc.record({ type: fc.constant("set" as const), key, value: fc.integer({ min: -4, max: 20 }) }) },
       { weight: 4, arbitrary: fc.record({ type: fc.constant("remove" as const), key }) },
-      { weight: 1, arbitrary: fc.record({ type: fc.constant("removeBelow" as const), bound: fc.integer({ min: 0, max: 8 }) }) }
+      { weight: 1, arbitrary: fc.record({ type: fc.constant("removeBelow" as const), bound: fc.integer({ min: -4, max: 8 }) }) }
     ),
     { size: "+1" }
   )
@@ -30,7 +30,8 @@ const kinds: ReadonlyArray<readonly [string, fc.Arbitrary<Table.Key>]> = [
   ["any strings", text],
   ["strings of few hashes", colliding],
   ["small numbers", fc.nat({ max: 2000 })],
-  ["any numbers", fc.maxSafeNat()],
+  ["small numbers of either sign", fc.integer({ min: -40, max: 40 })],
+  ["any numbers", fc.maxSafeInteger()],
   ["numbers of few hashes", folded]
 ]
 

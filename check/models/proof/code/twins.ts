@@ -1,16 +1,17 @@
 /** What stands in for a trusted function, and the check that the function is still the one that was tested. */
-import { ite, le, some } from "../logic/index.ts"
-import { asNumber, equal, field, record } from "../symbolic/index.ts"
+import { number } from "../logic/index.ts"
+import { field, isRecord, isSequence, isTerm } from "../symbolic/index.ts"
 import type { Value } from "../symbolic/index.ts"
+import { parseExpression } from "../tla/index.ts"
 import { digestOf } from "./digest.ts"
 import { toSet } from "./lists.ts"
 import type { Definition } from "./Program.ts"
 import { refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
 import { trustedAs } from "./trusted.ts"
-import type { TrustedFunction } from "./trusted.ts"
-import { Callable, toTerm, toValue, Unsorted } from "./values.ts"
-import type { Lazy, Reader } from "./values.ts"
+import type { Kind, TrustedFunction } from "./trusted.ts"
+import { Callable, toNumber, toTerm, toValue, Unsorted } from "./values.ts"
+import type { Datum, Lazy, Reader } from "./values.ts"
 
 /** Refuses a trusted function that has changed, or that calls a function that has. */
 export const checkDigests = (references: ReadonlyMap<Definition, ReadonlyArray<Definition>>): void => {
@@ -27,40 +28,61 @@ export const checkDigests = (references: ReadonlyMap<Definition, ReadonlyArray<D
   }
 }
 
-const callTwin = ({ name }: TrustedFunction, args: ReadonlyArray<Lazy>, site: AnyNode, reader: Reader): Value => {
-  const datum = (n: number) => (args[n] ?? refuse(site, `an argument of ${name} is missing`))()
-  const value = (n: number): Value => toValue(datum(n), site)
-  const configuration = (): Value => toTerm(datum(0), "Value", site, "a configuration")
-  switch (name) {
-    case "configurationOf":
-      return field(value(0), "configuration")
-    case "configurationIn":
-      return field(value(0), "value")
-    case "namedBy":
-      return record({ configuration, members: () => reader.tla.call("Members", configuration()) })
-    case "sorted": {
-      const ids = datum(0)
-      return ids instanceof Unsorted ? ids.value : toSet(value(0), site)
-    }
-    case "same":
-      return equal(toSet(value(0), site), toSet(value(1), site))
-    case "placed":
-      return configuration()
-    case "Configuration":
-      return reader.tla.call(name, value(0), toSet(value(1), site))
-    case "replaceAfter": {
-      // Before the log, the code builds wrong pages where the twin cuts at the start. So the proof must exclude that.
-      const [log, k] = [value(0), asNumber(value(1))]
-      const isInside = le(asNumber(field(log, "lastIncludedIndex")), k)
-      const cut = k === reader.tla.call("lastIndex", log) ? k : ite(isInside, k, some("outside", "Int", [k]))
-      return reader.tla.call(name, log, cut, value(2))
-    }
-    case "InitServer":
-      if (datum(2) !== reader.settings()) refuse(site, "a server must keep its settings")
-      return reader.tla.call(name, value(0), toTerm(datum(1), "Value", site, "a configuration"))
-    default:
-      return reader.tla.call(name, ...args.map((_, n) => value(n)))
+const isOfSort = (value: Value, sort: string): boolean => isTerm(value) && value.sort === sort
+const has = (value: Value, name: string): boolean => isRecord(value) && Object.hasOwn(value.fields, name)
+
+const isEntries = (value: Value): boolean =>
+  isSequence(value) && (value.most === 0 || isOfSort(value.at(number(1)), "Entry"))
+
+/** The code would drop any other field of a log, where the twin keeps it. */
+const isLog = (value: Value): boolean =>
+  isRecord(value) && Object.keys(value.fields).toSorted().join() === "entries,lastIncludedIndex,lastIncludedTerm"
+
+/** An argument as the twin gets it. Refuses one that is not of the kind with which the function was tested. */
+const argumentOf = (kind: Exclude<Kind, "places">, datum: Datum, site: AnyNode, reader: Reader): Value => {
+  const such = (what: string, fits: (value: Value) => boolean): Value => {
+    const value = toValue(datum, site)
+    return fits(value) ? value : refuse(site, `${what} is expected`)
   }
+  switch (kind) {
+    case "log":
+      return such("a log", isLog)
+    case "index":
+      // The function throws if the number is undefined or NaN.
+      return toNumber(datum, site).value
+    case "entry":
+      return toTerm(datum, "Entry", site, "an entry")
+    case "entries":
+      return such("a sequence of entries", isEntries)
+    case "server":
+      return such("a server with a log", (s) => has(s, "currentTerm") && has(s, "log") && isLog(field(s, "log")))
+    case "id":
+      return toTerm(datum, "Id", site, "the name of a server")
+    case "ids":
+      return toSet(toValue(datum, site), site)
+    case "ids with duplicates":
+      return datum instanceof Unsorted ? datum.value : toSet(toValue(datum, site), site)
+    case "groups":
+      return such("a sequence of groups", isSequence)
+    case "configuration":
+      return toTerm(datum, "Value", site, "a configuration")
+    case "named":
+      return such("a snapshot or a chunk", (named) => has(named, "configuration"))
+    case "settings":
+      return datum === reader.settings() ? datum : refuse(site, "a server must keep its settings")
+  }
+}
+
+const callTwin = (entry: TrustedFunction, args: ReadonlyArray<Lazy>, site: AnyNode, reader: Reader): Value => {
+  const parameters = Object.entries(entry.parameters)
+  if (args.length > parameters.length) refuse(site, `${entry.name} has more arguments than it was tested with`)
+  const scope = parameters.flatMap(([name, kind], n) => {
+    if (kind === "places") return []
+    const value = argumentOf(kind, (args[n] ?? refuse(site, `an argument of ${entry.name} is missing`))(), site, reader)
+    return [[name, () => value] as const]
+  })
+  // The expression has no file, so a refusal gets the place of the call.
+  return reader.tla.value(parseExpression(entry.twin, ""), Object.fromEntries(scope))
 }
 
 /** The twin of a trusted function; `undefined` for any other definition. */

@@ -1,4 +1,7 @@
-/** Random inputs for the trusted functions: logs of several pages, with snapshots and configurations; servers. */
+/**
+ * Random inputs for the trusted functions: logs of several pages, with snapshots and configurations; servers. A rule
+ * may build any value, so the inputs need not be reachable. Only the layout of a log is as the code leaves it.
+ */
 import type * as Raft from "../../../../src/raft/index.ts"
 import type { Configuration, Entry, Index, Log, Places, Server, ServerId } from "../../../../src/raft/index.ts"
 import type { Random } from "../../../tools/support/Random.ts"
@@ -6,15 +9,19 @@ import type { Random } from "../../../tools/support/Random.ts"
 /** The declarations of src/raft, with the private ones that the proof trusts. */
 export type Code = typeof Raft & {
   readonly sorted: (ids: ReadonlyArray<ServerId>) => ReadonlyArray<ServerId>
-  readonly same: (a: ReadonlyArray<ServerId>, b: ReadonlyArray<ServerId>) => boolean
   readonly placed: (configuration: Configuration, places: Places | undefined) => Configuration
 }
 
-/** In sorted order, in which `s10` precedes `s2`. */
-const servers = ["s1", "s10", "s2", "s3", "s4"]
+/** In sorted order, in which `s10` precedes `s2`. As text, one name equals a list of two. */
+const servers = ["s1", "s1,s2", "s10", "s2", "s3"]
+
+export const roles: ReadonlyArray<Raft.Role> = ["leader", "follower", "candidate", "preCandidate"]
+
+/** What a rule gets from a missing row of a table, and from arithmetic on it. */
+export const noNumbers: ReadonlyArray<number> = [undefined as unknown as number, NaN]
 
 /** A function that changes its input in place then throws. */
-const frozen = <A>(a: A): A => {
+export const frozen = <A>(a: A): A => {
   if (typeof a === "object" && a !== null && !Object.isFrozen(a)) Object.values(Object.freeze(a)).forEach(frozen)
   return a
 }
@@ -22,8 +29,8 @@ const frozen = <A>(a: A): A => {
 export const lastOf = (log: Log): Index => log.pages.reduce((k, page) => k + page.length, log.lastIncludedIndex)
 
 /** The members of a configuration, computed without the code. */
-const membersOf = ({ learners, voters }: Configuration): ReadonlyArray<ServerId> =>
-  servers.filter((j) => learners.includes(j) || voters.some((group) => group.includes(j)))
+export const membersOf = ({ learners, voters }: Configuration): ReadonlyArray<ServerId> =>
+  [...new Set([...voters.flat(), ...learners])].toSorted()
 
 export class Samples {
   readonly random: Random
@@ -50,10 +57,15 @@ export class Samples {
     const choice = last - log.lastIncludedIndex > 2 * scale ? this.between(0, 4) : this.between(0, 9)
     this.#log = frozen(
       choice === 0
-        ? { lastIncludedIndex: this.random.of([0, this.index()]), lastIncludedTerm: this.between(0, 3), pages: [] }
+        ? { lastIncludedIndex: this.#base(), lastIncludedTerm: this.between(0, 3), pages: [] }
       : choice <= 2 ? compact(log, this.index())
       : replaceAfter(log, choice <= 4 ? this.index() : last, this.entries())
     )
+  }
+
+  /** Where a new log begins. A rule may choose any integer. */
+  #base(): Index {
+    return this.random.of([0, 0, this.index(), this.random.of([-130, -3, 2 ** 31 - 3, 2 ** 32 - 3, 2 ** 52])])
   }
 
   between(from: number, to: number): number {
@@ -74,6 +86,14 @@ export class Samples {
     const kinds = [[from, to], boundaries, configurations].filter(({ length }) => length > 0)
     const near = this.random.of(this.random.of(kinds))
     return Math.min(to, Math.max(from, near + this.between(-1, 1)))
+  }
+
+  /** Most often `inside`; otherwise an index outside `log`, or no number. */
+  anyIndex(inside: Index = this.index()): Index {
+    if (this.random.percent(75)) return inside
+    const distance = this.random.of([1, 2, this.between(1, 300)])
+    const outside = [this.#log.lastIncludedIndex - distance, lastOf(this.#log) + distance]
+    return this.random.of([...outside, this.random.of(noNumbers)])
   }
 
   entries(): ReadonlyArray<Entry> {
@@ -97,10 +117,12 @@ export class Samples {
     return this.random.of(servers)
   }
 
-  /** Sorted, each once. */
+  /** Each once, and often out of order. */
   ids(): ReadonlyArray<ServerId> {
     const share = this.random.of([20, 50, 90])
-    return frozen(servers.filter(() => this.random.percent(share)))
+    const ids = servers.filter(() => this.random.percent(share))
+    const first = this.random.percent(50) ? 0 : this.between(0, ids.length)
+    return frozen([...ids.slice(first), ...ids.slice(0, first).toReversed()])
   }
 
   places(): Places | undefined {
@@ -120,30 +142,34 @@ export class Samples {
   }
 
   settings(): Raft.Settings {
+    // The proof holds for all integers.
+    const limit = (most: number): number =>
+      this.random.percent(85) ? this.between(1, most) : this.random.of([-2, -1, 0, 2 ** 40])
     return frozen({
-      maxBatchBytes: this.between(1, 16),
-      maxInflight: this.between(1, 12),
-      maxUncommittedBytes: this.between(1, 100),
-      chunkSize: this.between(1, 3),
+      maxBatchBytes: limit(16),
+      maxInflight: Math.min(limit(12), 40),
+      maxUncommittedBytes: limit(100),
+      chunkSize: limit(3),
       preVote: this.random.percent(50),
       checkQuorum: this.random.percent(50)
     })
   }
 
   /**
-   * A server with `log`. Its members are often those of an earlier configuration. A leader has a row for each member
-   * and for some others; any other server has the initial rows.
+   * A server with `log`, in any role. Its members are often those of an earlier configuration. Each table has the
+   * initial rows, or any rows.
    */
-  server(role: Raft.Role, settings: Raft.Settings): Server {
+  server(settings: Raft.Settings): Server {
     const log = this.#log
     const snapshot = { ...this.named(), data: ["a", "b", "c", "d", "e"].slice(0, this.between(0, 5)) }
     const newest = log.pages.flat().findLast(({ type }) => type === "configuration")
-    const members = this.random.percent(60) ? this.ids()
+    const members = this.random.percent(40) ? this.ids()
       : newest === undefined ? snapshot.members
       : membersOf(JSON.parse(newest.value) as Configuration)
-    const rows = role === "leader" ? servers.filter((j) => members.includes(j) || this.random.percent(50)) : members
-    const table = (initial: number, most: number) =>
-      Object.fromEntries(rows.map((j) => [j, role === "leader" ? this.between(initial, most) : initial]))
+    const row = (initial: number): number => this.random.of([initial, this.between(-1, 6), this.index()])
+    const table = (initial: number): Record<ServerId, number> => Object.fromEntries(this.random.percent(60)
+      ? members.map((j) => [j, initial])
+      : this.random.of([members, this.ids()]).map((j) => [j, row(initial)]))
     return frozen({
       id: this.id(),
       members,
@@ -152,31 +178,20 @@ export class Samples {
       votedFor: this.random.of([null, this.id()]),
       log,
       snapshot,
-      role,
+      role: this.random.of(["leader", ...roles]),
       votesGranted: this.ids(),
       commitIndex: this.index(),
       lastApplied: this.index(),
       leaderContact: this.random.percent(50),
       partial: { lastIncludedIndex: this.between(0, 9), data: snapshot.data.slice(3) },
-      nextIndex: table(1, lastOf(log) + 1),
-      matchIndex: table(0, lastOf(log)),
+      nextIndex: table(1),
+      matchIndex: table(0),
       pipelined: this.ids(),
-      snapshotOffset: table(0, snapshot.data.length),
+      snapshotOffset: table(0),
       recentActive: this.ids(),
-      round: this.between(0, 2),
+      round: this.between(-1, 2),
       answered: Object.fromEntries(this.ids().map((j) => [j, this.between(1, 2)])),
       handedOver: this.random.percent(50)
-    })
-  }
-
-  /** A leader whose rows for `j` are these. */
-  leader(settings: Raft.Settings, j: ServerId, nextIndex: Index, matchIndex: Index): Server {
-    const s = this.server("leader", settings)
-    return frozen({
-      ...s,
-      nextIndex: { ...s.nextIndex, [j]: nextIndex },
-      matchIndex: { ...s.matchIndex, [j]: matchIndex },
-      snapshotOffset: { ...s.snapshotOffset, [j]: this.between(0, s.snapshot.data.length) }
     })
   }
 }

@@ -18,10 +18,10 @@ const cached = <A extends object, B>(convert: (a: A) => B): (a: A) => B => {
   }
 }
 
-/** The code counts and compares such lists, so only a sorted list without repetitions is a set. */
+/** The code counts such lists, so only a list without repetitions is a set. The proof assumes no order. */
 export const idsValue = (ids: ReadonlyArray<ServerId>): SetValue => {
-  if (ids.every((id, n) => n === 0 || ids[n - 1]! < id)) return setOfDistinct(ids)
-  throw new EvaluationError(`the list ${JSON.stringify(ids)} is not sorted, or repeats a server`)
+  if (ids.every((id, n) => ids.indexOf(id) === n)) return setOfDistinct(ids)
+  throw new EvaluationError(`the list ${JSON.stringify(ids)} repeats a server`)
 }
 
 export const configurationValue = ({ learners, voters }: Configuration): RecordValue => ({

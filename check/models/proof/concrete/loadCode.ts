@@ -9,7 +9,7 @@ import { withoutTypes } from "../../../tools/pages/withoutTypes.ts"
 export type Declarations = Readonly<Record<string, unknown>>
 
 /** `read` gives the text of a path such as `src/raft/Server.ts`. Only named and namespace imports are supported. */
-export const loadCode = (read: (path: string) => string, paths: ReadonlyArray<string>): Declarations => {
+export const loadModules = (read: (path: string) => string, paths: ReadonlyArray<string>): Array<Declarations> => {
   const loaded = new Map<string, Declarations>()
   const load = (path: string): Declarations => {
     const known = loaded.get(path)
@@ -25,5 +25,9 @@ export const loadCode = (read: (path: string) => string, paths: ReadonlyArray<st
     loaded.set(path, declarations)
     return declarations
   }
-  return Object.assign({}, ...paths.map(load)) as Declarations
+  return paths.map(load)
 }
+
+/** The declarations of all these modules together. */
+export const loadCode = (read: (path: string) => string, paths: ReadonlyArray<string>): Declarations =>
+  Object.assign({}, ...loadModules(read, paths)) as Declarations

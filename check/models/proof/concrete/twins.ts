@@ -1,26 +1,33 @@
-/** For each function that the proof of the code trusts: how to call it on a random input. */
-import type { Log, Settings } from "../../../../src/raft/index.ts"
+/** For each function that the proof of the code trusts: the arguments to try, and the value of its result. */
+import type { Index, Log, Server, ServerId, Settings } from "../../../../src/raft/index.ts"
 import {
   configurationValue, entryValue, idsValue, logValue, messageValue, namedValue, serverValue
 } from "./fromCode.ts"
-import { lastOf } from "./Samples.ts"
+import { lastOf, roles } from "./Samples.ts"
 import type { Code, Samples } from "./Samples.ts"
-import { equal, EvaluationError, setOf, tableOf } from "./values.ts"
-import type { RecordValue, Value } from "./values.ts"
+import * as Small from "./SmallScope.ts"
+import { product } from "./SmallScope.ts"
+import { equal, EvaluationError, integers, setOf } from "./values.ts"
+import type { Value } from "./values.ts"
 
-/** One call, within the function's documented precondition. */
-export interface Call {
-  /** The arguments by name, in order, as values of the specification. */
-  readonly input: RecordValue
-  /** Calls the code. */
-  readonly actual: () => Value
+export interface Twin<Args = ReadonlyArray<unknown>, Result = unknown> {
+  /** All arguments of a small scope. */
+  small(code: Code): ReadonlyArray<Args>
+  random(samples: Samples): Args
+  /** The result as a value of the specification. Throws if the result is malformed. */
+  value(result: Result, code: Code, args: Args): Value
+  /** Whether the function may throw although its twin has a value. */
+  mayThrow?(args: Args): boolean
 }
 
-/** `undefined`: the current log meets no precondition of the function. */
-type Twin = (code: Code, samples: Samples, settings: Settings) => Call | undefined
+type Functions = { [Name in keyof Code as Code[Name] extends (...args: never) => unknown ? Name : never]: Code[Name] }
+type Twins = {
+  readonly [Name in keyof Functions]?:
+    Functions[Name] extends (...args: infer Args) => infer Result ? Twin<Readonly<Args>, Result> : never
+}
 
 /** The value of a new log. The page layout and the cached index are no part of the value, so they are checked here. */
-const wellFormed = (code: Code, log: Log): Value => {
+const wellFormed = (log: Log, code: Code): Value => {
   const entries = log.pages.flat()
   const base = log.lastIncludedIndex
   const wrong = (what: string): never => {
@@ -33,157 +40,157 @@ const wellFormed = (code: Code, log: Log): Value => {
   return logValue(log)
 }
 
-const isEmpty = (log: Log): boolean => lastOf(log) === log.lastIncludedIndex
+const itself = <A>(a: A): A => a
 
-/** A range of entries, which may be empty. */
-const someRange = (samples: Samples): { readonly from: number; readonly to: number } => {
-  const before = samples.index()
-  return { from: before + 1, to: samples.index(before) }
+const atIndex = {
+  small: (code: Code) => Small.logs(code, 3).flatMap((log) => product([log], Small.indexes(log))),
+  random: (samples: Samples) => [samples.log, samples.anyIndex()] as const
 }
 
-const logs: Readonly<Record<string, Twin>> = {
-  lastIndex: (code, { log }) => ({ input: { log: logValue(log) }, actual: () => code.lastIndex(log) }),
-  entryAt: (code, samples) => {
-    const { log } = samples
-    if (isEmpty(log)) return undefined
-    const k = samples.index(log.lastIncludedIndex + 1)
-    return { input: { log: logValue(log), k }, actual: () => entryValue(code.entryAt(log, k)) }
-  },
-  entriesFrom: (code, samples) => {
-    const { log } = samples
-    const { from, to } = someRange(samples)
-    return { input: { log: logValue(log), from, to }, actual: () => code.entriesFrom(log, from, to).map(entryValue) }
-  },
-  sizeOf: (code, samples) => {
-    const { log } = samples
-    const { from, to } = someRange(samples)
-    return { input: { log: logValue(log), from, to }, actual: () => code.sizeOf(log, from, to) }
-  },
-  compact: (code, samples) => {
-    const { log } = samples
-    const k = samples.index()
-    return { input: { log: logValue(log), k }, actual: () => wellFormed(code, code.compact(log, k)) }
-  },
-  replaceAfter: (code, samples) => {
-    const { log } = samples
-    const k = samples.index()
-    const entries = samples.entries()
-    return {
-      input: { log: logValue(log), k, entries: entries.map(entryValue) },
-      actual: () => wellFormed(code, code.replaceAfter(log, k, entries))
-    }
-  },
-  configurationIndex: (code, samples) => {
-    const { log } = samples
-    const k = samples.index()
-    return { input: { log: logValue(log), k }, actual: () => code.configurationIndex(log, k) }
+const inRange = {
+  small: (code: Code) => Small.logs(code, 2).flatMap((log) => product([log], Small.indexes(log), Small.indexes(log))),
+  random: (samples: Samples) => {
+    const before = samples.index()
+    return [samples.log, samples.anyIndex(before + 1), samples.anyIndex(samples.index(before))] as const
   }
 }
 
-const servers: Readonly<Record<string, Twin>> = {
-  Configuration: (code, samples) => {
-    const { learners, places, voters } = samples.configuration()
-    return {
-      input: { voters: voters.map(idsValue), learners: idsValue(learners) },
-      actual: () => configurationValue(code.Configuration(voters, learners, places))
-    }
+const logs: Twins = {
+  lastIndex: { small: (code) => product(Small.logs(code, 3)), random: ({ log }) => [log], value: itself },
+  entryAt: { ...atIndex, value: entryValue },
+  entriesFrom: { ...inRange, value: (entries) => entries.map(entryValue) },
+  sizeOf: { ...inRange, value: itself },
+  compact: { ...atIndex, value: wellFormed },
+  replaceAfter: {
+    small: (code) => Small.logs(code, 2).flatMap((log) => product([log], Small.indexes(log), Small.sequences(2))),
+    random: (samples) => [samples.log, samples.anyIndex(), samples.entries()],
+    value: wellFormed
   },
-  Voters: (code, samples) => {
-    const configuration = samples.configuration()
-    return {
-      input: { configuration: configurationValue(configuration) },
-      actual: () => idsValue(code.Voters(configuration))
-    }
-  },
-  InitServer: (code, samples, settings) => {
-    const id = samples.id()
-    const named = samples.named()
-    return {
-      input: { id, configuration: namedValue(named) },
-      actual: () => serverValue(keeping(settings, code.InitServer(id, named.configuration ?? named.members, settings)))
-    }
-  },
-  Meet: (code, samples, settings) => {
-    const s = samples.server(samples.random.of(["leader", "leader", "follower", "candidate", "preCandidate"]), settings)
-    return { input: { s: serverValue(s) }, actual: () => serverValue(keeping(settings, code.Meet(s))) }
-  }
+  configurationIndex: { ...atIndex, value: itself }
 }
 
 /** The proof reads the field `settings` as a constant. */
-const keeping = <S extends { readonly settings: Settings }>(settings: Settings, s: S): S => {
+const keeping = (settings: Settings, s: Server): Value => {
   if (!equal({ ...s.settings }, { ...settings })) throw new EvaluationError("the result has other settings")
-  return s
+  return serverValue(s)
 }
 
-const messages: Readonly<Record<string, Twin>> = {
-  batchEnd: (code, samples, settings) => {
-    if (isEmpty(samples.log)) return undefined
-    const s = samples.server("leader", settings)
-    const next = samples.index(s.log.lastIncludedIndex + 1)
-    const last = Math.min(lastOf(s.log), next + samples.between(0, 12))
-    return { input: { s: serverValue(s), next, last }, actual: () => code.batchEnd(s, next, last) }
+const ofConfiguration = {
+  small: () => product(Small.configurations),
+  random: (samples: Samples) => [samples.configuration()] as const
+}
+
+const someServer = Small.server(["a", "b"])
+
+/** The server in each role, with any rows in one of its tables. */
+const withAnyRows = (s: Server): ReadonlyArray<Server> =>
+  Object.entries({ nextIndex: 1, matchIndex: 0, snapshotOffset: 0 }).flatMap(([name, initial]) =>
+    product(roles, Small.tables(initial)).map(([role, table]) => ({ ...s, role, [name]: table })))
+
+const servers: Twins = {
+  Configuration: {
+    small: () => Small.configurations.map(({ learners, places, voters }) => [voters, learners, places]),
+    random: (samples) => [samples.configuration().voters, samples.ids(), samples.places()],
+    value: configurationValue
   },
-  Replicate: (code, samples, settings) => {
-    const j = samples.id()
-    const sent = samples.index()
-    const s = samples.leader(settings, j, sent + 1, Math.max(0, sent - samples.between(0, 4)))
-    return {
-      input: { s: serverValue(s), j },
-      actual: () => {
-        const { nextIndex, sends } = code.Replicate(s, j)
-        return { nextIndex, sends: setOf(sends.map(messageValue)) }
-      }
-    }
+  Voters: { ...ofConfiguration, value: idsValue },
+  InitServer: {
+    small: () => product(["a"], Small.configurations, [someServer.settings]),
+    random: (samples) => [samples.id(), samples.configuration(), samples.settings()],
+    value: (s, _, [, , settings]) => keeping(settings, s)
   },
-  InstallSnapshot: (code, samples, settings) => {
-    const j = samples.id()
-    const s = samples.leader(settings, j, 1, 0)
-    return { input: { s: serverValue(s), j }, actual: () => messageValue(code.InstallSnapshot(s, j)) }
+  Meet: {
+    small: () => product([
+      ...Small.lists.flatMap((members) => withAnyRows(Small.server(members))),
+      ...product(roles, Small.confusableLists, Small.confusableLists).map(([role, old, members]) =>
+        ({ ...Small.server(old), role, snapshot: { members, data: [] } })),
+      ...withAnyRows({ ...Small.server(["a"]), snapshot: { members: ["b"], data: [] } })
+    ]),
+    random: (samples) => [samples.server(samples.settings())],
+    value: (s, _, [{ settings }]) => keeping(settings, s)
+  }
+}
+
+/** The table with this row. A rule stores only numbers, so the row is missing in place of anything else. */
+const withRow = (table: Server["nextIndex"], j: ServerId, row: Index): Server["nextIndex"] => {
+  const { [j]: _, ...others } = table
+  return Number.isInteger(row) ? { ...others, [j]: row } : others
+}
+
+const withIndexes = (s: Server, j: ServerId, next: Index, match: Index): readonly [Server, ServerId] =>
+  [{ ...s, nextIndex: withRow(s.nextIndex, j, next), matchIndex: withRow(s.matchIndex, j, match) }, j]
+
+const withOffset = (s: Server, j: ServerId, offset: number): readonly [Server, ServerId] =>
+  [{ ...s, snapshotOffset: withRow(s.snapshotOffset, j, offset) }, j]
+
+const withSetting = (s: Server, name: keyof Settings, value: number): Server =>
+  ({ ...s, settings: { ...s.settings, [name]: value } })
+
+/** Servers with each small log that begins at 0 and each of these values of a setting, and any two indexes. */
+const withTwoIndexes = (code: Code, name: keyof Settings, values: ReadonlyArray<number>) =>
+  product(Small.logs(code, 2).filter((log) => log.lastIncludedIndex === 0), values).flatMap(([log, value]) =>
+    product([withSetting({ ...someServer, log }, name, value)], Small.indexes(log), Small.indexes(log)))
+
+const messages: Twins = {
+  batchEnd: {
+    small: (code) => withTwoIndexes(code, "maxBatchBytes", [-1, 2, 99]),
+    random: (samples) => {
+      const next = samples.index() + 1
+      const last = Math.min(lastOf(samples.log), next + samples.between(-1, 12))
+      return [samples.server(samples.settings()), samples.anyIndex(next), samples.anyIndex(last)]
+    },
+    value: itself,
+    mayThrow: ([{ log }, next, last]) => next <= log.lastIncludedIndex || Math.max(next, last) > lastOf(log)
+  },
+  Replicate: {
+    small: (code) => withTwoIndexes(code, "maxInflight", [-1, 2])
+      .map(([s, next, match]) => withIndexes(s, "b", next, match)),
+    random: (samples) => {
+      const sent = samples.index()
+      const [next, match] = [samples.anyIndex(sent + 1), samples.anyIndex(sent - samples.between(0, 4))]
+      return withIndexes(samples.server(samples.settings()), samples.id(), next, match)
+    },
+    value: ({ nextIndex, sends }) => ({ nextIndex, sends: setOf(sends.map(messageValue)) })
+  },
+  InstallSnapshot: {
+    small: () => product(integers(0, 3), integers(-2, 2), [...integers(-2, 4), NaN]).map(([length, size, offset]) => {
+      const snapshot = { members: ["b", "a"], data: ["x", "y", "z"].slice(0, length) }
+      return withOffset(withSetting({ ...someServer, snapshot }, "chunkSize", size), "b", offset)
+    }),
+    random: (samples) => withOffset(samples.server(samples.settings()), samples.id(), samples.between(-1, 6)),
+    value: messageValue,
+    mayThrow: ([s, j]) => s.snapshotOffset[j]! < 0
   }
 }
 
 /** These convert between representations of one value. */
-const representations: Readonly<Record<string, Twin>> = {
-  configurationOf: (code, samples) => {
-    const named = samples.named()
-    return {
-      input: { named: { configuration: namedValue(named) } },
-      actual: () => configurationValue(code.configurationOf(named))
-    }
+const representations: Twins = {
+  configurationOf: {
+    small: () => product(Small.nameds),
+    random: (samples) => [samples.named()],
+    value: configurationValue
   },
-  configurationIn: (code, samples) => {
-    const entry = samples.configurationEntry(samples.between(1, 3))
-    // A second call is answered from the cache.
-    if (samples.random.percent(50)) code.configurationIn(entry)
-    return { input: { entry: entryValue(entry) }, actual: () => configurationValue(code.configurationIn(entry)) }
+  configurationIn: {
+    // The second call with an entry is answered from the cache.
+    small: () => product([...Small.entries, ...Small.entries]),
+    random: (samples) => [samples.configurationEntry(samples.between(1, 3))],
+    value: configurationValue,
+    mayThrow: ([{ type }]) => type !== "configuration"
   },
-  namedBy: (code, samples) => {
-    const configuration = samples.configuration()
-    return {
-      input: { configuration: configurationValue(configuration) },
-      actual: () => {
-        const named = code.namedBy(configuration)
-        return { configuration: namedValue(named), members: idsValue(named.members) }
-      }
-    }
+  namedBy: {
+    ...ofConfiguration,
+    value: (named) => ({ configuration: namedValue(named), members: idsValue(named.members) })
   },
-  placed: (code, samples) => {
-    const configuration = samples.configuration()
-    const places = samples.places()
-    return {
-      input: { configuration: configurationValue(configuration), places: places ? tableOf(places) : null },
-      actual: () => configurationValue(code.placed(configuration, places))
-    }
+  placed: {
+    small: () => product(Small.configurations, Small.places),
+    random: (samples) => [samples.configuration(), samples.places()],
+    value: configurationValue
   },
-  sorted: (code, samples) => {
-    const list = Object.freeze(Array.from({ length: samples.between(0, 6) }, () => samples.id()))
-    return { input: { ids: setOf(list) }, actual: () => idsValue(code.sorted(list)) }
-  },
-  same: (code, samples) => {
-    const a = samples.ids()
-    const b = samples.random.percent(30) ? [...a] : samples.ids()
-    return { input: { a: idsValue(a), b: idsValue(b) }, actual: () => code.same(a, b) }
+  sorted: {
+    small: () => product(Small.lists, Small.lists).map((parts) => [parts.flat()]),
+    random: (samples) => [[...samples.ids(), ...samples.ids()]],
+    value: idsValue
   }
 }
 
-export const twins: Readonly<Record<string, Twin>> = { ...logs, ...servers, ...messages, ...representations }
+export const twins = { ...logs, ...servers, ...messages, ...representations } as Readonly<Record<string, Twin>>

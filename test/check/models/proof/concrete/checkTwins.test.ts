@@ -22,8 +22,21 @@ it.each(seeds)("the trusted functions agree, seed %i", (seed) => {
 })
 
 it("refuses a trusted function without a test", () => {
-  expect(() => mismatches([], [...trusted, { name: "termAt", twin: "termAt" }]))
+  expect(() => mismatches([], [...trusted, { ...trusted[1], name: "termAt" }]))
     .toThrow("termAt is trusted, but has no test")
+})
+
+it("tests the trusted function, and not a constant of the same name in another module", () => {
+  const edits = [
+    { file: "src/raft/Server.ts", from: "k <= to; k++) size", to: "k < to; k++) size" },
+    {
+      file: "src/raft/Membership.ts",
+      from: "/** Sorted, each once. */",
+      to: `import { entriesFrom, Size } from "./Server.ts"
+const sizeOf = (log, from, to) => entriesFrom(log, from, to).reduce((sum, entry) => sum + Size(entry), 0)`
+    }
+  ]
+  expect(mismatches(edits).map(({ name }) => name)).toEqual(["sizeOf"])
 })
 
 it("refuses code that does not load", () => {
@@ -35,10 +48,15 @@ it("shows the input on which mutant S07, in the code alone, differs", () => {
   const [found, ...others] = mismatches(mutants.find(({ id }) => id === "S07").edits)
   expect(others).toEqual([])
   expect(found.mismatch.split("\n")).toEqual([
-    expect.stringMatching(/^compact\(log, k\) differs .*: result.lastIncludedTerm is \d+, expected \d+$/),
-    expect.stringMatching(/^ {2}log = \[lastIncludedIndex \|-> \d+, /),
-    expect.stringMatching(/^ {2}k = \d+$/)
+    expect.stringMatching(/^compact\(log, k\) differs .*: the function returns, where its counterpart has no value$/),
+    expect.stringMatching(/^ {2}log = \[lastIncludedIndex \|-> -?\d+, /),
+    expect.stringMatching(/^ {2}k = -?\d+$/)
   ])
+})
+
+it("shows the part of a result that differs", () => {
+  const edit = { file: "src/raft/Server.ts", from: "lastIncludedTerm: termAt(log, k),", to: "lastIncludedTerm: 9," }
+  expect(mismatches([edit])[0].mismatch).toContain("result.lastIncludedTerm is 9, expected 1")
 })
 
 it.each([
@@ -59,9 +77,9 @@ const bugs = [
   ["replaceAfter", "Pages", "const before = pageBase(base, k + 1)", "const before = pageBase(base, k)"],
   ["replaceAfter", "Pages", "end = (pageOf(before + at + 1) + 1) * pageLength - before", "end = at + pageLength"],
   ["replaceAfter", "Pages", "pages.slice(0, whole)", "pages.splice(0, whole)"],
-  ["replaceAfter", "Server", "last < 0 ? configurationIndex(log, k)", "last < 0 ? log.configurationIndex ?? 0"],
+  ["replaceAfter", "Server", "last < 0 ? configurationIndex(log, cut)", "last < 0 ? log.configurationIndex ?? 0"],
   ["replaceAfter", "Server", "entries.findLastIndex(", "entries.findIndex("],
-  ["compact", "Server", "}, log.configurationIndex ?? 0)", "}, 0)"],
+  ["compact", "Server", "}, log.configurationIndex ?? k)", "}, k)"],
   ["entriesFrom", "Server", "k <= to; k++) entries.push", "k <= Math.min(to, from + 199); k++) entries.push"],
   ["sizeOf", "Server", "k <= to; k++) size", "k < to; k++) size"],
   ["configurationIndex", "Server", "let n = k\n", "let n = Math.max(k - 1, log.lastIncludedIndex)\n"],
@@ -76,8 +94,28 @@ const bugs = [
   ["Replicate", "Replication", "while (next <= last)", "while (next < last)"],
   ["InstallSnapshot", "Message", "done: end === s.snapshot.data.length", "done: end >= s.snapshot.data.length - 1"],
   ["sorted", "Membership", "[...new Set(ids)].sort()", "[...ids].sort()"],
-  ["same", "Membership", "a.join() === b.join()", "a.length === b.length"],
-  ["placed", "Membership", "return { ...configuration, places", "return { ...configuration, learners: known, places"]
+  ["placed", "Membership", "return { ...configuration, places", "return { ...configuration, learners: known, places"],
+  // The rest show only on inputs that no server reaches, but that an edited rule may pass.
+  ["Meet", "Server", "if (hasMet(s, members)) return s", "if (isSameList(members, s.members)) return s"],
+  ["Meet", "Server", "a === b || (a.length === b.length && a.every((j, n) => j === b[n]))", "a.join() === b.join()"],
+  ["Meet", "Server", "leads ? table[j] === undefined :", "leads ? false :"],
+  ["Meet", "Server", "leads || Object.keys(table).length === s.members.length", "true"],
+  ["Meet", "Server", " && hasRows(s, s.snapshotOffset, 0)", ""],
+  ["replaceAfter", "Server", "const cut = within(log, k)", "const cut = Math.min(k, lastIndex(log))"],
+  ["replaceAfter", "Server", "const cut = within(log, k)", "const cut = Math.max(k, lastIncludedIndex)"],
+  ["replaceAfter", "Server", "if (nearest >= log.lastIncludedIndex) return", "return"],
+  ["compact", "Server", "log.configurationIndex ?? k)", "log.configurationIndex ?? 0)"],
+  ["configurationIndex", "Server", "return within(log, n)", "return n"],
+  ["entryAt", "Server", "if (entry === undefined) {", "if (k > lastIndex(log)) {"],
+  ["entriesFrom", "Server", "checkRange(log, from, to)\n  const entries", "const entries"],
+  ["sizeOf", "Server", "checkRange(log, from, to)\n  let size", "let size"],
+  ["configurationIn", "Server", "if (entry.type !== \"configuration\") throw", "if (false) throw"],
+  ["batchEnd", "Replication", "!(last <= lastIndex(log))", "last > lastIndex(log)"],
+  ["Replicate", "Replication", "s.nextIndex[j] === undefined || ", ""],
+  ["Replicate", "Replication", " || s.matchIndex[j] === undefined", ""],
+  ["InstallSnapshot", "Message", "!(offset >= 0)", "offset < 0"],
+  ["InstallSnapshot", "Message", "!(offset >= 0)", "offset === undefined"],
+  ["InstallSnapshot", "Message", "Math.max(offset, end)", "end"]
 ]
 
 it("has a bug for each trusted function", () => {
