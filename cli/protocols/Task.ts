@@ -37,7 +37,7 @@ export interface TaskLimits {
 
 export type Outcome =
   | { readonly kind: "finding"; readonly finding: Finding }
-  | { readonly kind: "skeleton"; readonly text: string }
+  | { readonly kind: "skeleton"; readonly text: string; readonly notes: ReadonlyArray<string> }
   /** `finding` has the behaviour that leads to an expression that TLC cannot evaluate. */
   | { readonly kind: "badInput" | "missingTool"; readonly message: string; readonly finding?: Finding | undefined }
   /** A bug in Lockstep. */

@@ -57,7 +57,11 @@ const findingOf = async (task: Exclude<Task, { tool: "twin" }>, limits: Limits):
 export const perform = async (task: Task, limits: Limits): Promise<Outcome> => {
   try {
     if (task.tool !== "twin") return { kind: "finding", finding: await findingOf(task, limits) }
-    return { kind: "skeleton", text: await withSpec(task.spec, (spec) => skeleton(spec, limits)) }
+    return await withSpec(task.spec, async (spec) => {
+      const text = await skeleton(spec, limits)
+      const { notes, versionNote } = await spec.describe()
+      return { kind: "skeleton", text, notes: versionNote === undefined ? notes : [...notes, versionNote] }
+    })
   } catch (error) {
     if (error instanceof ToolMissing) return { kind: "missingTool", message: error.message }
     if (!(error instanceof ProtocolError)) return { kind: "defect", error }

@@ -82,5 +82,7 @@ export const writeTwin = Effect.fnUntraced(function*(spec: ModuleFiles, file: st
     catch: (error) => badInput(`${file}: cannot be written: ${(error as Error).message}`)
   })
   const next = `write its actions, then run: ${equalCommand(spec, file)}`
-  yield* result(asJson, { module: spec.module, file }, `wrote ${file}\n${next}`)
+  const { notes } = outcome
+  const lines = [`wrote ${file}`, next, ...notes.map((note) => `note: ${printable(note)}`)]
+  yield* result(asJson, { module: spec.module, file, notes }, lines.join("\n"))
 })

@@ -159,7 +159,7 @@ describe.skipIf(findProgram(["java"]) === undefined)("with a module (needs Java)
   })
 
   it("twin writes the skeleton beside the module", () => {
-    expect(findingOf("twin Counter.tla")).toEqual({ status: 0, module: "Counter.tla", file: "Counter.ts" })
+    expect(findingOf("twin Counter.tla")).toMatchObject({ status: 0, module: "Counter.tla", file: "Counter.ts" })
     expect(read("Counter.ts")).toContain("export default")
   })
 

@@ -1,8 +1,8 @@
 /** Tests a stateful implementation along every edge of a specification's graph, and with the calls that it forbids. */
 import { Budget, within } from "../finding/Budget.ts"
-import { labelText, stepOf, withOptions } from "../finding/index.ts"
+import { labelText, stepOf } from "../finding/index.ts"
 import type { Finding } from "../finding/index.ts"
-import { refusal, requireSpec } from "../spec/index.ts"
+import { checkAgainst, refusal } from "../spec/index.ts"
 import type { Spec } from "../spec/index.ts"
 import { ProtocolError } from "../values/index.ts"
 import { Coverage, newCounts } from "./Coverage.ts"
@@ -16,11 +16,10 @@ import { Tour } from "./Tour.ts"
 
 /** Calls are made one after the other, so races between calls are not found. */
 export const cover = <Instance>(spec: Spec, driver: Driver<Instance>, options: CoverOptions = {}): Promise<Finding> =>
-  withOptions("cover", options, () => within(check(spec, driver, options)))
+  checkAgainst(spec, "cover", options, () => within(check(spec, driver, options)))
 
 const check = async <Instance>(spec: Spec, driver: Driver<Instance>, options: CoverOptions): Promise<Finding> => {
   const { callTimeoutMs = 10_000, maxStates = 200_000 } = options
-  requireSpec(spec)
   const driverNotes = validate(driver)
   const counts = newCounts()
   const budget = new Budget({ ...options, maxStates }, counts)

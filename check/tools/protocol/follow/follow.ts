@@ -1,9 +1,8 @@
 /** Decides whether a log is a behaviour of a specification, by following all states that the system may be in. */
 import { amount } from "../../pages/text.ts"
 import { Budget, Stopped, within } from "../finding/Budget.ts"
-import { withOptions } from "../finding/index.ts"
 import type { Finding, Limits } from "../finding/index.ts"
-import { requireSpec } from "../spec/index.ts"
+import { checkAgainst } from "../spec/index.ts"
 import type { Spec } from "../spec/index.ts"
 import { ProtocolError } from "../values/index.ts"
 import { behaviourOf, Candidates } from "./Candidates.ts"
@@ -27,7 +26,7 @@ export interface FollowOptions extends Limits {
 }
 
 export const follow = (spec: Spec, log: Log, options: FollowOptions = {}): Promise<Finding> =>
-  withOptions("follow", options, () => within(new Follower(spec, options).follow(log)))
+  checkAgainst(spec, "follow", options, () => within(new Follower(spec, options).follow(log)))
 
 class Follower {
   readonly #spec: Spec
@@ -44,7 +43,6 @@ class Follower {
 
   constructor(spec: Spec, options: FollowOptions) {
     const { maxStates = 100_000, maxUnlogged = 20, properties = true } = options
-    requireSpec(spec)
     this.#spec = spec
     this.#options = options
     this.#maxUnlogged = maxUnlogged

@@ -39,6 +39,8 @@ export interface Description {
   readonly checksDeadlock: boolean
   /** How the text that TLC read differs from the files. */
   readonly notes: ReadonlyArray<string>
+  /** The version of TLC and its known faults, as one line. */
+  readonly versionNote?: string
 }
 
 export interface InitOptions {
