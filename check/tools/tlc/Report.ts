@@ -2,6 +2,7 @@
 // between them what SANY and PrintT write. Pure: lines in, a result out.
 import { parseCounterexample, parseVariables } from "./Counterexample.ts"
 import type { Counterexample } from "./Counterexample.ts"
+import { isHarmless, isRoutine, sanyWarnings } from "./messages.ts"
 
 /** How a run ended: "error" is an evaluation error, "stopped" means it was cut short and the counts are partial. */
 export type Outcome = "ok" | "invariant" | "property" | "deadlock" | "error" | "stopped"
@@ -48,7 +49,7 @@ export interface TlcReport {
   readonly generated: number
   /** Levels of the state graph, the initial states being level 1. Exact with one worker only; 0 if TLC gave none. */
   readonly depth: number
-  /** The invariant or property that is violated, where TLC names it (it does not for temporal properties). */
+  /** The invariant or property that is violated, where TLC names it (the pinned one names no temporal property). */
   readonly violated?: string
   /** The file and line of the violated part of a property, where TLC gives that in place of a name. */
   readonly violatedAt?: string
@@ -58,8 +59,14 @@ export interface TlcReport {
   /** The lines written by PrintT and Print. TLC evaluates an action again to rebuild a trace, and so prints again. */
   readonly printed: ReadonlyArray<string>
   readonly coverage: ReadonlyArray<ActionCoverage>
-  /** TLC's warnings, a line each; absent if it gave none. */
+  /** The warnings of TLC, SANY and Java, and every unknown message, a line each; absent if there is none. */
   readonly warnings?: ReadonlyArray<string>
+  /** The first of the warnings that is not known to leave the outcome "ok" intact. */
+  readonly graveWarning?: string
+  /** Present if a property needs TLC's check of infinite behaviours. */
+  readonly liveness?: true
+  /** TLC's larger estimate of the probability that a fingerprint collision has hidden a state. */
+  readonly collision?: number
 }
 
 const Start = /^(.*)@!@!@STARTMSG (\d+):(\d+) @!@!@$/
@@ -69,7 +76,8 @@ const Code = {
   Assumption: 2104, Where: 2103, InvariantInitial: 2107, PropertyInitial: 2108, Invariant: 2110, ActionProperty: 2112,
   Deadlock: 2114, Temporal: 2116, Back: 2122, Statistics: 2199, Initial: 2189, Depth: 2194, Progress: 2200,
   State: 2217, Stuttering: 2218, SanyEnd: 2219, SanyStart: 2220, CoverageStart: 2201, Coverage: 2772,
-  CoverageOfInit: 2773, Evaluations: 2221, EvaluationsAndCost: 2775, Fingerprint: 2147, Incomplete: 2109
+  CoverageOfInit: 2773, Evaluations: 2221, EvaluationsAndCost: 2775, Fingerprint: 2147, Incomplete: 2109,
+  Success: 2193, Liveness: 2212
 } as const
 
 /** Codes of a machine that had not enough: memory, or room on its disk. They say nothing of the specification. */
@@ -93,6 +101,7 @@ export class ReportReader {
   private readonly errors: Array<Message> = []
   private readonly warnings = new Set<string>()
   private readonly trace: Array<string> = []
+  private facts: Pick<TlcReport, "graveWarning" | "liveness" | "collision"> = {}
   private coverage: Array<ActionCoverage> = []
   /** Where the next expression belongs, by its depth. */
   private within: Array<Array<Evaluated>> = []
@@ -113,13 +122,13 @@ export class ReportReader {
     const start = Start.exec(line)
     const current = this.open.at(-1)
     if (start) {
-      if (start[1] !== "") current?.lines.push(start[1]!)
+      if (start[1] !== "") (current?.lines ?? (this.inSany ? this.sany : this.printed)).push(start[1]!)
       this.open.push({ code: Number(start[2]), severity: Number(start[3]), lines: [] })
     } else if (End.test(line)) {
       const { code, severity, lines } = this.open.pop() ?? { code: 0, severity: 0, lines: [] }
       const text = lines.join("\n").trim()
       this.open.at(-1)?.lines.push(text)
-      if (this.open.length === 0) return this.message({ code, severity, text })
+      if (this.open.length === 0 || severity === Severity.warning) return this.message({ code, severity, text })
     } else if (current) {
       current.lines.push(line)
     } else if (this.inSany) {
@@ -145,8 +154,32 @@ export class ReportReader {
     else if (code === Code.Depth) this.counts = { ...this.counts, depth: numbers(text)[0] ?? 0 }
     else if (code === Code.Progress || code === Code.Statistics) return this.count(code, text)
     else if (severity === Severity.error || severity === Severity.fatal) this.errors.push(message)
-    else if (severity === Severity.warning) this.warnings.add(oneLine(text))
+    else if (severity === Severity.warning) this.warn(code, oneLine(text))
+    else if (code === Code.Liveness) this.facts = { ...this.facts, liveness: true }
+    else if (code === Code.Success) this.facts = { ...this.facts, collision: collisionIn(text) }
+    else if (severity !== Severity.state && !isRoutine(code)) this.warnings.add(oneLine(text))
     return undefined
+  }
+
+  private warn(code: number, text: string): void {
+    this.warnings.add(text)
+    if (!isHarmless(code)) this.facts = { graveWarning: text, ...this.facts }
+  }
+
+  /** Takes what Java wrote to its standard error. */
+  complaints(text: string): void {
+    const complaint = oneLine(text.replace(/^(?:NOTE: )?Picked up \w+_OPTIONS.*/gm, ""))
+    if (complaint !== "") this.warnings.add(`Java: ${complaint}`)
+  }
+
+  /** The warnings so far. */
+  get warned(): ReadonlyArray<string> {
+    return [...sanyWarnings(this.sany).map((warning) => `SANY: ${warning}`), ...this.warnings]
+  }
+
+  /** Whether TLC has announced a check of infinite behaviours. It does so before its first state. */
+  get checksLiveness(): boolean {
+    return this.facts.liveness === true
   }
 
   private count(code: number, text: string): Progress {
@@ -198,8 +231,9 @@ export class ReportReader {
     const verdict = this.errors.map((error) => this.verdict(error)).find((found) => found !== undefined)
     const error = this.errors[0]
     const { distinct, generated, depth } = this.counts
-    const warnings = this.warnings.size > 0 ? { warnings: [...this.warnings] } : {}
-    const rest = { distinct, generated, depth, printed: this.printed, coverage: this.coverage, ...warnings }
+    const warnings = this.warned.length > 0 ? { warnings: this.warned } : {}
+    const { coverage, facts, printed } = this
+    const rest = { distinct, generated, depth, printed, coverage, ...warnings, ...facts }
     const trace = this.trace.length > 0 ? { counterexample: parseCounterexample(this.trace) } : {}
     if (verdict) return { ...rest, ...trace, ...verdict }
     if (error) {
@@ -209,7 +243,8 @@ export class ReportReader {
       const reason = reasonOf(error.text)
       return { ...rest, ...trace, outcome: "error", message: `${place ?? `${this.module}.tla`}: ${reason}` }
     }
-    return { ...rest, outcome: stopped || !this.finished ? "stopped" : "ok" }
+    // After TLCSet("exit", TRUE), TLC reports success with states left in its queue.
+    return { ...rest, outcome: stopped || !this.finished || this.counts.queue > 0 ? "stopped" : "ok" }
   }
 
   /** Whether TLC came to its own end, with its statistics or with an error. */
@@ -224,7 +259,8 @@ export class ReportReader {
   }
 
   private verdict({ code, text }: Message): Verdict | undefined {
-    const violated = /(?:Invariant|[Pp]roperty) (\S+) (?:is|was) (?:violated|false)/.exec(text)?.[1]
+    const violated = /(?:Invariant|[Pp]roperty) (\S+) (?:is|was) (?:violated|false)/.exec(text)?.[1] ??
+      /^Temporal properties ([\w!]+)(?:,| and) /.exec(text)?.[1]
     const violatedAt = this.place(text)
     const name = violated !== undefined ? { violated } : violatedAt !== undefined ? { violatedAt } : {}
     if (code === Code.Deadlock) return { outcome: "deadlock" }
@@ -271,6 +307,10 @@ function sanyError(lines: ReadonlyArray<string>, module: string): string | undef
 function reasonOf(text: string): string {
   const exception = /The exception was an? [\w.$]+\s*:?\s*([\s\S]+)$/.exec(text)
   return oneLine(exception ? exception[1]! : text).replace(/^[\w.$]+Exception: /, "")
+}
+
+function collisionIn(text: string): number {
+  return Math.max(0, ...[...text.matchAll(/val = ([\d.,E-]+)/g)].map(([, value]) => Number(value!.replace(",", ".")) || 0))
 }
 
 function oneLine(text: string): string {

@@ -1,5 +1,6 @@
 // Runs TLC as a child process of a scope: whoever is interrupted while it runs leaves no Java and no files behind.
 import * as Data from "effect/Data"
+import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import * as Runtime from "effect/Runtime"
@@ -19,7 +20,10 @@ import { runResident } from "./Resident.ts"
 import { sharedClasses } from "./SharedClasses.ts"
 
 /** The specification, its configuration or the trace in it is not one that TLC can run. Users mend the file. */
-export class SpecRefused extends Data.TaggedError("SpecRefused")<{ readonly message: string }> {
+export class SpecRefused extends Data.TaggedError("SpecRefused")<{
+  readonly message: string
+  readonly warnings?: ReadonlyArray<string>
+}> {
   override readonly [Runtime.errorExitCode] = 2
 }
 
@@ -39,7 +43,7 @@ export interface TlcRun {
   readonly config?: string
   /** A further folder where modules are looked for. */
   readonly library?: string
-  /** Threads; by default one per core. Depth is exact with one only. */
+  /** Threads; by default one per core. Depth is exact with one only. Liveness is always checked with one. */
   readonly workers?: number
   /** Further arguments of TLC, such as `-deadlock`, `-simulate`, `num=10`. */
   readonly options?: ReadonlyArray<string>
@@ -70,22 +74,26 @@ export interface TlcResult extends TlcReport {
 }
 
 /** Runs TLC on a module to its end. Violations are results; errors are a specification that cannot run at all. */
-export const runTlc = Effect.fnUntraced(function*(run: TlcRun): Effect.fn.Return<
+export const runTlc: (run: TlcRun) => Effect.Effect<
   TlcResult,
   SpecRefused | TlcCrashed | NoJava,
   FileSystem.FileSystem | ChildProcessSpawner.ChildProcessSpawner
-> {
+> = Effect.fnUntraced(function*(run: TlcRun) {
   const files = yield* FileSystem.FileSystem
   const config = run.config ?? `${run.module}.cfg`
   const began = performance.now()
   const reader = new ReportReader(run.module, config)
   if (!existsSync(run.dir)) return yield* new SpecRefused({ message: `${run.dir}: no such folder` })
 
+  // With several workers, TLC can miss a violation of liveness (tlaplus issue 971). Only TLC knows whether a property is one.
+  const hasSeveralWorkers = run.main === undefined && (run.workers ?? availableParallelism()) > 1
+  const startsOver = yield* Deferred.make<undefined>()
   const ended = yield* Effect.scoped(Effect.gen(function*() {
     const temporary = yield* files.makeTempDirectoryScoped({ prefix: "tlc-" })
     const onLine = (line: string) => {
       run.onLine?.(line)
       const progress = reader.line(line)
+      if (hasSeveralWorkers && reader.checksLiveness) return Effect.asVoid(Deferred.succeed(startsOver, undefined))
       return progress && run.onProgress ? run.onProgress(progress) : Effect.void
     }
     const options = tlcOptions(run, config, temporary)
@@ -96,11 +104,13 @@ export const runTlc = Effect.fnUntraced(function*(run: TlcRun): Effect.fn.Return
       ? runResident(run.jar, run.library === undefined ? "" : resolve(run.dir, run.library), [...options, join(run.dir, run.module)], onLine)
       : runJava(run, [...options, run.module], temporary, withClasses, onLine)
     const stopped = run.stop?.pipe(Effect.as(undefined))
-    return yield* stopped ? Effect.raceFirst(java, stopped) : java
+    return yield* Effect.raceAllFirst([java, Deferred.await(startsOver), ...(stopped ? [stopped] : [])])
   })).pipe(Effect.catchTag("PlatformError", (error) => new TlcCrashed({ message: `TLC: ${error.message}` })))
+  if (hasSeveralWorkers && reader.checksLiveness) return yield* runTlc({ ...run, workers: 1 })
 
+  reader.complaints(ended?.complaints ?? "")
   const refusal = reader.refusal()
-  if (refusal !== undefined) return yield* new SpecRefused({ message: refusal })
+  if (refusal !== undefined) return yield* new SpecRefused({ message: refusal, warnings: reader.warned })
   if (reader.exhausted !== undefined) return yield* new TlcCrashed({ message: `TLC: ${reader.exhausted}` })
   if (ended !== undefined && !reader.complete) {
     const first = ended.complaints.split("\n").find((line) => line.trim() !== "") ?? "no message"

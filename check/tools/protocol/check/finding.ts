@@ -2,21 +2,17 @@
 import { basename } from "node:path"
 import type { Counterexample } from "../../tlc/Counterexample.ts"
 import type { Progress, TlcReport } from "../../tlc/Report.ts"
+import type { SpecRefused } from "../../tlc/Tlc.ts"
 import type { Counts, Finding } from "../finding/index.ts"
-import { explained, originalPlace, placeholders, placeOfName } from "../spec/causes.ts"
-import { namesIn, sectionsOf } from "../spec/config.ts"
+import { explained, originalPlace, placeOfName } from "../spec/causes.ts"
 import { EvaluationError } from "../spec/index.ts"
-import { hasAssumption, sourceOf } from "../spec/readable.ts"
-import type { Readable } from "../spec/readable.ts"
+import { hasAssumption } from "../spec/readable.ts"
+import { withOriginalLines } from "../spec/Translation.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { behaviourOf } from "./behaviour.ts"
-
-/** What TLC was given. */
-export interface Model {
-  readonly config: string
-  readonly readable: Readable
-  readonly nil: string
-}
+import { doubtAbout, limitsOf } from "./doubts.ts"
+import { names } from "./Model.ts"
+import type { Model } from "./Model.ts"
 
 /** TLC could not evaluate an expression. `finding` is undecided, and has the behaviour that leads to the error. */
 export class TlcEvaluationError extends EvaluationError {
@@ -36,11 +32,17 @@ const stuttering = "Only a fairness condition, such as WF_vars(Next), forces an 
 
 const shortened = (line: string): string => line.length > longestMessage ? `${line.slice(0, longestMessage)} …` : line
 
-const names = ({ config }: Model, keyword: RegExp): ReadonlyArray<string> =>
-  namesIn(sectionsOf(sourceOf(config)), keyword)
-
 export const countsOf = ({ distinct, generated }: Pick<Progress, "distinct" | "generated">): Counts =>
   ({ states: distinct, "generated states": generated })
+
+/** The notes of every finding: how the copy differs from the files, and each warning. */
+export const notesOf = (warnings: ReadonlyArray<string> | undefined, { readable }: Model): ReadonlyArray<string> => [
+  ...readable.notes,
+  ...(warnings ?? []).map((warning) => {
+    const [, source = "TLC", text] = /^(?:(SANY|Java): )?(.*)/.exec(warning)!
+    return `${source} warns: ${shortened(withOriginalLines(text!, readable.translations))}`
+  })
+]
 
 /** TLC reports these violations as errors. The result is undefined for any other error. */
 function violationIn(message: string, model: Model): Pick<Finding, "verdict" | "title" | "property"> | undefined {
@@ -57,10 +59,10 @@ function violationIn(message: string, model: Model): Pick<Finding, "verdict" | "
 }
 
 /** The finding of a run that ended before its first state. Throws a ProtocolError unless that was for a violation. */
-export function findingOfRefusal(message: string, model: Model): Finding {
+export function findingOfRefusal({ message, warnings }: SpecRefused, model: Model): Finding {
   const violation = violationIn(message, model)
   if (violation === undefined) throw new ProtocolError(shortened(explained(message, model.readable, model.config)))
-  return { ...violation, counts: {}, notes: model.readable.notes }
+  return { ...violation, counts: {}, notes: notesOf(warnings, model) }
 }
 
 function violatedProperty(report: TlcReport, model: Model): Pick<Finding, "title" | "property"> {
@@ -79,10 +81,6 @@ function violatedProperty(report: TlcReport, model: Model): Pick<Finding, "title
   return { title: `one of the properties ${candidates.join(", ")} is false${at}` }
 }
 
-/** TLC then takes a path between two renamings of a state for a cycle, so either of its verdicts may be wrong. */
-const hasLivenessUnderSymmetry = ({ warnings = [] }: TlcReport): boolean =>
-  warnings.some((warning) => /symmetry during liveness checking/.test(warning))
-
 /** The verdict of a search that found no violation. */
 function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdict" | "title"> {
   const config = basename(model.config)
@@ -94,14 +92,8 @@ function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdi
       : "every initial state is outside the CONSTRAINT"
     return { verdict: "undecided", title: `nothing was checked: ${reason}` }
   }
-  if (hasLivenessUnderSymmetry(report)) {
-    return { verdict: "undecided", title: "no violation was found, but SYMMETRY can hide one of a temporal property" }
-  }
-  // The other placeholders write nothing or fail when they are evaluated. A statistical test would always pass.
-  const placeholder = placeholders(model.readable).find(({ name }) => name === "Statistics")
-  if (placeholder !== undefined) {
-    return { verdict: "undecided", title: `no violation was found, but ${placeholder.cause}` }
-  }
+  const doubt = doubtAbout(report, model)
+  if (doubt !== undefined) return { verdict: "undecided", title: `no violation was found, but ${shortened(doubt)}` }
   const checked = [
     ...properties,
     ...(hasBehaviour && !names(model, /^CHECK_DEADLOCK$/).includes("FALSE") ? ["no deadlock"] : []),
@@ -110,18 +102,6 @@ function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdi
   if (checked.length > 0) return { verdict: "holds", title: checked.join(", ") }
   const title = `nothing was checked: ${config} has no INVARIANT, no PROPERTY and no deadlock check`
   return { verdict: "undecided", title }
-}
-
-/** What limits the meaning of a search without a violation. */
-function reductions(model: Model): ReadonlyArray<string> {
-  const note = (keyword: RegExp, text: (listed: string) => string) =>
-    names(model, keyword).length > 0 ? [text(names(model, keyword).join(", "))] : []
-  return [
-    ...new Set(placeholders(model.readable).map(({ name }) => `The sources of ${name} read and write no file.`)),
-    ...note(/CONSTRAINT/, (listed) => `The search stayed within the constraint ${listed}.`),
-    ...note(/^SYMMETRY$/, (name) => `TLC assumed that the specification and its properties are symmetric in ${name}.`),
-    ...note(/^VIEW$/, (name) => `TLC explored one state for each value of the view ${name}.`)
-  ]
 }
 
 function printedBy({ printed }: TlcReport): Pick<Finding, "detail"> {
@@ -133,12 +113,14 @@ function printedBy({ printed }: TlcReport): Pick<Finding, "detail"> {
 
 /** The finding of a run that came to its end. Throws a TlcEvaluationError if that was an error of the module. */
 export function findingOf(report: TlcReport, model: Model): Finding {
-  const { counterexample, message = "", outcome, warnings = [] } = report
-  const notes = [...model.readable.notes, ...warnings.map((warning) => `TLC warns: ${shortened(warning)}`)]
+  const { counterexample, message = "", outcome } = report
+  const notes = notesOf(report.warnings, model)
   const common = { counts: countsOf(report), ...printedBy(report), notes }
-  if (outcome === "stopped") return { verdict: "undecided", title: "TLC ended before its search did", ...common }
+  if (outcome === "stopped") {
+    return { verdict: "undecided", title: "TLC ended before its search did, as after TLCSet(\"exit\", TRUE)", ...common }
+  }
   if (outcome === "ok") {
-    return { ...withoutViolation(report, model), ...common, notes: [...notes, ...reductions(model)] }
+    return { ...withoutViolation(report, model), ...common, notes: [...notes, ...limitsOf(report, model)] }
   }
   // TLC adds the incomplete state to the trace, with `null` for the variables that lack a value.
   const isIncomplete = /Successor state is not completely specified/.test(message)
@@ -148,10 +130,6 @@ export function findingOf(report: TlcReport, model: Model): Finding {
   if (outcome === "deadlock") {
     const title = "deadlock: no action is enabled in the last state (CHECK_DEADLOCK FALSE allows that)"
     return { verdict: "violated", title, ...shown }
-  }
-  if (counterexample?.loop !== undefined && hasLivenessUnderSymmetry(report)) {
-    const title = "TLC's counterexample to a temporal property may not exist without SYMMETRY: remove that line"
-    return { verdict: "undecided", title, ...shown }
   }
   if (outcome !== "error") {
     const stutters = trace?.loop !== undefined && trace.loop === trace.states.length - 1

@@ -6,24 +6,30 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { basename, join, resolve } from "node:path"
+import { basename, join } from "node:path"
 import { fileURLToPath } from "node:url"
+import type { TlcReport } from "../../tlc/Report.ts"
 import { runTlc } from "../../tlc/Tlc.ts"
-import { Watch } from "../finding/index.ts"
+import { Watch, withNotes } from "../finding/index.ts"
 import type { Counts, Finding, Limits } from "../finding/index.ts"
 import { checkFiles } from "../spec/causes.ts"
-import { findTlc } from "../spec/findTlc.ts"
+import { jarOf } from "../spec/jarOf.ts"
 import { tla, ToolMissing } from "../spec/index.ts"
 import type { Spec, SpecOptions } from "../spec/index.ts"
-import { copyReadable, isFile } from "../spec/readable.ts"
+import { translated } from "../spec/pluscal.ts"
+import { copyReadable, sourceOf } from "../spec/readable.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { withArguments } from "./behaviour.ts"
-import { countsOf, findingOf, findingOfRefusal, TlcEvaluationError } from "./finding.ts"
-import type { Model } from "./finding.ts"
+import { Definitions } from "./Definitions.ts"
+import { countsOf, findingOf, findingOfRefusal, notesOf, TlcEvaluationError } from "./finding.ts"
+import { examineLasso } from "./lasso.ts"
+import { Merging, sectionsText } from "./Model.ts"
+import type { Model } from "./Model.ts"
+import { surveyed } from "./survey.ts"
 
 /** `memoryMb` limits Java's heap. `maxStates` is compared with TLC's progress reports, so a search can exceed it. */
 export interface TlcOptions extends Omit<SpecOptions, "onPrint">, Limits {
-  /** TLC's threads (default 1). With more, a counterexample may not be the shortest. */
+  /** TLC's threads (default 1). With more, a counterexample may not be the shortest. Liveness always gets one. */
   readonly workers?: number | undefined
   /** Keeps the JVM for the next call, which then starts faster. For many small models; long searches are slower. */
   readonly brief?: boolean | undefined
@@ -32,25 +38,33 @@ export interface TlcOptions extends Omit<SpecOptions, "onPrint">, Limits {
 const progressEverySeconds = 2
 /** Java does not start with much less. */
 const leastHeapMb = 16
+const oneWorker = "TLC ran with one worker, because several can miss a violation of a temporal property."
 
-async function jarOf({ jar, signal }: TlcOptions): Promise<string> {
-  if (jar === undefined) return findTlc(signal)
-  if (!isFile(jar)) throw new ToolMissing(`${jar}: no such file`)
-  return resolve(jar)
+/** One check of a module, with the limits that all its runs of TLC share. */
+interface Check {
+  readonly file: string
+  readonly config: string
+  readonly options: TlcOptions
+  readonly watch: Watch
 }
 
-/** Runs TLC in `dir` until it ends or a limit is reached. Java has ended when the promise settles. */
-async function search(dir: string, module: string, model: Model, options: TlcOptions, watch: Watch): Promise<Finding> {
+/** The files on which TLC runs. */
+interface Copy {
+  readonly jar: string
+  readonly dir: string
+  readonly model: Model
+}
+
+/** Runs TLC until it ends or a limit is reached. Java has ended when the promise settles. */
+async function search({ file, options, watch }: Check, { dir, jar, model }: Copy, config?: string, most = Infinity) {
   const { brief = false, java = [], maxStates = Infinity, memoryMb, onProgress, workers = 1 } = options
   let counts: Counts = {}
-  const jar = await watch.race(jarOf(options), () => counts)
-  if ("stopped" in jar) return jar.stopped
-
   const stop = Deferred.makeUnsafe<void>()
   const run = runTlc({
-    jar: jar.value, dir, module, workers,
-    // A JVM that is kept has fixed options.
-    brief: brief && memoryMb === undefined && java.length === 0 && maxStates === Infinity,
+    jar, dir, module: basename(file, ".tla"),
+    ...(config === undefined ? { workers } : { config, workers: 1 }),
+    // A JVM that is kept has fixed options, and exits after a violation of liveness.
+    brief: brief && config === undefined && memoryMb === undefined && java.length === 0 && maxStates === Infinity,
     plain: model.readable.files.has("Memo") || model.readable.files.has("Resident"),
     java: [`-Dtlc2.TLC.progressInterval=${progressEverySeconds}`, ...java],
     ...(memoryMb === undefined ? {} : { heapMb: Math.max(leastHeapMb, Math.ceil(memoryMb)) }),
@@ -58,32 +72,102 @@ async function search(dir: string, module: string, model: Model, options: TlcOpt
     onProgress: (progress) => {
       counts = countsOf(progress)
       onProgress?.({ ...counts, "queued states": progress.queue })
-      return progress.distinct > maxStates ? Effect.asVoid(Deferred.succeed(stop, undefined)) : Effect.void
+      const isTooLarge = progress.distinct > Math.min(maxStates, most)
+      return isTooLarge ? Effect.asVoid(Deferred.succeed(stop, undefined)) : Effect.void
     }
   }).pipe(Effect.result, Effect.provide(NodeServices.layer), Effect.runPromise)
   const ended = await watch.race(run, () => counts)
   Deferred.doneUnsafe(stop, Effect.void)
   const result = await run
   const stopped = "stopped" in ended ? ended.stopped : (counts.states ?? 0) > maxStates && watch.reached(counts)
-  if (stopped) return { ...stopped, notes: model.readable.notes }
+  return { result, counts, stopped }
+}
 
-  if (Result.isSuccess(result)) return findingOf(result.success, model)
-  const { _tag: kind, message } = result.failure
+const specOf = ({ file, options }: Check, { jar }: Copy): Spec =>
+  tla(file, { resident: options.brief, ...options, jar, onPrint: () => {} })
+
+/** A counterexample with a loop needs further runs, and a pass needs a second look. */
+async function judged(report: TlcReport, check: Check, copy: Copy): Promise<Finding> {
+  const { dir, model } = copy
+  if (report.counterexample?.loop === undefined || report.outcome !== "property") {
+    const finding = findingOf(report, model)
+    const hasStates = finding.verdict === "holds" && report.distinct > 0
+    return hasStates ? surveyed(finding, report, model, () => specOf(check, copy), check.watch) : finding
+  }
+  const examined = await examineLasso(report, model, dir, async (config, most) =>
+    check.watch.reached({}) ? undefined : Result.getOrUndefined((await search(check, copy, config, most)).result))
+  const finding = findingOf(examined.report, model)
+  if (examined.isReal) return finding
+  const title = `TLC's counterexample to a temporal property may not exist without ${sectionsText(model, Merging)}`
+  const { property: _, ...rest } = finding
+  return { ...rest, verdict: "undecided", title: `${title}: remove that line` }
+}
+
+async function verdictOn(check: Check, copy: Copy): Promise<Finding> {
+  const { model } = copy
+  const { counts, result, stopped } = await search(check, copy)
+  if (stopped) return { ...stopped, notes: notesOf(Result.getOrUndefined(result)?.warnings, model) }
+  if (Result.isSuccess(result)) {
+    const finding = await judged(result.success, check, copy)
+    const hadFewerWorkers = result.success.liveness === true && (check.options.workers ?? 1) > 1
+    return hadFewerWorkers ? withNotes(finding, [oneWorker]) : finding
+  }
+  const { failure } = result
+  const { _tag: kind, message } = failure
   if (kind === "NoJava") throw new ToolMissing(message)
-  if (kind === "SpecRefused") return findingOfRefusal(message, model)
+  if (kind === "SpecRefused") return findingOfRefusal(failure, model)
   const limit = /out of memory|OutOfMemory|heap/i.test(message) ? { limit: "memoryMb" as const } : {}
   return { verdict: "undecided", title: message, counts, ...limit, notes: model.readable.notes }
 }
 
+/** Checks a copy of the files. `other` is that of a `Translator`. */
+async function checkCopy(check: Check, other = false): Promise<{ finding: Finding; edited: ReadonlyArray<string> }> {
+  const { config, file, options: { jar: given, library, nil = "Nil", signal }, watch } = check
+  const dir = mkdtempSync(join(tmpdir(), "lockstep-tlc-"))
+  const abandoned = new AbortController()
+  try {
+    const copied = copyReadable(file, config, dir, library)
+    const prepare = async (jar: string): Promise<Copy> => {
+      const readable = await translated(copied, dir, { jar: async () => jar, signal: abandoned.signal, other })
+      const definitions = new Definitions([...readable.files.keys()].map((name) => sourceOf(join(dir, `${name}.tla`))))
+      return { jar, dir, model: { config, nil, readable, definitions } }
+    }
+    const copy = await watch.race(jarOf(given, signal).then(prepare), () => ({}))
+    if ("stopped" in copy) return { finding: copy.stopped, edited: [] }
+    const finding = await verdictOn(check, copy.value).catch(async (error: unknown) => {
+      if (!(error instanceof TlcEvaluationError)) throw error
+      throw new TlcEvaluationError(await named(error.finding, check, copy.value))
+    })
+    return { finding: await named(finding, check, copy.value), edited: copy.value.model.readable.edited ?? [] }
+  } finally {
+    abandoned.abort()
+    rmSync(dir, { recursive: true, force: true })
+  }
+}
+
+/** A module whose PlusCal translation was edited by hand has two meanings, and holds only if both do. */
+async function checkBoth(check: Check): Promise<Finding> {
+  const { edited, finding } = await checkCopy(check)
+  if (edited.length === 0 || finding.verdict !== "holds") return finding
+  const other = await checkCopy(check, true).then((checked) => checked.finding, (error: unknown) => {
+    if (!(error instanceof ProtocolError)) throw error
+    return { verdict: "refused", title: error.message }
+  })
+  const notes = [...finding.notes ?? [], `TLC then read the other text. ${other.verdict}: ${other.title}`]
+  if (other.verdict === "holds") return { ...finding, notes }
+  const title = `the PlusCal algorithm and its edited translation at ${edited.join(", ")} do not both hold`
+  return { ...finding, verdict: "undecided", title: `${title}: translate again, or remove the algorithm`, notes }
+}
+
 /** The verdict is TLC's alone: if the steps cannot be named, only their arguments are missing. */
-async function named(finding: Finding, file: string, options: SpecOptions, watch: Watch): Promise<Finding> {
+async function named(finding: Finding, check: Check, copy: Copy): Promise<Finding> {
   if ((finding.behaviour?.length ?? 0) < 2) return finding
   const without = (reason: string): Finding =>
-    ({ ...finding, notes: [...finding.notes ?? [], `The steps are shown without their arguments: ${reason}`] })
+    withNotes(finding, [`The steps are shown without their arguments: ${reason}`])
   let spec: Spec | undefined
   try {
-    spec = tla(file, { ...options, onPrint: () => {} })
-    const ended = await watch.race(withArguments(finding, spec), () => finding.counts)
+    spec = specOf(check, copy)
+    const ended = await check.watch.race(withArguments(finding, spec), () => finding.counts)
     return "stopped" in ended ? without(ended.stopped.title) : ended.value
   } catch (error) {
     return without(error instanceof Error ? error.message : String(error))
@@ -98,20 +182,7 @@ async function named(finding: Finding, file: string, options: SpecOptions, watch
  */
 export async function tlc(module: string | URL, options: TlcOptions = {}): Promise<Finding> {
   const file = module instanceof URL ? fileURLToPath(module) : module
-  const { config = file.replace(/\.tla$/, ".cfg"), library = [], nil = "Nil", workers = 1 } = options
-  if (!Number.isInteger(workers) || workers < 1) {
-    throw new ProtocolError(`workers is ${workers}: expected a positive integer`)
-  }
+  const { config = file.replace(/\.tla$/, ".cfg"), library = [] } = options
   checkFiles(file, config, library)
-  const watch = new Watch(options)
-  const dir = mkdtempSync(join(tmpdir(), "lockstep-tlc-"))
-  try {
-    const model = { config, nil, readable: copyReadable(file, config, dir, library) }
-    return await named(await search(dir, basename(file, ".tla"), model, options, watch), file, options, watch)
-  } catch (error) {
-    if (!(error instanceof TlcEvaluationError)) throw error
-    throw new TlcEvaluationError(await named(error.finding, file, options, watch))
-  } finally {
-    rmSync(dir, { recursive: true, force: true })
-  }
+  return checkBoth({ file, config, options, watch: new Watch(options) })
 }

@@ -6,7 +6,9 @@ import { ReportReader } from "../../tlc/Report.ts"
 import { ProtocolError } from "../values/index.ts"
 import { explained } from "./causes.ts"
 import { EvaluationError } from "./errors.ts"
+import { jarOf } from "./jarOf.ts"
 import type { Exit, Jvm } from "./jvm.ts"
+import { translated } from "./pluscal.ts"
 import { copyReadable } from "./readable.ts"
 import type { Readable } from "./readable.ts"
 import { Replies } from "./replies.ts"
@@ -30,8 +32,9 @@ const reasonOf = (text: string): string => {
 
 export class Session {
   readonly replies = new Replies({ reply: (reply) => this.settle(reply), printed: (text) => this.print(text) })
-  readonly readable: Readable
-  readonly sources: Sources
+  /** Both are final once Java has started, and so before the first reply. */
+  readable: Readable
+  sources: Sources
 
   private readonly name: string
   private readonly config: string
@@ -55,7 +58,7 @@ export class Session {
       remove()
       throw error
     }
-    this.sources = new Sources(this.readable.files)
+    this.sources = new Sources(this.readable)
 
     const { signal } = options
     const abort = (): void => this.end(signal!.reason)
@@ -92,6 +95,8 @@ export class Session {
         this.end(error)
       }
     }
+    this.readable = await translated(this.readable, directory, { jar: () => jarOf(jar, signal), signal })
+    this.sources = new Sources(this.readable)
     signal.throwIfAborted()
     const jvm = this.jvm = await start({ directory, name: this.name, nil, jar, java, signal, onOutput })
     for (const question of this.unsent.splice(0)) jvm.write(question)

@@ -1,6 +1,8 @@
 /** The user's modules, for the places that the oracle reports. */
 import { readFileSync } from "node:fs"
 import { basename } from "node:path"
+import type { Readable } from "./readable.ts"
+import { originalLine } from "./Translation.ts"
 
 export interface Excerpt {
   /** As in `Lease.tla:10`. */
@@ -20,24 +22,24 @@ const columns = (line: string, first: number, last: number): string => {
 }
 
 export class Sources {
-  private readonly files: ReadonlyMap<string, string>
+  private readonly readable: Readable
   private readonly lines = new Map<string, ReadonlyArray<string>>()
 
-  /** `files`: the file of each module, by its name. */
-  constructor(files: ReadonlyMap<string, string>) {
-    this.files = files
+  constructor(readable: Readable) {
+    this.readable = readable
   }
 
   /** `span` is a module, a first line and column, and a last line and column. Undefined for a standard module. */
   excerpt(span: string): Excerpt | undefined {
     const [module, ...numbers] = span.split(" ")
-    const file = this.files.get(module!)
+    const file = this.readable.files.get(module!)
+    const translation = this.readable.translations?.get(module!)
     if (file === undefined) return undefined
     if (!this.lines.has(file)) this.lines.set(file, readFileSync(file, "utf8").split(/\r\n?|\n/))
     const [line, column, lastLine, lastColumn] = numbers.map(Number) as [number, number, number, number]
-    const text = this.lines.get(file)!.slice(line - 1, lastLine)
+    const text = (translation?.lines ?? this.lines.get(file)!).slice(line - 1, lastLine)
       .map((text, k) => columns(text, k === 0 ? column : 1, line + k === lastLine ? lastColumn : Infinity))
-    return { place: `${basename(file)}:${line}`, text: text.join("\n") }
+    return { place: `${basename(file)}:${originalLine(line, translation)}`, text: text.join("\n") }
   }
 
   /** The place of the first of these spans that is in one of the user's modules. */

@@ -6,6 +6,7 @@ import { NewerKeyword, sectionsOf } from "./config.ts"
 import { importsOf, isFile, proofLibraries, sourceOf } from "./readable.ts"
 import type { Readable } from "./readable.ts"
 import { tokensOf, tokensOfModule } from "./tokens.ts"
+import { originalLine, withOriginalLines } from "./Translation.ts"
 
 const newerTlc = "needs a newer TLC: set TLA2TOOLS_JAR to a current tla2tools.jar"
 const withCommunityJar = `${newerTlc} with CommunityModules-deps.jar beside it`
@@ -151,36 +152,44 @@ function adviceFor(reason: string, { unresolved }: Readable): string {
     : ""
 }
 
-/** TLC ignores a PlusCal algorithm, which is a comment. */
-function untranslated(file: string): string | undefined {
+/** An algorithm is not translated if its module defines Init, Next or Spec itself (pluscal.ts). */
+function untranslated(file: string, { files, translations }: Readable): string | undefined {
+  if ([...translations?.keys() ?? []].some((name) => files.get(name) === file)) return undefined
   const source = sourceOf(file)
   const at = source.search(/--(?:fair\s+)?algorithm\b/)
   if (at < 0 || /BEGIN TRANSLATION[^]*==[^]*END TRANSLATION/.test(source)) return undefined
   const line = source.slice(0, at).split("\n").length
-  return `${file}:${line}: the PlusCal algorithm is not translated: run java -cp tla2tools.jar pcal.trans on this file`
+  return `${file}:${line}: the PlusCal algorithm is not translated: remove the module's own Init, Next and Spec`
 }
 
 /** The place of the first definition or declaration of a name. */
-export function placeOfName(name: string, { files }: Readable): string | undefined {
-  const modules = [...files.values()].map((file) => ({ file, tokens: tokensOfModule(sourceOf(file)) }))
+export function placeOfName(name: string, { files, translations }: Readable): string | undefined {
+  const modules = [...files].map(([module, file]) => {
+    const translation = translations?.get(module)
+    return { file, translation, tokens: tokensOfModule(translation?.lines.join("\n") ?? sourceOf(file)) }
+  })
   for (const isDefinition of [true, false]) {
-    for (const { file, tokens } of modules) {
+    for (const { file, tokens, translation } of modules) {
       const found = tokens.find(({ text }, k) => text === name && (!isDefinition || tokens[k + 1]?.text === "=="))
-      if (found !== undefined) return `${file}:${found.line}`
+      if (found !== undefined) return `${file}:${originalLine(found.line, translation)}`
     }
   }
   return undefined
 }
 
 /** `M.tla:3` of the copy, as a place in the user's file. */
-export const originalPlace = (place: string, { files }: Readable): string =>
-  place.replace(/^(\w+)\.tla/, (copy, name: string) => files.get(name) ?? copy)
+export const originalPlace = (place: string, { files, translations }: Readable): string =>
+  place.replace(/^(\w+)\.tla(?::(\d+))?/, (_, name: string, line: string | undefined) => {
+    const file = files.get(name) ?? `${name}.tla`
+    return line === undefined ? file : `${file}:${originalLine(Number(line), translations?.get(name))}`
+  })
 
 /** Rewrites a line of `ReportReader` about the copy as one about the user's files. */
 export function explained(message: string, readable: Readable, config: string): string {
   const lacksDefinition = /configuration file is not defined/.test(message) && /The name |predicate /.test(message)
   for (const file of readable.files.values()) {
-    const flaw = wrongHeader(file) ?? missingEnd(file) ?? (lacksDefinition ? untranslated(file) : undefined)
+    const flaw = wrongHeader(file) ?? missingEnd(file) ??
+      (lacksDefinition ? untranslated(file, readable) : undefined)
     if (flaw !== undefined) return flaw
   }
   const placeholder = placeholders(readable).find(({ name }) => isFailureOf(name, message))
@@ -206,5 +215,5 @@ export function explained(message: string, readable: Readable, config: string): 
     .replace(/ Note that a bug can cause TLC.*/, "")
   const needsClass = /enumera|unbounded CHOOSE/.test(reason) && hasJavaSource(basename(file, ".tla"), readable)
   const advice = needsClass ? ` (this operator's Java class ${withCommunityJar})` : adviceFor(reason, readable)
-  return `${place}: ${plain}${advice}`
+  return `${place}: ${withOriginalLines(plain, readable.translations)}${advice}`
 }

@@ -6,6 +6,7 @@ import { sectionsOf } from "./config.ts"
 import { withoutProofs } from "./proofs.ts"
 import { blanked, tokensOfModule } from "./tokens.ts"
 import type { Token } from "./tokens.ts"
+import type { Translation } from "./Translation.ts"
 
 /** The libraries of the proof system TLAPS, each with the standard modules that it passes on to its importers. */
 export const proofLibraries: ReadonlyMap<string, string> = new Map([
@@ -39,6 +40,10 @@ export interface Readable {
   readonly files: ReadonlyMap<string, string>
   /** The imports without a file: TLC's standard modules, proof libraries, and missing modules. */
   readonly unresolved: ReadonlyArray<Import>
+  /** The new PlusCal translations in the copy, by the module's name (pluscal.ts). */
+  readonly translations?: ReadonlyMap<string, Translation>
+  /** The places of the PlusCal translations that were edited by hand. */
+  readonly edited?: ReadonlyArray<string>
 }
 
 /**

@@ -1,26 +1,34 @@
 /** Opens a module as a `Spec`, whose questions TLC's evaluator answers (java/Oracle.java). */
 import { basename } from "node:path"
 import { fileURLToPath } from "node:url"
+import { didYouMean } from "../../support/fields.ts"
+import { checkOptions } from "../finding/options.ts"
 import { normal, numberOf, ProtocolError, valueOf } from "../values/index.ts"
 import { checkFiles } from "./causes.ts"
+import { judgeBy } from "./judge.ts"
 import { Session } from "./Session.ts"
 import { oneLine } from "./Sources.ts"
 import type { ActionDefinition, Description, Spec, SpecOptions } from "./Spec.ts"
+import { originalLine } from "./Translation.ts"
 
 /** Only such a name can be an action's, and be a word of a question. */
 const isName = (name: string): boolean => /^[\w!]+$/.test(name)
 
-const describe = async (session: Session, config: string): Promise<Description> => {
+const describe = async (session: Session, config: string, nil: string): Promise<Description> => {
   const { texts } = await session.ask("describe")
   const [variables = [], invariants = [], initial = [], steps = [], temporal = [], modelValues = [], actions = []] =
     texts.slice(0, 7).map((text) => text === "" ? [] : text.split("\n"))
   const [hasSteps, symmetry = false, view = false, constraint = false, checksDeadlock = false] =
     texts.slice(7).map((text) => text === "true")
   if (!hasSteps) throw new ProtocolError(`${config}: the configuration needs SPECIFICATION, or INIT and NEXT`)
+  const isStray = nil !== "Nil" && !modelValues.includes(nil)
+  const hint = isStray ? didYouMean(nil, modelValues) : ""
+  if (hint !== "") throw new ProtocolError(`${config}: nil names ${nil}, which is not a model value${hint}`)
   const { readable, replies, sources } = session
   // TLC names a part of a property that has no definition of its own by its position.
   const named = (name: string): string =>
-    name.replace(/^line (\d+), col .* of module (\w+)$/, "the property at $2.tla:$1")
+    name.replace(/^line (\d+), col .* of module (\w+)$/, (_, line: string, module: string) =>
+      `the property at ${module}.tla:${originalLine(Number(line), readable.translations?.get(module))}`)
   const distinct = (names: ReadonlyArray<string>): ReadonlyArray<string> => [...new Set(names.map(named))]
   replies.variables = variables
   replies.properties = [...invariants, ...initial, ...steps].map(named)
@@ -36,18 +44,19 @@ const describe = async (session: Session, config: string): Promise<Description> 
     stepProperties: distinct([...initial, ...steps]),
     unchecked: distinct(temporal),
     symmetry, view, constraint, checksDeadlock,
-    notes: readable.notes
+    notes: [...readable.notes, ...isStray ? [`nil names ${nil}, which is not a model value: no value is null`] : []]
   }
 }
 
 /** Starts Java in the background. A missing file throws at once; every other failure rejects the questions. */
 export const tla = (file: string | URL, options: SpecOptions = {}): Spec => {
+  checkOptions("tla", options)
   const module = file instanceof URL ? fileURLToPath(file) : file
   const { config = module.replace(/\.tla$/, ".cfg"), nil = "Nil" } = options
   checkFiles(module, config, options.library)
   const name = basename(module, ".tla")
   const session = new Session(module, config, nil, options)
-  const described = describe(session, config)
+  const described = describe(session, config, nil)
   // The questions report the failure.
   described.catch(() => {})
 
@@ -90,6 +99,7 @@ export const tla = (file: string | URL, options: SpecOptions = {}): Spec => {
       }
       return undefined
     },
+    judge: judgeBy(ask, session),
     close,
     [Symbol.asyncDispose]: close
   }

@@ -11,3 +11,26 @@ test("a machine without memory left is told apart from an error of the specifica
   expect(readerOf(1001, "Java ran out of memory.").exhausted).toBe("Java ran out of memory.")
   expect(readerOf(2154, "Attempted to select nonexistent field x").exhausted).toBeUndefined()
 })
+
+const reportOf = (...messages: ReadonlyArray<readonly [code: number, severity: number, text: string] | string>) => {
+  const reader = new ReportReader("MC", "MC.cfg")
+  const lines = messages.flatMap((message) => typeof message === "string"
+    ? message.split("\n")
+    : [`@!@!@STARTMSG ${message[0]}:${message[1]} @!@!@`, message[2], `@!@!@ENDMSG ${message[0]} @!@!@`])
+  for (const line of lines) reader.line(line)
+  return reader.report(false)
+}
+
+test("no warning and no unknown message is dropped, and an unknown warning is grave", () => {
+  const sany = "Parsing file MC.tla\n!! WARNING: stale\nSemantic processing of module MC\nnews of SANY"
+  expect(reportOf([2220, 0, ""], sany, [2219, 0, ""], [2185, 0, "Starting"], [2144, 3, "EXCEPT"], [9, 0, "news"], [8, 3, "odd"]))
+    .toMatchObject({ warnings: ["SANY: stale", "SANY: news of SANY", "EXCEPT", "news", "odd"], graveWarning: "odd" })
+})
+
+test("the larger estimate of a fingerprint collision is read", () => {
+  expect(reportOf([2193, 0, "calculated (optimistic):  val = 1.2E-4\n actual fingerprints:  val = .25"]).collision).toBe(0.25)
+})
+
+test("the first of several false temporal properties is named", () => {
+  expect(reportOf([2116, 1, "Temporal properties A, B, and C were violated."]).violated).toBe("A")
+})

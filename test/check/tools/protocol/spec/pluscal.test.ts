@@ -1,0 +1,70 @@
+// A module with a PlusCal algorithm means what its algorithm means, whatever translation its file has.
+import { readdirSync, readFileSync } from "node:fs"
+import { crc32 } from "node:zlib"
+import { describe, expect, test } from "vitest"
+import { tlc } from "../../../../../check/tools/protocol/check/index.ts"
+import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
+import { hasJava, moduleWriter } from "./modules.ts"
+
+const { directory, write } = moduleWriter()
+const config = "SPECIFICATION Spec INVARIANT Small CHECK_DEADLOCK FALSE"
+const check = (body: string, text = config) => tlc(write("M", `\nEXTENDS Naturals\n${body}`, text), { brief: true })
+const note = (pattern: RegExp) => expect.arrayContaining([expect.stringMatching(pattern)])
+
+/** Lines 3 to 5 of a module. */
+const algorithm = (value: string) => `(* --algorithm Fill { variable level = 0; {\n  Pour: level := ${value}\n} } *)\n`
+const translation = (value: number) => [
+  "VARIABLES level, pc",
+  "Init == level = 0 /\\ pc = \"Pour\"",
+  `Pour == pc = "Pour" /\\ level' = ${value} /\\ pc' = "Done"`,
+  "Spec == Init /\\ [][Pour]_<<level, pc>>"
+]
+const block = (value: number, sums = "") =>
+  `\\* BEGIN TRANSLATION ${sums}\n${translation(value).join("\n")}\n\\* END TRANSLATION\n`
+const sums = (algorithm: string, value: number) =>
+  `(chksum(pcal) = "${algorithm}" /\\ chksum(tla) = "${crc32(translation(value).join("")).toString(16)}")`
+const small = "Small == level < 2"
+
+describe.skipIf(!hasJava)("PlusCal", () => {
+  test("a stale translation is replaced in the copy, and lines keep their numbers", async () => {
+    const body = algorithm("2") + block(1, sums("0", 1)) + small
+    const finding = await check(body)
+    expect(finding).toMatchObject({
+      verdict: "violated", title: expect.stringMatching(/Small at .*M.tla:12 /), notes: note(/^M.tla:3: .*new translation/),
+      behaviour: [{}, { action: "Pour", state: { level: 2 } }]
+    })
+    expect(readFileSync(`${directory}/M.tla`, "utf8")).toContain(body)
+    expect([readFileSync(`${directory}/M.cfg`, "utf8"), readdirSync(directory)]).toEqual([config, ["M.cfg", "M.tla"]])
+  })
+
+  test("an imported module without checksums is translated for the other tools too", async () => {
+    write("Tank", `\nEXTENDS Naturals\n${algorithm("2")}${block(1)}${small}`)
+    await using spec = tla(write("M", "\nVARIABLES level, pc\nINSTANCE Tank", config))
+    const [{ to }] = await spec.init()
+    expect(await spec.next([to], { properties: true })).toMatchObject([[{ violates: "Small" }]])
+    const { actions, notes } = await spec.describe()
+    expect(actions.find(({ name }) => name === "Pour")).toMatchObject({ place: "Tank.tla:4", text: /level' = 2/ })
+    expect(notes).toEqual(note(/^Tank.tla:3: /))
+  })
+
+  test("an algorithm without a translation gets one, with its options and its default value", async () => {
+    const body = "\\* an --algorithm with options\n(* PlusCal options (-wf) *)\n" +
+      "(* --algorithm Set variable level; begin Pour: level := 1 end algorithm *)"
+    expect(await check(body, "SPECIFICATION Spec PROPERTY Termination"))
+      .toMatchObject({ verdict: "holds", notes: note(/has no translation/) })
+  })
+
+  test("a translation that was edited by hand holds only if its algorithm does too", async () => {
+    expect(await check(algorithm("1") + block(2, sums("0", 1)) + small)).toMatchObject({
+      verdict: "undecided", title: expect.stringMatching(/edited translation at .*M.tla:6 /),
+      notes: note(/edited by hand: TLC read a new translation/)
+    })
+  })
+
+  test.for([
+    ["1; goto Nowhere", /M.tla:4: the PlusCal algorithm cannot be translated: .*Nowhere/],
+    ["unknown", /M.tla:4: Unknown operator: `unknown'/]
+  ] as const)("the error in level := %s has its line in the algorithm", async ([value, message]) => {
+    await expect(check(algorithm(value) + small)).rejects.toThrow(message)
+  })
+})
