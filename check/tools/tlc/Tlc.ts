@@ -14,6 +14,7 @@ import { delimiter, join, resolve } from "node:path"
 import { isUsualJar, NoJava } from "./Jar.ts"
 import { javaOptions, quickly } from "./javaOptions.ts"
 import { memoClass } from "./memoClass.ts"
+import { mended } from "./mended.ts"
 import { ReportReader } from "./Report.ts"
 import type { Progress, TlcReport } from "./Report.ts"
 import { runResident } from "./Resident.ts"
@@ -137,13 +138,14 @@ const runJava = Effect.fnUntraced(function*<E, R>(
   yield* files.makeDirectory(classes)
   if (withClasses) yield* files.writeFile(join(classes, "Memo.class"), memoClass)
   const shared = run.main === undefined ? yield* sharedClasses(run.jar) : []
+  const tlc = run.main === undefined && (yield* isUsualJar(run.jar)) ? mended(classes, "tlc2.TLC") : ["tlc2.TLC"]
   const java = yield* ChildProcess.make("java", [
     ...shared,
     ...javaOptions(temporary, run.heapMb),
     ...(run.brief === true ? quickly : []),
     ...(run.java ?? []),
     ...(run.library === undefined ? [] : [`-DTLA-Library=${run.library}`]),
-    ...(run.main ?? ["-cp", `${run.jar}${delimiter}${classes}`, "tlc2.TLC"]),
+    ...(run.main ?? ["-cp", `${run.jar}${delimiter}${classes}`, ...tlc]),
     ...options
   ], { cwd: run.dir, stdin: "ignore", killSignal: "SIGTERM", forceKillAfter: "2 seconds" })
     .pipe(Effect.mapError((error) => isNotFound(error) ? new NoJava() : error))

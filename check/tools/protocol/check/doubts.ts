@@ -41,7 +41,7 @@ function freeVariable({ warnings = [] }: TlcReport, model: Model): string | unde
 function ambiguousName({ warnings = [] }: TlcReport, model: Model): string | undefined {
   const differs = (name: string) => new Set(model.definitions.bodies(name).map((body) => body.join(" "))).size > 1
   return names(model, /^(?:SPECIFICATION|INIT|NEXT|INVARIANT|PROPERT)/).find((name) => differs(name) &&
-    warnings.some((warning) => /^SANY: /.test(warning) && new RegExp(`(?:symbol |definition of ')${name}\\b`).test(warning)))
+    warnings.some((warning) => new RegExp(`^SANY: .*(?:symbol |definition of ')${name}\\b`).test(warning)))
 }
 
 /** The first reason not to trust a search that found no violation. It continues "no violation was found, but". */

@@ -75,7 +75,7 @@ export async function examineLasso(first: TlcReport, model: Model, dir: string, 
   let othersHold = true
   for (const property of report.violated === undefined ? properties : []) {
     const isLast: boolean = othersHold && property === properties.at(-1)
-    const alone = isLast ? report : await run([property], lengthOf(report))
+    const alone: TlcReport | undefined = isLast ? report : await run([property], lengthOf(report))
     if (alone && isLasso(alone)) return { report: { ...withLassoOf(report, alone), violated: property }, isReal: true }
     othersHold &&= alone?.outcome === "ok"
   }

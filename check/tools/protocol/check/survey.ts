@@ -6,7 +6,7 @@ import { labelText, stepOf, withNotes } from "../finding/index.ts"
 import type { Finding, Step, Watch } from "../finding/index.ts"
 import type { Edge, Spec } from "../spec/index.ts"
 import { valueOf } from "../values/index.ts"
-import { Merging, sectionsText } from "./Model.ts"
+import { Merging, names, sectionsText } from "./Model.ts"
 import type { Model } from "./Model.ts"
 import { UnusedActions } from "./UnusedActions.ts"
 
@@ -97,6 +97,10 @@ async function look(finding: Finding, report: TlcReport, model: Model, spec: Spe
     return { ...finding, verdict: "violated", title, ...hidden }
   }
   const mustBeWhole = report.liveness === true && (merges || description.constraint)
+  // Only TLC's own search has these values, such as its depth.
+  if (mustBeWhole && model.definitions.reachedFrom(names(model, Reduction)).has("TLCGet")) {
+    return undecided(finding, hiding(model, Reduction))
+  }
   const unused = new UnusedActions(model, description)
   const { done, isWhole, loss } = await walk(spec, model, unused, mustBeWhole, watch)
   const never = isWhole ? "were never enabled" : `were not enabled in the first ${grouped(done)} states`
@@ -105,6 +109,7 @@ async function look(finding: Finding, report: TlcReport, model: Model, spec: Spe
     : withNote(finding, `These actions ${never}: ${unused.names.join(", ")}.`)
   if (!mustBeWhole) return noted
   if (loss !== undefined) return undecided(noted, loss)
+  if (done !== report.distinct) return undecided(noted, hiding(model, Reduction))
   return withNote(noted, `No state was cut off or merged by ${sectionsText(model, Reduction)}.`)
 }
 

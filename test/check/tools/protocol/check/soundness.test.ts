@@ -13,6 +13,7 @@ const lamp = `VARIABLES on, used
   Switch == used < 6 /\\ on' = ~on /\\ used' = used + 1
   Spec == on = FALSE /\\ used = 0 /\\ [][Switch]_<<on, used>> /\\ WF_used(Switch)
   Seen == on  Both == <<on, used>>  Few == used < 3  Many == used < 9  Early == used' < 3
+  Shallow == TLCGet("level") < 3
   Blinks == []<>on  Dies == <>[]~on  Lit == <>on`
 const ring = `VARIABLES x, laps
   Turn == x' = (x + 1) % 3 /\\ laps' = 1 - laps
@@ -26,6 +27,7 @@ describe.skipIf(!hasJava)("liveness in a reduced graph", () => {
     ["CONSTRAINT Few PROPERTY Blinks", "undecided", /CONSTRAINT Few can hide .* cuts off a step Switch/],
     ["PROPERTIES Lit Blinks (* *) CONSTRAINTS\n Many Few", "undecided", /CONSTRAINTS Many, Few can hide/],
     ["ACTION_CONSTRAINTS Early PROPERTY Blinks", "undecided", /ACTION_CONSTRAINTS Early can hide/],
+    ["CONSTRAINT Shallow PROPERTY Blinks", "undecided", /CONSTRAINT Shallow can hide/],
     ["CONSTRAINT Many VIEW Both PROPERTY Dies", "holds", /^Dies$/],
     ["CONSTRAINT Few INVARIANT Many", "holds", /^Many$/],
     ["VIEW Seen INVARIANT Few", "violated", /^Few is false, which VIEW Seen hides/]

@@ -118,9 +118,9 @@ describe.skipIf(!hasJava)("with Java", () => {
     ["None == x \\in {}", "INIT None NEXT Next", /^nothing was checked: .* no initial state/],
     ["Low == x < 0", `${steps}CONSTRAINT Low`, /^nothing was checked: .* outside the CONSTRAINT/],
     [
-      "CONSTANT S\nAll == Permutations(S)\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nLive == []<>(x = 1)",
+      "CONSTANT S\nAll == Permutations(S)\nSpec == x \\in S /\\ [][x' = x]_x\nLive == []<>(x \\in S)",
       "CONSTANT S = {a, b} SYMMETRY All SPECIFICATION Spec PROPERTY Live",
-      /SYMMETRY can hide/
+      /SYMMETRY All can hide/
     ],
     [
       "CONSTANT S\nAll == Permutations(S)\nSwap == x' \\in S \\ {x}\n"
