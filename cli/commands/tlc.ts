@@ -163,20 +163,22 @@ export const tlc = Command.make(
       progress("")
       const { depth, distinct, generated, outcome } = found
       const told = flags.distributed ? lastStep(spec, found) : counterexample(spec, found)
-      const counted = `${spec.name}: ${outcome}${found.violated === undefined ? "" : ` ${found.violated}`}, ${grouped(distinct)} distinct states, `
+      const verdict = outcome === "ok" && found.graveWarning !== undefined ? "undecided" : outcome
+      const counted = `${spec.name}: ${verdict}${found.violated === undefined ? "" : ` ${found.violated}`}, ${grouped(distinct)} distinct states, `
         + `${grouped(generated)} generated, depth ${depth}, ${seconds(found.seconds)}`
       const lines = [
         counted,
         ...boundsLines(bounded),
         ...(found.message === undefined ? [] : [found.message]),
-        ...told.map(({ text }) => text)
+        ...told.map(({ text }) => text),
+        ...(found.warnings ?? []).map((warning) => `warning: ${warning}`)
       ]
       yield* result(flags.json, { model: spec.name, ...found }, lines.join("\n"))
       // A distributed run has only the last step of a counterexample.
       const behaviour = flags.distributed ? [] : worldsOf(spec, found)
       yield* writePlayground(flags.html, () => ({ scenario: scenarioOfWorlds(spec, behaviour, counted) }))
       if (wasInterrupted) return yield* interrupted
-      if (outcome === "undecided" || outcome === "stopped") return yield* undecided
+      if (verdict === "undecided" || outcome === "stopped") return yield* undecided
       if (outcome !== "ok") return yield* violated
     })
 )

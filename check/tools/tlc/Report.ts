@@ -310,7 +310,7 @@ function reasonOf(text: string): string {
 }
 
 function collisionIn(text: string): number {
-  return Math.max(0, ...[...text.matchAll(/val = ([\d.,E-]+)/g)].map(([, value]) => Number(value!.replace(",", ".")) || 0))
+  return Math.max(0, ...[...text.matchAll(/val = ([\d.E-]+)/g)].map(([, value]) => Number(value) || 0))
 }
 
 function oneLine(text: string): string {

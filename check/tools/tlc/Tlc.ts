@@ -29,7 +29,10 @@ export class SpecRefused extends Data.TaggedError("SpecRefused")<{
 }
 
 /** TLC ended without saying anything about the specification: out of memory, a full disk, a killed process. */
-export class TlcCrashed extends Data.TaggedError("TlcCrashed")<{ readonly message: string }> {
+export class TlcCrashed extends Data.TaggedError("TlcCrashed")<{
+  readonly message: string
+  readonly warnings?: ReadonlyArray<string>
+}> {
   override readonly [Runtime.errorExitCode] = 4
 }
 
@@ -86,7 +89,8 @@ export const runTlc: (run: TlcRun) => Effect.Effect<
   const reader = new ReportReader(run.module, config)
   if (!existsSync(run.dir)) return yield* new SpecRefused({ message: `${run.dir}: no such folder` })
 
-  // With several workers, TLC can miss a violation of liveness (tlaplus issue 971). Only TLC knows whether a property is one.
+  // With several workers, TLC can miss a violation of liveness (tlaplus issue 971).
+  // Only TLC knows whether a property needs that check, so it starts over when it announces one.
   const hasSeveralWorkers = run.main === undefined && (run.workers ?? availableParallelism()) > 1
   const startsOver = yield* Deferred.make<undefined>()
   const ended = yield* Effect.scoped(Effect.gen(function*() {
@@ -112,10 +116,10 @@ export const runTlc: (run: TlcRun) => Effect.Effect<
   reader.complaints(ended?.complaints ?? "")
   const refusal = reader.refusal()
   if (refusal !== undefined) return yield* new SpecRefused({ message: refusal, warnings: reader.warned })
-  if (reader.exhausted !== undefined) return yield* new TlcCrashed({ message: `TLC: ${reader.exhausted}` })
+  if (reader.exhausted !== undefined) return yield* new TlcCrashed({ message: `TLC: ${reader.exhausted}`, warnings: reader.warned })
   if (ended !== undefined && !reader.complete) {
     const first = ended.complaints.split("\n").find((line) => line.trim() !== "") ?? "no message"
-    return yield* new TlcCrashed({ message: `TLC ended with exit code ${ended.exitCode}: ${first}` })
+    return yield* new TlcCrashed({ message: `TLC ended with exit code ${ended.exitCode}: ${first}`, warnings: reader.warned })
   }
   const report = yield* Effect.try({
     try: () => reader.report(ended === undefined),

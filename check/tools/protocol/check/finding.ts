@@ -117,7 +117,8 @@ export function findingOf(report: TlcReport, model: Model): Finding {
   const notes = notesOf(report.warnings, model)
   const common = { counts: countsOf(report), ...printedBy(report), notes }
   if (outcome === "stopped") {
-    return { verdict: "undecided", title: "TLC ended before its search did, as after TLCSet(\"exit\", TRUE)", ...common }
+    const title = "TLC ended before its search did, as it does after TLCSet(\"exit\", TRUE)"
+    return { verdict: "undecided", title, ...common }
   }
   if (outcome === "ok") {
     return { ...withoutViolation(report, model), ...common, notes: [...notes, ...limitsOf(report, model)] }

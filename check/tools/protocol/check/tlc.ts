@@ -10,6 +10,7 @@ import { basename, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import type { TlcReport } from "../../tlc/Report.ts"
 import { runTlc } from "../../tlc/Tlc.ts"
+import { versionNote } from "../../tlc/version.ts"
 import { Watch, withNotes } from "../finding/index.ts"
 import type { Counts, Finding, Limits } from "../finding/index.ts"
 import { checkFiles } from "../spec/causes.ts"
@@ -46,6 +47,8 @@ interface Check {
   readonly config: string
   readonly options: TlcOptions
   readonly watch: Watch
+  /** The note on TLC's version, once TLC has named it. */
+  version: ReadonlyArray<string>
 }
 
 /** The files on which TLC runs. */
@@ -55,8 +58,12 @@ interface Copy {
   readonly model: Model
 }
 
-/** Runs TLC until it ends or a limit is reached. Java has ended when the promise settles. */
-async function search({ file, options, watch }: Check, { dir, jar, model }: Copy, config?: string, most = Infinity) {
+/**
+ * Runs TLC until it ends or a limit is reached. Java has ended when the promise settles. A further run on the same copy
+ * has its own `config`, and ends after `most` states.
+ */
+async function search(check: Check, { dir, jar, model }: Copy, config?: string, most = Infinity) {
+  const { file, options, watch } = check
   const { brief = false, java = [], maxStates = Infinity, memoryMb, onProgress, workers = 1 } = options
   let counts: Counts = {}
   const stop = Deferred.makeUnsafe<void>()
@@ -69,6 +76,9 @@ async function search({ file, options, watch }: Check, { dir, jar, model }: Copy
     java: [`-Dtlc2.TLC.progressInterval=${progressEverySeconds}`, ...java],
     ...(memoryMb === undefined ? {} : { heapMb: Math.max(leastHeapMb, Math.ceil(memoryMb)) }),
     stop: Deferred.await(stop),
+    onLine: (line) => {
+      if (check.version.length === 0 && line.startsWith("TLC2 Version")) check.version = [versionNote(line)]
+    },
     onProgress: (progress) => {
       counts = countsOf(progress)
       onProgress?.({ ...counts, "queued states": progress.queue })
@@ -117,7 +127,7 @@ async function verdictOn(check: Check, copy: Copy): Promise<Finding> {
   if (kind === "NoJava") throw new ToolMissing(message)
   if (kind === "SpecRefused") return findingOfRefusal(failure, model)
   const limit = /out of memory|OutOfMemory|heap/i.test(message) ? { limit: "memoryMb" as const } : {}
-  return { verdict: "undecided", title: message, counts, ...limit, notes: model.readable.notes }
+  return { verdict: "undecided", title: message, counts, ...limit, notes: notesOf(failure.warnings, model) }
 }
 
 /** Checks a copy of the files. `other` is that of a `Translator`. */
@@ -136,7 +146,7 @@ async function checkCopy(check: Check, other = false): Promise<{ finding: Findin
     if ("stopped" in copy) return { finding: copy.stopped, edited: [] }
     const finding = await verdictOn(check, copy.value).catch(async (error: unknown) => {
       if (!(error instanceof TlcEvaluationError)) throw error
-      throw new TlcEvaluationError(await named(error.finding, check, copy.value))
+      throw new TlcEvaluationError(withNotes(await named(error.finding, check, copy.value), check.version))
     })
     return { finding: await named(finding, check, copy.value), edited: copy.value.model.readable.edited ?? [] }
   } finally {
@@ -184,5 +194,7 @@ export async function tlc(module: string | URL, options: TlcOptions = {}): Promi
   const file = module instanceof URL ? fileURLToPath(module) : module
   const { config = file.replace(/\.tla$/, ".cfg"), library = [] } = options
   checkFiles(file, config, library)
-  return checkBoth({ file, config, options, watch: new Watch(options) })
+  const check: Check = { file, config, options, watch: new Watch(options), version: [] }
+  const finding = await checkBoth(check)
+  return withNotes(finding, check.version)
 }

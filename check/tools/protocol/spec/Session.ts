@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { basename, join, resolve } from "node:path"
 import { ReportReader } from "../../tlc/Report.ts"
 import { ProtocolError } from "../values/index.ts"
-import { explained } from "./causes.ts"
+import { explained, faultAdvice } from "./causes.ts"
 import { EvaluationError } from "./errors.ts"
 import { jarOf } from "./jarOf.ts"
 import type { Exit, Jvm } from "./jvm.ts"
@@ -27,7 +27,8 @@ const reasonOf = (text: string): string => {
   if (register !== undefined) return `TLCGet("${register}") has a value only in TLC's own search: use a variable instead`
   const assertion = /first argument of Assert evaluated to FALSE; the second argument was:\s*([^]*)/.exec(text)?.[1]
   if (assertion !== undefined) return `Assert failed: ${oneLine(assertion, 400)}`
-  return oneLine(text.replace(/line \d+, col \d+ to line \d+, col \d+ of module \w+\s*$/, ""), 600)
+  const reason = oneLine(text.replace(/line \d+, col \d+ to line \d+, col \d+ of module \w+\s*$/, ""), 600)
+  return reason + faultAdvice(text)
 }
 
 export class Session {

@@ -135,8 +135,16 @@ function inConfig(config: string, line: number | undefined, reason: string): str
   return `${config}${at === undefined ? "" : `:${at}`}: ${cause}${advice}`
 }
 
+/** What to add to a reason that may be a fault of the pinned TLC. */
+export const faultAdvice = (reason: string): string =>
+  /undefined in an UNCHANGED expression/.test(reason)
+    ? ` (if an INSTANCE substitutes a constant for a variable here, the module ${newerTlc})`
+    : ""
+
 /** What to add to TLC's own reason. */
-function adviceFor(reason: string, { unresolved }: Readable): string {
+function adviceFor(reason: string, { edited = [], unresolved }: Readable): string {
+  if (faultAdvice(reason) !== "") return faultAdvice(reason)
+  if (edited.length > 0) return ` (the PlusCal translation at ${edited.join(", ")} was edited by hand)`
   if (/Lexical error.*Encountered: "\\u00a0"/.test(reason)) return " (replace this non-breaking space with a space)"
   if (/is not a state predicate/.test(reason)) return " (list a temporal formula, or [][Action]_vars, under PROPERTY)"
   const unknown = /(?:Unknown operator: `|definition of symbol '|resolve \w+ operator symbol `)(.+?)'/.exec(reason)?.[1]

@@ -26,7 +26,8 @@ interface Block {
   readonly lines: ReadonlyArray<string>
 }
 
-const Algorithm = /--(?:fair\s+)?algorithm\s+\w+\s*(?:[{;]|\(\*|\\\*|(?:variables?|begin|define|macro|proce\w+|fair)\b)/g
+const Algorithm =
+  /--(?:fair\s+)?algorithm\s+\w+\s*(?:[{;]|\(\*|\\\*|(?:variables?|begin|define|macro|proce\w+|fair)\b)/g
 const Checksums = /sum\(p\w+\)\s*(?:=\s*"(\w*)"|\\in\s*STRING)\s*\/\\\s*\w+sum\(tla\+?\)\s*(?:=\s*"(\w*)")?/i
 /** The definitions that depend on the translator's version, or on its command line. */
 const Frame = /^(?:VARIABLES?|vars|Spec|Next|Terminat(?:ing|ion))\b|^\(\* Allow/
@@ -67,7 +68,7 @@ function choice(module: string, written: Block, fresh: Block, other: boolean) {
     !/--fair\s+algorithm|PlusCal\s+options/.test(module)
   if (isEdited) {
     const keeps = isSameAlgorithm !== other
-    const checked = keeps ? "the edited text, not the algorithm" : "a new translation of the algorithm, without the edits"
+    const checked = keeps ? "the edited text, not the algorithm" : "a new translation, without the edits"
     return { keeps, isEdited, note: `the PlusCal translation was edited by hand: TLC read ${checked}.` }
   }
   const actions = (block: Block) => paragraphsOf(block).filter((paragraph) => !Frame.test(paragraph))
@@ -81,17 +82,17 @@ function choice(module: string, written: Block, fresh: Block, other: boolean) {
 }
 
 /** Runs the translator in `directory`. The result is the new translation, or the translator's complaint. */
-async function translate(module: string, at: number, directory: string, translator: Translator) {
+async function translate(module: string, at: number, directory: string, { jar, signal }: Translator) {
   const file = join(directory, "Algorithm.tla")
   mkdirSync(directory, { recursive: true })
   // The translator takes the first of these words for the algorithm, even in prose.
   writeFileSync(file, module.slice(0, at).replace(/--(?=algorithm|fair)/g, "  ") + module.slice(at), "latin1")
-  const options = [...quickly, "-XX:+UseSerialGC", "-Dfile.encoding=UTF-8", "-cp", await translator.jar()]
+  const options = [...quickly, "-XX:+UseSerialGC", "-Dfile.encoding=UTF-8", "-cp", await jar()]
   const { failed, output } = await new Promise<{ failed: boolean; output: string }>((resolve) => {
-    execFile("java", [...options, "pcal.trans", "-nocfg", basename(file)], { cwd: directory, signal: translator.signal },
+    execFile("java", [...options, "pcal.trans", "-nocfg", basename(file)], { cwd: directory, signal },
       (error, stdout, stderr) => resolve({ failed: error !== null, output: `${stdout}\n${stderr}` }))
   })
-  translator.signal?.throwIfAborted()
+  signal?.throwIfAborted()
   if (/java\.lang\.UnsupportedClassVersion/.test(output) || output.trim() === "") {
     await (await import("./setUpTlc.ts")).checkJava()
   }

@@ -2,10 +2,13 @@
 import { basename } from "node:path"
 import { fileURLToPath } from "node:url"
 import { didYouMean } from "../../support/fields.ts"
+import { versionNote } from "../../tlc/version.ts"
 import { checkOptions } from "../finding/options.ts"
 import { normal, numberOf, ProtocolError, valueOf } from "../values/index.ts"
 import { checkFiles } from "./causes.ts"
+import { namesIn, sectionsOf } from "./config.ts"
 import { judgeBy } from "./judge.ts"
+import { sourceOf } from "./readable.ts"
 import { Session } from "./Session.ts"
 import { oneLine } from "./Sources.ts"
 import type { ActionDefinition, Description, Spec, SpecOptions } from "./Spec.ts"
@@ -42,8 +45,9 @@ const describe = async (session: Session, config: string, nil: string): Promise<
     modelValues,
     invariants: distinct(invariants),
     stepProperties: distinct([...initial, ...steps]),
-    unchecked: distinct(temporal),
+    unchecked: distinct([...temporal, ...namesIn(sectionsOf(sourceOf(config)), /^(?:POSTCONDITIONS?|_POSSIBLE)$/)]),
     symmetry, view, constraint, checksDeadlock,
+    versionNote: versionNote(texts[12]!),
     notes: [...readable.notes, ...isStray ? [`nil names ${nil}, which is not a model value: no value is null`] : []]
   }
 }

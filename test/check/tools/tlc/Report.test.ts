@@ -23,12 +23,14 @@ const reportOf = (...messages: ReadonlyArray<readonly [code: number, severity: n
 
 test("no warning and no unknown message is dropped, and an unknown warning is grave", () => {
   const sany = "Parsing file MC.tla\n!! WARNING: stale\nSemantic processing of module MC\nnews of SANY"
-  expect(reportOf([2220, 0, ""], sany, [2219, 0, ""], [2185, 0, "Starting"], [2144, 3, "EXCEPT"], [9, 0, "news"], [8, 3, "odd"]))
+  const start = [[2220, 0, ""], sany, [2219, 0, ""], [2185, 0, "Starting"]] as const
+  expect(reportOf(...start, [2144, 3, "EXCEPT"], [9, 0, "news"], [8, 3, "odd"]))
     .toMatchObject({ warnings: ["SANY: stale", "SANY: news of SANY", "EXCEPT", "news", "odd"], graveWarning: "odd" })
 })
 
 test("the larger estimate of a fingerprint collision is read", () => {
-  expect(reportOf([2193, 0, "calculated (optimistic):  val = 1.2E-4\n actual fingerprints:  val = .25"]).collision).toBe(0.25)
+  expect(reportOf([2193, 0, "calculated (optimistic):  val = 1.2E-4\n actual fingerprints:  val = .25"]).collision)
+    .toBe(0.25)
 })
 
 test("the first of several false temporal properties is named", () => {

@@ -64,7 +64,8 @@ describe.skipIf(!hasJava)("a finding", () => {
       Next == \\E j \\in todo : Take(j) \\/ Drop(j)
       Spec == todo = {1, 2} /\\ y = "yes" /\\ [][Next]_<<todo, y>>
       Small == 3 \\notin todo`, "SPECIFICATION Spec INVARIANT Small")
-    expect([verdict, notes]).toEqual(["holds", expect.arrayContaining(["These actions were never enabled: Drop, P!Lose."])])
+    expect(verdict).toBe("holds")
+    expect(notes).toContain("These actions were never enabled: Drop, P!Lose.")
   })
 
   const counter = "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nUp == x < 5 /\\ x' = x + 1 /\\ y' = y\nZero == y = 0\n"

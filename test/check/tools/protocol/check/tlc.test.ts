@@ -16,6 +16,7 @@ afterAll(() => rmSync(root, { recursive: true }))
 /** `body` begins in line 6. */
 const counter = (body = "", imports = "Naturals, TLC") =>
   `---- MODULE M ----\nEXTENDS ${imports}\nVARIABLE x\nInit == x = 0\nNext == x' = (x + 1) % 3\n${body}\n====\n`
+const version = expect.stringMatching(/^TLC \d/)
 const steps = "INIT Init\nNEXT Next\n"
 
 function write(files: Record<string, string | Buffer>): string {
@@ -63,7 +64,7 @@ describe.skipIf(!hasJava)("with Java", () => {
     const options = { brief: true, config: join(dir, "Other.cfg"), library: [join(dir, "my library")], workers: 2 }
     expect(await tlc(join(dir, "M.tla"), options)).toMatchObject({
       verdict: "holds", title: "Safe, no deadlock", counts: { states: 3 },
-      notes: [expect.stringContaining("without proofs"), expect.stringContaining("ALIAS")]
+      notes: [expect.stringContaining("without proofs"), expect.stringContaining("ALIAS"), version]
     })
     expect(readdirSync(dir).sort()).toEqual(["M.tla", "Other.cfg", "my library"])
   })
@@ -74,7 +75,7 @@ describe.skipIf(!hasJava)("with Java", () => {
         "Step == \\E j \\in x.todo : Take(j)\nIdle == x.last = Nil"
     )
     expect(await check(module, "CONSTANTS Nil = Nil a = a INIT Start NEXT Step INVARIANT Idle")).toMatchObject({
-      verdict: "violated", title: "the invariant Idle at M.tla:10 is false", property: "Idle", notes: [],
+      verdict: "violated", title: "the invariant Idle at M.tla:10 is false", property: "Idle", notes: [version],
       calls: ["Init", "Take(\"a\")"],
       behaviour: [{ state: { x: { todo: new Set(["a"]), last: null } } }, { state: { x: { last: "a" } } }]
     })
@@ -185,7 +186,8 @@ describe.skipIf(!hasJava)("with Java", () => {
 
   test("a counterexample that stutters says that fairness would exclude it", async () => {
     const module = counter("Spec == Init /\\ [][Next]_x\nEnds == <>(x = 2)")
-    expect((await check(module, "SPECIFICATION Spec PROPERTY Ends")).notes).toEqual([expect.stringContaining("WF_")])
+    expect((await check(module, "SPECIFICATION Spec PROPERTY Ends")).notes)
+      .toEqual(expect.arrayContaining([expect.stringContaining("WF_")]))
   })
 
   test("an evaluation error has its line and the behaviour that leads to it", async () => {

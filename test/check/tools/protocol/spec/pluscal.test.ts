@@ -30,7 +30,8 @@ describe.skipIf(!hasJava)("PlusCal", () => {
     const body = algorithm("2") + block(1, sums("0", 1)) + small
     const finding = await check(body)
     expect(finding).toMatchObject({
-      verdict: "violated", title: expect.stringMatching(/Small at .*M.tla:12 /), notes: note(/^M.tla:3: .*new translation/),
+      verdict: "violated", title: expect.stringMatching(/Small at .*M.tla:12 /),
+      notes: note(/^M.tla:3: .*new translation/),
       behaviour: [{}, { action: "Pour", state: { level: 2 } }]
     })
     expect(readFileSync(`${directory}/M.tla`, "utf8")).toContain(body)
