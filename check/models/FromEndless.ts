@@ -1,5 +1,5 @@
 /** From a behaviour that never comes to what must come, to a scenario and a story that show it as far as it repeats. */
-import type { Endless } from "./checkLiveness.ts"
+import type { Endless } from "./exploreLiveness.ts"
 import type { RaftSpec } from "./Table.ts"
 import { eventOf, fromBehaviour } from "./FromBehaviour.ts"
 import type { Told } from "./FromBehaviour.ts"

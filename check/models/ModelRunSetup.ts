@@ -39,8 +39,16 @@ const parsed = (text: string): unknown => {
   }
 }
 
+/** `opening=N` keeps the first N commands of the model's opening. */
+const withOpening = ({ pinned: _, ...spec }: ModelSpec, text: string): ModelSpec => {
+  const { length } = spec.root
+  if (fits(parsed(text), 0, length)) return { ...spec, root: spec.root.slice(0, Number(text)) }
+  throw new Error(`opening=${text}: expected opening=VALUE with a whole number from 0 to ${length}`)
+}
+
 const withSetting = (spec: ModelSpec, word: string): ModelSpec => {
   const [, name = word, text = ""] = /^(\w+)=(.*)$/.exec(word) ?? []
+  if (name === "opening") return withOpening(spec, text)
   const settings = settingsOf(spec)
   const setting = settings.get(name)
   if (setting === undefined) {
@@ -79,9 +87,11 @@ export const specOfLine = (line: string): ModelSpec => {
 
 /** The line that names this model, with each setting in which it differs from its row of the table. */
 export const lineOfSpec = (spec: ModelSpec): string => {
-  const row = settingsOf(findRow(spec.name) ?? spec)
+  const whole = findRow(spec.name) ?? spec
+  const row = settingsOf(whole)
+  const opening = spec.root.length < whole.root.length ? [`opening=${spec.root.length}`] : []
   const words = [...settingsOf(spec)]
     .filter(([name, { value }]) => row.has(name) && canonical(value) !== canonical(row.get(name)!.value))
     .map(([name, { value }]) => `${name}=${JSON.stringify(value).replaceAll(" ", "\\u0020")}`)
-  return ["model", spec.name, ...words].join(" ")
+  return ["model", spec.name, ...words, ...opening].join(" ")
 }

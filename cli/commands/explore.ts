@@ -6,6 +6,7 @@ import * as Flag from "effect/cli/Flag"
 import type { Options } from "../../check/tools/explorer/Result.ts"
 import { exploreModel, exploreModelInParallel } from "../../check/models/checkModel.ts"
 import { boundsOf } from "../../check/models/Bounds.ts"
+import { brokenOpening } from "../../check/models/brokenOpening.ts"
 import { modelOf } from "../../check/models/Layer.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "../common/Ending.ts"
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
@@ -44,6 +45,8 @@ export const explore = Command.make("explore", { model, bounds, workers, livenes
     const memory = Option.getOrElse(flags.memory, () => defaultMemoryMb)
     if (threads < 1) return yield* badInput(`--workers ${threads}: expected at least 1`)
     if (memory < 1) return yield* badInput(`--memory ${memory}: expected at least 1`)
+    const broken = brokenOpening(spec, modelOf)
+    if (broken !== undefined) return yield* badInput(`model ${spec.name}: with these rules, ${broken.reason}`)
     if (flags.liveness) return yield* exploreProgress(yield* withProgress(spec), flags)
     const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) => {
       const options: Options = {

@@ -21,6 +21,15 @@ export interface Run {
   readonly commands: ReadonlyArray<string>
 }
 
+/** A place at which a bug or an edit differs from the correct rules. */
+export interface Change {
+  readonly file: string
+  readonly rule: string
+  readonly line: number
+  /** The index of the place's probe. Absent: the rule as a whole. */
+  readonly site?: number
+}
+
 export interface Request {
   /** Models that are searched one after the other, or the run at whose end the search starts. */
   readonly from: ReadonlyArray<OfferedModel> | Run
@@ -30,6 +39,8 @@ export interface Request {
   readonly bounds?: Bounds | undefined
   /** The bytes that one exploration may take. */
   readonly memory?: number | undefined
+  /** The places that a search must run, to approve the rules. */
+  readonly changes?: ReadonlyArray<Change> | undefined
 }
 
 /** One exploration: of a model, or from a moment within one set of bounds. */
@@ -40,13 +51,27 @@ export interface Exploration {
   readonly states: number
   /** The levels of the breadth-first search. */
   readonly depth: number
-  readonly status: "running" | "found" | "complete" | "memory limit" | "stopped"
+  /** `complete`: every check of the model passed. `partial`: only invariants were checked, and they hold. */
+  readonly status:
+    | "running" | "waiting" | "stopped" | "memory limit" | "broken opening"
+    | "found" | "unreached" | "wrongly ignored" | "no progress"
+    | "partial" | "complete"
+  /** What went wrong, in sentences. */
+  readonly findings: ReadonlyArray<string>
+  /** Whether progress belongs to the model's checks. Absent: the search checks only invariants. */
+  readonly progress?: "required" | "not promised" | "not defined"
+  /** A run without progress, as a scenario. */
+  readonly endless?: string | undefined
 }
 
 interface Ended {
   /** The result in a sentence. */
   readonly summary: string
   readonly explorations: ReadonlyArray<Exploration>
+  /** Of an `exhausted` search: it left out a check, or never ran a change. Such a search approves nothing. */
+  readonly isPartial?: boolean
+  /** The names of the rules that never ran, by file. */
+  readonly unrun?: Readonly<Record<string, ReadonlyArray<string>>>
 }
 
 export interface Found extends Ended {
@@ -59,8 +84,8 @@ export interface Found extends Ended {
   readonly commands: ReadonlyArray<string>
 }
 
-/** `exhausted` means that every exploration was complete. */
-export type Outcome = Found | (Ended & { readonly verdict: "exhausted" | "undecided" | "error" })
+/** `exhausted`: every exploration ended without a finding. `failed`: a check other than an invariant failed. */
+export type Outcome = Found | (Ended & { readonly verdict: "exhausted" | "failed" | "undecided" | "error" })
 
 /** `1 state`, `1,234 states`. */
 export const counted = (count: number, noun: string): string =>

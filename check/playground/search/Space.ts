@@ -1,8 +1,10 @@
 /** State spaces for the explorer: a model of the table, or the future of a moment within some bounds. */
 import type { Message } from "../../../src/raft/Message.ts"
 import type { Server } from "../../../src/raft/Server.ts"
+import { brokenOpening } from "../../models/brokenOpening.ts"
 import { modelOfRun } from "../../models/ModelRun.ts"
 import type { AnyModel } from "../../models/ModelRunLayers.ts"
+import { lineOfSpec } from "../../models/ModelRunSetup.ts"
 import { stateProperties, stepProperties } from "../../models/raft/Properties.ts"
 import { raftModel, rootOf } from "../../models/RaftModel.ts"
 import type { RaftModel } from "../../models/RaftModel.ts"
@@ -20,6 +22,10 @@ export interface Space {
   readonly model: AnyModel
   /** The moment whose state is the model's root. */
   readonly root: Moment
+  /** The row of the table, with as much of its opening as is possible. Absent in a search from a moment. */
+  readonly spec?: ModelSpec
+  /** Why the rest of the opening is impossible. */
+  readonly broken?: string
 }
 
 export const after = <M extends Moment>(moment: M, commands: ReadonlyArray<string>): M =>
@@ -47,12 +53,19 @@ const raftRoot = (spec: RaftSpec): RaftMoment => {
   return after(moment, drops.map(({ position }) => `drop ${messageName(moment, position)}`))
 }
 
-export const spaceOfModel = (spec: ModelSpec): Space => ({
+const spaceAfterOpening = (spec: ModelSpec): Space => ({
+  spec,
   name: spec.name,
   bounds: boundsText(spec),
   model: modelOfRun(spec),
-  root: spec.layer === "raft" ? raftRoot(spec) : begin([`model ${spec.name}`])
+  root: spec.layer === "raft" ? raftRoot(spec) : begin([lineOfSpec(spec)])
 })
+
+/** If the rules break the model's opening, the space begins at the last state that the opening reaches. */
+export const spaceOfModel = (whole: ModelSpec): Space => {
+  const broken = brokenOpening(whole, spaceAfterOpening)
+  return broken === undefined ? spaceAfterOpening(whole) : { ...spaceAfterOpening(broken.spec), broken: broken.reason }
+}
 
 /** The bounds that a search from a moment tries, in this order. */
 const growingBounds: ReadonlyArray<Bounds> = [

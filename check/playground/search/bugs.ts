@@ -8,7 +8,7 @@ export interface Bug extends Mutant {
   readonly shownBy: Expected
 }
 
-/** Mutants that only prevent progress are left out: the page checks no liveness. */
+/** Mutants that violate no invariant are left out: they have no counterexample to play. */
 export const offeredBugs = ({ models, mutants }: Data): ReadonlyArray<Bug> =>
   mutants.flatMap((mutant) => {
     const shownBy = mutant.expected.find(({ model, name }) => model in models && name in invariantTexts)
@@ -35,10 +35,14 @@ export const topicOf = ({ id }: Mutant): string => topics.find(([pattern]) => pa
 const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
   "src/raft": [
     "split-vote", "election", "replication", "backup", "restart", "figure-8", "pre-vote", "check-quorum", "install",
-    "chunks", "one-to-three", "transfer", "read", "lease", "one-of-two", "save-then-send", "served-read-rounds"
+    "chunks", "one-to-three", "transfer", "read", "lease", "one-of-two", "save-then-send", "served-read-rounds",
+    "apply"
   ],
-  "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends", "locks"],
-  "src/shards": ["shards-move", "shards-there-and-back", "shards-ahead", "transactions", "transactions-faults"]
+  "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends", "locks", "locks-asked"],
+  "src/shards": [
+    "shards-move", "shards-there-and-back", "shards-ahead", "transactions", "transactions-faults",
+    "transactions-restore"
+  ]
 }
 
 /** The models that exercise these rule files. */

@@ -1,6 +1,7 @@
 /** Progress: what must come after the chaos. */
 import * as Effect from "effect/Effect"
 import { compareLiveness, exploreLiveness, livenessFaults, livenessViolations } from "../../models/checkLiveness.ts"
+import { promisesProgress } from "../../models/exploreLiveness.ts"
 import type { RaftSpec } from "../../models/Table.ts"
 import { livenessProperties } from "../../models/raft/Liveness.ts"
 import { aborted } from "./Interrupt.ts"
@@ -12,9 +13,7 @@ import { grouped } from "../../tools/support/figures.ts"
 /** The models in which it is looked for: by TLC, too, and by the explorer alone. */
 export const progressModels = (specs: ReadonlyArray<RaftSpec>, options: SuiteOptions, withTlc: boolean) => {
   const { deep } = options
-  // Without PreVote, who hasn't heard of a change may campaign for ever, and no change has to end.
-  const mayEnd = ({ change, settings }: RaftSpec) => change === undefined || settings.preVote
-  const waiting = specs.filter(mayEnd).filter(({ edges, pinned, scope }) =>
+  const waiting = specs.filter(promisesProgress).filter(({ edges, pinned, scope }) =>
     edges && (deep || (scope === "check" && (pinned?.distinct ?? 0) <= 50_000))
   )
   const isForTlc = ({ liveness }: RaftSpec): boolean =>

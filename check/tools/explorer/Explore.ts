@@ -18,7 +18,7 @@ const batch = 512
 const slice = 50
 
 /** Lets other tasks run. A browser has no `setImmediate`. */
-const nextTask = (): Promise<void> => new Promise((done) => (globalThis.setImmediate ?? setTimeout)(done))
+export const nextTask = (): Promise<void> => new Promise((done) => (globalThis.setImmediate ?? setTimeout)(done))
 
 /**
  * Explores a model to exhaustion, to the end of the level in which a violation is found, or until it is stopped.

@@ -11,7 +11,7 @@ import type { LocalStep, Model, Outcome, World } from "./Model.ts"
 import { absent, IntLists, Ints, PairMap, RowMap } from "./Tables.ts"
 
 /** What V8 says of a write to a frozen object. */
-const frozenWrite = /^Cannot (assign to read only|add|delete|remove|redefine|define) property/
+const frozenWrite = /\bCannot (assign to read only|add|delete|remove|redefine|define) property/
 
 const reasonOf = (cause: unknown): string => {
   const message = cause instanceof Error ? cause.message : String(cause)

@@ -1,58 +1,29 @@
 import type { JSX } from "preact"
-import { useState } from "preact/hooks"
+import { useLayoutEffect, useState } from "preact/hooks"
 import { invariantTexts } from "../../../models/invariantTexts.ts"
 import { modelsFor, offeredBugs } from "../../search/bugs.ts"
 import { counted } from "../../search/Search.ts"
-import type { Exploration, Goal, Outcome } from "../../search/Search.ts"
+import type { Goal } from "../../search/Search.ts"
 import { data } from "../engine/data.ts"
 import { useSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { CounterexampleStrip } from "./CounterexampleStrip.tsx"
-import { check, closeChecker, useChecker } from "./store.ts"
-
-const statusTexts: Readonly<Record<Exploration["status"], string>> = {
-  "running": "searching…",
-  "found": "✗ violation",
-  "complete": "✓ complete",
-  "memory limit": "? memory limit",
-  "stopped": "? stopped"
-}
-
-const Explorations = ({ explorations }: { readonly explorations: ReadonlyArray<Exploration> }): JSX.Element => (
-  <div class="checker-explorations">
-    <table>
-      <thead>
-        <tr><th>Search</th><th>Bounds</th><th>States</th><th>Depth</th><th>Result</th></tr>
-      </thead>
-      <tbody>
-        {explorations.map(({ bounds, depth, name, states, status }, n) => (
-          <tr key={n} data-status={status}>
-            <td>{name}</td>
-            <td>{bounds}</td>
-            <td>{states.toLocaleString("en")}</td>
-            <td>{depth}</td>
-            <td>{statusTexts[status]}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  </div>
-)
-
-/** The table above the sentence lists the bounds. */
-const verdictText = ({ summary }: Outcome): string =>
-  summary.replace(/these bounds: .*/, "the bounds above. Runs beyond them were not checked.")
+import { Explorations, Report, verdictOf, verdictText } from "./Report.tsx"
+import { check, closeChecker, forgetSearch, useChecker } from "./store.ts"
 
 const focus = (button: HTMLButtonElement | null): void => button?.focus()
 
 const SearchForm = (): JSX.Element => {
-  const { edits, engine, mutant, node: { moment } } = useSession()
+  const { edits, engine, mutant, node: { moment }, rules: loaded } = useSession()
   const { explorations, outcome, stop } = useChecker()
   const files = Object.keys(edits)
   const bug = files.length === 0 ? offeredBugs(data).find(({ id }) => id === mutant) : undefined
   const [name, setName] = useState(bug?.shownBy.model ?? "")
   const [invariant, setInvariant] = useState("")
-  const suite = modelsFor(data, files.length === 0 ? ["src/raft"] : files)
+  // A result belongs to one question, and to the rules that it was found for.
+  useLayoutEffect(forgetSearch, [loaded, moment, name, invariant])
+  const changed = Object.keys(loaded.texts).filter((file) => loaded.texts[file] !== data.texts[file])
+  const suite = modelsFor(data, changed.length === 0 ? ["src/raft"] : changed)
   const model = data.models[name]
   const offered = Object.values(data.models)
     .filter((each) => each.distinct !== undefined || each.name === bug?.shownBy.model)
@@ -83,7 +54,7 @@ const SearchForm = (): JSX.Element => {
           </select>
           <p class="muted">
             {model === undefined ? "Each model is a small cluster in one situation." : `In this model: ${model.about}.`}
-            {expected === undefined ? " All invariants are checked." : ` The search checks ${expected}.`}
+            {" "}The search checks {expected ?? "the invariants, what each model must reach, and progress"}.
             {" "}A counterexample replaces the run on screen.
           </p>
           <button
@@ -102,13 +73,14 @@ const SearchForm = (): JSX.Element => {
           </select>
           <p class="muted">
             {invariantTexts[invariant] ?? `The search starts at step ${moment.depth}, with its messages in flight.`}
+            {" "}Only invariants are checked.
             {" "}A counterexample becomes a branch of your run.
           </p>
           <button onClick={() => check({ from: moment, goal: goal(invariant) })}>Search from here</button>
         </section>
       </fieldset>
       {explorations.length > 0 && <Explorations explorations={explorations} />}
-      <div class="checker-status" role="status" data-verdict={outcome?.verdict}>
+      <div class="checker-status" role="status" data-verdict={outcome && verdictOf(outcome)}>
         {stop !== undefined && (
           <>
             <progress aria-label="Searching" />
@@ -117,6 +89,7 @@ const SearchForm = (): JSX.Element => {
         )}
         {outcome !== undefined && verdictText(outcome)}
       </div>
+      {outcome !== undefined && <Report outcome={outcome} />}
     </div>
   )
 }

@@ -2,35 +2,36 @@
 import type { Moment } from "../../../models/Stepper.ts"
 import type { OfferedModel } from "../../Data.ts"
 import { runTo } from "../../search/Run.ts"
-import { statesOf } from "../../search/Search.ts"
 import type { Exploration, Outcome, Request } from "../../search/Search.ts"
+import { stoppedOutcome } from "../../search/verdict.ts"
 import { getSession } from "../session/session.ts"
 import { inWorker } from "./worker.ts"
 import type { Job } from "./worker.ts"
 
-export interface Question extends Omit<Request, "from"> {
+export interface Question extends Omit<Request, "from" | "changes"> {
   readonly from: Moment | ReadonlyArray<OfferedModel>
 }
 
-/** The result is never rejected. After `stop`, it is `undecided`. */
+/** The result is never rejected. After `stop`, it is `undecided`, unless a check has already failed. */
 export const search = (
   { from, ...question }: Question,
   onProgress?: (explorations: ReadonlyArray<Exploration>) => void
 ): Job<Outcome> => {
   const { edits, rules } = getSession()
   let latest: ReadonlyArray<Exploration> = []
-  const request = { ...question, from: "kind" in from ? runTo(from) : from }
-  const job = inWorker({ rules, probes: Object.keys(edits).length > 0 }, "runSearch", request, (explorations) => {
+  const request = { ...question, from: "kind" in from ? runTo(from) : from, changes: rules.changes }
+  // A search that can approve the rules needs probes, to tell which rules ran.
+  const probes = Object.keys(edits).length > 0 || (question.goal === undefined && !("kind" in from))
+  const job = inWorker({ rules, probes }, "runSearch", request, (explorations) => {
     latest = explorations
     onProgress?.(explorations)
   })
   const result = job.result.then((ending): Outcome => {
     if ("result" in ending) return ending.result
-    const explorations = latest
-      .map((each) => each.status === "running" ? { ...each, status: "stopped" as const } : each)
-    if ("error" in ending) return { verdict: "error", summary: ending.error.split("\n")[0]!, explorations }
-    const summary = `Undecided: the search was stopped after ${statesOf(explorations)}.`
-    return { verdict: "undecided", summary, explorations }
+    const stopped = stoppedOutcome(latest)
+    if ("stopped" in ending) return stopped
+    const summary = `The search ended with an error: ${ending.error.split("\n")[0]}`
+    return { verdict: "error", summary, explorations: stopped.explorations }
   })
   return { result, stop: job.stop }
 }

@@ -41,14 +41,27 @@ export const useChecker = (): State => {
   return state
 }
 
+/** Ends the search, and discards its result. */
+export const forgetSearch = (): void => {
+  state.stop?.()
+  update({ stop: undefined, explorations: [], outcome: undefined })
+}
+
 export const openChecker = (): void => {
   setPlaying(false)
-  update({ isOpen: true, explorations: [], outcome: undefined })
+  update({ isOpen: true })
 }
 
 export const closeChecker = (): void => {
-  state.stop?.()
+  forgetSearch()
   update({ isOpen: false })
+}
+
+/** Replaces the run by a scenario, with the same rules. */
+export const showRun = (text: string): void => {
+  const { edits, mutant } = getSession()
+  closeChecker()
+  open({ text, mutant, edits })
 }
 
 export const dismissCounterexample = (): void => update({ counterexample: undefined })
@@ -69,11 +82,12 @@ export const playCounterexample = ({ end, start }: Counterexample): void => {
 /** Replaces the run by the one that leads to the start of a model. */
 const openStart = ({ edits, mutant }: Session, { explorations, start }: Found): boolean => {
   if (!open({ text: [...start.setup, ...start.commands].join("\n"), mutant, edits })) return false
-  const { about, name } = data.models[explorations.at(-1)!.name]!
+  const { findings, name } = explorations.at(-1)!
+  const { about } = data.models[name]!
   const { root } = getSession()
   const steps = start.commands.length
   const part = steps === 0 ? "this run" : `the steps after step ${steps}`
-  root.comment = `Model ${name} (${about}). The model checker found ${part}.`
+  root.comment = [`Model ${name} (${about}).`, ...findings, `The model checker found ${part}.`].join(" ")
   goTo(endOf(root))
   return true
 }
@@ -83,9 +97,10 @@ export const check = async (question: Question): Promise<void> => {
   const { result, stop } = search(question, (explorations) => update({ explorations }))
   update({ stop, explorations: [], outcome: undefined })
   const outcome = await result
+  if (state.stop !== stop) return
   update({ stop: undefined, outcome, explorations: outcome.explorations })
   if (outcome.verdict !== "found") return
-  update({ isOpen: false })
+  closeChecker()
   if (!("kind" in question.from) && !openStart(getSession(), outcome)) return
   const start = getSession().node
   if (!outcome.commands.every((command) => act(command))) return

@@ -21,9 +21,10 @@ export interface Job<A> {
 const serve = (linked: typeof link, traced: typeof tracer): void => {
   onmessage = async ({ data: { code, input, probes, task } }) => {
     try {
-      const engine = linked(code, probes ? traced() : undefined)
+      const watcher = probes ? traced() : undefined
+      const engine = linked(code, watcher)
       const report = (progress: unknown): void => postMessage({ progress })
-      postMessage({ result: await engine[task as Task](input, report) })
+      postMessage({ result: await engine[task as Task](input, report, watcher) })
     } catch (error) {
       postMessage({ error: error instanceof Error ? error.message : String(error) })
     }

@@ -2,10 +2,13 @@
 import { mutate } from "../../../zoo/mutants/Mutant.ts"
 import type { Data, Texts } from "../../Data.ts"
 import { modelLoader, ruleFiles } from "../../ruleFiles.ts"
+import type { Change } from "../../search/Search.ts"
+import { changesIn } from "./changes.ts"
 import { compile } from "./compile.ts"
 import type { Compiled, Sites } from "./compile.ts"
 import { link, tracer } from "./link.ts"
 import type { Engine, Tracer } from "./link.ts"
+import { refuseImpure } from "./refuseImpure.ts"
 
 export type { Range, Site, Sites } from "./compile.ts"
 export type { Call, Engine, Recorded } from "./link.ts"
@@ -22,6 +25,8 @@ export interface CompiledRules {
   /** The TypeScript and the TLA+, with the changes. */
   readonly texts: Texts
   readonly sitesOf: (file: string) => Sites
+  /** The places at which these rules differ from the correct ones. */
+  readonly changes: ReadonlyArray<Change>
   /** For a worker: `link(plainCode)` is the engine at full speed. */
   readonly plainCode: Texts
   /** For a worker: `link(probedCode, tracer())` is the engine whose errors name their file and line. */
@@ -50,9 +55,11 @@ const mutated = ({ mutants, texts }: Data, id: string): Texts => {
   return Object.fromEntries(mutate(id, edits.filter(({ file }) => file in texts), (file) => texts[file] ?? ""))
 }
 
-/** Throws a one-line error if the mutant is unknown or an edit cannot be parsed. */
+/** Throws a one-line error if the mutant is unknown or an edit cannot be parsed or is not pure. */
 export const compileRules = (data: Data, { edits, mutant }: RuleChanges = {}): CompiledRules => {
-  const texts = { ...data.texts, ...(mutant === undefined ? {} : mutated(data, mutant)), ...edits }
+  const unedited = { ...data.texts, ...(mutant === undefined ? {} : mutated(data, mutant)) }
+  const texts = { ...unedited, ...edits }
+  for (const [file, text] of Object.entries(edits ?? {})) refuseImpure(file, text, unedited[file] ?? "")
   const code = (codeOf: (file: string) => string): Texts => ({
     ...data.modules,
     [modelLoader]: `const models=${JSON.stringify(Object.values(data.models))};exports.loadModels=()=>models`,
@@ -63,6 +70,15 @@ export const compileRules = (data: Data, { edits, mutant }: RuleChanges = {}): C
     sitesOf: (file) => compiled(file, texts[file]),
     probedCode: code((file) =>
       (texts[file] === data.texts[file] ? data.probed[file] : undefined) ?? compiled(file, texts[file]).probed),
+    get changes(): ReadonlyArray<Change> {
+      return ruleFiles.filter((file) => texts[file] !== data.texts[file]).flatMap((file) => {
+        const version = (text = ""): Sites & { text: string } => {
+          const { functions, sites } = compiled(file, text)
+          return { functions, sites, text }
+        }
+        return changesIn(file, version(data.texts[file]), version(texts[file]))
+      })
+    },
     get plainCode(): Texts {
       return code((file) => compiled(file, texts[file]).plain)
     }

@@ -31,10 +31,10 @@ export interface Compiled extends Sites {
 
 const parser = Parser.extend(tsPlugin())
 
-const lineOf = (node: Node): number => node.loc?.start.line ?? 0
+export const lineOf = (node: Node): number => node.loc?.start.line ?? 0
 const isNode = (value: unknown): value is AnyNode =>
   typeof value === "object" && value !== null && "type" in value && "start" in value
-const childrenOf = (node: Node): Array<AnyNode> =>
+export const childrenOf = (node: Node): Array<AnyNode> =>
   Object.values(node).flat().filter(isNode).toSorted((a, b) => a.start - b.start || b.end - a.end)
 const isLogic = (node: AnyNode): boolean =>
   node.type === "ParenthesizedExpression"
@@ -43,7 +43,7 @@ const isLogic = (node: AnyNode): boolean =>
 const isType = (node: Node): boolean =>
   ("importKind" in node && node.importKind === "type") || ("exportKind" in node && node.exportKind === "type")
 
-const parse = (file: string, text: string): Program => {
+export const parse = (file: string, text: string): Program => {
   try {
     return parser.parse(text, { sourceType: "module", ecmaVersion: "latest", locations: true, preserveParens: true })
   } catch (error) {

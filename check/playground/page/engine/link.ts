@@ -25,6 +25,14 @@ export interface Recorded<A> {
   readonly calls: ReadonlyArray<Call>
 }
 
+export interface Covered {
+  readonly file: string
+  readonly name: string
+  hasRun: boolean
+  /** Indexes in `sitesOf(file).sites`. */
+  readonly sites: Set<number>
+}
+
 type Rule = (...args: Array<unknown>) => unknown
 
 /** The probes that compiled rules call, and the way to read them. */
@@ -34,12 +42,19 @@ export interface Tracer {
   readonly turn: (line: number) => void
   readonly rule: (file: string, name: string, line: number, rule: Rule) => Rule
   readonly record: <A>(run: () => A) => Recorded<A>
+  /** Adds the rules and sites that `run` reaches to `coverage`. */
+  readonly cover: <A>(run: () => A | Promise<A>) => Promise<A>
+  /** One entry for each rule. */
+  readonly coverage: ReadonlyArray<Covered>
 }
 
 /** A rule that throws, or exceeds a million calls and loop turns, throws a `RuleError` that begins with `file:line`. */
 export const tracer = (): Tracer => {
   let calls: Array<Call> | undefined
   let current: Call | undefined
+  const coverage: Array<Covered> = []
+  let isCovering = false
+  let reached: Set<number> | undefined
   let [depth, fuel, line] = [0, 1e6, 0]
   const turn = (at: number): void => {
     line = at
@@ -52,15 +67,21 @@ export const tracer = (): Tracer => {
   }
   return {
     turn,
+    coverage,
     at: (site, at, value) => {
       line = at
+      reached?.add(site)
       current?.seen.delete(site)
       current?.seen.set(site, value)
       return value
     },
     rule: (file, name, first, rule) => {
+      const covered: Covered = { file, name, hasRun: false, sites: new Set() }
+      coverage.push(covered)
       const traced: Rule = (...args) => {
-        const [outer, outerLine] = [current, line]
+        const [outer, outerLine, outerReached] = [current, line, reached]
+        covered.hasRun ||= isCovering
+        reached = isCovering ? covered.sites : undefined
         const call: Call | undefined = calls && { file, name, depth, args, seen: new Map() }
         if (call !== undefined) calls?.push(call)
         current = call
@@ -75,10 +96,19 @@ export const tracer = (): Tracer => {
         } finally {
           current = outer
           line = outerLine
+          reached = outerReached
           if (--depth === 0) fuel = 1e6
         }
       }
-      return Object.defineProperty(traced, "name", { value: name })
+      return Object.freeze(Object.defineProperty(traced, "name", { value: name }))
+    },
+    cover: async (run) => {
+      isCovering = true
+      try {
+        return await run()
+      } finally {
+        isCovering = false
+      }
     },
     record: (run) => {
       const outer = calls

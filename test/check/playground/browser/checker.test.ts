@@ -95,6 +95,32 @@ describe.skipIf(chromium === undefined)("the playground's model checker", () => 
     expect(await text(page, ".checker-strip")).toMatch(/VoteOnce.*the bug acts.*votedFor is s\d instead of s\d/)
   })
 
+  it("fails an edit that grants no vote, and shows a run without progress", async () => {
+    const page = await open({ scenario: firstVote })
+    await applyEdit(page, /const voteGranted = termOk.*/, "const voteGranted = false")
+    await page.waitForSelector(".why-editor", { state: "detached", timeout: 0 })
+    await searchModel(page, "first-term")
+    expect(await text(page, ".checker-status[data-verdict]")).toMatch(/^Failed/)
+    expect(await text(page, ".checker-report")).toMatch(/never reaches ALeader.*Violated: EventuallyLeader/)
+    await page.click("text=Show the run")
+    expect(await page.locator("dialog, .error-line span").count()).toBe(0)
+    expect(await page.inputValue(".checker-picker select")).toBe("(edited)")
+  })
+
+  it("shows a green result only beside the model and the rules that earned it", async () => {
+    const page = await open()
+    await searchModel(page, "one-server")
+    await page.waitForSelector("[data-verdict=exhausted]")
+    expect(await text(page, ".checker-report")).toMatch(/Not checked.*bounds.*TLA\+.*rules that the search never ran/)
+    await page.selectOption("[aria-label=Model]", "lost-batch")
+    await page.waitForSelector("[data-verdict]", { state: "detached" })
+    await page.click("text=Search the model")
+    await page.waitForSelector("[data-verdict=exhausted]")
+    // A link or the browser's history can change the rules behind the dialog.
+    await page.selectOption(".checker-picker select", "C01", { force: true })
+    await page.waitForSelector("[data-verdict]", { state: "detached" })
+  })
+
   it.each([
     ["cannot be parsed", "const voteFree = = 1", /Unexpected token/],
     ["throws in this run", "const voteFree = s.nothing.here", /undefined/],

@@ -1,0 +1,114 @@
+/** The result of a search: each exploration, what went wrong, and what was not checked. */
+import type { JSX } from "preact"
+import { useLayoutEffect, useRef } from "preact/hooks"
+import { counted } from "../../search/Search.ts"
+import type { Exploration, Outcome } from "../../search/Search.ts"
+import { failures } from "../../search/verdict.ts"
+import { showRun } from "./store.ts"
+
+const statusTexts: Readonly<Record<Exploration["status"], string>> = {
+  "running": "searching…",
+  "waiting": "progress is next",
+  "stopped": "? stopped",
+  "memory limit": "? memory limit",
+  "broken opening": "? broken opening",
+  "found": "✗ violation",
+  "unreached": "✗ not reached",
+  "wrongly ignored": "✗ Dead is wrong",
+  "no progress": "✗ no progress",
+  "partial": "? progress unchecked",
+  "complete": "✓ complete"
+}
+
+export const Explorations = ({ explorations }: Pick<Outcome, "explorations">): JSX.Element => (
+  <div class="checker-explorations">
+    <table>
+      <thead>
+        <tr><th>Search</th><th>Bounds</th><th>States</th><th>Depth</th><th>Result</th></tr>
+      </thead>
+      <tbody>
+        {explorations.map(({ bounds, depth, name, states, status }, n) => (
+          <tr key={n} data-status={status} data-failed={failures.has(status)}>
+            <td>{name}</td>
+            <td>{bounds}</td>
+            <td>{states.toLocaleString("en")}</td>
+            <td>{depth}</td>
+            <td>{statusTexts[status]}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  </div>
+)
+
+/** Only `exhausted` is green. */
+export const verdictOf = ({ isPartial, verdict }: Outcome): string => isPartial === true ? "partial" : verdict
+
+/** The table above the sentence lists the bounds. */
+export const verdictText = ({ summary }: Outcome): string => summary.replace(/these bounds: .*/, "the bounds above.")
+
+/** Further findings are folded away. */
+const findingsShown = 3
+
+const Finding = ({ endless, findings, name }: Exploration): JSX.Element => (
+  <li>
+    <b>{name}:</b> {findings.join(" ")}{" "}
+    {endless !== undefined && <button onClick={() => showRun(endless)}>Show the run</button>}
+  </li>
+)
+
+const Findings = ({ explorations }: Outcome): JSX.Element | null => {
+  const rank = ({ status }: Exploration): number => status === "no progress" ? 0 : failures.has(status) ? 1 : 2
+  const items = explorations.filter(({ findings }) => findings.length > 0).toSorted((a, b) => rank(a) - rank(b))
+    .map((each) => <Finding key={each.name} {...each} />)
+  const more = items.slice(findingsShown)
+  return items.length === 0 ? null : (
+    <ul>
+      {items.slice(0, findingsShown)}
+      {more.length > 0 && (
+        <li><details><summary>{counted(more.length, "more model")}</summary><ul>{more}</ul></details></li>
+      )}
+    </ul>
+  )
+}
+
+const NotChecked = ({ explorations, unrun = {} }: Outcome): JSX.Element => {
+  const withProgress = (progress: Exploration["progress"]): string =>
+    explorations.filter((each) => each.progress === progress).map(({ name }) => name).join(", ")
+  const [notPromised, notDefined] = [withProgress("not promised"), withProgress("not defined")]
+  const files = Object.entries(unrun)
+  return (
+    <>
+      <h3>Not checked</h3>
+      <ul class="muted">
+        <li>Runs beyond the bounds, and whether the TypeScript equals its TLA+ (<code>lockstep equal</code>).</li>
+        {explorations.some(({ status }) => status === "stopped" || status === "memory limit") && (
+          <li>The rest of each search that did not reach its end.</li>
+        )}
+        {explorations.some(({ status }) => status === "broken opening") && (
+          <li>The situation that a broken opening should have set up, and what its model must reach.</li>
+        )}
+        {withProgress(undefined) !== "" && (
+          <li>Progress, and whether anything useful happens: rules that do nothing violate no invariant.</li>
+        )}
+        {notPromised !== "" && <li>Progress in {notPromised}: a membership change promises it only with PreVote.</li>}
+        {notDefined !== "" && <li>Progress in {notDefined}: only the models of plain Raft define it.</li>}
+        {files.length > 0 && (
+          <li>
+            <details>
+              <summary>{counted(files.flatMap(([, names]) => names).length, "rule")} that the search never ran</summary>
+              {files.map(([file, names]) => <div key={file}><code>{file}</code>: {names.join(", ")}</div>)}
+            </details>
+          </li>
+        )}
+      </ul>
+    </>
+  )
+}
+
+export const Report = ({ outcome }: { readonly outcome: Outcome }): JSX.Element => {
+  const report = useRef<HTMLDivElement>(null)
+  // The dialog may be taller than the screen. The verdict is the element before the report.
+  useLayoutEffect(() => void report.current?.previousElementSibling?.scrollIntoView({ block: "start" }), [outcome])
+  return <div ref={report} class="checker-report"><Findings {...outcome} /><NotChecked {...outcome} /></div>
+}

@@ -1,0 +1,72 @@
+/** The verdict of a search without a counterexample. The page imports this module, so it imports no rule. */
+import type { Covered } from "../page/engine/link.ts"
+import { statesOf } from "./Search.ts"
+import type { Change, Exploration, Outcome, Request } from "./Search.ts"
+
+type Explorations = ReadonlyArray<Exploration>
+
+export const failures: ReadonlyMap<Exploration["status"], string> = new Map([
+  ["no progress", "the cluster can stop making progress"],
+  ["unreached", "a model never reaches what it must reach"],
+  ["wrongly ignored", "the rules react to a message that they must ignore"]
+])
+
+const failure = (explorations: Explorations): Outcome | undefined => {
+  const reasons = [...failures].filter(([status]) => explorations.some((each) => each.status === status))
+  const summary = `Failed: ${reasons.map(([, reason]) => reason).join(", and ")}.`
+  return reasons.length === 0 ? undefined : { verdict: "failed", summary, explorations }
+}
+
+const undecided = (reason: string, explorations: Explorations): Outcome =>
+  ({ verdict: "undecided", summary: `Undecided: ${reason}.`, explorations })
+
+export const stoppedOutcome = (latest: Explorations): Outcome => {
+  const explorations = latest.map((each): Exploration =>
+    each.status === "running" || each.status === "waiting" ? { ...each, status: "stopped" } : each)
+  const failed = failure(explorations)
+  return failed === undefined
+    ? undecided(`the search was stopped after ${statesOf(explorations)}`, explorations)
+    : { ...failed, summary: `${failed.summary} The search was stopped before its end.` }
+}
+
+const isReached = ({ file, rule, site }: Change, coverage: ReadonlyArray<Covered>): boolean =>
+  coverage.some((each) =>
+    each.file === file && each.name === rule && (site === undefined ? each.hasRun : each.sites.has(site)))
+
+const unrunIn = (coverage: ReadonlyArray<Covered>): NonNullable<Outcome["unrun"]> =>
+  Object.fromEntries([...Map.groupBy(coverage.filter(({ hasRun }) => !hasRun), ({ file }) => file)]
+    .map(([file, rules]) => [file, rules.map(({ name }) => name)]))
+
+/** A search approves the rules only if each of its explorations is `complete`, and each change has run. */
+export const outcomeOf = (
+  { changes = [], goal }: Request,
+  explorations: Explorations,
+  coverage: ReadonlyArray<Covered> = []
+): Outcome => {
+  const failed = failure(explorations)
+  if (failed !== undefined) return failed
+  const nothing = goal === undefined
+    ? "no violation"
+    : "violates" in goal ? `no violation of ${goal.violates}` : "no way to the goal"
+  const states = statesOf(explorations)
+  const areAll = (...statuses: ReadonlyArray<Exploration["status"]>): boolean =>
+    explorations.length > 0 && explorations.every(({ status }) => statuses.includes(status))
+  if (!areAll("complete", "partial")) {
+    const reason = explorations.some(({ status }) => status === "broken opening")
+      ? "a model could not start where it should"
+      : "the search reached its memory limit"
+    return undecided(`${reason}. The search found ${nothing} in the first ${states}`, explorations)
+  }
+  const bounds = explorations.map((each) => each.bounds).join("; or ")
+  const found = `${nothing} in ${states}, within these bounds: ${bounds}.`
+  const ended = { verdict: "exhausted", explorations } as const
+  if (!areAll("complete")) {
+    return { ...ended, isPartial: true, summary: `Only safety was checked: there is ${found}` }
+  }
+  const unrun = unrunIn(coverage)
+  const missed = Map.groupBy(changes.filter((change) => !isReached(change, coverage)), ({ rule }) => rule)
+  if (missed.size === 0) return { ...ended, unrun, summary: `All checks pass: there is ${found}` }
+  const places = [...missed].map(([rule, [first]]) => `${rule} (${first!.file}:${first!.line})`).join(", ")
+  const summary = `Undecided: the search never ran the change in ${places}. Elsewhere there is ${found}`
+  return { ...ended, unrun, isPartial: true, summary }
+}

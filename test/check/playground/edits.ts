@@ -1,0 +1,18 @@
+/** Ordinary edits of the rules, for the tests of the playground's model checker. */
+import { mutate } from "../../../check/zoo/mutants/Mutant.ts"
+import type { Edit } from "../../../check/zoo/mutants/Mutant.ts"
+import type { Data, Texts } from "../../../check/playground/Data.ts"
+
+export const edit = (name: string, from: string, to: string): Edit => ({ file: `src/${name}.ts`, from, to })
+
+export const voteIf = (condition: string): Edit =>
+  edit("raft/Election", "voteGranted = termOk && voteFree && UpToDate(s, m)", `voteGranted = ${condition}`)
+
+export const neverVote = voteIf("false")
+export const reordered = voteIf("voteFree && UpToDate(s, m) && termOk")
+export const strictlyLonger = edit("raft/Election", "m.lastLogIndex >= lastIndex", "m.lastLogIndex > lastIndex")
+export const oneCampaign = edit("raft/Election", `if (s.role === "leader" || !El`, `if (s.role !== "follower" || !El`)
+
+/** The page's `edits` for this replacement. */
+export const editsOf = ({ texts }: Data, ...edits: ReadonlyArray<Edit>): Texts =>
+  Object.fromEntries(mutate("edit", edits, (file) => texts[file]!))
