@@ -40,7 +40,8 @@ const parsed = (text: string): unknown => {
 }
 
 /** `opening=N` keeps the first N commands of the model's opening. */
-const withOpening = ({ pinned: _, ...spec }: ModelSpec, text: string): ModelSpec => {
+const withOpening = (whole: ModelSpec, text: string): ModelSpec => {
+  const { pinned: _, ...spec } = whole
   const { length } = spec.root
   if (fits(parsed(text), 0, length)) return { ...spec, root: spec.root.slice(0, Number(text)) }
   throw new Error(`opening=${text}: expected opening=VALUE with a whole number from 0 to ${length}`)

@@ -55,7 +55,7 @@ export const brokenOpening = (whole: ModelSpec, start: (spec: ModelSpec) => unkn
     if (refusal === undefined) continue
     const step = upTo(n + 1).root.filter((each) => each !== "lose").length
     const why = whyImpossible(upTo(n), command, refusal)
-    return { spec: upTo(n), reason: `step ${step} of its opening, "${command}", is impossible: ${why}` }
+    return { spec: upTo(n), reason: `step ${step} of its opening script, "${command}", fails: ${why}` }
   }
   return undefined
 }

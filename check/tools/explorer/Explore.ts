@@ -4,6 +4,7 @@ import { Locals } from "./Locals.ts"
 import type { Model } from "./Model.ts"
 import { conclude, type Options, type Result } from "./Result.ts"
 import { Search } from "./Search.ts"
+import { validate } from "./validate.ts"
 import { emptyTables, ints, Worlds } from "./Worlds.ts"
 
 export interface Exploration<A, M, G> {
@@ -25,6 +26,7 @@ export const nextTask = (): Promise<void> => new Promise((done) => (globalThis.s
  * Rejects only when the model itself is malformed (a predicate's name used twice, a budget that the root lacks).
  */
 export const explore = async <A, M, G>(model: Model<A, M, G>, options: Options = {}): Promise<Exploration<A, M, G>> => {
+  validate(model, options)
   const { memory = Infinity, onProgress, progressInterval = 1000, signal } = options
   const began = performance.now()
   const locals = new Locals(model)

@@ -61,7 +61,7 @@ describe("the page and `lockstep explore` agree", () => {
   })
 
   it("on the step at which an opening breaks", async () => {
-    const reason = `step 1 of its opening, "elect s1 by s2", is impossible: s2 doesn't vote for s1`
+    const reason = `step 1 of its opening script, "elect s1 by s2", fails: s2 doesn't vote for s1`
     const outcome = await searched(["lost-batch"], strictlyLonger)
     expect(findingsOf(outcome)).toContain(reason)
     expect(outcome.explorations[0]!.states).toBeGreaterThan(1)

@@ -157,7 +157,7 @@ const generate = (file: string, text: string, program: Program, hasProbes: boole
     throw new Error(`${file}:${lineOf(node)}: a rule file can only export types and constants`)
   }
 
-  return { code: copy(program, topLevel), sites, functions }
+  return { code: program.body.map(topLevel).join("\n"), sites, functions }
 }
 
 /** Throws an error that begins with `file:line` if the text cannot be parsed. */
