@@ -21,7 +21,7 @@ interface Module {
 
 /** The globals that the code may use. No declaration may hide one of them. */
 export const globals: ReadonlySet<string> =
-  new Set(["undefined", "Math", "Object", "JSON", "Set", "WeakMap", "RangeError"])
+  new Set(["undefined", "Math", "Object", "JSON", "Set", "WeakMap", "Error", "RangeError"])
 
 export const pathOf = (module: string): string => `src/raft/${module}.ts`
 
@@ -71,7 +71,7 @@ export class Program {
           declare(module.names, id, definition.id)
           this.definitions.set(definition.id, definition)
         }
-      } else refuse(node, "a module of rules may contain only imports, types and constants")
+      } else refuse(node, "a module of rules may contain only imports, types, constants and functions")
     }
   }
 

@@ -1,12 +1,14 @@
 /** The two forms of loop that the reader knows. Each yields the variables as they are after the loop. */
 import { and, forall, le, minus, not, plus, some } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
-import { filter, merge, once, range, setBy, setOf, union } from "../symbolic/index.ts"
+import { filter, merge, range, setBy, setOf, union } from "../symbolic/index.ts"
 import type { Sets, Value } from "../symbolic/index.ts"
 import { toSet, uncounted } from "./lists.ts"
-import { nameOf, propertyIn, refuse, statementsOf } from "./syntax.ts"
+import { rowAt } from "./objects.ts"
+import { declared } from "./patterns.ts"
+import { declaredIn, nameOf, propertyIn, refuse, statementsOf } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
-import { booleanAt, isTable, maybe, numberAt, read, toTerm, valueAt, withLocal } from "./values.ts"
+import { booleanAt, isTable, maybe, numberAt, toTerm, valueAt, withLocal } from "./values.ts"
 import type { Context } from "./values.ts"
 
 /** The context of one turn of a loop. */
@@ -55,17 +57,20 @@ interface Turns {
   readonly at: (j: Value) => Context
 }
 
+const filled = (node: AnyNode, context: Context): Value =>
+  context.locals.has(nameOf(node)!) ? valueAt(node, context) : refuse(node, "a for loop may not fill its own constant")
+
 /** `table[j] = row` or `list.push(…)` in all of these turns. */
 const gather = (node: AnyNode, { at, servers, variable }: Turns, context: Context): Context => {
   const effect = effectOf(node)
   if (effect?.type === "AssignmentExpression" && effect.operator === "=" && effect.left.type === "MemberExpression") {
     const { computed, object, property } = effect.left
-    const old = valueAt(object, context)
+    const old = filled(object, context)
     if (computed && nameOf(property) === variable && isTable(old)) {
       return withLocal(context, nameOf(object)!, () => ({
         kind: "function",
         domain: [union(old.domain[0]!, servers)],
-        at: (j) => merge(servers.has(j!), numberAt(effect.right, at(j!)).value, old.at(j!))
+        at: (j) => merge(servers.has(j!), rowAt(effect.right, at(j!)), old.at(j!))
       }))
     }
   }
@@ -76,9 +81,28 @@ const gather = (node: AnyNode, { at, servers, variable }: Turns, context: Contex
   const pushed = effect.arguments[0]!
   const pushedIn = (j: Value): Sets =>
     pushed.type === "SpreadElement" ? toSet(valueAt(pushed.argument, at(j)), pushed) : setOf([valueAt(pushed, at(j))])
-  const old = toSet(valueAt(method.object, context), node)
+  const old = toSet(filled(method.object, context), node)
   const added = setBy((holds) => servers.all((j) => pushedIn(j).all((x) => holds(uncounted(x, node)))))
-  return withLocal(context, nameOf(method.object)!, () => union(old, added))
+  return withLocal(context, nameOf(method.object)!, () => ({ ...union(old, added), repeats: old.repeats }))
+}
+
+/** Runs the statements of a loop's body in these turns. `continue` may stand only in an `if` of the body itself. */
+const inTurns = ([node, ...rest]: ReadonlyArray<AnyNode>, turns: Turns, context: Context, isBody: boolean): Context => {
+  if (node === undefined) return context
+  const { at, servers, variable } = turns
+  if (node.type === "VariableDeclaration") {
+    if (node.kind !== "const") refuse(node, "a for loop may declare only constants")
+    const hiding = declaredIn([node]).find((name) => name === variable || context.locals.has(name))
+    if (hiding !== undefined) refuse(node, `${hiding} hides another variable`)
+    return inTurns(rest, { ...turns, at: (j) => declared(at(j), node) }, context, isBody)
+  }
+  if (node.type !== "IfStatement") return inTurns(rest, turns, gather(node, turns, context), isBody)
+  const where = (outcome: (test: Term) => Term): Turns =>
+    ({ ...turns, servers: filter(servers, (j) => outcome(booleanAt(node.test, at(j)))) })
+  const [yes, no] = [statementsOf(node.consequent), node.alternate ? statementsOf(node.alternate) : []]
+  const skips = isBody && yes.at(-1)?.type === "ContinueStatement"
+  const after = inTurns(skips ? yes.slice(0, -1) : yes, where((test) => test), context, false)
+  return inTurns(rest, skips ? where(not) : turns, inTurns(no, where(not), after, false), isBody)
 }
 
 /**
@@ -90,24 +114,6 @@ export const gatheringLoop = (node: NodeOf<"ForOfStatement">, context: Context):
   const declarator = left.type === "VariableDeclaration" && left.kind === "const" ? left.declarations[0] : undefined
   const variable = nameOf(declarator?.id) ?? refuse(node, "a for loop must declare one constant")
   const servers = toSet(valueAt(node.right, context), node.right)
-  let at = (j: Value): Context => turn(context, variable, toTerm(j, "Id", node.right, "a list of servers"))
-  let after = context
-  for (const statement of statementsOf(node.body)) {
-    const here = at
-    if (statement.type === "VariableDeclaration") {
-      const { id, init } = statement.declarations[0]!
-      const name = nameOf(id)
-      if (statement.kind !== "const" || statement.declarations.length > 1 || name === undefined || !init) {
-        refuse(statement, "a declaration in a loop must be of one constant")
-      }
-      if (name === variable || context.locals.has(name) || context.reader.program.resolve(id)) {
-        refuse(statement, `${name} hides another variable`)
-      }
-      at = (j) => withLocal(here(j), name, once(() => read(init, here(j))))
-    } else if (statement.type === "IfStatement" && !statement.alternate) {
-      const chosen = filter(servers, (j) => booleanAt(statement.test, here(j)))
-      after = gather(statement.consequent, { variable, servers: chosen, at }, after)
-    } else after = gather(statement, { variable, servers, at }, after)
-  }
-  return after
+  const at = (j: Value): Context => turn(context, variable, toTerm(j, "Id", node.right, "a list of servers"))
+  return inTurns(statementsOf(node.body), { variable, servers, at }, context, true)
 }

@@ -1,26 +1,43 @@
 /** Objects: records and tables. This file knows where the code's fields differ from the specification's. */
-import { eq, FALSE, number, plus, word } from "../logic/index.ts"
+import { eq, FALSE, number, textOf, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
-import {
-  apply, field, isEither, isRecord, isSequence, isTerm, merge, record, setOf, tuple, union
-} from "../symbolic/index.ts"
+import { apply, field, isRecord, isSequence, merge, record, setOf, tuple, union } from "../symbolic/index.ts"
 import type { Fun, Value } from "../symbolic/index.ts"
-import { toSet } from "./lists.ts"
-import { isLiteral, nameOf, refuse } from "./syntax.ts"
+import { isCounted, nth, stored, toSet } from "./lists.ts"
+import { nameOf, refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
-import { booleanAt, isTable, maybe, numberAt, opaque, Optional, read, toTerm, valueAt } from "./values.ts"
+import {
+  branch, Choice, Count, either, hasSort, inEach, isNull, isTable, isValue, loaded, None, numberAt, opaque, Optional,
+  read, Text, Thrown, toTerm, toValue, valueAt
+} from "./values.ts"
 import type { Context, Datum } from "./values.ts"
 
 type Fields = Record<string, () => Value>
 
 /** Fields that are arrays in the code and sets in the specification. */
-const sets = new Set(["members", "votesGranted", "pipelined", "recentActive", "sends"])
+const sets = new Set(["members", "votesGranted", "pipelined", "recentActive", "sends", "vouchers"])
 
 /** Fields that only trusted functions may name: the code keeps them in another form than the specification. */
 const hidden = new Set(["pages", "configuration", "configurationIndex"])
 
 /** The types of messages whose `round` is 0 when it is absent. */
 const inRounds = ["AppendEntriesRequest", "AppendEntriesResponse", "InstallSnapshotRequest", "InstallSnapshotResponse"]
+
+/** The types that have each field. The proof's arbitrary message has all fields, where a real one has `undefined`. */
+const typesWith = new Map(Object.entries({
+  "lastLogIndex lastLogTerm": /VoteRequest/,
+  "voteGranted": /VoteResponse/,
+  "prevLogIndex prevLogTerm entries leaderCommit": /AppendEntriesRequest/,
+  "success matchIndex rejectedIndex conflictTerm conflictIndex": /AppendEntriesResponse/,
+  "lastIncludedTerm data": /InstallSnapshotRequest/,
+  "lastIncludedIndex offset done": /InstallSnapshot/
+}).flatMap(([names, types]) => names.split(" ").map((name) => [name, types] as const)))
+
+/** The records whose literal names all their fields. Any other record may have fields that the specification lacks. */
+const complete = new WeakSet<Value>()
+
+/** `{}`. */
+const noRows: Fun = { kind: "function", domain: [setOf([])], at: () => number(0) }
 
 const has = (value: Value, name: string): boolean => isRecord(value) && Object.hasOwn(value.fields, name)
 const isLog = (value: Value): boolean => has(value, "entries") && !has(value, "type")
@@ -30,37 +47,65 @@ const isServer = (value: Value): boolean => has(value, "currentTerm")
 const absentAs = (object: Value, name: string): Term | undefined =>
   name === "transfer" ? FALSE : name === "lease" || (name === "round" && has(object, "type")) ? number(0) : undefined
 
-/** `object.name`. */
-export const property = (object: Value, name: string, node: AnyNode, { reader }: Context): Datum => {
-  if (isEither(object)) refuse(node, "the object has no single type")
+const fieldOf = (object: Value, name: string, node: AnyNode, { reader }: Context): Datum => {
+  if (name === "length" && isCounted(object)) return new Count(toSet(object, node), "n")
   if (name === "length") return isSequence(object) ? object.length : refuse(node, "this way to count is not supported")
-  if (name === "settings" && isServer(object)) return reader.settings()
-  if (name === "places" && isTerm(object) && object.sort === "Value") return opaque
   if (hidden.has(name) || (name === "entries" && isLog(object))) refuse(node, `only trusted code may read ${name}`)
+  if ((object === noRows || complete.has(object)) && !(name in Object.prototype)) {
+    return has(object, name) ? field(object, name) : None
+  }
+  if (name === "settings" && isServer(object)) return reader.settings()
+  if (name === "places" && hasSort(object, "Value")) return opaque
+  if (name === "value" && hasSort(object, "Entry")) return new Text(field(object, name) as Term)
+  const type = has(object, "dest") && has(object, "type") ? textOf(field(object, "type") as Term) : undefined
+  if (type !== undefined && typesWith.get(name)?.test(type) === false) refuse(node, `${type} has no field ${name}`)
   const absent = absentAs(object, name)
   return absent === undefined ? field(object, name) : new Optional(field(object, name) as Term, absent)
 }
 
+/** Applies `f` to the object. JavaScript throws if that is `undefined` or `null`. */
+export const inObject = (object: Datum, node: AnyNode, f: (object: Value) => Datum): Datum => inEach(object, (leaf) => {
+  if (leaf instanceof Text) refuse(node, "a string is used as an object")
+  return leaf === None || isNull(leaf) ? Thrown : f(toValue(leaf, node))
+})
+
+/** `object.name`. */
+export const property = (object: Datum, name: string, node: AnyNode, context: Context): Datum =>
+  inObject(object, node, (value) => fieldOf(value, name, node, context))
+
+const serverAt = (node: AnyNode, context: Context): Term => toTerm(read(node, context), "Id", node, "a server")
+
 /** `object[key]`. */
-export const element = (object: Value, key: AnyNode, context: Context): Datum => {
-  if (isTable(object)) {
-    const j = toTerm(read(key, context), "Id", key, "a server")
-    return maybe(toTerm(apply(object, [j]), "Int", key, "a table of numbers"), object.domain[0]!.has(j))
-  }
-  return isSequence(object) ? nth(object, numberAt(key, context).value, key) : refuse(key, "a list has no known order")
+export const element = (object: Datum, key: AnyNode, context: Context): Datum => inObject(object, key, (value) => {
+  if (!isTable(value)) return nth(value, numberAt(key, context), key)
+  const j = serverAt(key, context)
+  return either(value.domain[0]!.has(j), loaded(toTerm(apply(value, [j]), "Int", key, "a table of numbers")), None)
+})
+
+/** `key in table`. */
+export const hasRow = (table: AnyNode, key: AnyNode, context: Context): Term => {
+  const value = valueAt(table, context)
+  return isTable(value) ? value.domain[0]!.has(serverAt(key, context)) : refuse(table, "a table is expected")
 }
 
-/** The element of a sequence at an index from 0. */
-export const nth = (list: Fun, index: Term, node: AnyNode): Value => {
-  const value = apply(list, [plus(index, 1)])
-  return isTerm(value) && value.sort === "Int" ? refuse(node, "a sequence of numbers is not supported") : value
-}
+/** The number to store in a row of a table. */
+export const rowAt = (node: AnyNode, context: Context): Value => toValue(numberAt(node, context), node)
+
+/** The rest in `const { a, b, ...rest } = object`. */
+export const without = (object: Datum, names: ReadonlyArray<string>, node: AnyNode): Datum =>
+  inObject(object, node, (value) => {
+    const fields = spreadFields(value, {}, node)
+    // These fields decide what the reader takes a record for.
+    const needed = names.find((name) => !has(value, name) || ["type", "dest", "members", ...hidden].includes(name))
+    if (needed !== undefined) refuse(node, `a rest element cannot leave out ${needed}`)
+    return record(Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name))))
+  })
 
 /** `{ ...table, [j]: row }`. */
 const withRow = (table: Fun, part: AnyNode, context: Context): Fun => {
   if (part.type !== "Property" || !part.computed) refuse(part, "only computed rows may follow a table")
-  const j = toTerm(read(part.key, context), "Id", part.key, "a server")
-  const row = numberAt(part.value, context).value
+  const j = serverAt(part.key, context)
+  const row = rowAt(part.value, context)
   return {
     kind: "function",
     domain: [union(table.domain[0]!, setOf([j]))],
@@ -68,57 +113,93 @@ const withRow = (table: Fun, part: AnyNode, context: Context): Fun => {
   }
 }
 
-/** The condition in `...(condition ? { transfer: true } : {})`. */
-const transferIn = (node: AnyNode): AnyNode | undefined => {
-  if (node.type !== "ConditionalExpression") return undefined
-  const [yes, no] = [node.consequent, node.alternate]
-    .map((arm) => arm.type === "ObjectExpression" ? arm.properties : undefined)
-  const flag = yes?.length === 1 && no?.length === 0 ? yes[0] : undefined
-  return flag?.type === "Property" && !flag.computed && nameOf(flag.key) === "transfer" && isLiteral(flag.value, true)
-    ? node.test
-    : undefined
-}
-
-const spread = (node: AnyNode, earlier: Fields, context: Context): Fields => {
-  const test = transferIn(node)
-  const object = test === undefined ? valueAt(node, context) : record({ transfer: () => booleanAt(test, context) })
+const spreadFields = (object: Value, earlier: Fields, node: AnyNode): Fields => {
   if (!isRecord(object)) refuse(node, "only a record may be spread here")
   if (isLog(object)) refuse(node, "only trusted code may change a log")
   // A field that is absent in the code would not replace the earlier one.
   const replaced = Object.keys(object.fields).find((name) =>
-    Object.hasOwn(earlier, name) && (hidden.has(name) || absentAs(object, name) !== undefined))
-  return replaced === undefined ? object.fields : refuse(node, `${replaced} may be absent, and cannot replace a field`)
+    Object.hasOwn(earlier, name) && (hidden.has(name) || (!complete.has(object) && absentAs(object, name))))
+  if (replaced !== undefined) refuse(node, `${replaced} may be absent, and cannot replace a field`)
+  // In the code, the members of a snapshot are a part of its configuration.
+  const mixes = (a: string, b: string): boolean => a in earlier && has(object, b)
+  if (mixes("members", "configuration") || mixes("configuration", "members")) {
+    refuse(node, "members and a configuration cannot come from two objects")
+  }
+  return object.fields
+}
+
+/** The fields of `...object`. In `...(c ? { a } : {})` and `...(c && { a })`, the earlier `a` is the alternative. */
+const spread = (object: Datum, earlier: Fields, node: AnyNode): Fields => {
+  if (object === None || object === FALSE || object === noRows) return {}
+  if (!(object instanceof Choice)) return spreadFields(toValue(object, node), earlier, node)
+  const [yes, no] = [spread(object.yes, earlier, node), spread(object.no, earlier, node)]
+  const before = { ...earlier }
+  return Object.fromEntries(Object.keys({ ...yes, ...no }).map((name) => {
+    const absent = "type" in before ? absentAs({ kind: "record", fields: before }, name) : undefined
+    const [a, b] = [yes, no].map((side) =>
+      side[name] ?? before[name] ?? (absent ? () => absent : refuse(node, `the field ${name} may be absent`)))
+    return [name, () => merge(object.test, a!(), b!())]
+  }))
 }
 
 const named = (part: NodeOf<"Property">, context: Context): Fields => {
   const { value } = part
-  const name = (part.computed ? undefined : nameOf(part.key)) ?? refuse(part, "a record may have only plain fields")
-  if (name === "pages" && value.type === "ArrayExpression" && value.elements.length === 0) {
-    return { entries: () => tuple([]) }
-  }
+  const name = part.computed ? undefined : nameOf(part.key)
+  if (name === undefined || name in Object.prototype) refuse(part, "a record may have only plain fields")
   if (hidden.has(name) || ["settings", "members", "places"].includes(name)) {
     refuse(part, `only trusted code may set ${name}`)
   }
-  return { [name]: () => sets.has(name) ? toSet(valueAt(value, context), value) : valueAt(value, context) }
+  return { [name]: () => stored(sets.has(name) ? toSet(valueAt(value, context), value) : valueAt(value, context)) }
 }
 
-export const objectLiteral = (node: NodeOf<"ObjectExpression">, context: Context): Value => {
-  const [first, ...rest] = node.properties
-  if (first === undefined) return { kind: "function", domain: [setOf([])], at: () => number(0) }
-  if (first.type === "SpreadElement" && transferIn(first.argument) === undefined) {
-    const table = valueAt(first.argument, context)
-    if (isTable(table)) return rest.reduce((old: Fun, part) => withRow(old, part, context), table)
-  }
-  const fields: Fields = {}
-  for (const part of node.properties) {
-    Object.assign(fields, part.type === "SpreadElement" ? spread(part.argument, fields, context) : named(part, context))
+/** `{ lastIncludedIndex, lastIncludedTerm, pages: [] }`; `undefined` for any other literal. */
+const emptyLog = ({ properties }: NodeOf<"ObjectExpression">, context: Context): Value | undefined => {
+  const parts = new Map<string | undefined, AnyNode>(properties.map((part) =>
+    part.type === "Property" && !part.computed ? [nameOf(part.key), part.value] : [undefined, part]))
+  const [index, term, pages] = ["lastIncludedIndex", "lastIncludedTerm", "pages"].map((name) => parts.get(name))
+  const hasNoPages = pages?.type === "ArrayExpression" && pages.elements.length === 0
+  return parts.size !== 3 || !index || !term || !hasNoPages ? undefined : record({
+    lastIncludedIndex: () => valueAt(index, context),
+    lastIncludedTerm: () => valueAt(term, context),
+    entries: () => tuple([])
+  })
+}
+
+/** The record that begins with the fields `first`, and continues with `parts`. */
+const recordOf = (first: Fields, parts: NodeOf<"ObjectExpression">["properties"], context: Context): Value => {
+  const fields = { ...first }
+  for (const part of parts) {
+    const more = part.type === "Property" ? named(part, context) : spread(read(part.argument, context), fields, part)
+    Object.assign(fields, more)
   }
   const { type } = fields
-  const setsEntries = node.properties.some((part) => part.type === "Property" && nameOf(part.key) === "entries")
-  if (setsEntries && type === undefined) refuse(node, "a log has pages, not entries")
+  const entries = parts.find((part) => part.type === "Property" && nameOf(part.key) === "entries")
+  if (entries !== undefined && type === undefined) refuse(entries, "a log has pages, not entries")
   if ("dest" in fields && inRounds.some((name) => type?.() === word(name))) fields["round"] ??= () => number(0)
+  if ("dest" in fields && type?.() === word("RequestVoteRequest")) fields["transfer"] ??= () => FALSE
   // The specification's snapshot has only the configuration, from which the members follow.
   if ("data" in fields && "configuration" in fields && type === undefined) delete fields["members"]
-  // A step or a read is a set of one record, since `undefined` may take its place.
-  return "server" in fields || "leader" in fields ? setOf([record(fields)]) : record(fields)
+  return record(fields)
+}
+
+export const objectLiteral = (node: NodeOf<"ObjectExpression">, context: Context): Datum => {
+  const [first, ...rest] = node.properties
+  if (first === undefined) return noRows
+  if (first.type === "SpreadElement") {
+    const following = (base: Datum, here: Context): Datum => {
+      if (base instanceof Choice) {
+        return branch(base.test, here, (c) => following(base.yes, c), (c) => following(base.no, c))
+      }
+      const isRecordBase = base === noRows && rest.some((part) => part.type !== "Property" || !part.computed)
+      if (!isValue(base) || !isTable(base) || isRecordBase) return recordOf(spread(base, {}, first), rest, here)
+      return rest.reduce((old: Fun, part) => withRow(old, part, here), base)
+    }
+    return following(read(first.argument, context), context)
+  }
+  if (first.computed) return node.properties.reduce((old: Fun, part) => withRow(old, part, context), noRows)
+  const log = emptyLog(node, context)
+  if (log !== undefined) return log
+  const object = recordOf({}, node.properties, context)
+  if (rest.every(({ type }) => type === "Property") && isRecord(object) && !has(object, "type")) complete.add(object)
+  return object
 }

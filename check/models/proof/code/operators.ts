@@ -1,85 +1,113 @@
 /** Binary operators, with JavaScript's meaning for `undefined` and for the identity of objects. */
-import { and, FALSE, le, minus, not, or, plus, some, TRUE } from "../logic/index.ts"
+import { and, eq, FALSE, le, minus, not, or, plus, some, sum, TRUE, valueOf } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
-import { asSet, equal, isRecord, isSequence, isTerm } from "../symbolic/index.ts"
-import { isEmpty, isMajority, toSet } from "./lists.ts"
-import { isLiteral, propertyIn, refuse } from "./syntax.ts"
+import { equal, isRecord, isTerm, nil } from "../symbolic/index.ts"
+import { equals, exceeds, withConstant } from "./counts.ts"
+import { hasRow } from "./objects.ts"
+import { refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import {
-  booleanAt, branch, Maybe, maybe, numberAt, Optional, pathTo, read, toBoolean, toNumber, toValue, valueAt
+  assuming, branch, Callable, Count, either, hasSort, inEach, isNull, Maybe, maybe, narrowed, None, Optional, pathTo,
+  read, toBoolean, toNumber, toValue
 } from "./values.ts"
 import type { Context, Datum } from "./values.ts"
 
-type Binary = NodeOf<"BinaryExpression">
-
 const primitives = ["Int", "Bool", "Word", "Id"]
 
-const comparisons: Readonly<Record<string, (a: Term, b: Term) => Term>> = {
-  "<=": le, ">=": (a, b) => le(b, a), "<": (a, b) => not(le(b, a)), ">": (a, b) => not(le(a, b))
+/** Whether a datum that is no choice is `undefined`. */
+const isUndefined = (datum: Datum, node: AnyNode): boolean => {
+  if (datum instanceof Maybe) refuse(node, "the number may be undefined or NaN")
+  if (datum !== None && !(datum instanceof Callable || datum instanceof Count)) toValue(datum, node)
+  return datum === None
 }
 
-/** The list in `list.length`. */
-const countedIn = (node: AnyNode): AnyNode | undefined =>
-  propertyIn(node)?.name === "length" ? propertyIn(node)?.object : undefined
+/** Whether a datum that is no choice is `undefined` or `null`. */
+export const isNullish = (datum: Datum, node: AnyNode): Term =>
+  isUndefined(datum, node) ? TRUE : hasSort(datum, "Id") ? eq(datum, nil) : FALSE
 
-const identical = (node: Binary, context: Context): Term => {
-  const counted = isLiteral(node.right, 0) ? countedIn(node.left) : undefined
-  const list = counted && valueAt(counted, context)
-  if (list !== undefined && !isSequence(list)) return isEmpty(asSet(list))
-  const [left, right] = [read(node.left, context), read(node.right, context)]
-  if (left instanceof Optional && right === TRUE) return toBoolean(left, node)
+const isSame = (left: Datum, right: Datum, node: AnyNode, context: Context): Term => {
+  if (left === None || right === None) return isUndefined(left, node) && isUndefined(right, node) ? TRUE : FALSE
+  if (left instanceof Count || right instanceof Count) return equals(left, right, node)
+  if (left instanceof Optional && left.absent === FALSE && right === TRUE) return left.value
   if (left instanceof Maybe && right instanceof Maybe) refuse(node, "both numbers may be undefined")
   if (left instanceof Maybe || right instanceof Maybe) {
     const [a, b] = [toNumber(left, node), toNumber(right, node)]
     return and(a.defined, b.defined, equal(a.value, b.value))
   }
   const [a, b] = [toValue(left, node), toValue(right, node)]
-  if (isTerm(a) && primitives.includes(a.sort)) return equal(a, b)
+  if ((isTerm(a) && primitives.includes(a.sort)) || isNull(b)) return equal(a, b)
   // Equal objects need not be the same object, and equal configurations may have different places.
   return and(some("same", "Bool", pathTo(node, context)), isRecord(a) ? TRUE : equal(a, b))
 }
 
-/** `2 * part.length > whole.length`; `undefined` for any other expression. */
-const majority = ({ left, operator, right }: Binary, context: Context): Term | undefined => {
-  if (operator !== ">" || left.type !== "BinaryExpression" || left.operator !== "*") return undefined
-  const [part, whole] = [countedIn(left.right), countedIn(right)]
-  if (!isLiteral(left.left, 2) || part === undefined || whole === undefined) return undefined
-  return isMajority(toSet(valueAt(part, context), part), toSet(valueAt(whole, context), whole), context)
+/** `left === right`. */
+export const identical = (left: Datum, right: Datum, node: AnyNode, context: Context): Term =>
+  toBoolean(inEach(left, (a) => inEach(right, (b) => isSame(a, b, node, context))), node)
+
+/** `left == right`, where one side is `null` or `undefined`. */
+const looselyEqual = (left: Datum, right: Datum, node: AnyNode): Term => {
+  const other = right === None || isNull(right) ? left : left === None || isNull(left) ? right : undefined
+  if (other === undefined) refuse(node, "the operators == and != may compare only with null or undefined")
+  return toBoolean(inEach(other, (leaf) => isNullish(leaf, node)), node)
 }
 
-export const binary = (node: Binary, context: Context): Datum => {
-  const { operator } = node
-  if (operator === "===") return identical(node, context)
-  if (operator === "!==") return not(identical(node, context))
-  const counted = majority(node, context)
-  if (counted !== undefined) return counted
-  const compare = comparisons[operator]
-  if (compare === undefined && operator !== "+" && operator !== "-") {
-    refuse(node, `the operator ${operator} is not supported`)
+/** `a <= b` if `orEqual`, else `a < b`. */
+const isBelow = (a: Datum, b: Datum, orEqual: boolean, node: AnyNode, context: Context): Term => {
+  if (a instanceof Count || b instanceof Count) {
+    return orEqual ? not(exceeds(a, b, node, context)) : exceeds(b, a, node, context)
   }
-  const [a, b] = [numberAt(node.left, context), numberAt(node.right, context)]
-  const defined = and(a.defined, b.defined)
-  if (compare !== undefined) return and(defined, compare(a.value, b.value))
-  return maybe(operator === "+" ? plus(a.value, b.value) : minus(a.value, b.value), defined)
+  const [x, y] = [toNumber(a, node), toNumber(b, node)]
+  return and(x.defined, y.defined, orEqual ? le(x.value, y.value) : not(le(y.value, x.value)))
 }
 
-/** `datum`, or `fallback` in place of `undefined`: a parameter's default, or the right side of `??`. */
-export const orDefault = (datum: Datum, fallback: () => Datum, node: AnyNode): Datum => {
-  if (datum instanceof Optional && fallback() === datum.absent) return datum.value
-  const value = datum instanceof Maybe ? refuse(node, "the number may be undefined or NaN") : toValue(datum, node)
-  return isTerm(value) && ["Int", "Bool", "Word"].includes(value.sort)
-    ? value
-    : refuse(node, "only a number, a boolean or a string may have a default")
+const product = (a: Term, b: Term, node: AnyNode): Term => {
+  const [factor, term] = valueOf(a) === undefined ? [valueOf(b), a] : [valueOf(a), b]
+  return sum([[factor ?? refuse(node, "the operator * needs a constant on one side"), term]])
 }
+
+const arithmetic = new Map<string, (a: Term, b: Term, node: AnyNode) => Term>([
+  ["+", plus], ["-", minus], ["*", product]
+])
+
+export const binary = (node: NodeOf<"BinaryExpression">, context: Context): Datum => {
+  const { operator } = node
+  if (operator === "in") return hasRow(node.right, node.left, context)
+  const [left, right] = [read(node.left, context), read(node.right, context)] as const
+  switch (operator) {
+    case "===": return identical(left, right, node, context)
+    case "!==": return not(identical(left, right, node, context))
+    case "==": return looselyEqual(left, right, node)
+    case "!=": return not(looselyEqual(left, right, node))
+    case "<": case "<=": return isBelow(left, right, operator === "<=", node, context)
+    case ">": case ">=": return isBelow(right, left, operator === ">=", node, context)
+  }
+  if (left instanceof Count || right instanceof Count) return withConstant(left, operator, right, node)
+  const operation = arithmetic.get(operator) ?? refuse(node, `the operator ${operator} is not supported`)
+  const [a, b] = [toNumber(left, node), toNumber(right, node)]
+  return maybe(operation(a.value, b.value, node), and(a.defined, b.defined))
+}
+
+/** `datum`, or `fallback` in place of `undefined`: a default value. With `orNull`, it is `datum ?? fallback`. */
+export const orDefault = (datum: Datum, fallback: () => Datum, node: AnyNode, orNull = false): Datum =>
+  inEach(datum, (leaf) => {
+    if (leaf instanceof Optional && fallback() === leaf.absent) return leaf.value
+    const isAbsent = orNull ? isNullish(leaf, node) : isUndefined(leaf, node) ? TRUE : FALSE
+    return isAbsent === FALSE ? leaf : either(isAbsent, fallback(), leaf)
+  })
 
 export const logical = (node: NodeOf<"LogicalExpression">, context: Context): Datum => {
-  if (node.operator === "??") {
-    const left = read(node.left, context)
-    const right = (): Datum => read(node.right, context)
-    const isRow = left instanceof Maybe && node.left.type === "MemberExpression"
-    return isRow ? branch(left.defined, () => left.value, right, node) : orDefault(left, right, node)
+  const left = read(node.left, context)
+  const right = (here: Context): Datum => read(node.right, here)
+  if (node.operator === "??") return orDefault(left, () => right(context), node, true)
+  const isAnd = node.operator === "&&"
+  const test = toBoolean(left, node.left)
+  const goesOn = isAnd ? test : not(test)
+  if (!hasSort(left, "Bool")) {
+    const present = !isAnd && left instanceof Optional ? left.value : left
+    return branch(goesOn, context, right, (here) => narrowed(present, here))
   }
-  const left = booleanAt(node.left, context)
-  if (node.operator === "&&") return left === FALSE ? FALSE : and(left, booleanAt(node.right, context))
-  return left === TRUE ? TRUE : or(left, booleanAt(node.right, context))
+  if (goesOn === FALSE) return left
+  const second = right(assuming(goesOn, context))
+  if (hasSort(second, "Bool")) return isAnd ? and(test, second) : or(test, second)
+  return either(goesOn, second, isAnd ? FALSE : TRUE)
 }

@@ -2,13 +2,13 @@
  * Checks that the code changes nothing in place that the reader takes for constant. The check covers all code that the
  * rules reach, whether the reader evaluates it or not, and the initializers that run when a module is loaded.
  *
- * A function may change only its own variables: it may assign a `let` that no inner function sees, and it may fill a
- * new array or object. It may use that array or object in no other way before the last change, so no alias exists.
+ * A function may change only its own variables: it may assign a `let` until an inner function sees it, and it may fill
+ * a new array or object. It may use that array or object in no other way before the last change, so no alias exists.
  * Outside the trusted functions, each change must be a statement of its own: the reader skips unused expressions.
  */
 import { globals } from "./Program.ts"
 import type { Definition, Program } from "./Program.ts"
-import { childrenOf, nameOf, propertyIn, refuse } from "./syntax.ts"
+import { boundBy, childrenOf, nameOf, propertyIn, refuse, unsupported } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import { trustedAs } from "./trusted.ts"
 
@@ -16,12 +16,12 @@ import { trustedAs } from "./trusted.ts"
 const harmless = new Set([
   "Literal", "TemplateLiteral", "TemplateElement", "ArrayExpression", "ObjectExpression", "SpreadElement",
   "BinaryExpression", "LogicalExpression", "ConditionalExpression", "ChainExpression", "NewExpression",
-  "IfStatement", "ReturnStatement", "ThrowStatement"
+  "IfStatement", "ReturnStatement", "ThrowStatement", "EmptyStatement"
 ])
 const globalFunctions =
   new Set(["Math.min", "Math.max", "Math.floor", "Object.keys", "Object.fromEntries", "JSON.stringify", "JSON.parse"])
 /** Methods that return a new array. */
-const copying = new Set(["map", "filter", "slice", "concat", "flat"])
+const copying = new Set(["map", "filter", "slice", "concat", "flat", "toSorted"])
 const reading = new Set([...copying, "includes", "every", "some", "find", "findLastIndex", "join", "get"])
 /** Properties through which a change could be made without a call that this check sees. */
 const forbidden = new Set([
@@ -36,7 +36,7 @@ interface Variable {
   /** The function that declares it. */
   readonly owner: AnyNode | undefined
   readonly kind: "constant" | "new" | "let"
-  /** Where it is first used, other than to be filled. */
+  /** Where it is first used, other than to be filled. For a `let`, only a use by an inner function counts. */
   firstUse: number
 }
 
@@ -57,28 +57,24 @@ const isPlainKey = (key: AnyNode, computed: boolean): boolean =>
     ? key.type !== "TemplateLiteral" && !(key.type === "Literal" && typeof key.value === "string")
     : key.type === "Identifier" && !forbidden.has(key.name)
 
-/** The variables that a parameter or a declaration introduces. */
-const boundBy = (pattern: AnyNode | null): Array<NodeOf<"Identifier">> => {
-  if (pattern?.type === "Identifier") return [pattern]
-  if (pattern?.type === "AssignmentPattern" && pattern.left.type === "Identifier") return [pattern.left]
-  if (pattern?.type === "ArrayPattern") return pattern.elements.flatMap((item) => plain(item ?? pattern))
-  if (pattern?.type !== "ObjectPattern") return pattern === null ? [] : plain(pattern)
-  return pattern.properties.flatMap((part) =>
-    plain(part.type === "Property" && part.shorthand && !forbidden.has(nameOf(part.key) ?? "") ? part.value : part))
+/** The default values in a pattern. A pattern may name only the properties that an expression may read. */
+const defaultsIn = (pattern: AnyNode): Array<AnyNode> => {
+  if (pattern.type === "AssignmentPattern") return [...defaultsIn(pattern.left), pattern.right]
+  if (pattern.type !== "Property") return childrenOf(pattern).flatMap(defaultsIn)
+  if (pattern.computed || !isPlainKey(pattern.key, false)) refuse(pattern, "a pattern may have only plain fields")
+  return defaultsIn(pattern.value)
 }
-const plain = (node: AnyNode): Array<NodeOf<"Identifier">> =>
-  node.type === "Identifier" ? [node] : refuse(node, "this pattern is not supported")
 
 /** Checks one definition, and returns the definitions to which it refers. */
 const check = (program: Program, definition: Definition): ReadonlyArray<Definition> => {
   const references: Array<Definition> = []
-  const fillings: Array<{ readonly node: AnyNode; readonly variable: Variable; readonly end: number }> = []
+  const changes: Array<{ readonly node: AnyNode; readonly variable: Variable; readonly end: number }> = []
   /** The expressions that stand as statements. */
   const standalone = new Set<AnyNode | null | undefined>()
 
   const declare = (place: Place, pattern: AnyNode, declarator: AnyNode, kind: Variable["kind"]): Place => {
     const variables = new Map(place.variables)
-    for (const { name } of boundBy(pattern)) {
+    for (const name of boundBy(pattern)) {
       if (globals.has(name)) refuse(pattern, `the declaration hides the global ${name}`)
       variables.set(name, { declarator, owner: place.owner, kind, firstUse: Infinity })
     }
@@ -103,14 +99,12 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
     if (variable !== undefined && node.start < variable.declarator.end) {
       refuse(node, `${nameOf(node)} is used before its declaration ends`)
     }
-    if (variable?.kind === "let" && variable.owner !== place.owner) {
-      refuse(node, `an inner function uses ${nameOf(node)}, which is not constant`)
-    }
     return variable
   }
 
-  const mustStandAlone = (node: AnyNode): void => {
+  const change = (variable: Variable, node: AnyNode, place: Place): void => {
     if (!standalone.has(node) && !trustedAs(definition.id)) refuse(node, "a change must be a statement of its own")
+    changes.push({ node, variable, end: (place.loop ?? node).end })
   }
 
   const fill = (target: AnyNode, node: AnyNode, place: Place): void => {
@@ -118,16 +112,19 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
     if (variable?.kind !== "new" || variable.owner !== place.owner) {
       refuse(node, "this changes a value in place that the function has not created")
     }
-    mustStandAlone(node)
-    fillings.push({ node, variable, end: (place.loop ?? node).end })
+    change(variable, node, place)
   }
 
   const assign = (target: AnyNode, node: AnyNode, place: Place): void => {
     if (target.type === "MemberExpression") {
       fill(target.object, node, place)
       if (target.computed) visit(target.property, place)
-    } else if (variableAt(target, place)?.kind !== "let") refuse(node, "only a local `let` may be assigned")
-    mustStandAlone(node)
+      else if (!isPlainKey(target.property, false)) refuse(node, "an object may have only plain fields")
+      return
+    }
+    const variable = variableAt(target, place)
+    if (variable?.kind !== "let" || variable.owner !== place.owner) refuse(node, "only a local `let` may be assigned")
+    change(variable, node, place)
   }
 
   const call = (node: NodeOf<"CallExpression">, place: Place): void => {
@@ -139,6 +136,7 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
     const { name, object } = method
     if (globalFunctions.has(`${nameOf(object)}.${name}`)) return
     if (variableAt(object, place) === undefined && program.resolve(callee) !== undefined) {
+      if (copying.has(name)) refuse(node, `a function of a module may not be called like the method ${name}`)
       references.push(program.resolve(callee)!)
     } else if (name === "push") fill(object, node, place)
     else if (name === "sort" && !isNew(object)) refuse(node, "sort changes an array in place that is not a new one")
@@ -155,6 +153,7 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
     switch (node.type) {
       case "Identifier": {
         const variable = variableAt(node, place)
+        if (variable?.kind === "let" && variable.owner === place.owner) return
         if (variable !== undefined) variable.firstUse = Math.min(variable.firstUse, node.start)
         else if (!globals.has(node.name)) {
           references.push(program.resolve(node) ?? refuse(node, `${node.name} is not a constant of src/raft`))
@@ -163,9 +162,10 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
       }
       case "ArrowFunctionExpression": {
         if (node.async) refuse(node, "an async function is not supported")
+        if (node.params.at(-1)?.type === "RestElement") refuse(node, "a rest parameter is not supported")
         const start: Place = { ...place, owner: node, loop: undefined }
         const inner = node.params.reduce((outer, param) => declare(outer, param, param, "constant"), start)
-        return all([...node.params.flatMap((p) => p.type === "AssignmentPattern" ? [p.right] : []), node.body], inner)
+        return all([...node.params.flatMap(defaultsIn), node.body], inner)
       }
       case "BlockStatement":
         return all(node.body, inside(place, node.body))
@@ -186,7 +186,10 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
         standalone.add(node.expression)
         return visit(node.expression, place)
       case "VariableDeclaration":
-        return all(node.declarations.flatMap(({ init }) => init ?? []))
+        return all(node.declarations.flatMap(({ id, init }) => [...init ? [init] : [], ...defaultsIn(id)]))
+      case "BreakStatement":
+      case "ContinueStatement":
+        return
       case "AssignmentExpression":
         visit(node.right, place)
         return assign(node.left, node, place)
@@ -210,13 +213,16 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
         return all(node.computed ? [node.key, node.value] : [node.value])
       }
       default:
-        return harmless.has(node.type) ? all(childrenOf(node)) : refuse(node, `${node.type} is not supported`)
+        return harmless.has(node.type) ? all(childrenOf(node)) : unsupported(node)
     }
   }
 
   visit(definition.value, { variables: new Map(), owner: undefined, loop: undefined })
-  for (const { end, node, variable } of fillings) {
-    if (variable.firstUse < end) refuse(node, "this changes a value in place that is in use already")
+  for (const { end, node, variable } of changes) {
+    if (variable.firstUse >= end) continue
+    refuse(node, variable.kind === "let"
+      ? "this assigns a variable that an inner function uses already"
+      : "this changes a value in place that is in use already")
   }
   return references
 }

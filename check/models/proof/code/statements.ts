@@ -1,63 +1,114 @@
-/** The body of a function. Each path through it must end in `return`, and no statement is passed over. */
-import { number } from "../logic/index.ts"
-import { equal, isSequence, isTerm, once } from "../symbolic/index.ts"
+/** The body of a function. The statements after an `if` or a `switch` are read once for each branch that reaches them. */
+import { once } from "../symbolic/index.ts"
 import { countingLoop, gatheringLoop } from "./loops.ts"
-import { nth } from "./objects.ts"
-import { nameOf, refuse } from "./syntax.ts"
+import { identical } from "./operators.ts"
+import { declared } from "./patterns.ts"
+import { declaredIn, located, nameOf, propertyIn, refuse, unsupported } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
-import { booleanAt, branch, read, toTerm, valueAt, withLocal } from "./values.ts"
+import { booleanAt, branch, None, read, Thrown, withLocal } from "./values.ts"
 import type { Context, Datum } from "./values.ts"
 
-/** An initializer is evaluated when its variable is first used. The check of purity makes that unobservable. */
-const declared = (context: Context, node: NodeOf<"VariableDeclarator">): Context => {
-  const { id } = node
-  const init = node.init ?? refuse(node, "the variable has no initial value")
-  if (id.type === "Identifier") return withLocal(context, id.name, once(() => read(init, context)))
-  const first = (id.type === "ArrayPattern" && id.elements.length === 1 ? nameOf(id.elements[0]) : undefined)
-    ?? refuse(id, "this pattern is not supported")
-  return withLocal(context, first, once(() => {
-    const list = valueAt(init, context)
-    return isSequence(list) ? nth(list, number(0), id) : refuse(id, "a list has no known order")
-  }))
+/** What the function returns if it goes on with these variables. */
+type Rest = (context: Context) => Datum
+
+interface Exits {
+  readonly onEnd: Rest
+  readonly onBreak: Rest | undefined
 }
 
-const switched = (node: NodeOf<"SwitchStatement">, context: Context): Datum => {
-  const subject = toTerm(read(node.discriminant, context), "Word", node.discriminant, "a string")
-  const from = ([clause, ...rest]: ReadonlyArray<NodeOf<"SwitchCase">>): Datum => {
-    if (clause === undefined) refuse(node, "no case may apply")
-    const label = clause.test?.type === "Literal" ? valueAt(clause.test, context) : undefined
-    if (label === undefined || !isTerm(label)) refuse(clause, "a case must have a string as its label")
-    return branch(equal(subject, label), () => result(clause.consequent, context, clause), () => from(rest), clause)
+/** The exits from a block. Behind each, the names that the block declares have their outer meaning again. */
+const leaving = (statements: ReadonlyArray<AnyNode>, outer: Context, { onBreak, onEnd }: Exits): Exits => {
+  const restored = (rest: Rest): Rest => (inner) => {
+    const locals = new Map(inner.locals)
+    for (const name of declaredIn(statements)) {
+      if (outer.locals.has(name)) locals.set(name, outer.locals.get(name)!)
+      else locals.delete(name)
+    }
+    return rest({ ...inner, locals })
   }
-  return from(node.cases)
+  return { onEnd: restored(onEnd), onBreak: onBreak && restored(onBreak) }
 }
 
-/** What these statements of `parent` return. */
-export const result = ([node, ...rest]: ReadonlyArray<AnyNode>, context: Context, parent: AnyNode): Datum => {
-  if (node === undefined) refuse(parent, "a branch must end in `return`")
-  const then = (after: Context): Datum => result(rest, after, parent)
-  const isLast = ["ReturnStatement", "BlockStatement", "SwitchStatement"].includes(node.type)
-    || (node.type === "IfStatement" && Boolean(node.alternate))
-  if (isLast && rest[0] !== undefined) refuse(rest[0], "no statement may follow a return, a block, a switch or an else")
+/**
+ * The variable that a statement changes, and an expression for its new value: `list.push(x)` is `list = [...list, x]`.
+ * The check of purity has shown that the variable is local, and that an array or an object has no alias.
+ */
+const changeIn = (node: AnyNode): readonly [variable: AnyNode, value: AnyNode] => {
+  const made = (type: AnyNode["type"], fields: object): AnyNode => ({ ...node, type, ...fields }) as AnyNode
+  const copy = (argument: AnyNode): AnyNode => made("SpreadElement", { argument })
+  const method = node.type === "CallExpression" ? propertyIn(node.callee) : undefined
+  if (node.type === "CallExpression" && method?.name === "push") {
+    return [method.object, made("ArrayExpression", { elements: [copy(method.object), ...node.arguments] })]
+  }
+  if (node.type !== "AssignmentExpression" && node.type !== "UpdateExpression") {
+    refuse(node, "an expression that stands as a statement must assign, push or call a function")
+  }
+  const [left, right] =
+    node.type === "UpdateExpression" ? [node.argument, made("Literal", { value: 1 })] : [node.left, node.right]
+  const operator = node.operator.slice(0, -1)
+  const type = ["&&", "||", "??"].includes(operator) ? "LogicalExpression" : "BinaryExpression"
+  const value = operator === "" ? right : made(type, { left, operator, right })
+  if (left.type !== "MemberExpression") return [left, value]
+  const part = made("Property", { key: left.property, computed: left.computed, value })
+  return [left.object, made("ObjectExpression", { properties: [copy(left.object), part] })]
+}
+
+const changed = (node: AnyNode, context: Context): Context => {
+  // A function has no effect, except that it may throw.
+  if (node.type === "CallExpression" && node.callee.type === "Identifier") return context
+  const [variable, value] = changeIn(node)
+  return withLocal(context, nameOf(variable)!, once(() => read(value, context)))
+}
+
+const switched = ({ cases, discriminant }: NodeOf<"SwitchStatement">, context: Context, after: Rest): Datum => {
+  const subject = read(discriminant, context)
+  const exits = leaving(cases.flatMap(({ consequent }) => consequent), context, { onEnd: after, onBreak: after })
+  const from = (n: number): Rest => (here) => run(cases.slice(n).flatMap(({ consequent }) => consequent), here, exits)
+  const otherwise = cases.findIndex(({ test }) => !test)
+  const tried = (n: number): Rest => (here) => {
+    if (n === cases.length) return (otherwise < 0 ? after : from(otherwise))(here)
+    const { test } = cases[n]!
+    if (!test) return tried(n + 1)(here)
+    if (test.type !== "Literal") refuse(test, "a case must have a literal as its label")
+    return branch(located(test, () => identical(subject, read(test, here), test, here)), here, from(n), tried(n + 1))
+  }
+  return tried(0)(context)
+}
+
+const run = ([node, ...others]: ReadonlyArray<AnyNode>, context: Context, exits: Exits): Datum => {
+  if (node === undefined) return exits.onEnd(context)
+  const rest: Rest = (after) => run(others, after, exits)
+  const inner: Exits = { ...exits, onEnd: rest }
   switch (node.type) {
     case "ReturnStatement":
-      return read(node.argument ?? refuse(node, "`return` must have a value"), context)
+      return node.argument ? read(node.argument, context) : None
+    case "ThrowStatement":
+      return Thrown
+    case "BreakStatement":
+      return (exits.onBreak ?? unsupported(node))(context)
+    case "EmptyStatement":
+      return rest(context)
     case "BlockStatement":
-      return result(node.body, context, node)
+      return run(node.body, context, leaving(node.body, context, inner))
     case "VariableDeclaration":
-      return then(node.declarations.reduce(declared, context))
+      return rest(declared(context, node))
+    case "ExpressionStatement":
+      return rest(changed(node.expression, context))
     case "IfStatement": {
-      const { alternate, consequent, test } = node
-      const otherwise = (): Datum => alternate ? result([alternate], context, node) : then(context)
-      return branch(booleanAt(test, context), () => result([consequent], context, node), otherwise, node)
+      const side = (statement: AnyNode | null | undefined): Rest => statement ? (c) => run([statement], c, inner) : rest
+      return branch(booleanAt(node.test, context), context, side(node.consequent), side(node.alternate))
     }
     case "SwitchStatement":
-      return switched(node, context)
+      return switched(node, context, rest)
     case "WhileStatement":
-      return then(countingLoop(node, context))
+      return rest(countingLoop(node, context))
     case "ForOfStatement":
-      return then(gatheringLoop(node, context))
+      return rest(gatheringLoop(node, context))
     default:
-      return refuse(node, `${node.type} is not supported here`)
+      return unsupported(node)
   }
 }
+
+/** What a function with these statements returns. */
+export const result = (body: ReadonlyArray<AnyNode>, context: Context): Datum =>
+  run(body, context, { onEnd: () => None, onBreak: undefined })

@@ -12,7 +12,23 @@ export const placeOf = ({ loc }: Node): Place => ({ file: loc?.source ?? "", lin
 
 export function refuse(node: Node, reason: string): never {
   const { file, line } = placeOf(node)
-  throw new Untranslatable(file, line, reason)
+  throw new Untranslatable(file, line, `${reason} (see docs/reference/provable-typescript.md)`)
+}
+
+/** Refuses a kind of syntax by its name, such as "try statement". */
+export function unsupported(node: Node): never {
+  const construct = node.type.replace(/^TS/, "").replaceAll(/(?<=.)[A-Z]/g, " $&").toLowerCase()
+  refuse(node, `this ${construct} is not supported`)
+}
+
+/** The result of `action`. An operation on values of the wrong kind is refused at the innermost node around it. */
+export const located = <T>(node: Node, action: () => T): T => {
+  try {
+    return action()
+  } catch (error) {
+    if (error instanceof Untranslatable && error.file === "") refuse(node, error.reason)
+    throw error
+  }
 }
 
 const isNode = (value: unknown): value is AnyNode =>
@@ -23,9 +39,26 @@ export const childrenOf = (node: Node): Array<AnyNode> => Object.values(node).fl
 const annotations = new Set(["typeAnnotation", "typeParameters", "typeArguments", "returnType"])
 
 const isType = (node: Node): boolean =>
-  /^TS(Interface|TypeAlias)Declaration$/.test(node.type)
+  /^TS((Interface|TypeAlias)Declaration|DeclareFunction)$/.test(node.type)
   || ("importKind" in node && node.importKind === "type")
   || ("exportKind" in node && node.exportKind === "type")
+
+const mentions = (node: AnyNode, name: string): boolean =>
+  nameOf(node) === name || childrenOf(node).some((child) => mentions(child, name))
+
+/**
+ * `function` as an arrow function, and its declaration as a constant. The readers refuse all that tells them apart:
+ * `this`, `arguments`, `new`, and a use of a local function before its declaration.
+ */
+const asArrow = (node: AnyNode): unknown => {
+  if (node.type !== "FunctionDeclaration" && node.type !== "FunctionExpression") return node
+  const { end, id, loc, start } = node
+  if (node.generator || nameOf(node.params[0]) === "this") return node
+  const init = { ...node, type: "ArrowFunctionExpression", id: null }
+  if (node.type === "FunctionExpression" || !id) return id && mentions({ ...node, id: null }, id.name) ? node : init
+  const declarations = [{ type: "VariableDeclarator", start, end, loc, id, init }]
+  return { type: "VariableDeclaration", start, end, loc, kind: "const", declarations }
+}
 
 /** The tree without types. Syntax of TypeScript that has an effect at run time, such as `enum`, remains. */
 const withoutTypes = (value: unknown): unknown => {
@@ -35,7 +68,7 @@ const withoutTypes = (value: unknown): unknown => {
     return withoutTypes(value.expression)
   }
   const fields = Object.entries(value).filter(([name]) => !annotations.has(name))
-  return Object.fromEntries(fields.map(([name, field]) => [name, withoutTypes(field)]))
+  return asArrow(Object.fromEntries(fields.map(([name, field]) => [name, withoutTypes(field)])) as unknown as AnyNode)
 }
 
 const parser = Parser.extend(tsPlugin())
@@ -68,7 +101,24 @@ export const propertyIn = (node: AnyNode): { readonly object: AnyNode; readonly 
     ? { object: node.object, name: node.property.name }
     : undefined
 
-export const isLiteral = (node: AnyNode, value: unknown): boolean => node.type === "Literal" && node.value === value
+/** The variables that a parameter or the left side of a declaration introduces. */
+export const boundBy = (pattern: AnyNode | null): Array<string> => {
+  switch (pattern?.type) {
+    case undefined: return []
+    case "Identifier": return [pattern.name]
+    case "AssignmentPattern": return boundBy(pattern.left)
+    case "RestElement": return boundBy(pattern.argument)
+    case "Property": return boundBy(pattern.value)
+    case "ArrayPattern": return pattern.elements.flatMap(boundBy)
+    case "ObjectPattern": return pattern.properties.flatMap(boundBy)
+    default: return unsupported(pattern!)
+  }
+}
+
+/** The variables that these statements declare. */
+export const declaredIn = (statements: ReadonlyArray<AnyNode>): Array<string> => statements
+  .flatMap((node) => node.type === "VariableDeclaration" ? node.declarations : [])
+  .flatMap(({ id }) => boundBy(id))
 
 export const statementsOf = (node: AnyNode): ReadonlyArray<AnyNode> =>
   node.type === "BlockStatement" ? node.body : [node]

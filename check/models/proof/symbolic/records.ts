@@ -1,11 +1,11 @@
 /** Records and EXCEPT. Log entries and configurations are records that the solver knows as datatypes. */
-import { and, builtIn, eq, ite, not, number, valueOf } from "../logic/index.ts"
+import { and, builtIn, eq, FALSE, ite, not, number, or, some, valueOf } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { refuse } from "../tla/index.ts"
 import { sequence } from "./collections.ts"
 import { apply } from "./functions.ts"
 import { merge } from "./merge.ts"
-import { asGroup } from "./sets.ts"
+import { asGroup, asSet } from "./sets.ts"
 import {
   asEntryValue, asFunction, asNumber, asRecord, asSequence, asTerm, checkArity, isEither, isRecord, isTerm, kindOf,
   mapFields, once, shapeOf
@@ -20,7 +20,11 @@ const configuration = (groups: Value, learners: Value): Term => {
   const { at, length } = asSequence(groups)
   if (!isOneOrTwo(length)) refuse("a configuration must have one or two groups of voters")
   const joint = eq(length, number(2))
-  return builtIn("configuration", [joint, ...[at(number(1)), at(length), learners].map(asGroup)], "Value")
+  const lists = [at(number(1)), at(length), learners]
+  const whole = builtIn("configuration", [joint, ...lists.map(asGroup)], "Value")
+  // Of a configuration with a server twice in a list, nothing is known.
+  const repeats = or(...lists.map((list) => asSet(list).repeats ?? FALSE))
+  return repeats === FALSE ? whole : ite(repeats, some("twice", "Value", [whole, repeats]), whole)
 }
 
 export const record = (fields: Rec["fields"]): Value => {
