@@ -40,6 +40,7 @@ export const compareLiveness = Effect.fnUntraced(function*(
 export const livenessFaults = ({ tlc, typescript }: LivenessComparison): ReadonlyArray<string> => [
   ...livenessViolations(typescript),
   ...(tlc.outcome === "ok" ? [] : [`TLC ends with ${tlc.outcome} ${tlc.violated ?? tlc.message ?? ""}`.trim()]),
+  ...(tlc.graveWarning === undefined ? [] : [`TLC warns: ${tlc.graveWarning}`]),
   ...(tlc.outcome !== "ok" || typescript.violations.length > 0 || tlc.distinct === typescript.chaos + typescript.calm
     ? []
     : [`TLC has ${tlc.distinct} states, TypeScript ${typescript.chaos + typescript.calm}`])

@@ -11,8 +11,13 @@ import { raftModel } from "./RaftModel.ts"
 import type { RaftWorld } from "./RaftModel.ts"
 import type { RaftSpec } from "./Table.ts"
 
-/** Without PreVote, a server that has not heard of a membership change may campaign for ever. */
-export const promisesProgress = ({ change, settings }: RaftSpec): boolean => change === undefined || settings.preVote
+/**
+ * Without PreVote, a server that has not heard of a membership change may campaign for ever. A cluster that only grows
+ * from one server has no such voter.
+ */
+export const promisesProgress = ({ change, first, settings }: RaftSpec): boolean =>
+  change === undefined || settings.preVote
+  || (first?.length === 1 && change.length === 1 && change[0]!.voters.includes(first[0]!))
 
 /** An infinite behaviour that violates a property: worlds of the chaos, then steps of the calm. */
 export interface Endless {

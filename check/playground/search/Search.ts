@@ -70,6 +70,8 @@ interface Ended {
   readonly explorations: ReadonlyArray<Exploration>
   /** Of an `exhausted` search: it left out a check, or never ran a change. Such a search approves nothing. */
   readonly isPartial?: boolean
+  /** The user or an error ended the search. */
+  readonly isStopped?: boolean
   /** The names of the rules that never ran, by file. */
   readonly unrun?: Readonly<Record<string, ReadonlyArray<string>>>
 }

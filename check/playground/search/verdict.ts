@@ -24,9 +24,10 @@ export const stoppedOutcome = (latest: Explorations): Outcome => {
   const explorations = latest.map((each): Exploration =>
     each.status === "running" || each.status === "waiting" ? { ...each, status: "stopped" } : each)
   const failed = failure(explorations)
-  return failed === undefined
+  const outcome = failed === undefined
     ? undecided(`the search was stopped after ${statesOf(explorations)}`, explorations)
     : { ...failed, summary: `${failed.summary} The search was stopped before its end.` }
+  return { ...outcome, isStopped: true }
 }
 
 const isReached = ({ file, rule, site }: Change, coverage: ReadonlyArray<Covered>): boolean =>

@@ -5,6 +5,7 @@ import { link, tracer } from "../../../check/playground/page/engine/link.ts"
 import { compileRules, linkRules } from "../../../check/playground/page/engine/Rules.ts"
 import { ruleFiles } from "../../../check/playground/ruleFiles.ts"
 import type { Outcome, Request } from "../../../check/playground/search/Search.ts"
+import { stoppedOutcome } from "../../../check/playground/search/verdict.ts"
 import type { Edit } from "../../../check/zoo/mutants/Mutant.ts"
 import { playgroundData } from "../../support/Playground.ts"
 import { edit, editsOf, neverVote, oneCampaign, reordered, strictlyLonger, voteIf } from "./edits.ts"
@@ -58,6 +59,15 @@ describe("the page and `lockstep explore` agree", () => {
     expect(findingsOf(outcome)).toContain(`Violated: ${violated.join(", ")}.`)
     const { engine } = linkRules(data, { edits: editsOf(data, oneCampaign) })
     expect(engine.openScenario(outcome.explorations[0]!.endless!).children).toHaveLength(1)
+  })
+
+  it("that a rule must ignore the messages that `Dead` discards", async () => {
+    const reply = "return { server: s0, sends: [], resetElectionTimer: false }"
+    const guard = `s0.role !== "candidate" || !m.voteGranted)`
+    const change = edit("raft/Election", `${guard} return undefined`, `${guard} ${reply}`)
+    expect(command(change, "first-two")).toEqual({ status: 1, text: expect.stringContaining("Dead calls a message") })
+    expect(await searched(["first-two"], change))
+      .toMatchObject({ verdict: "failed", explorations: [{ status: "wrongly ignored" }] })
   })
 
   it("on the step at which an opening breaks", async () => {
@@ -116,11 +126,21 @@ describe("a search without a finding", () => {
   })
 
   it("names the rules that it never ran, and the models without a check of progress", async () => {
-    const outcome = await searched(["hand-on", "kv-retry"])
+    const outcome = await searched(["hand-on", "first-two", "kv-retry"])
     expect(isGreen(outcome)).toBe(true)
-    expect(outcome.explorations.map(({ progress }) => progress)).toEqual(["not promised", "not defined"])
+    expect(outcome.explorations.map(({ progress }) => progress)).toEqual(["not promised", "required", "not defined"])
     expect(outcome.unrun?.["src/raft/Election.ts"]).toContain("HandlePreVoteRequest")
     expect(outcome.unrun?.["src/raft/Election.ts"]).not.toContain("HandleRequestVoteRequest")
+  })
+})
+
+describe("a stopped search", () => {
+  const row = { name: "model", bounds: "", states: 1, depth: 1, findings: [] }
+
+  it("is undecided while a model waits for its check of progress, and keeps a failure", () => {
+    expect(stoppedOutcome([{ ...row, status: "complete" }, { ...row, status: "waiting" }]))
+      .toMatchObject({ verdict: "undecided", explorations: [{ status: "complete" }, { status: "stopped" }] })
+    expect(stoppedOutcome([{ ...row, status: "unreached" }, { ...row, status: "running" }]).verdict).toBe("failed")
   })
 })
 

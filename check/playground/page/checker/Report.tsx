@@ -72,7 +72,7 @@ const Findings = ({ explorations }: Outcome): JSX.Element | null => {
   )
 }
 
-const NotChecked = ({ explorations, unrun = {} }: Outcome): JSX.Element => {
+const NotChecked = ({ explorations, isStopped, unrun = {} }: Outcome): JSX.Element => {
   const withProgress = (progress: Exploration["progress"]): string =>
     explorations.filter((each) => each.progress === progress).map(({ name }) => name).join(", ")
   const [notPromised, notDefined] = [withProgress("not promised"), withProgress("not defined")]
@@ -82,16 +82,15 @@ const NotChecked = ({ explorations, unrun = {} }: Outcome): JSX.Element => {
       <h3>Not checked</h3>
       <ul class="muted">
         <li>Runs beyond the bounds, and whether the TypeScript equals its TLA+ (<code>lockstep equal</code>).</li>
-        {explorations.some(({ status }) => status === "stopped" || status === "memory limit") && (
-          <li>The rest of each search that did not reach its end.</li>
-        )}
+        {isStopped === true && <li>Every state, model and check that the search had not reached when it ended.</li>}
+        {explorations.some(({ status }) => status === "memory limit") && <li>The states beyond the memory limit.</li>}
         {explorations.some(({ status }) => status === "broken opening") && (
           <li>The situation that a broken opening should have set up, and what its model must reach.</li>
         )}
         {withProgress(undefined) !== "" && (
           <li>Progress, and whether anything useful happens: rules that do nothing violate no invariant.</li>
         )}
-        {notPromised !== "" && <li>Progress in {notPromised}: a membership change promises it only with PreVote.</li>}
+        {notPromised !== "" && <li>Progress in {notPromised}: such a membership change needs PreVote for it.</li>}
         {notDefined !== "" && <li>Progress in {notDefined}: only the models of plain Raft define it.</li>}
         {files.length > 0 && (
           <li>

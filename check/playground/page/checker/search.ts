@@ -31,7 +31,7 @@ export const search = (
     const stopped = stoppedOutcome(latest)
     if ("stopped" in ending) return stopped
     const summary = `The search ended with an error: ${ending.error.split("\n")[0]}`
-    return { verdict: "error", summary, explorations: stopped.explorations }
+    return { ...stopped, verdict: "error", summary }
   })
   return { result, stop: job.stop }
 }
