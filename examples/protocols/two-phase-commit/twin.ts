@@ -1,5 +1,5 @@
 /** The twin of TwoPhaseCommit.tla, for any set of participants. */
-import { each } from "lockstep/protocol"
+import { each, same } from "lockstep/protocol"
 import type { Protocol } from "lockstep/protocol"
 
 type Phase = "active" | "prepared" | "committed" | "aborted"
@@ -15,9 +15,9 @@ export interface State {
   readonly sent: ReadonlySet<Message>
 }
 
-// The sets of a state compare records by value, so `s.sent.has(vote(p, true))` works.
-const vote = (from: string, yes: boolean): Message => ({ type: "vote", from, yes })
-const outcome = (decision: Decision): Message => ({ type: "outcome", decision })
+// A Set compares records by identity. `same` returns one object for equal records, so `has` finds a message.
+const vote = (from: string, yes: boolean): Message => same({ type: "vote", from, yes })
+const outcome = (decision: Decision): Message => same({ type: "outcome", decision })
 
 export const castVote = (s: State, p: string, yes: boolean): Partial<State> => ({
   phase: { ...s.phase, [p]: yes ? "prepared" : "aborted" },

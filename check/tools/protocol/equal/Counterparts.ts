@@ -54,7 +54,8 @@ export class Counterparts<S extends object> {
         const isConfigured = configured.includes(name)
         const isChecked = properties && isConfigured
         if (isChecked || await this.#spec.judge?.(name, kind, []) !== undefined) {
-          this.#all.push({ name, kind, own, check: twin.check(name, own), isConfigured, isChecked, hasGaps: false })
+          const check = twin.check(name, own, kind)
+          this.#all.push({ name, kind, own, check, isConfigured, isChecked, hasGaps: false })
         } else {
           const hint = didYouMean(name, configured.filter((other) => !Object.hasOwn(table!, other)))
           this.#unmatched.push(hint === "" ? name : `${name} (${hint.slice(2)})`)

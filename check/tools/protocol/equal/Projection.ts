@@ -1,6 +1,8 @@
 /** The part of a state that is compared: the module's variables without the hidden ones, in normal form. */
 import { didYouMean } from "../../support/fields.ts"
+import { Thrown } from "../twin/index.ts"
 import type { Machine } from "../twin/index.ts"
+import { apart } from "../values/apart.ts"
 import { normal, numberOf, ProtocolError, valueOf } from "../values/index.ts"
 import type { EqualOptions } from "./Comparison.ts"
 
@@ -11,6 +13,8 @@ export class Projection<S extends object> {
   readonly #code: Machine<S>
   readonly #toSpec: ((state: S) => object) | undefined
   readonly #fromSpec: ((variables: object) => object) | undefined
+  /** `ofState` for a twin with `toSpec`, which is then guarded and replayed as the twin's own functions are. */
+  readonly #measured: ((state: number) => number) | undefined
   readonly #ofCode: Array<number> = []
   readonly #ofSpec = new Map<number, number>()
 
@@ -20,6 +24,8 @@ export class Projection<S extends object> {
     this.#variables = variables
     this.#code = code
     this.#toSpec = toSpec
+    // The copy lets `toSpec` read a name that is no variable.
+    this.#measured = toSpec && code.measure?.("toSpec", (state) => this.ofState(Object.freeze({ ...state })))
     this.#fromSpec = fromSpec
     if (fromSpec !== undefined && hidden.length > 0) throw new ProtocolError("fromSpec and hidden exclude each other")
     const unknown = hidden.find((name) => !variables.includes(name))
@@ -34,7 +40,9 @@ export class Projection<S extends object> {
     if (this.#fromSpec === undefined && this.#visible.length === this.#variables.length) return state
     let projected = this.#ofSpec.get(state)
     if (projected === undefined) {
-      const variables = valueOf(state) as object
+      // A deep copy in the user's `fromSpec` must not find that equal values are one object.
+      const isUsers = this.#fromSpec !== undefined && this.#code.measure !== undefined
+      const variables = (isUsers ? apart(valueOf(state)) : valueOf(state)) as object
       projected = this.#numberOf(this.#fromSpec === undefined ? variables : decoded(this.#fromSpec, variables))
       this.#ofSpec.set(state, projected)
     }
@@ -42,18 +50,19 @@ export class Projection<S extends object> {
   }
 
   ofCode(state: number): number {
-    return this.#ofCode[state] ??= this.ofState(this.#code.state(state))
+    try {
+      return this.#ofCode[state] ??= this.#measured?.(state) ?? this.ofState(this.#code.state(state))
+    } catch (cause) {
+      if (cause instanceof ProtocolError || this.#toSpec === undefined) throw cause
+      if (this.#measured !== undefined && !(cause instanceof Thrown)) throw cause
+      throw new ProtocolError(`toSpec throws: ${cause instanceof Error ? cause.message : String(cause)}`)
+    }
   }
 
   ofState(state: S): number {
-    try {
-      const record = this.#toSpec === undefined ? state : this.#toSpec(state)
-      if (this.#fromSpec === undefined) this.#checkVariables(record)
-      return this.#numberOf(record)
-    } catch (cause) {
-      if (cause instanceof ProtocolError || this.#toSpec === undefined) throw cause
-      throw new ProtocolError(`toSpec throws: ${cause instanceof Error ? cause.message : String(cause)}`)
-    }
+    const record = this.#toSpec === undefined ? state : this.#toSpec(state)
+    if (this.#fromSpec === undefined) this.#checkVariables(record)
+    return this.#numberOf(record)
   }
 
   #numberOf(record: object): number {

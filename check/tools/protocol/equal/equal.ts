@@ -3,7 +3,7 @@ import { callText, labelText, stepOf, Watch, withOptions } from "../finding/inde
 import type { Counts, Step } from "../finding/index.ts"
 import { EvaluationError, requireSpec } from "../spec/index.ts"
 import type { Description, Edge, Spec } from "../spec/index.ts"
-import { machineOf, Thrown } from "../twin/index.ts"
+import { Thrown, withTwin } from "../twin/index.ts"
 import type { Machine, Protocol, Twin } from "../twin/index.ts"
 import { normal, ProtocolError, valueOf } from "../values/index.ts"
 import { Bounds } from "./Bounds.ts"
@@ -44,9 +44,11 @@ const compare = async <S extends object>(
   requireSpec(spec)
   if (options.exact && options.refines) throw new ProtocolError("exact and refines exclude each other")
   const watch = new Watch(options)
-  const code = isMachine(twin) ? twin : machineOf(twin)
-  const started = await watch.race(spec.describe(), () => ({ states: 0 }))
-  return "stopped" in started ? started.stopped : new Search(spec, started.value, twin, code, options, watch).run()
+  const search = async (code: Machine<S>): Promise<Comparison> => {
+    const started = await watch.race(spec.describe(), () => ({ states: 0 }))
+    return "stopped" in started ? started.stopped : new Search(spec, started.value, twin, code, options, watch).run()
+  }
+  return isMachine(twin) ? search(twin) : withTwin(twin, watch, search)
 }
 
 class Search<S extends object> {
@@ -144,13 +146,17 @@ class Search<S extends object> {
   #expand(from: Pair, ofSpec: ReadonlyArray<Edge>): Comparison | Promise<Comparison> | undefined {
     if (from.role === "first") this.#depth = from.depth
     const merge = this.#options.exact ? this.#merge(from) : undefined
-    if (merge !== undefined) return this.#violated(from, merge)
+    if (merge !== undefined) {
+      this.#confirm(from)
+      return this.#violated(from, merge)
+    }
     const ofCode: Array<CodeStep> = []
     try {
       this.#code.next(from.code, (label, to) => void ofCode.push({ label: normal(label), to }))
     } catch (error) {
       if (error instanceof ProtocolError) throw new ProtocolError(withPath(error, from))
       if (!(error instanceof Thrown)) throw error
+      this.#confirm(from)
       return this.#violated(from, { title: `${labelText(error.label)} throws`, detail: error.message.split("\n") })
     }
     return this.#compare({ from, ofSpec, ofCode })
@@ -169,6 +175,7 @@ class Search<S extends object> {
     if ("stopped" in compared) return compared.stopped
     if (compared.value === undefined) return undefined
     const { move: { edge, from }, ...explanation } = compared.value
+    this.#confirm(from)
     const behaviour = behaviourBy(from, edge)
     return { verdict: "violated", ...explanation, counts: this.#counts(), behaviour, notes: [endedEarly] }
   }
@@ -186,6 +193,7 @@ class Search<S extends object> {
   }
 
   async #report(steps: Steps, mismatch: Mismatch): Promise<Comparison> {
+    this.#confirm(steps.from)
     const { refines = false } = this.#options
     const sides = { spec: this.#spec, code: this.#code, projection: this.#projection, refines }
     const explained = await this.#watch.race(explain(sides, steps, mismatch), this.#counts)
@@ -196,6 +204,13 @@ class Search<S extends object> {
     const detail = this.#counterparts.missed(mismatch.property, mismatch.edge)
     const finding = { verdict: "violated", ...explained.value, counts: this.#counts(), behaviour, notes } as const
     return detail.length === 0 ? finding : { ...finding, detail }
+  }
+
+  /** Throws if the code, in plain Node, does not take the path to this pair and the steps from it. */
+  #confirm(at: Pair | undefined): void {
+    const path: Array<number> = []
+    for (let pair = at; pair !== undefined; pair = pair.parent) path.push(pair.code)
+    this.#code.confirm?.(path.reverse(), true)
   }
 
   #violated(at: Pair | undefined, explanation: Explanation): Comparison {

@@ -7,8 +7,8 @@ import { grouped } from "../../pages/text.ts"
 import { Stopped } from "../finding/Budget.ts"
 import { labelText, stepOf } from "../finding/index.ts"
 import type { Counts, Finding, Step } from "../finding/index.ts"
-import { Thrown, Twin } from "../twin/index.ts"
-import type { Check, Protocol } from "../twin/index.ts"
+import { Thrown } from "../twin/index.ts"
+import type { Check, Protocol, Twin } from "../twin/index.ts"
 import { ProtocolError } from "../values/index.ts"
 import { Symmetry } from "./Symmetry.ts"
 
@@ -42,12 +42,13 @@ export class Search<S extends object> {
   private from = -1
   private generated = 0
 
-  constructor(protocol: Protocol<S>, deadlock: boolean) {
+  constructor(protocol: Protocol<S>, twin: Twin<S>, deadlock: boolean) {
     this.protocol = protocol
-    this.twin = new Twin(protocol)
+    this.twin = twin
     this.deadlock = deadlock
     const checks = (key: "always" | "everyStep" | "sometimes"): ReadonlyArray<Check> =>
-      Object.entries(protocol[key] ?? {}).map(([name, holds]) => this.twin.check(name, holds))
+      Object.entries(protocol[key] ?? {})
+        .map(([name, holds]) => twin.check(name, holds, key === "everyStep" ? "step" : "state"))
     this.invariants = checks("always")
     this.stepProperties = checks("everyStep")
     this.goals = checks("sometimes")
@@ -90,7 +91,10 @@ export class Search<S extends object> {
   start(): void {
     for (const state of this.twin.init) this.reach(state)
     this.generated = this.twin.init.length
-    if (this.states === 0) throw new ProtocolError("within is false in every initial state: nothing is explored")
+    if (this.states === 0) {
+      this.twin.confirm([], true)
+      throw new ProtocolError("within is false in every initial state: nothing is explored")
+    }
     this.edges?.first.push(0)
   }
 
@@ -131,7 +135,7 @@ export class Search<S extends object> {
       if (!(error instanceof Thrown)) throw error
       thrown = error
     }
-    const behaviour = [...this.behaviourTo(this.from), stepOf(label, this.twin.state(to))]
+    const behaviour = [...this.behaviourTo(this.from, [to]), stepOf(label, this.twin.state(to))]
     if (thrown === undefined) throw this.violation(`step property ${name} is false`, behaviour, { property: name })
     throw this.violation(`${name} throws`, behaviour, { property: name, detail: [thrown.message] })
   }
@@ -172,9 +176,13 @@ export class Search<S extends object> {
     return new Stopped({ verdict: "violated", title, counts: this.counts, behaviour, ...more })
   }
 
-  /** A shortest behaviour that ends in the node. Labels are not stored: each step is taken again. */
-  behaviourTo(node: number): ReadonlyArray<Step> {
+  /**
+   * A shortest behaviour that ends in the node. Labels are not stored: each step is taken again. The behaviour is
+   * confirmed on plain objects, together with the states that follow it in a counterexample.
+   */
+  behaviourTo(node: number, following: ReadonlyArray<number> = []): ReadonlyArray<Step> {
     const behaviour: Array<Step> = []
+    const path: Array<number> = []
     for (let at = node; at >= 0; at = this.parents.items[at]!) {
       const parent = this.parents.items[at]!
       const state = this.stateOf(at)
@@ -183,14 +191,16 @@ export class Search<S extends object> {
         if (label < 0 && to === state) label = step
       }
       try {
-        if (parent >= 0) this.twin.next(this.stateOf(parent), find)
+        if (parent >= 0) this.twin.peek(this.stateOf(parent), find)
       } catch (error) {
         // A later action of the last parent may throw. The search ended before it came to that action.
         if (label < 0) throw error
       }
       if (parent >= 0 && label < 0) throw new ProtocolError("an action is not pure: a step could not be taken again")
       behaviour.push(stepOf(label, this.twin.state(state)))
+      path.push(state)
     }
+    this.twin.confirm([...path.reverse(), ...following])
     return behaviour.reverse()
   }
 

@@ -22,6 +22,8 @@ export class Symmetry<S extends object> {
   /** Per state: its node, or -1 if that is not known yet. */
   private readonly nodes = new Ints()
   private audits = 0
+  /** The renamings that have changed a state. */
+  private readonly effective = new Set<number>()
 
   constructor(
     twin: Twin<S>,
@@ -41,6 +43,13 @@ export class Symmetry<S extends object> {
     return this.audits < fullAudits
       ? `${names} in every explored class of states`
       : `assumes that ${names}; only a sample of the renamed states was compared`
+  }
+
+  /** The groups in which no renaming has changed a state. Their names are probably misspelt. */
+  get idleGroups(): ReadonlyArray<ReadonlyArray<string>> {
+    if (this.audits >= fullAudits) return []
+    const swaps = [...this.renamings.swaps]
+    return this.groups.filter(({ length }) => !swaps.splice(0, length - 1).some((swap) => this.effective.has(swap)))
   }
 
   stateOf(node: number): number {
@@ -66,6 +75,7 @@ export class Symmetry<S extends object> {
       if (this.audits >= fullAudits) return this.compare(first, this.renamings.shuffle(node), withSteps)
       for (const swap of this.renamings.swaps) {
         const other = this.renamedState(state, swap)
+        if (other !== state) this.effective.add(swap)
         if (state === first || !members.has(other)) this.compare(state, swap, withSteps)
         members.add(other)
       }
@@ -84,10 +94,10 @@ export class Symmetry<S extends object> {
       for (const { holds, name } of this.ofStates) if (holds(state) !== holds(other)) throw asymmetric(name)
       if (!withSteps) return
       const [expected, found] = [new Map<number, number>(), new Map<number, number>()]
-      this.twin.next(state, (label, to) => {
+      this.twin.peek(state, (label, to) => {
         expected.set(this.renamedState(to, renaming), renamings.image(label, renaming))
       })
-      this.twin.next(other, (label, to) => found.set(to, label))
+      this.twin.peek(other, (label, to) => found.set(to, label))
       for (const [to, label] of [...expected, ...found]) {
         if (!expected.has(to) || !found.has(to)) throw asymmetric(labelText(label))
         for (const { holds, name } of this.ofSteps) if (to !== other && !holds(other, to)) throw asymmetric(name)

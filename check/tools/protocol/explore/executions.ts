@@ -1,10 +1,9 @@
 /** Random executions of a protocol for fast-check. Every step is enabled, and a failure shrinks by omitting steps. */
 import * as fc from "fast-check"
-import { labelText, stepOf, textOf } from "../finding/index.ts"
+import { checkOptions, labelText, stepOf, textOf } from "../finding/index.ts"
 import type { Step } from "../finding/index.ts"
-import { machineOf, Thrown } from "../twin/index.ts"
-import type { Machine, Protocol } from "../twin/index.ts"
-import { ProtocolError } from "../values/index.ts"
+import { Plain, Thrown } from "../twin/index.ts"
+import type { PlainState, PlainStep, Protocol } from "../twin/index.ts"
 
 /** The initial state, as the step `Init`, and then each step with the state after it. */
 export type Execution<S extends object> = ReadonlyArray<Step<S>>
@@ -17,6 +16,11 @@ export interface ExecutionOptions {
 /** A step's label, and the index of one of the label's outcomes. */
 type Move = readonly [label: number, outcome: number]
 
+type Choices<S> = ReadonlyMap<number, ReadonlyArray<PlainStep<S>>>
+
+/** Returns the next move, which is enabled, or undefined at the end. */
+type Chooser<S> = (choices: () => Choices<S>, taken: number) => Move | undefined
+
 interface Plan {
   readonly start: number
   readonly moves: ReadonlyArray<Move>
@@ -25,39 +29,30 @@ interface Plan {
 /** Each execution favours some actions and neglects others: equal odds seldom reach deep states. */
 const weights = [1, 10, 100]
 
-/** A machine keeps every state that it has seen, so it is replaced after so many executions. */
-const runsPerMachine = 200
-
+/** The steps call the user's functions on plain objects, so an execution is one that a program in Node could take. */
 class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
-  private readonly protocol: Protocol<S>
+  private readonly plain: Plain<S>
   private readonly length: number
-  private machine: Machine<S>
-  private runs = 0
 
   constructor(protocol: Protocol<S>, length: number) {
     super()
-    this.protocol = protocol
+    this.plain = new Plain(protocol)
     this.length = length
-    this.machine = machineOf(protocol)
   }
 
   generate(random: fc.Random): fc.Value<Execution<S>> {
-    if (++this.runs % runsPerMachine === 0) this.machine = machineOf(this.protocol)
+    const { callers, init } = this.plain
     const below = (count: number): number => random.nextInt(0, count - 1)
-    const weightOf = new Map(this.machine.names.map((name) => [name, weights[below(weights.length)]!]))
-    const start = below(this.machine.init.length)
-    const moves: Array<Move> = []
-    for (let state = this.machine.init[start]!; moves.length < this.length;) {
-      const steps = [...this.stepsFrom(state, { start, moves })]
+    const weightOf = new Map(callers.map(({ name }) => [name, weights[below(weights.length)]!]))
+    return this.walk(below(init.length), (choices, taken) => {
+      if (taken === this.length) return undefined
+      const steps = [...choices()]
         .map(([label, targets]) => ({ label, targets, weight: weightOf.get(stepOf(label, {}).action)! }))
-      if (steps.length === 0) break
+      if (steps.length === 0) return undefined
       let lot = below(steps.reduce((sum, { weight }) => sum + weight, 0))
       const { label, targets } = steps.find(({ weight }) => (lot -= weight) < 0)!
-      const outcome = below(targets.length)
-      moves.push([label, outcome])
-      state = targets[outcome]!
-    }
-    return this.run({ start, moves })
+      return [label, below(targets.length)]
+    })
   }
 
   canShrinkWithoutContext(_value: unknown): _value is Execution<S> {
@@ -77,46 +72,58 @@ class Executions<S extends object> extends fc.Arbitrary<Execution<S>> {
     for (const size of [1, 2]) for (let at = moves.length - size; at >= 0; at--) yield without(at, size)
   }
 
-  /** The targets of each label, without steps that change nothing. `plan` leads to the state. */
-  private stepsFrom(state: number, plan: Plan): ReadonlyMap<number, ReadonlyArray<number>> {
-    const steps = new Map<number, ReadonlyArray<number>>()
+  /** The outcomes of each label, without steps that change nothing. `moves` lead to the state. */
+  private choicesIn(from: PlainState<S>, moves: ReadonlyArray<Move>): Choices<S> {
     try {
-      this.machine.next(state, (label, to) => to !== state && steps.set(label, [...steps.get(label) ?? [], to]))
+      const changing = this.plain.steps(from).filter(({ row }) => row.some((value, k) => value !== from.row[k]))
+      return Map.groupBy(changing, ({ label }) => label)
     } catch (error) {
       if (!(error instanceof Thrown)) throw error
-      const calls = ["Init", ...plan.moves.map(([label]) => labelText(label))].join(", ")
+      const calls = ["Init", ...moves.map(([label]) => labelText(label))].join(", ")
       throw new Error(`${labelText(error.label)} throws after ${calls}: ${error.message}`, { cause: error.cause })
+    } finally {
+      this.plain.refuseChanges(from)
     }
-    return steps
   }
 
   /** Follows a plan, and skips the moves that are no longer enabled. */
   private run({ moves, start }: Plan): fc.Value<Execution<S>> {
-    let state = this.machine.init[start]!
-    const execution = [stepOf(-1, this.machine.state(state))]
-    const taken: Array<Move> = []
-    for (const [label, outcome] of moves) {
-      const targets = this.stepsFrom(state, { start, moves: taken }).get(label)
-      if (targets === undefined) continue
-      state = targets[outcome % targets.length]!
-      taken.push([label, outcome])
-      execution.push(stepOf(label, this.machine.state(state)))
-    }
-    const counts = { steps: taken.length }
-    const text = (): string =>
-      textOf({ verdict: "violated", title: "in this execution", counts, behaviour: execution, firstIndex: 0 })
+    let next = 0
+    return this.walk(start, (choices) => {
+      while (next < moves.length && !choices().has(moves[next]![0])) next++
+      return moves[next++]
+    })
+  }
+
+  private walk(start: number, choose: Chooser<S>): fc.Value<Execution<S>> {
+    const { plain, plain: { states } } = this
+    let state = plain.init[start]!
+    const execution = [stepOf(-1, states.frozen(state.row))]
+    const moves: Array<Move> = []
+    plain.guarded(() => {
+      for (;;) {
+        let known: Choices<S> | undefined
+        const choices = (): Choices<S> => known ??= this.choicesIn(state, moves)
+        const move = choose(choices, moves.length)
+        if (move === undefined) return
+        const outcomes = choices().get(move[0])!
+        state = outcomes[move[1] % outcomes.length]!
+        moves.push(move)
+        execution.push(stepOf(move[0], states.frozen(state.row)))
+      }
+    })
+    const finding = { verdict: "violated", title: "in this execution", counts: { steps: moves.length } } as const
+    const text = (): string => textOf({ ...finding, behaviour: execution, notes: plain.notes, firstIndex: 0 })
     Object.defineProperty(execution, fc.toStringMethod, { value: text })
-    return new fc.Value(Object.freeze(execution), { start, moves: taken })
+    return new fc.Value(Object.freeze(execution), { start, moves })
   }
 }
 
 /** Executions ignore `within` and check no property of the protocol: the test that receives them does the checking. */
 export const executions = <S extends object>(
   protocol: Protocol<S>,
-  { length = 100 }: ExecutionOptions = {}
+  options: ExecutionOptions = {}
 ): fc.Arbitrary<Execution<S>> => {
-  if (!Number.isInteger(length) || length < 1) {
-    throw new ProtocolError(`length is ${length}: expected a positive integer`)
-  }
-  return new Executions(protocol, length)
+  checkOptions("executions", options)
+  return new Executions(protocol, options.length ?? 100)
 }

@@ -1,10 +1,11 @@
 /** Checks a protocol's properties in every reachable state, without a specification and without Java. */
 import { amount } from "../../pages/text.ts"
 import { Stopped } from "../finding/Budget.ts"
-import { Watch } from "../finding/index.ts"
+import { checkOptions, Watch } from "../finding/index.ts"
 import type { Finding, Limits } from "../finding/index.ts"
-import { isOutOfMemory } from "../twin/index.ts"
+import { isOutOfMemory, withTwin } from "../twin/index.ts"
 import type { Protocol } from "../twin/index.ts"
+import { show } from "../values/index.ts"
 import { checkLiveness } from "./liveness.ts"
 import { Search } from "./Search.ts"
 
@@ -16,9 +17,12 @@ export interface ExploreOptions extends Limits {
 /** The search reads the clock once for so many states. */
 const statesPerLook = 32
 
-const verdictOf = async <S extends object>(search: Search<S>, options: ExploreOptions): Promise<Finding> => {
+const verdictOf = async <S extends object>(
+  search: Search<S>,
+  watch: Watch,
+  options: ExploreOptions
+): Promise<Finding> => {
   const { always = {}, everyStep = {}, leadsTo = {}, sometimes = {} } = search.protocol
-  const watch = new Watch(options)
   const { maxStates = Infinity } = options
   search.start()
   while (!search.isComplete || search.states > maxStates) {
@@ -41,13 +45,12 @@ const verdictOf = async <S extends object>(search: Search<S>, options: ExploreOp
   return { verdict: "undecided", title, counts }
 }
 
-/** A violated invariant or step property comes with a shortest behaviour. Bad input rejects with a ProtocolError. */
-export const explore = async <S extends object>(
-  protocol: Protocol<S>,
-  options: ExploreOptions = {}
+const findingOf = async <S extends object>(
+  search: Search<S>,
+  watch: Watch,
+  options: ExploreOptions
 ): Promise<Finding> => {
-  const search = new Search(protocol, options.deadlock ?? false)
-  const finding = await verdictOf(search, options).catch((error: unknown): Finding => {
+  const finding = await verdictOf(search, watch, options).catch((error: unknown): Finding => {
     if (error instanceof Stopped) return error.finding
     if (!isOutOfMemory(error)) throw error
     return { verdict: "undecided", title: `out of memory: ${error.message}`, counts: search.counts, limit: "memoryMb" }
@@ -56,8 +59,24 @@ export const explore = async <S extends object>(
   if (search.isComplete && finding.behaviour === undefined) {
     const idle = search.twin.neverEnabled()
     if (idle.length > 0) notes.push(`never enabled: ${idle.join(", ")}`)
+    for (const group of search.symmetry?.idleGroups ?? []) {
+      notes.push(`\`symmetry\` has the group ${show(group)}, whose renamings change no state: check its names`)
+    }
     const { beyond } = search
     if (beyond > 0) notes.push(`the steps from ${amount(beyond, "state")} outside \`within\` were not explored`)
   }
+  return { ...finding, notes }
+}
+
+/** A violated invariant or step property comes with a shortest behaviour. Bad input rejects with a ProtocolError. */
+export const explore = async <S extends object>(
+  protocol: Protocol<S>,
+  options: ExploreOptions = {}
+): Promise<Finding> => {
+  const ignored = checkOptions("explore", options)
+  const watch = new Watch(options)
+  const { notes: own = [], ...finding } = await withTwin(protocol, watch, (twin) =>
+    findingOf(new Search(protocol, twin, options.deadlock ?? false), watch, options))
+  const notes = [...ignored, ...own]
   return { ...finding, firstIndex: 0, ...(notes.length === 0 ? {} : { notes }) }
 }

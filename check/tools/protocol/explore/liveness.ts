@@ -1,7 +1,8 @@
 /** Checks `leadsTo` on the finished state graph. `P ~> Q` is false if a fair behaviour avoids Q forever after P. */
 import { labelText, stepOf } from "../finding/index.ts"
 import type { Finding, Step, Watch } from "../finding/index.ts"
-import { numberOf, ProtocolError, show, valueOf } from "../values/index.ts"
+import { withoutChance } from "../twin/chance.ts"
+import { numberOf, ProtocolError, show } from "../values/index.ts"
 import { FairCycles } from "./FairCycles.ts"
 import type { ProcessOf } from "./FairCycles.ts"
 import type { Edges, Search } from "./Search.ts"
@@ -10,17 +11,23 @@ import type { Edges, Search } from "./Search.ts"
 const namedProcesses = 8
 
 /** Asks `fair` and `stronglyFair` once about each label of the graph, and notes what they assume. */
-const processesOf = <S extends object>({ notes, protocol }: Search<S>, { labels }: Edges): ProcessOf => {
-  const used = new Set(labels.items.subarray(0, labels.length))
+const processesOf = <S extends object>({ nodes, notes, protocol, twin }: Search<S>, edges: Edges): ProcessOf => {
+  const used = new Map<number, readonly [string, ...Array<unknown>]>()
+  for (let node = 0; node < nodes; node++) {
+    for (let edge = edges.first.items[node]!; edge < edges.first.items[node + 1]!; edge++) {
+      const label = edges.labels.items[edge]!
+      if (!used.has(label)) used.set(label, twin.callOf(label, node))
+    }
+  }
   let count = 0
   const assumed: Array<string> = []
   const numbered = (key: "fair" | "stronglyFair", adjective: string): (label: number) => number => {
     const byName = new Map<string, number>()
     const byLabel = new Map<number, number>()
-    for (const label of used) {
+    for (const [label, call] of used) {
       let process: unknown
       try {
-        process = protocol[key]?.(...valueOf(label) as [string]) ?? false
+        process = twin.plain.guarded(() => withoutChance(() => protocol[key]?.(...call))) ?? false
         numberOf(process, -1, "the result")
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error)
@@ -32,7 +39,10 @@ const processesOf = <S extends object>({ notes, protocol }: Search<S>, { labels 
     }
     const names = [...byName.keys()]
     const more = names.length > namedProcesses ? ` and ${names.length - namedProcesses} more` : ""
-    if (names.length === 0) return () => -1
+    if (names.length === 0) {
+      if (protocol[key] !== undefined) notes.push(`\`${key}\` selects no step: check the names in it`)
+      return () => -1
+    }
     assumed.push(`assumes ${adjective} fairness of ${names.slice(0, namedProcesses).join(", ")}${more}`)
     return (label) => byLabel.get(label)!
   }
@@ -79,8 +89,9 @@ const lasso = <S extends object>(
   const way: Array<number> = []
   let start = node
   for (; foundBy[start]! >= 0; start = foundFrom[start]!) way.push(foundBy[start]!)
-  const before = search.behaviourTo(start)
-  const stem = [...before, ...way.reverse().map(stepBy)]
+  // The second round starts from the objects that the first has made.
+  const before = search.behaviourTo(start, [...way.reverse(), ...cycle, ...cycle].map((edge) => to.items[edge]!))
+  const stem = [...before, ...way.map(stepBy)]
   return {
     behaviour: [...stem, ...cycle.map(stepBy)],
     loop: cycle.length === 0 ? stem.length - 1 : stem.length,

@@ -1,5 +1,6 @@
 /** The steps from one state. Their targets are looked up together, because a lookup mostly waits for memory. */
 import { doubled, hashOf } from "../values/Rows.ts"
+import type { Paths } from "./Paths.ts"
 import type { States } from "./States.ts"
 
 export class Batch {
@@ -45,14 +46,16 @@ export class Batch {
     }
   }
 
-  /** Numbers the targets one by one, and calls `take` for each step. */
-  finish(take: (label: number, to: number) => void): void {
+  /** Numbers the targets one by one, and calls `take` for each step. The result is the number of steps. */
+  finish(take: (label: number, to: number) => void, paths: Paths | undefined): number {
     const { count, from, hashes, states: { rows, width }, steps, targets } = this
     rows.prefetch(hashes, this.changing)
     for (let step = 0, k = 0; step < count; step++) {
       const to = steps[2 * step + 1] === 0 ? from : rows.add(targets, k * width, (k + 1) * width, hashes[k++]!)
+      paths?.reach(to, from)
       take(steps[2 * step]!, to)
     }
+    return count
   }
 
   private grow(): void {

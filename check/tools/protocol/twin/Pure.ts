@@ -1,12 +1,18 @@
 /**
  * Runs one function of the user, an action or a predicate, on numbered states. The function is not called again where
  * the variables that it read are the same. That is sound only for a pure function, so some calls are audited: they are
- * repeated, and run on a writable copy of the state.
+ * repeated, and run on a writable copy of the state. Every call that reads two equal values is repeated on separate
+ * objects, and a different result ends the search.
  */
 import { ProtocolError } from "../values/index.ts"
-import { changedInPlace, isRefusedWrite, refuseWrites, reportingSloppy, withoutChance } from "./guards.ts"
+import { hasRepeats } from "../values/numbers.ts"
+import { refuse } from "../values/refusal.ts"
+import { withoutChance, withoutRarerChance } from "./chance.ts"
+import {
+  changedInPlace, impure, isRefusedWrite, refusalIn, refuseWrites, reportingSloppy, withClonedProxies
+} from "./guards.ts"
 import { withCheckedLookups } from "./lookups.ts"
-import { isOutOfMemory, placeOf, Thrown } from "./Machine.ts"
+import { isOutOfMemory, NeedsPlainObjects, Thrown } from "./Machine.ts"
 import { Memo } from "./Memo.ts"
 import type { States } from "./States.ts"
 
@@ -14,9 +20,8 @@ import type { States } from "./States.ts"
 const [firstAudits, callsPerAudit, hitsPerAudit] = [100, 512, 16_384]
 /** After this many calls, a memo that seldom knows the result is dropped. */
 const trialCalls = 20_000
-
-/** Names that the language and common libraries probe on any object, such as `$$typeof`. */
-const isProbed = (name: string): boolean => name in Object.prototype || /^(toJSON|then|length|[$@_]{2}.*)$/.test(name)
+/** A function adds at most so many states to the sample of the replay. */
+const notableStates = 200
 
 export interface Subject<S> {
   /** The function's name in messages. */
@@ -27,14 +32,16 @@ export interface Subject<S> {
   readonly call: (...objects: Array<S>) => unknown
   /** The label of the step that is being evaluated. */
   readonly label?: () => number
+  /** A coarse form of a result, such as the number of steps. */
+  readonly outline?: (result: number) => number
 }
 
 /** The proxy handlers of a state, and of the state after a step. */
 type Handlers<S extends object> = readonly [ProxyHandler<S>, ProxyHandler<S>]
 
 export class Pure<S extends object> {
-  /** Set during a call to have it audited. */
-  suspect = false
+  /** Set during a call that does something for the first time. The call is audited, and its state is notable. */
+  isNew = false
   private readonly states: States<S>
   private readonly subject: Subject<S>
   private readonly watchers: Handlers<S>
@@ -44,11 +51,14 @@ export class Pure<S extends object> {
   private memo: Memo | undefined
   private calls = 0
   private hits = 0
+  /** Hashes of what calls have read, and of the outlines of their results. */
+  private readonly behaviours = new Set<number>()
+  private notable = 0
   /** The function is outside strict mode: every call is audited for writes. */
   private sloppy = false
   /** The function looks up new records by identity: every call is audited for missed lookups. */
   private risky = false
-  /** The function passes the state to `structuredClone`, which refuses a proxy. */
+  /** The function has passed the state to a copy of `structuredClone` that refuses a proxy. */
   private clones = false
 
   constructor(states: States<S>, subject: Subject<S>) {
@@ -72,19 +82,21 @@ export class Pure<S extends object> {
     return known
   }
 
+  /** Throws if a new call does not give the remembered result. */
+  recheck(state: number, after: number): void {
+    const known = this.memo === undefined ? -1 : this.memo.get(state, after)
+    if (known >= 0) this.repeat(state, after, known)
+  }
+
   /** Notes the variables that are read, as their places from `offset` on, and refuses writes and unknown names. */
   private handler(offset: number, audits: boolean): ProxyHandler<S> {
     const { states } = this
     const get = (target: object, name: string | symbol): unknown => {
-      const place = states.places.get(name)
-      if (place === undefined) {
-        if (typeof name === "string" && !isProbed(name)) throw states.unknown(name)
-      } else if (!this.reads.includes(offset + place)) this.reads.push(offset + place)
+      const place = states.placeOf(name)
+      if (place !== undefined && !this.reads.includes(offset + place)) this.reads.push(offset + place)
       return (target as Record<string | symbol, unknown>)[name]
     }
-    const write = (_: S, name: string | symbol): never => {
-      throw changedInPlace(String(name))
-    }
+    const write = (_: S, name: string | symbol): never => refuse(changedInPlace(String(name)))
     return {
       get: audits ? reportingSloppy(get, () => this.sloppy = true) : get,
       getOwnPropertyDescriptor: (target, name) => {
@@ -93,24 +105,62 @@ export class Pure<S extends object> {
       },
       set: write,
       deleteProperty: write,
-      defineProperty: write
+      // `Object.freeze` defines each property again, without a value. Immer freezes a state that it has not changed.
+      defineProperty: (target, name, { configurable, writable, ...change }) =>
+        Object.keys(change).length === 0 && !configurable && !writable && name in target
+          ? Reflect.defineProperty(target, name, { configurable: false, writable: false })
+          : write(target, name)
     }
   }
 
   private compute(state: number, after: number): number {
-    this.suspect = ++this.calls <= firstAudits || this.calls % callsPerAudit === 0
+    this.isNew = false
     const result = this.run(state, after, this.watchers)
-    if (this.memo?.set(state, after, this.reads, result) === false) throw this.impure()
-    if (this.calls > trialCalls && this.hits < this.calls / 2) this.memo = undefined
-    if (this.suspect || this.risky) {
-      withCheckedLookups(() => this.repeat(state, after, result), () => this.risky = true)
+    const { reads } = this
+    if (this.memo?.set(state, after, reads, result) === false) throw impure(this.subject.name)
+    if (++this.calls > trialCalls && this.hits < this.calls / 2) this.memo = undefined
+    if (this.notable < notableStates) this.noteBehaviour(state, result)
+    const suspect = this.isNew || this.calls <= firstAudits || this.calls % callsPerAudit === 0
+    if (suspect || this.risky) {
+      const repeat = (): void => withoutRarerChance(() => this.repeat(state, after, result))
+      withCheckedLookups(repeat, () => this.risky = true)
     }
-    if (this.suspect || this.sloppy || this.clones) this.refuseWrites(state, after)
+    if (suspect || this.sloppy || this.clones) this.refuseWrites(state, after)
+    this.compareApart(state, after, reads, result)
     return result
   }
 
+  private noteBehaviour(state: number, result: number): void {
+    const { behaviours, subject } = this
+    let hash = subject.outline?.(result) ?? Math.min(result, 2)
+    for (const place of this.reads) hash = Math.imul(hash, 31) + place + 1 & 0x3fffffff
+    if (behaviours.has(hash) && !this.isNew) return
+    behaviours.add(hash)
+    this.isNew = true
+    this.notable++
+    this.states.notable.add(state)
+  }
+
+  /** Throws if the result depends on equal values being one object. */
+  private compareApart(state: number, after: number, reads: ReadonlyArray<number>, result: number): void {
+    const { states, states: { width } } = this
+    const all = this.clones ? Array.from({ length: after < 0 ? width : 2 * width }, (_, place) => place) : reads
+    if (!hasRepeats(all.map((at) => at < width ? states.part(state, at) : states.part(after, at - width)))) return
+    const first = Object.freeze(states.objectApart(state, all.filter((at) => at < width)))
+    const second = after < 0
+      ? undefined
+      : Object.freeze(states.objectApart(after, all.filter((at) => at >= width).map((at) => at - width)))
+    try {
+      if (withoutChance(() => this.subject.evaluate(state, first, second)) === result) return
+    } catch (error) {
+      if (isOutOfMemory(error)) throw error
+    }
+    this.repeat(state, after, result)
+    throw new NeedsPlainObjects()
+  }
+
   private repeat(state: number, after: number, result: number): void {
-    if (this.run(state, after, this.auditors) !== result) throw this.impure()
+    if (this.run(state, after, this.auditors) !== result) throw impure(this.subject.name)
   }
 
   private argument(state: number, handler: ProxyHandler<S>): S {
@@ -119,13 +169,14 @@ export class Pure<S extends object> {
   }
 
   private run(state: number, after: number, handlers: Handlers<S>): number {
+    const { name } = this.subject
     this.reads = []
     const first = this.argument(state, handlers[0])
     const second = after < 0 ? undefined : this.argument(after, handlers[1])
     try {
-      return withoutChance(() => this.subject.evaluate(state, first, second))
+      return withClonedProxies(() => withoutChance(() => this.subject.evaluate(state, first, second)))
     } catch (error) {
-      if (error instanceof ProtocolError) throw this.refusal(error)
+      if (error instanceof ProtocolError) throw refusalIn(name, error)
       if (isOutOfMemory(error)) throw error
       if (!this.clones && error instanceof Error && error.name === "DataCloneError") {
         this.clones = true
@@ -134,7 +185,7 @@ export class Pure<S extends object> {
       }
       const thrown = new Thrown(this.subject.label?.() ?? -1, error)
       this.refuseWrites(state, after, error)
-      throw isRefusedWrite(error) ? this.refusal(changedInPlace("a value"), error) : thrown
+      throw isRefusedWrite(error) ? refusalIn(name, changedInPlace("a value"), error) : thrown
     }
   }
 
@@ -142,18 +193,7 @@ export class Pure<S extends object> {
     try {
       refuseWrites(this.subject.call, (after < 0 ? [state] : [state, after]).map((n) => this.states.object(n)))
     } catch (error) {
-      throw this.refusal(error as ProtocolError, cause)
+      throw refusalIn(this.subject.name, error as ProtocolError, cause)
     }
-  }
-
-  private impure(): ProtocolError {
-    const reason = "two calls on the same state differ; keep everything that changes in a variable of the state"
-    return new ProtocolError(`${this.subject.name} is not pure: ${reason}`)
-  }
-
-  /** `inside` is an error that was thrown inside the user's function, and so knows the line. */
-  private refusal(error: ProtocolError, inside: unknown = error): ProtocolError {
-    const place = placeOf(inside)
-    return new ProtocolError(`${place === undefined ? "" : `${place}: `}${this.subject.name}: ${error.message}`)
   }
 }

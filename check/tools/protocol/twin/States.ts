@@ -1,7 +1,15 @@
 /** The states of a protocol, each a row of the numbers of its variables' values. */
+import { apart } from "../values/apart.ts"
 import { isRecord } from "../values/defect.ts"
 import { numberOf, ProtocolError, valueOf } from "../values/index.ts"
+import { refuse } from "../values/refusal.ts"
 import { Rows } from "../values/Rows.ts"
+
+/** Names that the language and common libraries probe on any object, such as `$$typeof`. */
+const isProbed = (name: string): boolean => name in Object.prototype || /^(toJSON|then|length|[$@_]{2}.*)$/.test(name)
+
+/** So many copies are kept for each variable. */
+const keptCopies = 10_000
 
 export class States<S extends object> {
   readonly variables: ReadonlyArray<string>
@@ -9,6 +17,10 @@ export class States<S extends object> {
   readonly places: ReadonlyMap<string | symbol, number>
   readonly width: number
   readonly rows: Rows
+  /** The states in which a function has behaved in a new way. The replay of a sample includes them. */
+  readonly notable = new Set<number>()
+  /** Per variable: the copies of its values, by their numbers. */
+  private readonly copies: ReadonlyArray<Map<number, unknown>>
   /** An object with all variables: its copies share one hidden class. */
   private readonly blank: Readonly<Record<string, unknown>>
 
@@ -17,6 +29,7 @@ export class States<S extends object> {
     this.places = new Map(this.variables.map((name, k) => [name, k]))
     this.width = this.variables.length
     this.rows = new Rows(this.width)
+    this.copies = this.variables.map(() => new Map())
     this.blank = Object.fromEntries(this.variables.map((name) => [name, null]))
   }
 
@@ -29,7 +42,18 @@ export class States<S extends object> {
       throw new ProtocolError(`${name} has the variables ${own.join(", ")}, but init[0] has ${expected}`)
     }
     const row = Int32Array.from(this.variables, (variable) => numberOf(state[variable], -1, `${name}.${variable}`))
+    return this.numberOf(row)
+  }
+
+  /** The number of the state with this row. */
+  numberOf(row: Int32Array): number {
     return this.rows.add(row, 0, this.width)
+  }
+
+  /** The place of a variable that a function reads. A name that can only be a misspelt variable is refused. */
+  placeOf(name: string | symbol): number | undefined {
+    const place = this.places.get(name)
+    return place === undefined && typeof name === "string" && !isProbed(name) ? refuse(this.unknown(name)) : place
   }
 
   /** The number of a variable's value in a state. */
@@ -46,6 +70,24 @@ export class States<S extends object> {
   object(state: number): S {
     const made = { ...this.blank }
     for (let k = 0; k < this.width; k++) made[this.variables[k]!] = valueOf(this.part(state, k))
+    return made as S
+  }
+
+  /** The frozen object for a row, which need not be that of a numbered state. */
+  frozen(row: Int32Array): S {
+    return Object.freeze(Object.fromEntries(this.variables.map((name, k) => [name, valueOf(row[k]!)]))) as S
+  }
+
+  /** As `object`, but equal parts of the variables at these places are separate objects. */
+  objectApart(state: number, places: Iterable<number> = this.variables.keys()): S {
+    const made = this.object(state) as Record<string, unknown>
+    for (const place of places) {
+      const [copies, n] = [this.copies[place]!, this.part(state, place)]
+      if (n < 0) continue
+      if (copies.size === keptCopies) copies.clear()
+      if (!copies.has(n)) copies.set(n, apart(valueOf(n)))
+      made[this.variables[place]!] = copies.get(n)
+    }
     return made as S
   }
 

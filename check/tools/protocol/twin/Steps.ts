@@ -1,10 +1,10 @@
 /** The steps of one action, as lists of integers. */
 import { Ints } from "../../explorer/Tables.ts"
-import { isRecord } from "../values/defect.ts"
-import { numberOf, ProtocolError, show, valueOf } from "../values/index.ts"
+import { numberOf, valueOf } from "../values/index.ts"
+import { isNumbered } from "../values/numbers.ts"
 import { Rows } from "../values/Rows.ts"
-import { listOf } from "./Protocol.ts"
-import type { Action, Each } from "./Protocol.ts"
+import { combinations } from "./Caller.ts"
+import type { Caller } from "./Caller.ts"
 import { Pure } from "./Pure.ts"
 import type { States } from "./States.ts"
 
@@ -14,20 +14,12 @@ interface Choice {
   readonly label: number
 }
 
-const combinations = (domains: ReadonlyArray<ReadonlyArray<unknown>>): ReadonlyArray<ReadonlyArray<unknown>> =>
-  domains.reduce<Array<Array<unknown>>>(
-    (all, domain) => all.flatMap((args) => domain.map((arg) => [...args, arg])),
-    [[]]
-  )
-
 export class Steps<S extends object> {
   /** A row has, for each step: its label, the number of changed variables, and the place and value of each. */
   lists = new Rows()
   private readonly pure: Pure<S>
   private readonly states: States<S>
-  private readonly name: string
-  private readonly domains: Each<S>["domains"]
-  private readonly step: (state: S, ...args: ReadonlyArray<unknown>) => unknown
+  private readonly caller: Caller<S>
   /** The choices, if no domain depends on the state. */
   private readonly fixed: ReadonlyArray<Choice> | undefined
   private readonly list = new Ints()
@@ -35,23 +27,18 @@ export class Steps<S extends object> {
   private readonly enabled = new Set<number>()
   private label = -1
 
-  constructor(states: States<S>, name: string, action: Action<S>) {
-    const { domains, step } = typeof action === "function" ? { domains: [], step: action } : action
+  constructor(states: States<S>, caller: Caller<S>) {
+    const { fixed, name, step } = caller
     this.states = states
-    this.name = name
-    this.domains = domains
-    this.step = step as typeof this.step
-    this.fixed = domains.some((domain) => typeof domain === "function") ? undefined : this.choices(domains.map(listOf))
+    this.caller = caller
+    this.fixed = fixed && this.choices(fixed)
     this.pure = new Pure(states, {
       name: `action ${name}`,
       evaluate: (state, object) => this.evaluate(object, state),
-      call: (object) => combinations(this.domainsIn(object)).forEach((args) => this.step(object, ...args)),
-      label: () => this.label < 0 ? numberOf([name]) : this.label
+      call: (object) => combinations(caller.domainsIn(object)).forEach((args) => step(object, ...args)),
+      label: () => this.label < 0 ? numberOf([name]) : this.label,
+      outline: (row) => this.lists.start(row + 1) - this.lists.start(row)
     })
-  }
-
-  get wasEnabled(): boolean {
-    return this.enabled.size > 0
   }
 
   /** The row of `lists` that has a state's steps. */
@@ -61,21 +48,24 @@ export class Steps<S extends object> {
     return this.pure.at(state)
   }
 
-  private domainsIn(object: S): ReadonlyArray<ReadonlyArray<unknown>> {
-    return this.domains.map((domain) => listOf(typeof domain === "function" ? domain(object) : domain))
+  recheck(state: number): void {
+    this.pure.recheck(state, -1)
   }
 
   private choices(domains: ReadonlyArray<ReadonlyArray<unknown>>): ReadonlyArray<Choice> {
-    const subject = `an argument of ${this.name}`
-    const frozen = domains.map((domain) => domain.map((arg) => valueOf(numberOf(arg, -1, subject))))
-    return combinations(frozen).map((args) => ({ args, label: numberOf([this.name, ...args]) }))
+    const { name } = this.caller
+    // A part of the state keeps its identity.
+    const frozen = (arg: unknown): unknown =>
+      isNumbered(arg) ? arg : valueOf(numberOf(arg, -1, `an argument of ${name}`))
+    return combinations(domains.map((domain) => domain.map(frozen)))
+      .map((args) => ({ args, label: numberOf([name, ...args]) }))
   }
 
   private evaluate(object: S, state: number): number {
-    const { list, step } = this
+    const { caller, caller: { step }, list } = this
     list.length = 0
     this.label = -1
-    for (const { args, label } of this.fixed ?? this.choices(this.domainsIn(object))) {
+    for (const { args, label } of this.fixed ?? this.choices(caller.domainsIn(object))) {
       this.label = label
       const outcome = args.length === 1 ? step(object, args[0]) : step(object, ...args)
       if (!Array.isArray(outcome)) this.append(outcome, state)
@@ -85,12 +75,11 @@ export class Steps<S extends object> {
   }
 
   private append(change: unknown, state: number): void {
-    if (!change) return
-    if (typeof change !== "object" || !isRecord(change)) throw notAnOutcome(change)
+    if (change === false || !this.caller.isChange(change)) return
     const { label, list, states } = this
     if (!this.enabled.has(label)) {
       this.enabled.add(label)
-      this.pure.suspect = true
+      this.pure.isNew = true
     }
     const names = Object.keys(change)
     list.push(label)
@@ -103,16 +92,3 @@ export class Steps<S extends object> {
     }
   }
 }
-
-/** Describes what a function of the user returned. The rejection of a promise is dropped: the promise is the error. */
-export const describeResult = (result: unknown): string => {
-  if (result instanceof Promise) {
-    result.catch(() => {})
-    return "a promise (the function must not be async)"
-  }
-  if (typeof result === "function") return "a function"
-  return typeof result === "object" && result !== null ? `an instance of ${result.constructor?.name}` : show(result)
-}
-
-const notAnOutcome = (result: unknown): ProtocolError =>
-  new ProtocolError(`the result is ${describeResult(result)}: return the changed variables, an array of such, or false`)

@@ -1,5 +1,8 @@
 /** Checks that run around the user's functions, and find what freezing alone would let pass. */
+import { isProxy } from "node:util/types"
 import { changes, numberOf, ProtocolError, same } from "../values/index.ts"
+import { withoutChance } from "./chance.ts"
+import { placeOf } from "./Machine.ts"
 
 export const changedInPlace = (path: string): ProtocolError =>
   new ProtocolError(`${path} is changed in place: a state is read-only, so return a changed copy`)
@@ -8,27 +11,29 @@ export const changedInPlace = (path: string): ProtocolError =>
 export const isRefusedWrite = (error: unknown): boolean =>
   error instanceof TypeError && /^Cannot (assign to read only|add|delete) property/.test(error.message)
 
-const forbidden = (name: string) => (): never => {
-  throw new ProtocolError(`${name} is not a function of the state: use each() for a choice, and a variable for time`)
-}
-const [noRandom, noNow, noDate] = [forbidden("Math.random()"), forbidden("Date.now()"), forbidden("new Date()")]
-const DateWithoutClock = new Proxy(Date, {
-  apply: noDate,
-  construct: (target, args) => args.length === 0 ? noDate() : Reflect.construct(target, args) as object,
-  get: (target, name) => name === "now" ? noNow : Reflect.get(target, name) as unknown
-})
+export const impure = (name: string): ProtocolError =>
+  new ProtocolError(
+    `${name} is not pure: two calls on the same state differ; keep everything that changes in a variable of the state`
+  )
 
-/** Calls a function while `Math.random` and the clock of `Date` throw. */
-export const withoutChance = <R>(call: () => R): R => {
-  const { random } = Math
-  const { Date } = globalThis
-  Math.random = noRandom
-  globalThis.Date = DateWithoutClock
+/** Adds the function's name. `inside` is an error that was thrown inside the function, and so knows the line. */
+export const refusalIn = (name: string, error: ProtocolError, inside: unknown = error): ProtocolError => {
+  const place = placeOf(inside)
+  return new ProtocolError(`${place === undefined ? "" : `${place}: `}${name}: ${error.message}`)
+}
+
+const { structuredClone: cloneOf } = globalThis
+const cloneOfProxy = <T>(value: T, options?: Parameters<typeof structuredClone>[1]): T =>
+  cloneOf(isProxy(value) ? { ...value } : value, options)
+
+/** Calls a function while `structuredClone` accepts the proxy of a state. A `catch` could hide its refusal. */
+export const withClonedProxies = <R>(call: () => R): R => {
+  const { structuredClone } = globalThis
+  globalThis.structuredClone = cloneOfProxy
   try {
     return call()
   } finally {
-    Math.random = random
-    globalThis.Date = Date
+    globalThis.structuredClone = structuredClone
   }
 }
 

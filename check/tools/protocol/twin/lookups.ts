@@ -3,6 +3,7 @@
  * misses for this reason would silently disable an action, so audited calls run with checking versions of the methods.
  */
 import { numberOf, ProtocolError, show, valueOf } from "../values/index.ts"
+import { refuse } from "../values/refusal.ts"
 
 type Collection = ReadonlyArray<unknown> | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>
 type Kind = ArrayConstructor | SetConstructor | MapConstructor
@@ -22,7 +23,7 @@ const methods = [
 ]
 
 /** The number of a record, tuple, Set or Map; -1 for anything else. */
-const compositeNumber = (value: unknown): number => {
+export const compositeNumber = (value: unknown): number => {
   try {
     return typeof value === "object" && value !== null ? numberOf(value) : -1
   } catch {
@@ -44,7 +45,8 @@ const checkSize = (collection: Collection, onRisk: () => void): void => {
     const twice = numbers.find((number, k) => number >= 0 && numbers.indexOf(number) < k)
     if (twice === undefined) return numbers.length
     const subject = `${collection.constructor.name}.size`
-    throw new ProtocolError(`${subject} counts ${show(valueOf(twice))} twice: pass it through same() when you add it`)
+    const remedy = "pass it through same() when you add it"
+    return refuse(new ProtocolError(`${subject} counts ${show(valueOf(twice))} twice: ${remedy}`))
   }
   Object.defineProperty(collection, "size", { get, configurable: true })
 }
@@ -59,10 +61,10 @@ export const withCheckedLookups = <R>(call: () => R, onRisk: () => void): R => {
     const keys = Array.isArray(collection) ? collection : [...collection.keys()]
     if (isCopy(key) || keys.some(isCopy)) onRisk()
     if (keys.includes(key) || !keys.some((other) => compositeNumber(other) === wanted)) return
-    throw new ProtocolError(
-      `${method}(${show(key)}) compares by identity and misses an equal value: pass both through same()`
-    )
+    const remedy = "pass both through same()"
+    refuse(new ProtocolError(`${method}(${show(key)}) compares by identity and misses an equal value: ${remedy}`))
   }
+  const before = methods.map(({ kind, name }) => Reflect.get(kind.prototype, name) as Lookup)
   for (const { kind, name, original, role } of methods) {
     const checked: Lookup = function(key, ...more) {
       // A Set or Map of a state has its own prototype, and has already made the key comparable.
@@ -86,6 +88,6 @@ export const withCheckedLookups = <R>(call: () => R, onRisk: () => void): R => {
   try {
     return call()
   } finally {
-    for (const { kind, name, original } of methods) Reflect.set(kind.prototype, name, original)
+    methods.forEach(({ kind, name }, k) => Reflect.set(kind.prototype, name, before[k]))
   }
 }

@@ -1,5 +1,6 @@
 /** The Sets and Maps of states: they cannot be changed, and they look up records and tuples by value. */
 import { ProtocolError } from "./ProtocolError.ts"
+import { refuse } from "./refusal.ts"
 
 const comparisons = [
   "difference", "intersection", "isDisjointFrom", "isSubsetOf", "isSupersetOf", "symmetricDifference", "union"
@@ -17,9 +18,8 @@ const below = (
   const methods: PropertyDescriptorMap = {}
   const kind = base.constructor.name
   for (const name of writes) {
-    const value: Method = () => {
-      throw new ProtocolError(`a ${kind} of the state is changed in place by ${name}(): change a copy of it`)
-    }
+    const value: Method = () =>
+      refuse(new ProtocolError(`a ${kind} of the state is changed in place by ${name}(): change a copy of it`))
     methods[name] = { value }
   }
   for (const name of lookups) {

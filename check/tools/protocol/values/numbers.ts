@@ -46,6 +46,12 @@ class Stamp extends Returning {
   }
 }
 
+/** Freezes an object whose value has the number `n`. */
+export const numbered = (value: object, n: number): object => Object.freeze(new Stamp(value, n))
+
+export const isNumbered = (value: unknown): boolean =>
+  typeof value === "object" && value !== null && Stamp.of(value) >= 0
+
 export const valueOf = (n: number): unknown =>
   n >= 0 ? composites[n] : (~n & 1) === 1 ? (~n >> 1) + lowestSmall : atoms[~n >> 1]
 
@@ -75,7 +81,7 @@ const build = (start: number): object => {
 /** Numbers the row on top of the stack, and removes it. */
 const close = (start: number): number => {
   const n = rows.add(stack, start, top)
-  if (n === composites.length) composites.push(Object.freeze(new Stamp(build(start), n)))
+  if (n === composites.length) composites.push(numbered(build(start), n))
   top = start
   return n
 }
@@ -178,3 +184,24 @@ export const numberOf = (value: unknown, like = -1, name = ""): number => {
 export const same = <T>(value: T): T => valueOf(numberOf(value)) as T
 
 const prototypes = prototypesBy(same)
+
+/** Per composite value: the last call of `hasRepeats` that has met it. */
+let marks = new Float64Array(0)
+let mark = 0
+
+const isRepeat = (n: number): boolean => {
+  if (marks[n] === mark) return true
+  marks[n] = mark
+  const { items } = rows
+  for (let at = rows.start(n) + 1, end = rows.start(n + 1); at < end; at++) {
+    if (items[at]! >= 0 && isRepeat(items[at]!)) return true
+  }
+  return false
+}
+
+/** Whether a composite value occurs twice in the values with these numbers. */
+export const hasRepeats = (numbers: ReadonlyArray<number>): boolean => {
+  if (marks.length < composites.length) marks = new Float64Array(2 * composites.length)
+  mark++
+  return numbers.some((n) => n >= 0 && isRepeat(n))
+}

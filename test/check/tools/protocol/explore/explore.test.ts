@@ -81,7 +81,7 @@ describe("symmetry", () => {
   test("leaves one state of each class, and is named in a note", async () => {
     const classes = new Set<string>()
     const Classify = (s) => {
-      const roles = managers(3).map((rm) => [s.rm[rm], s.prepared.has(rm), s.msgs.has({ type: "Prepared", rm })])
+      const roles = managers(3).map((rm) => [s.rm[rm], s.prepared.has(rm), [...s.msgs].some((m) => m.rm === rm)])
       return classes.add(JSON.stringify([s.tm, roles.map(String).sort()])).size > 0
     }
     await explore({ ...twoPhase(3), always: { Classify } })

@@ -1,0 +1,67 @@
+/** One action of the user: its arguments in a state, and the meaning of its results. */
+import { isRecord } from "../values/defect.ts"
+import { ProtocolError, show } from "../values/index.ts"
+import { listOf } from "./Protocol.ts"
+import type { Action, Each } from "./Protocol.ts"
+import { returnsOf } from "./returns.ts"
+import type { Returns } from "./returns.ts"
+
+type List = ReadonlyArray<unknown>
+
+export const combinations = (domains: ReadonlyArray<List>): ReadonlyArray<List> =>
+  domains.reduce<Array<Array<unknown>>>(
+    (all, domain) => all.flatMap((args) => domain.map((arg) => [...args, arg])),
+    [[]]
+  )
+
+export class Caller<S extends object> {
+  readonly name: string
+  readonly step: (state: S, ...args: List) => unknown
+  /** The values of each argument, if no domain depends on the state. */
+  readonly fixed: ReadonlyArray<List> | undefined
+  wasEnabled = false
+  returnedUndefined = false
+  private readonly domains: Each<S>["domains"]
+  private readonly returns: Returns
+
+  constructor(name: string, action: Action<S>) {
+    const { domains, step } = typeof action === "function" ? { domains: [], step: action } : action
+    this.name = name
+    this.domains = domains
+    this.step = step as typeof this.step
+    this.fixed = domains.some((domain) => typeof domain === "function") ? undefined : domains.map(listOf)
+    this.returns = returnsOf(name, step)
+  }
+
+  /** Whether a forgotten `return` may be the reason why the action has had no step. */
+  get isSuspect(): boolean {
+    return !this.wasEnabled && this.returnedUndefined && !this.returns.areVisible
+  }
+
+  domainsIn(object: S): ReadonlyArray<List> {
+    return this.domains.map((domain) => listOf(typeof domain === "function" ? domain(object) : domain))
+  }
+
+  /** Whether an outcome is a step. Throws if it is no outcome. */
+  isChange(outcome: unknown): outcome is Readonly<Record<string, unknown>> {
+    if (outcome === undefined) {
+      if (this.returns.forgotten !== undefined) throw new ProtocolError(this.returns.forgotten)
+      this.returnedUndefined = true
+    }
+    if (!outcome) return false
+    if (typeof outcome === "object" && isRecord(outcome)) return this.wasEnabled = true
+    const wanted = "return the changed variables, an array of such, or false"
+    throw new ProtocolError(`the result is ${describeResult(outcome)}: ${wanted}`)
+  }
+}
+
+/** Describes what a function of the user returned. The rejection of a promise is dropped: the promise is the error. */
+export const describeResult = (result: unknown): string => {
+  if (result instanceof Promise) {
+    result.catch(() => {})
+    return "a promise (the function must not be async)"
+  }
+  if (typeof result === "function") return "a function"
+  if (typeof result !== "object" || result === null) return show(result)
+  return Symbol.iterator in result && "next" in result ? "an iterator" : `an instance of ${result.constructor?.name}`
+}

@@ -1,0 +1,210 @@
+/**
+ * Compares a search with plain Node. The replay chains the user's own objects from `init` on. In each state that it
+ * visits, all actions and predicates must give the results that the search has used.
+ */
+import { amount, grouped } from "../../pages/text.ts"
+import { labelText } from "../finding/index.ts"
+import { ProtocolError, valueOf } from "../values/index.ts"
+import { Thrown } from "./Machine.ts"
+import type { Measured, Twin } from "./Twin.ts"
+import { objectsIn, shapeOf } from "./parts.ts"
+import type { PlainState, PlainStep } from "./Plain.ts"
+
+/** A graph with at most so many steps is replayed in full. */
+const fullSteps = 100_000
+/** Of a larger graph, the paths to so many evenly spaced states are replayed, as long as the sample is small. */
+const [spacedStates, smallSample] = [50, 20_000]
+/** Other paths give other objects for a state. So many are compared for one state, with so many steps for all. */
+const [objectsPerState, furtherSteps] = [8, 20_000]
+/** The first steps with each label are taken twice, to see which objects are constants of the user's code. */
+const lessonsPerLabel = 3
+
+/** The labels of a path, from its end. */
+interface Trail {
+  readonly label: number
+  readonly before: Trail | undefined
+}
+
+interface Visit<S> {
+  readonly state: number
+  readonly plain: PlainState<S>
+  readonly trail: Trail | undefined
+}
+
+const [throws, unknown] = [-1, -2]
+
+const orThrows = (evaluate: () => number): number => {
+  try {
+    return evaluate()
+  } catch (error) {
+    if (error instanceof Thrown) return throws
+    throw error
+  }
+}
+
+const pathText = (trail: Trail | undefined): string => {
+  const calls: Array<string> = []
+  for (; trail !== undefined && calls.length < 20; trail = trail.before) calls.unshift(labelText(trail.label))
+  return [trail === undefined ? "Init" : "Init, …", ...calls].join(", ")
+}
+
+export class Replay<S extends object> {
+  private readonly twin: Twin<S>
+  private readonly constants = new WeakMap<object, number>()
+  private constantCount = 0
+  private readonly lessons = new Map<number, number>()
+
+  constructor(twin: Twin<S>) {
+    this.twin = twin
+  }
+
+  /** Replays one path, which is given by its states. The successors of an empty path are the initial states. */
+  along(path: ReadonlyArray<number>, andSuccessors: boolean): void {
+    let next = this.starts()
+    let last: number | undefined
+    for (const state of path) {
+      if (state === last) continue
+      next = this.compare(next.find((visit) => visit.state === state)!, false)
+      last = state
+    }
+    if (andSuccessors) for (const visit of next) this.compareResults(visit)
+  }
+
+  /** Replays the graph or a sample of it, and yields after each state. The result is the note on a sample. */
+  *all(): Generator<void, ReadonlyArray<string>> {
+    const { twin } = this
+    const sample = twin.stepCount <= fullSteps ? undefined : this.sample()
+    this.noteConstants(objectsIn([twin.plain.init.map(({ object }) => object), twin.callers.map(({ fixed }) => fixed)]))
+    const shapes = new Map<number, Array<number>>()
+    /** The first object of every state comes before any second one, and so on. */
+    const queues = Array.from({ length: objectsPerState }, (): Array<Visit<S>> => [])
+    const offer = (visit: Visit<S>): void => {
+      if (sample?.states.has(visit.state) === false) return
+      const known = shapes.get(visit.state) ?? []
+      if (known.length === objectsPerState) return
+      const shape = shapeOf(visit.plain.object, this.constants)
+      if (known.includes(shape)) return
+      queues[known.length]!.push(visit)
+      shapes.set(visit.state, [...known, shape])
+    }
+    this.starts().forEach(offer)
+    for (let left = furtherSteps; left > 0;) {
+      const rank = queues.findIndex(({ length }) => length > 0)
+      if (rank < 0) break
+      const visits = queues[rank]!.splice(0).reverse()
+      while (visits.length > 0 && left > 0) {
+        const next = this.compare(visits.pop()!, true)
+        next.forEach(offer)
+        if (rank > 0) left -= 1 + next.length
+        yield
+      }
+    }
+    return sample === undefined ? [] : [
+      `only a sample was replayed on plain objects: ${amount(shapes.size, "state")} with all their steps and `
+      + `properties, on the paths to the last state, to ${grouped(sample.spaced)} evenly spaced states, and to `
+      + `${amount(twin.states.notable.size, "state")} in which a function first behaved in a new way`
+    ]
+  }
+
+  private sample(): { readonly states: ReadonlySet<number>; readonly spaced: number } {
+    const { paths, states: { notable } } = this.twin
+    const states = new Set<number>()
+    const add = (end: number): void => {
+      for (let state = end; state >= 0 && !states.has(state); state = paths.parentOf(state)) states.add(state)
+    }
+    for (const state of [paths.size - 1, ...notable]) add(state)
+    let spaced = 0
+    for (; spaced < spacedStates && states.size < smallSample; spaced++) {
+      add(Math.floor(paths.size * (spaced + 0.5) / spacedStates))
+    }
+    return { states, spaced }
+  }
+
+  private starts(): ReadonlyArray<Visit<S>> {
+    const { plain, states } = this.twin
+    return plain.init.map((start) => ({ state: states.numberOf(start.row), plain: start, trail: undefined }))
+  }
+
+  /** Throws at a difference. `isOneOfMany`: the objects are kept for other paths, so they must not change. */
+  private compare(visit: Visit<S>, isOneOfMany: boolean): ReadonlyArray<Visit<S>> {
+    const { twin } = this
+    const { plain: from, state, trail } = visit
+    return twin.plain.guarded(() => {
+      this.compareResults(visit)
+      const steps = twin.paths.isExpanded(state) ? this.steps(visit) : []
+      if (isOneOfMany) {
+        this.learnConstants(from, steps)
+        twin.plain.refuseChanges(from)
+      }
+      const next = steps.map((step) => ({
+        state: twin.states.numberOf(step.row),
+        plain: step,
+        trail: { label: step.label, before: trail }
+      }))
+      for (const measured of twin.ofSteps) {
+        for (const [after, visits] of Map.groupBy(next, (to) => to.state)) {
+          const result = ({ plain: to }: Visit<S>): number =>
+            orThrows(() => twin.plain.result(measured, from.object, to.object))
+          if (after !== state) this.expect(measured, visit, after, () => Math.min(...visits.map(result)))
+        }
+      }
+      return next
+    })
+  }
+
+  private compareResults(visit: Visit<S>): void {
+    const { ofStates, plain } = this.twin
+    for (const measured of ofStates) {
+      this.expect(measured, visit, -1, () => orThrows(() => plain.result(measured, visit.plain.object)))
+    }
+  }
+
+  private expect(measured: Measured<S>, { state, trail }: Visit<S>, after: number, inNode: () => number): void {
+    let expected = unknown
+    try {
+      expected = orThrows(() => measured.at(state, after))
+    } catch (error) {
+      // The search has not needed this result, or it would have ended with the same error.
+      if (!(error instanceof ProtocolError)) throw error
+    }
+    if (expected === unknown || expected === inNode()) return
+    measured.recheck(state, after)
+    throw this.twin.differs(measured.name, pathText(trail))
+  }
+
+  private steps({ plain: from, state, trail }: Visit<S>): ReadonlyArray<PlainStep<S>> {
+    const { twin } = this
+    const [expected, found] = [new Set<string>(), new Set<string>()]
+    const collect = (keys: Set<string>, take: () => void): void => {
+      try {
+        take()
+      } catch (error) {
+        if (!(error instanceof Thrown)) throw error
+        keys.add(`${error.label} throws`)
+      }
+    }
+    let steps: ReadonlyArray<PlainStep<S>> = []
+    collect(expected, () => twin.peek(state, (label, to) => expected.add(`${label} ${to}`)))
+    collect(found, () => steps = twin.plain.steps(from))
+    for (const { isHidden, label, row } of steps) if (!isHidden) found.add(`${label} ${twin.states.numberOf(row)}`)
+    const [odd] = expected.symmetricDifference(found)
+    if (odd === undefined) return steps
+    twin.recheck(state)
+    const [name] = valueOf(Number.parseInt(odd)) as [string]
+    throw twin.differs(`action ${name}`, pathText(trail))
+  }
+
+  /** An object that two calls return, and that is no part of their state, is a constant. */
+  private learnConstants(from: PlainState<S>, steps: ReadonlyArray<PlainStep<S>>): void {
+    const { lessons } = this
+    if (steps.every(({ label }) => (lessons.get(label) ?? 0) >= lessonsPerLabel)) return
+    for (const { label } of steps) lessons.set(label, (lessons.get(label) ?? 0) + 1)
+    const objectsOf = (all: ReadonlyArray<PlainStep<S>>): Set<object> => objectsIn(all.map(({ object }) => object))
+    const twice = objectsOf(steps).intersection(objectsOf(this.twin.plain.steps(from)))
+    this.noteConstants(twice.difference(objectsIn(from.object)))
+  }
+
+  private noteConstants(objects: Iterable<object>): void {
+    for (const object of objects) if (!this.constants.has(object)) this.constants.set(object, ++this.constantCount)
+  }
+}
