@@ -44,7 +44,6 @@ const check = async <Instance>(spec: Spec, driver: Driver<Instance>, options: Co
   const unobserved = variables.filter((variable) => !runner.observed.has(variable))
   const properties = [...invariants, ...stepProperties, ...unchecked]
   const notes = [
-    ...module.notes,
     ...driverNotes,
     ...coverage.notes(),
     unobserved.length > 0 && `not observed: ${unobserved.join(", ")}`,

@@ -1,7 +1,7 @@
 /** Walks a module and its twin together, breadth first: from each pair of states, both must have the same steps. */
-import { callText, labelText, stepOf, Watch, withOptions } from "../finding/index.ts"
+import { callText, labelText, stepOf, Watch } from "../finding/index.ts"
 import type { Counts, Step } from "../finding/index.ts"
-import { EvaluationError, requireSpec } from "../spec/index.ts"
+import { checkAgainst, EvaluationError } from "../spec/index.ts"
 import type { Description, Edge, Spec } from "../spec/index.ts"
 import { Thrown, withTwin } from "../twin/index.ts"
 import type { Machine, Protocol, Twin } from "../twin/index.ts"
@@ -31,7 +31,7 @@ export const equal = <S extends object>(
   spec: Spec,
   twin: Protocol<S> | Machine<S>,
   options: EqualOptions<S> = {}
-): Promise<Comparison> => withOptions("equal", options, () => compare(spec, twin, options))
+): Promise<Comparison> => checkAgainst(spec, "equal", options, () => compare(spec, twin, options))
 
 const isMachine = <S extends object>(twin: Protocol<S> | Machine<S>): twin is Machine<S> =>
   typeof twin === "object" && twin !== null && "next" in twin && "names" in twin && !("actions" in twin)
@@ -41,7 +41,6 @@ const compare = async <S extends object>(
   twin: Protocol<S> | Machine<S>,
   options: EqualOptions<S>
 ): Promise<Comparison> => {
-  requireSpec(spec)
   if (options.exact && options.refines) throw new ProtocolError("exact and refines exclude each other")
   const watch = new Watch(options)
   const search = async (code: Machine<S>): Promise<Comparison> => {

@@ -59,6 +59,7 @@ const graphNotes = <S extends object>(
       + `the code is assumed to treat the remaining members alike (remove ${reduction} to compare all)`
     : `under ${reduction}, the counts are of classes; the code was compared in all its states of each class`
   return [
+    ...when(pairs.queue.at(-1)!.depth === 1, "no state beyond the initial ones was explored"),
     ...when(description.constraint, "the states beyond the configuration's constraint were not explored"),
     ...when(reduction !== "", reduced),
     ...listed("hidden, and not compared", hidden),
@@ -89,6 +90,5 @@ export const notesOf = <S extends object>(
   matcher: Matcher<S>
 ): ReadonlyArray<string> => [
   ...propertyNotes(description, twin, options, matcher.tally.deadlocks),
-  ...graphNotes(description, code, options, matcher),
-  ...description.notes
+  ...graphNotes(description, code, options, matcher)
 ]

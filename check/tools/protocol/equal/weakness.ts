@@ -3,6 +3,7 @@ import { runInNewContext } from "node:vm"
 import { Random } from "../../support/Random.ts"
 import type { Subject } from "../spec/index.ts"
 import type { Machine } from "../twin/index.ts"
+import { apart } from "../values/apart.ts"
 import { same } from "../values/index.ts"
 import { altered } from "./altered.ts"
 import type { Pair } from "./Pairs.ts"
@@ -60,7 +61,7 @@ export const probesOf = <S extends object>(
     return { before, state }
   })
   const probes = attempts(drafts, ({ before, state }) => {
-    const frozen = same(state)
+    const frozen = apart(same(state)) as S
     return { before, after: { state: frozen, spec: projection.ofState(frozen) } }
   })
   const changed = probes?.filter(({ after, before }) => after.spec !== before.spec) ?? []

@@ -55,7 +55,6 @@ class Follower {
     const { name, nil } = this.#spec
     const module = await this.#budget.wait(this.#spec.describe())
     const { invariants, modelValues, stepProperties, unchecked } = module
-    this.#notes.push(...module.notes)
     const [checked, skipped] = properties ? [[...invariants, ...stepProperties], unchecked]
       : [[], [...invariants, ...stepProperties, ...unchecked]]
     if (skipped.length > 0) this.#notes.push(`not checked: ${skipped.join(", ")}`)

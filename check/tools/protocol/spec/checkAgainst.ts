@@ -1,4 +1,4 @@
-/** What `equal`, `cover` and `follow` share: the checks of their arguments, and a last note with the version of TLC. */
+/** What `equal`, `cover` and `follow` share: the checks of their arguments, and the notes on the module and on TLC. */
 import { withNotes, withOptions } from "../finding/index.ts"
 import type { Finding } from "../finding/index.ts"
 import { requireSpec } from "./requireSpec.ts"
@@ -11,10 +11,13 @@ export const checkAgainst = async <F extends Finding>(
   check: () => Promise<F>
 ): Promise<F> => {
   requireSpec(spec)
-  let version: string | undefined
-  const describe = async (): Promise<void> => void (version = (await spec.describe()).versionNote)
+  let last: ReadonlyArray<string> = []
+  const describe = async (): Promise<void> => {
+    const { notes, versionNote } = await spec.describe()
+    last = versionNote === undefined ? notes : [...notes, versionNote]
+  }
   // The check reports a failure. It may also end at a limit before TLC has read the module.
   describe().catch(() => {})
   const finding = await withOptions(tool, options, check)
-  return withNotes(finding, version === undefined ? [] : [version])
+  return withNotes(finding, last)
 }
