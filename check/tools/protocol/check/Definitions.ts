@@ -61,7 +61,7 @@ export class Definitions {
         const head = headOf(tokens, k)
         const before = tokens[head - 1]?.text ?? ""
         // An infix operator is used without a word, and a named assumption without any mention.
-        const isInfix = /^(?:\\\w+|[^\w"'\])}>])$/.test(before) || !/^\w/.test(tokens[head]!.text)
+        const isInfix = /^(?:\\\w+|[^\w"'\])}])$/.test(before) || !/^\w/.test(tokens[head]!.text)
         body.length = Math.max(0, body.length - (k - head))
         body = this.#begin(isInfix || Statement.test(before) ? unnamed : tokens[head]!.text)
       } else if (lets === 0 && Unevaluated.test(text)) body = []

@@ -27,8 +27,8 @@ const undecided = (finding: Finding, reason: string): Finding =>
 const hiding = (model: Model, keyword: RegExp): string =>
   `${sectionsText(model, keyword) || "the configuration"} can hide one of a temporal property`
 
-async function checkLimits(watch: Watch): Promise<void> {
-  const stopped = await watch.check({})
+function checkLimits(watch: Watch): void {
+  const stopped = watch.reached({})
   if (stopped !== undefined) throw new Error(stopped.title)
 }
 
@@ -51,7 +51,7 @@ async function hiddenViolation(spec: Spec, watch: Watch): Promise<Pick<Finding, 
         queue.push(edge.to)
       }
     }
-    await checkLimits(watch)
+    checkLimits(watch)
     sources = queue.slice(done, Math.min(done + batch, sampledStates))
     done += sources.length
     edges = sources.length === 0 ? [] : await spec.next(sources, { properties: true })
@@ -76,7 +76,7 @@ async function walk(spec: Spec, model: Model, unused: UnusedActions, mustBeWhole
   let done = 0
   const seeksActions = () => unused.names.length > 0 && done < mostStates
   while (done < queue.length && (seeksActions() || (mustBeWhole && loss === undefined))) {
-    await checkLimits(watch)
+    checkLimits(watch)
     const states = queue.slice(done, done + batch)
     const steps = async () => (await spec.next(states, { names: unused.operators })).flat()
     let edges = await steps()
@@ -91,16 +91,15 @@ async function walk(spec: Spec, model: Model, unused: UnusedActions, mustBeWhole
 async function look(finding: Finding, report: TlcReport, model: Model, spec: Spec, watch: Watch): Promise<Finding> {
   const description = await spec.describe()
   const merges = description.view || description.symmetry
-  const hidden = merges ? await hiddenViolation(spec, watch) : undefined
+  // Only TLC's own search has the values of TLCGet, such as its depth.
+  const hasRegisters = (keyword: RegExp) => model.definitions.reachedFrom(names(model, keyword)).has("TLCGet")
+  const hidden = merges && !hasRegisters(/./) ? await hiddenViolation(spec, watch) : undefined
   if (hidden !== undefined) {
     const title = `${hidden.property} is false, which ${sectionsText(model, Merging)} hides from TLC`
     return { ...finding, verdict: "violated", title, ...hidden }
   }
   const mustBeWhole = report.liveness === true && (merges || description.constraint)
-  // Only TLC's own search has these values, such as its depth.
-  if (mustBeWhole && model.definitions.reachedFrom(names(model, Reduction)).has("TLCGet")) {
-    return undecided(finding, hiding(model, Reduction))
-  }
+  if (mustBeWhole && hasRegisters(Reduction)) return undecided(finding, hiding(model, Reduction))
   const unused = new UnusedActions(model, description)
   const { done, isWhole, loss } = await walk(spec, model, unused, mustBeWhole, watch)
   const never = isWhole ? "were never enabled" : `were not enabled in the first ${grouped(done)} states`

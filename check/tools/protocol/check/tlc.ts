@@ -22,10 +22,12 @@ import { copyReadable, sourceOf } from "../spec/readable.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { withArguments } from "./behaviour.ts"
 import { Definitions } from "./Definitions.ts"
+import { hasNoBehaviour } from "./fairness.ts"
 import { countsOf, findingOf, findingOfRefusal, notesOf, TlcEvaluationError } from "./finding.ts"
 import { examineLasso } from "./lasso.ts"
 import { Merging, sectionsText } from "./Model.ts"
 import type { Model } from "./Model.ts"
+import { rerunsOf } from "./reruns.ts"
 import { surveyed } from "./survey.ts"
 
 /** `memoryMb` limits Java's heap. `maxStates` is compared with TLC's progress reports, so a search can exceed it. */
@@ -99,13 +101,17 @@ const specOf = ({ file, options }: Check, { jar }: Copy): Spec =>
 /** A counterexample with a loop needs further runs, and a pass needs a second look. */
 async function judged(report: TlcReport, check: Check, copy: Copy): Promise<Finding> {
   const { dir, model } = copy
+  const rerun = rerunsOf(report, model, dir, async (config, most) =>
+    Result.getOrUndefined((await search(check, copy, config, most)).result))
   if (report.counterexample?.loop === undefined || report.outcome !== "property") {
-    const finding = findingOf(report, model)
-    const hasStates = finding.verdict === "holds" && report.distinct > 0
-    return hasStates ? surveyed(finding, report, model, () => specOf(check, copy), check.watch) : finding
+    const found = findingOf(report, model)
+    if (found.verdict !== "holds" || report.distinct === 0) return found
+    const finding = await surveyed(found, report, model, () => specOf(check, copy), check.watch)
+    if (finding.verdict !== "holds" || !(await hasNoBehaviour(report, model, rerun))) return finding
+    const title = "no behaviour satisfies the specification's fairness, so every temporal property holds vacuously"
+    return { ...finding, verdict: "undecided", title }
   }
-  const examined = await examineLasso(report, model, dir, async (config, most) =>
-    check.watch.reached({}) ? undefined : Result.getOrUndefined((await search(check, copy, config, most)).result))
+  const examined = await examineLasso(report, model, rerun)
   const finding = findingOf(examined.report, model)
   if (examined.isReal) return finding
   const title = `TLC's counterexample to a temporal property may not exist without ${sectionsText(model, Merging)}`

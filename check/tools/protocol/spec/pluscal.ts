@@ -43,18 +43,29 @@ function blockOf(module: string): Block | undefined {
 
 /** The offset of a module's algorithm. Without a translation, only one inside the module counts. */
 function algorithmIn(module: string): number | undefined {
+  if (!/--(?:fair|algorithm)/.test(module)) return undefined
   const tokens = tokensOfModule(module)
-  const isTranslated = blockOf(module) !== undefined
-  return [...module.matchAll(Algorithm)].map(({ index }) => index).find((index) => {
-    const opening = module.slice(module.lastIndexOf("\n", index) + 1, index)
-    const isInString = tokens.some(({ at, text }) => at < index && index < at + text.length)
-    const isInside = index > (tokens[0]?.at ?? 0) && index < (tokens.at(-1)?.at ?? 0)
-    return !opening.includes("\\*") && !isInString && (isTranslated || isInside)
-  })
+  const offsets = (pattern: RegExp) => [...module.matchAll(pattern)].map(({ index }) => index).filter((index) =>
+    !module.slice(module.lastIndexOf("\n", index) + 1, index).includes("\\*") &&
+    !tokens.some(({ at, text }) => at < index && index < at + text.length))
+  if (blockOf(module) === undefined) {
+    return offsets(Algorithm).find((index) => index > (tokens[0]?.at ?? 0) && index < (tokens.at(-1)?.at ?? 0))
+  }
+  // An algorithm whose beginning has an error must not leave its old translation in force.
+  return offsets(Algorithm)[0] ?? offsets(/--(?:fair\s+\w|algorithm)/g)[0]
 }
 
+/** Versions of the translator list the variables in different orders. */
 const paragraphsOf = ({ lines }: Block): ReadonlyArray<string> =>
   lines.slice(1, -1).map((line) => line.trimEnd()).join("\n").trim().split(/\n\n+/)
+    .map((text) => /^(?:VARIABLES|vars == <<)[\w\s,]*(?:>>)?$/.test(text) ? sortedWords(text) : text)
+
+const sortedWords = (text: string): string => {
+  const [first, ...rest] = text.split(/[\s,]+/)
+  return [first, ...rest.sort()].join(" ")
+}
+
+const actionsOf = (block: Block): ReadonlyArray<string> => paragraphsOf(block).filter((text) => !Frame.test(text))
 
 const agree = (a: ReadonlyArray<string>, b: ReadonlyArray<string>): boolean => a.join("\n") === b.join("\n")
 
@@ -71,8 +82,7 @@ function choice(module: string, written: Block, fresh: Block, other: boolean) {
     const checked = keeps ? "the edited text, not the algorithm" : "a new translation, without the edits"
     return { keeps, isEdited, note: `the PlusCal translation was edited by hand: TLC read ${checked}.` }
   }
-  const actions = (block: Block) => paragraphsOf(block).filter((paragraph) => !Frame.test(paragraph))
-  if (isSameAlgorithm && translationSum !== undefined && agree(actions(written), actions(fresh))) {
+  if (isSameAlgorithm && translationSum !== undefined && agree(actionsOf(written), actionsOf(fresh))) {
     const note = "the PlusCal translation was made with another translator or other options: TLC read it as it is."
     return { keeps: true, isEdited, note }
   }
@@ -82,14 +92,15 @@ function choice(module: string, written: Block, fresh: Block, other: boolean) {
 }
 
 /** Runs the translator in `directory`. The result is the new translation, or the translator's complaint. */
-async function translate(module: string, at: number, directory: string, { jar, signal }: Translator) {
+async function run(module: string, at: number, directory: string, translator: Translator, ...flags: Array<string>) {
+  const { jar, signal } = translator
   const file = join(directory, "Algorithm.tla")
   mkdirSync(directory, { recursive: true })
   // The translator takes the first of these words for the algorithm, even in prose.
   writeFileSync(file, module.slice(0, at).replace(/--(?=algorithm|fair)/g, "  ") + module.slice(at), "latin1")
   const options = [...quickly, "-XX:+UseSerialGC", "-Dfile.encoding=UTF-8", "-cp", await jar()]
   const { failed, output } = await new Promise<{ failed: boolean; output: string }>((resolve) => {
-    execFile("java", [...options, "pcal.trans", "-nocfg", basename(file)], { cwd: directory, signal },
+    execFile("java", [...options, "pcal.trans", "-nocfg", ...flags, basename(file)], { cwd: directory, signal },
       (error, stdout, stderr) => resolve({ failed: error !== null, output: `${stdout}\n${stderr}` }))
   })
   signal?.throwIfAborted()
@@ -100,6 +111,15 @@ async function translate(module: string, at: number, directory: string, { jar, s
   const block = failed || error !== undefined ? undefined : blockOf(sourceOf(file))
   const warnings = [...output.matchAll(/^Warning: (.*)/gm)].map(([, warning]) => warning!)
   return { block, warnings, error: (error ?? output.replace(/^pcal\.trans .*/, "")).replace(/\s+/g, " ").trim() }
+}
+
+/** A translation may have been made with the option -label, which adds missing labels. */
+async function translate(module: string, at: number, directory: string, translator: Translator) {
+  const plain = await run(module, at, directory, translator)
+  const written = blockOf(module)
+  if (plain.block !== undefined || written === undefined || !/label/i.test(plain.error)) return plain
+  const labelled = await run(module, at, directory, translator, "-label")
+  return labelled.block !== undefined && agree(actionsOf(written), actionsOf(labelled.block)) ? labelled : plain
 }
 
 /** The translator adds this line to a configuration itself. */
@@ -135,7 +155,7 @@ export async function translated(readable: Readable, directory: string, translat
       // The translator counts lines without the old translation.
       const skipped = written !== undefined && written.at < line ? written.lines.length - 2 : 0
       const where = Number(/\bline (\d+)/.exec(error)?.[1] ?? line - skipped) + skipped
-      throw new ProtocolError(`${file}:${where}: the PlusCal algorithm cannot be translated: ${error}`)
+      throw new ProtocolError(`${file}:${where}: the PlusCal algorithm cannot be translated: ${error.replace(/\.+$/, "")}`)
     }
     for (const warning of warnings) say(`the PlusCal translator warns: ${warning}`)
     if (written !== undefined && agree(paragraphsOf(written), paragraphsOf(fresh))) continue

@@ -8,6 +8,9 @@ const { write } = moduleWriter()
 const check = (body: string, config: string, options: TlcOptions = {}) =>
   tlc(write("M", `\nEXTENDS Naturals, TLC\n${body}`, `${config}\nCHECK_DEADLOCK FALSE`), { brief: true, ...options })
 
+/** For a run that would end the shared JVM, whose start costs more than a JVM of its own. */
+const alone = { brief: false }
+
 /** A lamp that is switched until its battery is empty, and then stays off. */
 const lamp = `VARIABLES on, used
   Switch == used < 6 /\\ on' = ~on /\\ used' = used + 1
@@ -23,7 +26,6 @@ const ring = `VARIABLES x, laps
 describe.skipIf(!hasJava)("liveness in a reduced graph", () => {
   test.for([
     ["VIEW Seen PROPERTY Blinks", "undecided", /VIEW Seen can hide .* merges/],
-    ["VIEW Seen PROPERTY Dies", "undecided", /may not exist without VIEW Seen/],
     ["CONSTRAINT Few PROPERTY Blinks", "undecided", /CONSTRAINT Few can hide .* cuts off a step Switch/],
     ["PROPERTIES Lit Blinks (* *) CONSTRAINTS\n Many Few", "undecided", /CONSTRAINTS Many, Few can hide/],
     ["ACTION_CONSTRAINTS Early PROPERTY Blinks", "undecided", /ACTION_CONSTRAINTS Early can hide/],
@@ -36,21 +38,26 @@ describe.skipIf(!hasJava)("liveness in a reduced graph", () => {
       .toMatchObject({ verdict, title: expect.stringMatching(title) })
   })
 
+  test("a counterexample that exists only in the VIEW is undecided", async () => {
+    expect(await check(lamp, "SPECIFICATION Spec VIEW Seen PROPERTY Dies", alone))
+      .toMatchObject({ verdict: "undecided", title: expect.stringContaining("may not exist without VIEW Seen") })
+  })
+
   test("a counterexample that also exists without the VIEW is a violation, and is shown without it", async () => {
     const { behaviour = [], loop = 0, ...finding } =
-      await check(ring, "SPECIFICATION Spec VIEW Seen PROPERTIES Often Stops")
+      await check(ring, "SPECIFICATION Spec VIEW Seen PROPERTY Stops", alone)
     expect([finding.verdict, finding.property, behaviour.length - loop]).toEqual(["violated", "Stops", 6])
   })
 })
 
 describe.skipIf(!hasJava)("a finding", () => {
   test("names the false temporal property, which a constraint cannot have made false", async () => {
-    expect(await check(ring, "SPECIFICATION Spec PROPERTIES Stops Often CONSTRAINT Small"))
+    expect(await check(ring, "SPECIFICATION Spec PROPERTIES Stops Often CONSTRAINT Small", alone))
       .toMatchObject({ verdict: "violated", property: "Stops", title: expect.stringMatching(/Stops at .*M.tla:6/) })
   })
 
   test("comes from one worker if it is about liveness", async () => {
-    const { notes, verdict } = await check(ring, "SPECIFICATION Spec PROPERTY Often", { workers: 2 })
+    const { notes, verdict } = await check(ring, "SPECIFICATION Spec PROPERTY Often", { ...alone, workers: 2 })
     expect([verdict, notes]).toEqual(["holds", expect.arrayContaining([expect.stringContaining("one worker")])])
   })
 
@@ -74,8 +81,12 @@ describe.skipIf(!hasJava)("a finding", () => {
     ["Pick == RandomElement({1})\nNext == Up /\\ Pick = 1", "INIT Init NEXT Next", "undecided", /RandomElement/],
     ["Pick == RandomElement({1})", "INIT Init NEXT Up", "holds", /Zero/],
     ["Spec == Init /\\ [][Up]_x", "SPECIFICATION Spec", "undecided", /lacks y/],
+    [
+      "Jump == y' = 1 /\\ x' = x\nSpec == Init /\\ [][Up]_<<x, y>> /\\ WF_y(Jump)\nFar == <>(x = 9)",
+      "SPECIFICATION Spec PROPERTY Far", "undecided", /no behaviour satisfies/
+    ],
     ["all == [a |-> x, b |-> y]\nSpec == Init /\\ [][Up]_all", "SPECIFICATION Spec", "holds", /Zero/]
-  ] as const)("of %s is %s", async ([body, config, verdict, title]) => {
+  ] as const)("is $2: $3", async ([body, config, verdict, title]) => {
     expect(await check(counter + body, `${config} INVARIANT Zero`))
       .toMatchObject({ verdict, title: expect.stringMatching(title) })
   })

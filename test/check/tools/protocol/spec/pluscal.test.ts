@@ -62,6 +62,11 @@ describe.skipIf(!hasJava)("PlusCal", () => {
     })
   })
 
+  test("an algorithm with a misspelt beginning does not leave its old translation in force", async () => {
+    await expect(check(algorithm("2").replace("{ variable", "varible") + block(1) + small))
+      .rejects.toThrow(/M.tla:3: the PlusCal algorithm cannot be translated/)
+  })
+
   test.for([
     ["1; goto Nowhere", /M.tla:4: the PlusCal algorithm cannot be translated: .*Nowhere/],
     ["unknown", /M.tla:4: Unknown operator: `unknown'/]
