@@ -11,8 +11,10 @@ const checkEnd = (log: Log, last: Index): void => {
   if (!(last <= lastIndex(log))) throw new RangeError(`a batch cannot end at ${last}`)
 }
 
+/** Throws if a row of `j` is missing or NaN. Their sum is then NaN, which fails both comparisons. */
 const checkRows = (s: Server, j: ServerId): void => {
-  if (s.nextIndex[j] === undefined || s.matchIndex[j] === undefined) throw new RangeError(`${s.id} has no row for ${j}`)
+  const sum = s.nextIndex[j]! + s.matchIndex[j]!
+  if (!(sum >= 0 || sum < 0)) throw new RangeError(`${s.id} has no indexes for ${j}`)
 }
 
 /** The last index of a batch that begins at `next`: one entry, and as many more up to `last` as measure `maxBatchBytes`. */

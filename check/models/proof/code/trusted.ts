@@ -59,7 +59,7 @@ export const trustedFunctions: ReadonlyArray<TrustedFunction> = [
     "Configuration(voters, learners)", "It stores places, which the specification lacks."),
   trusted("Replication.batchEnd", "66d4cb3e792d", { s: "server", next: "index", last: "index" },
     "batchEnd(s, next, last)", "It sums in a loop."),
-  trusted("Replication.Replicate", "2b931d1ad1c2", { s: "server", j: "id" },
+  trusted("Replication.Replicate", "9f9f3e2f4c22", { s: "server", j: "id" },
     "Replicate(s, j)", "It cuts entries into batches in a loop. Its twin is recursive."),
   trusted("Message.InstallSnapshot", "2c80ff6f150a", { s: "server", j: "id" },
     "InstallSnapshot(s, j)", "It copies a configuration in its short form."),

@@ -1,6 +1,6 @@
 /** What stands in for a trusted function, and the check that the function is still the one that was tested. */
 import { number } from "../logic/index.ts"
-import { field, isRecord, isSequence, isTerm } from "../symbolic/index.ts"
+import { field, isRecord, isSequence } from "../symbolic/index.ts"
 import type { Value } from "../symbolic/index.ts"
 import { parseExpression } from "../tla/index.ts"
 import { digestOf } from "./digest.ts"
@@ -10,7 +10,7 @@ import { refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
 import { trustedAs } from "./trusted.ts"
 import type { Kind, TrustedFunction } from "./trusted.ts"
-import { Callable, toNumber, toTerm, toValue, Unsorted } from "./values.ts"
+import { Callable, hasSort, loaded, toNumber, toTerm, toValue, Unsorted } from "./values.ts"
 import type { Datum, Lazy, Reader } from "./values.ts"
 
 /** Refuses a trusted function that has changed, or that calls a function that has. */
@@ -28,15 +28,15 @@ export const checkDigests = (references: ReadonlyMap<Definition, ReadonlyArray<D
   }
 }
 
-const isOfSort = (value: Value, sort: string): boolean => isTerm(value) && value.sort === sort
 const has = (value: Value, name: string): boolean => isRecord(value) && Object.hasOwn(value.fields, name)
 
 const isEntries = (value: Value): boolean =>
-  isSequence(value) && (value.most === 0 || isOfSort(value.at(number(1)), "Entry"))
+  isSequence(value) && (value.most === 0 || hasSort(value.at(number(1)), "Entry"))
 
-/** The code would drop any other field of a log, where the twin keeps it. */
+/** The code would drop any other field of a log, where the twin keeps it. It cannot count from NaN. */
 const isLog = (value: Value): boolean =>
   isRecord(value) && Object.keys(value.fields).toSorted().join() === "entries,lastIncludedIndex,lastIncludedTerm"
+  && hasSort(loaded(field(value, "lastIncludedIndex")), "Int")
 
 /** An argument as the twin gets it. Refuses one that is not of the kind with which the function was tested. */
 const argumentOf = (kind: Exclude<Kind, "places">, datum: Datum, site: AnyNode, reader: Reader): Value => {

@@ -3,7 +3,7 @@ import type { Index, Log, Server, ServerId, Settings } from "../../../../src/raf
 import {
   configurationValue, entryValue, idsValue, logValue, messageValue, namedValue, serverValue
 } from "./fromCode.ts"
-import { lastOf, roles } from "./Samples.ts"
+import { lastOf, noNumbers, roles } from "./Samples.ts"
 import type { Code, Samples } from "./Samples.ts"
 import * as Small from "./SmallScope.ts"
 import { product } from "./SmallScope.ts"
@@ -111,10 +111,10 @@ const servers: Twins = {
   }
 }
 
-/** The table with this row. A rule stores only numbers, so the row is missing in place of anything else. */
-const withRow = (table: Server["nextIndex"], j: ServerId, row: Index): Server["nextIndex"] => {
+/** The table with this row, or without a row for `j` if that is `undefined`. */
+const withRow = (table: Server["nextIndex"], j: ServerId, row: Index | undefined): Server["nextIndex"] => {
   const { [j]: _, ...others } = table
-  return Number.isInteger(row) ? { ...others, [j]: row } : others
+  return row === undefined ? others : { ...others, [j]: row }
 }
 
 const withIndexes = (s: Server, j: ServerId, next: Index, match: Index): readonly [Server, ServerId] =>
@@ -130,6 +130,8 @@ const withSetting = (s: Server, name: keyof Settings, value: number): Server =>
 const withTwoIndexes = (code: Code, name: keyof Settings, values: ReadonlyArray<number>) =>
   product(Small.logs(code, 2).filter((log) => log.lastIncludedIndex === 0), values).flatMap(([log, value]) =>
     product([withSetting({ ...someServer, log }, name, value)], Small.indexes(log), Small.indexes(log)))
+
+const offsets = [...integers(-2, 4), ...noNumbers]
 
 const messages: Twins = {
   batchEnd: {
@@ -153,7 +155,7 @@ const messages: Twins = {
     value: ({ nextIndex, sends }) => ({ nextIndex, sends: setOf(sends.map(messageValue)) })
   },
   InstallSnapshot: {
-    small: () => product(integers(0, 3), integers(-2, 2), [...integers(-2, 4), NaN]).map(([length, size, offset]) => {
+    small: () => product(integers(0, 3), integers(-2, 2), offsets).map(([length, size, offset]) => {
       const snapshot = { members: ["b", "a"], data: ["x", "y", "z"].slice(0, length) }
       return withOffset(withSetting({ ...someServer, snapshot }, "chunkSize", size), "b", offset)
     }),

@@ -1,4 +1,4 @@
-// Goal: a rule cannot gain from a difference between a trusted function and its TLA+ counterpart.
+// Goal: no proof rests on a difference between a trusted function and its TLA+ counterpart.
 // Method: conditions that the proof shows of every server are run in JavaScript, where they must not be false.
 import { describe, expect, it } from "vitest"
 import { digestOf } from "../../../../../check/models/proof/code/digest.ts"
@@ -26,7 +26,6 @@ const formulaOf = (body: string) => rulesOf(withBody(body))(evaluator).KnowsComm
 /** A follower with a snapshot, and with rows from a time in which it led. */
 const follower = {
   ...InitServer("s1", ["s1", "s2"], figure2),
-  votedFor: "s3",
   log: { lastIncludedIndex: 4, lastIncludedTerm: 1, pages: [] },
   matchIndex: { s1: 4, s2: 4 }
 }
@@ -72,8 +71,9 @@ it.each([
   ["lastIndex(replaceAfter(s.log, 0, s.snapshot.data)) > 0", "a sequence of entries is expected"],
   ["entriesFrom(s.log, true, 1).length > 0", "a number is expected"],
   ["lastIndex(s.partial) > 0", "a log is expected"],
+  ["lastIndex({ lastIncludedIndex: s.nextIndex[s.id], lastIncludedTerm: 0, pages: [] }) > 0", "a log is expected"],
   ["Meet({ ...s, log: s.partial }).round > 0", "a server with a log is expected"]
-])("refuses a call that the test of the function does not cover: %s", (body, reason) => {
+])("refuses the call in %s", (body, reason) => {
   expect(() => formulaOf(body)).toThrow(new RegExp(`^src/raft/Commit.ts:\\d+: ${reason}`))
 })
 

@@ -111,8 +111,8 @@ const bugs = [
   ["sizeOf", "Server", "checkRange(log, from, to)\n  let size", "let size"],
   ["configurationIn", "Server", "if (entry.type !== \"configuration\") throw", "if (false) throw"],
   ["batchEnd", "Replication", "!(last <= lastIndex(log))", "last > lastIndex(log)"],
-  ["Replicate", "Replication", "s.nextIndex[j] === undefined || ", ""],
-  ["Replicate", "Replication", " || s.matchIndex[j] === undefined", ""],
+  ["Replicate", "Replication", "s.nextIndex[j]! + s.matchIndex[j]!", "s.nextIndex[j]!"],
+  ["Replicate", "Replication", "!(sum >= 0 || sum < 0)", "!(j in s.nextIndex && j in s.matchIndex)"],
   ["InstallSnapshot", "Message", "!(offset >= 0)", "offset < 0"],
   ["InstallSnapshot", "Message", "!(offset >= 0)", "offset === undefined"],
   ["InstallSnapshot", "Message", "Math.max(offset, end)", "end"]
