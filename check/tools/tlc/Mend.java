@@ -12,17 +12,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import tlc2.TLCGlobals;
+import tlc2.tool.EvalControl;
+import tlc2.tool.TLCStateFun;
 
 /**
- * Runs a main class on the pinned TLC with two faults mended: java tlc2.value.impl.Mend CLASS ARGUMENT...
- * Both faults lose an EXCEPT of a function that TLC has not enumerated yet (FcnLambdaValue), and can hide a violation.
- * That class is loaded with the two methods below in the place of its own. The jar stays as it is.
+ * Runs a main class on the pinned TLC with three faults mended: java tlc2.value.impl.Mend CLASS ARGUMENT...
+ * Each fault can hide a violation. Two of TLC's classes are loaded with the methods below in the place of their own.
+ * The jar stays as it is.
  */
 public final class Mend {
-  private static final List<String> methods = List.of("toFcnRcd", "toTuple");
-  private static MethodHandle faultyToFcnRcd, faultyToTuple;
+  private static MethodHandle faultyToFcnRcd, faultyToTuple, faultyApply;
 
-  // The parameters are of type Value, because Java would otherwise load FcnLambdaValue before main defines it.
+  // The first parameters are of type Value, because Java would otherwise load the two classes before main defines them.
 
   /** TLC's method uses up the EXCEPT clauses, which other functions share (tlaplus issue 1302). It gets copies. */
   static Value toFcnRcd(Value value) throws Throwable {
@@ -44,13 +45,25 @@ public final class Mend {
     return tuple == null || function.excepts == null ? tuple : value.toFcnRcd().toTuple();
   }
 
+  /**
+   * SelectSeq and other operators in Java forget that they are inside ENABLED when they apply their operator argument
+   * (tlaplus issue 725). Only ENABLED makes states of the class TLCStateFun.
+   */
+  static Value apply(Value value, Value[] args, int control) throws Throwable {
+    OpLambdaValue operator = (OpLambdaValue) value;
+    boolean isInEnabled = operator.state instanceof TLCStateFun || operator.pstate instanceof TLCStateFun;
+    return (Value) faultyApply.invokeExact(operator, args, isInEnabled ? EvalControl.setEnabled(control) : control);
+  }
+
   public static void main(String[] args) throws Throwable {
     MethodHandles.Lookup lookup = MethodHandles.lookup();
-    try (InputStream original = Mend.class.getResourceAsStream("FcnLambdaValue.class")) {
-      Class<?> function = lookup.defineClass(redirected(original.readAllBytes()));
-      faultyToFcnRcd = lookup.findVirtual(function, "faulty$toFcnRcd", MethodType.methodType(Value.class));
-      faultyToTuple = lookup.findVirtual(function, "faulty$toTuple", MethodType.methodType(Value.class));
-    }
+    MethodType converts = MethodType.methodType(Value.class);
+    MethodType applies = MethodType.methodType(Value.class, Value[].class, int.class);
+    Class<?> function = lookup.defineClass(redirected("FcnLambdaValue", converts, List.of("toFcnRcd", "toTuple")));
+    Class<?> operator = lookup.defineClass(redirected("OpLambdaValue", applies, List.of("apply")));
+    faultyToFcnRcd = lookup.findVirtual(function, "faulty$toFcnRcd", converts);
+    faultyToTuple = lookup.findVirtual(function, "faulty$toTuple", converts);
+    faultyApply = lookup.findVirtual(operator, "faulty$apply", applies);
     // version.ts reads this word.
     TLCGlobals.versionOfTLC += " (mended)";
     lookup.findStatic(Class.forName(args[0]), "main", MethodType.methodType(void.class, String[].class))
@@ -62,13 +75,19 @@ public final class Mend {
   private static final int UTF8 = 1, LONG = 5, DOUBLE = 6, CLASS = 7, METHODREF = 10, NAME_AND_TYPE = 12;
   /** The bytes of a constant other than UTF8, by its tag. */
   private static final int[] sizes = { 0, 0, 0, 4, 4, 8, 8, 2, 2, 4, 4, 4, 4, 0, 0, 3, 2, 4, 4 };
-  private static final int PUBLIC_FINAL = 0x11, ALOAD_0 = 0x2a, INVOKESTATIC = 0xb8, ARETURN = 0xb0;
+  private static final int PUBLIC_FINAL = 0x11, INVOKESTATIC = 0xb8, ARETURN = 0xb0;
+  /** aload_0, aload_1 and iload_2: the instructions for `this` and for the parameters of `apply`. */
+  private static final byte[] loads = { 0x2a, 0x2b, 0x1c };
 
   private final ByteArrayOutputStream newConstants = new ByteArrayOutputStream();
   private int count;
 
-  /** The class with each of `methods` renamed to faulty$NAME, and a new method NAME that calls Mend.NAME(this). */
-  private static byte[] redirected(byte[] original) throws IOException {
+  /** The class with each of `methods` renamed to faulty$NAME, and a new method NAME that calls Mend.NAME(this, ...). */
+  private static byte[] redirected(String className, MethodType type, List<String> methods) throws IOException {
+    byte[] original;
+    try (InputStream in = Mend.class.getResourceAsStream(className + ".class")) {
+      original = in.readAllBytes();
+    }
     ByteBuffer file = ByteBuffer.wrap(original).position(8);
     Mend pool = new Mend();
     String[] texts = new String[pool.count = file.getChar()];
@@ -87,16 +106,20 @@ public final class Mend {
     int methodCount = file.getChar();
     file.putChar(file.position() - 2, (char) (methodCount + methods.size()));
     for (; methodCount > 0; methodCount--) {
-      int at = file.position(), name = file.getChar(at + 2);
+      int at = file.position(), name = file.getChar(at + 2), descriptor = file.getChar(at + 4);
       skipMember(file);
-      if (!methods.contains(texts[name])) continue;
+      if (!methods.contains(texts[name]) || !texts[descriptor].equals(type.toMethodDescriptorString())) continue;
       file.putChar(at + 2, (char) pool.text("faulty$" + texts[name]));
-      int type = pool.text("(Ltlc2/value/impl/Value;)Ltlc2/value/impl/Value;");
+      int withThis = pool.text(type.insertParameterTypes(0, Value.class).toMethodDescriptorString());
       int owner = pool.constant(CLASS, pool.text("tlc2/value/impl/Mend"));
-      int target = pool.constant(METHODREF, owner, pool.constant(NAME_AND_TYPE, name, type));
-      // One attribute, Code, of 17 bytes: a stack of 1, 1 variable, 5 bytes of code, no handlers and no attributes.
-      writeShorts(newMethods, PUBLIC_FINAL, name, file.getChar(at + 4), 1, pool.text("Code"), 0, 17, 1, 1, 0, 5);
-      writeShorts(newMethods, ALOAD_0 << 8 | INVOKESTATIC, target);
+      int target = pool.constant(METHODREF, owner, pool.constant(NAME_AND_TYPE, name, withThis));
+      int slots = 1 + type.parameterCount(), length = slots + 4;
+      writeShorts(newMethods, PUBLIC_FINAL, name, descriptor, 1);
+      // The attribute Code: its size, the stack, the variables, the code, no handlers and no attributes.
+      writeShorts(newMethods, pool.text("Code"), 0, 12 + length, slots, slots, 0, length);
+      newMethods.write(loads, 0, slots);
+      newMethods.write(INVOKESTATIC);
+      writeShorts(newMethods, target);
       newMethods.write(ARETURN);
       writeShorts(newMethods, 0, 0);
     }

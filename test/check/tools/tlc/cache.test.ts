@@ -1,0 +1,61 @@
+// Goal: the jar is downloaded once into the user's cache, and nowhere else. Method: a local mirror of Maven Central.
+import * as NodeServices from "@effect/platform-node/NodeServices"
+import * as Effect from "effect/Effect"
+import { once } from "node:events"
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { createServer } from "node:http"
+import type { AddressInfo } from "node:net"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { JarName } from "../../../../check/tools/tlc/cache.ts"
+import { findJar } from "../../../../check/tools/tlc/Jar.ts"
+import { hasJava } from "../protocol/spec/modules.ts"
+import { pinnedJar } from "./jars.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-jar-test-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+const fresh = (): string => mkdtempSync(join(folder, "d"))
+
+describe.skipIf(!hasJava)("The cache of the jar (needs Java)", () => {
+  let downloads = 0
+  const home = fresh()
+  beforeAll(async () => {
+    const bytes = readFileSync(await pinnedJar())
+    const server = createServer((_, response) => {
+      downloads++
+      response.end(bytes)
+    }).listen(0, "127.0.0.1")
+    await once(server, "listening")
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
+    mkdirSync(join(home, ".m2"))
+    writeFileSync(join(home, ".m2/settings.xml"), `<mirror><mirrorOf>*</mirrorOf><url>${url}</url></mirror>`)
+    return () => void server.close()
+  })
+
+  const find = (root: string, env: Record<string, string>): Promise<string> =>
+    Effect.runPromise(Effect.provide(findJar(root, { HOME: home, TMPDIR: folder, ...env }), NodeServices.layer))
+
+  test("concurrent downloads leave one jar in the user's cache, which another installation uses", async () => {
+    const [root, env] = [fresh(), { XDG_CACHE_HOME: fresh() }]
+    const jar = join(env.XDG_CACHE_HOME, "lockstep", JarName)
+    expect(await Promise.all([find(root, env), find(root, env), find(root, env)])).toEqual([jar, jar, jar])
+    expect([readdirSync(root), readdirSync(join(jar, ".."))]).toEqual([[], [JarName]])
+    const before = downloads
+    expect([await find(fresh(), env), downloads]).toEqual([jar, before])
+  })
+
+  test("a jar in the place of earlier releases is used", async () => {
+    const [root, env] = [fresh(), { XDG_CACHE_HOME: fresh() }]
+    const jar = join(root, ".cache/tlc", JarName)
+    cpSync(await pinnedJar(), jar)
+    expect([await find(root, env), readdirSync(env.XDG_CACHE_HOME)]).toEqual([jar, []])
+  })
+
+  test("without a writable cache the jar goes to the temporary directory, and without that the error says so", async () => {
+    const [root, file, temporary] = [fresh(), join(home, ".m2/settings.xml"), fresh()]
+    expect(await find(root, { XDG_CACHE_HOME: file, TMPDIR: temporary })).toContain(temporary)
+    await expect(find(root, { XDG_CACHE_HOME: file, TMPDIR: file })).rejects.toThrow("set XDG_CACHE_HOME")
+    expect(readdirSync(root)).toEqual([])
+  })
+})
