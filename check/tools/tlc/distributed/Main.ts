@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
 import { delimiter } from "node:path"
 import { classFile } from "./classFile.ts"
+import { exportedSetClass } from "./exportedSetClass.ts"
 
 /** Where TLC's servers listen unless told. */
 export const usualPort = 10_997
@@ -17,7 +18,9 @@ export const mainOf = Effect.fnUntraced(function*(jar: string, name: "TLCServer"
   const files = yield* FileSystem.FileSystem
   const dir = yield* files.makeTempDirectoryScoped({ prefix: "lockstep-" })
   yield* files.writeFile(`${dir}/ListenOn.class`, classFile)
+  yield* files.writeFile(`${dir}/ExportedSet.class`, exportedSetClass)
   return [
+    "-Dtlc2.tool.fp.FPSet.impl=ExportedSet",
     `-D${packageName}.TLCServer.port=${port}`,
     `-D${packageName}.TLCServer.report=${reportMs}`,
     `-Djava.rmi.server.hostname=${host}`,

@@ -80,8 +80,8 @@ export const serveTlc = Effect.fnUntraced(function*(run: TlcRun, listen: Address
   const found = yield* runTlc({
     ...run,
     main: yield* mainOf(run.jar, "TLCServer", listen.host, listen.port),
-    // This mode doesn't heed the configuration's CHECK_DEADLOCK.
-    options: ["-deadlock"],
+    // This mode doesn't heed the configuration's CHECK_DEADLOCK. ExportedSet.java needs -fpbits.
+    options: ["-deadlock", "-fpbits", "0"],
     onLine: (line) => {
       const news = newsOf(line)
       if (news !== undefined) onNews(news)

@@ -8,6 +8,6 @@ test.each([
   ["Version 2026.03.02.101500", /^TLC 2026.03.02.101500 may have known faults/],
   ["TLC2 Version 2026.04.29.135030 (rev: cc6b616)", /^TLC 2026.04.29.135030$/],
   ["", /^TLC of an unknown version may have known faults/]
-])("the note for %j names the version, and the faults unless they are fixed", (banner, note) => {
+])("the note for %j names the version and its faults", (banner, note) => {
   expect(versionNote(banner)).toMatch(note)
 })

@@ -9,7 +9,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, test } from "vitest"
 import { freePorts } from "../../../../../check/tools/support/freePorts.ts"
+import { exportedSetClass } from "../../../../../check/tools/tlc/distributed/exportedSetClass.ts"
 import { findJar } from "../../../../../check/tools/tlc/Jar.ts"
+import { pinnedJar } from "../jars.ts"
 import { classFile } from "../../../../../check/tools/tlc/distributed/classFile.ts"
 import { joinServer } from "../../../../../check/tools/tlc/distributed/Join.ts"
 import { serveTlc } from "../../../../../check/tools/tlc/distributed/Serve.ts"
@@ -32,8 +34,10 @@ const listeners = (port: number): ReadonlyArray<string> =>
 
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
 
-test.skipIf(!javac.startsWith("javac 17"))("the class is that of ListenOn.java (needs the compiler that made it, javac 17)", () => {
-  execFileSync("javac", ["--release", "11", "-g:none", "-d", dir, join(import.meta.dirname, "../../../../../check/tools/tlc/distributed/ListenOn.java")])
+test.skipIf(!javac.startsWith("javac 17"))("the classes are those of their sources (needs the compiler that made them, javac 17)", async () => {
+  const sources = ["ListenOn", "ExportedSet"].map((name) => join(root, `check/tools/tlc/distributed/${name}.java`))
+  execFileSync("javac", ["--release", "11", "-g:none", "-cp", await pinnedJar(), "-d", dir, ...sources])
+  expect(readFileSync(join(dir, "ExportedSet.class")).equals(exportedSetClass)).toBe(true)
   expect(readFileSync(join(dir, "ListenOn.class")).equals(classFile)).toBe(true)
 })
 
@@ -74,7 +78,7 @@ Small == n < 4
     expect(ofServer.slice(0, 2)).toEqual(["ready", "joined"])
     expect(ofWorker.slice(-2)).toEqual(["joined, with 1 thread", "Invariant Small is violated."])
     expect(found).toMatchObject({ outcome: "error", message: "the last step; what it violates, the worker that took it has said" })
-    expect(found.counterexample?.states.map(({ variables }) => variables["n"])).toEqual([3, 4])
+    expect(found.counterexample?.states.slice(-2).map(({ variables }) => variables["n"])).toEqual([3, 4])
     if (existsSync("/proc/net/tcp6")) expect(new Set(open)).toEqual(new Set(["0000000000000000FFFF00000100007F"]))
   })
 

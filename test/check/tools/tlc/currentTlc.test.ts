@@ -1,0 +1,68 @@
+// Goal: every tool works with a current TLC, and names it. Method: a module that the pinned TLC refuses.
+import { describe, expect, test } from "vitest"
+import { cover, equal, follow, skeleton, tla, tlc } from "../../../../check/tools/protocol/index.ts"
+import type { Finding } from "../../../../check/tools/protocol/index.ts"
+import { hasJava, moduleWriter } from "../protocol/spec/modules.ts"
+import { currentJar as jar, pinnedJar } from "./jars.ts"
+
+const { write } = moduleWriter()
+
+write("Dial", String.raw`
+EXTENDS Naturals
+VARIABLES size, at
+Step == UNCHANGED size /\ at' = (at + 1) % size`)
+
+const clock = write("Clock", String.raw`
+EXTENDS Naturals
+CONSTANT Hours
+VARIABLE hour
+D == INSTANCE Dial WITH size <- Hours, at <- hour
+Init == hour = 0
+Tick == D!Step /\ hour' < Hours
+Next == Tick
+InRange == hour < Hours`, "INIT Init NEXT Next CONSTANT Hours = 3 INVARIANT InRange")
+
+const history = write("History", String.raw`
+EXTENDS Naturals, Sequences, TLCExt
+T == INSTANCE TLC
+VARIABLE x
+Init == x = 0
+Level == x' = T!TLCGet("level")
+Length == x' = Len(Trace)
+Next == Level \/ Length`)
+
+const expectHolds = ({ notes, verdict }: Finding): void =>
+  expect([verdict, notes!.at(-1)]).toEqual(["holds", expect.stringMatching(/^TLC (?!2.18 of 20 March 2023)/)])
+
+test.skipIf(!hasJava)("the pinned TLC's refusal recommends a current one (needs Java)", async () => {
+  await using spec = tla(clock, { jar: await pinnedJar() })
+  await expect(skeleton(spec)).rejects.toThrow(/UNCHANGED.*current tla2tools.jar/)
+})
+
+describe.skipIf(jar === undefined)("A current TLC (needs $CURRENT_TLA2TOOLS_JAR)", () => {
+  test("tlc checks the module", async () => expectHolds(await tlc(clock, { jar })))
+
+  test("equal, cover, follow and skeleton work", async () => {
+    await using spec = tla(clock, { jar })
+    const after = (hour: number): number => (hour + 1) % 3
+    const twin = (step: (hour: number) => number) =>
+      ({ init: [{ hour: 0 }], actions: { Tick: (s: { hour: number }) => ({ hour: step(s.hour) }) } })
+    expectHolds(await equal(spec, twin(after)))
+    expect(await equal(spec, twin((hour) => 1 - hour))).toMatchObject({ verdict: "violated" })
+    expectHolds(await cover(spec, {
+      start: () => ({ hour: 0 }),
+      actions: { Tick: (it) => void (it.hour = after(it.hour)) },
+      observe: (it) => it
+    }))
+    expectHolds(await follow(spec, [{ action: "Tick", state: { hour: 1 } }]))
+    expect(await skeleton(spec)).toContain("Tick")
+  })
+
+  test("the oracle refuses what only a search knows about a state", async () => {
+    await using spec = tla(history, { jar })
+    const states = (await spec.init()).map(({ to }) => to)
+    for (const action of ["Level", "Length"]) {
+      await expect(spec.next(states, { action })).rejects.toThrow("has a value only in TLC's own search")
+    }
+  })
+})
