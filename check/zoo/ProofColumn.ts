@@ -22,7 +22,8 @@ export interface ProofRow {
 
 /** The proof implies these properties. */
 const implied = [
-  "ElectionSafety", "LogMatching", "LeaderCompleteness", "StateMachineSafety", "CommittedIsDurable", "MatchIndexIsTrue"
+  "ElectionSafety", "LogMatching", "LeaderCompleteness", "StateMachineSafety", "CommittedIsDurable", "MatchIndexIsTrue",
+  "ReadsAreFresh", "ServedReadsAreFresh"
 ]
 
 /** These only hinder progress. A proof that fails on every change would fail on them too. */

@@ -31,7 +31,10 @@ const likelyTopics: Readonly<Record<string, RegExp>> = {
   Replication: /^rule .*AppendEntries/,
   Commit: /^rule .*AppendEntriesResponse/,
   Snapshot: /^rule .*Snapshot/,
-  Membership: /^rule .*Change/
+  Membership: /^rule .*Change/,
+  Read: /^reads [A-Z]/,
+  Vouch: /^served /,
+  ReadRound: /^served /
 }
 
 /** The unmutated proof from one source. */

@@ -8,7 +8,8 @@
 (*   3. Every quorum of the old leader includes one of these voters,         *)
 (*      whatever configuration it appends later. So no quorum confirms.      *)
 (* The proof builds on that of Safety.tla, which uses nothing of this        *)
-(* module. Leases are not covered.                                           *)
+(* module. Served.tla extends it to the functions that a server calls.       *)
+(* Leases are not covered.                                                   *)
 EXTENDS Safety, Vouch
 
 THEOREM IsNewCluster /\ Spec => []ReadsAreFresh
@@ -19,10 +20,10 @@ THEOREM IsNewCluster /\ Spec => []ReadsAreFresh
 \* The group q elected c in term u, with a log b to which no leader after term t had added anything.
 Succeeds(A, t, c, u, b, q) == A.won[c, u, b, q] /\ TermOf(b) <= t /\ t < u
 
-\* If any term after that of a leader v has had a leader, then v has a successor. By induction on u.
+\* If any term after that of v has had a leader, then the term of v has a successor. By induction on u.
 LaterLeadersSucceed(A) ==
   \A u \in Nat, v \in Ids :
-    A.role[v] = "leader" /\ A.term[v] < u /\ A.led[u, Empty] =>
+    A.term[v] < u /\ A.led[u, Empty] =>
       \E c \in Ids, w \in Int, b \in Logs, q \in Groups : Succeeds(A, A.term[v], c, w, b, q)
 
 \* A leader that has committed an entry of its own term counts as committed all that earlier leaders committed.

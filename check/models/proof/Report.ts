@@ -58,7 +58,9 @@ const groupTable = ({ obligations }: ProofReport): string =>
 
 /** The further theorems, by the group of their obligations. */
 const theorems: Readonly<Record<string, string>> = {
-  reads: "ReadsAreFresh holds of a leader's reads by ReadIndex.",
+  served: "ServedReadsAreFresh holds: the index of a confirmed round of reads, at a leader or a follower, covers every "
+    + "entry that was committed when the round began, if the server matches replies to rounds as spec/proof/Served.tla "
+    + "assumes.",
   fold: "SnapshotIsFold holds: a snapshot is the image of the committed log up to its index, if TakeSnapshot gets the "
     + "image of the applied log.",
   sessions: "Sessions execute each command at most once, for any log (in src/kv: if the store was never restored from a "

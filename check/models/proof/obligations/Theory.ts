@@ -57,7 +57,7 @@ export class Theory {
    * `given` supplies further constants, and replaces definitions.
    */
   constructor(request: Request, root: string, given: Scope = {}) {
-    const texts = textsOf(request.sources, root, [...safetyModules, root])
+    const texts = textsOf(request.sources, root, [...safetyModules, "Reads", root])
     const hintFiles = Object.keys(texts).filter((path) => path.startsWith("spec/proof/"))
       .map((path) => path.replace(/\.tla$/, ".hints"))
     this.request = request

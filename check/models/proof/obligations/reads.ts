@@ -1,4 +1,7 @@
-/** The obligations of spec/proof/Reads.tla: a read by ReadIndex that is stale when it begins is never confirmed. */
+/**
+ * The obligations of spec/proof/Reads.tla: a read by ReadIndex that is stale when it begins is never confirmed. Those
+ * of Served.tla follow them, with the same facts.
+ */
 import { rulesOf } from "../code/index.ts"
 import { symbol } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
@@ -12,6 +15,7 @@ import { definitionIn, listed } from "./modules.ts"
 import { worldActions } from "./next.ts"
 import type { Obligation } from "./Obligation.ts"
 import { rulesOfNext } from "./rules.ts"
+import { servedObligations } from "./served.ts"
 import { Theory } from "./Theory.ts"
 import type { Request, Values } from "./Theory.ts"
 import { anyGhost, anyIds, anyRead, anyServer, anyTables, constant } from "./unknowns.ts"
@@ -74,7 +78,9 @@ const valuesIn = (theory: Theory): Values => {
 }
 
 /** The operators that begin and confirm a read. With the source "code", they are read from src/raft. */
-export const readOperators = ["ReadIndex", "Confirmed", "Vouches", "ConfirmedBy"]
+export const readOperators = [
+  "ReadIndex", "Confirmed", "Vouches", "ConfirmedBy", "Ticket", "BeginRound", "Vouched", "Told", "RoundIndex"
+]
 
 /** The obligations that Reads.tla states whole, and whether each depends on one of those operators. */
 const statements: Readonly<Record<string, boolean>> = {
@@ -91,7 +97,7 @@ const statements: Readonly<Record<string, boolean>> = {
 
 export function* readObligations(request: Request): Generator<Obligation> {
   const { source, sources } = request
-  const theory = new Theory(request, "Reads")
+  const theory = new Theory(request, "Served")
   const { evaluator, modules } = theory
   checkReadAction(modules)
   if (source === "code") {
@@ -123,4 +129,5 @@ export function* readObligations(request: Request): Generator<Obligation> {
       source
     })
   }
+  yield* servedObligations(theory, facts, values)
 }

@@ -232,6 +232,18 @@ describe("A leader that a follower asks", () => {
     expect(s.take()).toEqual([answer])
   })
 
+  test("replies from no round that began before the question arrived, and not from its lease", () => {
+    const s = serverOf("s1")
+    s.turn({ round: s.env.now, answered: { s2: s.env.now } })
+    s.env.announced = 1
+    s.read("a")
+    s.hear("s2", { question: "q" })
+    s.hear("s2", { vouched: [1, 1] })
+    expect([s.replies, s.take()]).toEqual([{ a: "saw 1" }, ["heartbeat to s2", vouch("s2", 1), vouch("s2", 2)]])
+    s.hear("s2", { vouched: [1, 2] })
+    expect(s.take()).toEqual([answer])
+  })
+
   test("says nothing if it does not lead, or is stopping", () => {
     const follower = serverOf("s3")
     const stopping = serverOf("s1")

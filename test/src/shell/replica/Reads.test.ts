@@ -18,6 +18,7 @@ import type { ReadingOptions } from "../../../../src/shell/replica/ReadRouting.t
 import { Reads } from "../../../../src/shell/replica/Reads.ts"
 import type { Look, Question } from "../../../../src/shell/replica/Reads.ts"
 import type { Disk } from "../../../../src/shell/storage/Disk.ts"
+import type { Mail } from "../../../../src/shell/Transport.ts"
 import { Cluster, serverIds } from "../../../../check/models/cluster/Cluster.ts"
 import { Choices } from "../../../../check/runs/simulation/replicas/Choices.ts"
 import { calm } from "../../../../check/runs/simulation/replicas/Network.ts"
@@ -34,10 +35,21 @@ const configuration: Configuration = {
   settings: { ...figure2, preVote: true, checkQuorum: true, lease: 1000 }
 }
 
-/** A world in which a sync can take longer than usual. */
+/** A world in which a sync can take longer than usual, and which records the control messages. */
 class SlowDisks extends World {
   /** By so many milliseconds. */
   longer = 0
+  /** The text of each control message that was sent. */
+  readonly posted: Array<string> = []
+
+  protected override mail(...of: Parameters<World["mail"]>): Mail["Service"] {
+    const mail = super.mail(...of)
+    const post: typeof mail.post = (dest, text) => {
+      this.posted.push(text)
+      mail.post(dest, text)
+    }
+    return { ...mail, post, ask: post }
+  }
 
   protected override diskOf(...of: Parameters<World["diskOf"]>): Disk {
     const disk = super.diskOf(...of)
@@ -252,6 +264,23 @@ it.each([3, 5])("a follower of %i servers waits for no heartbeat to learn that a
       // To each: all writes, the heartbeats that were due, and one word more.
       expect((yield* sent) - before).toBeLessThanOrEqual(others.length * (others.length + heartbeats + 1))
     }), { ...calm, delay: [1, 1] }, { servers: serverIds(size), heartbeatInterval: 100 })
+})
+
+it("no two rounds send the same request, even if all servers restart between them", () => {
+  tell((world) =>
+    Effect.gen(function*() {
+      for (let life = 0; life < 4; life++) {
+        yield* world.leader
+        yield* Effect.sleep(120)
+        for (const id of [...world.ids, ...world.ids]) expect((yield* read(world, id, "follower")).type).toBe("replied")
+        for (const id of world.ids) world.crash(id)
+        for (const id of world.ids) world.start(id)
+      }
+      // A confirmation is matched by its term and number, and an index by its question alone.
+      const requests = world.posted.map((text) => JSON.parse(text))
+        .flatMap(({ question, vouch }) => question ?? vouch?.join() ?? [])
+      expect([requests.length, new Set(requests).size]).toEqual([24, 24])
+    }))
 })
 
 it("who vouched for a leader before a read had begun is no witness of it (etcd #20418)", () => {
