@@ -165,11 +165,13 @@ Confirmers(s, read, vouchers) ==
 HasQuorumFor(s, read, vouchers, A) ==
   s.role = "leader" /\ s.currentTerm = read.term /\ Quorum(Confirmers(s, read, vouchers), A.log[s.id])
 
+NeedsQuorum(s, read, vouchers, A) == ConfirmedBy(s, read, vouchers) => HasQuorumFor(s, read, vouchers, A)
+
 \* The rules confirm a read only then. FindsConfiguration is a lemma of Link.tla.
 ConfirmingTakesQuorum(s, read, vouchers, A, H) ==
   Is(s, A) /\ CountsRounds(s, H) /\ FindsConfiguration(s, A.log[s.id], lastIndex(s.log)) =>
     /\ Confirmed(s, read) => HasQuorumFor(s, read, {}, A)
-    /\ ConfirmedBy(s, read, vouchers) => HasQuorumFor(s, read, vouchers, A)
+    /\ NeedsQuorum(s, read, vouchers, A)
 
 \* Step 3. An overtaken read has no such quorum at its leader. So it is neither Confirmed, which is ReadsAreFresh, nor
 \* ConfirmedBy the servers that have vouched since it began.

@@ -93,10 +93,8 @@ ServedLinked(A, H) == ReadsLinked(A, H) /\ \A w \in served : IsSound(w, A, H)
 -----------------------------------------------------------------------------
 (* The obligations. Each is proved for all values of its parameters. *)
 
-\* What ReadsLinked says of the server s. FindsConfiguration is a lemma of Link.tla.
-IsLinked(s, A, H) ==
-  /\ Is(s, A) /\ SeenWasBegun(H) /\ CountsRounds(s, H) /\ HasOwnCommits(s, A)
-  /\ FindsConfiguration(s, A.log[s.id], lastIndex(s.log))
+\* What ReadsLinked says of the server s. ConfirmingTakesQuorum derives each NeedsQuorum below from it.
+IsLinked(s, A, H) == Is(s, A) /\ SeenWasBegun(H) /\ CountsRounds(s, H) /\ HasOwnCommits(s, A)
 
 AreSound(rounds, A, H) == \A w \in rounds : IsSound(w, A, H)
 
@@ -106,7 +104,9 @@ BeginningIsSound(s, g, number, G, A, H) ==
 
 ConfirmingIsSound(w, s, A, H) == TermAndRole(s, A) /\ IsSound(w, A, H) => AreSound(Confirms(w, s), A, H)
 
-ReplyingAtOnceIsSound(w, s, A, H) == IsLinked(s, A, H) /\ IsSound(w, A, H) => AreSound(RepliesAtOnce(w, s), A, H)
+ReplyingAtOnceIsSound(w, s, A, H) ==
+  IsLinked(s, A, H) /\ IsSound(w, A, H) /\ (\A read \in ReadIndex(s) : NeedsQuorum(s, read, {w.at}, A)) =>
+    AreSound(RepliesAtOnce(w, s), A, H)
 
 ReplyingAfterRoundIsSound(w, s, own, A, H) ==
   IsFresh(own, s) /\ IsSound(w, A, H) => AreSound(RepliesAfterRound(w, s, own), A, H)
@@ -125,5 +125,8 @@ CommitsGrow(g, r, read) ==
   Len(Remember(g, r).committed) >= Len(g.committed) /\ Len(BeginRead(g, read).committed) >= Len(g.committed)
 
 \* The conclusion.
-SoundIsFresh(w, s, A, H) == s.id = w.at /\ IsLinked(s, A, H) /\ IsSound(w, A, H) => IsFresh(w, s)
+SoundIsFresh(w, s, A, H) ==
+  (/\ s.id = w.at /\ IsLinked(s, A, H) /\ IsSound(w, A, H)
+   /\ \A read \in {w.round.read} \ {Nil} : NeedsQuorum(s, read, w.round.vouchers, A))
+  => IsFresh(w, s)
 =============================================================================
