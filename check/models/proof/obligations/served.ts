@@ -42,8 +42,8 @@ export function* servedObligations(theory: Theory, facts: Facts, ofReads: Values
   const values = { ...ofReads, ...rounds, ...constants("given", "Int", "term number index") }
   for (const [name, readsSource] of Object.entries(statements)) {
     const { params } = definitionIn(theory.modules, name)
-    const shapes = params.filter((param) => Object.hasOwn(rounds, param)).map((param) => `\\A ${param} \\in ${param} : `)
-    const goal = `${shapes.join("")}${name}(${params.join(", ")})`
+    const forEachShape = params.filter((param) => Object.hasOwn(rounds, param)).map((w) => `\\A ${w} \\in ${w} : `)
+    const goal = `${forEachShape.join("")}${name}(${params.join(", ")})`
     yield* theory.claim(`served ${name}`, { facts, values, goal, source: readsSource ? theory.request.source : "both" })
   }
 }

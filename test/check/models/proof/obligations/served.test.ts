@@ -132,6 +132,11 @@ describe.skipIf(!solver)(`the proof of served reads${withoutSolver}`, () => {
   }, 120_000)
 })
 
+test("a RoundIndex that yields null is refused, since the server would take null for an index", () => {
+  const edit: Edit = ["src/raft/ReadRound.ts", "round.told ?? undefined", "round.told"]
+  expect(() => queryFor("SoundIsFresh", "code", [edit])).toThrow("expected Int, found Id")
+})
+
 test("each event of Serves has an obligation", () => {
   const modules = new Modules({ "Served.tla": read("spec/proof/Served.tla") })
   const topics: Array<string> = []
