@@ -33,7 +33,7 @@ const SanyHeading = /^(?:Semantic errors(?: in global context)?:|Warnings \(\d+\
 export function sanyWarnings(lines: ReadonlyArray<string>): ReadonlyArray<string> {
   const text = lines.map((line) => SanyProgress.test(line) || SanyHeading.test(line.trim()) ? "" : line).join("\n")
   // A blank line also separates a warning from the place before it.
-  return text.replace(/^(line \d+, .* of module \w+|Unknown location)\s*\n/gm, "$1: ")
+  return text.replace(/^(line \d+, .* of module \w+|In module \w+|Unknown location)\s*\n/gm, "$1: ")
     .split(/\n\s*\n|\n(?=!! )/)
     .map((warning) => warning.replace(/^\s*!! WARNING:/, "").replace(/\s+/g, " ").trim())
     .filter((warning) => warning !== "")

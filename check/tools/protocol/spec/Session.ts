@@ -27,7 +27,7 @@ const reasonOf = (text: string): string => {
   if (register !== undefined) return `TLCGet("${register}") has a value only in TLC's own search: use a variable instead`
   const assertion = /first argument of Assert evaluated to FALSE; the second argument was:\s*([^]*)/.exec(text)?.[1]
   if (assertion !== undefined) return `Assert failed: ${oneLine(assertion, 400)}`
-  const reason = oneLine(text.replace(/line \d+, col \d+ to line \d+, col \d+ of module \w+\s*$/, ""), 600)
+  const reason = oneLine(text.replace(/(?:\bat\s+)?line \d+, col \d+ to line \d+, col \d+ of module \w+\s*$/, ""), 600)
   return reason + faultAdvice(text)
 }
 

@@ -219,7 +219,7 @@ export function explained(message: string, readable: Readable, config: string): 
   const value = /expected a boolean value.*? line (\d+),.*? of module (\w+)/.exec(reason)
   const copy = value !== null ? `${value[2]}.tla:${value[1]}` : Number(line) > 0 ? `${file}:${line}` : file
   const place = defined ?? originalPlace(copy, readable)
-  const plain = reason.replace(/ line \d+, col \d+ to line \d+, col \d+ of module \w+(?= failed| While|$)/, "")
+  const plain = reason.replace(/(?: at)? line \d+, col \d+ to line \d+, col \d+ of module \w+(?= failed| While|$)/, "")
     .replace(/ Note that a bug can cause TLC.*/, "")
   const needsClass = /enumera|unbounded CHOOSE/.test(reason) && hasJavaSource(basename(file, ".tla"), readable)
   const advice = needsClass ? ` (this operator's Java class ${withCommunityJar})` : adviceFor(reason, readable)
