@@ -15,7 +15,7 @@ export interface EqualOptions<S> extends Limits {
   readonly refines?: boolean | undefined
   /** Each step occurs equally often on both sides, self-loops included, and the states correspond one to one. */
   readonly exact?: boolean | undefined
-  /** Whether the configuration's invariants and step properties are checked in the same pass (default true). */
+  /** Whether the configuration's invariants and step properties must be true (default true). */
   readonly properties?: boolean | undefined
 }
 

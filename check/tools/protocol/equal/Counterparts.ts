@@ -27,6 +27,8 @@ interface Counterpart<S> {
   readonly isChecked: boolean
   /** Whether TLC has failed to evaluate the module's predicate somewhere. */
   hasGaps: boolean
+  /** Whether the module's predicate was false in a reachable state or step. */
+  isViolated: boolean
 }
 
 export class Counterparts<S extends object> {
@@ -55,7 +57,7 @@ export class Counterparts<S extends object> {
         const isChecked = properties && isConfigured
         if (isChecked || await this.#spec.judge?.(name, kind, []) !== undefined) {
           const check = twin.check(name, own, kind)
-          this.#all.push({ name, kind, own, check, isConfigured, isChecked, hasGaps: false })
+          this.#all.push({ name, kind, own, check, isConfigured, isChecked, hasGaps: false, isViolated: false })
         } else {
           const hint = didYouMean(name, configured.filter((other) => !Object.hasOwn(table!, other)))
           this.#unmatched.push(hint === "" ? name : `${name} (${hint.slice(2)})`)
@@ -93,6 +95,7 @@ export class Counterparts<S extends object> {
         one.hasGaps = true
         continue
       }
+      one.isViolated ||= !inSpec
       try {
         const inCode = truthOf(one, move)
         if (inCode === inSpec) continue
@@ -121,7 +124,7 @@ export class Counterparts<S extends object> {
   /** After a search without a disagreement: what was compared, and the predicates that the probes show to be weaker. */
   async conclude(probes: ReadonlyArray<Probe<S>>): Promise<{ weaker: ReadonlyArray<string>; notes: Array<string> }> {
     const [weaker, notes]: [Array<string>, Array<string>] = [[], []]
-    for (const { hasGaps, kind, name, own } of this.#all) {
+    for (const { hasGaps, isViolated, kind, name, own } of this.#all) {
       const truths = await this.#spec.judge?.(name, kind, probes.map((probe) => subjectOf(probe, kind))) ?? []
       const { accepted, tried } = acceptedOf(
         probes.filter((_, k) => truths[k] === false),
@@ -129,11 +132,12 @@ export class Counterparts<S extends object> {
       )
       const where = `in every explored ${kind}${hasGaps ? " in which TLC can evaluate it" : ""}`
       const agreement = `the twin's ${name} agrees with the specification's ${where}`
+      if (isViolated) notes.push(`${name} is false on both sides in a reachable ${kind} (explore shows the path)`)
       if (accepted.length > 0) weaker.push(name)
       notes.push(
         accepted.length > 0 ? `${agreement}, but is weaker: only the twin's accepts ${witnessText(accepted, kind)}`
           : tried > 0 ? `${agreement}, and both are false in ${amount(tried, `altered ${kind}`)}`
-          : `${agreement}; no ${kind} was found in which it is false, so it may be weaker`
+          : `${agreement}; no altered ${kind} made both false, so it may be weaker`
       )
     }
     const heading = "the twin's properties without a counterpart are not checked (explore checks them)"

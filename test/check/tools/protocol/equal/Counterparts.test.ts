@@ -50,8 +50,13 @@ describe.skipIf(!hasJava)("with TLC (needs Java)", () => {
     const fields = { always, everyStep: { Grows }, within: ({ visits }) => visits.length <= 2 }
     const { notes, title } = await equal(spec, twin(fields))
     expect(title).toBe("Gate and the code have the same state graph")
-    expect(notes.slice(0, 5)).toEqual([
-      ...["Alone", "Recorded", "Once", "Grows"].map((name) => expect.stringMatching(`${name} .* both are false in`)),
+    const agrees = (name) => expect.stringMatching(`twin's ${name} agrees .* both are false in`)
+    expect(notes.slice(0, 6)).toEqual([
+      agrees("Alone"),
+      agrees("Recorded"),
+      "Once is false on both sides in a reachable state (explore shows the path)",
+      agrees("Once"),
+      agrees("Grows"),
       "the twin's within has the same bounds as the configuration"
     ])
   })
