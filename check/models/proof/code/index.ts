@@ -7,7 +7,7 @@ import { argumentsOf } from "./parameters.ts"
 import { Program } from "./Program.ts"
 import type { Definition, Sources } from "./Program.ts"
 import { checkPurity } from "./purity.ts"
-import { refuse } from "./syntax.ts"
+import { located, refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
 import { checkDigests, twinOf } from "./twins.ts"
 import { Callable, toResult, Unsorted } from "./values.ts"
@@ -44,7 +44,7 @@ const operatorOf = (sources: Sources, program: Program, definition: Definition, 
   // An operator's lists of voters and learners come as they are.
   const given = args.map((argument, n) => () =>
     definition.id === "Membership.ChangeMembers" && n > 0 ? new Unsorted(argument()) : argument())
-  return toResult(rule.call(argumentsOf(sources, definition, given), [], node), node)
+  return located(node, () => toResult(rule.call(argumentsOf(sources, definition, given), [], node), node))
 }
 
 export interface Code {

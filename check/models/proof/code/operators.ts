@@ -60,7 +60,7 @@ const isBelow = (a: Datum, b: Datum, orEqual: boolean, node: AnyNode, context: C
   return and(x.defined, y.defined, orEqual ? le(x.value, y.value) : not(le(y.value, x.value)))
 }
 
-const product = (a: Term, b: Term, node: AnyNode): Term => {
+export const product = (a: Term, b: Term, node: AnyNode): Term => {
   const [factor, term] = valueOf(a) === undefined ? [valueOf(b), a] : [valueOf(a), b]
   return sum([[factor ?? refuse(node, "the operator * needs a constant on one side"), term]])
 }

@@ -6,7 +6,6 @@ import type { Definition, Sources } from "./Program.ts"
 import { nameIn } from "./exports.ts"
 import { placeOf, refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
-import type { Lazy } from "./values.ts"
 
 /** A default that is one of the arbitrary values. */
 const isPlainDefault = (node: AnyNode): boolean => node.type === "Literal" && node.value !== null
@@ -18,11 +17,11 @@ const mayBeAbsent = (parameter: AnyNode, text: string): boolean =>
     : /^\w+\s*\?|:.*\b(undefined|void|any|unknown)\b/s.test(text)
 
 /** `arbitrary` has the arguments of the TLA+ operator. Each further argument is refused when it is used. */
-export const argumentsOf = (
+export const argumentsOf = <T>(
   sources: Sources,
   { id, value }: Definition,
-  arbitrary: ReadonlyArray<Lazy>
-): ReadonlyArray<Lazy> => {
+  arbitrary: ReadonlyArray<() => T>
+): ReadonlyArray<() => T> => {
   const name = nameIn(id)
   if (!("params" in value)) refuse(value, `${name} must be declared as a function, with its parameters`)
   const source = sources.read(placeOf(value).file)

@@ -1,4 +1,4 @@
-/** Binds the variables of parameters and declarations. Each is evaluated on first use, which purity makes unobservable. */
+/** Binds parameters and declared variables. Each is evaluated on first use, which purity makes unobservable. */
 import { number, TRUE } from "../logic/index.ts"
 import { once } from "../symbolic/index.ts"
 import { nth, slice } from "./lists.ts"
@@ -17,7 +17,7 @@ export const bound = (context: Context, pattern: AnyNode, value: Lazy): Context 
     case "Identifier":
       return withLocal(context, pattern.name, value)
     case "AssignmentPattern":
-      return bound(context, pattern.left, part((given) => orDefault(given, () => read(pattern.right, context), pattern)))
+      return bound(context, pattern.left, part((it) => orDefault(it, () => read(pattern.right, context), pattern)))
     case "ObjectPattern": {
       const names = pattern.properties.flatMap((item) => item.type === "Property" ? [nameOf(item.key)!] : [])
       return pattern.properties.reduce((outer, item, n) => item.type === "Property"

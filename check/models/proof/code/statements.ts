@@ -1,4 +1,4 @@
-/** The body of a function. The statements after an `if` or a `switch` are read once for each branch that reaches them. */
+/** The body of a function. What follows an `if` or a `switch` is read once for each branch that reaches it. */
 import { once } from "../symbolic/index.ts"
 import { countingLoop, gatheringLoop } from "./loops.ts"
 import { identical } from "./operators.ts"

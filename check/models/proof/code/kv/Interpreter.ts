@@ -6,8 +6,8 @@ import { and, eq, FALSE, le, minus, not, number, plus, some, symbol, TRUE, word 
 import type { Term } from "../../logic/index.ts"
 import { asRecord, isRecord, isTerm, tuple } from "../../symbolic/index.ts"
 import type { Value } from "../../symbolic/index.ts"
-import { withPlace } from "../../tla/index.ts"
-import { childrenOf, nameOf, placeOf, propertyIn, refuse, statementsOf } from "../syntax.ts"
+import { product } from "../operators.ts"
+import { boundBy, declaredIn, located, nameOf, propertyIn, refuse, statementsOf, unsupported } from "../syntax.ts"
 import type { AnyNode, NodeOf } from "../syntax.ts"
 import { Contents, contentsOf, emptyTable, objectOf, sizeOf, toTerm, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
@@ -18,8 +18,8 @@ export type Resolve = (name: string, node: AnyNode) => Datum
 
 type Locals = ReadonlyMap<string, Datum>
 
-const onNumbers = new Map<string, (a: Term, b: Term) => Term>([
-  ["+", plus], ["-", minus], ["<=", le], [">=", (a, b) => le(b, a)],
+const onNumbers = new Map<string, (a: Term, b: Term, node: AnyNode) => Term>([
+  ["+", plus], ["-", minus], ["*", product], ["<=", le], [">=", (a, b) => le(b, a)],
   ["<", (a, b) => not(le(b, a))], [">", (a, b) => not(le(a, b))]
 ])
 
@@ -49,19 +49,10 @@ const identical = (a: Datum, b: Datum, node: AnyNode): Term => {
 /** The value of a constant before its declaration. */
 const undeclared = objectOf({})
 
-const namesIn = (pattern: AnyNode): string[] =>
-  pattern.type === "Identifier" ? [pattern.name] : childrenOf(pattern).flatMap(namesIn)
-
-const bind = (locals: Locals, pattern: AnyNode, datum: Datum): Locals => {
-  if (pattern.type === "Identifier") return new Map(locals).set(pattern.name, datum)
-  if (pattern.type === "ArrayPattern" && pattern.elements.length === 1 && pattern.elements[0]) {
-    const pair = toValue(datum)
-    if ("most" in pair && pair.most === 2) return bind(locals, pattern.elements[0], pair.at(number(1)))
-  }
-  if (pattern.type !== "ObjectPattern") refuse(pattern, "this pattern is not supported")
-  return pattern.properties.reduce((outer, part) => part.type === "Property" && part.shorthand
-    ? bind(outer, part.value, property(datum, nameOf(part.key)!, part))
-    : refuse(part, "this pattern is not supported"), locals)
+/** A variable hides outer names in all of its scope, also before its declaration. */
+const hiding = (names: readonly string[], outer: Locals, scope: AnyNode): Locals => {
+  if (new Set(names).size < names.length) refuse(scope, "a function is declared twice")
+  return new Map([...outer, ...names.map((name) => [name, undeclared] as const)])
 }
 
 export class Interpreter {
@@ -74,11 +65,31 @@ export class Interpreter {
   }
 
   evaluate(node: AnyNode, locals: Locals): Datum {
-    try {
-      return this.#expression(node, locals)
-    } catch (error) {
-      throw withPlace(error, placeOf(node))
+    return located(node, () => this.#expression(node, locals))
+  }
+
+  #bind(locals: Locals, pattern: AnyNode, datum: Datum): Locals {
+    if (pattern.type === "Identifier") return new Map(locals).set(pattern.name, datum)
+    if (pattern.type === "AssignmentPattern") {
+      return this.#bind(locals, pattern.left, datum ?? this.evaluate(pattern.right, locals))
     }
+    if (pattern.type === "ArrayPattern" && pattern.elements.length === 1 && pattern.elements[0]) {
+      const pair = toValue(datum)
+      if ("most" in pair && pair.most === 2) return this.#bind(locals, pattern.elements[0], pair.at(number(1)))
+    }
+    if (pattern.type !== "ObjectPattern") unsupported(pattern)
+    return pattern.properties.reduce((outer, part) => {
+      if (part.type !== "Property") unsupported(part)
+      const name = part.computed ? undefined : nameOf(part.key)
+      if (name === undefined) refuse(part, "a pattern may have only plain fields")
+      return this.#bind(outer, part.value, located(part, () => property(datum, name, part)))
+    }, locals)
+  }
+
+  /** A condition: a boolean, or a record that may be `undefined`. */
+  #test(node: AnyNode, locals: Locals): Term {
+    const datum = this.evaluate(node, locals)
+    return located(node, () => datum === undefined ? FALSE : isRecord(toValue(datum)) ? TRUE : toTerm(datum, "Bool"))
   }
 
   #holds(node: AnyNode, locals: Locals): boolean {
@@ -108,7 +119,10 @@ export class Interpreter {
         return node.optional && owner === undefined ? undefined : property(owner, name, node)
       }
       case "ConditionalExpression":
-        return of(this.#holds(node.test, locals) ? node.consequent : node.alternate)
+        return of(this.#decide(this.#test(node.test, locals)) ? node.consequent : node.alternate)
+      case "UnaryExpression":
+        if (node.operator !== "!") refuse(node, `the operator ${node.operator} is not supported`)
+        return not(this.#test(node.argument, locals))
       case "LogicalExpression":
         if (node.operator === "??") return notNull(of(node.left), node) ?? of(node.right)
         if (node.operator === "&&") return this.#holds(node.left, locals) ? of(node.right) : FALSE
@@ -118,7 +132,7 @@ export class Interpreter {
         if (node.operator === "===") return identical(a, b, node)
         if (node.operator === "!==") return not(identical(a, b, node))
         const operation = onNumbers.get(node.operator) ?? refuse(node, `the operator ${node.operator} is not supported`)
-        return operation(toTerm(a, "Int"), toTerm(b, "Int"))
+        return operation(toTerm(a, "Int"), toTerm(b, "Int"), node)
       }
       case "ObjectExpression":
         return objectOf(Object.fromEntries(node.properties.flatMap((part) => this.#fields(part, locals))))
@@ -127,7 +141,7 @@ export class Interpreter {
       case "CallExpression":
         return this.#call(node, locals)
       default:
-        return refuse(node, `${node.type} is not supported`)
+        return unsupported(node)
     }
   }
 
@@ -144,10 +158,11 @@ export class Interpreter {
   #closure(node: NodeOf<"ArrowFunctionExpression">, outer: Locals): Callable {
     if (node.async) refuse(node, "an async function is not supported")
     return (args, decide) => {
-      const locals = node.params.reduce((inner, pattern, n) => bind(inner, pattern, args[n]), outer)
       const interpreter = new Interpreter(this.#resolve, decide)
+      const start = hiding(node.params.flatMap(boundBy), outer, node)
+      const locals = node.params.reduce((inner, pattern, n) => interpreter.#bind(inner, pattern, args[n]), start)
       return node.body.type === "BlockStatement"
-        ? interpreter.#block(node.body, locals)
+        ? interpreter.#block(node.body, locals, () => refuse(node, "the function must end in `return`"))
         : interpreter.evaluate(node.body, locals)
     }
   }
@@ -169,27 +184,24 @@ export class Interpreter {
     return some("reduce", Contents, [this.evaluate(spread.argument, locals), next, first].map(contentsOf))
   }
 
-  /** A constant hides outer names in all of its block, also before its declaration. */
-  #block(node: AnyNode, outer: Locals): Datum {
-    const statements = statementsOf(node)
-    const patterns = statements.flatMap((part) => part.type === "VariableDeclaration" ? part.declarations : [])
-    const hidden = patterns.flatMap(({ id }) => namesIn(id)).map((name) => [name, undeclared] as const)
-    return this.#returned(statements, new Map([...outer, ...hidden]), node)
+  /** What the function returns if it runs this block, and after it `then`. */
+  #block(node: AnyNode, outer: Locals, then: () => Datum): Datum {
+    const statements = statementsOf(node).filter(({ type }) => type !== "EmptyStatement")
+    return this.#returned(statements, hiding(declaredIn(statements), outer, node), then)
   }
 
-  /** What these statements of `parent` return. */
-  #returned([node, ...rest]: readonly AnyNode[], locals: Locals, parent: AnyNode): Datum {
-    if (node === undefined) refuse(parent, "a branch must end in `return`")
-    if (node.type === "ReturnStatement" && node.argument && rest.length === 0) {
-      return this.evaluate(node.argument, locals)
+  #returned([node, ...rest]: readonly AnyNode[], locals: Locals, then: () => Datum): Datum {
+    if (node === undefined) return then()
+    if (node.type === "ReturnStatement") return node.argument ? this.evaluate(node.argument, locals) : undefined
+    if (node.type === "IfStatement") {
+      const taken = this.#decide(this.#test(node.test, locals)) ? node.consequent : node.alternate
+      const after = (): Datum => this.#returned(rest, locals, then)
+      return taken ? this.#block(taken, locals, after) : after()
     }
-    if (node.type === "IfStatement" && !node.alternate) {
-      const isTaken = this.#holds(node.test, locals)
-      return isTaken ? this.#block(node.consequent, locals) : this.#returned(rest, locals, parent)
-    }
-    if (node.type !== "VariableDeclaration" || node.kind !== "const") refuse(node, `${node.type} is not supported here`)
+    if (node.type !== "VariableDeclaration") unsupported(node)
+    if (node.kind !== "const") refuse(node, `${node.kind} is not supported`)
     const declared = node.declarations
-      .reduce((outer, { id, init }) => bind(outer, id, this.evaluate(init!, outer)), locals)
-    return this.#returned(rest, declared, parent)
+      .reduce((outer, { id, init }) => this.#bind(outer, id, this.evaluate(init!, outer)), locals)
+    return this.#returned(rest, declared, then)
   }
 }

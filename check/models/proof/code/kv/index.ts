@@ -6,6 +6,7 @@ import { and, eq, symbol } from "../../logic/index.ts"
 import { asRecord, field } from "../../symbolic/index.ts"
 import type { Operator, Scope, Value } from "../../symbolic/index.ts"
 import { refuse, withPlace } from "../../tla/index.ts"
+import { argumentsOf } from "../parameters.ts"
 import type { Sources } from "../Program.ts"
 import { nameOf, parse, placeOf, refuse as refuseAt } from "../syntax.ts"
 import type { AnyNode } from "../syntax.ts"
@@ -36,7 +37,7 @@ const namesOf = (path: string, sources: Sources): Map<string, AnyNode | string> 
       for (const { id, init } of node.declarations) {
         names.set(nameOf(id) ?? refuseAt(id, "a top-level constant must have a plain name"), init!)
       }
-    } else refuseAt(node, "the module may contain only imports, types and constants")
+    } else refuseAt(node, "the module may contain only imports, types, constants and functions")
   }
   return names
 }
@@ -91,8 +92,10 @@ export const sessionRulesOf = (sources: Sources): Scope => {
   }
   const rule = (name: string, convert: (result: Value) => Value): Operator => (kv, ...args) => inCode((decide) => {
     const callee = definition(`Sessions.${name}`)
-    if (typeof callee !== "function") refuse(`${name} must be a function`)
-    return convert(toValue(callee([toCode(kv(), decide), ...args.map((arg) => arg())], decide)))
+    const value = namesOf(pathOf("Sessions"), sources).get(name)
+    if (typeof callee !== "function" || typeof value !== "object") refuse(`${name} must be a function`)
+    const given = argumentsOf(sources, { id: `Sessions.${name}`, value }, [() => toCode(kv(), decide), ...args])
+    return convert(toValue(callee(given.map((argument) => argument()), decide)))
   })
   return {
     InitKV: () => inCode(() => fromCode(definition("Sessions.InitKV"))),

@@ -71,7 +71,7 @@ test("the translated apply yields the status, the time and the sessions that the
 })
 
 test.each([
-  ["an assignment", "Math.max(s.first, command.first)", "(s.first = 0)", "AssignmentExpression"],
+  ["an assignment", "Math.max(s.first, command.first)", "(s.first = 0)", "assignment expression"],
   ["an unused clock", "const known =", "const now = Date.now()\n  const known =", "Date.now is not supported"],
   ["a field that may exist", 'operation.op === "get"', "operation.lives === undefined", "no field lives"],
   ["a default for a response", "Table.get(s.replies, seq)", "Table.get(s.replies, seq) ?? undefined", "may be null"],
@@ -86,6 +86,43 @@ test.each([
   const request = { ...first, seq: symbol("anySeq", [], "Int") }
   expect(() => rules.apply(...[stateOf(kv), number(3), symbolic({ time: 0, request })].map((x) => () => x)))
     .toThrow(new RegExp(`^src/kv/Sessions.ts:1\\d\\d: .*${reason}`))
+})
+
+const editedSessions = (...pairs) => {
+  const text = pairs.reduce((old, [from, to]) => {
+    expect(old).toContain(from)
+    return old.replace(from, to)
+  }, read("src/kv/Sessions.ts"))
+  return { read: (path) => path === "src/kv/Sessions.ts" ? text : read(path) }
+}
+
+const opening = (sources) => sessionRulesOf(sources).apply(
+  ...[stateOf(InitKV), number(7), symbolic({ time: 3, request: { type: "open", timeout: 5 } })].map((x) => () => x))
+
+test.each([
+  ["an optional parameter", "entry: Stamped, again?: boolean)", "the TLA\\+ operator lacks"],
+  ["a parameter with a default", "entry: Stamped, again = false)", "the TLA\\+ operator lacks"],
+  ["a rest parameter", "entry: Stamped, ...more: boolean[])", "any number of arguments"],
+  ["an entry that may be absent", "entry?: Stamped)", "may be absent"]
+])("apply with %s is refused", (_, parameters, reason) => {
+  expect(() => opening(editedSessions(["entry: Stamped)", parameters])))
+    .toThrow(new RegExp(`^src/kv/Sessions.ts:1\\d\\d: .*${reason}`))
+})
+
+test.each([
+  ["{ const { request: { timeout: t } } = entry; return t * 2 - 1 * t }"],
+  ["{ function f(a, b = a + 1) { return b }; return f(1) + f(1, 5) }"],
+  ["{ const { ends: e = 4, time = 9 } = { time: 0, sessions: 0 }; return e + time }"],
+  ["{ if (!Table.get(kv.sessions, 1)) { return 1 } else { return 2 } }"],
+  ["{ const n = 1; if (entry.time > 0) { const n = 2 } return n }"],
+  ["{ if (entry.time > 5) return 1; else if (entry) return 2; return 3 }"]
+])("the reader finds the result of %s", (body) => {
+  const sources = editedSessions(
+    ["entry.request.timeout)", "timeoutOf(kv, entry))"],
+    ["export const apply", `const timeoutOf = (kv, entry) => ${body}\nexport const apply`])
+  const timeoutOf = new Function("Table", `return (kv, entry) => ${body}`)(Table)
+  const real = timeoutOf(InitKV, { time: 3, request: { timeout: 5 } })
+  expect(valueOf(field(field(field(opening(sources), "kv"), "sessions").at(number(7)), "timeout"))).toBe(real)
 })
 
 test("a change of the trusted table is refused, and a change of its comments is not", () => {

@@ -1,36 +1,11 @@
 /** The reader against JavaScript itself: on corners of the language, and on steps of random executions. */
 import { describe, expect, it } from "vitest"
 import { rulesOf } from "../../../../../check/models/proof/code/index.ts"
-import { loadCode } from "../../../../../check/models/proof/concrete/index.ts"
-import { and, eq, ite, le, not, number, smt, sum, symbol, word } from "../../../../../check/models/proof/logic/index.ts"
 import { prove } from "../../../../../check/models/proof/prove.ts"
-import { asSet, record, setOf, tuple } from "../../../../../check/models/proof/symbolic/index.ts"
 import { solver, withoutSolver } from "../solver.ts"
 import { compareWithCode, sampleSteps } from "../symbolic/faithful.ts"
+import { verdicts } from "./compared.ts"
 import { edited, newEvaluator, unchanged } from "./edited.ts"
-
-const real = {
-  id: "s1", votedFor: "s2", currentTerm: 3, role: "leader", members: ["s1", "s2"], matchIndex: { s1: 1 },
-  data: ["a", "b", "c"], log: { lastIncludedIndex: 4, lastIncludedTerm: 2, pages: [] }
-}
-
-const [s1, s2] = real.members.map((j) => symbol(j, [], "Id"))
-const term = symbol("theTerm", [], "Int")
-const symbolic = record({
-  id: () => s1,
-  votedFor: () => s2,
-  currentTerm: () => term,
-  role: () => word("leader"),
-  members: () => setOf([s1, s2]),
-  matchIndex: () => ({ kind: "function", domain: [setOf([s1])], at: () => number(1) }),
-  data: () => tuple(real.data.map(word)),
-  log: () => record({ lastIncludedIndex: () => number(4), lastIncludedTerm: () => number(2), entries: () => tuple([]) })
-})
-const premises = and(not(eq(s1, s2)), eq(term, number(3)))
-const count = (set) => sum([s1, s2].map((j) => [1, ite(asSet(set).has(j), number(1), number(0))]))
-
-const counting = newEvaluator()
-counting.given.Majority = (part, whole) => not(le(sum([[2, count(part())]]), count(whole())))
 
 const missing = "s.matchIndex[s.votedFor]"
 
@@ -59,13 +34,31 @@ const exact = [
   [`[...s.data, ...s.data][s.currentTerm] === "a"`],
   ["({ ...s.matchIndex, [s.id]: 5, [s.id]: 6 })[s.id] === 6"],
   ["({ currentTerm: 0, ...s }).currentTerm === 3 && ({ ...s, currentTerm: 0 }).currentTerm === 0"],
-  ["{ const t = {}; for (const j of s.members) if (j !== s.id) t[j] = 2; return Object.keys(t).includes(s.id) }"]
+  ["{ const t = {}; for (const j of s.members) if (j !== s.id) t[j] = 2; return Object.keys(t).includes(s.id) }"],
+  [`{ const o = { n: ${missing} }; return o.n < 0 || o.n >= 0 }`],
+  [`{ const n = { ...s.matchIndex, [s.id]: ${missing} - ${missing} }[s.id]; return n === 0 }`],
+  [`[s.votedFor].map((j) => s.matchIndex[j]).every((n) => n < 0 || n >= 0)`],
+  [`${missing} === ${missing} && ${missing} !== s.matchIndex[s.id] && !(${missing} + 1)`],
+  [`(s.data[9] ?? "a") === (s.data[9] ?? "b")`],
+  [`!"" && !0 && !null && !!s.role && !![] && (0 ?? 1) === 0 && (0 || 1) === 1 && (s.currentTerm && 5) === 5`],
+  ["{ const f = (a = 1) => a; return f(null) === null && f(undefined) === 1 && f(0, 2) === 0 }"],
+  ["{ let n = 1; if (s.currentTerm > 0) { let n = 2; n++ } { const m = n; n = m + 4 } return n === 5 }"],
+  ["{ let n = 1; const old = n; n = 2; const f = () => n; return old + f() === 3 }"],
+  [`{ let n = 0; switch (s.currentTerm) { default: n = 5; case 1: { const n = 7; break } case 2: n = 6 }
+    return n === 5 }`],
+  ["{ const f = () => { if (s.currentTerm > 3) return 1 }; return f() === undefined }"],
+  ["{ const o = s.currentTerm > 3 ? { a: 1 } : undefined; return { a: 2, ...o }.a === 2 }"],
+  ["{ const t = {}; for (const j of s.members) if (j === s.id) t[j] = 1; else t[j] = 2; return t[s.votedFor] === 2 }"],
+  ["s.members.length < 2 * [s.id].length || s.members.length / 2 >= s.members.length || s.members.length < 1"]
 ]
 
 /** The reader does not know their result, and must allow JavaScript's. */
 const open = [
   ["2 * [s.id, s.id].length > s.members.length"],
   ["2 * [...[s.id], s.id].length > s.members.length"],
+  ["2 * [s.id, s.id].filter((j) => j === s.id).length > s.members.length"],
+  ["2 * [...s.members, ...s.members].filter((j) => j === s.id).length > s.members.length"],
+  [`[${missing}].find((n) => !(n >= 0)) === 0`],
   ["({ ...s }) === s"],
   ["{ const same = (a, b) => a === b; return same(s, s) && !same(s, { ...s }) }"],
   [`{ const copy = (j) => j === s.id ? s : { ...s }
@@ -82,17 +75,32 @@ const mistakes = [
   ["an import under a false name", "rule TimeoutAction / Means",
     "Message", "lastTerm,", "lastIndex as lastTerm,"],
   ["a step that depends on a missing row", "rule ApplyAction / MayFollow", "Commit", "{ ...s, lastApplied",
-    "{ ...s, currentTerm: s.answered[s.id] < 0 || s.answered[s.id] >= 0 ? s.currentTerm : 0, lastApplied"]
+    "{ ...s, currentTerm: s.answered[s.id] < 0 || s.answered[s.id] >= 0 ? s.currentTerm : 0, lastApplied"],
+  ["a term that may be NaN", "rule ApplyAction / MayFollow", "Commit", "{ ...s, lastApplied",
+    "{ ...s, currentTerm: Math.max(s.currentTerm, s.answered[s.id]), lastApplied"],
+  ["a vote that counts twice after a filter", "rule TimeoutAction / MayWin / Quorum",
+    "Election", "votesGranted: [s.id],", "votesGranted: [s.id, s.id].filter((j) => j === s.id),"],
+  ["a configuration with a server twice", "rule ChangeAction / MayWrite / IsNextConfiguration",
+    "Membership", "const next = sorted(voters)", "const next = [...sorted(voters), s.id]"]
 ]
 
-/** What the solver says to the reader's formula having the result of JavaScript, and to its having the other one. */
-const verdicts = async (body, imports = "") => {
-  const { sources } = edited("Vouch", "s.currentTerm === term\n", `${body}\nimport { ${imports} } from "./Server.ts"\n`)
-  const result = loadCode(sources.read, ["src/raft/Vouch.ts"]).Vouches(real)
-  const formula = rulesOf(sources)(counting).Vouches(() => symbolic)
-  const ask = async (claim) =>
-    (await solver.ask(smt([[undefined, premises], [undefined, claim]]).text, { rlimit: 200_000 })).verdict
-  return { same: await ask(result ? formula : not(formula)), other: await ask(result ? not(formula) : formula) }
+/** Another way to write `Timeout`, with a helper in a new module. */
+const refactored = {
+  "src/raft/Election.ts": (text) => text
+    .replace("import { AdvanceCommitIndex }", `import * as Steps from "./Steps.ts"\n$&`)
+    .replace(/export const Timeout = .*?\n}/s, `export function Timeout(s: Server): Step | undefined {
+      const { id, role, settings: { preVote } } = s
+      switch (role) { case "leader": return; default: if (!Eligible(s)) return }
+      let step: Step
+      if (preVote) {
+        const c: Server = { ...s, role: "preCandidate", votesGranted: [id], leaderContact: false }
+        step = IsQuorum(c, [id]) ? Campaign(c) : Steps.of(c, Electors(c).map((j) => RequestPreVote(c, j)))
+      } else step = Campaign(s)
+      return { ...step, resetElectionTimer: step.server.role !== "leader" }
+    }`),
+  "src/raft/Server.ts": (text) => text.replace(/2 \* (ids\.filter.*?\.length) >/, "$1 * 2 >"),
+  "src/raft/Steps.ts": () =>
+    "export function of(server, sends = []) { return { server, sends, resetElectionTimer: true } }"
 }
 
 const titled = (rows) => rows.map((row) => [row[0].replaceAll(/\s+/g, " ").slice(0, 80), row])
@@ -116,6 +124,19 @@ describe.skipIf(!solver)(`the reader${withoutSolver}`, () => {
     const { failed, refusal } = await attempt(edited(...edit).sources)
     expect(refusal).toBeUndefined()
     expect(failed).not.toEqual([])
+  })
+
+  it("lets the proof hold for a refactored rule", async () => {
+    const read = (path) => {
+      const text = path.endsWith("Steps.ts") ? "" : unchanged.read(path)
+      if (path in refactored) expect(refactored[path](text)).not.toBe(text)
+      return refactored[path]?.(text) ?? text
+    }
+    const { failed, refusal, verdict } = await prove({
+      sources: { read }, source: "code", wanted: (topic) => topic === "rule TimeoutAction", only: /May/,
+      solvers: [solver]
+    })
+    expect({ failed, refusal, verdict }).toEqual({ failed: [], refusal: undefined, verdict: "proved" })
   })
 
   it("yields the steps that the running code takes", async () => {
