@@ -21,7 +21,8 @@ export const cachedJar = (root: string, env: Environment = process.env): string 
 export const archiveName = (jar: string): string | undefined => {
   const java = (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, "java")).find(existsSync)
   if (java === undefined) return undefined
-  const files = [realpathSync(java), realpathSync(jar)].map((file) => [file, statSync(file).size, statSync(file).mtimeMs])
+  const files = [realpathSync(java), realpathSync(jar)]
+    .map((file) => [file, statSync(file).size, statSync(file).mtimeMs])
   return `classes-${createHash("sha256").update(JSON.stringify(files)).digest("hex").slice(0, 16)}.jsa`
 }
 

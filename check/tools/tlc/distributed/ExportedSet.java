@@ -6,8 +6,8 @@ import tlc2.tool.fp.FPSetFactory;
 import tlc2.tool.fp.MultiFPSet;
 
 /**
- * TLC's default set of fingerprints, as a remote object. A TLC since February 2026 does not export its set, so no worker
- * can join its server. TLC uses this class with "-fpbits 0" and the property tlc2.tool.fp.FPSet.impl.
+ * TLC's default set of fingerprints, as a remote object. A TLC since February 2026 does not export its set, so no
+ * worker can join its server. TLC uses this class with "-fpbits 0" and the property tlc2.tool.fp.FPSet.impl.
  */
 public final class ExportedSet extends MultiFPSet {
   public ExportedSet(FPSetConfiguration given) throws RemoteException {

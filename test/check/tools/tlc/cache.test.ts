@@ -52,7 +52,7 @@ describe.skipIf(!hasJava)("The cache of the jar (needs Java)", () => {
     expect([await find(root, env), readdirSync(env.XDG_CACHE_HOME)]).toEqual([jar, []])
   })
 
-  test("without a writable cache the jar goes to the temporary directory, and without that the error says so", async () => {
+  test("without a writable cache the jar goes to the temporary directory, or the error says what to set", async () => {
     const [root, file, temporary] = [fresh(), join(home, ".m2/settings.xml"), fresh()]
     expect(await find(root, { XDG_CACHE_HOME: file, TMPDIR: temporary })).toContain(temporary)
     await expect(find(root, { XDG_CACHE_HOME: file, TMPDIR: file })).rejects.toThrow("set XDG_CACHE_HOME")
