@@ -4,7 +4,7 @@ import { Stopped } from "../finding/Budget.ts"
 import { checkOptions, Watch } from "../finding/index.ts"
 import type { Finding, Limits } from "../finding/index.ts"
 import { isOutOfMemory, withTwin } from "../twin/index.ts"
-import type { Protocol } from "../twin/index.ts"
+import type { Protocol, Twin } from "../twin/index.ts"
 import { show } from "../values/index.ts"
 import { checkLiveness } from "./liveness.ts"
 import { Search } from "./Search.ts"
@@ -75,8 +75,11 @@ export const explore = async <S extends object>(
 ): Promise<Finding> => {
   const ignored = checkOptions("explore", options)
   const watch = new Watch(options)
-  const { notes: own = [], ...finding } = await withTwin(protocol, watch, (twin) =>
-    findingOf(new Search(protocol, twin, options.deadlock ?? false), watch, options))
+  const search = (twin: Twin<S>): Promise<Finding> =>
+    findingOf(new Search(protocol, twin, options.deadlock ?? false), watch, options)
+  // Fairness and symmetry are defined on values, so they need one state for each value.
+  const maySplit = protocol?.symmetry === undefined && Object.keys(protocol?.leadsTo ?? {}).length === 0
+  const { notes: own = [], ...finding } = await withTwin(protocol, watch, search, maySplit)
   const notes = [...ignored, ...own]
   return { ...finding, firstIndex: 0, ...(notes.length === 0 ? {} : { notes }) }
 }

@@ -3,8 +3,7 @@ import { isRecord } from "../values/defect.ts"
 import { ProtocolError, show } from "../values/index.ts"
 import { listOf } from "./Protocol.ts"
 import type { Action, Each } from "./Protocol.ts"
-import { returnsOf } from "./returns.ts"
-import type { Returns } from "./returns.ts"
+import { Returns } from "./Returns.ts"
 
 type List = ReadonlyArray<unknown>
 
@@ -30,7 +29,14 @@ export class Caller<S extends object> {
     this.domains = domains
     this.step = step as typeof this.step
     this.fixed = domains.some((domain) => typeof domain === "function") ? undefined : domains.map(listOf)
-    this.returns = returnsOf(name, step)
+    const { dropped } = this.returns = new Returns(step)
+    if (dropped === undefined) return
+    throw new ProtocolError(`action ${name}: \`${dropped}\` is not returned: write return { … }, or => ({ … })`)
+  }
+
+  get notes(): ReadonlyArray<string> {
+    const { unused } = this.returns
+    return unused === undefined ? [] : [`${this.name} does not use the result of \`${unused}\`: is a return missing?`]
   }
 
   /** Whether a forgotten `return` may be the reason why the action has had no step. */
@@ -44,8 +50,11 @@ export class Caller<S extends object> {
 
   /** Whether an outcome is a step. Throws if it is no outcome. */
   isChange(outcome: unknown): outcome is Readonly<Record<string, unknown>> {
-    if (outcome === undefined) {
-      if (this.returns.forgotten !== undefined) throw new ProtocolError(this.returns.forgotten)
+    if (outcome === undefined && !this.returnedUndefined) {
+      const last = this.returns.forgotten()
+      if (last !== undefined) {
+        throw new ProtocolError(`the result is undefined, and no return follows \`${last}\`: return a record or false`)
+      }
       this.returnedUndefined = true
     }
     if (!outcome) return false

@@ -18,6 +18,9 @@ interface Expansion<S> {
   readonly targets: ReadonlyArray<number>
 }
 
+/** Two paths lead to equal states, in which a function has different results. */
+export class DependsOnPath extends ProtocolError {}
+
 export class PlainTwin<S extends object> extends Twin<S> {
   /** A step property needs the objects of the very step, and not those of the first path to its target. */
   private latest: Expansion<S> | undefined
@@ -27,7 +30,7 @@ export class PlainTwin<S extends object> extends Twin<S> {
   override recheck(): void {}
 
   override differs(name: string, path?: string): Error {
-    return new ProtocolError(
+    return new DependsOnPath(
       `${name} has different results in equal states${path === undefined ? "" : `, for example after ${path}`}: `
         + "it depends on the identity of records, on the order or the duplicates in a collection, or on something "
         + "outside the state; compare fields, sort, or pass records through same()"
@@ -54,8 +57,12 @@ export class PlainTwin<S extends object> extends Twin<S> {
     return { at, recheck: () => {} }
   }
 
-  private observe(observer: Observer<S>, ...states: ReadonlyArray<PlainState<S>>): number {
-    return this.plain.result(observer, ...states.map(({ object }) => object))
+  protected observe(observer: Observer<S>, from: PlainState<S>, to?: PlainState<S>): number {
+    return this.plain.result(observer, from.object, ...to === undefined ? [] : [to.object])
+  }
+
+  protected stepsOf(from: PlainState<S>): ReadonlyArray<PlainStep<S>> {
+    return this.plain.steps(from).filter(({ isHidden }) => !isHidden)
   }
 
   private expansionOf(state: number): Expansion<S> {
@@ -63,11 +70,11 @@ export class PlainTwin<S extends object> extends Twin<S> {
     const from = this.plainOf(state)
     let steps: ReadonlyArray<PlainStep<S>>
     try {
-      steps = this.plain.steps(from).filter(({ isHidden }) => !isHidden)
+      steps = this.stepsOf(from)
     } finally {
       this.plain.refuseChanges(from)
     }
-    const expansion = { state, from, steps, targets: steps.map(({ row }) => this.states.numberOf(row)) }
+    const expansion = { state, from, steps, targets: steps.map((step) => this.numberOf(step)) }
     if (this.paths.parentOf(state) === unreached) return expansion
     const { hashes } = this
     const hash = steps.reduce((sum, { label }, k) => Math.imul(sum ^ label, 0x9e3779b1) + expansion.targets[k]!, 0) | 1

@@ -4,6 +4,7 @@
  * repeated, and run on a writable copy of the state. Every call that reads two equal values is repeated on separate
  * objects, and a different result ends the search.
  */
+import { lookupsByValue } from "../values/collections.ts"
 import { ProtocolError } from "../values/index.ts"
 import { hasRepeats } from "../values/numbers.ts"
 import { refuse } from "../values/refusal.ts"
@@ -51,7 +52,7 @@ export class Pure<S extends object> {
   private memo: Memo | undefined
   private calls = 0
   private hits = 0
-  /** Hashes of what calls have read, and of the outlines of their results. */
+  /** Hashes of what calls have read and looked up by value, and of the outlines of their results. */
   private readonly behaviours = new Set<number>()
   private notable = 0
   /** The function is outside strict mode: every call is audited for writes. */
@@ -115,6 +116,7 @@ export class Pure<S extends object> {
 
   private compute(state: number, after: number): number {
     this.isNew = false
+    lookupsByValue.count = 0
     const result = this.run(state, after, this.watchers)
     const { reads } = this
     if (this.memo?.set(state, after, reads, result) === false) throw impure(this.subject.name)
@@ -133,6 +135,7 @@ export class Pure<S extends object> {
   private noteBehaviour(state: number, result: number): void {
     const { behaviours, subject } = this
     let hash = subject.outline?.(result) ?? Math.min(result, 2)
+    hash += lookupsByValue.count << 16
     for (const place of this.reads) hash = Math.imul(hash, 31) + place + 1 & 0x3fffffff
     if (behaviours.has(hash) && !this.isNew) return
     behaviours.add(hash)

@@ -6,14 +6,16 @@ import { amount, grouped } from "../../pages/text.ts"
 import { labelText } from "../finding/index.ts"
 import { ProtocolError, valueOf } from "../values/index.ts"
 import { Thrown } from "./Machine.ts"
-import type { Measured, Twin } from "./Twin.ts"
-import { objectsIn, shapeOf } from "./parts.ts"
 import type { PlainState, PlainStep } from "./Plain.ts"
+import { Shapes } from "./Shapes.ts"
+import type { Measured, Twin } from "./Twin.ts"
 
 /** A graph with at most so many steps is replayed in full. */
 const fullSteps = 100_000
-/** Of a larger graph, the paths to so many evenly spaced states are replayed, as long as the sample is small. */
-const [spacedStates, smallSample] = [50, 20_000]
+/** Of a larger graph, the paths to evenly spread states are replayed, until they add so many states to the sample. */
+const spreadStates = 2000
+/** The fractional parts of its multiples are evenly spread, however many of them are taken. */
+const goldenRatio = (1 + Math.sqrt(5)) / 2
 /** Other paths give other objects for a state. So many are compared for one state, with so many steps for all. */
 const [objectsPerState, furtherSteps] = [8, 20_000]
 /** The first steps with each label are taken twice, to see which objects are constants of the user's code. */
@@ -42,6 +44,8 @@ const orThrows = (evaluate: () => number): number => {
   }
 }
 
+const mixed = (hash: number, word: number): number => Math.imul(hash ^ hash >>> 15 ^ word, 0x9e3779b1) + 1 | 0
+
 const pathText = (trail: Trail | undefined): string => {
   const calls: Array<string> = []
   for (; trail !== undefined && calls.length < 20; trail = trail.before) calls.unshift(labelText(trail.label))
@@ -50,12 +54,12 @@ const pathText = (trail: Trail | undefined): string => {
 
 export class Replay<S extends object> {
   private readonly twin: Twin<S>
-  private readonly constants = new WeakMap<object, number>()
-  private constantCount = 0
+  private readonly shapes: Shapes<S>
   private readonly lessons = new Map<number, number>()
 
   constructor(twin: Twin<S>) {
     this.twin = twin
+    this.shapes = new Shapes(twin.plain)
   }
 
   /** Replays one path, which is given by its states. The successors of an empty path are the initial states. */
@@ -74,7 +78,6 @@ export class Replay<S extends object> {
   *all(): Generator<void, ReadonlyArray<string>> {
     const { twin } = this
     const sample = twin.stepCount <= fullSteps ? undefined : this.sample()
-    this.noteConstants(objectsIn([twin.plain.init.map(({ object }) => object), twin.callers.map(({ fixed }) => fixed)]))
     const shapes = new Map<number, Array<number>>()
     /** The first object of every state comes before any second one, and so on. */
     const queues = Array.from({ length: objectsPerState }, (): Array<Visit<S>> => [])
@@ -82,7 +85,7 @@ export class Replay<S extends object> {
       if (sample?.states.has(visit.state) === false) return
       const known = shapes.get(visit.state) ?? []
       if (known.length === objectsPerState) return
-      const shape = shapeOf(visit.plain.object, this.constants)
+      const shape = this.shapes.of(visit.plain.object).reduce(mixed, 0)
       if (known.includes(shape)) return
       queues[known.length]!.push(visit)
       shapes.set(visit.state, [...known, shape])
@@ -101,28 +104,28 @@ export class Replay<S extends object> {
     }
     return sample === undefined ? [] : [
       `only a sample was replayed on plain objects: ${amount(shapes.size, "state")} with all their steps and `
-      + `properties, on the paths to the last state, to ${grouped(sample.spaced)} evenly spaced states, and to `
+      + `properties, on the paths to the last state, to ${grouped(sample.spread)} evenly spread states, and to `
       + `${amount(twin.states.notable.size, "state")} in which a function first behaved in a new way`
     ]
   }
 
-  private sample(): { readonly states: ReadonlySet<number>; readonly spaced: number } {
+  private sample(): { readonly states: ReadonlySet<number>; readonly spread: number } {
     const { paths, states: { notable } } = this.twin
     const states = new Set<number>()
     const add = (end: number): void => {
       for (let state = end; state >= 0 && !states.has(state); state = paths.parentOf(state)) states.add(state)
     }
     for (const state of [paths.size - 1, ...notable]) add(state)
-    let spaced = 0
-    for (; spaced < spacedStates && states.size < smallSample; spaced++) {
-      add(Math.floor(paths.size * (spaced + 0.5) / spacedStates))
+    let spread = 0
+    for (const wanted = states.size + spreadStates; states.size < wanted && spread < spreadStates;) {
+      add(Math.floor(paths.size * (++spread * goldenRatio % 1)))
     }
-    return { states, spaced }
+    return { states, spread }
   }
 
   private starts(): ReadonlyArray<Visit<S>> {
-    const { plain, states } = this.twin
-    return plain.init.map((start) => ({ state: states.numberOf(start.row), plain: start, trail: undefined }))
+    const { twin } = this
+    return twin.plain.init.map((start) => ({ state: twin.numberOf(start), plain: start, trail: undefined }))
   }
 
   /** Throws at a difference. `isOneOfMany`: the objects are kept for other paths, so they must not change. */
@@ -137,7 +140,7 @@ export class Replay<S extends object> {
         twin.plain.refuseChanges(from)
       }
       const next = steps.map((step) => ({
-        state: twin.states.numberOf(step.row),
+        state: twin.numberOf(step),
         plain: step,
         trail: { label: step.label, before: trail }
       }))
@@ -186,7 +189,7 @@ export class Replay<S extends object> {
     let steps: ReadonlyArray<PlainStep<S>> = []
     collect(expected, () => twin.peek(state, (label, to) => expected.add(`${label} ${to}`)))
     collect(found, () => steps = twin.plain.steps(from))
-    for (const { isHidden, label, row } of steps) if (!isHidden) found.add(`${label} ${twin.states.numberOf(row)}`)
+    for (const step of steps) if (!step.isHidden) found.add(`${step.label} ${twin.numberOf(step)}`)
     const [odd] = expected.symmetricDifference(found)
     if (odd === undefined) return steps
     twin.recheck(state)
@@ -194,17 +197,10 @@ export class Replay<S extends object> {
     throw twin.differs(`action ${name}`, pathText(trail))
   }
 
-  /** An object that two calls return, and that is no part of their state, is a constant. */
   private learnConstants(from: PlainState<S>, steps: ReadonlyArray<PlainStep<S>>): void {
     const { lessons } = this
     if (steps.every(({ label }) => (lessons.get(label) ?? 0) >= lessonsPerLabel)) return
     for (const { label } of steps) lessons.set(label, (lessons.get(label) ?? 0) + 1)
-    const objectsOf = (all: ReadonlyArray<PlainStep<S>>): Set<object> => objectsIn(all.map(({ object }) => object))
-    const twice = objectsOf(steps).intersection(objectsOf(this.twin.plain.steps(from)))
-    this.noteConstants(twice.difference(objectsIn(from.object)))
-  }
-
-  private noteConstants(objects: Iterable<object>): void {
-    for (const object of objects) if (!this.constants.has(object)) this.constants.set(object, ++this.constantCount)
+    this.shapes.learn(from, steps)
   }
 }

@@ -67,6 +67,10 @@ export class Twin<S extends object> implements Machine<S> {
     return Object.freeze(this.states.object(state))
   }
 
+  numberOf({ row }: PlainState<S>): number {
+    return this.states.numberOf(row)
+  }
+
   next(from: number, take: Take): void {
     this.paths.expand(from)
     this.stepCount += this.expand(from, take, this.paths)
@@ -160,7 +164,7 @@ export class Twin<S extends object> implements Machine<S> {
     for (const at of missing.reverse()) {
       const parent = paths.parentOf(at)
       for (const to of known === undefined ? plain.init : plain.steps(known)) {
-        const target = states.numberOf(to.row)
+        const target = this.numberOf(to)
         if (paths.parentOf(target) === parent) this.keep(target, to)
       }
       known = this.kept(at)

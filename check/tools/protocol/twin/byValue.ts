@@ -3,8 +3,8 @@
  * runs a function on plain objects in either way, and reports whether the two can differ.
  */
 import { isComposite, show } from "../values/index.ts"
+import { objectsIn } from "../values/objects.ts"
 import { compositeNumber } from "./lookups.ts"
-import { objectsIn } from "./parts.ts"
 
 type Collection = ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>
 type Method = (this: Collection, argument: unknown) => unknown

@@ -2,49 +2,72 @@
 import { withNotes } from "../finding/index.ts"
 import type { Finding, Watch } from "../finding/index.ts"
 import { NeedsPlainObjects } from "./Machine.ts"
-import { Twin } from "./Twin.ts"
-import { PlainTwin } from "./PlainTwin.ts"
+import { DependsOnPath, PlainTwin } from "./PlainTwin.ts"
 import type { Protocol } from "./Protocol.ts"
 import { Replay } from "./Replay.ts"
+import { ShapedTwin } from "./ShapedTwin.ts"
+import { Twin } from "./Twin.ts"
 
-const replayed = async <S extends object>(twin: Twin<S>, watch: Watch, finding: Finding): Promise<Finding> => {
-  // The search has confirmed a behaviour. Every other verdict is about the whole graph.
-  if (finding.verdict === "undecided" || finding.behaviour !== undefined) return withNotes(finding, twin.plain.notes)
-  const replay = new Replay(twin).all()
-  let progress = replay.next()
-  for (; !progress.done; progress = replay.next()) {
-    const stopped = watch.isDue() && await watch.check(finding.counts)
-    if (stopped) return stopped
-  }
-  const names = (callers: Twin<S>["callers"]): string => callers.map(({ name }) => name).join(", ")
-  const silent = twin.callers.filter(({ returnedUndefined }) => returnedUndefined)
+const namesOf = <S extends object>(callers: Twin<S>["callers"]): string => callers.map(({ name }) => name).join(", ")
+
+/** Adds what the calls of the actions have shown. */
+const concluded = <S extends object>({ callers, plain }: Twin<S>, finding: Finding): Finding => {
+  if (finding.verdict === "undecided" || finding.behaviour !== undefined) return withNotes(finding, plain.notes)
+  const silent = callers.filter(({ returnedUndefined }) => returnedUndefined)
   const noted = withNotes(finding, [
-    ...twin.plain.notes,
-    ...silent.length === 0 ? [] : [`returned undefined, which counts as not enabled: ${names(silent)}`],
-    ...progress.value
+    ...plain.notes,
+    ...callers.flatMap(({ notes }) => notes),
+    ...silent.length === 0 ? [] : [`returned undefined, which counts as not enabled: ${namesOf(silent)}`]
   ])
   const suspects = silent.filter(({ isSuspect }) => isSuspect)
   if (finding.verdict !== "holds" || suspects.length === 0) return noted
-  const title = `${names(suspects)}: never enabled, with the result undefined; add the return, or return false`
+  const title = `${namesOf(suspects)}: never enabled, with the result undefined; add the return, or return false`
   return { ...noted, verdict: "undecided", title }
 }
 
+const replayed = async <S extends object>(twin: Twin<S>, watch: Watch, finding: Finding): Promise<Finding> => {
+  // The search has confirmed a behaviour. Every other verdict is about the whole graph.
+  if (finding.verdict === "undecided" || finding.behaviour !== undefined) return concluded(twin, finding)
+  const replay = new Replay(twin).all()
+  for (let progress = replay.next();; progress = replay.next()) {
+    if (progress.done) return concluded(twin, withNotes(finding, progress.value))
+    const stopped = watch.isDue() && await watch.check(finding.counts)
+    if (stopped) return stopped
+  }
+}
+
 /**
- * `search` must call `confirm` with the states of a counterexample. If the twin's functions behave differently on plain
- * objects, `search` is called a second time, with a twin that uses those.
+ * `search` must call `confirm` with the states of a counterexample. It is called again if the twin's functions behave
+ * differently on plain objects. If they also depend on the path to a state, the twin is refused, unless `maySplit`
+ * allows a third search, in which equal states may have different numbers.
  */
 export const withTwin = async <S extends object>(
   protocol: Protocol<S>,
   watch: Watch,
-  search: (twin: Twin<S>) => Promise<Finding>
+  search: (twin: Twin<S>) => Promise<Finding>,
+  maySplit = false
 ): Promise<Finding> => {
-  const twin = new Twin(protocol)
+  const run = async (twin: Twin<S>): Promise<Finding> => {
+    try {
+      return await replayed(twin, watch, await search(twin))
+    } catch (error) {
+      // The next search starts from the same objects.
+      if (error instanceof NeedsPlainObjects || error instanceof DependsOnPath) twin.refuseChangedInit()
+      throw error
+    }
+  }
   try {
-    return await replayed(twin, watch, await search(twin))
+    return await run(new Twin(protocol))
   } catch (error) {
     if (!(error instanceof NeedsPlainObjects)) throw error
   }
-  twin.refuseChangedInit()
   const plain = new PlainTwin(protocol)
-  return replayed(plain, watch, await search(plain))
+  try {
+    return await run(plain)
+  } catch (error) {
+    if (!(error instanceof DependsOnPath && maySplit)) throw error
+    const twin = new ShapedTwin(protocol, error, plain.stepCount)
+    const note = `equal states are counted apart where Node can distinguish them, because ${error.message}`
+    return concluded(twin, withNotes(await search(twin), [note]))
+  }
 }

@@ -6,6 +6,9 @@ const comparisons = [
   "difference", "intersection", "isDisjointFrom", "isSubsetOf", "isSupersetOf", "symmetricDifference", "union"
 ] as const
 
+/** How many lookups have found a key by its value, where Node would have missed it. */
+export const lookupsByValue = { count: 0 }
+
 type Method = (this: object, argument: unknown) => unknown
 
 /** A prototype below `base` whose `lookups` pass their argument through `convert`, and whose `writes` throw. */
@@ -13,7 +16,7 @@ const below = (
   base: object,
   writes: ReadonlyArray<string>,
   lookups: ReadonlyArray<string>,
-  convert: (argument: unknown) => unknown
+  convert: (argument: unknown, collection: object) => unknown
 ): object => {
   const methods: PropertyDescriptorMap = {}
   const kind = base.constructor.name
@@ -25,7 +28,7 @@ const below = (
   for (const name of lookups) {
     const original = Reflect.get(base, name) as Method
     const value: Method = function(argument) {
-      return original.call(this, convert(argument))
+      return original.call(this, convert(argument, this))
     }
     methods[name] = { value }
   }
@@ -34,8 +37,13 @@ const below = (
 
 /** The prototypes of Sets and of Maps whose elements and keys have all been returned by `same`. */
 export const prototypesBy = (same: (value: unknown) => unknown): { readonly set: object; readonly map: object } => {
-  const key = (value: unknown): unknown => typeof value === "object" ? same(value) : value
-  const elements = (other: unknown): unknown => same(new Set((other as ReadonlySet<unknown>).keys()))
+  const key = (value: unknown, collection: object): unknown => {
+    const found = typeof value === "object" ? same(value) : value
+    if (found !== value && (collection as ReadonlySet<unknown>).has(found)) lookupsByValue.count++
+    return found
+  }
+  const elements = (other: unknown, collection: object): unknown =>
+    same(new Set([...(other as ReadonlySet<unknown>).keys()].map((element) => key(element, collection))))
   return {
     set: below(below(Set.prototype, ["add", "delete", "clear"], ["has"], key), [], comparisons, elements),
     map: below(Map.prototype, ["set", "delete", "clear"], ["has", "get"], key)

@@ -165,7 +165,7 @@ test("fair gets the twin's own arguments", async () => {
   }
 })
 
-describe("a function that differs between two paths to equal states is refused", () => {
+describe("a function that differs between two paths to equal states", () => {
   const Add = each([1, 2], (s: any, k) => !s.x.has(k) && { x: new Set(s.x).add(k) })
 
   test.each<[string, unknown, object, (s: any) => boolean]>([
@@ -173,9 +173,23 @@ describe("a function that differs between two paths to equal states is refused",
     ["duplicates", new Set(), { Vote: (s) => ({ x: new Set([...s.x, { from: "p" }]) }) }, ({ x }) => x.size < 3],
     ["an alias", [], { Share: () => ({ x: Array(2).fill({ id: 1 }) }), Copy: () => ({ x: pair() }) }, ({ x }) => x[0] === x[1]],
     ["a constant", null, { Copy: () => ({ x: { ...idle } }), Share: () => ({ x: idle }) }, ({ x }) => x !== idle]
-  ])("%s", async (_, x, actions, Safe) => {
-    expect(await explored({ init: [{ x }], actions, always: { Safe } }))
+  ])("is explored on each, and refused with leadsTo: %s", async (_, x, actions, Safe) => {
+    expect(await explored({ init: [{ x }], actions, always: { Safe } })).toBe("violated")
+    expect(await explored({ init: [{ x }], actions, leadsTo: { Safe: [(s) => !Safe(s), () => false] } }))
       .toMatch(/^Safe has different results in equal states, for example after Init, /)
+  })
+
+  test("may hold", async () => {
+    const actions = { Add, Take: (s) => s.x.size > 0 && { taken: [...s.x][0] }, Reorder: (s) => ({ x: new Set(s.x) }) }
+    const everyStep = { Changes: (a, b) => a.x.size < b.x.size || a.taken !== b.taken }
+    const { notes, verdict } = await explore<any>({ init: [{ x: new Set(), taken: 0 }], actions, everyStep })
+    expect([verdict, notes]).toEqual(["holds", [expect.stringMatching(/^equal states are counted apart .* action Take/)]])
+  })
+
+  test("is refused if Node's states never end", async () => {
+    const actions = { Send: (s) => ({ x: new Set([...s.x, { id: 1 }]) }), Count: (s) => ({ many: s.x.size > 1 }) }
+    expect(await explored({ init: [{ x: new Set(), many: false }], actions, always: { True: () => true } }))
+      .toMatch(/^action Count has different results/)
   })
 })
 
@@ -223,9 +237,9 @@ describe("a lookup by value in a collection of the state", () => {
     expect(() => fc.sample(executions<any>(twin), { seed: 1 })).toThrow("compares by identity")
   })
 
-  test("is refused if a duplicate changes a later result", async () => {
+  test("may add a duplicate that a later result shows", async () => {
     const Vote = (s) => !s.seen.has({ order: 7 }) && { seen: new Set([...s.seen, { order: 7 }]) }
-    expect(await explored(charge(Vote, (s) => s.seen.size < 2))).toContain("Once has different results")
+    expect(await explored(charge(Vote, (s) => s.seen.size < 2))).toBe("violated")
   })
 
   test.each([["holds", 1], ["violated", 2]])("is a stated assumption if Node only lacks steps: %s", async (verdict, charges) => {
@@ -247,6 +261,12 @@ describe("in a graph that is replayed in part", () => {
   test("a note says what was replayed", async () => {
     const { notes, verdict } = await explore(grid(null, () => false))
     expect([verdict, notes]).toEqual(["holds", [expect.stringMatching(/^only a sample was replayed .*: [\d,]+ states/)]])
+  })
+
+  test("a lookup by value is replayed", async () => {
+    const twin = grid(new Set([{ id: 1 }]), (x) => !x.has({ id: 1 }))
+    const always = { Rare: (s) => twin.always.Rare({ ...s }) }
+    await expect(explore({ ...twin, always })).rejects.toThrow("Set.has({id: 1}) compares by identity")
   })
 
   test("a state in which a function reads a new variable is replayed", async () => {

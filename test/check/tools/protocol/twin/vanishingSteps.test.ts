@@ -34,9 +34,20 @@ describe("a forgotten return", () => {
     expect(() => fc.sample(executions(twin), { seed: 1 })).toThrow(message)
   })
 
-  test("in a helper is undecided if the action is never enabled", async () => {
-    const helper = compiled("(s) => { next(s) }") as (s: unknown) => unknown
-    const twin = counter((s) => s.n === 1 && helper(s))
+  test("in one branch of a helper is refused", async () => {
+    const handle = compiled("(s) => { if (s.n === 1) return next(s); if (s.n === 2) next(s) }") as (s: unknown) => unknown
+    const service = { receive: (s: unknown) => handle(s) }
+    await expect(explore(counter((s) => s.n > 0 && service.receive(s)))).rejects.toThrow("no return follows `next(s)`")
+  })
+
+  test("before a return of false is noted", async () => {
+    const { notes } = await explore(counter(compiled("(s) => { if (s.n === 1) next(s); return false }")))
+    expect(notes).toContain("Step does not use the result of `next(s)`: is a return missing?")
+  })
+
+  test("in a helper whose source is unknown is undecided if the action is never enabled", async () => {
+    const helpers = [compiled("(s) => { next(s) }") as (s: unknown) => unknown]
+    const twin = counter((s) => s.n === 1 && helpers[0]!(s))
     const undecided = { verdict: "undecided", title: expect.stringMatching(/^Step: never enabled/) }
     expect(await explore(twin)).toMatchObject(undecided)
     const spec = fakeSpec({ init: twin.init, next: (s) => s.n < 2 ? [["Next", { ...s, n: s.n + 1 }]] : [] })
