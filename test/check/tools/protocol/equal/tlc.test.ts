@@ -7,6 +7,7 @@ import { textOf } from "../../../../../check/tools/protocol/finding/index.ts"
 import { skeleton } from "../../../../../check/tools/protocol/skeleton/index.ts"
 import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
 import { each } from "../../../../../check/tools/protocol/twin/index.ts"
+import { same } from "../../../../../check/tools/protocol/values/index.ts"
 
 const java = spawnSync("java", ["-version"]).status === 0
 const file = join(import.meta.dirname, "Queue.tla")
@@ -15,7 +16,7 @@ const take = (s, w, job) => ({ held: { ...s.held, [w]: job }, jobs: s.jobs.diffe
 const twin = (changed = {}) => ({
   init: [true, false].map((urgent) => ({ jobs: new Set(), held: { a: null, b: null }, done: [], urgent })),
   actions: {
-    Submit: each([1, 2], (s, size) => ({ jobs: new Set([...s.jobs, { size, urgent: s.urgent }]) })),
+    Submit: each([1, 2], (s, size) => ({ jobs: new Set([...s.jobs, same({ size, urgent: s.urgent })]) })),
     Take: each(["a", "b"], (s) => s.jobs, (s, w, job) => s.held[w] === null && take(s, w, job)),
     Finish: each(["a", "b"], (s, w) =>
       s.held[w] !== null && { done: [...s.done, s.held[w].size], held: { ...s.held, [w]: null } }),
@@ -32,6 +33,11 @@ describe.skipIf(!java)(`with TLC${java ? "" : " (not run: no Java)"}`, () => {
     const found = await equal(spec, twin())
     expect(found).toMatchObject({ verdict: "holds", counts: { states: 144, generated: 578, depth: 10 } })
     expect(found.notes).toContain("also checked: Few, OnlyGrows")
+  })
+
+  test("the twin is refused if Node would keep a job twice, and so hand it out twice", async () => {
+    const Submit = each([1, 2], (s, size) => ({ jobs: new Set([...s.jobs, { size, urgent: s.urgent }]) }))
+    await expect(equal(spec, twin({ Submit }))).rejects.toThrow(/Take .* after Init, Submit\(1\), Submit\(1\)/)
   })
 
   test("a missing guard is shown with the module's false line", async () => {
