@@ -124,6 +124,11 @@ it.each([
   expect({ ...specOfLine(lineOfSpec(spec)), edges: false }).toEqual(spec)
 })
 
+it("the line of a model keeps a shortened opening", () => {
+  const spec = specOfLine("model lease opening=2")
+  expect([spec.root, lineOfSpec(spec)]).toEqual([row("lease").root.slice(0, 2), "model lease opening=2"])
+})
+
 it("the scenario of a behaviour ends before a step that the code lacks", () => {
   const worlds = walk("lease", 3).map(({ world }) => world).toSpliced(2, 1)
   const lines = scenarioOfBehaviour(row("lease"), worlds, "A gap.").trim().split("\n")
@@ -135,6 +140,7 @@ it.each([
   [["model leash"], 'no model is named "leash"'],
   [["model lease length=2"], 'has no setting "length"'],
   [["model lease lease=-1"], "a whole number from 0 to 1000"],
+  [["model lease opening=99"], "expected opening=VALUE"],
   [["model lease lease"], "expected lease=VALUE"],
   [["model lease servers=400"], "from 0 to 9"],
   [["model lease servers=1"], "cannot start with these settings"],
