@@ -30,6 +30,22 @@ export interface Change {
   readonly site?: number
 }
 
+export interface Covered {
+  readonly file: string
+  readonly name: string
+  hasRun: boolean
+  /** Indexes in `sitesOf(file).sites`. */
+  readonly sites: Set<number>
+}
+
+/** Tells which rules have run. */
+export interface Coverage {
+  /** Adds the rules and sites that `run` reaches to `coverage`. */
+  readonly cover: <A>(run: () => A | Promise<A>) => Promise<A>
+  /** One entry for each rule. */
+  readonly coverage: ReadonlyArray<Covered>
+}
+
 export interface Request {
   /** Models that are searched one after the other, or the run at whose end the search starts. */
   readonly from: ReadonlyArray<OfferedModel> | Run

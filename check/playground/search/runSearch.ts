@@ -9,13 +9,12 @@ import type { Moment } from "../../models/Stepper.ts"
 import type { RaftSpec } from "../../models/Table.ts"
 import { explore } from "../../tools/explorer/Explore.ts"
 import type { Options, Result } from "../../tools/explorer/Result.ts"
-import type { Tracer } from "../page/engine/link.ts"
 import { checkProgress, progressOf } from "./checkProgress.ts"
 import { followTrace } from "./followTrace.ts"
 import { goals } from "./goals.ts"
 import { runTo } from "./Run.ts"
 import { counted, statesOf } from "./Search.ts"
-import type { Exploration, Found, Goal, Outcome, Request } from "./Search.ts"
+import type { Coverage, Exploration, Found, Goal, Outcome, Request } from "./Search.ts"
 import { after, spaceOfModel, spacesFrom } from "./Space.ts"
 import type { Space } from "./Space.ts"
 import { outcomeOf } from "./verdict.ts"
@@ -96,12 +95,12 @@ const counterexample = (
 export const runSearch = async (
   request: Request,
   report: (explorations: ReadonlyArray<Exploration>) => void,
-  probes?: Tracer
+  probes?: Coverage
 ): Promise<Outcome> => {
   const { bounds, from, goal, memory } = request
   const here: Moment | undefined = "setup" in from ? after(begin(from.setup), from.commands) : undefined
   const spaces = "setup" in from ? spacesFrom(here!, bounds) : from.values().map(spaceOfModel)
-  const cover: Tracer["cover"] = probes?.cover ?? (async (run) => run())
+  const cover: Coverage["cover"] = probes?.cover ?? (async (run) => run())
   const explorations: Array<Exploration> = []
   const waiting = new Map<number, RaftSpec>()
   for (const whole of spaces) {

@@ -1,7 +1,6 @@
 /** The verdict of a search without a counterexample. The page imports this module, so it imports no rule. */
-import type { Covered } from "../page/engine/link.ts"
 import { statesOf } from "./Search.ts"
-import type { Change, Exploration, Outcome, Request } from "./Search.ts"
+import type { Change, Covered, Exploration, Outcome, Request } from "./Search.ts"
 
 type Explorations = ReadonlyArray<Exploration>
 

@@ -3,6 +3,7 @@
  * a worker can get them as text: `${link}`.
  */
 import type { Texts } from "../../Data.ts"
+import type { Coverage, Covered } from "../../search/Search.ts"
 import type * as api from "./api.ts"
 
 export type Engine = typeof api
@@ -25,27 +26,15 @@ export interface Recorded<A> {
   readonly calls: ReadonlyArray<Call>
 }
 
-export interface Covered {
-  readonly file: string
-  readonly name: string
-  hasRun: boolean
-  /** Indexes in `sitesOf(file).sites`. */
-  readonly sites: Set<number>
-}
-
 type Rule = (...args: Array<unknown>) => unknown
 
 /** The probes that compiled rules call, and the way to read them. */
-export interface Tracer {
+export interface Tracer extends Coverage {
   readonly at: (site: number, line: number, value: unknown) => unknown
   /** One turn of a loop. */
   readonly turn: (line: number) => void
   readonly rule: (file: string, name: string, line: number, rule: Rule) => Rule
   readonly record: <A>(run: () => A) => Recorded<A>
-  /** Adds the rules and sites that `run` reaches to `coverage`. */
-  readonly cover: <A>(run: () => A | Promise<A>) => Promise<A>
-  /** One entry for each rule. */
-  readonly coverage: ReadonlyArray<Covered>
 }
 
 /** A rule that throws, or exceeds a million calls and loop turns, throws a `RuleError` that begins with `file:line`. */
