@@ -5,10 +5,12 @@ import {
   newCommit,
   newLog,
   replication,
+  server,
   specElection,
   specNewCommit,
   specNewLog,
-  specReplication
+  specReplication,
+  specServer
 } from "./places.ts"
 
 /**
@@ -390,11 +392,14 @@ export const replicationMutants: ReadonlyArray<Mutant> = [
     title: "what matched in an earlier reign counts in the next",
     edits: [
       { file: election, from: "  matchIndex: forAll(s.members, 0),\n", to: "" },
-      { file: election, from: "{ ...forAll(s.members, 0), [s.id]: last + 1 }", to: "{ ...s.matchIndex, [s.id]: last + 1 }" }
+      { file: election, from: "{ ...forAll(s.members, 0), [s.id]: last + 1 }", to: "{ ...s.matchIndex, [s.id]: last + 1 }" },
+      // Otherwise the first AppendEntries would reset the follower's rows.
+      { file: server, from: "if (hasMet(s, members)) return s", to: "if (isSameList(members, s.members)) return s" }
     ],
     spec: [
       { file: specElection, from: ", !.matchIndex = forAll(s.members, 0),", to: "," },
-      { file: specElection, from: "[forAll(s.members \\cup {s.id}, 0) EXCEPT ![s.id]", to: "[s.matchIndex EXCEPT ![s.id]" }
+      { file: specElection, from: "[forAll(s.members \\cup {s.id}, 0) EXCEPT ![s.id]", to: "[s.matchIndex EXCEPT ![s.id]" },
+      { file: specServer, from: "  IN [s EXCEPT", to: "  IN IF members = s.members THEN s ELSE [s EXCEPT" }
     ],
     expected: [
       { model: "zoo-old-match", name: "MatchIndexIsTrue" },
