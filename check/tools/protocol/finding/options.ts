@@ -44,7 +44,11 @@ export const withNotes = <F extends Finding>(finding: F, notes: ReadonlyArray<st
   notes.length === 0 ? finding : { ...finding, notes: [...finding.notes ?? [], ...notes] }
 
 /** Runs a tool after `checkOptions`, and adds that note to its finding. */
-export const withOptions = async <F extends Finding>(tool: Tool, options: object, run: () => Promise<F>): Promise<F> => {
+export const withOptions = async <F extends Finding>(
+  tool: Tool,
+  options: object,
+  run: () => Promise<F>
+): Promise<F> => {
   const notes = checkOptions(tool, options)
   return withNotes(await run(), notes)
 }

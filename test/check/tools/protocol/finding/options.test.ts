@@ -4,6 +4,7 @@ import {
   cover, equal, executions, explore, follow, ProtocolError, skeleton, tla, tlc
 } from "../../../../../check/tools/protocol/index.ts"
 import { fakeSpec } from "../equal/fakeSpec.ts"
+import { hasJava, moduleWriter } from "../spec/modules.ts"
 
 const spec = fakeSpec({
   init: [{ count: 0 }],
@@ -72,6 +73,16 @@ test.each(["explore", "equal", "cover", "follow"])("%s names the shared options 
 
 test.each([equal, cover, follow, skeleton])("a path in place of a Spec is refused: %o", async (tool) => {
   expect(await refusalOf(() => tool("Fake.tla", tool === skeleton ? {} : twin))).toContain("the result of tla(file)")
+})
+
+describe.skipIf(!hasJava)("with TLC (needs Java)", () => {
+  const { write } = moduleWriter()
+
+  test("a misspelt nil is refused", async () => {
+    const body = "\nCONSTANT Nobody VARIABLE x\nInit == x = Nobody\nNext == x' = x"
+    await using module = tla(write("Idle", body, "INIT Init NEXT Next CONSTANT Nobody = Nobody"), { nil: "Noboby" })
+    expect(await refusalOf(() => module.describe())).toContain("did you mean Nobody?")
+  })
 })
 
 describe("a twin", () => {
