@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs"
 import { beforeAll, describe, expect, it } from "vitest"
 import { startSolver } from "../../../../../check/models/proof/logic/Solver.ts"
-import { prove } from "../../../../../check/models/proof/prove.ts"
+import { obligations, queryOf } from "../../../../../check/models/proof/obligations/index.ts"
+import { attempt } from "../../../../../check/models/proof/prove.ts"
 import { readMutants } from "../../../../../check/zoo/mutants/reads.ts"
 
 const isInstalled = await import("z3-solver").then(() => true, () => false)
@@ -23,11 +24,11 @@ const isProved = async (name, source, edits = []) => {
   const key = JSON.stringify([name, source, edits])
   if (!results.has(key)) {
     const wanted = (topic) => topic === `reads ${name}`
-    results.set(key, await prove({ sources: sourcesWith(edits), source, wanted, solvers: [solver], limit: 250_000 }))
+    const queries = Array.from(obligations(sourcesWith(edits), source, wanted), (each) => queryOf(each))
+    expect(queries).toHaveLength(1)
+    results.set(key, await attempt(solver, queries[0], { limit: 250_000 }))
   }
-  expect(results.get(key).refusal).toBeUndefined()
-  expect(results.get(key).results).toHaveLength(1)
-  return results.get(key).verdict === "proved"
+  return results.get(key).verdict === "unsat"
 }
 
 const expectBroken = async (name, source, edits) => {

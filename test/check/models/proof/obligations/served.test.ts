@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest"
 import { obligations, queryOf } from "../../../../../check/models/proof/obligations/index.ts"
 import type { Source } from "../../../../../check/models/proof/obligations/index.ts"
-import { attempt, defaultLimit } from "../../../../../check/models/proof/prove.ts"
+import { attempt } from "../../../../../check/models/proof/prove.ts"
 import { Modules } from "../../../../../check/models/proof/tla/index.ts"
 import { readMutants } from "../../../../../check/zoo/mutants/reads.ts"
 import { edited, read } from "../edited.ts"
@@ -26,7 +26,7 @@ const isProved = async (name: string, source: Source, edits: ReadonlyArray<Edit>
     expect(verdict).toBe("unsat")
     stepsByName.set(key, steps)
   }
-  const limit = isSweep ? defaultLimit : 2 * stepsByName.get(key)!
+  const limit = (isSweep ? 20 : 2) * stepsByName.get(key)!
   return (await attempt(solver, queryFor(name, source, edits), { limit })).verdict === "unsat"
 }
 
