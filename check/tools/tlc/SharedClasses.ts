@@ -25,13 +25,13 @@ Grows == [][Len(x'.list) > Len(x.list)]_x
   "Tiny.cfg": "SPECIFICATION Spec\nINVARIANT Small\nPROPERTY Grows\nCHECK_DEADLOCK FALSE\n"
 }
 
-/** Each update of Java and each jar of the user's adds an archive of some megabytes. */
-const keptArchives = 6
+/** Each update of Java and each jar adds an archive of some megabytes. One that is still needed is made again. */
+const keptMs = 30 * 24 * 3_600_000
 
 const removeOldArchives = (cache: string): void => {
-  const archives = readdirSync(cache).filter((name) => /^classes-\w+\.jsa$/.test(name)).map((name) => join(cache, name))
-  const newestFirst = archives.toSorted((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)
-  for (const archive of newestFirst.slice(keptArchives)) rmSync(archive, { force: true })
+  for (const name of readdirSync(cache).filter((name) => name.endsWith(".jsa"))) {
+    if (statSync(join(cache, name)).mtimeMs < Date.now() - keptMs) rmSync(join(cache, name), { force: true })
+  }
 }
 
 const make = Effect.fnUntraced(function*(jar: string) {
