@@ -23,12 +23,12 @@ test.each([
 })
 
 test.each([
-  { HOME: "" },
-  { HOME: "." },
-  { HOME: join(folder, "absent") },
-  { HOME: unwritable },
-  { XDG_CACHE_HOME: join(unwritable, "cache") }
-])("with %j, the cache is in the temporary directory, and is found again", (given) => {
+  ["an empty home", { HOME: "" }],
+  ["a relative home", { HOME: "." }],
+  ["a missing home", { HOME: join(folder, "absent") }],
+  ["an unwritable home", { HOME: unwritable }],
+  ["an unwritable XDG_CACHE_HOME", { XDG_CACHE_HOME: join(unwritable, "cache") }]
+])("with %s, the cache is in the temporary directory, and is found again", (_, given) => {
   const env = { ...given, TMPDIR: fresh() }
   const cache = writableCache(env)
   expect(cache).toContain(env.TMPDIR)

@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest"
 import { tla, tlc } from "../../../../check/tools/protocol/index.ts"
 import { mendClass } from "../../../../check/tools/tlc/mendClass.ts"
 import { hasJava, moduleWriter } from "../protocol/spec/modules.ts"
-import { pinnedJar } from "./jars.ts"
+import { pinnedJar } from "../protocol/spec/jars.ts"
 
 const { directory, write } = moduleWriter()
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest"
 import { cover, equal, follow, skeleton, tla, tlc } from "../../../../check/tools/protocol/index.ts"
 import type { Finding } from "../../../../check/tools/protocol/index.ts"
 import { hasJava, moduleWriter } from "../protocol/spec/modules.ts"
-import { currentJar as jar, pinnedJar } from "./jars.ts"
+import { currentJar as jar, pinnedJar } from "../protocol/spec/jars.ts"
 
 const { write } = moduleWriter()
 

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process"
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
-import { pinnedJar } from "../../tlc/jars.ts"
+import { pinnedJar } from "./jars.ts"
 
 const spec = join(import.meta.dirname, "../../../../../check/tools/protocol/spec")
 

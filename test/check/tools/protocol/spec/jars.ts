@@ -2,9 +2,9 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
 import { join } from "node:path"
-import { findJar } from "../../../../check/tools/tlc/Jar.ts"
+import { findJar } from "../../../../../check/tools/tlc/Jar.ts"
 
-const root = join(import.meta.dirname, "../../../..")
+const root = join(import.meta.dirname, "../../../../..")
 
 export const pinnedJar = (): Promise<string> =>
   Effect.runPromise(Effect.provide(findJar(root, { ...process.env, TLA2TOOLS_JAR: undefined }), NodeServices.layer))
