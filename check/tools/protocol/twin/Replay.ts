@@ -13,11 +13,11 @@ import type { Measured, Twin } from "./Twin.ts"
 /** A graph with at most so many steps is replayed in full. */
 const fullSteps = 100_000
 /** Of a larger graph, the paths to evenly spread states are replayed, until they add so many states to the sample. */
-const spreadStates = 2000
+const spreadStates = 1000
 /** The fractional parts of its multiples are evenly spread, however many of them are taken. */
 const goldenRatio = (1 + Math.sqrt(5)) / 2
 /** Other paths give other objects for a state. So many are compared for one state, with so many steps for all. */
-const [objectsPerState, furtherSteps] = [8, 20_000]
+const [objectsPerState, furtherSteps, furtherInSample] = [8, 20_000, 2000]
 /** The first steps with each label are taken twice, to see which objects are constants of the user's code. */
 const lessonsPerLabel = 3
 
@@ -91,7 +91,7 @@ export class Replay<S extends object> {
       shapes.set(visit.state, [...known, shape])
     }
     this.starts().forEach(offer)
-    for (let left = furtherSteps; left > 0;) {
+    for (let left = sample === undefined ? furtherSteps : furtherInSample; left > 0;) {
       const rank = queues.findIndex(({ length }) => length > 0)
       if (rank < 0) break
       const visits = queues[rank]!.splice(0).reverse()
