@@ -131,6 +131,9 @@ const withTwoIndexes = (code: Code, name: keyof Settings, values: ReadonlyArray<
   product(Small.logs(code, 2).filter((log) => log.lastIncludedIndex === 0), values).flatMap(([log, value]) =>
     product([withSetting({ ...someServer, log }, name, value)], Small.indexes(log), Small.indexes(log)))
 
+/** The twins take cubic time in the length of a range, so it stays short. */
+const notFarPast = (start: Index, end: Index): Index => end > start + 20 ? start + 20 : end
+
 const offsets = [...integers(-2, 4), ...noNumbers]
 
 const messages: Twins = {
@@ -139,7 +142,7 @@ const messages: Twins = {
     random: (samples) => {
       const next = samples.index() + 1
       const last = Math.min(lastOf(samples.log), next + samples.between(-1, 12))
-      return [samples.server(samples.settings()), samples.anyIndex(next), samples.anyIndex(last)]
+      return [samples.server(samples.settings()), samples.anyIndex(next), notFarPast(next, samples.anyIndex(last))]
     },
     value: itself,
     mayThrow: ([{ log }, next, last]) => next <= log.lastIncludedIndex || Math.max(next, last) > lastOf(log)
@@ -149,7 +152,8 @@ const messages: Twins = {
       .map(([s, next, match]) => withIndexes(s, "b", next, match)),
     random: (samples) => {
       const sent = samples.index()
-      const [next, match] = [samples.anyIndex(sent + 1), samples.anyIndex(sent - samples.between(0, 4))]
+      const next = samples.anyIndex(sent + 1)
+      const match = notFarPast(sent, samples.anyIndex(sent - samples.between(0, 4)))
       return withIndexes(samples.server(samples.settings()), samples.id(), next, match)
     },
     value: ({ nextIndex, sends }) => ({ nextIndex, sends: setOf(sends.map(messageValue)) })
