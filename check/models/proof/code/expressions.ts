@@ -56,7 +56,7 @@ const member = (node: AnyNode, context: Context, rest: (datum: Datum) => Datum):
   const select = (object: Datum): Datum => rest(narrowed(located(node, () =>
     name === undefined ? element(object, node.property, context) : property(object, name, node, context)), context))
   const unlessNullish = (leaf: Datum): Datum => {
-    const isAbsent = isNullish(leaf, node)
+    const isAbsent = isNullish(leaf, node, context)
     return isAbsent === TRUE ? None : either(isAbsent, None, select(leaf))
   }
   return member(node.object, context, (object) => node.optional ? inEach(object, unlessNullish) : select(object))

@@ -15,18 +15,18 @@ import type { Context, Datum } from "./values.ts"
 const primitives = ["Int", "Bool", "Word", "Id"]
 
 /** Whether a datum that is no choice is `undefined`. */
-const isUndefined = (datum: Datum, node: AnyNode): boolean => {
-  if (datum instanceof Maybe) refuse(node, "the number may be undefined or NaN")
+const isUndefined = (datum: Datum, node: AnyNode, context: Context): Term => {
+  if (datum instanceof Maybe) return and(not(datum.defined), some("notNaN", "Bool", pathTo(node, context)))
   if (datum !== None && !(datum instanceof Callable || datum instanceof Count)) toValue(datum, node)
-  return datum === None
+  return datum === None ? TRUE : FALSE
 }
 
 /** Whether a datum that is no choice is `undefined` or `null`. */
-export const isNullish = (datum: Datum, node: AnyNode): Term =>
-  isUndefined(datum, node) ? TRUE : hasSort(datum, "Id") ? eq(datum, nil) : FALSE
+export const isNullish = (datum: Datum, node: AnyNode, context: Context): Term =>
+  hasSort(datum, "Id") ? eq(datum, nil) : isUndefined(datum, node, context)
 
 const isSame = (left: Datum, right: Datum, node: AnyNode, context: Context): Term => {
-  if (left === None || right === None) return isUndefined(left, node) && isUndefined(right, node) ? TRUE : FALSE
+  if (left === None || right === None) return isUndefined(left === None ? right : left, node, context)
   if (left instanceof Count || right instanceof Count) return equals(left, right, node)
   if (left instanceof Optional && left.absent === FALSE && right === TRUE) return left.value
   if (left instanceof Maybe && right instanceof Maybe) refuse(node, "both numbers may be undefined")
@@ -45,10 +45,10 @@ export const identical = (left: Datum, right: Datum, node: AnyNode, context: Con
   toBoolean(inEach(left, (a) => inEach(right, (b) => isSame(a, b, node, context))), node)
 
 /** `left == right`, where one side is `null` or `undefined`. */
-const looselyEqual = (left: Datum, right: Datum, node: AnyNode): Term => {
+const looselyEqual = (left: Datum, right: Datum, node: AnyNode, context: Context): Term => {
   const other = right === None || isNull(right) ? left : left === None || isNull(left) ? right : undefined
   if (other === undefined) refuse(node, "the operators == and != may compare only with null or undefined")
-  return toBoolean(inEach(other, (leaf) => isNullish(leaf, node)), node)
+  return toBoolean(inEach(other, (leaf) => isNullish(leaf, node, context)), node)
 }
 
 /** `a <= b` if `orEqual`, else `a < b`. */
@@ -76,8 +76,8 @@ export const binary = (node: NodeOf<"BinaryExpression">, context: Context): Datu
   switch (operator) {
     case "===": return identical(left, right, node, context)
     case "!==": return not(identical(left, right, node, context))
-    case "==": return looselyEqual(left, right, node)
-    case "!=": return not(looselyEqual(left, right, node))
+    case "==": return looselyEqual(left, right, node, context)
+    case "!=": return not(looselyEqual(left, right, node, context))
     case "<": case "<=": return isBelow(left, right, operator === "<=", node, context)
     case ">": case ">=": return isBelow(right, left, operator === ">=", node, context)
   }
@@ -88,17 +88,17 @@ export const binary = (node: NodeOf<"BinaryExpression">, context: Context): Datu
 }
 
 /** `datum`, or `fallback` in place of `undefined`: a default value. With `orNull`, it is `datum ?? fallback`. */
-export const orDefault = (datum: Datum, fallback: () => Datum, node: AnyNode, orNull = false): Datum =>
+export const orDefault = (datum: Datum, fallback: () => Datum, node: AnyNode, context: Context, orNull = false): Datum =>
   inEach(datum, (leaf) => {
     if (leaf instanceof Optional && fallback() === leaf.absent) return leaf.value
-    const isAbsent = orNull ? isNullish(leaf, node) : isUndefined(leaf, node) ? TRUE : FALSE
+    const isAbsent = (orNull ? isNullish : isUndefined)(leaf, node, context)
     return isAbsent === FALSE ? leaf : either(isAbsent, fallback(), leaf)
   })
 
 export const logical = (node: NodeOf<"LogicalExpression">, context: Context): Datum => {
   const left = read(node.left, context)
   const right = (here: Context): Datum => read(node.right, here)
-  if (node.operator === "??") return orDefault(left, () => right(context), node, true)
+  if (node.operator === "??") return orDefault(left, () => right(context), node, context, true)
   const isAnd = node.operator === "&&"
   const test = toBoolean(left, node.left)
   const goesOn = isAnd ? test : not(test)

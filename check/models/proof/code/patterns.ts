@@ -16,8 +16,10 @@ export const bound = (context: Context, pattern: AnyNode, value: Lazy): Context 
   switch (pattern.type) {
     case "Identifier":
       return withLocal(context, pattern.name, value)
-    case "AssignmentPattern":
-      return bound(context, pattern.left, part((it) => orDefault(it, () => read(pattern.right, context), pattern)))
+    case "AssignmentPattern": {
+      const fallback = (): Datum => read(pattern.right, context)
+      return bound(context, pattern.left, part((given) => orDefault(given, fallback, pattern, context)))
+    }
     case "ObjectPattern": {
       const names = pattern.properties.flatMap((item) => item.type === "Property" ? [nameOf(item.key)!] : [])
       return pattern.properties.reduce((outer, item, n) => item.type === "Property"

@@ -59,6 +59,7 @@ const open = [
   ["2 * [s.id, s.id].filter((j) => j === s.id).length > s.members.length"],
   ["2 * [...s.members, ...s.members].filter((j) => j === s.id).length > s.members.length"],
   [`[${missing}].find((n) => !(n >= 0)) === 0`],
+  [`(${missing} + 1 ?? 0) !== 0 && ({ n: ${missing} }.n ?? 0) === 0`],
   ["({ ...s }) === s"],
   ["{ const same = (a, b) => a === b; return same(s, s) && !same(s, { ...s }) }"],
   [`{ const copy = (j) => j === s.id ? s : { ...s }
@@ -76,8 +77,8 @@ const mistakes = [
     "Message", "lastTerm,", "lastIndex as lastTerm,"],
   ["a step that depends on a missing row", "rule ApplyAction / MayFollow", "Commit", "{ ...s, lastApplied",
     "{ ...s, currentTerm: s.answered[s.id] < 0 || s.answered[s.id] >= 0 ? s.currentTerm : 0, lastApplied"],
-  ["a term that may be NaN", "rule ApplyAction / MayFollow", "Commit", "{ ...s, lastApplied",
-    "{ ...s, currentTerm: Math.max(s.currentTerm, s.answered[s.id]), lastApplied"],
+  ["an index that may be NaN", "rule ApplyAction / Is / CommitFits", "Commit", "lastApplied: s.lastApplied + 1",
+    "lastApplied: Math.min(Math.max(s.lastApplied, s.answered[s.id]), s.commitIndex)"],
   ["a vote that counts twice after a filter", "rule TimeoutAction / MayWin / Quorum",
     "Election", "votesGranted: [s.id],", "votesGranted: [s.id, s.id].filter((j) => j === s.id),"],
   ["a configuration with a server twice", "rule ChangeAction / MayWrite / IsNextConfiguration",

@@ -56,7 +56,7 @@ const refused = [
   ["a closure over a later declaration", inTimeout("const f = () => Peers\nconst Peers = 1"), "before its declaration"],
   ["this", inTimeout("function f() { return this }"), "this expression"],
   ["a parameter named this", inTimeout("function f(this: Server, a) { return a }"), "function declaration"],
-  ["a function that sees its own name", inTimeout("const f = function Peers() { return Peers }"), "function expression"],
+  ["a function with its own name", inTimeout("const f = function Peers() { return Peers }"), "function expression"],
   ["a function that is declared twice", inTimeout("function f() {}\nconst x = f\nfunction f() {}"), "before its"],
   ["an assignment by an inner function", inTimeout("let k = 0\nconst f = () => { k++ }"), "only a local `let`"],
   ["a method in a pattern", inTimeout("const { push: add } = s.members"), "only plain fields"],

@@ -59,7 +59,6 @@ const refused = [
     "no field sends"],
   ["undefined in a field", server("votesGranted: undefined"), "may be undefined"],
   ["null in a sum", test("(s.handedOver ? 1 : null) + 1 > 0"), "a number is expected"],
-  ["a default for a sum", test("(s.answered[s.id] + 1 ?? 0) > 0"), "undefined or NaN"],
   ["half of the servers", test("2 * s.votesGranted.length >= s.members.length"), "way to count"],
   ["a server without its settings", body("const { settings, ...server } = s\nreturn Campaign(server)"), "leave out"],
   ["a pattern with the pages of a log", body("const { pages } = s.log\nreturn pages ? undefined : Campaign(s)"),
