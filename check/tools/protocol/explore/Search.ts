@@ -46,9 +46,9 @@ export class Search<S extends object> {
     this.protocol = protocol
     this.twin = twin
     this.deadlock = deadlock
-    const checks = (key: "always" | "everyStep" | "sometimes"): ReadonlyArray<Check> =>
-      Object.entries(protocol[key] ?? {})
-        .map(([name, holds]) => twin.check(name, holds, key === "everyStep" ? "step" : "state"))
+    const kinds = { always: "invariant", everyStep: "step", sometimes: "state" } as const
+    const checks = (key: keyof typeof kinds): ReadonlyArray<Check> =>
+      Object.entries(protocol[key] ?? {}).map(([name, holds]) => twin.check(name, holds, kinds[key]))
     this.invariants = checks("always")
     this.stepProperties = checks("everyStep")
     this.goals = checks("sometimes")

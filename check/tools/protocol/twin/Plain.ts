@@ -26,6 +26,8 @@ export interface PlainStep<S> extends PlainState<S> {
 export interface Observer<S> {
   readonly name: string
   readonly evaluate: (state: S, after: S) => number
+  /** The result 0 ends the search as a violation. */
+  readonly isInvariant?: boolean
 }
 
 type Result<R> = R | Thrown
@@ -47,7 +49,7 @@ export class Plain<S extends object> {
   readonly states: States<S>
   readonly callers: ReadonlyArray<Caller<S>>
   readonly init: ReadonlyArray<PlainState<S>>
-  /** For each action of which Node lacks steps, a lookup that causes this. */
+  /** For each function of which Node lacks a step or a violation, a lookup that causes this. */
   private readonly lost = new Map<string, string>()
   private readonly fixed: ReadonlyArray<ReadonlyArray<ReadonlyArray<unknown>> | undefined>
   private readonly calls = new Map<object, number>()
@@ -68,7 +70,7 @@ export class Plain<S extends object> {
     const lookups = [...this.lost].map(([name, miss]) => `${miss} in ${name}`).join(", ")
     return [
       `assumes that the state's Sets and Maps look up records by value: in plain Node, ${lookups} would miss, and `
-      + "those steps would not exist; pass the records through same() where they are added and looked up"
+      + "steps or a violation would vanish; pass the records through same() where they are added and looked up"
     ]
   }
 
@@ -97,8 +99,11 @@ export class Plain<S extends object> {
       this.audit(observer, observer.name, inNode, objects, attempt)
       if (miss === undefined) return inNode
       const [byValue] = lookingUp(objects, true, () => attempt(objects))
-      if (textOf(byValue) !== textOf(inNode)) throw missed(observer.name, miss)
-      return inNode
+      if (textOf(byValue) === textOf(inNode)) return inNode
+      // A violation that only lookups by value show is tolerated, since it cannot give a false pass.
+      if (!(observer.isInvariant && inNode === 1 && byValue === 0)) throw missed(observer.name, miss)
+      this.lost.set(observer.name, miss)
+      return byValue
     })
     if (result instanceof Thrown) throw result
     return result

@@ -23,6 +23,9 @@ export interface Check {
   readonly holds: (state: number, after?: number) => boolean
 }
 
+/** What a predicate is about. An invariant is about a state, and the search ends where it is false. */
+type Kind = "state" | "invariant" | "step"
+
 /** A function of the user as the search evaluates it. `after` is -1 except for a step property. */
 export interface Evaluation {
   readonly at: (state: number, after: number) => number
@@ -87,9 +90,10 @@ export class Twin<S extends object> implements Machine<S> {
   }
 
   /** A predicate of the user. Like an action, it has a memo, and is audited and replayed. */
-  check(name: string, holds: (state: S, after: S) => boolean, kind: "state" | "step" = "state"): Check {
-    const observer = { name, evaluate: (state: S, after: S): number => Number(truthOf(holds(state, after))) }
-    const { at } = this.register(observer, kind === "state" ? this.ofStates : this.ofSteps)
+  check(name: string, holds: (state: S, after: S) => boolean, kind: Kind = "state"): Check {
+    const evaluate = (state: S, after: S): number => Number(truthOf(holds(state, after)))
+    const observer = { name, evaluate, isInvariant: kind === "invariant" }
+    const { at } = this.register(observer, kind === "step" ? this.ofSteps : this.ofStates)
     return { name, holds: (state, after = -1) => at(state, after) === 1 }
   }
 

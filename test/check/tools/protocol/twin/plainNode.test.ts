@@ -230,6 +230,11 @@ describe("a lookup by value in a collection of the state", () => {
     expect(await explored(protocol)).toContain(`in Node, ${lookup} compares by identity`)
   })
 
+  test("is a stated assumption if an invariant is false only by value", async () => {
+    expect(await explore(charge(() => false, (s) => !s.seen.has({ order: 7 }))))
+      .toMatchObject({ property: "Once", notes: [expect.stringContaining("Set.has({order: 7}) in Once would miss")] })
+  })
+
   test("is refused by equal and executions", async () => {
     const twin = { init: [{ seen: new Set(), charges: 0 }], actions: { Charge: unlessSeen } }
     const next = (s) => s.charges === 0 ? [["Charge", { seen: new Set([{ order: 7 }]), charges: 1 }]] : []
