@@ -42,6 +42,8 @@ export interface Covered {
 export interface Coverage {
   /** Adds the rules and sites that `run` reaches to `coverage`. */
   readonly cover: <A>(run: () => A | Promise<A>) => Promise<A>
+  /** Inside `cover`, leaves out what `run` reaches. */
+  readonly skip: <A>(run: () => A) => A
   /** One entry for each rule. */
   readonly coverage: ReadonlyArray<Covered>
 }

@@ -71,6 +71,13 @@ const judged = ({ broken, spec }: Space, { complete, violations }: AnyResult): P
   return { status: !complete ? "memory limit" : progressOf(spec!) === "required" ? "waiting" : "complete" }
 }
 
+/** The explorer calls an action even if it has no budget, but never takes its step. Its rule does not count as run. */
+const coveredActions = ({ model: { actions, root } }: Space, { skip }: Coverage): Space["model"]["actions"] =>
+  actions.map((action) =>
+    action.spends !== undefined && root.left[action.spends] === 0
+      ? { ...action, outcomes: (actor) => skip(() => action.outcomes(actor)) }
+      : action)
+
 const openingFindings = ({ broken }: Space): ReadonlyArray<string> =>
   broken === undefined ? [] : [`With these rules, ${broken}. The search started before that step.`]
 
@@ -107,9 +114,7 @@ export const runSearch = async (
     const spec = goal === undefined ? whole.spec : undefined
     const isAsListed = whole.spec !== undefined && whole.broken === undefined
     const properties = propertiesFor(whole, goal, here?.violated ?? [])
-    // The explorer calls an action even if it has no budget. Its rule would then count as checked.
-    const { left } = whole.model.root
-    const actions = whole.model.actions.filter(({ spends }) => spends === undefined || left[spends] !== 0)
+    const actions = probes === undefined ? whole.model.actions : coveredActions(whole, probes)
     const model = { ...whole.model, actions, properties, mustReach: spec && isAsListed ? whole.model.mustReach : [] }
     const about = { name: whole.name, bounds: whole.bounds, findings: openingFindings(whole) }
     const now = (states: number, depth: number, status: Exploration["status"]): Exploration =>

@@ -110,7 +110,7 @@ describe("a broken opening", () => {
 describe("a search without a finding", () => {
   it.each([
     ["a rule that the model never calls", edit("raft/Election", "m.term === s.currentTerm && UpToDate(s, m)", "true")],
-    ["a rule whose action has no budget", edit("raft/Raft", "currentTerm: s.currentTerm,", "currentTerm: 0,")],
+    ["a rule whose action has no budget", edit("raft/Raft", "Term: s.currentTerm,", "Term: +s.currentTerm,")],
     ["a branch that the model never takes", edit("raft/Election", `role: "preCandidate"`, `role: "leader"`)],
     ["a deletion in such a branch", edit("raft/Election", "if (IsQuorum(c, c.votesGranted)) return Campaign(c)", "")]
   ])("does not approve an edit of %s", async (_, change) => {

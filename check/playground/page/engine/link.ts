@@ -99,6 +99,15 @@ export const tracer = (): Tracer => {
         isCovering = false
       }
     },
+    skip: (run) => {
+      const outer = isCovering
+      isCovering = false
+      try {
+        return run()
+      } finally {
+        isCovering = outer
+      }
+    },
     record: (run) => {
       const outer = calls
       const own: Array<Call> = calls = []
