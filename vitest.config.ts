@@ -32,12 +32,13 @@ const slow = [
   "test/src/shell/{operating,resp/clients}/**",
   // They run TLC.
   "test/check/tools/protocol/check/**",
-  "test/check/tools/protocol/spec/{tla,jvm}.test.ts",
-  "test/check/tools/protocol/{equal/tlc,skeleton/skeleton}.test.ts",
+  "test/check/tools/protocol/spec/{tla,jvm,pluscal,hazards}.test.ts",
+  "test/check/tools/protocol/{equal/tlc,equal/Counterparts,finding/options,skeleton/skeleton}.test.ts",
   "test/check/tools/protocol/cover/modules.test.ts",
   "examples/protocols/**",
   "test/check/models/{models,Bounds,FromBehaviour,Resident,compareEdges}.test.ts",
   "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
+  "test/check/tools/tlc/{Mend,cache,currentTlc}.test.ts",
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",
   // They are long random campaigns.
   "test/check/models/proof/symbolic/**",

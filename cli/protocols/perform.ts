@@ -4,6 +4,7 @@ import {
   cover, equal, explore, follow, ProtocolError, skeleton, tla, tlc, ToolMissing
 } from "../../check/tools/protocol/index.ts"
 import type { Driver, EqualOptions, Finding, Limits, Protocol, Spec } from "../../check/tools/protocol/index.ts"
+import { closingNotes } from "../../check/tools/protocol/spec/index.ts"
 import { checkExports } from "./checkExports.ts"
 import type { Command } from "./checkExports.ts"
 import { loadExports } from "./loadExports.ts"
@@ -59,8 +60,7 @@ export const perform = async (task: Task, limits: Limits): Promise<Outcome> => {
     if (task.tool !== "twin") return { kind: "finding", finding: await findingOf(task, limits) }
     return await withSpec(task.spec, async (spec) => {
       const text = await skeleton(spec, limits)
-      const { notes, versionNote } = await spec.describe()
-      return { kind: "skeleton", text, notes: versionNote === undefined ? notes : [...notes, versionNote] }
+      return { kind: "skeleton", text, notes: closingNotes(await spec.describe(), await spec.caveats?.()) }
     })
   } catch (error) {
     if (error instanceof ToolMissing) return { kind: "missingTool", message: error.message }

@@ -2,8 +2,8 @@
 // and does not see an action under a quantifier whose domain depends on the state.
 import { stepOf } from "../finding/index.ts"
 import type { Description, Edge } from "../spec/index.ts"
-import { names } from "./Model.ts"
-import type { Model } from "./Model.ts"
+import { names } from "../spec/Model.ts"
+import type { Model } from "../spec/Model.ts"
 
 /** The tokens around an operator that is applied as an action, and not as a value or a condition. */
 const Before = /(?:^|\\ \/|\/ \\|\\lor|\\land|:|THEN|ELSE|IN|- >)(?: \()*$/
@@ -46,7 +46,7 @@ export class UnusedActions {
     this.#model = model
     this.#actions = new Set(actions.map(({ name }) => name))
     for (const next of names(model, /^NEXT$/)) this.#open(next)
-    for (const specification of names(model, /^SPECIFICATION$/)) this.#openRelation(specification, new Set())
+    for (const specification of names(model, /^SPECIFICATION$/)) this.#openRelation(specification, [])
   }
 
   get names(): ReadonlyArray<string> {
@@ -90,14 +90,15 @@ export class UnusedActions {
     }
   }
 
-  /** Finds `[][Next]_vars` in a specification, or in the definitions that it conjoins. */
-  #openRelation(name: string, visited: Set<string>): void {
-    if (visited.has(name)) return
-    visited.add(name)
-    for (const formula of this.#formulas(name)) {
+  /**
+   * Finds `[][Next]_vars` in a specification, or in the definitions that it conjoins. `path` has the formulas that lead
+   * here: in `Spec == Part!Spec`, the name stands for that formula again.
+   */
+  #openRelation(name: string, path: ReadonlyArray<string>): void {
+    for (const formula of this.#formulas(name).filter((text) => !path.includes(text))) {
       const relation = /\[ \] \[ (.*?) \] _/.exec(formula)?.[1]
       if (relation === undefined) {
-        for (const part of applied(formula)) this.#openRelation(name.replace(/\w+$/, "") + part, visited)
+        for (const part of applied(formula)) this.#openRelation(name.replace(/\w+$/, "") + part, [...path, formula])
       } else if (/^\w+(?: ! \w+)*$/.test(relation)) {
         for (const next of this.#actionsIn(relation, name)) this.#open(next.name)
       } else this.#add(this.#actionsIn(relation, name))

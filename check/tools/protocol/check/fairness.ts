@@ -1,8 +1,8 @@
 // A specification whose fairness no behaviour satisfies has every temporal property. The usual cause is a fair action
 // that Next lacks. Fairness of Next's own actions is always satisfiable, and needs no further run.
 import type { TlcReport } from "../../tlc/Report.ts"
-import { names } from "./Model.ts"
-import type { Model } from "./Model.ts"
+import { names } from "../spec/Model.ts"
+import type { Model } from "../spec/Model.ts"
 import { impossible } from "./reruns.ts"
 import type { Rerun } from "./reruns.ts"
 

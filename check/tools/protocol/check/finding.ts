@@ -5,14 +5,14 @@ import type { Progress, TlcReport } from "../../tlc/Report.ts"
 import type { SpecRefused } from "../../tlc/Tlc.ts"
 import type { Counts, Finding } from "../finding/index.ts"
 import { explained, originalPlace, placeOfName } from "../spec/causes.ts"
+import { notesOf } from "../spec/hazards.ts"
 import { EvaluationError } from "../spec/index.ts"
 import { hasAssumption } from "../spec/readable.ts"
-import { withOriginalLines } from "../spec/Translation.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { behaviourOf } from "./behaviour.ts"
 import { doubtAbout, limitsOf } from "./doubts.ts"
-import { names } from "./Model.ts"
-import type { Model } from "./Model.ts"
+import { names } from "../spec/Model.ts"
+import type { Model } from "../spec/Model.ts"
 
 /** TLC could not evaluate an expression. `finding` is undecided, and has the behaviour that leads to the error. */
 export class TlcEvaluationError extends EvaluationError {
@@ -34,15 +34,6 @@ const shortened = (line: string): string => line.length > longestMessage ? `${li
 
 export const countsOf = ({ distinct, generated }: Pick<Progress, "distinct" | "generated">): Counts =>
   ({ states: distinct, "generated states": generated })
-
-/** The notes of every finding: how the copy differs from the files, and each warning. */
-export const notesOf = (warnings: ReadonlyArray<string> | undefined, { readable }: Model): ReadonlyArray<string> => [
-  ...readable.notes,
-  ...(warnings ?? []).map((warning) => {
-    const [, source = "TLC", text] = /^(?:(SANY|Java): )?(.*)/.exec(warning)!
-    return `${source} warns: ${shortened(withOriginalLines(text!, readable.translations))}`
-  })
-]
 
 /** TLC reports these violations as errors. The result is undefined for any other error. */
 function violationIn(message: string, model: Model): Pick<Finding, "verdict" | "title" | "property"> | undefined {

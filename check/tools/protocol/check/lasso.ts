@@ -1,8 +1,8 @@
 // Further runs of TLC on a counterexample to a temporal property. They name the false property, which the pinned TLC
 // does not, and they look for the counterexample without VIEW and SYMMETRY, under which it may not exist.
 import type { TlcReport } from "../../tlc/Report.ts"
-import { Merging, names } from "./Model.ts"
-import type { Model } from "./Model.ts"
+import { Merging, names } from "../spec/Model.ts"
+import type { Model } from "../spec/Model.ts"
 import type { Rerun } from "./reruns.ts"
 
 export interface Examined {

@@ -6,7 +6,7 @@ import type { TlcReport } from "../../tlc/Report.ts"
 import { sectionsOf } from "../spec/config.ts"
 import { sourceOf } from "../spec/readable.ts"
 import { tokensOfModule } from "../spec/tokens.ts"
-import type { Model } from "./Model.ts"
+import type { Model } from "../spec/Model.ts"
 
 /** The result is undefined if TLC fails. */
 export type Rerun = (properties: ReadonlyArray<string>, depth: number) => Promise<TlcReport | undefined>

@@ -6,8 +6,8 @@ import { labelText, stepOf, withNotes } from "../finding/index.ts"
 import type { Finding, Step, Watch } from "../finding/index.ts"
 import type { Edge, Spec } from "../spec/index.ts"
 import { valueOf } from "../values/index.ts"
-import { Merging, names, sectionsText } from "./Model.ts"
-import type { Model } from "./Model.ts"
+import { Merging, names, sectionsText } from "../spec/Model.ts"
+import type { Model } from "../spec/Model.ts"
 import { UnusedActions } from "./UnusedActions.ts"
 
 const batch = 500

@@ -14,19 +14,19 @@ import { versionNote } from "../../tlc/version.ts"
 import { Watch, withNotes } from "../finding/index.ts"
 import type { Counts, Finding, Limits } from "../finding/index.ts"
 import { checkFiles } from "../spec/causes.ts"
+import { notesOf } from "../spec/hazards.ts"
 import { jarOf } from "../spec/jarOf.ts"
 import { tla, ToolMissing } from "../spec/index.ts"
 import type { Spec, SpecOptions } from "../spec/index.ts"
 import { translated } from "../spec/pluscal.ts"
-import { copyReadable, sourceOf } from "../spec/readable.ts"
+import { copyReadable } from "../spec/readable.ts"
 import { ProtocolError } from "../values/ProtocolError.ts"
 import { withArguments } from "./behaviour.ts"
-import { Definitions } from "./Definitions.ts"
 import { hasNoBehaviour } from "./fairness.ts"
-import { countsOf, findingOf, findingOfRefusal, notesOf, TlcEvaluationError } from "./finding.ts"
+import { countsOf, findingOf, findingOfRefusal, TlcEvaluationError } from "./finding.ts"
 import { examineLasso } from "./lasso.ts"
-import { Merging, sectionsText } from "./Model.ts"
-import type { Model } from "./Model.ts"
+import { Merging, modelOf, sectionsText } from "../spec/Model.ts"
+import type { Model } from "../spec/Model.ts"
 import { rerunsOf } from "./reruns.ts"
 import { surveyed } from "./survey.ts"
 
@@ -145,8 +145,7 @@ async function checkCopy(check: Check, other = false): Promise<{ finding: Findin
     const copied = copyReadable(file, config, dir, library)
     const prepare = async (jar: string): Promise<Copy> => {
       const readable = await translated(copied, dir, { jar: async () => jar, signal: abandoned.signal, other })
-      const definitions = new Definitions([...readable.files.keys()].map((name) => sourceOf(join(dir, `${name}.tla`))))
-      return { jar, dir, model: { config, nil, readable, definitions } }
+      return { jar, dir, model: modelOf(readable, dir, config, nil) }
     }
     const copy = await watch.race(jarOf(given, signal).then(prepare), () => ({}))
     if ("stopped" in copy) return { finding: copy.stopped, edited: [] }

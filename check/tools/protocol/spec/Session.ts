@@ -2,12 +2,16 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join, resolve } from "node:path"
+import { setImmediate } from "node:timers/promises"
 import { ReportReader } from "../../tlc/Report.ts"
 import { ProtocolError } from "../values/index.ts"
 import { explained, faultAdvice } from "./causes.ts"
 import { EvaluationError } from "./errors.ts"
+import type { Warned } from "./hazards.ts"
 import { jarOf } from "./jarOf.ts"
 import type { Exit, Jvm } from "./jvm.ts"
+import { modelOf } from "./Model.ts"
+import type { Model } from "./Model.ts"
 import { translated } from "./pluscal.ts"
 import { copyReadable } from "./readable.ts"
 import type { Readable } from "./readable.ts"
@@ -21,6 +25,9 @@ interface Waiting {
   reject(error: unknown): void
 }
 
+/** In characters. */
+const mostMessages = 1_000_000
+
 /** TLC's reason, in the words of this tool where TLC's own would mislead. */
 const reasonOf = (text: string): string => {
   const register = /TLCGet\("?([a-z]+)"?\) was undefined/.exec(text)?.[1]
@@ -33,9 +40,10 @@ const reasonOf = (text: string): string => {
 
 export class Session {
   readonly replies = new Replies({ reply: (reply) => this.settle(reply), printed: (text) => this.print(text) })
-  /** Both are final once Java has started, and so before the first reply. */
+  /** These are final once Java has started, and so before the first reply. */
   readable: Readable
   sources: Sources
+  model: Model | undefined
 
   private readonly name: string
   private readonly config: string
@@ -46,6 +54,8 @@ export class Session {
   private readonly finished: Promise<void>
   private jvm: Jvm | undefined
   private readonly unsent: Array<string> = []
+  /** The beginning of what TLC wrote to stderr. */
+  private messages = ""
 
   constructor(module: string, config: string, nil: string, options: SpecOptions) {
     this.name = basename(module, ".tla")
@@ -80,6 +90,18 @@ export class Session {
     })
   }
 
+  /** TLC's warnings before its latest reply. */
+  async warned(): Promise<Warned> {
+    // Java wrote them before the reply, but to another pipe, which a whole turn of the event loop reads.
+    await setImmediate()
+    await setImmediate()
+    const { graveWarning, printed, warnings = [] } = this.read(this.messages).report(true)
+    // Once it has read the module, the oracle writes warnings without markers.
+    const later = printed.join("\n").split(/^Warning: /m).slice(1)
+      .map((text) => oneLine(text.replace(/\(Use the -nowarning[^]*/, ""), Infinity))
+    return { warnings: [...warnings, ...later], ...graveWarning === undefined ? {} : { graveWarning } }
+  }
+
   close(): Promise<void> {
     this.end(new ProtocolError(`${this.name}.tla: the specification has been closed`))
     return this.finished
@@ -98,8 +120,12 @@ export class Session {
     }
     this.readable = await translated(this.readable, directory, { jar: () => jarOf(jar, signal), signal })
     this.sources = new Sources(this.readable)
+    this.model = modelOf(this.readable, directory, this.config, nil)
     signal.throwIfAborted()
-    const jvm = this.jvm = await start({ directory, name: this.name, nil, jar, java, signal, onOutput })
+    const onMessages = (text: string): void => {
+      if (this.messages.length < mostMessages) this.messages += text
+    }
+    const jvm = this.jvm = await start({ directory, name: this.name, nil, jar, java, signal, onOutput, onMessages })
     for (const question of this.unsent.splice(0)) jvm.write(question)
     const exit = await jvm.ended
     this.end(exit.status === refusedStatus ? this.refusal(exit) : this.crash(exit))
@@ -110,10 +136,14 @@ export class Session {
     for (const { reject } of this.waiting.splice(0)) reject(this.stop.signal.reason)
   }
 
-  private refusal(exit: Exit): Error {
+  private read(messages: string): ReportReader {
     const reader = new ReportReader(this.name, `${this.name}.cfg`)
-    for (const line of exit.messages.split(/\r?\n/)) reader.line(line)
-    const message = reader.refusal()
+    for (const line of messages.split(/\r?\n/)) reader.line(line)
+    return reader
+  }
+
+  private refusal(exit: Exit): Error {
+    const message = this.read(exit.messages).refusal()
     return message === undefined ? this.crash(exit) : new ProtocolError(explained(message, this.readable, this.config))
   }
 

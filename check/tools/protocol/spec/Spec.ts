@@ -43,6 +43,21 @@ export interface Description {
   readonly versionNote?: string
 }
 
+/** A reason why what TLC evaluates may not be what the module means. */
+export interface Doubt {
+  /** It can follow "but". */
+  readonly reason: string
+  /** Whether the only fault is that the module allows further steps. Each behaviour of TLC is then a real one. */
+  readonly lacksSteps: boolean
+}
+
+/** What a finding must say about the module and about TLC. */
+export interface Caveats {
+  /** TLC's warnings, and the parts of the specification that it leaves out. */
+  readonly notes: ReadonlyArray<string>
+  readonly doubts: ReadonlyArray<Doubt>
+}
+
 export interface InitOptions {
   /** Evaluates the configuration's invariants and step properties, and sets `violates`. */
   readonly properties?: boolean
@@ -80,6 +95,8 @@ export interface Spec {
     kind: "state" | "step",
     subjects: ReadonlyArray<Subject>
   ): Promise<ReadonlyArray<boolean | undefined> | undefined>
+  /** The caveats of all answers so far. It waits for the description, and for no other question. */
+  caveats?(): Promise<Caveats>
   /** Ends Java at once. Open and later questions are rejected. */
   close(): Promise<void>
   [Symbol.asyncDispose](): Promise<void>

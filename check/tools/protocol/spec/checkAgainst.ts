@@ -2,7 +2,15 @@
 import { withNotes, withOptions } from "../finding/index.ts"
 import type { Finding } from "../finding/index.ts"
 import { requireSpec } from "./requireSpec.ts"
-import type { Spec } from "./Spec.ts"
+import type { Caveats, Description, Doubt, Spec } from "./Spec.ts"
+
+const none: Caveats = { notes: [], doubts: [] }
+
+/** The last notes of a result. The version of TLC comes last. */
+export const closingNotes = ({ notes, versionNote }: Description, caveats: Caveats = none): ReadonlyArray<string> => [
+  ...new Set([...caveats.doubts.map(({ reason }) => reason), ...notes, ...caveats.notes]),
+  ...versionNote === undefined ? [] : [versionNote]
+]
 
 export const checkAgainst = async <F extends Finding>(
   spec: Spec,
@@ -11,13 +19,20 @@ export const checkAgainst = async <F extends Finding>(
   check: () => Promise<F>
 ): Promise<F> => {
   requireSpec(spec)
-  let last: ReadonlyArray<string> = []
+  let description: Description | undefined
   const describe = async (): Promise<void> => {
-    const { notes, versionNote } = await spec.describe()
-    last = versionNote === undefined ? notes : [...notes, versionNote]
+    description = await spec.describe()
   }
   // The check reports a failure. It may also end at a limit before TLC has read the module.
   describe().catch(() => {})
   const finding = await withOptions(tool, options, check)
-  return withNotes(finding, last)
+  if (description === undefined) return finding
+  const { doubts, notes } = await spec.caveats?.() ?? none
+  // A log and a refinement need not take every step of the module.
+  const takesFewer = tool === "follow" || (tool === "equal" && "refines" in options && options.refines === true)
+  const voidsPass = ({ lacksSteps }: Doubt): boolean => finding.verdict === "holds" && !(lacksSteps && takesFewer)
+  const decisive = doubts.find(voidsPass)
+  const noted = withNotes(finding, closingNotes(description, { notes, doubts: doubts.filter((d) => d !== decisive) }))
+  if (decisive === undefined) return noted
+  return { ...noted, verdict: "undecided", title: `no violation was found, but ${decisive.reason}` }
 }

@@ -1,5 +1,5 @@
 /** A TLA+ module and its configuration, as they are, as something to ask. */
-export { checkAgainst } from "./checkAgainst.ts"
+export { checkAgainst, closingNotes } from "./checkAgainst.ts"
 export { EvaluationError, ToolMissing } from "./errors.ts"
 export { findTlc } from "./findTlc.ts"
 export { requireSpec } from "./requireSpec.ts"

@@ -22,6 +22,8 @@ export interface Launch {
   /** Kills the JVM. */
   readonly signal: AbortSignal
   readonly onOutput: (bytes: Uint8Array) => void
+  /** Receives what the JVM writes to stderr, which has TLC's warnings. */
+  readonly onMessages?: (text: string) => void
 }
 
 export interface Exit {
@@ -68,7 +70,7 @@ const writeClasses = (classes: string, withMemo: boolean): void => {
 
 /** A resident JVM takes its modules from its input (residentJvm.ts). */
 export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm> => {
-  const { directory, name, nil, onOutput, signal, ...given } = launch
+  const { directory, name, nil, onMessages, onOutput, signal, ...given } = launch
   const jar = given.jar === undefined ? await findTlc(signal) : resolve(given.jar)
   const sharing = await sharingFor(jar, signal)
   const isPinned = isPinnedJar(jar)
@@ -87,7 +89,10 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
 
   let messages = ""
   java.stdout.on("data", onOutput)
-  java.stderr.setEncoding("utf8").on("data", (text: string) => messages = (messages + text).slice(-1_000_000))
+  java.stderr.setEncoding("utf8").on("data", (text: string) => {
+    messages = (messages + text).slice(-1_000_000)
+    onMessages?.(text)
+  })
   // The exit reports the cause of a failed write.
   java.stdin.on("error", () => {})
   const hold = (isHeld: boolean): void => {

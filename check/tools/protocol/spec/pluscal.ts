@@ -57,7 +57,7 @@ function algorithmIn(module: string): number | undefined {
 
 /** Versions of the translator list the variables in different orders. */
 const paragraphsOf = ({ lines }: Block): ReadonlyArray<string> =>
-  lines.slice(1, -1).map((line) => line.trimEnd()).join("\n").trim().split(/\n\n+/)
+  lines.slice(1, -1).map((line) => line.trimEnd()).join("\n").trim().split(/\n\n+|\n(?=VARIABLES? )/)
     .map((text) => /^(?:VARIABLES|vars == <<)[\w\s,]*(?:>>)?$/.test(text) ? sortedWords(text) : text)
 
 const sortedWords = (text: string): string => {
@@ -66,6 +66,8 @@ const sortedWords = (text: string): string => {
 }
 
 const actionsOf = (block: Block): ReadonlyArray<string> => paragraphsOf(block).filter((text) => !Frame.test(text))
+
+const fairnessOf = ({ lines }: Block): string => [...new Set(lines.join("\n").match(/\b[WS]F_/g))].sort().join()
 
 const agree = (a: ReadonlyArray<string>, b: ReadonlyArray<string>): boolean => a.join("\n") === b.join("\n")
 
@@ -86,8 +88,10 @@ function choice(module: string, written: Block, fresh: Block, other: boolean) {
     const note = "the PlusCal translation was made with another translator or other options: TLC read it as it is."
     return { keeps: true, isEdited, note }
   }
-  const note = "the translation differs from that of the PlusCal algorithm: TLC read a new translation. " +
-    "Options of the translator, such as -wf, count only in a comment \"PlusCal options (-wf)\"."
+  const options = " Options of the translator, such as -wf, count only in a comment \"PlusCal options (-wf)\"."
+  const note = fairnessOf(written) === fairnessOf(fresh)
+    ? "the translation differs from that of the PlusCal algorithm: TLC read a new translation."
+    : `the translation has other fairness than the PlusCal algorithm: TLC read a new translation.${options}`
   return { keeps: false, isEdited, note }
 }
 
@@ -122,6 +126,13 @@ async function translate(module: string, at: number, directory: string, translat
   return labelled.block !== undefined && agree(actionsOf(written), actionsOf(labelled.block)) ? labelled : plain
 }
 
+/**
+ * Hides an algorithm whose translation is up to date. SANY would compare the checksums, which differ between versions
+ * of the translator, and would warn of a change that does not exist.
+ */
+const withoutAlgorithm = (module: string, at: number): string =>
+  (module.slice(0, at) + "  " + module.slice(at + 2)).replace(/BEGIN(?= *TRANSLATION)/, "     ")
+
 /** The translator adds this line to a configuration itself. */
 function declareDefault(config: string, { lines }: Block): void {
   const isAssigned = tokensOf(sourceOf(config)).some(({ text }) => text === "defaultInitValue")
@@ -155,10 +166,15 @@ export async function translated(readable: Readable, directory: string, translat
       // The translator counts lines without the old translation.
       const skipped = written !== undefined && written.at < line ? written.lines.length - 2 : 0
       const where = Number(/\bline (\d+)/.exec(error)?.[1] ?? line - skipped) + skipped
-      throw new ProtocolError(`${file}:${where}: the PlusCal algorithm cannot be translated: ${error.replace(/\.+$/, "")}`)
+      const advice = /Missing label/.test(error) ? " (a comment \"PlusCal options (-label)\" adds missing labels)" : ""
+      const reason = error.replace(/\.+$/, "") + advice
+      throw new ProtocolError(`${file}:${where}: the PlusCal algorithm cannot be translated: ${reason}`)
     }
     for (const warning of warnings) say(`the PlusCal translator warns: ${warning}`)
-    if (written !== undefined && agree(paragraphsOf(written), paragraphsOf(fresh))) continue
+    if (written !== undefined && agree(paragraphsOf(written), paragraphsOf(fresh))) {
+      writeFileSync(copy, withoutAlgorithm(module, at), "latin1")
+      continue
+    }
     const { isEdited, keeps, note } = written === undefined
       ? { isEdited: false, keeps: false, note: "the PlusCal algorithm has no translation: TLC read a new one." }
       : choice(module, written, fresh, translator.other === true)

@@ -10,7 +10,8 @@ import { isFile } from "./readable.ts"
 interface Resident {
   readonly jvm: Jvm
   readonly stop: AbortController
-  readonly current: { onOutput: Launch["onOutput"] }
+  /** The launch that the JVM serves, if any. */
+  readonly current: { launch: Launch | undefined }
 }
 
 const idle = new Set<Resident>()
@@ -19,10 +20,11 @@ const start = async (launch: Launch): Promise<Resident> => {
   const directory = mkdtempSync(join(tmpdir(), "lockstep-spec-"))
   const remove = (): void => rmSync(directory, { recursive: true, force: true })
   const stop = new AbortController()
-  const current = { onOutput: launch.onOutput }
-  const onOutput: Launch["onOutput"] = (bytes) => current.onOutput(bytes)
+  const current: Resident["current"] = { launch }
+  const onOutput: Launch["onOutput"] = (bytes) => current.launch?.onOutput(bytes)
+  const onMessages = (text: string): void => current.launch?.onMessages?.(text)
   try {
-    const jvm = await startJvm({ ...launch, directory, signal: stop.signal, onOutput }, true)
+    const jvm = await startJvm({ ...launch, directory, signal: stop.signal, onOutput, onMessages }, true)
     const ended = jvm.ended.finally(() => {
       idle.delete(resident)
       remove()
@@ -37,14 +39,14 @@ const start = async (launch: Launch): Promise<Resident> => {
 
 /** As `startJvm`, but the signal ends only a JVM that is in the middle of a question. An idle one is reused. */
 export const residentJvm = async (launch: Launch): Promise<Jvm> => {
-  const { directory, jar, java, name, nil, onOutput, signal } = launch
+  const { directory, jar, java, name, nil, signal } = launch
   const hasOwnMemo = isFile(join(directory, "Memo.tla")) && !importsMemo(directory)
   if (jar === undefined || !isPinnedJar(jar) || java.length > 0 || hasOwnMemo) return startJvm(launch)
   const [free] = idle
   const resident = free ?? await start(launch)
   idle.delete(resident)
   const { current, jvm, stop } = resident
-  current.onOutput = onOutput
+  current.launch = launch
   let isBusy = true
   const hold = (isHeld: boolean): void => jvm.hold(isBusy = isHeld)
   hold(true)
@@ -54,7 +56,7 @@ export const residentJvm = async (launch: Launch): Promise<Jvm> => {
     const release = (): void => {
       if (isBusy) return stop.abort()
       jvm.write("close")
-      current.onOutput = () => {}
+      current.launch = undefined
       idle.add(resident)
       resolve({ status: 0, messages: "" })
     }

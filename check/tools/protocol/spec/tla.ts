@@ -7,6 +7,7 @@ import { checkOptions } from "../finding/options.ts"
 import { normal, numberOf, ProtocolError, valueOf } from "../values/index.ts"
 import { checkFiles } from "./causes.ts"
 import { namesIn, sectionsOf } from "./config.ts"
+import { doubtsAbout, notesOf } from "./hazards.ts"
 import { judgeBy } from "./judge.ts"
 import { sourceOf } from "./readable.ts"
 import { Session } from "./Session.ts"
@@ -104,6 +105,11 @@ export const tla = (file: string | URL, options: SpecOptions = {}): Spec => {
       return undefined
     },
     judge: judgeBy(ask, session),
+    caveats: async () => {
+      await described
+      const [model, warned] = [session.model!, await session.warned()]
+      return { notes: notesOf(warned.warnings, model), doubts: doubtsAbout(warned, model) }
+    },
     close,
     [Symbol.asyncDispose]: close
   }

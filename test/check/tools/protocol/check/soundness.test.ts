@@ -75,6 +75,13 @@ describe.skipIf(!hasJava)("a finding", () => {
     expect(notes).toContain("These actions were never enabled: Drop, P!Lose.")
   })
 
+  test("names the unused actions of an instance whose specification has the root's name", async () => {
+    write("Inner", `\nVARIABLE y\nKeep == y' = y\nLose == y = 2 /\\ y' = y\nSpec == y = 1 /\\ [][Keep \\/ Lose]_y`)
+    const body = "VARIABLE y\nI == INSTANCE Inner\nSpec == I!Spec\nOne == y = 1"
+    const { notes } = await check(body, "SPECIFICATION Spec INVARIANT One")
+    expect(notes).toContain("These actions were never enabled: I!Lose.")
+  })
+
   const counter = "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nUp == x < 5 /\\ x' = x + 1 /\\ y' = y\nZero == y = 0\n"
   test.for([
     ["Next == Up /\\ TLCSet(\"exit\", x = 1)", "INIT Init NEXT Next", "undecided", /ended before its search/],

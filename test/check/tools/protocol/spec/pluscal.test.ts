@@ -1,9 +1,12 @@
 // A module with a PlusCal algorithm means what its algorithm means, whatever translation its file has.
-import { readdirSync, readFileSync } from "node:fs"
+import { execFileSync } from "node:child_process"
+import { readdirSync, readFileSync, rmSync } from "node:fs"
 import { crc32 } from "node:zlib"
 import { describe, expect, test } from "vitest"
 import { tlc } from "../../../../../check/tools/protocol/check/index.ts"
 import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
+import { quickly } from "../../../../../check/tools/tlc/javaOptions.ts"
+import { pinnedJar } from "./jars.ts"
 import { hasJava, moduleWriter } from "./modules.ts"
 
 const { directory, write } = moduleWriter()
@@ -25,7 +28,31 @@ const sums = (algorithm: string, value: number) =>
   `(chksum(pcal) = "${algorithm}" /\\ chksum(tla) = "${crc32(translation(value).join("")).toString(16)}")`
 const small = "Small == level < 2"
 
+/** The body of a module after the translator has run on its file. */
+async function translatedBody(body: string, ...flags: Array<string>): Promise<string> {
+  const file = write("M", `\n${body}`)
+  execFileSync("java", [...quickly, "-cp", await pinnedJar(), "pcal.trans", "-nocfg", ...flags, file])
+  rmSync(file.replace(/tla$/, "old"))
+  return readFileSync(file, "utf8").split("\n").slice(1, -2).join("\n")
+}
+
 describe.skipIf(!hasJava)("PlusCal", () => {
+  test("an up-to-date translation gets no note, even from another translator and with -label", async () => {
+    const unlabelled = "(* --algorithm Fill { variables level = 0, spare; process (P = 1) { level := 1 } } *)\n"
+    // A current translator has another checksum of the algorithm, and declares pc first.
+    const body = (await translatedBody(unlabelled + small, "-label"))
+      .replace(/(?<=pcal\) = ")\w+/, "0").replaceAll("level, spare, pc", "pc, level, spare")
+    expect(body).toContain("VARIABLES pc,")
+    expect(await check(body, `${config} CONSTANT defaultInitValue = None`))
+      .toMatchObject({ verdict: "holds", notes: [expect.stringMatching(/^TLC 2/)] })
+  })
+
+  test("fairness that only the translation has does not count, and a note says how to keep it", async () => {
+    const body = await translatedBody("(* --algorithm Fill { process (P = 1) { Pour: skip } } *)", "-wf")
+    await using spec = tla(write("M", `\n${body}`, "SPECIFICATION Spec"), { jar: await pinnedJar(), resident: true })
+    expect((await spec.describe()).notes).toEqual(note(/other fairness .*PlusCal options \(-wf\)/))
+  })
+
   test("a stale translation is replaced in the copy, and lines keep their numbers", async () => {
     const body = algorithm("2") + block(1, sums("0", 1)) + small
     const finding = await check(body)

@@ -1,7 +1,7 @@
 // The top-level definitions of the modules that TLC reads, and what each one mentions. Definitions of one name in
 // several modules count as one, so a name may seem to be used when it is not, but never the reverse.
-import { tokensOfModule } from "../spec/tokens.ts"
-import type { Token } from "../spec/tokens.ts"
+import { tokensOfModule } from "./tokens.ts"
+import type { Token } from "./tokens.ts"
 
 /** The name of the text that belongs to no definition, such as assumptions. That text always counts as used. */
 const unnamed = ""
