@@ -4,6 +4,7 @@ import { ProtocolError, show } from "../values/index.ts"
 import { listOf } from "./Protocol.ts"
 import type { Action, Each } from "./Protocol.ts"
 import { Returns } from "./Returns.ts"
+import type { Source } from "./Source.ts"
 
 type List = ReadonlyArray<unknown>
 
@@ -23,25 +24,25 @@ export class Caller<S extends object> {
   private readonly domains: Each<S>["domains"]
   private readonly returns: Returns
 
-  constructor(name: string, action: Action<S>) {
+  constructor(name: string, action: Action<S>, sourceOf: (user: object) => Source) {
     const { domains, step } = typeof action === "function" ? { domains: [], step: action } : action
     this.name = name
     this.domains = domains
     this.step = step as typeof this.step
     this.fixed = domains.some((domain) => typeof domain === "function") ? undefined : domains.map(listOf)
-    const { dropped } = this.returns = new Returns(step)
-    if (dropped === undefined) return
-    throw new ProtocolError(`action ${name}: \`${dropped}\` is not returned: write return { … }, or => ({ … })`)
+    this.returns = new Returns(sourceOf(step))
+    const useless = this.returns.useless()
+    if (useless !== undefined) throw new ProtocolError(`action ${name}: the result of \`${useless}\` is not returned`)
   }
 
   get notes(): ReadonlyArray<string> {
-    const { unused } = this.returns
+    const unused = this.returns.unused()
     return unused === undefined ? [] : [`${this.name} does not use the result of \`${unused}\`: is a return missing?`]
   }
 
   /** Whether a forgotten `return` may be the reason why the action has had no step. */
   get isSuspect(): boolean {
-    return !this.wasEnabled && this.returnedUndefined && !this.returns.areVisible
+    return !this.wasEnabled && this.returnedUndefined && !this.returns.areVisible()
   }
 
   domainsIn(object: S): ReadonlyArray<List> {

@@ -6,6 +6,7 @@ import { withoutChance, withoutRarerChance } from "./chance.ts"
 import { changedInPlace, impure, isRefusedWrite, refusalIn } from "./guards.ts"
 import { isOutOfMemory, Thrown } from "./Machine.ts"
 import type { Protocol } from "./Protocol.ts"
+import { Sources } from "./Sources.ts"
 import { States } from "./States.ts"
 import { validate } from "./validate.ts"
 
@@ -49,6 +50,8 @@ export class Plain<S extends object> {
   readonly states: States<S>
   readonly callers: ReadonlyArray<Caller<S>>
   readonly init: ReadonlyArray<PlainState<S>>
+  /** A function compares a value with a constant object, which only Node can do: no sample suffices. */
+  readonly comparesWithConstant: boolean
   /** For each function of which Node lacks a step or a violation, a lookup that causes this. */
   private readonly lost = new Map<string, string>()
   private readonly fixed: ReadonlyArray<ReadonlyArray<ReadonlyArray<unknown>> | undefined>
@@ -59,7 +62,10 @@ export class Plain<S extends object> {
     validate(protocol)
     const { actions, init } = protocol
     const states = this.states = new States(init[0]!)
-    this.callers = Object.entries(actions).map(([name, action]) => new Caller(name, action))
+    const sources = new Sources(protocol)
+    sources.refuseLostResults()
+    this.comparesWithConstant = sources.comparesWithConstant()
+    this.callers = Object.entries(actions).map(([name, action]) => new Caller(name, action, sources.of))
     this.fixed = this.callers.map(({ fixed }) => fixed && combinations(fixed))
     this.init = init.map((object, k) => ({ object, row: states.row(states.initial(object, `init[${k}]`)) }))
   }

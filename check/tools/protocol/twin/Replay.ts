@@ -77,7 +77,7 @@ export class Replay<S extends object> {
   /** Replays the graph or a sample of it, and yields after each state. The result is the note on a sample. */
   *all(): Generator<void, ReadonlyArray<string>> {
     const { twin } = this
-    const sample = twin.stepCount <= fullSteps ? undefined : this.sample()
+    const sample = twin.stepCount <= fullSteps || twin.plain.comparesWithConstant ? undefined : this.sample()
     const shapes = new Map<number, Array<number>>()
     /** The first object of every state comes before any second one, and so on. */
     const queues = Array.from({ length: objectsPerState }, (): Array<Visit<S>> => [])

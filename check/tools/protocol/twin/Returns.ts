@@ -1,46 +1,43 @@
 /**
- * Finds a forgotten `return` in the source of an action. `undefined` is a valid way to say "not enabled", so the result
- * alone does not show the mistake.
+ * Finds a forgotten `return` in the source of a function. `undefined` is a valid way to say "not enabled" or "false",
+ * so the result alone does not show the mistake.
  */
-import { parseExpressionAt } from "acorn"
-import type { AnyNode, Function as FunctionNode } from "acorn"
-import { captured } from "./closure.ts"
+import type { AnyNode } from "acorn"
+import type { Code, Source } from "./Source.ts"
+import { methodOf, operandsOf, ownNodesIn, resultsOf } from "./syntax.ts"
+import type { Maybe } from "./syntax.ts"
 
-const parsed = (source: string): AnyNode | undefined => {
-  try {
-    return parseExpressionAt(source, 0, { ecmaVersion: "latest", allowImportExportEverywhere: true })
-  } catch {
-    // A native or bound function has no source.
-    return undefined
-  }
-}
+/** The methods of arrays and iterators that use the result of their callback. `map` may also serve as a loop. */
+const searching = /^(every|some|filter|find|findIndex|findLast|findLastIndex|flatMap|reduce|sort|toSorted)$/
+const mapping = /^(map|flatMap)$/
 
-const isNode = (value: unknown): value is AnyNode => typeof value === "object" && value !== null && "type" in value
+/** Calls that are made for their effect, and the counters that a coverage tool inserts. */
+const isEffect = (text: string): boolean =>
+  /^[\w$.]*(console|assert|expect|invariant|never|panic|throw|unreachable)/i.test(text)
+  || /^[\w$.]*([cC]heck|[fF]ail)(?![a-z])/.test(text) || /^_*cov_\w+(\(\))?\./.test(text)
 
-const isFunction = (node: AnyNode): node is AnyNode & FunctionNode => node.type.includes("Function")
+const isCopy = (text: string): boolean => /^(structuredClone|JSON\.parse|Object\.assign)\(/.test(text)
 
-const childrenOf = (node: AnyNode): ReadonlyArray<AnyNode> => Object.values(node).flat().filter(isNode)
-
-const nodesIn = (node: AnyNode): ReadonlyArray<AnyNode> => [node, ...childrenOf(node).flatMap(nodesIn)]
-
-const returnedIn = (node: AnyNode): ReadonlyArray<AnyNode | null | undefined> =>
-  node.type === "ReturnStatement" ? [node.argument] : isFunction(node) ? [] : childrenOf(node).flatMap(returnedIn)
-
-/** Whether the value of an expression is, or may be, a literal record or array. */
-const isLiteral = (node: AnyNode): boolean =>
-  node.type === "ObjectExpression" || node.type === "ArrayExpression"
-  || (node.type === "LogicalExpression" && isLiteral(node.right))
-  || (node.type === "ConditionalExpression" && (isLiteral(node.consequent) || isLiteral(node.alternate)))
+const isLiteral = ({ type }: AnyNode): boolean => type === "ObjectExpression" || type === "ArrayExpression"
 
 /** A record as a statement. Without parentheses, `{ n: 1 }` is a block with the label `n`. */
 const isDropped = (node: AnyNode): boolean =>
   node.type === "LabeledStatement" ? node.body.type === "ExpressionStatement"
-    : node.type === "ExpressionStatement" && isLiteral(node.expression)
+    : node.type === "ExpressionStatement" && resultsOf(node.expression).some(isLiteral)
 
-const isWork = ({ type }: AnyNode): boolean => type !== "BreakStatement" && type !== "EmptyStatement"
+const isReturn = ({ type }: AnyNode): boolean => type === "ReturnStatement"
+
+const isWork = ({ type }: AnyNode): boolean => !/^(BreakStatement|EmptyStatement|FunctionDeclaration)$/.test(type)
+
+/** What `x satisfies never` and `const unhandled: never = x` compile to. */
+const isTypeCheck = (node: Maybe): boolean =>
+  node?.type === "BlockStatement" ? node.body.every(isTypeCheck)
+    : node?.type === "ExpressionStatement" ? isTypeCheck(node.expression)
+    : node?.type === "VariableDeclaration" ? isTypeCheck(node.declarations[0]!.init)
+    : node?.type === "Identifier" || node?.type === "MemberExpression"
 
 /** The statements after which a function ends without `return`, although they have computed something. */
-const lastWork = (node: AnyNode | null | undefined): ReadonlyArray<AnyNode> => {
+const lastWork = (node: Maybe): ReadonlyArray<AnyNode> => {
   switch (node?.type) {
     case "BlockStatement":
       return lastWork(node.body.findLast(isWork))
@@ -49,7 +46,15 @@ const lastWork = (node: AnyNode | null | undefined): ReadonlyArray<AnyNode> => {
     case "TryStatement":
       return lastWork(node.block)
     case "SwitchStatement":
-      return node.cases.flatMap(({ consequent }) => lastWork(consequent.findLast(isWork)))
+      return node.cases.flatMap(({ consequent, test }, k) => {
+        const last = consequent.findLast(isWork)
+        const leaves = k === node.cases.length - 1
+          || consequent.flatMap(ownNodesIn).some((part) => isReturn(part) || part.type === "BreakStatement")
+        return leaves && (test || !isTypeCheck(last)) ? lastWork(last) : []
+      })
+    case "ForOfStatement":
+    case "ForStatement":
+      return ownNodesIn(node).some(isReturn) ? [] : lastWork(node.body)
     case "ExpressionStatement":
     case "VariableDeclaration":
       return [node]
@@ -58,70 +63,111 @@ const lastWork = (node: AnyNode | null | undefined): ReadonlyArray<AnyNode> => {
   }
 }
 
-/** The expressions whose value a function may return. The left side of `&&` counts as a guard. */
-const resultsOf = (node: AnyNode | null | undefined): ReadonlyArray<AnyNode> => {
-  if (node?.type === "ConditionalExpression") return [node.consequent, node.alternate].flatMap(resultsOf)
-  if (node?.type !== "LogicalExpression") return node ? [node] : []
-  return (node.operator === "&&" ? [node.right] : [node.left, node.right]).flatMap(resultsOf)
+const firstOf = (source: Source, nodes: ReadonlyArray<AnyNode>): string | undefined =>
+  nodes.map((node) => source.textOf(node)).find((text) => !isEffect(text))
+
+/** The expressions whose value a function may return. */
+const returnedBy = ({ node: { body } }: Code): ReadonlyArray<AnyNode> =>
+  body.type !== "BlockStatement" ? resultsOf(body)
+    : ownNodesIn(body).flatMap((node) => node.type === "ReturnStatement" ? resultsOf(node.argument) : [])
+
+const throws = ({ node }: Code): boolean => ownNodesIn(node.body).some(({ type }) => type === "ThrowStatement")
+
+/** The functions that a call may run, or that it passes to one of these methods. */
+const calledBy = (source: Source, node: AnyNode, methods?: RegExp): ReadonlyArray<Code> => {
+  if (node.type !== "CallExpression") return []
+  const callback = methods?.test(methodOf(node) ?? "") ? node.arguments.slice(0, 1) : []
+  return [node.callee, ...callback].flatMap((part) => source.functionsOf(part))
 }
 
-/** Calls that are made for their effect. */
-const isEffect = (text: string): boolean =>
-  /^[\w$.]*(console|assert|check|expect|fail|invariant|never|panic|throw|unreachable)/i.test(text)
+/** The last statement of a function that returns nothing at all, or of such a function whose result it returns. */
+const endOfVoid = (code: Code, visited = new Set<unknown>()): string | undefined => {
+  const { node, source } = code
+  if (node.generator || node.async || throws(code) || visited.has(node)) return undefined
+  const results = returnedBy(code)
+  if (results.length > 1) return undefined
+  if (results.length === 0) return firstOf(source, lastWork(node.body))
+  return calledBy(source, results[0]!).map((next) => endOfVoid(next, visited.add(node))).find(Boolean)
+}
 
-/** The names in `a.b.c`, also in the form `(0, a.b)` that compilers write. */
-const namesIn = (node: AnyNode): ReadonlyArray<string> =>
-  node.type === "Identifier" ? [node.name]
-    : node.type === "SequenceExpression" ? namesIn(node.expressions.at(-1)!)
-    : node.type === "MemberExpression" && !node.computed ? [node.object, node.property].flatMap(namesIn)
-    : [""]
+/** The message for a value that is lost, although the source shows that it is needed. */
+export const lostResultIn = (source: Source): string | undefined => {
+  const { nodes } = source
+  const callbacks = (methods: RegExp): ReadonlyArray<Code> =>
+    nodes.flatMap((node) =>
+      node.type === "CallExpression" && methods.test(methodOf(node) ?? "")
+        ? node.arguments.slice(0, 1).flatMap((callback) => source.functionsOf(callback))
+        : []
+    )
+  const operands = nodes.flatMap(operandsOf).flatMap(resultsOf)
+  const needed = [...operands.flatMap((node) => calledBy(source, node)), ...callbacks(searching)]
+  const dropped = nodes.find(isDropped)
+  if (dropped) return `\`${source.textOf(dropped)}\` is not returned: write return { … }, or => ({ … })`
+  const inLoop = callbacks(/^forEach$/).filter((code) => code.source === source).flatMap(returnedBy).find(isLiteral)
+  if (inLoop) return `\`${source.textOf(inLoop)}\` is not returned, because forEach drops it: use map, or for … of`
+  const last = needed.map((code) => endOfVoid(code)).find(Boolean)
+  return last && `no return follows \`${last}\`, although the result of that function is used`
+}
 
+/** The results of an action. */
 export class Returns {
-  /** A record that is written as a statement. */
-  readonly dropped: string | undefined
-  /** A call on the state whose result is not used. */
-  readonly unused: string | undefined
-  /** The function returns a literal record somewhere, and never the result of another function. */
-  readonly areVisible: boolean
-  private readonly user: object
-  private readonly lastWork: string | undefined
-  private readonly results: ReadonlyArray<AnyNode>
+  private readonly source: Source
 
-  constructor(user: object) {
-    this.user = user
-    const own = Function.prototype.toString.call(user)
-    // A method is an expression only inside an object.
-    const source = /^(async\s+)?(function\b|\(|[\w$]+\s*=>)/.test(own) ? own : `{${own}}`
-    const root = parsed(source)
-    const nodes = root === undefined ? [] : nodesIn(root)
-    const textOf = ({ end, start }: AnyNode): string =>
-      source.slice(start, end).replace(/;$/, "").replace(/\s+/g, " ").slice(0, 60)
-    const firstOf = (found: ReadonlyArray<AnyNode>): string | undefined => found.map(textOf).find((t) => !isEffect(t))
-    const { body, params = [] } = nodes.find(isFunction) ?? {}
-    const state = params.slice(0, 1).map(textOf)
-    const takesState = (node: AnyNode): boolean =>
-      node.type === "CallExpression" && node.arguments.some((argument) => state.includes(textOf(argument)))
-    const isRecord = ({ type }: AnyNode): boolean => type === "ObjectExpression"
-    this.dropped = nodes.filter(isDropped).map(textOf)[0]
-    this.unused = firstOf(nodes.filter((node) => node.type === "ExpressionStatement" && takesState(node.expression)))
-    this.lastWork = firstOf(lastWork(body))
-    this.results = (body?.type === "BlockStatement" ? returnedIn(body) : [body]).flatMap(resultsOf)
-    this.areVisible = this.results.some(isRecord)
-      && this.results.every((node) => isRecord(node) || node.type === "Literal" || textOf(node) === "undefined")
+  constructor(source: Source) {
+    this.source = source
   }
 
-  /** A statement after which the function, or a function whose result it returns, ends without `return`. */
-  forgotten(visited = new Set<unknown>([this.user])): string | undefined {
-    const own = this.dropped ?? this.lastWork
-    if (own !== undefined) return own
-    for (const result of this.results) {
-      if (result.type !== "CallExpression") continue
-      const [name, ...fields] = namesIn(result.callee)
-      const helper = fields.reduce((owner, field) => Reflect.get(Object(owner), field), captured(this.user, name!))
-      if (typeof helper !== "function" || visited.has(helper)) continue
-      const found = new Returns(helper).forgotten(visited.add(helper))
-      if (found !== undefined) return found
+  /** A call that only makes a record from the action's arguments, which are read-only, and whose result is not used. */
+  useless(): string | undefined {
+    const { source, source: { nodes } } = this
+    const assigned = nodes.flatMap((node) => node.type === "AssignmentExpression" ? [source.textOf(node.left)] : [])
+    const given = source.code?.node.params.map((node) => source.textOf(node)).filter((name) => !assigned.includes(name))
+    const onlyBuilds = (code: Code): boolean =>
+      returnedBy(code).some(isLiteral) && !throws(code)
+      && !ownNodesIn(code.node.body).some(({ type }) => type === "ExpressionStatement")
+    const isUseless = (node: AnyNode): boolean =>
+      node.type === "CallExpression" && calledBy(source, node).some(onlyBuilds)
+      && node.arguments.every((argument) => argument.type === "Literal" || given?.includes(source.textOf(argument)))
+    const statements = nodes.flatMap((node) => node.type === "ExpressionStatement" ? resultsOf(node.expression) : [])
+    return firstOf(source, statements.filter(isUseless))
+  }
+
+  /** A call on the state whose result is not used. */
+  unused(): string | undefined {
+    const { source } = this
+    const state = source.code?.node.params.slice(0, 1).map((node) => source.textOf(node)) ?? []
+    const takesState = (node: AnyNode): boolean =>
+      node.type === "CallExpression" && node.arguments.some((argument) => state.includes(source.textOf(argument)))
+    return firstOf(source, source.nodes.filter((n) => n.type === "ExpressionStatement" && takesState(n.expression)))
+  }
+
+  /** A statement after which the action, or a function whose result it returns, ends without `return`. */
+  forgotten(): string | undefined {
+    return this.producers().map(({ node, source }) => firstOf(source, lastWork(node.body))).find(Boolean)
+  }
+
+  /** The action and the functions whose results it returns all have a readable source, and return something. */
+  areVisible(): boolean {
+    const producers = this.producers()
+    return producers.length > 0 && producers.every((code) => {
+      const results = returnedBy(code)
+      const { source } = code
+      const isKnown = (node: AnyNode): boolean =>
+        node.type !== "CallExpression" || isCopy(source.textOf(node)) || calledBy(source, node, mapping).length > 0
+      return (results.length > 0 || throws(code)) && results.every((node) => isKnown(source.definitionOf(node)))
+    })
+  }
+
+  /** The action, and the functions whose results it returns. */
+  private producers(): ReadonlyArray<Code> {
+    const { code } = this.source
+    const found = new Map(code && [[code.node, code]])
+    for (const producer of found.values()) {
+      const { source } = producer
+      for (const result of returnedBy(producer).flatMap((node) => resultsOf(source.definitionOf(node)))) {
+        for (const next of calledBy(source, result, mapping)) if (!found.has(next.node)) found.set(next.node, next)
+      }
     }
-    return undefined
+    return [...found.values()]
   }
 }

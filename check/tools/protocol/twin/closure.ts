@@ -10,30 +10,34 @@ const ask = <R>(session: Session, method: string, parameters: object): R => {
   return reply as R
 }
 
-/** The value of a variable that the function uses and does not declare; undefined if that cannot be read. */
-export const captured = (user: object, name: string): unknown => {
-  if (!process.features.inspector) return undefined
-  const session = new (process.getBuiltinModule("node:inspector").Session)()
-  const box: { readonly user: object; value?: unknown } = { user }
-  const partsOf = (objectId: string | undefined): Runtime.GetPropertiesReturnType | undefined =>
-    ask(session, "Runtime.getProperties", { objectId, ownProperties: true })
-  Reflect.set(globalThis, slot, box)
+/** The objects and functions among the variables of these names that the function has captured, if they can be read. */
+export const captured = (user: object, names: ReadonlySet<string>): ReadonlyMap<string, unknown> => {
+  const found = new Map<string, unknown>()
+  if (!process.features.inspector) return found
+  let session: Session | undefined
+  Reflect.set(globalThis, slot, { user, found })
   try {
-    session.connect()
-    const { result } = ask<Runtime.EvaluateReturnType>(session, "Runtime.evaluate", { expression: `${slot}.user` })
+    const opened = session = new (process.getBuiltinModule("node:inspector").Session)()
+    const partsOf = (objectId: string | undefined): Runtime.GetPropertiesReturnType | undefined =>
+      ask(opened, "Runtime.getProperties", { objectId, ownProperties: true })
+    opened.connect()
+    const { result } = ask<Runtime.EvaluateReturnType>(opened, "Runtime.evaluate", { expression: `${slot}.user` })
     const scopes = partsOf(result.objectId)?.internalProperties?.find((part) => part.name === "[[Scopes]]")
-    for (const scope of partsOf(scopes?.value?.objectId)?.result ?? []) {
-      const objectId = partsOf(scope.value?.objectId)?.result.find((part) => part.name === name)?.value?.objectId
-      if (objectId === undefined) continue
-      const functionDeclaration = `function () { ${slot}.value = this }`
-      ask(session, "Runtime.callFunctionOn", { objectId, functionDeclaration })
-      break
+    const wanted = new Set(names)
+    for (const { value: scope } of partsOf(scopes?.value?.objectId)?.result ?? []) {
+      if (scope?.objectId === undefined || scope.description === "Global") continue
+      for (const { name, value } of partsOf(scope.objectId)?.result ?? []) {
+        if (!wanted.delete(name) || value?.objectId === undefined) continue
+        const functionDeclaration = `function (name) { ${slot}.found.set(name, this) }`
+        const call = { objectId: value.objectId, functionDeclaration, arguments: [{ value: name }] }
+        ask(opened, "Runtime.callFunctionOn", call)
+      }
     }
   } catch {
     // Node's permission model forbids the inspector.
   } finally {
-    session.disconnect()
+    session?.disconnect()
     Reflect.deleteProperty(globalThis, slot)
   }
-  return box.value
+  return found
 }

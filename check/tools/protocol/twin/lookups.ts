@@ -2,6 +2,7 @@
  * The Sets and Maps of a state look up records by value, but their copies and arrays compare by identity. A lookup that
  * misses for this reason would silently disable an action, so audited calls run with checking versions of the methods.
  */
+import { isProxy } from "node:util/types"
 import { numberOf, ProtocolError, show, valueOf } from "../values/index.ts"
 import { refuse } from "../values/refusal.ts"
 
@@ -56,11 +57,12 @@ export const withCheckedLookups = <R>(call: () => R, onRisk: () => void): R => {
   // `numberOf` uses these methods itself.
   let checking = false
   const check = (collection: Collection, key: unknown, method: string): void => {
-    const wanted = compositeNumber(key)
+    // Immer searches its collections for a draft or its original, and relies on a miss of the other.
+    const wanted = isProxy(key) ? -1 : compositeNumber(key)
     if (wanted < 0) return
     const keys = Array.isArray(collection) ? collection : [...collection.keys()]
     if (isCopy(key) || keys.some(isCopy)) onRisk()
-    if (keys.includes(key) || !keys.some((other) => compositeNumber(other) === wanted)) return
+    if (keys.includes(key) || !keys.some((other) => !isProxy(other) && compositeNumber(other) === wanted)) return
     const remedy = "pass both through same()"
     refuse(new ProtocolError(`${method}(${show(key)}) compares by identity and misses an equal value: ${remedy}`))
   }

@@ -76,6 +76,14 @@ test("a copy keeps an alias that init has", async () => {
     .toBe("violated")
 })
 
+test("Immer may remove a record from a Set or an array", async () => {
+  const Drop = each((s: any) => s.sent, (s: any, m) => produce(s, (draft: any) => void draft.sent.delete(m)))
+  const Move = produce((draft: any) => void (draft.queue.length > 1 && draft.queue.shift()))
+  const init = [{ sent: new Set([{ id: 1 }, { id: 2 }]), queue: [{ id: 1 }, { id: 2 }, { id: 1 }] }]
+  const finding = await explore<any>({ init, actions: { Drop, Move } }, { deadlock: true })
+  expect(finding).toMatchObject({ verdict: "holds", counts: { states: 12 } })
+})
+
 test("Immer may change a Set of records", async () => {
   const Add = each([1, 2], (s: any, id) =>
     produce(s, (draft: any) => void ([...s.sent].some((m) => m.id === id) || draft.sent.add({ id, to: [] }))))
@@ -274,7 +282,12 @@ describe("in a graph that is replayed in part", () => {
     await expect(explore({ ...twin, always })).rejects.toThrow("Set.has({id: 1}) compares by identity")
   })
 
+  test("a comparison with a constant object is replayed everywhere", async () => {
+    const always = { Rare: (s) => !(s.x === idle && s.a * s.b * s.c === 17 * 19 * 23) }
+    expect(await explore({ ...grid(idle, () => false), always })).toMatchObject({ behaviour: { length: 60 } })
+  })
+
   test("a state in which a function reads a new variable is replayed", async () => {
-    await expect(explore(grid(idle, (x) => x === idle))).resolves.toMatchObject({ behaviour: { length: 62 } })
+    await expect(explore(grid(idle, (x) => Object.is(x, idle)))).resolves.toMatchObject({ behaviour: { length: 62 } })
   })
 })

@@ -26,6 +26,11 @@ describe("a forgotten return", () => {
     "(s) => { if (s.n < 2) return next(s); const copy = structuredClone(s); copy.n++ }",
     "(s) => { switch (s.n) { case 1: return next(s); case 2: next(s); break; default: return false } }",
     "(s) => [1, 2].map((by) => { n: s.n + by })",
+    "(s) => [1, 2].map((by) => { if (by === 1) return false; next({ n: s.n + by }) })",
+    "(s) => { if (s.n === 1) next(s); return false }",
+    "(s) => { [1].forEach((by) => { return { n: s.n + by } }); return false }",
+    "(s) => [5].some((limit) => { s.n < limit }) && next(s)",
+    "(s) => { if (s.n < 2) return next(s); const copy = { ...s }; for (const by of [1]) copy.n += by }",
     "function (s) { if (s.n < 2) return next(s); const change = next(s) }",
     "({ Step(s) { if (s.n < 2) return next(s); try { next(s) } catch { return false } } }).Step"
   ])("is refused: %s", async (source) => {
@@ -40,14 +45,29 @@ describe("a forgotten return", () => {
     await expect(explore(counter((s) => s.n > 0 && service.receive(s)))).rejects.toThrow("no return follows `next(s)`")
   })
 
+  const mayGo = compiled("(s) => { s.n < 5 }") as (s: unknown) => boolean
+  const bump = compiled("(s) => { const copy = { ...s }; copy.n++ }") as (s: unknown) => object
+  const handlers = { stay: () => ({}), bump }
+
+  test.each<[string, object]>([
+    ["a guard", counter((s) => mayGo(s) && { n: s.n + 1 })],
+    ["a domain", counter(each((s) => [s].filter(mayGo), () => ({ n: 3 })))],
+    ["a spread", counter((s) => ({ ...s, ...bump(s) }))],
+    ["a default", counter((s) => bump(s) ?? false)],
+    ["a table of handlers", counter(each(["stay", "bump"], (s, name) => handlers[name](s)))],
+    ["the helper of an invariant", { ...counter(() => false), always: { Stopped: (s) => !mayGo(s) } }]
+  ])("in %s is refused", async (_, twin: any) => {
+    await expect(explore(twin)).rejects.toThrow(/no return follows `(s.n < 5|copy.n\+\+)`/)
+  })
+
   test("before a return of false is noted", async () => {
-    const { notes } = await explore(counter(compiled("(s) => { if (s.n === 1) next(s); return false }")))
-    expect(notes).toContain("Step does not use the result of `next(s)`: is a return missing?")
+    const { notes } = await explore(counter(compiled("(s) => { if (s.n === 1) next.call(null, s); return false }")))
+    expect(notes).toContain("Step does not use the result of `next.call(null, s)`: is a return missing?")
   })
 
   test("in a helper whose source is unknown is undecided if the action is never enabled", async () => {
-    const helpers = [compiled("(s) => { next(s) }") as (s: unknown) => unknown]
-    const twin = counter((s) => s.n === 1 && helpers[0]!(s))
+    const helpers = new Map([[0, compiled("(s) => { next(s) }") as (s: unknown) => unknown]])
+    const twin = counter((s) => s.n === 1 && helpers.get(0)!(s))
     const undecided = { verdict: "undecided", title: expect.stringMatching(/^Step: never enabled/) }
     expect(await explore(twin)).toMatchObject(undecided)
     const spec = fakeSpec({ init: twin.init, next: (s) => s.n < 2 ? [["Next", { ...s, n: s.n + 1 }]] : [] })
@@ -60,6 +80,12 @@ describe("a forgotten return", () => {
     "(s) => { if (s.n === 0) return false; if (s.n === 1) return next(s) }",
     "(s) => { if (s.n === 9) return { n: 0 } }",
     "(s) => s.list[0] && { n: 0 }",
+    "(s) => s.n === 9 ? next(s) : void 0",
+    "(s) => { if (s.n < 9) return; const copy = structuredClone(s); copy.n++; return copy }",
+    "(s) => { let n = 0; switch (s.n) { case 1: n = 2; case 9: return { n } } }",
+    "(s) => { switch (s.n) { case 0: return; case 1: return next(s); case 2: return; default: s.n } }",
+    "(s) => { const cov_1x = () => ({ b: [0] }); if (s.n === 1) { return next(s) } else { cov_1x().b[0]++ } }",
+    "(s) => { let n; if (!function () { n = 2 }(), s.n === 1) return { n } }",
     "(s) => { found: for (const k of [1]) { if (s.n !== k) continue found; return next(s) } }"
   ])("is only noted: %s", async (source) => {
     const { notes, verdict } = await explore(counter(compiled(source)))
