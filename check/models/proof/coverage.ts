@@ -1,6 +1,7 @@
 /** Checks that the obligations leave out no rule: each export of src/raft is proved, or is listed in unproved.ts. */
 import { codeOf, exportsOf, importsOf, moduleAt, nameIn, refuseAt } from "./code/index.ts"
 import type { Mention } from "./code/index.ts"
+import { checkMessageTypes } from "./messageTypes.ts"
 import { operatorsFromCode } from "./obligations/index.ts"
 import type { Sources } from "./obligations/index.ts"
 import { filesIn } from "./projectSources.ts"
@@ -18,7 +19,8 @@ const remedy = "give it an action in Next, or list it in check/models/proof/unpr
 
 /** Throws `Untranslatable` for the first function that is left out. */
 export const checkCoverage = (sources: Sources, files: ReadonlyArray<string> = sourceFiles()): void => {
-  const { exported, references } = codeOf(sources)
+  const code = codeOf(sources)
+  const { exported, references } = code
   const proved = operatorsFromCode(sources).flatMap((name) => exported.get(name) ?? [])
   const used = new Set(proved)
   for (const definition of used) for (const callee of references.get(definition)!) used.add(callee)
@@ -32,4 +34,5 @@ export const checkCoverage = (sources: Sources, files: ReadonlyArray<string> = s
   for (const { id, node } of files.filter(isRules).flatMap((path) => exportsOf(sources, moduleAt(path)!))) {
     if (!known.has(id)) refuseAt(node, `${nameIn(id)} is exported, but no proved rule uses it: ${remedy}`)
   }
+  checkMessageTypes(sources, code)
 }

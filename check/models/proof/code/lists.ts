@@ -9,7 +9,7 @@ import {
   sequence, setOf, subSeq, tuple, union
 } from "../symbolic/index.ts"
 import type { Sequence, Sets, Value } from "../symbolic/index.ts"
-import { withoutNaN } from "./nan.ts"
+import { orNaN, withoutNaN } from "./nan.ts"
 import { nameOf, refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import {
@@ -75,7 +75,8 @@ export const nth = (list: Value, { defined, value: index }: Maybe, node: AnyNode
   if (isInside === FALSE) return None
   const value = apply(list, [plus(index, 1)])
   if (isInside === TRUE) return loaded(value)
-  return new Choice(isInside, loaded(value), None, hasSort(value, "Bool") ? undefined : value)
+  const canStore = isTerm(value) && value.sort !== "Bool"
+  return new Choice(isInside, loaded(value), None, canStore ? orNaN(value, isInside) : undefined)
 }
 
 /** `list.slice(start, end)`. A negative index counts from the end. */

@@ -1,6 +1,7 @@
 /**
  * Numbers that may be NaN or `undefined`, inside records, tables and lists. Such a number is stored as a term with an
- * arbitrary number in that case. The term has a shape from which the condition can be read back.
+ * arbitrary number in that case. The term has a shape from which the condition can be read back. An element past
+ * the end of an array is stored in the same way.
  */
 import { and, FALSE, ite, some, TRUE } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
@@ -11,7 +12,7 @@ const standIns = new Set<string>()
 
 export const orNaN = (value: Term, defined: Term): Term => {
   if (defined === TRUE) return value
-  const standIn = some("NaN", "Int", [value, defined])
+  const standIn = some("NaN", value.sort, [value, defined])
   standIns.add(standIn.op)
   return ite(defined, value, standIn)
 }

@@ -7,8 +7,8 @@ import { isCounted, nth, stored, toSet } from "./lists.ts"
 import { nameOf, refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import {
-  branch, Choice, Count, either, hasSort, inEach, isNull, isTable, isValue, loaded, None, numberAt, opaque, Optional,
-  read, Text, Thrown, toTerm, toValue, valueAt
+  branch, Choice, closed, Count, either, hasSort, inEach, isNull, isTable, isValue, loaded, None, numberAt, opaque,
+  Optional, read, Text, Thrown, toTerm, toValue, valueAt
 } from "./values.ts"
 import type { Context, Datum } from "./values.ts"
 
@@ -35,6 +35,9 @@ const typesWith = new Map(Object.entries({
 
 /** The records whose literal names all their fields. Any other record may have fields that the specification lacks. */
 const complete = new WeakSet<Value>()
+
+/** The fields that the rest of an object is known to lack. */
+const leftOut = new WeakMap<Value, ReadonlySet<string>>()
 
 /** `{}`. */
 const noRows: Fun = { kind: "function", domain: [setOf([])], at: () => number(0) }
@@ -98,7 +101,10 @@ export const without = (object: Datum, names: ReadonlyArray<string>, node: AnyNo
     // These fields decide what the reader takes a record for.
     const needed = names.find((name) => !has(value, name) || ["type", "dest", "members", ...hidden].includes(name))
     if (needed !== undefined) refuse(node, `a rest element cannot leave out ${needed}`)
-    return record(Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name))))
+    const rest = record(Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name))))
+    leftOut.set(rest, new Set(names))
+    if (closed.has(value)) closed.add(rest)
+    return rest
   })
 
 /** `{ ...table, [j]: row }`. */
@@ -125,6 +131,10 @@ const spreadFields = (object: Value, earlier: Fields, node: AnyNode): Fields => 
   if (mixes("members", "configuration") || mixes("configuration", "members")) {
     refuse(node, "members and a configuration cannot come from two objects")
   }
+  const isKnown = (name: string): boolean =>
+    closed.has(object) || has(object, name) || leftOut.get(object)?.has(name) === true
+  const unsure = Object.keys(earlier).find((name) => !isKnown(name))
+  if (unsure !== undefined) refuse(node, `the spread object may have a field ${unsure} that the specification lacks`)
   return object.fields
 }
 
@@ -141,6 +151,11 @@ const spread = (object: Datum, earlier: Fields, node: AnyNode): Fields => {
     return [name, () => merge(object.test, a!(), b!())]
   }))
 }
+
+/** Whether the reader knows every field that `...object` yields. */
+const isClosed = (object: Datum): boolean => object instanceof Choice
+  ? isClosed(object.yes) && isClosed(object.no)
+  : !isValue(object) || !isRecord(object) || closed.has(object)
 
 const named = (part: NodeOf<"Property">, context: Context): Fields => {
   const { value } = part
@@ -165,12 +180,13 @@ const emptyLog = ({ properties }: NodeOf<"ObjectExpression">, context: Context):
   })
 }
 
-/** The record that begins with the fields `first`, and continues with `parts`. */
-const recordOf = (first: Fields, parts: NodeOf<"ObjectExpression">["properties"], context: Context): Value => {
-  const fields = { ...first }
+/** The record of a literal. `base` is the value of its first part, if that is a spread. */
+const recordOf = ({ properties: parts }: NodeOf<"ObjectExpression">, context: Context, base?: Datum): Value => {
+  const fields: Fields = {}
+  const objects: Array<Datum> = []
   for (const part of parts) {
-    const more = part.type === "Property" ? named(part, context) : spread(read(part.argument, context), fields, part)
-    Object.assign(fields, more)
+    if (part.type === "SpreadElement") objects.push(part === parts[0] ? base! : read(part.argument, context))
+    Object.assign(fields, part.type === "Property" ? named(part, context) : spread(objects.at(-1)!, fields, part))
   }
   const { type } = fields
   const entries = parts.find((part) => part.type === "Property" && nameOf(part.key) === "entries")
@@ -179,7 +195,9 @@ const recordOf = (first: Fields, parts: NodeOf<"ObjectExpression">["properties"]
   if ("dest" in fields && type?.() === word("RequestVoteRequest")) fields["transfer"] ??= () => FALSE
   // The specification's snapshot has only the configuration, from which the members follow.
   if ("data" in fields && "configuration" in fields && type === undefined) delete fields["members"]
-  return record(fields)
+  const object = record(fields)
+  if (objects.every(isClosed)) closed.add(object)
+  return object
 }
 
 export const objectLiteral = (node: NodeOf<"ObjectExpression">, context: Context): Datum => {
@@ -191,7 +209,7 @@ export const objectLiteral = (node: NodeOf<"ObjectExpression">, context: Context
         return branch(base.test, here, (c) => following(base.yes, c), (c) => following(base.no, c))
       }
       const isRecordBase = base === noRows && rest.some((part) => part.type !== "Property" || !part.computed)
-      if (!isValue(base) || !isTable(base) || isRecordBase) return recordOf(spread(base, {}, first), rest, here)
+      if (!isValue(base) || !isTable(base) || isRecordBase) return recordOf(node, here, base)
       return rest.reduce((old: Fun, part) => withRow(old, part, here), base)
     }
     return following(read(first.argument, context), context)
@@ -199,7 +217,7 @@ export const objectLiteral = (node: NodeOf<"ObjectExpression">, context: Context
   if (first.computed) return node.properties.reduce((old: Fun, part) => withRow(old, part, context), noRows)
   const log = emptyLog(node, context)
   if (log !== undefined) return log
-  const object = recordOf({}, node.properties, context)
+  const object = recordOf(node, context)
   if (rest.every(({ type }) => type === "Property") && isRecord(object) && !has(object, "type")) complete.add(object)
   return object
 }

@@ -16,6 +16,20 @@ const mayBeAbsent = (parameter: AnyNode, text: string): boolean =>
     ? !isPlainDefault(parameter.right)
     : /^\w+\s*\?|:.*\b(undefined|void|any|unknown)\b/s.test(text)
 
+/** The types that have no other values than the arbitrary ones. A union or an alias may have others, such as `null`. */
+const plainTypes = [
+  "Server", "Message", "Read", "ReadRound", "KV", "Stamped", "number", "Index", "Term", "Time", "ServerId",
+  "ReadonlyArray<ServerId>", "ReadonlyArray<string>"
+]
+
+/** Whether the parameter has a plain type, or takes its type from a number as its default. */
+const isPlain = (parameter: AnyNode, text: string): boolean => {
+  const type = /:\s*([^:=]+?)\s*(=[^:]*)?$/.exec(text)?.[1]?.replace(/^(?:readonly )?(\w+)\[\]$/, "ReadonlyArray<$1>")
+  if (type !== undefined) return plainTypes.includes(type)
+  const fallback = parameter.type === "AssignmentPattern" ? parameter.right : undefined
+  return fallback?.type === "Literal" && typeof fallback.value === "number"
+}
+
 /** `arbitrary` has the arguments of the TLA+ operator. Each further argument is refused when it is used. */
 export const argumentsOf = <T>(
   sources: Sources,
@@ -34,6 +48,7 @@ export const argumentsOf = <T>(
       return () => refuse(parameter, `the result depends on ${what}, which the TLA+ operator lacks: add it there too`)
     }
     if (mayBeAbsent(parameter, text)) refuse(parameter, `${what} may be absent, and has no literal default`)
+    if (!isPlain(parameter, text)) refuse(parameter, `${what} must have one of the types ${plainTypes.join(", ")}`)
     return argument
   })
 }

@@ -60,7 +60,7 @@ export class Choice {
   readonly test: Term
   readonly yes: Datum
   readonly no: Datum
-  /** For an element of a sequence: the value to store, which is arbitrary if the index is out of range. */
+  /** For an element of a sequence: the value to store, from which `loaded` recovers this choice. */
   readonly stored: Value | undefined
   constructor(test: Term, yes: Datum, no: Datum, stored?: Value) {
     this.test = test
@@ -146,6 +146,10 @@ export const maybe = (value: Term, defined: Term): Datum => defined === TRUE ? v
 /** The datum that `toValue` has stored as this value. Any other datum is unchanged. */
 export const loaded = (datum: Datum): Datum => {
   if (hasSort(datum, "Int")) return maybe(...withoutNaN(datum))
+  if (isValue(datum) && isTerm(datum) && datum.sort !== "Bool") {
+    const [value, defined] = withoutNaN(datum)
+    return defined === TRUE ? datum : new Choice(defined, value, None, datum)
+  }
   return isValue(datum) && isEither(datum) ? new Choice(datum.c, loaded(datum.a), loaded(datum.b)) : datum
 }
 
@@ -226,12 +230,17 @@ const kindOf = (datum: Datum): string | undefined => {
   return datum.kind === "function" && datum.length === undefined ? "table" : datum.kind
 }
 
+/** The records whose fields are all known. Any other record may have optional fields that the specification lacks. */
+export const closed = new WeakSet<Value>()
+
 /** `test ? yes : no`. */
 export const either = (test: Term, yes: Datum, no: Datum): Datum => {
   if (test === TRUE || no === Thrown || yes === no) return yes
   if (test === FALSE || yes === Thrown) return no
-  const merges = kindOf(yes) !== undefined && kindOf(yes) === kindOf(no)
-  return merges ? loaded(merge(condition(test), yes as Value, no as Value)) : new Choice(condition(test), yes, no)
+  if (kindOf(yes) === undefined || kindOf(yes) !== kindOf(no)) return new Choice(condition(test), yes, no)
+  const merged = merge(condition(test), yes as Value, no as Value)
+  if (closed.has(yes as Value) && closed.has(no as Value)) closed.add(merged)
+  return loaded(merged)
 }
 
 /** Like `either`, but a side that cannot be taken is not evaluated, and each side knows how the test came out. */

@@ -4,7 +4,8 @@ import { some, symbol, word } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import { asFunction, asNumber, asRecord, asTerm, record, setWhere } from "../symbolic/index.ts"
 import type { Fun, Operator, Rec, Value } from "../symbolic/index.ts"
-import type { Obligation, Source } from "./Obligation.ts"
+import { refuse } from "../tla/index.ts"
+import type { Obligation, Source, Sources } from "./Obligation.ts"
 import { Theory } from "./Theory.ts"
 import type { Request } from "./Theory.ts"
 import { anyFunction, constant, everything } from "./unknowns.ts"
@@ -71,8 +72,19 @@ const anyEntry = (type: string): Value => record({
   request: () => record({ type: () => word(type), ...requests[type] })
 })
 
+/** The theorem is proved once for each of `requests`, so the code may declare or test no other type. */
+const checkRequestTypes = (sources: Sources): void => {
+  const file = "src/kv/Sessions.ts"
+  for (const [n, line] of sources.read(file).split("\n").entries()) {
+    const types = line.match(/(?<=\btype\s*(?::|[!=]==)\s*(?:"[\w-]+"\s*\|\s*)*")[\w-]+/g) ?? []
+    const other = types.find((type) => !Object.hasOwn(requests, type))
+    if (other !== undefined) refuse(`the proof knows no request of the type ${other}`, { file, line: n + 1 })
+  }
+}
+
 export function* sessionObligations(request: Request): Generator<Obligation> {
   const { source, sources } = request
+  if (source !== "spec") checkRequestTypes(sources)
   const theory = new Theory(request, "Once", {
     Key: () => everything("Word"),
     Responses: () => everything(Nullable),

@@ -47,6 +47,29 @@ describe("the list of rules", () => {
     expect(() => checkCoverage(sources, [...sourceFiles(), file])).toThrow(/Fast.ts:1: Apply is exported/)
   })
 
+  const raft = "src/raft/Raft.ts"
+  const lastCase = `    case "TimeoutNowRequest":\n      return HandleTimeoutNowRequest(s, m)\n`
+  const handling = (cases) => [raft, lastCase, `${cases}\n`]
+  const notice = [raft, "export const Restart", `const HandleNotice = ${commitAll}\nexport const Restart`]
+  const declared = ["src/raft/Message.ts", `readonly type: "TimeoutNowRequest"`, `readonly type: "TimeoutNowRequest" | "Notice"`]
+
+  test.each([
+    ["a new case", [notice, handling(`${lastCase} case "Notice": return HandleNotice(s)`)]],
+    ["a second label", [handling(`case "Notice":\n${lastCase}`)]],
+    ["the default case", [declared, notice, handling(`${lastCase} default: return HandleNotice(s)`)]],
+    ["a case that reads a new field", [handling(`${lastCase} case "Notice": return m.force ? Restart(s) : undefined`)]]
+  ])("refuses a new type of message in %s", (_, edits) => {
+    expect(() => checkCoverage(edited(...edits))).toThrow(/Raft.ts:\d+: Handle handles messages of the type Notice/)
+  })
+
+  test.each([
+    ["handles the last type", "default: return HandleTimeoutNowRequest(s, m)"],
+    ["throws", `${lastCase} default: throw new Error("unknown")`],
+    ["is unreachable", `${lastCase} default: return m satisfies never`]
+  ])("accepts a default case that %s", (_, cases) => {
+    expect(() => checkCoverage(edited(handling(cases)))).not.toThrow()
+  })
+
   test("accepts a new helper of a proved rule, and the import of a type", () => {
     const sources = edited(
       inCommit("export const IsApplied = (s: Server): boolean => s.lastApplied >= s.commitIndex"),
@@ -98,8 +121,43 @@ describe("a parameter", () => {
     (parameter) => expect(() => snapshot(parameter)).toThrow(/Snapshot.ts:\d+: the parameter .* may be absent/)
   )
 
+  test.each(["index: Index | null", "index: MaybeIndex", "index: Index | null = 0", "index: Index | false", "index"])(
+    "whose type may have further values is refused: %s",
+    (parameter) => expect(() => snapshot(parameter)).toThrow(/Snapshot.ts:\d+: the parameter .* must have one of the types/)
+  )
+
   test("that is not used, or has a literal default and is arbitrary, is accepted", () => {
     expect(changing("reason = \"none\"", "false").length).toBeGreaterThan(0)
     expect(snapshot("index = 0").length).toBeGreaterThan(0)
+  })
+})
+
+describe("a field or a request that the specification lacks", () => {
+  const translate = (topic, ...edits) => [...obligations(edited(...edits), "code", (t) => t === topic)]
+  const applying = (test) => translate(
+    "rule ApplyAction",
+    ["src/raft/Commit.ts", "  s.lastApplied >= s.commitIndex\n", `  !${test} && s.lastApplied >= s.commitIndex\n`]
+  )
+  const executing = (from, to) => translate("sessions command", ["src/kv/Sessions.ts", from, to])
+
+  test.each([
+    "({ eager: false, ...s.settings }).eager",
+    "({ ...{ eager: false }, ...s }).eager",
+    "({ eager: false, ...{ ...s.settings, chunkSize: 1 } }).eager",
+    "({ eager: false, ...(s.leaderContact ? s.settings : {}) }).eager"
+  ])("is not proved only at the default before a spread: %s", (test) => {
+    expect(() => applying(test)).toThrow(/Commit.ts:\d+: the spread object may have a field eager/)
+  })
+
+  test("is not proved only at the default before the spread of a command", () => {
+    expect(() => executing("if (known !== undefined)", "if (known !== undefined && !{ again: false, ...command }.again)"))
+      .toThrow(/Sessions.ts:\d+: the spread object may have a field again/)
+  })
+
+  test.each([
+    ["  return entry.request.type ===", `  if (entry.request.type === "reset") return Execute(InitKV, entry)\n  return entry.request.type ===`],
+    ["Time } | Command", `Time } | Command | { readonly type: "reset" }`]
+  ])("is refused as a new type of request, near %s", (from, to) => {
+    expect(() => executing(from, to)).toThrow(/Sessions.ts:\d+: the proof knows no request of the type reset/)
   })
 })

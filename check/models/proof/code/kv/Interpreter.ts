@@ -9,6 +9,7 @@ import type { Value } from "../../symbolic/index.ts"
 import { product } from "../operators.ts"
 import { boundBy, declaredIn, located, nameOf, propertyIn, refuse, statementsOf, unsupported } from "../syntax.ts"
 import type { AnyNode, NodeOf } from "../syntax.ts"
+import { closed } from "../values.ts"
 import { Contents, contentsOf, emptyTable, objectOf, sizeOf, toTerm, toValue } from "./data.ts"
 import type { Callable, Datum } from "./data.ts"
 import type { Decide } from "./paths.ts"
@@ -135,7 +136,7 @@ export class Interpreter {
         return operation(toTerm(a, "Int"), toTerm(b, "Int"), node)
       }
       case "ObjectExpression":
-        return objectOf(Object.fromEntries(node.properties.flatMap((part) => this.#fields(part, locals))))
+        return this.#object(node, locals)
       case "ArrowFunctionExpression":
         return this.#closure(node, locals)
       case "CallExpression":
@@ -145,14 +146,25 @@ export class Interpreter {
     }
   }
 
-  #fields(part: NodeOf<"Property" | "SpreadElement">, locals: Locals): Array<readonly [string, Value]> {
-    if (part.type === "SpreadElement") {
-      const { fields } = asRecord(toValue(this.evaluate(part.argument, locals)))
-      return Object.entries(fields).map(([name, value]) => [name, value()])
+  #object({ properties }: NodeOf<"ObjectExpression">, locals: Locals): Value {
+    const fields: Record<string, Value> = {}
+    let isClosed = true
+    for (const part of properties) {
+      if (part.type === "SpreadElement") {
+        const spread = asRecord(toValue(this.evaluate(part.argument, locals)))
+        isClosed &&= closed.has(spread)
+        const unsure = closed.has(spread) ? undefined : Object.keys(fields).find((name) => !(name in spread.fields))
+        if (unsure) refuse(part, `the spread object may have a field ${unsure} that the specification lacks`)
+        for (const [name, value] of Object.entries(spread.fields)) fields[name] = value()
+      } else {
+        const name = part.computed || part.kind !== "init" ? undefined : nameOf(part.key)
+        if (name === undefined || name in Object.prototype) refuse(part, "an object may have only plain fields")
+        fields[name] = toValue(this.evaluate(part.value, locals))
+      }
     }
-    const name = part.computed || part.kind !== "init" ? undefined : nameOf(part.key)
-    if (name === undefined || name in Object.prototype) refuse(part, "an object may have only plain fields")
-    return [[name, toValue(this.evaluate(part.value, locals))]]
+    const object = objectOf(fields)
+    if (isClosed) closed.add(object)
+    return object
   }
 
   #closure(node: NodeOf<"ArrowFunctionExpression">, outer: Locals): Callable {

@@ -11,6 +11,11 @@ const missing = "s.matchIndex[s.votedFor]"
 
 /** Bodies of a function of `s`, with the imports that they need. The reader must find JavaScript's result. */
 const exact = [
+  ["({ piece: s.data[s.currentTerm] }).piece === undefined"],
+  ["[s.data[0], s.data[s.currentTerm]].some((piece) => piece === undefined)"],
+  [`{ const [first = "z", last = "z"] = [s.data[0], s.data[s.currentTerm]]; return first === "a" && last === "z" }`],
+  [`({ ...s, ...(s.currentTerm > 3 ? { role: "a" } : { role: "b" }) }).role === "b"`],
+  [`{ const patch = { ...{ role: "a" }, currentTerm: 0 }; return { ...s, ...patch }.role === "a" }`],
   [`${missing} <= 0 || ${missing} > 0`],
   [`${missing} + 1 > ${missing}`],
   [`Math.max(${missing}, 5) >= 5`],
