@@ -1,5 +1,5 @@
 // A specification whose fairness no behaviour satisfies has every temporal property. The usual cause is a fair action
-// that Next lacks. Fairness of Next's own actions is always satisfiable, and needs no further run.
+// that Next lacks or guards. Fairness of Next's own disjuncts is always satisfiable, and needs no further run.
 import type { TlcReport } from "../../tlc/Report.ts"
 import { names } from "../spec/Model.ts"
 import type { Model } from "../spec/Model.ts"
@@ -7,16 +7,31 @@ import { impossible } from "./reruns.ts"
 import type { Rerun } from "./reruns.ts"
 
 const Relation = /\[ \] \[ (.*?) \] _/g
+/** A formula with one of these may forbid a step of an action that it applies. */
+const Guard = /(?:^| )(?:\/ \\|\\land|IF|CASE|~)(?: |$)/
+/** A prime, `<>` or `~>`; or `[]` outside CASE. */
+const Restriction = /(?:^| )(?:'|< >|~ >)(?: |$)|^(?!.*\bCASE\b).*\[ \]/
 
-/** Whether the specification has a prime, `<>` or `~>` outside its next-state relation. */
+/** These words, and the words of the formulas that `formulasOf` gives for each word that is reached. */
+function reached(words: Iterable<string>, formulasOf: (word: string) => ReadonlyArray<string>): ReadonlySet<string> {
+  const found = new Set(words)
+  for (const word of found) {
+    for (const mentioned of formulasOf(word).flatMap((formula) => formula.split(" "))) found.add(mentioned)
+  }
+  return found
+}
+
+/** Whether the specification has an action or a temporal formula besides its relation and that one's disjuncts. */
 function mayBeUnsatisfiable(model: Model): boolean {
-  const { definitions } = model
-  const formulasOf = (name: string) => definitions.bodies(name).map((body) => body.join(" "))
-  const used = [...definitions.reachedFrom(names(model, /^SPECIFICATION$/))]
-  const relations = used.flatMap(formulasOf).flatMap((formula) => [...formula.matchAll(Relation)])
-  const inNext = definitions.reachedFrom(relations.flatMap(([, relation]) => relation!.split(" ")))
-  return used.filter((name) => !inNext.has(name)).flatMap(formulasOf)
-    .some((formula) => /(?:^| )(?:'|< >|~ >)(?: |$)/.test(formula.replace(Relation, "")))
+  const formulasOf = (name: string) => model.definitions.bodies(name).map((body) => body.join(" "))
+  const isChoice = (formula: string): boolean => !Guard.test(formula)
+  const specification = names(model, /^SPECIFICATION$/)
+  const relations = [...reached(specification, formulasOf)].flatMap(formulasOf)
+    .flatMap((formula) => [...formula.matchAll(Relation)].map(([, relation]) => relation!))
+  const choices = relations.filter(isChoice).flatMap((relation) => relation.split(" "))
+  const disjuncts = reached(choices, (name) => formulasOf(name).filter(isChoice))
+  const others = (name: string) => disjuncts.has(name) ? [] : formulasOf(name).map((text) => text.replace(Relation, ""))
+  return [...reached(specification, others)].flatMap(others).some((formula) => Restriction.test(formula))
 }
 
 /** `report` is that of a complete search without a violation. */

@@ -92,6 +92,10 @@ describe.skipIf(!hasJava)("a finding", () => {
       "Jump == y' = 1 /\\ x' = x\nSpec == Init /\\ [][Up]_<<x, y>> /\\ WF_y(Jump)\nFar == <>(x = 9)",
       "SPECIFICATION Spec PROPERTY Far", "undecided", /no behaviour satisfies/
     ],
+    [
+      "Next == x < 2 /\\ Up\nSpec == Init /\\ [][Next]_<<x, y>> /\\ WF_x(Up)\nFar == <>(x = 9)",
+      "SPECIFICATION Spec PROPERTY Far", "undecided", /no behaviour satisfies/
+    ],
     ["all == [a |-> x, b |-> y]\nSpec == Init /\\ [][Up]_all", "SPECIFICATION Spec", "holds", /Zero/]
   ] as const)("is $2: $3", async ([body, config, verdict, title]) => {
     expect(await check(counter + body, `${config} INVARIANT Zero`))
