@@ -17,7 +17,7 @@ const mayTakeStep = (handler: Operator, type: string): boolean => {
     const results = asSet(handler(() => anyServer("s"), () => anyMessage(type)))
     return results.all((result) => isRecord(result) && "server" in result.fields ? FALSE : TRUE) !== TRUE
   } catch (error) {
-    if (error instanceof Untranslatable) return !error.reason.startsWith("the code always throws")
+    if (error instanceof Untranslatable && error.reason.startsWith("the code always throws")) return false
     throw error
   }
 }

@@ -22,12 +22,18 @@ const plainTypes = [
   "ReadonlyArray<ServerId>", "ReadonlyArray<string>"
 ]
 
-/** Whether the parameter has a plain type, or takes its type from a number as its default. */
-const isPlain = (parameter: AnyNode, text: string): boolean => {
-  const type = /:\s*([^:=]+?)\s*(=[^:]*)?$/.exec(text)?.[1]?.replace(/^(?:readonly )?(\w+)\[\]$/, "ReadonlyArray<$1>")
+/** The declared type, without `Readonly<…>` or `Pick<…>` around it, and with one spelling of arrays. */
+const typeIn = (text: string): string | undefined =>
+  /:\s*([^:=]+?)\s*(=[^:]*)?$/.exec(text)?.[1]
+    ?.replace(/^(?:Readonly|Pick)<(\w+)(?:,[^<>]*)?>$/, "$1")
+    .replace(/^(?:readonly )?(\w+)\[\]$/, "ReadonlyArray<$1>")
+
+/** The first parameter is the state, and needs no declared type. Nor does one with a number as its default. */
+const isPlain = (parameter: AnyNode, text: string, isFirst: boolean): boolean => {
+  const type = typeIn(text)
   if (type !== undefined) return plainTypes.includes(type)
   const fallback = parameter.type === "AssignmentPattern" ? parameter.right : undefined
-  return fallback?.type === "Literal" && typeof fallback.value === "number"
+  return isFirst || (fallback?.type === "Literal" && typeof fallback.value === "number")
 }
 
 /** `arbitrary` has the arguments of the TLA+ operator. Each further argument is refused when it is used. */
@@ -48,7 +54,7 @@ export const argumentsOf = <T>(
       return () => refuse(parameter, `the result depends on ${what}, which the TLA+ operator lacks: add it there too`)
     }
     if (mayBeAbsent(parameter, text)) refuse(parameter, `${what} may be absent, and has no literal default`)
-    if (!isPlain(parameter, text)) refuse(parameter, `${what} must have one of the types ${plainTypes.join(", ")}`)
-    return argument
+    if (isPlain(parameter, text, n === 0)) return argument
+    return refuse(parameter, `${what} must have one of the types ${plainTypes.join(", ")}`)
   })
 }

@@ -10,7 +10,7 @@ import { refuse } from "./syntax.ts"
 import type { AnyNode } from "./syntax.ts"
 import { trustedAs } from "./trusted.ts"
 import type { Kind, TrustedFunction } from "./trusted.ts"
-import { Callable, hasSort, loaded, toNumber, toTerm, toValue, Unsorted } from "./values.ts"
+import { Callable, closed, hasSort, loaded, toNumber, toTerm, toValue, Unsorted } from "./values.ts"
 import type { Datum, Lazy, Reader } from "./values.ts"
 
 /** Refuses a trusted function that has changed, or that calls a function that has. */
@@ -82,7 +82,10 @@ const callTwin = (entry: TrustedFunction, args: ReadonlyArray<Lazy>, site: AnyNo
     return [[name, () => value] as const]
   })
   // The expression has no file, so a refusal gets the place of the call.
-  return reader.tla.value(parseExpression(entry.twin, ""), Object.fromEntries(scope))
+  const result = reader.tla.value(parseExpression(entry.twin, ""), Object.fromEntries(scope))
+  // This function builds a new record, and its digest pins the fields.
+  if (entry.name === "namedBy") closed.add(result)
+  return result
 }
 
 /** The twin of a trusted function; `undefined` for any other definition. */

@@ -56,8 +56,7 @@ describe("the list of rules", () => {
   test.each([
     ["a new case", [notice, handling(`${lastCase} case "Notice": return HandleNotice(s)`)]],
     ["a second label", [handling(`case "Notice":\n${lastCase}`)]],
-    ["the default case", [declared, notice, handling(`${lastCase} default: return HandleNotice(s)`)]],
-    ["a case that reads a new field", [handling(`${lastCase} case "Notice": return m.force ? Restart(s) : undefined`)]]
+    ["the default case", [declared, notice, handling(`${lastCase} default: return HandleNotice(s)`)]]
   ])("refuses a new type of message in %s", (_, edits) => {
     expect(() => checkCoverage(edited(...edits))).toThrow(/Raft.ts:\d+: Handle handles messages of the type Notice/)
   })
@@ -126,6 +125,10 @@ describe("a parameter", () => {
     (parameter) => expect(() => snapshot(parameter)).toThrow(/Snapshot.ts:\d+: the parameter .* must have one of the types/)
   )
 
+  test.each(["Apply = (s: Readonly<Server>)", "Apply: Rule = (s)"])("that is the server is accepted in %s", (head) => {
+    expect(translate("ApplyAction", ["src/raft/Commit.ts", "Apply = (s: Server)", head]).length).toBeGreaterThan(0)
+  })
+
   test("that is not used, or has a literal default and is arbitrary, is accepted", () => {
     expect(changing("reason = \"none\"", "false").length).toBeGreaterThan(0)
     expect(snapshot("index = 0").length).toBeGreaterThan(0)
@@ -147,6 +150,11 @@ describe("a field or a request that the specification lacks", () => {
     "({ eager: false, ...(s.leaderContact ? s.settings : {}) }).eager"
   ])("is not proved only at the default before a spread: %s", (test) => {
     expect(() => applying(test)).toThrow(/Commit.ts:\d+: the spread object may have a field eager/)
+  })
+
+  test("cannot hide in the result of namedBy, which may therefore be spread last", () => {
+    const edit = ["src/raft/Snapshot.ts", "{ ...named, data }", "{ data, ...named }"]
+    expect(translate("rule SnapshotAction", edit).length).toBeGreaterThan(0)
   })
 
   test("is not proved only at the default before the spread of a command", () => {
