@@ -42,6 +42,7 @@ const slow = [
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",
   // They are long random campaigns.
   "test/check/models/proof/symbolic/**",
+  "test/check/models/proof/{coverage,code/reference,concrete/checkTwins,obligations/served}.test.ts",
   "test/check/models/proof/soundness.test.ts",
   "test/check/models/proof/code/kv.test.ts",
   "test/check/models/proof/code/meaning.test.ts",
