@@ -21,11 +21,15 @@ interface Expansion<S> {
 /** Two paths lead to equal states, in which a function has different results. */
 export class DependsOnPath extends ProtocolError {}
 
+/** The first steps with so many labels add their states to the sample of the replay. */
+const notableLabels = 500
+
 export class PlainTwin<S extends object> extends Twin<S> {
   /** A step property needs the objects of the very step, and not those of the first path to its target. */
   private latest: Expansion<S> | undefined
   /** Per state: an odd hash of its steps, or 0. */
   private readonly hashes = new Ints()
+  private readonly labels = new Set<number>()
 
   override recheck(): void {}
 
@@ -43,6 +47,10 @@ export class PlainTwin<S extends object> extends Twin<S> {
       const to = targets[k]!
       paths?.reach(to, state)
       if (paths?.parentOf(to) === state) this.keep(to, step)
+      if (paths && this.labels.size < notableLabels && !this.labels.has(step.label)) {
+        this.labels.add(step.label)
+        this.states.notable.add(state)
+      }
       take(step.label, to)
     })
     return steps.length

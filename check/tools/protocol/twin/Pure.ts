@@ -23,6 +23,8 @@ const [firstAudits, callsPerAudit, hitsPerAudit] = [100, 512, 16_384]
 const trialCalls = 20_000
 /** A function adds at most so many states to the sample of the replay. */
 const notableStates = 200
+/** A rare branch may show a difference only with other values, so the next calls of a behaviour add states too. */
+const [repeatsPerBehaviour, repeatedStates] = [3, 30]
 
 export interface Subject<S> {
   /** The function's name in messages. */
@@ -52,9 +54,10 @@ export class Pure<S extends object> {
   private memo: Memo | undefined
   private calls = 0
   private hits = 0
-  /** Hashes of what calls have read and looked up by value, and of the outlines of their results. */
-  private readonly behaviours = new Set<number>()
+  /** Hashes of what calls have read and looked up by value, and of the outlines of their results, with counts. */
+  private readonly behaviours = new Map<number, number>()
   private notable = 0
+  private repeated = 0
   /** The function is outside strict mode: every call is audited for writes. */
   private sloppy = false
   /** The function looks up new records by identity: every call is audited for missed lookups. */
@@ -137,10 +140,11 @@ export class Pure<S extends object> {
     let hash = subject.outline?.(result) ?? Math.min(result, 2)
     hash += lookupsByValue.count << 16
     for (const place of this.reads) hash = Math.imul(hash, 31) + place + 1 & 0x3fffffff
-    if (behaviours.has(hash) && !this.isNew) return
-    behaviours.add(hash)
-    this.isNew = true
-    this.notable++
+    const earlier = behaviours.get(hash) ?? 0
+    this.isNew ||= earlier === 0
+    if (this.isNew) this.notable++
+    else if (earlier > repeatsPerBehaviour || this.repeated++ >= repeatedStates) return
+    behaviours.set(hash, earlier + 1)
     this.states.notable.add(state)
   }
 

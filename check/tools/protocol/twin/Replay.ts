@@ -5,10 +5,11 @@
 import { amount, grouped } from "../../pages/text.ts"
 import { labelText } from "../finding/index.ts"
 import { ProtocolError, valueOf } from "../values/index.ts"
-import { Thrown } from "./Machine.ts"
+import { NeedsPlainObjects, Thrown } from "./Machine.ts"
 import type { PlainState, PlainStep } from "./Plain.ts"
 import { Shapes } from "./Shapes.ts"
 import type { Measured, Twin } from "./Twin.ts"
+import { Variants } from "./Variants.ts"
 
 /** A graph with at most so many steps is replayed in full. */
 const fullSteps = 100_000
@@ -31,6 +32,11 @@ interface Visit<S> {
   readonly state: number
   readonly plain: PlainState<S>
   readonly trail: Trail | undefined
+}
+
+interface Sample {
+  readonly states: ReadonlySet<number>
+  readonly spread: number
 }
 
 const [throws, unknown] = [-1, -2]
@@ -77,7 +83,40 @@ export class Replay<S extends object> {
   /** Replays the graph or a sample of it, and yields after each state. The result is the note on a sample. */
   *all(): Generator<void, ReadonlyArray<string>> {
     const { twin } = this
+    if (twin.readsShapes) {
+      for (const _ of this.walk(undefined, Infinity)) yield
+      return []
+    }
     const sample = twin.stepCount <= fullSteps || twin.plain.comparesWithConstant ? undefined : this.sample()
+    const variants = new Variants<S>(twin.states.variables, (value) => this.shapeOf([value]))
+    const notable = new Map<number, Visit<S>>()
+    let isComplete = sample === undefined
+    for (const [visit, next] of this.walk(sample, sample ? furtherInSample : furtherSteps, () => isComplete = false)) {
+      for (const to of next) variants.learn(visit.plain, to.plain)
+      if (twin.states.notable.has(visit.state) && !notable.has(visit.state)) notable.set(visit.state, visit)
+      yield
+    }
+    if (isComplete) return []
+    for (const visit of notable.values()) {
+      yield
+      if (variants.of(visit.plain).every((plain) => this.agrees({ ...visit, plain }))) continue
+      // The variant may be unreachable, so only the real paths can decide.
+      twin.readsShapes = true
+      return yield* this.all()
+    }
+    return sample === undefined ? [] : [
+      `only a sample was replayed on plain objects: ${amount(sample.states.size, "state")} with all their steps and `
+      + `properties, on the paths to the last state, to ${grouped(sample.spread)} evenly spread states, and to `
+      + `${amount(twin.states.notable.size, "state")} in which a function behaved in a new way`
+    ]
+  }
+
+  /** Yields each visit with its successors. `left` is the number of steps from further objects of states. */
+  private *walk(
+    sample: Sample | undefined,
+    left: number,
+    onLimit?: () => void
+  ): Generator<readonly [Visit<S>, ReadonlyArray<Visit<S>>]> {
     const shapes = new Map<number, Array<number>>()
     /** The first object of every state comes before any second one, and so on. */
     const queues = Array.from({ length: objectsPerState }, (): Array<Visit<S>> => [])
@@ -85,31 +124,39 @@ export class Replay<S extends object> {
       if (sample?.states.has(visit.state) === false) return
       const known = shapes.get(visit.state) ?? []
       if (known.length === objectsPerState) return
-      const shape = this.shapes.of(visit.plain.object).reduce(mixed, 0)
+      const shape = this.shapeOf(visit.plain.object)
       if (known.includes(shape)) return
       queues[known.length]!.push(visit)
       shapes.set(visit.state, [...known, shape])
     }
     this.starts().forEach(offer)
-    for (let left = sample === undefined ? furtherSteps : furtherInSample; left > 0;) {
-      const rank = queues.findIndex(({ length }) => length > 0)
-      if (rank < 0) break
+    for (let rank = 0; rank >= 0; rank = queues.findIndex(({ length }) => length > 0)) {
       const visits = queues[rank]!.splice(0).reverse()
-      while (visits.length > 0 && left > 0) {
-        const next = this.compare(visits.pop()!, true)
+      for (let visit = visits.pop(); visit !== undefined; visit = visits.pop()) {
+        if (left <= 0) return onLimit?.()
+        const next = this.compare(visit, true)
         next.forEach(offer)
         if (rank > 0) left -= 1 + next.length
-        yield
+        yield [visit, next]
       }
     }
-    return sample === undefined ? [] : [
-      `only a sample was replayed on plain objects: ${amount(shapes.size, "state")} with all their steps and `
-      + `properties, on the paths to the last state, to ${grouped(sample.spread)} evenly spread states, and to `
-      + `${amount(twin.states.notable.size, "state")} in which a function first behaved in a new way`
-    ]
   }
 
-  private sample(): { readonly states: ReadonlySet<number>; readonly spread: number } {
+  private shapeOf(object: object): number {
+    return this.shapes.of(object).reduce(mixed, 0)
+  }
+
+  private agrees(visit: Visit<S>): boolean {
+    try {
+      this.compare(visit, false)
+      return true
+    } catch (error) {
+      if (error instanceof NeedsPlainObjects || error instanceof ProtocolError) return false
+      throw error
+    }
+  }
+
+  private sample(): Sample {
     const { paths, states: { notable } } = this.twin
     const states = new Set<number>()
     const add = (end: number): void => {
@@ -172,6 +219,7 @@ export class Replay<S extends object> {
     }
     if (expected === unknown || expected === inNode()) return
     measured.recheck(state, after)
+    this.twin.readsShapes = true
     throw this.twin.differs(measured.name, pathText(trail))
   }
 
@@ -193,6 +241,7 @@ export class Replay<S extends object> {
     const [odd] = expected.symmetricDifference(found)
     if (odd === undefined) return steps
     twin.recheck(state)
+    twin.readsShapes = true
     const [name] = valueOf(Number.parseInt(odd)) as [string]
     throw twin.differs(`action ${name}`, pathText(trail))
   }

@@ -26,7 +26,7 @@ export class Shapes<S extends object> {
   }
 
   /** A list of integers. Two equal states have the same list if they have the same shape. */
-  of(state: S): ReadonlyArray<number> {
+  of(state: object): ReadonlyArray<number> {
     const words: Array<number> = []
     const met = new Map<object, number>()
     const visit = (value: unknown): number => {

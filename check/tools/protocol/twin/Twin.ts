@@ -51,6 +51,8 @@ export class Twin<S extends object> implements Machine<S> {
   readonly ofStates: Array<Measured<S>> = []
   readonly ofSteps: Array<Measured<S>> = []
   stepCount = 0
+  /** A replay has shown that a function tells equal states apart, so the next replay has no limit of steps. */
+  readsShapes = false
   private readonly actions: ReadonlyArray<Steps<S>>
   private spare: Batch | undefined
   private objects = new Map<number, PlainState<S>>()

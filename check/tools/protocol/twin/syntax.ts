@@ -48,6 +48,12 @@ export const operandsOf = (node: AnyNode): ReadonlyArray<Maybe> => {
       return [node.left, node.right]
     case "SpreadElement":
       return [node.argument]
+    case "AssignmentExpression":
+      return [node.right]
+    case "CallExpression":
+      return node.arguments
+    case "Property":
+      return [node.value]
     case "VariableDeclarator":
       return [node.init]
     default:

@@ -56,12 +56,14 @@ export const withTwin = async <S extends object>(
       throw error
     }
   }
+  const first = new Twin(protocol)
   try {
-    return await run(new Twin(protocol))
+    return await run(first)
   } catch (error) {
     if (!(error instanceof NeedsPlainObjects)) throw error
   }
   const plain = new PlainTwin(protocol)
+  plain.readsShapes = first.readsShapes
   try {
     return await run(plain)
   } catch (error) {

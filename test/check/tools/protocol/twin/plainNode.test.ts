@@ -282,9 +282,17 @@ describe("in a graph that is replayed in part", () => {
     await expect(explore({ ...twin, always })).rejects.toThrow("Set.has({id: 1}) compares by identity")
   })
 
+  test("the order of a Set is found where a rare branch reads it", async () => {
+    // Each state has many steps, which keeps the graph small.
+    const Up = each([...Array(600).keys()], (s: any) => s.n < 45 && { n: s.n + 1 })
+    const Add = each(["a", "b"], (s: any, name) => ({ x: new Set([...s.x, name]) }))
+    const always = { Rare: (s) => !(s.n === 37 && s.x.size > 1 && [...s.x][0] === "b") }
+    expect(await explored({ init: [{ n: 0, x: new Set() }], actions: { Up, Add }, always })).toBe("violated")
+  })
+
   test("a comparison with a constant object is replayed everywhere", async () => {
-    const always = { Rare: (s) => !(s.x === idle && s.a * s.b * s.c === 17 * 19 * 23) }
-    expect(await explore({ ...grid(idle, () => false), always })).toMatchObject({ behaviour: { length: 60 } })
+    const always = { Rare: (s) => !(s.x === idle && s.a * 10_000 + s.b * 100 + s.c === 70_509) }
+    expect(await explore({ ...grid(idle, () => false), always })).toMatchObject({ behaviour: { length: 22 } })
   })
 
   test("a state in which a function reads a new variable is replayed", async () => {
