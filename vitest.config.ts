@@ -36,7 +36,7 @@ const slow = [
   "test/check/tools/protocol/{equal/tlc,equal/Counterparts,finding/options,skeleton/skeleton}.test.ts",
   "test/check/tools/protocol/cover/modules.test.ts",
   "examples/protocols/**",
-  "test/check/models/{models,Bounds,FromBehaviour,Resident,compareEdges}.test.ts",
+  "test/check/models/{models,Resident,compare/Bounds,compare/compareEdges,scenario/FromBehaviour}.test.ts",
   "test/check/runs/{coverage/Coverage,trace/validate}.test.ts",
   "test/check/tools/tlc/{Mend,cache,currentTlc}.test.ts",
   "test/check/tools/{tlc/Tlc,tlc/Memo,tlc/distributed/distributed,conformance/Observed}.test.ts",

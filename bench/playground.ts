@@ -1,8 +1,8 @@
 /** `node bench/playground.ts`: the playground's size, its time until usable, and the time of a step in a long run. */
 import { gzipSync } from "node:zlib"
 import type { Page } from "playwright-core"
-import { begin, messageName, scenarioOf, step } from "../check/models/Stepper.ts"
-import type { RaftMoment } from "../check/models/Stepper.ts"
+import { begin, messageName, scenarioOf, step } from "../check/models/scenario/Stepper.ts"
+import type { RaftMoment } from "../check/models/scenario/Stepper.ts"
 import { playgroundPage } from "../check/playground/playgroundPage.ts"
 import { chromium, startPlayground } from "../test/support/Playground.ts"
 

@@ -1,5 +1,5 @@
 /** What the build puts into the playground's page, beside its script. */
-import type { ModelSpec } from "../models/Table.ts"
+import type { ModelSpec } from "../models/table/Table.ts"
 import type { Mutant } from "../zoo/mutants/Mutant.ts"
 
 /** Texts by file, from the project's directory: `src/raft/Commit.ts`, `spec/Commit.tla`. */

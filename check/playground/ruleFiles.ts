@@ -15,4 +15,4 @@ export const ruleFiles: ReadonlyArray<string> = Object.entries(namesByDirectory)
 export const specFileOf = (file: string): string => file.replace(/^.*\/(\w+)\.ts$/, "spec/$1.tla")
 
 /** The module that reads the table of models from disk. The page links its own models in its place. */
-export const modelLoader = "check/models/load.ts"
+export const modelLoader = "check/models/table/load.ts"

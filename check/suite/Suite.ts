@@ -1,9 +1,9 @@
 /** The main job: everything that is checked, at a scope of minutes or (deep) of hours, as rows of a summary. */
 import type * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
-import { loadModels } from "../models/load.ts"
-import type { RaftSpec } from "../models/Table.ts"
-import { projectJar } from "../models/TlcModel.ts"
+import { loadModels } from "../models/table/load.ts"
+import type { RaftSpec } from "../models/table/Table.ts"
+import { projectJar } from "../models/compare/TlcModel.ts"
 import { checksumOf, findJava } from "../tools/tlc/Jar.ts"
 import type { Trace } from "../runs/trace/Format.ts"
 import { scaled } from "./rows/Options.ts"

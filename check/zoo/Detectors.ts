@@ -13,16 +13,16 @@ import { fuzz } from "../runs/fuzz/Fuzz.ts"
 import type { FinishedRun } from "../runs/fuzz/Fuzz.ts"
 import { isUndecided } from "../runs/fuzz/Run.ts"
 import type { Violation } from "../runs/fuzz/Run.ts"
-import { exploreLiveness } from "../models/checkLiveness.ts"
-import { layerOf, modelOf } from "../models/Layer.ts"
-import type { AnyLayer } from "../models/Layer.ts"
-import type { ModelResult } from "../models/checkModel.ts"
-import type { ModelSpec, RaftSpec } from "../models/Table.ts"
+import { exploreLiveness } from "../models/compare/checkLiveness.ts"
+import { layerOf, modelOf } from "../models/compare/Layer.ts"
+import type { AnyLayer } from "../models/compare/Layer.ts"
+import type { ModelResult } from "../models/compare/checkModel.ts"
+import type { ModelSpec, RaftSpec } from "../models/table/Table.ts"
 import { livenessNames } from "../models/raft/Liveness.ts"
 import { execute } from "../models/shards/Executions.ts"
 import { fuzzRuntime } from "../runs/simulation/replicas/Fuzz.ts"
 import { ScenarioError } from "../models/story/Parse.ts"
-import { runScenario } from "../models/Scenario.ts"
+import { runScenario } from "../models/scenario/Scenario.ts"
 import { allModels, modelNamed, raftModelNamed } from "./models.ts"
 import type { Expected } from "./mutants/Mutant.ts"
 import { amount } from "../tools/pages/text.ts"
@@ -234,7 +234,7 @@ const firstDifferentEdge = async (
 
 /** The unmutated graph of each model against the mutant's, up to the first edge that differs. */
 export const byGraph = async (expected: ReadonlyArray<Expected>, signal: AbortSignal): Promise<Detection> => {
-  const unmutated = await import(new URL("../models/Layer.ts?original", import.meta.url).href) as {
+  const unmutated = await import(new URL("../models/compare/Layer.ts?original", import.meta.url).href) as {
     readonly modelOf: typeof modelOf
   }
   const names = new Set([...expected.map(({ model }) => model), ...usualModels().map(({ name }) => name)])

@@ -1,6 +1,6 @@
 /** Compares an explored graph with an altered copy of itself, which tests the comparison without Java. */
-import { compareGraphs } from "../models/compareGraphs.ts"
-import type { Layer } from "../models/Layer.ts"
+import { compareGraphs } from "../models/compare/compareGraphs.ts"
+import type { Layer } from "../models/compare/Layer.ts"
 import type { Exploration } from "../tools/explorer/Explore.ts"
 import type { World } from "../tools/explorer/Model.ts"
 import type { Comparison } from "../tools/protocol/equal/index.ts"

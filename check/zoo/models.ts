@@ -1,6 +1,6 @@
 /** Models for mutants that the table's models are too small for, or that pruning would hide there. */
-import { loadModels } from "../models/load.ts"
-import type { KVSpec, ModelSpec, RaftSpec } from "../models/Table.ts"
+import { loadModels } from "../models/table/load.ts"
+import type { KVSpec, ModelSpec, RaftSpec } from "../models/table/Table.ts"
 import { figure2 } from "../../src/raft/Server.ts"
 
 const defaults = {

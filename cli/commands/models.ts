@@ -1,9 +1,9 @@
 /** `lockstep models`: what there is to explore, and what is pinned for it. */
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
-import { boundsOf } from "../../check/models/Bounds.ts"
-import { loadModels } from "../../check/models/load.ts"
-import type { ModelSpec } from "../../check/models/Table.ts"
+import { boundsOf } from "../../check/models/compare/Bounds.ts"
+import { loadModels } from "../../check/models/table/load.ts"
+import type { ModelSpec } from "../../check/models/table/Table.ts"
 import { json, result } from "../common/results.ts"
 import { table, wrap } from "../../check/tools/pages/text.ts"
 

@@ -2,9 +2,9 @@
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Flag from "effect/cli/Flag"
-import { boundNames, boundsOf, withBounds } from "../../check/models/Bounds.ts"
-import type { BoundsRefused } from "../../check/models/Bounds.ts"
-import type { ModelSpec } from "../../check/models/Table.ts"
+import { boundNames, boundsOf, withBounds } from "../../check/models/compare/Bounds.ts"
+import type { BoundsRefused } from "../../check/models/compare/Bounds.ts"
+import type { ModelSpec } from "../../check/models/table/Table.ts"
 import { modelNamed } from "./models.ts"
 
 /** One flag for each bound that any model has. */

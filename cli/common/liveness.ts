@@ -8,12 +8,12 @@ import {
   exploreLiveness,
   livenessFaults,
   livenessViolations
-} from "../../check/models/checkLiveness.ts"
-import type { LivenessResult } from "../../check/models/checkLiveness.ts"
-import { toldText } from "../../check/models/RaftLayer.ts"
-import type { ModelSpec, RaftSpec } from "../../check/models/Table.ts"
+} from "../../check/models/compare/checkLiveness.ts"
+import type { LivenessResult } from "../../check/models/compare/checkLiveness.ts"
+import { toldText } from "../../check/models/compare/RaftLayer.ts"
+import type { ModelSpec, RaftSpec } from "../../check/models/table/Table.ts"
 import { livenessNames } from "../../check/models/raft/Liveness.ts"
-import { fromEndless } from "../../check/models/FromEndless.ts"
+import { fromEndless } from "../../check/models/compare/FromEndless.ts"
 import { aborted } from "../../check/suite/rows/Interrupt.ts"
 import { badInput, honouringInterrupts, interrupted, undecided, violated } from "./Ending.ts"
 import { scenarioOfViolations } from "./models.ts"

@@ -10,8 +10,8 @@ import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { main } from "../support/Program.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
-import { loadModels } from "../../check/models/load.ts"
-import { projectJar } from "../../check/models/TlcModel.ts"
+import { loadModels } from "../../check/models/table/load.ts"
+import { projectJar } from "../../check/models/compare/TlcModel.ts"
 
 const root = fileURLToPath(new URL("../../", import.meta.url))
 const dir = mkdtempSync(join(tmpdir(), "lockstep-tlc-command-"))

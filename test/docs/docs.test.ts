@@ -3,7 +3,7 @@ import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { RespCluster } from "../src/client/RespCluster.ts"
-import { loadModels } from "../../check/models/load.ts"
+import { loadModels } from "../../check/models/table/load.ts"
 import { blocksIn, blocksOf, commandLines, folder, guides, promised, root, runCommand, runModule, typeErrors } from "./Page.ts"
 import type { CommandLine, Ended } from "./Page.ts"
 

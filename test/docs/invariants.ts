@@ -1,13 +1,13 @@
 /** Generates docs/reference/invariants.md: `node test/docs/invariants.ts` writes the page. */
 import { writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { invariantGroups } from "../../check/models/invariantTexts.ts"
+import { invariantGroups } from "../../check/models/table/invariantTexts.ts"
 
 export const file: string = fileURLToPath(new URL("../../docs/reference/invariants.md", import.meta.url))
 
 const introduction = `# Invariants
 
-<!-- Generated from check/models/invariantTexts.ts by: node test/docs/invariants.ts -->
+<!-- Generated from check/models/table/invariantTexts.ts by: node test/docs/invariants.ts -->
 
 This page lists every safety property that Lockstep checks. An invariant must hold in every reachable state; a few of
 the properties constrain every step instead. A counterexample names the property that it violates.

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
 import { makeMutant } from "../../check/zoo/mutants/Workshop.ts"
 import type { Edit } from "../../check/zoo/mutants/Mutant.ts"
-import { runScenario } from "../../check/models/Scenario.ts"
+import { runScenario } from "../../check/models/scenario/Scenario.ts"
 import { blocksOf, commandLines, folder, guides, root, runCommand } from "./Page.ts"
 
 const hooks = fileURLToPath(new URL("../../check/zoo/hooks.ts", import.meta.url))

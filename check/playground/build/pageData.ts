@@ -1,9 +1,9 @@
 /** Collects the rules, models, mutants and lessons that the playground offers. */
 import { globSync } from "node:fs"
 import { basename } from "node:path"
-import { layerOf } from "../../models/Layer.ts"
-import { loadModels } from "../../models/load.ts"
-import type { ModelSpec } from "../../models/Table.ts"
+import { layerOf } from "../../models/compare/Layer.ts"
+import { loadModels } from "../../models/table/load.ts"
+import type { ModelSpec } from "../../models/table/Table.ts"
 import { allModels } from "../../zoo/models.ts"
 import type { Mutant } from "../../zoo/mutants/Mutant.ts"
 import { mutants } from "../../zoo/mutants/mutants.ts"

@@ -1,5 +1,5 @@
 /** The messages between the page and the worker that runs the model checker. */
-import type { RaftSpec } from "../../models/Table.ts"
+import type { RaftSpec } from "../../models/table/Table.ts"
 import type { OfferedModel } from "../Data.ts"
 
 /** What may happen in a search from a moment of a Raft run. A missing number is 0. */

@@ -1,5 +1,5 @@
 /** The mutants that the playground offers, and the models in which it searches. */
-import { invariantTexts } from "../../models/invariantTexts.ts"
+import { invariantTexts } from "../../models/table/invariantTexts.ts"
 import type { Expected, Mutant } from "../../zoo/mutants/Mutant.ts"
 import type { Data, OfferedModel } from "../Data.ts"
 

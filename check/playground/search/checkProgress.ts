@@ -1,9 +1,9 @@
 /** The check of `lockstep explore --liveness`, with its result in a student's words. */
-import { exploreLiveness, livenessViolations, promisesProgress } from "../../models/exploreLiveness.ts"
-import type { Endless } from "../../models/exploreLiveness.ts"
-import { fromEndless } from "../../models/FromEndless.ts"
-import { ScenarioError } from "../../models/Stepper.ts"
-import type { ModelSpec, RaftSpec } from "../../models/Table.ts"
+import { exploreLiveness, livenessViolations, promisesProgress } from "../../models/families/exploreLiveness.ts"
+import type { Endless } from "../../models/families/exploreLiveness.ts"
+import { fromEndless } from "../../models/compare/FromEndless.ts"
+import { ScenarioError } from "../../models/scenario/Stepper.ts"
+import type { ModelSpec, RaftSpec } from "../../models/table/Table.ts"
 import type { Exploration } from "./Search.ts"
 
 const losses: Readonly<Record<string, string>> = {

@@ -3,10 +3,10 @@
  * a goal get every check of `lockstep explore`, and then that of `--liveness`.
  */
 import type { Server } from "../../../src/raft/Server.ts"
-import { modelOfRun } from "../../models/ModelRun.ts"
-import { begin } from "../../models/Stepper.ts"
-import type { Moment } from "../../models/Stepper.ts"
-import type { RaftSpec } from "../../models/Table.ts"
+import { modelOfRun } from "../../models/scenario/ModelRun.ts"
+import { begin } from "../../models/scenario/Stepper.ts"
+import type { Moment } from "../../models/scenario/Stepper.ts"
+import type { RaftSpec } from "../../models/table/Table.ts"
 import { explore } from "../../tools/explorer/Explore.ts"
 import type { Options, Result } from "../../tools/explorer/Result.ts"
 import { checkProgress, progressOf } from "./checkProgress.ts"

@@ -1,7 +1,7 @@
 /** Exercises edited rules before the page runs them. */
-import { modelOfRun } from "../../models/ModelRun.ts"
-import { begin } from "../../models/Stepper.ts"
-import type { ModelSpec } from "../../models/Table.ts"
+import { modelOfRun } from "../../models/scenario/ModelRun.ts"
+import { begin } from "../../models/scenario/Stepper.ts"
+import type { ModelSpec } from "../../models/table/Table.ts"
 import { successors } from "../../tools/explorer/Naive.ts"
 import { Random } from "../../tools/support/Random.ts"
 import type { Run } from "./Search.ts"

@@ -6,8 +6,8 @@
  * they have under way themselves nobody has seen, so it is as if it were still to happen.
  */
 import { Interner } from "../../tools/explorer/Intern.ts"
-import { raftModel } from "../../models/RaftModel.ts"
-import type { RaftSpec } from "../../models/Table.ts"
+import { raftModel } from "../../models/families/RaftModel.ts"
+import type { RaftSpec } from "../../models/table/Table.ts"
 import { stateProperties, stepProperties } from "../../models/raft/Properties.ts"
 import type { Message, Step } from "../../../src/raft/Message.ts"
 import { Dead, Handle } from "../../../src/raft/Raft.ts"

@@ -1,7 +1,7 @@
 /** What TLC says of what the servers of a run did. */
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
-import { projectJar } from "../../models/TlcModel.ts"
+import { projectJar } from "../../models/compare/TlcModel.ts"
 import { findJava } from "../../tools/tlc/Jar.ts"
 import { grouped } from "../../tools/support/figures.ts"
 import { validateTraces } from "../trace/validate.ts"

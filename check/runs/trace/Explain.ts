@@ -1,7 +1,7 @@
 /** What a rejected line should have been, field by field, in the specification's words. */
 import type { Message } from "../../../src/raft/Message.ts"
 import type { Server } from "../../../src/raft/Server.ts"
-import { toTla } from "../../models/Encode.ts"
+import { toTla } from "../../models/table/Encode.ts"
 import { isFunction, isModelValue, isSet, parseValue, tlaSet, toTla as show } from "../../tools/tlc/Value.ts"
 import type { TlaRecord, TlaSet, Value } from "../../tools/tlc/Value.ts"
 import type { Trace, TraceStep } from "./Format.ts"

@@ -6,7 +6,7 @@ import type { Message } from "../../../src/raft/Message.ts"
 import type { Configuration, Entry, Server, ServerId, Settings } from "../../../src/raft/Server.ts"
 import { configurationIn, configurationOf, InForce } from "../../../src/raft/Server.ts"
 import { entriesOf } from "../../models/raft/Log.ts"
-import { settingsText, toTla } from "../../models/Encode.ts"
+import { settingsText, toTla } from "../../models/table/Encode.ts"
 import { firstState } from "./Difference.ts"
 import type { Trace, TraceStep } from "./Format.ts"
 

@@ -1,7 +1,7 @@
 /** The options and the reporting callbacks of `lockstep check`. */
 import type * as Effect from "effect/Effect"
 import type { ProofPin } from "../../models/proof/pin.ts"
-import type { Pinned } from "../../models/Table.ts"
+import type { Pinned } from "../../models/table/Table.ts"
 import type { Row } from "./Row.ts"
 
 export interface SuiteOptions {

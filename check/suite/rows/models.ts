@@ -1,8 +1,8 @@
 /** Models: the two state graphs. */
 import * as Effect from "effect/Effect"
-import { compareModel, comparePinned, fits, holds, pinnedFrom } from "../../models/checkModel.ts"
-import type { Comparison } from "../../models/checkModel.ts"
-import type { ModelSpec, Pinned } from "../../models/Table.ts"
+import { compareModel, comparePinned, fits, holds, pinnedFrom } from "../../models/compare/checkModel.ts"
+import type { Comparison } from "../../models/compare/checkModel.ts"
+import type { ModelSpec, Pinned } from "../../models/table/Table.ts"
 import { usualJar } from "../../tools/tlc/Jar.ts"
 import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"

@@ -1,8 +1,8 @@
 /** Progress: what must come after the chaos. */
 import * as Effect from "effect/Effect"
-import { compareLiveness, exploreLiveness, livenessFaults, livenessViolations } from "../../models/checkLiveness.ts"
-import { promisesProgress } from "../../models/exploreLiveness.ts"
-import type { RaftSpec } from "../../models/Table.ts"
+import { compareLiveness, exploreLiveness, livenessFaults, livenessViolations } from "../../models/compare/checkLiveness.ts"
+import { promisesProgress } from "../../models/families/exploreLiveness.ts"
+import type { RaftSpec } from "../../models/table/Table.ts"
 import { livenessProperties } from "../../models/raft/Liveness.ts"
 import { aborted } from "./Interrupt.ts"
 import { row } from "./Row.ts"

@@ -13,8 +13,8 @@ export const source = (file: string): string => readFileSync(new URL(file, proje
 /** Where the checkers look for the specification: to be pointed at its mutated copy, in `folder`. */
 export const specReferences = (folder: string): ReadonlyArray<Edit> => [
   {
-    file: "check/models/load.ts",
-    from: `new URL("../../spec/", import.meta.url)`,
+    file: "check/models/table/load.ts",
+    from: `new URL("../../../spec/", import.meta.url)`,
     to: `new URL(${JSON.stringify(`${pathToFileURL(folder).href}/`)})`
   },
   {

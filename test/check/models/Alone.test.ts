@@ -1,9 +1,9 @@
 // Goal: one of two servers can go on alone, and lacks nothing. Method: in models of other changes, too, it may do so at any moment, once.
 import { expect, test } from "vitest"
 import { explore } from "../../../check/tools/explorer/index.ts"
-import { oneOfTwoLayer } from "../../../check/models/OneOfTwoLayer.ts"
-import { loadModels, raftModels } from "../../../check/models/load.ts"
-import type { OneOfTwoSpec } from "../../../check/models/Table.ts"
+import { oneOfTwoLayer } from "../../../check/models/compare/OneOfTwoLayer.ts"
+import { loadModels, raftModels } from "../../../check/models/table/load.ts"
+import type { OneOfTwoSpec } from "../../../check/models/table/Table.ts"
 
 // Whichever server it is, whenever it does so, and whatever the other one has.
 test.each(["first-two", "again", "leader-leaves", "learner"])("one of two that goes on alone has all that was committed: %s", async (name) => {

@@ -5,12 +5,12 @@ import { join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { afterAll, describe, expect, test } from "vitest"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
-import { digestOf } from "../../../check/models/GraphDigest.ts"
-import { layerOf, modelOf } from "../../../check/models/Layer.ts"
-import { loadModels, specDirectory } from "../../../check/models/load.ts"
-import type { ModelSpec } from "../../../check/models/Table.ts"
+import { digestOf } from "../../../check/models/compare/GraphDigest.ts"
+import { layerOf, modelOf } from "../../../check/models/compare/Layer.ts"
+import { loadModels, specDirectory } from "../../../check/models/table/load.ts"
+import type { ModelSpec } from "../../../check/models/table/Table.ts"
 import { usualJar } from "../../../check/tools/tlc/Jar.ts"
-import { modulesOf, tlcInputsDigest } from "../../../check/models/TlcInputs.ts"
+import { modulesOf, tlcInputsDigest } from "../../../check/models/table/TlcInputs.ts"
 
 const named = (name: string): ModelSpec => loadModels().find((model) => model.name === name)!
 const raft = named("conflict")

@@ -11,9 +11,9 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, test } from "vitest"
 import { until } from "../../../check/tools/support/until.ts"
-import { layerOf } from "../../../check/models/Layer.ts"
-import { loadModels, specDirectory } from "../../../check/models/load.ts"
-import { projectJar } from "../../../check/models/TlcModel.ts"
+import { layerOf } from "../../../check/models/compare/Layer.ts"
+import { loadModels, specDirectory } from "../../../check/models/table/load.ts"
+import { projectJar } from "../../../check/models/compare/TlcModel.ts"
 import { findJava } from "../../../check/tools/tlc/Jar.ts"
 import { runTlc } from "../../../check/tools/tlc/Tlc.ts"
 
@@ -102,7 +102,7 @@ describe.skipIf(!java)(`A Java that stays${java ? "" : " (not run: no Java 11 or
     const script = `
       import * as Effect from "effect/Effect"
       import * as NodeServices from "@effect/platform-node/NodeServices"
-      import { projectJar } from "./check/models/TlcModel.ts"
+      import { projectJar } from "./check/models/compare/TlcModel.ts"
       import { runTlc } from "./check/tools/tlc/Tlc.ts"
       const [dir, module] = process.argv.slice(1)
       const tlc = Effect.flatMap(projectJar, (jar) => runTlc({ jar, dir, module, workers: 1, brief: true, onLine: console.log }))

@@ -1,9 +1,9 @@
 // TLC's verdict on liveness is unsound in a reduced state graph, so the built-in models must not reduce theirs.
 import { expect, test } from "vitest"
-import { raftModels } from "../../../check/models/load.ts"
+import { raftModels } from "../../../check/models/table/load.ts"
 import { livenessNames } from "../../../check/models/raft/Liveness.ts"
-import { raftModel } from "../../../check/models/RaftModel.ts"
-import { livenessModule } from "../../../check/models/RaftModule.ts"
+import { raftModel } from "../../../check/models/families/RaftModel.ts"
+import { livenessModule } from "../../../check/models/families/RaftModule.ts"
 
 test("TLC checks a model's liveness without a constraint, a view or a symmetry", () => {
   const configs = raftModels().filter(({ liveness }) => liveness !== undefined)

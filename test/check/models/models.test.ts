@@ -5,10 +5,10 @@ import { execFileSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { Actions } from "../../../src/raft/World.ts"
-import { compareModel, comparePinned, holds } from "../../../check/models/checkModel.ts"
-import { loadModels, modelsIn, raftModels, specDirectory } from "../../../check/models/load.ts"
+import { compareModel, comparePinned, holds } from "../../../check/models/compare/checkModel.ts"
+import { loadModels, modelsIn, raftModels, specDirectory } from "../../../check/models/table/load.ts"
 import { worldActions } from "../../../check/models/raft/Actions.ts"
-import { raftModel } from "../../../check/models/RaftModel.ts"
+import { raftModel } from "../../../check/models/families/RaftModel.ts"
 import { readFileSync } from "node:fs"
 
 const models = loadModels()

@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { specDirectory } from "../../../check/models/load.ts"
+import { specDirectory } from "../../../check/models/table/load.ts"
 
 /** A copy of the specification in a new subdirectory of `parent`, with a change in one module. */
 export const mutatedSpec = (parent: string, change: (text: string) => string, module = "World"): string => {

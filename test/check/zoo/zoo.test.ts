@@ -103,7 +103,7 @@ test("a mutated specification is a copy, and the checkers are pointed at it", ()
     expect(readFileSync(join(spec, "Commit.tla"), "utf8")).not.toBe(source("spec/Commit.tla"))
     expect(readFileSync(join(spec, "Raft.tla"), "utf8")).toBe(source("spec/Raft.tla"))
     expect(text(commit)).not.toBe(source(commit))
-    expect(text("check/models/load.ts")).toContain(`new URL("${pathToFileURL(spec).href}/")`)
+    expect(text("check/models/table/load.ts")).toContain(`new URL("${pathToFileURL(spec).href}/")`)
     expect(text("check/runs/trace/validate.ts")).toContain(`const library = "${spec}"`)
   } finally {
     rmSync(folder, { recursive: true })

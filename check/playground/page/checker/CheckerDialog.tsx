@@ -1,6 +1,6 @@
 import type { JSX } from "preact"
 import { useLayoutEffect, useState } from "preact/hooks"
-import { invariantTexts } from "../../../models/invariantTexts.ts"
+import { invariantTexts } from "../../../models/table/invariantTexts.ts"
 import { modelsFor, offeredBugs } from "../../search/bugs.ts"
 import { counted } from "../../search/Search.ts"
 import type { Goal } from "../../search/Search.ts"

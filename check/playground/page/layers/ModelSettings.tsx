@@ -1,6 +1,6 @@
 /** The controls that start a new run: of another model, or with another lease. */
 import type { JSX } from "preact"
-import type { ModelSpec } from "../../../models/Table.ts"
+import type { ModelSpec } from "../../../models/table/Table.ts"
 import { useSession } from "../session/session.ts"
 
 interface Props {

@@ -1,7 +1,7 @@
 /** The middle row of a model run: a picture of the state, and the possible steps. */
 import type { JSX } from "preact"
 import { useErrorBoundary } from "preact/hooks"
-import type { ModelMoment } from "../../../models/ModelRun.ts"
+import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
 import { useSession } from "../session/session.ts"
 import { LeasePicture } from "./LeasePicture.tsx"
 import { ModelSettings } from "./ModelSettings.tsx"

@@ -3,7 +3,7 @@ import type { JSX } from "preact"
 import type { Client } from "../../../../src/kv/Client.ts"
 import type { Config } from "../../../../src/shards/Configs.ts"
 import type { Content, Group } from "../../../../src/shards/Group.ts"
-import type { ModelMoment } from "../../../models/ModelRun.ts"
+import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
 import type { Mail, ShardedWorld } from "../../../models/shards/ShardedKV.ts"
 import { useSession } from "../session/session.ts"
 

@@ -1,6 +1,6 @@
 /** The state of a model without a picture of its own: its text, with the last step's changes marked. */
 import type { JSX } from "preact"
-import type { ModelMoment } from "../../../models/ModelRun.ts"
+import type { ModelMoment } from "../../../models/scenario/ModelRun.ts"
 import { useSession } from "../session/session.ts"
 
 export const StateLines = ({ moment }: { readonly moment: ModelMoment }): JSX.Element => {

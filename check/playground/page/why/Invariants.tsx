@@ -1,7 +1,7 @@
 /** The invariants of the run, with the latest violation first. Each one opens its sentence. */
 import type { JSX } from "preact"
 import { useState } from "preact/hooks"
-import { figure3Invariants, invariantTexts } from "../../../models/invariantTexts.ts"
+import { figure3Invariants, invariantTexts } from "../../../models/table/invariantTexts.ts"
 import { pathTo, useSession } from "../session/session.ts"
 import { Dialog } from "../widgets/Dialog.tsx"
 import { Verdict } from "./CodeListing.tsx"

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
-import { runScenario } from "../../../../check/models/Scenario.ts"
+import { runScenario } from "../../../../check/models/scenario/Scenario.ts"
 import { contents, stateLine } from "../../../../check/models/story/Notation.ts"
 import { spaceTime } from "../../../../check/models/story/SpaceTime.ts"
 import { changeWords, maxWidth, sendersOf, stateWords } from "../../../../check/models/story/Story.ts"

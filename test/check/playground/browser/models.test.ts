@@ -2,7 +2,7 @@
 // Method: click through runs in Chromium.
 import type { Page } from "playwright-core"
 import { describe, expect, it } from "vitest"
-import { loadModels } from "../../../../check/models/load.ts"
+import { loadModels } from "../../../../check/models/table/load.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
 
 const take = async (page: Page, ...lines: ReadonlyArray<string>): Promise<void> => {

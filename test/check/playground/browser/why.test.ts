@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core"
 import { describe, expect, it } from "vitest"
-import { invariantTexts } from "../../../../check/models/invariantTexts.ts"
+import { invariantTexts } from "../../../../check/models/table/invariantTexts.ts"
 import { tlaSymbols } from "../../../../check/playground/page/why/tlaSymbols.ts"
 import { settled } from "../../../support/Chromium.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"

@@ -1,0 +1,47 @@
+/** Models of Raft, for tools that take any. */
+import { settled } from "../../tools/explorer/Naive.ts"
+import { sometimes } from "../raft/Sometimes.ts"
+import { contents, stateLine } from "../story/Notation.ts"
+import { spaceTime } from "../story/SpaceTime.ts"
+import { storyTable } from "../story/Table.ts"
+import { fromBehaviour } from "../scenario/FromBehaviour.ts"
+import type { Told } from "../scenario/FromBehaviour.ts"
+import type { Message } from "../../../src/raft/Message.ts"
+import type { Server } from "../../../src/raft/Server.ts"
+import type { Ghost } from "../../../src/raft/World.ts"
+import { decodeWorld } from "../families/Decode.ts"
+import type { Layer } from "./Layer.ts"
+import { edgeLabel } from "../table/Module.ts"
+import { raftModel, worldLines } from "../families/RaftModel.ts"
+import type { RaftWorld } from "../families/RaftModel.ts"
+import { raftModule } from "../families/RaftModule.ts"
+import { reduced } from "../table/singleCheck.ts"
+import type { RaftSpec } from "../table/Table.ts"
+
+/** A counterexample as people read it: a table, a space-time diagram, and a scenario that replays it. */
+export const toldText = ({ missing, story, text }: Told): string => {
+  const gap = missing === undefined ? "" : `\nStep ${missing.step} is not a step of the TypeScript core: ${missing.reason}\n`
+  return `${storyTable(story)}\n\n${spaceTime(story)}\n${gap}\nScenario (save it, then: lockstep scenario FILE):\n\n${text}`
+}
+
+const refuted = (spec: RaftSpec, worlds: ReadonlyArray<RaftWorld>, property: string): string | undefined => {
+  const { missing, text } = fromBehaviour(spec, worlds, `violates ${property}`)
+  if (missing !== undefined) return `step ${missing.step}: ${missing.reason}`
+  return text.includes(`\nviolates ${property}: `) ? undefined : "replayed, it doesn't violate it"
+}
+
+export const raftLayer = (spec: RaftSpec): Layer<Server, Message, Ghost> => {
+  const model = raftModel(spec)
+  return {
+    model,
+    reduced: (name) => reduced(model, sometimes, name),
+    module: raftModule(spec, settled(model, model.root)),
+    edgeLabel,
+    worldOf: (variables) => decodeWorld(variables, spec.settings),
+    actorText: stateLine,
+    messageText: (m) => `${m.type} ${m.source}->${m.dest} ${contents(m)}`,
+    worldLines,
+    refuted: (worlds, property) => refuted(spec, worlds, property),
+    told: (worlds, title) => ({ text: toldText(fromBehaviour(spec, worlds, title)) })
+  }
+}

@@ -1,0 +1,261 @@
+/** The table of models, spec/models.json: what each is, what it must reach, and the numbers pinned for it. */
+import * as Schema from "effect/Schema"
+import { SettingsSchema } from "../../../src/shell/Configuration.ts"
+
+const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
+
+/** What the two state graphs were when TLC last explored the model. */
+export const Pinned = Schema.Struct({
+  distinct: Count,
+  generated: Count,
+  depth: Count,
+  /** Edges by label. */
+  labels: Schema.Record(Schema.String, Count),
+  /** That TLC took when it was pinned, with one worker. */
+  seconds: Schema.Number,
+  /** Whether states and edges were compared, too, and not only their numbers. */
+  edges: Schema.Boolean,
+  /** The day: `2026-12-31`. */
+  date: Schema.optionalKey(Schema.String),
+  /** The graph of the TypeScript (`digestOf`), and all that TLC read (`tlcInputsDigest`): of others the pin says nothing. */
+  graph: Schema.optionalKey(Schema.String),
+  reads: Schema.optionalKey(Schema.String)
+})
+export type Pinned = typeof Pinned.Type
+
+/** What models of all layers have. */
+const common = {
+  name: Schema.String,
+  about: Schema.String,
+  /** What leads to the world it starts from; none: nothing has happened yet. */
+  root: Schema.Array(Schema.String),
+  /** Whether `check` explores it, or only `check --deep`. */
+  scope: Schema.Literals(["check", "deep"]),
+  /** Whether states and edges are compared, too, and not only their numbers (models of at most 100,000 states). */
+  edges: Schema.Boolean,
+  mustReach: Schema.Array(Schema.String),
+  pinned: Schema.optionalKey(Pinned)
+}
+
+/** Sorted, as the core has them. */
+const Ids = Schema.Array(Schema.String)
+
+/** Servers of Raft, and what may happen to them. `root`: commands (`rootOf`). */
+const world = {
+  ...common,
+  servers: Count,
+  /** The first configuration: the others wait to be added. Absent: all. */
+  first: Schema.optionalKey(Ids),
+  maxTerm: Count,
+  values: Schema.Array(Schema.String),
+  together: Count,
+  /** What operators may ask for; absent: nothing. */
+  change: Schema.optionalKey(Schema.Array(Schema.Struct({ voters: Ids, learners: Ids }))),
+  settings: Schema.Struct({ ...SettingsSchema.fields, lease: Schema.optionalKey(Count) }),
+  applyAlone: Schema.Boolean,
+  prune: Schema.Boolean,
+  left: Schema.Struct({
+    requests: Count,
+    heartbeats: Count,
+    restarts: Count,
+    snapshots: Count,
+    changes: Schema.optionalKey(Count),
+    transfers: Schema.optionalKey(Count),
+    reads: Schema.optionalKey(Count)
+  })
+}
+
+/** What the roots of Raft's models are made of. */
+export type WorldSpec = Schema.Schema.Type<Schema.Struct<typeof world>>
+
+/** A model of spec/World.tla. */
+export const RaftSpec = Schema.Struct({
+  ...world,
+  layer: Schema.Literal("raft"),
+  /**
+   * That TLC checks progress, too (spec/Liveness.tla), and where; `distinct`: the states that it found, of chaos and calm; `reads`: as of `Pinned`.
+   * The explorer does so for every model whose states are compared.
+   */
+  liveness: Schema.optionalKey(Schema.Struct({ scope: Schema.Literals(["check", "deep"]), distinct: Count, reads: Schema.optionalKey(Schema.String) }))
+})
+export type RaftSpec = typeof RaftSpec.Type
+
+/** A model of spec/Clocks.tla. */
+export const ClocksSpec = Schema.Struct({
+  ...world,
+  layer: Schema.Literal("clocks"),
+  /** In ticks: the least election timeout, how far clocks may differ, and where they end. */
+  electionTimeout: Count,
+  drift: Count,
+  end: Count,
+  /** Pairs of servers that can't reach each other. */
+  apart: Schema.Array(Ids)
+})
+export type ClocksSpec = typeof ClocksSpec.Type
+
+/** A model of spec/Saving.tla. */
+export const SavingSpec = Schema.Struct({ ...world, layer: Schema.Literal("saving") })
+export type SavingSpec = typeof SavingSpec.Type
+
+/** A model of spec/ServedReads.tla. `readers`: the servers at which clients read. */
+export const ReadsSpec = Schema.Struct({ ...world, layer: Schema.Literal("reads"), readers: Ids })
+export type ReadsSpec = typeof ReadsSpec.Type
+
+/** A model of spec/OneOfTwo.tla. */
+export const OneOfTwoSpec = Schema.Struct({ ...world, layer: Schema.Literal("one-of-two") })
+export type OneOfTwoSpec = typeof OneOfTwoSpec.Type
+
+/** Of keys: the values that they have, or get. */
+const Said = Schema.Array(Schema.Tuple([Schema.String, Schema.NullOr(Schema.String)]))
+
+const Operation = Schema.Union([
+  Schema.Struct({ op: Schema.Literals(["get", "delete"]), key: Schema.String }),
+  Schema.Struct({ op: Schema.Literals(["put", "append", "add"]), key: Schema.String, value: Schema.String }),
+  Schema.Struct({ op: Schema.Literal("cas"), key: Schema.String, from: Schema.NullOr(Schema.String), to: Schema.String }),
+  Schema.Struct({ op: Schema.Literal("cas"), key: Schema.String, from: Schema.String, to: Schema.Null }),
+  Schema.Struct({
+    op: Schema.Literal("swap"),
+    from: Said,
+    to: Said,
+    lives: Schema.optionalKey(Schema.Array(Schema.Tuple([Schema.String, Schema.NullOr(Count)]))),
+    until: Schema.optionalKey(Schema.Array(Schema.Tuple([Schema.String, Schema.NullOr(Count)])))
+  })
+])
+
+/** A model of spec/ReplicatedKV.tla. `root`: labels of edges, and `lose` (`kvRootOf`). */
+export const KVSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("kv"),
+  servers: Count,
+  /** What each client may ask for. */
+  operations: Schema.Record(Schema.String, Schema.Array(Operation)),
+  timeout: Count,
+  clock: Schema.Array(Count),
+  left: Schema.Struct({
+    opens: Count,
+    calls: Count,
+    retries: Count,
+    entries: Count,
+    snapshots: Count,
+    restarts: Count
+  })
+})
+export type KVSpec = typeof KVSpec.Type
+
+/** A model of spec/Disk.tla, which starts with an empty disk. */
+export const DiskSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("disk"),
+  left: Schema.Struct({
+    saves: Count,
+    segments: Count,
+    compactions: Count,
+    fails: Count,
+    crashes: Count,
+    damages: Count
+  })
+})
+export type DiskSpec = typeof DiskSpec.Type
+
+/** A model of spec/Identity.tla, which starts with empty folders, or with those that a backup has made. */
+export const IdentitySpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("identity"),
+  servers: Count,
+  /** Those that promise, stop, and lose or copy their folders. */
+  restless: Schema.Array(Schema.String),
+  restored: Schema.Boolean,
+  left: Schema.Struct({ starts: Count, promises: Count, wipes: Count, clones: Count, replacements: Count })
+})
+export type IdentitySpec = typeof IdentitySpec.Type
+
+/** A model of spec/ShardedKV.tla. `root`: labels of edges, and `lose` (`shardsRootOf`). */
+export const ShardsSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("shards"),
+  groups: Count,
+  shards: Count,
+  /** What each client may ask for, and the shard of each key. */
+  operations: Schema.Record(Schema.String, Schema.Array(Operation)),
+  shardOf: Schema.Record(Schema.String, Count),
+  timeout: Count,
+  clock: Schema.Array(Count),
+  /** By number, from 1: the configurations that may have it. `holder`: by shard, the group that is to have it. */
+  plan: Schema.Array(Schema.Array(Schema.Struct({ groups: Schema.Array(Count), holder: Schema.Array(Count) }))),
+  /** How many a shard moves in. */
+  pieces: Schema.Literals([1, 2]),
+  /** Groups that do nothing. */
+  down: Schema.Array(Count),
+  left: Schema.Struct({ opens: Count, calls: Count, copies: Count, terms: Count, recreations: Count })
+})
+export type ShardsSpec = typeof ShardsSpec.Type
+
+/** A model of spec/ShardController.tla, which starts without a configuration. */
+export const ControllerSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("controller"),
+  shards: Count,
+  admins: Schema.Array(Schema.String),
+  /** What each may ask for. */
+  wishes: Schema.Array(Schema.Union([
+    Schema.Struct({ type: Schema.Literals(["join", "leave"]), groups: Schema.Array(Count) }),
+    Schema.Struct({ type: Schema.Literal("move"), shard: Count, group: Count })
+  ])),
+  left: Schema.Struct({ changes: Count })
+})
+export type ControllerSpec = typeof ControllerSpec.Type
+
+/** A model of spec/Transactions.tla. */
+export const TransactionsSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("transactions"),
+  /** What each client may ask for, and the shard of each key. */
+  operations: Schema.Record(Schema.String, Schema.Array(Operation)),
+  shardOf: Schema.Record(Schema.String, Count),
+  /** Each key's value at the start, and whether it is about to expire. */
+  initial: Schema.Record(Schema.String, Schema.Struct({ value: Schema.NullOr(Schema.String), expires: Schema.Boolean })),
+  left: Schema.Struct({ calls: Count, undos: Count, failures: Count, passes: Count, endings: Count, restores: Count, reads: Count })
+})
+export type TransactionsSpec = typeof TransactionsSpec.Type
+
+/** A model of spec/Locks.tla, which starts with an empty map. */
+export const LocksSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("locks"),
+  clients: Schema.Array(Schema.String),
+  /** Those of them who ask for the lock by their names, as `LOCKSTEP.LOCK` does. */
+  asking: Schema.optionalKey(Schema.Array(Schema.String)),
+  /** How long the lock lasts, and how much time may pass at once. */
+  lease: Count,
+  pause: Schema.Array(Count),
+  left: Schema.Struct({ takes: Count, writes: Count, passes: Count })
+})
+export type LocksSpec = typeof LocksSpec.Type
+
+/** A model of spec/Epochs.tla. */
+export const EpochsSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("epochs"),
+  /** Whether the state is a shard. */
+  sharded: Schema.Boolean,
+  left: Schema.Struct({ opens: Count, takes: Count, asks: Count, backups: Count, restores: Count })
+})
+export type EpochsSpec = typeof EpochsSpec.Type
+
+/** A model of spec/LogTime.tla, whose constants these are. */
+export const LogTimeSpec = Schema.Struct({
+  ...common,
+  layer: Schema.Literal("log-time"),
+  ttl: Count,
+  rates: Schema.Array(Count),
+  period: Count,
+  lag: Count,
+  horizon: Count,
+  left: Schema.Struct({ writes: Count, elections: Count, restarts: Count, moves: Count })
+})
+export type LogTimeSpec = typeof LogTimeSpec.Type
+
+export const ModelSpec = Schema.Union([RaftSpec, ClocksSpec, SavingSpec, ReadsSpec, OneOfTwoSpec, KVSpec, DiskSpec, IdentitySpec, ShardsSpec, ControllerSpec, TransactionsSpec, LogTimeSpec, LocksSpec, EpochsSpec])
+export type ModelSpec = typeof ModelSpec.Type
+
+export const Table = Schema.Array(ModelSpec)

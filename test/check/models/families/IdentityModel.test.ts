@@ -1,0 +1,65 @@
+// Goal: the specification of disks that come and go says something, and code and specification say the same. Method: their
+// definitions compared; mistakes made in the code, each found by the property that is about it. (Their graphs are compared with all others.)
+import { readFileSync } from "node:fs"
+import { describe, expect, test } from "vitest"
+import { functions, operators } from "../../../correspondence/Correspondence.ts"
+import { Actions } from "../../../../check/models/disk/Identity.ts"
+import type { IdentityWorld } from "../../../../check/models/disk/Identity.ts"
+import { explore } from "../../../../check/tools/explorer/Explore.ts"
+import { Begin } from "../../../../src/shell/identity/DiskIdentity.ts"
+import { identityModel } from "../../../../check/models/families/IdentityModel.ts"
+import { loadModels } from "../../../../check/models/table/load.ts"
+import type { IdentitySpec } from "../../../../check/models/table/Table.ts"
+
+const models = loadModels().filter((model): model is IdentitySpec => model.layer === "identity")
+const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8")
+
+test("spec/Identity.tla, the rules of the shell, and check/models/disk/Identity.ts define the same, in the same order", () => {
+  const [rules, world] = read("spec/Identity.tla").split("(* The servers.").map((part) => operators(part).map(({ name }) => name)) as [Array<string>, Array<string>]
+  // Constants, which this finds no functions.
+  const specified = rules.filter((name) => !["vars", "Unknown", "Used", "Blank"].includes(name))
+  expect(functions(read("src/shell/identity/DiskIdentity.ts")).map(({ name }) => name)).toEqual(specified)
+  expect(Actions.map(({ name }) => name)).toEqual(world.filter((name) => name.endsWith("Action")))
+  const claims = world.slice(world.indexOf("Spec") + 1)
+  expect(identityModel(models[0]!).properties.map(({ name }) => name)).toEqual(claims)
+})
+
+describe("a mistake in the code is found", () => {
+  const violatedIn = async (model: string, name: string, wrong: (w: IdentityWorld, s: string) => ReadonlyArray<IdentityWorld>) => {
+    const spec = models.find((one) => one.name === model)!
+    const { result } = await explore(identityModel(spec, Actions.map((action) => action.name === name ? { ...action, outcomes: wrong } : action)))
+    return result.violations.map((violation) => violation.name)
+  }
+  const outcomes = (name: string) => Actions.find((action) => action.name === name)!.outcomes
+  const withFolder = (w: IdentityWorld, s: string, folder: object): IdentityWorld => ({
+    ...w,
+    servers: { ...w.servers, [s]: { ...w.servers[s]!, folder: { ...w.servers[s]!.folder, ...folder } } }
+  })
+
+  test("whoever starts counts", async () => {
+    const start = (w: IdentityWorld, s: string) => outcomes("StartAction")(w, s).map((next) => withFolder(next, s, { standing: "counts" }))
+    expect(await violatedIn("identity", "StartAction", start)).toContain("NothingIsForgotten")
+  })
+
+  test("a copy that was made while its server ran goes on as if it were the disk", async () => {
+    const start = (w: IdentityWorld, s: string) => outcomes("StartAction")(w, s).map((next) => {
+      const { folder, starts } = w.servers[s]!
+      return withFolder(next, s, Begin({ ...folder, copied: false }, String(starts + 1).padStart(4, "0")))
+    })
+    expect(await violatedIn("identity-five", "StartAction", start)).toContain("NothingIsForgotten")
+  })
+
+  test("to count again, a folder that has moved needs no more of the others than a new one", async () => {
+    const welcome = (w: IdentityWorld, s: string) => {
+      const { folder } = w.servers[s]!
+      return outcomes("WelcomeAction")(folder.standing === "moved" ? withFolder(w, s, { standing: "new" }) : w, s)
+    }
+    expect(await violatedIn("identity-five", "WelcomeAction", welcome)).toContain("NothingIsForgotten")
+  })
+
+  test("a server that starts again is taken for another one", async () => {
+    const start = (w: IdentityWorld, s: string) => outcomes("StartAction")(w, s).map((next) =>
+      withFolder(next, s, { starts: 1, marks: String(next.servers[s]!.starts).padStart(4, "0") }))
+    expect(await violatedIn("identity", "StartAction", start)).toContain("OnlyLossIsRefused")
+  })
+})
