@@ -1,39 +1,26 @@
-// Goal: the table of models says what is so. Method: explore each again and compare with what TLC gave.
+// Goal: the table of models is complete and well formed. `lockstep check` explores each model.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
-import { execFileSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
 import { explore } from "../../../check/tools/explorer/Explore.ts"
 import { Actions } from "../../../src/raft/World.ts"
-import { compareModel, comparePinned, holds } from "../../../check/models/compare/checkModel.ts"
+import { compareModel, holds } from "../../../check/models/compare/checkModel.ts"
 import { loadModels, modelsIn, raftModels, specDirectory } from "../../../check/models/table/load.ts"
 import { worldActions } from "../../../check/models/raft/Actions.ts"
 import { raftModel } from "../../../check/models/families/RaftModel.ts"
 import { readFileSync } from "node:fs"
+import { hasJava } from "../../support/hasJava.ts"
 
 const models = loadModels()
-const java = (() => {
-  try {
-    execFileSync("java", ["-version"], { stdio: "ignore" })
-    return true
-  } catch {
-    return false
-  }
-})()
 
 describe("Every model", () => {
-  for (const spec of models) {
-    it(`${spec.name}: the pinned numbers, every property, everything it must reach`, async () => {
-      expect(spec.pinned, "not pinned: run lockstep equal --pin").toBeDefined()
-      const comparison = await Effect.runPromise(comparePinned(spec, spec.pinned!))
-      expect(comparison.differences).toEqual([])
-      expect(comparison.typescript.violations).toEqual([])
-      expect(holds(comparison)).toBe(true)
-      expect(spec.mustReach.length).toBeGreaterThan(0)
-      if (spec.edges) expect(comparison.typescript.distinct).toBeLessThanOrEqual(100_000)
-      else expect(comparison.typescript.distinct).toBeGreaterThan(100_000)
-    })
-  }
+  it("has a pin and something that it must reach, and its edges are compared up to 100,000 states", () => {
+    for (const { edges, mustReach, name, pinned } of models) {
+      expect(pinned, `not pinned: run lockstep equal ${name} --pin`).toBeDefined()
+      expect(mustReach.length, name).toBeGreaterThan(0)
+      expect(edges, name).toBe(pinned!.distinct <= 100_000)
+    }
+  })
 
   it("together they have at least 500,000 states after pruning, in six models or more", () => {
     const pruned = raftModels().filter((m) => m.prune && m.scope === "check")
@@ -75,7 +62,7 @@ describe("Every model", () => {
   })
 })
 
-describe.skipIf(!java)("With TLC (skipped where there is no Java)", () => {
+describe.skipIf(!hasJava)("With TLC (skipped where there is no Java)", () => {
   const oneServer = models.find((m) => m.name === "one-server")!
 
   it("one-server: the same states and labelled edges", async () => {
