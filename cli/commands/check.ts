@@ -3,7 +3,6 @@ import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { fileURLToPath } from "node:url"
-import { loadModels, modelsFile } from "../../check/models/table/load.ts"
 import { pinFile, pinText } from "../../check/models/proof/pin.ts"
 import type { Pinned } from "../../check/models/table/Table.ts"
 import { summary } from "../../check/suite/Summary.ts"
@@ -13,6 +12,7 @@ import { honouringInterrupts, interrupted, missingTool, undecided, violated } fr
 import { progress } from "../common/progress.ts"
 import { replaceFile } from "../common/replaceFile.ts"
 import { json, result } from "../common/results.ts"
+import { savePins } from "../common/savePins.ts"
 import { seconds } from "../../check/tools/pages/text.ts"
 
 const deep = Flag.Boolean("deep").pipe(
@@ -31,15 +31,11 @@ const seed = Flag.Int("seed").pipe(
 )
 
 /** So that the next time takes minutes again. Where the file can't be written, the result is shown all the same. */
-const writePin = (file: URL, text: string) =>
-  replaceFile(fileURLToPath(file), text)
-    .pipe(Effect.catch(({ message }) => Effect.sync(() => process.stderr.write(`not pinned: ${message}\n`))))
+const orWarn = Effect.catch(({ message }: Error) => Effect.sync(() => process.stderr.write(`not pinned: ${message}\n`)))
 
-const pin = (model: string, pinned: Pinned) =>
-  writePin(
-    modelsFile,
-    `${JSON.stringify(loadModels().map((spec) => spec.name === model ? { ...spec, pinned } : spec), null, 2)}\n`
-  )
+const writePin = (file: URL, text: string) => orWarn(replaceFile(fileURLToPath(file), text))
+
+const pin = (model: string, safety: Pinned) => orWarn(savePins(model, { safety }))
 
 /** A terminal's line. */
 const width = 100

@@ -5,18 +5,17 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import { aborted } from "../../check/suite/rows/Interrupt.ts"
-import { fileURLToPath } from "node:url"
 import { compareModel, holds, pinnedFrom } from "../../check/models/compare/checkModel.ts"
-import { loadModels, modelsFile } from "../../check/models/table/load.ts"
-import type { KVSpec, RaftSpec } from "../../check/models/table/Table.ts"
+import { loadModels } from "../../check/models/table/load.ts"
+import { livenessInputsDigest } from "../../check/models/compare/stalePins.ts"
 import { hasOwnJar } from "../../check/models/compare/TlcModel.ts"
 import { badInput, honouringInterrupts, interrupted, violated } from "../common/Ending.ts"
 import { progress } from "../common/progress.ts"
 import { boundedModel, bounds, boundsLines, countedWithin } from "../common/bounds.ts"
 import { equalProgress, liveness, withProgress } from "../common/liveness.ts"
-import { shown } from "../common/models.ts"
-import { replaceFile } from "../common/replaceFile.ts"
+import { modelNamed, shown } from "../common/models.ts"
 import { result } from "../common/results.ts"
+import { savePins } from "../common/savePins.ts"
 import {
   builtInModel, checkFiles, findingFlags, isFile, modelOr, moduleFlags, moduleOf, noProperties, onlyFor
 } from "../protocols/flags.ts"
@@ -30,7 +29,12 @@ const edges = Flag.Boolean("edges").pipe(
 )
 
 const pin = Flag.Boolean("pin").pipe(
-  Flag.withDescription("if the graphs are equal, record their counts in spec/models.json"),
+  Flag.withDescription("if the graphs are equal, record their counts in spec/pins.json"),
+  Flag.withDefault(false)
+)
+
+const stale = Flag.Boolean("stale").pipe(
+  Flag.withDescription("compare only where a pin is stale or missing, for safety and liveness; needs no model name"),
   Flag.withDefault(false)
 )
 
@@ -39,33 +43,43 @@ const twin = Argument.String("twin").pipe(
   Argument.optional
 )
 
-const model = modelOr("your TLA+ module")
-const parameters = { model, twin, bounds, edges, pin, liveness, noProperties, ...moduleFlags, ...findingFlags }
+const model = modelOr("your TLA+ module").pipe(Argument.optional)
+const parameters = { model, twin, bounds, edges, pin, stale, liveness, noProperties, ...moduleFlags, ...findingFlags }
+
+const requireDefaultJar = Effect.flatMap(hasOwnJar, (isOwn) =>
+  isOwn ? Effect.fail(badInput("--pin: pins need the default jar; unset TLA2TOOLS_JAR")) : Effect.void)
 
 export const equal = Command.make("equal", parameters, (flags) =>
   Effect.gen(function*() {
-    if (isFile(flags.model)) {
-      yield* onlyFor(builtInModel, { ...flags.bounds, edges: flags.edges, pin: flags.pin, liveness: flags.liveness })
+    const name = Option.getOrUndefined(flags.model)
+    if (name === undefined && !flags.stale) {
+      return yield* badInput("lockstep equal: Missing required argument: model (see lockstep equal --help)")
+    }
+    if (name !== undefined && isFile(name)) {
+      yield* onlyFor(builtInModel, { ...flags.bounds, edges: flags.edges, pin: flags.pin, stale: flags.stale, liveness: flags.liveness })
       if (Option.isNone(flags.twin)) return yield* badInput("expected two files: lockstep equal Module.tla twin.ts")
-      const [spec, options] = [moduleOf(flags.model, flags), { properties: !flags.noProperties }]
+      const [spec, options] = [moduleOf(name, flags), { properties: !flags.noProperties }]
       return yield* checkFiles({ tool: "equal", spec, file: flags.twin.value, options }, flags)
     }
-    if (Option.isSome(flags.twin)) return yield* badInput(`${flags.model}: expected a .tla file before the twin`)
+    if (Option.isSome(flags.twin)) return yield* badInput(`${name}: expected a .tla file before the twin`)
     const { config, html, itf, library, maxStates, memory, nil, noProperties, timeout } = flags
     yield* onlyFor("a .tla file", { config, html, itf, library, maxStates, memory, nil, noProperties, timeout })
-    const bounded = yield* boundedModel(flags.model, flags.bounds)
+    if (name === undefined || flags.stale) {
+      yield* onlyFor("a comparison without --stale", { ...flags.bounds, edges: flags.edges })
+      const models = name === undefined ? loadModels() : [yield* modelNamed(name)]
+      if (flags.pin) yield* requireDefaultJar
+      const { equalStale } = yield* Effect.promise(() => import("../common/equalStale.ts"))
+      return yield* equalStale(models, flags)
+    }
+    const bounded = yield* boundedModel(name, flags.bounds)
     const { own, spec } = bounded
-    if (own && flags.pin) return yield* badInput(`--pin: spec/models.json has the numbers of ${spec.name} with its own bounds`)
-    if (flags.pin && (yield* hasOwnJar)) return yield* badInput("--pin: pins need the default jar; unset TLA2TOOLS_JAR")
-    const write = (to: Partial<RaftSpec> | Partial<KVSpec>) =>
-      replaceFile(
-        fileURLToPath(modelsFile),
-        `${JSON.stringify(loadModels().map((m) => m.name === spec.name ? { ...m, ...to } : m), null, 2)}\n`
-      )
+    if (own && flags.pin) return yield* badInput(`--pin: spec/pins.json has the numbers of ${spec.name} with its own bounds`)
+    if (flags.pin) yield* requireDefaultJar
     if (flags.liveness) {
       const raft = yield* withProgress(spec)
+      const reads = livenessInputsDigest(raft)
       const distinct = yield* equalProgress(raft, flags.json)
-      if (flags.pin) yield* write({ liveness: { scope: raft.liveness?.scope ?? "deep", distinct } })
+      if (flags.pin) yield* savePins(spec.name, { liveness: { distinct, reads } })
       return
     }
     const { value: found, wasInterrupted } = yield* honouringInterrupts((signal) =>
@@ -106,5 +120,5 @@ export const equal = Command.make("equal", parameters, (flags) =>
     yield* result(flags.json, comparison, lines.join("\n"))
     if (wasInterrupted) return yield* interrupted
     if (!holds(comparison)) return yield* violated
-    if (flags.pin) yield* write({ pinned: pinnedFrom(comparison) })
+    if (flags.pin) yield* savePins(spec.name, { safety: pinnedFrom(comparison) })
   }))

@@ -46,6 +46,12 @@ export const tlcModel = Effect.fnUntraced(function*(
   return yield* runTlc({ library: fileURLToPath(specDirectory), ...options, jar, dir, module })
 }, Effect.scoped)
 
+/** The module that TLC checks for the liveness properties of these names. */
+export const livenessModuleOf = (spec: RaftSpec, names: ReadonlyArray<string>): Module => {
+  const model = raftModel(spec)
+  return livenessModule(spec, settled(model, model.root), names)
+}
+
 /** TLC on progress in the model (spec/Liveness.tla): the properties of these names. Fails as `findJar` and `runTlc` do. */
 export const tlcLiveness = Effect.fnUntraced(function*(
   spec: RaftSpec,
@@ -53,7 +59,6 @@ export const tlcLiveness = Effect.fnUntraced(function*(
   options: Pick<TlcRun, "onProgress" | "stop" | "brief"> = {}
 ) {
   const jar = yield* projectJar
-  const model = raftModel(spec)
-  const { dir, module } = yield* writeModule(livenessModule(spec, settled(model, model.root), names))
+  const { dir, module } = yield* writeModule(livenessModuleOf(spec, names))
   return yield* runTlc({ ...options, jar, dir, module, library: fileURLToPath(specDirectory), workers: 1 })
 }, Effect.scoped)

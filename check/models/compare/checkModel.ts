@@ -104,7 +104,7 @@ export const comparePinned = Effect.fnUntraced(function*(spec: ModelSpec, pinned
 export const fits = ({ made }: Comparison, pinned: Pinned): boolean => made.graph === pinned.graph && made.reads === pinned.reads
 
 /** Where an exploration is not what is pinned for the model. */
-const differencesFromPinned = (typescript: ModelResult, pinned: Pinned): ReadonlyArray<Difference> => {
+export const differencesFromPinned = (typescript: ModelResult, pinned: Pinned): ReadonlyArray<Difference> => {
   const differences = [...compareNumbers(pinned, typescript)]
   for (const label of new Set([...Object.keys(pinned.labels), ...Object.keys(typescript.labels)])) {
     const [tlc, ours] = [pinned.labels[label] ?? 0, typescript.labels[label] ?? 0]

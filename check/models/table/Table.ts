@@ -1,4 +1,4 @@
-/** The table of models, spec/models.json: what each is, what it must reach, and the numbers pinned for it. */
+/** The table of models, spec/models.json: what each is and what it must reach; and the pins of spec/pins.json. */
 import * as Schema from "effect/Schema"
 import { SettingsSchema } from "../../../src/shell/Configuration.ts"
 
@@ -22,6 +22,21 @@ export const Pinned = Schema.Struct({
   reads: Schema.optionalKey(Schema.String)
 })
 export type Pinned = typeof Pinned.Type
+
+/** TLC's last result on liveness: the number of states, and the digest of its inputs (`livenessInputsDigest`). */
+export const LivenessPin = Schema.Struct({ distinct: Count, reads: Schema.optionalKey(Schema.String) })
+export type LivenessPin = typeof LivenessPin.Type
+
+/** The pins of one model. */
+export const ModelPins = Schema.Struct({
+  safety: Schema.optionalKey(Pinned),
+  liveness: Schema.optionalKey(LivenessPin)
+})
+export type ModelPins = typeof ModelPins.Type
+
+/** The contents of spec/pins.json, by the name of the model. */
+export const Pins = Schema.Record(Schema.String, ModelPins)
+export type Pins = typeof Pins.Type
 
 /** What models of all layers have. */
 const common = {
@@ -73,10 +88,14 @@ export const RaftSpec = Schema.Struct({
   ...world,
   layer: Schema.Literal("raft"),
   /**
-   * That TLC checks progress, too (spec/Liveness.tla), and where; `distinct`: the states that it found, of chaos and calm; `reads`: as of `Pinned`.
+   * That TLC checks progress, too (spec/Liveness.tla), and where; `distinct` and `reads` are its `LivenessPin`, if it has one.
    * The explorer does so for every model whose states are compared.
    */
-  liveness: Schema.optionalKey(Schema.Struct({ scope: Schema.Literals(["check", "deep"]), distinct: Count, reads: Schema.optionalKey(Schema.String) }))
+  liveness: Schema.optionalKey(Schema.Struct({
+    scope: Schema.Literals(["check", "deep"]),
+    distinct: Schema.optionalKey(Count),
+    reads: Schema.optionalKey(Schema.String)
+  }))
 })
 export type RaftSpec = typeof RaftSpec.Type
 

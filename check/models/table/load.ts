@@ -1,13 +1,14 @@
-/** Reads spec/models.json. */
-import { readFileSync } from "node:fs"
+/** Reads spec/models.json and spec/pins.json. */
+import { existsSync, readFileSync } from "node:fs"
 import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"
 import * as Schema from "effect/Schema"
-import { Table } from "./Table.ts"
-import type { KVSpec, ModelSpec, RaftSpec, ShardsSpec } from "./Table.ts"
+import { Pins, Table } from "./Table.ts"
+import type { KVSpec, ModelPins, ModelSpec, RaftSpec, ShardsSpec } from "./Table.ts"
 
 export const specDirectory = new URL("../../../spec/", import.meta.url)
 export const modelsFile = new URL("models.json", specDirectory)
+export const pinsFile = new URL("pins.json", specDirectory)
 
 /** The table of models isn't well formed: whoever has edited it mends it. */
 export class TableRefused extends Data.TaggedError("TableRefused")<{ readonly message: string }> {
@@ -29,8 +30,32 @@ export const modelsIn = (text: string): ReadonlyArray<ModelSpec> => {
   }
 }
 
-/** Every model, in the table's order. Throws as `modelsIn`. */
-export const loadModels = (): ReadonlyArray<ModelSpec> => modelsIn(readFileSync(modelsFile, "utf8"))
+/** The pins in a text. Throws `TableRefused`, with the model and field, if the text is malformed. */
+export const pinsIn = (text: string): Pins => {
+  try {
+    return Schema.decodeUnknownSync(Pins, { onExcessProperty: "error" })(JSON.parse(text))
+  } catch (error) {
+    throw new TableRefused({ message: `spec/pins.json: ${(error as Error).message.replace(/\s+/g, " ")}` })
+  }
+}
+
+/** The pins of spec/pins.json, or none if the file is missing. Throws as `pinsIn`. */
+export const loadPins = (): Pins => existsSync(pinsFile) ? pinsIn(readFileSync(pinsFile, "utf8")) : {}
+
+/** The model with these pins. They take precedence over a pin in the model's own entry. */
+export const withPins = (spec: ModelSpec, { liveness, safety }: ModelPins = {}): ModelSpec => ({
+  ...spec,
+  ...safety === undefined ? {} : { pinned: safety },
+  ...liveness === undefined || spec.layer !== "raft"
+    ? {}
+    : { liveness: { scope: spec.liveness?.scope ?? "deep", ...liveness } }
+})
+
+/** Every model with its pins, in the table's order. Throws as `modelsIn` and `pinsIn`. */
+export const loadModels = (): ReadonlyArray<ModelSpec> => {
+  const pins = loadPins()
+  return modelsIn(readFileSync(modelsFile, "utf8")).map((spec) => withPins(spec, pins[spec.name]))
+}
 
 /** Those of Raft. Throws as `modelsIn`. */
 export const raftModels = (): ReadonlyArray<RaftSpec> => loadModels().filter((spec) => spec.layer === "raft")

@@ -1,7 +1,8 @@
 /** Models: the two state graphs. */
 import * as Effect from "effect/Effect"
-import { compareModel, comparePinned, fits, holds, pinnedFrom } from "../../models/compare/checkModel.ts"
+import { compareModel, comparePinned, differencesFromPinned, fits, holds, pinnedFrom } from "../../models/compare/checkModel.ts"
 import type { Comparison } from "../../models/compare/checkModel.ts"
+import { renewCommand } from "../../models/compare/stalePins.ts"
 import type { ModelSpec, Pinned } from "../../models/table/Table.ts"
 import { usualJar } from "../../tools/tlc/Jar.ts"
 import { aborted } from "./Interrupt.ts"
@@ -63,13 +64,18 @@ export const modelRow = (spec: ModelSpec, options: SuiteOptions, jar: string | u
     }
     if (jar === undefined) {
       const found = "not what is pinned: TLC has yet to look at it"
-      return { status: "undecided", found, detail: `lockstep equal ${spec.name} --pin` }
+      return { status: "undecided", found, detail: renewCommand }
     }
     const comparison = yield* compareModel(spec, spec.edges, {
       stop: aborted(signal),
       onProgress: ({ distinct }) => Effect.sync(() => onProgress(`TLC on ${spec.name}: ${grouped(distinct)} states`))
     })
     if (signal.aborted) return { status: "stopped", found: "interrupted" }
+    // A pin of the same specification must have the numbers that were just found. `--deep` renews every pin.
+    if (!deep && holds(comparison) && pinned?.reads === comparison.made.reads) {
+      const fault = faultOf({ ...comparison, differences: differencesFromPinned(comparison.typescript, pinned) })
+      if (fault !== undefined) return fault
+    }
     const isNews = jar === usualJar && (deep || pinned === undefined || !fits(comparison, pinned))
     if (onPinned !== undefined && isNews && holds(comparison)) yield* onPinned(spec.name, pinnedFrom(comparison))
     return compared(comparison)

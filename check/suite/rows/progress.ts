@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import { compareLiveness, exploreLiveness, livenessFaults, livenessViolations } from "../../models/compare/checkLiveness.ts"
 import { promisesProgress } from "../../models/families/exploreLiveness.ts"
+import { hasStaleLivenessPin, renewCommand } from "../../models/compare/stalePins.ts"
 import type { RaftSpec } from "../../models/table/Table.ts"
 import { livenessProperties } from "../../models/raft/Liveness.ts"
 import { aborted } from "./Interrupt.ts"
@@ -18,11 +19,16 @@ export const progressModels = (specs: ReadonlyArray<RaftSpec>, options: SuiteOpt
   )
   const isForTlc = ({ liveness }: RaftSpec): boolean =>
     withTlc && liveness !== undefined
-    && (deep || (liveness.scope === "check" && liveness.distinct <= scaled(options, 5_000, Infinity, 0)))
+    && (deep || (liveness.scope === "check" && (liveness.distinct ?? 0) <= scaled(options, 5_000, Infinity, 0)))
   return { both: waiting.filter(isForTlc), alone: waiting.filter((spec) => !isForTlc(spec)) }
 }
 
-export const progressRow = (spec: RaftSpec, { onProgress, signal }: SuiteOptions) =>
+/** `onEqual` is called with the number of states if TLC and the explorer agree. */
+export const progressRow = (
+  spec: RaftSpec,
+  { onProgress, signal }: SuiteOptions,
+  onEqual?: (distinct: number) => Effect.Effect<unknown>
+) =>
   row("progress", spec.name, Effect.gen(function*() {
     const comparison = yield* compareLiveness(spec, {
       stop: aborted(signal),
@@ -31,6 +37,7 @@ export const progressRow = (spec: RaftSpec, { onProgress, signal }: SuiteOptions
     const { calm, chaos, complete } = comparison.typescript
     const [fault] = livenessFaults(comparison)
     if (signal.aborted) return { status: "stopped", found: "interrupted" }
+    if (fault === undefined && onEqual !== undefined) yield* onEqual(comparison.tlc.distinct)
     if (fault === undefined) return { status: "ran", found: `${grouped(chaos)} states, then ${grouped(calm)} with a stable network; as in TLC` }
     const undecided = !complete || comparison.tlc.outcome === "stopped"
     return { status: undecided ? "undecided" : "failed", found: fault, detail: `lockstep equal ${spec.name} --liveness` }
@@ -41,11 +48,12 @@ export const progressAloneRow = (specs: ReadonlyArray<RaftSpec>, { onProgress, s
   row("progress", "the other models, by the explorer", Effect.promise(async () => {
     let [calm, pinned] = [0, 0]
     const missed = new Set<string>()
+    const stale = specs.filter((spec) => hasStaleLivenessPin(spec))
     for (const spec of specs) {
       onProgress(`progress in ${spec.name}`)
       const found = await exploreLiveness(spec, { signal })
       if (signal.aborted) return { status: "stopped" as const, found: "interrupted" }
-      const expected = spec.liveness?.distinct
+      const expected = stale.includes(spec) ? undefined : spec.liveness?.distinct
       const faults = [
         ...livenessViolations(found),
         ...(expected === undefined || expected === found.chaos + found.calm ? [] : [`${expected} states are pinned`])
@@ -62,6 +70,10 @@ export const progressAloneRow = (specs: ReadonlyArray<RaftSpec>, { onProgress, s
       for (const name of found.missed) missed.add(name)
     }
     const never = livenessProperties.filter(({ name }) => !missed.has(name)).map(({ name }) => name)
+    if (never.length === 0 && stale.length > 0) {
+      const found = `stale liveness pins: ${stale.map(({ name }) => name).join(", ")}`
+      return { status: "undecided" as const, found, detail: renewCommand }
+    }
     return never.length === 0
       ? { status: "ran" as const, found: `${specs.length} models, ${grouped(calm)} states with a stable network; ${pinned} as pinned` }
       : { status: "failed" as const, found: `no model ever misses ${never.join(", ")}` }

@@ -55,14 +55,6 @@ describe("What TLC reads of a model", () => {
   })
 })
 
-// Else check would run TLC on all of them again, which takes long.
-test("Every pin was made for the specification as it is", () => {
-  const models = loadModels().filter(({ pinned }) => pinned !== undefined)
-  expect(models.length).toBeGreaterThan(50)
-  const outdated = models.filter((model) => model.pinned!.reads !== tlcInputsDigest(layerOf(model).module, usualJar))
-  expect(outdated.map(({ name }) => `lockstep equal ${name} --pin`)).toEqual([])
-})
-
 describe("The digest of a graph", () => {
   const digest = async (change: (model: ReturnType<typeof modelOf>) => ReturnType<typeof modelOf> = (model) => model) => {
     const { graph, result } = await explore({ ...change(modelOf(raft)), properties: [], mustReach: [] })

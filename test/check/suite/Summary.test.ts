@@ -10,6 +10,7 @@ import { modelRow } from "../../../check/suite/rows/models.ts"
 import { row } from "../../../check/suite/rows/Row.ts"
 import type { Check, Outcome, Row } from "../../../check/suite/rows/Row.ts"
 import { summary } from "../../../check/suite/Summary.ts"
+import { hasJava } from "../../support/hasJava.ts"
 
 const run = (check: Check<NodeServices.NodeServices>): Promise<Row> =>
   Effect.runPromise(Effect.provide(check.run, NodeServices.layer))
@@ -50,6 +51,13 @@ describe("A model whose result of TLC is pinned", () => {
 
   test("fails when the code has other numbers than the specification that is still the same", async () => {
     expect(await outcome({ ...pinned, distinct: pinned.distinct + 1 })).toMatchObject({ status: "failed", found: expect.stringMatching(/^distinct: /) })
+  })
+
+  test.skipIf(!hasJava)("fails with a wrong number in its pin, also when TLC runs (needs Java)", async () => {
+    const small = loadModels().find(({ name }) => name === "one-server")!
+    const wrong = { ...small, pinned: { ...small.pinned!, distinct: 1 } }
+    expect(await run(modelRow(wrong, { ...options, requireTlc: true }, usualJar)))
+      .toMatchObject({ status: "failed", found: expect.stringMatching(/^distinct: /) })
   })
 })
 

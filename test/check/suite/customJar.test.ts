@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest"
 import type { SuiteOptions } from "../../../check/suite/rows/Options.ts"
 import { modelRow } from "../../../check/suite/rows/models.ts"
 import { compareModel } from "../../../check/models/compare/checkModel.ts"
-import { loadModels, modelsFile } from "../../../check/models/table/load.ts"
+import { loadModels, pinsFile } from "../../../check/models/table/load.ts"
 import { tlcModel } from "../../../check/models/compare/TlcModel.ts"
 import { checksumOf, findJar } from "../../../check/tools/tlc/Jar.ts"
 import { mutatedSpec, swapTwoActions } from "../models/mutatedSpec.ts"
@@ -52,10 +52,10 @@ describe.skipIf(spawnSync("jar", ["--version"]).status !== 0)("With $TLA2TOOLS_J
   })
 
   test("equal --pin is refused", () => {
-    const before = readFileSync(modelsFile, "utf8")
+    const before = readFileSync(pinsFile, "utf8")
     const command = [join(root, "cli/main.ts"), "equal", spec.name, "--pin"]
     const { status, stderr } = spawnSync(process.execPath, command, { encoding: "utf8" })
     expect([status, stderr]).toEqual([2, expect.stringContaining("unset TLA2TOOLS_JAR")])
-    expect(readFileSync(modelsFile, "utf8")).toBe(before)
+    expect(readFileSync(pinsFile, "utf8")).toBe(before)
   })
 })
