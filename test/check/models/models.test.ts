@@ -16,7 +16,7 @@ const models = loadModels()
 describe("Every model", () => {
   it("has a pin and something that it must reach, and its edges are compared up to 100,000 states", () => {
     for (const { edges, mustReach, name, pinned } of models) {
-      expect(pinned, `not pinned: run lockstep equal ${name} --pin`).toBeDefined()
+      expect(pinned, `${name} is not pinned: run lockstep equal --stale --pin`).toBeDefined()
       expect(mustReach.length, name).toBeGreaterThan(0)
       expect(edges, name).toBe(pinned!.distinct <= 100_000)
     }
