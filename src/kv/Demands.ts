@@ -41,7 +41,7 @@ export const storeGrowth = (before: KV = InitKV, after: KV = InitKV): Footprint 
   return { keys: heapOf(after.data.size - before.data.size, 0) + ttls, sessions }
 }
 
-/** Whether it may leave a value behind. */
+/** Whether the operation may store a value. */
 export const writes = (o: Operation): boolean =>
   o.op === "put" || o.op === "append" || o.op === "add" || (o.op === "cas" && o.to !== null) || (o.op === "swap" && o.to.some(([, value]) => value !== null))
 

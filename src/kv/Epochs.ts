@@ -9,7 +9,7 @@ import { valueOf } from "./Map.ts"
 import type { Swap } from "./Map.ts"
 import type { KV, SessionId } from "./Sessions.ts"
 
-/** What a state keeps of its latest restore. */
+/** The record of a state's latest restore. */
 export interface Restore {
   readonly epoch: number
   /** The difference between a session's id and the index that opens the session. */
@@ -46,14 +46,14 @@ export const TakeAbove = (name: string, greatest: string | null, epoch: number, 
   from: Take(name, greatest, lease).from
 })
 
-/** A swap, and the token by which the caller has the lock if the swap succeeds. */
+/** A swap, and the token with which the caller holds the lock if the swap succeeds. */
 export interface Claim {
   readonly swap: Swap
   readonly token: number
 }
 
 /**
- * What an owner that asks for the lock tries, in this order: `Keep`, then `TakeFor` with a token above the epoch. An
+ * The attempts of an owner to acquire the lock, in this order: `Keep`, then `TakeFor` with a token above the epoch. An
  * owner that has held the lock since before the restore gets a new token too (Epoch.Reissue).
  */
 export const Claims = (

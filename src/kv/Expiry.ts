@@ -5,7 +5,7 @@ import * as Table from "./Table.ts"
 
 /**
  * A request without any effect but that of every entry: log time advances, and overdue keys expire. Session 0 never
- * exists, and the swap names no key, so no lock or intent holds it up. Every version that has TTLs applies it alike.
+ * exists, and the swap names no key, so no lock or intent blocks it. Every version that has TTLs applies it alike.
  */
 export const pulse: Request = {
   type: "command",
@@ -15,7 +15,7 @@ export const pulse: Request = {
   operation: { op: "swap", from: [], to: [] }
 }
 
-/** A map after a slice of its overdue keys was removed: so many keys, which measured so many bytes. */
+/** A store after a slice of its expired keys was removed, with the number of those keys and their size in bytes. */
 export interface Slice {
   readonly kv: KV
   readonly keys: number

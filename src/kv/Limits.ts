@@ -46,7 +46,9 @@ export const limitsFor = (given: GivenLimits): Limits => {
 /** Servers of earlier versions drop a frame above 64 MiB, so `frame` cannot grow. */
 export const defaultLimits: Limits = limitsFor({ key: 2 ** 16, value: 8 * 2 ** 20 })
 
-/** The longest TTL, lease or transaction timeout, in milliseconds: 142,000 years. Its sum with a log time stays exact. */
+/**
+ * The longest TTL, lease or transaction timeout, in milliseconds: 142,000 years. Its sum with a log time stays exact.
+ */
 export const maxDurationMs = 2 ** 52
 
 /** The longest TTL that a Redis command sets, in milliseconds: 1,100 years. */
@@ -57,7 +59,9 @@ export const maxTransactionIdLength = 256
 
 const beyondLatin1 = /[\u0100-\uffff]/
 
-/** The size of an entry's value in a frame and on disk. Nothing is escaped; a character beyond Latin-1 doubles the size. */
+/**
+ * The size of an entry's value in a frame and on disk. Nothing is escaped; a character beyond Latin-1 doubles the size.
+ */
 export const entryBytes = (value: string): number => (beyondLatin1.test(value) ? 2 : 1) * value.length
 
 /** Whether the value of an entry is within the limit. Only a long value is scanned. */

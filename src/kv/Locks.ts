@@ -8,34 +8,37 @@
  */
 import type { Said, Swap } from "./Map.ts"
 
-/** The key that has the greatest token that there ever was. It lasts for ever. */
+/** The key that holds the greatest token ever issued. It never expires. */
 export const tokenKey = (name: string): string => `${name}:token`
 
-/** The key that says who has asked for the lock, and by which token it has it, for those who ask again. It ends with the lock. */
+/** The key that holds the lock's owner and token, so that a retry is recognized. It expires with the lock. */
 export const ownerKey = (name: string): string => `${name}:owner`
 
-/** Whatever the key of the greatest token says: only a number can be one. */
+/** Whether the value of a `tokenKey` is valid: absent, or a number. */
 export const isToken = (greatest: string | null): boolean => greatest === null || /^[1-9]\d{0,14}$/.test(greatest)
 
-/** After this greatest token; null: there was none. */
+/** The token that follows `greatest`, which is null if no token was issued. */
 export const tokenAfter = (greatest: string | null): number => Number(greatest ?? 0) + 1
 
-/** Takes the lock if it is free (Lock.Free), and nobody has had it since the greatest token was seen (Lock.Greater). It ends (Lock.Ends). */
+/**
+ * Acquires the lock if it is free (Lock.Free) and no client has acquired it since `greatest` was read (Lock.Greater).
+ * The lock expires after `lease` (Lock.Ends).
+ */
 export const Take = (name: string, greatest: string | null, lease: number): Swap => {
   const token = `${tokenAfter(greatest)}`
   return { op: "swap", from: [[name, null], [tokenKey(name), greatest]], to: [[name, token], [tokenKey(name), token]], lives: [[name, lease]] }
 }
 
-/** What is so while the lock still is this one. */
+/** The condition that the lock is still held with this token. */
 const isMine = (name: string, token: number): Said => [name, `${token}`]
 
-/** It lasts as long again from now on, if it still is this one. */
+/** Restarts the lease, if the lock is still held with this token. */
 export const Renew = (name: string, token: number, lease: number): Swap => ({ op: "swap", from: [isMine(name, token)], to: [], lives: [[name, lease]] })
 
-/** It is free, if it still was this one (Lock.Mine). */
+/** Releases the lock, if it is still held with this token (Lock.Mine). */
 export const Release = (name: string, token: number): Swap => ({ op: "swap", from: [isMine(name, token)], to: [[name, null]] })
 
-/** Takes the lock as `Take` does, and says whose it is (Lock.Owner). */
+/** Acquires the lock as `Take` does, and records its owner (Lock.Owner). */
 export const TakeFor = (name: string, owner: string, greatest: string | null, lease: number): Swap => {
   const taken = Take(name, greatest, lease)
   return {
@@ -45,7 +48,7 @@ export const TakeFor = (name: string, owner: string, greatest: string | null, le
   }
 }
 
-/** It lasts as long again from now on, if it is this owner's already: who asks again has it by the same token. */
+/** Restarts the lease, if this owner already holds the lock: a retry gets the same token. */
 export const Keep = (name: string, owner: string, greatest: string | null, lease: number): Swap => ({
   op: "swap",
   from: [[name, greatest], [ownerKey(name), `${greatest} ${owner}`]],
@@ -53,5 +56,5 @@ export const Keep = (name: string, owner: string, greatest: string | null, lease
   lives: [[name, lease], [ownerKey(name), lease]]
 })
 
-/** The swap, unless somebody has taken the lock since (Lock.Fence). */
+/** The swap, on the condition that no later token was issued (Lock.Fence). */
 export const Guarded = (name: string, token: number, swap: Swap): Swap => ({ ...swap, from: [[tokenKey(name), `${token}`], ...swap.from] })

@@ -1,6 +1,7 @@
 /**
  * Log time: how a server turns its monotonic clock into the time stamps of entries, and when a leader writes an entry
- * only to let time pass. The TLA+ counterpart is spec/LogTime.tla; docs/explanation/expiry.md explains the rules T1 to T5.
+ * only to let time pass. The TLA+ counterpart is spec/LogTime.tla; docs/explanation/expiry.md explains the rules T1 to
+ * T5.
  */
 import type { Entry, Term } from "../raft/Server.ts"
 import type { Time } from "./Sessions.ts"
@@ -38,9 +39,10 @@ export const MayStamp = (term: Term, next: Term): boolean => next === term
 export const Carried = (groupTime: Time, ahead: Time): Time => groupTime + ahead
 
 /**
- * T4: which parts of a state (its shards, or the whole map) get a pulse now. `expiries` has the earliest expiry of each
- * part that has a key with a TTL; `time` is the time of the last entry. A part gets a pulse when its key is overdue. If
- * none is, the first part gets one after `period` without an entry: this checkpoint bounds what a restart loses.
+ * T4: which parts of a state (its shards, or the whole store) get a pulse now. `expiries` has the earliest expiry of
+ * each part that has a key with a TTL; `time` is the time of the last entry. A part gets a pulse when its key is
+ * overdue. If none is, the first part gets one after `period` without an entry: this checkpoint bounds what a restart
+ * loses.
  */
 export const Pulses = <Part>(
   expiries: ReadonlyArray<Part & { readonly expiry: Time }>,

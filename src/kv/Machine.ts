@@ -11,18 +11,21 @@ import { apply, InitKV, Reading } from "./Sessions.ts"
 import type { KV, Reply, Request } from "./Sessions.ts"
 import * as Table from "./Table.ts"
 
-/** The state, and what its keys and values measure: counted on the way, since to add them up takes as long as a snapshot. */
+/**
+ * The state, with the size of its keys and values in bytes. The size is updated incrementally, because a full count
+ * takes as long as a snapshot.
+ */
 export interface MeasuredKV extends KV {
   readonly bytes: number
 }
 
-/** What a key and its value measure; 0 when absent. */
+/** The size of a key and its value in bytes; 0 if the key is absent. */
 export const bytesAt = (data: Data, key: string): number => {
   const value = valueOf(data, key)
   return value === null ? 0 : key.length + value.length
 }
 
-/** By how much larger the map is, when only these keys have changed. */
+/** The growth of the store in bytes, given that only these keys have changed. */
 export const grown = (before: Data, after: Data, keys: Iterable<string>): number => {
   let by = 0
   if (before !== after) for (const key of keys) by += bytesAt(after, key) - bytesAt(before, key)
@@ -31,7 +34,7 @@ export const grown = (before: Data, after: Data, keys: Iterable<string>): number
 
 const keysPerSlice = 2 ** 16
 
-/** What all keys and values measure. */
+/** The size of all keys and values in bytes. */
 export function* countBytes(data: Data): Sliced<number> {
   let bytes = 0
   for (const part of Table.partsOf(data, keysPerSlice)) {
@@ -41,14 +44,14 @@ export function* countBytes(data: Data): Sliced<number> {
   return bytes
 }
 
-/** The keys that may have changed by a request: its own, and those whose time is over. */
+/** The keys that a request may have changed: its own, and those that have expired. */
 export const touched = (before: KV, after: KV, request: Request): Iterable<string> => {
   const own = request.type === "open" ? [] : keysOf(request.operation)
   if (before.ends === after.ends) return own
   return new Set([...own, ...[...Table.changes<string, number>(before.ends ?? Table.empty, after.ends ?? Table.empty)].map(([key]) => key)])
 }
 
-/** The answer to a command that has taken effect, while it is kept for whoever asks again. */
+/** The reply to a command that has taken effect, while its session caches that reply for retries. */
 export const keptReply = ({ sessions }: KV, request: Request): Reply | undefined => {
   if (request.type === "open") return undefined
   const { seq, session } = request
@@ -94,7 +97,7 @@ export const mapMachine: Machine<MeasuredKV, Request, Reply, "keys" | "sessions"
   },
   size: {
     bytes: ({ bytes }) => bytes,
-    // A compare and swap may make the state smaller; who needs that can delete.
+    // A compare-and-swap counts as growth even if it shrinks the state: a client can delete instead.
     grows: (request) => request.type === "command" && writes(request.operation)
   },
   demands: mapDemands,

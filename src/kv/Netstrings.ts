@@ -5,7 +5,7 @@
 
 export const netstring = (text: string): string => `${text.length}:${text} `
 
-/** As many units as a number can have, and what ends it. */
+/** The maximum length of a number and its terminator, in code units. */
 const longestNumber = 25
 
 /** The units that one slice of a sliced decoding reads. */
@@ -17,7 +17,10 @@ const printedNumber = /^(\d+(\.\d+)?(e\+\d+)?|Infinity)$/
 /** V8 copies a part of a string that is shorter than this by itself. */
 const shortestView = 13
 
-/** The text in memory of its own. `join` makes a flat string, where `+` and `slice` refer to their operands. */
+/**
+ * A copy that shares no memory with the text. `join` makes a flat string, where `+` and `slice` refer to their
+ * operands.
+ */
 const copied = (text: string): string => text.length < shortestView ? text : [text[0], text.slice(1)].join("")
 
 /**
@@ -32,7 +35,7 @@ export class Reader {
   #at = 0
   /** The position in the text at which the current slice ends. */
   #sliceEnd = sliceUnits
-  /** What follows the text. */
+  /** The chunks that follow the text. */
   readonly #pieces: Iterator<string> | undefined
 
   constructor(text: string, pieces?: Iterable<string>) {
@@ -40,7 +43,7 @@ export class Reader {
     this.#pieces = pieces?.[Symbol.iterator]()
   }
 
-  /** Lets go of what was read and takes another piece, until so many units are there; fewer, if no more come. */
+  /** Drops the consumed text and appends chunks, until `units` code units are buffered or the input ends. */
   #need(units: number): void {
     while (this.#text.length - this.#at < units) {
       const next = this.#pieces?.next()
@@ -80,7 +83,7 @@ export class Reader {
     return word
   }
 
-  /** A natural number, and `end` behind it. */
+  /** Reads a natural number and its terminator `end`. */
   number(end = " "): number {
     this.#need(longestNumber)
     const from = this.#at
@@ -106,24 +109,24 @@ export class Reader {
     return length + length / 16 < this.#text.length ? copied(text) : text
   }
 
-  /** So many, each read when it is taken. */
+  /** Reads a count, then that many items, each on demand. */
   *many<A>(one: () => A): Generator<A> {
     for (let left = this.number(); left > 0; left--) yield one()
   }
 }
 
-/** Where a piece of about `size` units ends: no pair of surrogates is cut in two. */
+/** The end of a chunk of about `size` code units. The cut never splits a surrogate pair. */
 const cutAt = (text: string, size: number): number => {
   const last = text.codePointAt(size - 1)!
   return last > 0xffff ? size + 1 : size
 }
 
-/** Texts one after the other, as pieces of `size` UTF-16 units each (or one more) but the last. */
+/** The concatenated texts, in chunks of `size` UTF-16 code units (or one more). The last chunk may be shorter. */
 export function* inPieces(texts: Iterable<string>, size: number): Generator<string> {
   let text = ""
   for (const more of texts) {
     text += more
-    // The unit behind it says whether one is cut in two.
+    // The code unit after the chunk shows whether the cut would split a surrogate pair.
     while (text.length > size) {
       const end = cutAt(text, size)
       yield copied(text.slice(0, end))

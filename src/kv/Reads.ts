@@ -3,7 +3,7 @@ import { isDoubtful, lastingText } from "./expiringKeys.ts"
 import { visibleValue } from "./Epochs.ts"
 import type { KV, Time } from "./Sessions.ts"
 
-/** `ends`: each value with its expiry. `stale`: values whose expiry may have passed will do. */
+/** `ends`: each value with its expiry. `stale`: values that may have expired are acceptable. */
 export type Detail = "values" | "ends" | "stale"
 
 /** The values at this reading of log time; `overdue`: a key is due to expire, and only an entry may remove it. */

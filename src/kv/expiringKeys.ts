@@ -20,13 +20,13 @@ export const isDoubtful = ({ ends }: KV, reading: Time, keys: ReadonlyArray<stri
 /** An existing key, as reported with its expiry time. */
 export interface ValueWithExpiry {
   readonly value: string
-  /** Its last moment; null: it lasts for ever. */
+  /** The last time at which the key exists; null if it never expires. */
   readonly end: Time | null
-  /** What time it was then. Both are log time. */
+  /** The time of the read. Both times are log time. */
   readonly time: Time
 }
 
-/** In one text, as a value: the time, the end and the value, with a space between them. Null: the key is absent. */
+/** Encodes the time, the expiry time and the value as one string, separated by spaces; null if the key is absent. */
 export const lastingText = ({ data, ends }: Pick<KV, "data" | "ends">, time: Time, key: string): string | null => {
   const value = Table.get(data, key)
   return value === undefined ? null : `${time} ${ends === undefined ? "" : Table.get(ends, key) ?? ""} ${value}`

@@ -4,8 +4,9 @@ import { Configuration, InForce, IsQuorum, lastIndex, Meet, replaceAfter, Voters
 import type { Server } from "./Server.ts"
 
 /**
- * Whether nobody can commit anything without `s`. Then it also has all that was acknowledged: who is in every quorum has taken part in
- * each. On the way to another configuration nobody can tell: the others may have arrived there, where `s` isn't needed.
+ * Whether every quorum includes `s`. If so, `s` has every acknowledged entry, because it took part in each commit.
+ * During a membership change the result is false: the other servers may have reached the new configuration, which may
+ * not need `s`.
  */
 export const IsIndispensable = (s: Server): boolean => {
   const now = InForce(s)
@@ -13,8 +14,9 @@ export const IsIndispensable = (s: Server): boolean => {
 }
 
 /**
- * An operator lets `s` go on alone, which has stopped, since the other one has lost its disk. That stays as a learner, to be replaced.
- * Nobody else can lead in the term of the new entry: it would take a vote of `s`. `undefined`: `s` is alone, or may lack something.
+ * An operator makes the stopped server `s` the only voter, because the other server has lost its disk. That server
+ * stays as a learner until it is replaced. No other server can lead in the term of the new entry, since it would need
+ * the vote of `s`. The result is `undefined` if `s` is already the only voter, or may lack an acknowledged entry.
  */
 export const GoOnAlone = (s: Server): Step | undefined => {
   const now = InForce(s)

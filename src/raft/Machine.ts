@@ -11,9 +11,9 @@ export const completed = <A>(work: Sliced<A>): A => {
   return step.value
 }
 
-/** A number that a state can be asked for, such as how many keys it has. */
+/** A metric of a state, such as its number of keys. */
 export interface Gauge<State> {
-  /** In some words, for `/metrics`. */
+  /** The help text for `/metrics`. */
   readonly description: string
   readonly read: (state: State) => number
 }
@@ -27,13 +27,13 @@ export interface Swept<State> {
 /** For machines whose keys expire by log time (`timeOf`). */
 export interface Expiry<State, Request> {
   /**
-   * For each part of the state that has a key with a TTL: the last log time at which all of its keys exist, and a pulse,
-   * which is a request that does nothing but let time pass in that part.
+   * For each part of the state that has a key with a TTL: the last log time at which all of its keys exist, and a
+   * pulse, which is a request that does nothing but let time pass in that part.
    */
   readonly earliest: (state: State) => ReadonlyArray<{ readonly expiry: number; readonly pulse: Request }>
   /**
-   * Removes the keys that a command would expire, at most `size` in each slice. The command must give the same state and
-   * reply after any of the slices as it gives on `state`. `apply` applies the command.
+   * Removes the keys that a command would expire, at most `size` in each slice. The command must give the same state
+   * and reply after any of the slices as it gives on `state`. `apply` applies the command.
    */
   readonly sweep: (state: State, entry: Entry, size: number, apply: (state: State) => State) => Iterator<Swept<State>>
 }
@@ -64,9 +64,9 @@ export interface Demand {
   readonly isUnreadable?: boolean
 }
 
-/** What a leader needs to know to keep a state within its limits. No entry's effect depends on it. */
+/** The estimates with which a leader keeps a state within its limits. No entry's effect depends on them. */
 export interface Demands<State, Request> {
-  /** The footprint of `after` less that of `before`. It takes as long as the two states differ. */
+  /** The footprint of `after` less that of `before`. The cost is proportional to the difference between the states. */
   readonly growth: (before: State, after: State) => Footprint
   readonly of: (state: State, request: Request) => Demand
   /** False for a request that would change no key, such as a retry of one that has taken effect. */
@@ -76,11 +76,12 @@ export interface Demands<State, Request> {
 }
 
 /**
- * States are values: a snapshot is made of one while others follow it. No function may read a clock, roll dice or know which
- * server it runs on, or servers with the same log would differ.
+ * States are immutable, so a snapshot can be built from one while later entries are applied. Every function must be
+ * deterministic: it may not read a clock, draw random numbers or depend on its server. Otherwise servers with the same
+ * log would diverge.
  */
 export interface Machine<State, Request, Reply, Gauges extends string = string> {
-  /** Before the first entry. */
+  /** The state before the first entry. */
   readonly init: State
   /**
    * The request as the value of an entry. `elapsed`: milliseconds from the state's time (`timeOf`) to the leader's
@@ -89,31 +90,34 @@ export interface Machine<State, Request, Reply, Gauges extends string = string> 
   readonly encode: (request: Request, elapsed: number, state: State) => string
   /** For machines that keep a time which only entries advance, in milliseconds. */
   readonly timeOf?: (state: State) => number
-  /** With it, keys expire without a client's request, and many keys that expire together do not block the server. */
+  /**
+   * With this member, keys expire without a client's request, and many keys that expire together do not block the
+   * server.
+   */
   readonly expiry?: Expiry<State, Request>
-  /** `reply` is undefined for an entry that no client has asked for: a leader's no-op. */
+  /** `reply` is undefined for an entry without a client request: a leader's no-op. */
   readonly apply: (state: State, index: Index, entry: Entry) => { readonly state: State; readonly reply: Reply | undefined }
-  /** The state as a snapshot: pieces of about `size` characters, made one by one, so that other work has its turn in between. */
+  /** Encodes the state as snapshot chunks of about `size` characters, lazily, so that other work can run in between. */
   readonly piecesOf: (state: State, size: number) => Iterable<string>
-  /** The state that `piecesOf` made these of; never called without pieces. */
+  /** Decodes the chunks of `piecesOf`. The list is never empty. */
   readonly fromPieces: (pieces: ReadonlyArray<string>) => State
-  /** `fromPieces` in slices of a few milliseconds, so that other work has its turn in between. */
+  /** `fromPieces` in slices of a few milliseconds, so that other work can run in between. */
   readonly restore?: (pieces: ReadonlyArray<string>) => Sliced<State>
   readonly gauges: Readonly<Record<Gauges, Gauge<State>>>
-  /** With it, a leader takes no request that makes the state larger once its `bytes` are the most that it may have. */
+  /** Enables the quota: once `bytes` has reached it, a leader refuses every request that `grows` the state. */
   readonly size?: {
     readonly bytes: (state: State) => number
     readonly grows: (request: Request) => boolean
   }
   readonly demands?: Demands<State, Request>
   /**
-   * For requests that take effect once, however many copies are in the log. With it, a leader takes none of a request that it has taken:
-   * whoever asks again is told what became of the first.
+   * Deduplication, for requests that take effect once however many copies are in the log. With this member, a leader
+   * appends no copy of a request that it has accepted: a retry gets the reply to the original.
    */
   readonly once?: {
-    /** What all copies of the request have in common. */
+    /** The id that a request shares with its retries. */
     readonly idOf: (request: Request) => string | undefined
-    /** What became of it, if the state has its answer. */
+    /** The reply to the request, if the state has cached it. */
     readonly replyIn: (state: State, request: Request) => Reply | undefined
   }
 }

@@ -5,36 +5,36 @@ import { Extend } from "./Replication.ts"
 import { Configuration, configurationIndex, InForce, lastIndex, Members, replaceAfter, Voters } from "./Server.ts"
 import type { Places, Server, ServerId } from "./Server.ts"
 
-/** Sorted, each once. */
+/** The ids, sorted and without duplicates. */
 const sorted = (ids: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> => [...new Set(ids)].sort()
 
 const same = (a: ReadonlyArray<ServerId>, b: ReadonlyArray<ServerId>): boolean =>
   a.every((j) => b.includes(j)) && b.every((j) => a.includes(j))
 
-/** The configuration with the places of its members, as far as they are known. */
+/** The configuration with the known addresses of its members. */
 const placed = (configuration: Configuration, places: Places | undefined): Configuration => {
   if (places === undefined) return configuration
   const known = Members(configuration).filter((j) => j in places)
   return { ...configuration, places: Object.fromEntries(known.map((j) => [j, places[j]!])) }
 }
 
-/** The leader `s` appends a configuration, and goes by it from then on. */
+/** The leader `s` appends a configuration, which is in force from then on. */
 export const Configure = (s: Server, configuration: Configuration): Step => {
-  // Always in this order, so that equal configurations are equal values.
+  // The fields have a fixed order, so that equal configurations are equal strings.
   const value = JSON.stringify(Configuration(configuration.voters, configuration.learners, configuration.places))
   return Extend(s, replaceAfter(s.log, lastIndex(s.log), [{ term: s.currentTerm, type: "configuration", value }]))
 }
 
-/** Whether `s` knows that the configuration which it goes by is committed. */
+/** Whether `s` knows that its configuration in force is committed. */
 export const ConfigurationIsCommitted = (s: Server): boolean =>
   configurationIndex(s.log, lastIndex(s.log)) <= s.commitIndex
 
 /**
- * An operator wants these voters and learners: the leader `s` appends C_old,new (6). When the voters stay the same, so do all
- * majorities, and the new configuration can follow at once. `undefined`: it doesn't lead, the last change isn't over, or there is
- * nothing to change.
+ * Starts a change to these voters and learners: the leader `s` appends C_old,new (6). If the voters stay the same, so
+ * do all majorities, and the leader appends the new configuration directly. The result is `undefined` if `s` is not the
+ * leader, the previous change is in progress, or nothing would change.
  *
- * `places` is where servers are reached, of those for whom that is new.
+ * `places` has the addresses that are new.
  */
 export const ChangeMembers = (
   s: Server,
@@ -53,8 +53,8 @@ export const ChangeMembers = (
 }
 
 /**
- * What the leader `s` does when its configuration is committed: after C_old,new it appends C_new. When C_new leaves `s` out, it
- * leads until that is committed, without counting itself, and then steps down (6, diss. 4.2.2).
+ * The next step of the leader `s` once its configuration is committed: after C_old,new it appends C_new. When C_new
+ * leaves `s` out, it leads until that is committed, without counting itself, and then steps down (6, diss. 4.2.2).
  */
 export const FinishChange = (s: Server): Step | undefined => {
   const now = InForce(s)

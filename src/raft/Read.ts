@@ -6,7 +6,10 @@ import { KnowsCommitted } from "./Commit.ts"
 import { IsQuorum } from "./Server.ts"
 import type { Index, Server, ServerId, Term } from "./Server.ts"
 
-/** A read that has begun at `leader`. Once it is `Confirmed`, whoever has applied the first `index` entries may answer it. */
+/**
+ * A read that has begun at `leader`. Once it is `Confirmed`, any server that has applied the first `index` entries may
+ * serve it.
+ */
 export interface Read {
   readonly leader: ServerId
   readonly term: Term
@@ -14,25 +17,25 @@ export interface Read {
   readonly round: number
 }
 
-/** Diss. 6.4: a read begins at `s`; `undefined`: it doesn't lead, or doesn't know yet what is committed. */
+/** Diss. 6.4: starts a read at `s`; `undefined` if `s` is not the leader, or does not know yet what is committed. */
 export const ReadIndex = (s: Server): Read | undefined =>
   s.role !== "leader" || !KnowsCommitted(s)
     ? undefined
     : { leader: s.id, term: s.currentTerm, index: s.commitIndex, round: s.round }
 
-/** The leader `s`, and who has answered it a round that fits. */
+/** The leader `s`, and the servers whose latest acknowledged heartbeat round satisfies `fits`. */
 const answering = (s: Server, fits: (round: number) => boolean): ReadonlyArray<ServerId> => [
   s.id,
   ...Object.keys(s.answered).filter((j) => fits(s.answered[j]!))
 ]
 
-/** Whether `s` still led when the read had begun: a quorum has answered a later round of heartbeats. */
+/** Whether `s` was still the leader when the read began: a quorum has acknowledged a later heartbeat round. */
 export const Confirmed = (s: Server, read: Read): boolean =>
   s.role === "leader" && s.currentTerm === read.term && IsQuorum(s, answering(s, (round) => round > read.round))
 
 /**
- * Diss. 6.4.1: whether `s`, whose clock shows `now`, may answer reads at once, from all that it knows to be committed. A quorum
- * has answered a round that began so lately that none of them votes for another leader yet.
+ * Diss. 6.4.1: whether `s`, whose clock shows `now`, may serve reads at its commit index without a confirmation. The
+ * lease holds if a quorum has acknowledged a round so recent that none of its servers can vote for another leader yet.
  */
 export const HoldsLease = (s: Server, now: number): boolean =>
   s.role === "leader" && !s.handedOver && KnowsCommitted(s)

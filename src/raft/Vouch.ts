@@ -8,19 +8,23 @@ import { IsQuorum } from "./Server.ts"
 import type { Index, Server, ServerId, Term } from "./Server.ts"
 
 /**
- * Whether `s` vouches for the leader of this term. That is about what has been, and promises nothing: so it may leave while `s` saves
- * something, and whatever a crash takes back.
+ * Whether `s` confirms the leader of this term. A confirmation states a fact about the past and promises nothing, so it
+ * need not wait for an fsync, and stays true whatever a crash loses.
  */
 export const Vouches = (s: Server, term: Term): boolean => s.currentTerm === term
 
-/** Whether `s` still led when the read had begun: each of a quorum has vouched for it since, or answered a later round of heartbeats. */
+/**
+ * Whether `s` was still the leader when the read began: each server of a quorum has since confirmed it, or acknowledged
+ * a later heartbeat round.
+ */
 export const ConfirmedBy = (s: Server, read: Read, vouchers: ReadonlyArray<ServerId>): boolean =>
   s.role === "leader" && s.currentTerm === read.term
   && IsQuorum(s, [...new Set([s.id, ...vouchers, ...Object.keys(s.answered).filter((j) => s.answered[j]! > read.round)])])
 
 /**
- * Who has applied so many entries may answer a read of `j`, which has vouched for the leader of `term` since the read began: of three
- * servers the leader `s` need ask nobody else. `undefined`: that isn't enough.
+ * The read index for a read at `j`, which has confirmed the leader of `term` since the read began. A server that has
+ * applied that index may serve the read. In a cluster of three, the leader `s` needs no further confirmation. The
+ * result is `undefined` if the confirmation of `j` is not enough.
  */
 export const Ticket = (s: Server, j: ServerId, term: Term): Index | undefined => {
   const read = ReadIndex(s)

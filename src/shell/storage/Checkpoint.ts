@@ -9,23 +9,23 @@ import { changingVersion, type FileFault, type FileId, fileHeader, fileHeaderLen
 import { isChanging } from "./Image.ts"
 import { type Checkpoint, type CheckpointParts, entryParts, packCheckpoint, takePart } from "./Records.ts"
 
-/** Where a new one is written, until it takes the old one's name. */
+/** The temporary name of a new checkpoint, until a rename replaces the old one. */
 const unfinished = "checkpoint.new"
 
-/** In bytes: so much is synced at a time. Commits that come meanwhile wait for it, also those of other servers on the same disk. */
-const syncedTogether = 2 ** 20
+/** The bytes per fsync. Concurrent commits wait for that fsync, also those of other servers on the same disk. */
+const bytesPerFsync = 2 ** 20
 
-/** A checkpoint that has a snapshot's pieces, and not yet what they belong to. */
+/** A partial checkpoint: the snapshot's chunks are written, but not the record that they belong to. */
 export interface Begun extends FileId {
   readonly end: number
 }
 
-/** In bytes: a longer payload isn't copied behind its header, for garbage of that size is dear. */
-const copied = 2 ** 16
+/** A longer payload is written apart from its header, because a copy of that size is costly to collect. */
+const maxCopiedBytes = 2 ** 16
 
-/** Puts a frame at `offset` of the file; where it ends. */
+/** Writes a frame at `offset` of the file, and returns the offset of its end. */
 export const writeFrame = Effect.fnUntraced(function*(disk: Disk, name: string, file: FileId, offset: number, payload: Buffer) {
-  if (payload.length <= copied) yield* disk.write(name, offset, frame(file, offset, payload))
+  if (payload.length <= maxCopiedBytes) yield* disk.write(name, offset, frame(file, offset, payload))
   else {
     yield* disk.write(name, offset, frameHeader(file, offset, payload))
     yield* disk.write(name, offset + frameHeaderLength, payload)
@@ -45,7 +45,7 @@ const addParts = Effect.fnUntraced(function*(
   for (const part of parts) {
     if (!isWanted()) break
     end = yield* writeFrame(disk, unfinished, file, end, part)
-    if (end - synced >= syncedTogether) {
+    if (end - synced >= bytesPerFsync) {
       yield* disk.sync(unfinished)
       synced = end
     }
@@ -54,20 +54,20 @@ const addParts = Effect.fnUntraced(function*(
   return end
 })
 
-/** Writes the pieces (`pieceParts`), for as long as they are wanted. */
+/** Writes the snapshot's chunks (`pieceParts`), and stops early once `isWanted` is false. */
 export const begin = Effect.fnUntraced(function*(
   disk: Disk,
   file: FileId,
   pieces: Iterable<Buffer>,
   isWanted: () => boolean
 ): Effect.fn.Return<Begun, StorageError> {
-  // An earlier one may have been given up.
+  // The file may hold an abandoned checkpoint.
   yield* disk.truncate(unfinished, 0)
   yield* disk.write(unfinished, 0, fileHeader(file))
   return { ...file, end: yield* addParts(disk, file, fileHeaderLength, pieces, isWanted) }
 })
 
-/** What is still to be written of it, and where. */
+/** Writes the entries, and returns the last frame with its offset, for the caller to write. */
 export const finish = Effect.fnUntraced(function*(disk: Disk, begun: Begun, checkpoint: Checkpoint) {
   const { entries, snapshot } = checkpoint.image
   if (isChanging(entries, snapshot)) yield* disk.write(unfinished, 0, fileHeader(begun, changingVersion))

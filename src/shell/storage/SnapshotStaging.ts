@@ -12,11 +12,11 @@ type Data = Snapshot["data"]
 export class Staging<Written> {
   readonly #write: (data: Data, isWanted: () => boolean) => Effect.Effect<Written, StorageError>
   readonly #writing = Semaphore.makeUnsafe(1)
-  /** Whose pieces are being written, and whose are. */
+  /** The snapshot whose chunks are being written, and the one whose chunks are complete. */
   #wanted: Data | undefined
   #staged: { readonly data: Data; readonly written: Written } | undefined
 
-  /** `write` begins anew each time, and may end early once the pieces aren't wanted any more. */
+  /** `write` starts from the first chunk each time, and may stop early once `isWanted` is false. */
   constructor(write: (data: Data, isWanted: () => boolean) => Effect.Effect<Written, StorageError>) {
     this.#write = write
   }
@@ -31,7 +31,7 @@ export class Staging<Written> {
     }))
   }
 
-  /** Stores the snapshot that has these pieces, staged or not. Others that are being staged are given up. */
+  /** Stores the snapshot with these chunks, staged or not, and cancels any staging in progress. */
   store<A>(data: Data, store: (written: Written) => Effect.Effect<A, StorageError>): Effect.Effect<A, StorageError> {
     this.#wanted = undefined
     return this.#writing.withPermit(Effect.suspend(() => {

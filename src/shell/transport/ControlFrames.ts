@@ -8,7 +8,7 @@ export const encodeControlFrame = (texts: ReadonlyArray<string>): Buffer => pack
 
 export const isControlFrame = (body: Buffer): boolean => body[0] === 0x7b
 
-/** A string says why these aren't letters. */
+/** Decodes the control messages of a frame. A string is the reason why the frame is malformed. */
 export const decodeControlFrame = (body: Buffer): ReadonlyArray<string> | string => {
   const found = unpack(body)
   if (typeof found === "string") return found

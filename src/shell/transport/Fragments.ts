@@ -15,41 +15,41 @@ export const fragmentBytes = 2 ** 16
 /** The maximum number of fragments in flight: 1 MiB, which takes 0.1 s on a link of 10 MB/s. */
 export const maxFragmentsInFlight = 16
 
-const partHeader = 5
+const fragmentHeaderBytes = 5
 
 /** Splits the frame bodies of one connection into fragments, one body at a time. */
 export class Fragmenter {
   readonly #length: number
   #number = 0
-  #left: Buffer | undefined
+  #remaining: Buffer | undefined
   #isFirst = false
 
   constructor(length = fragmentBytes) {
     this.#length = length
   }
 
-  /** Whether there is nothing left to cut. */
+  /** Whether the whole body has been returned as fragments. */
   get done(): boolean {
-    return this.#left === undefined
+    return this.#remaining === undefined
   }
 
-  /** To be cut next: a frame with this body. */
+  /** Starts to fragment a frame with this body. */
   begin(body: Buffer): void {
-    this.#left = body
+    this.#remaining = body
     this.#isFirst = true
   }
 
-  /** The next part, as the pieces of a frame: nothing long is copied. There is one until it is `done`. */
+  /** The next fragment, as the buffers of a frame, so that its bytes are not copied. `done` must be false. */
   next(): ReadonlyArray<Buffer> {
-    const left = this.#left!
-    const bytes = left.subarray(0, this.#length)
-    const header = Buffer.allocUnsafe(partHeader)
+    const remaining = this.#remaining!
+    const bytes = remaining.subarray(0, this.#length)
+    const header = Buffer.allocUnsafe(fragmentHeaderBytes)
     header.writeUInt8(this.#isFirst ? 0 : 1)
     header.writeUInt32BE(this.#number, 1)
     this.#number = (this.#number + 1) % 2 ** 32
-    const first = this.#isFirst ? [header, headerOf(left.length)] : [header]
+    const first = this.#isFirst ? [header, headerOf(remaining.length)] : [header]
     this.#isFirst = false
-    this.#left = left.length > this.#length ? left.subarray(this.#length) : undefined
+    this.#remaining = remaining.length > this.#length ? remaining.subarray(this.#length) : undefined
     const length = first.reduce((sum, piece) => sum + piece.length, bytes.length)
     return [Buffer.concat([headerOf(length), ...first]), bytes]
   }
@@ -60,21 +60,24 @@ export const isFragment = (body: Buffer): boolean => body[0] === 0 || body[0] ==
 /** Reassembles the frames of one connection. A frame that lacks a fragment is dropped, as any message may be. */
 export class Reassembler {
   #splitter = new FrameSplitter(longestFrame)
-  /** Of the part that goes on with what has come. */
-  #next: number | undefined
+  /** The number of the next expected fragment. */
+  #expected: number | undefined
 
-  /** How many bytes are kept for a frame whose end hasn't come. */
+  /** The number of buffered bytes of an incomplete frame. */
   get held(): number {
     return this.#splitter.held
   }
 
-  /** The bodies that this part completes, of use until the next call; a string says why it is no part of a frame. */
-  push(part: Buffer): ReadonlyArray<Buffer> | string {
-    if (part.length <= partHeader) return "a part of nothing"
-    const number = part.readUInt32BE(1)
-    if (part[0] === 0) this.#splitter = new FrameSplitter(longestFrame)
-    else if (number !== this.#next) return []
-    this.#next = (number + 1) % 2 ** 32
-    return this.#splitter.push(part.subarray(partHeader))
+  /**
+   * Returns the frame bodies that this fragment completes, which are valid until the next call. A string is the reason
+   * why the fragment is malformed.
+   */
+  push(fragment: Buffer): ReadonlyArray<Buffer> | string {
+    if (fragment.length <= fragmentHeaderBytes) return "a part of nothing"
+    const number = fragment.readUInt32BE(1)
+    if (fragment[0] === 0) this.#splitter = new FrameSplitter(longestFrame)
+    else if (number !== this.#expected) return []
+    this.#expected = (number + 1) % 2 ** 32
+    return this.#splitter.push(fragment.subarray(fragmentHeaderBytes))
   }
 }

@@ -8,22 +8,22 @@ import { Inbox } from "./Inboxes.ts"
 
 export interface GroupControl {
   readonly own: Mail["Service"]
-  /** What comes for a group before it has asked for its mail is lost. */
+  /** The control channel of a group. Messages that arrive for the group before this call are dropped. */
   readonly of: (group: GroupId) => Mail["Service"]
 }
 
-const ofGroup = /^@([a-z0-9-]+) /
+const groupPrefix = /^@([a-z0-9-]+) /
 
 /** Routes the messages of `mail` by group. No other consumer may receive from `mail`. */
 export const routeByGroup = (mail: Mail["Service"]): GroupControl => {
   const own = new Inbox<Letter>()
   const inboxes = new Map<GroupId, Inbox<Letter>>()
   mail.listen(({ reply, source, text }) => {
-    const [head = "", group] = ofGroup.exec(text) ?? []
+    const [head = "", group] = groupPrefix.exec(text) ?? []
     const inbox = group === undefined ? own : inboxes.get(group)
     if (inbox?.isFull !== false) return
-    const letter = { source, text: text.slice(head.length) }
-    inbox.put([reply === undefined ? letter : { ...letter, reply: (answer) => reply(head + answer) }], 2 * text.length)
+    const message = { source, text: text.slice(head.length) }
+    inbox.put([reply === undefined ? message : { ...message, reply: (response) => reply(head + response) }], 2 * text.length)
   })
   return {
     own: Mail.of({ send: mail.send, post: mail.post, receive: own.receive, listen: own.listen }),

@@ -9,45 +9,45 @@ import type { Socket } from "node:net"
 import { defaultGroup } from "../Transport.ts"
 import type { GroupId, Parcel } from "../Transport.ts"
 
-/** What may wait to be received, and the frame that exceeds it. */
+/** The capacity of a queue. The frame that exceeds it is still accepted. */
 const limit = { messages: 4096, bytes: 16 * 2 ** 20 }
 
 export class Inbox<A> {
-  #waiting: Array<A> = []
-  /** Of the frames that they came in. */
+  #queue: Array<A> = []
+  /** The size of the frames in which the queued messages arrived. */
   #bytes = 0
   readonly #arrived = Latch.makeUnsafe(false)
-  readonly #emptied: () => void
-  #listener: ((one: A) => void) | undefined
+  readonly #onEmptied: () => void
+  #listener: ((message: A) => void) | undefined
 
-  constructor(emptied: () => void = () => {}) {
-    this.#emptied = emptied
+  constructor(onEmptied: () => void = () => {}) {
+    this.#onEmptied = onEmptied
   }
 
   get isFull(): boolean {
-    return this.#waiting.length >= limit.messages || this.#bytes >= limit.bytes
+    return this.#queue.length >= limit.messages || this.#bytes >= limit.bytes
   }
 
-  /** All that waits, and at least one. */
+  /** Waits for at least one message, and takes all queued messages. */
   readonly receive: Effect.Effect<ReadonlyArray<A>> = Effect.andThen(this.#arrived.await, Effect.sync(() => {
-    const waiting = this.#waiting
-    this.#waiting = []
+    const queued = this.#queue
+    this.#queue = []
     this.#bytes = 0
     this.#arrived.closeUnsafe()
-    this.#emptied()
-    return waiting
+    this.#onEmptied()
+    return queued
   }))
 
-  /** Whoever listens hears each as it arrives, and first those that wait. */
-  readonly listen = (listener: (one: A) => void): void => {
+  /** Passes the queued messages to the listener, and then each message as it arrives. */
+  readonly listen = (listener: (message: A) => void): void => {
     this.#listener = listener
-    this.#waiting.splice(0).forEach(listener)
+    this.#queue.splice(0).forEach(listener)
   }
 
-  /** Of one frame, of so many bytes. Whoever waits for them may go on at once. */
-  put(some: ReadonlyArray<A>, bytes: number): void {
-    if (this.#listener !== undefined) return some.forEach(this.#listener)
-    for (const one of some) this.#waiting.push(one)
+  /** Adds the messages of one frame of `bytes` bytes. A waiting receiver may resume at once. */
+  put(messages: ReadonlyArray<A>, bytes: number): void {
+    if (this.#listener !== undefined) return messages.forEach(this.#listener)
+    for (const message of messages) this.#queue.push(message)
     this.#bytes += bytes
     this.#arrived.openUnsafe()
   }
@@ -55,10 +55,10 @@ export class Inbox<A> {
 
 export class Inboxes {
   readonly #inboxes = new Map<GroupId, Inbox<Parcel>>()
-  /** Connections that aren't read. */
+  /** The connections that are paused for backpressure. */
   readonly #paused = new Set<Socket>()
 
-  /** Keeps what comes for this group from now on. */
+  /** Starts to queue the messages for this group. */
   open(group: GroupId): Effect.Effect<ReadonlyArray<Parcel>> {
     const inbox = new Inbox<Parcel>(() => this.#resume())
     this.#inboxes.set(group, inbox)
@@ -66,27 +66,27 @@ export class Inboxes {
     return inbox.receive
   }
 
-  /** What comes for this group from now on is lost. */
+  /** Drops all further messages for this group. */
   close(group: GroupId): void {
     this.#inboxes.delete(group)
     this.#resume()
   }
 
-  /** Of one frame, of so many bytes, that this connection has brought. */
+  /** Adds the messages of one frame of `bytes` bytes, which arrived on `socket`. */
   put(parcels: ReadonlyArray<Parcel>, bytes: number, socket: Socket): void {
-    const isAlone = this.#inboxes.size === 1
-    for (const [group, some] of Map.groupBy(parcels, ({ group = defaultGroup }) => group)) {
+    const isOnlyGroup = this.#inboxes.size === 1
+    for (const [group, messages] of Map.groupBy(parcels, ({ group = defaultGroup }) => group)) {
       const inbox = this.#inboxes.get(group)
-      if (inbox === undefined || (inbox.isFull && !isAlone)) continue
-      inbox.put(some, bytes)
-      if (inbox.isFull && isAlone) {
+      if (inbox === undefined || (inbox.isFull && !isOnlyGroup)) continue
+      inbox.put(messages, bytes)
+      if (inbox.isFull && isOnlyGroup) {
         socket.pause()
         this.#paused.add(socket)
       }
     }
   }
 
-  /** The connection has ended. */
+  /** Forgets a closed connection. */
   forget(socket: Socket): void {
     this.#paused.delete(socket)
   }

@@ -8,54 +8,60 @@ import type { Address } from "../../wire/Address.ts"
 import { diskOf, placeOf, serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { Participants } from "../identity/IdentityService.ts"
 
-/** Where a log has a configuration. */
+/** The log position of a configuration. */
 export interface Point {
   readonly term: Term
   readonly index: Index
 }
 
-/** What the cluster began with is in no log. */
+/** The position of the initial configuration, which is in no log. */
 export const Beginning: Point = { term: 0, index: 0 }
 
-/** As of logs (5.4.1). If `b` is committed, an earlier `a` is history, or was never committed. */
+/**
+ * Compares positions as Raft compares logs (5.4.1). If `b` is committed, an earlier `a` is superseded, or was never
+ * committed.
+ */
 export const isLater = (a: Point, b: Point): boolean => a.term > b.term || (a.term === b.term && a.index > b.index)
 
-/** Why a peer isn't let in. */
+/** The refusal of a peer's connection. */
 export interface Refusal {
-  /** In one line. */
+  /** One line of text. */
   readonly reason: string
-  /** Where a committed configuration is that the peer should know of: it isn't in it any more. */
+  /** The position of a committed configuration from which the peer was removed. */
   readonly removed?: Point
 }
 
-/** What a peer that calls says of itself. */
+/** The data that a peer reports about itself when it connects. */
 export interface Caller {
   readonly point: Point
-  /** Where it is reached, if it says so. */
+  /** The peer's address, if it reports one. */
   readonly address?: Address
 }
 
-interface Known {
+interface ConfigurationAt {
   readonly configuration: Configuration
   readonly point: Point
 }
 
 /** The transport's view of the cluster's membership. */
 export interface PeerDirectory {
-  /** Where the configuration in force is; of several groups, which each have their own, `Beginning`. */
+  /** The position of the configuration in force; `Beginning` in a sharded cluster, where each group has its own. */
   readonly point: Point
-  /** Who votes, unless that is still as it was at first. */
+  /** The voters; `undefined` while the configuration is the initial one. */
   readonly voters: Participants["voters"] | undefined
-  /** Why a server isn't let in that says this of itself; `undefined`: it may be. */
+  /** The refusal for a server that connects with this data; `undefined` if the server may be admitted. */
   readonly refusal: (id: ServerId, point: Point, blank: boolean) => Refusal | undefined
-  /** This one has been let in. */
+  /** Records a peer whose connection was admitted. */
   readonly called: (id: ServerId, caller: Caller) => void
   readonly left: (id: ServerId) => void
-  /** Whom to dial, and where. */
+  /** The peers to dial, with their addresses. */
   readonly dialled: () => ReadonlyMap<ServerId, Address>
 }
 
-/** Where these are, but for the server itself. Where one disk has replaced another, nobody answers for that any more. */
+/**
+ * The addresses of `ids`, without the server itself. The id of a replaced disk is omitted, because no server replies to
+ * it any more.
+ */
 export const latestDisks = (
   own: ServerId,
   ids: Iterable<ServerId>,
@@ -73,23 +79,26 @@ export const latestDisks = (
 
 export class Peers implements PeerDirectory {
   readonly #id: ServerId
-  readonly #first: ReadonlyArray<ServerId>
+  readonly #initialMembers: ReadonlyArray<ServerId>
   readonly #addresses: ReadonlyMap<ServerId, Address>
-  #inForce: Known
+  #inForce: ConfigurationAt
   #members: ReadonlyArray<ServerId>
-  #committed: Known
-  /** Those that are connected to this server. */
+  #committed: ConfigurationAt
+  /** The peers that are connected to this server. */
   readonly #callers = new Map<ServerId, Caller>()
-  /** Some peer has let it in: until then, a server that waits to be added again hears only what it knows, that it was removed. */
-  #isIn: boolean
+  /**
+   * Whether the server is an initial member, or a peer has admitted it. Until then it ignores reports of its removal: a
+   * server that waits to be added again already knows of that.
+   */
+  #isAdmitted: boolean
   #removedAt: Point | undefined
   readonly #removed = Latch.makeUnsafe(false)
 
-  /** `first`: whom the cluster began with, none for a server that waits to be added, and `addresses`: where they are. */
+  /** `first`: the initial members, or none for a server that waits to be added. `addresses`: their addresses. */
   constructor(id: ServerId, first: ReadonlyArray<ServerId>, addresses: ReadonlyMap<ServerId, Address>) {
     this.#id = id
-    this.#first = first
-    this.#isIn = first.length > 0
+    this.#initialMembers = first
+    this.#isAdmitted = first.length > 0
     this.#addresses = addresses
     this.#inForce = this.#committed = { configuration: Configuration([first], []), point: Beginning }
     this.#members = this.#others()
@@ -104,69 +113,71 @@ export class Peers implements PeerDirectory {
   }
 
   get voters(): Participants["voters"] | undefined {
-    return this.#isFirst(this.#inForce) ? undefined : this.#inForce.configuration.voters
+    return this.#isInitial(this.#inForce) ? undefined : this.#inForce.configuration.voters
   }
 
-  /** Everyone else in the configuration in force. (Each read asks what their programs understand.) */
+  /** The other members of the configuration in force. The list is cached, because each read checks their versions. */
   get members(): ReadonlyArray<ServerId> {
     return this.#members
   }
 
-  /** Waits until a peer has said that this server was removed, and nobody knows better. */
+  /** Waits until a peer has reported this server's removal, and no later configuration is known. */
   get removed(): Effect.Effect<void> {
     return this.#removed.await
   }
 
-  #isFirst({ configuration: { learners, places, voters }, point }: Known): boolean {
+  #isInitial({ configuration: { learners, places, voters }, point }: ConfigurationAt): boolean {
     return point.index === 0
-      || (places === undefined && learners.length === 0 && voters.length === 1 && voters[0]!.join() === this.#first.join())
+      || (places === undefined && learners.length === 0 && voters.length === 1 && voters[0]!.join() === this.#initialMembers.join())
   }
 
   goBy(configuration: Configuration, point: Point, committed: boolean): void {
     this.#inForce = { configuration, point }
     this.#members = this.#others()
     if (committed) this.#committed = this.#inForce
-    this.#judge()
+    this.#updateRemoved()
   }
 
   refusal(id: ServerId, point: Point, blank: boolean): Refusal | undefined {
-    const { configuration, point: here } = this.#committed
-    // Who knows a later configuration may be in that (6).
-    if ([configuration, this.#inForce.configuration].some((known) => Members(known).includes(id)) || isLater(point, here)) return undefined
-    return blank || this.#isFirst(this.#committed)
+    const { configuration, point: committedAt } = this.#committed
+    // A peer that knows a later configuration may be a member of it (6).
+    if ([configuration, this.#inForce.configuration].some((known) => Members(known).includes(id)) || isLater(point, committedAt)) return undefined
+    return blank || this.#isInitial(this.#committed)
       ? { reason: `${JSON.stringify(id)} isn't a server of this cluster` }
-      : { reason: `${id} was removed from this cluster, by index ${here.index}`, removed: here }
+      : { reason: `${id} was removed from this cluster, by index ${committedAt.index}`, removed: committedAt }
   }
 
   called(id: ServerId, caller: Caller): void {
     this.#callers.set(id, caller)
-    this.#judge()
+    this.#updateRemoved()
   }
 
   left(id: ServerId): void {
     this.#callers.delete(id)
   }
 
-  /** A peer has let this server in. */
+  /** Records that a peer has admitted this server. */
   wasWelcome(): void {
-    this.#isIn = true
+    this.#isAdmitted = true
   }
 
-  /** A peer has refused this server, since a committed configuration there is without it. */
+  /** Records that a peer has refused this server, because the committed configuration at `at` excludes it. */
   wasRemoved(at: Point): void {
-    if (this.#isIn) this.#removedAt = at
-    this.#judge()
+    if (this.#isAdmitted) this.#removedAt = at
+    this.#updateRemoved()
   }
 
-  /** A server that was added again may come upon a peer that hasn't heard of it. */
-  #judge(): void {
+  /**
+   * A later configuration overrides a removal: a server that was added again may meet a peer that does not know it yet.
+   */
+  #updateRemoved(): void {
     const at = this.#removedAt
-    const is = at !== undefined && ![this, ...this.#callers.values()].some(({ point }) => isLater(point, at))
-    if (is) this.#removed.openUnsafe()
+    const isRemoved = at !== undefined && ![this, ...this.#callers.values()].some(({ point }) => isLater(point, at))
+    if (isRemoved) this.#removed.openUnsafe()
     else this.#removed.closeUnsafe()
   }
 
-  /** All members, and who has called, since it waits for answers. */
+  /** All members, and every connected peer, because it waits for replies. */
   dialled(): ReadonlyMap<ServerId, Address> {
     const ids = [this.#inForce, this.#committed].flatMap(({ configuration }) => Members(configuration))
     return latestDisks(this.#id, [...ids, ...this.#callers.keys()], (j) => this.#addressOf(j))

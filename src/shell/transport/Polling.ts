@@ -5,32 +5,32 @@
 
 /** The maximum time to poll for a reply, in milliseconds. */
 export const maxPollMs = 0.2
-/** Questions between two tries, at most. */
+/** The maximum number of requests between two attempts to poll. */
 export const mostSkipped = 1024
 
 export interface EventLoop {
-  /** Milliseconds. */
+  /** The time in milliseconds. */
   readonly now: () => number
-  /** Calls back after one more look at all connections, without sleeping. */
-  readonly nextTurn: (go: () => void) => void
+  /** Calls back after one more poll of all connections, without sleeping. */
+  readonly nextTurn: (callback: () => void) => void
 }
 
-const node: EventLoop = { now: () => performance.now(), nextTurn: (go) => void setImmediate(go) }
+const node: EventLoop = { now: () => performance.now(), nextTurn: (callback) => void setImmediate(callback) }
 
 /** Returns the function to call after a request is sent. `isAwaited` tells whether the reply is still pending. */
 export const polling = ({ nextTurn, now }: EventLoop = node): (isAwaited: () => boolean) => void => {
   let latest: { readonly isAwaited: () => boolean; readonly until: number } | undefined
-  /** How many questions go without after the latest try, and how many of them are left. */
-  let [skipped, left] = [0, 0]
-  const look = (): void => {
-    const isAnswered = !latest!.isAwaited()
-    if (!isAnswered && now() < latest!.until) return nextTurn(look)
-    left = skipped = isAnswered ? 0 : Math.min(2 * skipped + 1, mostSkipped)
+  /** The backoff: how many requests skip polling after the latest attempt, and how many of those remain. */
+  let [skipped, remaining] = [0, 0]
+  const poll = (): void => {
+    const hasReply = !latest!.isAwaited()
+    if (!hasReply && now() < latest!.until) return nextTurn(poll)
+    remaining = skipped = hasReply ? 0 : Math.min(2 * skipped + 1, mostSkipped)
     latest = undefined
   }
   return (isAwaited) => {
-    if (left > 0) return void left--
-    if (latest === undefined) nextTurn(look)
+    if (remaining > 0) return void remaining--
+    if (latest === undefined) nextTurn(poll)
     latest = { isAwaited, until: now() + maxPollMs }
   }
 }

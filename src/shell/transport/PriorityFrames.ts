@@ -3,7 +3,7 @@
  * the send queue, and may travel in either direction of a connection. A reply uses the connection of its request, and
  * so carries the TCP acknowledgement that would otherwise need a separate packet.
  *
- *     note = mark text     mark: 2
+ *     body = mark text     mark: 2
  *                          text: one byte per character
  */
 import type { Writable } from "node:stream"
@@ -12,30 +12,33 @@ import type { Letter } from "../Transport.ts"
 import type { Inbox } from "./Inboxes.ts"
 
 const mark = "\x02"
-/** The length of its frame fits into a byte. */
+/** A text that fits has a frame whose length fits into one byte. */
 const fits = /^[^\u0100-\uffff]{0,254}$/
 
 export const isPriorityFrame = (body: Buffer): boolean => body[0] === mark.charCodeAt(0)
 
 /** The priority channel of one connection. */
-export interface Line {
-  /** What can't leave as a note at once goes as any letter. */
+export interface PriorityChannel {
+  /** Sends a priority frame or, if that is not possible at once, an ordinary control message. */
   readonly say: (text: string) => void
-  /** A body that `isPriorityFrame`. */
+  /** Receives a frame body for which `isPriorityFrame` is true. */
   readonly take: (body: Buffer) => void
 }
 
-/** Opens the priority channel of a connection whose handshake is complete. */
-export type PriorityChannels = (peer: ServerId, socket: Writable) => Line
+/** @deprecated Use `PriorityChannel`. */
+export type Line = PriorityChannel
 
-/** Creates priority channels. `letters` receives their messages; `post` sends an ordinary control message. */
-export const priorityChannels = (letters: Inbox<Letter>, post: (dest: ServerId, text: string) => void): PriorityChannels => (peer, socket) => {
+/** Opens the priority channel of a connection whose handshake is complete. */
+export type PriorityChannels = (peer: ServerId, socket: Writable) => PriorityChannel
+
+/** Creates priority channels. `inbox` receives their messages; `post` sends an ordinary control message. */
+export const priorityChannels = (inbox: Inbox<Letter>, post: (dest: ServerId, text: string) => void): PriorityChannels => (peer, socket) => {
   const say = (text: string): void => {
     if (!socket.writable || socket.writableNeedDrain || !fits.test(text)) post(peer, text)
     else socket.write(`\0\0\0${String.fromCharCode(1 + text.length)}${mark}${text}`, "latin1")
   }
   const take = (body: Buffer): void => {
-    if (!letters.isFull) letters.put([{ source: peer, text: body.toString("latin1", 1), reply: say }], body.length)
+    if (!inbox.isFull) inbox.put([{ source: peer, text: body.toString("latin1", 1), reply: say }], body.length)
   }
   return { say, take }
 }

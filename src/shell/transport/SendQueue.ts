@@ -14,20 +14,20 @@ import type { OutboxLimits } from "./Outbox.ts"
 import { encodeParcels, parcelsToOlder } from "./Parcels.ts"
 import { Fragmenter, maxFragmentsInFlight } from "./Fragments.ts"
 
-/** For a peer that doesn't know what waits. */
-const nothing: OutboxLimits = { messages: 0, bytes: 0 }
+/** The limits of a lane whose messages the peer's version does not support. */
+const dropAll: OutboxLimits = { messages: 0, bytes: 0 }
 
 class Lane<A> extends Outbox<A> {
   /** The latest message, if that is large. */
   latestLarge: Message | undefined
-  readonly #encode: (some: ReadonlyArray<A>) => Buffer
-  readonly #toOlder: (some: ReadonlyArray<A>, takes: ReadonlySet<Extension>) => ReadonlyArray<A>
+  readonly #encode: (batch: ReadonlyArray<A>) => Buffer
+  readonly #toOlder: (batch: ReadonlyArray<A>, extensions: ReadonlySet<Extension>) => ReadonlyArray<A>
 
-  /** `toOlder`: what of it goes to programs that don't know all members to change. */
+  /** `toOlder` selects the messages for a peer of an older version, which lacks the extension `groups`. */
   constructor(
-    weigh: (one: A) => number,
-    encode: (some: ReadonlyArray<A>) => Buffer,
-    toOlder: (some: ReadonlyArray<A>, takes: ReadonlySet<Extension>) => ReadonlyArray<A> = (some) => some
+    weigh: (item: A) => number,
+    encode: (batch: ReadonlyArray<A>) => Buffer,
+    toOlder: (batch: ReadonlyArray<A>, extensions: ReadonlySet<Extension>) => ReadonlyArray<A> = (batch) => batch
   ) {
     super(weigh)
     this.#encode = encode
@@ -39,19 +39,19 @@ class Lane<A> extends Outbox<A> {
   }
 
   /**
-   * The body of the next frame, and how many messages it has: a large one is alone, and others aren't large together. `undefined`:
-   * none of them was for this peer.
+   * The body of the next frame, and its number of messages. A large message has a frame of its own, and small ones
+   * share a frame up to that size. The result is `undefined` if the peer supports none of the messages.
    */
-  takeFrame(takes: ReadonlySet<Extension>): { readonly body: Buffer; readonly count: number } | undefined {
-    const some: Array<A> = []
-    let left = large
+  takeFrame(extensions: ReadonlySet<Extension>): { readonly body: Buffer; readonly count: number } | undefined {
+    const batch: Array<A> = []
+    let room = large
     do {
-      left -= this.nextWeight
-      some.push(this.take()!)
-    } while (this.length > 0 && this.nextWeight <= left)
-    const told = takes.has("groups") ? some : this.#toOlder(some, takes)
-    this.dropped += some.length - told.length
-    return told.length === 0 ? undefined : { body: this.#encode(told), count: told.length }
+      room -= this.nextWeight
+      batch.push(this.take()!)
+    } while (this.length > 0 && this.nextWeight <= room)
+    const supported = extensions.has("groups") ? batch : this.#toOlder(batch, extensions)
+    this.dropped += batch.length - supported.length
+    return supported.length === 0 ? undefined : { body: this.#encode(supported), count: supported.length }
   }
 }
 
@@ -68,25 +68,25 @@ const repeats = (m: Message, earlier: Message): boolean => {
 const parcelLane = (): Lane<Parcel> => new Lane(({ message }) => weight(message), encodeParcels, parcelsToOlder)
 
 export class SendQueue {
-  /** Messages that have left. */
+  /** The number of messages sent. */
   messages = 0
   readonly #tooLong: (bytes: number) => void
   #tooLongCount = 0
   readonly #small = parcelLane()
   readonly #leaders = new Map<GroupId, Lane<Parcel>>()
-  readonly #mail = new Lane<string>((text) => 2 * text.length, encodeControlFrame)
-  /** All but the first take turns. */
-  readonly #lanes: Array<Lane<Parcel> | Lane<string>> = [this.#small, this.#mail]
+  readonly #control = new Lane<string>((text) => 2 * text.length, encodeControlFrame)
+  /** The first lane has priority, and the others are served round-robin. */
+  readonly #lanes: Array<Lane<Parcel> | Lane<string>> = [this.#small, this.#control]
   #limits = whileAway
-  #takes: ReadonlySet<Extension> = new Set()
-  #cutter = new Fragmenter()
-  /** Where the message comes from that is being cut. */
-  #inParts: Lane<Parcel> | Lane<string> | undefined
+  #extensions: ReadonlySet<Extension> = new Set()
+  #fragmenter = new Fragmenter()
+  /** The lane of the message that is being fragmented. */
+  #fragmenting: Lane<Parcel> | Lane<string> | undefined
   /** The lane of the latest fragmented message. */
   #fragmented: Lane<Parcel> | Lane<string> | undefined
-  #partsOnTheirWay = 0
+  #fragmentsInFlight = 0
 
-  /** `tooLong` hears of messages that no frame can hold: they are dropped. */
+  /** `tooLong` is called for each message that is dropped because no frame can hold it. */
   constructor(tooLong: (bytes: number) => void) {
     this.#tooLong = tooLong
   }
@@ -101,13 +101,13 @@ export class SendQueue {
 
   add(parcel: Parcel): void {
     const { again, group = defaultGroup, message: { type } } = parcel
-    const isLeaders = type === "AppendEntriesRequest" || type === "InstallSnapshotRequest"
-    const lane = isLeaders && !again ? this.#leaders.get(group) ?? this.#open(group) : this.#small
+    const isFromLeader = type === "AppendEntriesRequest" || type === "InstallSnapshotRequest"
+    const lane = isFromLeader && !again ? this.#leaders.get(group) ?? this.#open(group) : this.#small
     const bytes = weight(parcel.message)
     // The lane would drop such a message without a report.
     if (bytes > longestFrame) return this.#dropTooLong(bytes)
     // On a slow link, the copies of a probe would pile up ahead of the next one.
-    const isInFlight = lane.length > 0 || lane === this.#inParts || (lane === this.#fragmented && this.#partsOnTheirWay > 0)
+    const isInFlight = lane.length > 0 || lane === this.#fragmenting || (lane === this.#fragmented && this.#fragmentsInFlight > 0)
     if (isInFlight && lane.latestLarge !== undefined && repeats(parcel.message, lane.latestLarge)) return
     lane.latestLarge = bytes > large ? parcel.message : undefined
     lane.add(parcel)
@@ -127,56 +127,56 @@ export class SendQueue {
   }
 
   post(text: string): void {
-    this.#mail.add(text)
+    this.#control.add(text)
   }
 
-  /** There is a new connection, to a peer that takes these. */
-  connected(takes: ReadonlySet<Extension>): void {
-    this.#takes = takes
-    this.#begin(whileConnected)
-    if (!takes.has("mail")) this.#mail.limits = nothing
+  /** Starts a new connection, to a peer that supports these extensions. */
+  connected(extensions: ReadonlySet<Extension>): void {
+    this.#extensions = extensions
+    this.#reset(whileConnected)
+    if (!extensions.has("mail")) this.#control.limits = dropAll
   }
 
-  /** The connection is lost, and what was on its way. */
+  /** Records the loss of the connection, and of the data in flight. */
   away(): void {
-    this.#begin(whileAway)
+    this.#reset(whileAway)
   }
 
-  #begin(limits: OutboxLimits): void {
+  #reset(limits: OutboxLimits): void {
     this.#limits = limits
     for (const lane of this.#lanes) lane.limits = limits
-    this.#cutter = new Fragmenter()
-    this.#inParts = undefined
-    this.#partsOnTheirWay = 0
+    this.#fragmenter = new Fragmenter()
+    this.#fragmenting = undefined
+    this.#fragmentsInFlight = 0
   }
 
-  /** The peer has taken a part: one more may go. */
+  /** Records that the peer has acknowledged a fragment, which makes room for another. */
   taken(): void {
-    this.#partsOnTheirWay = Math.max(0, this.#partsOnTheirWay - 1)
+    this.#fragmentsInFlight = Math.max(0, this.#fragmentsInFlight - 1)
   }
 
-  /** No part has come to the peer for a while: what was on its way is lost. */
+  /** Treats the fragments in flight as lost, because the peer has received none for a while. */
   idle(): void {
-    this.#partsOnTheirWay = 0
+    this.#fragmentsInFlight = 0
   }
 
-  /** The pieces of the next frame, if one may go now. */
+  /** The buffers of the next frame, if one may be sent now. */
   next(): ReadonlyArray<Buffer> | undefined {
     for (const [n, lane] of this.#lanes.entries()) {
-      const pieces = this.#from(lane)
-      if (pieces === undefined) continue
+      const buffers = this.#nextFrom(lane)
+      if (buffers === undefined) continue
       if (n > 0) this.#lanes.push(...this.#lanes.splice(n, 1))
-      return pieces
+      return buffers
     }
     return undefined
   }
 
-  #from(lane: Lane<Parcel> | Lane<string>): ReadonlyArray<Buffer> | undefined {
-    if (lane === this.#inParts) return this.#part()
+  #nextFrom(lane: Lane<Parcel> | Lane<string>): ReadonlyArray<Buffer> | undefined {
+    if (lane === this.#fragmenting) return this.#nextFragment()
     while (lane.length > 0) {
-      const inParts = lane.isLarge && this.#takes.has("parts")
-      if (inParts && this.#inParts !== undefined) return undefined
-      const next = lane.takeFrame(this.#takes)
+      const needsFragments = lane.isLarge && this.#extensions.has("parts")
+      if (needsFragments && this.#fragmenting !== undefined) return undefined
+      const next = lane.takeFrame(this.#extensions)
       if (next === undefined) continue
       const { body, count } = next
       if (body.length > longestFrame) {
@@ -184,19 +184,19 @@ export class SendQueue {
         continue
       }
       this.messages += count
-      if (!inParts) return [frame(body)]
-      this.#inParts = this.#fragmented = lane
-      this.#cutter.begin(body)
-      return this.#part()
+      if (!needsFragments) return [frame(body)]
+      this.#fragmenting = this.#fragmented = lane
+      this.#fragmenter.begin(body)
+      return this.#nextFragment()
     }
     return undefined
   }
 
-  #part(): ReadonlyArray<Buffer> | undefined {
-    if (this.#partsOnTheirWay >= maxFragmentsInFlight) return undefined
-    this.#partsOnTheirWay++
-    const part = this.#cutter.next()
-    if (this.#cutter.done) this.#inParts = undefined
-    return part
+  #nextFragment(): ReadonlyArray<Buffer> | undefined {
+    if (this.#fragmentsInFlight >= maxFragmentsInFlight) return undefined
+    this.#fragmentsInFlight++
+    const fragment = this.#fragmenter.next()
+    if (this.#fragmenter.done) this.#fragmenting = undefined
+    return fragment
   }
 }

@@ -13,27 +13,30 @@ export class ShardedPeers implements PeerDirectory {
   readonly point = Beginning
   readonly voters = undefined
   readonly #id: ServerId
-  readonly #roster: GroupMembership
+  readonly #membership: GroupMembership
   readonly #addresses: ReadonlyMap<ServerId, Address>
-  /** It has to do with the cluster; else it waits to be called. */
-  #isIn: boolean
+  /** Whether the server has joined the cluster. Until then it waits for a peer to connect. */
+  #hasJoined: boolean
   readonly #callers = new Map<ServerId, Caller>()
 
-  /** `addresses`: where the servers are that the cluster file has. */
-  constructor(id: ServerId, roster: GroupMembership, addresses: ReadonlyMap<ServerId, Address>, waits: boolean) {
+  /** `addresses`: the addresses in the cluster file. */
+  constructor(id: ServerId, membership: GroupMembership, addresses: ReadonlyMap<ServerId, Address>, waitsToJoin: boolean) {
     this.#id = id
-    this.#roster = roster
+    this.#membership = membership
     this.#addresses = addresses
-    this.#isIn = !waits
+    this.#hasJoined = !waitsToJoin
   }
 
-  /** Who had a part in the cluster may know of members that this server hasn't heard of; or hears that it is out. */
+  /**
+   * A peer that is not blank is admitted: it may know of members that this server does not, or else learns of its
+   * removal.
+   */
   refusal(id: ServerId, _: Point, blank: boolean): Refusal | undefined {
-    return !blank || this.#roster.members.has(id) ? undefined : { reason: `${JSON.stringify(id)} isn't a server of this cluster` }
+    return !blank || this.#membership.members.has(id) ? undefined : { reason: `${JSON.stringify(id)} isn't a server of this cluster` }
   }
 
   called(id: ServerId, caller: Caller): void {
-    this.#isIn = true
+    this.#hasJoined = true
     this.#callers.set(id, caller)
   }
 
@@ -42,13 +45,13 @@ export class ShardedPeers implements PeerDirectory {
   }
 
   dialled(): ReadonlyMap<ServerId, Address> {
-    if (!this.#isIn && !this.#roster.hasByLog(this.#id)) return new Map()
-    // (With its last disk this server may still be named where it is.)
-    const others = [...this.#roster.members, ...this.#callers.keys()].filter((j) => serverNameOf(j) !== serverNameOf(this.#id))
+    if (!this.#hasJoined && !this.#membership.hasByLog(this.#id)) return new Map()
+    // The members may still include this server under the id of its previous disk.
+    const others = [...this.#membership.members, ...this.#callers.keys()].filter((j) => serverNameOf(j) !== serverNameOf(this.#id))
     return latestDisks(this.#id, others, (j) => this.#addressOf(j))
   }
 
   #addressOf(j: ServerId): Address | undefined {
-    return placeOf(this.#roster.placeOf(j) ?? "")?.peers ?? this.#addresses.get(serverNameOf(j)) ?? this.#callers.get(j)?.address
+    return placeOf(this.#membership.placeOf(j) ?? "")?.peers ?? this.#addresses.get(serverNameOf(j)) ?? this.#callers.get(j)?.address
   }
 }

@@ -6,7 +6,7 @@ import { Configuration, Members, namedBy } from "../../raft/Server.ts"
 import type { Named, Places, ServerId } from "../../raft/Server.ts"
 import { isServerId } from "../../wire/ServerAddresses.ts"
 
-/** Sorted, each once, as the rules have them. */
+/** Whether `x` is a list of ids, sorted and without duplicates, as the Raft core requires. */
 const areIds = (x: unknown): x is ReadonlyArray<ServerId> =>
   Array.isArray(x) && x.every((id, n) => typeof id === "string" && isServerId(id) && (n === 0 || x[n - 1] < id))
 
@@ -22,11 +22,11 @@ const configurationFrom = (x: unknown): Configuration | undefined => {
   return arePlaces(places, Members(configuration)) ? { ...configuration, places } : undefined
 }
 
-/** One group, or two on the way from one to the other. */
+/** Whether `x` is one set of voters, or the two sets of a joint configuration. */
 export const areVoters = (x: unknown): x is ReadonlyArray<ReadonlyArray<ServerId>> =>
   Array.isArray(x) && (x.length === 1 || x.length === 2) && x.every((ids) => areIds(ids) && ids.length > 0)
 
-/** That of an entry with this value; `undefined`: it has none. */
+/** The configuration in an entry's value; `undefined` if the value is not a valid one. */
 export const configurationIn = (value: string): Configuration | undefined => {
   try {
     return configurationFrom(JSON.parse(value))
@@ -35,7 +35,7 @@ export const configurationIn = (value: string): Configuration | undefined => {
   }
 }
 
-/** Who a snapshot says there was. */
+/** The members and the configuration that a snapshot names; `undefined` if they are not valid. */
 export const namedIn = ({ configuration, members }: Readonly<Record<string, unknown>>): Named | undefined => {
   if (!areIds(members) || members.length === 0) return undefined
   if (configuration === undefined) return { members }
