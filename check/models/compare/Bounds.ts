@@ -5,25 +5,18 @@
 import * as Data from "effect/Data"
 import * as Runtime from "effect/Runtime"
 import { successors } from "../../tools/explorer/Naive.ts"
+import { budget, calls, changes, most, restarts } from "../families/Bound.ts"
+import type { Bound } from "../families/Bound.ts"
+import { familyOf } from "../families/registry.ts"
+import type { FamilySpec } from "../families/registry.ts"
+import { ModelSpec } from "../table/Table.ts"
+import type { DiskSpec, KVSpec, OneOfTwoSpec, RaftSpec, ShardsSpec } from "../table/Table.ts"
 import { modelOf } from "./Layer.ts"
-import type { ClocksSpec, ControllerSpec, DiskSpec, EpochsSpec, IdentitySpec, KVSpec, LocksSpec, LogTimeSpec, ModelSpec, OneOfTwoSpec, RaftSpec, ReadsSpec, SavingSpec, ShardsSpec, TransactionsSpec } from "../table/Table.ts"
 
 /** The error for bounds that are invalid, for every model or for this one. */
 export class BoundsRefused extends Data.TaggedError("BoundsRefused")<{ readonly message: string }> {
   override readonly [Runtime.errorExitCode] = 2
 }
-
-interface Bound<Spec> {
-  /** What it bounds, for the help. */
-  readonly about: string
-  readonly least: number
-  readonly most: number
-  readonly of: (spec: Spec) => number
-  readonly set: (spec: Spec, to: number) => Spec
-}
-
-/** Far more than any exploration gets through; within what TLC takes for a number. */
-const most = 1_000
 
 /** Ids end in one digit, so their order as texts is that of their numbers. */
 const mostIds = 9
@@ -34,18 +27,7 @@ const mostTogether = 4
 /** Ways in which budgets can be used up that the explorer can number. */
 const mostCombinations = 2 ** 31
 
-/** How often something may happen. */
-const budget = <Spec extends ModelSpec>(name: string & keyof Spec["left"], about: string): Bound<Spec> => ({
-  about: `maximum number of ${about}`,
-  least: 0,
-  most,
-  of: ({ left }) => (left as Readonly<Record<string, number>>)[name]!,
-  set: (spec, to) => ({ ...spec, left: { ...spec.left, [name]: to } })
-})
-
-const restarts = "server crashes, each followed by a restart"
 const snapshots = "snapshots"
-const changes = "admin requests for a change"
 
 const servers = <Spec extends RaftSpec | KVSpec>(): Bound<Spec> => ({
   about: "number of servers",
@@ -100,30 +82,6 @@ const raftBounds: Readonly<Record<string, Bound<RaftSpec>>> = {
   snapshots: budget("snapshots", snapshots)
 }
 
-/** Those of a model of spec/Clocks.tla. */
-const clocksBounds: Readonly<Record<string, Bound<ClocksSpec>>> = {
-  heartbeats: budget("heartbeats", "heartbeats"),
-  restarts: budget("restarts", restarts),
-  lease: {
-    about: "length of a leader's read lease in ticks",
-    least: 0,
-    most,
-    of: ({ settings }) => settings.lease ?? 0,
-    set: (spec, to) => ({ ...spec, settings: { ...spec.settings, lease: to } })
-  }
-}
-
-/** Those of a model of spec/Saving.tla. */
-const savingBounds: Readonly<Record<string, Bound<SavingSpec>>> = {
-  restarts: budget("restarts", restarts),
-  reads: budget("reads", "leadership confirmations (ReadIndex)")
-}
-
-/** Those of a model of spec/ServedReads.tla. */
-const readsBounds: Readonly<Record<string, Bound<ReadsSpec>>> = {
-  heartbeats: budget("heartbeats", "heartbeats")
-}
-
 /** Those of a model of spec/OneOfTwo.tla. */
 const oneOfTwoBounds: Readonly<Record<string, Bound<OneOfTwoSpec>>> = {
   restarts: budget("restarts", restarts),
@@ -131,7 +89,6 @@ const oneOfTwoBounds: Readonly<Record<string, Bound<OneOfTwoSpec>>> = {
 }
 
 const opens = "requests to open a session"
-const calls = "client calls"
 
 const clocks = <Spec extends KVSpec | ShardsSpec>(): Bound<Spec> => ({
   about: "number of clock values on leaders, each more than a session timeout after the last",
@@ -195,68 +152,34 @@ const diskBounds: Readonly<Record<string, Bound<DiskSpec>>> = {
   damages: budget("damages", "corruptions (bit flips)")
 }
 
-/** Those of a model of spec/Identity.tla. */
-const identityBounds: Readonly<Record<string, Bound<IdentitySpec>>> = {
-  starts: budget("starts", "server starts"),
-  promises: budget("promises", "promises made by servers"),
-  wipes: budget("wipes", "wiped data directories"),
-  clones: budget("clones", "copies of data directories"),
-  replacements: budget("replacements", "server replacements")
-}
+/** The bounds of the layers that are not in the registry of families. */
+const byLayer = { raft: raftBounds, "one-of-two": oneOfTwoBounds, kv: kvBounds, disk: diskBounds, shards: shardsBounds }
 
-/** Those of a model of spec/ShardController.tla. */
-const controllerBounds: Readonly<Record<string, Bound<ControllerSpec>>> = {
-  changes: budget("changes", changes)
-}
+const isFamily = (layer: ModelSpec["layer"]): layer is FamilySpec["layer"] => !(layer in byLayer)
 
-/** Those of a model of spec/Transactions.tla. */
-const transactionsBounds: Readonly<Record<string, Bound<TransactionsSpec>>> = {
-  calls: budget("calls", calls),
-  undos: budget("undos", "recoveries of unfinished transactions"),
-  failures: budget("failures", "requests that time out, are refused or lose their caller")
-}
+const boundsFor = (layer: ModelSpec["layer"]): Readonly<Record<string, Bound<ModelSpec>>> =>
+  (isFamily(layer) ? familyOf(layer).bounds : byLayer[layer]) as Readonly<Record<string, Bound<ModelSpec>>>
 
-/** Those of a model of spec/Epochs.tla. */
-const epochsBounds: Readonly<Record<string, Bound<EpochsSpec>>> = {
-  takes: budget("takes", "attempts to take the lock"),
-  restores: budget("restores", "restores of a backup")
-}
-
-/** Those of a model of spec/Locks.tla. */
-const locksBounds: Readonly<Record<string, Bound<LocksSpec>>> = {
-  takes: budget("takes", "attempts to take the lock"),
-  writes: budget("writes", "writes under the lock"),
-  passes: budget("passes", "clock advances")
-}
-
-/** Those of a model of spec/LogTime.tla. */
-const logTimeBounds: Readonly<Record<string, Bound<LogTimeSpec>>> = {
-  writes: budget("writes", "log entries besides the one that sets a key's TTL"),
-  restarts: budget("restarts", restarts)
-}
-
-const byLayer = { raft: raftBounds, clocks: clocksBounds, saving: savingBounds, reads: readsBounds, "one-of-two": oneOfTwoBounds, kv: kvBounds, disk: diskBounds, identity: identityBounds, shards: shardsBounds, controller: controllerBounds, transactions: transactionsBounds, "log-time": logTimeBounds, locks: locksBounds, epochs: epochsBounds }
-
-const boundsFor = ({ layer }: ModelSpec) => byLayer[layer] as Readonly<Record<string, Bound<ModelSpec>>>
+const layers = ModelSpec.members.map(({ fields }) => fields.layer.literal)
 
 /** What each bound of any model is, by name. */
 export const boundNames: Readonly<Record<string, string>> = Object.fromEntries(
   Array.from(
-    Map.groupBy(Object.values(byLayer).flatMap((of) => Object.entries(of)), ([name]) => name),
+    Map.groupBy(layers.flatMap((layer) => Object.entries(boundsFor(layer))), ([name]) => name),
     ([name, bounds]) => [name, [...new Set(bounds.map(([, { about }]) => about))].join(", or ")]
   )
 )
 
 /** The bounds of a model, by name. */
 export const boundsOf = (spec: ModelSpec): Readonly<Record<string, number>> =>
-  Object.fromEntries(Object.entries(boundsFor(spec)).map(([name, { of }]) => [name, of(spec)]))
+  Object.fromEntries(Object.entries(boundsFor(spec.layer)).map(([name, { of }]) => [name, of(spec)]))
 
 /**
  * The model with other bounds. What is pinned for it is gone, for it is about others. Throws `BoundsRefused` when the
  * model has no such bound, can't have such a value, can't begin, or is at its end then.
  */
 export const withBounds = (spec: ModelSpec, bounds: Readonly<Record<string, number>>): ModelSpec => {
-  const known = boundsFor(spec)
+  const known = boundsFor(spec.layer)
   const { pinned: _, ...rest } = Object.entries(bounds).reduce((changed, [name, to]) => {
     const bound = known[name]
     if (bound === undefined) {

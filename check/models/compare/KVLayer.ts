@@ -5,7 +5,7 @@ import { sometimes } from "../kv/Sometimes.ts"
 import { decodeKVWorld } from "../families/Decode.ts"
 import { kvModel } from "../families/KVModel.ts"
 import { kvModule } from "../families/KVModule.ts"
-import type { Layer } from "./Layer.ts"
+import type { Layer } from "./LayerTypes.ts"
 import { oneActorLayer } from "./SingleActor.ts"
 import type { KVSpec } from "../table/Table.ts"
 

@@ -3,7 +3,7 @@ import type { LocalStep, Model, Predicate, World } from "../../tools/explorer/Mo
 import { successors } from "../../tools/explorer/Naive.ts"
 import { behaviourText } from "../kv/Notation.ts"
 import { textOf } from "../scenario/FromBehaviour.ts"
-import type { Layer } from "./Layer.ts"
+import type { Layer } from "./LayerTypes.ts"
 import type { Module } from "../table/Module.ts"
 import { reduced } from "../table/singleCheck.ts"
 

@@ -1,29 +1,20 @@
-/** The model of each layer and its notation, without anything that TLC needs. This module runs in a browser. */
+/** The model of each layer and its notation. This module runs in a browser. */
 import { canonical } from "../../tools/explorer/Intern.ts"
 import type { Model, World } from "../../tools/explorer/Model.ts"
-import { clocksLines, clocksModel, worldBefore } from "../families/ClocksModel.ts"
-import { controllerLines, controllerModel } from "../families/ControllerModel.ts"
 import { diskModel } from "../families/DiskModel.ts"
-import { epochsLines, epochsModel } from "../families/EpochsModel.ts"
-import { identityLines, identityModel } from "../families/IdentityModel.ts"
+import { explorerModel } from "../families/Family.ts"
+import { familyOf } from "../families/registry.ts"
 import { worldLines as kvLines } from "../kv/Notation.ts"
 import { kvModel } from "../families/KVModel.ts"
-import { locksLines, locksModel } from "../families/LocksModel.ts"
-import { timeLines, timeModel } from "../families/LogTimeModel.ts"
 import { oneOfTwoModel } from "../families/OneOfTwoModel.ts"
 import { raftModel } from "../families/RaftModel.ts"
 import type { RaftModel } from "../families/RaftModel.ts"
-import { readsLines, readsModel } from "../families/ReadsModel.ts"
-import { savingLines, savingModel } from "../families/SavingModel.ts"
 import { worldLines as shardsLines } from "../shards/StateText.ts"
 import { shardsModel } from "../families/ShardsModel.ts"
-import { clocksWording } from "../steps/clocks.ts"
 import { shardsWording } from "../steps/shards.ts"
-import { transactionsWording } from "../steps/transactions.ts"
 import type { Wording } from "../steps/Wording.ts"
 import { contents } from "../story/Notation.ts"
 import type { ModelSpec } from "../table/Table.ts"
-import { boundsOf, transactionsLines, transactionsModel } from "../families/TransactionsModel.ts"
 import { worldLines as raftLines } from "../families/RaftModel.ts"
 import type { Message } from "../../../src/raft/Message.ts"
 
@@ -58,30 +49,16 @@ const build = (spec: ModelSpec): RunLayer => {
       return servers(raftModel(spec))
     case "one-of-two":
       return servers(oneOfTwoModel(spec))
-    case "clocks":
-      return oneActor(clocksModel(spec, worldBefore(spec)), clocksLines, clocksWording(spec))
-    case "saving":
-      return oneActor(savingModel(spec, worldBefore(spec)), savingLines)
-    case "reads":
-      return oneActor(readsModel(spec, worldBefore(spec)), readsLines)
     case "kv":
       return oneActor(kvModel(spec), kvLines)
     case "disk":
       return oneActor(diskModel(spec), fieldLines)
-    case "identity":
-      return oneActor(identityModel(spec), identityLines)
     case "shards":
       return oneActor(shardsModel(spec), shardsLines, shardsWording)
-    case "controller":
-      return oneActor(controllerModel(spec), controllerLines)
-    case "transactions":
-      return oneActor(transactionsModel(spec, boundsOf(spec)), transactionsLines, transactionsWording(boundsOf(spec)))
-    case "epochs":
-      return oneActor(epochsModel(spec), epochsLines)
-    case "log-time":
-      return oneActor(timeModel(spec), timeLines)
-    case "locks":
-      return oneActor(locksModel(spec), locksLines)
+    default: {
+      const definition = familyOf(spec.layer).define(spec)
+      return oneActor(explorerModel(spec, definition), definition.lines, definition.wording)
+    }
   }
 }
 

@@ -7,7 +7,8 @@ import { Actions } from "../../../../check/models/disk/Identity.ts"
 import type { IdentityWorld } from "../../../../check/models/disk/Identity.ts"
 import { explore } from "../../../../check/tools/explorer/Explore.ts"
 import { Begin } from "../../../../src/shell/identity/DiskIdentity.ts"
-import { identityModel } from "../../../../check/models/families/IdentityModel.ts"
+import { explorerModel } from "../../../check/models/families/Family.ts"
+import { defineIdentity } from "../../../check/models/families/IdentityFamily.ts"
 import { loadModels } from "../../../../check/models/table/load.ts"
 import type { IdentitySpec } from "../../../../check/models/table/Table.ts"
 
@@ -21,13 +22,14 @@ test("spec/Identity.tla, the rules of the shell, and check/models/disk/Identity.
   expect(functions(read("src/shell/identity/DiskIdentity.ts")).map(({ name }) => name)).toEqual(specified)
   expect(Actions.map(({ name }) => name)).toEqual(world.filter((name) => name.endsWith("Action")))
   const claims = world.slice(world.indexOf("Spec") + 1)
-  expect(identityModel(models[0]!).properties.map(({ name }) => name)).toEqual(claims)
+  expect(defineIdentity(models[0]!).properties.map(({ name }) => name)).toEqual(claims)
 })
 
 describe("a mistake in the code is found", () => {
   const violatedIn = async (model: string, name: string, wrong: (w: IdentityWorld, s: string) => ReadonlyArray<IdentityWorld>) => {
     const spec = models.find((one) => one.name === model)!
-    const { result } = await explore(identityModel(spec, Actions.map((action) => action.name === name ? { ...action, outcomes: wrong } : action)))
+    const actions = Actions.map((action) => action.name === name ? { ...action, outcomes: wrong } : action)
+    const { result } = await explore(explorerModel(spec, defineIdentity(spec, actions)))
     return result.violations.map((violation) => violation.name)
   }
   const outcomes = (name: string) => Actions.find((action) => action.name === name)!.outcomes

@@ -1,0 +1,83 @@
+/** The models of spec/Locks.tla: expiring locks. */
+import { withEnds } from "../../../src/kv/expiringKeys.ts"
+import * as Table from "../../../src/kv/Table.ts"
+import { canonical } from "../../tools/explorer/Intern.ts"
+import { actionsOf, InitWorld, keys, properties, sometimes, timeActions } from "../kv/Locks.ts"
+import type { Holder, LocksWorld } from "../kv/Locks.ts"
+import { toTla } from "../table/Encode.ts"
+import { stringSet } from "../table/Module.ts"
+import type { LocksSpec } from "../table/Table.ts"
+import { budget, takes } from "./Bound.ts"
+import { atMostOne, fieldsOf, tlcModule } from "./Family.ts"
+import type { Family, Move, Variables } from "./Family.ts"
+
+const movesOf = (spec: LocksSpec): ReadonlyArray<Move<LocksWorld>> => [
+  ...spec.clients.flatMap((by) =>
+    actionsOf(spec, by).map((a): Move<LocksWorld> => ({ ...a, by, next: (w) => atMostOne(a.outcome(spec, w, by)) }))
+  ),
+  ...spec.pause.flatMap((by) =>
+    timeActions.map((a): Move<LocksWorld> => ({ ...a, by, next: (w) => atMostOne(a.outcome(spec, w, by)) }))
+  )
+]
+
+/** A value is a text in the code. In the specification it is a number, or a tuple for the owner's key. */
+const textOf = (value: unknown): string | null =>
+  value === null ? null : Array.isArray(value) ? value.join(" ") : `${value as number}`
+
+/** The entries of a table of the specification, under the code's keys. */
+const entriesOf = <A>(table: Table.Table<string, A>): ReadonlyArray<readonly [string, A]> =>
+  Table.entries(table).map(([key, value]) => [keys[key]!, value])
+
+const holderOf = ({ seen, token, value }: Holder): Holder =>
+  ({ seen: seen.map(textOf), token, value: value.map(textOf) }) as unknown as Holder
+
+const decode = (variables: Variables): LocksWorld => {
+  const { clients, kv, writes } = fieldsOf<LocksWorld>(variables, ["kv", "clients", "writes"])
+  const data = Table.tableOf(entriesOf(kv.data).map(([key, value]) => [key, textOf(value)!]))
+  const ends = Table.tableOf(entriesOf<number>(kv.ends ?? Table.empty), (end) => end)
+  return {
+    kv: withEnds({ time: kv.time, data, sessions: Table.empty }, ends),
+    clients: Object.fromEntries(Object.entries(clients).map(([c, holder]) => [c, holderOf(holder)])),
+    writes
+  }
+}
+
+const lines = ({ clients, kv: { data, ends = Table.empty, time }, writes }: LocksWorld): ReadonlyArray<string> => [
+  ...Table.entries(data).map(([key, value]) => {
+    const end = Table.get<string, number>(ends, key)
+    return `${key} is ${value}${end === undefined ? "" : `, until ${end}`}`
+  }),
+  `it is ${time}`,
+  ...Object.entries(clients).map(([c, client]) => `${c} ${canonical(client)}`),
+  `${writes} writes`
+]
+
+export const locks: Family<LocksSpec, LocksWorld> = {
+  bounds: {
+    takes: budget("takes", takes),
+    writes: budget("writes", "writes under the lock"),
+    passes: budget("passes", "clock advances")
+  },
+  define: (spec) => ({
+    actor: "clients",
+    init: InitWorld(spec),
+    left: spec.left,
+    moves: movesOf(spec),
+    properties: properties(spec),
+    sometimes,
+    module: (outline) =>
+      tlcModule(spec, outline, {
+        extends: "Locks, TLC",
+        constants: {
+          Nil: "Nil",
+          Key: stringSet(Object.keys(keys)),
+          Client: stringSet(spec.clients),
+          Lease: spec.lease,
+          Pause: `{${spec.pause.join(", ")}}`
+        },
+        defined: { Budgets: toTla(spec.left) }
+      }),
+    decode,
+    lines
+  })
+}

@@ -1,0 +1,19 @@
+/** The families that are declared in one file each, by the `layer` of their entries in spec/models.json. */
+import type { ModelSpec } from "../table/Table.ts"
+import { clocks } from "./ClocksFamily.ts"
+import { controller } from "./ControllerFamily.ts"
+import { epochs } from "./EpochsFamily.ts"
+import type { Family } from "./Family.ts"
+import { identity } from "./IdentityFamily.ts"
+import { locks } from "./LocksFamily.ts"
+import { logTime } from "./LogTimeFamily.ts"
+import { reads } from "./ReadsFamily.ts"
+import { saving } from "./SavingFamily.ts"
+import { transactions } from "./TransactionsFamily.ts"
+
+const families = { clocks, controller, epochs, identity, locks, "log-time": logTime, reads, saving, transactions }
+
+export type FamilySpec = Extract<ModelSpec, { readonly layer: keyof typeof families }>
+
+export const familyOf = (layer: FamilySpec["layer"]): Family<FamilySpec, unknown> =>
+  families[layer] as unknown as Family<FamilySpec, unknown>
