@@ -1,4 +1,4 @@
-/** The check whether a command or a read may access keys of a shard, and the result of a read without a log entry. */
+/** Access checks for the keys of a shard, and the result of a read that bypasses the log. */
 import { isDoubtful } from "../kv/expiringKeys.ts"
 import { valuesAt } from "../kv/Reads.ts"
 import type { Detail } from "../kv/Reads.ts"
@@ -16,9 +16,12 @@ interface Shard {
 
 /** Why a request has had no effect. */
 export type Obstacle =
-  /** A transaction has one of the keys: by an intent, or by locks on these keys where the shard is not converted. */
+  /** A transaction holds one of the keys: with an intent, or with these locks if the shard is not converted. */
   | { readonly status: "LOCKED"; readonly by: Blocker | ReadonlyArray<string> }
-  /** A converted shard refuses the lock protocol's names, to reads too: its clients would take "absent" for "aborted". */
+  /**
+   * A converted shard refuses the lock protocol's names, even for reads: clients of that protocol would interpret
+   * "absent" as "aborted".
+   */
   | { readonly status: "RESERVED" }
 
 export const obstacleTo = ({ kv, ledger }: Shard, keys: ReadonlyArray<string>): Obstacle | undefined => {
@@ -32,8 +35,8 @@ export const obstacleTo = ({ kv, ledger }: Shard, keys: ReadonlyArray<string>): 
 }
 
 /**
- * What a read wants: a `Detail`; a part of the shard's keys (`scan`, KeyListing.ts); or the keys' version (`versionOf`, null
- * in a shard that is not converted), alone or before their values.
+ * The result that a read requests: a `Detail`; a page of the shard's keys (`scan`, KeyListing.ts); or the keys' version
+ * (`versionOf`, null in a shard that is not converted), alone or followed by their values.
  */
 export type ReadKind = Detail | "scan" | "version" | "versioned" | "versioned-ends"
 
@@ -48,7 +51,7 @@ const scan = (shard: Shard, time: Time, name: string): Seen => {
   return isDoubtful(kv, time, values.slice(2) as ReadonlyArray<string>) ? "overdue" : values
 }
 
-/** What the read sees at this reading of the shard's log time. */
+/** The result of the read at this reading of the shard's log time. */
 export const Read = (shard: Shard, time: Time, keys: ReadonlyArray<string>, kind: ReadKind): Seen => {
   if (kind === "scan") return scan(shard, time, keys[0]!)
   const obstacle = obstacleTo(shard, keys)

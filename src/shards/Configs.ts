@@ -7,40 +7,40 @@
 /** Any positive number. */
 export type GroupId = number
 
-/** 1, 2, … up to how many there are. */
+/** A number from 1 to the number of shards. */
 export type Shard = number
 
 export interface Config {
   readonly num: number
-  /** Those that take part, in their order. */
+  /** The member groups, ascending. */
   readonly groups: ReadonlyArray<GroupId>
-  /** By shard, from 1: the group that is to have it (`holderOf`); when that group takes no part, nobody serves the shard. */
+  /** The group assigned to each shard, from shard 1 (`holderOf`). A shard whose group is no member is unavailable. */
   readonly holder: ReadonlyArray<GroupId | null>
 }
 
 export const InitConfig = (shards: number): Config => ({ num: 0, groups: [], holder: Array.from({ length: shards }, () => null) })
 
-/** The group that is to have the shard, if any was ever to. */
+/** The group that the shard is assigned to; null if the shard was never assigned. */
 export const holderOf = (config: Config, s: Shard): GroupId | null => config.holder[s - 1] ?? null
 
-/** The shards of group `g`, in their order. */
+/** The shards of group `g`, ascending. */
 export const shardsOf = (holder: Config["holder"], g: GroupId): ReadonlyArray<Shard> =>
   holder.flatMap((h, n) => h === g ? [n + 1] : [])
 
-/** By group: the shards that it has, in their order. */
+/** The shards of each group, ascending. */
 const shardsByGroup = (holder: Config["holder"], groups: ReadonlyArray<GroupId>): ReadonlyMap<GroupId, Array<Shard>> => {
   const all = new Map(groups.map((g): [GroupId, Array<Shard>] => [g, []]))
   for (const [n, g] of holder.entries()) if (g !== null) all.get(g)?.push(n + 1)
   return all
 }
 
-/** The next holders: as even as can be, with as few moves as can be. */
+/** The next assignment: as balanced as possible, with the fewest migrations. */
 export const Rebalance = (holder: Config["holder"], groups: ReadonlyArray<GroupId>): Config["holder"] => {
-  // SC.LastHolder: when the last group has left, the next one to join gets the content from where it was.
+  // SC.LastHolder: after the last group has left, the next group to join gets each shard from its last holder.
   if (groups.length === 0) return holder
   const had = shardsByGroup(holder, groups)
   const share = Math.floor(holder.length / groups.length)
-  // SC.Minimal: what is left over after an even share goes to groups that have most already, so that it needn't move.
+  // SC.Minimal: the remainder of an even split goes to the groups with the most shards, which saves migrations.
   const fullest = [...groups].sort((g, h) => had.get(h)!.length - had.get(g)!.length || g - h)
   const larger = new Set(fullest.slice(0, holder.length % groups.length))
   const next: Array<GroupId | null> = holder.map(() => null)
@@ -51,40 +51,46 @@ export const Rebalance = (holder: Config["holder"], groups: ReadonlyArray<GroupI
     for (const s of kept) next[s - 1] = g
     for (let n = kept.length; n < quota; n++) free.push(g)
   }
-  // The other shards, in their order, go to the free places, in theirs.
-  let place = 0
-  return next.map((g) => g ?? free[place++]!)
+  // The remaining shards fill the free slots, both in ascending order.
+  let slot = 0
+  return next.map((g) => g ?? free[slot++]!)
 }
 
 const following = ({ num }: Config, groups: ReadonlyArray<GroupId>, holder: Config["holder"]): Config => ({ num: num + 1, groups, holder })
 
-/** The next configuration, with these groups, too; `undefined` when one of them takes part already, or there are none. */
+/** The next configuration, with these groups added; `undefined` if one is already a member, or the list is empty. */
 export const Join = (config: Config, groups: ReadonlyArray<GroupId>): Config | undefined => {
   const all = [...new Set([...config.groups, ...groups])].sort((g, h) => g - h)
   if (groups.length === 0 || groups.some((g) => config.groups.includes(g))) return undefined
   return following(config, all, Rebalance(config.holder, all))
 }
 
-/** The next configuration, without these groups; `undefined` when one of them takes no part, or there are none. */
+/** The next configuration, without these groups; `undefined` if one is not a member, or the list is empty. */
 export const Leave = (config: Config, groups: ReadonlyArray<GroupId>): Config | undefined => {
   const rest = config.groups.filter((g) => !groups.includes(g))
   if (groups.length === 0 || groups.some((g) => !config.groups.includes(g))) return undefined
   return following(config, rest, Rebalance(config.holder, rest))
 }
 
-/** The next configuration, in which group `g` has shard `s`; `undefined` when it has it already, or takes no part. */
+/**
+ * The next configuration, which assigns shard `s` to group `g`; `undefined` if the group already has the shard, or is
+ * not a member.
+ */
 export const Move = (config: Config, s: Shard, g: GroupId): Config | undefined =>
   config.holder[s - 1] === undefined || !config.groups.includes(g) || holderOf(config, s) === g
     ? undefined
     : following(config, config.groups, config.holder.with(s - 1, g))
 
-/** What an administrator may ask for. */
-export type Wish =
+/** An admin request that changes the shard configuration. */
+export type ConfigChange =
   | { readonly type: "join" | "leave"; readonly groups: ReadonlyArray<GroupId> }
   | { readonly type: "move"; readonly shard: Shard; readonly group: GroupId }
 
-/** The next configuration, as it is wished; `undefined`: it can't be had, or is so already. */
-export const change = (config: Config, wish: Wish): Config | undefined => {
+/** @deprecated Use `ConfigChange`. */
+export type Wish = ConfigChange
+
+/** The configuration after the admin request; `undefined` if the request is invalid or would change nothing. */
+export const change = (config: Config, wish: ConfigChange): Config | undefined => {
   switch (wish.type) {
     case "join":
       return Join(config, wish.groups)

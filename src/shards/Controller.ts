@@ -6,18 +6,18 @@
  */
 import type { Operation, Response } from "../kv/Map.ts"
 import { change } from "./Configs.ts"
-import type { Config, Wish } from "./Configs.ts"
+import type { Config, ConfigChange } from "./Configs.ts"
 
 export interface Task {
   /** The requested change; `null` asks for the latest configuration. */
-  readonly wish: Wish | null
+  readonly wish: ConfigChange | null
   /** The latest configuration that the task has seen in the store. */
   readonly known: Config
   /** The last four are outcomes. After `refused` and `notDone` nothing has changed; after `unknown` it may have. */
   readonly phase: "read" | "write" | "done" | "refused" | "notDone" | "unknown"
 }
 
-/** The result of the wanted operation. */
+/** The result of the operation that `Wanted` returned. */
 export type TaskEvent =
   | { readonly type: "reply"; readonly response: Response }
   /** The operation did not take effect, and never will. */
@@ -29,7 +29,7 @@ export type TaskEvent =
 export const configIn = (value: string): Config => JSON.parse(value) as Config
 
 /** A new task. `known` is any configuration of the store, however old. */
-export const Begin = (wish: Wish | null, known: Config): Task => ({ wish, known, phase: "read" })
+export const Begin = (wish: ConfigChange | null, known: Config): Task => ({ wish, known, phase: "read" })
 
 /** The operation to execute next; `undefined` once the task has an outcome. */
 export const Wanted = (task: Task): Operation | undefined => {
@@ -43,7 +43,7 @@ export const Wanted = (task: Task): Operation | undefined => {
 export const Step = (task: Task, event: TaskEvent): Task => {
   const { known, phase, wish } = task
   if (event.type !== "reply") {
-    // SC.Once: a write that may have taken effect is never computed anew.
+    // SC.Once: a write that may have taken effect is never recomputed.
     return { ...task, phase: event.type === "timeout" && phase === "write" ? "unknown" : "notDone" }
   }
   if (phase === "write") {

@@ -9,7 +9,7 @@ import type { Intent, Ledger, Store, TransactionId } from "./Ledger.ts"
 import { Finish, firstHoldMs, isReserved, locksIn, recordsIn } from "./Transactions.ts"
 import type { StoredLock } from "./Transactions.ts"
 
-/** The intent whose commit does what `Finish` would do with each of these locks. */
+/** The intent whose commit has the same effect as `Finish` on each of these locks. */
 const intentOf = ({ data, ends }: KV, locks: ReadonlyArray<StoredLock>): Intent => {
   const finishes = locks.map(({ key, text }) => Finish(key, valueOf(data, key), text, true))
   const to = finishes.flatMap((swap) => swap.to).filter(([key]) => !isReserved(key))
@@ -23,8 +23,8 @@ const intentOf = ({ data, ends }: KV, locks: ReadonlyArray<StoredLock>): Intent 
 }
 
 /**
- * Shard `shard` of `shards`, converted. Locks become intents and records become records. A lock in its transaction's
- * home is dropped: that transaction is undecided, and is aborted by this. Malformed values stay as they are.
+ * Converts shard `shard` of `shards`. Locks become intents, and records move to the ledger. A lock in its transaction's
+ * home is dropped: that transaction is undecided, and the conversion aborts it. Malformed values stay as they are.
  */
 export const Convert = (kv: KV, opened: SessionId, shard: Shard, shards: number): Store => {
   const hasHome = (id: TransactionId): boolean => homeOf(id) >= 1 && homeOf(id) <= shards
@@ -32,8 +32,8 @@ export const Convert = (kv: KV, opened: SessionId, shard: Shard, shards: number)
   const records = recordsIn(kv.data)
   const prepared = locks.filter(({ lock }) => homeOf(lock.id) !== shard)
   let ledger: Ledger = { ...EmptyLedger, barrier: opened }
-  for (const [id, some] of Map.groupBy(prepared, ({ lock }) => lock.id)) {
-    ledger = withIntent(ledger, id, intentOf(kv, some))
+  for (const [id, transactionLocks] of Map.groupBy(prepared, ({ lock }) => lock.id)) {
+    ledger = withIntent(ledger, id, intentOf(kv, transactionLocks))
   }
   // An old record names keys, whose shards depend on a setting that the log does not have.
   const others = Array.from({ length: shards }, (_, n) => n + 1).filter((s) => s !== shard)

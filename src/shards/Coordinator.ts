@@ -9,14 +9,16 @@ import type { TransactionId } from "./Ledger.ts"
 
 export type Phase = "prepare" | "decide" | "settle" | "commit" | "abort" | "forget" | "done"
 
-/** What the caller is told. `mismatch`: a comparison failed. `aborted`: no effect, now or later, so a retry is safe. */
+/**
+ * The result for the caller. `mismatch`: a comparison failed. `aborted`: no effect, now or later, so a retry is safe.
+ */
 export type Outcome = "pending" | "committed" | "mismatch" | "aborted" | "unknown"
 
 export interface Coordinator {
   readonly id: TransactionId
   /** The shards other than the home that may have an intent, ascending. */
   readonly participants: ReadonlyArray<Shard>
-  /** Whether `participants` names all of them. Only such a coordinator may forget the record. */
+  /** Whether `participants` is complete. Only such a coordinator may forget the record. */
   readonly knowsAll: boolean
   readonly phase: Phase
   /** The shards that have yet to reply in this phase, ascending. */
@@ -35,12 +37,12 @@ export interface Event {
   readonly shard: Shard
 }
 
-/** The machine at the start of a phase. The first outcome stays: the caller may have been told. */
+/** The machine at the start of a phase. The first outcome is final: the caller may have received it. */
 export const Enter = (m: Coordinator, phase: Phase, outcome: Outcome): Coordinator => {
   const atHome = phase === "decide" || phase === "settle" || phase === "forget"
   const remaining = phase === "done" ? [] : atHome ? [homeOf(m.id)] : m.participants
-  const told = m.outcome === "pending" ? outcome : m.outcome
-  return { ...m, phase: remaining.length === 0 ? "done" : phase, remaining, outcome: told }
+  const reported = m.outcome === "pending" ? outcome : m.outcome
+  return { ...m, phase: remaining.length === 0 ? "done" : phase, remaining, outcome: reported }
 }
 
 /** A new transaction. Its home is above all `participants`. */

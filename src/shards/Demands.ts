@@ -1,4 +1,7 @@
-/** What a group's shards and its requests need of a server's memory, and of the limits on values (`../kv/Demands.ts`). */
+/**
+ * The memory that a group's shards and requests need, and their checks against the limits on values
+ * (`../kv/Demands.ts`).
+ */
 import { cachedBytes, demandOf, heapOf, heapOfOperation, isEncodable, storeGrowth, takesEffect, writes } from "../kv/Demands.ts"
 import { isNatural } from "../kv/Limits.ts"
 import { keysOf, livesOf } from "../kv/Map.ts"
@@ -34,26 +37,26 @@ const contentGrowth = (before: Content | undefined, after: Content | undefined):
 /** A copy that only moves between the served, the incoming and the outgoing shards is not counted again. */
 const growth = (before: Group, after: Group): Footprint => {
   const changed = new Map<Shard, { readonly old: Array<Content>; readonly now: Array<Content> }>()
-  const note = (shard: Shard, old: Content | undefined, now: Content | undefined): void => {
+  const addCopies = (shard: Shard, old: Content | undefined, now: Content | undefined): void => {
     const copies = changed.get(shard) ?? { old: [], now: [] }
     changed.set(shard, copies)
     if (old !== undefined) copies.old.push(old)
     if (now !== undefined) copies.now.push(now)
   }
-  for (const [shard, content] of Table.changes(before.shards, after.shards)) note(shard, Table.get(before.shards, shard), content)
+  for (const [shard, content] of Table.changes(before.shards, after.shards)) addCopies(shard, Table.get(before.shards, shard), content)
   for (const [shard, copy] of Table.changes(before.arriving, after.arriving)) {
-    note(shard, Table.get(before.arriving, shard)?.content, copy?.content)
+    addCopies(shard, Table.get(before.arriving, shard)?.content, copy?.content)
   }
   if (before.leaving !== after.leaving) {
-    for (const { content, shard } of before.leaving) note(shard, content, undefined)
-    for (const { content, shard } of after.leaving) note(shard, undefined, content)
+    for (const { content, shard } of before.leaving) addCopies(shard, content, undefined)
+    for (const { content, shard } of after.leaving) addCopies(shard, undefined, content)
   }
   let [keys, sessions] = [0, 0]
   for (const { now, old } of changed.values()) {
     for (let n = 0; n < Math.max(old.length, now.length); n++) {
-      const by = contentGrowth(old[n], now[n])
-      keys += by.keys
-      sessions += by.sessions
+      const delta = contentGrowth(old[n], now[n])
+      keys += delta.keys
+      sessions += delta.sessions
     }
   }
   return { keys, sessions }
@@ -66,10 +69,10 @@ const storeFor = (g: Group, i: GroupId, shard: Shard, request: Request): KV | un
   return request.type === "open" || obstacleTo(content, keysOf(request.operation)) === undefined ? content.kv : undefined
 }
 
-/** The most that the encoding adds to a key and its value or TTL. */
+/** The maximum encoding overhead of a key and its value or TTL. */
 const bytesPerItem = 32
 
-/** The size of the swap's intent in a migration, at most. */
+/** An upper bound on the size of the swap's intent in a migration. */
 const intentSize = (swap: Swap): number =>
   keysOf(swap).reduce((sum, key) => sum + bytesPerItem + key.length, 0)
   + swap.to.reduce((sum, [key, value]) => sum + bytesPerItem + key.length + (value?.length ?? 0), 0)
@@ -89,7 +92,7 @@ const heapOfChange = ({ ends, sessions, values }: Change): number =>
 
 const release: Demand = { kind: "release", heap: 0 }
 
-/** A transaction was charged when it locked its keys, and must be able to end. */
+/** A transaction was charged when it locked its keys, and must be able to finish. */
 export const groupDemands = (i: GroupId): Demands<Group, GroupCommand> => ({
   growth,
   of: (g, entry) => {
@@ -100,8 +103,8 @@ export const groupDemands = (i: GroupId): Demands<Group, GroupCommand> => ({
     const { request, shard } = entry
     if (request.type === "open") return demandOf(undefined, request)
     if (writes(request.operation) && isQuotaFree(request.operation)) return release
-    const looks = request.operation.op === "get" || request.operation.op === "append"
-    return demandOf(looks ? storeFor(g, i, shard, request) : undefined, request)
+    const readsValue = request.operation.op === "get" || request.operation.op === "append"
+    return demandOf(readsValue ? storeFor(g, i, shard, request) : undefined, request)
   },
   takesEffect: (g, entry) => {
     if (entry.type === "install") return !hasArrived(g, i, entry.piece.shard, entry.piece.num)

@@ -1,22 +1,25 @@
 /**
  * The encoding of a group's log entries, and of its state as snapshot chunks, in tokens (`../kv/Netstrings.ts`):
  *
- *     entry     = shard request                        a client's, as `../kv/Encoding.ts` has it; its "**" comes before the shard
+ *     entry     = shard request                   a client request (`../kv/Encoding.ts`); its "**" precedes the shard
  *               | "config" time config
  *               | "piece" time piece
  *               | "arrived" time shard num
- *               | "***" entry                          one that versions without intents would misread, which is one of:
- *               | "start" time config                  the first configuration of a cluster that starts converted
- *               | "txn" time shard transaction         as `LedgerEncoding.ts` has it; or a piece with a ledger
- *               | "****identify" identity inherited    inherited: 1, or 0. Versions without group identities lack these three
+ *               | "***" entry                     an entry that versions without intents would misread; one of:
+ *               | "start" time config             the first configuration of a cluster that starts converted
+ *               | "txn" time shard transaction    see `LedgerEncoding.ts`; or a chunk with a ledger
+ *               | "****identify" identity inherited
+ *                                                 inherited: 1 or 0. Versions without identities lack these three
  *               | "****skip" config
- *               | "****piece" time "appends" piece     a further slice of a long value
- *     config    = num count group* count holder*       a shard without a holder has 0
- *     piece     = epoch? shard num copy offset last opened time count (key value)* count (session …)* (count (key end)*)? ledger?
- *                                                      last: 1, or 0; a key that is gone has the value "null"
- *     snapshot  = epoch? time config count (shard ahead)* count (shard content)* count (shard copy pieces content)* count (shard num dest content)*
+ *               | "****piece" time "appends" piece
+ *                                                 a further slice of a long value
+ *     config    = num count group* count holder*  a shard without a holder has 0
+ *     piece     = epoch? shard num copy offset last opened time count (key value)* count (session …)*
+ *                 (count (key end)*)? ledger?     last: 1 or 0; a deleted key has the value "null"
+ *     snapshot  = epoch? time config count (shard ahead)* count (shard content)*
+ *                 count (shard copy pieces content)* count (shard num dest content)*
  *                 ("identity" identity inherited since)?
- *     epoch     = "restored" number                    if the shard, or the group, was ever restored from a backup
+ *     epoch     = "restored" number               if the shard, or the group, was ever restored from a backup
  *     content   = ledger? opened kv
  */
 import { decode, encode, newest, numbersFrom, numbersText, readKV, responseText, sessionFrom, sessionText, textOf, valueFrom } from "../kv/Encoding.ts"
@@ -51,7 +54,7 @@ const configFrom = (reader: Reader): Config => ({
 
 const epochText = ({ epoch }: GroupEpoch): string => epoch === undefined ? "" : `restored ${epoch} `
 
-/** The optional words before the first number of a piece or a snapshot. */
+/** The optional tokens before the first number of a chunk or a snapshot. */
 const headFrom = (reader: Reader): Pick<Change, "appends" | "epoch"> => {
   if (reader.atNumber) return {}
   const word = reader.word()
@@ -60,7 +63,7 @@ const headFrom = (reader: Reader): Pick<Change, "appends" | "epoch"> => {
   return { epoch: reader.number() }
 }
 
-/** A piece as a text, for the log and for the way to it. */
+/** Encodes a migration chunk, for the log and for the network. */
 export const pieceText = ({ change, copy, done, num, offset, shard }: Piece): string => {
   const { ends, ledger, opened, sessions, time, values } = withSafeNumbers(change)
   let text = change.appends === true ? "appends " : ""
@@ -83,8 +86,8 @@ const pieceFrom = (reader: Reader): Piece => {
   return { shard, num, copy, offset, done, change: { opened, time, values, ...ends, sessions, ...ledger, ...head } }
 }
 
-/** All of a text by one of these; `undefined` for anything else. */
-const whole = <A>(text: string, from: (reader: Reader) => A): A | undefined => {
+/** Parses the entire text with `from`; `undefined` if that fails or leaves a remainder. */
+const parseAll = <A>(text: string, from: (reader: Reader) => A): A | undefined => {
   const reader = new Reader(text)
   try {
     const found = from(reader)
@@ -94,16 +97,19 @@ const whole = <A>(text: string, from: (reader: Reader) => A): A | undefined => {
   }
 }
 
-/** The piece that `pieceText` made this of; `undefined` for anything else. */
-export const pieceIn = (text: string): Piece | undefined => whole(text, pieceFrom)
+/** The inverse of `pieceText`; `undefined` for any other text. */
+export const pieceIn = (text: string): Piece | undefined => parseAll(text, pieceFrom)
 
-/** Begins the entries that versions without intents do not know. `src/shell/Packed.ts` keeps those from them. */
-const withIntents = "***"
+/**
+ * The prefix of entries that versions without intents cannot read. `src/shell/Packed.ts` withholds such entries from
+ * those versions.
+ */
+const intentsPrefix = "***"
 
-/** Begins the entries that versions without group identities do not know. */
-const withIdentity = "****"
+/** The prefix of entries that versions without group identities cannot read. */
+const identityPrefix = "****"
 
-const prefixOf = ({ appends, ledger }: Change): string => appends === true ? withIdentity : ledger === undefined ? "" : withIntents
+const prefixOf = ({ appends, ledger }: Change): string => appends === true ? identityPrefix : ledger === undefined ? "" : intentsPrefix
 
 const requestText = (shard: Shard, text: string): string =>
   text.startsWith(newest) ? `${newest}${shard} ${text.slice(newest.length)}` : `${shard} ${text}`
@@ -114,17 +120,17 @@ export const encodeRequest = ({ request, time }: StampedRequest): string => {
     case "serve":
       return requestText(request.shard, encode({ time, request: request.request }))
     case "reconfigure":
-      return `${request.converted === true ? `${withIntents}start` : "config"} ${time} ${configText(request.config)}`
+      return `${request.converted === true ? `${intentsPrefix}start` : "config"} ${time} ${configText(request.config)}`
     case "install":
       return `${prefixOf(request.piece.change)}piece ${time} ${pieceText(request.piece)}`
     case "transact":
-      return `${withIntents}txn ${time} ${request.shard} ${transactionText(request.request)}`
+      return `${intentsPrefix}txn ${time} ${request.shard} ${transactionText(request.request)}`
     case "forget":
       return `arrived ${time} ${request.arrival.shard} ${request.arrival.num} `
   }
 }
 
-const ownFrom = (reader: Reader): StampedRequest => {
+const groupRequestFrom = (reader: Reader): StampedRequest => {
   const type = reader.word()
   const time = reader.number()
   switch (type) {
@@ -143,19 +149,19 @@ const ownFrom = (reader: Reader): StampedRequest => {
   }
 }
 
-/** The request that `encodeRequest` made this of; `undefined` for anything else. */
+/** The inverse of `encodeRequest`; `undefined` for any other text. */
 export const decodeRequest = (value: string): StampedRequest | undefined => {
-  if (value.startsWith(withIntents)) {
-    return whole(value.slice((value.startsWith(withIdentity) ? withIdentity : withIntents).length), ownFrom)
+  if (value.startsWith(intentsPrefix)) {
+    return parseAll(value.slice((value.startsWith(identityPrefix) ? identityPrefix : intentsPrefix).length), groupRequestFrom)
   }
   const shard = Number.parseInt(value.startsWith(newest) ? value.slice(newest.length) : value, 10)
-  if (Number.isNaN(shard)) return whole(value, ownFrom)
+  if (Number.isNaN(shard)) return parseAll(value, groupRequestFrom)
   const stamped = decode(value.slice(value.indexOf(" ") + 1))
   return stamped && { time: stamped.time, request: { type: "serve", shard, request: stamped.request } }
 }
 
 export const encodeIdentityRequest = (request: IdentityRequest): string =>
-  withIdentity + (request.type === "skip" ? `skip ${configText(request.config)}` : `identify ${request.id} ${Number(request.inherited)} `)
+  identityPrefix + (request.type === "skip" ? `skip ${configText(request.config)}` : `identify ${request.id} ${Number(request.inherited)} `)
 
 const identityRequestFrom = (reader: Reader): IdentityRequest => {
   const type = reader.word()
@@ -164,9 +170,9 @@ const identityRequestFrom = (reader: Reader): IdentityRequest => {
   throw new SyntaxError("no request")
 }
 
-/** The request that `encodeIdentityRequest` made this of; `undefined` for anything else. */
+/** The inverse of `encodeIdentityRequest`; `undefined` for any other text. */
 export const decodeIdentityRequest = (value: string): IdentityRequest | undefined =>
-  value.startsWith(withIdentity) ? whole(value.slice(withIdentity.length), identityRequestFrom) : undefined
+  value.startsWith(identityPrefix) ? parseAll(value.slice(identityPrefix.length), identityRequestFrom) : undefined
 
 const identityText = ({ identity }: Identified): string =>
   identity === undefined ? "" : `identity ${identity.id} ${Number(identity.inherited)} ${identity.since} `
@@ -177,7 +183,7 @@ const identityFrom = (reader: Reader): Identified => {
   return { identity: { id: reader.number(), inherited: reader.number() === 1, since: reader.number() } }
 }
 
-/** What a snapshot has of a group's state. */
+/** The part of a group's state that a snapshot stores. */
 export interface Kept extends Group, GroupEpoch, Identified {
   readonly time: number
   readonly ahead: Table.Table<number, number>
@@ -202,7 +208,7 @@ function* stateText({ ahead, arriving, config, leaving, shards, time, ...rest }:
   yield identityText(rest)
 }
 
-/** The state as a snapshot's pieces, as `piecesOf` of `../kv/Encoding.ts` has them of a map. */
+/** Encodes the state as snapshot chunks, as `piecesOf` of `../kv/Encoding.ts` does for a key-value store. */
 export const piecesOf = (state: Kept, size: number): Generator<string> => inPieces(stateText(state), size)
 
 function* readContent(reader: Reader): Sliced<Content> {
@@ -210,7 +216,7 @@ function* readContent(reader: Reader): Sliced<Content> {
   return { opened: reader.number(), kv: yield* readKV(reader), ...ledger }
 }
 
-/** The state that `piecesOf` made this of, in slices. */
+/** The inverse of `piecesOf`, computed in slices. */
 export function* restore(pieces: Iterable<string>): Sliced<Kept> {
   const reader = new Reader("", pieces)
   const epoch = headFrom(reader)

@@ -8,7 +8,9 @@ import { sizesOf } from "./Sizes.ts"
 import type { Sizes } from "./Sizes.ts"
 
 export interface GroupEpoch {
-  /** Of the group's latest restore, for shards that the group has yet to create. Absent: it was never restored. */
+  /**
+   * The epoch of the latest restore, for shards that the group has yet to create. Absent: the group was never restored.
+   */
   readonly epoch?: number
 }
 
@@ -18,19 +20,19 @@ export const BeginShardEpoch = (content: Content, proposed: number): Content => 
   return { ...content, opened, kv: BeginEpoch(content.kv, opened, opened) }
 }
 
-const mapped = <A>(table: Table.Table<number, A>, change: (value: A) => A): Table.Table<number, A> =>
+const mapValues = <A>(table: Table.Table<number, A>, change: (value: A) => A): Table.Table<number, A> =>
   Table.tableOf(Table.entries(table).map(([shard, value]) => [shard, change(value)] as const))
 
-/** The group after an entry that is no request. A `restored` entry begins the epoch in every copy of every shard. */
+/** The group after an entry that is not a request. A `restored` entry begins the epoch in every copy of every shard. */
 export const afterRestore = <State extends Group & GroupEpoch & Sizes>(state: State, entry: Entry): State => {
   const epoch = epochIn(entry)
   if (epoch === undefined) return state
-  const begun = (content: Content): Content => Restored(BeginShardEpoch(content, epoch))
+  const inNewEpoch = (content: Content): Content => Restored(BeginShardEpoch(content, epoch))
   const group: Group = {
     config: state.config,
-    shards: mapped(state.shards, begun),
-    arriving: mapped(state.arriving, (copy) => ({ ...copy, content: begun(copy.content) })),
-    leaving: state.leaving.map((copy) => ({ ...copy, content: begun(copy.content) }))
+    shards: mapValues(state.shards, inNewEpoch),
+    arriving: mapValues(state.arriving, (copy) => ({ ...copy, content: inNewEpoch(copy.content) })),
+    leaving: state.leaving.map((copy) => ({ ...copy, content: inNewEpoch(copy.content) }))
   }
   return { ...state, ...group, ...sizesOf(group), epoch }
 }
@@ -40,5 +42,5 @@ export const keepingEpoch = <State extends Group & GroupEpoch>(before: State, af
   const { epoch } = before
   if (epoch === undefined) return after
   if (before.config.num > 0) return { ...after, epoch }
-  return { ...after, epoch, shards: mapped(after.shards, (content) => BeginShardEpoch(content, epoch)) }
+  return { ...after, epoch, shards: mapValues(after.shards, (content) => BeginShardEpoch(content, epoch)) }
 }

@@ -25,8 +25,8 @@ export const withCarriedTime = (state: GroupState, departure: Departure): Depart
   return { ...departure, content: { ...content, kv: { ...content.kv, time } } }
 }
 
-/** The group with another map in a shard that it has, which measures `freed` bytes less. */
-const withMap = (state: GroupState, shard: Shard, kv: KV, freed: number): GroupState => {
+/** The group with a new store in one of its shards. The new store is `freed` bytes smaller. */
+const withStore = (state: GroupState, shard: Shard, kv: KV, freed: number): GroupState => {
   const size = (Table.get(state.sizes, shard) ?? 0) - freed
   return {
     ...state,
@@ -36,11 +36,14 @@ const withMap = (state: GroupState, shard: Shard, kv: KV, freed: number): GroupS
   }
 }
 
-/** The shard that the value of an entry names, if it is a request; else -1. Far cheaper than decoding the entry. */
+/**
+ * The shard that the value of an entry names, or -1 if the entry is not a request. This is far cheaper than decoding
+ * the entry.
+ */
 const shardIn = (value: string): Shard => Number(/^\**(?:txn \d+ )?(\d+) /.exec(value)?.[1] ?? -1)
 
 export const groupExpiry: Expiry<GroupState, GroupRequest> = {
-  // After the last group has left, it keeps shards that it does not serve. It would refuse their pulses for ever.
+  // The last group to leave keeps shards that it does not serve, and would refuse their pulses forever.
   earliest: (state) =>
     Table.entries(state.shards).flatMap(([shard, { kv: { ends } }]) =>
       ends === undefined || !serves(state, holderOf(state.config, shard)!, shard)
@@ -57,7 +60,7 @@ export const groupExpiry: Expiry<GroupState, GroupRequest> = {
     let swept = state
     for (const slice of slicesOf(kv, time, size)) {
       if (swept === state && !expiresKeys(state, shard, kv, apply)) return
-      swept = withMap(swept, shard, slice.kv, slice.bytes)
+      swept = withStore(swept, shard, slice.kv, slice.bytes)
       yield { state: swept, keys: slice.keys }
     }
   }
@@ -72,6 +75,6 @@ const probe = "\0probe"
  */
 const expiresKeys = (state: GroupState, shard: Shard, kv: KV, apply: (state: GroupState) => GroupState): boolean => {
   const ends = Table.set<string, Time>(Table.empty, probe, -1, -1)
-  const after = Table.get(apply(withMap(state, shard, withEnds(kv, ends), 0)).shards, shard)!
+  const after = Table.get(apply(withStore(state, shard, withEnds(kv, ends), 0)).shards, shard)!
   return Table.get(after.kv.ends ?? Table.empty, probe) !== -1
 }

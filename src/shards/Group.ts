@@ -17,9 +17,9 @@ import { withWrites } from "./Intents.ts"
 import { EmptyLedger, withChange } from "./Ledger.ts"
 import type { Ledger, LedgerChange } from "./Ledger.ts"
 
-/** What a shard amounts to. */
+/** The complete state of a shard. */
 export interface Content {
-  /** How many sessions ever began in it; the next one's id is the next number. */
+  /** The number of sessions ever opened in the shard. The next session's id is this number plus one. */
   readonly opened: number
   readonly kv: KV
   /** Absent: the shard is not converted to intents, and its transactions use the lock protocol. */
@@ -28,7 +28,7 @@ export interface Content {
 
 export const InitShard: Content = { opened: 0, kv: InitKV }
 
-/** A shard that is handed on, until it has arrived: since configuration `num`, to group `dest`. */
+/** An outgoing shard, kept until it has arrived. Configuration `num` migrates the shard to group `dest`. */
 export interface Leaving {
   readonly shard: Shard
   readonly num: number
@@ -36,7 +36,7 @@ export interface Leaving {
   readonly content: Content
 }
 
-/** What is here of a shard that comes: so many pieces of one copy. */
+/** The received part of an incoming shard: the first `pieces` chunks of one copy. */
 export interface Arriving {
   readonly copy: Term
   readonly pieces: number
@@ -48,7 +48,7 @@ export interface Group {
   readonly config: Config
   readonly shards: Table.Table<Shard, Content>
   readonly arriving: Table.Table<Shard, Arriving>
-  /** By `num`, then by shard. */
+  /** Sorted by `num`, then by shard. */
   readonly leaving: ReadonlyArray<Leaving>
 }
 
@@ -59,27 +59,27 @@ export const InitGroup = (shards: number): Group => ({
   leaving: []
 })
 
-/** What group `i` is to have by its configuration, and hasn't got yet. */
+/** The shards that the configuration assigns to group `i` and that have not arrived yet. */
 export const awaited = (g: Group, i: GroupId): ReadonlyArray<Shard> =>
   shardsOf(g.config.holder, i).filter((s) => Table.get(g.shards, s) === undefined)
 
-/** Whether that shard is among them. */
+/** Whether shard `s` is one of the `awaited` shards. */
 const awaits = (g: Group, i: GroupId, s: Shard): boolean => holderOf(g.config, s) === i && Table.get(g.shards, s) === undefined
 
 export const serves = (g: Group, i: GroupId, s: Shard): boolean =>
   Table.get(g.shards, s) !== undefined && g.config.groups.includes(i)
 
-/** What has changed from one content of a shard to another, or a part of that. */
+/** The difference between two contents of a shard, or a part of that difference. */
 export interface Change {
   readonly opened: number
   readonly time: Time
-  /** Keys with the values that they have by now; null: the key is gone. */
+  /** The changed keys with their new values; null: the key is deleted. */
   readonly values: Table.Table<string, string | null>
-  /** The values are the next slices of values that are too long for one piece (`withWholeValues`). */
+  /** The values are the next slices of values that are too long for one chunk (`withWholeValues`). */
   readonly appends?: true
-  /** Their last moments; null: they last for ever by now. Absent: none has changed. */
+  /** The changed expiry times; null: the key has no expiry any more. Absent: no expiry time has changed. */
   readonly ends?: Table.Table<string, Time | null>
-  /** Those that are new or were used. None needs to be said to be gone, for it goes as time passes. */
+  /** The new and the used sessions. A removal needs no entry, because a session expires as log time advances. */
   readonly sessions: Table.Table<SessionId, Session>
   /** Absent: the shard is not converted. */
   readonly ledger?: LedgerChange
@@ -88,8 +88,9 @@ export interface Change {
 }
 
 /**
- * The content after that, or after a part of it: it takes as long as that is large. No key goes here because its end is over: it may have
- * got another one since, and if it is gone, that is among what has changed (SKV.EndsTravel).
+ * The content after a change, or after a part of one. The cost is proportional to the size of the change. No key
+ * expires here: the key may have received a new expiry time since, and its deletion would be part of the change
+ * (SKV.EndsTravel).
  */
 export const joined = (content: Content, news: Change): Content => {
   let ends = content.kv.ends ?? Table.empty
@@ -103,12 +104,12 @@ export const joined = (content: Content, news: Change): Content => {
 }
 
 /**
- * What a read of a shard sees that is no entry of the log: nothing, unless the group serves the shard at that moment (SKV.Look). A copy
- * that is handed on may be old.
+ * The store for a read that bypasses the log; `undefined` unless the group serves the shard at that moment (SKV.Look).
+ * An outgoing copy may be stale.
  */
 export const Look = (g: Group, i: GroupId, s: Shard): KV | undefined => serves(g, i, s) ? Table.get(g.shards, s)!.kv : undefined
 
-// The entries of the group's log: each yields the group after it, and what is said then.
+// The entries of the group's log. Each function returns the next state of the group and its replies.
 
 export interface Done<Said> {
   readonly group: Group
@@ -117,38 +118,42 @@ export interface Done<Said> {
 
 export const Done = <Said>(group: Group, says: ReadonlyArray<Said>): Done<Said> => ({ group, says })
 
-/** A client's request for a shard, with the clock reading of the leader that put it into the log. */
+/** A client's request for a shard, with the clock reading of the leader that proposed it. */
 export interface ShardRequest extends Stamped {
   readonly shard: Shard
 }
 
-/** The group has done nothing: it hasn't got the shard, or the keys can't be used. */
+/**
+ * `WRONG_GROUP` and an `Obstacle` mean that the request had no effect: the group does not serve the shard, or the keys
+ * are not accessible.
+ */
 export type ShardReply = Reply | { readonly status: "WRONG_GROUP" } | Obstacle
 
-/** A client's request. Ownership is decided here, where the log has its order, and nowhere before (SKV.AtApply). */
+/** Applies a client's request. Ownership is checked here, in log order, and never earlier (SKV.AtApply). */
 export const Serve = (g: Group, i: GroupId, entry: ShardRequest): Done<ShardReply> => {
   const content = Table.get(g.shards, entry.shard)
-  // SKV.WrongGroup: no trace of it is left, so that the command can take effect elsewhere.
+  // SKV.WrongGroup: the command leaves no trace, so it can take effect in another group.
   if (content === undefined || !serves(g, i, entry.shard)) return Done(g, [{ status: "WRONG_GROUP" }])
   const { request } = entry
-  // Session 0 never exists: its commands touch no key, and only let time pass.
+  // Session 0 never exists: its commands touch no key, and only advance log time.
   const keys = request.type === "command" && request.session > 0 ? keysOf(request.operation) : []
-  // Txn.Locked: nor here, so that it can take effect later.
+  // Txn.Locked: a blocked command leaves no trace either, so it can take effect later.
   const obstacle = obstacleTo(content, keys)
   if (obstacle !== undefined) return Done(g, [obstacle])
-  const passed = Advance(content.kv, entry.time)
-  const { kv, reply } = apply(passed, content.opened + 1, entry)
+  const advanced = Advance(content.kv, entry.time)
+  const { kv, reply } = apply(advanced, content.opened + 1, entry)
   const after = { ...content, opened: content.opened + (request.type === "open" ? 1 : 0), kv }
-  const hasWritten = kv.data !== passed.data || kv.ends !== passed.ends
+  const hasWritten = kv.data !== advanced.data || kv.ends !== advanced.ends
   if (after.ledger !== undefined && hasWritten) after.ledger = withWrites(after.ledger, keys)
   return Done({ ...g, shards: Table.set(g.shards, entry.shard, after) }, [reply])
 }
 
 /**
- * The next configuration. What is another's by it is frozen at this moment (SKV.Freeze), and offered until it has arrived.
+ * Applies the next configuration. A shard that it assigns to another group is frozen at this moment (SKV.Freeze), and
+ * is offered to that group until it has arrived.
  */
 export const Reconfigure = (g: Group, i: GroupId, config: Config): Done<never> => {
-  // SKV.OneByOne: what the group awaits belongs to the configuration that it is in.
+  // SKV.OneByOne: the awaited shards belong to the current configuration, and must arrive first.
   if (config.num !== g.config.num + 1 || awaited(g, i).length > 0) return Done(g, [])
   let { shards } = g
   const leaving = [...g.leaving]
@@ -158,61 +163,62 @@ export const Reconfigure = (g: Group, i: GroupId, config: Config): Done<never> =
     shards = Table.remove(shards, s)
     leaving.push({ shard: s, num: config.num, dest, content })
   }
-  // Shards that no group ever had.
+  // A shard that was never assigned starts empty.
   for (const s of shardsOf(config.holder, i)) if (holderOf(g.config, s) === null) shards = Table.set(shards, s, InitShard)
   return Done({ config, shards, arriving: g.arriving, leaving }, [])
 }
 
 /**
- * A piece of a shard that another group hands on. Pieces may come ahead of the configuration, while the other group still serves
- * the shard; the last one is sent when it doesn't any more.
+ * A chunk of a migrating shard. Chunks may arrive ahead of the configuration, while the source group still serves the
+ * shard. The source sends the last chunk after it has stopped serving the shard.
  */
 export interface Piece {
   readonly shard: Shard
   readonly num: number
-  /** The term of the leader that sends it. */
+  /** The term of the leader that sends the chunk. */
   readonly copy: Term
-  /** How many pieces of the copy come before it. */
+  /** The number of earlier chunks in this copy. */
   readonly offset: number
-  /** Whether it is the last. */
+  /** Whether this is the last chunk. */
   readonly done: boolean
-  /** What it adds to them. */
+  /** The change that the chunk applies on top of the earlier chunks. */
   readonly change: Change
 }
 
-/** The news that a shard has arrived, in that configuration. */
+/** The acknowledgement that a shard has arrived in configuration `num`. */
 export interface Arrival {
   readonly shard: Shard
   readonly num: number
 }
 
-/** Whether the group has, or had, the shard that it was to get in that configuration. */
+/** Whether the group has, or had, the shard that configuration `num` assigned to it. */
 export const hasArrived = (g: Group, i: GroupId, s: Shard, num: number): boolean =>
   num < g.config.num || (num === g.config.num && !awaits(g, i, s))
 
-/** What is here of the shard when a piece of this copy comes. */
+/** The received part of the shard, to which a chunk of this copy applies. */
 export const arrivingIn = (g: Group, s: Shard, copy: Term): Arriving => {
   const here = Table.get(g.arriving, s)
-  // SKV.NewCopy: what a leader has sent, the next one doesn't know, and begins anew.
+  // SKV.NewCopy: a new leader does not know which chunks its predecessor sent, and restarts the copy.
   return here === undefined || copy > here.copy ? { copy, pieces: 0, content: InitShard } : here
 }
 
-/** A piece of a shard. The shard is served once it is whole, whatever else is still under way. */
+/** Applies a chunk. The group serves a shard as soon as it is complete, even while other migrations are pending. */
 export const Install = (g: Group, i: GroupId, piece: Piece): Done<Arrival> => {
   const { change, copy, done, num, offset, shard: s } = piece
   const arrived = [{ shard: s, num }]
-  // SKV.InstallOnce: a late copy; the source may not know yet that the shard has arrived.
+  // SKV.InstallOnce: the chunk is a late duplicate; the source may not know yet that the shard has arrived.
   if (hasArrived(g, i, s, num)) return Done(g, arrived)
-  // SKV.NotYet: it would make the shard whole in a configuration that the group hasn't heard of. It will come again.
+  // SKV.NotYet: the chunk would complete the shard in a configuration that the group has not applied. The source will
+  // retry.
   if (done && num > g.config.num) return Done(g, [])
   const before = arrivingIn(g, s, copy)
-  // SKV.InOrder: one of an earlier copy, one that is here already, or one too early.
+  // SKV.InOrder: the chunk belongs to an earlier copy, is a duplicate, or is out of order.
   if (copy !== before.copy || offset !== before.pieces) return Done(g, [])
   const content = joined(before.content, change)
   if (!done) return Done({ ...g, arriving: Table.set(g.arriving, s, { ...before, pieces: before.pieces + 1, content }) }, [])
   return Done({ ...g, arriving: Table.remove(g.arriving, s), shards: Table.set(g.shards, s, content) }, arrived)
 }
 
-/** A shard that the group handed on in that configuration has arrived: its copy can go (SKV.Forget). */
+/** Deletes the outgoing copy of a shard, once its migration of configuration `num` is complete (SKV.Forget). */
 export const Forget = (g: Group, shard: Shard, num: number): Done<never> =>
   Done({ ...g, leaving: g.leaving.filter((l) => l.shard !== shard || l.num !== num) }, [])

@@ -8,7 +8,7 @@ import type { Sizes } from "./Sizes.ts"
 
 export interface LogIdentity {
   readonly id: Identity
-  /** The log began beside a version without identities, so a tenure of that time may be its own. */
+  /** The log began while a server ran a version without identities, so a tenure of that time may be its own. */
   readonly inherited: boolean
   /** The configuration to which the log has last skipped; 0: none. */
   readonly since: number

@@ -1,6 +1,6 @@
 /**
- * One shard's side of two-phase commit. Twin of spec/Intents.tla. Coordinator.ts decides which request is sent next, and
- * docs/explanation/two-phase-commit.md explains the protocol.
+ * One shard's side of two-phase commit. Twin of spec/Intents.tla. Coordinator.ts decides which request is sent next,
+ * and docs/explanation/two-phase-commit.md explains the protocol.
  */
 import { withEnds } from "../kv/expiringKeys.ts"
 import { executeAt, keysOf, livesOf, valueOf } from "../kv/Map.ts"
@@ -35,12 +35,12 @@ export type TransactionRequest =
   | PrepareRequest
   | DecideRequest
   | { readonly type: "settle" | "commit" | "abort" | "forget"; readonly id: TransactionId }
-  /** Does nothing but convert the shard, as every request of this type does first (Conversion.ts). */
+  /** The request only converts the shard, as every request of this type does first (Conversion.ts). */
   | { readonly type: "convert" }
 
 /**
  * A shard's reply. `no`: a comparison failed. `fenced`: `settle` came first, so `decide` never takes effect. `unknown`:
- * the session has expired or moved on, so the request takes no effect from now on, but may have taken it before.
+ * the session has expired or moved on, so the request takes no effect from now on, but may have taken effect earlier.
  */
 export type Vote = (typeof votes)[number]
 
@@ -94,7 +94,9 @@ export const voteIn = (store: Store, slot: Slot): Vote | undefined => {
   return response === undefined ? undefined : response === true ? "yes" : response === false ? "no" : "fenced"
 }
 
-/** Txn.Once: the session caches the vote. A session has one transaction request at a time, so earlier votes are dropped. */
+/**
+ * Txn.Once: the session caches the vote. A session has one transaction request at a time, so earlier votes are dropped.
+ */
 export const Cast = (store: Store, slot: Slot, vote: Vote): Voted => {
   const { kv } = store
   const replies = Table.tableOf([[slot.seq, vote === "fenced" ? null : vote === "yes"]], Table.byNumber)
@@ -142,7 +144,7 @@ export const Decide = (store: Store, request: DecideRequest): Voted => {
 export const Settle = (store: Store, id: TransactionId): Voted => {
   if (Table.get(store.ledger.records, id) !== undefined) return { store, reply: "yes" }
   const vote = voteIn(store, slotOf(id))
-  // Txn.Fence: an undecided transaction loses the slot of its `decide`, and so is aborted for good.
+  // Txn.Fence: an undecided transaction loses the slot of its `decide`, and so is aborted permanently.
   return vote === undefined ? Cast(store, slotOf(id), "fenced") : { store, reply: vote }
 }
 
@@ -162,7 +164,7 @@ export const Commit = (store: Store, id: TransactionId): Store => {
   return swapped(Abort(store, id), { op: "swap", from: [], to: intent.to, lives: intent.lives })!
 }
 
-/** What an entry with this request and this log time does. */
+/** Applies the request of a log entry at this log time. */
 export const Transact = (before: Store, time: Time, request: TransactionRequest): Voted => {
   const store = { ledger: before.ledger, kv: Advance(before.kv, time) }
   switch (request.type) {
@@ -190,7 +192,7 @@ interface Restorable {
 }
 
 /**
- * A shard after a restore. Txn.Rename: its transactions get new ids, alike in every shard, so a coordinator that has
+ * A shard after a restore. Txn.Rename: its transactions get new ids, the same in every shard, so a coordinator that has
  * outlived the restore finds none of them. Recovery commits those whose record is in the backup, and aborts the others.
  */
 export const Restored = <Content extends Restorable>(content: Content): Content => {

@@ -9,32 +9,33 @@ import type { Shard } from "./Configs.ts"
 import type { Ledger } from "./Ledger.ts"
 import { isReserved, lockOf, locksIn, recordOf, reservedIn } from "./Transactions.ts"
 
-/** Keys in a part, at most, but for those of one place. */
-const most = 10_000
+/** The maximum number of keys in a page. Keys with the same hash position stay together, and may exceed the limit. */
+const maxKeys = 10_000
 
-/** A part also ends at the first place after so many bytes of keys. */
-const mostBytes = 2 ** 20
+/** A page also ends at the first hash position after this many bytes of keys. */
+const maxBytes = 2 ** 20
 
-/** The part that begins at a place (`Table.placeOfKey`), of so many keys. */
+/** The name of the page of `count` keys that begins at hash position `from` (`Table.placeOfKey`). */
 export const partName = (shard: Shard, from: number, count: number): string => recordOf(`${shard}.${from}.${count}`)
 
 /**
- * The same part, for a reader that waits for no transaction. The keys that transactions are about to create or delete are
- * neither listed nor counted; their locks (`lockOf`) are listed instead. Earlier versions refuse the name.
+ * The name of the same page, for a reader that waits for no transaction. The keys that transactions are about to create
+ * or delete are neither listed nor counted; their locks (`lockOf`) are listed instead. Earlier versions refuse the
+ * name.
  */
 export const openPartName = (shard: Shard, from: number, count: number): string => `${partName(shard, from, count)}.open`
 
-const numbers = /^\0record \d+\.(\d+)\.(\d+)(\.open)?$/
+const pageNamePattern = /^\0record \d+\.(\d+)\.(\d+)(\.open)?$/
 
-export const isScanName = (name: string): boolean => numbers.test(name)
+export const isScanName = (name: string): boolean => pageNamePattern.test(name)
 
 /** The names that a command in the log may use. Replicas of all versions must agree on them. */
 export const isPartName = (name: string): boolean => isScanName(name) && !name.endsWith(".open")
 
 export interface Part {
-  /** Where the next one begins; null: this is the last. */
+  /** The position of the next page; null: this page is the last. */
   readonly next: number | null
-  /** Of how many keys the shard has. */
+  /** The total number of keys in the shard. */
   readonly size: number
   readonly keys: ReadonlyArray<string>
 }
@@ -48,29 +49,31 @@ const pendingWrites = (data: Data, ledger: Ledger | undefined): ReadonlyArray<Sa
 const pageOf = (data: Data, from: number, count: number): ReturnType<typeof Table.keysFrom<string>> => {
   const page = Table.keysFrom(data, from, count)
   let bytes = 0
-  const last = page.keys.findIndex((key) => (bytes += key.length) > mostBytes)
+  const last = page.keys.findIndex((key) => (bytes += key.length) > maxBytes)
   return last < 0 ? page : Table.keysFrom(data, from, last + 1)
 }
 
 /**
- * What the name has, as values. A part of no keys asks for the size; it holds its own name instead of keys if `isOverdue`
- * says that the size counts expired keys. `locked`: keys that would be told, or counted, or wouldn't, if the transactions that
- * have locked them are committed. They may be, and whoever was answered so looks for what they did.
+ * The page with this name, as a list of values. A page of zero keys requests only the size; that page lists its own
+ * name instead of keys if `isOverdue` says that the size counts expired keys.
+ *
+ * `locked`: the keys whose presence in the list or the count depends on whether the transactions that lock them commit.
+ * Such a transaction may already be committed, and a client that received that reply expects to see its writes.
  */
 export const partValues = (data: Data, name: string, ledger?: Ledger, isOverdue = false): {
   readonly values: readonly [next: string | null, size: string, ...keys: ReadonlyArray<string>]
   readonly locked: ReadonlyArray<string>
 } => {
-  const [, from, count] = numbers.exec(name)!.map(Number)
-  const { keys, next } = pageOf(data, from!, Math.min(count!, most))
-  const isAsked = (key: string): boolean => {
-    const place = Table.placeOfKey(key)
-    return count === 0 || (place >= from! && (next === null || place < next))
+  const [, from, count] = pageNamePattern.exec(name)!.map(Number)
+  const { keys, next } = pageOf(data, from!, Math.min(count!, maxKeys))
+  const isInPage = (key: string): boolean => {
+    const position = Table.placeOfKey(key)
+    return count === 0 || (position >= from! && (next === null || position < next))
   }
-  const comesOrGoes = ([key, value]: Said): boolean => (value === null) !== (valueOf(data, key) === null)
+  const createsOrDeletes = ([key, value]: Said): boolean => (value === null) !== (valueOf(data, key) === null)
   const listed = count === 0 && isOverdue ? [name] : keys.filter((key) => !isReserved(key))
   const size = data.size - reservedIn(data).length
-  const locked = pendingWrites(data, ledger).filter(comesOrGoes).map(([key]) => key).filter(isAsked)
+  const locked = pendingWrites(data, ledger).filter(createsOrDeletes).map(([key]) => key).filter(isInPage)
   const after = next === null ? null : `${next}`
   if (!name.endsWith(".open")) return { values: [after, `${size}`, ...listed], locked }
   const undecided = new Set(locked)

@@ -1,6 +1,6 @@
 /**
- * The ledger: what a shard stores about cross-shard transactions, beside its keys. It is part of snapshots, migrations
- * and backups. Intents.ts has the rules that change it.
+ * The ledger: a shard's state for cross-shard transactions, stored next to its keys. It is part of snapshots,
+ * migrations and backups. Intents.ts has the rules that change it.
  */
 import type { Said, Swap } from "../kv/Map.ts"
 import type { KV, SessionId, Time } from "../kv/Sessions.ts"
@@ -13,7 +13,7 @@ import type { Shard } from "./Configs.ts"
  */
 export type TransactionId = string
 
-/** A request's place in a session. */
+/** A request's position in a session. */
 export interface Slot {
   readonly session: SessionId
   readonly seq: number
@@ -84,10 +84,10 @@ export const withRecord = (ledger: Ledger, id: TransactionId, participants: Read
   records: participants === null ? Table.remove(ledger.records, id) : Table.set(ledger.records, id, participants)
 })
 
-/** One of 4,096. */
+/** The key's hash bucket, one of 4,096. */
 export const bucketOf = (key: string): number => Table.placeOfKey(key) >>> 20
 
-/** What an intent counts toward the quota: the keys and values that it will write. */
+/** The bytes that an intent counts toward the quota: the keys and values that it will write. */
 export const intentBytes = ({ to }: Intent): number =>
   to.reduce((sum, [key, value]) => sum + (value === null ? 0 : key.length + value.length), 0)
 

@@ -79,7 +79,7 @@ const expectWord = (reader: Reader, word: string): null => {
 const tableFrom = <A>(reader: Reader, from: (reader: Reader) => A): Table.Table<string, A | null> =>
   Table.tableOf(reader.many(() => [reader.text(), reader.atNumber ? from(reader) : expectWord(reader, "null")] as const))
 
-/** A whole ledger is written as the change that makes it of an empty one. */
+/** A whole ledger is written as the change that produces it from an empty ledger. */
 export function* ledgerText({ barrier, intents, records, versions }: LedgerChange): Generator<string> {
   yield `ledger ${barrier} `
   yield* tableText(intents, intentText)

@@ -26,46 +26,49 @@ import { countSizes, sizesAfter, sizesOf } from "./Sizes.ts"
 import type { Sizes } from "./Sizes.ts"
 import { isQuotaFree } from "./Transactions.ts"
 
-/** What a group's log may be asked for. */
+/** A request that a leader proposes to the group's log, with a log time. */
 export type GroupRequest =
-  /** A client's. */
+  /** A client's request. */
   | { readonly type: "serve"; readonly shard: Shard; readonly request: Request }
-  /** A coordinator's. */
+  /** A transaction coordinator's request. */
   | { readonly type: "transact"; readonly shard: Shard; readonly request: TransactionRequest }
-  /** The next configuration. `converted`: of the first one, that its shards begin converted to intents. */
+  /** The next configuration. `converted`, on the first configuration only: its shards start converted to intents. */
   | { readonly type: "reconfigure"; readonly config: Config; readonly converted?: true }
-  /** A piece of a shard that another group hands on. */
+  /** A chunk of an incoming shard. */
   | { readonly type: "install"; readonly piece: Piece }
-  /** The news that a shard has arrived that this group handed on. */
+  /** The acknowledgement that an outgoing shard has arrived. */
   | { readonly type: "forget"; readonly arrival: Arrival }
 
-/** All that a group's log takes. */
+/** Any command of a group's log. */
 export type GroupCommand = GroupRequest | IdentityRequest
 
-const isOfIdentity = (command: GroupCommand): command is IdentityRequest => command.type === "identify" || command.type === "skip"
+const isIdentityRequest = (command: GroupCommand): command is IdentityRequest => command.type === "identify" || command.type === "skip"
 
 export type GroupReply =
   | ShardReply
-  /** To `transact`. */
+  /** The reply to `transact`. */
   | { readonly status: "VOTED"; readonly vote: Vote }
-  /** To `reconfigure`, `identify` and `skip`: the configuration that the group is in now. */
+  /** The reply to `reconfigure`, `identify` and `skip`: the group's current configuration. */
   | { readonly status: "IN"; readonly num: number }
-  /** To `install`: the shard is whole. */
+  /** A reply to `install`: the shard is complete. */
   | { readonly status: "ARRIVED"; readonly shard: Shard; readonly num: number }
-  /** To `install`: the piece that is wanted next; of a later copy, when another leader has begun one. */
+  /** A reply to `install`: the next expected chunk. `copy` is a later one if another leader has restarted the copy. */
   | { readonly status: "EXPECTS"; readonly shard: Shard; readonly num: number; readonly copy: Term; readonly offset: number }
-  /** To `install`, of the last piece: the group isn't in the configuration yet. Also to a piece for another log. */
+  /** A reply to `install`: the last chunk is ahead of the group's configuration, or the chunk is for another log. */
   | { readonly status: "NOT_YET" }
   | { readonly status: "FORGOTTEN" }
 
 export interface GroupState extends Group, GroupEpoch, Identified, Sizes {
-  /** The group's log time. Each shard has its own, which goes on from where it was when the shard came. */
+  /** The group's log time. Each shard has its own, which continues from its value at the shard's arrival. */
   readonly time: Time
-  /** By shard: what its time is ahead of the group's; 0 where nothing is said. */
+  /** The offset of each shard's log time from the group's; 0 for a shard without an entry. */
   readonly ahead: Table.Table<Shard, Time>
 }
 
-/** What group `i` says to a shard that is handed to it in this copy: it has it, or wants this piece next, maybe of a later copy. */
+/**
+ * The reply of group `i` to this copy of an incoming shard: the shard has arrived, or the group expects a certain chunk
+ * next, possibly of a later copy.
+ */
 export const replyTo = (
   g: Group,
   i: GroupId,
@@ -78,7 +81,7 @@ export const replyTo = (
 
 type Gauges = "keys" | "sessions" | "bytes" | "shards" | "arriving" | "leaving" | "migrations" | "config"
 
-/** The group after an entry, and what is said to whoever waits for it. */
+/** The group after an entry, and the reply to the entry's proposer. */
 interface Applied {
   readonly group: Group
   readonly reply: GroupReply
@@ -101,8 +104,8 @@ const withLedgers = (g: Group): Group =>
   ({ ...g, shards: Table.tableOf(Table.entries(g.shards).map(([s, content]) => [s, { ...content, ledger: EmptyLedger }])) })
 
 /**
- * Whether the quota refuses the request. What another group hands on has no other place to be, and a transaction that was
- * charged when it locked its keys must be able to end.
+ * Whether the quota applies to the request. An incoming shard is exempt because it has nowhere else to go. A
+ * transaction that was charged when it locked its keys must be able to finish.
  */
 const grows = (entry: GroupCommand): boolean => {
   if (entry.type === "transact") return "swap" in entry.request && writes(entry.request.swap)
@@ -110,7 +113,7 @@ const grows = (entry: GroupCommand): boolean => {
   return writes(entry.request.operation) && !isQuotaFree(entry.request.operation)
 }
 
-/** What all copies of a request have in common. A `settle` is no copy of its transaction's `decide`. */
+/** The id that all retries of a request share. A `settle` is not a retry of its transaction's `decide`. */
 const idOf = (entry: GroupCommand): string | undefined => {
   if (entry.type === "transact") {
     return "swap" in entry.request ? `${entry.shard} ${entry.request.type} ${entry.request.id}` : undefined
@@ -119,7 +122,7 @@ const idOf = (entry: GroupCommand): string | undefined => {
   return `${entry.shard} ${entry.request.session} ${entry.request.seq}`
 }
 
-const applied = (state: GroupState, i: GroupId, { request, time }: StampedRequest): Applied => {
+const applyRequest = (state: GroupState, i: GroupId, { request, time }: StampedRequest): Applied => {
   switch (request.type) {
     case "serve": {
       const ahead = Table.get(state.ahead, request.shard) ?? 0
@@ -147,15 +150,15 @@ const applied = (state: GroupState, i: GroupId, { request, time }: StampedReques
   }
 }
 
-/** An entry that is no `GroupRequest`. */
-const appliedWithoutTime = (state: GroupState, i: GroupId, entry: Entry): { state: GroupState; reply: GroupReply | undefined } => {
+/** Applies an entry that is not a `GroupRequest`. */
+const applyWithoutTime = (state: GroupState, i: GroupId, entry: Entry): { state: GroupState; reply: GroupReply | undefined } => {
   const request = entry.type === "command" ? decodeIdentityRequest(entry.value) : undefined
   if (request === undefined) return { state: afterRestore(state, entry), reply: undefined }
   const after = afterIdentityRequest(state, i, request)
   return { state: after, reply: { status: "IN", num: after.config.num } }
 }
 
-/** A shard that has come with this entry goes on with its own time. */
+/** A shard that arrives with this entry keeps its own log time. */
 const aheadAfter = ({ ahead, shards }: GroupState, after: Group, { request, time }: StampedRequest): GroupState["ahead"] => {
   if (request.type !== "install" || after.shards.size === shards.size) return ahead
   const { shard } = request.piece
@@ -169,7 +172,7 @@ const sum = (g: Group, of: (kv: KV) => { readonly size: number }): number =>
 const migrations = (g: Group, i: GroupId): number =>
   new Set([...awaited(g, i), ...Table.entries(g.arriving).map(([shard]) => shard)]).size + g.leaving.length
 
-function* restoreMeasured(pieces: ReadonlyArray<string>): Sliced<GroupState> {
+function* restoreWithSizes(pieces: ReadonlyArray<string>): Sliced<GroupState> {
   const kept = yield* restore(pieces)
   return { ...kept, ...yield* countSizes(kept) }
 }
@@ -178,14 +181,14 @@ function* restoreMeasured(pieces: ReadonlyArray<string>): Sliced<GroupState> {
 export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, GroupCommand, GroupReply, Gauges> => ({
   init: { ...InitGroup(shards), time: 0, ahead: Table.empty, sizes: Table.empty, bytes: 0 },
   encode: (request, elapsed, { time }) =>
-    isOfIdentity(request) ? encodeIdentityRequest(request) : encodeRequest({ time: time + elapsed, request }),
+    isIdentityRequest(request) ? encodeIdentityRequest(request) : encodeRequest({ time: time + elapsed, request }),
   timeOf: ({ time }) => time,
   expiry: groupExpiry,
   apply: (state, _, entry) => {
     const stamped = entry.type === "command" ? decodeRequest(entry.value) : undefined
-    if (stamped === undefined) return appliedWithoutTime(state, i, entry)
+    if (stamped === undefined) return applyWithoutTime(state, i, entry)
     const now = { request: stamped.request, time: Math.max(state.time, stamped.time) }
-    const { group, reply } = applied(state, i, now)
+    const { group, reply } = applyRequest(state, i, now)
     const { bytes, sizes } = sizesAfter(state, group, now.request)
     const kept = now.request.type === "reconfigure" ? { ...state, ...group } : group
     const after = { ...kept, time: now.time, ahead: aheadAfter(state, group, now), sizes, bytes }
@@ -196,7 +199,7 @@ export const groupMachine = (i: GroupId, shards: number): Machine<GroupState, Gr
     const kept = fromPieces(pieces)
     return { ...kept, ...sizesOf(kept) }
   },
-  restore: restoreMeasured,
+  restore: restoreWithSizes,
   size: { bytes: ({ bytes }) => bytes, grows },
   demands: groupDemands(i),
   once: {

@@ -11,16 +11,19 @@ import type { Config, GroupId } from "./Configs.ts"
 import { InitShard } from "./Group.ts"
 import type { Group, Leaving, Piece } from "./Group.ts"
 
-/** What keys, values and answers of a piece measure, in UTF-16 units: it ends with the one that makes it so large. */
-const pieceSize = 256 * 1024
+/**
+ * The target size of a chunk's keys, values and cached replies, in UTF-16 units. The item that reaches this size is the
+ * chunk's last.
+ */
+const defaultChunkSize = 256 * 1024
 
-/** A shard that another group is to have. */
+/** A shard that is migrating to another group, or is about to. */
 export interface Departure extends Leaving {
-  /** Whether the group has stopped to serve it, so that the content stays as it is. */
+  /** Whether the group has stopped serving the shard, so that its content no longer changes. */
   readonly frozen: boolean
 }
 
-/** What group `i` hands on, and what it will by the next configuration, if that is known. */
+/** The outgoing shards of group `i`, including those of the next configuration, if that is known. */
 export const departuresOf = (g: Group, i: GroupId, next?: Config): ReadonlyArray<Departure> => [
   ...g.leaving.map((l) => ({ ...l, frozen: true })),
   ...next === undefined ? [] : Table.entries(g.shards).flatMap(([shard, content]) => {
@@ -30,98 +33,100 @@ export const departuresOf = (g: Group, i: GroupId, next?: Config): ReadonlyArray
 ]
 
 /**
- * A shard as one leader copies it, in rounds: everything, what has changed meanwhile, what has changed meanwhile … A leader has one
- * copy of a shard for each configuration by which it leaves, and keeps it for as long as it leads: the next leader begins anew.
+ * One leader's copy of a shard, sent in rounds: first the full content, then in each round the changes since the
+ * previous one. A leader has one copy for each configuration that migrates the shard, and keeps the copy for as long as
+ * it leads. The next leader starts over.
  */
 export class Copy {
   readonly #term: Term
   readonly #size: number
-  /** What the shard was when the round began: what all pieces of it and before it amount to. */
+  /** The shard's content at the start of the round: the result of all chunks of this round and of earlier rounds. */
   #sent = InitShard
-  /** The rest of the round; none: it has ended. */
-  #parts: ReturnType<typeof partsOf> | undefined
+  /** The remaining chunks of the round; `undefined`: the round has ended. */
+  #roundChunks: ReturnType<typeof partsOf> | undefined
   /** Whether the round is the last one. */
   #isLast = false
-  /** How many pieces were taken, and how many of them before the round. */
-  #taken = 0
-  #before = 0
-  /** How long the round before was, in pieces; and whether rounds won't get shorter. */
-  #length = Infinity
-  #isShort = false
+  /** The number of chunks produced in total, and before this round. */
+  #chunkCount = 0
+  #chunksBeforeRound = 0
+  /** The length of the previous round in chunks, and whether rounds have stopped getting shorter. */
+  #previousRoundLength = Infinity
+  #hasConverged = false
 
-  constructor(term: Term, size = pieceSize) {
+  constructor(term: Term, size = defaultChunkSize) {
     this.#term = term
     this.#size = size
   }
 
-  /** Whether pieces are left of what has changed when the round began. */
+  /** Whether the current round has chunks left. */
   get isInRound(): boolean {
-    return this.#parts !== undefined
+    return this.#roundChunks !== undefined
   }
 
-  /** Whether all that was there at first is still on its way: by far the most of a large shard. */
+  /** Whether the initial full copy is still in flight. That round holds by far the most of a large shard. */
   get isInBulk(): boolean {
-    return this.#before === 0
+    return this.#chunksBeforeRound === 0
   }
 
   /**
-   * The next piece, the shard being like this by now; none: for the moment nothing has changed, or there will never be another.
-   * Whoever takes a piece keeps it until the target has it.
+   * The next chunk, given the shard's current state; `undefined` if nothing has changed for now, or the copy is
+   * complete. The caller keeps each chunk until the target has it.
    */
   next(now: Departure): Piece | undefined {
-    if (this.#parts === undefined && !this.#begin(now)) return undefined
-    const { change, last } = this.#parts!.next().value!
+    if (this.#roundChunks === undefined && !this.#beginRound(now)) return undefined
+    const { change, last } = this.#roundChunks!.next().value!
     const { num, shard } = now
-    const piece = { shard, num, copy: this.#term, offset: this.#taken++, done: last && this.#isLast, change }
-    if (last) this.#end()
+    const piece = { shard, num, copy: this.#term, offset: this.#chunkCount++, done: last && this.#isLast, change }
+    if (last) this.#endRound()
     return piece
   }
 
-  /** Another round, if there is one. */
-  #begin({ content, frozen }: Departure): boolean {
+  /** Starts another round, and returns whether there is one. */
+  #beginRound({ content, frozen }: Departure): boolean {
     if (this.#isLast) return false
-    this.#before = this.#taken
+    this.#chunksBeforeRound = this.#chunkCount
     if (!frozen && content === this.#sent) {
-      this.#isShort = true
+      this.#hasConverged = true
       return false
     }
-    this.#parts = partsOf(this.#sent, content, this.#size)
+    this.#roundChunks = partsOf(this.#sent, content, this.#size)
     this.#sent = content
     this.#isLast = frozen
     return true
   }
 
-  #end(): void {
-    const length = this.#taken - this.#before
-    this.#isShort = length === 1 || length >= this.#length
-    this.#length = length
-    this.#parts = undefined
+  #endRound(): void {
+    const length = this.#chunkCount - this.#chunksBeforeRound
+    this.#hasConverged = length === 1 || length >= this.#previousRoundLength
+    this.#previousRoundLength = length
+    this.#roundChunks = undefined
   }
 
   /**
-   * Whether little is left once the target has so many pieces. Then the group can take the next configuration: to wait longer
-   * wouldn't make the time shorter in which nobody serves the shard.
+   * Whether little data remains once the target has this many chunks. The group can then apply the next configuration:
+   * a longer wait would not shorten the time for which the shard is unavailable.
    */
   isNear(pieces: number): boolean {
-    return this.#isShort && pieces >= this.#before
+    return this.#hasConverged && pieces >= this.#chunksBeforeRound
   }
 }
 
-/** How a group is doing with its configurations, as it tells those that hand shards to it. */
+/** A group's progress through the configurations, as reported to the groups that migrate shards to it. */
 export interface Readiness {
-  /** The configuration that it is in; or the next one, if it could take that at once. */
+  /** The group's current configuration, or the next one if the group could apply that immediately. */
   readonly num: number
-  /** Whether it isn't there yet only because it copies what leaves by the next one. */
+  /** Whether the group lags only because it is copying the outgoing shards of the next configuration. */
   readonly copies: boolean
 }
 
 /**
- * When a group takes configuration `num`, in which shards of it go to these groups (`undefined`: it says nothing). Whoever freezes a
- * shard before its target is ready lengthens the pause, and two groups that exchange shards are each other's targets.
+ * Decides when a group applies configuration `num`, which migrates its shards to `targets` (`undefined`: that target
+ * does not reply). A shard that is frozen before its target is ready is unavailable for longer, and two groups that
+ * exchange shards are each other's targets.
  *
  * - `now`
- * - `later`: once more is copied, here or there
- * - `soon`: after a while, for a target that is down or waits for others must not hold up everybody
+ * - `later`: once this group or a target has copied more
+ * - `soon`: after a timeout, because a target that is down or waits for other groups must not block the cluster
  */
 export const turn = (num: number, isNear: boolean, targets: ReadonlyArray<Readiness | undefined>): "now" | "later" | "soon" => {
   const behind = targets.filter((target) => target === undefined || target.num < num)

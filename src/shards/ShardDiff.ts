@@ -1,4 +1,6 @@
-/** The difference between two contents of a shard, in chunks of a bounded size. `joined` of Group.ts applies a chunk. */
+/**
+ * The difference between two contents of a shard, in chunks of a bounded size. `joined` of Group.ts applies a chunk.
+ */
 import { valueOf } from "../kv/Map.ts"
 import { deadline } from "../kv/Sessions.ts"
 import type { Session, SessionId } from "../kv/Sessions.ts"
@@ -14,21 +16,24 @@ const sizeOf = ({ replies }: Session): number => {
 }
 
 /**
- * Earlier versions let `append` grow a value without a bound. A longer one than this may not fit into a log entry, at
- * two bytes for each unit, and migrates in slices. Shorter ones stay whole, because earlier versions cannot read a slice.
+ * Earlier versions let `append` grow a value without a bound. A value longer than this may not fit into a log entry, at
+ * two bytes for each unit, and migrates in slices. Shorter values stay whole, because earlier versions cannot read a
+ * slice.
  */
-const longestWhole = 31 * 2 ** 20
+const maxUnslicedLength = 31 * 2 ** 20
 
 const sliceLength = 4 * 2 ** 20
 
-/** The change with each slice appended to what `content` has of its value, as `joined` takes it. */
+/** The change with each slice appended to the part of its value that the content already has, as `joined` expects. */
 export const withWholeValues = ({ kv }: Content, { appends, ...change }: Change): Change => {
   if (appends !== true) return change
   const values = Table.entries(change.values).map(([key, slice]) => [key, (valueOf(kv.data, key) ?? "") + slice] as const)
   return { ...change, values: Table.tableOf(values) }
 }
 
-/** What has changed, in parts of about `size` units, one by one: at least one, and `last` says which is the last. */
+/**
+ * Yields the difference in chunks of about `size` units. There is at least one chunk, and `last` marks the final one.
+ */
 export function* partsOf(before: Content, after: Content, size: number): Generator<{ readonly change: Change; readonly last: boolean }> {
   const { kv: { data, restored, sessions, time }, opened } = after
   let values: Change["values"] = Table.empty
@@ -42,7 +47,7 @@ export function* partsOf(before: Content, after: Content, size: number): Generat
   }
   let ledger = unchanged
   let room = size
-  const part = (last: boolean) => {
+  const flush = (last: boolean) => {
     const change = { opened, time, values, ...ends.size === 0 ? {} : { ends }, sessions: used, ...ledger && { ledger } }
     ledger = unchanged
     values = used = ends = Table.empty
@@ -50,11 +55,11 @@ export function* partsOf(before: Content, after: Content, size: number): Generat
     return { change: { ...change, ...restored && { epoch: restored.epoch } }, last }
   }
   for (const [key, value] of Table.changes(before.kv.data, data)) {
-    if (room <= 0) yield part(false)
-    if (value !== undefined && value.length > longestWhole) {
+    if (room <= 0) yield flush(false)
+    if (value !== undefined && value.length > maxUnslicedLength) {
       for (let at = 0; at < value.length; at += sliceLength) {
         values = Table.set(values, key, value.slice(at, at + sliceLength))
-        const { change } = part(false)
+        const { change } = flush(false)
         yield { change: at === 0 ? change : { ...change, appends: true }, last: false }
       }
       continue
@@ -63,24 +68,24 @@ export function* partsOf(before: Content, after: Content, size: number): Generat
     room -= key.length + (value?.length ?? 0)
   }
   for (const [key, end] of Table.changes<string, number>(before.kv.ends ?? Table.empty, after.kv.ends ?? Table.empty)) {
-    if (room <= 0) yield part(false)
+    if (room <= 0) yield flush(false)
     ends = Table.set(ends, key, end ?? null)
     room -= key.length + 8
   }
   for (const [id, session] of Table.changes<SessionId, Session>(before.kv.sessions, sessions)) {
     if (session === undefined) continue
-    if (room <= 0) yield part(false)
+    if (room <= 0) yield flush(false)
     used = Table.set(used, id, session, deadline(session))
     room -= sizeOf(session)
   }
   const [old, now] = [before.ledger ?? EmptyLedger, after.ledger ?? EmptyLedger]
   for (const [id, intent = null] of Table.changes(old.intents, now.intents)) {
-    if (room <= 0) yield part(false)
+    if (room <= 0) yield flush(false)
     ledger = { ...ledger!, intents: Table.set(ledger!.intents, id, intent) }
     room -= id.length + (intent === null ? 0 : intentBytes(intent) + 32 * intent.held.length)
   }
   for (const [id, participants = null] of Table.changes(old.records, now.records)) {
-    if (room <= 0) yield part(false)
+    if (room <= 0) yield flush(false)
     ledger = { ...ledger!, records: Table.set(ledger!.records, id, participants) }
     room -= id.length + 4 * (participants?.length ?? 0)
   }
@@ -88,5 +93,5 @@ export function* partsOf(before: Content, after: Content, size: number): Generat
   for (const [bucket, version] of Table.changes(old.versions, now.versions)) {
     ledger = { ...ledger!, versions: Table.set(ledger!.versions, bucket, version ?? 0) }
   }
-  yield part(true)
+  yield flush(true)
 }

@@ -14,79 +14,79 @@ import type { GroupRequest } from "./Machine.ts"
 
 export interface Sizes {
   readonly sizes: Table.Table<number, number>
-  /** Their sum. */
+  /** The sum of `sizes`. */
   readonly bytes: number
 }
 
-/** `num`: of a shard that is handed on. */
-const placeOf = ({ config }: Group, shard: Shard, num = 0): number => num * (config.holder.length + 1) + shard
+/** The key of a copy in `sizes`. `num` is the configuration that migrates an outgoing shard. */
+const slotOf = ({ config }: Group, shard: Shard, num = 0): number => num * (config.holder.length + 1) + shard
 
-const resized = ({ bytes, sizes }: Sizes, place: number, size: number): Sizes => ({
-  sizes: size === 0 ? Table.remove(sizes, place) : Table.set(sizes, place, size),
-  bytes: bytes - (Table.get(sizes, place) ?? 0) + size
+const resized = ({ bytes, sizes }: Sizes, slot: number, size: number): Sizes => ({
+  sizes: size === 0 ? Table.remove(sizes, slot) : Table.set(sizes, slot, size),
+  bytes: bytes - (Table.get(sizes, slot) ?? 0) + size
 })
 
 const moved = (all: Sizes, from: number, to: number): Sizes => resized(resized(all, from, 0), to, Table.get(all.sizes, from) ?? 0)
 
-/** By how much the writes that intents hold have grown. */
-const intentsGrown = ({ ledger: old = EmptyLedger }: Content, { ledger: now = EmptyLedger }: Content): number => {
-  let by = 0
+/** The growth in bytes of the writes that intents hold. */
+const intentGrowth = ({ ledger: old = EmptyLedger }: Content, { ledger: now = EmptyLedger }: Content): number => {
+  let delta = 0
   for (const [id, intent] of Table.changes(old.intents, now.intents)) {
     const before = Table.get(old.intents, id)
-    by += (intent === undefined ? 0 : intentBytes(intent)) - (before === undefined ? 0 : intentBytes(before))
+    delta += (intent === undefined ? 0 : intentBytes(intent)) - (before === undefined ? 0 : intentBytes(before))
   }
-  return by
+  return delta
 }
 
-/** Added up. */
+/** Counts all sizes from scratch. */
 export function* countSizes(g: Group): Sliced<Sizes> {
   const copies = [
-    ...Table.entries(g.shards).map(([shard, content]) => ({ content, place: placeOf(g, shard) })),
-    ...Table.entries(g.arriving).map(([shard, { content }]) => ({ content, place: placeOf(g, shard) })),
-    ...g.leaving.map(({ content, num, shard }) => ({ content, place: placeOf(g, shard, num) }))
+    ...Table.entries(g.shards).map(([shard, content]) => ({ content, place: slotOf(g, shard) })),
+    ...Table.entries(g.arriving).map(([shard, { content }]) => ({ content, place: slotOf(g, shard) })),
+    ...g.leaving.map(({ content, num, shard }) => ({ content, place: slotOf(g, shard, num) }))
   ]
   let all: Sizes = { sizes: Table.empty, bytes: 0 }
-  for (const { content, place } of copies) {
-    all = resized(all, place, (yield* countBytes(content.kv.data)) + intentsGrown(InitShard, content))
+  for (const { content, place: slot } of copies) {
+    all = resized(all, slot, (yield* countBytes(content.kv.data)) + intentGrowth(InitShard, content))
   }
   return all
 }
 
 export const sizesOf = (g: Group): Sizes => completed(countSizes(g))
 
-/** After an entry, which has made `after` of `before`: it takes as long as the entry is large. */
+/** The sizes after an entry that turned `before` into `after`. The cost is proportional to the size of the entry. */
 export const sizesAfter = (before: Group & Sizes, after: Group, request: GroupRequest): Sizes => {
   if (after === before) return before
   switch (request.type) {
     case "serve": {
       const { request: asked, shard } = request
       const [old, now] = [Table.get(before.shards, shard)!.kv, Table.get(after.shards, shard)!.kv]
-      const by = grown(old.data, now.data, touched(old, now, asked))
-      const place = placeOf(after, shard)
-      return by === 0 ? before : resized(before, place, (Table.get(before.sizes, place) ?? 0) + by)
+      const delta = grown(old.data, now.data, touched(old, now, asked))
+      const slot = slotOf(after, shard)
+      return delta === 0 ? before : resized(before, slot, (Table.get(before.sizes, slot) ?? 0) + delta)
     }
     case "transact": {
       const [old, now] = [Table.get(before.shards, request.shard)!, Table.get(after.shards, request.shard)!]
       const keys = Array.from(Table.changes(old.kv.data, now.kv.data), ([key]) => key)
-      const by = grown(old.kv.data, now.kv.data, keys) + intentsGrown(old, now)
-      const place = placeOf(after, request.shard)
-      return resized(before, place, (Table.get(before.sizes, place) ?? 0) + by)
+      const delta = grown(old.kv.data, now.kv.data, keys) + intentGrowth(old, now)
+      const slot = slotOf(after, request.shard)
+      return resized(before, slot, (Table.get(before.sizes, slot) ?? 0) + delta)
     }
     case "install": {
       const { change, copy, shard } = request.piece
-      const place = placeOf(after, shard)
+      const slot = slotOf(after, shard)
       const known = Table.get(before.arriving, shard)
-      // Another copy begins with nothing.
-      const goesOn = known?.copy === copy
-      const old = goesOn ? known.content : InitShard
+      // A new copy starts empty.
+      const isSameCopy = known?.copy === copy
+      const old = isSameCopy ? known.content : InitShard
       const now = Table.get(after.arriving, shard)?.content ?? Table.get(after.shards, shard)!
-      const by = grown(old.kv.data, now.kv.data, Table.keys(change.values)) + intentsGrown(old, now)
-      return resized(before, place, (goesOn ? Table.get(before.sizes, place) ?? 0 : 0) + by)
+      const delta = grown(old.kv.data, now.kv.data, Table.keys(change.values)) + intentGrowth(old, now)
+      return resized(before, slot, (isSameCopy ? Table.get(before.sizes, slot) ?? 0 : 0) + delta)
     }
     case "reconfigure":
       return after.leaving.filter(({ num }) => num === after.config.num)
-        .reduce((all: Sizes, { num, shard }) => moved(all, placeOf(after, shard), placeOf(after, shard, num)), before)
+        .reduce((all: Sizes, { num, shard }) => moved(all, slotOf(after, shard), slotOf(after, shard, num)), before)
     case "forget":
-      return resized(before, placeOf(after, request.arrival.shard, request.arrival.num), 0)
+      return resized(before, slotOf(after, request.arrival.shard, request.arrival.num), 0)
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The lock protocol: cross-shard transactions in shards that are not converted to intents (Conversion.ts). Locks and records
- * are values in the map of their shard, under reserved names, and a transaction is made of ordinary swaps on one shard each.
- * src/client/LockProtocol.ts sends them.
+ * The lock protocol: cross-shard transactions in shards that are not converted to intents (Conversion.ts). Locks and
+ * records are values in the key-value store of their shard, under reserved names, and a transaction is made of ordinary
+ * swaps on one shard each. src/client/LockProtocol.ts sends them.
  */
 import { keysOf, livesOf, valueOf, written } from "../kv/Map.ts"
 import type { Data, Operation, Said, Swap } from "../kv/Map.ts"
@@ -12,35 +12,38 @@ import { cachedScan } from "./cachedScan.ts"
 /** How long a transaction may block others at its first attempt, in either protocol. Each retry doubles it. */
 export const firstHoldMs = 200
 
-/** Of one key: whose it is, and at which key that transaction is decided. */
+/** The lock on one key: the transaction that holds it, and the home key at which that transaction is decided. */
 export interface Lock {
   readonly id: string
   readonly home: string
-  /** The value that the key gets by it; none: it stays as it is. */
+  /** The value that a commit writes to the key; empty: the key keeps its value. */
   readonly to: readonly [] | readonly [string | null]
-  /** As in `Swap.lives`, counted from when the key is free. */
+  /** The TTL, as in `Swap.lives`, counted from the release of the lock. */
   readonly life?: number | null
 }
 
 const lockPrefix = "\0lock "
 const recordPrefix = "\0record "
 
-/** The key whose value is the lock of this one. It is of the same shard. */
+/** The reserved key that stores this key's lock. Both keys are in the same shard. */
 export const lockOf = (key: string): string => lockPrefix + key
 
-/** Whose lock it is; `undefined`: nobody's, the name is that of another value. */
+/** The key that this name locks; `undefined` if the name is not a lock's. */
 export const lockedBy = (name: string): string | undefined => name.startsWith(lockPrefix) ? name.slice(lockPrefix.length) : undefined
 
-/** The key whose value says that the transaction is committed, and which keys it had. It is of its home's shard, whose number the id begins with. */
+/**
+ * The reserved key of the commit record, which lists the transaction's keys. The record is in the home's shard, whose
+ * number begins the id.
+ */
 export const recordOf = (id: string): string => recordPrefix + id
 
 /** Names that no client may use. */
 export const isReserved = (key: string): boolean => key.startsWith("\0") && (key.startsWith(lockPrefix) || key.startsWith(recordPrefix))
 
-/** Where a reserved key is: with this key, or in this shard. */
+/** The location of a reserved key: the key whose shard it shares, or a shard number. */
 export const placeOf = (name: string): string | Shard => lockedBy(name) ?? Number.parseInt(name.slice(recordPrefix.length))
 
-// In JSON the bytes of a text and the text itself are written alike, so clients that have the one read what the others wrote.
+// JSON encodes a text and its bytes in the same way, so clients with either representation read each other's locks.
 
 export const lockText = ({ home, id, life, to }: Lock): string => JSON.stringify([id, home, to, ...life === undefined ? [] : [life]])
 
@@ -82,14 +85,14 @@ export const isRecordText = (text: string): boolean => {
 export const isWellFormed = (operation: Operation): boolean => {
   if (operation.op === "get" || (operation.op === "cas" && operation.to === null)) return true
   if (operation.op !== "swap") return !isReserved(operation.key)
-  const fits = ([name, value]: Said): boolean =>
+  const isValidWrite = ([name, value]: Said): boolean =>
     value === null || !isReserved(name) || (lockedBy(name) === undefined ? isRecordText(value) : isLockText(value))
-  return operation.to.every(fits) && !livesOf(operation).some(([name]) => isReserved(name))
+  return operation.to.every(isValidWrite) && !livesOf(operation).some(([name]) => isReserved(name))
 }
 
 /**
- * Whether the quota must let this operation pass: it frees a lock, which was charged for the value that it writes; or it
- * locks keys only to read or delete them.
+ * Whether the quota must let this operation pass: it releases a lock, which was charged for the value that it writes;
+ * or it locks keys only to read or delete them.
  */
 export const isQuotaFree = (operation: Operation): boolean => {
   if (operation.op !== "swap") return false
@@ -108,20 +111,20 @@ export interface StoredLock {
 
 export const reservedIn = cachedScan(isReserved)
 
-/** The well-formed locks in a map. */
+/** The well-formed locks in a store. */
 export const locksIn = (data: Data): ReadonlyArray<StoredLock> =>
   reservedIn(data).flatMap((name) => {
     const [key, text] = [lockedBy(name), valueOf(data, name)!]
     return key === undefined || isReserved(key) || !isLockText(text) ? [] : [{ name, key, text, lock: lockFrom(text) }]
   })
 
-/** The well-formed records in a map. */
+/** The well-formed records in a store. */
 export const recordsIn = (data: Data): ReadonlyArray<{ readonly name: string; readonly id: string }> =>
   reservedIn(data)
     .filter((name) => lockedBy(name) === undefined && isRecordText(valueOf(data, name)!))
     .map((name) => ({ name, id: name.slice(recordPrefix.length) }))
 
-/** The map after a restore: as `Restored` of Intents.ts says, its transactions get new ids. */
+/** The store after a restore: its transactions get new ids, as `Restored` of Intents.ts explains. */
 export const withRenamedLocks = (kv: KV): KV => {
   const records = recordsIn(kv.data)
   return {
@@ -138,8 +141,8 @@ export const withRenamedLocks = (kv: KV): KV => {
 const locksOf = (id: string, home: string, part: Swap): ReadonlyArray<readonly [name: string, text: string]> => {
   const [to, lives] = [new Map(part.to), new Map(livesOf(part))]
   return keysOf(part).map((key) => {
-    const [given, life] = [to.get(key), lives.get(key)]
-    const lock: Lock = { id, home, to: given === undefined ? [] : [given?.toWellFormed() ?? null] }
+    const [newValue, life] = [to.get(key), lives.get(key)]
+    const lock: Lock = { id, home, to: newValue === undefined ? [] : [newValue?.toWellFormed() ?? null] }
     return [lockOf(key), lockText(life === undefined ? lock : { ...lock, life })]
   })
 }
@@ -152,8 +155,8 @@ export const LockKeys = (id: string, home: string, part: Swap): Swap => {
 }
 
 /**
- * Commits the transaction, if nobody has undone it, and no key has ended here meanwhile. `part`: its part in the shard of its
- * home. `keys`: all of its keys.
+ * Commits the transaction, unless it was aborted or a key of this shard has expired meanwhile. `part`: the
+ * transaction's part in its home shard. `keys`: all keys of the transaction.
  */
 export const Commit = (id: string, home: string, part: Swap, keys: ReadonlyArray<string>): Swap => {
   const locks = locksOf(id, home, part)
@@ -165,12 +168,12 @@ export const Commit = (id: string, home: string, part: Swap, keys: ReadonlyArray
   }
 }
 
-/** Undoes the transaction that has this lock at its home, if it is still there. */
+/** Aborts the transaction that holds this lock on its home key, if the lock still exists. */
 export const Undo = (home: string, lock: string): Operation => ({ op: "cas", key: lockOf(home), from: lock, to: null })
 
 /**
- * Frees a key of a transaction that is decided, if it still has this lock, and this value where that matters: a key that has ended
- * meanwhile did so after the transaction, and stays gone.
+ * Unlocks a key of a decided transaction, if the key still has this lock and, where that matters, this value. A key
+ * that has expired meanwhile did so after the transaction, and stays deleted.
  */
 export const Finish = (key: string, value: string | null, lock: string, committed: boolean): Swap => {
   const { life, to } = lockFrom(lock)
@@ -179,12 +182,15 @@ export const Finish = (key: string, value: string | null, lock: string, committe
   return {
     op: "swap",
     from: [[lockOf(key), lock], ...life === undefined ? [] : [[key, value] as const]],
-    to: [free, ...to.map((given) => [key, given] as const)],
+    to: [free, ...to.map((newValue) => [key, newValue] as const)],
     ...life === undefined ? {} : { lives: [[key, life]] }
   }
 }
 
-/** The keys that are locked, but for those whose locks are named too: that request is part of a transaction. */
+/**
+ * The locked keys among `keys`. A key whose lock is also in `keys` is left out: such a request is part of a
+ * transaction.
+ */
 export const takenAmong = (data: Data, keys: ReadonlyArray<string>): ReadonlyArray<string> => {
   const taken = keys.filter((key) => !isReserved(key) && valueOf(data, lockOf(key)) !== null)
   if (taken.length === 0) return taken

@@ -18,7 +18,7 @@ const safeSession = (session: Session): Session =>
 const safeIntent = (intent: Intent | null): Intent | null =>
   intent && { ...intent, held: intent.held.map(([key, end]) => [key, safeEnd(end)]) }
 
-const mapped = <K extends Table.Key, A>(
+const mapValues = <K extends Table.Key, A>(
   table: Table.Table<K, A>,
   change: (value: A) => A,
   measure?: (value: A) => number
@@ -36,8 +36,8 @@ export const withSafeNumbers = (change: Change): Change => {
   const { ends, ledger, sessions } = change
   return {
     ...change,
-    sessions: mapped(sessions, safeSession, deadline),
-    ...ends && { ends: mapped(ends, safeEnd) },
-    ...ledger && { ledger: { ...ledger, intents: mapped(ledger.intents, safeIntent) } }
+    sessions: mapValues(sessions, safeSession, deadline),
+    ...ends && { ends: mapValues(ends, safeEnd) },
+    ...ledger && { ledger: { ...ledger, intents: mapValues(ledger.intents, safeIntent) } }
   }
 }

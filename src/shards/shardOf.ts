@@ -13,19 +13,20 @@ function* bytesOf(text: string): Generator<number> {
   }
 }
 
-const first = 0x811c9dc5
-const next = (hash: number, byte: number): number => Math.imul(hash ^ byte, 0x01000193)
+const fnvOffsetBasis = 0x811c9dc5
+const fnvStep = (hash: number, byte: number): number => Math.imul(hash ^ byte, 0x01000193)
 const shardAt = (hash: number, shards: number): Shard => (hash >>> 0) % shards + 1
 
-/** Locks are where their keys are, and a record is in the shard that it names; in the first one if there is no such shard. */
-const beside = (key: string, shards: number, of: (key: string) => Shard): Shard => {
-  const place = placeOf(key)
-  return typeof place === "string" ? of(place) : place >= 1 && place <= shards ? place : 1
+/** A lock is in the shard of its key. A record is in the shard that it names, or in shard 1 if no such shard exists. */
+const shardOfReserved = (key: string, shards: number, of: (key: string) => Shard): Shard => {
+  const location = placeOf(key)
+  return typeof location === "string" ? of(location) : location >= 1 && location <= shards ? location : 1
 }
 
 /**
- * What of a key says its shard where there are hash tags, as in Redis Cluster: what is between its first `{` and the next `}`, so that
- * `{user1}.name` and `{user1}.cart` are together. If there is nothing, all of it.
+ * The part of a key that determines its shard when hash tags are enabled, as in Redis Cluster: the text between the
+ * first `{` and the next `}`. `{user1}.name` and `{user1}.cart` therefore share a shard. A key without such a text is
+ * used whole.
  */
 export const tagOf = (key: string): string => {
   const from = key.indexOf("{") + 1
@@ -33,19 +34,19 @@ export const tagOf = (key: string): string => {
   return to > from ? key.slice(from, to) : key
 }
 
-/** The shard of a key, of so many: by FNV-1a of its UTF-8 bytes in 32 bits. */
+/** The shard of a key among `shards` shards, by the 32-bit FNV-1a hash of its UTF-8 bytes. */
 export const shardOf = (key: string, shards: number, hashTags = false): Shard => {
-  if (isReserved(key)) return beside(key, shards, (place) => shardOf(place, shards, hashTags))
-  let hash = first
-  for (const byte of bytesOf(hashTags ? tagOf(key) : key)) hash = next(hash, byte)
+  if (isReserved(key)) return shardOfReserved(key, shards, (location) => shardOf(location, shards, hashTags))
+  let hash = fnvOffsetBasis
+  for (const byte of bytesOf(hashTags ? tagOf(key) : key)) hash = fnvStep(hash, byte)
   return shardAt(hash, shards)
 }
 
-/** The same of a key as servers have it: its bytes, each as a character. */
+/** `shardOf` for a key in the servers' representation, with one character for each byte. */
 export const shardOfBytes = (bytes: string, shards: number, hashTags = false): Shard => {
-  if (isReserved(bytes)) return beside(bytes, shards, (place) => shardOfBytes(place, shards, hashTags))
+  if (isReserved(bytes)) return shardOfReserved(bytes, shards, (location) => shardOfBytes(location, shards, hashTags))
   const part = hashTags ? tagOf(bytes) : bytes
-  let hash = first
-  for (let at = 0; at < part.length; at++) hash = next(hash, part.charCodeAt(at))
+  let hash = fnvOffsetBasis
+  for (let at = 0; at < part.length; at++) hash = fnvStep(hash, part.charCodeAt(at))
   return shardAt(hash, shards)
 }
