@@ -12,9 +12,9 @@ import type { Values } from "./Servers.ts"
 
 /** A client's access to single shards. Deadlines are times of the clock in Timer.ts. */
 export interface OneShard<E extends Refusal> {
-  /** Takes effect once. */
+  /** Executes the operation with at most one effect, however often it is retried. */
   readonly execute: (operation: Operation, deadline: number) => Effect.Effect<Response, E>
-  /** The values of these keys at one moment. */
+  /** Reads these keys atomically. */
   readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, E>
   readonly shardOf: (key: string) => Shard
   /** Absent: the servers take no transaction requests, so only the lock protocol runs. */
@@ -31,7 +31,9 @@ export const contended = "others change the keys all the time"
 /** The time that the requests after a transaction's decision may take. No caller waits for them. */
 export const cleanupTimeoutMs = 10_000
 
-/** How long an attempt may block others. It doubles with each retry, so a transaction ends on a slow machine too. */
+/**
+ * How long an attempt may block others. It doubles with each retry, so a transaction finishes on a slow machine too.
+ */
 export const holdMs = (retries: number): number => firstHoldMs * 2 ** Math.min(retries, 6)
 
 /** A swap's part in each of its shards, in ascending order of the shards. */

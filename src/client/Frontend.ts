@@ -11,29 +11,40 @@ import type { TransactionRequest, Vote } from "../shards/Intents.ts"
 import type { InternalReadMode } from "./ReadMode.ts"
 import type { Answer, Values } from "./Servers.ts"
 
-/** All values and expiry times, and the server's reading of log time. Keys that are overdue by that reading are included. */
+/**
+ * All values and expiry times, and the server's reading of log time. Keys that are overdue by that reading are
+ * included.
+ */
 export type WholeMap = Pick<KV, "data" | "ends" | "time">
 
-export class Front extends Context.Service<Front, {
+export class Frontend extends Context.Service<Frontend, {
   readonly id: ServerId
-  /** How many there are; absent: the map isn't shared out. */
+  /** The number of shards; absent: the cluster is not sharded. */
   readonly shards?: number
-  /** Whether keys with the same hash tag are in one (`tagOf`). */
+  /** Whether keys with the same hash tag are in the same shard (`tagOf`). */
   readonly hashTags?: boolean
   /**
-   * Puts a request to this server, which answers within `patience` milliseconds, if that is given. `shard`: whose request it is;
-   * each has one if there are shards, and none has otherwise.
+   * Submits a request to this server, which replies within `timeoutMs` if that is given. `shard` is the request's
+   * shard: required in a sharded cluster, and absent otherwise.
    */
-  readonly ask: (request: Request, patience?: number, shard?: Shard) => Effect.Effect<Answer>
-  /** The same for a coordinator's request. Not there: there are no shards. */
-  readonly transact?: (request: TransactionRequest, patience: number | undefined, shard: Shard) => Effect.Effect<Answer<Vote>>
+  readonly ask: (request: Request, timeoutMs?: number, shard?: Shard) => Effect.Effect<Answer>
+  /** Submits a transaction coordinator's request, like `ask`. Absent: the cluster is not sharded. */
+  readonly transact?: (request: TransactionRequest, timeoutMs: number | undefined, shard: Shard) => Effect.Effect<Answer<Vote>>
   /**
-   * What these keys have, without an entry of the log; answered after an election timeout at the latest, or little more. `shard`: whose
-   * keys they are, as with `ask`. Not there: reads are requests.
+   * Reads these keys without a log entry. The reply takes at most about one election timeout. `shard` is the keys'
+   * shard, as for `ask`. Absent: reads go through the log.
    */
   readonly look?: (keys: ReadonlyArray<string>, mode: InternalReadMode, shard?: Shard) => Effect.Effect<Answer<Values>>
-  /** The same without a fiber, which costs as much as the rest of a read; `undefined`: `look` knows more. */
-  readonly glanceAt?: (keys: ReadonlyArray<string>, mode: InternalReadMode, tell: (values: Values | undefined) => void, shard?: Shard) => void
-  /** The whole map at one moment, without an entry of the log. Not there: groups share it out. */
+  /**
+   * `look` without a fiber, which costs as much as the rest of a read. If the callback gets `undefined`, the caller
+   * falls back to `look`.
+   */
+  readonly glanceAt?: (keys: ReadonlyArray<string>, mode: InternalReadMode, callback: (values: Values | undefined) => void, shard?: Shard) => void
+  /** Reads the whole store atomically, without a log entry. Absent: the cluster is sharded. */
   readonly map?: Effect.Effect<Answer<WholeMap>>
 }>()("lockstep/client/Front") {}
+
+/** @deprecated Use `Frontend`. */
+export const Front: typeof Frontend = Frontend
+/** @deprecated Use `Frontend`. */
+export type Front = Frontend

@@ -7,31 +7,32 @@ import { addressOf, textOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 import { serverNameOf } from "../wire/ServerAddresses.ts"
 
-/** A server, and where it answers clients, as HOST:PORT. */
+/** A server, and its client address as HOST:PORT. */
 export type Located = readonly [id: ServerId, at: string]
 
 interface Known<Link> {
   readonly at: string
   readonly link: Link
-  readonly isForGood: boolean
+  readonly isPermanent: boolean
 }
 
 export class KnownServers<Link extends { readonly fails: boolean }> {
-  /** Their names: ids, or addresses where the client was given these. */
+  /** The servers' names: ids, or addresses if the client was given addresses. */
   readonly names: Array<ServerId> = []
   readonly #known = new Map<ServerId, Known<Link>>()
   readonly #connect: (address: Address, id: ServerId | undefined) => Link
   readonly #hasIds: boolean
-  /** Of the latest configuration. */
+  /** The log index of the latest configuration. */
   #index = 0
 
   /**
-   * `areForGood`: who was given stays known, whatever the cluster says. `connect` gets the server's id, too, if it is known.
+   * `arePermanent`: the given servers stay known, whatever the cluster's configuration says. `connect` also gets the
+   * server's id, if that is known.
    */
-  constructor(given: ReadonlyMap<ServerId, Address>, areForGood: boolean, connect: (address: Address, id: ServerId | undefined) => Link) {
+  constructor(given: ReadonlyMap<ServerId, Address>, arePermanent: boolean, connect: (address: Address, id: ServerId | undefined) => Link) {
     this.#connect = connect
     this.#hasIds = [...given.keys()].every((name) => addressOf(name) === undefined)
-    for (const [name, address] of given) this.#add(name, address, this.#hasIds ? name : undefined, areForGood)
+    for (const [name, address] of given) this.#add(name, address, this.#hasIds ? name : undefined, arePermanent)
   }
 
   linkOf(name: ServerId): Link | undefined {
@@ -39,33 +40,33 @@ export class KnownServers<Link extends { readonly fails: boolean }> {
   }
 
   /**
-   * The name of a server that somebody speaks of. It is asked where the client was told to, since the address that servers have for it
-   * may be one that the client can't reach; but if nobody answers there, it may have moved.
+   * The name of a server that a reply mentions. The client prefers the address that it was given, because the address
+   * that the servers advertise may be unreachable for it. If that connection fails, the server may have moved.
    */
   named([id, at = ""]: readonly [id: ServerId, at?: string | undefined]): ServerId | null {
-    const there = this.names.find((name) => this.#known.get(name)!.at === at)
-    if (there !== undefined) return there
+    const atAddress = this.names.find((name) => this.#known.get(name)!.at === at)
+    if (atAddress !== undefined) return atAddress
     const known = [id, serverNameOf(id)].find((name) => this.#known.has(name))
     const address = addressOf(at)
     if (address === undefined || (known !== undefined && !this.linkOf(known)!.fails)) return known ?? null
     return this.#add(this.#hasIds && !this.#known.has(id) ? id : at, address, id, false)
   }
 
-  /** Hears of configuration `index`: who isn't in it is forgotten. */
+  /** Applies configuration `index`, and forgets the servers that are not in it. */
   learn(index: number, servers: ReadonlyArray<Located>): void {
     if (index < this.#index) return
     this.#index = index
     const named = servers.map((server) => this.named(server))
-    for (const [name, { isForGood }] of this.#known) {
-      if (isForGood || named.includes(name)) continue
+    for (const [name, { isPermanent }] of this.#known) {
+      if (isPermanent || named.includes(name)) continue
       this.#known.delete(name)
       this.names.splice(this.names.indexOf(name), 1)
     }
   }
 
-  #add(name: ServerId, address: Address, id: ServerId | undefined, isForGood: boolean): ServerId {
+  #add(name: ServerId, address: Address, id: ServerId | undefined, isPermanent: boolean): ServerId {
     this.names.push(name)
-    this.#known.set(name, { at: textOf(address), link: this.#connect(address, id), isForGood })
+    this.#known.set(name, { at: textOf(address), link: this.#connect(address, id), isPermanent })
     return name
   }
 }

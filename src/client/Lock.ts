@@ -21,38 +21,43 @@ import { now } from "../wire/Timer.ts"
 import { Unavailable, usualPatience } from "./Clerk.ts"
 import type { Clerk, ClerkError } from "./Clerk.ts"
 
-/** Somebody else has taken the lock since: the write had no effect, and won't have any. */
+/** Another client has acquired the lock since. The write had no effect, and never will. */
 export class LockLost extends Data.TaggedError("LockLost")<{ readonly name: string; readonly token: number }> {
   override readonly message = `not done: another client has taken the lock ${this.name} since token ${this.token}`
   override readonly [Runtime.errorExitCode] = 1
 }
 
 export interface LockOptions {
-  /** Milliseconds that the lock lasts when its holder is gone; default 10,000. A lease above 2^52 counts as 2^52. */
+  /**
+   * Milliseconds until the lock expires if its holder stops renewing it; default 10,000. A lease above 2^52 counts as
+   * 2^52.
+   */
   readonly lease?: number | undefined
-  /** Milliseconds to wait until it is free; default 10,000. */
+  /** Milliseconds to wait until the lock is free; default 10,000. */
   readonly patience?: number | undefined
 }
 
 export interface Lock {
   readonly name: string
-  /** Greater than that of anybody who had the lock before: for what is kept elsewhere, and can refuse smaller ones. */
+  /**
+   * The fencing token, greater than that of every earlier holder. An external system can use it to reject their writes.
+   */
   readonly token: number
-  /** Ends when the lock wasn't renewed in time, as far as can be known here, or somebody else has it. */
+  /** Completes when the lock was not renewed in time, as far as this client can tell, or another client holds it. */
   readonly lost: Effect.Effect<void>
-  /** Gives a key a value, unless somebody else has taken the lock since. */
+  /** Writes a value, unless another client has acquired the lock since. */
   readonly put: (key: string, value: string) => Effect.Effect<void, ClerkError | LockLost>
-  /** As `Clerk.swap`, unless somebody else has taken the lock since. */
+  /** Runs `Clerk.swap`, unless another client has acquired the lock since. */
   readonly swap: (from: Iterable<Said>, to: Iterable<Said>) => Effect.Effect<boolean, ClerkError | LockLost>
 }
 
 export const defaultLeaseMs = 10_000
 
-/** Milliseconds between two looks at a lock that somebody else has, at most. */
-const longestPause = 250
+/** The maximum time between two polls of a lock that another client holds. */
+const maxPollIntervalMs = 250
 
-/** Of a lease, after which the lock is renewed: so one attempt may fail. */
-const renewedAfter = 1 / 3
+/** The fraction of the lease after which the lock is renewed. One renewal can therefore fail. */
+const renewalFraction = 1 / 3
 
 /**
  * Acquires the lock as soon as it is free, and releases it with the scope. `Unavailable` means that another client held
@@ -61,18 +66,21 @@ const renewedAfter = 1 / 3
 export const lock = Effect.fnUntraced(function*(
   clerk: Clerk,
   name: string,
-  { lease: asked = defaultLeaseMs, patience = usualPatience }: LockOptions = {}
+  { lease: asked = defaultLeaseMs, patience: timeoutMs = usualPatience }: LockOptions = {}
 ): Effect.fn.Return<Lock, ClerkError, Scope.Scope> {
   if (!Number.isSafeInteger(asked) || asked < 1) return yield* Effect.die(new TypeError(`lease ${asked}: expected milliseconds, 1 or more`))
   const lease = Math.min(asked, maxDurationMs)
   const clock = yield* Clock.Clock
-  const deadline = now(clock) + patience
+  const deadline = now(clock) + timeoutMs
   const lost = Deferred.makeUnsafe<void>()
 
   const currentEpoch = Effect.map(clerk.get(epochKey(name)), epochFrom)
 
-  /** Its token, and until when it is surely there. Who is gone meanwhile leaves no lock behind, if that can be helped. */
-  const take = Effect.fnUntraced(function*(greatest: string | null) {
+  /**
+   * Tries to acquire the lock. The result is the token, and the time until which the lock is certain to be held. A
+   * caller that is interrupted meanwhile releases the lock if possible.
+   */
+  const tryAcquire = Effect.fnUntraced(function*(greatest: string | null) {
     const epoch = yield* currentEpoch
     const until = now(clock) + lease
     const token = tokenAfter(tokenFloor(greatest, epoch))
@@ -86,37 +94,37 @@ export const lock = Effect.fnUntraced(function*(
     return isCurrent(token, yield* currentEpoch) ? { token, until } : yield* Effect.as(release, undefined)
   })
 
-  const taken = Effect.gen(function*() {
+  const acquire = Effect.gen(function*() {
     while (true) {
       const greatest = yield* clerk.get(tokenKey(name))
       if (!isToken(greatest)) {
         const reason = `${tokenKey(name)} has a value that is no token`
         return yield* new Unavailable({ operation: Take(name, null, lease), reason })
       }
-      const found = (yield* clerk.get(name)) === null ? yield* take(greatest) : undefined
+      const found = (yield* clerk.get(name)) === null ? yield* tryAcquire(greatest) : undefined
       if (found !== undefined) return found
       if (now(clock) >= deadline) return yield* new Unavailable({ operation: Take(name, greatest, lease), reason: `another client holds the lock ${name}` })
-      yield* Effect.sleep(Math.min(Math.max(1, deadline - now(clock)), longestPause * (1 + (yield* Random.next)) / 2))
+      yield* Effect.sleep(Math.min(Math.max(1, deadline - now(clock)), maxPollIntervalMs * (1 + (yield* Random.next)) / 2))
     }
   })
-  const { token, until } = yield* taken
+  const { token, until } = yield* acquire
 
-  /** Until it is lost. A renewal that has no answer says nothing: there may be time for another. */
-  const keep = Effect.gen(function*() {
+  /** Renews the lock until it is lost. A renewal without a reply proves nothing, and there may be time for a retry. */
+  const keepAlive = Effect.gen(function*() {
     for (let last = until; now(clock) < last;) {
-      yield* Effect.sleep(Math.min(lease * renewedAfter, last - now(clock)))
+      yield* Effect.sleep(Math.min(lease * renewalFraction, last - now(clock)))
       const [began, left] = [now(clock), last - now(clock)]
-      // Whoever has slept too long asks all the same: perhaps nobody has taken it.
-      const answer = yield* Effect.catch(clerk.execute(Renew(name, token, lease), Math.max(left, longestPause)), () => Effect.succeed(undefined))
-      if (answer === false) return
-      if (answer === true) last = began + lease
+      // A holder that has slept past its lease still tries to renew: the lock may not have been acquired since.
+      const reply = yield* Effect.catch(clerk.execute(Renew(name, token, lease), Math.max(left, maxPollIntervalMs)), () => Effect.succeed(undefined))
+      if (reply === false) return
+      if (reply === true) last = began + lease
     }
   })
-  yield* Effect.forkScoped(Effect.andThen(keep, Deferred.succeed(lost, undefined)))
+  yield* Effect.forkScoped(Effect.andThen(keepAlive, Deferred.succeed(lost, undefined)))
 
   const swap: Lock["swap"] = Effect.fnUntraced(function*(from, to) {
     const done = yield* clerk.execute(Guarded(name, token, { op: "swap", from: [...from], to: [...to] }))
-    // Tokens only grow: if it is still the greatest, it was.
+    // Tokens only grow, so a token that is still the greatest was also the greatest during the swap.
     if (done === false && (yield* clerk.get(tokenKey(name))) !== `${token}`) return yield* new LockLost({ name, token })
     return done as boolean
   })

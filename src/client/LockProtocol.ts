@@ -22,14 +22,14 @@ import type { Refusal } from "./Gateway.ts"
 import { transferTime } from "./Leader.ts"
 
 export interface LockProtocol<E> {
-  /** All or nothing, at one moment, wherever the keys are. */
+  /** Executes the swap atomically, across any shards. */
   readonly swap: (swap: Swap, deadline: number) => Effect.Effect<boolean, E>
   /** Waits for the transaction that has locked this key, or aborts it. */
   readonly free: (key: string, deadline: number) => Effect.Effect<void, E>
 }
 
-/** The longest pause between two reads of a lock, and before a retry. */
-const longestPauseMs = 10
+/** The maximum delay between two reads of a lock, and before a retry. */
+const maxDelayMs = 10
 
 /** The size, in characters, at which a request that frees keys is full. */
 const batchSize = ({ value }: Limits): number => value / 8
@@ -40,7 +40,9 @@ const batchSize = ({ value }: Limits): number => value / 8
  */
 const maxLockLength = (limits: Limits): number => limits.entry - 2 * limits.value - 4 * (batchSize(limits) + limits.key)
 
-/** `LockKeys`; `undefined`: the locks are too large. Each lock repeats the home key, so their size is estimated first. */
+/**
+ * `LockKeys`; `undefined`: the locks are too large. Each lock repeats the home key, so their size is estimated first.
+ */
 const lockKeysWithin = (limits: Limits, id: string, home: string, part: Swap): Swap | undefined => {
   if (operationBytes(part) + keysOf(part).length * JSON.stringify(home).length > limits.entry) return undefined
   const locking = LockKeys(id, home, part)
@@ -48,12 +50,12 @@ const lockKeysWithin = (limits: Limits, id: string, home: string, part: Swap): S
 }
 
 /** `mismatch`: a comparison failed. `retry`: the attempt was aborted, or a value that it had read has changed. */
-type Ending = "committed" | "mismatch" | "retry"
+type AttemptResult = "committed" | "mismatch" | "retry"
 
-const isOf = (id: string, lock: string | null | undefined): lock is string =>
+const isLockOf = (id: string, lock: string | null | undefined): lock is string =>
   typeof lock === "string" && isLockText(lock) && lockFrom(lock).id === id
 
-/** The swaps joined into few, each of which takes effect if all of its members would. */
+/** Merges the swaps into a few batches. A batch takes effect if all of its swaps would. */
 const batched = (swaps: ReadonlyArray<Swap>, limits: Limits): ReadonlyArray<Swap> => {
   let size = 0
   const batches = Map.groupBy(swaps, ({ from }) => {
@@ -76,8 +78,9 @@ const unreadIn = (part: Swap): ReadonlyArray<string> => {
 }
 
 /**
- * The part as its locks must say it, since a locked key can expire. A key that gets only a new TTL is written again, and
- * an absent key has no TTL to keep. `undefined`: the part gives a TTL to a key that will be absent, so it fails.
+ * The part in the explicit form that its locks need, because a locked key can expire. A key that gets only a new TTL is
+ * written again, and an absent key has no TTL to keep. `undefined`: the part gives a TTL to a key that will be absent,
+ * so it fails.
  */
 const explicit = (part: Swap, read: ReadonlyArray<Said>): Swap | undefined => {
   if (part.lives === undefined) return part
@@ -100,7 +103,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
   const random = yield* Random.Random
   const limits = yield* CurrentLimits
 
-  const pause = Effect.suspend(() => Effect.sleep(Math.ceil(longestPauseMs * random.nextDoubleUnsafe())))
+  const pause = Effect.suspend(() => Effect.sleep(Math.ceil(maxDelayMs * random.nextDoubleUnsafe())))
 
   const perform = (operation: Operation, deadline: number): Effect.Effect<void, E> =>
     Effect.asVoid(execute(operation, deadline))
@@ -121,7 +124,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
   ): Effect.fn.Return<void, E> {
     while (now(clock) < deadline) {
       const finishes = (yield* inspect(keys, deadline))
-        .flatMap(({ key, lock, value }) => isOf(id, lock) ? [Finish(key, value, lock, committed)] : [])
+        .flatMap(({ key, lock, value }) => isLockOf(id, lock) ? [Finish(key, value, lock, committed)] : [])
       const done = yield* Effect.forEach(batched(finishes, limits), (batch) => execute(batch, deadline))
       if (!done.includes(false)) return
     }
@@ -130,8 +133,9 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
   })
 
   /**
-   * Ends a transaction as its home says, and aborts it if it is still undecided at `abortAt`. `keys`: those of its keys
-   * that are known. Only the record tells a commit from an abort, whatever became of the transaction's own requests.
+   * Finishes a transaction as its home has decided, and aborts it if it is still undecided at `abortAt`. `keys`: those
+   * of its keys that are known. Only the record tells a commit from an abort, whatever became of the transaction's own
+   * requests.
    */
   const resolve = Effect.fnUntraced(function*(
     id: string,
@@ -142,7 +146,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
   ): Effect.fn.Return<void, E> {
     while (now(clock) < deadline) {
       const [lock, record] = yield* look([lockOf(home), recordOf(id)], deadline)
-      if (!isOf(id, lock)) {
+      if (!isLockOf(id, lock)) {
         const committed = record !== null && isRecordText(record!)
         return yield* finish(id, committed ? record! : null, committed ? keysFrom(record!) : keys, deadline)
       }
@@ -182,7 +186,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     part: Swap,
     compared: number,
     deadline: number
-  ): Effect.fn.Return<Ending | undefined, E> {
+  ): Effect.fn.Return<AttemptResult | undefined, E> {
     const keys = keysOf(part)
     while ((yield* execute(wanted, deadline)) !== true) {
       const found = yield* inspect(keys, deadline)
@@ -206,7 +210,7 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     home: string,
     parts: ReadonlyArray<Swap>,
     deadline: number
-  ): Effect.fn.Return<Swap | Ending, E> {
+  ): Effect.fn.Return<Swap | AttemptResult, E> {
     let first: Swap | undefined
     for (const asked of parts) {
       const unread = unreadIn(asked)
@@ -215,24 +219,24 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
       if (part === undefined) return "mismatch"
       const locking = lockKeysWithin(limits, id, home, part)
       if (locking === undefined) return yield* Effect.fail(notDone(part, exceeded.entry(limits)))
-      const ending = yield* lockPart(locking, part, asked.from.length, deadline)
-      if (ending !== undefined) return ending
+      const result = yield* lockPart(locking, part, asked.from.length, deadline)
+      if (result !== undefined) return result
       first ??= part
     }
     return first!
   })
 
-  const attempt = (swap: Swap, retries: number, deadline: number): Effect.Effect<Ending, E> => {
+  const attempt = (swap: Swap, retries: number, deadline: number): Effect.Effect<AttemptResult, E> => {
     const keys = keysOf(swap)
     const parts = [...partsOf(swap, shardOf).values()]
     const home = keysOf(parts[0]!)[0]!
     const id = `${shardOf(home)}.${Math.min(retries, 6)}.${random.nextIntUnsafe().toString(36)}${random.nextIntUnsafe().toString(36)}`
     return Effect.mapError(lockAll(id, home, parts, deadline), ({ message, reason = message }) => notDone(swap, reason)).pipe(
-      Effect.flatMap((locked): Effect.Effect<Ending, E> =>
+      Effect.flatMap((locked): Effect.Effect<AttemptResult, E> =>
         typeof locked === "string"
           ? Effect.succeed(locked)
           : Effect.map(execute(Commit(id, home, locked, keys), deadline), (done) => done === true ? "committed" : "retry")),
-      // No caller waits for the rest. A request that meets a lock that is left does the same.
+      // The cleanup runs in the background. A request that meets a remaining lock does the same cleanup.
       Effect.onExit((exit) => {
         const until = now(clock) + cleanupTimeoutMs + transferTime(swap)
         const isCommitted = exit._tag === "Success" && exit.value === "committed"
@@ -250,8 +254,8 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
       const problem = numberProblem(swap)
       if (problem !== undefined) return yield* Effect.fail(notDone(swap, problem))
       for (let retries = 0; now(clock) < deadline; retries++) {
-        const ending = yield* attempt(swap, retries, deadline)
-        if (ending !== "retry") return ending === "committed"
+        const result = yield* attempt(swap, retries, deadline)
+        if (result !== "retry") return result === "committed"
         yield* pause
       }
       return yield* Effect.fail(notDone(swap, contended))

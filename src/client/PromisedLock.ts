@@ -9,29 +9,34 @@ import type { LockLost, LockOptions } from "./Lock.ts"
 
 export interface Lock {
   readonly name: string
-  /** Greater than that of anybody who had the lock before: for what is kept elsewhere, and can refuse smaller ones. */
+  /**
+   * The fencing token, greater than that of every earlier holder. An external system can use it to reject their writes.
+   */
   readonly token: number
-  /** Aborted when the lock wasn't renewed in time, as far as can be known here, or somebody else has it. */
+  /**
+   * The signal aborts when the lock was not renewed in time, as far as this client can tell, or another client holds
+   * it.
+   */
   readonly lost: AbortSignal
-  /** Gives a key a value, unless somebody else has taken the lock since: then it is rejected with `LockLost`. */
+  /** Writes a value. The promise rejects with `LockLost` if another client has acquired the lock since. */
   readonly put: (key: string, value: string) => Promise<void>
-  /** As the client's, unless somebody else has taken the lock since. */
+  /** Runs the client's `swap`, unless another client has acquired the lock since. */
   readonly swap: (from: Iterable<Said>, to: Iterable<Said>) => Promise<boolean>
-  /** Others can have it. Without this, once it isn't renewed any more. */
+  /** Releases the lock. Without this call, the lock expires once it is no longer renewed. */
   readonly release: () => Promise<void>
 }
 
-/** How the client carries out what takes a while; it is rejected when the client is closed. */
+/** The client's way to run an effect. The promise rejects when the client is closed. */
 export type Run = <A>(effect: Effect.Effect<A, ClerkError | LockLost>) => Promise<A>
 
 /** Acquires a lock for a caller that uses promises. `scope` is the client's scope. */
 export const promisedLock = async (clerk: Clerk, scope: Scope.Scope, run: Run, name: string, options?: LockOptions): Promise<Lock> => {
-  const own = Scope.forkUnsafe(scope)
-  const release = () => Effect.runPromise(Scope.close(own, Exit.void))
+  const lockScope = Scope.forkUnsafe(scope)
+  const release = () => Effect.runPromise(Scope.close(lockScope, Exit.void))
   try {
     const lost = new AbortController()
     const watched = Effect.tap(lock(clerk, name, options), (held) => Effect.forkScoped(Effect.map(held.lost, () => lost.abort())))
-    const held = await run(Scope.provide(watched, own))
+    const held = await run(Scope.provide(watched, lockScope))
     return {
       name,
       token: held.token,

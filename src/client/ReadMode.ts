@@ -35,16 +35,19 @@ const plainOf = (mode: InternalReadMode): WireReadMode => (hasEntry(mode) ? mode
  */
 export const afterEntry = (mode: InternalReadMode): InternalReadMode => `${afterEntryPrefix}${plainOf(mode)}`
 
-/** The time by which a read in this mode judges expiry. */
+/** The time against which a read in this mode checks expiry. */
 export const timeOf = (mode: InternalReadMode, logTime: Time, reading: Time): Time => hasEntry(mode) ? logTime : reading
 
-/** Where a server reads what it has applied: whoever doesn't lead has linearizable reads by a word from the leader, too. */
+/**
+ * The mode in which a server reads its own replica. A follower also serves linearizable reads, with a read index from
+ * the leader.
+ */
 export const readModeOf = (mode: InternalReadMode): ReadMode => {
   const plain = plainOf(mode)
   return plain === "lease" || plain === "stale" ? plain : "follower"
 }
 
-/** What a read in this mode wants to see. */
+/** The kind of result that a read in this mode returns. */
 export const kindOf = (mode: InternalReadMode): ReadKind => {
   const plain = plainOf(mode)
   return plain === "linearizable" || plain === "lease" || plain === "follower" ? "values" : plain

@@ -1,7 +1,8 @@
 /**
- * Reservations: the bounded path of an optimistic read or write that others keep disturbing. The leader delays other
- * writes to reserved keys (src/shell/queueing/), so the next attempt meets no conflict. A reservation only orders
- * requests. The attempt makes the same checks as ever, so a reservation that is lost costs a retry and nothing else.
+ * Reservations: the bounded fallback for an optimistic read or write that keeps conflicting with other clients. The
+ * leader delays other writes to reserved keys (src/shell/queueing/), so the next attempt meets no conflict. A
+ * reservation only orders requests. The attempt makes the usual checks, so a reservation that is lost costs a retry and
+ * nothing else.
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
@@ -10,8 +11,8 @@ import type { Shard } from "../shards/Configs.ts"
 import { partName } from "../shards/KeyListing.ts"
 
 /**
- * `read` and `write` reserve the swap's keys; readers share them. With `try-`, the leader refuses instead of queueing the
- * request. `use` is the holder's own write. `end` releases.
+ * `read` and `write` reserve the swap's keys; readers share them. With `try-`, the leader refuses instead of queueing
+ * the request. `use` is the holder's own write. `end` releases.
  */
 export const reservationSteps = ["read", "write", "try-read", "try-write", "use", "end"] as const
 
@@ -49,13 +50,16 @@ export type Reserve = <A, E>(
   work: (id: string | undefined) => Effect.Effect<A, E>
 ) => Effect.Effect<A, E>
 
-/** Whether optimistic attempts have had their chance. A slow one has waited in a queue, and the next would wait again. */
+/**
+ * Whether optimistic attempts should give way to a reservation. A slow attempt has waited in a queue, and the next
+ * would wait again.
+ */
 export const shouldReserve = (conflicts: number, elapsedMs: number): boolean => conflicts >= 2 || (conflicts === 1 && elapsedMs >= 50)
 
 /** A release may take this long past the caller's deadline. No caller waits for it. */
 const releaseTimeoutMs = 1000
 
-const atOnce = { concurrency: "unbounded", discard: true } as const
+const concurrently = { concurrency: "unbounded", discard: true } as const
 
 /** A key in the same shard that no transaction can lock. Without shards, that is the key itself. */
 export const unlockedKey = (key: string, shard: Shard | undefined): string => shard === undefined ? key : partName(shard, 0, 0)
@@ -76,12 +80,13 @@ export const reservations = (
       Effect.map(execute(stepOn(part, { step: how, id }), deadline), () => granted.add(part))
     const release = (some: ReadonlyArray<ReadonlyArray<string>>, until: number): Effect.Effect<void> =>
       Effect.forEach(some.filter((part) => granted.delete(part)), ([key]) =>
-        Effect.ignore(execute(stepOn([unlockedKey(key!, shardOf(key!))], { step: "end", id }), until)), atOnce)
+        Effect.ignore(execute(stepOn([unlockedKey(key!, shardOf(key!))], { step: "end", id }), until)), concurrently)
     const releaseAll = Effect.suspend(() => Effect.forkDetach(release(parts, deadline + releaseTimeoutMs), { startImmediately: true }))
 
-    // All shards at once, if none has a queue. A request that waits holds only lower shards, so no deadlock arises.
+    // All shards are reserved at once if none has a queue. A request that waits holds only lower shards, so no deadlock
+    // arises.
     const reserveAll = Effect.gen(function*() {
-      if (parts.length > 1) yield* Effect.forEach(parts, (part) => Effect.ignore(take(part, `try-${step}`)), atOnce)
+      if (parts.length > 1) yield* Effect.forEach(parts, (part) => Effect.ignore(take(part, `try-${step}`)), concurrently)
       const first = parts.findIndex((part) => !granted.has(part))
       if (first < 0) return
       yield* release(parts.slice(first), deadline)

@@ -13,23 +13,23 @@ import type { RespConnection } from "./RespConnection.ts"
 
 export interface LinkOptions {
   readonly address: Address
-  /** Whose certificate is expected, if that is known. */
+  /** The server whose certificate is expected, if that is known. */
   readonly server?: ServerId | undefined
   readonly certificates?: Certificates | undefined
 }
 
-/** Milliseconds to connect in: as many as a clerk waits for an answer. */
+/** The connection timeout in milliseconds, equal to a clerk's timeout for a reply. */
 const connectTimeout = 1_000
-/** After a failure as many milliseconds pass before the next attempt: at first, and at most, doubling. */
-const shortestPause = 20
-const longestPause = 1_000
+/** The delay before a reconnect starts at the minimum, and doubles with each failure up to the maximum. */
+const minBackoffMs = 20
+const maxBackoffMs = 1_000
 
-/** The connection to a server, as long as there is one. */
+/** A handle on a server. `present` is the open connection, if there is one. */
 export interface Link {
   readonly present: RespConnection | undefined
-  /** Connects if need be; everybody who comes during an attempt waits for the same. */
+  /** Connects if necessary. Concurrent callers share one attempt. */
   readonly connection: Effect.Effect<RespConnection, ConnectionLost>
-  /** The latest attempt failed. */
+  /** Whether the latest attempt failed. */
   readonly fails: boolean
 }
 
@@ -37,32 +37,32 @@ export const link = ({ address, certificates, server }: LinkOptions, scope: Scop
   // A server renews its certificates in place, so each connection reads them again.
   const tls = () => certificates && { tls: { ...certificates, ...server === undefined ? {} : { server: serverNameOf(server) } } }
   let present: RespConnection | undefined
-  let attempted: Deferred.Deferred<RespConnection, ConnectionLost> | undefined
-  let pause = shortestPause
-  let failed: { readonly error: ConnectionLost; readonly until: number } | undefined
+  let pendingConnection: Deferred.Deferred<RespConnection, ConnectionLost> | undefined
+  let backoffMs = minBackoffMs
+  let lastFailure: { readonly error: ConnectionLost; readonly until: number } | undefined
 
-  const keep = (connected: Deferred.Deferred<RespConnection, ConnectionLost>) =>
+  const holdConnection = (connected: Deferred.Deferred<RespConnection, ConnectionLost>) =>
     connect({ ...address, connectTimeout, ...tls() }).pipe(
       Effect.tap((connection) => {
-        pause = shortestPause
-        failed = undefined
+        backoffMs = minBackoffMs
+        lastFailure = undefined
         present = connection
         return Effect.andThen(Deferred.succeed(connected, connection), connection.lost)
       }),
       Effect.tapError((error) => {
-        failed = { error, until: now(clock) + pause }
-        pause = Math.min(2 * pause, longestPause)
+        lastFailure = { error, until: now(clock) + backoffMs }
+        backoffMs = Math.min(2 * backoffMs, maxBackoffMs)
         return Deferred.fail(connected, error)
       }),
       Effect.ignore,
       Effect.scoped,
-      Effect.ensuring(Effect.sync(() => present = attempted = undefined))
+      Effect.ensuring(Effect.sync(() => present = pendingConnection = undefined))
     )
 
   const attempt = (restore: <A, E>(effect: Effect.Effect<A, E>) => Effect.Effect<A, E>) => {
-    const connected = attempted = Deferred.makeUnsafe<RespConnection, ConnectionLost>()
-    // Not in the fiber of who comes first: it may be interrupted.
-    return Effect.andThen(Effect.forkIn(Effect.interruptible(keep(connected)), scope), restore(Deferred.await(connected)))
+    const connected = pendingConnection = Deferred.makeUnsafe<RespConnection, ConnectionLost>()
+    // The attempt runs in its own fiber, because the first caller may be interrupted.
+    return Effect.andThen(Effect.forkIn(Effect.interruptible(holdConnection(connected)), scope), restore(Deferred.await(connected)))
   }
 
   return {
@@ -70,11 +70,11 @@ export const link = ({ address, certificates, server }: LinkOptions, scope: Scop
       return present
     },
     get fails() {
-      return failed !== undefined
+      return lastFailure !== undefined
     },
     connection: Effect.suspend(() => {
-      if (attempted !== undefined) return Deferred.await(attempted)
-      if (failed !== undefined && now(clock) < failed.until) return Effect.fail(failed.error)
+      if (pendingConnection !== undefined) return Deferred.await(pendingConnection)
+      if (lastFailure !== undefined && now(clock) < lastFailure.until) return Effect.fail(lastFailure.error)
       return Effect.uninterruptibleMask(attempt)
     })
   }

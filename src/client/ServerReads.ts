@@ -31,7 +31,7 @@ export interface ServerReadsOptions {
   readonly reserve: Reserve
 }
 
-/** The values of keys of one shard. */
+/** Reads keys of one shard. */
 export type ServerRead = (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, Refusal>
 
 interface Read {
@@ -40,16 +40,16 @@ interface Read {
   readonly deadline: number
   /** Whether an entry that was proposed during this read has reached the shard. */
   readonly hasEntry: boolean
-  /** When the read has first met an intent. */
+  /** When the read first met an intent. */
   readonly lockedAt?: number
-  /** Whether it has reserved its keys, or tried to. */
+  /** Whether the read has reserved its keys, or tried to. */
   readonly hasQueued?: true
 }
 
-/** A read retries for so long before it joins the leader's queue, which costs entries. Most intents end sooner. */
+/** A read retries for this long before it joins the leader's queue, which costs entries. Most intents end sooner. */
 export const lockedReadMs = 12
 
-const longestPauseMs = 100
+const maxRetryDelayMs = 100
 
 /** An operation that only advances the log time of the key's shard. No intent or reservation holds it up. */
 export const entryFor = (key: string, shard: Shard | undefined): Operation => ({ op: "get", key: unlockedKey(key, shard) })
@@ -63,45 +63,48 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
   const getByLog = ({ deadline, keys }: Read): Effect.Effect<Values, Refusal> =>
     Effect.map(execute({ op: "get", key: keys[0]! }, deadline), (value) => [value as string | null])
 
-  /** An older version reads only by its log. An overdue key needs an entry, whose log time then judges all keys (T5). */
-  const refused = (read: Read, reason: string): Effect.Effect<Values, Refusal> => {
+  /**
+   * An older version reads only through its log. An overdue key needs an entry, whose log time then decides the expiry
+   * of all keys (T5).
+   */
+  const onRefused = (read: Read, reason: string): Effect.Effect<Values, Refusal> => {
     if (now(clock) >= read.deadline || reason.includes(isConverted)) return Effect.fail(notDone(reason))
     if (isPlain(read)) return getByLog(read)
     if (!reason.includes(isDoubted)) return Effect.fail(notDone(reason))
-    return Effect.flatMap(execute(entryFor(read.keys[0]!, servers.shardOf?.(read.keys[0]!)), read.deadline), () => here({ ...read, hasEntry: true }))
+    return Effect.flatMap(execute(entryFor(read.keys[0]!, servers.shardOf?.(read.keys[0]!)), read.deadline), () => readLocally({ ...read, hasEntry: true }))
   }
 
-  const elsewhere = (read: Read): Effect.Effect<Values, Refusal> =>
+  const readRemotely = (read: Read): Effect.Effect<Values, Refusal> =>
     Effect.flatMap(othersOf(servers.shardOf?.(read.keys[0]!)).look(read.keys, read.mode, read.deadline, 0), ({ reply, trouble }) =>
-      reply !== undefined ? Effect.succeed(reply) : trouble === isLocked ? locked(read) : refused(read, trouble))
+      reply !== undefined ? Effect.succeed(reply) : trouble === isLocked ? onLocked(read) : onRefused(read, trouble))
 
-  const locked = (read: Read): Effect.Effect<Values, Refusal> => {
+  const onLocked = (read: Read): Effect.Effect<Values, Refusal> => {
     const { deadline, hasEntry, hasQueued, keys, lockedAt = now(clock), mode } = read
     const waitedMs = now(clock) - lockedAt
-    const pauseMs = Math.min(longestPauseMs, Math.ceil(2 + waitedMs / 2))
+    const pauseMs = Math.min(maxRetryDelayMs, Math.ceil(2 + waitedMs / 2))
     if (now(clock) + pauseMs >= deadline) return Effect.fail(notDone(isLocked))
     // A scan names no keys that it could reserve.
-    if (waitedMs < lockedReadMs || hasQueued === true || mode === "scan") return Effect.delay(here({ ...read, lockedAt }), pauseMs)
+    if (waitedMs < lockedReadMs || hasQueued === true || mode === "scan") return Effect.delay(readLocally({ ...read, lockedAt }), pauseMs)
     if (isPlain(read)) return getByLog(read)
-    return reserve(keys, "read", deadline, (id) => here({ ...read, hasQueued: true, hasEntry: hasEntry || id !== undefined }))
+    return reserve(keys, "read", deadline, (id) => readLocally({ ...read, hasQueued: true, hasEntry: hasEntry || id !== undefined }))
   }
 
-  const here = (read: Read): Effect.Effect<Values, Refusal> =>
+  const readLocally = (read: Read): Effect.Effect<Values, Refusal> =>
     Effect.suspend(() => {
       const { deadline, hasEntry, keys, mode } = read
-      const patience = Math.min(deadline - now(clock), attemptTimeout + extraTimeoutMs(keys.length))
-      const asked = servers.look?.(own, keys, hasEntry ? afterEntry(mode) : mode, patience)
-      if (asked === undefined) return refused(read, "reads only by its log")
-      return Effect.flatMap(asked, (answer) => {
-        if (answer.type === "replied") return Effect.succeed(answer.reply)
-        if (answer.type === "refused") return refused(read, answer.reason)
-        return answer.type === "busy" && answer.locked === true ? locked(read) : elsewhere(read)
+      const timeoutMs = Math.min(deadline - now(clock), attemptTimeout + extraTimeoutMs(keys.length))
+      const localRead = servers.look?.(own, keys, hasEntry ? afterEntry(mode) : mode, timeoutMs)
+      if (localRead === undefined) return onRefused(read, "reads only by its log")
+      return Effect.flatMap(localRead, (result) => {
+        if (result.type === "replied") return Effect.succeed(result.reply)
+        if (result.type === "refused") return onRefused(read, result.reason)
+        return result.type === "busy" && result.locked === true ? onLocked(read) : readRemotely(read)
       })
     })
 
-  return (keys, deadline, mode = "linearizable") => here({ keys, mode, deadline, hasEntry: false })
+  return (keys, deadline, mode = "linearizable") => readLocally({ keys, mode, deadline, hasEntry: false })
 }
 
-/** A read has no effect, so its outcome is never unknown, even if that of an entry that it has needed is. */
+/** A read has no effect, so its outcome is never unknown, even if the outcome of an entry that it needed is. */
 export const asNotDone = (refusal: Refusal): Refusal =>
   refusal._tag === "Unavailable" ? refusal : notDone(refusal.reason ?? refusal.message)

@@ -43,7 +43,7 @@ export class TransactionSessions {
     this.#idle.push(slot)
   }
 
-  /** The shard no longer takes this session. After a restore it takes none of the idle ones either. */
+  /** The shard no longer accepts this session. After a restore it accepts none of the idle ones either. */
   discard(slot: Reserved): void {
     slot.usedAt = -Infinity
     this.#idle = []

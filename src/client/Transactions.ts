@@ -1,6 +1,6 @@
 /**
- * Writes and reads of keys in several shards. A client uses the lock protocol until a shard shows that it is converted to
- * intents, and two-phase commit from then on. Its requests then convert every other shard that they reach.
+ * Writes and reads of keys in several shards. A client uses the lock protocol until a shard shows that it is converted
+ * to intents, and two-phase commit from then on. Its requests then convert every other shard that they reach.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -18,9 +18,9 @@ import type { Values } from "./Servers.ts"
 import { twoPhaseCommit } from "./TwoPhaseCommit.ts"
 
 export interface Transactions<E> {
-  /** All or nothing, at one moment, wherever the keys are. */
+  /** Executes the swap atomically, across any shards. */
   readonly swap: (swap: Swap, deadline: number) => Effect.Effect<boolean, E>
-  /** The values of these keys at one moment, wherever they are. `reservation`: the id of one that the caller holds for them. */
+  /** Reads these keys atomically, across any shards. `reservation`: the id of the caller's reservation for the keys. */
   readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode, reservation?: string) => Effect.Effect<Values, E>
   /** Waits for the transaction of the lock protocol that has locked this key, or aborts it. */
   readonly free: (key: string, deadline: number) => Effect.Effect<void, E>
@@ -29,8 +29,8 @@ export interface Transactions<E> {
 }
 
 /**
- * After so many conflicts a read locks its keys. So it does if it gets no reservation: writes to other keys of the same
- * hash buckets could then change the versions each time, and locks compare values.
+ * After this many conflicts a read locks its keys. A read that gets no reservation does so too: writes to other keys of
+ * the same hash buckets could then change the versions each time, and locks compare values.
  */
 const versionedAttempts = 3
 
@@ -78,7 +78,10 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
       error.message.includes(knowsNoMode) ? plain : Effect.fail(error))
   }
 
-  /** One attempt; `undefined`: a write has disturbed it. The values are confirmed by their versions, or else by locks. */
+  /**
+   * One attempt; `undefined`: a write has conflicted with it. The values are confirmed by their versions, or else by
+   * locks.
+   */
   const attempt = Effect.fnUntraced(function*(
     keys: ReadonlyArray<string>,
     deadline: number,
@@ -86,16 +89,17 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
     { byLocks, reservation }: { readonly byLocks: boolean; readonly reservation?: string | undefined }
   ): Effect.fn.Return<Values | undefined, E> {
     const parts = [...Map.groupBy(new Set(keys), shardOf).values()]
-    const ofEach = (read: (part: ReadonlyArray<string>) => Effect.Effect<Values, E>): Effect.Effect<Array<Values>, E> =>
+    const readEachPart = (read: (part: ReadonlyArray<string>) => Effect.Effect<Values, E>): Effect.Effect<Array<Values>, E> =>
       Effect.forEach(parts, read, { concurrency: "unbounded" })
-    const first = yield* ofEach((part) => versioned(part, deadline, mode))
+    const first = yield* readEachPart((part) => versioned(part, deadline, mode))
     const seen = new Map(parts.flatMap((part, p) => part.map((key, n) => [key, first[p]![n + 1]!] as const)))
     hasSeenConverted ||= first.some(([version]) => version !== null)
-    // Txn.Version: each shard was read at a moment of its own. If none has changed since, all held between the rounds.
-    const isOneMoment = !byLocks && first.every(([version]) => version !== null)
-      ? (yield* ofEach((part) => shards.look(part, deadline, "version"))).every(([version], p) => version === first[p]![0])
+    // Txn.Version: each shard was read at a different moment. If no version has changed since, all values held together
+    // between the rounds.
+    const isAtomic = !byLocks && first.every(([version]) => version !== null)
+      ? (yield* readEachPart((part) => shards.look(part, deadline, "version"))).every(([version], p) => version === first[p]![0])
       : yield* swap(asHolder(unchanged(seen, mode), reservation) as Swap, deadline)
-    return isOneMoment ? keys.map((key) => seen.get(key)!) : undefined
+    return isAtomic ? keys.map((key) => seen.get(key)!) : undefined
   })
 
   const look: Transactions<E>["look"] = Effect.fnUntraced(function*(keys, deadline, mode, held) {

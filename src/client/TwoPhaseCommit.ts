@@ -22,7 +22,7 @@ import { TransactionSessions } from "./TransactionSessions.ts"
 import type { Reserved } from "./TransactionSessions.ts"
 
 export interface TwoPhaseCommit<E> {
-  /** All or nothing, at one moment, wherever the keys are. */
+  /** Executes the swap atomically, across any shards. */
   readonly swap: (swap: Swap, deadline: number) => Effect.Effect<boolean, E>
   /** Runs a coordinator that is past its `decide` to the end. */
   readonly finish: (coordinator: Coordinator) => Effect.Effect<void>
@@ -30,10 +30,12 @@ export interface TwoPhaseCommit<E> {
   readonly convert: (shard: Shard, deadline: number) => Effect.Effect<void>
 }
 
-/** Transactions in flight at a time; more of them wait. Each uses a session in its home shard. */
+/**
+ * The maximum number of transactions in flight; further ones wait. Each transaction uses a session in its home shard.
+ */
 const maxInFlight = 1_024
 
-/** An event, and why it is no vote. */
+/** An event. `trouble` says why the shard did not vote. */
 interface Reported extends Event {
   readonly trouble?: string
 }
@@ -52,7 +54,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
   const inFlight = Semaphore.makeUnsafe(maxInFlight)
   const sessionsOf = perShard((shard) => new TransactionSessions(leaderOf(shard!), clock, sessionTimeoutMs))
 
-  /** `slot`: of a `prepare` or `decide`. */
+  /** Sends one request. Only `prepare` and `decide` have a `slot`. */
   const send = (shard: Shard, request: TransactionRequest, deadline: number, slot?: Reserved): Effect.Effect<Reported> => {
     const sentAt = now(clock)
     return Effect.map(leaderOf(shard).transact(request, deadline), ({ puts, reply, trouble }): Reported => {
@@ -65,7 +67,7 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
     })
   }
 
-  /** The requests of a phase after `decide`, which need no session, all at once. */
+  /** Sends the requests of a phase after `decide` concurrently. These requests need no session. */
   const sendWanted = (m: Coordinator, deadline: number): Effect.Effect<ReadonlyArray<Reported>> => {
     const request = { type: m.phase, id: m.id } as TransactionRequest
     return Effect.forEach(Wanted(m), (shard) => send(shard, request, deadline), { concurrency: "unbounded" })

@@ -1,6 +1,6 @@
 /**
- * The encoding of a transaction request as the arguments of LOCKSTEP.TXN that follow the shard. `swapArguments.ts` defines
- * `<swap>`.
+ * The encoding of a transaction request as the arguments of LOCKSTEP.TXN that follow the shard.
+ * `swapArguments.ts` defines `<swap>`.
  *
  *     prepare <id> <session> <seq> <timeout ms> <swap>...
  *     decide <id> <shard>,<shard>... <swap>...
@@ -21,13 +21,13 @@ export const transactionArguments = (request: TransactionRequest, toBytes: (text
   return [...head, `${slot.session}`, `${slot.seq}`, `${timeoutMs}`, ...swapArguments(swap, toBytes)]
 }
 
-/** `undefined`: one of the words is no number of 1 or more. */
-const positives = (words: ReadonlyArray<Bytes>): ReadonlyArray<number> | undefined => {
-  const numbers = words.map((word) => readInteger(word) ?? 0)
+/** Parses positive integers; `undefined` if any argument is not one. */
+const positives = (args: ReadonlyArray<Bytes>): ReadonlyArray<number> | undefined => {
+  const numbers = args.map((arg) => readInteger(arg) ?? 0)
   return numbers.every((n) => n >= 1) ? numbers : undefined
 }
 
-/** The request in these words; `undefined`: there is none. */
+/** Parses a request from these arguments; `undefined` if they are malformed. */
 export const transactionIn = ([name, id, ...rest]: ReadonlyArray<Bytes>): TransactionRequest | undefined => {
   const type = name?.toLowerCase()
   if (id === undefined) return type === "convert" ? { type } : undefined

@@ -19,11 +19,11 @@ export interface Sizes {
 }
 
 /** The key of a copy in `sizes`. `num` is the configuration that migrates an outgoing shard. */
-const slotOf = ({ config }: Group, shard: Shard, num = 0): number => num * (config.holder.length + 1) + shard
+const sizeKeyOf = ({ config }: Group, shard: Shard, num = 0): number => num * (config.holder.length + 1) + shard
 
-const resized = ({ bytes, sizes }: Sizes, slot: number, size: number): Sizes => ({
-  sizes: size === 0 ? Table.remove(sizes, slot) : Table.set(sizes, slot, size),
-  bytes: bytes - (Table.get(sizes, slot) ?? 0) + size
+const resized = ({ bytes, sizes }: Sizes, sizeKey: number, size: number): Sizes => ({
+  sizes: size === 0 ? Table.remove(sizes, sizeKey) : Table.set(sizes, sizeKey, size),
+  bytes: bytes - (Table.get(sizes, sizeKey) ?? 0) + size
 })
 
 const moved = (all: Sizes, from: number, to: number): Sizes => resized(resized(all, from, 0), to, Table.get(all.sizes, from) ?? 0)
@@ -41,13 +41,13 @@ const intentGrowth = ({ ledger: old = EmptyLedger }: Content, { ledger: now = Em
 /** Counts all sizes from scratch. */
 export function* countSizes(g: Group): Sliced<Sizes> {
   const copies = [
-    ...Table.entries(g.shards).map(([shard, content]) => ({ content, place: slotOf(g, shard) })),
-    ...Table.entries(g.arriving).map(([shard, { content }]) => ({ content, place: slotOf(g, shard) })),
-    ...g.leaving.map(({ content, num, shard }) => ({ content, place: slotOf(g, shard, num) }))
+    ...Table.entries(g.shards).map(([shard, content]) => ({ content, sizeKey: sizeKeyOf(g, shard) })),
+    ...Table.entries(g.arriving).map(([shard, { content }]) => ({ content, sizeKey: sizeKeyOf(g, shard) })),
+    ...g.leaving.map(({ content, num, shard }) => ({ content, sizeKey: sizeKeyOf(g, shard, num) }))
   ]
   let all: Sizes = { sizes: Table.empty, bytes: 0 }
-  for (const { content, place: slot } of copies) {
-    all = resized(all, slot, (yield* countBytes(content.kv.data)) + intentGrowth(InitShard, content))
+  for (const { content, sizeKey } of copies) {
+    all = resized(all, sizeKey, (yield* countBytes(content.kv.data)) + intentGrowth(InitShard, content))
   }
   return all
 }
@@ -62,31 +62,31 @@ export const sizesAfter = (before: Group & Sizes, after: Group, request: GroupRe
       const { request: asked, shard } = request
       const [old, now] = [Table.get(before.shards, shard)!.kv, Table.get(after.shards, shard)!.kv]
       const delta = grown(old.data, now.data, touched(old, now, asked))
-      const slot = slotOf(after, shard)
-      return delta === 0 ? before : resized(before, slot, (Table.get(before.sizes, slot) ?? 0) + delta)
+      const sizeKey = sizeKeyOf(after, shard)
+      return delta === 0 ? before : resized(before, sizeKey, (Table.get(before.sizes, sizeKey) ?? 0) + delta)
     }
     case "transact": {
       const [old, now] = [Table.get(before.shards, request.shard)!, Table.get(after.shards, request.shard)!]
       const keys = Array.from(Table.changes(old.kv.data, now.kv.data), ([key]) => key)
       const delta = grown(old.kv.data, now.kv.data, keys) + intentGrowth(old, now)
-      const slot = slotOf(after, request.shard)
-      return resized(before, slot, (Table.get(before.sizes, slot) ?? 0) + delta)
+      const sizeKey = sizeKeyOf(after, request.shard)
+      return resized(before, sizeKey, (Table.get(before.sizes, sizeKey) ?? 0) + delta)
     }
     case "install": {
       const { change, copy, shard } = request.piece
-      const slot = slotOf(after, shard)
+      const sizeKey = sizeKeyOf(after, shard)
       const known = Table.get(before.arriving, shard)
       // A new copy starts empty.
       const isSameCopy = known?.copy === copy
       const old = isSameCopy ? known.content : InitShard
       const now = Table.get(after.arriving, shard)?.content ?? Table.get(after.shards, shard)!
       const delta = grown(old.kv.data, now.kv.data, Table.keys(change.values)) + intentGrowth(old, now)
-      return resized(before, slot, (isSameCopy ? Table.get(before.sizes, slot) ?? 0 : 0) + delta)
+      return resized(before, sizeKey, (isSameCopy ? Table.get(before.sizes, sizeKey) ?? 0 : 0) + delta)
     }
     case "reconfigure":
       return after.leaving.filter(({ num }) => num === after.config.num)
-        .reduce((all: Sizes, { num, shard }) => moved(all, slotOf(after, shard), slotOf(after, shard, num)), before)
+        .reduce((all: Sizes, { num, shard }) => moved(all, sizeKeyOf(after, shard), sizeKeyOf(after, shard, num)), before)
     case "forget":
-      return resized(before, slotOf(after, request.arrival.shard, request.arrival.num), 0)
+      return resized(before, sizeKeyOf(after, request.arrival.shard, request.arrival.num), 0)
   }
 }

@@ -13,7 +13,7 @@ export const mistakes: Readonly<Record<string, { readonly edits: ReadonlyArray<E
     edits: [{
       file: handover,
       from: "incoming.proposed(piece)",
-      to: `if (piece.done) return Effect.andThen(answer(source, from, { shard, num }, { type: "arrived" }), take(piece))
+      to: `if (piece.done) return Effect.andThen(sendReply(source, from, { shard, num }, { type: "arrived" }), proposeChunk(piece))
     incoming.proposed(piece)`
     }],
     properties: ["DeletedAfterArrival"]

@@ -22,26 +22,32 @@ import { now } from "../../wire/Timer.ts"
 import { Lanes } from "./Lanes.ts"
 import type { Kind, Place } from "./Lanes.ts"
 
-/** A ticket lapses if the retry is this late. */
+/** A ticket expires if the retry is this late. */
 export const graceMs = 200
 
-/** A reservation lapses if it is not released within this time. So does the ticket of a request in the log. */
+/** A reservation expires if it is not released within this time. So does the ticket of a request in the log. */
 export const reservationMs = 1000
 
-/** A blocked request is proposed again at least this often, since each try may start a recovery. */
+/** A blocked request is proposed again at least this often, since each attempt may start a recovery. */
 export const retryIntervalMs = 50
 
-/** An intent that blocks for so long cannot be recovered at present. Its waiters get no ticket, which would block other keys. */
+/**
+ * An intent that blocks for this long cannot be recovered at present. Its waiters get no ticket, which would block
+ * other keys.
+ */
 export const stalledMs = 2 * firstHoldMs
 
-/** The number of blocking intents that are remembered. One that ends under another leader is never reported here. */
-const remembered = 1000
+/**
+ * The maximum number of blocking intents that are tracked. An intent that ends under another leader is never reported
+ * here.
+ */
+const maxTrackedIntents = 1000
 
 const locked = { type: "busy", locked: true } as const
 const contended = { type: "refused", reason: "ERR other requests wait for the keys" } as const
 
 const sweepIntervalMs = 5
-const longestPauseMs = 250
+const maxRetryDelayMs = 250
 
 /** A request has met this transaction's intent, and has left no trace. */
 export interface Blocked {
@@ -52,8 +58,8 @@ export interface Blocked {
 export type KeyRequest = Command | PrepareRequest | DecideRequest
 
 interface Ticket extends Place {
-  lapsesAt: number
-  /** The intent that has blocked the latest try, and the time of that try. */
+  expiresAt: number
+  /** The intent that has blocked the latest attempt, and the time of that attempt. */
   blocked?: { readonly intent: string; readonly at: number }
   /** What the request waits for, and since when. */
   awaited?: { readonly what: string; readonly since: number }
@@ -61,7 +67,7 @@ interface Ticket extends Place {
 
 const operationOf = (request: KeyRequest): Operation => request.type === "command" ? request.operation : request.swap
 
-/** What all copies of a request have in common. */
+/** The name that all retries of a request share. */
 const nameOf = (shard: Shard, request: KeyRequest): string =>
   request.type === "command" ? `${shard} command ${request.session} ${request.seq}` : `${shard} ${request.type} ${request.id}`
 
@@ -80,13 +86,15 @@ export class KeyQueue {
   readonly #clock: Clock.Clock
   readonly #leads: (shard: Shard) => Effect.Effect<boolean>
   readonly #lanes = new Lanes()
-  /** By the name of a request, or of a reservation that is held. */
+  /** The tickets, by the name of a request or of a held reservation. */
   readonly #tickets = new Map<string, Ticket>()
-  /** The intents that have blocked a request and are not known to have ended, with the time of the first such request. */
+  /**
+   * The intents that have blocked a request and are not known to have ended, with the time of the first such request.
+   */
   readonly #intents = new Map<string, number>()
   #sweptAt = -Infinity
 
-  /** `leads`: whether this server leads the shard's group. It is asked only before a request is told to wait. */
+  /** `leads`: whether this server leads the shard's group. It is called only before a request is told to wait. */
   constructor(clock: Clock.Clock, leads: (shard: Shard) => Effect.Effect<boolean>) {
     this.#clock = clock
     this.#leads = leads
@@ -97,19 +105,19 @@ export class KeyQueue {
     return Effect.suspend(() => {
       const operation = operationOf(request)
       const reservation = reservationOf(operation)
-      if (this.#tickets.size === 0 && reservation === undefined) return this.#atOnce(shard, request, propose)
+      if (this.#tickets.size === 0 && reservation === undefined) return this.#proposeNow(shard, request, propose)
       this.#sweep()
       const held = `${shard} reservation ${reservation?.id}`
       if (reservation?.step === "end") this.#drop(held)
       if (reservation?.step === "end" || (reservation !== undefined && this.#tickets.has(held))) {
-        return Effect.map(propose, (answer) => answer.type === "blocked" ? locked : answer)
+        return Effect.map(propose, (reply) => reply.type === "blocked" ? locked : reply)
       }
       if (reservation === undefined || reservation.step === "use") {
         const waits = this.#tickets.has(nameOf(shard, request)) || this.#isContended(shard, operation)
-        return waits ? this.#inTurn(shard, request, propose) : this.#atOnce(shard, request, propose)
+        return waits ? this.#proposeInTurn(shard, request, propose) : this.#proposeNow(shard, request, propose)
       }
-      return Effect.map(this.#inTurn(shard, request, propose, held), (answer) => {
-        if (answer.type !== "busy" || !reservation.step.startsWith("try-")) return answer
+      return Effect.map(this.#proposeInTurn(shard, request, propose, held), (reply) => {
+        if (reply.type !== "busy" || !reservation.step.startsWith("try-")) return reply
         this.#drop(nameOf(shard, request))
         return contended
       })
@@ -129,12 +137,12 @@ export class KeyQueue {
     return !keys.some(isReserved) && lanesOf(shard, keys).values().some((lane) => this.#lanes.isBusy(lane))
   }
 
-  #atOnce<R>(shard: Shard, request: KeyRequest, propose: Effect.Effect<Answer<R> | Blocked>): Effect.Effect<Answer<R>> {
-    return Effect.map(propose, (answer) => answer.type === "blocked" ? this.#block(shard, request, answer) : answer)
+  #proposeNow<R>(shard: Shard, request: KeyRequest, propose: Effect.Effect<Answer<R> | Blocked>): Effect.Effect<Answer<R>> {
+    return Effect.map(propose, (reply) => reply.type === "blocked" ? this.#block(shard, request, reply) : reply)
   }
 
   /** `held`: the name under which a reservation keeps the ticket. */
-  #inTurn<R>(shard: Shard, request: KeyRequest, propose: Effect.Effect<Answer<R> | Blocked>, held?: string): Effect.Effect<Answer<R>> {
+  #proposeInTurn<R>(shard: Shard, request: KeyRequest, propose: Effect.Effect<Answer<R> | Blocked>, held?: string): Effect.Effect<Answer<R>> {
     const ticket = this.#ticketOf(shard, request)
     const { blocked } = ticket
     const isBlocked = blocked !== undefined && this.#intents.has(blocked.intent) && now(this.#clock) < blocked.at + retryIntervalMs
@@ -144,20 +152,20 @@ export class KeyQueue {
         if (leads) return Effect.succeed(later)
         // The tickets of a former leader must not keep a client from its redirect.
         this.#drop(nameOf(shard, request))
-        return this.#atOnce(shard, request, propose)
+        return this.#proposeNow(shard, request, propose)
       })
     }
-    ticket.lapsesAt = now(this.#clock) + reservationMs
-    return Effect.map(propose, (answer) => {
-      if (answer.type === "blocked") return this.#block(shard, request, answer)
+    ticket.expiresAt = now(this.#clock) + reservationMs
+    return Effect.map(propose, (reply) => {
+      if (reply.type === "blocked") return this.#block(shard, request, reply)
       const name = nameOf(shard, request)
-      if (held === undefined || answer.type !== "replied" || this.#tickets.get(name) !== ticket || this.#tickets.has(held)) this.#drop(name)
+      if (held === undefined || reply.type !== "replied" || this.#tickets.get(name) !== ticket || this.#tickets.has(held)) this.#drop(name)
       else {
         this.#tickets.delete(name)
         this.#tickets.set(held, ticket)
-        ticket.lapsesAt = now(this.#clock) + reservationMs
+        ticket.expiresAt = now(this.#clock) + reservationMs
       }
-      return answer
+      return reply
     })
   }
 
@@ -165,7 +173,7 @@ export class KeyQueue {
     const name = nameOf(shard, request)
     const known = this.#tickets.get(name)
     if (known !== undefined) return known
-    const ticket = { kind: kindOf(request), lanes: lanesOf(shard, keysOf(operationOf(request))), lapsesAt: 0 }
+    const ticket = { kind: kindOf(request), lanes: lanesOf(shard, keysOf(operationOf(request))), expiresAt: 0 }
     this.#tickets.set(name, ticket)
     this.#lanes.join(ticket)
     return ticket
@@ -174,7 +182,7 @@ export class KeyQueue {
   #block(shard: Shard, request: KeyRequest, { by }: Blocked): Answer<never> {
     const [intent, at] = [`${shard} ${by}`, now(this.#clock)]
     const since = this.#intents.get(intent) ?? at
-    if (this.#intents.size >= remembered) this.#intents.clear()
+    if (this.#intents.size >= maxTrackedIntents) this.#intents.clear()
     this.#intents.set(intent, since)
     if (at - since >= stalledMs) {
       this.#drop(nameOf(shard, request))
@@ -185,13 +193,13 @@ export class KeyQueue {
     return this.#retryLater(ticket)
   }
 
-  /** The pause grows with the turns ahead, and with the time for which the queue has not moved. */
+  /** The retry delay grows with the number of turns ahead, and with the time for which the queue has not moved. */
   #retryLater(ticket: Ticket): Answer<never> {
     const [time, ahead] = [now(this.#clock), this.#lanes.ahead(ticket)]
     const what = `${ahead} ${ticket.blocked?.intent}`
     if (ticket.awaited?.what !== what) ticket.awaited = { what, since: time }
-    const retryAfterMs = Math.min(longestPauseMs, Math.ceil(1 + 2 * ahead + (time - ticket.awaited.since) / 4))
-    ticket.lapsesAt = time + retryAfterMs + graceMs
+    const retryAfterMs = Math.min(maxRetryDelayMs, Math.ceil(1 + 2 * ahead + (time - ticket.awaited.since) / 4))
+    ticket.expiresAt = time + retryAfterMs + graceMs
     return { type: "busy", locked: true, retryAfterMs }
   }
 
@@ -206,6 +214,6 @@ export class KeyQueue {
     const time = now(this.#clock)
     if (time < this.#sweptAt + sweepIntervalMs) return
     this.#sweptAt = time
-    for (const [name, { lapsesAt }] of this.#tickets) if (lapsesAt < time) this.#drop(name)
+    for (const [name, { expiresAt }] of this.#tickets) if (expiresAt < time) this.#drop(name)
   }
 }

@@ -1,9 +1,9 @@
 /**
- * First come, first served, for requests that each need several lanes. A request stands in all of its lanes from its
- * arrival on, so the order is the same in every lane, and no two requests wait for each other.
+ * A first-come, first-served queue for requests that each need several lanes. A request stands in all of its lanes from
+ * its arrival on, so the order is the same in every lane, and no two requests wait for each other.
  */
 
-/** Neighbouring reads have their turn together, and so have neighbouring writes. */
+/** Consecutive reads share one turn, and so do consecutive writes. */
 export type Kind = "read" | "write" | "exclusive"
 
 export interface Place {
@@ -17,7 +17,7 @@ interface Batch {
 }
 
 export class Lanes {
-  /** Only the lanes that are not empty. */
+  /** The batches of each non-empty lane. */
   readonly #batches = new Map<number, Array<Batch>>()
 
   isBusy(lane: number): boolean {
@@ -34,7 +34,7 @@ export class Lanes {
     }
   }
 
-  /** The most turns that come before the place's own in one of its lanes. */
+  /** The maximum number of turns ahead of this place in any of its lanes. */
   ahead(place: Place): number {
     return place.lanes.values().reduce((most, lane) => Math.max(most, this.#batches.get(lane)!.findIndex(({ places }) => places.has(place))), 0)
   }

@@ -12,7 +12,7 @@ const contentsOf = (replica: GroupReplica): Contents => {
   return contents
 }
 
-const differBeside = (shard: Shard, before: Contents, after: Contents): boolean => {
+const differInOtherShard = (shard: Shard, before: Contents, after: Contents): boolean => {
   for (const [changed] of Table.changes(before, after)) if (changed !== shard) return true
   return false
 }
@@ -26,13 +26,13 @@ export class ClientTraffic {
     this.#replicas.set(group, replica)
     return {
       ...replica,
-      read: (mode, look) => {
+      read: (mode, query) => {
         this.#reads++
-        return replica.read(mode, look)
+        return replica.read(mode, query)
       },
-      glance: (mode, look, tell) => {
+      glance: (mode, query, callback) => {
         this.#reads++
-        replica.glance(mode, look, tell)
+        replica.glance(mode, query, callback)
       }
     }
   }
@@ -50,6 +50,6 @@ export class ClientTraffic {
     const before = [...this.#replicas.values()].map((replica) => ({ replica, contents: contentsOf(replica) }))
     return () =>
       reads === this.#reads
-      && !before.some(({ contents, replica }) => differBeside(migrating, contents, contentsOf(replica)))
+      && !before.some(({ contents, replica }) => differInOtherShard(migrating, contents, contentsOf(replica)))
   }
 }

@@ -16,14 +16,14 @@ import { Mail } from "../Transport.ts"
 import { encodeShardMessage } from "./ShardMessages.ts"
 import type { ShardMessage } from "./ShardMessages.ts"
 
-/** Milliseconds. */
-const interval = 100
+/** The time between two polls for new configurations. */
+const pollIntervalMs = 100
 
-/** In one letter; who lacks more asks again. */
-const together = 64
+/** The maximum number of configurations in one message. A server that lacks more polls again. */
+const maxConfigsPerMessage = 64
 
 export class ConfigCache {
-  /** From number 0 on. */
+  /** The configurations by number, from 0. */
   readonly #configs: Array<Config>
   #witnessed = 0
 
@@ -35,7 +35,10 @@ export class ConfigCache {
     return this.#configs.at(-1)!
   }
 
-  /** The highest configuration that a group or another process is known to have. A controller that lacks it has lost its data. */
+  /**
+   * The highest configuration that a group or another process is known to have. A controller that lacks it has lost its
+   * data.
+   */
   get witnessed(): number {
     return this.#witnessed
   }
@@ -44,7 +47,7 @@ export class ConfigCache {
     this.#witnessed = Math.max(this.#witnessed, num)
   }
 
-  /** `undefined`: nobody has told this process of it. */
+  /** The configuration with this number; `undefined` if this process has not received it. */
   at(num: number): Config | undefined {
     return this.#configs[num]
   }
@@ -53,17 +56,17 @@ export class ConfigCache {
     for (const config of configs) if (config.num === this.#configs.length) this.#configs.push(config)
   }
 
-  /** Some of those that follow this one, if any are known. */
+  /** The known configurations after `num`, up to the limit for one message. */
   after(num: number): ReadonlyArray<Config> {
-    return this.#configs.slice(num + 1, num + 1 + together)
+    return this.#configs.slice(num + 1, num + 1 + maxConfigsPerMessage)
   }
 }
 
-const learnFrom = (catalogue: ConfigCache, { data }: KV): void => {
+const learnFrom = (cache: ConfigCache, { data }: KV): void => {
   for (;;) {
-    const value = valueOf(data, String(catalogue.latest.num + 1))
+    const value = valueOf(data, String(cache.latest.num + 1))
     if (value === null) return
-    catalogue.learn([configIn(value)])
+    cache.learn([configIn(value)])
   }
 }
 
@@ -72,32 +75,35 @@ const learnFrom = (catalogue: ConfigCache, { data }: KV): void => {
  * servers in turn.
  */
 export const syncConfigs = (
-  catalogue: ConfigCache,
-  /** Those of the controller at this moment, and its replica here. What the servers answer is to be told to `hear`. */
-  now: () => { readonly servers: ReadonlyArray<ServerId>; readonly applied: Effect.Effect<Applied<KV>> | undefined }
+  cache: ConfigCache,
+  /**
+   * Returns the controller's current servers, and the state of its local replica. The caller passes the servers'
+   * replies to `hear`.
+   */
+  currentController: () => { readonly servers: ReadonlyArray<ServerId>; readonly applied: Effect.Effect<Applied<KV>> | undefined }
 ): Effect.Effect<unknown, never, Mail> =>
   Effect.gen(function*() {
     const mail = yield* Mail
     let turn: number | undefined
-    const look = Effect.gen(function*() {
-      const { applied, servers } = now()
-      if (applied !== undefined) return learnFrom(catalogue, (yield* applied).state)
+    const poll = Effect.gen(function*() {
+      const { applied, servers } = currentController()
+      if (applied !== undefined) return learnFrom(cache, (yield* applied).state)
       turn ??= yield* Random.nextIntBetween(0, servers.length)
-      const { latest: { num }, witnessed } = catalogue
+      const { latest: { num }, witnessed } = cache
       yield* mail.send(servers[turn++ % servers.length]!, encodeShardMessage({ type: "configsAfter", num, witnessed }))
     })
-    return yield* Effect.repeat(look, Schedule.spaced(interval))
+    return yield* Effect.repeat(poll, Schedule.spaced(pollIntervalMs))
   })
 
 /**
  * Replies to a configuration request, even if there is nothing new: the reply shows a server that shares no group with
  * this one that it is connected.
  */
-export const hear = (catalogue: ConfigCache, word: Extract<ShardMessage, { readonly type: "configs" | "configsAfter" }>): ShardMessage | undefined => {
-  if (word.type === "configsAfter") {
-    catalogue.witness(Math.max(word.num, word.witnessed ?? 0))
-    return { type: "configs", configs: catalogue.after(word.num) }
+export const hear = (cache: ConfigCache, message: Extract<ShardMessage, { readonly type: "configs" | "configsAfter" }>): ShardMessage | undefined => {
+  if (message.type === "configsAfter") {
+    cache.witness(Math.max(message.num, message.witnessed ?? 0))
+    return { type: "configs", configs: cache.after(message.num) }
   }
-  catalogue.learn(word.configs)
+  cache.learn(message.configs)
   return undefined
 }

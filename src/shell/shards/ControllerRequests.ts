@@ -7,7 +7,7 @@ import type { MeasuredKV } from "../../kv/Machine.ts"
 import type { Reply, Request } from "../../kv/Sessions.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { change, holderOf } from "../../shards/Configs.ts"
-import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
+import type { Config, GroupId, ConfigChange } from "../../shards/Configs.ts"
 import { Begin, Step, Wanted } from "../../shards/Controller.ts"
 import type { Task, TaskEvent } from "../../shards/Controller.ts"
 import { joins } from "../../shards/GroupIdentity.ts"
@@ -20,33 +20,33 @@ export type ControllerReplica = Pick<Readable<MeasuredKV, Request, Reply>, "appl
   readonly status: Effect.Effect<Pick<ReplicaStatus, "stalledMs">>
 }
 
-/** What became of it. */
+/** The outcome of an admin request. */
 export type Outcome =
-  /** As wished: this is the latest configuration now. Or the latest one, if nothing was wished for. */
+  /** The request succeeded, and `config` is the latest configuration. A request without a change only reads it. */
   | { readonly type: "done"; readonly config: Config }
-  /** It can't be had, or is so already. */
+  /** The change is invalid, or is already in effect. */
   | { readonly type: "refused"; readonly reason: string }
   | { readonly type: "notLeader"; readonly leader: ServerId | null }
   /** Nothing has changed, and nothing will. */
   | { readonly type: "notDone"; readonly reason: string }
-  /** It may be done, or may still be. */
+  /** The change may have taken effect, or may still. */
   | { readonly type: "unknown"; readonly reason: string }
 
 export interface ControllerRequests {
-  readonly grant: (wish: Wish) => Effect.Effect<Outcome>
-  /** The latest configuration, through the log. */
+  readonly grant: (wish: ConfigChange) => Effect.Effect<Outcome>
+  /** Reads the latest configuration through the log. */
   readonly latest: Effect.Effect<Outcome>
   /** The tenure's owner after the claim; `undefined`: this server cannot tell now. */
   readonly claim: (claim: TenureClaim, isListed: boolean) => Effect.Effect<Owner | undefined>
 }
 
-/** Milliseconds for each entry. */
-const patience = 3000
+/** The timeout for each log entry. */
+const entryTimeoutMs = 3000
 
 const list = (numbers: Iterable<number>): string => [...numbers].join(", ")
 
 /** Why the admin request cannot be applied to this configuration. */
-export const reasonAgainst = (config: Config, wish: Wish): string => {
+export const reasonAgainst = (config: Config, wish: ConfigChange): string => {
   switch (wish.type) {
     case "join":
       return `group ${list(wish.groups.filter((g) => config.groups.includes(g)))} has joined already`
@@ -69,23 +69,26 @@ const outcomeOf = ({ known, phase, wish }: Task, reason: string): Outcome => {
   return { type: phase === "notDone" ? "notDone" : "unknown", reason }
 }
 
-const forgetfulText = (latest: number, witnessed: number): string =>
+const dataLossText = (latest: number, witnessed: number): string =>
   `the controller has ${latest} configurations, but a server is in configuration ${witnessed}, so the controller has lost its data. `
   + "Start the original controller (the field `controller` of the cluster file), or restore a backup: lockstep restore"
 
 export interface ControllerRequestsOptions {
   readonly replica: ControllerReplica
   readonly catalogue: ConfigCache
-  /** Those that the cluster file has. */
+  /** The groups in the cluster file. */
   readonly groups: ReadonlyArray<GroupId>
-  /** Whether the group claims its tenures: none of its servers is known to run an earlier version. Absent: all groups do. */
+  /**
+   * Whether the group claims its tenures: none of its servers is known to run an earlier version. Absent: all groups
+   * do.
+   */
   readonly claims?: (group: GroupId) => boolean
 }
 
 export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, claims = () => true, groups, replica }: ControllerRequestsOptions): Effect.fn.Return<ControllerRequests> {
-  // One that leads asks nobody else.
-  const self = Servers.of({ ids: [replica.id], ask: (_, request, patience) => replica.ask(request, patience) })
-  const clerk = yield* Effect.provideService(makeClerk({ patience }), Servers, self)
+  // The leader sends its requests only to itself.
+  const self = Servers.of({ ids: [replica.id], ask: (_, request, timeoutMs) => replica.ask(request, timeoutMs) })
+  const clerk = yield* Effect.provideService(makeClerk({ patience: entryTimeoutMs }), Servers, self)
 
   /** Opens the tenures that begin with the configuration which the task is about to write. */
   const openTenures = ({ known, phase, wish }: Task): Effect.Effect<void, ClerkError> => {
@@ -103,7 +106,7 @@ export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, c
     const { known, phase } = task
     catalogue.learn([known])
     if ((phase === "write" || phase === "refused") && known.num < witnessed) {
-      return Effect.succeed({ type: "refused", reason: forgetfulText(known.num, witnessed) })
+      return Effect.succeed({ type: "refused", reason: dataLossText(known.num, witnessed) })
     }
     const operation = Wanted(task)
     if (operation === undefined) return Effect.succeed(outcomeOf(task, reason))
@@ -117,7 +120,7 @@ export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, c
     })
   }
 
-  const run = (wish: Wish | null): Effect.Effect<Outcome> =>
+  const run = (wish: ConfigChange | null): Effect.Effect<Outcome> =>
     Effect.suspend(() => drive(Begin(wish, catalogue.latest), catalogue.witnessed))
 
   /** `applied` waits for the disk, so a server whose disk has stalled names no leader. */
@@ -125,23 +128,23 @@ export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, c
     stalledMs === undefined ? Effect.map(replica.applied, ({ leader }) => leader) : Effect.succeed(null))
 
   /** The claims in progress. Claims are repeated, and must not pile up behind a slow log. */
-  const claiming = new Set<string>()
+  const pendingClaims = new Set<string>()
 
   const claim = (claimed: TenureClaim, isListed: boolean): Effect.Effect<Owner | undefined> =>
     Effect.suspend(() => {
       const name = `${claimed.group} ${claimed.num} ${claimed.identity}`
-      if (claiming.has(name) || claimed.num > catalogue.latest.num) return Effect.undefined
-      claiming.add(name)
+      if (pendingClaims.has(name) || claimed.num > catalogue.latest.num) return Effect.undefined
+      pendingClaims.add(name)
       return currentLeader.pipe(
         Effect.flatMap((leader): Effect.Effect<Owner | undefined, ClerkError> =>
           leader !== replica.id ? Effect.undefined : isListed ? claimTenure(clerk, claimed) : Effect.succeed("unlisted")),
         Effect.orElseSucceed(() => undefined),
-        Effect.ensuring(Effect.sync(() => claiming.delete(name)))
+        Effect.ensuring(Effect.sync(() => pendingClaims.delete(name)))
       )
     })
 
-  /** Only the leader's word counts. */
-  const leading = (work: Effect.Effect<Outcome>): Effect.Effect<Outcome> =>
+  /** Runs `work` only on the leader. Any other server redirects. */
+  const onLeader = (work: Effect.Effect<Outcome>): Effect.Effect<Outcome> =>
     Effect.flatMap(currentLeader, (leader) =>
       leader === replica.id ? work : Effect.succeed<Outcome>({ type: "notLeader", leader }))
 
@@ -150,10 +153,10 @@ export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, c
       const named = wish.type === "move" ? [wish.group] : wish.groups
       const unknown = named.find((g) => !groups.includes(g))
       return unknown === undefined
-        ? leading(run(wish))
+        ? onLeader(run(wish))
         : Effect.succeed<Outcome>({ type: "refused", reason: `there is no group ${unknown} (the cluster file has ${list(groups)})` })
     },
-    latest: leading(run(null)),
+    latest: onLeader(run(null)),
     claim
   }
 })

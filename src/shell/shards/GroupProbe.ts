@@ -6,18 +6,18 @@
 import * as Effect from "effect/Effect"
 import type { ServerId } from "../../raft/Server.ts"
 import { change } from "../../shards/Configs.ts"
-import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
+import type { Config, GroupId, ConfigChange } from "../../shards/Configs.ts"
 import { encodeShardMessage } from "./ShardMessages.ts"
 import type { ShardMessage } from "./ShardMessages.ts"
 
 export const prober: GroupId = 0
 
 const intervalMs = 50
-const attempts = 40
+const maxAttempts = 40
 
 /** The groups that join or gain a shard by this request; none if the controller will refuse it. */
-export const receiversOf = (config: Config, wish: Wish): ReadonlyArray<GroupId> => {
-  const next = change(config, wish)
+export const receiversOf = (config: Config, request: ConfigChange): ReadonlyArray<GroupId> => {
+  const next = change(config, request)
   const gains = (g: GroupId): boolean => next!.holder.some((holder, n) => holder === g && config.holder[n] !== g)
   return next?.groups.filter((g) => !config.groups.includes(g) || gains(g)) ?? []
 }
@@ -25,9 +25,9 @@ export const receiversOf = (config: Config, wish: Wish): ReadonlyArray<GroupId> 
 export class GroupProbe {
   readonly #serversOf: (group: GroupId) => ReadonlyArray<ServerId>
   readonly #send: (dest: ServerId, text: string) => Effect.Effect<void>
-  /** By group, the number of replies from a leader so far. */
+  /** The number of replies from each group's leader so far. */
   readonly #replies = new Map<GroupId, number>()
-  /** By group, why its leader takes no shard, if its latest reply said so. */
+  /** The reason why each group's leader accepts no shard, if its latest reply gave one. */
   readonly #refusals = new Map<GroupId, string | undefined>()
 
   constructor(
@@ -54,12 +54,12 @@ export class GroupProbe {
           + "Servers that have started empty under names that were used before are refused: give them new names")
   }
 
-  /** Those of `groups` from which no leader replies within two seconds. */
+  /** The groups from which no leader replies within two seconds. */
   #leaderless(groups: ReadonlyArray<GroupId>): Effect.Effect<ReadonlyArray<GroupId>> {
     return Effect.gen({ self: this }, function*() {
       const before = new Map(this.#replies)
       let silent = groups
-      for (let n = 0; n < attempts && silent.length > 0; n++) {
+      for (let n = 0; n < maxAttempts && silent.length > 0; n++) {
         for (const to of silent) {
           const offer = encodeShardMessage({ type: "offer", from: prober, to, arrival: { shard: 1, num: 0 }, copy: 0 })
           for (const server of this.#serversOf(to)) yield* this.#send(server, offer)

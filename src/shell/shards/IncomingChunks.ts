@@ -4,7 +4,7 @@
  */
 import type { Shard } from "../../shards/Configs.ts"
 import type { Arrival, Piece } from "../../shards/Group.ts"
-import type { Opinion } from "./ShardMessages.ts"
+import type { MigrationReply } from "./ShardMessages.ts"
 
 export class IncomingChunks {
   readonly #proposed = new Set<Piece>()
@@ -20,16 +20,16 @@ export class IncomingChunks {
   }
 
   /** Records the log's reply to a proposed chunk. Returns the kept chunk that is next in order, if there is one. */
-  replied(piece: Piece, opinion: Opinion): Piece | undefined {
+  replied(piece: Piece, reply: MigrationReply): Piece | undefined {
     const { num, shard } = piece
     this.#proposed.delete(piece)
     const kept = this.#early.get(shard) ?? []
     this.#early.delete(shard)
-    if (opinion.type !== "expects") return undefined
+    if (reply.type !== "expects") return undefined
     const useful = [piece, ...kept.filter(({ copy, offset }) => copy !== piece.copy || offset !== piece.offset)]
-      .filter((one) => one.num === num && one.copy === opinion.copy && one.offset >= opinion.offset)
-    this.#early.set(shard, useful.filter(({ offset }) => offset > opinion.offset))
-    return useful.find((one) => one !== piece && one.offset === opinion.offset)
+      .filter((chunk) => chunk.num === num && chunk.copy === reply.copy && chunk.offset >= reply.offset)
+    this.#early.set(shard, useful.filter(({ offset }) => offset > reply.offset))
+    return useful.find((chunk) => chunk !== piece && chunk.offset === reply.offset)
   }
 
   /** The server no longer leads. */

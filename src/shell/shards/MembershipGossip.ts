@@ -15,36 +15,36 @@ import { Mail } from "../Transport.ts"
 import { encodeShardMessage } from "./ShardMessages.ts"
 import type { ShardMessage } from "./ShardMessages.ts"
 
-/** Milliseconds. */
-const interval = 200
+/** The time between two polls. */
+const pollIntervalMs = 200
 
-type MembersWord = Extract<ShardMessage, { readonly type: "members" | "membersAfter" }>
+type MembershipMessage = Extract<ShardMessage, { readonly type: "members" | "membersAfter" }>
 
-const question = ({ indices }: GroupMembership): MembersWord => ({ type: "membersAfter", indices })
+const updateRequest = ({ indices }: GroupMembership): MembershipMessage => ({ type: "membersAfter", indices })
 
 /** Polls the peers in turn, and all at once after a local change. */
-export const gossipMembership = Effect.fnUntraced(function*(roster: GroupMembership, id: ServerId): Effect.fn.Return<unknown, never, Mail> {
+export const gossipMembership = Effect.fnUntraced(function*(membership: GroupMembership, id: ServerId): Effect.fn.Return<unknown, never, Mail> {
   const mail = yield* Mail
-  let asked: string | undefined
+  let lastRequest: string | undefined
   let turn = 0
   return yield* Effect.repeat(Effect.suspend(() => {
-    const others = [...roster.members].filter((j) => j !== id)
-    const text = encodeShardMessage(question(roster))
-    const isNews = text !== asked
-    asked = text
-    const dests = isNews ? others : others.length === 0 ? [] : [others[turn++ % others.length]!]
+    const others = [...membership.members].filter((j) => j !== id)
+    const text = encodeShardMessage(updateRequest(membership))
+    const hasChanged = text !== lastRequest
+    lastRequest = text
+    const dests = hasChanged ? others : others.length === 0 ? [] : [others[turn++ % others.length]!]
     return Effect.forEach(dests, (dest) => mail.send(dest, text), { discard: true })
-  }), Schedule.spaced(interval))
+  }), Schedule.spaced(pollIntervalMs))
 })
 
 /**
  * The message without the members of groups that were created anew. A group counts as such while it has no tenure, if
  * this server knows it by entirely different servers. The former members would otherwise outlive every rolling restart.
  */
-export const withoutFormerGroups = (word: MembersWord, roster: GroupMembership, latest: Config, id?: ServerId): MembersWord => {
-  if (word.type !== "members") return word
-  const groups = word.groups.filter(([name, { configuration }]) => {
-    const known = new Set(roster.membersOf(name).map(serverNameOf))
+export const withoutFormerGroups = (message: MembershipMessage, membership: GroupMembership, latest: Config, id?: ServerId): MembershipMessage => {
+  if (message.type !== "members") return message
+  const groups = message.groups.filter(([name, { configuration }]) => {
+    const known = new Set(membership.membersOf(name).map(serverNameOf))
     return name === controllerName || known.size === 0 || isNamed(latest, Number(name))
       || Members(configuration).some((j) => j === id || known.has(serverNameOf(j)))
   })
@@ -52,14 +52,14 @@ export const withoutFormerGroups = (word: MembersWord, roster: GroupMembership, 
 }
 
 /** Handles a gossip message and replies if necessary. */
-export const handleMembershipGossip = (roster: GroupMembership, word: MembersWord): ShardMessage | undefined => {
-  if (word.type === "members") {
-    for (const [name, enrolled] of word.groups) roster.learn(name, enrolled)
+export const handleMembershipGossip = (membership: GroupMembership, message: MembershipMessage): ShardMessage | undefined => {
+  if (message.type === "members") {
+    for (const [name, enrolled] of message.groups) membership.learn(name, enrolled)
     return undefined
   }
-  const groups = roster.after(word.indices)
+  const groups = membership.after(message.indices)
   if (groups.length > 0) return { type: "members", groups }
-  // Who asks knows more than is known here.
-  const { indices } = roster
-  return Object.entries(word.indices).some(([name, index]) => index > (indices[name] ?? 0)) ? question(roster) : undefined
+  // If the sender knows more than this process, the reply requests an update.
+  const { indices } = membership
+  return Object.entries(message.indices).some(([name, index]) => index > (indices[name] ?? 0)) ? updateRequest(membership) : undefined
 }

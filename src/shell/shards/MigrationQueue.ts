@@ -11,7 +11,7 @@ import { RetransmissionTimeout } from "./RetransmissionTimeout.ts"
 import { ShardTransfer, weightOf } from "./ShardTransfer.ts"
 import type { TransferOptions } from "./ShardTransfer.ts"
 import { encodeShardMessage } from "./ShardMessages.ts"
-import type { Opinion } from "./ShardMessages.ts"
+import type { MigrationReply } from "./ShardMessages.ts"
 
 /**
  * Flow control: a chunk of about 256 KiB is sent while fewer characters than these are in flight. Shards that are still
@@ -22,17 +22,20 @@ const windows = { busy: 128 * 1024, idle: 2 ** 20, frozen: 2 * 2 ** 20 }
 /** After this long without any reply, a timeout sends the probe to another of the target's servers. */
 const serverTimeoutMs = 500
 
-/** Before the next probe of a target that knows no leader. */
+/** The delay before the next probe of a target that knows no leader. */
 const noLeaderDelayMs = 100
 
 /** A target whose leader has not replied for this long counts as down. */
 const groupTimeoutMs = 1500
 
-export interface Letter {
+export interface OutgoingMessage {
   readonly dest: ServerId
-  /** An encoded `Word`. */
+  /** An encoded `ShardMessage`. */
   readonly text: string
 }
+
+/** @deprecated Use `OutgoingMessage`. */
+export type Letter = OutgoingMessage
 
 export interface QueueOptions {
   readonly from: GroupId
@@ -40,7 +43,7 @@ export interface QueueOptions {
   readonly servers: ReadonlyArray<ServerId>
   /** Shared by all queues of the source group. */
   readonly pacer: Pacer
-  /** Of `Copy`. */
+  /** The chunk size of `Copy`. */
   readonly pieceSize?: number | undefined
 }
 
@@ -55,8 +58,8 @@ export class MigrationQueue {
   /** The target's presumed leader. */
   #server: ServerId
   /** When `#server` was chosen or any server last replied, and when a leader last replied. */
-  #heardAt: number
-  #ledAt: number
+  #repliedAt: number
+  #leaderRepliedAt: number
   #pausedUntil = -Infinity
   #readiness: Readiness | undefined
   /** Frozen shards come first. */
@@ -69,7 +72,7 @@ export class MigrationQueue {
     const timeout = new RetransmissionTimeout()
     this.#options = { pacer, pieceSize, timeout, encode: (piece) => encodeShardMessage({ type: "piece", from, to, piece }) }
     this.#server = servers[0]!
-    this.#heardAt = this.#ledAt = now
+    this.#repliedAt = this.#leaderRepliedAt = now
   }
 
   /** Sets the shards to send, as the leader of `term` has applied them. */
@@ -99,7 +102,7 @@ export class MigrationQueue {
 
   /** The target's readiness; `undefined` if it is down. */
   readiness(now: number): Readiness | undefined {
-    return now - this.#ledAt > groupTimeoutMs ? undefined : this.#readiness ?? { num: 0, copies: true }
+    return now - this.#leaderRepliedAt > groupTimeoutMs ? undefined : this.#readiness ?? { num: 0, copies: true }
   }
 
   /** When `tick` should be called next, if no reply comes first. */
@@ -111,49 +114,49 @@ export class MigrationQueue {
   }
 
   /** The messages that are due because time has passed. */
-  tick(now: number): ReadonlyArray<Letter> {
+  tick(now: number): ReadonlyArray<OutgoingMessage> {
     const expired = [...this.#transfers.values()].filter((transfer) => transfer.expire(now))
-    if (expired.length > 0 && now - this.#heardAt > serverTimeoutMs) this.#tryNextServer(now)
+    if (expired.length > 0 && now - this.#repliedAt > serverTimeoutMs) this.#tryNextServer(now)
     if (now < this.#pausedUntil) return []
-    const letters = this.#due(now)
+    const messages = this.#due(now)
     const [first] = this.#ahead
     // Only the target's readiness may be missing, and the reply to an offer reports it.
-    return letters.length === 0 && first !== undefined && this.isNear ? [this.#offer(now, first)] : letters
+    return messages.length === 0 && first !== undefined && this.isNear ? [this.#offer(now, first)] : messages
   }
 
   /** The messages that are due after this reply from one of the target's servers. */
-  hear(now: number, source: ServerId, arrival: Arrival, opinion: Opinion): ReadonlyArray<Letter> {
-    this.#heardAt = now
+  hear(now: number, source: ServerId, arrival: Arrival, reply: MigrationReply): ReadonlyArray<OutgoingMessage> {
+    this.#repliedAt = now
     const transfer = this.#transfers.get(keyOf(arrival))
     if (transfer === undefined) return []
-    if (opinion.type === "notLeader") {
-      if (source === this.#server) this.#redirect(now, opinion.leader)
+    if (reply.type === "notLeader") {
+      if (source === this.#server) this.#redirect(now, reply.leader)
     } else {
-      this.#ledAt = now
-      if (opinion.type === "expects") this.#readiness = opinion.readiness
-      transfer.hear(now, opinion)
+      this.#leaderRepliedAt = now
+      if (reply.type === "expects") this.#readiness = reply.readiness
+      transfer.hear(now, reply)
     }
     return now < this.#pausedUntil ? [] : this.#due(now)
   }
 
-  #offer(now: number, { arrival, term }: ShardTransfer): Letter {
+  #offer(now: number, { arrival, term }: ShardTransfer): OutgoingMessage {
     const text = encodeShardMessage({ type: "offer", from: this.#from, to: this.#to, arrival, copy: term, sentAt: now })
     return { dest: this.#server, text }
   }
 
   /** The probes that are due, and as many chunks as the windows allow. */
-  #due(now: number): ReadonlyArray<Letter> {
+  #due(now: number): ReadonlyArray<OutgoingMessage> {
     const transfers = [...this.#transfers.values()]
     const room = { served: this.#options.pacer.isIdle ? windows.idle : windows.busy, frozen: windows.frozen }
     for (const transfer of transfers) room[transfer.kind] -= transfer.weightInFlight
-    const letters = transfers.filter((transfer) => transfer.offer(now)).map((transfer) => this.#offer(now, transfer))
+    const messages = transfers.filter((transfer) => transfer.offer(now)).map((transfer) => this.#offer(now, transfer))
     for (const transfer of transfers) {
       for (let text; room[transfer.kind] > 0 && (text = transfer.next(now)) !== undefined;) {
-        letters.push({ dest: this.#server, text })
+        messages.push({ dest: this.#server, text })
         room[transfer.kind] -= weightOf(text)
       }
     }
-    return letters
+    return messages
   }
 
   /** `#server` does not lead the target. */
@@ -168,6 +171,6 @@ export class MigrationQueue {
 
   #tryNextServer(now: number): void {
     this.#server = this.servers[(this.servers.indexOf(this.#server) + 1) % this.servers.length]!
-    this.#heardAt = now
+    this.#repliedAt = now
   }
 }

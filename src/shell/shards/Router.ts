@@ -30,7 +30,7 @@ import type { GroupReplica, MigrationDriver } from "./MigrationDriver.ts"
 
 export interface RouterOptions {
   readonly catalogue: ConfigCache
-  /** Of the groups in this process. */
+  /** The migration drivers of the groups in this process. */
   readonly here: ReadonlyMap<GroupId, Pick<MigrationDriver, "replica" | "seen">>
   /** The servers of each group. */
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
@@ -38,7 +38,7 @@ export interface RouterOptions {
   readonly converts?: () => boolean
 }
 
-/** Who had the shard before group `g` was to have it, as of configuration `num`. */
+/** The group that held the shard before it was assigned to group `g`, as of configuration `num`. */
 const holderBefore = (catalogue: ConfigCache, shard: Shard, g: GroupId, num: number): GroupId | null => {
   for (let n = num; n > 0; n--) {
     const config = catalogue.at(n)
@@ -52,19 +52,19 @@ const holderBefore = (catalogue: ConfigCache, shard: Shard, g: GroupId, num: num
  * configurations and still serve an outgoing shard, so local groups take precedence over the latest configuration.
  */
 export const whereIs = ({ catalogue, here }: RouterOptions, shard: Shard): GroupId | null => {
-  // Every request comes this way.
+  // This is a hot path: every request runs it.
   let { latest } = catalogue
   for (const [g, { seen }] of here) {
     const state = seen()?.state
     if (state === undefined) continue
     if (serves(state, g, shard)) return g
-    // After a start its groups may know of more than the process has heard of.
+    // After a restart, a local group may be in a later configuration than the cache has.
     if (state.config.num > latest.num) latest = state.config
   }
   const holder = holderOf(latest, shard)
   const config = holder === null ? undefined : here.get(holder)?.seen()?.state.config
   if (config === undefined) return holder
-  // It isn't there yet, or the group isn't in the configuration.
+  // The shard has not arrived yet, or the group has not applied that configuration.
   const known = holderOf(config, shard)
   return known === holder ? holderBefore(catalogue, shard, holder!, config.num) : known
 }
@@ -75,22 +75,25 @@ export interface Unfinished {
   readonly timeoutMs: number
 }
 
-/** Puts what clients want to the group that has the shard, if that is in this process. */
+/** Passes a client's request to the group that owns the shard, if that group is in this process. */
 export interface Router {
-  readonly ask: (request: Request, patience: number | undefined, shard: Shard) => Effect.Effect<Answer>
-  readonly transact: (request: TransactionRequest, patience: number | undefined, shard: Shard) => Effect.Effect<Answer<Vote>>
-  /** What these keys of the shard have, without an entry of the log. */
+  readonly ask: (request: Request, timeoutMs: number | undefined, shard: Shard) => Effect.Effect<Answer>
+  readonly transact: (request: TransactionRequest, timeoutMs: number | undefined, shard: Shard) => Effect.Effect<Answer<Vote>>
+  /** Reads these keys of the shard without a log entry. */
   readonly look: (keys: ReadonlyArray<string>, mode: InternalReadMode, shard: Shard) => Effect.Effect<Answer<Values>>
-  /** The same by a plain call, if the group in this process can say it; else `undefined` is told, and `look` finds out. */
-  readonly glance: (keys: ReadonlyArray<string>, mode: InternalReadMode, tell: (values: Values | undefined) => void, shard: Shard) => void
-  /** What has blocked a request: an intent, or a key that the lock protocol has locked. */
+  /**
+   * `look` with a callback, if the local group can serve the read. Otherwise `tell` gets `undefined`, and the caller
+   * falls back to `look`.
+   */
+  readonly glance: (keys: ReadonlyArray<string>, mode: InternalReadMode, callback: (values: Values | undefined) => void, shard: Shard) => void
+  /** The obstacles that have blocked requests: intents, and keys that the lock protocol has locked. */
   readonly locked: Queue.Dequeue<Unfinished | string>
   /** The intents and records in the groups that this server leads. */
   readonly unfinished: () => ReadonlyArray<Unfinished>
 }
 
-/** What is to be seen of these keys by this mode; `undefined`: the group hasn't the shard. */
-const seeIn = (g: GroupId, shard: Shard, keys: ReadonlyArray<string>, mode: InternalReadMode) =>
+/** The result of reading these keys in this mode; `undefined`: the group does not serve the shard. */
+const readIn = (g: GroupId, shard: Shard, keys: ReadonlyArray<string>, mode: InternalReadMode) =>
 (state: GroupState, _: Index, elapsed: number): Seen | undefined => {
   const kv = Look(state, g, shard)
   const reading = state.time + elapsed + (Table.get(state.ahead, shard) ?? 0)
@@ -106,19 +109,19 @@ const unfinishedIn = ({ shards }: GroupState): ReadonlyArray<Unfinished> =>
 const malformed: Answer<never> = { type: "refused", reason: "ERR names of locks between shards are the servers' own" }
 const olderServers: Answer<never> = { type: "refused", reason: "ERR a server runs an earlier version, without intents: upgrade all first" }
 
-/** So many keys are remembered; of more, those that are still locked will be wanted again. */
-const remembered = 1000
+/** The capacity of the `locked` queue. A dropped key that stays locked is reported again by the next retry. */
+const maxBlockers = 1000
 
 export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect.fn.Return<Router> {
   const { converts, groups, here } = options
-  const locked = yield* Queue.dropping<Unfinished | string>(remembered)
+  const locked = yield* Queue.dropping<Unfinished | string>(maxBlockers)
   const queue = new KeyQueue(yield* Clock.Clock, (shard) =>
     Effect.sync(() => {
-      const found = near(shard)
+      const found = localGroup(shard)
       return found !== undefined && here.get(found.g)!.seen()?.leader === found.replica.id
     }))
 
-  /** Not here: one of the servers of that group knows who leads it. */
+  /** Redirects the client to a server of the owning group, which knows that group's leader. */
   const elsewhere = (shard: Shard): Effect.Effect<Answer<never>> => {
     const g = whereIs(options, shard)
     const servers = g === null ? [] : groups.get(g) ?? []
@@ -126,35 +129,35 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
     return Effect.map(Random.nextIntBetween(0, servers.length, { halfOpen: true }), (n) => ({ type: "elsewhere", server: servers[n]! }))
   }
 
-  /** A transaction that has one of the keys is soon over, or has to be recovered. */
+  /** A transaction that holds one of the keys either finishes soon or needs recovery. */
   const obstructed = (shard: Shard, obstacle: Obstacle): Effect.Effect<Answer<never>> => {
     if (obstacle.status === "RESERVED") return Effect.succeed({ type: "refused", reason: isConverted })
     const { by } = obstacle
-    const blockers = "id" in by ? [{ recovery: RecoverIntent(by.id, shard), timeoutMs: by.timeoutMs }] : by.slice(0, remembered)
+    const blockers = "id" in by ? [{ recovery: RecoverIntent(by.id, shard), timeoutMs: by.timeoutMs }] : by.slice(0, maxBlockers)
     return Effect.as(Queue.offerAll<Unfinished | string, never>(locked, blockers), { type: "busy", locked: true })
   }
 
-  /** A reply that is no result of the request. */
-  const notTaken = (shard: Shard, reply: GroupReply): Effect.Effect<Answer<never> | Blocked> => {
+  /** Handles a reply which says that the request was not executed. */
+  const notExecuted = (shard: Shard, reply: GroupReply): Effect.Effect<Answer<never> | Blocked> => {
     if (reply.status !== "LOCKED" && reply.status !== "RESERVED") return elsewhere(shard)
-    const answer = obstructed(shard, reply)
-    return reply.status === "LOCKED" && "id" in reply.by ? Effect.as(answer, { type: "blocked", by: reply.by.id }) : answer
+    const result = obstructed(shard, reply)
+    return reply.status === "LOCKED" && "id" in reply.by ? Effect.as(result, { type: "blocked", by: reply.by.id }) : result
   }
 
   /** Only a request with keys can be blocked. */
   const inTurn = <R>(shard: Shard, request: Request | TransactionRequest, propose: Effect.Effect<Answer<R> | Blocked>): Effect.Effect<Answer<R>> =>
     request.type === "command" || "swap" in request ? queue.submit(shard, request, propose) : propose as Effect.Effect<Answer<R>>
 
-  const voted = (shard: Shard, request: TransactionRequest, answer: Answer<GroupReply>): Effect.Effect<Answer<Vote> | Blocked> => {
-    if (answer.type !== "replied") return Effect.succeed(answer)
-    if (answer.reply.status !== "VOTED") return notTaken(shard, answer.reply)
+  const voteReply = (shard: Shard, request: TransactionRequest, result: Answer<GroupReply>): Effect.Effect<Answer<Vote> | Blocked> => {
+    if (result.type !== "replied") return Effect.succeed(result)
+    if (result.reply.status !== "VOTED") return notExecuted(shard, result.reply)
     if (request.type === "commit" || request.type === "abort") queue.ended(shard, request.id)
-    return Effect.succeed({ type: "replied", reply: answer.reply.vote })
+    return Effect.succeed({ type: "replied", reply: result.reply.vote })
   }
 
-  const told = (shard: Shard, answer: Answer<GroupReply>): Effect.Effect<Answer | Blocked> => {
-    if (answer.type !== "replied") return Effect.succeed(answer)
-    const { reply } = answer
+  const commandReply = (shard: Shard, result: Answer<GroupReply>): Effect.Effect<Answer | Blocked> => {
+    if (result.type !== "replied") return Effect.succeed(result)
+    const { reply } = result
     switch (reply.status) {
       case "OPENED":
       case "OK":
@@ -162,12 +165,12 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
       case "SESSION_EXPIRED":
         return Effect.succeed({ type: "replied", reply })
       default:
-        return notTaken(shard, reply)
+        return notExecuted(shard, reply)
     }
   }
 
   /** The group that has the shard, if it is in this process. */
-  const near = (shard: Shard): { readonly g: GroupId; readonly replica: GroupReplica } | undefined => {
+  const localGroup = (shard: Shard): { readonly g: GroupId; readonly replica: GroupReplica } | undefined => {
     const g = whereIs(options, shard)
     const replica = g === null ? undefined : here.get(g)?.replica
     return replica && { g: g!, replica }
@@ -177,41 +180,41 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
     locked,
     unfinished: () =>
       [...here.values()].flatMap(({ replica, seen }) => seen()?.leader === replica.id ? unfinishedIn(seen()!.state) : []),
-    transact: (request, patience, shard) =>
+    transact: (request, timeoutMs, shard) =>
       Effect.suspend(() => {
-        const found = near(shard)
+        const found = localGroup(shard)
         if (found === undefined) return elsewhere(shard)
         const ledger = Table.get(here.get(found.g)!.seen()?.state.shards ?? Table.empty, shard)?.ledger
         if (ledger === undefined && converts?.() === false) return Effect.succeed(olderServers)
-        const asked = found.replica.ask({ type: "transact", shard, request }, patience)
-        return inTurn(shard, request, Effect.flatMap(asked, (answer) => voted(shard, request, answer)))
+        const proposal = found.replica.ask({ type: "transact", shard, request }, timeoutMs)
+        return inTurn(shard, request, Effect.flatMap(proposal, (result) => voteReply(shard, request, result)))
       }),
-    ask: (request, patience, shard) =>
+    ask: (request, timeoutMs, shard) =>
       Effect.suspend(() => {
         if (request.type === "command" && !isWellFormed(request.operation)) return Effect.succeed(malformed)
-        const found = near(shard)
+        const found = localGroup(shard)
         if (found === undefined) return elsewhere(shard)
-        return inTurn(shard, request, Effect.flatMap(found.replica.ask({ type: "serve", shard, request }, patience), (answer) => told(shard, answer)))
+        return inTurn(shard, request, Effect.flatMap(found.replica.ask({ type: "serve", shard, request }, timeoutMs), (result) => commandReply(shard, result)))
       }),
     look: (keys, mode, shard) =>
       Effect.suspend(() => {
-        const found = near(shard)
+        const found = localGroup(shard)
         if (found === undefined) return elsewhere(shard)
-        return Effect.flatMap(found.replica.read(readModeOf(mode), seeIn(found.g, shard, keys, mode)), (answer): Effect.Effect<Answer<Values>> =>
-          answer.type !== "replied" ? Effect.succeed(answer)
-            : answer.reply === undefined ? elsewhere(shard)
-            : answer.reply === "overdue" ? Effect.succeed({ type: "refused", reason: isDoubted })
-            : "status" in answer.reply ? obstructed(shard, answer.reply)
-            : Effect.succeed({ type: "replied", reply: answer.reply }))
+        return Effect.flatMap(found.replica.read(readModeOf(mode), readIn(found.g, shard, keys, mode)), (result): Effect.Effect<Answer<Values>> =>
+          result.type !== "replied" ? Effect.succeed(result)
+            : result.reply === undefined ? elsewhere(shard)
+            : result.reply === "overdue" ? Effect.succeed({ type: "refused", reason: isDoubted })
+            : "status" in result.reply ? obstructed(shard, result.reply)
+            : Effect.succeed({ type: "replied", reply: result.reply }))
       }),
-    glance: (keys, mode, tell, shard) => {
-      const found = near(shard)
-      if (found === undefined) return tell(undefined)
-      const see = seeIn(found.g, shard, keys, mode)
+    glance: (keys, mode, callback, shard) => {
+      const found = localGroup(shard)
+      if (found === undefined) return callback(undefined)
+      const read = readIn(found.g, shard, keys, mode)
       found.replica.glance(readModeOf(mode), (...state): Values | undefined => {
-        const seen = see(...state)
+        const seen = read(...state)
         return seen === undefined || seen === "overdue" || "status" in seen ? undefined : seen
-      }, tell)
+      }, callback)
     }
   }
 })

@@ -7,11 +7,11 @@ import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import type { Enrolled } from "../GroupMembership.ts"
 import type { Owner, Tenure, TenureClaim } from "./TenureRecords.ts"
 
-/** What a group makes of a shard that is offered to it, or of a piece. */
-export type Opinion =
-  /** It has the shard, or had it. */
+/** The target group's reply to an offer or to a chunk. */
+export type MigrationReply =
+  /** The target has the shard, or had it. */
   | { readonly type: "arrived" }
-  /** It has so many pieces of this copy. */
+  /** The target has the first `offset` chunks of this copy. */
   | {
     readonly type: "expects"
     readonly copy: Term
@@ -22,52 +22,57 @@ export type Opinion =
     /** In a reply to an offer: its `sentAt`. Older versions omit the field. */
     readonly echo?: number | undefined
   }
-  /** It isn't in the configuration by which it gets the shard, and so can't use the last piece; or it has no room. */
+  /**
+   * The target cannot use the last chunk before it applies the migration's configuration, or the target has no room.
+   */
   | {
     readonly type: "notYet"
     /** Why the group takes no shard at all: its tenure belongs to another log. */
     readonly refusal?: string | undefined
   }
-  /** The server that was asked doesn't lead the group. */
+  /** The server is not the group's leader. */
   | { readonly type: "notLeader"; readonly leader: ServerId | null }
 
+/** @deprecated Use `MigrationReply`. */
+export type Opinion = MigrationReply
+
 export type ShardMessage =
-  /** Which configurations follow this one? `witnessed`: as `ConfigCache` has it; older versions omit the field. */
+  /** A request for the configurations after `num`. `witnessed`: see `ConfigCache`; older versions omit the field. */
   | { readonly type: "configsAfter"; readonly num: number; readonly witnessed?: number }
   | { readonly type: "configs"; readonly configs: ReadonlyArray<Config> }
-  /** Which changes of groups' members follow these? By group, the entries that are known. */
+  /** A request for later membership changes. `indices`: the latest entry that the sender knows of each group. */
   | { readonly type: "membersAfter"; readonly indices: Readonly<Record<string, Index>> }
   | { readonly type: "members"; readonly groups: ReadonlyArray<readonly [group: string, Enrolled]> }
-  /** A group's leader claims a tenure, and the controller's leader answers. Older versions ignore both. */
+  /** A group's leader claims a tenure, and the controller's leader replies. Older versions ignore both. */
   | { readonly type: "claim" } & TenureClaim
   | { readonly type: "owner"; readonly owner: Owner } & Tenure
-  /** How much has group `to` of this shard of group `from`? */
+  /** Group `from` asks how much of this shard group `to` has received. */
   | {
     readonly type: "offer"
     readonly from: GroupId
     readonly to: GroupId
     readonly arrival: Arrival
     readonly copy: Term
-    /** By the sender's clock. Older versions omit the field. */
+    /** The time on the sender's clock. Older versions omit the field. */
     readonly sentAt?: number
   }
   | { readonly type: "piece"; readonly from: GroupId; readonly to: GroupId; readonly piece: Piece }
-  /** Group `to` says so to group `from`. */
-  | { readonly type: "opinion"; readonly from: GroupId; readonly to: GroupId; readonly arrival: Arrival; readonly opinion: Opinion }
+  /** The reply of group `to` to group `from`. */
+  | { readonly type: "opinion"; readonly from: GroupId; readonly to: GroupId; readonly arrival: Arrival; readonly opinion: MigrationReply }
 
 /** Encodes a chunk in the log's format, because it may be large, and every other message as JSON. */
-export const encodeShardMessage = (word: ShardMessage): string =>
-  word.type === "piece" ? `piece ${word.from} ${word.to} ${pieceText(word.piece)}` : JSON.stringify(word)
+export const encodeShardMessage = (message: ShardMessage): string =>
+  message.type === "piece" ? `piece ${message.from} ${message.to} ${pieceText(message.piece)}` : JSON.stringify(message)
 
 /** Decodes a message, which only a server of the cluster can have sent; `undefined` if it is from a newer version. */
 export const decodeShardMessage = (text: string): ShardMessage | undefined => {
   const [head, from, to] = /^piece (\d+) (\d+) /.exec(text) ?? []
   if (head === undefined) {
-    const word = JSON.parse(text) as ShardMessage
-    return types.has(word.type) ? word : undefined
+    const message = JSON.parse(text) as ShardMessage
+    return jsonMessageTypes.has(message.type) ? message : undefined
   }
   const piece = pieceIn(text.slice(head.length))
   return piece && { type: "piece", from: Number(from), to: Number(to), piece }
 }
 
-const types: ReadonlySet<string> = new Set<ShardMessage["type"]>(["configsAfter", "configs", "membersAfter", "members", "claim", "owner", "offer", "opinion"])
+const jsonMessageTypes: ReadonlySet<string> = new Set<ShardMessage["type"]>(["configsAfter", "configs", "membersAfter", "members", "claim", "owner", "offer", "opinion"])

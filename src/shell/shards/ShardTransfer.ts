@@ -9,15 +9,17 @@ import { Copy } from "../../shards/MigrationChunks.ts"
 import type { Departure } from "../../shards/MigrationChunks.ts"
 import type { Acknowledge, Pacer } from "./Pacer.ts"
 import type { RetransmissionTimeout } from "./RetransmissionTimeout.ts"
-import type { Opinion } from "./ShardMessages.ts"
+import type { MigrationReply } from "./ShardMessages.ts"
 
-/** Between the starts of two rounds, once little is left to copy. */
+/** The time between the starts of two rounds, once little is left to copy. */
 const roundIntervalMs = 500
 
-/** Before the last chunk is resent to a target that is not in the configuration yet; doubles up to `maxMs`. */
+/**
+ * The delay before the last chunk is resent to a target that is not in the configuration yet. It doubles up to `maxMs`.
+ */
 const notYetDelay = { minMs: 10, maxMs: 80 }
 
-/** Before the next probe of a transfer that should be over. */
+/** The delay before the next probe of a transfer that should be over. */
 const finishedDelayMs = 1000
 
 /** The fixed cost of a chunk, in characters: a log entry, and a message each way. */
@@ -39,7 +41,7 @@ export interface TransferOptions {
   readonly encode: (piece: Piece) => string
   readonly pacer: Pacer
   readonly timeout: RetransmissionTimeout
-  /** Of `Copy`. */
+  /** The chunk size of `Copy`. */
   readonly pieceSize?: number | undefined
 }
 
@@ -121,19 +123,19 @@ export class ShardTransfer {
     return true
   }
 
-  hear(now: number, opinion: Exclude<Opinion, { readonly type: "notLeader" }>): void {
-    if (opinion.type === "notYet") {
+  hear(now: number, reply: Exclude<MigrationReply, { readonly type: "notLeader" }>): void {
+    if (reply.type === "notYet") {
       this.#rewind()
       this.#pausedUntil = now + Math.min(notYetDelay.minMs * 2 ** this.#retries++, notYetDelay.maxMs)
-    } else if (opinion.type === "arrived" || opinion.copy > this.term) {
+    } else if (reply.type === "arrived" || reply.copy > this.term) {
       // The source's log is about to record the arrival, or a later leader has begun its own copy.
       this.#rewind()
       this.probe()
       this.#pausedUntil = now + finishedDelayMs
-    } else if (opinion.copy === this.term && opinion.offset > this.#acknowledged) {
-      this.#advance(now, opinion.offset, opinion.idle === true)
-    } else if (opinion.copy === this.term && opinion.offset === this.#acknowledged && this.#isProbing) {
-      this.#resend(opinion.echo)
+    } else if (reply.copy === this.term && reply.offset > this.#acknowledged) {
+      this.#advance(now, reply.offset, reply.idle === true)
+    } else if (reply.copy === this.term && reply.offset === this.#acknowledged && this.#isProbing) {
+      this.#resend(reply.echo)
     }
     // Any other reply is a duplicate or stale. It must not restart the timer, or it would delay the retransmission.
   }

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../raft/Server.ts"
-import type { Config, GroupId, Wish } from "../../shards/Configs.ts"
+import type { Config, GroupId, ConfigChange } from "../../shards/Configs.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import type { Sharding } from "../Sharding.ts"
 import { Mail } from "../Transport.ts"
@@ -25,11 +25,11 @@ import type { TenureClaim } from "./TenureRecords.ts"
 
 export interface ShardsOptions {
   readonly sharing: Sharding
-  /** Who takes part, if that can change: `sharing` goes by it. */
+  /** The membership of the groups, if it can change. `sharing` then follows it. */
   readonly roster?: GroupMembership
-  /** This server, which others hear of that. */
+  /** This server's id, for membership gossip. */
   readonly id?: ServerId
-  /** Of a shard on its way (`MigrationDriverOptions`). */
+  /** The chunk size for migrations (`MigrationDriverOptions`). */
   readonly pieceSize?: number
   /** Whether shards may be converted to intents now: no server is known to run an earlier version. Absent: always. */
   readonly converts?: () => boolean
@@ -39,26 +39,26 @@ export interface ShardsOptions {
 
 export interface Shards {
   readonly catalogue: ConfigCache
-  /** Of the groups that have a replica here. */
+  /** The migration drivers of the groups that have a replica in this process. */
   readonly handovers: ReadonlyMap<GroupId, MigrationDriver>
-  /** While this server is one of the controller's. */
+  /** The handler of admin requests; `undefined` unless this server is a member of the controller. */
   readonly wishes: () => ControllerRequests | undefined
   /** Why the request would make shards unavailable; `undefined` if every group that gets shards by it runs. */
-  readonly objection: (config: Config, wish: Wish) => Effect.Effect<string | undefined>
-  /** Where clients' requests and looks go. */
+  readonly objection: (config: Config, wish: ConfigChange) => Effect.Effect<string | undefined>
+  /** The router for clients' requests and reads. */
   readonly router: Router
-  /** Until the scope closes, the process has this replica of a group. */
+  /** Registers this process's replica of a group until the scope closes. */
   readonly serve: (group: GroupId, replica: GroupReplica) => Effect.Effect<void, never, Scope.Scope>
-  /** And this one of the controller. */
+  /** Registers this process's replica of the controller until the scope closes. */
   readonly control: (replica: ControllerReplica) => Effect.Effect<void, never, Scope.Scope>
 }
 
-/** The replica, whose group begins converted if it gets its shards by a cluster's first configuration. */
+/** Wraps the replica so that its group starts converted if the cluster's first configuration gives it shards. */
 const startingConverted = (replica: GroupReplica, converts: () => boolean): GroupReplica => ({
   ...replica,
-  ask: (request, patience) => {
+  ask: (request, timeoutMs) => {
     const starts = request.type === "reconfigure" && request.config.num === 1 && converts()
-    return replica.ask(starts ? { ...request, converted: true } : request, patience)
+    return replica.ask(starts ? { ...request, converted: true } : request, timeoutMs)
   }
 })
 
@@ -75,15 +75,15 @@ export const serveShards = Effect.fnUntraced(function*(
   const probe = new GroupProbe((g) => groups.get(g) ?? [], (dest, text) => mail.send(dest, text))
   let controller: { readonly replica: ControllerReplica; readonly wishes: ControllerRequests } | undefined
 
-  const reply = (source: ServerId, word: ShardMessage | undefined) => word === undefined ? Effect.void : mail.send(source, encodeShardMessage(word))
+  const reply = (source: ServerId, message: ShardMessage | undefined) => message === undefined ? Effect.void : mail.send(source, encodeShardMessage(message))
   const membersOf = (group: GroupId): ReadonlyArray<ServerId> => roster?.membersOf(`${group}`) ?? groups.get(group) ?? []
 
-  const answerClaim = (source: ServerId, claim: TenureClaim): Effect.Effect<void> => {
+  const replyToClaim = (source: ServerId, claim: TenureClaim): Effect.Effect<void> => {
     const { group, num } = claim
     if (controller === undefined) return Effect.void
-    const answered = Effect.flatMap(controller.wishes.claim(claim, membersOf(group).includes(source)), (owner) =>
+    const replied = Effect.flatMap(controller.wishes.claim(claim, membersOf(group).includes(source)), (owner) =>
       owner === undefined ? Effect.void : reply(source, { type: "owner", group, num, owner }))
-    return Effect.asVoid(Effect.forkIn(answered, scope))
+    return Effect.asVoid(Effect.forkIn(replied, scope))
   }
 
   const tenuresOf = (group: GroupId): TenureClaims =>
@@ -94,32 +94,32 @@ export const serveShards = Effect.fnUntraced(function*(
       send: (claim) => Effect.forEach(sharing.controller, (dest) => reply(dest, { type: "claim", ...claim }), { discard: true })
     })
 
-  const take = (source: ServerId, text: string): Effect.Effect<void> => {
-    const word = decodeShardMessage(text)
-    switch (word?.type) {
+  const dispatch = (source: ServerId, text: string): Effect.Effect<void> => {
+    const message = decodeShardMessage(text)
+    switch (message?.type) {
       case undefined:
         return Effect.void
       case "configs":
       case "configsAfter":
-        return reply(source, hear(catalogue, word))
+        return reply(source, hear(catalogue, message))
       case "members":
       case "membersAfter":
-        return roster === undefined ? Effect.void : reply(source, handleMembershipGossip(roster, withoutFormerGroups(word, roster, catalogue.latest, id)))
+        return roster === undefined ? Effect.void : reply(source, handleMembershipGossip(roster, withoutFormerGroups(message, roster, catalogue.latest, id)))
       case "claim":
-        return answerClaim(source, word)
+        return replyToClaim(source, message)
       case "owner":
-        return handovers.get(word.group)?.hear(source, word) ?? Effect.void
+        return handovers.get(message.group)?.hear(source, message) ?? Effect.void
       case "offer":
       case "piece":
-        return handovers.get(word.to)?.hear(source, word) ?? Effect.void
+        return handovers.get(message.to)?.hear(source, message) ?? Effect.void
       case "opinion":
-        if (word.from === prober) return Effect.sync(() => probe.hear(word))
-        return handovers.get(word.from)?.hear(source, word) ?? Effect.void
+        if (message.from === prober) return Effect.sync(() => probe.hear(message))
+        return handovers.get(message.from)?.hear(source, message) ?? Effect.void
     }
   }
-  const takeAll = (letters: ReadonlyArray<Letter>) => Effect.forEach(letters, ({ source, text }) => take(source, text), { discard: true })
+  const dispatchAll = (messages: ReadonlyArray<Letter>) => Effect.forEach(messages, ({ source, text }) => dispatch(source, text), { discard: true })
 
-  yield* mail.receive.pipe(Effect.flatMap(takeAll), Effect.forever, Effect.forkScoped)
+  yield* mail.receive.pipe(Effect.flatMap(dispatchAll), Effect.forever, Effect.forkScoped)
   yield* Effect.forkScoped(syncConfigs(catalogue, () => ({ servers: sharing.controller, applied: controller?.replica.applied })))
   if (roster !== undefined && id !== undefined) yield* Effect.forkScoped(gossipMembership(roster, id))
   return {
@@ -128,8 +128,8 @@ export const serveShards = Effect.fnUntraced(function*(
     wishes: () => controller?.wishes,
     objection: (config, wish) => probe.objection(receiversOf(config, wish).filter((g) => groups.has(g))),
     router: yield* route({ catalogue, here: handovers, groups, converts }),
-    serve: Effect.fnUntraced(function*(group, given) {
-      const replica = startingConverted(given, converts)
+    serve: Effect.fnUntraced(function*(group, groupReplica) {
+      const replica = startingConverted(groupReplica, converts)
       const options = { group, replica, catalogue, tenures: tenuresOf(group), groups, pieceSize, traffic }
       handovers.set(group, yield* Effect.provideService(driveMigrations(options), Mail, mail))
       yield* Effect.addFinalizer(() => Effect.sync(() => handovers.delete(group)))

@@ -1,6 +1,6 @@
 /**
  * A group leader's side of group identity (`src/shards/GroupIdentity.ts`): it gives the log an identity, claims its
- * tenures at the controller, and decides whether the group takes the next configuration, skips it, or waits.
+ * tenures at the controller, and decides whether the group applies the next configuration, skips it, or waits.
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
@@ -12,7 +12,7 @@ import type { GroupState } from "../../shards/Machine.ts"
 import type { ConfigCache } from "./ConfigCache.ts"
 import type { Owner, TenureClaim } from "./TenureRecords.ts"
 
-/** Whether some servers know identities: all do, one does not, or one has not been met. */
+/** Whether some servers know identities: all do, one does not, or the version of one is unknown. */
 export type Support = "all" | "lacking" | "unknown"
 
 export interface TenureClaimsOptions {
@@ -23,8 +23,8 @@ export interface TenureClaimsOptions {
   readonly send: (claim: TenureClaim) => Effect.Effect<void>
 }
 
-/** What a leader does about the next configuration. */
-export type Course =
+/** A leader's decision about the next configuration: apply it, wait, propose an identity entry first, or refuse. */
+export type ConfigDecision =
   | { readonly type: "take" | "wait" }
   | { readonly type: "enter"; readonly request: IdentityRequest }
   | { readonly type: "refuse"; readonly reason: string }
@@ -45,12 +45,12 @@ const upgradeText = (group: GroupId): string =>
 
 export class TenureClaims {
   readonly #options: TenureClaimsOptions
-  /** The controller's answers, by the first configuration of the tenure. An owner never changes. */
+  /** The controller's replies, by the first configuration of the tenure. An owner never changes. */
   readonly #owners = new Map<number, Identity>()
   /** The configuration up to which `#present` is known, and the start of the group's tenure in it. */
   #present: { readonly at: number; readonly num: number | undefined } = { at: 0, num: undefined }
   #retryAt = -Infinity
-  /** Whether the controller's latest answer was that it does not know this server as one of the group. */
+  /** Whether the controller's latest reply was that it does not know this server as one of the group. */
   #isUnlisted = false
 
   constructor(options: TenureClaimsOptions) {
@@ -64,19 +64,19 @@ export class TenureClaims {
     this.#retryAt = -Infinity
   }
 
-  /** Sends the claims that have no answer yet: for the next tenure, and for one that the log entered without a claim. */
+  /** Sends the claims that have no reply yet: for the next tenure, and for one that the log entered without a claim. */
   claim({ config, identity }: GroupState, now: number): Effect.Effect<void> {
     if (identity === undefined || now < this.#retryAt) return Effect.void
     const { group, send } = this.#options
-    const open = [this.#presentTenure(config), this.#nextTenure(config)?.num]
+    const pending = [this.#presentTenure(config), this.#nextTenure(config)?.num]
       .filter((num) => num !== undefined).filter((num) => !this.#owners.has(num))
-    if (open.length > 0) this.#retryAt = now + retryMs
+    if (pending.length > 0) this.#retryAt = now + retryMs
     const { id, inherited } = identity
-    return Effect.forEach(open, (num) => send({ group, num, identity: id, inherited }), { discard: true })
+    return Effect.forEach(pending, (num) => send({ group, num, identity: id, inherited }), { discard: true })
   }
 
   /** `next`: the next configuration, if it is known and the group awaits no shard. */
-  course(state: GroupState, next: Config | undefined): Effect.Effect<Course> {
+  course(state: GroupState, next: Config | undefined): Effect.Effect<ConfigDecision> {
     const { config, identity } = state
     if (identity !== undefined) return Effect.succeed(next === undefined ? { type: "wait" } : this.#decide(state, identity, next))
     const { group, support } = this.#options
@@ -84,7 +84,7 @@ export class TenureClaims {
     const isMixed = this.isMixed
     const used = isNew && isMixed ? this.#nextTenure(config) : undefined
     if (used !== undefined && this.#endOf(used) !== undefined) return Effect.succeed({ type: "refuse", reason: upgradeText(group) })
-    // A member that has not been met may be unable to read the entry, so the entry waits until it is needed.
+    // A member of unknown version may be unable to read the entry, so the entry waits until it is needed.
     const isNeeded = isNew ? next !== undefined : this.#nextTenure(config) !== undefined
     const { members } = support()
     const isDue = isNeeded ? members !== "lacking" : members === "all" && !isNew
@@ -93,7 +93,7 @@ export class TenureClaims {
       ({ type: "enter", request: { type: "identify", id, inherited: !isNew || isMixed } }))
   }
 
-  /** Whether the log may answer an offer or store a chunk for configuration `num`. */
+  /** Whether the log may reply to an offer or store a chunk for configuration `num`. */
   receives({ config, identity }: GroupState, num: number): boolean {
     if (!answersFor(identity?.since ?? 0, num)) return false
     if (num <= config.num || this.isMixed) return true
@@ -108,12 +108,12 @@ export class TenureClaims {
     return true
   }
 
-  /** Whether a server runs an earlier version. A claim may then get no answer, and the group goes on without one. */
+  /** Whether a server runs an earlier version. A claim may then get no reply, and the group continues without one. */
   get isMixed(): boolean {
     return Object.values(this.#options.support()).includes("lacking")
   }
 
-  #decide(state: GroupState, { id }: LogIdentity, next: Config): Course {
+  #decide(state: GroupState, { id }: LogIdentity, next: Config): ConfigDecision {
     const { group } = this.#options
     const owner = this.#owners.get(next.num) ?? null
     if (MayTake(state, group, next, owner, id)) return { type: "take" }

@@ -17,13 +17,13 @@ export interface Tenure {
 
 export interface TenureClaim extends Tenure {
   readonly identity: Identity
-  /** As `LogIdentity` has it. */
+  /** See `LogIdentity`. */
   readonly inherited: boolean
 }
 
 /**
- * The answer to a claim. `unlisted`: the controller does not know the sender as a server of the group. Its log would
- * get no shard, so its claim does not count.
+ * The reply to a claim. `unlisted`: the controller does not know the sender as a server of the group. Its log would get
+ * no shard, so its claim does not count.
  */
 export type Owner = Identity | "unlisted"
 

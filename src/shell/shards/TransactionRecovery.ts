@@ -1,4 +1,7 @@
-/** Recovery of transactions whose coordinator may be gone. It is safe at any moment: the timeouts only spare live ones. */
+/**
+ * Recovery of transactions whose coordinator may be gone. Recovery is safe at any moment: the timeouts only avoid
+ * aborting live transactions.
+ */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
@@ -8,7 +11,10 @@ import type { Gateway } from "../../client/Gateway.ts"
 import { now } from "../../wire/Timer.ts"
 import type { Router, Unfinished } from "./Router.ts"
 
-/** A leader looks for unfinished transactions so often, and recovers those that it has seen for at least as long. */
+/**
+ * A leader scans for unfinished transactions at this interval, and recovers those that it has seen for at least as
+ * long.
+ */
 const sweepIntervalMs = 1000
 
 /** Recovers transactions that block clients, and those that a sweep finds, for as long as the scope is open. */
@@ -18,8 +24,8 @@ export const recoverTransactions = Effect.fnUntraced(function*(
 ): Effect.fn.Return<void, never, Scope.Scope> {
   const clock = yield* Clock.Clock
   const inFlight = new Set<string>()
-  /** When this server first and last met each transaction in each shard. */
-  const met = new Map<string, { readonly firstAt: number; lastAt: number }>()
+  /** When this server first and last saw each transaction in each shard. */
+  const sightings = new Map<string, { readonly firstAt: number; lastAt: number }>()
 
   /** A recovery that fails is started again by the next blocked request or sweep. */
   const start = (name: string, recovery: Effect.Effect<void, unknown>): Effect.Effect<unknown, never, Scope.Scope> => {
@@ -28,22 +34,22 @@ export const recoverTransactions = Effect.fnUntraced(function*(
     return Effect.forkScoped(Effect.ensuring(Effect.ignore(recovery), Effect.sync(() => inFlight.delete(name))))
   }
 
-  const meet = ({ recovery, timeoutMs }: Unfinished): Effect.Effect<unknown, never, Scope.Scope> => {
+  const observe = ({ recovery, timeoutMs }: Unfinished): Effect.Effect<unknown, never, Scope.Scope> => {
     const name = `transaction ${recovery.id} ${recovery.phase} ${recovery.participants[0]}`
     const at = now(clock)
-    const times = met.get(name) ?? { firstAt: at, lastAt: at }
+    const times = sightings.get(name) ?? { firstAt: at, lastAt: at }
     times.lastAt = at
-    met.set(name, times)
+    sightings.set(name, times)
     return at - times.firstAt < timeoutMs || recover === undefined ? Effect.void : start(name, recover(recovery))
   }
 
   const sweep = Effect.suspend(() => {
-    for (const [name, { lastAt }] of met) if (now(clock) - lastAt > 3 * sweepIntervalMs) met.delete(name)
-    return Effect.forEach(unfinished(), meet, { discard: true })
+    for (const [name, { lastAt }] of sightings) if (now(clock) - lastAt > 3 * sweepIntervalMs) sightings.delete(name)
+    return Effect.forEach(unfinished(), observe, { discard: true })
   })
 
   yield* Queue.take(locked).pipe(
-    Effect.flatMap((blocker) => typeof blocker === "string" ? start(`key ${blocker}`, free(blocker)) : meet(blocker)),
+    Effect.flatMap((blocker) => typeof blocker === "string" ? start(`key ${blocker}`, free(blocker)) : observe(blocker)),
     Effect.forever,
     Effect.forkScoped
   )
