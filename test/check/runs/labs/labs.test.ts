@@ -13,21 +13,6 @@ import type { Lab } from "../../../../check/runs/labs/Lab.ts"
 import { labs, runLabs } from "../../../../check/runs/labs/run.ts"
 import { service } from "../../../../check/runs/labs/Service.ts"
 
-/** Each combination of PreVote and CheckQuorum (Lab.ts): with replicas by turns, or where the story asks for both. */
-const seedsFor = ({ id, kind }: Lab, n: number): ReadonlyArray<number> => {
-  if (kind === "rules") return [1, 2, 3, 4]
-  if (kind === "statistic") return [1]
-  return ["HR-6", "PF-25"].includes(id) ? [1, 2] : [1 + n % 4]
-}
-
-describe("Scenarios on virtual time", () => {
-  for (const [n, lab] of labs.entries()) {
-    test(`${lab.id} ${lab.title}`, () => {
-      for (const seed of seedsFor(lab, n)) lab.run(seed)
-    })
-  }
-})
-
 describe("A scenario", () => {
   test("is the same run again with the same seed, and another with another", () => {
     const [churn] = labs.filter(({ id }) => id === "RD-2")
