@@ -14,6 +14,7 @@
  */
 import { cpus } from "node:os"
 import { parseArgs } from "node:util"
+import { columns } from "./columns.ts"
 import { Contest } from "./Contest.ts"
 import { measurements } from "./rows.ts"
 import type { Row } from "./rows.ts"
@@ -24,8 +25,7 @@ const table = (rows: ReadonlyArray<Row>): string => {
     ["row", "what", "Porcupine", "Lockstep", "ratio", "goal", ""],
     ...rows.map((r) => [r.row, r.what, r.porcupine ?? "", r.lockstep, r.ratio ?? "", r.goal, verdict(r)])
   ]
-  const widths = cells[0]!.map((_, column) => Math.max(...cells.map((row) => row[column]!.length)))
-  return cells.map((row) => row.map((cell, column) => cell.padEnd(widths[column]!)).join("  ").trimEnd()).join("\n")
+  return columns(cells)
 }
 
 const progress = (text: string): void => {

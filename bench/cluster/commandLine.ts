@@ -14,12 +14,6 @@ export const progress = (text: string): void => {
 /** Where figures are from. */
 export const thisMachine = (): string => `${cpus().length} × ${cpus()[0]?.model.trim()}, Node.js ${process.version}`
 
-/** Rows of cells as a table. */
-export const columns = (cells: ReadonlyArray<ReadonlyArray<string>>): string => {
-  const widths = cells[0]!.map((_, column) => Math.max(...cells.map((row) => row[column]!.length)))
-  return cells.map((row) => row.map((cell, column) => cell.padEnd(widths[column]!)).join("  ").trimEnd()).join("\n")
-}
-
 export const positive = (name: string, text: string): number => {
   if (!/^[1-9][0-9]{0,8}$/.test(text)) throw new Error(`--${name} ${text}: expected a whole number from 1 on`)
   return Number(text)

@@ -8,7 +8,8 @@
 import { grouped } from "../../check/tools/support/figures.ts"
 import { median } from "../../check/tools/support/statistics.ts"
 import { Cluster } from "./Cluster.ts"
-import { columns, progress, thisMachine } from "./commandLine.ts"
+import { columns } from "../columns.ts"
+import { progress, thisMachine } from "./commandLine.ts"
 import { lockstep } from "./kinds.ts"
 import { buildLoad, runLoad } from "./load.ts"
 

@@ -12,7 +12,8 @@ import { crc32 } from "node:zlib"
 import { lastIndex, termAt } from "../../../src/raft/Server.ts"
 import { type Durable, type Storage, StorageError, type StorageRecord } from "../../../src/shell/Storage.ts"
 import { fileLog } from "../../../src/shell/storage/FileLog.ts"
-import { type Choose, type DiskFault, ForgetfulDisk, type Operation } from "../simulation/disk/ForgetfulDisk.ts"
+import { chooser, ForgetfulDisk } from "../simulation/disk/ForgetfulDisk.ts"
+import type { Choose, DiskFault, Operation } from "../simulation/disk/ForgetfulDisk.ts"
 import { after, nothing } from "../simulation/disk/records.ts"
 import { Damage, DiskActions, InitDisk, IsPrefix, Mended, PowerCut, Torn } from "../../models/disk/Disk.ts"
 import type { Checkpoint, Disk, Frame } from "../../models/disk/Disk.ts"
@@ -379,15 +380,6 @@ class RefinementRun {
       }
     }
     return { checkpoint, segments }
-  }
-}
-
-/** Deterministic, from a seed. */
-export const chooser = (seed: number): Choose => {
-  let state = seed
-  return (n) => {
-    state = (Math.imul(state, 1664525) + 1013904223) >>> 0
-    return Math.floor(state / 2 ** 32 * n)
   }
 }
 
