@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { main } from "../support/Program.ts"
 import { interrupted } from "./interrupted.ts"
+import { hasJava } from "../support/hasJava.ts"
 
 const root = fileURLToPath(new URL("../../", import.meta.url))
 const dir = mkdtempSync(join(tmpdir(), "lockstep-cli-"))
@@ -98,7 +99,7 @@ describe("Scenarios that can't go on, or can't be read", () => {
 describe("A missing tool: exit code 4", () => {
   it("no Java", () => oneLine(["tlc", "one-server"], 4, /no Java found/, noJava))
   it("no Java, and TLC required", () => oneLine(["check", "--require-tlc"], 4, /no Java found/, noJava))
-  it.skipIf(spawnSync("java", ["-version"]).status !== 0)("a jar without TLC (needs Java)", () =>
+  it.skipIf(!hasJava)("a jar without TLC (needs Java)", () =>
     oneLine(["tlc", "one-server"], 4, /not a jar with TLC/, { TLA2TOOLS_JAR: join(root, "package.json") }))
 })
 

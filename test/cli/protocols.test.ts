@@ -6,8 +6,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
-import { findProgram } from "../../check/tools/support/findProgram.ts"
 import { main } from "../support/Program.ts"
+import { hasJava } from "../support/hasJava.ts"
 
 const directory = mkdtempSync(join(tmpdir(), "lockstep-protocols-"))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -133,7 +133,7 @@ it("exits with 4 without Java", () => {
   expect({ status, stderr }).toEqual({ status: 4, stderr: expect.stringMatching(/^[^\n]*java[^\n]*\n$/i) })
 })
 
-describe.skipIf(findProgram(["java"]) === undefined)("with a module (needs Java)", () => {
+describe.skipIf(!hasJava)("with a module (needs Java)", () => {
   const findingOf = (line: string, options = {}) => {
     const { status, stderr, stdout } = lockstep(`${line} --library lib --json`, options)
     expect(stdout, stderr).not.toBe("")

@@ -12,12 +12,12 @@ import { main } from "../support/Program.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { loadModels } from "../../check/models/table/load.ts"
 import { projectJar } from "../../check/models/compare/TlcModel.ts"
+import { hasJava } from "../support/hasJava.ts"
 
 const root = fileURLToPath(new URL("../../", import.meta.url))
 const dir = mkdtempSync(join(tmpdir(), "lockstep-tlc-command-"))
 afterAll(() => rmSync(dir, { recursive: true }))
 
-const java = spawnSync("java", ["-version"]).status === 0
 const pinned = (name: string) => loadModels().find((model) => model.name === name)!.pinned!
 
 interface Ended {
@@ -64,7 +64,7 @@ it("--save keeps what is there: a second model's modules, and a file of somebody
   expect([readFileSync(join(folder, "Raft.tla"), "utf8"), readdirSync(folder).includes("MCWindow.tla")]).toEqual(["my own", false])
 })
 
-describe.skipIf(!java)("With Java", () => {
+describe.skipIf(!hasJava)("With Java", () => {
   it.each([["chunks", "MCChunks"], ["kv-retry", "MCKvRetry"], ["disk", "MCDisk"]])(
     "%s, saved, runs with the jar and nothing else, and has the pinned numbers",
     async (name, module) => {

@@ -6,10 +6,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import packageJson from "../../package.json" with { type: "json" }
 import { blocksOf } from "../docs/Page.ts"
 import { session } from "../docs/Session.ts"
-import { findProgram } from "../../check/tools/support/findProgram.ts"
 import { freePorts } from "../../check/tools/support/freePorts.ts"
 import { clone, endAll, folder, nodeOf, output, project, run, start } from "./Project.ts"
 import { until } from "../../check/tools/support/until.ts"
+import { hasJava } from "../support/hasJava.ts"
 
 const oldest = /\d+\.\d+/.exec(packageJson.engines.node)![0]
 const here = folder()
@@ -192,7 +192,7 @@ test("the examples of its pages are well typed there, and those for vitest pass"
   expect(output(user, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Test Files +\d+ passed \(\d+\)/)
 })
 
-test.skipIf(findProgram(["java"]) === undefined)("tutorial 6 prints what it shows, and its files are well typed (needs Java)", () => {
+test.skipIf(!hasJava)("tutorial 6 prints what it shows, and its files are well typed (needs Java)", () => {
   const { actual, shown } = session("docs/tutorials/6-check-your-protocol.md", user, (command) => run(user, "sh", "-c", command))
   expect(shown.map(({ status }) => status)).toEqual([0, 1, 0, 1, 0])
   expect(actual).toEqual(shown)

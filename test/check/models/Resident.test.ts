@@ -14,14 +14,13 @@ import { until } from "../../../check/tools/support/until.ts"
 import { layerOf } from "../../../check/models/compare/Layer.ts"
 import { loadModels, specDirectory } from "../../../check/models/table/load.ts"
 import { projectJar } from "../../../check/models/compare/TlcModel.ts"
-import { findJava } from "../../../check/tools/tlc/Jar.ts"
 import { runTlc } from "../../../check/tools/tlc/Tlc.ts"
+import { hasJava } from "../../support/hasJava.ts"
 
 const dir = mkdtempSync(join(tmpdir(), "lockstep-resident-test-"))
 afterAll(() => rmSync(dir, { recursive: true }))
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const java = Result.isSuccess(await run(Effect.result(findJava())))
 
 /** Its names, numbers and values are those of other modules, too, and mean something else. */
 const Small = `---- MODULE Small ----
@@ -81,7 +80,7 @@ const told = async ({ cfg, tla }: { readonly tla: string; readonly cfg: string }
   return { ...(Result.isSuccess(found) ? { ...found.success, seconds: 0 } : { outcome: "refused", why: found.failure.message }), steps }
 }
 
-describe.skipIf(!java)(`A Java that stays${java ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+describe.skipIf(!hasJava)(`A Java that stays${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
   test("says of each module what a fresh one says, whatever it ran before", async () => {
     const all = []
     for (const each of cases()) all.push({ ...each, fresh: await told(each, false) })

@@ -5,16 +5,15 @@ import * as Result from "effect/Result"
 import { describe, expect, test } from "vitest"
 import { raftModels } from "../../../check/models/table/load.ts"
 import { rootOf } from "../../../check/models/families/RaftModel.ts"
-import { findJava } from "../../../check/tools/tlc/Jar.ts"
 import type { Trace } from "../../../check/runs/trace/Format.ts"
 import { samples } from "../../../check/runs/trace/samples.ts"
 import { readTrace } from "../../../check/runs/trace/TraceReader.ts"
 import { Threads } from "../../../check/suite/Thread.ts"
 import { rootTraces, traceRow } from "../../../check/suite/rows/traces.ts"
+import { hasJava } from "../../support/hasJava.ts"
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const java = Result.isSuccess(await run(Effect.result(findJava())))
 const rowOf = (traces: ReadonlyArray<Trace>) =>
   run(traceRow(() => traces, { deep: false, requireTlc: false, onProgress: () => {}, signal: new AbortController().signal }).run)
 
@@ -49,7 +48,7 @@ test("a check by a thread of its own says what came of it, and ends when it is t
   await run(threads.end)
 })
 
-describe.skipIf(!java)(`the row of traces${java ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+describe.skipIf(!hasJava)(`the row of traces${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
   test("fails with fewer events than it asks for, though TLC accepts them", async () => {
     const [name, text] = [...samples][0]!
     const row = await rowOf([Result.getOrThrow(readTrace(text, name))])

@@ -2,15 +2,14 @@
 // others compared with TLC; what can't be is refused.
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
-import { spawnSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
 import { boundNames, boundsOf, withBounds } from "../../../../check/models/compare/Bounds.ts"
 import { compareModel } from "../../../../check/models/compare/checkModel.ts"
 import { loadModels } from "../../../../check/models/table/load.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const models = loadModels()
 const named = (name: string) => models.find((model) => model.name === name)!
-const java = spawnSync("java", ["-version"]).status === 0
 
 describe("Own bounds", () => {
   it("put to what they are, they leave every model as it is", () => {
@@ -42,7 +41,7 @@ describe("Own bounds", () => {
     refused("election", { requests: 1000, heartbeats: 1000, restarts: 1000, snapshots: 1000 }, /together too much may happen/)
   })
 
-  it.skipIf(!java).each([
+  it.skipIf(!hasJava).each([
     ["election", { servers: 2, terms: 2, requests: 1, values: 2, together: 2 }],
     ["lost-batch", { requests: 1, restarts: 1 }],
     ["kv-retry", { clients: 2, opens: 2, retries: 0, clocks: 2, entries: 2, snapshots: 1 }]

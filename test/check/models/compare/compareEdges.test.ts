@@ -1,7 +1,6 @@
 // Goal: a change in the specification is found through TLC's evaluator, whatever its JVM has evaluated before.
 import { NodeServices } from "@effect/platform-node"
 import { Effect } from "effect"
-import { spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -9,6 +8,7 @@ import { afterAll, describe, expect, test } from "vitest"
 import { compareModel, holds } from "../../../../check/models/compare/checkModel.ts"
 import { loadModels } from "../../../../check/models/table/load.ts"
 import { mutatedSpec, swapTwoActions } from "../mutatedSpec.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const directory = mkdtempSync(join(tmpdir(), "lockstep-edges-test-"))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -17,7 +17,7 @@ const spec = loadModels().find(({ name }) => name === "one-server")!
 const compare = (options: Parameters<typeof compareModel>[2]) =>
   Effect.runPromise(Effect.provide(compareModel(spec, true, options), NodeServices.layer))
 
-describe.skipIf(spawnSync("java", ["-version"]).status !== 0)("a model's edges (needs Java)", () => {
+describe.skipIf(!hasJava)("a model's edges (needs Java)", () => {
   test("other labels are a difference although all counts agree, also between two comparisons that hold", async () => {
     expect(holds(await compare({}))).toBe(true)
     const { differences, tlc } = await compare({ library: mutatedSpec(directory, swapTwoActions) })

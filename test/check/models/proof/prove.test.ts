@@ -10,6 +10,7 @@ import { SolverMissing, startSolver } from "../../../../check/models/proof/logic
 import { prove } from "../../../../check/models/proof/prove.ts"
 import { findJar } from "../../../../check/tools/tlc/Jar.ts"
 import { edited, withAction } from "./edited.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const root = join(import.meta.dirname, "../../../..")
 const solver = await startSolver().catch((error) => error instanceof SolverMissing ? undefined : Promise.reject(error))
@@ -63,7 +64,7 @@ describe.skipIf(solver === undefined)("prove (needs z3-solver)", () => {
   })
 })
 
-test.skipIf(spawnSync("java", ["-version"]).status !== 0)("SANY accepts each module in spec/proof (needs Java)", async () => {
+test.skipIf(!hasJava)("SANY accepts each module in spec/proof (needs Java)", async () => {
   const jar = await Effect.runPromise(Effect.provide(findJar(root), NodeServices.layer))
   const cwd = join(root, "spec/proof")
   const files = readdirSync(cwd).filter((name) => name.endsWith(".tla"))

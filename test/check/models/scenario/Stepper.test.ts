@@ -1,7 +1,7 @@
 // Goal: the stepper does what docs/reference/scenarios.md says, and every run of it is a scenario and a behaviour of the
 // specification. Method: short runs with known results, and random runs that are exported and replayed.
 import { NodeServices } from "@effect/platform-node"
-import { Effect, Result } from "effect"
+import { Effect } from "effect"
 import { describe, expect, test } from "vitest"
 import { loadModels } from "../../../../check/models/table/load.ts"
 import { choicesOf } from "../../../../check/models/scenario/ModelRun.ts"
@@ -14,7 +14,7 @@ import { projectJar } from "../../../../check/models/compare/TlcModel.ts"
 import { replayInTlc } from "../../../../check/models/scenario/TlcReplay.ts"
 import { checkLinearizable } from "../../../../check/tools/linearizability/check/check.ts"
 import { kv } from "../../../../check/tools/linearizability/models/kv.ts"
-import { findJava } from "../../../../check/tools/tlc/Jar.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const cluster = (...setup: ReadonlyArray<string>): RaftMoment => begin(setup) as RaftMoment
 
@@ -227,7 +227,6 @@ const randomRun = (seed: number): RaftMoment => {
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const hasJava = Result.isSuccess(await run(Effect.result(findJava())))
 
 describe("Random runs", () => {
   test("pass as scenarios, reach the same state from their lines, and have linearizable histories", () => {

@@ -1,21 +1,20 @@
 import { NodeServices } from "@effect/platform-node"
-import { Effect, Result } from "effect"
+import { Effect } from "effect"
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, test } from "vitest"
-import { findJava } from "../../../../check/tools/tlc/Jar.ts"
 import { specDirectory } from "../../../../check/models/table/load.ts"
 import { projectJar } from "../../../../check/models/compare/TlcModel.ts"
 import { entryAt, lastIndex } from "../../../../src/raft/Server.ts"
 import { runScenario } from "../../../../check/models/scenario/Scenario.ts"
 import type { Course } from "../../../../check/models/scenario/Scenario.ts"
 import { replayInTlc } from "../../../../check/models/scenario/TlcReplay.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const java = Result.isSuccess(await run(Effect.result(findJava())))
 
 const replay = (courses: ReadonlyArray<Course>, library?: string) =>
   run(Effect.flatMap(projectJar, (jar) => replayInTlc(courses, jar, library)))
@@ -31,20 +30,20 @@ const altered = (course: Course, step: number, change: (s: Course["steps"][numbe
   steps: course.steps.map((s, n) => n === step - 1 ? change(s) : s)
 })
 
-test.skipIf(!java)("TLC follows a story step by step, on every course that it takes", async () => {
+test.skipIf(!hasJava)("TLC follows a story step by step, on every course that it takes", async () => {
   const { courses } = told("stale-snapshot-and-truncation.txt")
   expect(courses.length).toBe(3)
   expect(await replay(courses)).toEqual([])
 })
 
-test.skipIf(!java)("TLC gets stuck where a story says something else than the specification", async () => {
+test.skipIf(!hasJava)("TLC gets stuck where a story says something else than the specification", async () => {
   const [course] = told("leader-completeness-by-commit-term.txt").courses
   const wrong = altered(course!, 9, (s) => ({ ...s, after: { ...s.after, currentTerm: s.after.currentTerm + 1 } }))
   const short = altered(course!, 12, (s) => ({ ...s, label: "ApplyAction", message: undefined }))
   expect((await replay([course!, wrong, short])).map(({ course, step }) => [course, step])).toEqual([[1, 9], [2, 12]])
 })
 
-test.skipIf(!java)("what is violated is said of the story in which it is, and of no other", async () => {
+test.skipIf(!hasJava)("what is violated is said of the story in which it is, and of no other", async () => {
   const library = mkdtempSync(join(tmpdir(), "lockstep-replay-test-"))
   try {
     cpSync(fileURLToPath(specDirectory), library, { recursive: true })

@@ -1,17 +1,16 @@
 import { NodeServices } from "@effect/platform-node"
-import { Effect, Result } from "effect"
+import { Effect } from "effect"
 import { readdirSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { runScenario } from "../../../../check/models/scenario/Scenario.ts"
 import { projectJar } from "../../../../check/models/compare/TlcModel.ts"
 import { replayInTlc } from "../../../../check/models/scenario/TlcReplay.ts"
-import { findJava } from "../../../../check/tools/tlc/Jar.ts"
 import { chromium, usePlayground } from "./usePlayground.ts"
 import { userOf } from "./user.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const execute = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const hasJava = Result.isSuccess(await execute(Effect.result(findJava())))
 
 const directory = new URL("../../../../check/models/scenarios/", import.meta.url)
 

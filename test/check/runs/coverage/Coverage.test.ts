@@ -9,16 +9,15 @@ import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { raftModels, specDirectory } from "../../../../check/models/table/load.ts"
 import { projectJar } from "../../../../check/models/compare/TlcModel.ts"
-import { findJava } from "../../../../check/tools/tlc/Jar.ts"
 import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
 import { claimsOfExecutions, claimsOfModel, varied } from "../../../../check/runs/coverage/Claims.ts"
 import { faults, unexecuted } from "../../../../check/runs/coverage/CodeCoverage.ts"
 import { guardsOf, Source } from "../../../../check/runs/coverage/Guards.ts"
 import { evaluate, missingFrom, sourcesOf } from "../../../../check/runs/coverage/SpecCoverage.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 type Services = NodeServices.NodeServices
 const run = <A, E>(effect: Effect.Effect<A, E, Services>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const java = Result.isSuccess(await run(Effect.result(findJava())))
 
 // One state for each x in 0 .. 9: of 10 evaluations, the outcomes can be counted by hand.
 const toy = `---- MODULE Toy ----
@@ -42,7 +41,7 @@ Spec == Init /\\ [][Next]_<<x, y>>
 ====
 `
 
-describe.skipIf(!java)(`guards${java ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+describe.skipIf(!hasJava)(`guards${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
   let jar = ""
   const dir = mkdtempSync(join(tmpdir(), "lockstep-coverage-"))
   beforeAll(async () => {

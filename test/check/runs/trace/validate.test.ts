@@ -3,7 +3,7 @@ import { Effect, Result } from "effect"
 import fc from "fast-check"
 import { join } from "node:path"
 import { beforeAll, describe, expect, test } from "vitest"
-import { findJar, findJava } from "../../../../check/tools/tlc/Jar.ts"
+import { findJar } from "../../../../check/tools/tlc/Jar.ts"
 import { alteredSomewhere, read, without } from "../../../../check/runs/trace/alter.ts"
 import { accepted, good, rejected } from "./claims.ts"
 import type { Trace } from "../../../../check/runs/trace/Format.ts"
@@ -14,12 +14,12 @@ import { readTrace } from "../../../../check/runs/trace/TraceReader.ts"
 import { traceText } from "../../../../check/runs/trace/TraceWriter.ts"
 import { validateTraces } from "../../../../check/runs/trace/validate.ts"
 import type { Verdict } from "../../../../check/runs/trace/validate.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
   Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const java = Result.isSuccess(await run(Effect.result(findJava())))
 
-describe.skipIf(!java)(`TLC validates traces${java ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
+describe.skipIf(!hasJava)(`TLC validates traces${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
   let jar: string
   beforeAll(async () => {
     jar = await run(findJar(join(import.meta.dirname, "../../../..")))

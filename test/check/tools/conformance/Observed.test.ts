@@ -7,7 +7,6 @@ import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
 import { expect, it } from "vitest"
 import { operators } from "../../../correspondence/Correspondence.ts"
-import { findProgram } from "../../../../check/tools/support/findProgram.ts"
 import { explore as search } from "../../../../check/tools/explorer/Explore.ts"
 import { loadModels } from "../../../../check/models/table/load.ts"
 import { raftModel } from "../../../../check/models/families/RaftModel.ts"
@@ -23,9 +22,9 @@ import { tlcVerdicts, watchModel } from "../../../../check/runs/conformance/TlcC
 import type { Run } from "../../../../check/runs/conformance/TlcConformance.ts"
 import { refusedAfter, walk } from "../../../../check/runs/conformance/randomWalks.ts"
 import { alarmOf, watched } from "../../../../check/runs/conformance/falseAlarms.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const here = (name: string) => join(import.meta.dirname, name)
-const hasJava = findProgram(["java"]) !== undefined
 
 it("the rules have the names that they have in spec/Observed.tla, and so has what they ask", () => {
   const names = operators(readFileSync(here("../../../../spec/Observed.tla"), "utf8")).map(({ name }) => name)

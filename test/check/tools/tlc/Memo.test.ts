@@ -10,13 +10,13 @@ import { findJar } from "../../../../check/tools/tlc/Jar.ts"
 import { runTlc } from "../../../../check/tools/tlc/Tlc.ts"
 import { memoClass } from "../../../../check/tools/tlc/memoClass.ts"
 import { residentClass } from "../../../../check/tools/tlc/residentClass.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const root = join(import.meta.dirname, "../../../..")
 const dir = mkdtempSync(join(tmpdir(), "lockstep-memo-test-"))
 afterAll(() => rmSync(dir, { recursive: true }))
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const java = spawnSync("java", ["-version"]).status === 0
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
 
 /** TLC on a module with these definitions, whose variable x takes the values 0, 1 and 2. */
@@ -45,7 +45,7 @@ test.skipIf(!javac.startsWith("javac 17"))("the classes are those of Memo.java a
   }
 })
 
-describe.skipIf(!java)("With Java", () => {
+describe.skipIf(!hasJava)("With Java", () => {
   test("each operator says what its definition says, also when it is asked again", async () => {
     const found = await tlc(`
 f == [a |-> 1, b |-> 2, c |-> 3]

@@ -6,8 +6,9 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { tla, tlc } from "../../../../check/tools/protocol/index.ts"
 import { mendClass } from "../../../../check/tools/tlc/mendClass.ts"
-import { hasJava, moduleWriter } from "../protocol/spec/modules.ts"
+import { moduleWriter } from "../protocol/spec/modules.ts"
 import { pinnedJar } from "../protocol/spec/jars.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const { directory, write } = moduleWriter()
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""

@@ -10,8 +10,8 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { JarName } from "../../../../check/tools/tlc/cache.ts"
 import { findJar } from "../../../../check/tools/tlc/Jar.ts"
-import { hasJava } from "../protocol/spec/modules.ts"
 import { pinnedJar } from "../protocol/spec/jars.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-jar-test-"))
 afterAll(() => rmSync(folder, { recursive: true }))

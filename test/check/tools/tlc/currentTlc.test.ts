@@ -2,8 +2,9 @@
 import { describe, expect, test } from "vitest"
 import { cover, equal, follow, skeleton, tla, tlc } from "../../../../check/tools/protocol/index.ts"
 import type { Finding } from "../../../../check/tools/protocol/index.ts"
-import { hasJava, moduleWriter } from "../protocol/spec/modules.ts"
+import { moduleWriter } from "../protocol/spec/modules.ts"
 import { currentJar as jar, pinnedJar } from "../protocol/spec/jars.ts"
+import { hasJava } from "../../../support/hasJava.ts"
 
 const { write } = moduleWriter()
 

@@ -2,7 +2,8 @@
 import { describe, expect, test } from "vitest"
 import { tlc } from "../../../../../check/tools/protocol/check/index.ts"
 import type { TlcOptions } from "../../../../../check/tools/protocol/check/index.ts"
-import { hasJava, moduleWriter } from "../spec/modules.ts"
+import { moduleWriter } from "../spec/modules.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
 const { write } = moduleWriter()
 const check = (body: string, config: string, options: TlcOptions = {}) =>

@@ -7,9 +7,8 @@ import { TlcEvaluationError, tlc } from "../../../../../check/tools/protocol/che
 import type { TlcOptions } from "../../../../../check/tools/protocol/check/index.ts"
 import { callText } from "../../../../../check/tools/protocol/finding/index.ts"
 import { ProtocolError } from "../../../../../check/tools/protocol/values/index.ts"
-import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
-const hasJava = findProgram(["java"]) !== undefined
 const root = mkdtempSync(join(tmpdir(), "lockstep any module "))
 afterAll(() => rmSync(root, { recursive: true }))
 

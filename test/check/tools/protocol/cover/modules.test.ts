@@ -6,7 +6,8 @@ import { cover } from "../../../../../check/tools/protocol/cover/index.ts"
 import { textOf } from "../../../../../check/tools/protocol/finding/index.ts"
 import { follow } from "../../../../../check/tools/protocol/follow/index.ts"
 import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
-import { hasJava, moduleWriter } from "../spec/modules.ts"
+import { moduleWriter } from "../spec/modules.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
 const { directory, write } = moduleWriter()
 const participants = ["p1", "p2", "p3"]

@@ -1,5 +1,4 @@
 // Goal: `equal` and `skeleton` work with TLC's evaluator. Method: one module, its twin, and wrong twins.
-import { spawnSync } from "node:child_process"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { equal } from "../../../../../check/tools/protocol/equal/index.ts"
@@ -8,8 +7,8 @@ import { skeleton } from "../../../../../check/tools/protocol/skeleton/index.ts"
 import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
 import { each } from "../../../../../check/tools/protocol/twin/index.ts"
 import { same } from "../../../../../check/tools/protocol/values/index.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
-const java = spawnSync("java", ["-version"]).status === 0
 const file = join(import.meta.dirname, "Queue.tla")
 
 const take = (s, w, job) => ({ held: { ...s.held, [w]: job }, jobs: s.jobs.difference(new Set([job])) })
@@ -24,7 +23,7 @@ const twin = (changed = {}) => ({
   }
 })
 
-describe.skipIf(!java)(`with TLC${java ? "" : " (not run: no Java)"}`, () => {
+describe.skipIf(!hasJava)(`with TLC${hasJava ? "" : " (not run: no Java)"}`, () => {
   let spec
   beforeAll(() => void (spec = tla(file)))
   afterAll(() => spec.close())

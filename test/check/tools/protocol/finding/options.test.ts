@@ -4,7 +4,8 @@ import {
   cover, equal, executions, explore, follow, ProtocolError, skeleton, tla, tlc
 } from "../../../../../check/tools/protocol/index.ts"
 import { fakeSpec } from "../equal/fakeSpec.ts"
-import { hasJava, moduleWriter } from "../spec/modules.ts"
+import { moduleWriter } from "../spec/modules.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
 const spec = fakeSpec({
   init: [{ count: 0 }],

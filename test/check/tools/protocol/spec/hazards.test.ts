@@ -2,7 +2,8 @@
 import { describe, expect, test } from "vitest"
 import { cover, equal, follow, tla } from "../../../../../check/tools/protocol/index.ts"
 import { pinnedJar } from "./jars.ts"
-import { hasJava, moduleWriter } from "./modules.ts"
+import { moduleWriter } from "./modules.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
 const { write } = moduleWriter()
 const dial = "\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nTurn == x' = 1 - x /\\ y' = y\nNext == Turn\n"

@@ -6,7 +6,8 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test, vi } from "vitest"
 import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
-import { hasJava, moduleWriter } from "./modules.ts"
+import { moduleWriter } from "./modules.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
 const { directory, write } = moduleWriter()
 const endless = write("Endless", String.raw`

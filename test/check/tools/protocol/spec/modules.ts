@@ -1,11 +1,8 @@
 // Writes the tests' modules into a temporary directory.
-import { spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll } from "vitest"
-
-export const hasJava = spawnSync("java", ["-version"]).status === 0
 
 export const moduleWriter = () => {
   const directory = mkdtempSync(join(tmpdir(), "lockstep-oracle-test-"))

@@ -7,7 +7,8 @@ import { tlc } from "../../../../../check/tools/protocol/check/index.ts"
 import { tla } from "../../../../../check/tools/protocol/spec/index.ts"
 import { quickly } from "../../../../../check/tools/tlc/javaOptions.ts"
 import { pinnedJar } from "./jars.ts"
-import { hasJava, moduleWriter } from "./modules.ts"
+import { moduleWriter } from "./modules.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
 const { directory, write } = moduleWriter()
 const config = "SPECIFICATION Spec INVARIANT Small CHECK_DEADLOCK FALSE"

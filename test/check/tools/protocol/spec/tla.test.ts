@@ -9,7 +9,8 @@ import { oracleClasses } from "../../../../../check/tools/protocol/spec/oracleCl
 import { normal, numberOf, valueOf } from "../../../../../check/tools/protocol/values/index.ts"
 import { runTlc } from "../../../../../check/tools/tlc/Tlc.ts"
 import { compileOracle } from "./compileOracle.ts"
-import { hasJava, moduleWriter } from "./modules.ts"
+import { moduleWriter } from "./modules.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
 const { directory, write } = moduleWriter()
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""

@@ -15,13 +15,13 @@ import { pinnedJar } from "../../protocol/spec/jars.ts"
 import { classFile } from "../../../../../check/tools/tlc/distributed/classFile.ts"
 import { joinServer } from "../../../../../check/tools/tlc/distributed/Join.ts"
 import { serveTlc } from "../../../../../check/tools/tlc/distributed/Serve.ts"
+import { hasJava } from "../../../../support/hasJava.ts"
 
 const root = join(import.meta.dirname, "../../../../..")
 const dir = mkdtempSync(join(tmpdir(), "lockstep-distributed-test-"))
 afterAll(() => rmSync(dir, { recursive: true }))
 
 const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))
-const java = spawnSync("java", ["-version"]).status === 0
 
 /** Local addresses (hexadecimal) of what listens on the port, as the system has them. */
 const listeners = (port: number): ReadonlyArray<string> =>
@@ -50,7 +50,7 @@ test("a port in use is refused in a line", async () => {
   expect(refused.message).toMatch(new RegExp(`^can't listen on 127.0.0.1:${port}: .*EADDRINUSE`))
 })
 
-describe.skipIf(!java)("With Java", () => {
+describe.skipIf(!hasJava)("With Java", () => {
   test("the last step is the server's to tell, and what it violates the worker's; both on loopback only", async () => {
     writeFileSync(join(dir, "Counter.tla"), `---- MODULE Counter ----
 EXTENDS Naturals
