@@ -27,17 +27,17 @@ export const agreementOf = ({ electionTimeout, heartbeatInterval, servers, setti
 export const shardedAgreementOf = (configuration: Configuration, sharing: Sharding, id: ServerId): Agreement => ({
   ...agreementOf(configuration),
   servers: "in groups",
-  // One field: programs that know no hash tags compare it, too.
+  // One field holds both, so that older versions without hash tags compare it too.
   shards: sharing.hashTags === true ? `${sharing.shards} with hash tags` : sharing.shards,
   controller: sharing.controller,
   ...Object.fromEntries(groupsOf(sharing, id).map((g) => [`groups.${g}`, sharing.groups.get(g)]))
 })
 
-/** What of it still has to agree: files say only who a group has begun with. */
+/** The fields that must still agree. The cluster file gives only the initial members of a group. */
 export const lastingIn = ({ indices }: Pick<GroupMembership, "indices">, agreement: Agreement): Agreement =>
   Object.fromEntries(Object.entries(agreement).filter(([field]) => !((indices[field.replace(/^groups\./, "")] ?? 0) > 0)))
 
-/** A field of theirs that doesn't go with one of ours, as a rule the same one. */
+/** A field of a peer that conflicts with a field of this server, usually the same field. */
 export interface Difference {
   readonly field: string
   readonly theirs: unknown
@@ -48,7 +48,7 @@ export interface Difference {
 const isRarer = (heartbeatInterval: unknown, electionTimeout: unknown): boolean =>
   typeof heartbeatInterval === "number" && typeof electionTimeout === "number" && heartbeatInterval >= electionTimeout
 
-/** What keeps two servers from being in one cluster. Fields that only one of them has, being newer, are no difference. */
+/** The conflicts that keep two servers out of one cluster. A field that only the newer server has is ignored. */
 export const differences = (ours: Agreement, theirs: Agreement): ReadonlyArray<Difference> => {
   const found: Array<Difference> = []
   const compare = (field: string, ourField: string, differs: (theirs: unknown, ours: unknown) => boolean) => {
@@ -64,8 +64,8 @@ export const differences = (ours: Agreement, theirs: Agreement): ReadonlyArray<D
 }
 
 /**
- * The whole configuration, in short: what servers go by that compare no fields. So these fields, in this order, are part of
- * the protocol.
+ * A digest of the whole configuration, for servers that do not compare single fields. These fields and their order are
+ * therefore part of the protocol.
  */
 export const fingerprint = (configuration: Configuration): string => {
   const { electionTimeout: { max, min }, heartbeatInterval, maxRaftStateBytes, servers, settings } = configuration

@@ -9,10 +9,10 @@ import type { GroupId, Shard } from "../shards/Configs.ts"
 import type { Sharding } from "./Sharding.ts"
 import type { GroupId as GroupName } from "./Transport.ts"
 
-/** The controller's group, by the name that its messages and its folder have; those of the others are their numbers. */
+/** The name of the controller's group in messages and directories. Other groups are named by their numbers. */
 export const controllerName = "controller"
 
-/** A configuration, and which entry of the group's log it is; 0: the cluster file has it. */
+/** A configuration and its index in the group's log. Index 0 means that it comes from the cluster file. */
 export interface Enrolled {
   readonly configuration: Configuration
   readonly index: Index
@@ -21,12 +21,12 @@ export interface Enrolled {
 export class GroupMembership implements Sharding {
   readonly shards: Shard
   readonly hashTags: boolean
-  /** Those that vote. The map stays the same one, and what it has doesn't. */
+  /** The voters of each group. The map is updated in place. */
   readonly groups = new Map<GroupId, ReadonlyArray<ServerId>>()
   #controller: ReadonlyArray<ServerId> = []
-  /** The latest that are known to be committed. */
+  /** The latest configurations that are known to be committed. */
   readonly #latest = new Map<GroupName, Enrolled>()
-  /** By which this process' own replicas go. */
+  /** The configurations in force at this process's own replicas. */
   readonly #inForce = new Map<GroupName, Enrolled>()
   readonly #heard: Array<() => void> = []
 
@@ -43,7 +43,7 @@ export class GroupMembership implements Sharding {
     return this.#controller
   }
 
-  /** By name: of each group, how far its changes are known here. */
+  /** The index of each group's latest known configuration, by group name. */
   get indices(): Readonly<Record<GroupName, Index>> {
     return Object.fromEntries([...this.#latest].map(([name, { index }]) => [name, index]))
   }
@@ -55,7 +55,7 @@ export class GroupMembership implements Sharding {
     else this.groups.set(Number(name), voters)
   }
 
-  /** From now on `hear` is told whenever anything changes. */
+  /** Registers a listener that is called after every change. */
   watch(hear: () => void): void {
     this.#heard.push(hear)
   }
@@ -64,29 +64,29 @@ export class GroupMembership implements Sharding {
     for (const hear of this.#heard) hear()
   }
 
-  /** This is committed. */
+  /** Records a committed configuration. */
   learn(name: GroupName, enrolled: Enrolled): void {
     if (enrolled.index <= (this.#latest.get(name)?.index ?? 0)) return
     this.#enrol(name, enrolled)
     this.#tell()
   }
 
-  /** The process' own replica of the group goes by this. */
+  /** Records the configuration in force at this process's replica of the group. */
   goBy(name: GroupName, enrolled: Enrolled, committed: boolean): void {
-    // That of a server that waits to be told of one.
+    // A server that has not yet received a configuration has an empty one.
     if (Members(enrolled.configuration).length === 0) return
     this.#inForce.set(name, enrolled)
     if (committed) this.learn(name, enrolled)
     this.#tell()
   }
 
-  /** The process has no replica of the group any more. */
+  /** Records that the process no longer has a replica of the group. */
   leave(name: GroupName): void {
     this.#inForce.delete(name)
     this.#tell()
   }
 
-  /** What whoever knows only so much hasn't heard of. */
+  /** The committed configurations that are newer than these indices. */
   after(indices: Readonly<Record<GroupName, Index>>): ReadonlyArray<readonly [GroupName, Enrolled]> {
     return [...this.#latest].filter(([name, { index }]) => index > (indices[name] ?? 0))
   }
@@ -95,7 +95,7 @@ export class GroupMembership implements Sharding {
     return this.#latest.get(name)
   }
 
-  /** What the process goes by, and what is committed as far as it knows. */
+  /** The configurations in force here, and those that are known to be committed. */
   get #all(): ReadonlyArray<Enrolled> {
     return [...this.#inForce.values(), ...this.#latest.values()]
   }
@@ -104,36 +104,36 @@ export class GroupMembership implements Sharding {
     return new Set(this.#all.flatMap(({ configuration }) => Members(configuration)))
   }
 
-  /** Who gets the group's log. */
+  /** The servers that receive the group's log. */
   membersOf(name: GroupName): ReadonlyArray<ServerId> {
     const { configuration } = this.#inForce.get(name) ?? this.#latest.get(name) ?? {}
     return configuration === undefined ? [] : Members(configuration)
   }
 
-  /** Where a member is reached (`placeText`), if a log says so. */
+  /** A member's addresses (`placeText`), if a log has them. */
   placeOf(id: ServerId): string | undefined {
-    // The latest word on it, as far as different logs can be compared.
+    // The highest index wins, although indices of different logs are only roughly comparable.
     return this.#all.toSorted((a, b) => b.index - a.index).find(({ configuration }) => configuration.places?.[id] !== undefined)?.configuration.places![id]
   }
 
-  /** The groups that have this server, `byLog`: not only by the cluster file. */
+  /** The groups of which this server is a member. With `byLog`, membership by the cluster file alone is ignored. */
   namesOf(id: ServerId, byLog: boolean): ReadonlyArray<GroupName> {
     return [...this.#latest].flatMap(([name, { configuration, index }]) =>
       Members(configuration).includes(id) && (index > 0 || !byLog) ? [name] : [])
   }
 
-  /** Whether a log has this server: after a start its own may, before it knows what is committed. */
+  /** Whether a log lists this server. After a start, its own log may do so before the commit index is known. */
   hasByLog(id: ServerId): boolean {
     return this.#all.some(({ configuration, index }) => index > 0 && Members(configuration).includes(id))
   }
 
-  /** Whether the group goes on without this server, which has a replica of it. */
+  /** Whether the group has removed this server, which still has a replica of it. */
   isWithout(name: GroupName, id: ServerId): boolean {
     const latest = this.#latest.get(name)
     return latest !== undefined && !Members(latest.configuration).includes(id) && latest.index >= (this.#inForce.get(name)?.index ?? 0)
   }
 
-  /** Who must know the disk of a server that is in these groups. */
+  /** The servers that must know the disk identity of a member of these groups. */
   participantsOf(names: ReadonlyArray<GroupName>) {
     const own = names.flatMap((name) => this.#inForce.get(name) ?? this.#latest.get(name) ?? [])
     const changed = own.filter(({ index }) => index > 0)

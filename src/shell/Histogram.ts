@@ -8,7 +8,7 @@ export const bucketBounds: ReadonlyArray<number> = [
 export interface Durations {
   /** Observations in each bucket; not cumulative. */
   readonly counts: ReadonlyArray<number>
-  /** Of all observations, in seconds. */
+  /** The sum of all observations, in seconds. */
   readonly sum: number
 }
 

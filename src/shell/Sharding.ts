@@ -5,17 +5,20 @@ import { textOf } from "../wire/Address.ts"
 import type { Address } from "../wire/Address.ts"
 
 export interface Sharding {
-  /** How many. */
+  /** The number of shards. */
   readonly shards: Shard
-  /** Whether keys with the same hash tag are in one (`tagOf`); absent: no. Data stays where it is, so this never changes. */
+  /**
+   * Whether keys with the same hash tag (`tagOf`) share a shard; default: false. The setting never changes, because
+   * stored keys would not move.
+   */
   readonly hashTags?: boolean
-  /** Those that there are, by number; the controller's configurations say which of them take part. Ids are sorted. */
+  /** The sorted server ids of each group, by number. The controller's configurations say which groups have joined. */
   readonly groups: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   /** The servers that replicate the configurations. */
   readonly controller: ReadonlyArray<ServerId>
 }
 
-/** As the cluster file has it. */
+/** The sharding fields as they appear in the cluster file. */
 export interface ShardingFields {
   readonly shards?: number | undefined
   readonly hashTags?: boolean | undefined
@@ -25,7 +28,7 @@ export interface ShardingFields {
 
 const usualShards = 10
 
-/** Each configuration names the holder of each shard, and every server has all configurations. */
+/** The limit exists because each configuration lists every shard's owner, and every server keeps all configurations. */
 const mostShards = 10_000
 
 const problemOf = (members: ReadonlyArray<string>, servers: ReadonlyArray<ServerId>): string | undefined => {
@@ -38,7 +41,7 @@ const problemOf = (members: ReadonlyArray<string>, servers: ReadonlyArray<Server
 
 type Reached = Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address }
 
-/** An address that two have: whoever asks there for one of the servers would get the other. */
+/** The error for an address that is used twice: a request for one server would reach the other. */
 const sharedAddress = (servers: ReadonlyMap<ServerId, Reached>): string | undefined => {
   const users = new Map<string, string>()
   for (const [id, { clients, http, peers }] of servers) {
@@ -53,7 +56,7 @@ const sharedAddress = (servers: ReadonlyMap<ServerId, Reached>): string | undefi
   return undefined
 }
 
-/** The first mistake in the fields, in one line; `undefined`: none. */
+/** The first error in the fields, in one line; `undefined` if they are valid. */
 export const shardingProblem = ({ controller, groups, hashTags, shards }: ShardingFields, addresses: ReadonlyMap<ServerId, Reached>): string | undefined => {
   const servers = [...addresses.keys()]
   if (groups === undefined) {
@@ -73,7 +76,7 @@ export const shardingProblem = ({ controller, groups, hashTags, shards }: Shardi
   return idle === undefined ? sharedAddress(addresses) : `servers.${idle}: is in no group`
 }
 
-/** What fields without a mistake say. */
+/** The sharding that valid fields describe. */
 export const shardingOf = ({ controller, groups = {}, hashTags = false, shards = usualShards }: ShardingFields): Sharding => {
   const sorted = Object.entries(groups)
     .map(([name, ids]): [GroupId, ReadonlyArray<ServerId>] => [Number(name), [...ids].sort()])

@@ -5,16 +5,16 @@ import { isServerId } from "./ServerAddresses.ts"
 
 /** PEM texts, all from the same certificate authority. */
 export interface Certificates {
-  /** The authority: whose certificates count. */
+  /** The certificate authority whose certificates are trusted. */
   readonly ca: string
-  /** This process's own; a server's has its id for a name, as subject or among the alternatives. */
+  /** The certificate of this process. A server's certificate has its id as the subject or as an alternative name. */
   readonly cert: string
   readonly key: string
 }
 
 /**
- * Why this certificate (DER) isn't the server's; `undefined`: it is. Its subject counts even if there are alternatives, which
- * may name the server's host for clients that look for that.
+ * Why this certificate (DER) is not the server's; `undefined` if it is. The subject counts even if there are
+ * alternative names, which may name the server's host for clients that verify it.
  */
 export const otherThan = (id: string, certificate: Uint8Array): string | undefined => {
   const found = new X509Certificate(certificate)

@@ -3,18 +3,18 @@ import type * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { keepTimer, now } from "./Timer.ts"
 
-/** Keys that a cluster reads or writes in a millisecond, at the least: on a busy machine, by way of another server. */
+/** The lowest expected rate of reads or writes: that of a busy machine, with forwarding by another server. */
 const slowestKeys = 20
 
 /** The extra time that a request is allowed for its number of keys, in milliseconds. */
 export const extraTimeoutMs = (keys: number): number => Math.floor(keys / slowestKeys)
 
 export interface ReplyTimeouts<Waiting> {
-  /** It is given up so many milliseconds from now, unless it is forgotten before. */
+  /** Starts a timeout for the request, which fires unless `forget` is called first. */
   readonly wait: (waiting: Waiting, milliseconds: number) => void
-  /** Nobody waits there any more. */
+  /** Cancels the timeout of the request. */
   readonly forget: (waiting: Waiting) => void
-  /** What lets time run out; when it is interrupted, there is none left for anybody. */
+  /** Runs the timer. When this effect is interrupted, all pending requests time out. */
   readonly run: Effect.Effect<never>
 }
 
@@ -24,7 +24,7 @@ export const makeReplyTimeouts = <Waiting>(
   giveUp: (waiting: Waiting, milliseconds: number) => void
 ): ReplyTimeouts<Waiting> => {
   const patients = new Map<Waiting, { readonly until: number; readonly milliseconds: number }>()
-  /** When the first of them gives up. */
+  /** The earliest deadline. */
   let first = Infinity
   const wakeAt = (until: number) => {
     if (until >= first) return

@@ -12,7 +12,7 @@ export interface Place {
   readonly http?: Address
 }
 
-/** As JSON. Equal places have equal texts. */
+/** Encodes the addresses as JSON. Equal addresses have equal texts. */
 export const placeText = ({ clients, http, peers }: Place): string =>
   JSON.stringify({ peers: textOf(peers), clients: textOf(clients), ...http === undefined ? {} : { http: textOf(http) } })
 
@@ -21,7 +21,7 @@ const portIn = (fields: object, port: string): Address | undefined => {
   return typeof text === "string" ? addressOf(text) : undefined
 }
 
-/** What `placeText` wrote; `undefined`: it wasn't that. */
+/** Parses the result of `placeText`; `undefined` for any other text. */
 export const placeOf = (text: string): Place | undefined => {
   let fields: unknown
   try {
@@ -44,5 +44,5 @@ export const serverNameOf = (id: string): string => id.replace(/\..*$/, "")
 /** Which of its server's disks an id names: 1 for `s2`. */
 export const diskOf = (id: string): number => Number(/\.(\d+)$/.exec(id)?.[1] ?? 1)
 
-/** Of a server, or of one of its later disks. */
+/** Whether the text is the id of a server, or of one of its later disks. */
 export const isServerId = (text: string): boolean => /^s[1-9][0-9]*(\.[1-9][0-9]*)?$/.test(text)

@@ -1,4 +1,7 @@
-/** The size of a reply, and its encoding in parts. A long reply never becomes one string, which would copy all its values. */
+/**
+ * The size of a reply, and its encoding in parts. A long reply never becomes one string, which would copy all its
+ * values.
+ */
 import { encode } from "./Resp.ts"
 import type { Bytes, Protocol, RespValue } from "./Resp.ts"
 

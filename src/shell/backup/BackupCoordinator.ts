@@ -1,7 +1,7 @@
 /**
- * The coordinator of a sharded backup. The coordinator takes a consistent cut (`ConsistentCut.ts`) of the controller and of
- * every group that has a leader, and accepts only a complete cut (`cutCompleteness.ts`). The caller supplies transport and
- * storage.
+ * The coordinator of a sharded backup. The coordinator takes a consistent cut (`ConsistentCut.ts`) of the controller
+ * and of every group that has a leader, and accepts only a complete cut (`cutCompleteness.ts`). The caller supplies
+ * transport and storage.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -25,14 +25,14 @@ export type CutStep = "hold" | "take" | "release"
 export interface CutServers<Part extends Taken, E> {
   /** The leader of each group, and of the controller, as far as one can be found. */
   readonly leaders: Effect.Effect<ReadonlyMap<GroupName, string>>
-  /** Runs a step of `Moments` on a server. The result is the reason of a failure, or `undefined`. */
+  /** Runs a step of `ConsistentCuts` on a server. The result is the reason for a failure, or `undefined`. */
   readonly tell: (
     server: string,
     step: CutStep,
     id: string,
     groups: ReadonlyArray<GroupName>
   ) => Effect.Effect<string | undefined>
-  /** Fetches what the server has taken of a group (`Moments.hand`). */
+  /** Fetches the state of a group that the server has captured (`ConsistentCuts.hand`). */
   readonly fetch: (server: string, id: string, group: GroupName) => Effect.Effect<Part, E>
 }
 
@@ -54,13 +54,13 @@ const placementIn = (cut: Cut, group: GroupId): Placement => {
   return placement ?? placementOf(fromPieces(pieces()), group)
 }
 
-/** Why these groups of the cut are not a whole cluster; `undefined`: they are. */
+/** Why these groups of the cut are not a complete cluster; `undefined` if they are. */
 export const whyCutIsNotWhole = (cut: Cut, groups = groupsAmong(cut.keys())): string | undefined =>
   whyNotWhole(configsIn(controllerIn(cut)), new Map(groups.map((group) => [group, placementIn(cut, group)])))
 
 /**
- * The state to restore for a group that a whole cut lacks: no shards, in the latest configuration. A group that started
- * empty would replay the configurations, and serve its former shards without their keys.
+ * The state to restore for a group that a complete cut lacks: no shards, in the latest configuration. A group that
+ * started empty would replay the configurations, and serve its former shards without their keys.
  */
 export const vacantGroup = (cut: Cut, group: GroupId, shards: number): Taken => {
   const machine = groupMachine(group, shards)
@@ -68,7 +68,7 @@ export const vacantGroup = (cut: Cut, group: GroupId, shards: number): Taken => 
   return { index: 1, term: 1, pieces: piecesOf(machine, { ...machine.init, config }) }
 }
 
-/** Has these leaders take their states at one moment. */
+/** Makes these leaders capture their states as one consistent cut. */
 const takeMoment = Effect.fnUntraced(function*(
   tell: CutServers<Taken, never>["tell"],
   leaderOf: ReadonlyMap<GroupName, string>
@@ -118,13 +118,13 @@ const retried = Effect.fnUntraced(function*<A, E>(
   }
 })
 
-/** A whole cut; or, after the timeout, the reason why the last attempt gave none. */
+/** A complete cut or, after the timeout, the reason why the last attempt failed. */
 export const takeCut = <Part extends Taken, E>(
   servers: CutServers<Part, E>,
   timeoutMs: number = usualTimeoutMs
 ): Effect.Effect<Cut<Part> | string, E> => retried(attempt(servers), timeoutMs)
 
-/** A consistent cut of the groups that have a leader, which need not be whole; or the reason why there is none. */
+/** A consistent, possibly incomplete cut of the groups that have a leader, or the reason why there is none. */
 export const takeLeaders = <Part extends Taken, E>(
   { fetch, leaders, tell }: CutServers<Part, E>
 ): Effect.Effect<Cut<Part> | string, E> =>

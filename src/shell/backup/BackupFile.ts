@@ -18,7 +18,7 @@ import { fileHeader, fileHeaderLength, frame, frameEnd, frameHeaderLength, heade
 import type { FileFault, FileId } from "../storage/Frame.ts"
 import { pieceParts, piecesIn } from "../storage/Records.ts"
 
-/** Where the others are segments of a log, by number. */
+/** The file id of a backup. Other framed files are log segments, and have their segment number here. */
 const backup: FileId = { number: 2 ** 32 - 1, salt: 0 }
 
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
@@ -29,25 +29,25 @@ const Placement = Schema.Struct({
   leaving: Schema.Array(Schema.Struct({ shard: Count, num: Count }))
 })
 
-/** The last entry that a state has, the term that the server was in, and a group's placement (`cutCompleteness.ts`). */
+/** The index of a state's last entry, the server's term, and a group's placement (`cutCompleteness.ts`). */
 const at = { index: Count, term: Count, placement: Schema.optionalKey(Placement) }
 
-/** What a backup says of itself. */
+/** The metadata in the last frame of a backup. */
 const BackupMetadata = Schema.Struct({
   cluster: Schema.String,
   ...at,
-  /** When it was made. */
+  /** The time at which the backup was made. */
   date: Schema.String,
-  /** Of which groups it has the states, and how many shards they share out; then the other index and term are 0. */
+  /** In a sharded backup: its groups, and the number of shards. The top-level index and term are then 0. */
   groups: Schema.optionalKey(Schema.Record(Schema.String, Schema.Struct(at))),
   shards: Schema.optionalKey(Count),
-  /** Of such groups: whether hash tags say the shards of keys. */
+  /** In a sharded backup: whether hash tags determine the shard of a key. */
   hashTags: Schema.optionalKey(Schema.Literal(true)),
-  /** Of the cluster's latest restore, if there was one. */
+  /** The epoch of the cluster's latest restore, if there was one. */
   epoch: Schema.optionalKey(Count),
   /** The backup is one server's whole log, which no quorum has confirmed. */
   unconfirmed: Schema.optionalKey(Schema.Literal(true)),
-  /** Of such a log: the term of its last entry, by which the logs of several survivors are compared. */
+  /** The term of the last entry of an unconfirmed log, by which the logs of several survivors are compared. */
   lastTerm: Schema.optionalKey(Count),
   /** What a backup without a quorum may lack, in sentences for the operator. */
   caveats: Schema.optionalKey(Schema.Array(Schema.String))
@@ -57,17 +57,17 @@ export type BackupMetadata = typeof BackupMetadata.Type
 export const epochField = ({ restored }: KV): Pick<BackupMetadata, "epoch"> =>
   restored === undefined ? {} : { epoch: restored.epoch }
 
-/** Before the pieces of a group's state. */
+/** The frame that precedes the chunks of a group's state. */
 const Heading = Schema.Struct({ group: Schema.String })
 
-/** What a frame says that has no pieces. */
+/** The content of a frame that holds no chunks. */
 const Words = Schema.Union([Heading, Schema.Struct({ backup: BackupMetadata })])
 const wordsIn = (payload: Buffer) => Schema.decodeUnknownSync(Words)(JSON.parse(payload.toString()))
 
-/** Characters of a snapshot's piece. */
+/** The size of a snapshot chunk, in characters. */
 const pieceSize = 65_536
 
-/** A state's pieces, made as they are taken. */
+/** The chunks of a state, produced on demand. */
 export type Pieces = () => Iterable<string>
 
 export const piecesOf = <State>(machine: Pick<Machine<State, never, unknown>, "piecesOf">, state: State): Pieces => () =>
@@ -106,7 +106,10 @@ export const backupOf = (pieces: Pieces, about: BackupMetadata): Stream.Stream<U
   Stream.mapEffect(Stream.fromIterable(framesOfState(pieces, about), { chunkSize: 1 }), (bytes) =>
     Effect.as(Effect.yieldNow, bytes))
 
-/** The bytes of one backup made of those of several groups, which were taken at one moment. By group: its file, which was checked. */
+/**
+ * The bytes of one backup that joins the backups of several groups from one consistent cut. `files` has the verified
+ * file of each group.
+ */
 export function* joined(files: ReadonlyMap<GroupId, string>, about: BackupMetadata): Generator<Uint8Array, void> {
   const payloads = function*(): Generator<Buffer, void> {
     for (const [group, file] of files) {
@@ -117,7 +120,7 @@ export function* joined(files: ReadonlyMap<GroupId, string>, about: BackupMetada
   yield* framesOf(payloads(), about)
 }
 
-/** A file with a fault that a `StorageError` tells. */
+/** A fault in a backup file, which is reported as a `StorageError`. */
 class Faulty extends Error {
   readonly fault: FileFault
 
@@ -163,7 +166,7 @@ const opened = <A>(path: string, use: (handle: number) => A): A => {
   }
 }
 
-/** What the whole file says of itself, once each byte of it was looked at. Fails with `corrupt`, `foreign` or `failed`. */
+/** Verifies every byte of the file, and returns its metadata. Fails with `corrupt`, `foreign` or `failed`. */
 export const checkBackup = (path: string): Effect.Effect<BackupMetadata, StorageError> =>
   Effect.try({
     try: () =>
@@ -180,7 +183,7 @@ export const checkBackup = (path: string): Effect.Effect<BackupMetadata, Storage
     catch: (cause) => cause instanceof Faulty ? new StorageError({ ...cause.fault, file: path }) : diskFailure(path, "read", cause)
   })
 
-/** The pieces of a state, in parts, from a file that was checked. `group`: whose state, if it has several. */
+/** The chunks of a state in a verified file, frame by frame. `group` selects the state in a sharded backup. */
 export function* partsOf(path: string, group?: GroupId): Generator<{ readonly payload: Buffer; readonly pieces: ReadonlyArray<string> }, void> {
   const handle = fs.openSync(path, "r")
   try {
@@ -197,7 +200,7 @@ export function* partsOf(path: string, group?: GroupId): Generator<{ readonly pa
   }
 }
 
-/** The pieces of a state in a file that was checked. */
+/** The chunks of a state in a verified file. */
 export const storedPieces = (path: string, group?: GroupId): Pieces =>
   function*() {
     for (const { pieces } of partsOf(path, group)) yield* pieces

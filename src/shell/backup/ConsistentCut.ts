@@ -18,22 +18,22 @@ import type { GroupId } from "../Transport.ts"
 import type { Pieces } from "./BackupFile.ts"
 import type { Placement } from "./cutCompleteness.ts"
 
-/** Milliseconds for which requests wait, at the most: whoever makes the backup may be gone. */
+/** The longest time for which requests are held, in milliseconds. The backup's coordinator may have crashed. */
 const longest = 2000
 
-/** What a group had. */
+/** The captured state of a group. */
 export interface Taken {
   readonly index: Index
   readonly term: Term
-  /** Made as they are taken. */
+  /** The chunks of the state, produced on demand. */
   readonly pieces: Pieces
   /** Absent for the controller. */
   readonly placement?: Placement
 }
 
-/** A group's replica, as far as it matters here. */
+/** The part of a group's replica that a backup needs. */
 export interface Source {
-  /** All that is committed, if this server leads the group. */
+  /** Reads the committed state, if this server leads the group. */
   readonly look: Effect.Effect<Answer<Omit<Taken, "term">>>
   readonly term: Effect.Effect<Term>
 }
@@ -44,16 +44,16 @@ interface Held {
   isOver: boolean
 }
 
-/** `undefined`: done; else why not. */
+/** The result of a step: `undefined` on success, or the reason for the failure. */
 type Done = Effect.Effect<string | undefined>
 
 export interface ConsistentCuts {
-  /** What a group's log is asked for goes through it. */
+  /** Runs a request to a group's log, after any current hold has ended. Every such request goes through here. */
   readonly pass: <A>(work: Effect.Effect<A>) => Effect.Effect<A>
   readonly hold: (id: string) => Done
   readonly take: (id: string, groups: ReadonlyArray<GroupId>) => Done
   readonly release: (id: string) => Done
-  /** What was taken of a group; it is kept until then, or until another moment is held. */
+  /** Returns a group's captured state, once. The state is kept until this call or the next `hold`. */
   readonly hand: (id: string, group: GroupId) => Taken | undefined
 }
 
@@ -70,7 +70,7 @@ export const makeConsistentCuts = Effect.fnUntraced(function*(sourceOf: (group: 
       if (held === one) gate.openUnsafe()
     })
 
-  /** What it has, and in which term; a string: why nobody can tell. */
+  /** The group's state and term, or the reason why they cannot be read. */
   const look = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Taken | string> {
     const source = sourceOf(group)
     if (source === undefined) return `isn't in group ${group}`

@@ -7,7 +7,7 @@ import type { BackupMetadata } from "./BackupFile.ts"
 import { cutIn } from "./restore.ts"
 
 export interface BackupContents {
-  /** Without the keys of shards that are between two groups. */
+  /** The number of keys, without those of shards that are migrating. */
   readonly keys: number
   /** Why the backup does not have each shard exactly once. */
   readonly fault: string | undefined

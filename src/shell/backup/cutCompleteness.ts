@@ -9,7 +9,7 @@ import type { Config, GroupId, Shard } from "../../shards/Configs.ts"
 import { awaited } from "../../shards/Group.ts"
 import type { Arrival, Group } from "../../shards/Group.ts"
 
-/** How far a group has come with its migrations. */
+/** The progress of a group's migrations. */
 export interface Placement {
   /** The number of the group's configuration. */
   readonly config: number
@@ -32,7 +32,7 @@ export const configsIn = ({ data }: KV): ReadonlyArray<Config> => {
   return configs
 }
 
-/** Why a cut of these groups cannot be whole, whatever their states are; `undefined`: the latest members are there. */
+/** Why a cut of these groups is incomplete, whatever their states; `undefined` if it has all of the latest groups. */
 export const whyMissing = (configs: ReadonlyArray<Config>, present: ReadonlyArray<GroupId>): string | undefined => {
   const latest = configs.at(-1)
   const missing = [...latest?.groups ?? [], ...latest?.holder ?? []].find((g) => g !== null && !present.includes(g))
@@ -50,7 +50,7 @@ const faultOf = ({ num, shard }: Arrival, source?: Placement, target?: Placement
   return hasArrived || isKept ? undefined : "has left its source, but has not arrived"
 }
 
-/** Why the cut is not whole; `undefined`: it is whole. */
+/** Why the cut is incomplete; `undefined` if it is complete. */
 export const whyNotWhole = (
   configs: ReadonlyArray<Config>,
   placements: ReadonlyMap<GroupId, Placement>

@@ -17,14 +17,14 @@ import type { Durable, StorageError, StorageRecord } from "../Storage.ts"
 /** The vote of a restored server until its first start. No server has this id. */
 const notStarted = "(restored)"
 
-/** Where a restored log begins. */
+/** The start of a restored log. */
 export interface LogStart {
   readonly index: Index
   readonly term: Term
   readonly members: ReadonlyArray<ServerId>
 }
 
-/** The first record of a restored log: a snapshot, whose pieces are written separately. */
+/** The first record of a restored log: a snapshot, whose chunks are written separately. */
 export const restoredRecord = ({ index, members, term }: LogStart): StorageRecord => ({
   sequence: 1,
   currentTerm: term,

@@ -30,22 +30,22 @@ import { restoredRecord } from "./firstStart.ts"
 import type { LogStart } from "./firstStart.ts"
 
 export interface RestoreOptions {
-  /** A backup that was checked, and what it says of itself. */
+  /** The path of a verified backup, and its metadata. */
   readonly file: string
   readonly about: BackupMetadata
   readonly cluster: Pick<ClusterFile, "cluster" | "storage"> & {
     readonly servers: ReadonlyArray<ServerId>
-    /** The groups of a sharded cluster, with their servers. Those that the backup has must be whole. */
+    /** The groups of a sharded cluster, with their servers. The backup's groups must form a complete cut. */
     readonly groups?: ReadonlyMap<GroupId, ReadonlyArray<ServerId>>
   }
   readonly id: ServerId
-  /** Must be empty, or not there. */
+  /** The data directory, which must be empty or absent. */
   readonly folder: string
 }
 
 /**
- * Each folder of a cluster has a mark from the start that all others can know, wherever they are made. Whoever restores one of them
- * again is found out by the marks of the starts since.
+ * The first mark of a restored directory. Every server can compute it, on whichever machine it is restored. A directory
+ * that is restored a second time is detected, because it lacks the marks of the later starts.
  */
 const markFor = ({ about, cluster }: RestoreOptions, id: ServerId): string =>
   createHash("sha256").update(JSON.stringify([about, cluster.cluster, cluster.servers, id])).digest("base64url").slice(0, markLength)
@@ -102,14 +102,14 @@ const makeDatabase = (part: Part): Effect.Effect<void, StorageError> =>
     catch: (cause) => cause instanceof StoreFault ? new StorageError(cause.fault) : diskFailure(part.folder, "write", cause)
   })
 
-/** The cut in a sharded backup that was checked. */
+/** The cut in a verified sharded backup. */
 export const cutIn = (file: string, { groups = {} }: BackupMetadata): Cut =>
   new Map(Object.entries(groups).map(([name, at]) => [name, { ...at, pieces: storedPieces(file, name) }]))
 
 /** The root of a new ext4 volume has this directory, and counts as empty. */
 const fsckDirectory = "lost+found"
 
-/** The folder, ours alone, with the data. */
+/** Locks the directory, and writes the data into it. */
 const make = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Disk, StorageError, Scope.Scope> {
   yield* claim(part.folder, () => false)
   const disk = yield* realDisk(part.folder)
@@ -143,7 +143,7 @@ export const restore = Effect.fnUntraced(function*(options: RestoreOptions): Eff
     const taken = cut.get(group) ?? vacantGroup(cut, Number(group), about.shards!)
     made.push([group, own, yield* make({ ...taken, folder: own, storage, members })])
   }
-  // The folder of them all says which disk it is, and each of them whose data it has.
+  // The top directory records the disk identity, and each group's directory records its owner.
   yield* writeIdentity(yield* realDisk(folder), fileNameIn(folder), {}, folderFor(options))
   for (const [group, own, disk] of made) {
     yield* writeIdentity(disk, fileNameIn(own), { cluster, id, group, ...about.hashTags === true ? { hashTags: true } : {} })

@@ -1,6 +1,6 @@
 /**
- * Recovery from quorum loss: builds a complete cut (`cutCompleteness.ts`) from states of different points in time. A survivor's
- * log may be behind the other groups, so a shard may be duplicated or missing, and the controller may lack
+ * Recovery from quorum loss: builds a complete cut (`cutCompleteness.ts`) from states of different points in time. A
+ * survivor's log may be behind the other groups, so a shard may be duplicated or missing, and the controller may lack
  * configurations. The result has the latest configuration that any state knows, the newest copy of each shard at its
  * owner, and no migration in flight.
  */

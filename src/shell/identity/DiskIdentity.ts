@@ -5,52 +5,56 @@
  */
 import type { ServerId } from "../../raft/Server.ts"
 
-/** What is known of another server's disk. */
+/** A server's record of a peer's disk. */
 export interface Known {
-  /** It has had a disk that may have promised something. */
+  /** The peer has had a disk that may hold promises. */
   readonly used: boolean
-  /** Its last start that is known, and that start's mark; 0 and "": none. */
+  /** The number and the mark of the peer's last known start; 0 and "" if none is known. */
   readonly starts: number
   readonly mark: string
 }
 
-/** What a server's folder says of itself, and of others. */
+/** The identity state of a data directory: its own disk identity, and its records of peers. */
 export interface Folder {
-  /** Of how many starts the server has a mark here, and the marks, one after the other: the earliest may be missing. */
+  /** The number of starts with this directory, and their concatenated marks. The earliest marks may be dropped. */
   readonly starts: number
   readonly marks: string
-  /** `new`: nobody relies on it yet. `moved`: it did count, and may have gone on elsewhere since. */
+  /**
+   * `new`: no peer relies on the disk yet. `counts`: the disk is admitted. `moved`: the disk was admitted, and its
+   * server may since have run with another copy.
+   */
   readonly standing: "new" | "counts" | "moved"
-  /** Its server has stopped in order, and not started since. */
+  /** The server shut down cleanly, and has not started since. */
   readonly stopped: boolean
-  /** Its files aren't those that its server wrote, but a copy. */
+  /** The files are a copy of those that the server wrote. */
   readonly copied: boolean
-  /** By id; of who isn't there nothing is known. */
+  /** The records of peers, by id. Nothing is known about a peer without a record. */
   readonly book: Readonly<Record<ServerId, Known>>
 }
 
 export const Unknown: Known = { used: false, starts: 0, mark: "" }
 
-/** By a disk that nobody here has met. */
+/** The record of a peer that has used a disk which this server has never seen. */
 export const Used: Known = { used: true, starts: 0, mark: "" }
 
 export const Blank: Folder = { starts: 0, marks: "", standing: "new", stopped: false, copied: false, book: {} }
 
-/** Characters of a mark. */
+/** The length of a mark, in characters. */
 export const markLength = 4
 
-/** Marks that are kept. Who has been away for more starts than this takes the server at its word. */
+/** The number of marks that are kept. A peer that has missed more starts than this trusts the server. */
 const kept = 200
 
-/** That of the n-th start; `undefined`: too long ago. */
+/** The mark of the n-th start; `undefined` if it is no longer kept. */
 const markAt = ({ marks, starts }: Pick<Folder, "marks" | "starts">, n: number): string | undefined => {
   const end = marks.length - markLength * (starts - n)
   return end < markLength ? undefined : marks.slice(end - markLength, end)
 }
 
 /**
- * The folder once its server has started. A copy lacks whatever was promised after it was made. If the server had stopped by then,
- * others can tell whether it went on elsewhere. If not, nobody can, and it is another disk.
+ * The state after a start. A copy lacks every promise that was made after it was taken. If the server was stopped when
+ * the copy was taken, peers can tell whether it has since run elsewhere. Otherwise no peer can tell, so the copy is
+ * treated as a new disk.
  */
 export const Begin = (f: Folder, mark: string): Folder =>
   f.copied && !f.stopped
@@ -64,30 +68,31 @@ export const Begin = (f: Folder, mark: string): Folder =>
       copied: false
     }
 
-/** What others write down of it. */
+/** The record that peers keep of this disk. */
 export const KnownOf = (f: Pick<Folder, "marks" | "starts">): Known => ({ used: true, starts: f.starts, mark: markAt(f, f.starts) ?? "" })
 
-/** Whether this is what is known of the disk, or what has become of that. */
+/** Whether this disk is the recorded disk, or a later state of it. */
 export const Follows = (f: Pick<Folder, "marks" | "starts">, known: Known): boolean =>
   known.starts <= f.starts && (known.starts === 0 || [known.mark, undefined].includes(markAt(f, known.starts)))
 
-/** Whether a server of which this is known may have forgotten something with this disk: then it is refused. */
+/** Whether a server with this record may have lost promises by using this disk. Such a server is refused. */
 export const MayHaveForgotten = (f: Pick<Folder, "marks" | "standing" | "starts">, known: Known): boolean =>
   !Follows(f, known) || (known.used && known.starts === 0 && f.standing !== "counts")
 
 /**
- * Whether one of whom this is known can speak for the folder. For one that has moved only who was there before can: who has come since
- * needn't know of its latest start, and is refused.
+ * Whether a peer with this record can confirm the directory. A moved directory can be confirmed only by a peer that it
+ * already knows: a later peer may have missed its latest start, and is refused.
  */
 export const CanVouch = ({ standing }: Pick<Folder, "standing">, known: Known): boolean => standing !== "moved" || known.starts > 0
 
-/** The folder, where this is written down of server j. */
+/** The state with this record of server `j`. */
 export const WriteDown = (f: Folder, j: ServerId, known: Known): Folder => ({ ...f, book: { ...f.book, [j]: known } })
 
 /**
- * Whether a server may count among so many once these others have written its disk down. A new one: any two such sets have more
- * servers in common than the cluster may lose beside that one, so one of them knows an earlier disk. (A majority would do for up to
- * five.) One that has moved: all, for anybody may have its latest promise.
+ * Whether a disk is admitted to a group of `many` servers once `others` peers have recorded it. For a new disk, any two
+ * such sets of peers share more servers than the cluster may lose besides this one, so one of the peers knows any
+ * earlier disk. (A majority would suffice for up to five servers.) A moved disk needs all peers, because any of them
+ * may hold its latest promise.
  */
 export const Enough = ({ standing }: Pick<Folder, "standing">, many: number, others: number): boolean =>
   standing === "moved" ? others === many - 1 : 2 * others >= many - 1 + Math.floor((many - 1) / 2)

@@ -16,40 +16,40 @@ export const identityFile = "identity"
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 
 const Stored = Schema.Struct({
-  /** Absent for processes of several groups, whose folders each have an owner. */
+  /** Absent in a process with several groups, where each group's directory has its own owner. */
   cluster: Schema.optionalKey(Schema.String),
   id: Schema.optionalKey(Schema.String),
   group: Schema.optionalKey(Schema.String),
-  /** Of groups that share the keys out; absent: their shards go by whole keys. */
+  /** Set if a sharded cluster uses hash tags. Otherwise the whole key determines the shard. */
   hashTags: Schema.optionalKey(Schema.Literal(true)),
-  /** Whose data the folders of groups still have: that of the disk which this one replaces from now on. */
+  /** The id of the replaced disk, whose data is still in the groups' directories. */
   earlier: Schema.optionalKey(Schema.String),
-  /** Absent if only earlier programs have used the folder. */
+  /** Absent if only older versions have used the directory. */
   disk: Schema.optionalKey(Schema.Struct({
     starts: Count,
     marks: Schema.String,
     standing: Schema.Literals(["new", "counts", "moved"]),
     stopped: Schema.Boolean,
-    /** Which file this is: a copy is another one. */
+    /** The file system's identity of this file, which differs for a copy. */
     file: Schema.String,
     book: Schema.Record(Schema.String, Schema.Struct({ used: Schema.Boolean, starts: Count, mark: Schema.String }))
   }))
 })
 
-/** Whose folder it is, as far as the file says so. */
+/** The owner of the directory, as far as the file records it. */
 export type Owned = Omit<typeof Stored.Type, "disk">
 
-/** What was found there. */
+/** The content of an identity file. */
 export interface Found {
   readonly owner: Owned
-  /** Absent if only earlier programs have used the folder. */
+  /** Absent if only older versions have used the directory. */
   readonly folder?: Folder
 }
 
-/** What tells a file from its copies: copying makes another one, also by the same name. */
+/** Returns a text that distinguishes a file from its copies, even from a copy with the same name. */
 export type FileName = (name: string) => Effect.Effect<string, StorageError>
 
-/** That of a real folder. The number of a removed file may be given to another one, its time of birth isn't. */
+/** The `FileName` of a real directory: the inode number, which may be reused, and the birth time, which is not. */
 export const fileNameIn = (folder: string): FileName => (name) =>
   Effect.try({
     try: () => {
@@ -59,7 +59,7 @@ export const fileNameIn = (folder: string): FileName => (name) =>
     catch: (cause) => diskFailure(path.join(folder, name), "read", cause)
   })
 
-/** Undefined: there is none. Fails with `corrupt` if it is none of ours. */
+/** Returns `undefined` if the file is absent. Fails with `corrupt` if it is not an identity file. */
 export const readIdentity = Effect.fnUntraced(function*(disk: Disk, fileName: FileName): Effect.fn.Return<Found | undefined, StorageError> {
   if (!(yield* disk.names).includes(identityFile)) return undefined
   const text = (yield* disk.read(identityFile)).toString()
@@ -73,10 +73,10 @@ export const readIdentity = Effect.fnUntraced(function*(disk: Disk, fileName: Fi
   return { owner, folder: { ...Blank, ...folder, copied: file !== (yield* fileName(identityFile)) } }
 })
 
-/** Durable when it returns. */
+/** Replaces the identity file. The new content is durable when the effect completes. */
 export const writeIdentity = Effect.fnUntraced(function*(disk: Disk, fileName: FileName, owner: Owned, folder?: Folder) {
   const unfinished = `${identityFile}.new`
-  // It must be there to have a name of its own. A crash may have left one.
+  // The file must exist before its identity can be read. A crash may have left an old one.
   yield* disk.truncate(unfinished, 0)
   const { copied: _, ...rest } = folder ?? Blank
   const stored: typeof Stored.Type = folder === undefined ? owner : { ...owner, disk: { ...rest, file: yield* fileName(unfinished) } }

@@ -9,57 +9,66 @@ import * as Layer from "effect/Layer"
 import type { ServerId } from "../../raft/Server.ts"
 import type { StorageError } from "../Storage.ts"
 
-/** What a server says of its disk in the first words each way. */
+/** The disk identity that each side sends in the handshake. */
 export interface Disk {
-  /** Grows with each start; it is the same disk if what was known of it is still there. At most 1,000 characters. */
+  /**
+   * The disk's marks, which grow with each start. The disk is the same if it still has the recorded mark. The text has
+   * at most 1,000 characters.
+   */
   readonly disk: string
-  /** How many times a server has started with it. */
+  /** The number of starts with this disk. */
   readonly starts: number
-  /** Nobody has relied on it yet: its server doesn't count. */
+  /** No peer has relied on the disk yet: it is not admitted. */
   readonly blank: boolean
 }
 
-/** Programs that have no names for disks say nothing of them. */
+/** A peer's id and disk identity. Older versions send no disk identity. */
 export interface Introduction extends Partial<Disk> {
   readonly id: ServerId
 }
 
-/** Who takes part, as far as it matters here. */
+/** The part of the membership that admission depends on. */
 export interface Participants {
-  /** One group, or two on the way from one to the other; and so of each group that the server is in. */
+  /** The voter sets of all of the server's groups: one for each group, or two during joint consensus. */
   readonly voters: ReadonlyArray<ReadonlyArray<ServerId>>
-  /** In configurations that came from the log. */
+  /** Present in configurations that come from the log. */
   readonly places?: Readonly<Record<ServerId, string>>
-  /** Of several groups, those who vote by a log; absent: all do, or none. */
+  /** With several groups, the servers that are voters by a log. Absent if all voters are, or none. */
   readonly logged?: ReadonlyArray<ServerId>
 }
 
-/** The fields of a disk in somebody's first words, as far as they are there and sound. */
+/** The disk identity in a handshake, if its fields are present and valid. */
 export const diskIn = ({ blank, disk, starts }: Readonly<Record<string, unknown>>): Partial<Disk> =>
-  // Some programs have had no names for the disks of groups that share the keys out, and said "".
+  // Some older versions had no disk identities in sharded clusters, and sent "".
   typeof disk === "string" && disk !== "" && disk.length <= 1000 && Number.isSafeInteger(starts) && typeof blank === "boolean"
     ? { disk, starts: starts as number, blank }
     : {}
 
 export class Standing extends Context.Service<Standing, {
-  /** What to say of the own disk now: it isn't blank any more once the server counts. */
+  /** The current identity of this server's disk. The disk stops being blank once it is admitted. */
   readonly own: Disk
-  /** Of a peer that dials: why it is refused; else its disk is written down durably, and it may be welcomed. */
+  /**
+   * Checks a peer that dials in, and returns the reason for a refusal. Otherwise the peer's disk is durably recorded,
+   * and the peer may be accepted.
+   */
   readonly meet: (peer: Introduction) => Effect.Effect<string | undefined, StorageError>
-  /** The same of a peer that has welcomed this server, which it has written down then. */
+  /** Like `meet`, for a peer that has accepted this server, and has therefore recorded this server's disk. */
   readonly welcomed: (peer: Introduction) => Effect.Effect<string | undefined, StorageError>
-  /** Whether a call for this id is meant for this server, which waits to replace an earlier disk: then it has the id from now on. */
+  /**
+   * Whether a connection for this id is meant for this server, which is waiting to replace an earlier disk. If so, the
+   * server adopts the id.
+   */
   readonly adopt: (id: ServerId) => Effect.Effect<boolean, StorageError>
-  /** Who takes part, as far as this server knows; to be told whenever that changes. */
+  /** Sets the membership as this server knows it. The caller reports every change. */
   readonly goBy: (configuration: Participants) => Effect.Effect<void>
-  /** Completes once this server counts. Until then it must neither vote nor campaign, nor promise anything. */
+  /** Completes once the disk is admitted. Until then the server must not vote, campaign or promise anything. */
   readonly counts: Effect.Effect<void>
-  /** Those that have yet to write down its disk before it counts; there may be more of them than it needs. */
+  /** The peers that have yet to record this disk. Admission may need only some of them. */
   readonly waitingFor: Effect.Effect<ReadonlyArray<ServerId>>
-  /** Completes with the id that this server has adopted: it must start anew by it. */
+  /** Completes with the id that this server has adopted. The server must restart under that id. */
   readonly adopted: Effect.Effect<ServerId>
 }>()("lockstep/shell/Standing") {
-  /** For servers without disks that could be lost: everyone counts, and is welcome. */
+  /** The layer for servers whose disks cannot be lost: every server is admitted and accepted. */
   static readonly trusting: Layer.Layer<Standing> = Layer.succeed(Standing, Standing.of({
     own: { disk: "", starts: 1, blank: false },
     meet: () => Effect.succeed(undefined),

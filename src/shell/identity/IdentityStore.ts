@@ -21,30 +21,33 @@ import type { Introduction, Participants, Standing } from "./IdentityService.ts"
 
 export interface IdentityStoreOptions {
   readonly id: ServerId
-  /** Whom the cluster began with; empty for a server that waits to be added. */
+  /** The initial members of the cluster; empty for a server that waits to be added. */
   readonly first: ReadonlyArray<ServerId>
-  /** Of a server of several groups: who votes in each at first. Absent: `first` are one group. */
+  /** The initial voters of each group, for a server with several groups. By default, `first` is the only group. */
   readonly groups?: Participants["voters"]
-  /** Whether the folder has data: an earlier program may have left it. */
+  /** Whether the directory has data, which an older version may have left. */
   readonly hasData: boolean
 }
 
 /**
- * The server's `Standing`, and the identities of its groups' directories. Each such directory relates to this disk as a
- * disk relates to other servers.
+ * The server's `Admission` service, and the identities of its groups' directories. Each such directory relates to this
+ * disk as a disk relates to other servers.
  */
 export type IdentityStore = Standing["Service"] & {
   /**
-   * Another start with a group's folder, until the scope closes; only once the server counts. False: it lacks what the server has promised
-   * in that group, and must not be used.
+   * Registers a start with a group's directory, until the scope closes. The disk must be admitted first. The result is
+   * false if the directory lacks promises that the server made in that group; it must not be used then.
    */
   readonly holds: (group: GroupId, part: Disk, fileName: FileName) => Effect.Effect<boolean, StorageError, Scope.Scope>
 }
 
-/** In milliseconds: whoever still doesn't count by then says why. */
+/** A server that is not admitted after this time logs the reason. */
 const patience = 2000
 
-/** Of a folder without a word on its disk. If it has data, others rely on it; and whom its server has met, nobody knows. */
+/**
+ * The state of a directory without a disk identity. If the directory has data, peers rely on it, and the disks that its
+ * server has seen are unknown.
+ */
 const unmarked = ({ first, hasData, id }: IdentityStoreOptions): Folder =>
   hasData ? { ...Blank, standing: "counts", book: Object.fromEntries(first.filter((j) => j !== id).map((j) => [j, Used])) } : Blank
 
@@ -66,23 +69,23 @@ export const keep = Effect.fnUntraced(function*(
 ): Effect.fn.Return<IdentityStore, StorageError, Scope.Scope> {
   const { first, groups = [first], id } = options
   const found = yield* readIdentity(disk, fileName)
-  // Whoever opened the folder has seen to the data of an earlier disk.
+  // The caller that opened the directory has already set aside the data of an earlier disk.
   const { earlier: _, ...known } = found?.owner ?? {}
   let owner: Owned = known
   let folder = Begin(found?.folder ?? unmarked(options), yield* newMark)
   let participants: Participants = { voters: groups }
   const vouched = new Set<ServerId>()
-  /** Also of groups that it has begun with since it started. */
+  /** Includes the data of groups that the server has joined since it started. */
   let hasData = options.hasData
-  /** Groups whose folders lack something. */
+  /** The groups whose directories lack promises. */
   const lost = new Set<GroupId>()
-  /** What it has adopted: it hears of a later id when it has started anew by this one. */
+  /** The adopted id. The server accepts a later id only after it has restarted under this one. */
   let successor: ServerId | undefined
   const counts = Deferred.makeUnsafe<void>()
   const adopted = Deferred.makeUnsafe<ServerId>()
   const writing = yield* Semaphore.make(1)
 
-  /** One change after the other; `undefined`: there is none. */
+  /** Applies changes one at a time. `decide` returns the next state, or `undefined` for no change, and a result. */
   const change = <A>(decide: () => readonly [Folder | undefined, A]): Effect.Effect<A, StorageError> =>
     writing.withPermit(Effect.suspend(() => {
       const [next, answer] = decide()
@@ -90,15 +93,18 @@ export const keep = Effect.fnUntraced(function*(
       return Effect.as(Effect.tap(writeIdentity(disk, fileName, owner, next), () => Effect.sync(() => { folder = next })), answer)
     }))
 
-  /** Whether the cluster is still the one that the cluster file has. */
+  /** Whether the membership is still that of the cluster file. */
   const isFirst = () => {
     const { places, voters } = participants
     return places === undefined && JSON.stringify(voters) === JSON.stringify(groups)
   }
-  /** Who has a vote by the log has promised something; and who isn't told yet who has one can't say that of anybody. */
+  /**
+   * A server that is a voter by the log has made promises. Until the voters are known, no server can be assumed to have
+   * made none.
+   */
   const usedByLog = (j: ServerId) => !isFirst() && (participants.logged ?? participants.voters.flat()).includes(j)
   const knownOf = (j: ServerId) => folder.book[j] ?? (first.length === 0 && isFirst() || usedByLog(j) ? Used : Unknown)
-  /** The disk that this one replaces is gone: nobody can wait for that. */
+  /** The peers among these ids. The disk that this one replaces is gone, so admission cannot wait for it. */
   const othersIn = (ids: ReadonlyArray<ServerId>) => ids.filter((j) => serverNameOf(j) !== serverNameOf(id))
   const waitingFor = () =>
     folder.standing === "counts" ? [] : othersIn([...new Set(participants.voters.flat())]).filter((j) => !vouched.has(j))
@@ -108,9 +114,9 @@ export const keep = Effect.fnUntraced(function*(
       return ids.length > 0 && Enough(folder, others.length + 1, others.filter((j) => vouched.has(j)).length)
     })
 
-  /** The folder with what this one says of its disk written down, if that is new; or why it is refused. */
+  /** The state with the peer's disk recorded, the reason for a refusal, or `undefined` if nothing is new. */
   const heard = ({ blank, disk: marks, id: j, starts }: Introduction): Folder | string | undefined => {
-    // An earlier program, which has no names for disks.
+    // The peer runs an older version without disk identities.
     if (marks === undefined || starts === undefined) return undefined
     const theirs = { marks, starts, standing: blank === true ? "new" : "counts" } as const
     const known = knownOf(j)
@@ -135,14 +141,14 @@ export const keep = Effect.fnUntraced(function*(
       () => Effect.andThen(Deferred.succeed(counts, undefined), Effect.logInfo(`${id} counts: enough others know its disk`))
     ))
 
-  // This start gives a copy's disk a new name, and destroys nothing: the old one is kept beside it.
+  // This start gives the copy a new disk identity. The old identity file is kept, so nothing is destroyed.
   if (found?.folder?.copied === true && !found.folder.stopped) {
     yield* disk.truncate(`${rejectedFile}.new`, 0)
     yield* replaceFile(disk, rejectedFile, yield* disk.read(identityFile))
   }
   yield* change(() => [folder, undefined])
   if (folder.standing === "counts") yield* Deferred.succeed(counts, undefined)
-  // Nothing is promised any more by then.
+  // The server makes no more promises by the time this finalizer runs.
   yield* Effect.addFinalizer(() => Effect.ignore(change(() => [{ ...folder, stopped: true }, undefined])))
   yield* countIfEnough
   yield* Effect.suspend(() => {

@@ -14,23 +14,23 @@ import type { FileName } from "./IdentityFile.ts"
 export interface Owner {
   readonly cluster: string
   readonly id: ServerId
-  /** Absent: the default group. */
+  /** If absent, the default group. */
   readonly group?: GroupId
-  /** Its keys have their shards by hash tags: with another rule they wouldn't be found. */
+  /** Hash tags determine the shards of the stored keys, which would not be found under another rule. */
   readonly hashTags?: true
 }
 
 const nameOf = ({ cluster, group, hashTags, id }: Owner): string =>
   `${group === undefined ? "" : `group ${JSON.stringify(group)} of `}${id} of cluster ${JSON.stringify(cluster)}${hashTags === true ? " with hash tags" : ""}`
 
-/** Who the disk's owner is by now: a server whose disk was replaced has another id, and the same seat. */
+/** The current id of the disk's owner. A server whose disk was replaced has a new id and the same server name. */
 export const presentIdOn = (disk: Disk, fileName: FileName, seat: ServerId): Effect.Effect<ServerId, StorageError> =>
   Effect.map(readIdentity(disk, fileName), (found) => {
     const known = found?.owner.id
     return known !== undefined && serverNameOf(known) === seat ? known : seat
   })
 
-/** Fails with `foreign` if the disk is somebody else's, and changes nothing. The result: whether it has an owner. */
+/** Returns whether the disk has an owner. Fails with `foreign` if the owner is another server. Changes nothing. */
 export const checkOwner = Effect.fnUntraced(function*(
   disk: Disk,
   fileName: FileName,

@@ -1,4 +1,4 @@
-/** The layer that provides `Standing` for a server with a data directory on disk. */
+/** The layer that provides `Admission` for a server with a data directory on disk. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type { ServerId } from "../../raft/Server.ts"
@@ -9,10 +9,13 @@ import { fileNameIn } from "./IdentityFile.ts"
 import { keep } from "./IdentityStore.ts"
 import { Standing } from "./IdentityService.ts"
 
-/** Each time that it is built counts as a start. `first`: whom the cluster began with; none for a server that waits to be added. */
+/**
+ * Each build of the layer counts as a start. `first` has the initial members of the cluster, and is empty for a server
+ * that waits to be added.
+ */
 export const layerStanding = (folder: string, id: ServerId, first: ReadonlyArray<ServerId>): Layer.Layer<Standing, StorageError, Storage> =>
   Layer.effect(Standing, Effect.gen(function*() {
-    // Open already: so the folder is ours alone.
+    // The storage is already open, so this process has exclusive access to the directory.
     const storage = yield* Storage
     const hasData = (yield* storage.load) !== undefined
     return yield* keep(yield* realDisk(folder), fileNameIn(folder), { id, first, hasData })

@@ -9,7 +9,7 @@ import type { GroupMembership } from "../GroupMembership.ts"
 import type { Heeded } from "./GroupReplica.ts"
 
 export class Directory extends Map<ServerId, string> {
-  /** Of the configuration that it is from; 0: the cluster file's. */
+  /** The log index of the configuration that the addresses come from; 0 for the cluster file. */
   index: Index = 0
   readonly #file: ClusterFile["addresses"]
 
@@ -18,14 +18,14 @@ export class Directory extends Map<ServerId, string> {
     this.#file = file
   }
 
-  /** The server goes by this configuration from now on. */
+  /** Takes the addresses from the configuration that is now in force. */
   goBy(configuration: Configuration, index: Index): void {
     const members = Members(configuration)
-    // That of a server that waits to be told of one.
+    // A server that has not yet received a configuration has an empty one.
     if (members.length > 0) this.#list(index, members, (id) => configuration.places?.[id])
   }
 
-  /** Where groups share the keys out, all of their servers are in one list. It is later than another one if more has changed. */
+  /** Lists the servers of all groups of a sharded cluster. The index is a sum, so it grows with every change. */
   goByRoster(roster: GroupMembership): void {
     this.#list(Object.values(roster.indices).reduce((sum, index) => sum + index, 0), roster.members, (id) => roster.placeOf(id))
   }

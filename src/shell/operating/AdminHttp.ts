@@ -16,7 +16,7 @@ import { ProcessHealth, processProblems } from "./ProcessHealth.ts"
 
 /** What a server's status means for its health. */
 export interface Diagnosis<Status> {
-  /** The problems of its replicas. */
+  /** The problems of the server's replicas. */
   readonly problems: (status: Status) => ReadonlyArray<Problem>
   /** Why the server lacks a leader or its data. Only `/health` states it, because the status has fields for it. */
   readonly outage: (status: Status) => string | undefined

@@ -14,13 +14,16 @@ import type { StorageError } from "../Storage.ts"
 import type { GroupId } from "../Transport.ts"
 
 export interface ServerStatus extends Status {
-  /** Of the program. Earlier versions omit the field. */
+  /** The version of Lockstep. Earlier versions omit the field. */
   readonly version?: string
-  /** Absent: its disk counts. Else who has yet to write down that it has this disk; some may never, since they know another one. */
+  /**
+   * The peers that have yet to record this server's disk; absent once the disk is admitted. A peer that knows another
+   * disk may never record this one.
+   */
   readonly waitsFor?: ReadonlyArray<ServerId>
 }
 
-/** Of a server that has no log yet. */
+/** The status of a server that has no log yet. */
 export const blank: Omit<Status, "id"> = {
   role: "follower",
   term: 0,
@@ -47,14 +50,14 @@ export const blank: Omit<Status, "id"> = {
 export const whatFor = (id: ServerId, others: ReadonlyArray<ServerId>): string =>
   `${id} has a new disk, and waits until ${others.length === 0 ? "it is added to the cluster" : `${others.join(", ")} ${others.length === 1 ? "knows" : "know"} it`}`
 
-/** Of a server that has lost a part of its disk only: what it had of these groups. */
+/** The message for a server that has lost only a part of its disk: the data of these groups. */
 export const whatIsLost = (id: ServerId, groups: ReadonlyArray<GroupId>): string =>
   `${id} counts for nothing in ${groups.map((name) => name === controllerName ? `the ${name}` : `group ${name}`).join(", ")}: it has lost what it had there`
 
 export interface WaitingOptions<R> {
   readonly id: ServerId
   readonly waitingFor: Effect.Effect<ReadonlyArray<ServerId>>
-  /** Starts the replica, as soon as it may. */
+  /** Starts the replica once the disk is admitted. */
   readonly start: Effect.Effect<Replica["Service"], StorageError, R>
 }
 
@@ -66,7 +69,7 @@ export const awaited = Effect.fnUntraced(function*<R>({ id, start, waitingFor }:
 > {
   const started = Deferred.makeUnsafe<Replica["Service"], StorageError>()
   let present: Replica["Service"] | undefined
-  // It ends when this ends, however late it starts: after the ports, whose clients it still serves.
+  // The scope is forked now so that, however late the replica starts, it stops after the ports whose clients it serves.
   const own = yield* Scope.fork(yield* Effect.scope)
   yield* start.pipe(
     Scope.provide(own),

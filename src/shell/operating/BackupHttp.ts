@@ -17,16 +17,16 @@ import { SharedGroups } from "./ShardedGroups.ts"
 
 const noReplica = "has no data yet; if it has rejected its data directory, stop it and use --data\n"
 
-/** In place of a backup's id: the state after the server's own whole log of a group, for which no quorum is needed. */
+/** A special backup id, which selects the state after the server's whole log of a group. No quorum is needed. */
 export const ownLog = "log"
 
-/** `cluster`: its name. */
+/** `GET /backup`. `cluster` is the name of the cluster. */
 export const backupRoute = (cluster: string) =>
   HttpRouter.add("GET", "/backup", Effect.gen(function*() {
     const { kept, read, status } = yield* Replica
     if (kept === undefined || read === undefined) return HttpServerResponse.text(noReplica, { status: 503 })
     const { index, isUnconfirmed, lastTerm, state, term } = yield* backupState({ kept, read, status })
-    // Whose log is empty has a state, too, and it must belong to an entry.
+    // A server with an empty log also has a state, which needs the index of an entry.
     const about: BackupMetadata = {
       cluster,
       index: Math.max(index, 1),
@@ -39,9 +39,9 @@ export const backupRoute = (cluster: string) =>
     return HttpServerResponse.stream(backupOf(piecesOf(mapMachine, state), about), { contentType: "application/octet-stream" })
   }))
 
-/** What `lockstep admin backup` says to the servers that lead groups, and what they have. */
+/** The request that `lockstep admin backup` sends to group leaders at each step of a consistent cut. */
 export interface MomentWish {
-  /** Of the backup. */
+  /** The id of the backup. */
   readonly id: string
   readonly groups: ReadonlyArray<string>
 }
@@ -55,7 +55,7 @@ export const momentRoutes = (cluster: string) =>
     const step = (name: "hold" | "take" | "release") =>
       HttpRouter.add("POST", `/backup/${name}`, Effect.gen(function*() {
         const request = yield* HttpServerRequest.HttpServerRequest
-        // A web page can't make its reader's browser say that without asking first.
+        // A browser sends this content type for a web page only after a CORS preflight.
         if (request.headers["content-type"] !== "application/json") return said("expected application/json")
         const { groups, id } = yield* HttpServerRequest.schemaBodyJson(MomentSchema)
         return said(yield* moments[name](id, groups))

@@ -15,7 +15,7 @@ export interface Validity {
 }
 
 export interface CertificateReport {
-  /** Of the server's certificate, and of the authority above it that expires first. */
+  /** The validity of the server's certificate, and of the authority above it that expires first. */
   readonly validities: ReadonlyArray<Validity>
   /** The reasons for which peers refuse the certificate at any time. */
   readonly defects: ReadonlyArray<string>

@@ -6,16 +6,16 @@ import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
 import type { ServerId } from "../../raft/Server.ts"
 
-/** What the server knows at a moment. */
+/** One sample of the server's connectivity. */
 export interface Contact {
   readonly leader: ServerId | null
-  /** Messages that have come from the others, all together. */
+  /** The total number of messages received from peers. */
   readonly received: number
-  /** Those that it has a connection to. */
+  /** The peers to which the server has a connection. */
   readonly reaches: ReadonlyArray<ServerId>
 }
 
-/** In moments, a second apart: longer than any election of a cluster that is well. */
+/** The number of samples, one per second, for which a problem must persist: longer than any healthy election. */
 const patience = 5
 
 /** Describes the problem if this state persists; `undefined` if there is none. `at`: the address that peers dial. */

@@ -33,7 +33,7 @@ export const convertRoutes = Layer.unwrap(Effect.gen(function*() {
     ({ converted: shardsHere().filter(({ isConverted }) => isConverted).map(({ shard }) => shard) })
 
   const convert = Effect.gen(function*() {
-    // A web page cannot make a browser send this type without asking first.
+    // A browser sends this content type for a web page only after a CORS preflight.
     if ((yield* HttpServerRequest.HttpServerRequest).headers["content-type"] !== "application/json") {
       return HttpServerResponse.jsonUnsafe({ ...status(), trouble: "expected application/json" }, { status: 415 })
     }

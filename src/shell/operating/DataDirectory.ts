@@ -14,7 +14,7 @@ import type { GroupId } from "../Transport.ts"
 import { identify } from "./Identity.ts"
 
 export interface DataOptions extends Owner {
-  /** The server's, made if need be. */
+  /** The server's data directory, which is created if necessary. */
   readonly folder: string
   readonly storage: ClusterFile["storage"]
 }

@@ -11,11 +11,11 @@ import { segmentLength } from "../storage/FileLog.ts"
 /** The maximum numbers of connections. */
 export interface DescriptorBudget {
   readonly clients: number
-  /** On the client port, from other servers, while all of `clients` are taken. */
+  /** Connections from other servers to the client port, while all of `clients` are taken. */
   readonly forwarders: number
-  /** On the client port: in a TLS handshake, or being refused. */
+  /** Connections to the client port that are in a TLS handshake, or are being refused. */
   readonly pendingClients: number
-  /** On the peer port, before the handshake is complete. */
+  /** Connections to the peer port whose handshake is not complete. */
   readonly pendingPeers: number
   readonly http: number
 }
@@ -38,7 +38,8 @@ export const reservedDescriptors = ({ addresses, configuration, sharing }: Clust
   const logBytes = maxRaftStateBytes < 0 ? Infinity : Math.max(maxRaftStateBytes, snapshotRatio * maxStateBytes)
   // A segment stays open until a snapshot replaces it.
   const segments = logs * Math.ceil(logBytes / segmentLength)
-  // Servers and groups can be added at run time. Under a low limit, the longest possible log would leave no room at all.
+  // Servers and groups can be added at run time. Under a low limit, the longest possible log would leave no room at
+  // all.
   const forGrowth = Math.min(segments + limit / 16, limit / 4)
   return forProcess + perLog * logs + perServer * addresses.size + Math.ceil(forGrowth)
 }
@@ -54,7 +55,7 @@ export const budgetFor = (cluster: Cluster, limit: number): DescriptorBudget => 
   return { clients, forwarders, pendingClients, pendingPeers, http }
 }
 
-/** Assumed where the system reports no limit. */
+/** The limit that is assumed if the system reports none. */
 const unlimited = 2 ** 20
 
 const readLimit = (): number => {
@@ -71,7 +72,7 @@ export const descriptorLimit = (): number => limit ??= readLimit()
 
 export const budgetOf = (cluster: Cluster): DescriptorBudget => budgetFor(cluster, descriptorLimit())
 
-/** `undefined`: the system does not list them. */
+/** The number of open descriptors; `undefined` if the system does not list them. */
 export const openDescriptors = (): number | undefined => {
   try {
     // The listing itself takes one.

@@ -13,13 +13,16 @@ import { Replica } from "../replica/Replica.ts"
 import type { ReplicaStatus, Replicated } from "../replica/Replica.ts"
 import { SharedGroups } from "./ShardedGroups.ts"
 
-/** For others that have yet to catch up, as after a restart: so long they have, or nothing could be committed without this server. */
+/**
+ * How long a leader waits for lagging followers, as after a restart. Until they catch up, nothing could be committed
+ * without this server.
+ */
 const patience = "5 seconds"
 
-/** The milliseconds that a server has to close its storage, with a disk that responded so far and with a stalled one. */
+/** The time that a server has to close its storage, in milliseconds: with a responsive disk, and with a stalled one. */
 export const closingMs = { usual: 10_000, stalled: 1_000 }
 
-/** Receives the time that the server has left to close its storage. A process should end by force after it. */
+/** Receives the time that the server has left to close its storage. The process should be forced to exit after it. */
 export const OnClosing = Context.Reference<(milliseconds: number) => void>("lockstep/shell/OnClosing", { defaultValue: () => () => {} })
 
 type Standing = Pick<ReplicaStatus, "configuration" | "id" | "lastIndex" | "matchIndex" | "role">
@@ -41,7 +44,7 @@ const leave = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, status,
   const condense = Effect.flatMap(status, ({ bytes, logBytes }) => snapshotPays(maxRaftStateBytes, logBytes, bytes) ? snapshot : Effect.void)
   const isStalled = Effect.map(status, ({ stalledMs }) => stalledMs !== undefined)
   const stalls = Effect.repeat(isStalled, { until: (stalled) => stalled, schedule: Schedule.spaced(100) })
-  // A server whose disk has failed or stalled does neither any more.
+  // A server whose disk has failed or stalled skips both the transfer and the snapshot.
   const left = Effect.raceAllFirst([stalls, Effect.andThen(handOn, condense), Effect.exit(failed)])
   return Effect.andThen(Effect.interruptible(left), isStalled)
 }

@@ -29,28 +29,28 @@ import type { GroupId } from "../Transport.ts"
 import { folderOf, layerData } from "./DataDirectory.ts"
 import { isFor } from "./Identity.ts"
 
-/** A folder, and what tells its files from copies of them. */
+/** A directory, and the function that distinguishes its files from copies. */
 interface Folder {
   readonly disk: Disk
   readonly fileName: FileName
 }
 
-/** What a server has of a group. */
+/** A server's directory and storage for one group. */
 export interface GroupFolder extends Folder {
   readonly storage: Context.Context<Storage>
 }
 
-/** What a server has, by whatever means. */
+/** A server's data directory, real or simulated. */
 export interface ServerFolder extends Folder {
-  /** Groups that have a folder in it. */
+  /** The groups that have a subdirectory. */
   readonly groups: Effect.Effect<ReadonlyArray<GroupId>, StorageError>
-  /** From now on there is none: what they have is this earlier disk's. */
+  /** Moves all group directories out of the way, because their data belongs to this earlier disk. */
   readonly setAside: (earlier: ServerId) => Effect.Effect<void, StorageError>
-  /** Makes that of a new group. Fails with `foreign` if it is somebody else's. */
+  /** Opens a group's directory, and creates it for a new group. Fails with `foreign` if it has another owner. */
   readonly open: (group: GroupId) => Effect.Effect<GroupFolder, StorageError, Scope.Scope>
 }
 
-/** A real folder, which is ours alone until the scope closes. */
+/** Opens a real data directory, with exclusive access until the scope closes. */
 export const openFolder = Effect.fnUntraced(function*(
   { file: { cluster, sharing, storage }, folder, id }: {
     readonly file: Pick<ClusterFile, "cluster" | "sharing" | "storage">
@@ -63,7 +63,7 @@ export const openFolder = Effect.fnUntraced(function*(
   const all = path.join(folder, "groups")
   const groups = Effect.sync(() => fs.existsSync(all) ? fs.readdirSync(all).filter(isGroupId) : [])
   const owner = { cluster, id: serverNameOf(id), ...sharing?.hashTags === true ? { hashTags: true } as const : {} }
-  // Before any group's directory is created: one with a wrong owner would keep the right server from starting.
+  // This check precedes the creation of any group's directory: a wrong owner would block the right server's start.
   for (const group of yield* groups) {
     const own = folderOf(folder, group)
     yield* checkOwner(yield* realDisk(own), fileNameIn(own), { ...owner, group })
@@ -94,9 +94,9 @@ interface Opened extends GroupFolder {
 
 export interface GroupDataOptions {
   readonly id: ServerId
-  /** As the cluster file has it. */
+  /** The sharding in the cluster file. */
   readonly sharing: Sharding
-  /** It isn't one of the first servers: it waits until it is added to a group. */
+  /** The server is not an initial member, and waits until it is added to a group. */
   readonly joins: boolean
 }
 

@@ -12,7 +12,7 @@ import type { Storage, StorageError } from "../Storage.ts"
 import { defaultGroup, SharedTransport, Transport } from "../Transport.ts"
 import type { GroupId } from "../Transport.ts"
 
-/** A configuration that the replica goes by from now on, or that is the latest committed one. */
+/** A configuration that has come into force at the replica, or that is the latest committed one. */
 export interface Heeded {
   readonly configuration: Members
   readonly index: Index

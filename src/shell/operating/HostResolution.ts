@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
 import { lookup } from "node:dns/promises"
 
-/** Then whoever listens there fails, and says why. */
+/** After this timeout the server goes on, and the attempt to listen fails with the reason. */
 const longest = "1 minute"
 
 /** Waits until all of these hosts resolve, and logs a warning if that is delayed. It never fails. */

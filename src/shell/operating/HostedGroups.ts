@@ -38,10 +38,10 @@ import type { SharedGroups, Watched } from "./ShardedGroups.ts"
 
 export interface HostedGroupsOptions<E> {
   readonly file: Pick<ClusterFile, "addresses" | "configuration">
-  /** As the file has it. */
+  /** The sharding in the cluster file. */
   readonly sharing: Sharding
   readonly id: ServerId
-  /** Who watches the group's replica, if anybody does (`Observer`). */
+  /** The layer that provides the `Observer` of a group's replica, if there is one. */
   readonly observer: (group: string, servers: ReadonlyArray<ServerId>) => Layer.Layer<never, E>
 }
 
@@ -65,16 +65,18 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
   const failed = Deferred.makeUnsafe<never, E | StorageError>()
   const removed = Deferred.makeUnsafe<void>()
   const scope = yield* Effect.scope
-  /** If this fails, the process ends. That it is interrupted is no failure. */
+  /** A failure of `work` stops the process. An interruption is not a failure. */
   const fails = (work: Effect.Effect<never, E | StorageError>) =>
     Effect.ignoreCause(Effect.tapCause(work, (cause) => Cause.hasInterruptsOnly(cause) ? Effect.void : Deferred.failCause(failed, cause)))
-  /** Some group has had it in this life: else it waits to be added, again perhaps. */
+  /**
+   * Whether the server has been a member of a group since it started. Otherwise it waits to be added, perhaps again.
+   */
   let isIn = first.length > 0
 
   const sources = new Map<GroupName, Source>()
   const wholeLogs = new Map<GroupName, Effect.Effect<Taken & LogEnd>>()
   const moments = yield* makeConsistentCuts((name) => sources.get(name))
-  /** The replica, which takes nothing while all groups are looked at. */
+  /** Wraps a replica so that its requests wait while a backup takes a consistent cut. */
   const pausing = <Request, Reply, R extends Pick<Replicated<Request, Reply>, "ask">>(replica: R & Pick<Replicated<Request, Reply>, "ask">): R => ({
     ...replica,
     ask: (request: Request, patience?: number) => moments.pass(replica.ask(request, patience))
@@ -143,7 +145,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
 
   const endIfOut = Effect.suspend(() => running.size + lost.size === 0 && isIn ? Deferred.succeed(removed, undefined) : Effect.void)
 
-  /** The group goes on without this server. If it leads, another one takes over first. */
+  /** Stops the replica of a group that has removed this server. A leader first waits until another takes over. */
   const end = Effect.fnUntraced(function*(name: GroupName) {
     const { replica: { removed: leftIt, status }, scope } = running.get(name)!
     const follows = Effect.repeat(status, { until: ({ role }) => role !== "leader", schedule: Schedule.spaced("50 millis") })
@@ -157,7 +159,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     yield* endIfOut
   })
 
-  /** Has the replicas that there are to be by now. */
+  /** Starts and stops replicas to match the current membership. */
   const review = Effect.gen(function*() {
     for (const name of roster.namesOf(id, first.length === 0)) if (!running.has(name) && !lost.has(name)) yield* begin(name)
     for (const [name, one] of running) {

@@ -13,7 +13,7 @@ import type { Answer } from "../../client/Servers.ts"
 import type { Directory } from "../resp/Command.ts"
 
 export interface LocalRoutingOptions extends RemoteOptions {
-  /** Where clients reach each server, as this one's log has it. */
+  /** The client address of each server, according to this server's log. */
   readonly directory?: Directory
 }
 
@@ -22,7 +22,9 @@ export const layerLocalRouting = ({ directory = new Map(), ...options }: LocalRo
     const front = yield* Front
     const { known, servers: others } = yield* bytewise(options)
     const { hashTags, shards } = front
-    /** Our own server speaks of others by their ids, whatever they are called here. */
+    /**
+     * The local server refers to peers by their ids. This function translates them to the names that the client uses.
+     */
     const translated = <R>(answer: Answer<R>): Answer<R> => {
       if (answer.type !== "notLeader" && answer.type !== "elsewhere") return answer
       if (directory.size > 0) known.learn(directory.index ?? 0, [...directory])

@@ -16,19 +16,19 @@ import type { Changed } from "../replica/MembershipStatus.ts"
 import { Replica } from "../replica/Replica.ts"
 import type { Replicated } from "../replica/Replica.ts"
 
-/** `outdated`: the members aren't those that the wish was made for; nothing was changed. */
+/** The reply to an admin request. `outdated`: the request was made for other members, and nothing was changed. */
 export type Answered = Changed | { readonly type: "outdated"; readonly configuration: Configuration }
 
 const Id = Schema.String.check(Schema.makeFilter((id) => isServerId(id) || "expected an id like s1"))
 const Ids = Schema.Array(Id)
 
-/** The whole wish. */
+/** A request for a membership change, which lists all members. */
 const WishSchema = Schema.Struct({
   voters: Ids,
   learners: Ids,
-  /** Of those who are new, as `placeText` has them. */
+  /** The addresses of new members, in the format of `placeText`. */
   places: Schema.optionalKey(Schema.Record(Id, Schema.String.check(Schema.makeFilter((text) => placeOf(text) !== undefined || "expected a place")))),
-  /** Whose members it is to change: so two administrators at a time don't undo each other's work. */
+  /** The expected current members. The check keeps concurrent administrators from undoing each other's changes. */
   from: Schema.optionalKey(Schema.Struct({ voters: Schema.Array(Ids), learners: Ids })),
   /** Skips the check that the servers which respond are a quorum afterwards. */
   force: Schema.optionalKey(Schema.Boolean)
@@ -41,11 +41,11 @@ const codes: Readonly<Record<Answered["type"], number>> = { done: 200, refused: 
 const sameAs = (a: Omit<Configuration, "places">, b: Omit<Configuration, "places">): boolean =>
   JSON.stringify([a.voters, a.learners]) === JSON.stringify([b.voters, b.learners])
 
-/** What a request that changes something is answered; `wish`: its body. */
+/** Handles an admin request that changes something: decodes its body, and replies with the result of `handle`. */
 const answering = <A>(schema: Schema.Codec<A>, grant: (wish: A) => Effect.Effect<Answered>) =>
   Effect.gen(function*() {
     const request = yield* HttpServerRequest.HttpServerRequest
-    // A web page can't make its reader's browser say that without asking first.
+    // A browser sends this content type for a web page only after a CORS preflight.
     if (request.headers["content-type"] !== "application/json") return { type: "refused", reason: "expected application/json" } as const
     return yield* Effect.matchEffect(HttpServerRequest.schemaBodyJson(schema), {
       onFailure: ({ message }) => Effect.succeed<Answered>({ type: "refused", reason: `not an admin request: ${message.replace(/\s+/g, " ")}` }),
@@ -57,7 +57,10 @@ export type Changing = Pick<Replicated<never, unknown>, "reconfigure" | "status"
 
 /** The replica's reply to each admin request. `addresses` come from the cluster file. */
 export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, status, transfer }: Changing) => {
-  /** With the first servers' places, which the cluster file has: from the first change on, the log has them all. */
+  /**
+   * The addresses of these servers. The cluster file has those of the initial members; after the first change, the log
+   * has all of them.
+   */
   const places = (ids: ReadonlyArray<ServerId>, { places: known = {} }: Configuration, own: Readonly<Record<ServerId, string>>) =>
     ids.flatMap((id) => {
       const first = addresses.get(serverNameOf(id))

@@ -6,19 +6,19 @@ import type { ServerId } from "../../raft/Server.ts"
 import { diskOf, serverNameOf } from "../../wire/ServerAddresses.ts"
 import type { MembersStatus, Wish } from "../replica/MembershipStatus.ts"
 
-/** What is wanted in the end. People name servers; where several disks had a server's seat, ids name one of them. */
+/** An administrator's goal. A target is a server name or, if the server has had several disks, the id of one disk. */
 export type Aim =
-  /** `place`: `placeText`. `learner`: it isn't to vote. */
+  /** Adds a server. `place` is in the format of `placeText`. A `learner` does not become a voter. */
   | { readonly type: "add"; readonly id: ServerId; readonly place: string; readonly learner: boolean }
   | { readonly type: "promote" | "remove"; readonly ids: ReadonlyArray<ServerId> }
-  /** It takes part, and is reached at `place` from now on. */
+  /** Changes the addresses of a member to `place`. */
   | { readonly type: "move"; readonly id: ServerId; readonly place: string }
-  /** All other disks that had the seat of `by` go. */
+  /** Replaces all other disks of the same server with `by`. */
   | { readonly type: "replace"; readonly by: ServerId; readonly place: string }
 
 export type Next =
   | { readonly type: "done" }
-  /** `does`: in words, as also `until`. */
+  /** `does` and `until` are descriptions for the operator. */
   | { readonly type: "change"; readonly wish: Wish; readonly does: string }
   | { readonly type: "wait"; readonly until: string }
   | { readonly type: "refused"; readonly reason: string }
@@ -44,7 +44,10 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
   const change = (does: string, to: Partial<Wish>): Next => ({ type: "change", does, wish: { voters, learners, ...to } })
   const join = (id: ServerId, place: string): Next =>
     change(`${id} becomes a learner`, { learners: withAll(learners, [id]), places: { [id]: place } })
-  /** Learners get a vote when they have the log: else a majority might have to wait for them. `gone`: who goes in the same change. */
+  /**
+   * Promotes learners once they have caught up; otherwise a quorum might have to wait for them. The same change removes
+   * the servers in `gone`.
+   */
   const vote = (ids: ReadonlyArray<ServerId>, gone: ReadonlyArray<ServerId> = []): Next => {
     const late = ids.filter((id) => !caughtUp.includes(id))
     if (late.length > 0) return { type: "wait", until: `${list(late)} ${late.length === 1 ? "has" : "have"} caught up` }
@@ -57,7 +60,7 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
   switch (aim.type) {
     case "add": {
       const { learner, place } = aim
-      // A later disk of the same server may have been let in meanwhile.
+      // A later disk of the same server may have been admitted meanwhile.
       const id = meant(aim.id, members).at(-1) ?? aim.id
       if (voters.includes(id)) return learner ? refused(`${id} votes already`) : done
       if (!learners.includes(id)) return join(id, place)
@@ -66,7 +69,7 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
     case "promote": {
       const unknown = aim.ids.find((name) => meant(name, members).length === 0)
       if (unknown !== undefined) return refused(`${unknown} is not a member (there are ${list(members)})`)
-      // Of a server whose disk is being replaced, the new one has its vote from that.
+      // If a voter's disk is being replaced, the replacement promotes the new disk.
       const ids = aim.ids.flatMap((name) => meant(name, voters).length > 0 ? [] : meant(name, learners))
       return ids.length === 0 ? done : vote(ids)
     }
@@ -89,7 +92,7 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
       if (all.length === 0) return refused(`${serverNameOf(by)} is not a member (there are ${list(members)})`)
       if (gone.length === 0) return done
       if (voters.includes(by)) return change(`${list(gone)} ${goes(gone)}`, { voters: without(voters, gone), learners: without(learners, gone) })
-      // Who doesn't vote can go at once: nobody counts on it.
+      // A learner can be removed at once, because no quorum depends on it.
       if (!gone.some((id) => voters.includes(id))) {
         return change(`${by} learns instead of ${list(gone)}`, { learners: withAll(without(learners, gone), [by]), places: { [by]: place } })
       }
@@ -99,7 +102,7 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
 }
 
 /**
- * The new id of a server that has lost the last of these disks, all of one seat: Raft never sees an id return empty.
+ * The new id of a server that has lost the last of these disks. The Raft core never sees an id return without data.
  */
 export const successorOf = (disks: ReadonlyArray<ServerId>): ServerId =>
   `${serverNameOf(disks[0]!)}.${Math.max(...disks.map(diskOf)) + 1}`

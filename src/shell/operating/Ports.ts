@@ -17,19 +17,19 @@ import { budgetOf } from "./Descriptors.ts"
 import { layerProcessHealth } from "./ProcessHealth.ts"
 import { awaitHostResolution } from "./HostResolution.ts"
 
-/** Where the server itself listens. */
+/** The addresses on which the server listens. */
 export const portsOf = ({ addresses }: ClusterFile, id: ServerId): Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address } => {
   const { listen, ...reached } = addresses.get(serverNameOf(id))!
   return { ...reached, ...listen }
 }
 
-/** Waits until the names of the server's own hosts are known. */
+/** Waits until the server's own host names resolve. */
 export const whenHostsAreKnown = (file: ClusterFile, id: ServerId): Effect.Effect<void> =>
   awaitHostResolution(Object.values(portsOf(file, id)).map(({ host }) => host))
 
 export const securedOf = ({ certificates, insecure }: ClusterFile) => certificates === undefined ? { insecure } : { tls: certificates }
 
-/** Of the transport: where the server listens, and where the others are. */
+/** The transport's options: the server's listen address, and the addresses of its peers. */
 export const peersOf = (file: ClusterFile, id: ServerId) => ({
   cluster: file.cluster,
   id,
@@ -65,7 +65,7 @@ export const layerClients = (file: ClusterFile, id: ServerId, directory: Directo
   )
 }
 
-/** Says when the server has nothing to do with the others. */
+/** Logs a warning when the server is cut off from its peers. */
 export const watch = Effect.fnUntraced(function*(file: ClusterFile, id: ServerId, leader: Effect.Effect<Contact["leader"]>) {
   const counts = yield* TransportCounts
   const look = Effect.zipWith(leader, counts, (leader, peers) => ({

@@ -34,7 +34,7 @@ export class ProcessHealth extends Context.Service<ProcessHealth, Effect.Effect<
 /** The heap includes garbage, so its warning starts later than the others. */
 const nearHeapLimit = 0.9
 
-/** A text has no figure that changes often, because each new text is logged. */
+/** The texts contain no figure that changes often, because each new text is logged. */
 export const processProblems = (figures: ProcessFigures): ReadonlyArray<Problem> => {
   const { clients, defects, heapBytes, maxClients, maxDescriptors, maxHeapBytes, now, validities } = figures
   const problems = [...expiryProblems(validities, now), ...defects.map(warning)]
@@ -48,8 +48,8 @@ export const processProblems = (figures: ProcessFigures): ReadonlyArray<Problem>
 }
 
 /**
- * Each run logs the problems that have begun, and the end of the last one. A problem ends when `quietRuns` runs have not
- * found it, so a figure that wavers around its threshold is logged once.
+ * Each run logs the problems that have begun, and the end of the last one. A problem ends when `quietRuns` runs have
+ * not found it, so a figure that wavers around its threshold is logged once.
  */
 export const logChanges = (problems: Effect.Effect<ReadonlyArray<Problem>>, quietRuns = 10): Effect.Effect<void> => {
   const lastFound = new Map<string, number>()
@@ -66,7 +66,7 @@ export const logChanges = (problems: Effect.Effect<ReadonlyArray<Problem>>, quie
   })
 }
 
-/** A certificate that TLS accepts and the checks cannot parse must not end the server. */
+/** A certificate that TLS accepts and the checks cannot parse must not stop the server. */
 const reportOn = (certificates: Certificates | undefined, id: ServerId): CertificateReport => {
   try {
     return certificates === undefined ? { validities: [], defects: [] } : inspectCertificates(certificates, id)
@@ -75,7 +75,7 @@ const reportOn = (certificates: Certificates | undefined, id: ServerId): Certifi
   }
 }
 
-/** Also logs the problems of the process. */
+/** Provides `ProcessHealth`, and logs the problems of the process. */
 export const layerProcessHealth = (certificates: Certificates | undefined, id: ServerId): Layer.Layer<ProcessHealth, never, RespServer> =>
   Layer.effect(ProcessHealth, Effect.gen(function*() {
     const port = yield* RespServer

@@ -18,22 +18,22 @@ export type Watched<M> = Omit<Replicated<never, unknown, GaugesOf<M>>, "ask">
 
 export class SharedGroups extends Context.Service<SharedGroups, {
   readonly id: ServerId
-  /** As it is at each moment. */
+  /** The current sharding, which follows membership changes. */
   readonly sharing: Sharding
   readonly shards: Shards
-  /** Those that this server is in. They change. */
+  /** The replicas of the groups of which this server is currently a member. */
   readonly groups: ReadonlyMap<GroupId, Watched<ReturnType<typeof groupMachine>>>
-  /** Those in which it counts for nothing: their folders lack what it has promised there. */
+  /** The groups that the server cannot serve, because their directories lack promises that it made. */
   readonly lost: ReadonlySet<GroupName>
-  /** While the server is one of the controller's. */
+  /** The controller's replica, while the server is a member of the controller. */
   readonly controller: () => Watched<typeof mapMachine> | undefined
-  /** For backups. */
+  /** The consistent cuts for backups. */
   readonly moments: ConsistentCuts
   /** For backups without a quorum: the state after this server's whole log of a group. */
   readonly wholeLogs: ReadonlyMap<GroupName, Effect.Effect<Taken & LogEnd>>
-  /** Whom a server waits for whose disk doesn't count yet; `undefined`: it counts. */
+  /** The peers that have yet to record the server's disk; `undefined` once the disk is admitted. */
   readonly waitingFor: Effect.Effect<ReadonlyArray<ServerId> | undefined>
-  /** Completes once no group has this server any more. */
+  /** Completes once the server has been removed from all groups. */
   readonly removed: Effect.Effect<void>
   readonly failed: Effect.Effect<never, StorageError>
 }>()("lockstep/shell/SharedGroups") {}

@@ -1,6 +1,6 @@
 /**
- * The admin endpoints of a sharded server: those of `AdminHttp.ts` for each of its groups. The controller's servers also
- * serve shard configurations (`GET /config`, `/config/N`) and accept requests for the next one (`POST /wish`).
+ * The admin endpoints of a sharded server: those of `AdminHttp.ts` for each of its groups. The controller's servers
+ * also serve shard configurations (`GET /config`, `/config/N`) and accept requests for the next one (`POST /wish`).
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -30,14 +30,14 @@ import type { GroupId as GroupName } from "../Transport.ts"
 import { SharedGroups } from "./ShardedGroups.ts"
 import { whatFor, whatIsLost } from "./AwaitingAdmission.ts"
 
-/** What a server says of one of its groups. */
+/** The status of one of a server's groups. */
 export interface GroupStatus extends ReplicaStatus {
   /** The number of the configuration that the group is in. */
   readonly config: number
   readonly keys: number
   readonly sessions: number
   readonly bytes: number
-  /** The shards that the group serves, those that it waits for, and those that it hands on. */
+  /** The shards that the group serves, its incoming shards, and its outgoing shards. */
   readonly has: ReadonlyArray<Shard>
   readonly awaits: ReadonlyArray<Shard>
   readonly hands: ReadonlyArray<{ readonly shard: Shard; readonly to: GroupId }>
@@ -47,16 +47,18 @@ export interface GroupStatus extends ReplicaStatus {
 
 export interface ShardedStatus {
   readonly id: string
-  /** Of the program. Earlier versions omit the field. */
+  /** The version of Lockstep. Earlier versions omit the field. */
   readonly version?: string
   /** Earlier versions omit the field. */
   readonly problems?: ReadonlyArray<Problem>
   readonly controller?: Status
-  /** Those that the server is in. */
+  /** The groups of which the server is a member. */
   readonly groups: Readonly<Record<GroupId, GroupStatus>>
-  /** Absent: its disk counts. Else who has yet to know it. */
+  /** The peers that have yet to record the server's disk; absent once the disk is admitted. */
   readonly waitsFor?: ReadonlyArray<ServerId>
-  /** Absent: none. Else the groups, and the controller, in which it counts for nothing, since it has lost what it had there. */
+  /**
+   * The groups, including the controller, whose data the server has lost and cannot serve; absent if there are none.
+   */
   readonly lost?: ReadonlyArray<GroupName>
   /** The latest configuration that the server knows. */
   readonly config: Config
@@ -91,7 +93,7 @@ const diagnosis: Diagnosis<ShardedStatus> = {
 }
 
 const Positive = Schema.Int.check(Schema.makeFilter((n) => n >= 1 || "expected at least 1"))
-/** Skips the check that the groups which get shards run. */
+/** Skips the check that the groups which receive shards are running. */
 const force = Schema.optionalKey(Schema.Boolean)
 const WishSchema: Schema.Codec<Wish & { readonly force?: boolean }> = Schema.Union([
   Schema.Struct({ type: Schema.Literals(["join", "leave"]), groups: Schema.Array(Positive), force }),
@@ -143,20 +145,20 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwr
     const request = yield* HttpServerRequest.HttpServerRequest
     const granting = wishes()
     if (granting === undefined) return told({ type: "notLeader", leader: null })
-    // A web page can't make its reader's browser say that without asking first.
+    // A browser sends this content type for a web page only after a CORS preflight.
     if (request.headers["content-type"] !== "application/json") return refused("expected application/json")
     const { force: isForced, ...wished } = yield* HttpServerRequest.schemaBodyJson(WishSchema)
     if (isForced !== true) {
       const current = yield* granting.latest
       if (current.type !== "done") return told(current)
       const reason = yield* objection(current.config, wished)
-      // The caller retries `notDone`, which gives a group that is just starting its time.
+      // The caller retries on `notDone`, which gives a starting group time to come up.
       if (reason !== undefined) return told({ type: "notDone", reason })
     }
     return told(yield* granting.grant(wished))
   }).pipe(Effect.catch(() => Effect.succeed(refused("not an admin request"))))
 
-  /** As `MembersHttp.ts` has it, of one group. */
+  /** A route of `MembersHttp.ts`, for one group. */
   const changing = (wish: "members" | "transfer") =>
     HttpRouter.add("POST", `/groups/:name/${wish}`, Effect.gen(function*() {
       const { name } = yield* HttpRouter.params

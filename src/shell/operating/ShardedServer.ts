@@ -38,7 +38,7 @@ export interface ShardedServerOptions<E> extends GroupDataOptions, HostedGroupsO
   readonly file: ClusterFile
   readonly id: ServerId
   readonly sharing: Sharding
-  /** Of its data; it is made if need be. */
+  /** The data directory, which is created if necessary. */
   readonly folder: string
 }
 
@@ -74,7 +74,7 @@ const start = <E>(options: ShardedServerOptions<E>, directory: Directory) => Eff
   }
   const shards = yield* Effect.provideContext(serveShards({ sharing: roster, roster, id, converts, support }), transport)
   const own = yield* hostGroups(options, { data, roster, shards, transport })
-  // That somebody who watches a group can't, ends the server, too.
+  // A failure of a group's observer also stops the server.
   const failed = Effect.catch(own.failed, (error) => error instanceof StorageError ? Effect.fail(error) : Effect.die(error))
   return Context.merge(transport, Context.make(SharedGroups, { ...own, failed, sharing: roster, shards })).pipe(Context.add(Standing, standing))
 })
@@ -125,7 +125,7 @@ export const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
   yield* recoverTransactions(shards.router, yield* Gateway)
 }))
 
-/** Says when others don't get here. */
+/** Logs a warning when peers cannot reach this server. */
 const layerContact = (file: ClusterFile, id: ServerId) => Layer.effectDiscard(watch(file, id, Effect.succeed(id)))
 
 /** Starts the server, or fails with a one-line reason. */

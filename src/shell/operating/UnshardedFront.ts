@@ -15,13 +15,13 @@ import { Replica } from "../replica/Replica.ts"
 
 const doubted = { type: "refused", reason: isDoubted } as const
 
-/** The answer, unless it depends on whether a key has ended. */
+/** The reply, or a refusal if the reply depends on whether a key has expired. */
 const certain = <A>(answer: Effect.Effect<Answer<A | undefined>> | undefined): Effect.Effect<Answer<A>> =>
-  // It may not have started yet.
+  // The replica may not have started yet.
   answer === undefined ? Effect.succeed({ type: "notLeader", leader: null }) : Effect.map(answer, (said): Answer<A> =>
     said.type !== "replied" ? said : said.reply === undefined ? doubted : { type: "replied", reply: said.reply })
 
-/** What the keys have; `undefined`: that depends on whether one has ended. */
+/** The values of the keys; `undefined` if they depend on whether a key has expired. */
 const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: InternalReadMode): Values | undefined => {
   const kind = kindOf(mode)
   const values = valuesAt(kv, timeOf(mode, kv.time, kv.time + elapsed), keys, kind === "stale" || kind === "ends" ? kind : "values")

@@ -17,15 +17,13 @@ const isNewer = (request: Request): boolean =>
   request.type === "command"
   && (request.operation.op === "swap" || request.operation.op === "add" || (request.operation.op === "cas" && request.operation.to === null))
 
-/** There may be another way to swap one value, or to add to it, so whoever wants it is told at once. */
+/** A swap or an increment is refused at once, because the caller may have another way to perform it. */
 const refusal = (request: Request) =>
   request.type === "command" && request.operation.op !== "cas"
     ? { type: "refused", reason: `${isOlder}, and can't ${request.operation.op === "add" ? "add to a number" : "swap several keys"}: upgrade all first` } as const
     : { type: "busy" } as const
 
-/**
- * Wraps the replica to refuse operations that a peer cannot decode. `areThere`: whether a peer runs an older version.
- */
+/** Wraps the replica to refuse operations that a peer cannot decode, for as long as `hasOlderPeer` is true. */
 export const withVersionGate = (replica: Replica["Service"], areThere: Effect.Effect<boolean>): Replica["Service"] => ({
   ...replica,
   ask: (request, patience) =>

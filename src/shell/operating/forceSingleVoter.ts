@@ -10,7 +10,7 @@ import type { Configuration, Server, ServerId, Settings } from "../../raft/Serve
 import { Storage } from "../Storage.ts"
 import type { StorageError } from "../Storage.ts"
 
-/** A group, as far as its log doesn't say. */
+/** The initial members and the settings of a group, which its log does not record. */
 export interface Beginning {
   readonly first: ReadonlyArray<ServerId>
   readonly settings: Settings

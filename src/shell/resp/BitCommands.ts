@@ -10,10 +10,10 @@ import { type Bytes, error, integer, readInteger } from "../../wire/Resp.ts"
 
 const notOffset = error("ERR bit offset is not an integer or out of range")
 
-/** Of the longest value that Redis has. */
+/** The number of bits in the longest value that Redis allows. */
 const mostBits = 2 ** 32
 
-/** Where a bit is, or `undefined`. */
+/** The position of a bit; `undefined` if the offset is invalid. */
 const placeOf = (word: Bytes): { readonly byte: number; readonly mask: number } | undefined => {
   const n = readInteger(word)
   return n === undefined || n < 0 || n >= mostBits ? undefined : { byte: Math.floor(n / 8), mask: 0x80 >> n % 8 }
@@ -31,7 +31,7 @@ const onesIn = (byte: number): number => {
 /** The bits that are set at one place in some, all, an odd number, and several of the values after the first. */
 type BitOperation = (first: number, some: number, all: number, odd: number, several: number) => number
 
-/** What BITOP makes of the first value's byte and of the others. `values`: how many it needs, or more. */
+/** How BITOP combines a byte of the first value with those of the others. `values` is the minimum number of sources. */
 const operations: Readonly<Record<string, { readonly values: number; readonly byte: BitOperation }>> = {
   AND: { values: 1, byte: (first, _, all) => first & all },
   OR: { values: 1, byte: (first, some) => first | some },

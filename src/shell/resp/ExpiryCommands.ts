@@ -14,13 +14,13 @@ const yesOrNo = (is: boolean): RespValue => integer(is ? 1 : 0)
 
 const one = { keys: [1, 1, 1] } as const
 
-/** Gives the key, which is there, so long from now on. What is over already is deleted. */
+/** Sets the TTL of an existing key. A TTL that is not positive deletes the key. */
 const lasts = (view: View, key: Bytes, life: number): void => {
   if (life > 0) view.last(key, life)
   else view.set(key, null)
 }
 
-/** Whether a key that has so long left, or lasts for ever (null), is to last so long instead. */
+/** The conditions of EXPIRE: whether a key with the remaining TTL `left` (null: no expiry) gets the new TTL. */
 const conditions: Readonly<Record<string, (left: number | null, life: number) => boolean>> = {
   NX: (left) => left === null,
   XX: (left) => left !== null,
@@ -28,7 +28,7 @@ const conditions: Readonly<Record<string, (left: number | null, life: number) =>
   LT: (left, life) => left === null || life < left
 }
 
-/** What is wrong with what EXPIRE and its kin are told besides the time, in the words of Redis. */
+/** The Redis error for invalid options of EXPIRE and its variants, if there is one. */
 const wrongConditions = (names: ReadonlyArray<string>): RespValue | undefined => {
   const unknown = names.find((name) => !Object.hasOwn(conditions, name))
   if (unknown !== undefined) return error(`ERR Unsupported option ${unknown}`)
@@ -37,7 +37,7 @@ const wrongConditions = (names: ReadonlyArray<string>): RespValue | undefined =>
 }
 
 const expire = (name: string, unit: Unit, summary: string): Command => {
-  /** How long the key is to last, and on which conditions; or what is wrong. */
+  /** Parses the TTL and the conditions, or returns an error reply. */
   const read = ([, , word, ...options]: ReadonlyArray<Bytes>): { readonly life: number; readonly names: ReadonlyArray<string> } | RespValue => {
     const names = options.map((option) => option.toUpperCase())
     const life = wrongConditions(names) ?? parseTtlMs(unit, word!, name)
@@ -71,7 +71,7 @@ const expire = (name: string, unit: Unit, summary: string): Command => {
   })
 }
 
-/** What is left of a key, as Redis says it: -1 for ever, -2 no key. */
+/** A command that reports a key's expiry. As in Redis, -1 means no expiry, and -2 means no such key. */
 const telling = (summary: string, tell: (milliseconds: number) => number): Command =>
   onKeys({
     ...one,

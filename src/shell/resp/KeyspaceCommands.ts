@@ -12,16 +12,16 @@ import { fits } from "./glob.ts"
 import { eachPart, randomSharded, scanSharded, sizeSharded } from "./ShardedKeyspace.ts"
 import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue } from "../../wire/Resp.ts"
 
-/** Milliseconds until a server that doesn't know the leader is asked again. */
+/** The delay before a retry at a server that does not know the leader. */
 const pause = 20
 
-/** Only where `front.map` is there. */
+/** Reads a snapshot of the whole store. Requires `front.map`. */
 const whole = Effect.fnUntraced(function*({ commandTimeout, front, gateway, now }: Surroundings): Effect.fn.Return<WholeMap, Refusal> {
   const deadline = now() + commandTimeout
   for (let hasEntry = false, left; (left = deadline - now()) > 0;) {
     const answer = yield* patiently(front.map!, left)
     if (answer.type !== "replied") yield* Effect.sleep(Math.min(pause, left))
-    // T5: one entry removes the overdue keys. Those that are due after it were there at a moment of this command.
+    // T5: one entry removes the overdue keys. Keys that are due after it existed at some point during this command.
     else if (hasEntry || (answer.reply.ends?.least ?? Infinity) >= answer.reply.time) return answer.reply
     else {
       yield* Effect.mapError(gateway.execute({ op: "get", key: "" }, Math.max(1, deadline - now())), asNotDone)
@@ -35,11 +35,11 @@ type Made = Effect.Effect<RespValue, Refusal> | RespValue
 
 const answered = (made: Made): Effect.Effect<RespValue, Refusal> => Effect.isEffect(made) ? made : Effect.succeed(made)
 
-/** What comes of the whole map; where groups share it out, of what can be seen of it. */
+/** Computes a reply from a snapshot of the whole store or, in a sharded cluster, with `sharded`. */
 const ofAll = (server: Surroundings, make: (map: WholeMap) => Made, shared: () => Effect.Effect<RespValue, Refusal>): Later =>
   alone(server.front.map === undefined ? Effect.suspend(shared) : Effect.flatMap(whole(server), (map) => answered(make(map))))
 
-/** So many keys are looked at before others have their turn; and no more by one SCAN. */
+/** The number of keys that are visited before the fiber yields, and the maximum for one SCAN. */
 const atOnce = 10_000
 
 const keysLike = Effect.fnUntraced(function*(data: Data, pattern: Bytes) {
@@ -75,17 +75,17 @@ const scanOptions = (words: ReadonlyArray<Bytes>): ScanOptions | RespValue => {
   return { isWanted: isType ? isWanted : () => false, count }
 }
 
-/** What SCAN answers. */
+/** The reply to SCAN. */
 const scanned = (next: number, keys: ReadonlyArray<Bytes>, { isWanted }: ScanOptions): RespValue =>
   array([bulk(`${next}`), array(keys.filter(isWanted).map(bulk))])
 
-/** Keys that are deleted by one operation, and their bytes, at most. */
+/** The maximum number of keys that one operation deletes, and their maximum size in bytes. */
 const deletedTogether = { keys: 10_000, bytes: 2 ** 20 }
 
 /** What a key adds to an operation, beside its own bytes. */
 const bytesPerKey = 16
 
-/** All keys, in parts of at most so many bytes. */
+/** Splits the keys into batches of at most `maxBytes`. */
 const partsOf = (keys: Iterable<Bytes>, maxBytes: number): ReadonlyArray<ReadonlyArray<Bytes>> => {
   const parts: Array<Array<Bytes>> = []
   let bytes = Infinity
@@ -105,13 +105,13 @@ const removeAll = (parts: ReadonlyArray<ReadonlyArray<Bytes>>, { gateway }: Surr
 
 const flush = (summary: string): Command => ({
   arity: -1,
-  // None of its words is a key, but it is about this database's.
+  // No argument is a key, but the command acts on the keys of this database.
   keys: [1, 0, 1],
   writes: true,
   summary,
   run: ([, mode = "SYNC", ...more], _, server) => {
     if (!/^a?sync$/i.test(mode) || more.length > 0) return syntaxError
-    // That one part wasn't deleted says nothing of those before.
+    // When one batch fails, earlier batches may already be deleted.
     const inDoubt = Effect.mapError(({ message }: Refusal): Refusal => ({ _tag: "OutcomeUnknown", message: `some of the keys may be deleted: ${message}` }))
     const maxBytes = Math.min(deletedTogether.bytes, server.limits.value)
     return ofAll(server, ({ data }) => {
@@ -148,7 +148,8 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
     summary: "SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]: some of the keys, and the cursor for the next ones, 0 at the end.",
     run: ([, word, ...words], _, server) => {
       const cursor = readInteger(word!)
-      // The cursor is the place of the next key. That depends on the key alone, so each one is told that is there all the time, and none twice.
+      // The cursor is the position of the next key. A position depends on the key alone, so a scan returns every key
+      // that exists throughout, and no key twice.
       if (cursor === undefined || cursor < 0 || cursor >= (server.front.shards ?? 1) * 2 ** 32) return error("ERR invalid cursor")
       const options = scanOptions(words)
       if ("type" in options) return options

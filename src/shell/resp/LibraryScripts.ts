@@ -15,7 +15,7 @@ const commands = { ...keyCommands, ...numberCommands, ...expiryCommands }
 type Call = (...words: ReadonlyArray<Bytes>) => RespValue
 
 export interface LibraryScript {
-  /** Besides its key. */
+  /** The number of arguments besides the key. */
   readonly arguments: number
   readonly does: (call: Call, key: Bytes, ...args: ReadonlyArray<Bytes>) => RespValue
 }
@@ -57,7 +57,7 @@ const holds = (call: Call, key: Bytes, token: Bytes): boolean => {
   return held.type === "bulk" && held.value === token
 }
 
-/** rate-limiter-flexible: so many points more, in a window that began with the first ones. */
+/** rate-limiter-flexible: adds points to a window that began with the first points. */
 const consume: LibraryScript = {
   arguments: 2,
   does: (call, key, points, seconds) => {
@@ -70,7 +70,7 @@ const consume: LibraryScript = {
   }
 }
 
-/** rate-limit-redis: one hit more. The window begins anew when it is over, and if `isReset` with each hit. */
+/** rate-limit-redis: counts one hit. The window restarts when it expires and, with `isReset`, on every hit. */
 const hit = (call: Call, key: Bytes, life: Bytes, isReset: boolean): RespValue => {
   const left = call("PTTL", key)
   if (numberOf(left) <= 0) {
@@ -101,7 +101,7 @@ export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string
   ["25c3c60e3952eebe3191872eb4e947642502c4e0", { arguments: 1, does: (call, key, life) => hit(call, key, life!, false) }],
   ["c508b6f02c30c4b2b22146bdf4eb2bd49ec04691", { arguments: 2, does: (call, key, reset, life) => hit(call, key, life!, reset === "1") }],
   ["ac9716023b63afc9e096020120083f27bf028f6e", { arguments: 0, does: (call, key) => array([call("GET", key), call("PTTL", key)]) }],
-  // limits of PyPI, for fixed windows.
+  // limits (PyPI): a fixed window.
   ["401a7cf754c29da17850c13a3ae3908cc09dfea0", {
     arguments: 2,
     does: (call, key, seconds, amount) => {
@@ -110,17 +110,17 @@ export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string
       return sum
     }
   }],
-  // go-redis' documentation: adds to a number that is there.
+  // The documentation of go-redis: increments a key only if it exists.
   ["350853a41e3940b47f29a6d14b7e3792dd506b6e", { arguments: 1, does: (call, key, by) => call("GET", key).type === "null" ? nil : call("INCRBY", key, by!) }],
   ["dd83194a6cb2db0fcb18a15891cadafcc3653a9e", extend],
-  // redsync releases a lock, and tells one that has ended from another's; and keeps one, or takes it anew.
+  // redsync: releases a lock, and distinguishes an expired lock from another owner's; extends or reacquires a lock.
   ["d4c2f7344baa4e058328158f12738c9f9d895a11", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("DEL", key) : integer(numberOf(call("EXISTS", key)) - 1) }],
   ["3fbda6690336b23d5563b916310efc5925882de2", {
     arguments: 2,
     does: (call, key, token, life) =>
       holds(call, key, token!) ? call("PEXPIRE", key, life!) : integer(call("SET", key, token!, "PX", life!, "NX").type === "null" ? 0 : 1)
   }],
-  // redislock tells how long a lock lasts, and takes one that is free, or whose token begins as its own does.
+  // redislock: returns a lock's TTL; acquires a lock that is free, or whose token has the caller's prefix.
   ["d4756acb785b4f73e29400ce367850ca539f3a10", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("PTTL", key) : integer(-3) }],
   ["12f495b3bae41c50bb1396875e343b985aa9c1dc", {
     arguments: 3,

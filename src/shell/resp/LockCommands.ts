@@ -11,7 +11,7 @@ import { error, integer, nil } from "../../wire/Resp.ts"
 
 const maxTokenDigits = 16
 
-/** Whether all is as the swap says; then it is done. */
+/** Applies the swap if its conditions hold, and returns whether they did. */
 const isDone = (view: View, { from, lives = [], to }: Swap): boolean => {
   if (!from.map(([key, value]) => view.get(key) === value).every(Boolean)) return false
   for (const [key, value] of to) view.set(key, value)

@@ -23,7 +23,10 @@ const add = (view: View, key: Bytes, by: bigint | null): RespValue => {
   return answer(after)
 }
 
-/** Adds what the words say, by the map's own operation. Where that does nothing, or a server's program is too old for it, a turn tells why. */
+/**
+ * A command that increments with the store's `add` operation. If that operation has no effect, or a server runs an
+ * older version without it, the command falls back to an optimistic job, which reports the cause.
+ */
 const adding = (arity: 2 | 3, summary: string, byOf: (word: Bytes | undefined) => bigint | null): Command =>
   onKeys({
     keys: [1, 1, 1],
@@ -43,7 +46,7 @@ const adding = (arity: 2 | 3, summary: string, byOf: (word: Bytes | undefined) =
     }
   })
 
-/** The least number has no opposite. */
+/** Negates a number. The smallest 64-bit integer has no negation. */
 const negative = (n: bigint | null): bigint | null => n === null ? null : numberIn(`${-n}`)
 
 const one = { keys: [1, 1, 1], writes: true } as const

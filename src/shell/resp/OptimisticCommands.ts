@@ -21,13 +21,13 @@ import { lookStored } from "./storedValues.ts"
 import { View } from "./TransactionView.ts"
 import type { Seen } from "./TransactionView.ts"
 
-/** Commands of one client that happen together. */
+/** Commands of one client that take effect atomically. */
 export interface Job {
-  /** All that they may look at or change. */
+  /** All keys that the commands may read or write. */
   readonly keys: ReadonlyArray<Bytes>
-  /** Bytes that they may leave behind, about. */
+  /** The approximate number of bytes that the commands may write. */
   readonly weight: number
-  /** Done as often as need be, so it does nothing but this. */
+  /** Runs once per attempt, so it must have no effect outside the view. */
   readonly run: (view: View) => RespValue
 }
 
@@ -38,18 +38,18 @@ interface Waiting extends Job {
 
 type Outcome = Exit.Exit<RespValue, Refusal>
 
-/** The replies, or the keys on which others have come between too often. */
+/** The replies, or the keys on which the batch has had too many conflicts. */
 type Tried = ReadonlyArray<RespValue> | { readonly contended: ReadonlyArray<Bytes> }
 
 export interface OptimisticCommandsOptions {
   readonly gateway: Gateway["Service"]
-  /** Milliseconds. */
+  /** The current time, in milliseconds. */
   readonly now: () => number
-  /** In which a command is answered. */
+  /** The time within which a command gets its reply. */
   readonly commandTimeout: number
 }
 
-/** So many bytes have a turn together, and so many commands. */
+/** The maximum size of a batch, in bytes and in jobs. */
 const together = { weight: 2 ** 20, jobs: 1024 }
 
 /** The longest pause after a reservation has not helped, in milliseconds. */
@@ -71,7 +71,7 @@ const isOfContent = ({ _tag, message }: Refusal): boolean => _tag === "Unavailab
 
 export class OptimisticCommands {
   readonly #options: OptimisticCommandsOptions
-  /** Of those whose turn it is. */
+  /** The keys of the batches in flight. */
   readonly #keys = new Set<Bytes>()
   #waiting: Array<Waiting> = []
 
@@ -79,13 +79,13 @@ export class OptimisticCommands {
     this.#options = options
   }
 
-  /** Has a turn; the answer comes in the time of one command, since the client may ask again after that. */
+  /** Runs a job. The reply comes within one command timeout, because the client may retry after that. */
   take(job: Job): Effect.Effect<RespValue, Refusal> {
     return Effect.suspend(() => {
       const { commandTimeout, now } = this.#options
       const deadline = now() + commandTimeout + extraTimeoutMs(job.keys.length)
       const waiting: Waiting = { ...job, deadline, answer: Deferred.makeUnsafe() }
-      // The common case: nobody else is there, or would suffer if this client went away.
+      // In the common case no other job is queued, so an interruption of this client affects no other.
       const isAlone = this.#waiting.length === 0 && job.keys.every((key) => !this.#keys.has(key))
       this.#waiting.push(waiting)
       if (isAlone) return Effect.andThen(this.#turn(this.#next()), Deferred.await(waiting.answer))
@@ -94,19 +94,22 @@ export class OptimisticCommands {
     })
   }
 
-  /** Nobody wants the answer any more. What has begun goes on. */
+  /** Removes an interrupted job from the queue. A batch in flight continues. */
   #leave(one: Waiting): void {
     this.#waiting = this.#waiting.filter((other) => other !== one)
   }
 
-  /** Everybody begins whose keys are free. */
+  /** Starts all queued jobs whose keys are free. */
   readonly #begin: Effect.Effect<void> = Effect.suspend(() => {
     const turns: Array<Effect.Effect<unknown>> = []
     for (let jobs; (jobs = this.#next()).length > 0;) turns.push(Effect.forkDetach(this.#turn(jobs)))
     return Effect.all(turns, { discard: true })
   })
 
-  /** Who has the next turn: the first that can, and whoever waits for one of its keys; none overtakes another on a key. */
+  /**
+   * Takes the next batch: the first job whose keys are free, and the jobs that wait for one of its keys. No job
+   * overtakes another on the same key.
+   */
   #next(): ReadonlyArray<Waiting> {
     const jobs: Array<Waiting> = []
     const keys = new Set<Bytes>()
@@ -156,7 +159,8 @@ export class OptimisticCommands {
     const tryBy = (access: KeyAccess): Effect.Effect<Tried, Refusal> => this.#try(jobs, access, deadline)
     let tried = yield* tryBy(gateway)
     for (let rounds = 0; "contended" in tried; rounds++) {
-      // Without reservations, as under an older leader, a server whose attempts take as long would come between each time.
+      // The pause is random: without reservations, as under an older leader, a server whose attempts take equally long
+      // would conflict every time.
       if (rounds > 0) yield* Effect.sleep((yield* Random.next) * longestPause)
       tried = yield* gateway.reserve?.(tried.contended, deadline - now(), tryBy) ?? tryBy(gateway)
     }
@@ -180,7 +184,7 @@ export class OptimisticCommands {
       if (answers instanceof LimitExceeded) return yield* Effect.fail(notDone(answers.message))
       for (const key of view.unseenConstants) constants.set(key, (yield* gateway.look([key], left))[0]!)
       if (view.unseen.size > 0) {
-        // Also what was seen before: all of it at one moment.
+        // Keys that were read before are read again, so that all values come from one point in time.
         const keys = view.looked
         hasEnds = view.looksAtEnds
         const values = yield* lookStored(gateway, keys, left, hasEnds ? "ends" : undefined)

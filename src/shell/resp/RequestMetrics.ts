@@ -9,7 +9,7 @@ const errorKinds: ReadonlyArray<string> = [
 ]
 
 export class RequestMetrics {
-  /** Of commands that wait for the store. */
+  /** The latency of commands that wait for the store. */
   readonly latency: Histogram = new Histogram()
   readonly errors: Map<string, number> = new Map(errorKinds.map((kind) => [kind, 0]))
   replies = 0

@@ -15,9 +15,9 @@ import { luaFingerprint } from "./luaFingerprint.ts"
 import { View } from "./TransactionView.ts"
 import { array, bulk, type Bytes, error, integer, type RespValue } from "../../wire/Resp.ts"
 
-/** What a script does, by its keys, and the value that they have while the lock is the own one. */
+/** The effect of a lock script, given its keys and the token that they hold while the caller owns the lock. */
 interface Act {
-  /** Absent: any number. */
+  /** The number of keys; any number if absent. */
   readonly keys?: 1
   readonly arguments: number
   readonly run: (keys: ReadonlyArray<Bytes>, token: Bytes, server: Surroundings, life: number) => Effect.Effect<number, Refusal>
@@ -29,7 +29,10 @@ const release: Act = {
   run: ([key], token, server) => Effect.map(releases(server, key!, token), Number)
 }
 
-/** All of them have the value, or none is there; and last so long. How many there are, or 0. */
+/**
+ * Sets the keys to the token with this TTL, if all of them have the value `from` (null: all are absent). Returns the
+ * number of keys, or 0.
+ */
 const lasts = (keys: ReadonlyArray<Bytes>, from: Bytes | null, token: Bytes, life: number, { gateway }: Surroundings): Effect.Effect<number, Refusal> => {
   const said = (value: Bytes | null) => keys.map((key) => [key, value] as const)
   const operation = { op: "swap", from: said(from), to: from === token ? [] : said(token), lives: keys.map((key) => [key, life] as const) } as const
@@ -54,7 +57,7 @@ const releaseAll: Act = {
     }), (answer) => (answer as { readonly value: number }).value)
 }
 
-/** How long the key lasts, if it has the value; 0: it hasn't, or lasts for ever. */
+/** The TTL of a key that holds the token; 0 if the key has another value or no expiry. */
 const left = (key: Bytes, token: Bytes, { gateway }: Surroundings): Effect.Effect<number, Refusal> =>
   Effect.map(gateway.look([key], undefined, "ends"), ([seen]) => {
     const view = new View(new Map([[key, seen!]]), true)
@@ -63,20 +66,20 @@ const left = (key: Bytes, token: Bytes, { gateway }: Surroundings): Effect.Effec
 
 const tellLeft: Act = { keys: 1, arguments: 1, run: ([key], token, server) => left(key!, token, server) }
 
-/** By their fingerprints. */
+/** The known scripts, by fingerprint. */
 export const acts: ReadonlyMap<string, Act | LibraryScript> = new Map<string, Act | LibraryScript>([
   ...libraryScripts,
-  // As Redis' documentation shows it, and variants of it; redis-py, pottery, redis-semaphore.
+  // The release script of the Redis documentation, and its variants in redis-py, pottery and redis-semaphore.
   ["f60f587e4adba62087ce53b45d1ee4facbaea43c", release],
   ["61513721688ba3ddc06a5ad4505f1efafb1d7c63", release],
   ["2eec33a07b88200c81848c8501ce50b6a573ad27", release],
   ["16834bdc3f5f4106e1df576dbe4a884fdd771361", release],
-  // The same: while it is the own one, it lasts so long from now on.
+  // From the same sources: scripts that reset the TTL of a lock that the caller owns.
   ["e8820179ebd13346aa0e6b26314d52f96a698b88", renew],
   ["25d7370cbf93301c6f3dd9cf69346dbf068628b8", renew],
   ["74d97803e2ba552628983d3820a172ca206e52a0", renew],
   ["9220e1d10ffc61e210af0d867a646a349c3af51e", tellLeft],
-  // redlock of npm, whose locks may have several keys.
+  // redlock (npm), whose locks may have several keys.
   ["716f22c8d5752f7715937047ec8dcc3d483a8e41", takeAll],
   ["6858b29c28c6b5cf4f2b23d1d56e9632722e3011", renewAll],
   ["c4058c4867bb78bcec00c559a8fd0ca500d8fb6a", releaseAll]
@@ -84,10 +87,10 @@ export const acts: ReadonlyMap<string, Act | LibraryScript> = new Map<string, Ac
 
 const digestOf = (script: Bytes): string => createHash("sha1").update(script, "latin1").digest("hex")
 
-/** Scripts that a server remembers; as in Redis, it may forget them. */
+/** The maximum number of cached scripts. As in Redis, a server may forget them. */
 const scriptsLimit = 1_000
 
-/** What it does, if that is known; then the server knows it by its digest, too. */
+/** Returns the effect of a known script, and caches the script under its digest. */
 const recognise = (script: Bytes, { scripts }: Surroundings): Act | LibraryScript | undefined => {
   const fingerprint = luaFingerprint(script) ?? ""
   const act = acts.get(fingerprint)
@@ -101,13 +104,13 @@ const notSupported = error("ERR scripts are not supported, except those of libra
 
 const amount = (n: number, what: string): string => n === 1 ? `one ${what}` : `${n === 0 ? "no" : n} ${what}s`
 
-/** `words`: from the number of keys on. */
+/** Runs a known script. The arguments begin with the number of keys. */
 const carryOut = (act: Act | LibraryScript, [count, ...words]: ReadonlyArray<Bytes>, server: Surroundings): RespValue | Later => {
   const keys = words.slice(0, Number(count))
   const args = words.slice(keys.length)
   const isOfLibrary = "does" in act
   const hasOne = isOfLibrary || act.keys === 1
-  // Some libraries say more than their scripts ask for.
+  // Some libraries pass more arguments than their scripts use.
   const isSaid = isOfLibrary ? args.length >= act.arguments : args.length === act.arguments
   if (String(keys.length) !== count || keys.length === 0 || (hasOne && keys.length !== 1) || !isSaid) {
     return error(`ERR this script has ${hasOne ? "one key" : "keys"} and ${amount(act.arguments, "argument")}`)

@@ -14,10 +14,10 @@ import { lockedBy } from "../../shards/Transactions.ts"
 import type { Surroundings } from "./Command.ts"
 import type { Bytes } from "../../wire/Resp.ts"
 
-/** Places in a shard. */
+/** The number of cursor positions in a shard. */
 const places = 2 ** 32
 
-/** Keys that are asked for at once. */
+/** The number of keys in one page. */
 const atOnce = 10_000
 
 /** Undecided keys in one read: few enough that their values fit a reply. */

@@ -18,10 +18,10 @@ import { replyBytes } from "../../wire/replyParts.ts"
 import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import { array, type Bytes, error, nilArray, type RespValue, simple } from "../../wire/Resp.ts"
 
-/** The commands that are themselves within a transaction. */
+/** The commands that run at once inside a transaction, and are not queued. */
 const within = new Set(["MULTI", "EXEC", "DISCARD", "RESET", "QUIT", "WATCH"])
 
-/** Those without a key that can be part of one. */
+/** The commands without a key that a transaction may contain. */
 const besides = new Set(["PING", "ECHO", "UNWATCH"])
 
 const queued = simple("QUEUED")
@@ -41,10 +41,10 @@ export const keep = (words: ReadonlyArray<Bytes>, command: Command, { transactio
   return queued
 }
 
-/** What a key that is watched had: values may be long, and watched for hours. */
+/** The digest of a watched key's value. The value itself may be long, and may be watched for hours. */
 const digestOf = (value: string | null): string => value === null ? "" : createHash("sha256").update(value, "latin1").digest().toString("latin1")
 
-/** The client watches nothing any more, and is in no transaction. */
+/** Clears the client's transaction and its watched keys. */
 const end = (client: Client): void => {
   client.transaction = undefined
   client.watched = undefined
@@ -84,7 +84,7 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
   }))
 }
 
-/** Keys that are watched already stay as they were seen first. */
+/** WATCH. A key that is already watched keeps the value from its first WATCH. */
 const watch = (keys: ReadonlyArray<Bytes>, client: Client, server: Surroundings): RespValue | Later => {
   if (client.transaction !== undefined) return error("ERR WATCH inside MULTI is not allowed")
   return alone(Effect.map(lookStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length)), (values) => {

@@ -6,11 +6,11 @@ import { lastingFrom } from "../../kv/expiringKeys.ts"
 import type { Operation, Said } from "../../kv/Map.ts"
 import type { Bytes } from "../../wire/Resp.ts"
 
-/** What keys had when somebody looked; null: absent. With their ends, it is as `lastingText` has it. */
+/** The values that were read from the store; null: absent. With expiry times, the format is that of `lastingText`. */
 export type Seen = ReadonlyMap<Bytes, string | null>
 
 export class View {
-  /** Keys that were looked at, though nobody has seen them yet: what was made of that counts for nothing. */
+  /** The keys that commands have read but that are not fetched yet. Any result that used them is invalid. */
   readonly unseen = new Set<Bytes>()
   /** Likewise, the keys that `constant` was asked for. */
   readonly unseenConstants = new Set<Bytes>()
@@ -19,9 +19,9 @@ export class View {
   readonly #hasEnds: boolean
   readonly #from = new Map<Bytes, string | null>()
   readonly #to = new Map<Bytes, string | null>()
-  /** How long keys last from now on; null: as long as they would have. Others that get a value last. */
+  /** The new TTLs; null keeps a key's TTL. A written key without an entry has no expiry. */
   readonly #lives = new Map<Bytes, number | null>()
-  /** When keys end, of those where that matters. */
+  /** The expiry times on which the result depends. */
   readonly #until = new Map<Bytes, number | null>()
   #looksAtEnds: boolean
   #writtenBytes = 0
@@ -33,7 +33,7 @@ export class View {
     this.#looksAtEnds = hasEnds
   }
 
-  /** Whether it matters when keys end. */
+  /** Whether the result depends on expiry times. */
   get looksAtEnds(): boolean {
     return this.#looksAtEnds
   }
@@ -43,7 +43,7 @@ export class View {
     return this.#writtenBytes
   }
 
-  /** The key's value, as commands before have left it; null when absent. */
+  /** The key's value, including the writes of earlier commands; null if the key is absent. */
   get(key: Bytes): string | null {
     const made = this.#to.get(key)
     if (made !== undefined) return made
@@ -63,9 +63,12 @@ export class View {
     return this.#constants.get(key) ?? null
   }
 
-  /** Gives it a value; null: it is deleted. `life`: how many milliseconds it lasts; null: as long as it would have. Absent: for ever. */
+  /**
+   * Writes a value; null deletes the key. `life` is the TTL in milliseconds: null keeps the current TTL, and
+   * `undefined` removes it.
+   */
   set(key: Bytes, value: string | null, life?: number | null): void {
-    // What commands before have said of it goes on to hold.
+    // A TTL that an earlier command has set or removed stays in effect.
     const isSaid = this.#to.has(key) || this.#lives.has(key)
     this.#writtenBytes += (value?.length ?? 0) - (this.#to.get(key)?.length ?? 0)
     this.#to.set(key, value)
@@ -73,7 +76,7 @@ export class View {
     else if (life !== null || !isSaid) this.#lives.set(key, life)
   }
 
-  /** How many milliseconds the key, which is there, has left; null: it lasts for ever. */
+  /** The remaining TTL of an existing key, in milliseconds; null if the key has no expiry. */
   left(key: Bytes): number | null {
     const life = this.#lives.get(key)
     if (typeof life === "number") return life
@@ -94,20 +97,20 @@ export class View {
     return end === null ? null : Math.max(0, end - time)
   }
 
-  /** The key, which is there, lasts so long. */
+  /** Sets the TTL of an existing key. */
   last(key: Bytes, life: number): void {
     this.#lives.set(key, life)
   }
 
-  /** Keys whose values matter. */
+  /** The keys on whose values the result depends. */
   get looked(): ReadonlyArray<Bytes> {
     return [...new Set([...this.#from.keys(), ...this.unseen])]
   }
 
-  /** What makes it so, unless it is answered by false; `undefined`: nothing has changed. */
+  /** The operation that commits the writes, whose reply is false on a conflict; `undefined` if nothing changed. */
   get operation(): Operation | undefined {
     const from = [...this.#from]
-    // What stays as it is needn't be written, unless it is to last for ever by now.
+    // An unchanged value needs no write, unless the write removes its TTL.
     const to = [...this.#to].filter(([key, value]) => this.#from.get(key) !== value || (value !== null && !this.#lives.has(key)))
     const written = new Set(to.map(([key]) => key))
     const lives = [...this.#lives]
@@ -119,7 +122,7 @@ export class View {
       ?? { op: "swap", from, to, ...lives.length === 0 ? {} : { lives }, ...until.length === 0 ? {} : { until } }
   }
 
-  /** The same for programs that know no swap: while there are some, all keys last for ever. */
+  /** The equivalent of `operation` for older versions without swap. While such servers exist, no key has a TTL. */
   get older(): Operation | undefined {
     const to = [...this.#to].filter(([key, value]) => this.#from.get(key) !== value)
     return this.#until.size === 0 && [...this.#lives.values()].every((life) => life === null) ? this.#ofOneKey([...this.#from], to) : undefined

@@ -4,7 +4,9 @@ import type { KeyAccess } from "../../client/Gateway.ts"
 import { hasEpochPrefix } from "../../kv/Epochs.ts"
 import { lastingFrom } from "../../kv/expiringKeys.ts"
 
-/** `look`, except that an absent key with the prefix of epochs is absent. A read of expiry times never shows the epoch. */
+/**
+ * `look`, except that an absent key with the prefix of epochs is absent. A read of expiry times never shows the epoch.
+ */
 export const lookStored = (
   gateway: KeyAccess,
   ...[keys, patience, mode]: Parameters<KeyAccess["look"]>

@@ -5,7 +5,7 @@ import { parseOffset } from "./offsets.ts"
 
 export interface Unit {
   readonly milliseconds: number
-  /** Counted since 1970. */
+  /** The argument is a Unix timestamp instead of a duration. */
   readonly isMoment: boolean
 }
 
