@@ -64,29 +64,8 @@ server(n) ==
       pipelined |-> IdSets[r[17]], snapshotOffset |-> Indexes[r[18]], recentActive |-> IdSets[r[19]],
       round |-> r[20], answered |-> Indexes[r[21]], handedOver |-> r[22]]
 
-message(n) ==
-  LET r == Messages[n]
-  IN CASE r[1] = "PreVoteRequest" ->
-            [type |-> r[1], source |-> r[2], dest |-> r[3], term |-> r[4], lastLogIndex |-> r[5], lastLogTerm |-> r[6]]
-       [] r[1] = "RequestVoteRequest" ->
-            [type |-> r[1], source |-> r[2], dest |-> r[3], term |-> r[4], lastLogIndex |-> r[5], lastLogTerm |-> r[6],
-             transfer |-> r[7]]
-       [] r[1] \in {"PreVoteResponse", "RequestVoteResponse"} ->
-            [type |-> r[1], source |-> r[2], dest |-> r[3], term |-> r[4], voteGranted |-> r[5]]
-       [] r[1] = "AppendEntriesRequest" ->
-            [type |-> r[1], source |-> r[2], dest |-> r[3], term |-> r[4], prevLogIndex |-> r[5], prevLogTerm |-> r[6],
-             entries |-> entryRun(r[7]), leaderCommit |-> r[8], round |-> r[9]]
-       [] r[1] = "AppendEntriesResponse" ->
-            [type |-> r[1], source |-> r[2], dest |-> r[3], term |-> r[4], success |-> r[5], matchIndex |-> r[6],
-             rejectedIndex |-> r[7], conflictTerm |-> r[8], conflictIndex |-> r[9], round |-> r[10]]
-       [] r[1] = "InstallSnapshotRequest" ->
-            [type |-> r[1], source |-> r[2], dest |-> r[3], term |-> r[4], lastIncludedIndex |-> r[5],
-             lastIncludedTerm |-> r[6], configuration |-> Configurations[r[7]], offset |-> r[8], data |-> pieceRun(r[9]),
-             done |-> r[10], round |-> r[11]]
-       [] r[1] = "InstallSnapshotResponse" ->
-            [type |-> r[1], source |-> r[2], dest |-> r[3], term |-> r[4], lastIncludedIndex |-> r[5], offset |-> r[6],
-             done |-> r[7], round |-> r[8]]
-       [] r[1] = "TimeoutNowRequest" -> [type |-> r[1], source |-> r[2], dest |-> r[3], term |-> r[4]]
+\* Tables.tla defines messageOfRow, from the fields in check/models/raft/MessageFields.ts.
+message(n) == messageOfRow(Messages[n], entryRun, pieceRun)
 
 (* The actions of World.tla, of one server. *)
 

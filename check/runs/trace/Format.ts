@@ -7,6 +7,8 @@ import * as Schema from "effect/Schema"
 import type { Server, ServerId } from "../../../src/raft/Server.ts"
 import type { Message } from "../../../src/raft/Message.ts"
 import { worldActions } from "../../models/raft/Actions.ts"
+import { messageFields } from "../../models/raft/MessageFields.ts"
+import type { FieldKind, FieldTypes } from "../../models/raft/MessageFields.ts"
 import { SettingsSchema } from "../../../src/shell/Configuration.ts"
 import { isServerId } from "../../../src/wire/ServerAddresses.ts"
 
@@ -47,54 +49,25 @@ const EntrySchema = Schema.Struct({
 /** Who takes part; `configuration` only where the members don't say all of it. */
 const named = { members: IdSet, configuration: Schema.optionalKey(ConfigurationSchema) }
 
-const envelope = { source: Id, dest: Id, term: Nat }
-/** The round of heartbeats; absent: rounds aren't told apart. */
-const inRound = { round: Schema.optionalKey(Positive) }
-const MessageSchema = Schema.Union([
-  Schema.Struct({ type: Schema.Literal("PreVoteRequest"), ...envelope, lastLogIndex: Nat, lastLogTerm: Nat }),
-  Schema.Struct({ type: Schema.Literal("PreVoteResponse"), ...envelope, voteGranted: Schema.Boolean }),
-  Schema.Struct({ type: Schema.Literal("RequestVoteRequest"), ...envelope, lastLogIndex: Nat, lastLogTerm: Nat, transfer: Schema.optionalKey(Schema.Literal(true)) }),
-  Schema.Struct({ type: Schema.Literal("RequestVoteResponse"), ...envelope, voteGranted: Schema.Boolean }),
+/** A field of each kind. An optional field is absent when it has its default. */
+const fieldSchemas = {
+  id: Id,
+  number: Nat,
+  optionalNumber: Schema.optionalKey(Positive),
+  boolean: Schema.Boolean,
+  flag: Schema.optionalKey(Schema.Literal(true)),
+  entries: Schema.Array(EntrySchema),
+  pieces: Pieces,
+  ...named
+} satisfies { readonly [Kind in FieldKind]: { readonly Type: FieldTypes[Kind] } }
+
+// The cast holds because the compiler checks the table against Message, and each schema against its kind.
+const MessageSchema = Schema.Union([...messageFields].map(([type, fields]) =>
   Schema.Struct({
-    type: Schema.Literal("AppendEntriesRequest"),
-    ...envelope,
-    prevLogIndex: Nat,
-    prevLogTerm: Nat,
-    entries: Schema.Array(EntrySchema),
-    leaderCommit: Nat,
-    ...inRound
-  }),
-  Schema.Struct({
-    type: Schema.Literal("AppendEntriesResponse"),
-    ...envelope,
-    success: Schema.Boolean,
-    matchIndex: Nat,
-    rejectedIndex: Nat,
-    conflictTerm: Nat,
-    conflictIndex: Nat,
-    ...inRound
-  }),
-  Schema.Struct({
-    type: Schema.Literal("InstallSnapshotRequest"),
-    ...envelope,
-    lastIncludedIndex: Nat,
-    lastIncludedTerm: Nat,
-    ...named,
-    offset: Nat,
-    data: Pieces,
-    done: Schema.Boolean,
-    ...inRound
-  }),
-  Schema.Struct({
-    type: Schema.Literal("InstallSnapshotResponse"),
-    ...envelope,
-    lastIncludedIndex: Nat,
-    offset: Nat,
-    done: Schema.Boolean,
-    ...inRound
-  }),
-  Schema.Struct({ type: Schema.Literal("TimeoutNowRequest"), ...envelope })
-])
+    type: Schema.Literal(type),
+    ...Object.fromEntries(fields.map(([name, kind]) => [name, fieldSchemas[kind]]))
+  })
+)) as unknown as Schema.Codec<Message>
 
 const Role = Schema.Literals(["follower", "preCandidate", "candidate", "leader"])
 

@@ -9,6 +9,8 @@ import { entriesOf } from "../../models/raft/Log.ts"
 import { settingsText, toTla } from "../../models/table/Encode.ts"
 import { firstState } from "./Difference.ts"
 import type { Trace, TraceStep } from "./Format.ts"
+import { messageCells, messageReader } from "./MessageRows.ts"
+import type { Positions } from "./MessageRows.ts"
 
 /** The parser takes memory by the module. */
 const rowsPerModule = 2_000
@@ -111,45 +113,12 @@ export const valueTables = () => {
       toTla(s.handedOver)
     ])
   )
-  const messages = new Table<Message>((m) => {
-    const envelope = [toTla(m.type), toTla(m.source), toTla(m.dest), m.term]
-    switch (m.type) {
-      case "PreVoteRequest":
-        return row([...envelope, m.lastLogIndex, m.lastLogTerm])
-      case "RequestVoteRequest":
-        return row([...envelope, m.lastLogIndex, m.lastLogTerm, toTla(m.transfer === true)])
-      case "PreVoteResponse":
-      case "RequestVoteResponse":
-        return row([...envelope, toTla(m.voteGranted)])
-      case "AppendEntriesRequest":
-        return row([...envelope, m.prevLogIndex, m.prevLogTerm, runs.number(m.entries), m.leaderCommit, m.round ?? 0])
-      case "AppendEntriesResponse":
-        return row([
-          ...envelope,
-          toTla(m.success),
-          m.matchIndex,
-          m.rejectedIndex,
-          m.conflictTerm,
-          m.conflictIndex,
-          m.round ?? 0
-        ])
-      case "InstallSnapshotRequest":
-        return row([
-          ...envelope,
-          m.lastIncludedIndex,
-          m.lastIncludedTerm,
-          configurations.number(configurationOf(m)),
-          m.offset,
-          pieceRuns.number(m.data),
-          toTla(m.done),
-          m.round ?? 0
-        ])
-      case "InstallSnapshotResponse":
-        return row([...envelope, m.lastIncludedIndex, m.offset, toTla(m.done), m.round ?? 0])
-      case "TimeoutNowRequest":
-        return row(envelope)
-    }
-  })
+  const positions: Positions = {
+    entries: (run) => runs.number(run),
+    pieces: (run) => pieceRuns.number(run),
+    configuration: (value) => configurations.number(value)
+  }
+  const messages = new Table<Message>((m) => row(messageCells(m, positions)))
   const argument = ({ action, after, before, consumed, sends, values }: Claim): string | number => {
     if (consumed !== undefined) return messages.number(consumed.message)
     if (values !== undefined) {
@@ -261,6 +230,7 @@ EXTENDS Sequences, ${modules.join(", ")}
 
 TheSettings == ${settingsText(settings)}
 ${definitions.join("\n")}
+${messageReader}
 ====
 `
   )

@@ -1,0 +1,93 @@
+/**
+ * The fields of each message, for the checkers. The trace format, the rows that TLC reads and the conversions to and
+ * from TLA+ values follow from this table. The compiler rejects a table that differs from `Message`.
+ */
+import type { Message } from "../../../src/raft/Message.ts"
+import type { Configuration, Entry, ServerId } from "../../../src/raft/Server.ts"
+
+/** The type of a field of each kind. `undefined` marks a field that the code omits when it has its default. */
+export interface FieldTypes {
+  readonly id: ServerId
+  readonly number: number
+  readonly optionalNumber: number | undefined
+  readonly boolean: boolean
+  readonly flag: true | undefined
+  readonly entries: ReadonlyArray<Entry>
+  readonly pieces: ReadonlyArray<string>
+  /** The specification has no such field, because the members follow from the configuration. */
+  readonly members: ReadonlyArray<ServerId>
+  /** The default is one set of voters: the message's members. */
+  readonly configuration: Configuration | undefined
+}
+
+export type FieldKind = keyof FieldTypes
+
+/** The specification's value for an omitted field of each kind that has a constant default. */
+export const defaults: Readonly<Partial<Record<FieldKind, number | boolean>>> = { optionalNumber: 0, flag: false }
+
+/** The kinds whose type is exactly `T`. */
+type KindOf<T> = { [K in FieldKind]: [T, FieldTypes[K]] extends [FieldTypes[K], T] ? K : never }[FieldKind]
+
+type FieldTable = {
+  readonly [M in Message as M["type"]]: { readonly [Name in Exclude<keyof M, "type">]: KindOf<M[Name]> }
+}
+
+const envelope = { source: "id", dest: "id", term: "number" } as const
+
+const table: FieldTable = {
+  PreVoteRequest: { ...envelope, lastLogIndex: "number", lastLogTerm: "number" },
+  PreVoteResponse: { ...envelope, voteGranted: "boolean" },
+  RequestVoteRequest: { ...envelope, lastLogIndex: "number", lastLogTerm: "number", transfer: "flag" },
+  RequestVoteResponse: { ...envelope, voteGranted: "boolean" },
+  AppendEntriesRequest: {
+    ...envelope,
+    prevLogIndex: "number",
+    prevLogTerm: "number",
+    entries: "entries",
+    leaderCommit: "number",
+    round: "optionalNumber"
+  },
+  AppendEntriesResponse: {
+    ...envelope,
+    success: "boolean",
+    matchIndex: "number",
+    rejectedIndex: "number",
+    conflictTerm: "number",
+    conflictIndex: "number",
+    round: "optionalNumber"
+  },
+  InstallSnapshotRequest: {
+    ...envelope,
+    lastIncludedIndex: "number",
+    lastIncludedTerm: "number",
+    members: "members",
+    configuration: "configuration",
+    offset: "number",
+    data: "pieces",
+    done: "boolean",
+    round: "optionalNumber"
+  },
+  InstallSnapshotResponse: {
+    ...envelope,
+    lastIncludedIndex: "number",
+    offset: "number",
+    done: "boolean",
+    round: "optionalNumber"
+  },
+  TimeoutNowRequest: { ...envelope }
+}
+
+export type Field = readonly [name: string, kind: FieldKind]
+
+/** The fields of each type of message, except `type`. */
+export const messageFields: ReadonlyMap<string, ReadonlyArray<Field>> = new Map(
+  Object.entries(table).map(([type, fields]) => [type, Object.entries<FieldKind>(fields)])
+)
+
+/** By type of message, the fields that have a constant default, with that default. */
+export const messageDefaults: ReadonlyMap<unknown, Readonly<Record<string, number | boolean>>> = new Map(
+  [...messageFields].map(([type, fields]) => [
+    type,
+    Object.fromEntries(fields.flatMap(([name, kind]) => defaults[kind] === undefined ? [] : [[name, defaults[kind]]]))
+  ])
+)
