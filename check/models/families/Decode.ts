@@ -14,6 +14,7 @@ import type { Message } from "../../../src/raft/Message.ts"
 import { Configuration, namedBy } from "../../../src/raft/Server.ts"
 import type { Entry, Log, Server, ServerId, Settings } from "../../../src/raft/Server.ts"
 import { logOf } from "../raft/Log.ts"
+import { messageDefaults } from "../raft/MessageFields.ts"
 import type { Ghost, Left } from "../../../src/raft/World.ts"
 import { tables } from "../table/Encode.ts"
 import type { KVModelWorld } from "./KVModel.ts"
@@ -61,17 +62,21 @@ export const plain: (value: Value) => Plain = cached((value) => {
 /** Fields that are functions from ids; from none, they look like a sequence. */
 const indexes: ReadonlySet<string> = new Set(["nextIndex", "matchIndex", "snapshotOffset", "answered"])
 
+/** A message without the fields that have their default. Any other record is returned as it is. */
+const withoutDefaults = (fields: Readonly<Record<string, Plain>>): Readonly<Record<string, Plain>> => {
+  const defaults = messageDefaults.get(fields["type"])
+  if (defaults === undefined) return fields
+  return Object.fromEntries(Object.entries(fields).filter(([name, value]) => value !== defaults[name]))
+}
+
 /** A record without what the code leaves unsaid, and with configurations as it has them. */
 const asInCode = (fields: Readonly<Record<string, Plain>>): Plain => {
-  const { configuration, ends, round, transfer, ...rest } = fields
-  const isMessage = "source" in fields
+  const { configuration, ends, ...rest } = withoutDefaults(fields)
   return {
     ...rest,
     ...(rest["type"] === "configuration" ? { value: valueOf(rest["value"]) } : {}),
     ...(ends === undefined ? {} : endsOf(ends, "values" in fields)),
-    ...(configuration === undefined ? {} : "data" in fields ? { ...namedBy(configuration as unknown as Configuration) } as object : { configuration }),
-    ...(round === undefined || (isMessage && round === 0) ? {} : { round }),
-    ...(transfer === true ? { transfer } : {})
+    ...(configuration === undefined ? {} : "data" in fields ? { ...namedBy(configuration as unknown as Configuration) } as object : { configuration })
   }
 }
 

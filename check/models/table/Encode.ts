@@ -8,6 +8,7 @@ import * as Table from "../../../src/kv/Table.ts"
 import type { Message } from "../../../src/raft/Message.ts"
 import { configurationIn, configurationOf } from "../../../src/raft/Server.ts"
 import type { Configuration, Entry, Log, Named, Settings } from "../../../src/raft/Server.ts"
+import { messageDefaults } from "../raft/MessageFields.ts"
 
 /** Fields whose arrays are sets. */
 const sets = new Set(["members", "votesGranted", "recentActive", "pipelined", "leaders", "reads", "learners", "messages", "groups", "leaving", "sent"])
@@ -24,15 +25,6 @@ const record = (t: Table.Table<string, unknown>): string =>
 
 const set = (elements: ReadonlyArray<unknown>): string => `{${elements.map(toTla).join(", ")}}`
 
-/** What messages don't say when it would say nothing. */
-const unsaid: Readonly<Partial<Record<Message["type"], object>>> = {
-  RequestVoteRequest: { transfer: false },
-  AppendEntriesRequest: { round: 0 },
-  AppendEntriesResponse: { round: 0 },
-  InstallSnapshotRequest: { round: 0 },
-  InstallSnapshotResponse: { round: 0 }
-}
-
 const configurationText = ({ learners, voters }: Configuration): string =>
   `[voters |-> <<${voters.map(set).join(", ")}>>, learners |-> ${set(learners)}]`
 
@@ -41,7 +33,7 @@ export const settingsText = (settings: Settings): string => toTla({ lease: 0, ..
 
 /** What the specification has of an object. */
 const fieldsOf = (value: object): ReadonlyArray<readonly [name: string, value: unknown]> => {
-  const fields: Record<string, unknown> = { ...unsaid[(value as Message).type], ...value }
+  const fields: Record<string, unknown> = { ...messageDefaults.get((value as Message).type), ...value }
   // A map whose keys all last for ever, and what has changed in one.
   if ("sessions" in value && "time" in value) fields["ends"] ??= Table.empty
   delete fields["settings"]

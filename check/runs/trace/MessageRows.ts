@@ -2,7 +2,7 @@
 import type { Message } from "../../../src/raft/Message.ts"
 import { configurationOf } from "../../../src/raft/Server.ts"
 import type { Configuration, Entry, Named } from "../../../src/raft/Server.ts"
-import { toTla } from "../../models/Encode.ts"
+import { toTla } from "../../models/table/Encode.ts"
 import { defaults, messageFields } from "../../models/raft/MessageFields.ts"
 import type { Field, FieldKind } from "../../models/raft/MessageFields.ts"
 
