@@ -9,6 +9,7 @@ import { valueTables } from "../../../../check/runs/trace/TraceModule.ts"
 import { parseValue } from "../../../../check/tools/tlc/Value.ts"
 import type { Message } from "../../../../src/raft/Message.ts"
 import { InitServer } from "../../../../src/raft/Server.ts"
+import { decodeParcels, encodeParcels } from "../../../../src/shell/transport/Parcels.ts"
 
 /** Two values of each kind. The first is the default, if the kind has one. */
 const values: { readonly [Kind in FieldKind]: readonly [FieldTypes[Kind], FieldTypes[Kind]] } = {
@@ -60,5 +61,18 @@ describe.each([...messageFields])("%s", (type, fields) => {
       expect(Object.keys(value).sort()).toEqual(names.toSorted())
       expect(plain(value)).toStrictEqual(message)
     }
+  })
+
+  // The hand-written decoder drops a field that it does not know, and the compiler allows that for an optional field.
+  test("every field arrives over the wire", () => {
+    const message = {
+      type,
+      ...Object.fromEntries(fields.map(([name, kind]) => [name, values[kind][1]])),
+      source: "s1",
+      ...type === "AppendEntriesResponse" ? { success: false, matchIndex: 0 } : {},
+      ...type === "InstallSnapshotRequest" ? { members: ["s1", "s2"] } : {}
+    } as Message
+    const parcels = [{ number: 1, position: 1, message }]
+    expect(decodeParcels(message, encodeParcels(parcels))).toEqual(parcels)
   })
 })
