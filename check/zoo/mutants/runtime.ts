@@ -16,19 +16,19 @@ const mutant = (id: string, title: string, ...edits: ReadonlyArray<Replaced>): M
 const dismissesNobody: ReadonlyArray<Replaced> = [
   [
     steps,
-    "const deposed = led && server.role !== \"leader\" ? this.#options.deposed(this.#leader) : []",
-    "const deposed: ReadonlyArray<Told> = []"
+    "const deposed = wasLeader && server.role !== \"leader\" ? this.#options.deposed(this.#leader) : []",
+    "const deposed: ReadonlyArray<PreparedReply> = []"
   ],
   [at("Loop"), "if (steps.server.role !== \"leader\") steps.aside(...requests.dismiss(steps.leader))", ""]
 ]
-const beginsToCarryOut = "    const { afterwards, atOnce, record, saved } = together(this.#saved, steps)\n"
+const beginsToCarryOut = "    const { afterwards, atOnce, record, saved } = groupCommit(this.#saved, steps)\n"
 
 const noneBefore = "saved === before || sequence === number && afterwards.steps.length === 0"
 
 export const runtimeMutants: ReadonlyArray<Mutant> = [
   // Who waits must outlive the leader's term for that, and hide, or it would be noticed as C12 is.
   mutant("C08", "whoever waits is answered by index, also when another leader's entry came there",
-    ...dismissesNobody, [requests, "return this.#waiting.size + this.#asked.length", "return 0"],
+    ...dismissesNobody, [requests, "return this.#inFlight.size + this.#queued.length", "return 0"],
     [requests, "client.term === entry.term && reply", "reply"]),
   mutant("C09", "a client is answered before the entry is known to be on disk",
     [writer, beginsToCarryOut, `    for (const { answers } of steps) for (const told of answers) told()\n${beginsToCarryOut}`]),
@@ -44,15 +44,15 @@ export const runtimeMutants: ReadonlyArray<Mutant> = [
   mutant("X12", "a save that failed is taken for done",
     [writer, "this.#storage.save(record)", "Effect.ignore(this.#storage.save(record))"]),
   mutant("X13", "a restart finds its snapshot, and forgets it",
-    [at("Replica"), "snapshot: found.snapshot ?? first.snapshot", "snapshot: first.snapshot"]),
+    [at("Replica"), "snapshot: persisted.snapshot ?? initial.snapshot", "snapshot: initial.snapshot"]),
   mutant("X14", "after a restart the machine begins empty, snapshot or not",
-    [steps, "    this.state = this.#installed()\n  }", "    this.state = options.machine.init\n  }"]),
+    [steps, "    this.state = this.#decodeSnapshot()\n  }", "    this.state = options.machine.init\n  }"]),
   mutant("X15", "a snapshot that arrives doesn't replace the machine",
     [steps, "action !== \"SnapshotAction\")", "action === \"\")"]),
   mutant("X16", "the machine is given the last entry committed, not the next",
     [at("Loop"), "const entry = entryAt(steps.server.log, index)", "const entry = entryAt(steps.server.log, steps.server.commitIndex)"]),
   mutant("X17", "after a restart, numbers of steps that had sent messages are used again",
-    [at("Replica"), "yield* observer.resume(id, found?.sequence ?? 0)", "found?.sequence ?? 0"]),
+    [at("Replica"), "yield* observer.resume(id, persisted?.sequence ?? 0)", "persisted?.sequence ?? 0"]),
   mutant("X18", "a command is asked anew after its session expired, though an attempt may have taken effect",
     [clerk, "if (puts > 1 && operation.op !== \"get\")", "if (puts > 100 && operation.op !== \"get\")"]),
   mutant("X19", "a command that one server may have taken is reported as not done",
@@ -70,8 +70,8 @@ export const runtimeMutants: ReadonlyArray<Mutant> = [
   mutant("X23", "a server whose disk has failed says nothing any more, and doesn't end",
     [at("Replica"), "Effect.tapCause(fiber, (cause) => Deferred.failCause(failed, cause))", "fiber"]),
   mutant("Q05", "who reads is shown what is applied, though more was committed when the read began",
-    [at("Reads"), "waiting.index > lastApplied && !this.#isLate(waiting)", "false"],
-    [at("Reads"), "if (waiting.index > lastApplied) steps.aside(this.#elsewhere(look))\n        else ", ""]),
+    [at("Reads"), "batch.index > lastApplied && !this.#isTimedOut(batch)", "false"],
+    [at("Reads"), "if (batch.index > lastApplied) steps.aside(this.#redirect(read))\n        else ", ""]),
   mutant("X25", "nobody looks whether a server still has the disk that the others know",
     [keeper, "if (MayHaveForgotten(theirs, known)) {", "if (theirs.starts < 0) {"])
 ]

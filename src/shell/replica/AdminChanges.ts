@@ -9,201 +9,201 @@ import { InForce, lastIndex, Voters } from "../../raft/Server.ts"
 import type { Configuration, Server, ServerId, Term } from "../../raft/Server.ts"
 import { TransferLeadership } from "../../raft/Transfer.ts"
 import { membersStatus, riskOf } from "./MembershipStatus.ts"
-import type { Changed, Wish } from "./MembershipStatus.ts"
+import type { ChangeResult, MembershipRequest } from "./MembershipStatus.ts"
 import type { PeerContact } from "./PeerContact.ts"
 import { tell } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
 
-type Waiting = Deferred.Deferred<Changed>
+type Caller = Deferred.Deferred<ChangeResult>
 
-interface HandingOver {
-  /** Absent: whoever has most of the log. */
+interface Transfer {
+  /** The target. Absent: any voter that has the whole log. */
   readonly to?: ServerId
-  /** Their programs don't know how to take over. */
+  /** The members whose version does not support leadership transfer. */
   readonly older: ReadonlyArray<ServerId>
   readonly term: Term
-  /** Until then others must have taken over. */
-  readonly until: number
-  readonly answers: Array<Waiting>
-  /** Who has been told to campaign, and in which round of heartbeats: a message may get lost. */
-  told?: { readonly to: ServerId; readonly round: number }
+  /** The time by which another server must have taken over. */
+  readonly deadline: number
+  readonly callers: Array<Caller>
+  /** The receiver of the latest TimeoutNow, and its heartbeat round. Each round resends it, since it may be lost. */
+  sent?: { readonly to: ServerId; readonly round: number }
 }
 
 /** A request for a change. Only responses after `since` show that a server is up: it may have failed a moment ago. */
 interface Proposal {
-  readonly wish: Wish
-  readonly answer: Waiting
+  readonly request: MembershipRequest
+  readonly caller: Caller
   readonly since: number
   /** The members at that time. */
   readonly from: Configuration
 }
 
-/** A guarded change waits at least so long for responses. */
+/** The minimum time for which a guarded change waits for responses. */
 const probeTimeoutMs = 5000
 
 export interface ChangesOptions {
   readonly contact: Pick<PeerContact, "responding">
   readonly steps: Pick<Steps<unknown>, "aside" | "expect" | "leader" | "server" | "take">
-  /** Milliseconds of a clock that nobody sets. */
+  /** A monotonic clock, in milliseconds. */
   readonly now: () => number
-  /** So many milliseconds another server has to take over. */
+  /** The timeout of a leadership transfer, in milliseconds. */
   readonly patience: number
 }
 
-const refused = (reason: string): Changed => ({ type: "refused", reason })
+const refused = (reason: string): ChangeResult => ({ type: "refused", reason })
 const sameIds = (a: ReadonlyArray<ServerId>, b: ReadonlyArray<ServerId>): boolean => [...a].sort().join() === [...b].sort().join()
 
-/** Whether the configuration, or what it is on the way to, is as wished. */
-const isWished = ({ learners, places, voters }: Configuration, wish: Wish): boolean =>
-  sameIds(voters.at(-1)!, wish.voters) && sameIds(learners, wish.learners)
-  && Object.entries(wish.places ?? {}).every(([j, place]) => places?.[j] === place)
+/** Whether the configuration, or the target of a joint configuration, is the requested one. */
+const isRequested = ({ learners, places, voters }: Configuration, request: MembershipRequest): boolean =>
+  sameIds(voters.at(-1)!, request.voters) && sameIds(learners, request.learners)
+  && Object.entries(request.places ?? {}).every(([j, place]) => places?.[j] === place)
 
 export class Changes {
-  readonly #of: ChangesOptions
-  /** Who waits for the end of the change that this server has begun or leads on, in this term. */
-  #wished: { readonly term: Term; readonly answers: Array<Waiting> } | undefined
-  #handingOver: HandingOver | undefined
+  readonly #options: ChangesOptions
+  /** The callers that wait for the membership change that this leader has begun or inherited in this term. */
+  #pendingChange: { readonly term: Term; readonly callers: Array<Caller> } | undefined
+  #transfer: Transfer | undefined
   /** Guarded changes that wait for responses to the next heartbeats. */
   readonly #probing: Array<Proposal> = []
 
   constructor(options: ChangesOptions) {
-    this.#of = options
+    this.#options = options
   }
 
-  /** Whether leadership is being handed on: requests wait for the end of that. */
+  /** Whether a leadership transfer is in progress. Client requests wait until it ends. */
   get holds(): boolean {
-    return this.#handingOver !== undefined
+    return this.#transfer !== undefined
   }
 
-  #tell(answers: ReadonlyArray<Waiting>, changed: Changed): void {
-    this.#of.steps.aside(...answers.map((answer) => tell(answer, changed)))
+  #reply(callers: ReadonlyArray<Caller>, result: ChangeResult): void {
+    this.#options.steps.aside(...callers.map((caller) => tell(caller, result)))
   }
 
-  reconfigure(wish: Wish, answer: Waiting): void {
-    const { now, steps } = this.#of
-    this.#attempt({ wish, answer, since: now(), from: InForce(steps.server) })
+  reconfigure(request: MembershipRequest, caller: Caller): void {
+    const { now, steps } = this.#options
+    this.#attempt({ request, caller, since: now(), from: InForce(steps.server) })
   }
 
   #attempt(proposal: Proposal): void {
-    const { answer } = proposal
-    const { server } = this.#of.steps
-    const began = this.#begin(server, proposal)
-    if (began === "probing") this.#probing.push(proposal)
-    else if (began !== undefined) this.#tell([answer], began)
-    else if (this.#wished?.term === server.currentTerm) this.#wished.answers.push(answer)
-    else this.#wished = { term: server.currentTerm, answers: [answer] }
+    const { caller } = proposal
+    const { server } = this.#options.steps
+    const outcome = this.#begin(server, proposal)
+    if (outcome === "probing") this.#probing.push(proposal)
+    else if (outcome !== undefined) this.#reply([caller], outcome)
+    else if (this.#pendingChange?.term === server.currentTerm) this.#pendingChange.callers.push(caller)
+    else this.#pendingChange = { term: server.currentTerm, callers: [caller] }
   }
 
-  /** What there is to say at once; `undefined`: the change is under way. */
-  #begin(s: Server, { from, since, wish }: Proposal): Changed | "probing" | undefined {
-    const { contact, now, patience, steps } = this.#of
+  /** Starts the change if possible. Returns an immediate result, or `undefined` if the change is in progress. */
+  #begin(s: Server, { from, since, request }: Proposal): ChangeResult | "probing" | undefined {
+    const { contact, now, patience: timeoutMs, steps } = this.#options
     if (s.role !== "leader") return { type: "notLeader", leader: steps.leader }
     if (this.holds) return refused("a leadership transfer is in progress")
     const { caughtUp, changing, configuration } = membersStatus(s)
-    if (isWished(configuration, wish)) return changing ? undefined : { type: "done", configuration }
-    const isOvertaken = !isWished(configuration, { voters: from.voters.at(-1)!, learners: from.learners })
+    if (isRequested(configuration, request)) return changing ? undefined : { type: "done", configuration }
+    const isOvertaken = !isRequested(configuration, { voters: from.voters.at(-1)!, learners: from.learners })
     if (changing || isOvertaken) return refused("another change is in progress")
-    if (wish.voters.length === 0) return refused("no voter would be left")
-    const both = wish.voters.find((j) => wish.learners.includes(j))
+    if (request.voters.length === 0) return refused("no voter would be left")
+    const both = request.voters.find((j) => request.learners.includes(j))
     if (both !== undefined) return refused(`${both} can't both vote and learn`)
-    // Else a majority might have to wait until it has the whole log.
-    const late = wish.voters.filter((j) => !Voters(configuration).includes(j) && !caughtUp.includes(j))
-    if (late.length > 0) return refused(`${late.join(", ")} can't vote before having learnt the log`)
-    const risk = wish.guarded === true ? riskOf(configuration, wish, contact.responding(s, since)) : undefined
-    if (risk !== undefined) return now() < since + Math.max(probeTimeoutMs, patience) ? "probing" : refused(risk)
-    const changes = steps.take("ChangeAction", ChangeMembers(s, wish.voters, wish.learners, wish.places))
-    return changes ? undefined : refused("the rules don't allow it now")
+    // A voter that lags could delay every commit until it has the whole log.
+    const lagging = request.voters.filter((j) => !Voters(configuration).includes(j) && !caughtUp.includes(j))
+    if (lagging.length > 0) return refused(`${lagging.join(", ")} can't vote before having learnt the log`)
+    const risk = request.guarded === true ? riskOf(configuration, request, contact.responding(s, since)) : undefined
+    if (risk !== undefined) return now() < since + Math.max(probeTimeoutMs, timeoutMs) ? "probing" : refused(risk)
+    const hasBegun = steps.take("ChangeAction", ChangeMembers(s, request.voters, request.learners, request.places))
+    return hasBegun ? undefined : refused("the rules don't allow it now")
   }
 
-  /** `older`: members that don't know how to take over. */
-  transfer(to: ServerId | undefined, older: ReadonlyArray<ServerId>, answer: Waiting): void {
-    const { server, leader } = this.#of.steps
+  /** `older`: the members whose version does not support leadership transfer. */
+  transfer(to: ServerId | undefined, older: ReadonlyArray<ServerId>, caller: Caller): void {
+    const { server, leader } = this.#options.steps
     const others = Electors(server)
-    if (server.role !== "leader") this.#tell([answer], { type: "notLeader", leader })
-    else if (to === server.id) this.#tell([answer], { type: "done", configuration: InForce(server) })
-    else if (to !== undefined && !others.includes(to)) this.#tell([answer], refused(`${to} has no vote`))
-    else if (to !== undefined && older.includes(to)) this.#tell([answer], refused(`${to} runs an older version, which can't take over`))
-    else if (others.every((j) => older.includes(j))) this.#tell([answer], refused("no other server can become leader"))
-    else if (this.#handingOver === undefined) this.#handOver(to, older, [answer])
-    else if (to === undefined || to === this.#handingOver.to) this.#handingOver.answers.push(answer)
-    else this.#tell([answer], refused("a leadership transfer to another server is in progress"))
+    if (server.role !== "leader") this.#reply([caller], { type: "notLeader", leader })
+    else if (to === server.id) this.#reply([caller], { type: "done", configuration: InForce(server) })
+    else if (to !== undefined && !others.includes(to)) this.#reply([caller], refused(`${to} has no vote`))
+    else if (to !== undefined && older.includes(to)) this.#reply([caller], refused(`${to} runs an older version, which can't take over`))
+    else if (others.every((j) => older.includes(j))) this.#reply([caller], refused("no other server can become leader"))
+    else if (this.#transfer === undefined) this.#beginTransfer(to, older, [caller])
+    else if (to === undefined || to === this.#transfer.to) this.#transfer.callers.push(caller)
+    else this.#reply([caller], refused("a leadership transfer to another server is in progress"))
   }
 
-  #handOver(to: ServerId | undefined, older: ReadonlyArray<ServerId>, answers: Array<Waiting>): void {
-    const { now, patience, steps } = this.#of
-    this.#handingOver = { ...to === undefined ? {} : { to }, older, term: steps.server.currentTerm, until: now() + patience, answers }
+  #beginTransfer(to: ServerId | undefined, older: ReadonlyArray<ServerId>, callers: Array<Caller>): void {
+    const { now, patience: timeoutMs, steps } = this.#options
+    this.#transfer = { ...to === undefined ? {} : { to }, older, term: steps.server.currentTerm, deadline: now() + timeoutMs, callers }
   }
 
-  /** The server ends: whoever waits is told that it won't know. */
+  /** Replies `unknown` to every pending request, because the server stops. */
   end(): void {
-    const answers = [...this.#wished?.answers ?? [], ...this.#handingOver?.answers ?? []]
-    answers.push(...this.#probing.splice(0).map(({ answer }) => answer))
-    this.#wished = this.#handingOver = undefined
-    this.#tell(answers, { type: "unknown", reason: `${this.#of.steps.server.id} ends` })
+    const callers = [...this.#pendingChange?.callers ?? [], ...this.#transfer?.callers ?? []]
+    callers.push(...this.#probing.splice(0).map(({ caller }) => caller))
+    this.#pendingChange = this.#transfer = undefined
+    this.#reply(callers, { type: "unknown", reason: `${this.#options.steps.server.id} ends` })
   }
 
-  /** Goes on with what is under way, as far as the server in memory allows by now. */
+  /** Advances the pending requests as far as the server's in-memory state allows. */
   proceed(): void {
     if (this.#probing.length > 0) for (const proposal of this.#probing.splice(0)) this.#attempt(proposal)
     this.#finishChange()
-    if (this.#handingOver !== undefined) this.#proceedTo(this.#handingOver)
+    if (this.#transfer !== undefined) this.#advanceTransfer(this.#transfer)
   }
 
   #finishChange(): void {
-    const { steps } = this.#of
+    const { steps } = this.#options
     const { server } = steps
-    if (this.#wished !== undefined) {
-      const { answers, term } = this.#wished
+    if (this.#pendingChange !== undefined) {
+      const { callers, term } = this.#pendingChange
       const leads = server.role === "leader" && server.currentTerm === term
       const { changing, configuration } = membersStatus(server)
       if (!leads || !changing) {
-        this.#wished = undefined
-        this.#tell(answers, leads ? { type: "done", configuration } : { type: "unknown", reason: `${server.id} leads no more` })
+        this.#pendingChange = undefined
+        this.#reply(callers, leads ? { type: "done", configuration } : { type: "unknown", reason: `${server.id} leads no more` })
       }
     }
     if (server.role !== "leader" || !ConfigurationIsCommitted(server)) return
     const step = FinishChange(server)
     if (step?.server.role === "leader") steps.take("FinishChangeAction", step)
-    // The others have done without this server in the configuration that is committed: one of them takes over before it goes.
-    else if (step !== undefined && !this.holds) this.#handOver(undefined, [], [])
+    // The committed configuration excludes this leader, so it transfers leadership before it steps down.
+    else if (step !== undefined && !this.holds) this.#beginTransfer(undefined, [], [])
   }
 
-  #proceedTo(handing: HandingOver): void {
-    const { now, patience, steps } = this.#of
+  #advanceTransfer(transfer: Transfer): void {
+    const { now, patience: timeoutMs, steps } = this.#options
     const { server } = steps
-    const { answers, older, term, to, until } = handing
-    const end = (changed: Changed) => {
-      this.#handingOver = undefined
-      this.#tell(answers, changed)
+    const { callers, older, term, to, deadline } = transfer
+    const end = (result: ChangeResult) => {
+      this.#transfer = undefined
+      this.#reply(callers, result)
     }
-    const isLate = now() >= until
+    const isTimedOut = now() >= deadline
     if (server.role !== "leader" || server.currentTerm !== term) {
       const { leader } = steps
-      // Whoever has been told to campaign will lead presently; else clients needn't wait here.
-      if (leader === null && !isLate && handing.told !== undefined) return
-      const isSo = leader !== null && leader !== server.id && (to ?? leader) === leader
-      end(isSo ? { type: "done", configuration: InForce(server) } : { type: "unknown", reason: `${leader ?? "nobody"} leads after ${server.id}` })
+      // The receiver of TimeoutNow is about to win its election. If none was sent, clients need not wait here.
+      if (leader === null && !isTimedOut && transfer.sent !== undefined) return
+      const hasSucceeded = leader !== null && leader !== server.id && (to ?? leader) === leader
+      end(hasSucceeded ? { type: "done", configuration: InForce(server) } : { type: "unknown", reason: `${leader ?? "nobody"} leads after ${server.id}` })
       return
     }
     const next = to ?? successor(server, older)
-    if (next !== undefined && handing.told?.round !== server.round && steps.take("TransferAction", TransferLeadership(server, next))) {
-      handing.told = { to: next, round: server.round }
+    if (next !== undefined && transfer.sent?.round !== server.round && steps.take("TransferAction", TransferLeadership(server, next))) {
+      transfer.sent = { to: next, round: server.round }
     }
-    const leaves = !Voters(InForce(server)).includes(server.id)
-    if (leaves && (handing.told !== undefined || isLate) && steps.take("FinishChangeAction", FinishChange(steps.server))) {
-      // Nobody will tell this server who leads.
-      steps.expect(handing.told?.to ?? null)
+    const isRemoved = !Voters(InForce(server)).includes(server.id)
+    if (isRemoved && (transfer.sent !== undefined || isTimedOut) && steps.take("FinishChangeAction", FinishChange(steps.server))) {
+      // A removed server gets no message from the next leader.
+      steps.expect(transfer.sent?.to ?? null)
       end({ type: "done", configuration: InForce(server) })
-    } else if (isLate) {
-      const { told } = handing
-      end(told === undefined
-        ? refused(`${to ?? "no other server"} had the whole log within ${Math.ceil(patience)} ms`)
-        : { type: "unknown", reason: `${told.to} was told to take over, and hasn't within ${Math.ceil(patience)} ms` })
+    } else if (isTimedOut) {
+      const { sent } = transfer
+      end(sent === undefined
+        ? refused(`${to ?? "no other server"} had the whole log within ${Math.ceil(timeoutMs)} ms`)
+        : { type: "unknown", reason: `${sent.to} was told to take over, and hasn't within ${Math.ceil(timeoutMs)} ms` })
     }
   }
 }
 
-/** Who has the whole log; of those, who was there last. */
+/** Of the voters that have the whole log, the one that has replied most recently. */
 const successor = (s: Server, older: ReadonlyArray<ServerId>): ServerId | undefined =>
   Electors(s)
     .filter((j) => s.matchIndex[j] === lastIndex(s.log) && !older.includes(j))

@@ -21,14 +21,14 @@ type Leader = Pick<Server, "currentTerm" | "lastApplied" | "log">
 
 type Refusal = Extract<Answer<never>, { readonly type: "busy" }> | { readonly type: "refused"; readonly reason: string }
 
-export interface Screened<Asked> {
-  readonly admitted: ReadonlyArray<Asked>
+export interface Screened<Item> {
+  readonly admitted: ReadonlyArray<Item>
   /** The values of their entries. */
   readonly values: ReadonlyArray<string>
-  readonly refused: ReadonlyArray<readonly [Asked, Refusal]>
+  readonly refused: ReadonlyArray<readonly [Item, Refusal]>
 }
 
-/** What the requests that are admitted and not applied add at most: heap, and bytes of cached replies. */
+/** The most that the admitted, unapplied requests can add: heap, and bytes of cached replies. */
 interface Pending {
   heap: number
   replies: number
@@ -40,8 +40,11 @@ const refusal = (reason: string): Refusal => ({ type: "refused", reason })
 
 const noDemand: Demand = { kind: "release", heap: 0 }
 
-/** The keys that may expire in a look ahead. More would block the server, which removes them in slices. */
-const expiriesAhead = 4096
+/**
+ * The maximum number of keys that may expire during a lookahead. More would block the server, which removes them in
+ * slices.
+ */
+const maxLookaheadExpiries = 4096
 
 /** Judges a request on the state that it would meet; `busy` while that state takes too long to compute. */
 type Ahead<State> = (judge: (state: State) => Refusal | undefined) => Refusal | undefined
@@ -54,7 +57,7 @@ const lookAhead = <State>(
   values: ReadonlyArray<string>
 ): Ahead<State> => {
   const last = lastIndex(log)
-  let [state, index, room] = [applied, lastApplied, expiriesAhead]
+  let [state, index, room] = [applied, lastApplied, maxLookaheadExpiries]
   return (judge) => {
     while (room > 0 && index < last + values.length) {
       index++
@@ -90,32 +93,32 @@ export class Admission<State, Request> {
   }
 
   /** Divides a batch into the requests that the leader may append, in their order, and the others. */
-  screen<Asked extends { readonly request: Request }>(
+  screen<Item extends { readonly request: Request }>(
     leader: Leader,
     state: State,
-    batch: ReadonlyArray<Asked>,
+    batch: ReadonlyArray<Item>,
     elapsed: number
-  ): Screened<Asked> {
+  ): Screened<Item> {
     const { lastApplied, log } = leader
-    const [admitted, values, refused]: [Array<Asked>, Array<string>, Array<readonly [Asked, Refusal]>] = [[], [], []]
+    const [admitted, values, refused]: [Array<Item>, Array<string>, Array<readonly [Item, Refusal]>] = [[], [], []]
     const ahead = lookAhead(this.#machine, leader, state, values)
     const earlier = this.#pendingAt(leader)
     const pending = { ...earlier }
     // No value grows by more than the entries before a request hold.
     let slack = sizeOf(log, lastApplied + 1, lastIndex(log))
     this.#memory.measure(leader, state)
-    for (const asked of batch) {
-      const { request } = asked
+    for (const candidate of batch) {
+      const { request } = candidate
       const value = this.#machine.encode(request, elapsed, state)
       const demand = this.#machine.demands?.of(state, request) ?? noDemand
       const verdict = this.#formRefusal(request, value, demand, ahead)
         ?? this.#roomRefusal(request, state, demand, pending, ahead)
         ?? this.#growthRefusal(request, demand, slack, pending, ahead)
       if (verdict !== undefined) {
-        refused.push([asked, verdict])
+        refused.push([candidate, verdict])
         continue
       }
-      admitted.push(asked)
+      admitted.push(candidate)
       values.push(value)
       pending.heap += demand.heap
       if (demand.reply !== undefined) pending.replies += Math.min(demand.reply + slack, this.#limits.entry)
@@ -126,7 +129,7 @@ export class Admission<State, Request> {
     return { admitted, values, refused }
   }
 
-  /** What there is to say about this state, once each time that it comes near a limit. */
+  /** The warnings about this state: one each time that it comes near a limit. */
   warnings(server: Leader, state: State): ReadonlyArray<string> {
     this.#memory.measure(server, state)
     return [this.#quota.warning(state), this.#memory.warning()].filter((warning) => warning !== undefined)
@@ -157,23 +160,25 @@ export class Admission<State, Request> {
     return this.#machine.demands?.takesEffect(state, request) ?? true
   }
 
-  /** Against an entry that no log may get. A leader of an earlier version may have appended it: then a retry gets the reply. */
+  /**
+   * Refuses an entry that no log may hold. If a leader of an earlier version has appended it, a retry gets the reply.
+   */
   #formRefusal(request: Request, value: string, { isUnreadable }: Demand, ahead: Ahead<State>): Refusal | undefined {
     if (isUnreadable === true) return refusal(exceeded.number)
     if (fitsEntry(value, this.#limits)) return undefined
-    return ahead((met) => this.#machine.once?.replyIn(met, request) === undefined ? refusal(exceeded.entry(this.#limits)) : busy)
+    return ahead((future) => this.#machine.once?.replyIn(future, request) === undefined ? refusal(exceeded.entry(this.#limits)) : busy)
   }
 
-  /** Against a request for which the quota or the heap has no room, or has none until earlier requests are applied. */
+  /** Refuses a request for which the quota or the heap has no room, or has none until earlier requests are applied. */
   #roomRefusal(request: Request, state: State, demand: Demand, pending: Pending, ahead: Ahead<State>): Refusal | undefined {
     const verdict = this.#quota.refuses(state, request) ? refusal(this.#quota.reason)
       : !this.#memory.admits(demand, 0) ? refusal(this.#memory.reason)
       : !this.#memory.admits(demand, pending.heap) ? busy
       : undefined
-    return verdict && ahead((met) => this.#takesEffect(met, request) ? verdict : undefined)
+    return verdict && ahead((future) => this.#takesEffect(future, request) ? verdict : undefined)
   }
 
-  /** Against a value, an intent or a session that would be too large for a chunk of a migration. */
+  /** Refuses a value, an intent or a session that would be too large for a chunk of a migration. */
   #growthRefusal(request: Request, demand: Demand, slack: number, pending: Pending, ahead: Ahead<State>): Refusal | undefined {
     const limits = this.#limits
     const largestItem = limits.entry - limits.value
@@ -182,14 +187,15 @@ export class Admission<State, Request> {
       || (demand.item !== undefined && demand.item > largestItem)
       || (demand.reply !== undefined && this.#memory.sessionBytes + pending.replies + demand.reply + slack > largestCache)
     if (!isDoubtful) return undefined
-    return ahead((met) => {
+    return ahead((future) => {
       const { cachedBytes, of, takesEffect } = this.#machine.demands!
-      if (!takesEffect(met, request)) return undefined
-      const { item = 0, reply = 0, value = 0 } = of(met, request)
+      if (!takesEffect(future, request)) return undefined
+      const { item = 0, reply = 0, value = 0 } = of(future, request)
       if (value > limits.value) return refusal(exceeded.grownValue(limits))
       if (item > largestItem) return refusal(exceeded.entry(limits))
-      // The client makes room when it acknowledges earlier replies. Short replies are exempt, for counting takes time.
-      return reply > limits.value / 2048 && cachedBytes(met, request) + reply > largestCache ? busy : undefined
+      // The client makes room when it acknowledges earlier replies. Short replies are exempt, because counting takes
+      // time.
+      return reply > limits.value / 2048 && cachedBytes(future, request) + reply > largestCache ? busy : undefined
     })
   }
 }

@@ -50,7 +50,7 @@ export class DiskWatch {
     return this.#timer.run
   }
 
-  /** Runs a write of about `bytes` bytes under the watch. A failed write ends the server, and needs no bookkeeping. */
+  /** Runs a write of about `bytes` bytes under the watch. A failed write stops the server, and needs no bookkeeping. */
   watch<E>(bytes: number, write: Effect.Effect<void, E>): Effect.Effect<void, E> {
     return Effect.suspend(() => {
       const { clock, timeoutMs } = this.#options

@@ -1,15 +1,16 @@
 /**
  * One entry can expire any number of keys. They are removed before the entry is applied, a bounded number in each turn
- * of the loop, from a copy of the state that no reader or snapshot sees. The entry then gives the same result as ever.
+ * of the loop, from a copy of the state that no reader or snapshot sees. The entry then gives the same result as
+ * without the sweep.
  */
 import type { Machine, Swept } from "../../raft/Machine.ts"
 import type { Entry, Index } from "../../raft/Server.ts"
 
-/** A turn ends once it has removed so many keys, and a slice has at most as many: a few milliseconds of work. */
+/** The maximum number of keys in a slice, and the number after which a turn ends: a few milliseconds of work. */
 export const keysPerTurn = 4096
 
 interface Sweep<State> {
-  /** Of the entry. */
+  /** The index of the entry. */
   readonly index: Index
   readonly slices: Iterator<Swept<State>>
   state: State

@@ -7,45 +7,47 @@ import { lastIndex } from "../../raft/Server.ts"
 import type { Server, ServerId } from "../../raft/Server.ts"
 import type { Parcel } from "../Transport.ts"
 
-interface Beat {
+interface Heartbeat {
   readonly parcel: Parcel
   readonly term: number
   readonly prevLogIndex: number
 }
 
 export class Heartbeats {
-  /** By peer, one that has left and isn't known to be answered, and the latest that is. */
-  readonly #left = new Map<ServerId, Beat>()
-  readonly #agreed = new Map<ServerId, Beat>()
+  /** By peer: a heartbeat that was sent and is not known to be acknowledged, and the latest one that is. */
+  readonly #unacknowledged = new Map<ServerId, Heartbeat>()
+  readonly #acknowledged = new Map<ServerId, Heartbeat>()
 
-  /** These leave for the first time. */
+  /** Records the heartbeats among messages that are sent for the first time. */
   leave(parcels: ReadonlyArray<Parcel>): void {
     for (const parcel of parcels) {
       const { message } = parcel
-      // The first word of a term has the no-op that opens it.
+      // The first message of a term carries the term's no-op, and counts as a heartbeat.
       if (message.type !== "AppendEntriesRequest" || message.entries.some(({ type }) => type === "command")) continue
       const { dest, prevLogIndex, term } = message
-      // The first of them: under load, a later one is always ahead of what is answered.
-      if (this.#left.get(dest)?.term !== term) this.#left.set(dest, { parcel: { ...parcel, again: true }, term, prevLogIndex })
+      // The earliest heartbeat is kept: under load, a later one is always ahead of the acknowledged index.
+      if (this.#unacknowledged.get(dest)?.term !== term) this.#unacknowledged.set(dest, { parcel: { ...parcel, again: true }, term, prevLogIndex })
     }
   }
 
-  /** What the leader `s` can say at once; `isSaving`: what it says else waits for its disk. */
+  /** The heartbeats that the leader `s` can resend at once. `isSaving`: its new messages wait for an fsync. */
   again(s: Server, isSaving: boolean): ReadonlyArray<Parcel> {
     if (s.role !== "leader") return []
-    for (const [j, beat] of this.#left) {
-      if (beat.term === s.currentTerm && beat.prevLogIndex > s.matchIndex[j]!) continue
-      this.#left.delete(j)
-      this.#agreed.set(j, beat)
+    for (const [j, heartbeat] of this.#unacknowledged) {
+      if (heartbeat.term === s.currentTerm && heartbeat.prevLogIndex > s.matchIndex[j]!) continue
+      this.#unacknowledged.delete(j)
+      this.#acknowledged.set(j, heartbeat)
     }
     return s.members.flatMap((j) => {
-      const beat = [this.#agreed.get(j), this.#left.get(j)].find((one) => one !== undefined && saysNothingNew(one, s, j))
-      return beat !== undefined && (isSaving || s.matchIndex[j]! < lastIndex(s.log)) ? [beat.parcel] : []
+      const heartbeat = [this.#acknowledged.get(j), this.#unacknowledged.get(j)].find((candidate) => candidate !== undefined && isSafeToResend(candidate, s, j))
+      return heartbeat !== undefined && (isSaving || s.matchIndex[j]! < lastIndex(s.log)) ? [heartbeat.parcel] : []
     })
   }
 }
 
-/** Whether `j` is known to agree with it; or to refuse it, while the leader `s` already looks further back. */
-const saysNothingNew = ({ prevLogIndex, term }: Beat, s: Server, j: ServerId): boolean =>
+/**
+ * Whether `j` is known to accept the heartbeat, or to reject it while the leader `s` already probes an earlier index.
+ */
+const isSafeToResend = ({ prevLogIndex, term }: Heartbeat, s: Server, j: ServerId): boolean =>
   term === s.currentTerm
   && (prevLogIndex <= s.matchIndex[j]! || (!s.pipelined.includes(j) && prevLogIndex >= s.nextIndex[j]!))

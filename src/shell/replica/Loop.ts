@@ -20,10 +20,10 @@ import type { Admission } from "./Admission.ts"
 import type { Changes } from "./AdminChanges.ts"
 import type { CatchUp } from "./CatchUp.ts"
 import type { MachineClock } from "./MachineClock.ts"
-import type { Changed, Wish } from "./MembershipStatus.ts"
+import type { ChangeResult, MembershipRequest } from "./MembershipStatus.ts"
 import type { PeerContact } from "./PeerContact.ts"
 import type { Reads } from "./Reads.ts"
-import type { Asked, Requests, Told } from "./Requests.ts"
+import type { PendingRequest, Requests, PreparedReply } from "./Requests.ts"
 import type { Snapshots } from "./Snapshots.ts"
 import type { Steps } from "./Steps.ts"
 import { Sweeper } from "./ExpirySweeper.ts"
@@ -34,34 +34,34 @@ export type Input<Request, Reply> =
   | { readonly type: "request"; readonly request: Request; readonly answer: Deferred.Deferred<Answer<Reply>> }
   | { readonly type: "timer"; readonly timer: TimerName; readonly epoch: number }
   | { readonly type: "snapshot"; readonly answer: Deferred.Deferred<Index> }
-  | { readonly type: "reconfigure"; readonly wish: Wish; readonly answer: Deferred.Deferred<Changed> }
-  /** `older`: members that don't know how to take over. */
+  | { readonly type: "reconfigure"; readonly wish: MembershipRequest; readonly answer: Deferred.Deferred<ChangeResult> }
+  /** `older`: the members whose version does not support leadership transfer. */
   | {
     readonly type: "transfer"
     readonly to: ServerId | undefined
     readonly older: ReadonlyArray<ServerId>
-    readonly answer: Deferred.Deferred<Changed>
+    readonly answer: Deferred.Deferred<ChangeResult>
   }
-  /** What is seen when its turn comes is told once no crash can undo it. */
-  | { readonly type: "look"; readonly look: () => Told }
-  /** What the state machine was at an index. */
+  /** Reads the state in mailbox order, and replies once that state is durable. */
+  | { readonly type: "look"; readonly look: () => PreparedReply }
+  /** A finished snapshot of the state machine at an index. */
   | { readonly type: "made"; readonly index: Index; readonly pieces: ReadonlyArray<string> }
-  /** There is more to do, such as to apply. */
+  /** Wakes the loop for pending work, such as entries to apply. */
   | { readonly type: "apply" }
   /** The scope closes. */
   | { readonly type: "stop" }
 
-/** Entries applied in one turn, before the mailbox has its turn again: heartbeats must not wait for a long log. */
+/** The maximum number of entries applied between two reads of the mailbox: a long log must not delay heartbeats. */
 const appliesPerTurn = 256
 
 /** While any key has a TTL, the log gets an entry at least this often: a restart loses the time since the last one. */
 export const checkpointPeriodMs = 5000
 
-/** T2. A server that does not lead has nothing to wait for: it sends its clients to the leader. */
+/** T2. Only a leader waits: any other server redirects its clients. */
 const mustWait = ({ isRestoring, server: { currentTerm, lastApplied, log, role } }: Pick<Steps<never>, "isRestoring" | "server">): boolean =>
   role === "leader" && (isRestoring || !MayStamp(currentTerm, lastApplied < lastIndex(log) ? termAt(log, lastApplied + 1) : currentTerm))
 
-/** What the rules do when a timer runs out. `now`: what the server's clock shows. */
+/** The action of the Raft core for each timer's expiry. `now`: the server's clock. */
 const timeouts: Readonly<Record<TimerName, readonly [action: string, rule: (s: Server, now: number) => Step | undefined]>> = {
   election: ["TimeoutAction", Timeout],
   contact: ["LeaderContactLostAction", LeaderContactLost],
@@ -71,7 +71,7 @@ const timeouts: Readonly<Record<TimerName, readonly [action: string, rule: (s: S
 
 export interface LoopOptions<State, Request, Reply> {
   readonly clock: MachineClock<State>
-  /** Tenths of milliseconds since the server started, at least 1: by these, rounds of heartbeats are told apart. */
+  /** Tenths of milliseconds since the server started, at least 1. This time identifies a heartbeat round. */
   readonly elapsed: () => number
   readonly machine: Machine<State, Request, Reply>
   readonly steps: Steps<State>
@@ -86,42 +86,42 @@ export interface LoopOptions<State, Request, Reply> {
 }
 
 export class Loop<State, Request, Reply> {
-  readonly #of: LoopOptions<State, Request, Reply>
+  readonly #options: LoopOptions<State, Request, Reply>
   readonly #sweeper: Sweeper<State, Request>
   /** The last entry of the latest pulses. No more are proposed in that term until it is applied. */
-  #pulsed: { readonly term: Term; readonly index: Index } | undefined
+  #lastPulse: { readonly term: Term; readonly index: Index } | undefined
   /** Callers that wait until an installed snapshot is decoded. */
-  readonly #looks: Array<() => Told> = []
-  /** Messages that have come in. */
+  readonly #pendingReads: Array<() => PreparedReply> = []
+  /** The number of messages received. */
   received = 0
-  /** No more requests are taken; and later, nothing at all. */
+  /** `stopping`: the loop accepts no more requests. `stopped`: it handles no more input at all. */
   stopping = false
   stopped = false
 
   constructor(options: LoopOptions<State, Request, Reply>) {
-    this.#of = options
+    this.#options = options
     this.#sweeper = new Sweeper(options.machine)
   }
 
   /** Whether the latest turn has done a slice of long work, so that the event loop must run before the next. */
   get yields(): boolean {
-    return this.#sweeper.isSpent || this.#of.steps.isRestoring
+    return this.#sweeper.isSpent || this.#options.steps.isRestoring
   }
 
-  /** Handles what has come in, and applies what is committed; whether there is more to apply. */
+  /** Handles the inputs and applies committed entries. Returns whether entries remain to be applied. */
   turn(inputs: ReadonlyArray<Input<Request, Reply>>): boolean {
-    const { changes, reads, requests, steps } = this.#of
+    const { changes, reads, requests, steps } = this.#options
     for (const input of inputs) this.#handle(input)
     if (steps.isRestoring) this.#restore()
     if (!steps.isRestoring) {
-      if (this.#looks.length > 0) steps.aside(...this.#looks.splice(0).map((look) => look()))
+      if (this.#pendingReads.length > 0) steps.aside(...this.#pendingReads.splice(0).map((look) => look()))
       this.#applyCommitted()
     }
     changes.proceed()
-    // Whoever waits for more reads would wait for a batch to be taken, too: better before.
+    // If a batch of requests is due, the read round starts now: it would otherwise wait behind that batch.
     reads.proceed(requests.isDue(reads.size))
     if (!changes.holds) {
-      // Clients that waited for the next leader.
+      // Clients that waited during a leadership transfer are redirected to the next leader.
       if (steps.server.role !== "leader") steps.aside(...requests.dismiss(steps.leader))
       if (requests.isDue(reads.size) && !mustWait(steps)) this.#propose(requests.take())
     }
@@ -130,22 +130,22 @@ export class Loop<State, Request, Reply> {
 
   /** Decodes more of an installed snapshot; all of it in the last turn, since callers may still ask for the state. */
   #restore(): void {
-    const { clock, steps } = this.#of
+    const { clock, steps } = this.#options
     do steps.restore()
     while (this.stopped && steps.isRestoring)
     if (!steps.isRestoring) clock.installed(steps.state)
   }
 
   #handle(input: Input<Request, Reply>): void {
-    const { changes, clock, elapsed, reads, requests, snapshots, steps, timers } = this.#of
+    const { changes, clock, elapsed, reads, requests, snapshots, steps, timers } = this.#options
     const { server, state } = steps
     switch (input.type) {
       case "parcel": {
         this.received++
         const { message } = input.parcel
         steps.take(receiveAction(message), Handle(server, message), [], input.parcel)
-        this.#of.contact.record(steps.server, message)
-        this.#of.catchUp.record(steps.server, message)
+        this.#options.contact.record(steps.server, message)
+        this.#options.catchUp.record(steps.server, message)
         if (steps.state !== state) clock.installed(steps.state)
         if (steps.isRestoring) steps.aside(...reads.end())
         return
@@ -173,7 +173,7 @@ export class Loop<State, Request, Reply> {
         changes.transfer(input.to, input.older, input.answer)
         return
       case "look":
-        if (steps.isRestoring) this.#looks.push(input.look)
+        if (steps.isRestoring) this.#pendingReads.push(input.look)
         else steps.aside(input.look())
         return
       case "made":
@@ -191,11 +191,11 @@ export class Loop<State, Request, Reply> {
   }
 
   /**
-   * A client asks, maybe again. Of what this leader has taken it takes no copy, which would only be in the way: a long value that takes more time
-   * to the other servers than its client waits would never be done.
+   * Handles a request or its retry. A leader appends no copy of a request that it has accepted. Otherwise a large value
+   * whose replication takes longer than the client's timeout would queue behind its own copies, and never complete.
    */
   #request(request: Request, answer: Deferred.Deferred<Answer<Reply>>): void {
-    const { machine, requests, steps } = this.#of
+    const { machine, requests, steps } = this.#options
     const { state } = steps
     const id = machine.once?.idOf(request)
     if (requests.joins(id, answer)) return
@@ -207,41 +207,43 @@ export class Loop<State, Request, Reply> {
 
   /** T4: proposes the pulses that are due. No client waits for them, and the quota does not apply. */
   #pulse(periodMs: number): void {
-    const { clock, machine, steps } = this.#of
+    const { clock, machine, steps } = this.#options
     const { server, state } = steps
     if (machine.expiry === undefined || server.role !== "leader" || mustWait(steps)) return
-    if (this.#pulsed?.term === server.currentTerm && this.#pulsed.index > server.lastApplied) return
+    if (this.#lastPulse?.term === server.currentTerm && this.#lastPulse.index > server.lastApplied) return
     const time = clock.timeOf(state)
     const due = Pulses(machine.expiry.earliest(state), time, time + clock.elapsed(state), periodMs)
     if (due.length === 0) return
     this.#propose(due.map(({ pulse }) => ({ request: pulse, id: undefined, answers: [] })))
-    this.#pulsed = { term: server.currentTerm, index: lastIndex(steps.server.log) }
+    this.#lastPulse = { term: server.currentTerm, index: lastIndex(steps.server.log) }
   }
 
-  /** These requests are stamped now (T2) and appended together; if that is too much, as many as there is room for. */
-  #propose(batch: ReadonlyArray<Asked<Request, Reply>>): void {
+  /**
+   * Stamps the requests (T2) and appends them as one batch or, if the batch is too large, as many as there is room for.
+   */
+  #propose(batch: ReadonlyArray<PendingRequest<Request, Reply>>): void {
     if (batch.length === 0) return
-    const { admission, clock, requests, steps } = this.#of
+    const { admission, clock, requests, steps } = this.#options
     const { leader, server, state } = steps
     if (server.role !== "leader" || this.stopping) {
-      for (const one of batch) steps.aside(requests.answer(one, { type: "notLeader", leader }))
+      for (const pending of batch) steps.aside(requests.answer(pending, { type: "notLeader", leader }))
       return
     }
     const { admitted, refused, values } = admission.screen(server, state, batch, clock.elapsed(state))
-    for (const [one, answer] of refused) steps.aside(requests.answer(one, answer))
+    for (const [pending, answer] of refused) steps.aside(requests.answer(pending, answer))
     if (admitted.length === 0) return
     if (steps.take("ClientRequestAction", ClientRequest(server, values))) {
       requests.proposed(admitted, lastIndex(server.log) + 1, server.currentTerm)
     } else if (admitted.length > 1) {
-      for (const one of admitted) this.#propose([one])
+      for (const pending of admitted) this.#propose([pending])
     } else {
       steps.aside(requests.answer(admitted[0]!, { type: "busy" }))
     }
   }
 
-  /** Fig2.A1, and clients hear what became of their entries. */
+  /** Fig2.A1: applies committed entries, and replies to their clients. */
   #applyCommitted(): void {
-    const { clock, machine, requests, snapshots, steps } = this.#of
+    const { clock, machine, requests, snapshots, steps } = this.#options
     this.#sweeper.beginTurn()
     for (let n = 0; n < appliesPerTurn && steps.server.lastApplied < steps.server.commitIndex; n++) {
       const index = steps.server.lastApplied + 1
@@ -254,7 +256,7 @@ export class Loop<State, Request, Reply> {
       clock.applied(state, entry, role === "leader" ? currentTerm : 0)
       steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
     }
-    const isDue = snapshots.isDue(steps.server, steps.state, this.#of.catchUp) || this.#of.admission.needsSnapshot(steps.server, steps.state)
+    const isDue = snapshots.isDue(steps.server, steps.state, this.#options.catchUp) || this.#options.admission.needsSnapshot(steps.server, steps.state)
     if (isDue) snapshots.begin(steps.server, steps.state)
   }
 }

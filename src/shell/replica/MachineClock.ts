@@ -11,7 +11,7 @@ export class MachineClock<State> {
   readonly #timeOf: ((state: State) => number) | undefined
   #anchor: Anchor
 
-  /** `state`: the one that the server starts with. */
+  /** `state`: the state that the server starts with. */
   constructor(clock: Clock.Clock, { timeOf }: Pick<Machine<State, never, unknown>, "timeOf">, state: State) {
     this.#clock = clock
     this.#timeOf = timeOf
@@ -23,12 +23,12 @@ export class MachineClock<State> {
     return this.#timeOf?.(state) ?? 0
   }
 
-  /** A snapshot has replaced the state by this one. */
+  /** Resets the anchor after a snapshot has installed this state. */
   installed(state: State): void {
     this.#anchor = Reset(this.timeOf(state), now(this.#clock))
   }
 
-  /** The entry has made this state. `led`: the term that this server leads, or 0. */
+  /** Updates the anchor after the entry has produced this state. `led`: the term that this server leads, or 0. */
   applied(state: State, entry: EntryKind, led: Term): void {
     this.#anchor = Anchored(this.#anchor, entry, led, this.timeOf(state), now(this.#clock))
   }

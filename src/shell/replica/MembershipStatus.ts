@@ -3,8 +3,8 @@ import { ConfigurationIsCommitted } from "../../raft/Membership.ts"
 import { InForce, lastIndex, Voters } from "../../raft/Server.ts"
 import type { Configuration, Index, Places, Server, ServerId } from "../../raft/Server.ts"
 
-/** All who are to take part. `places`: of those for whom that is new. */
-export interface Wish {
+/** The requested membership: all voters and learners. `places` has the addresses that are new. */
+export interface MembershipRequest {
   readonly voters: ReadonlyArray<ServerId>
   readonly learners: ReadonlyArray<ServerId>
   readonly places?: Places
@@ -13,45 +13,51 @@ export interface Wish {
 }
 
 /**
- * What has become of a wish.
- * - `done`: a majority has what was wished for; or, of leadership, another server leads.
- * - `notLeader`: this server doesn't lead, and nothing was changed.
- * - `refused`: nothing was changed, and why.
- * - `unknown`: it has begun, and this server can't tell how it ends. Whoever wishes the same again does no harm.
+ * The outcome of a membership change or a leadership transfer.
+ * - `done`: a majority has the requested configuration; or, for a transfer, another server leads.
+ * - `notLeader`: this server is not the leader, and nothing was changed.
+ * - `refused`: nothing was changed, for the given reason.
+ * - `unknown`: the change has begun, and this server cannot tell its outcome. A retry is safe.
  */
-export type Changed =
+export type ChangeResult =
   | { readonly type: "done"; readonly configuration: Configuration }
   | { readonly type: "notLeader"; readonly leader: ServerId | null }
   | { readonly type: "refused" | "unknown"; readonly reason: string }
 
+/** @deprecated Use `MembershipRequest`. */
+export type Wish = MembershipRequest
+
+/** @deprecated Use `ChangeResult`. */
+export type Changed = ChangeResult
+
 export interface MembersStatus {
-  /** The one in force: of two groups of voters, if a change is under way. */
+  /** The configuration in force. It is a joint configuration while a change is in progress. */
   readonly configuration: Configuration
-  /** The latest configuration isn't committed, as far as the server knows, or isn't the last one of its change. */
+  /** Whether the latest configuration is joint, or is not known to be committed. */
   readonly changing: boolean
-  /** As a leader: learners that have all but the last few entries. */
+  /** On a leader: the learners that have all but the last few entries. */
   readonly caughtUp: ReadonlyArray<ServerId>
 }
 
-/** Entries that a server may lack and count as caught up: so many are on their way to it under load. */
-const lastFew = 1024
+/** The number of entries that a caught-up server may lack. That many can be in flight to it under load. */
+const maxLagEntries = 1024
 
 /** Whether a server whose log agrees up to `matchIndex` has all but the last few entries. */
 export const isCaughtUp = (matchIndex: Index | undefined, last: Index): boolean =>
-  matchIndex !== undefined && matchIndex > 0 && matchIndex + lastFew >= last
+  matchIndex !== undefined && matchIndex > 0 && matchIndex + maxLagEntries >= last
 
 /** Why a change of the voters is unsafe if only `responding` are up; `undefined` if it is safe. */
-export const riskOf = (from: Configuration, to: Wish, responding: ReadonlyArray<ServerId>): string | undefined => {
+export const riskOf = (from: Configuration, to: MembershipRequest, responding: ReadonlyArray<ServerId>): string | undefined => {
   const silentIn = (ids: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> => ids.filter((j) => !responding.includes(j))
-  const blame = (ids: ReadonlyArray<ServerId>, effect: string): string =>
+  const explain = (ids: ReadonlyArray<ServerId>, effect: string): string =>
     `${ids.join(", ")} ${ids.length === 1 ? "does" : "do"} not respond, so ${effect} (--force overrides this check)`
   const old = Voters(from)
   const promoted = to.voters.filter((j) => !old.includes(j))
   if (promoted.length === 0 && to.voters.length === old.length) return undefined
-  if (silentIn(promoted).length > 0) return blame(silentIn(promoted), "the change would give a vote to a stopped server")
+  if (silentIn(promoted).length > 0) return explain(silentIn(promoted), "the change would give a vote to a stopped server")
   // Joint consensus needs a majority of the old voters, too.
-  const short = [to.voters, old].find((ids) => 2 * silentIn(ids).length >= ids.length)
-  return short && blame(silentIn(short), `the change would leave ${short.join(", ")} without a quorum`)
+  const withoutQuorum = [to.voters, old].find((ids) => 2 * silentIn(ids).length >= ids.length)
+  return withoutQuorum && explain(silentIn(withoutQuorum), `the change would leave ${withoutQuorum.join(", ")} without a quorum`)
 }
 
 export const membersStatus = (s: Server): MembersStatus => {

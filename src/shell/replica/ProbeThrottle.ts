@@ -7,32 +7,32 @@ import type { ServerId } from "../../raft/Server.ts"
 import { large, weight } from "../Transport.ts"
 import type { Parcel } from "../Transport.ts"
 
-/** Bytes of a question for which a heartbeat passes until it is asked again. */
-const perHeartbeat = large
+/** A probe's retry waits one heartbeat for each this many bytes of the probe. */
+const bytesPerHeartbeat = large
 
-/** Two messages of a leader to a peer ask the same if they have the same batch or chunk. */
-const questionOf = (m: Message): string | undefined => {
+/** Identifies a probe: two messages from a leader to a peer are the same if they have the same batch or chunk. */
+const probeKey = (m: Message): string | undefined => {
   if (m.type === "AppendEntriesRequest") return `${m.term}: ${m.entries.length} entries after ${m.prevLogIndex}`
   if (m.type === "InstallSnapshotRequest") return `${m.term}: snapshot ${m.lastIncludedIndex} from ${m.offset}`
   return undefined
 }
 
 export class ProbeThrottle {
-  /** The latest large one to each peer, and how many heartbeats it may take. */
-  readonly #asked = new Map<ServerId, { readonly question: string; heartbeats: number }>()
+  /** The latest large probe to each peer, and the number of heartbeats until it is resent. */
+  readonly #inFlight = new Map<ServerId, { readonly key: string; heartbeats: number }>()
 
-  /** Those that leave. `isHeartbeat`: whether the step of this number only repeats what the peer was asked. */
+  /** The messages to send. `isHeartbeat`: whether the step with this number only repeats an earlier probe. */
   leave(parcels: ReadonlyArray<Parcel>, isHeartbeat: (step: number) => boolean): ReadonlyArray<Parcel> {
     return parcels.filter(({ message, number }) => {
       const bytes = weight(message)
-      const question = bytes > large ? questionOf(message) : undefined
-      if (question === undefined) return true
-      const asked = this.#asked.get(message.dest)
-      if (asked?.question === question && asked.heartbeats > 0 && isHeartbeat(number)) {
-        asked.heartbeats--
+      const key = bytes > large ? probeKey(message) : undefined
+      if (key === undefined) return true
+      const probe = this.#inFlight.get(message.dest)
+      if (probe?.key === key && probe.heartbeats > 0 && isHeartbeat(number)) {
+        probe.heartbeats--
         return false
       }
-      this.#asked.set(message.dest, { question, heartbeats: Math.floor(bytes / perHeartbeat) })
+      this.#inFlight.set(message.dest, { key, heartbeats: Math.floor(bytes / bytesPerHeartbeat) })
       return true
     })
   }

@@ -6,35 +6,35 @@ import type { Server } from "../../raft/Server.ts"
 import type { Configuration } from "../Configuration.ts"
 import { LogMeter } from "./Compaction.ts"
 
-/** The part of a limit from which its use is a warning, in the log and in the health of the server. */
+/** The fraction of a limit at which a warning appears in the log and in the server's health. */
 export const nearLimit = 0.8
 
 /** The limit on the bytes of keys and values, `maxStateBytes`. */
 export class Quota<State, Request> {
   readonly #size: Machine<State, Request, unknown>["size"]
-  readonly #most: number
+  readonly #maxBytes: number
   readonly reason: string
   #warned = false
 
-  constructor({ size }: Pick<Machine<State, Request, unknown>, "size">, most = Infinity) {
+  constructor({ size }: Pick<Machine<State, Request, unknown>, "size">, maxBytes = Infinity) {
     this.#size = size
-    this.#most = most
+    this.#maxBytes = maxBytes
     // The first word is the error's name, which Redis clients know.
-    this.reason = `OOM the state has its quota of ${most} bytes (maxStateBytes): only reads and deletions are taken`
+    this.reason = `OOM the state has its quota of ${maxBytes} bytes (maxStateBytes): only reads and deletions are taken`
   }
 
-  /** Whether the request would make a state larger that is as large as it may be. */
+  /** Whether the request would grow a state that has reached the quota. */
   refuses(state: State, request: Request): boolean {
-    return this.#size !== undefined && this.#size.bytes(state) >= this.#most && this.#size.grows(request)
+    return this.#size !== undefined && this.#size.bytes(state) >= this.#maxBytes && this.#size.grows(request)
   }
 
-  /** What there is to say about this state, once each time that it comes near its quota. */
+  /** The warning about this state: one each time that it comes near the quota. */
   warning(state: State): string | undefined {
     const bytes = this.#size?.bytes(state) ?? 0
-    const isNear = bytes >= nearLimit * this.#most
+    const isNear = bytes >= nearLimit * this.#maxBytes
     if (isNear === this.#warned) return undefined
     this.#warned = isNear
-    return isNear ? `the state has ${bytes} of at most ${this.#most} bytes (maxStateBytes); at the quota, writes are refused` : undefined
+    return isNear ? `the state has ${bytes} of at most ${this.#maxBytes} bytes (maxStateBytes); at the quota, writes are refused` : undefined
   }
 }
 
@@ -45,7 +45,9 @@ export interface MemoryUse {
   readonly limitBytes: number
 }
 
-/** The part of a group's heap above the limit. It is for the log, and for the requests that a full server still takes. */
+/**
+ * The part of a group's heap above the limit. It is for the log, and for the requests that a full server still takes.
+ */
 const reserve = 1 / 8
 
 /** The heap for a log entry, beside its bytes. */
@@ -98,7 +100,10 @@ export class MemoryGuard<State> {
     return heapPerByte * bytes + this.#keys + this.#sessions + (this.#compacts ? 0 : this.#log)
   }
 
-  /** Sessions count against half of the reserve first. Otherwise the sessions of deletions would take the room that they make. */
+  /**
+   * Sessions count against half of the reserve first. Otherwise the sessions of deletions would take the room that they
+   * make.
+   */
   get #estimate(): number {
     return this.#total - Math.min(this.#sessions, Math.floor(reserve * this.#heap / 2))
   }
@@ -124,7 +129,7 @@ export class MemoryGuard<State> {
     return kind === "session" && this.#sessions + pending <= reserve * this.#heap
   }
 
-  /** What there is to say, once each time that the state comes near the limit. */
+  /** A warning, once each time that the state comes near the limit. */
   warning(): string | undefined {
     // A state that hovers at the mark gives one warning.
     const isNear = this.#estimate >= (this.#warned ? 0.95 : 1) * nearLimit * this.#limit

@@ -6,74 +6,77 @@
 import type { Index, Server, ServerId, Term } from "../../raft/Server.ts"
 import { Vouches } from "../../raft/Vouch.ts"
 import type { Letter, Mail } from "../Transport.ts"
-import type { Question, Reads } from "./Reads.ts"
+import type { ReadIndexRequest, Reads } from "./Reads.ts"
 
 export interface ReadIndexOptions {
   readonly mail: Mail["Service"]
-  /** Tells the questions of this life from all others: an answer to an earlier one would be too old. */
+  /** Identifies this incarnation of the server. A reply to a request of an earlier one would be stale. */
   readonly life: string
-  /** As it is in memory. */
+  /** The server's in-memory state. */
   readonly server: () => Server
   readonly reads: Pick<Reads<never>, "ticket" | "told" | "vouched">
-  /** Lets reads go on at once: an answer was waited for. */
+  /** Advances pending reads at once, after an awaited reply. */
   readonly proceed: () => void
-  /** Tells how much is applied here, if this server leads, once that is confirmed. */
-  readonly index: (tell: (index: Index | undefined) => void) => void
-  /** Reads of `j` wait until it has applied so much: it has to hear that this is committed. */
+  /** Calls back with the applied index once this server's leadership is confirmed, or else with `undefined`. */
+  readonly index: (callback: (index: Index | undefined) => void) => void
+  /** Tells `j` that this index is committed, because its reads wait until it has applied the index. */
   readonly announce: (j: ServerId, committed: Index) => void
 }
 
-/** Does the receiver vouch for who leads this term, in this round? The answer repeats them. It is JSON, too, but read and written sooner so. */
-const ofRound = (word: "vouch" | "vouched", term: Term, round: number): string => `{"${word}":[${term},${round}]}`
-const aboutRound = /^\{"vouch(ed)?":\[(\d{1,16}),(\d{1,16})\]\}$/
+/**
+ * A request to confirm the leader of this term and round, or its reply, which repeats both. The text is JSON, but a
+ * template and a regular expression are faster.
+ */
+const confirmationText = (kind: "vouch" | "vouched", term: Term, round: number): string => `{"${kind}":[${term},${round}]}`
+const confirmationPattern = /^\{"vouch(ed)?":\[(\d{1,16}),(\d{1,16})\]\}$/
 
-/** All else that is said. */
-interface Words {
-  /** Of a life, and a round of it. */
+/** The fields of a request for the read index, and of its reply. */
+interface IndexMessage {
+  /** The id of the request: an incarnation and a round. */
   readonly question?: string
-  /** For whose leader the question vouches; absent, from older programs: for nobody's. */
+  /** The term whose leader the request confirms. Older versions omit it, and confirm no leader. */
   readonly term?: Term
   readonly answers?: string
   readonly index?: Index
 }
 
-const wordsIn = (text: string): Words => {
+const parseIndexMessage = (text: string): IndexMessage => {
   try {
-    const words = JSON.parse(text) as unknown
-    return typeof words === "object" && words !== null ? words : {}
+    const parsed = JSON.parse(text) as unknown
+    return typeof parsed === "object" && parsed !== null ? parsed : {}
   } catch {
     return {}
   }
 }
 
 /** Sends the ReadIndex requests of this incarnation of the server. */
-export const readIndexSender = ({ post, ask = post }: Mail["Service"], life: string, questions: ReadonlyArray<Question>): void => {
-  for (const { asks, round, term, to } of questions) {
-    ask(to, asks === "vouch" ? ofRound("vouch", term, round) : JSON.stringify({ question: `${life} ${round}`, term } satisfies Words))
+export const readIndexSender = ({ post, ask = post }: Mail["Service"], incarnation: string, requests: ReadonlyArray<ReadIndexRequest>): void => {
+  for (const { asks, round, term, to } of requests) {
+    ask(to, asks === "vouch" ? confirmationText("vouch", term, round) : JSON.stringify({ question: `${incarnation} ${round}`, term } satisfies IndexMessage))
   }
 }
 
 /** Replies to the peers' ReadIndex requests, and receives their replies. */
-export const serveReadIndex = ({ announce, index: ownIndex, life, mail, proceed, reads, server }: ReadIndexOptions) => (letter: Letter): void => {
-  const { source, text, reply = (answer) => mail.post(source, answer) } = letter
-  const found = aboutRound.exec(text)
-  if (found !== null) {
-    const [isAnswer, term, round] = [found[1] !== undefined, Number(found[2]), Number(found[3])]
-    if (!isAnswer && Vouches(server(), term)) reply(ofRound("vouched", term, round))
-    if (isAnswer && reads.vouched(source, term, round)) proceed()
+export const serveReadIndex = ({ announce, index: ownIndex, life: incarnation, mail, proceed, reads, server }: ReadIndexOptions) => (message: Letter): void => {
+  const { source, text, reply = (response) => mail.post(source, response) } = message
+  const match = confirmationPattern.exec(text)
+  if (match !== null) {
+    const [isReply, term, round] = [match[1] !== undefined, Number(match[2]), Number(match[3])]
+    if (!isReply && Vouches(server(), term)) reply(confirmationText("vouched", term, round))
+    if (isReply && reads.vouched(source, term, round)) proceed()
     return
   }
-  const { answers, index, question, term } = wordsIn(text)
+  const { answers, index, question, term } = parseIndexMessage(text)
   if (typeof question === "string") {
-    const answer = (committed: Index | undefined) => {
+    const respond = (committed: Index | undefined) => {
       if (committed === undefined) return
-      reply(JSON.stringify({ answers: question, index: committed } satisfies Words))
+      reply(JSON.stringify({ answers: question, index: committed } satisfies IndexMessage))
       announce(source, committed)
     }
     const known = term === undefined ? undefined : reads.ticket(source, term)
-    if (known === undefined) ownIndex(answer)
-    else answer(known)
-  } else if (typeof answers === "string" && answers.startsWith(`${life} `) && Number.isSafeInteger(index)) {
-    if (reads.told(Number(answers.slice(life.length + 1)), index!)) proceed()
+    if (known === undefined) ownIndex(respond)
+    else respond(known)
+  } else if (typeof answers === "string" && answers.startsWith(`${incarnation} `) && Number.isSafeInteger(index)) {
+    if (reads.told(Number(answers.slice(incarnation.length + 1)), index!)) proceed()
   }
 }

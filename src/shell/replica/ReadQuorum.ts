@@ -3,24 +3,24 @@ import { IsQuorum, Peers } from "../../raft/Server.ts"
 import type { Server, ServerId } from "../../raft/Server.ts"
 
 /**
- * No more than a majority with `s`: those who answered last, `vouchers` before all. The others are asked by every heartbeat, so if one of
- * these is gone, that finds out.
+ * The fewest peers that form a quorum with `s`: `confirmers` first, then those that replied most recently. Every
+ * heartbeat also reaches the other peers, so a read completes even if a chosen peer is down.
  */
-const fewest = (s: Server, vouchers: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> => {
-  const latest = (j: ServerId) => vouchers.includes(j) ? Infinity : s.answered[j] ?? 0
-  const asked: Array<ServerId> = []
+const smallestQuorum = (s: Server, confirmers: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> => {
+  const latest = (j: ServerId) => confirmers.includes(j) ? Infinity : s.answered[j] ?? 0
+  const chosen: Array<ServerId> = []
   for (const j of Peers(s).toSorted((a, b) => latest(a) === latest(b) ? 0 : latest(b) - latest(a))) {
-    if (IsQuorum(s, [s.id, ...asked])) break
-    asked.push(j)
+    if (IsQuorum(s, [s.id, ...chosen])) break
+    chosen.push(j)
   }
-  return asked
+  return chosen
 }
 
 /** The servers that confirm leadership on request. Older versions and servers that are down do not. */
 export class ReadQuorum {
   readonly #ids: ReadonlyArray<ServerId>
-  /** Reads change no server, so most rounds ask the same. */
-  readonly #asked = new WeakMap<Server, ReadonlyArray<ServerId>>()
+  /** A cache of the choice. Reads do not change the server's state, so most rounds ask the same peers. */
+  readonly #chosen = new WeakMap<Server, ReadonlyArray<ServerId>>()
 
   constructor(ids: ReadonlyArray<ServerId> = []) {
     this.#ids = ids
@@ -35,8 +35,8 @@ export class ReadQuorum {
   }
 
   toAsk(s: Server): ReadonlyArray<ServerId> {
-    let asked = this.#asked.get(s)
-    if (asked === undefined) this.#asked.set(s, asked = fewest(s, this.#ids))
-    return asked
+    let chosen = this.#chosen.get(s)
+    if (chosen === undefined) this.#chosen.set(s, chosen = smallestQuorum(s, this.#ids))
+    return chosen
   }
 }

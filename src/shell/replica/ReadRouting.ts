@@ -6,7 +6,7 @@ import { HeartbeatTimeout } from "../../raft/Replication.ts"
 import type { Index, ServerId } from "../../raft/Server.ts"
 import type { Mail } from "../Transport.ts"
 import { lookFor } from "./Reads.ts"
-import type { Look, Reads } from "./Reads.ts"
+import type { PendingRead, Reads } from "./Reads.ts"
 import type { Readable } from "./Replicated.ts"
 import type { Steps } from "./Steps.ts"
 import { serveReadIndex } from "./ReadIndexMessages.ts"
@@ -14,19 +14,19 @@ import { serveReadIndex } from "./ReadIndexMessages.ts"
 export interface ReadingOptions<State> {
   readonly steps: Pick<Steps<State>, "announced" | "leader" | "server" | "take">
   readonly reads: Reads<State>
-  /** Lets reads go on at once: one may begin its round, or have been confirmed. */
+  /** Advances pending reads at once: a round may be due, or confirmed. */
   readonly proceed: () => void
-  /** The same, after what comes in meanwhile. */
+  /** Advances pending reads after the event loop has delivered the input that is ready. */
   readonly gather: () => void
-  /** A step was taken here, and is to be carried out. */
+  /** Wakes the loop, which passes a step that was taken here to the writer. */
   readonly wake: () => void
-  /** The server ends, and no read begins any more. */
+  /** Whether the server is stopping, and so starts no more reads. */
   readonly isOver: () => boolean
   /** The reply to every read while the server cannot serve reads. */
   readonly unavailable?: () => Answer<never> | undefined
-  /** Members whose programs know nothing of such reads: they answer no rounds, and have nothing to say of them. */
+  /** The members whose version lacks ReadIndex: they neither acknowledge rounds nor reply to its messages. */
   readonly older: () => ReadonlyArray<ServerId>
-  /** Absent: only the leader answers. */
+  /** Absent: only the leader serves linearizable reads. */
   readonly mail: Mail["Service"] | undefined
   /** Milliseconds since the state's time. */
   readonly elapsed: (state: State) => number
@@ -36,46 +36,49 @@ export interface ReadingOptions<State> {
 export const reading = <State>(
   { elapsed, gather, isOver, life, mail, older, proceed, reads, steps, unavailable, wake }: ReadingOptions<State>
 ): Pick<Readable<State, never, unknown>, "glance" | "read"> => {
-  /** Who is alone waits for nobody; where several shared the latest round, more are likely to come. */
-  const begin = (wanted: Look<State>): void => {
+  /** A single read starts its round at once. If several reads shared the latest round, this one waits for more. */
+  const begin = (pending: PendingRead<State>): void => {
     const refusal = unavailable?.()
-    if (refusal !== undefined) return wanted.refuse(refusal)()
-    if (isOver() || !reads.answers(wanted.mode)) return wanted.refuse({ type: "notLeader", leader: steps.leader })()
-    if (!reads.ask(wanted) || reads.isUnderWay) return
+    if (refusal !== undefined) return pending.refuse(refusal)()
+    if (isOver() || !reads.answers(pending.mode)) return pending.refuse({ type: "notLeader", leader: steps.leader })()
+    if (!reads.ask(pending) || reads.isUnderWay) return
     if (reads.areShared) gather()
     else proceed()
   }
 
   const read: Readable<State, never, unknown>["read"] = (mode, look) =>
     Effect.suspend(() => {
-      const found = mode === "stale" ? [] : older()
-      if (found.length > 0) return Effect.succeed({ type: "refused", reason: `the program of ${found.join(", ")} is older: only the log can be read` })
-      const { answer, wanted } = lookFor(mode, (state: State, index) => look(state, index, elapsed(state)))
-      begin(wanted)
+      const olderMembers = mode === "stale" ? [] : older()
+      if (olderMembers.length > 0) return Effect.succeed({ type: "refused", reason: `the program of ${olderMembers.join(", ")} is older: only the log can be read` })
+      const { answer, wanted: pending } = lookFor(mode, (state: State, index) => look(state, index, elapsed(state)))
+      begin(pending)
       return Deferred.await(answer)
     })
 
-  const glance: Readable<State, never, unknown>["glance"] = (mode, look, tell) => {
-    const nothing = () => tell(undefined)
-    if (mode !== "stale" && older().length > 0) return nothing()
+  const glance: Readable<State, never, unknown>["glance"] = (mode, look, callback) => {
+    const decline = () => callback(undefined)
+    if (mode !== "stale" && older().length > 0) return decline()
     const see = (state: State, index: Index) => {
-      const seen = look(state, index, elapsed(state))
-      return () => tell(seen)
+      const result = look(state, index, elapsed(state))
+      return () => callback(result)
     }
-    begin({ mode, see, refuse: () => nothing })
+    begin({ mode, see, refuse: () => decline })
   }
 
-  /** Else `j` would learn it from the next write or heartbeat. One that isn't `pipelined` has yet to catch up, and learns it by that. */
+  /**
+   * Sends `j` the commit index ahead of the next write or heartbeat. A peer that is not `pipelined` learns it while it
+   * catches up.
+   */
   const announce = (j: ServerId, committed: Index): void => {
     if (committed <= steps.announced(j) || !steps.server.pipelined.includes(j) || isOver()) return
     if (steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(steps.server), [], undefined, [j])) wake()
   }
 
   if (mail !== undefined) {
-    const index = (tell: (index: Index | undefined) => void) => glance("linearizable", (_, index) => index, tell)
-    const hear = serveReadIndex({ mail, life, server: () => steps.server, reads, proceed, index, announce })
-    mail.listen((letter) => {
-      if (!isOver()) hear(letter)
+    const index = (callback: (index: Index | undefined) => void) => glance("linearizable", (_, index) => index, callback)
+    const handleMessage = serveReadIndex({ mail, life, server: () => steps.server, reads, proceed, index, announce })
+    mail.listen((message) => {
+      if (!isOver()) handleMessage(message)
     })
   }
   return { read, glance }

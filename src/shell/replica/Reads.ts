@@ -13,277 +13,292 @@ import * as ReadRound from "../../raft/ReadRound.ts"
 import { HeartbeatTimeout } from "../../raft/Replication.ts"
 import type { Index, ServerId, Term } from "../../raft/Server.ts"
 import { Ticket } from "../../raft/Vouch.ts"
-import type { Told } from "./Requests.ts"
+import type { PreparedReply } from "./Requests.ts"
 import type { Steps } from "./Steps.ts"
 import { ReadQuorum } from "./ReadQuorum.ts"
 
-/** A client that waits for what it wants to see. */
-export interface Look<State> {
+/** A client's read that has no reply yet. */
+export interface PendingRead<State> {
   readonly mode: ReadMode
-  /** Sees the state after the first `index` entries, and has the answer ready. */
-  readonly see: (state: State, index: Index) => Told
-  /** This server can't say. */
-  readonly refuse: (answer: Answer<never>) => Told
+  /** Reads the state after the first `index` entries, and prepares the reply. */
+  readonly see: (state: State, index: Index) => PreparedReply
+  /** Prepares the reply for a read that this server cannot serve. */
+  readonly refuse: (answer: Answer<never>) => PreparedReply
 }
 
-/** A look, and where its answer comes. */
+/** A pending read, and the `Deferred` that receives its reply. */
 export interface Looking<State, A> {
-  readonly wanted: Look<State>
+  readonly wanted: PendingRead<State>
   readonly answer: Deferred.Deferred<Answer<A>>
 }
 
-export const lookFor = <State, A>(mode: ReadMode, look: (state: State, index: Index) => A): Looking<State, A> => {
+export const lookFor = <State, A>(mode: ReadMode, read: (state: State, index: Index) => A): Looking<State, A> => {
   const answer = Deferred.makeUnsafe<Answer<A>>()
-  const tell = (what: Answer<A>): Told => () => Deferred.doneUnsafe(answer, Effect.succeed(what))
-  return { answer, wanted: { mode, see: (state, index) => tell({ type: "replied", reply: look(state, index) }), refuse: tell } }
+  const prepare = (response: Answer<A>): PreparedReply => () => Deferred.doneUnsafe(answer, Effect.succeed(response))
+  return { answer, wanted: { mode, see: (state, index) => prepare({ type: "replied", reply: read(state, index) }), refuse: prepare } }
 }
 
 export interface ReadsOptions<State> {
   readonly steps: Pick<Steps<State>, "aside" | "leader" | "server" | "state" | "take">
-  /** As rounds of heartbeats are named. */
+  /** The time in the unit of heartbeat rounds: tenths of milliseconds. */
   readonly elapsed: () => number
-  /** Milliseconds after which whoever still waits is told to ask elsewhere. */
+  /** The timeout in milliseconds, after which a pending read is redirected to another server. */
   readonly patience: number
-  /** So many entries are on this server's disk. */
+  /** The last index on this server's disk. */
   readonly saved: () => Index
-  /** Whether this server can ask its leader: else only that one answers what isn't stale. */
+  /** Whether this server can ask its leader for a read index. If not, a follower serves only stale reads. */
   readonly asksLeader: boolean
 }
 
 /**
- * What another server is asked; the answer has the same `round`. `vouch`: whether it vouches for this one, the leader of `term`. `index`: how
- * much is committed where `to` leads `term`, for which this server vouches.
+ * A request to another server, whose reply has the same `round`. `vouch` asks the peer to confirm this server as the
+ * leader of `term`. `index` asks `to` for its commit index, and confirms `to` as the leader of `term`.
  */
-export interface Question {
+export interface ReadIndexRequest {
   readonly asks: "vouch" | "index"
   readonly to: ServerId
   readonly term: Term
   readonly round: number
 }
 
-/** Tenths of milliseconds that the first of many reads waits for others before their round begins. */
-const longestGathering = 10
+/** @deprecated Use `PendingRead`. */
+export type Look<State> = PendingRead<State>
 
-/** Looks that wait for the same, the oldest of them since then. */
-interface Waiting<State> {
+/** @deprecated Use `ReadIndexRequest`. */
+export type Question = ReadIndexRequest
+
+/** The longest time for which a read waits for others to join its round, in tenths of milliseconds. */
+const maxBatchDelay = 10
+
+/** Reads that wait for the same event. `since` is the arrival time of the oldest. */
+interface ReadBatch<State> {
   readonly since: number
-  readonly looks: Array<Look<State>>
+  readonly reads: Array<PendingRead<State>>
 }
 
 /** Reads that share a round. */
-interface Sharing<State> extends Waiting<State> {
+interface RoundBatch<State> extends ReadBatch<State> {
   round: ReadRound.ReadRound
 }
 
 export class Reads<State> {
-  readonly #of: ReadsOptions<State>
-  /** They wait for a round. */
-  #asked: Waiting<State> | undefined
-  /** They share the round that is under way. */
-  #underWay: Sharing<State> | undefined
-  /** They wait until so much is applied. */
-  #confirmed: Array<Waiting<State> & { readonly index: Index }> = []
+  readonly #options: ReadsOptions<State>
+  /** The reads that wait for the next round. */
+  #queued: ReadBatch<State> | undefined
+  /** The reads of the round in flight. */
+  #inFlight: RoundBatch<State> | undefined
+  /** The confirmed reads, which wait until their index is applied. */
+  #confirmed: Array<ReadBatch<State> & { readonly index: Index }> = []
   /** Reads whose reply waits for the disk. */
-  readonly #unsaved = new Set<Look<State>>()
+  readonly #unsaved = new Set<PendingRead<State>>()
   #round = 0
-  #questions: Array<Question> = []
-  /** Others that are asked are sent a heartbeat, too. */
-  #vouchers = new ReadQuorum()
+  #outgoing: Array<ReadIndexRequest> = []
+  /** The peers that are known to confirm on request. A round that asks any other peer also sends a heartbeat. */
+  #confirmers = new ReadQuorum()
 
-  /** How many shared the latest round. */
-  #together = 0
-  /** How many waited for the next one a turn ago. */
-  #seen = 0
+  /** The number of reads in the latest round. */
+  #lastRoundSize = 0
+  /** The number of queued reads in the previous turn. */
+  #lastQueueSize = 0
   /** The next round waits for another turn of the event loop, which brings more reads. */
   gathers = false
 
   constructor(options: ReadsOptions<State>) {
-    this.#of = options
+    this.#options = options
   }
 
-  /** Whether a round is under way: whoever comes now waits until it has ended. */
+  /** Whether a round is in flight. A new read waits until that round has ended. */
   get isUnderWay(): boolean {
-    return this.#underWay !== undefined
+    return this.#inFlight !== undefined
   }
 
-  /** Whether several shared the latest round. */
+  /** Whether several reads shared the latest round. */
   get areShared(): boolean {
-    return this.#together > 1
+    return this.#lastRoundSize > 1
   }
 
-  /** Whether this server answers such reads, as far as it knows; else whoever leads does. */
+  /** Whether this server, as far as it knows, serves reads of this mode. If not, the leader does. */
   answers(mode: ReadMode): boolean {
-    const { asksLeader, steps } = this.#of
+    const { asksLeader, steps } = this.#options
     return mode === "stale" || steps.server.role === "leader" || (mode === "follower" && asksLeader)
   }
 
-  /** Whether it has to wait for a round. */
-  ask(look: Look<State>): boolean {
-    const { elapsed, steps } = this.#of
-    if (look.mode === "stale") this.#show(look)
-    else if (look.mode === "lease" && HoldsLease(steps.server, elapsed())) {
-      if (steps.server.lastApplied === steps.server.commitIndex) this.#show(look)
-      else this.askFrom(steps.server.commitIndex, look)
+  /** Serves or queues a read, and returns whether the read must wait for a round. */
+  ask(read: PendingRead<State>): boolean {
+    const { elapsed, steps } = this.#options
+    if (read.mode === "stale") this.#serve(read)
+    else if (read.mode === "lease" && HoldsLease(steps.server, elapsed())) {
+      if (steps.server.lastApplied === steps.server.commitIndex) this.#serve(read)
+      else this.askFrom(steps.server.commitIndex, read)
     } else {
-      (this.#asked ??= { since: elapsed(), looks: [] }).looks.push(look)
+      (this.#queued ??= { since: elapsed(), reads: [] }).reads.push(read)
       return true
     }
     return false
   }
 
-  /** It may see any state after the first `index` entries. */
-  askFrom(index: Index, look: Look<State>): void {
+  /** Queues a read that may see any state after the first `index` entries. */
+  askFrom(index: Index, read: PendingRead<State>): void {
     const latest = this.#confirmed.at(-1)
-    if (latest?.index === index) latest.looks.push(look)
-    else this.#confirmed.push({ index, since: this.#of.elapsed(), looks: [look] })
+    if (latest?.index === index) latest.reads.push(read)
+    else this.#confirmed.push({ index, since: this.#options.elapsed(), reads: [read] })
   }
 
-  /** To be asked now. */
-  questions(): ReadonlyArray<Question> {
-    const questions = this.#questions
-    if (questions.length > 0) this.#questions = []
-    return questions
+  /** Removes and returns the requests to send now. */
+  questions(): ReadonlyArray<ReadIndexRequest> {
+    const requests = this.#outgoing
+    if (requests.length > 0) this.#outgoing = []
+    return requests
   }
 
-  /** `j` has vouched for this leader; whether anybody waits for that. */
+  /** Records that `j` has confirmed this leader, and returns whether a round was waiting for that. */
   vouched(j: ServerId, term: Term, round: number): boolean {
-    this.#vouchers = this.#vouchers.with(j)
-    return this.#update((underWay) => ReadRound.Vouched(underWay, j, term, round))
+    this.#confirmers = this.#confirmers.with(j)
+    return this.#update((inFlight) => ReadRound.Vouched(inFlight, j, term, round))
   }
 
-  /** So much was committed after this server had asked its leader; whether anybody waits for that. */
+  /** Records the leader's reply with its commit index, and returns whether a round was waiting for that. */
   told(round: number, index: Index): boolean {
-    return this.#update((underWay) => ReadRound.Told(underWay, round, index))
+    return this.#update((inFlight) => ReadRound.Told(inFlight, round, index))
   }
 
   /** Applies a reply to the round in flight, and returns whether the round has accepted it. */
   #update(apply: (round: ReadRound.ReadRound) => ReadRound.ReadRound | undefined): boolean {
-    const round = this.#underWay && apply(this.#underWay.round)
-    if (round !== undefined) this.#underWay!.round = round
+    const round = this.#inFlight && apply(this.#inFlight.round)
+    if (round !== undefined) this.#inFlight!.round = round
     return round !== undefined
   }
 
-  /** How much `j` has to have applied for what it reads, which has vouched for the leader of `term`; `undefined`: others have to be asked. */
+  /**
+   * The read index for `j`, which has confirmed the leader of `term`; `undefined` if a confirmation round is needed.
+   */
   ticket(j: ServerId, term: Term): Index | undefined {
-    const index = Ticket(this.#of.steps.server, j, term)
-    return index !== undefined && index <= this.#of.saved() ? index : undefined
+    const index = Ticket(this.#options.steps.server, j, term)
+    return index !== undefined && index <= this.#options.saved() ? index : undefined
   }
 
-  #isLate(waiting: Waiting<State> | undefined): boolean {
-    const { elapsed, patience } = this.#of
-    return waiting !== undefined && elapsed() > waiting.since + 10 * patience
+  #isTimedOut(batch: ReadBatch<State> | undefined): boolean {
+    const { elapsed, patience: timeoutMs } = this.#options
+    return batch !== undefined && elapsed() > batch.since + 10 * timeoutMs
   }
 
-  /** How many wait for a round. */
+  /** The number of reads that are not confirmed yet. */
   get size(): number {
-    return (this.#asked?.looks.length ?? 0) + (this.#underWay?.looks.length ?? 0)
+    return (this.#queued?.reads.length ?? 0) + (this.#inFlight?.reads.length ?? 0)
   }
 
-  /** Begins a round if one is due, and answers who can be answered by now. `isLast`: a round that doesn't begin now will have to wait. */
+  /**
+   * Begins a round if one is due, and serves the reads that are ready. `isLast`: the round must not wait for more
+   * reads, because other work would then delay it.
+   */
   proceed(isLast = false): void {
-    const { steps } = this.#of
-    if (steps.leader === null || this.#isLate(this.#underWay ?? this.#asked)) steps.aside(...this.#refuse())
+    const { steps } = this.#options
+    if (steps.leader === null || this.#isTimedOut(this.#inFlight ?? this.#queued)) steps.aside(...this.#redirectUnconfirmed())
     this.#confirm()
-    this.gathers = !isLast && this.#underWay === undefined && this.#asked !== undefined && this.#isGrowing(this.#asked)
-    if (this.#underWay === undefined && this.#asked !== undefined && !this.gathers) {
-      this.#begin(this.#asked)
-      // Alone, it is a majority.
+    this.gathers = !isLast && this.#inFlight === undefined && this.#queued !== undefined && this.#isGrowing(this.#queued)
+    if (this.#inFlight === undefined && this.#queued !== undefined && !this.gathers) {
+      this.#begin(this.#queued)
+      // A single server is a quorum by itself.
       this.#confirm()
     }
     if (this.#confirmed.length === 0) return
     const { lastApplied } = steps.server
     const all = this.#confirmed
-    // Whoever is told may read again at once.
-    this.#confirmed = all.filter((waiting) => waiting.index > lastApplied && !this.#isLate(waiting))
-    for (const waiting of all) {
-      if (this.#confirmed.includes(waiting)) continue
-      for (const look of waiting.looks) {
-        if (waiting.index > lastApplied) steps.aside(this.#elsewhere(look))
-        else this.#show(look)
+    // The list is updated first, because a client that gets its reply may read again at once.
+    this.#confirmed = all.filter((batch) => batch.index > lastApplied && !this.#isTimedOut(batch))
+    for (const batch of all) {
+      if (this.#confirmed.includes(batch)) continue
+      for (const read of batch.reads) {
+        if (batch.index > lastApplied) steps.aside(this.#redirect(read))
+        else this.#serve(read)
       }
     }
   }
 
   /**
-   * At once, whatever is being saved: what is committed a majority has on its disks. (A server that is alone commits before it has saved.)
+   * Replies without waiting for a save in progress, if the applied entries are on disk. A committed entry is on the
+   * disks of a majority, but a single server commits before it has saved.
    */
-  #show(look: Look<State>): void {
-    const { saved, steps } = this.#of
+  #serve(read: PendingRead<State>): void {
+    const { saved, steps } = this.#options
     const { lastApplied } = steps.server
-    const told = look.see(steps.state, lastApplied)
-    if (lastApplied <= saved()) told()
-    else steps.aside(this.#afterSave(look, told))
+    const reply = read.see(steps.state, lastApplied)
+    if (lastApplied <= saved()) reply()
+    else steps.aside(this.#afterSave(read, reply))
   }
 
   /** A reply that waits for the disk, unless `end` has refused the read by then. */
-  #afterSave(look: Look<State>, told: Told): Told {
-    this.#unsaved.add(look)
+  #afterSave(read: PendingRead<State>, reply: PreparedReply): PreparedReply {
+    this.#unsaved.add(read)
     return () => {
-      if (this.#unsaved.delete(look)) told()
+      if (this.#unsaved.delete(read)) reply()
     }
   }
 
-  /** Whether more are likely to come at once: some have since the last turn, and there were several in the round before. */
-  #isGrowing({ looks, since }: Waiting<State>): boolean {
-    const isMore = looks.length > this.#seen
-    this.#seen = looks.length
-    return isMore && this.#together > 1 && this.#of.elapsed() < since + longestGathering
+  /**
+   * Whether more reads are likely to arrive at once: the queue has grown since the last turn, and the previous round
+   * had several reads.
+   */
+  #isGrowing({ reads, since }: ReadBatch<State>): boolean {
+    const hasGrown = reads.length > this.#lastQueueSize
+    this.#lastQueueSize = reads.length
+    return hasGrown && this.#lastRoundSize > 1 && this.#options.elapsed() < since + maxBatchDelay
   }
 
-  #begin(asked: Waiting<State>): void {
-    const { elapsed, steps } = this.#of
+  #begin(queued: ReadBatch<State>): void {
+    const { elapsed, steps } = this.#options
     const { server } = steps
     const round = ReadRound.BeginRound(server, this.#round + 1)
     if (round === undefined) return
-    const { read, term } = round
-    this.#asked = undefined
-    // Some of them may be left from when this server led.
-    const looks = asked.looks.filter(({ mode }) => this.answers(mode))
-    if (looks.length < asked.looks.length) steps.aside(...asked.looks.filter((look) => !looks.includes(look)).map((look) => this.#elsewhere(look)))
-    if (looks.length === 0) return
-    this.#underWay = { ...asked, looks, round }
+    const { read: readIndex, term } = round
+    this.#queued = undefined
+    // Some reads may date from when this server was the leader.
+    const reads = queued.reads.filter(({ mode }) => this.answers(mode))
+    if (reads.length < queued.reads.length) steps.aside(...queued.reads.filter((read) => !reads.includes(read)).map((read) => this.#redirect(read)))
+    if (reads.length === 0) return
+    this.#inFlight = { ...queued, reads, round }
     this.#round = round.number
-    this.#together = looks.length
-    this.#seen = 0
-    const some = read === null ? [steps.leader!] : this.#vouchers.toAsk(server)
-    for (const to of some) this.#questions.push({ asks: read === null ? "index" : "vouch", to, term, round: this.#round })
-    if (read === null || some.every((j) => this.#vouchers.has(j))) return
-    steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(server, Math.max(elapsed(), server.round + 1)), [], undefined, some)
+    this.#lastRoundSize = reads.length
+    this.#lastQueueSize = 0
+    const targets = readIndex === null ? [steps.leader!] : this.#confirmers.toAsk(server)
+    for (const to of targets) this.#outgoing.push({ asks: readIndex === null ? "index" : "vouch", to, term, round: this.#round })
+    if (readIndex === null || targets.every((j) => this.#confirmers.has(j))) return
+    steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(server, Math.max(elapsed(), server.round + 1)), [], undefined, targets)
   }
 
   #confirm(): void {
-    if (this.#underWay === undefined) return
-    const { looks, round, since } = this.#underWay
-    const { server } = this.#of.steps
+    if (this.#inFlight === undefined) return
+    const { reads, round, since } = this.#inFlight
+    const { server } = this.#options.steps
     const index = ReadRound.RoundIndex(server, round)
-    if (index !== undefined) this.#confirmed.push({ index, looks, since })
+    if (index !== undefined) this.#confirmed.push({ index, reads, since })
     else if (server.currentTerm === round.term) return
     // A round of an earlier term is unlikely to be confirmed, so its reads join the next one.
-    else this.#asked = { since, looks: [...looks, ...this.#asked?.looks ?? []] }
-    if (round.vouchers.length === 0) this.#vouchers = new ReadQuorum()
-    this.#underWay = undefined
+    else this.#queued = { since, reads: [...reads, ...this.#queued?.reads ?? []] }
+    if (round.vouchers.length === 0) this.#confirmers = new ReadQuorum()
+    this.#inFlight = undefined
   }
 
-  /** Who waits for a round is to ask elsewhere. */
-  #refuse(): ReadonlyArray<Told> {
-    return this.#takeUnconfirmed().map((look) => this.#elsewhere(look))
+  /** Redirects all unconfirmed reads to another server. */
+  #redirectUnconfirmed(): ReadonlyArray<PreparedReply> {
+    return this.#takeUnconfirmed().map((read) => this.#redirect(read))
   }
 
-  #takeUnconfirmed(): ReadonlyArray<Look<State>> {
-    const looks = [...this.#underWay?.looks ?? [], ...this.#asked?.looks ?? []]
-    this.#asked = this.#underWay = undefined
-    return looks
+  #takeUnconfirmed(): ReadonlyArray<PendingRead<State>> {
+    const reads = [...this.#inFlight?.reads ?? [], ...this.#queued?.reads ?? []]
+    this.#queued = this.#inFlight = undefined
+    return reads
   }
 
-  #elsewhere(look: Look<State>): Told {
-    return this.#afterSave(look, look.refuse({ type: "notLeader", leader: this.#of.steps.leader }))
+  #redirect(read: PendingRead<State>): PreparedReply {
+    return this.#afterSave(read, read.refuse({ type: "notLeader", leader: this.#options.steps.leader }))
   }
 
   /** Refuses every pending read, because the server stops or cannot serve reads for now. */
-  end(answer: Answer<never> = { type: "notLeader", leader: this.#of.steps.leader }): ReadonlyArray<Told> {
-    const pending = [...this.#takeUnconfirmed(), ...this.#confirmed.flatMap(({ looks }) => looks), ...this.#unsaved]
+  end(answer: Answer<never> = { type: "notLeader", leader: this.#options.steps.leader }): ReadonlyArray<PreparedReply> {
+    const pending = [...this.#takeUnconfirmed(), ...this.#confirmed.flatMap(({ reads }) => reads), ...this.#unsaved]
     this.#confirmed = []
     this.#unsaved.clear()
-    return pending.map((look) => look.refuse(answer))
+    return pending.map((read) => read.refuse(answer))
   }
 }

@@ -46,7 +46,7 @@ import { Observer } from "./Observer.ts"
 import { persistent } from "./Perform.ts"
 import { MachineClock } from "./MachineClock.ts"
 import { membersStatus } from "./MembershipStatus.ts"
-import type { Changed } from "./MembershipStatus.ts"
+import type { ChangeResult } from "./MembershipStatus.ts"
 import { PeerContact } from "./PeerContact.ts"
 import { reading } from "./ReadRouting.ts"
 import { Reads } from "./Reads.ts"
@@ -66,9 +66,9 @@ type MapGauges = keyof typeof mapMachine.gauges
 export type Status = ReplicaStatus & Readonly<Record<MapGauges, number>>
 
 export interface OfMap {
-  /** Absent: nothing, or nothing yet. */
+  /** Absent: the replica has no state to offer, or none yet. */
   readonly kept?: Kept<MeasuredKV>["kept"] | undefined
-  /** Absent: nobody can read here but by a request. */
+  /** Absent: reads must go through the log. */
   readonly read?: Readable<MeasuredKV, Request, Reply>["read"] | undefined
   readonly glance?: Readable<MeasuredKV, Request, Reply>["glance"] | undefined
 }
@@ -79,7 +79,7 @@ export class Replica extends Context.Service<Replica, Replicated<Request, Reply,
     Layer.effect(Replica, replicate(mapMachine, id, configuration))
 }
 
-/** Events that may wait in the mailbox; whatever brings more, waits. */
+/** The capacity of the mailbox. A producer waits while the mailbox is full. */
 const mailboxLimit = 4096
 
 /**
@@ -105,20 +105,20 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const failed = yield* Deferred.make<never, StorageError>()
     const removed = yield* Deferred.make<void>()
 
-    const found = yield* storage.load
-    // Who isn't among the first servers waits until a leader says who takes part.
-    const first = InitServer(id, servers.includes(id) ? servers : NoConfiguration, settings)
-    const server: Server = found === undefined
-      ? first
-      : { ...first, ...found, snapshot: found.snapshot ?? first.snapshot }
-    const number = yield* observer.resume(id, found?.sequence ?? 0)
+    const persisted = yield* storage.load
+    // A server that is not an initial member waits until a leader sends it a configuration.
+    const initial = InitServer(id, servers.includes(id) ? servers : NoConfiguration, settings)
+    const server: Server = persisted === undefined
+      ? initial
+      : { ...initial, ...persisted, snapshot: persisted.snapshot ?? initial.snapshot }
+    const number = yield* observer.resume(id, persisted?.sequence ?? 0)
     const timers = keepTimers(configuration, clock, random, (timer, epoch) => Queue.offer(inbox, { type: "timer", timer, epoch }))
     const requests = new Requests<Request, Reply>(clock, settings.maxBatchBytes, (request) =>
       machine.encode(request, 0, steps.state).length)
     const snapshots = new Snapshots(machine, configuration, server)
     const admission = new Admission(machine, configuration, limits)
-    /** Milliseconds for what takes another server: if it is there, it says so within that. */
-    const patience = configuration.electionTimeout.max
+    /** The time in milliseconds within which a live peer responds. */
+    const peerTimeoutMs = configuration.electionTimeout.max
     const steps: Steps<State> = new Steps({
       server,
       number,
@@ -126,55 +126,55 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       timers,
       deposed: (leader) => changes.holds ? [] : requests.dismiss(leader)
     })
-    const contact = new PeerContact(() => now(clock), 2 * patience)
-    const changes = new Changes({ contact, steps, now: () => now(clock), patience })
-    const catchUp = new CatchUp(() => now(clock), 20 * patience)
+    const contact = new PeerContact(() => now(clock), 2 * peerTimeoutMs)
+    const changes = new Changes({ contact, steps, now: () => now(clock), patience: peerTimeoutMs })
+    const catchUp = new CatchUp(() => now(clock), 20 * peerTimeoutMs)
     const otherLeader = (): ServerId | null => steps.leader === id ? null : steps.leader
     /** A reason tells the client that the request has had no effect. */
     const notTaken = (reason: string): Answer<never> => ({ type: "notLeader", leader: otherLeader(), reason })
     const stalled = (): Answer<never> => notTaken(`the disk of ${id} is stalled`)
     const onStall = Effect.sync(() => {
-      const untaken = requests.take().map((one) => requests.answer(one, { type: "notLeader", leader: otherLeader() }))
-      for (const told of [...untaken, ...requests.dismiss(otherLeader()), ...reads.end(stalled())]) told()
+      const untaken = requests.take().map((pending) => requests.answer(pending, { type: "notLeader", leader: otherLeader() }))
+      for (const reply of [...untaken, ...requests.dismiss(otherLeader()), ...reads.end(stalled())]) reply()
     })
-    const disk = new DiskWatch({ id, clock, timeoutMs: 2 * patience, onStall })
+    const disk = new DiskWatch({ id, clock, timeoutMs: 2 * peerTimeoutMs, onStall })
     const writer = new Writer(persistent(server), storage, transport, observer, disk)
     const metrics = new ReplicaMetrics(writer.fsync, configuration.maxStateBytes)
     const startedAt = now(clock)
     const elapsed = () => Math.max(1, Math.floor(10 * (now(clock) - startedAt)))
     const machineClock = new MachineClock(clock, machine, steps.state)
-    const reads: Reads<State> = new Reads({ steps, elapsed, patience, saved: () => lastIndex(writer.saved.log), asksLeader: transport.mail !== undefined })
+    const reads: Reads<State> = new Reads({ steps, elapsed, patience: peerTimeoutMs, saved: () => lastIndex(writer.saved.log), asksLeader: transport.mail !== undefined })
     const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, contact, catchUp, reads, snapshots, admission })
-    const course = new ActiveConfiguration()
+    const activeConfiguration = new ActiveConfiguration()
 
-    const log = (what: string) =>
-      Effect.logInfo(what).pipe(
+    const log = (line: string) =>
+      Effect.logInfo(line).pipe(
         Effect.annotateLogs({ server: id, term: steps.server.currentTerm, index: lastIndex(steps.server.log) })
       )
-    /** As the log has it. */
-    let announced: ServerId | null = null
+    /** The leader that was logged last. */
+    let loggedLeader: ServerId | null = null
 
-    const steer = transport.goBy === undefined ? Effect.void : Effect.suspend(() =>
-      Effect.forEach(course.changed(steps.server), ({ committed, configuration, index, term }) =>
+    const updatePeers = transport.goBy === undefined ? Effect.void : Effect.suspend(() =>
+      Effect.forEach(activeConfiguration.changed(steps.server), ({ committed, configuration, index, term }) =>
         transport.goBy!(configuration, index, committed, term), { discard: true }))
 
-    /** What has been taken goes to the writer. */
+    /** Passes the accumulated steps and replies to the writer. */
     const handOver = Effect.fnUntraced(function*() {
       for (const line of catchUp.takeLogLines()) yield* Effect.annotateLogs(line, { server: id })
       const work = steps.handOver()
       if (work.steps.length === 0 && work.asides.length === 0) return
       const { leader } = steps
       metrics.observeLeader(leader, steps.server.currentTerm)
-      if (leader !== announced) {
-        announced = leader
+      if (leader !== loggedLeader) {
+        loggedLeader = leader
         yield* log(leader === null ? "knows no leader" : leader === id ? "leads" : `follows ${leader}`)
       }
       for (const warning of admission.warnings(steps.server, steps.state)) {
         yield* Effect.logWarning(warning).pipe(Effect.annotateLogs({ server: id }))
       }
       if (work.steps.length > 0) yield* observer.taken(work.steps)
-      yield* steer
-      // A leader has done without itself; as a learner it stays.
+      yield* updatePeers
+      // The leader has removed itself. A leader that has become a learner is still a member.
       if (work.steps.some(({ action, step: { server } }) =>
         action === "FinishChangeAction" && server.role !== "leader" && !server.members.includes(id))) {
         yield* Deferred.succeed(removed, undefined)
@@ -182,15 +182,15 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       yield* writer.add(work)
     })
 
-    const life = `${id} ${random.nextDoubleUnsafe()}`
-    const askAround = () => {
-      const questions = reads.questions()
-      if (transport.mail === undefined || questions.length === 0) return
-      readIndexSender(transport.mail, life, questions)
-      // Many clients keep the process awake by themselves, and need the processor for that.
+    const incarnation = `${id} ${random.nextDoubleUnsafe()}`
+    const sendReadRequests = () => {
+      const outgoing = reads.questions()
+      if (transport.mail === undefined || outgoing.length === 0) return
+      readIndexSender(transport.mail, incarnation, outgoing)
+      // Polling is for a single client: many clients keep the process awake anyway, and need the CPU.
       if (!reads.areShared) transport.mail.poll?.(() => reads.isUnderWay)
     }
-    /** There is more to do, though nothing has come in. */
+    /** Schedules a turn of the loop for pending work, without any new input. */
     const wake = () => {
       if (!isAwake) isAwake = Queue.offerUnsafe(inbox, { type: "apply" })
     }
@@ -199,18 +199,20 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const turn = Queue.takeAll(inbox).pipe(Effect.flatMap((inputs) => {
       isAwake = false
       if (loop.turn(inputs)) wake()
-      askAround()
+      sendReadRequests()
       if (reads.gathers) gather()
       return loop.yields ? Effect.andThen(handOver(), Effect.yieldNow) : handOver()
     }))
-    /** Reads go on without a turn of the loop. */
+    /** Advances pending reads without a turn of the loop. */
     const proceed = () => {
       reads.proceed()
-      askAround()
+      sendReadRequests()
       if (reads.gathers) gather()
       if (steps.isWaiting) wake()
     }
-    /** They do so after what comes in meanwhile, which may be more reads. */
+    /**
+     * Advances pending reads after the event loop has delivered the input that is ready, which may include more reads.
+     */
     const gather = () => {
       if (isGathering) return
       isGathering = true
@@ -221,41 +223,41 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     }
     let isGathering = false
 
-    /** Answers an event that came too late for the loop. */
+    /** Replies to an event that came too late for the loop. */
     const refuse = (input: Input<Request, Reply>) => {
       if (input.type === "request") requests.tell(input.answer, { type: "notLeader", leader: steps.leader })()
       if (input.type === "reconfigure" || input.type === "transfer") tell(input.answer, { type: "notLeader", leader: steps.leader })()
       if (input.type === "snapshot") tell(input.answer, writer.saved.log.lastIncludedIndex)()
-      // All that was taken is on the disk by then, unless that has failed.
+      // Every step is on disk by now, unless the disk has failed.
       if (input.type === "look" && !Deferred.isDoneUnsafe(failed)) input.look()()
     }
 
-    /** An event that waits for room in the mailbox comes into it when it is cleared: so this goes on until none is left. */
+    /** Clearing the mailbox admits the events that waited for room, so this repeats until the mailbox stays empty. */
     const refuseAll: Effect.Effect<unknown> = Effect.suspend(() => {
-      for (const one of requests.take()) requests.answer(one, { type: "notLeader", leader: steps.leader })()
-      for (const told of [...requests.dismiss(steps.leader), ...reads.end()]) told()
+      for (const pending of requests.take()) requests.answer(pending, { type: "notLeader", leader: steps.leader })()
+      for (const reply of [...requests.dismiss(steps.leader), ...reads.end()]) reply()
       return Effect.flatMap(Queue.clear(inbox), (late) => {
         for (const input of late) refuse(input)
         return late.length > 0 ? refuseAll : Queue.shutdown(inbox)
       })
     })
 
-    yield* log(found === undefined ? "starts, blank" : `starts with ${found.sequence} steps from disk`)
-    // A start after a crash is a step; the first start of all is none.
-    if (found === undefined && number === 0) timers.startElection()
+    yield* log(persisted === undefined ? "starts, blank" : `starts with ${persisted.sequence} steps from disk`)
+    // A restart is a step; the very first start is not.
+    if (persisted === undefined && number === 0) timers.startElection()
     else steps.take("RestartAction", Restart(server))
-    yield* steer
+    yield* updatePeers
     yield* handOver()
 
-    const ends = <A>(fiber: Effect.Effect<A, StorageError>) =>
+    const supervise = <A>(fiber: Effect.Effect<A, StorageError>) =>
       Effect.tapCause(fiber, (cause) => Deferred.failCause(failed, cause)).pipe(Effect.ignoreCause, Effect.forkScoped)
     for (const run of [...timers.run, requests.patience.run]) yield* Effect.forkScoped(run)
     yield* Effect.forkScoped(disk.run)
-    yield* ends(writer.run)
+    yield* supervise(writer.run)
     const stage = (data: ReadonlyArray<string>) => disk.watch(snapshotSize({ data }), storage.stage(data))
-    yield* ends(snapshots.run({ stage }, (index, pieces) => Queue.offer(inbox, { type: "made", index, pieces })))
-    const looping = yield* ends(Effect.whileLoop({ while: () => !loop.stopped, body: () => turn, step: () => {} }))
-    yield* ends(transport.receive.pipe(
+    yield* supervise(snapshots.run({ stage }, (index, pieces) => Queue.offer(inbox, { type: "made", index, pieces })))
+    const looping = yield* supervise(Effect.whileLoop({ while: () => !loop.stopped, body: () => turn, step: () => {} }))
+    yield* supervise(transport.receive.pipe(
       Effect.flatMap((parcels) => Queue.offerAll(inbox, parcels.map((parcel) => ({ type: "parcel" as const, parcel })))),
       Effect.forever
     ))
@@ -265,7 +267,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
         return Queue.offer(inbox, { type: "stop" }).pipe(
           Effect.andThen(Fiber.await(looping)),
           Effect.andThen(writer.idle),
-          // A disk that has failed will never be done.
+          // The writer never becomes idle after a disk failure.
           Effect.raceFirst(Effect.exit(Deferred.await(failed))),
           Effect.interruptible,
           Effect.andThen(refuseAll)
@@ -273,19 +275,19 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       })
     )
 
-    /** Puts it into the mailbox, at once if there is room; and then waits for the answer. */
+    /** Puts the input into the mailbox, synchronously if there is room, and waits for the reply. */
     const offer = <A>(input: Input<Request, Reply>, answer: Deferred.Deferred<A>): Effect.Effect<A> =>
       Queue.offerUnsafe(inbox, input) ? Deferred.await(answer) : Effect.raceFirst(
         Effect.flatMap(Queue.offer(inbox, input), (taken) => {
           if (!taken) refuse(input)
           return Deferred.await(answer)
         }),
-        // A client that gives up waits for no room, either.
+        // A request that times out also stops waiting for room.
         Deferred.await(answer)
       )
 
-    /** In its turn, and once the disk has it. */
-    const looked = <A>(look: () => A): Effect.Effect<A> =>
+    /** Reads the state in mailbox order, and returns the result once that state is durable. */
+    const readDurable = <A>(look: () => A): Effect.Effect<A> =>
       Effect.suspend(() => {
         const answer = Deferred.makeUnsafe<A>()
         return offer({ type: "look", look: () => tell(answer, look()) }, answer)
@@ -296,12 +298,12 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       return { state: steps.state, index: lastApplied, term: currentTerm, leader }
     }
 
-    const whileLeading = (change: Effect.Effect<Changed>): Effect.Effect<Changed> =>
+    const whileLeading = (change: Effect.Effect<ChangeResult>): Effect.Effect<ChangeResult> =>
       Effect.suspend(() =>
         loop.stopping || disk.isStalled || steps.server.role !== "leader"
-          ? Effect.succeed<Changed>({ type: "notLeader", leader: disk.isStalled ? otherLeader() : steps.leader })
+          ? Effect.succeed<ChangeResult>({ type: "notLeader", leader: disk.isStalled ? otherLeader() : steps.leader })
           : change)
-    /** Members whose programs don't know what a change of members is, nor how to take over. */
+    /** The members whose version supports neither membership changes nor leadership transfer. */
     const older = () => transport.understood?.("members") ?? []
 
     const { glance, read } = reading({
@@ -315,7 +317,7 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       elapsed: (state) => machineClock.elapsed(state),
       older,
       mail: transport.mail,
-      life
+      life: incarnation
     })
 
     const gauges = Object.entries<Machine<State, Request, Reply>["gauges"][string]>(machine.gauges)
@@ -359,24 +361,24 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
         const answer = Deferred.makeUnsafe<Index>()
         return offer({ type: "snapshot", answer }, answer)
       }),
-      reconfigure: (wish) =>
+      reconfigure: (membership) =>
         whileLeading(Effect.suspend(() => {
-          const late = older().filter((j) => steps.server.members.includes(j))
-          const reason = `${late.join(", ")} can't change members yet: upgrade all servers first`
-          if (late.length > 0) return Effect.succeed<Changed>({ type: "refused", reason })
-          const answer = Deferred.makeUnsafe<Changed>()
-          return offer({ type: "reconfigure", wish, answer }, answer)
+          const outdated = older().filter((j) => steps.server.members.includes(j))
+          const reason = `${outdated.join(", ")} can't change members yet: upgrade all servers first`
+          if (outdated.length > 0) return Effect.succeed<ChangeResult>({ type: "refused", reason })
+          const answer = Deferred.makeUnsafe<ChangeResult>()
+          return offer({ type: "reconfigure", wish: membership, answer }, answer)
         })),
       transfer: (to) =>
         whileLeading(Effect.suspend(() => {
-          const answer = Deferred.makeUnsafe<Changed>()
+          const answer = Deferred.makeUnsafe<ChangeResult>()
           return offer({ type: "transfer", to, older: older(), answer }, answer)
         })),
       removed: Effect.raceFirst(Deferred.await(removed), transport.removed ?? Effect.never),
       read,
       glance,
-      applied: looked(applied),
-      kept: looked(() => kept(machine, steps.server, applied())),
+      applied: readDurable(applied),
+      kept: readDurable(() => kept(machine, steps.server, applied())),
       failed: Deferred.await(failed)
     }
   })

@@ -7,7 +7,10 @@ export interface Measurements {
   readonly leaderChanges: number
   /** Absent: the state has no quota. */
   readonly quotaBytes?: number | undefined
-  /** The heap that the state needs at its peak, by estimate, and the estimate at which writes are refused. Absent: no guard. */
+  /**
+   * The heap that the state needs at its peak, by estimate, and the estimate at which writes are refused. Absent: no
+   * guard.
+   */
   readonly memory?: { readonly estimatedBytes: number; readonly limitBytes: number } | undefined
 }
 

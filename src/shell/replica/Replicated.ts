@@ -4,10 +4,10 @@ import type { ReadMode } from "../../client/ReadMode.ts"
 import type { Answer } from "../../client/Servers.ts"
 import type { Index, Role, ServerId, Term } from "../../raft/Server.ts"
 import type { StorageError } from "../Storage.ts"
-import type { Changed, MembersStatus, Wish } from "./MembershipStatus.ts"
+import type { ChangeResult, MembersStatus, MembershipRequest } from "./MembershipStatus.ts"
 import type { Measurements } from "./ReplicaMetrics.ts"
 
-/** What a replica says of itself, beside its machine's gauges. Bytes and counts are of this life. */
+/** A replica's status, apart from its machine's gauges. Bytes and counts are since the latest start. */
 export interface ReplicaStatus extends MembersStatus {
   readonly id: ServerId
   readonly role: Role
@@ -17,13 +17,13 @@ export interface ReplicaStatus extends MembersStatus {
   readonly commitIndex: Index
   readonly lastApplied: Index
   readonly lastIndex: Index
-  /** What its latest snapshot stands for. */
+  /** The last index that the latest snapshot covers. */
   readonly snapshotIndex: Index
-  /** What the log measures, in bytes. */
+  /** The size of the log in bytes. */
   readonly logBytes: number
-  /** As a leader: how far each server's log is known to agree. */
+  /** On a leader: the last index at which each server's log is known to match. */
   readonly matchIndex: Readonly<Record<ServerId, Index>>
-  /** As a leader: the members without a recent response. Earlier versions omit the field. */
+  /** On a leader: the members without a recent response. Earlier versions omit the field. */
   readonly unresponsive?: ReadonlyArray<ServerId>
   /** On a leader: the members that respond but do not catch up. Absent if there are none. */
   readonly lagging?: ReadonlyArray<ServerId>
@@ -31,7 +31,7 @@ export interface ReplicaStatus extends MembersStatus {
   readonly catchingUp?: boolean
   /** Present while the disk is stalled: the milliseconds for which no write has completed. */
   readonly stalledMs?: number
-  /** Clients that wait for an answer. */
+  /** The number of pending client requests. */
   readonly waiting: number
   readonly steps: number
   readonly saves: number
@@ -41,48 +41,50 @@ export interface ReplicaStatus extends MembersStatus {
   readonly received: number
 }
 
-/** One server of a group whose log replicates some machine. */
+/** One server of a group that replicates a state machine. */
 export interface Replicated<Request, Reply, Gauges extends string = never> {
   readonly id: ServerId
   /**
-   * Puts a request to this server. It is answered when its entry is applied, or the server can't promise that any more; with
-   * `patience`, after so many milliseconds at the latest.
+   * Submits a request. The reply comes when its entry is applied, when the server can no longer guarantee that, or
+   * after `timeoutMs`, if that is given.
    */
-  readonly ask: (request: Request, patience?: number) => Effect.Effect<Answer<Reply>>
+  readonly ask: (request: Request, timeoutMs?: number) => Effect.Effect<Answer<Reply>>
   readonly status: Effect.Effect<ReplicaStatus & Readonly<Record<Gauges, number>>>
-  /** Takes a snapshot now, if there is something to replace; what the latest one then stands for. */
+  /** Takes a snapshot now, if there are entries to compact. Returns the last index that the latest snapshot covers. */
   readonly snapshot: Effect.Effect<Index>
-  /** Who is to take part from now on. Answered when that is so, or this server can't promise it any more. */
-  readonly reconfigure: (wish: Wish) => Effect.Effect<Changed>
-  /** Hands leadership on: to this voter, or to whoever has most of the log. */
-  readonly transfer: (to?: ServerId) => Effect.Effect<Changed>
-  /** Completes once this server takes part no more, after it had. */
+  /** Changes the membership. The reply comes when the change is complete, or this server can no longer guarantee it. */
+  readonly reconfigure: (membership: MembershipRequest) => Effect.Effect<ChangeResult>
+  /** Transfers leadership to this voter or, by default, to any voter that has the whole log. */
+  readonly transfer: (to?: ServerId) => Effect.Effect<ChangeResult>
+  /** Completes once this server has been removed from the cluster. */
   readonly removed: Effect.Effect<void>
-  /** Waits for the end, which is a failure of its disk: an orderly end comes with the scope's. */
+  /** Fails when the disk fails. An orderly shutdown comes from closing the scope instead. */
   readonly failed: Effect.Effect<never, StorageError>
 }
 
-/** What the entries applied have made of the machine, and who leads the server's term as far as it knows. */
+/** The applied state, and the leader of the server's term as far as the server knows. */
 export interface Applied<State> {
   readonly state: State
-  /** Of the last of them. */
+  /** The index of the last applied entry. */
   readonly index: Index
   readonly term: Term
   readonly leader: ServerId | null
 }
 
-/** A replica that others in its process go by. */
+/** A replica whose state other parts of its process can read. */
 export interface Readable<State, Request, Reply, Gauges extends string = never> extends Replicated<Request, Reply, Gauges> {
   /**
-   * Looks at the state after so many entries, without one more, `elapsed` milliseconds after its time. Where `mode` needs the leader, others
-   * say who leads.
+   * Reads the state without a log entry. `look` gets the state, its index, and the milliseconds since the state's time.
+   * If `mode` needs the leader, any other server replies with a redirect.
    */
   readonly read: <A>(mode: ReadMode, look: (state: State, index: Index, elapsed: number) => A) => Effect.Effect<Answer<A>>
   /**
-   * The same by a plain call, for what this server can say without a word from others; else, or where it turns out to be less, `undefined`
-   * is told: then `read` finds out.
+   * The fast path of `read`, with a callback in place of an Effect. The callback gets `undefined` if this server cannot
+   * serve the read, or if `look` returns that. The caller then falls back to `read`.
    */
-  readonly glance: <A>(mode: ReadMode, look: (state: State, index: Index, elapsed: number) => A | undefined, tell: (seen: A | undefined) => void) => void
-  /** As the server's own disk has it, too: whatever is done about it, no crash makes it undone. Older than what others may know. */
+  readonly glance: <A>(mode: ReadMode, look: (state: State, index: Index, elapsed: number) => A | undefined, callback: (result: A | undefined) => void) => void
+  /**
+   * The applied state, once it is on this server's disk, so that no crash can undo it. It may lag behind other servers.
+   */
   readonly applied: Effect.Effect<Applied<State>>
 }

@@ -9,138 +9,146 @@ import { makeReplyTimeouts } from "../../wire/ReplyTimeouts.ts"
 import type { ReplyTimeouts } from "../../wire/ReplyTimeouts.ts"
 import { now } from "../../wire/Timer.ts"
 
-/** An answer, ready to be given. */
-export type Told = () => void
+/** A reply that is computed but not yet delivered. Calling the function delivers it. */
+export type PreparedReply = () => void
 
-export const tell = <A>(waiting: Deferred.Deferred<A>, answer: A): Told => () => Deferred.doneUnsafe(waiting, Effect.succeed(answer))
+export const tell = <A>(caller: Deferred.Deferred<A>, answer: A): PreparedReply => () => Deferred.doneUnsafe(caller, Effect.succeed(answer))
 
-/** A request, and where its client waits: in several places if it was asked again meanwhile. */
-export interface Asked<Request, Reply> {
+/** A request and its waiting callers: one for the first attempt, and one for each retry. */
+export interface PendingRequest<Request, Reply> {
   readonly request: Request
-  /** As its machine has it (`once`). */
+  /** The id that the state machine gives the request (`once`). */
   readonly id: string | undefined
   readonly answers: Array<Deferred.Deferred<Answer<Reply>>>
 }
 
+/** @deprecated Use `PreparedReply`. */
+export type Told = PreparedReply
+
+/** @deprecated Use `PendingRequest`. */
+export type Asked<Request, Reply> = PendingRequest<Request, Reply>
+
 /**
- * Requests that come while other clients wait for their answers are kept until they are as many as those, and then taken
- * together. So two batches of about half of all clients follow each other, one on its way to the disks while the leader makes
- * the next, and a single client never waits for another. So many requests are taken at once, and so are those that are as
- * long as a message.
+ * Batching: while requests are in flight, new ones are queued until the queue is as long as the number in flight. Two
+ * batches of about half of the clients then alternate: the disks save one while the leader builds the next. A single
+ * client never waits for another. A queue is also taken at once when it has this many requests, or fills a message.
  */
-const togetherLimit = 1024
+const maxQueued = 1024
 /**
- * A batch takes processor time from all servers, however few requests it has. So while clients read, and requests are fewer, a batch doesn't
- * follow the other: reads have their turn first, for so many times as long as the latest batch took, and so many milliseconds at most. More requests
- * come together meanwhile.
+ * A batch costs CPU time on every server, however few requests it has. So while reads outnumber the queued requests,
+ * batches do not run back to back. The pause is `factor` times the duration of the latest batch, and at most `maxMs`.
+ * Reads are served and more requests accumulate meanwhile.
  */
-const readsTurn = { times: 2, longest: 20 }
+const pauseForReads = { factor: 2, maxMs: 20 }
 
 export class Requests<Request, Reply> {
   readonly patience: ReplyTimeouts<Deferred.Deferred<Answer<Reply>>>
   readonly #maxBatchBytes: number
   readonly #sizeOf: (request: Request) => number
   readonly #clock: Clock.Clock
-  /** When the latest batch was taken, and when the last of its clients was told. */
-  #began = 0
-  #ended = 0
-  /** Come in, and not yet taken. */
-  #asked: Array<Asked<Request, Reply>> = []
-  /** What they will measure in the log, in bytes. */
-  #askedBytes = 0
-  /** By index: the term of the entry that a client has asked for, and what it was asked for. */
-  readonly #waiting = new Map<Index, { readonly term: Term; readonly asked: Asked<Request, Reply> }>()
-  /** Those that can be told from others, until their answers are known. */
-  readonly #byId = new Map<string, Asked<Request, Reply>>()
+  /** The times at which the latest batch was proposed, and at which its last request was applied. */
+  #batchStartedAt = 0
+  #batchEndedAt = 0
+  /** The requests that are not yet proposed. */
+  #queued: Array<PendingRequest<Request, Reply>> = []
+  /** Their estimated size in the log, in bytes. */
+  #queuedBytes = 0
+  /** The proposed requests by log index, each with the term of its entry. */
+  readonly #inFlight = new Map<Index, { readonly term: Term; readonly pending: PendingRequest<Request, Reply> }>()
+  /** The requests that have an id, until their replies are known. */
+  readonly #byId = new Map<string, PendingRequest<Request, Reply>>()
 
-  /** `sizeOf`: about what a request will measure in the log, in bytes. */
+  /** `sizeOf`: the estimated size of a request in the log, in bytes. */
   constructor(clock: Clock.Clock, maxBatchBytes: number, sizeOf: (request: Request) => number) {
-    this.patience = makeReplyTimeouts(clock, (waiting, milliseconds) =>
-      Deferred.doneUnsafe(waiting, Effect.succeed(silent(milliseconds))))
+    this.patience = makeReplyTimeouts(clock, (caller, milliseconds) =>
+      Deferred.doneUnsafe(caller, Effect.succeed(silent(milliseconds))))
     this.#maxBatchBytes = maxBatchBytes
     this.#sizeOf = sizeOf
     this.#clock = clock
   }
 
-  /** How many clients wait. */
+  /** The number of pending requests. */
   get size(): number {
-    return this.#waiting.size + this.#asked.length
+    return this.#inFlight.size + this.#queued.length
   }
 
-  tell(waiting: Deferred.Deferred<Answer<Reply>>, answer: Answer<Reply>): Told {
+  tell(caller: Deferred.Deferred<Answer<Reply>>, answer: Answer<Reply>): PreparedReply {
     return () => {
-      this.patience.forget(waiting)
-      Deferred.doneUnsafe(waiting, Effect.succeed(answer))
+      this.patience.forget(caller)
+      Deferred.doneUnsafe(caller, Effect.succeed(answer))
     }
   }
 
-  /** Lets a client that asks again wait for what it has asked before, if that is under way; whether it is. */
+  /** Attaches a retry to its original request, if that is pending. Returns whether it was. */
   joins(id: string | undefined, answer: Deferred.Deferred<Answer<Reply>>): boolean {
-    const before = id === undefined ? undefined : this.#byId.get(id)
-    before?.answers.push(answer)
-    return before !== undefined
+    const original = id === undefined ? undefined : this.#byId.get(id)
+    original?.answers.push(answer)
+    return original !== undefined
   }
 
   ask(request: Request, answer: Deferred.Deferred<Answer<Reply>>, id?: string): void {
-    const asked = { request, id, answers: [answer] }
-    this.#asked.push(asked)
-    this.#askedBytes += this.#sizeOf(request)
-    if (id !== undefined) this.#byId.set(id, asked)
+    const pending = { request, id, answers: [answer] }
+    this.#queued.push(pending)
+    this.#queuedBytes += this.#sizeOf(request)
+    if (id !== undefined) this.#byId.set(id, pending)
   }
 
-  /** All who wait for the request will hear this; who asks for it from now on doesn't. */
-  answer({ answers, id }: Asked<Request, Reply>, answer: Answer<Reply>): Told {
+  /** Prepares the reply to all current callers of the request. A later retry does not get this reply. */
+  answer({ answers, id }: PendingRequest<Request, Reply>, answer: Answer<Reply>): PreparedReply {
     if (id !== undefined) this.#byId.delete(id)
     return () => {
-      for (const waiting of answers) this.tell(waiting, answer)()
+      for (const caller of answers) this.tell(caller, answer)()
     }
   }
 
-  /** Whether it is time to take what has been asked, while clients wait for so many reads. */
+  /** Whether the queued requests should be proposed now, given the number of pending reads. */
   isDue(reads: number): boolean {
-    if (this.#asked.length === 0) return false
-    if (this.#asked.length >= togetherLimit || this.#askedBytes >= this.#maxBatchBytes) return true
-    if (this.#asked.length >= this.#waiting.size + reads) return true
-    const turn = Math.min(readsTurn.times * (this.#ended - this.#began), readsTurn.longest)
-    return this.#waiting.size === 0 && now(this.#clock) >= this.#ended + turn
+    if (this.#queued.length === 0) return false
+    if (this.#queued.length >= maxQueued || this.#queuedBytes >= this.#maxBatchBytes) return true
+    if (this.#queued.length >= this.#inFlight.size + reads) return true
+    const pauseMs = Math.min(pauseForReads.factor * (this.#batchEndedAt - this.#batchStartedAt), pauseForReads.maxMs)
+    return this.#inFlight.size === 0 && now(this.#clock) >= this.#batchEndedAt + pauseMs
   }
 
-  /** What has been asked, but for what is given up by now. */
-  take(): ReadonlyArray<Asked<Request, Reply>> {
-    const all = this.#asked
-    this.#asked = []
-    this.#askedBytes = 0
+  /** Removes and returns the queued requests, without those whose callers have all given up. */
+  take(): ReadonlyArray<PendingRequest<Request, Reply>> {
+    const all = this.#queued
+    this.#queued = []
+    this.#queuedBytes = 0
     return all.filter(({ answers, id }) => {
-      const isWanted = answers.some((answer) => !Deferred.isDoneUnsafe(answer))
-      if (!isWanted && id !== undefined) this.#byId.delete(id)
-      return isWanted
+      const isAwaited = answers.some((answer) => !Deferred.isDoneUnsafe(answer))
+      if (!isAwaited && id !== undefined) this.#byId.delete(id)
+      return isAwaited
     })
   }
 
-  /** They are in the log, from `first` on, and wait for their entries to be applied. */
-  proposed(asked: ReadonlyArray<Asked<Request, Reply>>, first: Index, term: Term): void {
-    this.#began = now(this.#clock)
-    for (const [n, one] of asked.entries()) this.#waiting.set(first + n, { term, asked: one })
+  /** Records that the requests are in the log from index `first` on, and wait for their entries to be applied. */
+  proposed(batch: ReadonlyArray<PendingRequest<Request, Reply>>, first: Index, term: Term): void {
+    this.#batchStartedAt = now(this.#clock)
+    for (const [n, pending] of batch.entries()) this.#inFlight.set(first + n, { term, pending })
   }
 
-  /** An entry is applied: the client that waited at its index hears what became of its request. */
-  applied(index: Index, entry: Entry, reply: Reply | undefined, leader: ServerId | null): ReadonlyArray<Told> {
-    const client = this.#waiting.get(index)
-    if (client === undefined) return noAnswers
-    this.#waiting.delete(index)
-    if (this.#waiting.size === 0) this.#ended = now(this.#clock)
-    // Else another leader's entry came here in its place.
+  /** Prepares the reply to the request that waited at the index of an applied entry. */
+  applied(index: Index, entry: Entry, reply: Reply | undefined, leader: ServerId | null): ReadonlyArray<PreparedReply> {
+    const client = this.#inFlight.get(index)
+    if (client === undefined) return noReplies
+    this.#inFlight.delete(index)
+    if (this.#inFlight.size === 0) this.#batchEndedAt = now(this.#clock)
+    // If the terms differ, another leader's entry has replaced that of the request.
     const decided = client.term === entry.term && reply !== undefined
-    return [this.answer(client.asked, decided ? { type: "replied", reply } : { type: "notLeader", leader })]
+    return [this.answer(client.pending, decided ? { type: "replied", reply } : { type: "notLeader", leader })]
   }
 
-  /** Clients are told to ask elsewhere: their entries may still be decided, but this server won't know (6.2). */
-  dismiss(leader: ServerId | null): ReadonlyArray<Told> {
-    if (this.#waiting.size === 0) return noAnswers
-    const all = [...this.#waiting.values()].map(({ asked }) => this.answer(asked, { type: "notLeader", leader }))
-    this.#waiting.clear()
+  /**
+   * Redirects the clients of all proposed requests. Their entries may still commit, but this server will not know
+   * (6.2).
+   */
+  dismiss(leader: ServerId | null): ReadonlyArray<PreparedReply> {
+    if (this.#inFlight.size === 0) return noReplies
+    const all = [...this.#inFlight.values()].map(({ pending }) => this.answer(pending, { type: "notLeader", leader }))
+    this.#inFlight.clear()
     return all
   }
 }
 
-const noAnswers: ReadonlyArray<Told> = []
+const noReplies: ReadonlyArray<PreparedReply> = []

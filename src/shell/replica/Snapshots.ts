@@ -12,10 +12,10 @@ import type { Storage, StorageError } from "../Storage.ts"
 import type { CatchUp } from "./CatchUp.ts"
 import { isAwaited, LogMeter, logLimit, postponedLogLimit, snapshotIsDue, snapshotPays } from "./Compaction.ts"
 import { tell } from "./Requests.ts"
-import type { Told } from "./Requests.ts"
+import type { PreparedReply } from "./Requests.ts"
 
-/** Characters of a snapshot in a piece of it. V8 moves texts that are shorter than this about in its memory while they are new. */
-const pieceSize = 2 ** 17
+/** The characters in a snapshot chunk. V8's garbage collector copies shorter strings while they are young. */
+const chunkSize = 2 ** 17
 
 interface LogLimits {
   readonly snapshot: Snapshot
@@ -36,11 +36,11 @@ export class Snapshots<State> {
   readonly #meter: LogMeter
   /** The limit for the log after this snapshot. */
   #limit: LogLimits
-  /** What a snapshot is being made of. */
+  /** The state of the snapshot in progress. */
   #source: { readonly index: Index; readonly state: State } | undefined
-  readonly #making = Latch.makeUnsafe(false)
-  /** Where callers wait for it. */
-  readonly #wanted: Array<Deferred.Deferred<Index>> = []
+  readonly #started = Latch.makeUnsafe(false)
+  /** The callers that wait for that snapshot. */
+  readonly #callers: Array<Deferred.Deferred<Index>> = []
 
   constructor(machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">, configuration: Configuration, server: Server) {
     this.#machine = machine
@@ -49,7 +49,7 @@ export class Snapshots<State> {
     this.#limit = logLimits(configuration, server)
   }
 
-  /** What the log measures, in bytes. */
+  /** The size of the log in bytes. */
   logBytes({ log }: Server): number {
     return this.#meter.measure(log)
   }
@@ -63,46 +63,51 @@ export class Snapshots<State> {
     return lastApplied > log.lastIncludedIndex && snapshotPays(maxRaftStateBytes, size, this.#machine.size?.bytes(state) ?? Infinity) && isAwaited(server)
   }
 
-  /** A snapshot begins to be made, unless one is under way or there is nothing new; whether one is under way now. */
+  /**
+   * Starts a snapshot, unless one is in progress or no new entry is applied. Returns whether one is in progress now.
+   */
   begin({ lastApplied, log }: Server, state: State): boolean {
     if (this.#source === undefined && lastApplied > log.lastIncludedIndex) {
       this.#source = { index: lastApplied, state }
-      this.#making.openUnsafe()
+      this.#started.openUnsafe()
     }
     return this.#source !== undefined
   }
 
-  /** This one waits for the snapshot under way. */
-  want(answer: Deferred.Deferred<Index>): void {
-    this.#wanted.push(answer)
+  /** Adds a caller that waits for the snapshot in progress. */
+  want(caller: Deferred.Deferred<Index>): void {
+    this.#callers.push(caller)
   }
 
-  /** It is made, and what it is made of isn't needed any more. */
+  /** Records that the snapshot is complete, and releases its state. */
   made(): void {
     this.#source = undefined
   }
 
-  /** Callers that wait for a snapshot hear what the latest one stands for. */
-  tell(index: Index): ReadonlyArray<Told> {
-    return this.#wanted.splice(0).map((answer) => tell(answer, index))
+  /** The replies to the waiting callers: the last index that the latest snapshot covers. */
+  tell(index: Index): ReadonlyArray<PreparedReply> {
+    return this.#callers.splice(0).map((caller) => tell(caller, index))
   }
 
-  /** What makes them, and has most of them on disk before any step refers to it; `made` hears what the state was at an index. */
+  /**
+   * The fiber that builds snapshots, and writes most of each to disk before any step refers to it. `onBuilt` receives
+   * the index and the chunks.
+   */
   run(
     { stage }: Pick<Storage["Service"], "stage">,
-    made: (index: Index, pieces: ReadonlyArray<string>) => Effect.Effect<unknown>
+    onBuilt: (index: Index, chunks: ReadonlyArray<string>) => Effect.Effect<unknown>
   ): Effect.Effect<never, StorageError> {
-    return this.#making.await.pipe(
+    return this.#started.await.pipe(
       Effect.andThen(Effect.gen({ self: this }, function*() {
-        this.#making.closeUnsafe()
+        this.#started.closeUnsafe()
         const { index, state } = this.#source!
-        const pieces: Array<string> = []
-        for (const piece of this.#machine.piecesOf(state, pieceSize)) {
-          pieces.push(piece)
+        const chunks: Array<string> = []
+        for (const chunk of this.#machine.piecesOf(state, chunkSize)) {
+          chunks.push(chunk)
           yield* Effect.yieldNow
         }
-        yield* stage(pieces)
-        yield* made(index, pieces)
+        yield* stage(chunks)
+        yield* onBuilt(index, chunks)
       })),
       Effect.forever
     )

@@ -7,30 +7,35 @@ import type { Message, Step } from "../../raft/Message.ts"
 import type { Index, Server, ServerId } from "../../raft/Server.ts"
 import type { Parcel } from "../Transport.ts"
 import type { TakenStep } from "./Observer.ts"
-import type { Told } from "./Requests.ts"
+import type { PreparedReply } from "./Requests.ts"
 import type { Timers } from "./Timers.ts"
 
-/** A step in memory, and the answers that come of it. */
-export interface UnderWay extends TakenStep {
-  readonly answers: ReadonlyArray<Told>
-  /** Of its messages, none but those to these servers leave: any may get lost. Absent: all. */
+/** A step that is not yet durable, and the replies that it produces. */
+export interface PendingStep extends TakenStep {
+  readonly answers: ReadonlyArray<PreparedReply>
+  /**
+   * Only the messages to these servers are sent, which is safe because any message may be lost. Absent: all are sent.
+   */
   readonly only?: ReadonlyArray<ServerId>
 }
 
-/** What has been taken, and answers that come of no step. */
+/** @deprecated Use `PendingStep`. */
+export type UnderWay = PendingStep
+
+/** The accumulated steps, and the replies that belong to no step. */
 export interface Work {
-  readonly steps: ReadonlyArray<UnderWay>
-  readonly asides: ReadonlyArray<Told>
+  readonly steps: ReadonlyArray<PendingStep>
+  readonly asides: ReadonlyArray<PreparedReply>
 }
 
 export interface StepsOptions<State> {
   readonly server: Server
-  /** Of the last step before this life. */
+  /** The number of the last step before this start. */
   readonly number: number
   readonly machine: Pick<Machine<State, never, unknown>, "init" | "fromPieces" | "restore">
   readonly timers: Timers
-  /** The server doesn't lead any more: what its clients are told. */
-  readonly deposed: (leader: ServerId | null) => ReadonlyArray<Told>
+  /** The replies to pending clients when the server loses its leadership. */
+  readonly deposed: (leader: ServerId | null) => ReadonlyArray<PreparedReply>
 }
 
 /** The slices of a snapshot that one turn of the loop decodes. A slice takes a few milliseconds at most. */
@@ -44,43 +49,43 @@ export class Steps<State> {
   /** The result of the applied entries; while `isRestoring`, an earlier state. */
   state: State
   #restoring: Iterator<void, State> | undefined
-  #taken: Array<UnderWay> = []
-  #asides: Array<Told> = []
+  #taken: Array<PendingStep> = []
+  #asides: Array<PreparedReply> = []
   readonly #announced = new Map<ServerId, Index>()
 
   constructor(options: StepsOptions<State>) {
     this.#options = options
     this.#server = options.server
     this.#number = options.number
-    this.state = this.#installed()
+    this.state = this.#decodeSnapshot()
   }
 
   get server(): Server {
     return this.#server
   }
 
-  /** Of the last step. */
+  /** The number of the last step. */
   get number(): number {
     return this.#number
   }
 
-  /** Who leads this term, as far as the server knows. */
+  /** The leader of this term, as far as the server knows. */
   get leader(): ServerId | null {
     return this.#leader
   }
 
-  /** How much this server has last told `j` to be committed. */
+  /** The commit index that this server last sent to `j`. */
   announced(j: ServerId): Index {
     return this.#announced.get(j) ?? 0
   }
 
-  /** Nobody will say who leads; this one is to, as far as the server knows. */
+  /** Records the expected leader, for a server that will get no message from it. */
   expect(leader: ServerId | null): void {
     this.#leader = leader
   }
 
-  /** The state that the server's snapshot stands for. */
-  #installed(): State {
+  /** Decodes the state from the server's snapshot. */
+  #decodeSnapshot(): State {
     const { machine } = this.#options
     const { data } = this.#server.snapshot
     return data.length === 0 ? machine.init : machine.fromPieces(data)
@@ -104,27 +109,30 @@ export class Steps<State> {
   #install(): void {
     const { data } = this.#server.snapshot
     this.#restoring = data.length === 0 ? undefined : this.#options.machine.restore?.(data)
-    if (this.#restoring === undefined) this.state = this.#installed()
+    if (this.#restoring === undefined) this.state = this.#decodeSnapshot()
     else this.restore()
   }
 
-  /** Takes the step, if there is one; whether there was. `consumed`: the message that it comes of; `only`: as in `UnderWay`. */
+  /**
+   * Takes the step, if there is one, and returns whether there was. `consumed`: the message that caused the step.
+   * `only`: see `PendingStep`.
+   */
   take(
     action: string,
     step: Step | undefined,
-    answers: ReadonlyArray<Told> = [],
+    answers: ReadonlyArray<PreparedReply> = [],
     consumed?: Parcel,
     only?: ReadonlyArray<ServerId>
   ): boolean {
     if (step === undefined) return false
     const before = this.#server
     const server = this.#server = step.server
-    const led = before.role === "leader" && action !== "RestartAction"
-    this.#options.timers.follow(led, step)
+    const wasLeader = before.role === "leader" && action !== "RestartAction"
+    this.#options.timers.follow(wasLeader, step)
     if (before.currentTerm !== server.currentTerm) this.#leader = null
     if (server.role === "leader") this.#leader = server.id
     else if (this.#leader === server.id) this.#leader = null
-    // A leader of this term, whatever became of the message: it may be an old one of the term.
+    // The sender leads this term, even if the message is rejected or delayed.
     if (consumed !== undefined && fromLeader(consumed.message) && consumed.message.term === server.currentTerm) {
       this.#leader = consumed.message.source
     }
@@ -132,7 +140,7 @@ export class Steps<State> {
     for (const m of step.sends) {
       if (m.type === "AppendEntriesRequest" && only?.includes(m.dest) !== false) this.#announced.set(m.dest, m.leaderCommit)
     }
-    const deposed = led && server.role !== "leader" ? this.#options.deposed(this.#leader) : []
+    const deposed = wasLeader && server.role !== "leader" ? this.#options.deposed(this.#leader) : []
     const all = deposed.length === 0 ? answers : [...answers, ...deposed]
     this.#taken.push({
       number: ++this.#number,
@@ -146,17 +154,17 @@ export class Steps<State> {
     return true
   }
 
-  /** Answers that come of no step; they wait for those taken so far. */
-  aside(...answers: ReadonlyArray<Told>): void {
+  /** Queues replies that belong to no step. They wait until the steps taken so far are durable. */
+  aside(...answers: ReadonlyArray<PreparedReply>): void {
     this.#asides.push(...answers)
   }
 
-  /** Whether something is to be handed over. */
+  /** Whether any step or reply waits for `handOver`. */
   get isWaiting(): boolean {
     return this.#taken.length > 0 || this.#asides.length > 0
   }
 
-  /** What has come together since the last time. */
+  /** Removes and returns the steps and replies that have accumulated since the last call. */
   handOver(): Work {
     const work = { steps: this.#taken, asides: this.#asides }
     this.#taken = []
@@ -165,5 +173,5 @@ export class Steps<State> {
   }
 }
 
-/** Only a leader says these. */
+/** Whether the message is of a type that only a leader sends. */
 const fromLeader = ({ type }: Message): boolean => type === "AppendEntriesRequest" || type === "InstallSnapshotRequest"

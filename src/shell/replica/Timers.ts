@@ -10,42 +10,44 @@ import type { Timer } from "../../wire/Timer.ts"
 import type { Configuration } from "../Configuration.ts"
 
 /**
- * `election`: the server has heard no leader for long, and campaigns. `contact`: the leader may be gone, and candidates are
- * heard again. `heartbeat` and `quorum` are a leader's.
+ * `election`: the election timeout, after which the server starts an election. `contact`: the leader may have failed,
+ * so the server considers vote requests again. `heartbeat` and `quorum` run only on a leader.
  */
 export type TimerName = "election" | "heartbeat" | "contact" | "quorum"
 
 export interface Timers {
-  /** Randomized anew each time (5.2). */
+  /** Restarts the election timer, with a new random timeout each time (5.2). */
   readonly startElection: () => void
-  /** `led`: whether the server was the leader before the step. */
-  readonly follow: (led: boolean, step: Step) => void
-  /** Whether what a timer has announced still counts for `s`: it may have been set anew, or stopped, since. */
+  /** Updates the timers after a step. `wasLeader`: whether the server was the leader before the step. */
+  readonly follow: (wasLeader: boolean, step: Step) => void
+  /** Whether a timer's expiry is still valid for `s`. The timer may have been reset or stopped since. */
   readonly ranOut: (timer: TimerName, epoch: number, s: Server) => boolean
-  /** What lets them run. */
+  /** The fibers of the timers. */
   readonly run: ReadonlyArray<Effect.Effect<never>>
 }
 
 /**
- * Bytes a millisecond that a follower has on its disk at the least: so much longer a leader waits for answers. A follower says
- * nothing more while it saves a large batch.
+ * The lowest assumed write speed of a disk, in bytes per millisecond. A leader extends its timeouts accordingly,
+ * because a follower is silent while it saves a large batch.
  */
 export const slowestDisk = 2_000
 
-/** A timer that is so many milliseconds late was held up with all else here: messages that came in time are still to be read. */
-const late = 20
-/** Then it has so many milliseconds until they are. */
+/**
+ * A timer that is later than this shows that the process was paused: messages that arrived in time are still unread.
+ */
+const maxLateMs = 20
+/** The delay of such a timer in milliseconds, during which those messages are read. */
 export const catchingUp = 50
 
 export const keepTimers = (
   { electionTimeout, heartbeatInterval, settings }: Configuration,
   clock: Clock.Clock,
   random: Random.Random,
-  announce: (timer: TimerName, epoch: number) => Effect.Effect<unknown>
+  onExpiry: (timer: TimerName, epoch: number) => Effect.Effect<unknown>
 ): Timers => {
   const timer = (name: TimerName): Timer =>
     keepTimer(clock, (epoch, lateMs) =>
-      lateMs > late && name !== "heartbeat" ? Effect.delay(announce(name, epoch), catchingUp) : announce(name, epoch))
+      lateMs > maxLateMs && name !== "heartbeat" ? Effect.delay(onExpiry(name, epoch), catchingUp) : onExpiry(name, epoch))
   const timers: Record<TimerName, Timer> = {
     election: timer("election"),
     heartbeat: timer("heartbeat"),
@@ -56,40 +58,40 @@ export const keepTimers = (
     const { max, min } = electionTimeout
     timers.election.set(min + (max - min) * random.nextDoubleUnsafe())
   }
-  /** Since when a leader counts who answers. */
-  let countsSince = 0
-  const startCounting = (): void => {
-    countsSince = now(clock)
+  /** The start of the leader's current CheckQuorum period. */
+  let quorumCheckSince = 0
+  const startQuorumCheck = (): void => {
+    quorumCheckSince = now(clock)
     timers.quorum.set(electionTimeout.max)
   }
   return {
     startElection,
-    follow: (led, { resetElectionTimer, server }) => {
-      const leads = server.role === "leader"
-      if (leads && !led) {
+    follow: (wasLeader, { resetElectionTimer, server }) => {
+      const isLeader = server.role === "leader"
+      if (isLeader && !wasLeader) {
         timers.election.stop()
         timers.contact.stop()
         timers.heartbeat.set(heartbeatInterval)
-        if (settings.checkQuorum) startCounting()
+        if (settings.checkQuorum) startQuorumCheck()
       }
-      if (led && !leads) {
+      if (wasLeader && !isLeader) {
         timers.heartbeat.stop()
         timers.quorum.stop()
       }
-      if (!leads && (led || resetElectionTimer)) startElection()
+      if (!isLeader && (wasLeader || resetElectionTimer)) startElection()
       if (server.leaderContact && resetElectionTimer) timers.contact.set(electionTimeout.min)
     },
     ranOut: (name, epoch, { commitIndex, log }) => {
       if (timers[name].epoch !== epoch) return false
       if (name === "heartbeat") timers.heartbeat.set(heartbeatInterval)
       if (name === "quorum") {
-        const patience = electionTimeout.max + sizeOf(log, commitIndex + 1, lastIndex(log)) / slowestDisk
-        const left = countsSince + patience - now(clock)
-        if (left >= 1) {
-          timers.quorum.set(left)
+        const timeoutMs = electionTimeout.max + sizeOf(log, commitIndex + 1, lastIndex(log)) / slowestDisk
+        const remainingMs = quorumCheckSince + timeoutMs - now(clock)
+        if (remainingMs >= 1) {
+          timers.quorum.set(remainingMs)
           return false
         }
-        startCounting()
+        startQuorumCheck()
       }
       return true
     },

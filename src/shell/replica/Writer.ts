@@ -15,35 +15,35 @@ import { Heartbeats } from "./Heartbeats.ts"
 import type { Watching } from "./Observer.ts"
 import { perform, recordBetween, samePersistent } from "./Perform.ts"
 import { ProbeThrottle } from "./ProbeThrottle.ts"
-import type { Told } from "./Requests.ts"
-import type { UnderWay, Work } from "./Steps.ts"
+import type { PreparedReply } from "./Requests.ts"
+import type { PendingStep, Work } from "./Steps.ts"
 
-/** Steps that may wait for the disk. */
-const underWayLimit = 8192
+/** The maximum number of steps that wait for the disk. */
+const maxPendingSteps = 8192
 
-/** What steps have to say. */
-interface Speech {
-  readonly steps: Array<UnderWay>
+/** Steps and their outgoing messages. */
+interface Output {
+  readonly steps: Array<PendingStep>
   readonly parcels: Array<Parcel>
 }
 
-interface Together {
-  /** What comes before the first save that changes anything has nothing to wait for. */
-  readonly atOnce: Speech
+interface GroupCommit {
+  /** The output that precedes the first change of persistent state, and so need not wait for the fsync. */
+  readonly atOnce: Output
   /** `undefined`: there is nothing to save. */
   readonly record: StorageRecord | undefined
-  /** What the disk holds then. */
+  /** The persistent state after the save. */
   readonly saved: Persistent
-  readonly afterwards: Speech
+  readonly afterwards: Output
 }
 
 /**
- * The effects of several steps under one sync (group commit): the last state that they save stands for those before it, so a
- * crash loses all of them or none.
+ * The effects of several steps under one fsync (group commit): the last state that they save subsumes the earlier ones,
+ * so a crash loses all of them or none.
  */
-const together = (before: Persistent, steps: ReadonlyArray<UnderWay>): Together => {
-  const atOnce: Speech = { steps: [], parcels: [] }
-  const afterwards: Speech = { steps: [], parcels: [] }
+const groupCommit = (before: Persistent, steps: ReadonlyArray<PendingStep>): GroupCommit => {
+  const atOnce: Output = { steps: [], parcels: [] }
+  const afterwards: Output = { steps: [], parcels: [] }
   let saved = before
   let sequence = 0
   for (const taken of steps) {
@@ -64,8 +64,10 @@ const together = (before: Persistent, steps: ReadonlyArray<UnderWay>): Together 
   return { atOnce, record: recordBetween(before, saved, sequence), saved, afterwards }
 }
 
-/** About how many bytes the record writes. A snapshot rewrites the log, and the server's own snapshot is already staged. */
-const bytesOf = ({ log, snapshot }: StorageRecord, saved: Persistent, steps: ReadonlyArray<UnderWay>): number => {
+/**
+ * About how many bytes the record writes. A snapshot rewrites the log, and the server's own snapshot is already staged.
+ */
+const bytesOf = ({ log, snapshot }: StorageRecord, saved: Persistent, steps: ReadonlyArray<PendingStep>): number => {
   if (snapshot === undefined) return log.append.reduce((bytes, entry) => bytes + Size(entry), 0)
   const isStaged = steps.some(({ action, step }) => action === "SnapshotAction" && step.server.snapshot === saved.snapshot)
   return logSize(saved.log) + (isStaged ? 0 : snapshotSize(snapshot))
@@ -79,15 +81,15 @@ export class Writer {
   readonly count = { saves: 0, sent: 0 }
   /** How long each save took, with its fsync. */
   readonly fsync: Histogram = new Histogram()
-  /** What the disk holds. */
+  /** The state on disk. */
   #saved: Persistent
-  /** What is carried out next. */
-  #next: { readonly steps: Array<UnderWay>; readonly asides: Array<Told> } = { steps: [], asides: [] }
+  /** The next batch. */
+  #next: { readonly steps: Array<PendingStep>; readonly asides: Array<PreparedReply> } = { steps: [], asides: [] }
   readonly #work = Latch.makeUnsafe(false)
   readonly #room = Latch.makeUnsafe(true)
   readonly #idle = Latch.makeUnsafe(true)
   readonly #heartbeats = new Heartbeats()
-  readonly #questions = new ProbeThrottle()
+  readonly #probes = new ProbeThrottle()
   #isSaving = false
 
   constructor(saved: Persistent, storage: Storage["Service"], transport: Transport["Service"], observer: Watching, disk: DiskWatch) {
@@ -102,32 +104,32 @@ export class Writer {
     return this.#saved
   }
 
-  /** Waits until nothing is left to carry out. */
+  /** Waits until all work is done. */
   get idle(): Effect.Effect<void> {
     return this.#idle.await
   }
 
-  /** Takes over what is to be carried out. Waits while there is too much of it. */
+  /** Queues work, and waits while the queue is full. */
   add({ asides, steps }: Work): Effect.Effect<void> {
     for (const step of steps) this.#next.steps.push(step)
-    for (const told of asides) this.#next.asides.push(told)
-    if (this.#next.steps.length >= underWayLimit) this.#room.closeUnsafe()
+    for (const reply of asides) this.#next.asides.push(reply)
+    if (this.#next.steps.length >= maxPendingSteps) this.#room.closeUnsafe()
     this.#idle.closeUnsafe()
     this.#work.openUnsafe()
-    const beat = steps.findLast(({ action, only }) => action === "HeartbeatTimeoutAction" && only === undefined)
+    const heartbeat = steps.findLast(({ action, only }) => action === "HeartbeatTimeoutAction" && only === undefined)
     // Repeated heartbeats would keep a leader in office that can commit nothing.
-    const again = beat === undefined || this.#disk.isStalled ? [] : this.#heartbeats.again(beat.step.server, this.#isSaving)
-    return again.length === 0 ? this.#room.await : Effect.andThen(this.#transport.send(again), this.#room.await)
+    const resent = heartbeat === undefined || this.#disk.isStalled ? [] : this.#heartbeats.again(heartbeat.step.server, this.#isSaving)
+    return resent.length === 0 ? this.#room.await : Effect.andThen(this.#transport.send(resent), this.#room.await)
   }
 
-  /** What carries it out; fails with the disk. */
+  /** The writer's fiber, which fails when the disk fails. */
   readonly run: Effect.Effect<never, StorageError> = this.#work.await.pipe(
     Effect.andThen(Effect.suspend(() => {
       const all = this.#next
       this.#next = { steps: [], asides: [] }
       this.#work.closeUnsafe()
       this.#room.openUnsafe()
-      return this.#carryOut(all)
+      return this.#commit(all)
     })),
     Effect.tap(() =>
       Effect.sync(() => {
@@ -137,42 +139,42 @@ export class Writer {
     Effect.forever
   )
 
-  /** What has nothing to wait for is said during the sync: answers to one batch while the next is on its way. */
-  readonly #carryOut = Effect.fnUntraced({ self: this }, function*({ asides, steps }: Work) {
-    const { afterwards, atOnce, record, saved } = together(this.#saved, steps)
-    if (record === undefined) yield* this.#speak(atOnce)
+  /** Output that need not wait is sent during the fsync, such as the replies to one batch while the next is saved. */
+  readonly #commit = Effect.fnUntraced({ self: this }, function*({ asides, steps }: Work) {
+    const { afterwards, atOnce, record, saved } = groupCommit(this.#saved, steps)
+    if (record === undefined) yield* this.#emit(atOnce)
     else {
       this.#isSaving = true
       const start = startTime()
       const save = this.#disk.watch(bytesOf(record, saved, steps), this.#storage.save(record))
-      if (isSilent(atOnce)) yield* save
+      if (isEmpty(atOnce)) yield* save
       else {
         const saving = yield* Effect.forkChild(save, { startImmediately: true })
         // The save goes first.
         yield* Effect.yieldNow
-        yield* this.#speak(atOnce)
+        yield* this.#emit(atOnce)
         yield* Fiber.join(saving)
       }
       this.#isSaving = false
       this.count.saves++
       this.fsync.observeSince(start)
       this.#saved = saved
-      yield* this.#speak(afterwards)
+      yield* this.#emit(afterwards)
     }
-    for (const told of asides) told()
+    for (const reply of asides) reply()
   })
 
-  /** The answers are last, since a client that hears one goes on at once. */
-  readonly #speak = Effect.fnUntraced({ self: this }, function*({ parcels, steps }: Speech) {
+  /** Client replies come last, because a client that gets one continues at once. */
+  readonly #emit = Effect.fnUntraced({ self: this }, function*({ parcels, steps }: Output) {
     if (steps.length > 0) yield* this.#observer.durable(steps)
     // The write that hangs may be a snapshot's, which does not hold up the writer.
-    const leaving = this.#disk.isStalled ? [] : this.#questions.leave(parcels, (step) =>
+    const outgoing = this.#disk.isStalled ? [] : this.#probes.leave(parcels, (step) =>
       steps.some(({ action, number }) => number === step && action === "HeartbeatTimeoutAction"))
-    this.count.sent += leaving.length
-    this.#heartbeats.leave(leaving)
-    if (leaving.length > 0) yield* this.#transport.send(leaving)
-    for (const { answers } of steps) for (const told of answers) told()
+    this.count.sent += outgoing.length
+    this.#heartbeats.leave(outgoing)
+    if (outgoing.length > 0) yield* this.#transport.send(outgoing)
+    for (const { answers } of steps) for (const reply of answers) reply()
   })
 }
 
-const isSilent = ({ parcels, steps }: Speech): boolean => steps.length === 0 && parcels.length === 0
+const isEmpty = ({ parcels, steps }: Output): boolean => steps.length === 0 && parcels.length === 0

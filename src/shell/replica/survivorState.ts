@@ -1,4 +1,4 @@
-/** The state that a single server can offer for a backup, also after its cluster has lost its quorum for good. */
+/** The state that a single server can offer for a backup, also after its cluster has permanently lost its quorum. */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type { Machine } from "../../raft/Machine.ts"
@@ -48,7 +48,7 @@ export const backupState = Effect.fnUntraced(function*<State>(
   const answer = Option.getOrUndefined(yield* Effect.timeoutOption(read, confirmationTimeoutMs))
   if (answer?.type === "replied") return { ...answer.reply, term: (yield* replica.status).term, isUnconfirmed: false }
   const { index, lastTerm, leader, state, term } = yield* replica.kept
-  // A refusal means that a member's version cannot confirm reads: then a leader's own log is all there is to go by.
+  // A refusal means that a member's version cannot confirm reads: then a leader's own log is the best available state.
   const leads = answer?.type === "refused" && leader === (yield* replica.status).id
   return { index, state, term, isUnconfirmed: !leads, ...leads ? {} : { lastTerm } }
 })
