@@ -31,9 +31,7 @@ export const contended = "others change the keys all the time"
 /** The time that the requests after a transaction's decision may take. No caller waits for them. */
 export const cleanupTimeoutMs = 10_000
 
-/**
- * How long an attempt may block others. It doubles with each retry, so a transaction finishes on a slow machine too.
- */
+/** How long an attempt may block others. It doubles with each retry, so transactions finish on slow machines too. */
 export const holdMs = (retries: number): number => firstHoldMs * 2 ** Math.min(retries, 6)
 
 /** A swap's part in each of its shards, in ascending order of the shards. */

@@ -63,7 +63,7 @@ export class Copy {
     return this.#roundChunks !== undefined
   }
 
-  /** Whether the initial full copy is still in flight. That round holds by far the most of a large shard. */
+  /** Whether the initial full copy is still in flight. That round carries most of a large shard's data. */
   get isInBulk(): boolean {
     return this.#chunksBeforeRound === 0
   }

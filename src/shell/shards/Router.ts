@@ -82,8 +82,8 @@ export interface Router {
   /** Reads these keys of the shard without a log entry. */
   readonly look: (keys: ReadonlyArray<string>, mode: InternalReadMode, shard: Shard) => Effect.Effect<Answer<Values>>
   /**
-   * `look` with a callback, if the local group can serve the read. Otherwise `tell` gets `undefined`, and the caller
-   * falls back to `look`.
+   * `look` with a callback, if the local group can serve the read. Otherwise the callback gets `undefined`, and the
+   * caller falls back to `look`.
    */
   readonly glance: (keys: ReadonlyArray<string>, mode: InternalReadMode, callback: (values: Values | undefined) => void, shard: Shard) => void
   /** The obstacles that have blocked requests: intents, and keys that the lock protocol has locked. */
