@@ -24,13 +24,13 @@ export const agreementOf = ({ electionTimeout, heartbeatInterval, servers, setti
  * The agreement of a server in a sharded cluster. The result lists the members of the server's own groups only, so two
  * servers of a group agree on that group, and a new group can be added while the others keep serving.
  */
-export const shardedAgreementOf = (configuration: Configuration, sharing: Sharding, id: ServerId): Agreement => ({
+export const shardedAgreementOf = (configuration: Configuration, sharding: Sharding, id: ServerId): Agreement => ({
   ...agreementOf(configuration),
   servers: "in groups",
   // One field holds both, so that older versions without hash tags compare it too.
-  shards: sharing.hashTags === true ? `${sharing.shards} with hash tags` : sharing.shards,
-  controller: sharing.controller,
-  ...Object.fromEntries(groupsOf(sharing, id).map((g) => [`groups.${g}`, sharing.groups.get(g)]))
+  shards: sharding.hashTags === true ? `${sharding.shards} with hash tags` : sharding.shards,
+  controller: sharding.controller,
+  ...Object.fromEntries(groupsOf(sharding, id).map((g) => [`groups.${g}`, sharding.groups.get(g)]))
 })
 
 /** The fields that must still agree. The cluster file gives only the initial members of a group. */
@@ -45,7 +45,7 @@ export interface Difference {
   readonly ours: unknown
 }
 
-const isRarer = (heartbeatInterval: unknown, electionTimeout: unknown): boolean =>
+const isTooSlow = (heartbeatInterval: unknown, electionTimeout: unknown): boolean =>
   typeof heartbeatInterval === "number" && typeof electionTimeout === "number" && heartbeatInterval >= electionTimeout
 
 /** The conflicts that keep two servers out of one cluster. A field that only the newer server has is ignored. */
@@ -56,8 +56,8 @@ export const differences = (ours: Agreement, theirs: Agreement): ReadonlyArray<D
     if (differs(theirs[field], ours[ourField])) found.push({ field, theirs: theirs[field], ourField, ours: ours[ourField] })
   }
   for (const field of Object.keys(ours)) {
-    if (field === "heartbeatInterval") compare(field, "electionTimeout.min", isRarer)
-    else if (field === "electionTimeout.min") compare(field, "heartbeatInterval", (theirs, ours) => isRarer(ours, theirs))
+    if (field === "heartbeatInterval") compare(field, "electionTimeout.min", isTooSlow)
+    else if (field === "electionTimeout.min") compare(field, "heartbeatInterval", (theirs, ours) => isTooSlow(ours, theirs))
     else compare(field, field, (theirs, ours) => JSON.stringify(theirs) !== JSON.stringify(ours))
   }
   return found

@@ -28,14 +28,14 @@ export class GroupMembership implements Sharding {
   readonly #latest = new Map<GroupName, Enrolled>()
   /** The configurations in force at this process's own replicas. */
   readonly #inForce = new Map<GroupName, Enrolled>()
-  readonly #heard: Array<() => void> = []
+  readonly #listeners: Array<() => void> = []
 
   constructor({ controller, groups, hashTags = false, shards }: Sharding) {
     this.shards = shards
     this.hashTags = hashTags
     const first = [...groups].map(([g, ids]) => [String(g), ids] as const)
     for (const [name, ids] of [...first, [controllerName, controller] as const]) {
-      this.#enrol(name, { configuration: Configuration([ids], []), index: 0 })
+      this.#record(name, { configuration: Configuration([ids], []), index: 0 })
     }
   }
 
@@ -48,42 +48,42 @@ export class GroupMembership implements Sharding {
     return Object.fromEntries([...this.#latest].map(([name, { index }]) => [name, index]))
   }
 
-  #enrol(name: GroupName, enrolled: Enrolled): void {
-    this.#latest.set(name, enrolled)
-    const voters = Voters(enrolled.configuration)
+  #record(name: GroupName, entry: Enrolled): void {
+    this.#latest.set(name, entry)
+    const voters = Voters(entry.configuration)
     if (name === controllerName) this.#controller = voters
     else this.groups.set(Number(name), voters)
   }
 
   /** Registers a listener that is called after every change. */
-  watch(hear: () => void): void {
-    this.#heard.push(hear)
+  watch(listener: () => void): void {
+    this.#listeners.push(listener)
   }
 
-  #tell(): void {
-    for (const hear of this.#heard) hear()
+  #notify(): void {
+    for (const listener of this.#listeners) listener()
   }
 
   /** Records a committed configuration. */
-  learn(name: GroupName, enrolled: Enrolled): void {
-    if (enrolled.index <= (this.#latest.get(name)?.index ?? 0)) return
-    this.#enrol(name, enrolled)
-    this.#tell()
+  learn(name: GroupName, entry: Enrolled): void {
+    if (entry.index <= (this.#latest.get(name)?.index ?? 0)) return
+    this.#record(name, entry)
+    this.#notify()
   }
 
   /** Records the configuration in force at this process's replica of the group. */
-  goBy(name: GroupName, enrolled: Enrolled, committed: boolean): void {
+  goBy(name: GroupName, entry: Enrolled, committed: boolean): void {
     // A server that has not yet received a configuration has an empty one.
-    if (Members(enrolled.configuration).length === 0) return
-    this.#inForce.set(name, enrolled)
-    if (committed) this.learn(name, enrolled)
-    this.#tell()
+    if (Members(entry.configuration).length === 0) return
+    this.#inForce.set(name, entry)
+    if (committed) this.learn(name, entry)
+    this.#notify()
   }
 
   /** Records that the process no longer has a replica of the group. */
   leave(name: GroupName): void {
     this.#inForce.delete(name)
-    this.#tell()
+    this.#notify()
   }
 
   /** The committed configurations that are newer than these indices. */

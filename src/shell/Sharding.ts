@@ -26,23 +26,23 @@ export interface ShardingFields {
   readonly controller?: ReadonlyArray<string> | undefined
 }
 
-const usualShards = 10
+const defaultShards = 10
 
 /** The limit exists because each configuration lists every shard's owner, and every server keeps all configurations. */
-const mostShards = 10_000
+const maxShards = 10_000
 
 const problemOf = (members: ReadonlyArray<string>, servers: ReadonlyArray<ServerId>): string | undefined => {
   if (members.length === 0) return "expected at least one server"
   const unknown = members.find((id) => !servers.includes(id))
   if (unknown !== undefined) return `no server ${unknown} (there are ${servers.join(", ")})`
-  const twice = members.find((id, n) => members.indexOf(id) !== n)
-  return twice === undefined ? undefined : `${twice} is there twice`
+  const duplicate = members.find((id, n) => members.indexOf(id) !== n)
+  return duplicate === undefined ? undefined : `${duplicate} is there twice`
 }
 
-type Reached = Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address }
+type ServerAddresses = Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address }
 
 /** The error for an address that is used twice: a request for one server would reach the other. */
-const sharedAddress = (servers: ReadonlyMap<ServerId, Reached>): string | undefined => {
+const sharedAddress = (servers: ReadonlyMap<ServerId, ServerAddresses>): string | undefined => {
   const users = new Map<string, string>()
   for (const [id, { clients, http, peers }] of servers) {
     for (const [port, address] of Object.entries({ peers, clients, http })) {
@@ -57,17 +57,17 @@ const sharedAddress = (servers: ReadonlyMap<ServerId, Reached>): string | undefi
 }
 
 /** The first error in the fields, in one line; `undefined` if they are valid. */
-export const shardingProblem = ({ controller, groups, hashTags, shards }: ShardingFields, addresses: ReadonlyMap<ServerId, Reached>): string | undefined => {
+export const shardingProblem = ({ controller, groups, hashTags, shards }: ShardingFields, addresses: ReadonlyMap<ServerId, ServerAddresses>): string | undefined => {
   const servers = [...addresses.keys()]
   if (groups === undefined) {
-    const [alone] = Object.entries({ shards, hashTags, controller }).filter(([, value]) => value !== undefined)
-    return alone === undefined ? undefined : `${alone[0]}: makes sense only with groups`
+    const [stray] = Object.entries({ shards, hashTags, controller }).filter(([, value]) => value !== undefined)
+    return stray === undefined ? undefined : `${stray[0]}: makes sense only with groups`
   }
-  if (shards !== undefined && !(Number.isInteger(shards) && shards >= 1 && shards <= mostShards)) return `shards: expected 1 to ${mostShards}`
+  if (shards !== undefined && !(Number.isInteger(shards) && shards >= 1 && shards <= maxShards)) return `shards: expected 1 to ${maxShards}`
   const all = Object.entries(groups)
   if (all.length === 0) return "groups: expected at least one group"
-  const odd = all.find(([name]) => !/^[1-9][0-9]{0,8}$/.test(name))
-  if (odd !== undefined) return `groups: expected a number like 1, found ${JSON.stringify(odd[0])}`
+  const invalid = all.find(([name]) => !/^[1-9][0-9]{0,8}$/.test(name))
+  if (invalid !== undefined) return `groups: expected a number like 1, found ${JSON.stringify(invalid[0])}`
   for (const [field, members] of [...all.map(([name, ids]) => [`groups.${name}`, ids] as const), ["controller", controller] as const]) {
     const problem = members === undefined ? undefined : problemOf(members, servers)
     if (problem !== undefined) return `${field}: ${problem}`
@@ -77,7 +77,7 @@ export const shardingProblem = ({ controller, groups, hashTags, shards }: Shardi
 }
 
 /** The sharding that valid fields describe. */
-export const shardingOf = ({ controller, groups = {}, hashTags = false, shards = usualShards }: ShardingFields): Sharding => {
+export const shardingOf = ({ controller, groups = {}, hashTags = false, shards = defaultShards }: ShardingFields): Sharding => {
   const sorted = Object.entries(groups)
     .map(([name, ids]): [GroupId, ReadonlyArray<ServerId>] => [Number(name), [...ids].sort()])
     .sort(([g], [h]) => g - h)
@@ -89,5 +89,5 @@ export const groupsOf = ({ groups }: Sharding, id: ServerId): ReadonlyArray<Grou
   [...groups].flatMap(([g, members]) => members.includes(id) ? [g] : [])
 
 /** The maximum number of groups that share the memory of one process. */
-export const maxGroupsPerProcess = (sharing: Sharding | undefined): number =>
-  sharing === undefined ? 1 : Math.max(...[...sharing.groups.values()].flat().map((id) => groupsOf(sharing, id).length))
+export const maxGroupsPerProcess = (sharding: Sharding | undefined): number =>
+  sharding === undefined ? 1 : Math.max(...[...sharding.groups.values()].flat().map((id) => groupsOf(sharding, id).length))

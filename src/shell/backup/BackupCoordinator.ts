@@ -39,7 +39,7 @@ export interface CutServers<Part extends Taken, E> {
 /** The state of each group and of the controller, by name. */
 export type Cut<Part extends Taken = Taken> = ReadonlyMap<GroupName, Part>
 
-const usualTimeoutMs = 20_000
+const defaultTimeoutMs = 20_000
 const retryDelayMs = 500
 
 export const controllerIn = (cut: Cut): KV => mapMachine.fromPieces([...cut.get(controllerName)!.pieces()])
@@ -69,20 +69,20 @@ export const vacantGroup = (cut: Cut, group: GroupId, shards: number): Taken => 
 }
 
 /** Makes these leaders capture their states as one consistent cut. */
-const takeMoment = Effect.fnUntraced(function*(
+const captureStates = Effect.fnUntraced(function*(
   tell: CutServers<Taken, never>["tell"],
   leaderOf: ReadonlyMap<GroupName, string>
 ): Effect.fn.Return<{ readonly id: string; readonly failure: string | undefined }> {
   const groupsOf = Map.groupBy(leaderOf.keys(), (name) => leaderOf.get(name)!)
   const id = `${yield* Random.nextInt}.${yield* Random.nextInt}`
-  const tellAll = (step: CutStep): Effect.Effect<string | undefined> =>
+  const runOnAll = (step: CutStep): Effect.Effect<string | undefined> =>
     Effect.map(
       Effect.forEach(groupsOf, ([server, groups]) => tell(server, step, id, groups), { concurrency: "unbounded" }),
       (reasons) => reasons.find((reason) => reason !== undefined)
     )
-  const untaken = (yield* tellAll("hold")) ?? (yield* tellAll("take"))
-  const unreleased = yield* tellAll("release")
-  const failure = untaken ?? unreleased
+  const captureFailure = (yield* runOnAll("hold")) ?? (yield* runOnAll("take"))
+  const releaseFailure = yield* runOnAll("release")
+  const failure = captureFailure ?? releaseFailure
   return { id, failure }
 })
 
@@ -91,7 +91,7 @@ const attempt = Effect.fnUntraced(function*<Part extends Taken, E>(
 ): Effect.fn.Return<Cut<Part> | string, E> {
   const leaderOf = yield* leaders
   if (!leaderOf.has(controllerName)) return "the controller has no leader that can be reached"
-  const { failure, id } = yield* takeMoment(tell, leaderOf)
+  const { failure, id } = yield* captureStates(tell, leaderOf)
   if (failure !== undefined) return failure
 
   // The controller's state is small, and often shows that the rest is not worth fetching.
@@ -121,7 +121,7 @@ const retried = Effect.fnUntraced(function*<A, E>(
 /** A complete cut or, after the timeout, the reason why the last attempt failed. */
 export const takeCut = <Part extends Taken, E>(
   servers: CutServers<Part, E>,
-  timeoutMs: number = usualTimeoutMs
+  timeoutMs: number = defaultTimeoutMs
 ): Effect.Effect<Cut<Part> | string, E> => retried(attempt(servers), timeoutMs)
 
 /** A consistent, possibly incomplete cut of the groups that have a leader, or the reason why there is none. */
@@ -130,9 +130,9 @@ export const takeLeaders = <Part extends Taken, E>(
 ): Effect.Effect<Cut<Part> | string, E> =>
   retried(Effect.gen(function*() {
     const leaderOf = yield* leaders
-    const moment = yield* takeMoment(tell, leaderOf)
-    if (moment.failure !== undefined) return moment.failure
+    const capture = yield* captureStates(tell, leaderOf)
+    if (capture.failure !== undefined) return capture.failure
     const cut = new Map<GroupName, Part>()
-    for (const [name, server] of leaderOf) cut.set(name, yield* fetch(server, moment.id, name))
+    for (const [name, server] of leaderOf) cut.set(name, yield* fetch(server, capture.id, name))
     return cut
-  }), usualTimeoutMs)
+  }), defaultTimeoutMs)

@@ -61,17 +61,17 @@ export const epochField = ({ restored }: KV): Pick<BackupMetadata, "epoch"> =>
 const Heading = Schema.Struct({ group: Schema.String })
 
 /** The content of a frame that holds no chunks. */
-const Words = Schema.Union([Heading, Schema.Struct({ backup: BackupMetadata })])
-const wordsIn = (payload: Buffer) => Schema.decodeUnknownSync(Words)(JSON.parse(payload.toString()))
+const ControlFrame = Schema.Union([Heading, Schema.Struct({ backup: BackupMetadata })])
+const parseControlFrame = (payload: Buffer) => Schema.decodeUnknownSync(ControlFrame)(JSON.parse(payload.toString()))
 
 /** The size of a snapshot chunk, in characters. */
-const pieceSize = 65_536
+const chunkLength = 65_536
 
 /** The chunks of a state, produced on demand. */
 export type Pieces = () => Iterable<string>
 
 export const piecesOf = <State>(machine: Pick<Machine<State, never, unknown>, "piecesOf">, state: State): Pieces => () =>
-  machine.piecesOf(state, pieceSize)
+  machine.piecesOf(state, chunkLength)
 
 function* framesOf(payloads: Iterable<Buffer>, about: BackupMetadata): Generator<Uint8Array, void> {
   yield fileHeader(backup)
@@ -121,7 +121,7 @@ export function* joined(files: ReadonlyMap<GroupId, string>, about: BackupMetada
 }
 
 /** A fault in a backup file, which is reported as a `StorageError`. */
-class Faulty extends Error {
+class BackupFault extends Error {
   readonly fault: FileFault
 
   constructor(fault: FileFault) {
@@ -141,11 +141,11 @@ function* payloadsOf(handle: number): Generator<{ readonly at: number; readonly 
   const header = read(0, fileHeaderLength)
   const fault = headerFault(header, backup.number)
   if (fault !== undefined) {
-    throw new Faulty(fault.kind === "foreign" || fault.offset === 12 ? { kind: "foreign", reason: `no backup: ${fault.reason}` } : fault)
+    throw new BackupFault(fault.kind === "foreign" || fault.offset === 12 ? { kind: "foreign", reason: `no backup: ${fault.reason}` } : fault)
   }
   const file = idIn(header)
   for (let at = fileHeaderLength;;) {
-    const corrupt = (reason: string) => new Faulty({ kind: "corrupt", offset: at, reason })
+    const corrupt = (reason: string) => new BackupFault({ kind: "corrupt", offset: at, reason })
     const head = read(at, frameHeaderLength)
     if (head.length === 0) return
     const end = frameEnd(head, file, at)
@@ -157,7 +157,7 @@ function* payloadsOf(handle: number): Generator<{ readonly at: number; readonly 
   }
 }
 
-const opened = <A>(path: string, use: (handle: number) => A): A => {
+const withFile = <A>(path: string, use: (handle: number) => A): A => {
   const handle = fs.openSync(path, "r")
   try {
     return use(handle)
@@ -170,30 +170,30 @@ const opened = <A>(path: string, use: (handle: number) => A): A => {
 export const checkBackup = (path: string): Effect.Effect<BackupMetadata, StorageError> =>
   Effect.try({
     try: () =>
-      opened(path, (handle) => {
+      withFile(path, (handle) => {
         let last: { readonly at: number; readonly about: BackupMetadata } | undefined
         for (const { at, payload } of payloadsOf(handle)) {
-          if (last !== undefined) throw new Faulty({ kind: "corrupt", offset: at, reason: "more than a backup" })
-          const words = piecesIn(payload) === undefined ? wordsIn(payload) : undefined
-          if (words !== undefined && "backup" in words) last = { at, about: words.backup }
+          if (last !== undefined) throw new BackupFault({ kind: "corrupt", offset: at, reason: "more than a backup" })
+          const control = piecesIn(payload) === undefined ? parseControlFrame(payload) : undefined
+          if (control !== undefined && "backup" in control) last = { at, about: control.backup }
         }
-        if (last === undefined) throw new Faulty({ kind: "corrupt", offset: fs.fstatSync(handle).size, reason: "the file ends before the backup does" })
+        if (last === undefined) throw new BackupFault({ kind: "corrupt", offset: fs.fstatSync(handle).size, reason: "the file ends before the backup does" })
         return last.about
       }),
-    catch: (cause) => cause instanceof Faulty ? new StorageError({ ...cause.fault, file: path }) : diskFailure(path, "read", cause)
+    catch: (cause) => cause instanceof BackupFault ? new StorageError({ ...cause.fault, file: path }) : diskFailure(path, "read", cause)
   })
 
 /** The chunks of a state in a verified file, frame by frame. `group` selects the state in a sharded backup. */
 export function* partsOf(path: string, group?: GroupId): Generator<{ readonly payload: Buffer; readonly pieces: ReadonlyArray<string> }, void> {
   const handle = fs.openSync(path, "r")
   try {
-    let present: GroupId | undefined
+    let currentGroup: GroupId | undefined
     for (const { payload } of payloadsOf(handle)) {
       const pieces = piecesIn(payload)
       if (pieces === undefined) {
-        const words = wordsIn(payload)
-        if ("group" in words) present = words.group
-      } else if (present === group) yield { payload, pieces }
+        const control = parseControlFrame(payload)
+        if ("group" in control) currentGroup = control.group
+      } else if (currentGroup === group) yield { payload, pieces }
     }
   } finally {
     fs.closeSync(handle)

@@ -19,7 +19,7 @@ import type { Pieces } from "./BackupFile.ts"
 import type { Placement } from "./cutCompleteness.ts"
 
 /** The longest time for which requests are held, in milliseconds. The backup's coordinator may have crashed. */
-const longest = 2000
+const maxHoldMs = 2000
 
 /** The captured state of a group. */
 export interface Taken {
@@ -38,36 +38,36 @@ export interface Source {
   readonly term: Effect.Effect<Term>
 }
 
-interface Held {
+interface Hold {
   readonly id: string
   readonly taken: Map<GroupId, Taken>
   isOver: boolean
 }
 
 /** The result of a step: `undefined` on success, or the reason for the failure. */
-type Done = Effect.Effect<string | undefined>
+type StepResult = Effect.Effect<string | undefined>
 
 export interface ConsistentCuts {
   /** Runs a request to a group's log, after any current hold has ended. Every such request goes through here. */
   readonly pass: <A>(work: Effect.Effect<A>) => Effect.Effect<A>
-  readonly hold: (id: string) => Done
-  readonly take: (id: string, groups: ReadonlyArray<GroupId>) => Done
-  readonly release: (id: string) => Done
+  readonly hold: (id: string) => StepResult
+  readonly take: (id: string, groups: ReadonlyArray<GroupId>) => StepResult
+  readonly release: (id: string) => StepResult
   /** Returns a group's captured state, once. The state is kept until this call or the next `hold`. */
   readonly hand: (id: string, group: GroupId) => Taken | undefined
 }
 
-const late = "requests have waited too long"
+const holdExpired = "requests have waited too long"
 
 export const makeConsistentCuts = Effect.fnUntraced(function*(sourceOf: (group: GroupId) => Source | undefined): Effect.fn.Return<ConsistentCuts, never, Scope.Scope> {
   const scope = yield* Effect.scope
   const gate = Latch.makeUnsafe(true)
-  let held: Held | undefined
+  let held: Hold | undefined
 
-  const open = (one: Held) =>
+  const open = (current: Hold) =>
     Effect.sync(() => {
-      one.isOver = true
-      if (held === one) gate.openUnsafe()
+      current.isOver = true
+      if (held === current) gate.openUnsafe()
     })
 
   /** The group's state and term, or the reason why they cannot be read. */
@@ -85,32 +85,32 @@ export const makeConsistentCuts = Effect.fnUntraced(function*(sourceOf: (group: 
     hold: (id) =>
       Effect.suspend(() => {
         if (held !== undefined && !held.isOver) return Effect.succeed("another backup is being made")
-        const one = held = { id, taken: new Map(), isOver: false }
+        const current = held = { id, taken: new Map(), isOver: false }
         gate.closeUnsafe()
-        return Effect.as(Effect.forkIn(Effect.delay(open(one), longest), scope), undefined)
+        return Effect.as(Effect.forkIn(Effect.delay(open(current), maxHoldMs), scope), undefined)
       }),
     take: Effect.fnUntraced(function*(id, groups) {
-      const one = held
-      if (one?.id !== id || one.isOver) return late
+      const current = held
+      if (current?.id !== id || current.isOver) return holdExpired
       for (const group of groups) {
         const found = yield* look(group)
         if (typeof found === "string") return found
-        one.taken.set(group, found)
+        current.taken.set(group, found)
       }
       return undefined
     }),
     release: Effect.fnUntraced(function*(id) {
-      const one = held
-      if (one?.id !== id || one.isOver) return late
-      let trouble: string | undefined
-      for (const [group, { term }] of one.taken) {
+      const current = held
+      if (current?.id !== id || current.isOver) return holdExpired
+      let failure: string | undefined
+      for (const [group, { term }] of current.taken) {
         const found = yield* look(group)
-        if (typeof found === "string") trouble ??= found
-        else if (found.term !== term) trouble ??= `group ${group} has had another leader`
+        if (typeof found === "string") failure ??= found
+        else if (found.term !== term) failure ??= `group ${group} has had another leader`
       }
-      if (one.isOver) trouble ??= late
-      yield* open(one)
-      return trouble
+      if (current.isOver) failure ??= holdExpired
+      yield* open(current)
+      return failure
     }),
     hand: (id, group) => {
       if (held?.id !== id) return undefined

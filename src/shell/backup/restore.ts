@@ -50,7 +50,7 @@ export interface RestoreOptions {
 const markFor = ({ about, cluster }: RestoreOptions, id: ServerId): string =>
   createHash("sha256").update(JSON.stringify([about, cluster.cluster, cluster.servers, id])).digest("base64url").slice(0, markLength)
 
-const folderFor = (options: RestoreOptions): Folder => {
+const identityFor = (options: RestoreOptions): Folder => {
   const started = (id: ServerId) => ({ starts: 1, marks: markFor(options, id) })
   const { cluster: { servers }, id } = options
   return {
@@ -110,7 +110,7 @@ export const cutIn = (file: string, { groups = {} }: BackupMetadata): Cut =>
 const fsckDirectory = "lost+found"
 
 /** Locks the directory, and writes the data into it. */
-const make = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Disk, StorageError, Scope.Scope> {
+const writeDirectory = Effect.fnUntraced(function*(part: Part): Effect.fn.Return<Disk, StorageError, Scope.Scope> {
   yield* claim(part.folder, () => false)
   const disk = yield* realDisk(part.folder)
   yield* part.storage === "file" ? restoreFiles(disk, part) : makeDatabase(part)
@@ -131,21 +131,21 @@ export const restore = Effect.fnUntraced(function*(options: RestoreOptions): Eff
     return yield* new StorageError({ kind: "foreign", file: path.resolve(folder), reason: `isn't empty (it has ${found[0]}): restore needs a new or empty directory` })
   }
   if (groups === undefined) {
-    const disk = yield* make({ ...about, folder, storage, members: servers, pieces: storedPieces(file) })
-    return yield* writeIdentity(disk, fileNameIn(folder), { cluster, id }, folderFor(options))
+    const disk = yield* writeDirectory({ ...about, folder, storage, members: servers, pieces: storedPieces(file) })
+    return yield* writeIdentity(disk, fileNameIn(folder), { cluster, id }, identityFor(options))
   }
   yield* claim(folder, () => false)
   const cut = cutIn(file, about)
-  const made: Array<readonly [GroupId, string, Disk]> = []
+  const written: Array<readonly [GroupId, string, Disk]> = []
   for (const [group, members] of groups) {
     if (!members.includes(id)) continue
-    const own = path.join(folder, "groups", group)
+    const groupDirectory = path.join(folder, "groups", group)
     const taken = cut.get(group) ?? vacantGroup(cut, Number(group), about.shards!)
-    made.push([group, own, yield* make({ ...taken, folder: own, storage, members })])
+    written.push([group, groupDirectory, yield* writeDirectory({ ...taken, folder: groupDirectory, storage, members })])
   }
   // The top directory records the disk identity, and each group's directory records its owner.
-  yield* writeIdentity(yield* realDisk(folder), fileNameIn(folder), {}, folderFor(options))
-  for (const [group, own, disk] of made) {
-    yield* writeIdentity(disk, fileNameIn(own), { cluster, id, group, ...about.hashTags === true ? { hashTags: true } : {} })
+  yield* writeIdentity(yield* realDisk(folder), fileNameIn(folder), {}, identityFor(options))
+  for (const [group, groupDirectory, disk] of written) {
+    yield* writeIdentity(disk, fileNameIn(groupDirectory), { cluster, id, group, ...about.hashTags === true ? { hashTags: true } : {} })
   }
 })

@@ -98,15 +98,15 @@ export interface Salvaged {
   readonly shards: number
 }
 
-/** `usualShards`: the number of shards, if no state has a configuration. */
-export const salvage = (found: Cut, usualShards: number): Salvaged => {
+/** `defaultShards`: the number of shards, if no state has a configuration. */
+export const salvage = (found: Cut, defaultShards: number): Salvaged => {
   const states: States = new Map(groupsAmong(found.keys()).map((group) =>
-    [group, groupMachine(group, usualShards).fromPieces([...found.get(`${group}`)!.pieces()])]))
+    [group, groupMachine(group, defaultShards).fromPieces([...found.get(`${group}`)!.pieces()])]))
   // A group's configuration is committed, while the controller's last one may not be: the sort keeps groups first.
   const configs = [...states.values()].map(({ config }) => config).filter(({ num }) => num > 0)
     .concat(found.has(controllerName) ? configsIn(controllerIn(found)) : [])
     .toSorted((a, b) => b.num - a.num)
-  const latest = configs[0] ?? InitConfig(usualShards)
+  const latest = configs[0] ?? InitConfig(defaultShards)
   const shards = latest.holder.length
   const held = latest.holder.flatMap((holder, n) => holder === null ? [] : [n + 1])
   const copies = new Map(held.map((shard) => [shard, newestCopy(states, shard)]))

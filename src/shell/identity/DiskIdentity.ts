@@ -43,7 +43,7 @@ export const Blank: Folder = { starts: 0, marks: "", standing: "new", stopped: f
 export const markLength = 4
 
 /** The number of marks that are kept. A peer that has missed more starts than this trusts the server. */
-const kept = 200
+const maxMarks = 200
 
 /** The mark of the n-th start; `undefined` if it is no longer kept. */
 const markAt = ({ marks, starts }: Pick<Folder, "marks" | "starts">, n: number): string | undefined => {
@@ -62,7 +62,7 @@ export const Begin = (f: Folder, mark: string): Folder =>
     : {
       ...f,
       starts: f.starts + 1,
-      marks: `${f.marks}${mark}`.slice(-kept * markLength),
+      marks: `${f.marks}${mark}`.slice(-maxMarks * markLength),
       standing: f.copied && f.standing === "counts" ? "moved" : f.standing,
       stopped: false,
       copied: false

@@ -44,7 +44,7 @@ export const diskIn = ({ blank, disk, starts }: Readonly<Record<string, unknown>
     ? { disk, starts: starts as number, blank }
     : {}
 
-export class Standing extends Context.Service<Standing, {
+export class Admission extends Context.Service<Admission, {
   /** The current identity of this server's disk. The disk stops being blank once it is admitted. */
   readonly own: Disk
   /**
@@ -69,7 +69,7 @@ export class Standing extends Context.Service<Standing, {
   readonly adopted: Effect.Effect<ServerId>
 }>()("lockstep/shell/Standing") {
   /** The layer for servers whose disks cannot be lost: every server is admitted and accepted. */
-  static readonly trusting: Layer.Layer<Standing> = Layer.succeed(Standing, Standing.of({
+  static readonly trusting: Layer.Layer<Admission> = Layer.succeed(Admission, Admission.of({
     own: { disk: "", starts: 1, blank: false },
     meet: () => Effect.succeed(undefined),
     welcomed: () => Effect.succeed(undefined),
@@ -80,3 +80,6 @@ export class Standing extends Context.Service<Standing, {
     adopted: Effect.never
   }))
 }
+
+/** @deprecated Use `Admission`. */
+export { Admission as Standing }

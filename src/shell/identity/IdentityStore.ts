@@ -17,7 +17,7 @@ import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
 import type { FileName, Owned } from "./IdentityFile.ts"
 import { Begin, Blank, CanVouch, Enough, Follows, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "./DiskIdentity.ts"
 import type { Folder } from "./DiskIdentity.ts"
-import type { Introduction, Participants, Standing } from "./IdentityService.ts"
+import type { Admission, Introduction, Participants } from "./IdentityService.ts"
 
 export interface IdentityStoreOptions {
   readonly id: ServerId
@@ -33,7 +33,7 @@ export interface IdentityStoreOptions {
  * The server's `Admission` service, and the identities of its groups' directories. Each such directory relates to this
  * disk as a disk relates to other servers.
  */
-export type IdentityStore = Standing["Service"] & {
+export type IdentityStore = Admission["Service"] & {
   /**
    * Registers a start with a group's directory, until the scope closes. The disk must be admitted first. The result is
    * false if the directory lacks promises that the server made in that group; it must not be used then.
@@ -42,7 +42,7 @@ export type IdentityStore = Standing["Service"] & {
 }
 
 /** A server that is not admitted after this time logs the reason. */
-const patience = 2000
+const warningDelayMs = 2000
 
 /**
  * The state of a directory without a disk identity. If the directory has data, peers rely on it, and the disks that its
@@ -54,12 +54,12 @@ const unmarked = ({ first, hasData, id }: IdentityStoreOptions): Folder =>
 const rejectedFile = `${identityFile}.rejected`
 
 /** For a server that cannot use the data in its directory. */
-const wayOut = (directory: string): string =>
+const recoveryHint = (directory: string): string =>
   `. The data in ${directory} is kept. If no quorum is left, stop this server, run `
   + `lockstep admin backup FILE --data ${directory}, and restore a new cluster from that file`
 
-const newMark = Effect.map(Random.nextIntBetween(0, 2 ** (6 * markLength)), (chance) =>
-  Buffer.from([chance >> 16, chance >> 8, chance]).toString("base64url"))
+const newMark = Effect.map(Random.nextIntBetween(0, 2 ** (6 * markLength)), (bits) =>
+  Buffer.from([bits >> 16, bits >> 8, bits]).toString("base64url"))
 
 /** Registers a new start with this directory, until the scope closes. The caller must have exclusive access. */
 export const keep = Effect.fnUntraced(function*(
@@ -74,7 +74,7 @@ export const keep = Effect.fnUntraced(function*(
   let owner: Owned = known
   let folder = Begin(found?.folder ?? unmarked(options), yield* newMark)
   let participants: Participants = { voters: groups }
-  const vouched = new Set<ServerId>()
+  const confirmedBy = new Set<ServerId>()
   /** Includes the data of groups that the server has joined since it started. */
   let hasData = options.hasData
   /** The groups whose directories lack promises. */
@@ -88,13 +88,13 @@ export const keep = Effect.fnUntraced(function*(
   /** Applies changes one at a time. `decide` returns the next state, or `undefined` for no change, and a result. */
   const change = <A>(decide: () => readonly [Folder | undefined, A]): Effect.Effect<A, StorageError> =>
     writing.withPermit(Effect.suspend(() => {
-      const [next, answer] = decide()
-      if (next === undefined) return Effect.succeed(answer)
-      return Effect.as(Effect.tap(writeIdentity(disk, fileName, owner, next), () => Effect.sync(() => { folder = next })), answer)
+      const [next, result] = decide()
+      if (next === undefined) return Effect.succeed(result)
+      return Effect.as(Effect.tap(writeIdentity(disk, fileName, owner, next), () => Effect.sync(() => { folder = next })), result)
     }))
 
   /** Whether the membership is still that of the cluster file. */
-  const isFirst = () => {
+  const isInitialMembership = () => {
     const { places, voters } = participants
     return places === undefined && JSON.stringify(voters) === JSON.stringify(groups)
   }
@@ -102,20 +102,20 @@ export const keep = Effect.fnUntraced(function*(
    * A server that is a voter by the log has made promises. Until the voters are known, no server can be assumed to have
    * made none.
    */
-  const usedByLog = (j: ServerId) => !isFirst() && (participants.logged ?? participants.voters.flat()).includes(j)
-  const knownOf = (j: ServerId) => folder.book[j] ?? (first.length === 0 && isFirst() || usedByLog(j) ? Used : Unknown)
+  const usedByLog = (j: ServerId) => !isInitialMembership() && (participants.logged ?? participants.voters.flat()).includes(j)
+  const knownOf = (j: ServerId) => folder.book[j] ?? (first.length === 0 && isInitialMembership() || usedByLog(j) ? Used : Unknown)
   /** The peers among these ids. The disk that this one replaces is gone, so admission cannot wait for it. */
   const othersIn = (ids: ReadonlyArray<ServerId>) => ids.filter((j) => serverNameOf(j) !== serverNameOf(id))
   const waitingFor = () =>
-    folder.standing === "counts" ? [] : othersIn([...new Set(participants.voters.flat())]).filter((j) => !vouched.has(j))
+    folder.standing === "counts" ? [] : othersIn([...new Set(participants.voters.flat())]).filter((j) => !confirmedBy.has(j))
   const isEnough = () =>
     participants.voters.every((ids) => {
       const others = othersIn(ids)
-      return ids.length > 0 && Enough(folder, others.length + 1, others.filter((j) => vouched.has(j)).length)
+      return ids.length > 0 && Enough(folder, others.length + 1, others.filter((j) => confirmedBy.has(j)).length)
     })
 
   /** The state with the peer's disk recorded, the reason for a refusal, or `undefined` if nothing is new. */
-  const heard = ({ blank, disk: marks, id: j, starts }: Introduction): Folder | string | undefined => {
+  const checkPeer = ({ blank, disk: marks, id: j, starts }: Introduction): Folder | string | undefined => {
     // The peer runs an older version without disk identities.
     if (marks === undefined || starts === undefined) return undefined
     const theirs = { marks, starts, standing: blank === true ? "new" : "counts" } as const
@@ -132,7 +132,7 @@ export const keep = Effect.fnUntraced(function*(
   }
   const meet = (peer: Introduction) =>
     change(() => {
-      const next = heard(peer)
+      const next = checkPeer(peer)
       return typeof next === "string" ? [undefined, next] : [next, undefined]
     })
   const countIfEnough = Effect.suspend(() =>
@@ -155,9 +155,9 @@ export const keep = Effect.fnUntraced(function*(
     const waiting = waitingFor()
     return waiting.length === 0 ? Effect.void : Effect.logWarning(
       `${id} counts for nothing until more of the others know its disk: it waits for ${waiting.join(", ")}`
-        + (options.hasData ? wayOut(disk.folder) : "")
+        + (options.hasData ? recoveryHint(disk.folder) : "")
     )
-  }).pipe(Effect.delay(patience), Effect.forkScoped)
+  }).pipe(Effect.delay(warningDelayMs), Effect.forkScoped)
 
   const holds: IdentityStore["holds"] = Effect.fnUntraced(function*(group, part, nameOfPart) {
     const place = `groups/${group}`
@@ -165,7 +165,7 @@ export const keep = Effect.fnUntraced(function*(
     const begun = Begin(stored?.folder ?? Blank, yield* newMark)
     if (MayHaveForgotten(begun, folder.book[place] ?? Unknown)) {
       lost.add(group)
-      yield* Effect.logWarning(`${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${serverNameOf(id)}${wayOut(disk.folder)}`)
+      yield* Effect.logWarning(`${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${serverNameOf(id)}${recoveryHint(disk.folder)}`)
       return false
     }
     hasData = true
@@ -185,7 +185,7 @@ export const keep = Effect.fnUntraced(function*(
     welcomed: (peer) =>
       Effect.tap(meet(peer), (refused) => {
         if (refused !== undefined || peer.disk === undefined) return Effect.void
-        vouched.add(peer.id)
+        confirmedBy.add(peer.id)
         return countIfEnough
       }),
     adopt: (next) => {

@@ -24,10 +24,10 @@ const nameOf = ({ cluster, group, hashTags, id }: Owner): string =>
   `${group === undefined ? "" : `group ${JSON.stringify(group)} of `}${id} of cluster ${JSON.stringify(cluster)}${hashTags === true ? " with hash tags" : ""}`
 
 /** The current id of the disk's owner. A server whose disk was replaced has a new id and the same server name. */
-export const presentIdOn = (disk: Disk, fileName: FileName, seat: ServerId): Effect.Effect<ServerId, StorageError> =>
+export const presentIdOn = (disk: Disk, fileName: FileName, serverName: ServerId): Effect.Effect<ServerId, StorageError> =>
   Effect.map(readIdentity(disk, fileName), (found) => {
     const known = found?.owner.id
-    return known !== undefined && serverNameOf(known) === seat ? known : seat
+    return known !== undefined && serverNameOf(known) === serverName ? known : serverName
   })
 
 /** Returns whether the disk has an owner. Fails with `foreign` if the owner is another server. Changes nothing. */

@@ -7,16 +7,16 @@ import type { StorageError } from "../Storage.ts"
 import { realDisk } from "../storage/Disk.ts"
 import { fileNameIn } from "./IdentityFile.ts"
 import { keep } from "./IdentityStore.ts"
-import { Standing } from "./IdentityService.ts"
+import { Admission } from "./IdentityService.ts"
 
 /**
  * Each build of the layer counts as a start. `first` has the initial members of the cluster, and is empty for a server
  * that waits to be added.
  */
-export const layerStanding = (folder: string, id: ServerId, first: ReadonlyArray<ServerId>): Layer.Layer<Standing, StorageError, Storage> =>
-  Layer.effect(Standing, Effect.gen(function*() {
+export const layerStanding = (directory: string, id: ServerId, first: ReadonlyArray<ServerId>): Layer.Layer<Admission, StorageError, Storage> =>
+  Layer.effect(Admission, Effect.gen(function*() {
     // The storage is already open, so this process has exclusive access to the directory.
     const storage = yield* Storage
     const hasData = (yield* storage.load) !== undefined
-    return yield* keep(yield* realDisk(folder), fileNameIn(folder), { id, first, hasData })
+    return yield* keep(yield* realDisk(directory), fileNameIn(directory), { id, first, hasData })
   }))

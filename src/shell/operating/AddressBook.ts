@@ -8,7 +8,7 @@ import type { ClusterFile } from "../ClusterFile.ts"
 import type { GroupMembership } from "../GroupMembership.ts"
 import type { Heeded } from "./GroupReplica.ts"
 
-export class Directory extends Map<ServerId, string> {
+export class AddressBook extends Map<ServerId, string> {
   /** The log index of the configuration that the addresses come from; 0 for the cluster file. */
   index: Index = 0
   readonly #file: ClusterFile["addresses"]
@@ -26,19 +26,22 @@ export class Directory extends Map<ServerId, string> {
   }
 
   /** Lists the servers of all groups of a sharded cluster. The index is a sum, so it grows with every change. */
-  goByRoster(roster: GroupMembership): void {
-    this.#list(Object.values(roster.indices).reduce((sum, index) => sum + index, 0), roster.members, (id) => roster.placeOf(id))
+  goByRoster(membership: GroupMembership): void {
+    this.#list(Object.values(membership.indices).reduce((sum, index) => sum + index, 0), membership.members, (id) => membership.placeOf(id))
   }
 
-  #list(index: Index, members: Iterable<ServerId>, placeOfOne: (id: ServerId) => string | undefined): void {
+  #list(index: Index, members: Iterable<ServerId>, addressesOf: (id: ServerId) => string | undefined): void {
     this.clear()
     this.index = index
     for (const id of members) {
-      const clients = placeOf(placeOfOne(id) ?? "")?.clients ?? this.#file.get(serverNameOf(id))?.clients
+      const clients = placeOf(addressesOf(id) ?? "")?.clients ?? this.#file.get(serverNameOf(id))?.clients
       if (clients !== undefined) this.set(id, textOf(clients))
     }
   }
 }
+
+/** @deprecated Use `AddressBook`. */
+export { AddressBook as Directory }
 
 /**
  * One line on how the configuration in force differs from the cluster file; `undefined` if they agree. The file is used
@@ -46,10 +49,10 @@ export class Directory extends Map<ServerId, string> {
  */
 export const differenceFrom = (file: ClusterFile["addresses"], configuration: Configuration): string | undefined => {
   const members = Members(configuration)
-  const seats = [...new Set(members.map(serverNameOf))]
-  const others = [...file.keys()].sort()
-  if (seats.toSorted().join() !== others.join()) {
-    return `the cluster file has ${others.join(", ")}; the log has ${members.join(", ")}, and counts`
+  const names = [...new Set(members.map(serverNameOf))]
+  const namesInFile = [...file.keys()].sort()
+  if (names.toSorted().join() !== namesInFile.join()) {
+    return `the cluster file has ${namesInFile.join(", ")}; the log has ${members.join(", ")}, and counts`
   }
   const moved = members.find((id) => {
     const place = configuration.places?.[id]

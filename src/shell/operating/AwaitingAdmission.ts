@@ -68,38 +68,38 @@ export const awaited = Effect.fnUntraced(function*<R>({ id, start, waitingFor }:
   R | Scope.Scope
 > {
   const started = Deferred.makeUnsafe<Replica["Service"], StorageError>()
-  let present: Replica["Service"] | undefined
+  let running: Replica["Service"] | undefined
   // The scope is forked now so that, however late the replica starts, it stops after the ports whose clients it serves.
-  const own = yield* Scope.fork(yield* Effect.scope)
+  const replicaScope = yield* Scope.fork(yield* Effect.scope)
   yield* start.pipe(
-    Scope.provide(own),
-    Effect.tap((replica) => Effect.sync(() => { present = replica })),
+    Scope.provide(replicaScope),
+    Effect.tap((replica) => Effect.sync(() => { running = replica })),
     Effect.onExit((exit) => Deferred.done(started, exit)),
     Effect.ignoreCause,
     Effect.forkScoped
   )
   const reason = Effect.map(waitingFor, (others) => whatFor(id, others))
   const refused = Effect.map(reason, (reason): Changed => ({ type: "refused", reason }))
-  const later = <A>(use: (replica: Replica["Service"]) => Effect.Effect<A, StorageError>) => Effect.flatMap(Deferred.await(started), use)
+  const onceStarted = <A>(use: (replica: Replica["Service"]) => Effect.Effect<A, StorageError>) => Effect.flatMap(Deferred.await(started), use)
   return {
     id,
-    ask: (request, patience) =>
-      present === undefined ? Effect.map(reason, (reason) => ({ type: "notLeader", leader: null, reason })) : present.ask(request, patience),
+    ask: (request, timeoutMs) =>
+      running === undefined ? Effect.map(reason, (reason) => ({ type: "notLeader", leader: null, reason })) : running.ask(request, timeoutMs),
     status: Effect.suspend(() =>
-      present === undefined ? Effect.map(waitingFor, (waitsFor): ServerStatus => ({ id, ...blank, waitsFor })) : present.status),
+      running === undefined ? Effect.map(waitingFor, (waitsFor): ServerStatus => ({ id, ...blank, waitsFor })) : running.status),
     get glance() {
-      return present?.glance
+      return running?.glance
     },
     get kept() {
-      return present?.kept
+      return running?.kept
     },
     get read() {
-      return present?.read
+      return running?.read
     },
-    snapshot: Effect.suspend(() => present === undefined ? Effect.succeed(0) : present.snapshot),
-    reconfigure: (wish) => present === undefined ? refused : present.reconfigure(wish),
-    transfer: (to) => present === undefined ? refused : present.transfer(to),
-    removed: Effect.catch(later(({ removed }) => removed), () => Effect.never),
-    failed: later(({ failed }) => failed)
+    snapshot: Effect.suspend(() => running === undefined ? Effect.succeed(0) : running.snapshot),
+    reconfigure: (change) => running === undefined ? refused : running.reconfigure(change),
+    transfer: (to) => running === undefined ? refused : running.transfer(to),
+    removed: Effect.catch(onceStarted(({ removed }) => removed), () => Effect.never),
+    failed: onceStarted(({ failed }) => failed)
   }
 })

@@ -13,7 +13,7 @@ import { backupOf, epochField, piecesOf } from "../backup/BackupFile.ts"
 import type { BackupMetadata } from "../backup/BackupFile.ts"
 import { backupState } from "../replica/survivorState.ts"
 import { Replica } from "../replica/Replica.ts"
-import { SharedGroups } from "./ShardedGroups.ts"
+import { ShardedGroups } from "./ShardedGroups.ts"
 
 const noReplica = "has no data yet; if it has rejected its data directory, stop it and use --data\n"
 
@@ -40,26 +40,30 @@ export const backupRoute = (cluster: string) =>
   }))
 
 /** The request that `lockstep admin backup` sends to group leaders at each step of a consistent cut. */
-export interface MomentWish {
+export interface CutRequest {
   /** The id of the backup. */
   readonly id: string
   readonly groups: ReadonlyArray<string>
 }
-const MomentSchema: Schema.Codec<MomentWish> = Schema.Struct({ id: Schema.String, groups: Schema.Array(Schema.String) })
 
-const said = (trouble: string | undefined) =>
-  HttpServerResponse.jsonUnsafe(trouble === undefined ? { done: true } : { done: false, reason: trouble }, { status: trouble === undefined ? 200 : 409 })
+/** @deprecated Use `CutRequest`. */
+export type MomentWish = CutRequest
+
+const CutRequestSchema: Schema.Codec<CutRequest> = Schema.Struct({ id: Schema.String, groups: Schema.Array(Schema.String) })
+
+const stepResponse = (failure: string | undefined) =>
+  HttpServerResponse.jsonUnsafe(failure === undefined ? { done: true } : { done: false, reason: failure }, { status: failure === undefined ? 200 : 409 })
 
 export const momentRoutes = (cluster: string) =>
-  Layer.unwrap(SharedGroups.useSync(({ moments, sharing: { hashTags, shards }, wholeLogs }) => {
+  Layer.unwrap(ShardedGroups.useSync(({ moments, sharing: { hashTags, shards }, wholeLogs }) => {
     const step = (name: "hold" | "take" | "release") =>
       HttpRouter.add("POST", `/backup/${name}`, Effect.gen(function*() {
         const request = yield* HttpServerRequest.HttpServerRequest
         // A browser sends this content type for a web page only after a CORS preflight.
-        if (request.headers["content-type"] !== "application/json") return said("expected application/json")
-        const { groups, id } = yield* HttpServerRequest.schemaBodyJson(MomentSchema)
-        return said(yield* moments[name](id, groups))
-      }).pipe(Effect.catch(() => Effect.succeed(said("expected an id and groups")))))
+        if (request.headers["content-type"] !== "application/json") return stepResponse("expected application/json")
+        const { groups, id } = yield* HttpServerRequest.schemaBodyJson(CutRequestSchema)
+        return stepResponse(yield* moments[name](id, groups))
+      }).pipe(Effect.catch(() => Effect.succeed(stepResponse("expected an id and groups")))))
     const state = HttpRouter.add("GET", "/backup/:id/:group", Effect.gen(function*() {
       const { group, id } = yield* HttpRouter.params
       const taken = id === ownLog ? yield* wholeLogs.get(group!) ?? Effect.undefined : moments.hand(id!, group!)

@@ -16,28 +16,28 @@ export interface Contact {
 }
 
 /** The number of samples, one per second, for which a problem must persist: longer than any healthy election. */
-const patience = 5
+const windowSeconds = 5
 
 /** Describes the problem if this state persists; `undefined` if there is none. `at`: the address that peers dial. */
-export const connectivityProblem = (moments: ReadonlyArray<Contact>, at: string): string | undefined => {
-  const first = moments[0]!
-  const last = moments.at(-1)!
-  const reached = first.reaches.filter((id) => moments.every(({ reaches }) => reaches.includes(id)))
+export const connectivityProblem = (samples: ReadonlyArray<Contact>, at: string): string | undefined => {
+  const first = samples[0]!
+  const last = samples.at(-1)!
+  const reached = first.reaches.filter((id) => samples.every(({ reaches }) => reaches.includes(id)))
   if (reached.length > 0 && first.received === last.received) {
     return `no peer reaches this server at ${at}, though it reaches ${reached.join(", ")}: is that its address, and the port open?`
   }
-  return moments.every(({ leader }) => leader === null) ? "knows no leader: no client can be served here" : undefined
+  return samples.every(({ leader }) => leader === null) ? "knows no leader: no client can be served here" : undefined
 }
 
 /** Logs a connectivity problem once, and again when it is over. `look` returns the current state. */
 export const watchConnectivity = (look: Effect.Effect<Contact>, at: string): Effect.Effect<unknown> => {
-  let moments: ReadonlyArray<Contact> = []
-  let said: string | undefined
+  let samples: ReadonlyArray<Contact> = []
+  let reported: string | undefined
   return Effect.flatMap(look, (now) => {
-    moments = [...moments, now].slice(-patience - 1)
-    const trouble = moments.length > patience ? connectivityProblem(moments, at) : said
-    if (trouble === said) return Effect.void
-    said = trouble
-    return trouble === undefined ? Effect.logInfo("is in contact with its peers again") : Effect.logWarning(trouble)
+    samples = [...samples, now].slice(-windowSeconds - 1)
+    const problem = samples.length > windowSeconds ? connectivityProblem(samples, at) : reported
+    if (problem === reported) return Effect.void
+    reported = problem
+    return problem === undefined ? Effect.logInfo("is in contact with its peers again") : Effect.logWarning(problem)
   }).pipe(Effect.repeat(Schedule.spaced("1 second")))
 }

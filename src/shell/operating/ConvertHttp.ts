@@ -9,7 +9,7 @@ import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import * as Table from "../../kv/Table.ts"
 import type { Shard } from "../../shards/Configs.ts"
-import { SharedGroups } from "./ShardedGroups.ts"
+import { ShardedGroups } from "./ShardedGroups.ts"
 
 export interface ConversionStatus {
   readonly converted: ReadonlyArray<Shard>
@@ -20,7 +20,7 @@ export interface ConversionStatus {
 const timeoutMs = 1000
 
 export const convertRoutes = Layer.unwrap(Effect.gen(function*() {
-  const { id, shards: { handovers, router } } = yield* SharedGroups
+  const { id, shards: { handovers, router } } = yield* ShardedGroups
 
   const shardsHere = (): ReadonlyArray<{ shard: Shard; isConverted: boolean; leads: boolean }> =>
     [...handovers.values()].flatMap(({ seen }) => {
@@ -37,12 +37,12 @@ export const convertRoutes = Layer.unwrap(Effect.gen(function*() {
     if ((yield* HttpServerRequest.HttpServerRequest).headers["content-type"] !== "application/json") {
       return HttpServerResponse.jsonUnsafe({ ...status(), trouble: "expected application/json" }, { status: 415 })
     }
-    const answers = yield* Effect.forEach(
+    const replies = yield* Effect.forEach(
       shardsHere().filter(({ isConverted, leads }) => leads && !isConverted),
       ({ shard }) => router.transact({ type: "convert" }, timeoutMs, shard),
       { concurrency: "unbounded" }
     )
-    const [trouble] = answers.flatMap((answer) => answer.type === "refused" ? [answer.reason] : [])
+    const [trouble] = replies.flatMap((reply) => reply.type === "refused" ? [reply.reason] : [])
     return HttpServerResponse.jsonUnsafe({ ...status(), ...trouble === undefined ? {} : { trouble } })
   })
 

@@ -24,8 +24,8 @@ export const folderOf = (folder: string, group: GroupId): string => group === de
 
 /** The storage of one group. The layer fails, and changes nothing, if the data belongs to another owner. */
 export const layerData = ({ cluster, folder, group = defaultGroup, hashTags, id, storage }: DataOptions): Layer.Layer<Storage, StorageError> => {
-  const own = folderOf(folder, group)
-  return Layer.effectDiscard(identify(own, group === defaultGroup ? { cluster, id } : { cluster, id, group, ...hashTags === true ? { hashTags } : {} })).pipe(
-    Layer.provideMerge(storage === "file" ? layerFile(own) : layerSqlite(own))
+  const groupDirectory = folderOf(folder, group)
+  return Layer.effectDiscard(identify(groupDirectory, group === defaultGroup ? { cluster, id } : { cluster, id, group, ...hashTags === true ? { hashTags } : {} })).pipe(
+    Layer.provideMerge(storage === "file" ? layerFile(groupDirectory) : layerSqlite(groupDirectory))
   )
 }

@@ -27,7 +27,7 @@ const perLog = 12
 /** A peer connection each way, a forwarding connection, and one that is being replaced. */
 const perServer = 4
 
-const clamp = (value: number, least: number, most: number): number => Math.max(least, Math.min(Math.floor(value), most))
+const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(Math.floor(value), max))
 
 type Cluster = Pick<ClusterFile, "addresses" | "configuration" | "sharing">
 

@@ -11,13 +11,13 @@ import { snapshotPays } from "../replica/Compaction.ts"
 import { isCaughtUp } from "../replica/MembershipStatus.ts"
 import { Replica } from "../replica/Replica.ts"
 import type { ReplicaStatus, Replicated } from "../replica/Replica.ts"
-import { SharedGroups } from "./ShardedGroups.ts"
+import { ShardedGroups } from "./ShardedGroups.ts"
 
 /**
  * How long a leader waits for lagging followers, as after a restart. Until they catch up, nothing could be committed
  * without this server.
  */
-const patience = "5 seconds"
+const catchUpTimeout = "5 seconds"
 
 /** The time that a server has to close its storage, in milliseconds: with a responsive disk, and with a stalled one. */
 export const closingMs = { usual: 10_000, stalled: 1_000 }
@@ -25,43 +25,43 @@ export const closingMs = { usual: 10_000, stalled: 1_000 }
 /** Receives the time that the server has left to close its storage. The process should be forced to exit after it. */
 export const OnClosing = Context.Reference<(milliseconds: number) => void>("lockstep/shell/OnClosing", { defaultValue: () => () => {} })
 
-type Standing = Pick<ReplicaStatus, "configuration" | "id" | "lastIndex" | "matchIndex" | "role">
+type ReplicationProgress = Pick<ReplicaStatus, "configuration" | "id" | "lastIndex" | "matchIndex" | "role">
 
 /** Whether the other servers can continue without delay, as far as they could before. */
-export const canShutDown = ({ configuration: { voters }, id, lastIndex, matchIndex, role }: Standing): boolean =>
+export const canShutDown = ({ configuration: { voters }, id, lastIndex, matchIndex, role }: ReplicationProgress): boolean =>
   role !== "leader" || voters.every((ids) => {
     const others = ids.filter((j) => j !== id)
     const ready = others.filter((j) => isCaughtUp(matchIndex[j], lastIndex))
     return ready.length === others.length || 2 * ready.length > ids.length
   })
 
-type Leaving = Pick<Replicated<never, unknown, "bytes">, "failed" | "snapshot" | "status" | "transfer">
+type StoppingReplica = Pick<Replicated<never, unknown, "bytes">, "failed" | "snapshot" | "status" | "transfer">
 
 /** Returns whether the replica's disk is stalled. */
-const leave = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, status, transfer }: Leaving): Effect.Effect<boolean> => {
+const shutDown = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, status, transfer }: StoppingReplica): Effect.Effect<boolean> => {
   const othersAreReady = Effect.repeat(status, { until: canShutDown, schedule: Schedule.spaced(20) })
-  const handOn = Effect.andThen(Effect.timeoutOption(othersAreReady, patience), Effect.suspend(() => transfer()))
-  const condense = Effect.flatMap(status, ({ bytes, logBytes }) => snapshotPays(maxRaftStateBytes, logBytes, bytes) ? snapshot : Effect.void)
+  const transferLeadership = Effect.andThen(Effect.timeoutOption(othersAreReady, catchUpTimeout), Effect.suspend(() => transfer()))
+  const compact = Effect.flatMap(status, ({ bytes, logBytes }) => snapshotPays(maxRaftStateBytes, logBytes, bytes) ? snapshot : Effect.void)
   const isStalled = Effect.map(status, ({ stalledMs }) => stalledMs !== undefined)
   const stalls = Effect.repeat(isStalled, { until: (stalled) => stalled, schedule: Schedule.spaced(100) })
   // A server whose disk has failed or stalled skips both the transfer and the snapshot.
-  const left = Effect.raceAllFirst([stalls, Effect.andThen(handOn, condense), Effect.exit(failed)])
-  return Effect.andThen(Effect.interruptible(left), isStalled)
+  const finished = Effect.raceAllFirst([stalls, Effect.andThen(transferLeadership, compact), Effect.exit(failed)])
+  return Effect.andThen(Effect.interruptible(finished), isStalled)
 }
 
-const leaveAll = Effect.fnUntraced(function*(configuration: Configuration, replicas: ReadonlyArray<Leaving>) {
-  const stalled = yield* Effect.forEach(replicas, (replica) => leave(configuration, replica), { concurrency: "unbounded" })
+const shutDownAll = Effect.fnUntraced(function*(configuration: Configuration, replicas: ReadonlyArray<StoppingReplica>) {
+  const stalled = yield* Effect.forEach(replicas, (replica) => shutDown(configuration, replica), { concurrency: "unbounded" })
   const onClosing = yield* OnClosing
   onClosing(stalled.includes(true) ? closingMs.stalled : closingMs.usual)
 })
 
 /** Build this layer last, so that it is released first. */
 export const layerGracefulShutdown = (configuration: Configuration) =>
-  Layer.effectDiscard(Replica.use((replica) => Effect.addFinalizer(() => leaveAll(configuration, [replica]))))
+  Layer.effectDiscard(Replica.use((replica) => Effect.addFinalizer(() => shutDownAll(configuration, [replica]))))
 
 /** Graceful shutdown for every group of a sharded server. */
-export const layerGracefulShutdownAll = (configuration: Configuration) => Layer.effectDiscard(SharedGroups.use(({ controller, groups }) =>
+export const layerGracefulShutdownAll = (configuration: Configuration) => Layer.effectDiscard(ShardedGroups.use(({ controller, groups }) =>
   Effect.addFinalizer(() => {
     const one = controller()
-    return leaveAll(configuration, [...groups.values(), ...one === undefined ? [] : [one]])
+    return shutDownAll(configuration, [...groups.values(), ...one === undefined ? [] : [one]])
   })))

@@ -60,8 +60,8 @@ export const openFolder = Effect.fnUntraced(function*(
 ): Effect.fn.Return<ServerFolder, StorageError, Scope.Scope> {
   yield* isFor(folder, "several")
   yield* claim(folder, () => false)
-  const all = path.join(folder, "groups")
-  const groups = Effect.sync(() => fs.existsSync(all) ? fs.readdirSync(all).filter(isGroupId) : [])
+  const groupsDirectory = path.join(folder, "groups")
+  const groups = Effect.sync(() => fs.existsSync(groupsDirectory) ? fs.readdirSync(groupsDirectory).filter(isGroupId) : [])
   const owner = { cluster, id: serverNameOf(id), ...sharing?.hashTags === true ? { hashTags: true } as const : {} }
   // This check precedes the creation of any group's directory: a wrong owner would block the right server's start.
   for (const group of yield* groups) {
@@ -75,9 +75,9 @@ export const openFolder = Effect.fnUntraced(function*(
     setAside: (earlier) =>
       Effect.try({
         try: () => {
-          if (fs.existsSync(all)) fs.renameSync(all, path.join(folder, `groups-of-${earlier}`))
+          if (fs.existsSync(groupsDirectory)) fs.renameSync(groupsDirectory, path.join(folder, `groups-of-${earlier}`))
         },
-        catch: (cause) => diskFailure(all, "rename", cause)
+        catch: (cause) => diskFailure(groupsDirectory, "rename", cause)
       }),
     open: Effect.fnUntraced(function*(group) {
       const own = folderOf(folder, group)
@@ -101,13 +101,13 @@ export interface GroupDataOptions {
 }
 
 /** Opens the storage. `first`: the server's initial groups; `used`: the groups for which it has data. */
-export const openData = Effect.fnUntraced(function*({ id, joins, sharing }: GroupDataOptions, roster: GroupMembership, own: ServerFolder) {
-  const isFirst = !joins && id === serverNameOf(id)
-  const first = !isFirst ? [] : [...groupsOf(sharing, id).map(String), ...sharing.controller.includes(id) ? [controllerName] : []]
+export const openData = Effect.fnUntraced(function*({ id, joins, sharing }: GroupDataOptions, membership: GroupMembership, own: ServerFolder) {
+  const isInitialMember = !joins && id === serverNameOf(id)
+  const first = !isInitialMember ? [] : [...groupsOf(sharing, id).map(String), ...sharing.controller.includes(id) ? [controllerName] : []]
   const scope = yield* Effect.scope
   const open = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Opened, StorageError> {
-    const one = yield* Scope.fork(scope)
-    return { ...yield* Scope.provide(own.open(group), one), scope: one }
+    const groupScope = yield* Scope.fork(scope)
+    return { ...yield* Scope.provide(own.open(group), groupScope), scope: groupScope }
   })
   const earlier = (yield* readIdentity(own.disk, own.fileName))?.owner.earlier
   if (earlier !== undefined) yield* own.setAside(earlier)
@@ -118,7 +118,7 @@ export const openData = Effect.fnUntraced(function*({ id, joins, sharing }: Grou
     opened.set(name, found)
     if ((yield* Context.get(found.storage, Storage).load) !== undefined) used.push(name)
   }
-  const { voters } = roster.participantsOf(first)
+  const { voters } = membership.participantsOf(first)
   const standing = yield* keep(own.disk, own.fileName, {
     id,
     first: [...new Set(voters.flat())].sort(),

@@ -21,21 +21,21 @@ export interface Heeded {
 
 /**
  * Starts the group's replica, which runs until the scope closes. Open its storage (`layerData`) before the shared
- * transport: a process that finds another server's data must not have sent messages under that identity. `heed` is
- * called on every membership change.
+ * transport: a process that finds another server's data must not have sent messages under that identity.
+ * `onConfiguration` is called on every membership change.
  */
 export const serveGroup = <State, Request, Reply, Gauges extends string>(
   machine: Machine<State, Request, Reply, Gauges>,
   id: ServerId,
   configuration: Configuration,
   group: GroupId = defaultGroup,
-  heed: (of: Heeded) => Effect.Effect<void> = () => Effect.void
+  onConfiguration: (of: Heeded) => Effect.Effect<void> = () => Effect.void
 ): Effect.Effect<Readable<State, Request, Reply, Gauges> & Kept<State>, StorageError, Scope.Scope | SharedTransport | Storage> =>
   Effect.flatMap(
     Effect.andThen(proposeEpoch(id), SharedTransport.use((shared) => shared.of(group))),
     (transport) => Effect.provideService(replicate(machine, id, configuration), Transport, {
       ...transport,
       goBy: (configuration, index, committed, term) =>
-        Effect.andThen(heed({ configuration, index, committed }), transport.goBy?.(configuration, index, committed, term) ?? Effect.void)
+        Effect.andThen(onConfiguration({ configuration, index, committed }), transport.goBy?.(configuration, index, committed, term) ?? Effect.void)
     })
   )

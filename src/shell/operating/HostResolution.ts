@@ -4,16 +4,16 @@ import * as Schedule from "effect/Schedule"
 import { lookup } from "node:dns/promises"
 
 /** After this timeout the server goes on, and the attempt to listen fails with the reason. */
-const longest = "1 minute"
+const timeout = "1 minute"
 
 /** Waits until all of these hosts resolve, and logs a warning if that is delayed. It never fails. */
-export const awaitHostResolution = (hosts: ReadonlyArray<string>, find: (host: string) => Promise<unknown> = lookup): Effect.Effect<void> =>
+export const awaitHostResolution = (hosts: ReadonlyArray<string>, resolve: (host: string) => Promise<unknown> = lookup): Effect.Effect<void> =>
   Effect.forEach(new Set(hosts), (host) => {
-    const found = Effect.tryPromise(() => find(host))
+    const found = Effect.tryPromise(() => resolve(host))
     return found.pipe(
       Effect.tapError(() => Effect.logWarning(`no address is known for ${host} yet: waits for it`)),
       Effect.catch(() => Effect.retry(found, Schedule.spaced("500 millis"))),
-      Effect.timeoutOption(longest),
+      Effect.timeoutOption(timeout),
       Effect.ignore
     )
   }, { concurrency: "unbounded", discard: true })

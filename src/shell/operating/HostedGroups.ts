@@ -34,7 +34,7 @@ import { logConfigDifference } from "./AddressBook.ts"
 import { serveGroup } from "./GroupReplica.ts"
 import type { Heeded } from "./GroupReplica.ts"
 import type { GroupFolder, openData } from "./GroupData.ts"
-import type { SharedGroups, Watched } from "./ShardedGroups.ts"
+import type { ShardedGroups, Watched } from "./ShardedGroups.ts"
 
 export interface HostedGroupsOptions<E> {
   readonly file: Pick<ClusterFile, "addresses" | "configuration">
@@ -57,7 +57,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     readonly shards: Shards
     readonly transport: Context.Context<SharedTransport>
   }
-): Effect.fn.Return<Omit<SharedGroups["Service"], "failed" | "shards" | "sharing"> & { readonly failed: Effect.Effect<never, E | StorageError> }, E | StorageError, Scope.Scope> {
+): Effect.fn.Return<Omit<ShardedGroups["Service"], "failed" | "shards" | "sharing"> & { readonly failed: Effect.Effect<never, E | StorageError> }, E | StorageError, Scope.Scope> {
   const groups: GroupReplicas = new Map()
   let controller: Watched<typeof mapMachine> | undefined
   const running = new Map<GroupName, { readonly scope: Scope.Closeable; readonly replica: Pick<Replicated<never, unknown>, "removed" | "status">; leaves: boolean }>()
@@ -66,12 +66,12 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
   const removed = Deferred.makeUnsafe<void>()
   const scope = yield* Effect.scope
   /** A failure of `work` stops the process. An interruption is not a failure. */
-  const fails = (work: Effect.Effect<never, E | StorageError>) =>
+  const stopOnFailure = (work: Effect.Effect<never, E | StorageError>) =>
     Effect.ignoreCause(Effect.tapCause(work, (cause) => Cause.hasInterruptsOnly(cause) ? Effect.void : Deferred.failCause(failed, cause)))
   /**
    * Whether the server has been a member of a group since it started. Otherwise it waits to be added, perhaps again.
    */
-  let isIn = first.length > 0
+  let hasJoined = first.length > 0
 
   const sources = new Map<GroupName, Source>()
   const wholeLogs = new Map<GroupName, Effect.Effect<Taken & LogEnd>>()
@@ -79,7 +79,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
   /** Wraps a replica so that its requests wait while a backup takes a consistent cut. */
   const pausing = <Request, Reply, R extends Pick<Replicated<Request, Reply>, "ask">>(replica: R & Pick<Replicated<Request, Reply>, "ask">): R => ({
     ...replica,
-    ask: (request: Request, patience?: number) => moments.pass(replica.ask(request, patience))
+    ask: (request: Request, timeoutMs?: number) => moments.pass(replica.ask(request, timeoutMs))
   })
 
   const replicaOf = Effect.fnUntraced(function*<State, Request, Reply, Gauges extends string>(
@@ -88,18 +88,18 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     { storage }: GroupFolder,
     describe: (state: State) => Pick<Taken, "placement"> = () => ({})
   ) {
-    const began = (name === controllerName ? sharing.controller : sharing.groups.get(Number(name))) ?? []
-    const servers = first.includes(name) ? began : []
-    const watching = yield* Layer.build(observer(name, began))
-    const tell = servers.length === 0 ? () => Effect.void : logConfigDifference(new Map([...file.addresses].filter(([j]) => servers.includes(j))), id)
-    const heed = (heeded: Heeded) =>
+    const initialMembers = (name === controllerName ? sharing.controller : sharing.groups.get(Number(name))) ?? []
+    const servers = first.includes(name) ? initialMembers : []
+    const observerContext = yield* Layer.build(observer(name, initialMembers))
+    const logDifference = servers.length === 0 ? () => Effect.void : logConfigDifference(new Map([...file.addresses].filter(([j]) => servers.includes(j))), id)
+    const onConfiguration = (change: Heeded) =>
       Effect.suspend(() => {
-        const { committed, configuration, index } = heeded
+        const { committed, configuration, index } = change
         roster.goBy(name, { configuration, index }, committed)
-        return tell(heeded)
+        return logDifference(change)
       })
-    const replica = yield* serveGroup(machine, id, { ...file.configuration, servers }, name, heed).pipe(
-      Effect.provideContext(Context.merge(transport, storage).pipe(Context.merge(watching)))
+    const replica = yield* serveGroup(machine, id, { ...file.configuration, servers }, name, onConfiguration).pipe(
+      Effect.provideContext(Context.merge(transport, storage).pipe(Context.merge(observerContext)))
     )
     sources.set(name, {
       term: Effect.map(replica.status, ({ term }) => term),
@@ -114,7 +114,7 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     return replica
   })
 
-  const begin = Effect.fnUntraced(function*(name: GroupName) {
+  const startGroup = Effect.fnUntraced(function*(name: GroupName) {
     const own = opened.get(name) ?? (yield* open(name))
     opened.delete(name)
     if (!(yield* Scope.provide(standing.holds(name, own.disk, own.fileName), own.scope))) {
@@ -136,59 +136,59 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     })
     const replica = yield* started.pipe(Scope.provide(own.scope), Effect.annotateLogs({ group: name }))
     running.set(name, { scope: own.scope, replica, leaves: false })
-    yield* Effect.forkIn(fails(replica.failed), own.scope)
+    yield* Effect.forkIn(stopOnFailure(replica.failed), own.scope)
     const look = Effect.map(replica.status, ({ leader }) => ({ leader, received: 0, reaches: [] }))
     yield* Effect.forkIn(Effect.annotateLogs(watchConnectivity(look, ""), { server: id, group: name }), own.scope)
-    const isLed = Effect.repeat(replica.status, { until: ({ leader }) => leader !== null, schedule: Schedule.spaced("200 millis") })
-    if (!isIn) yield* Effect.forkIn(Effect.andThen(isLed, Effect.sync(() => { isIn = true })), own.scope)
+    const untilLeaderKnown = Effect.repeat(replica.status, { until: ({ leader }) => leader !== null, schedule: Schedule.spaced("200 millis") })
+    if (!hasJoined) yield* Effect.forkIn(Effect.andThen(untilLeaderKnown, Effect.sync(() => { hasJoined = true })), own.scope)
   })
 
-  const endIfOut = Effect.suspend(() => running.size + lost.size === 0 && isIn ? Deferred.succeed(removed, undefined) : Effect.void)
+  const reportIfRemoved = Effect.suspend(() => running.size + lost.size === 0 && hasJoined ? Deferred.succeed(removed, undefined) : Effect.void)
 
   /** Stops the replica of a group that has removed this server. A leader first waits until another takes over. */
-  const end = Effect.fnUntraced(function*(name: GroupName) {
-    const { replica: { removed: leftIt, status }, scope } = running.get(name)!
-    const follows = Effect.repeat(status, { until: ({ role }) => role !== "leader", schedule: Schedule.spaced("50 millis") })
-    yield* Effect.raceFirst(leftIt, follows)
+  const stopGroup = Effect.fnUntraced(function*(name: GroupName) {
+    const { replica: { removed: replicaRemoved, status }, scope } = running.get(name)!
+    const untilSteppedDown = Effect.repeat(status, { until: ({ role }) => role !== "leader", schedule: Schedule.spaced("50 millis") })
+    yield* Effect.raceFirst(replicaRemoved, untilSteppedDown)
     yield* Effect.logInfo(`${id} isn't in group ${name} any more`)
     if (name === controllerName) controller = undefined
     else groups.delete(Number(name))
     yield* Scope.close(scope, Exit.void)
     running.delete(name)
     roster.leave(name)
-    yield* endIfOut
+    yield* reportIfRemoved
   })
 
   /** Starts and stops replicas to match the current membership. */
-  const review = Effect.gen(function*() {
-    for (const name of roster.namesOf(id, first.length === 0)) if (!running.has(name) && !lost.has(name)) yield* begin(name)
-    for (const [name, one] of running) {
-      if (one.leaves || !roster.isWithout(name, id)) continue
-      one.leaves = true
-      yield* Effect.forkIn(end(name), scope)
+  const reconcile = Effect.gen(function*() {
+    for (const name of roster.namesOf(id, first.length === 0)) if (!running.has(name) && !lost.has(name)) yield* startGroup(name)
+    for (const [name, hosted] of running) {
+      if (hosted.leaves || !roster.isWithout(name, id)) continue
+      hosted.leaves = true
+      yield* Effect.forkIn(stopGroup(name), scope)
     }
     for (const name of lost) {
       if (!roster.isWithout(name, id)) continue
       lost.delete(name)
-      yield* endIfOut
+      yield* reportIfRemoved
     }
   })
 
-  const news = Latch.makeUnsafe(false)
+  const membershipChanged = Latch.makeUnsafe(false)
   const run = Effect.runForkWith(yield* Effect.context())
   roster.watch(() => {
-    news.openUnsafe()
+    membershipChanged.openUnsafe()
     const names = [...new Set([...running.keys(), ...roster.namesOf(id, first.length === 0)])]
     if (names.length > 0) run(standing.goBy(roster.participantsOf(names)))
   })
-  const start = Effect.forEach(new Set([...first, ...used]), begin, { discard: true })
-  const goOn = Effect.forever(Effect.suspend(() => {
-    news.closeUnsafe()
-    return Effect.andThen(review, news.await)
+  const start = Effect.forEach(new Set([...first, ...used]), startGroup, { discard: true })
+  const keepReconciling = Effect.forever(Effect.suspend(() => {
+    membershipChanged.closeUnsafe()
+    return Effect.andThen(reconcile, membershipChanged.await)
   }))
-  const alive = standing.own.blank ? Effect.andThen(standing.counts, Effect.andThen(start, goOn)) : goOn
+  const lifecycle = standing.own.blank ? Effect.andThen(standing.counts, Effect.andThen(start, keepReconciling)) : keepReconciling
   if (!standing.own.blank) yield* start
-  yield* Effect.forkScoped(fails(alive))
+  yield* Effect.forkScoped(stopOnFailure(lifecycle))
   return {
     id,
     groups,

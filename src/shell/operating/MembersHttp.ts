@@ -23,7 +23,7 @@ const Id = Schema.String.check(Schema.makeFilter((id) => isServerId(id) || "expe
 const Ids = Schema.Array(Id)
 
 /** A request for a membership change, which lists all members. */
-const WishSchema = Schema.Struct({
+const MembersRequestSchema = Schema.Struct({
   voters: Ids,
   learners: Ids,
   /** The addresses of new members, in the format of `placeText`. */
@@ -42,16 +42,16 @@ const sameAs = (a: Omit<Configuration, "places">, b: Omit<Configuration, "places
   JSON.stringify([a.voters, a.learners]) === JSON.stringify([b.voters, b.learners])
 
 /** Handles an admin request that changes something: decodes its body, and replies with the result of `handle`. */
-const answering = <A>(schema: Schema.Codec<A>, grant: (wish: A) => Effect.Effect<Answered>) =>
+const adminHandler = <A>(schema: Schema.Codec<A>, handle: (body: A) => Effect.Effect<Answered>) =>
   Effect.gen(function*() {
     const request = yield* HttpServerRequest.HttpServerRequest
     // A browser sends this content type for a web page only after a CORS preflight.
     if (request.headers["content-type"] !== "application/json") return { type: "refused", reason: "expected application/json" } as const
     return yield* Effect.matchEffect(HttpServerRequest.schemaBodyJson(schema), {
       onFailure: ({ message }) => Effect.succeed<Answered>({ type: "refused", reason: `not an admin request: ${message.replace(/\s+/g, " ")}` }),
-      onSuccess: grant
+      onSuccess: handle
     })
-  }).pipe(Effect.map((answered) => HttpServerResponse.jsonUnsafe(answered, { status: codes[answered.type] })))
+  }).pipe(Effect.map((reply) => HttpServerResponse.jsonUnsafe(reply, { status: codes[reply.type] })))
 
 export type Changing = Pick<Replicated<never, unknown>, "reconfigure" | "status" | "transfer">
 
@@ -61,23 +61,23 @@ export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, st
    * The addresses of these servers. The cluster file has those of the initial members; after the first change, the log
    * has all of them.
    */
-  const places = (ids: ReadonlyArray<ServerId>, { places: known = {} }: Configuration, own: Readonly<Record<ServerId, string>>) =>
+  const places = (ids: ReadonlyArray<ServerId>, { places: known = {} }: Configuration, requested: Readonly<Record<ServerId, string>>) =>
     ids.flatMap((id) => {
       const first = addresses.get(serverNameOf(id))
-      const place = own[id] ?? known[id] ?? (first === undefined ? undefined : placeText(first))
+      const place = requested[id] ?? known[id] ?? (first === undefined ? undefined : placeText(first))
       return place === undefined ? [] : [[id, place] as const]
     })
   return {
-    members: answering(WishSchema, ({ force, from, learners, places: own = {}, voters }) =>
+    members: adminHandler(MembersRequestSchema, ({ force, from, learners, places: requested = {}, voters }) =>
       Effect.flatMap(status, ({ configuration }): Effect.Effect<Answered> => {
         if (from !== undefined && !sameAs(configuration, from)) return Effect.succeed({ type: "outdated", configuration })
         const ids = [...voters, ...learners]
-        const found = places(ids, configuration, own)
-        const lost = ids.find((id) => !found.some(([one]) => one === id))
-        if (lost !== undefined) return Effect.succeed({ type: "refused", reason: `the address of ${lost} is unknown` })
+        const found = places(ids, configuration, requested)
+        const unaddressed = ids.find((id) => !found.some(([one]) => one === id))
+        if (unaddressed !== undefined) return Effect.succeed({ type: "refused", reason: `the address of ${unaddressed} is unknown` })
         return reconfigure({ voters, learners, places: Object.fromEntries(found), guarded: force !== true })
       })),
-    transfer: answering(TransferSchema, ({ to }) =>
+    transfer: adminHandler(TransferSchema, ({ to }) =>
       Effect.flatMap(status, ({ configuration }) =>
         transfer(to === undefined ? undefined : Members(configuration).findLast((id) => id === to || serverNameOf(id) === to) ?? to)))
   }

@@ -36,7 +36,7 @@ export const meant = (name: ServerId, members: ReadonlyArray<ServerId>): Readonl
 const goes = (ids: ReadonlyArray<ServerId>): string => ids.length === 1 ? "goes" : "go"
 const list = (ids: ReadonlyArray<ServerId>): string => ids.join(", ")
 
-export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learners, places, voters: groups } }: MembersStatus): Next => {
+export const nextStep = (goal: Aim, { caughtUp, changing, configuration: { learners, places, voters: groups } }: MembersStatus): Next => {
   if (changing || groups.length > 1) return { type: "wait", until: "the pending membership change is complete" }
   const voters = groups[0]!
   const members = [...voters, ...learners]
@@ -48,45 +48,45 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
    * Promotes learners once they have caught up; otherwise a quorum might have to wait for them. The same change removes
    * the servers in `gone`.
    */
-  const vote = (ids: ReadonlyArray<ServerId>, gone: ReadonlyArray<ServerId> = []): Next => {
-    const late = ids.filter((id) => !caughtUp.includes(id))
-    if (late.length > 0) return { type: "wait", until: `${list(late)} ${late.length === 1 ? "has" : "have"} caught up` }
+  const promote = (ids: ReadonlyArray<ServerId>, gone: ReadonlyArray<ServerId> = []): Next => {
+    const lagging = ids.filter((id) => !caughtUp.includes(id))
+    if (lagging.length > 0) return { type: "wait", until: `${list(lagging)} ${lagging.length === 1 ? "has" : "have"} caught up` }
     return change(`${list(ids)} ${ids.length === 1 ? "votes" : "vote"}${gone.length === 0 ? "" : ` instead of ${list(gone)}`}`, {
       voters: withAll(without(voters, gone), ids),
       learners: without(learners, [...ids, ...gone])
     })
   }
 
-  switch (aim.type) {
+  switch (goal.type) {
     case "add": {
-      const { learner, place } = aim
+      const { learner, place } = goal
       // A later disk of the same server may have been admitted meanwhile.
-      const id = meant(aim.id, members).at(-1) ?? aim.id
+      const id = meant(goal.id, members).at(-1) ?? goal.id
       if (voters.includes(id)) return learner ? refused(`${id} votes already`) : done
       if (!learners.includes(id)) return join(id, place)
-      return learner ? done : vote([id])
+      return learner ? done : promote([id])
     }
     case "promote": {
-      const unknown = aim.ids.find((name) => meant(name, members).length === 0)
+      const unknown = goal.ids.find((name) => meant(name, members).length === 0)
       if (unknown !== undefined) return refused(`${unknown} is not a member (there are ${list(members)})`)
       // If a voter's disk is being replaced, the replacement promotes the new disk.
-      const ids = aim.ids.flatMap((name) => meant(name, voters).length > 0 ? [] : meant(name, learners))
-      return ids.length === 0 ? done : vote(ids)
+      const ids = goal.ids.flatMap((name) => meant(name, voters).length > 0 ? [] : meant(name, learners))
+      return ids.length === 0 ? done : promote(ids)
     }
     case "remove": {
-      const gone = aim.ids.flatMap((name) => meant(name, members))
+      const gone = goal.ids.flatMap((name) => meant(name, members))
       if (gone.length === 0) return done
       const left = without(voters, gone)
       if (left.length === 0) return refused("no voter would be left")
       return change(`${list(gone)} ${goes(gone)}`, { voters: left, learners: without(learners, gone) })
     }
     case "move": {
-      const id = meant(aim.id, members).at(-1)
-      if (id === undefined) return refused(`${aim.id} is not a member (there are ${list(members)})`)
-      return places?.[id] === aim.place ? done : change(`${id} is reached elsewhere`, { places: { [id]: aim.place } })
+      const id = meant(goal.id, members).at(-1)
+      if (id === undefined) return refused(`${goal.id} is not a member (there are ${list(members)})`)
+      return places?.[id] === goal.place ? done : change(`${id} is reached elsewhere`, { places: { [id]: goal.place } })
     }
     case "replace": {
-      const { by, place } = aim
+      const { by, place } = goal
       const all = meant(serverNameOf(by), members)
       const gone = without(all, [by])
       if (all.length === 0) return refused(`${serverNameOf(by)} is not a member (there are ${list(members)})`)
@@ -96,7 +96,7 @@ export const nextStep = (aim: Aim, { caughtUp, changing, configuration: { learne
       if (!gone.some((id) => voters.includes(id))) {
         return change(`${by} learns instead of ${list(gone)}`, { learners: withAll(without(learners, gone), [by]), places: { [by]: place } })
       }
-      return learners.includes(by) ? vote([by], gone) : join(by, place)
+      return learners.includes(by) ? promote([by], gone) : join(by, place)
     }
   }
 }

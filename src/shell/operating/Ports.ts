@@ -12,7 +12,7 @@ import { TransportCounts } from "../transport/Tcp.ts"
 import { layerLocalRouting } from "./LocalRouting.ts"
 import { watchConnectivity } from "./Connectivity.ts"
 import type { Contact } from "./Connectivity.ts"
-import type { Directory } from "./AddressBook.ts"
+import type { AddressBook } from "./AddressBook.ts"
 import { budgetOf } from "./Descriptors.ts"
 import { layerProcessHealth } from "./ProcessHealth.ts"
 import { awaitHostResolution } from "./HostResolution.ts"
@@ -41,7 +41,7 @@ export const peersOf = (file: ClusterFile, id: ServerId) => ({
 })
 
 /** The client port, and the health of the process, which includes that port's connections. */
-export const layerClients = (file: ClusterFile, id: ServerId, directory: Directory) => {
+export const layerClients = (file: ClusterFile, id: ServerId, addressBook: AddressBook) => {
   const { addresses, certificates, commandTimeout } = file
   const budget = budgetOf(file)
   const port = RespServer.layer({
@@ -50,7 +50,7 @@ export const layerClients = (file: ClusterFile, id: ServerId, directory: Directo
     maxForwarders: budget.forwarders,
     maxPending: budget.pendingClients,
     commandTimeout,
-    addresses: directory,
+    addresses: addressBook,
     roles: file.roles === true,
     ...securedOf(file)
   })
@@ -60,7 +60,7 @@ export const layerClients = (file: ClusterFile, id: ServerId, directory: Directo
     Layer.provide(layerLocalRouting({
       servers: new Map([...addresses].map(([j, { clients }]) => [j === serverNameOf(id) ? id : j, clients])),
       certificates,
-      directory
+      directory: addressBook
     }))
   )
 }

@@ -16,7 +16,7 @@ import type { GroupId as GroupName } from "../Transport.ts"
 type GaugesOf<M> = M extends { readonly gauges: infer G } ? keyof G & string : never
 export type Watched<M> = Omit<Replicated<never, unknown, GaugesOf<M>>, "ask">
 
-export class SharedGroups extends Context.Service<SharedGroups, {
+export class ShardedGroups extends Context.Service<ShardedGroups, {
   readonly id: ServerId
   /** The current sharding, which follows membership changes. */
   readonly sharing: Sharding
@@ -37,3 +37,6 @@ export class SharedGroups extends Context.Service<SharedGroups, {
   readonly removed: Effect.Effect<void>
   readonly failed: Effect.Effect<never, StorageError>
 }>()("lockstep/shell/SharedGroups") {}
+
+/** @deprecated Use `ShardedGroups`. */
+export { ShardedGroups as SharedGroups }

@@ -9,7 +9,7 @@ import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { mapMachine } from "../../kv/Machine.ts"
-import type { Config, GroupId, Shard, Wish } from "../../shards/Configs.ts"
+import type { Config, ConfigChange, GroupId, Shard } from "../../shards/Configs.ts"
 import { awaited, serves } from "../../shards/Group.ts"
 import { groupMachine } from "../../shards/Machine.ts"
 import type { ServerId } from "../../raft/Server.ts"
@@ -27,7 +27,7 @@ import type { Answered } from "./MembersHttp.ts"
 import { metricsOf } from "./Metrics.ts"
 import type { Measured } from "./Metrics.ts"
 import type { GroupId as GroupName } from "../Transport.ts"
-import { SharedGroups } from "./ShardedGroups.ts"
+import { ShardedGroups } from "./ShardedGroups.ts"
 import { whatFor, whatIsLost } from "./AwaitingAdmission.ts"
 
 /** The status of one of a server's groups. */
@@ -64,15 +64,15 @@ export interface ShardedStatus {
   readonly config: Config
 }
 
-const statusOf = (handover: MigrationDriver | undefined, status: Omit<GroupStatus, "has" | "awaits" | "hands">): GroupStatus => {
-  const state = handover?.seen()?.state
-  if (handover === undefined || state === undefined) return { ...status, has: [], awaits: [], hands: [] }
+const statusOf = (migration: MigrationDriver | undefined, status: Omit<GroupStatus, "has" | "awaits" | "hands">): GroupStatus => {
+  const state = migration?.seen()?.state
+  if (migration === undefined || state === undefined) return { ...status, has: [], awaits: [], hands: [] }
   return {
     ...status,
-    has: state.config.holder.flatMap((_, n) => serves(state, handover.group, n + 1) ? [n + 1] : []),
-    awaits: awaited(state, handover.group),
+    has: state.config.holder.flatMap((_, n) => serves(state, migration.group, n + 1) ? [n + 1] : []),
+    awaits: awaited(state, migration.group),
     hands: state.leaving.map(({ dest, shard }) => ({ shard, to: dest })),
-    refusal: handover.refusal()
+    refusal: migration.refusal()
   }
 }
 
@@ -95,24 +95,24 @@ const diagnosis: Diagnosis<ShardedStatus> = {
 const Positive = Schema.Int.check(Schema.makeFilter((n) => n >= 1 || "expected at least 1"))
 /** Skips the check that the groups which receive shards are running. */
 const force = Schema.optionalKey(Schema.Boolean)
-const WishSchema: Schema.Codec<Wish & { readonly force?: boolean }> = Schema.Union([
+const ConfigRequestSchema: Schema.Codec<ConfigChange & { readonly force?: boolean }> = Schema.Union([
   Schema.Struct({ type: Schema.Literals(["join", "leave"]), groups: Schema.Array(Positive), force }),
   Schema.Struct({ type: Schema.Literal("move"), shard: Positive, group: Positive, force })
 ])
 
 const codes: Readonly<Record<Outcome["type"], number>> = { done: 200, refused: 409, notLeader: 421, notDone: 503, unknown: 504 }
-const told = (outcome: Outcome) => HttpServerResponse.jsonUnsafe(outcome, { status: codes[outcome.type] })
-const refused = (reason: string) => told({ type: "refused", reason })
+const responseOf = (outcome: Outcome) => HttpServerResponse.jsonUnsafe(outcome, { status: codes[outcome.type] })
+const refused = (reason: string) => responseOf({ type: "refused", reason })
 
 /** The routes of a sharded server. `addresses` come from the cluster file. */
 export const shardedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwrap(Effect.gen(function*() {
-  const { controller, groups, id, lost, shards: { catalogue, handovers, objection, wishes }, waitingFor } = yield* SharedGroups
-  const all = () => {
+  const { controller, groups, id, lost, shards: { catalogue, handovers, objection, wishes }, waitingFor } = yield* ShardedGroups
+  const replicas = () => {
     const one = controller()
     return [...[...groups].map(([g, replica]) => ({ name: String(g), replica })), ...one === undefined ? [] : [{ name: controllerName, replica: one }]]
   }
   const measured = new WeakMap<object, Measured<string>>()
-  const metrics = yield* metricsOf(() => all().map(({ name, replica }) => {
+  const metrics = yield* metricsOf(() => replicas().map(({ name, replica }) => {
     const gauges: Measured<string>["gauges"] = name === controllerName ? mapMachine.gauges : groupMachine(1, 1).gauges
     const one = measured.get(replica) ?? { status: replica.status as Measured<string>["status"], gauges, attributes: { group: name } }
     measured.set(replica, one)
@@ -141,43 +141,43 @@ export const shardedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwr
     return config === undefined ? { type: "refused", reason: `there is no configuration ${num} (the latest is ${outcome.config.num})` } : { type: "done", config }
   })
 
-  const wish = Effect.gen(function*() {
+  const changeConfig = Effect.gen(function*() {
     const request = yield* HttpServerRequest.HttpServerRequest
-    const granting = wishes()
-    if (granting === undefined) return told({ type: "notLeader", leader: null })
+    const requests = wishes()
+    if (requests === undefined) return responseOf({ type: "notLeader", leader: null })
     // A browser sends this content type for a web page only after a CORS preflight.
     if (request.headers["content-type"] !== "application/json") return refused("expected application/json")
-    const { force: isForced, ...wished } = yield* HttpServerRequest.schemaBodyJson(WishSchema)
+    const { force: isForced, ...change } = yield* HttpServerRequest.schemaBodyJson(ConfigRequestSchema)
     if (isForced !== true) {
-      const current = yield* granting.latest
-      if (current.type !== "done") return told(current)
-      const reason = yield* objection(current.config, wished)
+      const current = yield* requests.latest
+      if (current.type !== "done") return responseOf(current)
+      const reason = yield* objection(current.config, change)
       // The caller retries on `notDone`, which gives a starting group time to come up.
-      if (reason !== undefined) return told({ type: "notDone", reason })
+      if (reason !== undefined) return responseOf({ type: "notDone", reason })
     }
-    return told(yield* granting.grant(wished))
+    return responseOf(yield* requests.grant(change))
   }).pipe(Effect.catch(() => Effect.succeed(refused("not an admin request"))))
 
   /** A route of `MembersHttp.ts`, for one group. */
-  const changing = (wish: "members" | "transfer") =>
-    HttpRouter.add("POST", `/groups/:name/${wish}`, Effect.gen(function*() {
+  const groupRoute = (action: "members" | "transfer") =>
+    HttpRouter.add("POST", `/groups/:name/${action}`, Effect.gen(function*() {
       const { name } = yield* HttpRouter.params
-      const one = all().find((one) => one.name === name)
+      const one = replicas().find((one) => one.name === name)
       if (one === undefined) return HttpServerResponse.jsonUnsafe({ type: "notLeader", leader: null } satisfies Answered, { status: 421 })
-      return yield* answersOf(addresses, one.replica)[wish]
+      return yield* answersOf(addresses, one.replica)[action]
     }))
 
   return Layer.mergeAll(
-    changing("members"),
-    changing("transfer"),
+    groupRoute("members"),
+    groupRoute("transfer"),
     healthRoutes(status, diagnosis),
     metricsRoute(metrics),
     HttpRouter.add("POST", "/snapshot", Effect.map(
-      Effect.suspend(() => Effect.forEach(all(), ({ name, replica }) => Effect.map(replica.snapshot, (index) => [name, index] as const))),
+      Effect.suspend(() => Effect.forEach(replicas(), ({ name, replica }) => Effect.map(replica.snapshot, (index) => [name, index] as const))),
       (found) => HttpServerResponse.jsonUnsafe({ groups: Object.fromEntries(found) })
     )),
-    HttpRouter.add("GET", "/config", Effect.map(latest, told)),
-    HttpRouter.add("GET", "/config/:num", Effect.map(configuration, told)),
-    HttpRouter.add("POST", "/wish", wish)
+    HttpRouter.add("GET", "/config", Effect.map(latest, responseOf)),
+    HttpRouter.add("GET", "/config/:num", Effect.map(configuration, responseOf)),
+    HttpRouter.add("POST", "/wish", changeConfig)
   )
 }))

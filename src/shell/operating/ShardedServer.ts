@@ -2,12 +2,12 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { Front } from "../../client/Frontend.ts"
+import { Frontend } from "../../client/Frontend.ts"
 import { Gateway } from "../../client/Gateway.ts"
 import type { ServerId } from "../../raft/Server.ts"
 import { fingerprint, shardedAgreementOf } from "../ClusterSettings.ts"
 import type { ClusterFile } from "../ClusterFile.ts"
-import { Standing } from "../identity/IdentityService.ts"
+import { Admission } from "../identity/IdentityService.ts"
 import type { Changed } from "../replica/MembershipStatus.ts"
 import { Replica } from "../replica/Replica.ts"
 import { GroupMembership } from "../GroupMembership.ts"
@@ -21,7 +21,7 @@ import { routeByGroup } from "../transport/GroupControl.ts"
 import { layerTcp, TransportCounts } from "../transport/Tcp.ts"
 import { momentRoutes } from "./BackupHttp.ts"
 import { convertRoutes } from "./ConvertHttp.ts"
-import { Directory } from "./AddressBook.ts"
+import { AddressBook } from "./AddressBook.ts"
 import { openData, openFolder } from "./GroupData.ts"
 import type { GroupDataOptions } from "./GroupData.ts"
 import { layerGracefulShutdownAll } from "./GracefulShutdown.ts"
@@ -30,7 +30,7 @@ import { allKnowIntents, withExpiryVersionGate } from "./VersionGate.ts"
 import { hostGroups } from "./HostedGroups.ts"
 import type { HostedGroupsOptions } from "./HostedGroups.ts"
 import { layerClients, peersOf, watch, whenHostsAreKnown } from "./Ports.ts"
-import { SharedGroups } from "./ShardedGroups.ts"
+import { ShardedGroups } from "./ShardedGroups.ts"
 import { shardedRoutes } from "./ShardedHttp.ts"
 import { blank } from "./AwaitingAdmission.ts"
 
@@ -42,11 +42,11 @@ export interface ShardedServerOptions<E> extends GroupDataOptions, HostedGroupsO
   readonly folder: string
 }
 
-const start = <E>(options: ShardedServerOptions<E>, directory: Directory) => Effect.gen(function*() {
+const start = <E>(options: ShardedServerOptions<E>, addressBook: AddressBook) => Effect.gen(function*() {
   const { file, id, sharing } = options
   const { configuration } = file
   const roster = new GroupMembership(sharing)
-  roster.watch(() => directory.goByRoster(roster))
+  roster.watch(() => addressBook.goByRoster(roster))
   const data = yield* openData(options, roster, yield* openFolder(options))
   const { first, standing } = data
   const connections = yield* Layer.build(Layer.provide(
@@ -57,13 +57,13 @@ const start = <E>(options: ShardedServerOptions<E>, directory: Directory) => Eff
       configuration: `in groups ${fingerprint(configuration)}`,
       agreement: shardedAgreementOf(configuration, sharing, id)
     }),
-    Layer.succeed(Standing, standing)
+    Layer.succeed(Admission, standing)
   ))
-  const mail = routeByGroup(Context.get(connections, Mail))
+  const control = routeByGroup(Context.get(connections, Mail))
   const transport = connections.pipe(
-    Context.add(Mail, mail.own),
+    Context.add(Mail, control.own),
     Context.add(SharedTransport, {
-      of: (group) => Effect.map(Context.get(connections, SharedTransport).of(group), (own) => ({ ...own, mail: mail.of(group) }))
+      of: (group) => Effect.map(Context.get(connections, SharedTransport).of(group), (own) => ({ ...own, mail: control.of(group) }))
     })
   )
   const converts = (): boolean => Effect.runSync(allKnowIntents(Context.get(connections, TransportCounts)))
@@ -76,13 +76,13 @@ const start = <E>(options: ShardedServerOptions<E>, directory: Directory) => Eff
   const own = yield* hostGroups(options, { data, roster, shards, transport })
   // A failure of a group's observer also stops the server.
   const failed = Effect.catch(own.failed, (error) => error instanceof StorageError ? Effect.fail(error) : Effect.die(error))
-  return Context.merge(transport, Context.make(SharedGroups, { ...own, failed, sharing: roster, shards })).pipe(Context.add(Standing, standing))
+  return Context.merge(transport, Context.make(ShardedGroups, { ...own, failed, sharing: roster, shards })).pipe(Context.add(Admission, standing))
 })
 
-const ofGroups: Changed = { type: "refused", reason: "the cluster is sharded: each group has its own members and leader" }
+const refusedAsSharded: Changed = { type: "refused", reason: "the cluster is sharded: each group has its own members and leader" }
 
 /** The replica that `INFO` describes. The process has no single log, so one of its groups stands in. */
-export const layerReplica = Layer.effect(Replica, SharedGroups.use(({ controller, failed, groups, id, removed }) => {
+export const layerReplica = Layer.effect(Replica, ShardedGroups.use(({ controller, failed, groups, id, removed }) => {
   const sum = (numbers: ReadonlyArray<number>) => numbers.reduce((total, n) => total + n, 0)
   const one = () => [...groups.values()][0] ?? controller()
   return Effect.succeed(Replica.of({
@@ -100,46 +100,46 @@ export const layerReplica = Layer.effect(Replica, SharedGroups.use(({ controller
       }
     }),
     snapshot: Effect.suspend(() => one()?.snapshot ?? Effect.succeed(0)),
-    reconfigure: () => Effect.succeed(ofGroups),
-    transfer: () => Effect.succeed(ofGroups),
+    reconfigure: () => Effect.succeed(refusedAsSharded),
+    transfer: () => Effect.succeed(refusedAsSharded),
     removed,
     failed
   }))
 }))
 
-export const layerFront = Layer.effect(Front, Effect.gen(function*() {
-  const { id, shards: { router }, sharing } = yield* SharedGroups
+export const layerFront = Layer.effect(Frontend, Effect.gen(function*() {
+  const { id, shards: { router }, sharing } = yield* ShardedGroups
   return {
     id,
     shards: sharing.shards,
     hashTags: sharing.hashTags === true,
-    ask: withExpiryVersionGate((request, patience, shard) => router.ask(request, patience, shard!), yield* TransportCounts),
+    ask: withExpiryVersionGate((request, timeoutMs, shard) => router.ask(request, timeoutMs, shard!), yield* TransportCounts),
     transact: router.transact,
     look: (keys, mode, shard) => router.look(keys, mode, shard!),
-    glanceAt: (keys, mode, tell, shard) => router.glance(keys, mode, tell, shard!)
+    glanceAt: (keys, mode, onReply, shard) => router.glance(keys, mode, onReply, shard!)
   }
 }))
 
 export const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
-  const { shards } = yield* SharedGroups
+  const { shards } = yield* ShardedGroups
   yield* recoverTransactions(shards.router, yield* Gateway)
 }))
 
 /** Logs a warning when peers cannot reach this server. */
-const layerContact = (file: ClusterFile, id: ServerId) => Layer.effectDiscard(watch(file, id, Effect.succeed(id)))
+const layerConnectivity = (file: ClusterFile, id: ServerId) => Layer.effectDiscard(watch(file, id, Effect.succeed(id)))
 
 /** Starts the server, or fails with a one-line reason. */
 export const layerShardedServer = <E>(options: ShardedServerOptions<E>) => {
   const { file, id } = options
-  const directory = new Directory(file.addresses)
+  const addressBook = new AddressBook(file.addresses)
   const ports = Layer.mergeAll(
     layerLocks,
-    layerContact(file, id),
+    layerConnectivity(file, id),
     layerHttp(file, id, Layer.mergeAll(shardedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))
-  ).pipe(Layer.provideMerge(layerClients(file, id, directory)))
+  ).pipe(Layer.provideMerge(layerClients(file, id, addressBook)))
   return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerGracefulShutdownAll(file.configuration).pipe(
     Layer.provideMerge(ports),
     Layer.provideMerge(Layer.mergeAll(layerReplica, layerFront)),
-    Layer.provideMerge(Layer.effectContext(start(options, directory)))
+    Layer.provideMerge(Layer.effectContext(start(options, addressBook)))
   )))
 }

@@ -2,7 +2,7 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { Front } from "../../client/Frontend.ts"
+import { Frontend } from "../../client/Frontend.ts"
 import type { WholeMap } from "../../client/Frontend.ts"
 import { kindOf, readModeOf, timeOf } from "../../client/ReadMode.ts"
 import type { InternalReadMode } from "../../client/ReadMode.ts"
@@ -13,13 +13,13 @@ import type { KV } from "../../kv/Sessions.ts"
 import { KeyQueue } from "../queueing/KeyQueue.ts"
 import { Replica } from "../replica/Replica.ts"
 
-const doubted = { type: "refused", reason: isDoubted } as const
+const expiryUnknown = { type: "refused", reason: isDoubted } as const
 
 /** The reply, or a refusal if the reply depends on whether a key has expired. */
-const certain = <A>(answer: Effect.Effect<Answer<A | undefined>> | undefined): Effect.Effect<Answer<A>> =>
+const unlessExpiryUnknown = <A>(answer: Effect.Effect<Answer<A | undefined>> | undefined): Effect.Effect<Answer<A>> =>
   // The replica may not have started yet.
-  answer === undefined ? Effect.succeed({ type: "notLeader", leader: null }) : Effect.map(answer, (said): Answer<A> =>
-    said.type !== "replied" ? said : said.reply === undefined ? doubted : { type: "replied", reply: said.reply })
+  answer === undefined ? Effect.succeed({ type: "notLeader", leader: null }) : Effect.map(answer, (result): Answer<A> =>
+    result.type !== "replied" ? result : result.reply === undefined ? expiryUnknown : { type: "replied", reply: result.reply })
 
 /** The values of the keys; `undefined` if they depend on whether a key has expired. */
 const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: InternalReadMode): Values | undefined => {
@@ -28,23 +28,23 @@ const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: In
   return values === "overdue" ? undefined : values
 }
 
-const frontOf = (replica: Replica["Service"], queue: KeyQueue): Front["Service"] => ({
+const frontendOf = (replica: Replica["Service"], queue: KeyQueue): Frontend["Service"] => ({
   id: replica.id,
-  ask: (request, patience) =>
-    request.type === "command" ? queue.submit(0, request, replica.ask(request, patience)) : replica.ask(request, patience),
+  ask: (request, timeoutMs) =>
+    request.type === "command" ? queue.submit(0, request, replica.ask(request, timeoutMs)) : replica.ask(request, timeoutMs),
   look: (keys, mode) =>
-    Effect.suspend(() => certain<Values>(replica.read?.(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode)))),
-  glanceAt: (keys, mode, tell) =>
+    Effect.suspend(() => unlessExpiryUnknown<Values>(replica.read?.(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode)))),
+  glanceAt: (keys, mode, onReply) =>
     replica.glance === undefined
-      ? tell(undefined)
-      : replica.glance(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode), tell),
-  map: Effect.suspend(() => certain<WholeMap>(replica.read?.("follower", (kv, _, elapsed) => {
+      ? onReply(undefined)
+      : replica.glance(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode), onReply),
+  map: Effect.suspend(() => unlessExpiryUnknown<WholeMap>(replica.read?.("follower", (kv, _, elapsed) => {
     const time = kv.time + elapsed
     return kv.ends === undefined ? { data: kv.data, time } : { data: kv.data, ends: kv.ends, time }
   })))
 })
 
-export const layerFront = Layer.effect(Front, Effect.gen(function*() {
+export const layerFront = Layer.effect(Frontend, Effect.gen(function*() {
   const replica = yield* Replica
-  return frontOf(replica, new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader")))
+  return frontendOf(replica, new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader")))
 }))

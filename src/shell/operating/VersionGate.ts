@@ -13,7 +13,7 @@ import type { ServerId } from "../../raft/Server.ts"
 import type { Replica } from "../replica/Replica.ts"
 import type { PeerCounts } from "../transport/Tcp.ts"
 
-const isNewer = (request: Request): boolean =>
+const needsNewerVersion = (request: Request): boolean =>
   request.type === "command"
   && (request.operation.op === "swap" || request.operation.op === "add" || (request.operation.op === "cas" && request.operation.to === null))
 
@@ -24,17 +24,17 @@ const refusal = (request: Request) =>
     : { type: "busy" } as const
 
 /** Wraps the replica to refuse operations that a peer cannot decode, for as long as `hasOlderPeer` is true. */
-export const withVersionGate = (replica: Replica["Service"], areThere: Effect.Effect<boolean>): Replica["Service"] => ({
+export const withVersionGate = (replica: Replica["Service"], hasOlderPeer: Effect.Effect<boolean>): Replica["Service"] => ({
   ...replica,
-  ask: (request, patience) =>
-    isNewer(request)
-      ? Effect.flatMap(areThere, (are) => are ? Effect.succeed(refusal(request)) : replica.ask(request, patience))
-      : replica.ask(request, patience)
+  ask: (request, timeoutMs) =>
+    needsNewerVersion(request)
+      ? Effect.flatMap(hasOlderPeer, (isPresent) => isPresent ? Effect.succeed(refusal(request)) : replica.ask(request, timeoutMs))
+      : replica.ask(request, timeoutMs)
 })
 
-const wantsEnds = (request: Request): boolean => request.type === "command" && untilOf(request.operation).length > 0
+const needsExpiryTimes = (request: Request): boolean => request.type === "command" && untilOf(request.operation).length > 0
 
-const unknownEnds: Answer = { type: "refused", reason: `${isOlder}, and can't tell when keys end: upgrade all first` }
+const expiryRefusal: Answer = { type: "refused", reason: `${isOlder}, and can't tell when keys end: upgrade all first` }
 
 /** Proposes no swap with expiry times while a peer is known to run a version without them. */
 export const withExpiryVersionGate = <Rest extends ReadonlyArray<unknown>>(
@@ -42,8 +42,8 @@ export const withExpiryVersionGate = <Rest extends ReadonlyArray<unknown>>(
   peers: Effect.Effect<ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>>
 ): typeof ask =>
 (request, ...rest) =>
-  wantsEnds(request)
-    ? Effect.flatMap(peers, (all) => [...all.values()].some(({ takes }) => takes?.has("until") === false) ? Effect.succeed(unknownEnds) : ask(request, ...rest))
+  needsExpiryTimes(request)
+    ? Effect.flatMap(peers, (all) => [...all.values()].some(({ takes }) => takes?.has("until") === false) ? Effect.succeed(expiryRefusal) : ask(request, ...rest))
     : ask(request, ...rest)
 
 /** Whether no peer is known to run a version without intents. */

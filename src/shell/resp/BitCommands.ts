@@ -11,12 +11,12 @@ import { type Bytes, error, integer, readInteger } from "../../wire/Resp.ts"
 const notOffset = error("ERR bit offset is not an integer or out of range")
 
 /** The number of bits in the longest value that Redis allows. */
-const mostBits = 2 ** 32
+const maxBits = 2 ** 32
 
 /** The position of a bit; `undefined` if the offset is invalid. */
-const placeOf = (word: Bytes): { readonly byte: number; readonly mask: number } | undefined => {
+const bitPosition = (word: Bytes): { readonly byte: number; readonly mask: number } | undefined => {
   const n = readInteger(word)
-  return n === undefined || n < 0 || n >= mostBits ? undefined : { byte: Math.floor(n / 8), mask: 0x80 >> n % 8 }
+  return n === undefined || n < 0 || n >= maxBits ? undefined : { byte: Math.floor(n / 8), mask: 0x80 >> n % 8 }
 }
 
 const isSet = (value: Bytes, { byte, mask }: { readonly byte: number; readonly mask: number }): boolean =>
@@ -58,40 +58,40 @@ const combined = (operation: BitOperation, [first, ...others]: ReadonlyArray<Byt
       odd[at]! ^= bits
     }
   }
-  const made = Buffer.alloc(length)
-  made.write(first!, "latin1")
-  for (let at = 0; at < length; at++) made[at] = operation(made[at]!, some[at]!, all[at]!, odd[at]!, several[at]!)
-  return made.toString("latin1")
+  const result = Buffer.alloc(length)
+  result.write(first!, "latin1")
+  for (let at = 0; at < length; at++) result[at] = operation(result[at]!, some[at]!, all[at]!, odd[at]!, several[at]!)
+  return result.toString("latin1")
 }
 
-const one = { keys: [1, 1, 1] } as const
+const singleKey = { keys: [1, 1, 1] } as const
 
 export const bitCommands: Readonly<Record<string, Command>> = {
   GETBIT: onKeys({
-    ...one,
+    ...singleKey,
     arity: 3,
     summary: "A bit of a value, 0 where there is none.",
     does: ([, key, offset], view) => {
-      const place = placeOf(offset!)
-      return place === undefined ? notOffset : integer(isSet(view.get(key!) ?? "", place) ? 1 : 0)
+      const position = bitPosition(offset!)
+      return position === undefined ? notOffset : integer(isSet(view.get(key!) ?? "", position) ? 1 : 0)
     }
   }),
 
   SETBIT: onKeys({
-    ...one,
+    ...singleKey,
     arity: 4,
     writes: true,
     summary: "SETBIT key offset 0|1: changes a bit; what it was.",
     does: ([, key, offset, bit], view, limits) => {
-      const place = placeOf(offset!)
-      if (place === undefined) return notOffset
+      const position = bitPosition(offset!)
+      if (position === undefined) return notOffset
       if (bit !== "0" && bit !== "1") return error("ERR bit is not an integer or out of range")
-      const { byte, mask } = place
+      const { byte, mask } = position
       if (byte >= limits.value) return error(exceeded.grownValue(limits))
       const before = (view.get(key!) ?? "").padEnd(byte + 1, "\0")
       const changed = bit === "1" ? before.charCodeAt(byte) | mask : before.charCodeAt(byte) & ~mask
       view.set(key!, before.slice(0, byte) + String.fromCharCode(changed) + before.slice(byte + 1), null)
-      return integer(isSet(before, place) ? 1 : 0)
+      return integer(isSet(before, position) ? 1 : 0)
     }
   }),
 
@@ -109,14 +109,14 @@ export const bitCommands: Readonly<Record<string, Command>> = {
       const values = from.map((each) => view.get(each) ?? "")
       const { reply: most } = limitsFor(limits)
       if (values.reduce((sum, { length }) => sum + length, 0) > most) return error(`ERR BITOP sources of more than ${most} bytes`)
-      const made = combined(operation.byte, values)
-      view.set(key!, made === "" ? null : made)
-      return integer(made.length)
+      const result = combined(operation.byte, values)
+      view.set(key!, result === "" ? null : result)
+      return integer(result.length)
     }
   }),
 
   BITCOUNT: onKeys({
-    ...one,
+    ...singleKey,
     arity: -2,
     summary: "BITCOUNT key [first last [BYTE | BIT]]: how many bits are set, from one byte or bit to another; negative: from the end.",
     does: (words, view) => {
@@ -127,7 +127,7 @@ export const bitCommands: Readonly<Record<string, Command>> = {
       if (from === null || to === null) return error("ERR value is not an integer or out of range")
       const value = view.get(key!) ?? ""
       const [length, size] = inBits ? [8 * value.length, 1] : [value.length, 8]
-      const [begin, end] = byteRange(from, to, length).map((place) => size * place) as [number, number]
+      const [begin, end] = byteRange(from, to, length).map((position) => size * position) as [number, number]
       let ones = 0
       for (let bit = begin; bit < end;) {
         const whole = bit % 8 === 0 && bit + 8 <= end

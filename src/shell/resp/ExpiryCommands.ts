@@ -12,20 +12,20 @@ import type { View } from "./TransactionView.ts"
 
 const yesOrNo = (is: boolean): RespValue => integer(is ? 1 : 0)
 
-const one = { keys: [1, 1, 1] } as const
+const singleKey = { keys: [1, 1, 1] } as const
 
 /** Sets the TTL of an existing key. A TTL that is not positive deletes the key. */
-const lasts = (view: View, key: Bytes, life: number): void => {
-  if (life > 0) view.last(key, life)
+const setTtl = (view: View, key: Bytes, ttl: number): void => {
+  if (ttl > 0) view.last(key, ttl)
   else view.set(key, null)
 }
 
 /** The conditions of EXPIRE: whether a key with the remaining TTL `left` (null: no expiry) gets the new TTL. */
-const conditions: Readonly<Record<string, (left: number | null, life: number) => boolean>> = {
+const conditions: Readonly<Record<string, (left: number | null, ttl: number) => boolean>> = {
   NX: (left) => left === null,
   XX: (left) => left !== null,
-  GT: (left, life) => left !== null && life > left,
-  LT: (left, life) => left === null || life < left
+  GT: (left, ttl) => left !== null && ttl > left,
+  LT: (left, ttl) => left === null || ttl < left
 }
 
 /** The Redis error for invalid options of EXPIRE and its variants, if there is one. */
@@ -38,23 +38,23 @@ const wrongConditions = (names: ReadonlyArray<string>): RespValue | undefined =>
 
 const expire = (name: string, unit: Unit, summary: string): Command => {
   /** Parses the TTL and the conditions, or returns an error reply. */
-  const read = ([, , word, ...options]: ReadonlyArray<Bytes>): { readonly life: number; readonly names: ReadonlyArray<string> } | RespValue => {
+  const read = ([, , word, ...options]: ReadonlyArray<Bytes>): { readonly ttl: number; readonly names: ReadonlyArray<string> } | RespValue => {
     const names = options.map((option) => option.toUpperCase())
-    const life = wrongConditions(names) ?? parseTtlMs(unit, word!, name)
-    return typeof life === "number" ? { life, names } : life
+    const ttl = wrongConditions(names) ?? parseTtlMs(unit, word!, name)
+    return typeof ttl === "number" ? { ttl, names } : ttl
   }
   const does: Command["does"] = (words, view) => {
     const asked = read(words)
     if ("type" in asked) return asked
-    const { life, names } = asked
+    const { ttl, names } = asked
     const key = words[1]!
     const left = names.length === 0 ? null : view.left(key)
-    if (view.get(key) === null || !names.every((condition) => conditions[condition]!(left, life))) return yesOrNo(false)
-    lasts(view, key, life)
+    if (view.get(key) === null || !names.every((condition) => conditions[condition]!(left, ttl))) return yesOrNo(false)
+    setTtl(view, key, ttl)
     return yesOrNo(true)
   }
   return onKeys({
-    ...one,
+    ...singleKey,
     arity: -3,
     writes: true,
     summary,
@@ -62,10 +62,10 @@ const expire = (name: string, unit: Unit, summary: string): Command => {
     run: (words, _, server) => {
       const asked = read(words)
       if ("type" in asked) return asked
-      const { life, names } = asked
+      const { ttl, names } = asked
       const key = words[1]!
       if (names.length > 0) return alone(server.turns.take({ keys: [key], weight: 0, run: (view) => does(words, view, server.limits) }))
-      const operation = life > 0 ? { op: "swap", from: [], to: [], lives: [[key, life]] } as const : { op: "delete", key } as const
+      const operation = ttl > 0 ? { op: "swap", from: [], to: [], lives: [[key, ttl]] } as const : { op: "delete", key } as const
       return alone(Effect.map(server.gateway.execute(operation) as Effect.Effect<boolean, Refusal>, yesOrNo))
     }
   })
@@ -74,7 +74,7 @@ const expire = (name: string, unit: Unit, summary: string): Command => {
 /** A command that reports a key's expiry. As in Redis, -1 means no expiry, and -2 means no such key. */
 const telling = (summary: string, tell: (milliseconds: number) => number): Command =>
   onKeys({
-    ...one,
+    ...singleKey,
     arity: 2,
     looksAtEnds: true,
     summary,
@@ -98,7 +98,7 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
   PEXPIRETIME: telling("The same in milliseconds.", (left) => Date.now() + left),
 
   PERSIST: onKeys({
-    ...one,
+    ...singleKey,
     arity: 2,
     writes: true,
     summary: "A key lasts for ever; 1, or 0 when it did or is absent.",
@@ -111,7 +111,7 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
   }),
 
   SETEX: onKeys({
-    ...one,
+    ...singleKey,
     arity: 4,
     writes: true,
     summary: "SETEX key seconds value: gives a value that lasts so long.",
@@ -119,7 +119,7 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
   }),
 
   PSETEX: onKeys({
-    ...one,
+    ...singleKey,
     arity: 4,
     writes: true,
     summary: "PSETEX key milliseconds value: the same.",
@@ -127,7 +127,7 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
   }),
 
   GETEX: onKeys({
-    ...one,
+    ...singleKey,
     arity: -2,
     writes: true,
     summary: "GETEX key [EX seconds | PX milliseconds | EXAT moment | PXAT moment | PERSIST]: the value, which lasts so long from now on.",
@@ -138,10 +138,10 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
         const isPersist = name === "PERSIST" && word === undefined
         if (!isPersist && (!Object.hasOwn(units, name) || word === undefined || more.length > 0)) return syntaxError
         if (value === null) return nil
-        const life = isPersist ? undefined : parsePositiveTtlMs(units[name as keyof typeof units], word!, "getex")
-        if (typeof life === "object") return life
-        if (life === undefined) view.set(key!, value)
-        else lasts(view, key!, life)
+        const ttl = isPersist ? undefined : parsePositiveTtlMs(units[name as keyof typeof units], word!, "getex")
+        if (typeof ttl === "object") return ttl
+        if (ttl === undefined) view.set(key!, value)
+        else setTtl(view, key!, ttl)
       }
       return value === null ? nil : bulk(value)
     }
@@ -149,8 +149,8 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
 }
 
 const setFor = (unit: Unit, name: string, view: View, key: Bytes, word: Bytes, value: Bytes): RespValue => {
-  const life = parsePositiveTtlMs(unit, word, name)
-  if (typeof life !== "number") return life
-  view.set(key, value, life)
+  const ttl = parsePositiveTtlMs(unit, word, name)
+  if (typeof ttl !== "number") return ttl
+  view.set(key, value, ttl)
   return { type: "simple", text: "OK" }
 }

@@ -13,14 +13,14 @@ import { eachPart, randomSharded, scanSharded, sizeSharded } from "./ShardedKeys
 import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespValue } from "../../wire/Resp.ts"
 
 /** The delay before a retry at a server that does not know the leader. */
-const pause = 20
+const retryDelayMs = 20
 
 /** Reads a snapshot of the whole store. Requires `front.map`. */
-const whole = Effect.fnUntraced(function*({ commandTimeout, front, gateway, now }: Surroundings): Effect.fn.Return<WholeMap, Refusal> {
+const readWholeStore = Effect.fnUntraced(function*({ commandTimeout, front, gateway, now }: Surroundings): Effect.fn.Return<WholeMap, Refusal> {
   const deadline = now() + commandTimeout
   for (let hasEntry = false, left; (left = deadline - now()) > 0;) {
     const answer = yield* patiently(front.map!, left)
-    if (answer.type !== "replied") yield* Effect.sleep(Math.min(pause, left))
+    if (answer.type !== "replied") yield* Effect.sleep(Math.min(retryDelayMs, left))
     // T5: one entry removes the overdue keys. Keys that are due after it existed at some point during this command.
     else if (hasEntry || (answer.reply.ends?.least ?? Infinity) >= answer.reply.time) return answer.reply
     else {
@@ -31,24 +31,24 @@ const whole = Effect.fnUntraced(function*({ commandTimeout, front, gateway, now 
   return yield* Effect.fail<Refusal>({ _tag: "Unavailable", message: "no leader was reached in time" })
 })
 
-type Made = Effect.Effect<RespValue, Refusal> | RespValue
+type PendingReply = Effect.Effect<RespValue, Refusal> | RespValue
 
-const answered = (made: Made): Effect.Effect<RespValue, Refusal> => Effect.isEffect(made) ? made : Effect.succeed(made)
+const asEffect = (reply: PendingReply): Effect.Effect<RespValue, Refusal> => Effect.isEffect(reply) ? reply : Effect.succeed(reply)
 
 /** Computes a reply from a snapshot of the whole store or, in a sharded cluster, with `sharded`. */
-const ofAll = (server: Surroundings, make: (map: WholeMap) => Made, shared: () => Effect.Effect<RespValue, Refusal>): Later =>
-  alone(server.front.map === undefined ? Effect.suspend(shared) : Effect.flatMap(whole(server), (map) => answered(make(map))))
+const onKeyspace = (server: Surroundings, make: (map: WholeMap) => PendingReply, sharded: () => Effect.Effect<RespValue, Refusal>): Later =>
+  alone(server.front.map === undefined ? Effect.suspend(sharded) : Effect.flatMap(readWholeStore(server), (map) => asEffect(make(map))))
 
 /** The number of keys that are visited before the fiber yields, and the maximum for one SCAN. */
-const atOnce = 10_000
+const keysPerSlice = 10_000
 
-const keysLike = Effect.fnUntraced(function*(data: Data, pattern: Bytes) {
+const matchingKeys = Effect.fnUntraced(function*(data: Data, pattern: Bytes) {
   const isWanted = fits(pattern)
   const found: Array<RespValue> = []
-  let looked = 0
+  let visited = 0
   for (const [key] of Table.walk(data)) {
     if (isWanted(key)) found.push(bulk(key))
-    if (++looked % atOnce === 0) yield* Effect.sleep(0)
+    if (++visited % keysPerSlice === 0) yield* Effect.sleep(0)
   }
   return array(found)
 })
@@ -69,39 +69,39 @@ const scanOptions = (words: ReadonlyArray<Bytes>): ScanOptions | RespValue => {
       const n = readInteger(operand)
       if (n === undefined) return error("ERR value is not an integer or out of range")
       if (n < 1) return syntaxError
-      count = Math.min(n, atOnce)
+      count = Math.min(n, keysPerSlice)
     } else return syntaxError
   }
   return { isWanted: isType ? isWanted : () => false, count }
 }
 
 /** The reply to SCAN. */
-const scanned = (next: number, keys: ReadonlyArray<Bytes>, { isWanted }: ScanOptions): RespValue =>
+const scanReply = (next: number, keys: ReadonlyArray<Bytes>, { isWanted }: ScanOptions): RespValue =>
   array([bulk(`${next}`), array(keys.filter(isWanted).map(bulk))])
 
 /** The maximum number of keys that one operation deletes, and their maximum size in bytes. */
-const deletedTogether = { keys: 10_000, bytes: 2 ** 20 }
+const maxDeleteBatch = { keys: 10_000, bytes: 2 ** 20 }
 
 /** What a key adds to an operation, beside its own bytes. */
 const bytesPerKey = 16
 
 /** Splits the keys into batches of at most `maxBytes`. */
-const partsOf = (keys: Iterable<Bytes>, maxBytes: number): ReadonlyArray<ReadonlyArray<Bytes>> => {
-  const parts: Array<Array<Bytes>> = []
+const batchesOf = (keys: Iterable<Bytes>, maxBytes: number): ReadonlyArray<ReadonlyArray<Bytes>> => {
+  const batches: Array<Array<Bytes>> = []
   let bytes = Infinity
   for (const key of keys) {
     bytes += key.length + bytesPerKey
-    if (bytes > maxBytes || parts.at(-1)!.length === deletedTogether.keys) {
-      parts.push([])
+    if (bytes > maxBytes || batches.at(-1)!.length === maxDeleteBatch.keys) {
+      batches.push([])
       bytes = key.length + bytesPerKey
     }
-    parts.at(-1)!.push(key)
+    batches.at(-1)!.push(key)
   }
-  return parts
+  return batches
 }
 
-const removeAll = (parts: ReadonlyArray<ReadonlyArray<Bytes>>, { gateway }: Surroundings): Effect.Effect<void, Refusal> =>
-  Effect.forEach(parts, (part) => gateway.execute({ op: "swap", from: [], to: part.map((key) => [key, null]) }), { discard: true })
+const removeAll = (batches: ReadonlyArray<ReadonlyArray<Bytes>>, { gateway }: Surroundings): Effect.Effect<void, Refusal> =>
+  Effect.forEach(batches, (batch) => gateway.execute({ op: "swap", from: [], to: batch.map((key) => [key, null]) }), { discard: true })
 
 const flush = (summary: string): Command => ({
   arity: -1,
@@ -113,11 +113,11 @@ const flush = (summary: string): Command => ({
     if (!/^a?sync$/i.test(mode) || more.length > 0) return syntaxError
     // When one batch fails, earlier batches may already be deleted.
     const inDoubt = Effect.mapError(({ message }: Refusal): Refusal => ({ _tag: "OutcomeUnknown", message: `some of the keys may be deleted: ${message}` }))
-    const maxBytes = Math.min(deletedTogether.bytes, server.limits.value)
-    return ofAll(server, ({ data }) => {
-      const parts = partsOf(Array.from(Table.walk(data), ([key]) => key), maxBytes)
-      return Effect.as(parts.length <= 1 ? removeAll(parts, server) : inDoubt(removeAll(parts, server)), ok)
-    }, () => Effect.as(inDoubt(eachPart(server, (keys) => removeAll(partsOf(keys, maxBytes), server))), ok))
+    const maxBytes = Math.min(maxDeleteBatch.bytes, server.limits.value)
+    return onKeyspace(server, ({ data }) => {
+      const batches = batchesOf(Array.from(Table.walk(data), ([key]) => key), maxBytes)
+      return Effect.as(batches.length <= 1 ? removeAll(batches, server) : inDoubt(removeAll(batches, server)), ok)
+    }, () => Effect.as(inDoubt(eachPart(server, (keys) => removeAll(batchesOf(keys, maxBytes), server))), ok))
   }
 })
 
@@ -125,7 +125,7 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
   DBSIZE: {
     arity: 1,
     summary: "How many keys there are.",
-    run: (_, __, server) => ofAll(server, ({ data }) => integer(data.size), () => Effect.map(sizeSharded(server), integer))
+    run: (_, __, server) => onKeyspace(server, ({ data }) => integer(data.size), () => Effect.map(sizeSharded(server), integer))
   },
 
   FLUSHDB: flush("FLUSHDB [ASYNC | SYNC]: deletes all keys that are there."),
@@ -135,7 +135,7 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
     arity: 2,
     summary: "The keys that fit a pattern.",
     run: ([, pattern], _, server) =>
-      ofAll(server, ({ data }) => keysLike(data, pattern!), () => {
+      onKeyspace(server, ({ data }) => matchingKeys(data, pattern!), () => {
         const isWanted = fits(pattern!)
         const found: Array<RespValue> = []
         const take = (keys: ReadonlyArray<Bytes>) => Effect.sync(() => void found.push(...keys.filter(isWanted).map(bulk)))
@@ -153,10 +153,10 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
       if (cursor === undefined || cursor < 0 || cursor >= (server.front.shards ?? 1) * 2 ** 32) return error("ERR invalid cursor")
       const options = scanOptions(words)
       if ("type" in options) return options
-      return ofAll(server, ({ data }) => {
+      return onKeyspace(server, ({ data }) => {
         const { keys, next } = Table.keysFrom(data, cursor, options.count)
-        return scanned(next ?? 0, keys, options)
-      }, () => Effect.map(scanSharded(server, cursor, options.count), ({ keys, next }) => scanned(next, keys, options)))
+        return scanReply(next ?? 0, keys, options)
+      }, () => Effect.map(scanSharded(server, cursor, options.count), ({ keys, next }) => scanReply(next, keys, options)))
     }
   },
 
@@ -164,7 +164,7 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
     arity: 1,
     summary: "Some key, or null.",
     run: (_, __, server) =>
-      ofAll(server, ({ data }) =>
+      onKeyspace(server, ({ data }) =>
         Effect.map(Random.nextIntBetween(0, 2 ** 32, { halfOpen: true }), (place) => {
           const [key] = Table.walkFrom(data, place).next().value ?? Table.walk(data).next().value ?? []
           return key === undefined ? nil : bulk(key)

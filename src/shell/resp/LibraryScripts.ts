@@ -20,7 +20,7 @@ export interface LibraryScript {
   readonly does: (call: Call, key: Bytes, ...args: ReadonlyArray<Bytes>) => RespValue
 }
 
-class Failed extends Error {
+class ScriptError extends Error {
   readonly answer: RespValue
   constructor(answer: RespValue) {
     super()
@@ -32,13 +32,13 @@ class Failed extends Error {
 export const runLibraryScript = (script: LibraryScript, view: View, limits: Limits, key: Bytes, args: ReadonlyArray<Bytes>): RespValue => {
   const call: Call = (...words) => {
     const answer = commands[words[0]!]!.does!(words, view, limits)
-    if (answer.type === "error") throw new Failed(answer)
+    if (answer.type === "error") throw new ScriptError(answer)
     return answer
   }
   try {
     return script.does(call, key, ...args.slice(0, script.arguments))
   } catch (failure) {
-    if (failure instanceof Failed) return failure.answer
+    if (failure instanceof ScriptError) return failure.answer
     throw failure
   }
 }
@@ -48,7 +48,7 @@ const numberOf = (answer: RespValue): number => answer.type === "integer" || ans
 /** A script's numeric argument. Lua also accepts other notations, which are refused here. */
 const integerIn = (word: Bytes, least = -Infinity): number => {
   const n = readInteger(word)
-  if (n === undefined || n < least) throw new Failed(error("ERR value is not an integer or out of range"))
+  if (n === undefined || n < least) throw new ScriptError(error("ERR value is not an integer or out of range"))
   return n
 }
 
@@ -71,16 +71,16 @@ const consume: LibraryScript = {
 }
 
 /** rate-limit-redis: counts one hit. The window restarts when it expires and, with `isReset`, on every hit. */
-const hit = (call: Call, key: Bytes, life: Bytes, isReset: boolean): RespValue => {
+const hit = (call: Call, key: Bytes, ttlMs: Bytes, isReset: boolean): RespValue => {
   const left = call("PTTL", key)
   if (numberOf(left) <= 0) {
-    call("SET", key, "1", "PX", life)
-    return array([integer(1), integer(Number(life))])
+    call("SET", key, "1", "PX", ttlMs)
+    return array([integer(1), integer(Number(ttlMs))])
   }
   const hits = call("INCR", key)
   if (!isReset) return array([hits, left])
-  call("PEXPIRE", key, life)
-  return array([hits, integer(Number(life))])
+  call("PEXPIRE", key, ttlMs)
+  return array([hits, integer(Number(ttlMs))])
 }
 
 /** redis-py: adds to the TTL of the caller's lock, or replaces the TTL unless the last argument is 0. */
@@ -98,8 +98,8 @@ const extend: LibraryScript = {
 /** The known scripts, by fingerprint. */
 export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string, LibraryScript>([
   ["929af6b5d6bbcaa6809b36652641093dcda56a38", consume],
-  ["25c3c60e3952eebe3191872eb4e947642502c4e0", { arguments: 1, does: (call, key, life) => hit(call, key, life!, false) }],
-  ["c508b6f02c30c4b2b22146bdf4eb2bd49ec04691", { arguments: 2, does: (call, key, reset, life) => hit(call, key, life!, reset === "1") }],
+  ["25c3c60e3952eebe3191872eb4e947642502c4e0", { arguments: 1, does: (call, key, ttlMs) => hit(call, key, ttlMs!, false) }],
+  ["c508b6f02c30c4b2b22146bdf4eb2bd49ec04691", { arguments: 2, does: (call, key, reset, ttlMs) => hit(call, key, ttlMs!, reset === "1") }],
   ["ac9716023b63afc9e096020120083f27bf028f6e", { arguments: 0, does: (call, key) => array([call("GET", key), call("PTTL", key)]) }],
   // limits (PyPI): a fixed window.
   ["401a7cf754c29da17850c13a3ae3908cc09dfea0", {
@@ -117,19 +117,19 @@ export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string
   ["d4c2f7344baa4e058328158f12738c9f9d895a11", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("DEL", key) : integer(numberOf(call("EXISTS", key)) - 1) }],
   ["3fbda6690336b23d5563b916310efc5925882de2", {
     arguments: 2,
-    does: (call, key, token, life) =>
-      holds(call, key, token!) ? call("PEXPIRE", key, life!) : integer(call("SET", key, token!, "PX", life!, "NX").type === "null" ? 0 : 1)
+    does: (call, key, token, ttlMs) =>
+      holds(call, key, token!) ? call("PEXPIRE", key, ttlMs!) : integer(call("SET", key, token!, "PX", ttlMs!, "NX").type === "null" ? 0 : 1)
   }],
   // redislock: returns a lock's TTL; acquires a lock that is free, or whose token has the caller's prefix.
   ["d4756acb785b4f73e29400ce367850ca539f3a10", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("PTTL", key) : integer(-3) }],
   ["12f495b3bae41c50bb1396875e343b985aa9c1dc", {
     arguments: 3,
-    does: (call, key, token, length, life) => {
-      const taken = call("SET", key, token!, "NX", "PX", life!)
+    does: (call, key, token, length, ttlMs) => {
+      const taken = call("SET", key, token!, "NX", "PX", ttlMs!)
       if (taken.type !== "null") return taken
       const prefix = integerIn(length!, 0)
       const begins = call("GETRANGE", key, "0", `${prefix - 1}`)
-      return begins.type === "bulk" && begins.value === token!.slice(0, prefix) ? call("SET", key, token!, "PX", life!) : nil
+      return begins.type === "bulk" && begins.value === token!.slice(0, prefix) ? call("SET", key, token!, "PX", ttlMs!) : nil
     }
   }]
 ])

@@ -12,10 +12,10 @@ import { error, integer, nil } from "../../wire/Resp.ts"
 const maxTokenDigits = 16
 
 /** Applies the swap if its conditions hold, and returns whether they did. */
-const isDone = (view: View, { from, lives = [], to }: Swap): boolean => {
+const trySwap = (view: View, { from, lives = [], to }: Swap): boolean => {
   if (!from.map(([key, value]) => view.get(key) === value).every(Boolean)) return false
   for (const [key, value] of to) view.set(key, value)
-  for (const [key, life] of lives) if (life !== null) view.last(key, life)
+  for (const [key, ttlMs] of lives) if (ttlMs !== null) view.last(key, ttlMs)
   return true
 }
 
@@ -26,15 +26,15 @@ export const lockCommands: Readonly<Record<string, Command>> = {
     writes: true,
     summary: "LOCKSTEP.LOCK key owner milliseconds: takes a lock, or keeps it for so long; its token, or null while somebody else has it.",
     does: ([, key, owner, word], view, limits) => {
-      const [name, life] = [key!, parsePositiveTtlMs(units.PX, word!, "lockstep.lock")]
-      if (typeof life !== "number") return life
+      const [name, ttlMs] = [key!, parsePositiveTtlMs(units.PX, word!, "lockstep.lock")]
+      if (typeof ttlMs !== "number") return ttlMs
       // The keys and values that the lock adds must be within the limits too.
       if (tokenKey(name).length > limits.key) return error(exceeded.key(limits))
       if (maxTokenDigits + 1 + owner!.length > limits.value) return error(exceeded.grownValue(limits))
       const greatest = view.get(tokenKey(name))
       if (!isToken(greatest)) return error(`ERR ${tokenKey(name)} has a value that is no token`)
       const epoch = epochFrom(view.constant(epochKey(name)))
-      const claim = Claims(name, owner!, greatest, epoch, life).find(({ swap }) => isDone(view, swap))
+      const claim = Claims(name, owner!, greatest, epoch, ttlMs).find(({ swap }) => trySwap(view, swap))
       return claim === undefined ? nil : integer(claim.token)
     }
   })

@@ -12,7 +12,7 @@ import type { View } from "./TransactionView.ts"
 
 const notInteger = error("ERR value is not an integer or out of range")
 
-const answer = (n: bigint): RespValue => Number.isSafeInteger(Number(n)) ? integer(Number(n)) : { type: "long", value: n }
+const integerReply = (n: bigint): RespValue => Number.isSafeInteger(Number(n)) ? integer(Number(n)) : { type: "long", value: n }
 
 const add = (view: View, key: Bytes, by: bigint | null): RespValue => {
   const before = numberIn(view.get(key))
@@ -20,14 +20,14 @@ const add = (view: View, key: Bytes, by: bigint | null): RespValue => {
   const after = before + by
   if (numberIn(`${after}`) === null) return error("ERR increment or decrement would overflow")
   view.set(key, `${after}`, null)
-  return answer(after)
+  return integerReply(after)
 }
 
 /**
  * A command that increments with the store's `add` operation. If that operation has no effect, or a server runs an
  * older version without it, the command falls back to an optimistic job, which reports the cause.
  */
-const adding = (arity: 2 | 3, summary: string, byOf: (word: Bytes | undefined) => bigint | null): Command =>
+const incrementCommand = (arity: 2 | 3, summary: string, byOf: (word: Bytes | undefined) => bigint | null): Command =>
   onKeys({
     keys: [1, 1, 1],
     writes: true,
@@ -37,11 +37,11 @@ const adding = (arity: 2 | 3, summary: string, byOf: (word: Bytes | undefined) =
     run: ([, key, word], _, { gateway, turns }) => {
       const by = byOf(word)
       if (by === null) return notInteger
-      const turn = turns.take({ keys: [key!], weight: 0, run: (view) => add(view, key!, by) })
+      const fallback = turns.take({ keys: [key!], weight: 0, run: (view) => add(view, key!, by) })
       const sum = gateway.execute({ op: "add", key: key!, value: `${by}` }) as Effect.Effect<string | null, Refusal>
       return alone(Effect.flatMap(
         Effect.catch(sum, (refusal) => isVersionRefusal(refusal) ? Effect.succeed(null) : Effect.fail(refusal)),
-        (found) => found === null ? turn : Effect.succeed(answer(BigInt(found)))
+        (found) => found === null ? fallback : Effect.succeed(integerReply(BigInt(found)))
       ))
     }
   })
@@ -49,15 +49,15 @@ const adding = (arity: 2 | 3, summary: string, byOf: (word: Bytes | undefined) =
 /** Negates a number. The smallest 64-bit integer has no negation. */
 const negative = (n: bigint | null): bigint | null => n === null ? null : numberIn(`${-n}`)
 
-const one = { keys: [1, 1, 1], writes: true } as const
+const singleKeyWrite = { keys: [1, 1, 1], writes: true } as const
 
 export const numberCommands: Readonly<Record<string, Command>> = {
-  INCR: adding(2, "Adds 1; the new number.", () => 1n),
-  DECR: adding(2, "Takes 1 away; the new number.", () => -1n),
-  INCRBY: adding(3, "Adds a number; the new one.", (word) => numberIn(word!)),
-  DECRBY: adding(3, "Takes a number away; the new one.", (word) => negative(numberIn(word!))),
+  INCR: incrementCommand(2, "Adds 1; the new number.", () => 1n),
+  DECR: incrementCommand(2, "Takes 1 away; the new number.", () => -1n),
+  INCRBY: incrementCommand(3, "Adds a number; the new one.", (word) => numberIn(word!)),
+  DECRBY: incrementCommand(3, "Takes a number away; the new one.", (word) => negative(numberIn(word!))),
   INCRBYFLOAT: onKeys({
-    ...one,
+    ...singleKeyWrite,
     arity: 3,
     summary: "Adds a number with a fraction; the new one.",
     does: ([, key, by], view, limits) => {

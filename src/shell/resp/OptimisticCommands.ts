@@ -31,7 +31,7 @@ export interface Job {
   readonly run: (view: View) => RespValue
 }
 
-interface Waiting extends Job {
+interface QueuedJob extends Job {
   readonly deadline: number
   readonly answer: Deferred.Deferred<RespValue, Refusal>
 }
@@ -39,7 +39,7 @@ interface Waiting extends Job {
 type Outcome = Exit.Exit<RespValue, Refusal>
 
 /** The replies, or the keys on which the batch has had too many conflicts. */
-type Tried = ReadonlyArray<RespValue> | { readonly contended: ReadonlyArray<Bytes> }
+type AttemptResult = ReadonlyArray<RespValue> | { readonly contended: ReadonlyArray<Bytes> }
 
 export interface OptimisticCommandsOptions {
   readonly gateway: Gateway["Service"]
@@ -50,12 +50,12 @@ export interface OptimisticCommandsOptions {
 }
 
 /** The maximum size of a batch, in bytes and in jobs. */
-const together = { weight: 2 ** 20, jobs: 1024 }
+const maxBatch = { weight: 2 ** 20, jobs: 1024 }
 
 /** The longest pause after a reservation has not helped, in milliseconds. */
-const longestPause = 8
+const maxPauseMs = 8
 
-const tooMany: Refusal = { _tag: "Unavailable", message: "others change the key all the time; nothing was stored" }
+const tooManyConflicts: Refusal = { _tag: "Unavailable", message: "others change the key all the time; nothing was stored" }
 
 const repliesOf = (jobs: ReadonlyArray<Job>, view: View): ReadonlyArray<RespValue> | LimitExceeded => {
   try {
@@ -67,13 +67,13 @@ const repliesOf = (jobs: ReadonlyArray<Job>, view: View): ReadonlyArray<RespValu
 }
 
 /** Whether the content of the batch was refused, by a limit or the quota. Some of its jobs may succeed alone. */
-const isOfContent = ({ _tag, message }: Refusal): boolean => _tag === "Unavailable" && /\b(ERR|OOM) /.test(message)
+const isContentRefusal = ({ _tag, message }: Refusal): boolean => _tag === "Unavailable" && /\b(ERR|OOM) /.test(message)
 
 export class OptimisticCommands {
   readonly #options: OptimisticCommandsOptions
   /** The keys of the batches in flight. */
-  readonly #keys = new Set<Bytes>()
-  #waiting: Array<Waiting> = []
+  readonly #busyKeys = new Set<Bytes>()
+  #queue: Array<QueuedJob> = []
 
   constructor(options: OptimisticCommandsOptions) {
     this.#options = options
@@ -84,84 +84,84 @@ export class OptimisticCommands {
     return Effect.suspend(() => {
       const { commandTimeout, now } = this.#options
       const deadline = now() + commandTimeout + extraTimeoutMs(job.keys.length)
-      const waiting: Waiting = { ...job, deadline, answer: Deferred.makeUnsafe() }
+      const waiting: QueuedJob = { ...job, deadline, answer: Deferred.makeUnsafe() }
       // In the common case no other job is queued, so an interruption of this client affects no other.
-      const isAlone = this.#waiting.length === 0 && job.keys.every((key) => !this.#keys.has(key))
-      this.#waiting.push(waiting)
-      if (isAlone) return Effect.andThen(this.#turn(this.#next()), Deferred.await(waiting.answer))
-      const answer = Effect.onInterrupt(Deferred.await(waiting.answer), () => Effect.sync(() => this.#leave(waiting)))
-      return Effect.andThen(this.#begin, answer)
+      const isAlone = this.#queue.length === 0 && job.keys.every((key) => !this.#busyKeys.has(key))
+      this.#queue.push(waiting)
+      if (isAlone) return Effect.andThen(this.#runBatch(this.#nextBatch()), Deferred.await(waiting.answer))
+      const answer = Effect.onInterrupt(Deferred.await(waiting.answer), () => Effect.sync(() => this.#dequeue(waiting)))
+      return Effect.andThen(this.#startBatches, answer)
     })
   }
 
   /** Removes an interrupted job from the queue. A batch in flight continues. */
-  #leave(one: Waiting): void {
-    this.#waiting = this.#waiting.filter((other) => other !== one)
+  #dequeue(queued: QueuedJob): void {
+    this.#queue = this.#queue.filter((other) => other !== queued)
   }
 
   /** Starts all queued jobs whose keys are free. */
-  readonly #begin: Effect.Effect<void> = Effect.suspend(() => {
-    const turns: Array<Effect.Effect<unknown>> = []
-    for (let jobs; (jobs = this.#next()).length > 0;) turns.push(Effect.forkDetach(this.#turn(jobs)))
-    return Effect.all(turns, { discard: true })
+  readonly #startBatches: Effect.Effect<void> = Effect.suspend(() => {
+    const batches: Array<Effect.Effect<unknown>> = []
+    for (let jobs; (jobs = this.#nextBatch()).length > 0;) batches.push(Effect.forkDetach(this.#runBatch(jobs)))
+    return Effect.all(batches, { discard: true })
   })
 
   /**
    * Takes the next batch: the first job whose keys are free, and the jobs that wait for one of its keys. No job
    * overtakes another on the same key.
    */
-  #next(): ReadonlyArray<Waiting> {
-    const jobs: Array<Waiting> = []
+  #nextBatch(): ReadonlyArray<QueuedJob> {
+    const jobs: Array<QueuedJob> = []
     const keys = new Set<Bytes>()
-    const others = new Set<Bytes>()
+    const blockedKeys = new Set<Bytes>()
     let weight = 0
-    const rest = this.#waiting.filter((one) => {
-      const joins = jobs.length === 0 || (one.keys.some((key) => keys.has(key)) && weight + one.weight <= together.weight && jobs.length < together.jobs)
-      const isFree = one.keys.every((key) => !this.#keys.has(key) && !others.has(key))
+    const rest = this.#queue.filter((queued) => {
+      const joins = jobs.length === 0 || (queued.keys.some((key) => keys.has(key)) && weight + queued.weight <= maxBatch.weight && jobs.length < maxBatch.jobs)
+      const isFree = queued.keys.every((key) => !this.#busyKeys.has(key) && !blockedKeys.has(key))
       if (!joins || !isFree) {
-        for (const key of one.keys) others.add(key)
+        for (const key of queued.keys) blockedKeys.add(key)
         return true
       }
-      for (const key of one.keys) keys.add(key)
-      weight += one.weight
-      jobs.push(one)
+      for (const key of queued.keys) keys.add(key)
+      weight += queued.weight
+      jobs.push(queued)
       return false
     })
-    this.#waiting = rest
-    for (const key of keys) this.#keys.add(key)
+    this.#queue = rest
+    for (const key of keys) this.#busyKeys.add(key)
     return jobs
   }
 
-  #turn(jobs: ReadonlyArray<Waiting>): Effect.Effect<void> {
+  #runBatch(jobs: ReadonlyArray<QueuedJob>): Effect.Effect<void> {
     const end = (exit: Exit.Exit<ReadonlyArray<Outcome>>) => {
-      for (const { keys } of jobs) for (const key of keys) this.#keys.delete(key)
-      const tell = jobs.map(({ answer }, n) => Deferred.done(answer, Exit.isSuccess(exit) ? exit.value[n]! : Exit.failCause(exit.cause)))
-      return Effect.andThen(Effect.all(tell, { discard: true }), this.#begin)
+      for (const { keys } of jobs) for (const key of keys) this.#busyKeys.delete(key)
+      const completions = jobs.map(({ answer }, n) => Deferred.done(answer, Exit.isSuccess(exit) ? exit.value[n]! : Exit.failCause(exit.cause)))
+      return Effect.andThen(Effect.all(completions, { discard: true }), this.#startBatches)
     }
     return Effect.ignoreCause(Effect.onExit(this.#outcomes(jobs), end))
   }
 
   /** A batch whose content is refused is halved, so that no job is refused for the size of another. */
-  #outcomes(jobs: ReadonlyArray<Waiting>): Effect.Effect<ReadonlyArray<Outcome>> {
+  #outcomes(jobs: ReadonlyArray<QueuedJob>): Effect.Effect<ReadonlyArray<Outcome>> {
     return Effect.matchEffect(this.#attempts(jobs), {
-      onSuccess: (answers) => Effect.succeed<ReadonlyArray<Outcome>>(answers.map((answer) => Exit.succeed(answer))),
+      onSuccess: (replies) => Effect.succeed<ReadonlyArray<Outcome>>(replies.map((answer) => Exit.succeed(answer))),
       onFailure: (refusal) => {
-        if (jobs.length === 1 || !isOfContent(refusal)) return Effect.succeed(jobs.map(() => Exit.fail(refusal)))
+        if (jobs.length === 1 || !isContentRefusal(refusal)) return Effect.succeed(jobs.map(() => Exit.fail(refusal)))
         const halves = [jobs.slice(0, jobs.length >> 1), jobs.slice(jobs.length >> 1)]
         return Effect.map(Effect.forEach(halves, (half) => this.#outcomes(half)), (outcomes) => outcomes.flat())
       }
     })
   }
 
-  readonly #attempts = Effect.fnUntraced(function*(this: OptimisticCommands, jobs: ReadonlyArray<Waiting>): Effect.fn.Return<ReadonlyArray<RespValue>, Refusal> {
+  readonly #attempts = Effect.fnUntraced(function*(this: OptimisticCommands, jobs: ReadonlyArray<QueuedJob>): Effect.fn.Return<ReadonlyArray<RespValue>, Refusal> {
     const { gateway, now } = this.#options
     const deadline = Math.min(...jobs.map((job) => job.deadline))
-    const tryBy = (access: KeyAccess): Effect.Effect<Tried, Refusal> => this.#try(jobs, access, deadline)
+    const tryBy = (access: KeyAccess): Effect.Effect<AttemptResult, Refusal> => this.#try(jobs, access, deadline)
     let tried = yield* tryBy(gateway)
     for (let rounds = 0; "contended" in tried; rounds++) {
       // The pause is random: without reservations, as under an older leader, a server whose attempts take equally long
       // would conflict every time.
-      if (rounds > 0) yield* Effect.sleep((yield* Random.next) * longestPause)
+      if (rounds > 0) yield* Effect.sleep((yield* Random.next) * maxPauseMs)
       tried = yield* gateway.reserve?.(tried.contended, deadline - now(), tryBy) ?? tryBy(gateway)
     }
     return tried
@@ -169,38 +169,38 @@ export class OptimisticCommands {
 
   readonly #try = Effect.fnUntraced(function*(
     this: OptimisticCommands,
-    jobs: ReadonlyArray<Waiting>,
+    jobs: ReadonlyArray<QueuedJob>,
     gateway: KeyAccess,
     deadline: number
-  ): Effect.fn.Return<Tried, Refusal> {
+  ): Effect.fn.Return<AttemptResult, Refusal> {
     const { now } = this.#options
     let seen: Seen = new Map()
-    let hasEnds = false
+    let hasExpiryTimes = false
     const constants = new Map<Bytes, string | null>()
     const began = now()
     for (let conflicts = 0, left; (left = deadline - now()) > 0;) {
-      const view = new View(seen, hasEnds, constants)
-      const answers = repliesOf(jobs, view)
-      if (answers instanceof LimitExceeded) return yield* Effect.fail(notDone(answers.message))
+      const view = new View(seen, hasExpiryTimes, constants)
+      const replies = repliesOf(jobs, view)
+      if (replies instanceof LimitExceeded) return yield* Effect.fail(notDone(replies.message))
       for (const key of view.unseenConstants) constants.set(key, (yield* gateway.look([key], left))[0]!)
       if (view.unseen.size > 0) {
         // Keys that were read before are read again, so that all values come from one point in time.
         const keys = view.looked
-        hasEnds = view.looksAtEnds
-        const values = yield* lookStored(gateway, keys, left, hasEnds ? "ends" : undefined)
+        hasExpiryTimes = view.looksAtEnds
+        const values = yield* lookStored(gateway, keys, left, hasExpiryTimes ? "ends" : undefined)
         seen = new Map(keys.map((key, n) => [key, values[n]!]))
         continue
       }
       if (view.unseenConstants.size > 0) continue
       const { older, operation } = view
-      if (operation === undefined) return answers
+      if (operation === undefined) return replies
       const changed = gateway.execute(operation, left)
       const done = operation.op !== "swap" || older === undefined ? changed : Effect.catch(changed, (refusal) =>
         isVersionRefusal(refusal) && deadline > now() ? gateway.execute(older, deadline - now()) : Effect.fail(refusal))
-      if ((yield* done) !== false) return answers
+      if ((yield* done) !== false) return replies
       if (shouldReserve(++conflicts, now() - began)) return { contended: keysOf(operation) }
       seen = new Map()
     }
-    return yield* Effect.fail(tooMany)
+    return yield* Effect.fail(tooManyConflicts)
   }).bind(this)
 }

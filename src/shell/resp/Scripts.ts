@@ -16,14 +16,14 @@ import { View } from "./TransactionView.ts"
 import { array, bulk, type Bytes, error, integer, type RespValue } from "../../wire/Resp.ts"
 
 /** The effect of a lock script, given its keys and the token that they hold while the caller owns the lock. */
-interface Act {
+interface LockScript {
   /** The number of keys; any number if absent. */
   readonly keys?: 1
   readonly arguments: number
-  readonly run: (keys: ReadonlyArray<Bytes>, token: Bytes, server: Surroundings, life: number) => Effect.Effect<number, Refusal>
+  readonly run: (keys: ReadonlyArray<Bytes>, token: Bytes, server: Surroundings, ttl: number) => Effect.Effect<number, Refusal>
 }
 
-const release: Act = {
+const release: LockScript = {
   keys: 1,
   arguments: 1,
   run: ([key], token, server) => Effect.map(releases(server, key!, token), Number)
@@ -33,17 +33,17 @@ const release: Act = {
  * Sets the keys to the token with this TTL, if all of them have the value `from` (null: all are absent). Returns the
  * number of keys, or 0.
  */
-const lasts = (keys: ReadonlyArray<Bytes>, from: Bytes | null, token: Bytes, life: number, { gateway }: Surroundings): Effect.Effect<number, Refusal> => {
-  const said = (value: Bytes | null) => keys.map((key) => [key, value] as const)
-  const operation = { op: "swap", from: said(from), to: from === token ? [] : said(token), lives: keys.map((key) => [key, life] as const) } as const
+const setWithTtl = (keys: ReadonlyArray<Bytes>, from: Bytes | null, token: Bytes, ttl: number, { gateway }: Surroundings): Effect.Effect<number, Refusal> => {
+  const pairsWith = (value: Bytes | null) => keys.map((key) => [key, value] as const)
+  const operation = { op: "swap", from: pairsWith(from), to: from === token ? [] : pairsWith(token), lives: keys.map((key) => [key, ttl] as const) } as const
   return Effect.map(gateway.execute(operation), (done) => done === true ? keys.length : 0)
 }
 
-const takeAll: Act = { arguments: 2, run: (keys, token, server, life) => lasts(keys, null, token, life, server) }
-const renewAll: Act = { arguments: 2, run: (keys, token, server, life) => lasts(keys, token, token, life, server) }
-const renew: Act = { ...renewAll, keys: 1 }
+const acquireAll: LockScript = { arguments: 2, run: (keys, token, server, ttl) => setWithTtl(keys, null, token, ttl, server) }
+const renewAll: LockScript = { arguments: 2, run: (keys, token, server, ttl) => setWithTtl(keys, token, token, ttl, server) }
+const renew: LockScript = { ...renewAll, keys: 1 }
 
-const releaseAll: Act = {
+const releaseAll: LockScript = {
   arguments: 1,
   run: (keys, token, { turns }) =>
     Effect.map(turns.take({
@@ -58,16 +58,16 @@ const releaseAll: Act = {
 }
 
 /** The TTL of a key that holds the token; 0 if the key has another value or no expiry. */
-const left = (key: Bytes, token: Bytes, { gateway }: Surroundings): Effect.Effect<number, Refusal> =>
+const remainingTtl = (key: Bytes, token: Bytes, { gateway }: Surroundings): Effect.Effect<number, Refusal> =>
   Effect.map(gateway.look([key], undefined, "ends"), ([seen]) => {
     const view = new View(new Map([[key, seen!]]), true)
     return view.get(key) === token ? view.left(key) ?? 0 : 0
   })
 
-const tellLeft: Act = { keys: 1, arguments: 1, run: ([key], token, server) => left(key!, token, server) }
+const reportTtl: LockScript = { keys: 1, arguments: 1, run: ([key], token, server) => remainingTtl(key!, token, server) }
 
 /** The known scripts, by fingerprint. */
-export const acts: ReadonlyMap<string, Act | LibraryScript> = new Map<string, Act | LibraryScript>([
+export const acts: ReadonlyMap<string, LockScript | LibraryScript> = new Map<string, LockScript | LibraryScript>([
   ...libraryScripts,
   // The release script of the Redis documentation, and its variants in redis-py, pottery and redis-semaphore.
   ["f60f587e4adba62087ce53b45d1ee4facbaea43c", release],
@@ -78,9 +78,9 @@ export const acts: ReadonlyMap<string, Act | LibraryScript> = new Map<string, Ac
   ["e8820179ebd13346aa0e6b26314d52f96a698b88", renew],
   ["25d7370cbf93301c6f3dd9cf69346dbf068628b8", renew],
   ["74d97803e2ba552628983d3820a172ca206e52a0", renew],
-  ["9220e1d10ffc61e210af0d867a646a349c3af51e", tellLeft],
+  ["9220e1d10ffc61e210af0d867a646a349c3af51e", reportTtl],
   // redlock (npm), whose locks may have several keys.
-  ["716f22c8d5752f7715937047ec8dcc3d483a8e41", takeAll],
+  ["716f22c8d5752f7715937047ec8dcc3d483a8e41", acquireAll],
   ["6858b29c28c6b5cf4f2b23d1d56e9632722e3011", renewAll],
   ["c4058c4867bb78bcec00c559a8fd0ca500d8fb6a", releaseAll]
 ])
@@ -91,13 +91,13 @@ const digestOf = (script: Bytes): string => createHash("sha1").update(script, "l
 const scriptsLimit = 1_000
 
 /** Returns the effect of a known script, and caches the script under its digest. */
-const recognise = (script: Bytes, { scripts }: Surroundings): Act | LibraryScript | undefined => {
+const recognise = (script: Bytes, { scripts }: Surroundings): LockScript | LibraryScript | undefined => {
   const fingerprint = luaFingerprint(script) ?? ""
-  const act = acts.get(fingerprint)
-  if (act === undefined) return undefined
+  const known = acts.get(fingerprint)
+  if (known === undefined) return undefined
   if (scripts.size >= scriptsLimit) scripts.clear()
   scripts.set(digestOf(script), fingerprint)
-  return act
+  return known
 }
 
 const notSupported = error("ERR scripts are not supported, except those of libraries for locks and for limits of rates")
@@ -105,21 +105,21 @@ const notSupported = error("ERR scripts are not supported, except those of libra
 const amount = (n: number, what: string): string => n === 1 ? `one ${what}` : `${n === 0 ? "no" : n} ${what}s`
 
 /** Runs a known script. The arguments begin with the number of keys. */
-const carryOut = (act: Act | LibraryScript, [count, ...words]: ReadonlyArray<Bytes>, server: Surroundings): RespValue | Later => {
+const runScript = (known: LockScript | LibraryScript, [count, ...words]: ReadonlyArray<Bytes>, server: Surroundings): RespValue | Later => {
   const keys = words.slice(0, Number(count))
   const args = words.slice(keys.length)
-  const isOfLibrary = "does" in act
-  const hasOne = isOfLibrary || act.keys === 1
+  const isOfLibrary = "does" in known
+  const takesOneKey = isOfLibrary || known.keys === 1
   // Some libraries pass more arguments than their scripts use.
-  const isSaid = isOfLibrary ? args.length >= act.arguments : args.length === act.arguments
-  if (String(keys.length) !== count || keys.length === 0 || (hasOne && keys.length !== 1) || !isSaid) {
-    return error(`ERR this script has ${hasOne ? "one key" : "keys"} and ${amount(act.arguments, "argument")}`)
+  const hasArguments = isOfLibrary ? args.length >= known.arguments : args.length === known.arguments
+  if (String(keys.length) !== count || keys.length === 0 || (takesOneKey && keys.length !== 1) || !hasArguments) {
+    return error(`ERR this script has ${takesOneKey ? "one key" : "keys"} and ${amount(known.arguments, "argument")}`)
   }
-  if (isOfLibrary) return alone(server.turns.take({ keys, weight: 0, run: (view) => runLibraryScript(act, view, server.limits, keys[0]!, args) }))
-  const [token, life] = args
-  const milliseconds = life === undefined ? 0 : parsePositiveTtlMs(units.PX, life, "eval")
+  if (isOfLibrary) return alone(server.turns.take({ keys, weight: 0, run: (view) => runLibraryScript(known, view, server.limits, keys[0]!, args) }))
+  const [token, ttl] = args
+  const milliseconds = ttl === undefined ? 0 : parsePositiveTtlMs(units.PX, ttl, "eval")
   if (typeof milliseconds !== "number") return milliseconds
-  return alone(Effect.map(act.run(keys, token!, server, milliseconds), integer))
+  return alone(Effect.map(known.run(keys, token!, server, milliseconds), integer))
 }
 
 export const scriptCommands: Readonly<Record<string, Command>> = {
@@ -130,8 +130,8 @@ export const scriptCommands: Readonly<Record<string, Command>> = {
     writes: true,
     summary: "EVAL script keys key ... argument ...: only scripts of libraries for locks and for limits of rates are understood.",
     run: ([, script, ...words], _, server) => {
-      const act = recognise(script!, server)
-      return act === undefined ? notSupported : carryOut(act, words, server)
+      const known = recognise(script!, server)
+      return known === undefined ? notSupported : runScript(known, words, server)
     }
   },
 
@@ -142,8 +142,8 @@ export const scriptCommands: Readonly<Record<string, Command>> = {
     writes: true,
     summary: "EVALSHA digest keys key ... argument ...: as EVAL, with a script that this server has seen.",
     run: ([, digest, ...words], _, server) => {
-      const act = acts.get(server.scripts.get(digest!.toLowerCase()) ?? "")
-      return act === undefined ? error("NOSCRIPT No matching script. Please use EVAL.") : carryOut(act, words, server)
+      const known = acts.get(server.scripts.get(digest!.toLowerCase()) ?? "")
+      return known === undefined ? error("NOSCRIPT No matching script. Please use EVAL.") : runScript(known, words, server)
     }
   },
 

@@ -15,17 +15,17 @@ import type { Surroundings } from "./Command.ts"
 import type { Bytes } from "../../wire/Resp.ts"
 
 /** The number of cursor positions in a shard. */
-const places = 2 ** 32
+const positions = 2 ** 32
 
 /** The number of keys in one page. */
-const atOnce = 10_000
+const pageSize = 10_000
 
 /** Undecided keys in one read: few enough that their values fit a reply. */
-const together = 32
+const keysPerRead = 32
 
 const presentAmong = ({ gateway }: Surroundings, keys: ReadonlyArray<Bytes>): Effect.Effect<ReadonlyArray<Bytes>, Refusal> =>
   Effect.map(
-    Effect.forEach(Map.groupBy(keys, (_, n) => Math.floor(n / together)).values(), (some) =>
+    Effect.forEach(Map.groupBy(keys, (_, n) => Math.floor(n / keysPerRead)).values(), (some) =>
       Effect.map(gateway.look(some), (values) => some.filter((_, n) => values[n] !== null)), { concurrency: 16 }),
     (found) => found.flat()
   )
@@ -54,14 +54,14 @@ export const scanSharded = Effect.fnUntraced(function*(server: Surroundings, cur
 }, Refusal> {
   const keys: Array<Bytes> = []
   let at = cursor
-  while (at < server.front.shards! * places) {
-    const shard = Math.floor(at / places) + 1
-    const part = yield* partOf(server, shard, at % places, count - keys.length)
+  while (at < server.front.shards! * positions) {
+    const shard = Math.floor(at / positions) + 1
+    const part = yield* partOf(server, shard, at % positions, count - keys.length)
     for (const key of part.keys) keys.push(key)
-    at = part.next === null ? shard * places : (shard - 1) * places + part.next
+    at = part.next === null ? shard * positions : (shard - 1) * positions + part.next
     if (keys.length >= count) break
   }
-  return { keys, next: at < server.front.shards! * places ? at : 0 }
+  return { keys, next: at < server.front.shards! * positions ? at : 0 }
 })
 
 /** Iterates over all keys, page by page. */
@@ -71,7 +71,7 @@ export const eachPart = Effect.fnUntraced(function*<E>(
 ): Effect.fn.Return<void, E | Refusal> {
   for (let shard = 1; shard <= server.front.shards!; shard++) {
     for (let from: number | null = 0; from !== null;) {
-      const part: Part = yield* partOf(server, shard, from, atOnce)
+      const part: Part = yield* partOf(server, shard, from, pageSize)
       yield* use(part.keys)
       from = part.next
     }
@@ -95,7 +95,7 @@ export const sizeSharded = (server: Surroundings): Effect.Effect<number, Refusal
 
 /** A random key, if any exists. */
 export const randomSharded = Effect.fnUntraced(function*(server: Surroundings): Effect.fn.Return<Bytes | undefined, Refusal> {
-  const all = server.front.shards! * places
+  const all = server.front.shards! * positions
   const cursor = yield* Random.nextIntBetween(0, all, { halfOpen: true })
   const after = yield* scanSharded(server, cursor, 1)
   return after.keys[0] ?? (yield* scanSharded(server, 0, 1)).keys[0]

@@ -19,18 +19,18 @@ import { extraTimeoutMs } from "../../wire/ReplyTimeouts.ts"
 import { array, type Bytes, error, nilArray, type RespValue, simple } from "../../wire/Resp.ts"
 
 /** The commands that run at once inside a transaction, and are not queued. */
-const within = new Set(["MULTI", "EXEC", "DISCARD", "RESET", "QUIT", "WATCH"])
+const notQueued = new Set(["MULTI", "EXEC", "DISCARD", "RESET", "QUIT", "WATCH"])
 
 /** The commands without a key that a transaction may contain. */
-const besides = new Set(["PING", "ECHO", "UNWATCH"])
+const keylessCommands = new Set(["PING", "ECHO", "UNWATCH"])
 
 const queued = simple("QUEUED")
 
 /** Queues or refuses a command inside a transaction; `undefined` if the command is not part of one. */
 export const keep = (words: ReadonlyArray<Bytes>, command: Command, { transaction }: Client, server: Surroundings): RespValue | undefined => {
   const name = words[0]!.toUpperCase()
-  if (transaction === undefined || within.has(name)) return undefined
-  if (command.does === undefined && !besides.has(name)) return error(`ERR ${name} can't be part of a transaction`)
+  if (transaction === undefined || notQueued.has(name)) return undefined
+  if (command.does === undefined && !keylessCommands.has(name)) return error(`ERR ${name} can't be part of a transaction`)
   transaction.bytes += words.reduce((sum, word) => sum + word.length, 0)
   transaction.words += words.length
   const most = requestLimitsOf(server).words
@@ -45,7 +45,7 @@ export const keep = (words: ReadonlyArray<Bytes>, command: Command, { transactio
 const digestOf = (value: string | null): string => value === null ? "" : createHash("sha256").update(value, "latin1").digest().toString("latin1")
 
 /** Clears the client's transaction and its watched keys. */
-const end = (client: Client): void => {
+const resetTransaction = (client: Client): void => {
   client.transaction = undefined
   client.watched = undefined
 }
@@ -54,7 +54,7 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
   const { transaction } = client
   const watched = [...client.watched?.digests ?? []]
   if (transaction === undefined) return error("ERR EXEC without MULTI")
-  end(client)
+  resetTransaction(client)
   if (transaction.isBroken) return error("EXECABORT Transaction discarded because of previous errors.")
   const { bytes, commands } = transaction
   const plain = commands.map(({ command, words }) => command.does === undefined ? command.run(words, client, server) as RespValue : undefined)
@@ -121,7 +121,7 @@ export const transactionCommands: Readonly<Record<string, Command>> = {
     summary: "Ends a transaction, of which nothing is done.",
     run: (_, client) => {
       if (client.transaction === undefined) return error("ERR DISCARD without MULTI")
-      end(client)
+      resetTransaction(client)
       return ok
     }
   },

@@ -16,26 +16,26 @@ export class View {
   readonly unseenConstants = new Set<Bytes>()
   readonly #seen: Seen
   readonly #constants: Seen
-  readonly #hasEnds: boolean
+  readonly #hasExpiryTimes: boolean
   readonly #from = new Map<Bytes, string | null>()
   readonly #to = new Map<Bytes, string | null>()
   /** The new TTLs; null keeps a key's TTL. A written key without an entry has no expiry. */
-  readonly #lives = new Map<Bytes, number | null>()
+  readonly #ttls = new Map<Bytes, number | null>()
   /** The expiry times on which the result depends. */
   readonly #until = new Map<Bytes, number | null>()
-  #looksAtEnds: boolean
+  #readsExpiryTimes: boolean
   #writtenBytes = 0
 
-  constructor(seen: Seen, hasEnds = false, constants: Seen = new Map()) {
+  constructor(seen: Seen, hasExpiryTimes = false, constants: Seen = new Map()) {
     this.#seen = seen
     this.#constants = constants
-    this.#hasEnds = hasEnds
-    this.#looksAtEnds = hasEnds
+    this.#hasExpiryTimes = hasExpiryTimes
+    this.#readsExpiryTimes = hasExpiryTimes
   }
 
   /** Whether the result depends on expiry times. */
   get looksAtEnds(): boolean {
-    return this.#looksAtEnds
+    return this.#readsExpiryTimes
   }
 
   /** The total length of the values that are to be written. */
@@ -45,14 +45,14 @@ export class View {
 
   /** The key's value, including the writes of earlier commands; null if the key is absent. */
   get(key: Bytes): string | null {
-    const made = this.#to.get(key)
-    if (made !== undefined) return made
+    const buffered = this.#to.get(key)
+    if (buffered !== undefined) return buffered
     const seen = this.#seen.get(key)
     if (seen === undefined) {
       this.unseen.add(key)
       return null
     }
-    const value = seen !== null && this.#hasEnds ? lastingFrom(seen).value : seen
+    const value = seen !== null && this.#hasExpiryTimes ? lastingFrom(seen).value : seen
     this.#from.set(key, value)
     return value
   }
@@ -63,32 +63,29 @@ export class View {
     return this.#constants.get(key) ?? null
   }
 
-  /**
-   * Writes a value; null deletes the key. `life` is the TTL in milliseconds: null keeps the current TTL, and
-   * `undefined` removes it.
-   */
-  set(key: Bytes, value: string | null, life?: number | null): void {
+  /** Writes a value; null deletes the key. `ttlMs` is the new TTL: null keeps the TTL, and `undefined` removes it. */
+  set(key: Bytes, value: string | null, ttlMs?: number | null): void {
     // A TTL that an earlier command has set or removed stays in effect.
-    const isSaid = this.#to.has(key) || this.#lives.has(key)
+    const isWritten = this.#to.has(key) || this.#ttls.has(key)
     this.#writtenBytes += (value?.length ?? 0) - (this.#to.get(key)?.length ?? 0)
     this.#to.set(key, value)
-    if (value === null || life === undefined) this.#lives.delete(key)
-    else if (life !== null || !isSaid) this.#lives.set(key, life)
+    if (value === null || ttlMs === undefined) this.#ttls.delete(key)
+    else if (ttlMs !== null || !isWritten) this.#ttls.set(key, ttlMs)
   }
 
   /** The remaining TTL of an existing key, in milliseconds; null if the key has no expiry. */
   left(key: Bytes): number | null {
-    const life = this.#lives.get(key)
-    if (typeof life === "number") return life
-    if (life === undefined && this.#to.has(key)) return null
+    const ttlMs = this.#ttls.get(key)
+    if (typeof ttlMs === "number") return ttlMs
+    if (ttlMs === undefined && this.#to.has(key)) return null
     const seen = this.#seen.get(key)
     if (seen === null) {
       // The key has no TTL only as long as it stays absent.
       this.#from.set(key, null)
       return null
     }
-    if (seen === undefined || !this.#hasEnds) {
-      this.#looksAtEnds = true
+    if (seen === undefined || !this.#hasExpiryTimes) {
+      this.#readsExpiryTimes = true
       this.unseen.add(key)
       return null
     }
@@ -98,8 +95,8 @@ export class View {
   }
 
   /** Sets the TTL of an existing key. */
-  last(key: Bytes, life: number): void {
-    this.#lives.set(key, life)
+  last(key: Bytes, ttlMs: number): void {
+    this.#ttls.set(key, ttlMs)
   }
 
   /** The keys on whose values the result depends. */
@@ -111,10 +108,10 @@ export class View {
   get operation(): Operation | undefined {
     const from = [...this.#from]
     // An unchanged value needs no write, unless the write removes its TTL.
-    const to = [...this.#to].filter(([key, value]) => this.#from.get(key) !== value || (value !== null && !this.#lives.has(key)))
+    const to = [...this.#to].filter(([key, value]) => this.#from.get(key) !== value || (value !== null && !this.#ttls.has(key)))
     const written = new Set(to.map(([key]) => key))
-    const lives = [...this.#lives]
-      .filter(([key, life]) => life !== null || (this.#from.get(key) !== null && written.has(key)))
+    const lives = [...this.#ttls]
+      .filter(([key, ttlMs]) => ttlMs !== null || (this.#from.get(key) !== null && written.has(key)))
     if (to.length === 0 && lives.length === 0) return undefined
     const until = [...this.#until]
     const isPlain = lives.length === 0 && until.length === 0
@@ -125,7 +122,7 @@ export class View {
   /** The equivalent of `operation` for older versions without swap. While such servers exist, no key has a TTL. */
   get older(): Operation | undefined {
     const to = [...this.#to].filter(([key, value]) => this.#from.get(key) !== value)
-    return this.#until.size === 0 && [...this.#lives.values()].every((life) => life === null) ? this.#ofOneKey([...this.#from], to) : undefined
+    return this.#until.size === 0 && [...this.#ttls.values()].every((ttlMs) => ttlMs === null) ? this.#ofOneKey([...this.#from], to) : undefined
   }
 
   #ofOneKey(from: ReadonlyArray<Said>, to: ReadonlyArray<Said>): Operation | undefined {

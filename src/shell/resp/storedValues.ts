@@ -9,8 +9,8 @@ import { lastingFrom } from "../../kv/expiringKeys.ts"
  */
 export const lookStored = (
   gateway: KeyAccess,
-  ...[keys, patience, mode]: Parameters<KeyAccess["look"]>
+  ...[keys, timeoutMs, mode]: Parameters<KeyAccess["look"]>
 ): ReturnType<KeyAccess["look"]> =>
   mode === "ends" || !keys.some(hasEpochPrefix)
-    ? gateway.look(keys, patience, mode)
-    : Effect.map(gateway.look(keys, patience, "ends"), (texts) => texts.map((text) => text && lastingFrom(text).value))
+    ? gateway.look(keys, timeoutMs, mode)
+    : Effect.map(gateway.look(keys, timeoutMs, "ends"), (texts) => texts.map((text) => text && lastingFrom(text).value))

@@ -22,13 +22,13 @@ const invalid = (command: string): RespValue => error(`ERR invalid expire time i
 export const parseTtlMs = ({ isMoment, milliseconds }: Unit, word: Bytes, command: string): number | RespValue => {
   const n = parseOffset(word)
   if (n === undefined) return error("ERR value is not an integer or out of range")
-  const life = n * milliseconds - (isMoment ? Date.now() : 0)
-  return Math.abs(life) > maxRedisTtlMs ? invalid(command) : life
+  const ttlMs = n * milliseconds - (isMoment ? Date.now() : 0)
+  return Math.abs(ttlMs) > maxRedisTtlMs ? invalid(command) : ttlMs
 }
 
 /** The TTL that accompanies a value: the duration or timestamp must be positive. A past timestamp gives a TTL of 0. */
 export const parsePositiveTtlMs = (unit: Unit, word: Bytes, command: string): number | RespValue => {
-  const life = parseTtlMs(unit, word, command)
-  if (typeof life !== "number") return life
-  return word === "0" || word.startsWith("-") ? invalid(command) : Math.max(0, life)
+  const ttlMs = parseTtlMs(unit, word, command)
+  if (typeof ttlMs !== "number") return ttlMs
+  return word === "0" || word.startsWith("-") ? invalid(command) : Math.max(0, ttlMs)
 }
