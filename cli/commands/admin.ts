@@ -17,6 +17,8 @@ import { badInput, violated } from "../common/Ending.ts"
 import { findPlaces, findServers, findShardedServers } from "../common/discovery.ts"
 import { askAll, defaultReplyTimeoutMs, ReplyTimeout } from "../common/adminHttp.ts"
 import type { Asked } from "../common/adminHttp.ts"
+import { snapshotReply } from "../common/adminReplies.ts"
+import type { Snapshots } from "../common/adminReplies.ts"
 import { json, result } from "../common/results.ts"
 import { configText, emptyControllerText, isControllerEmpty, lookAtShards, sharedStatusOf } from "../common/shardedStatus.ts"
 import { statusOf } from "../common/status.ts"
@@ -59,9 +61,6 @@ const id = Flag.String("id").pipe(
 /** A server answers when its snapshot is on the disk, and gigabytes take minutes. Milliseconds. */
 const snapshotPatience = 5 * 60_000
 
-/** What the snapshots of a server stand for, or those of its groups. */
-type Snapshots = { readonly index: number } | { readonly groups: Readonly<Record<string, number>> }
-
 const snapshotsText = (id: string, found: Snapshots): string =>
   "index" in found
     ? `${id}: the snapshot covers the log up to ${grouped(found.index)}`
@@ -75,7 +74,8 @@ const snapshot = Command.make("snapshot", { cluster, id, json }, (flags) =>
     const unknown = flags.id.find((name) => meantBy(name).length === 0)
     if (unknown !== undefined) return yield* badInput(`${flags.cluster}: no server ${unknown} (there are ${[...places.keys()].join(", ")})`)
     const wanted = new Map([...places].filter(([one]) => flags.id.length === 0 || flags.id.some((name) => meantBy(name).includes(one))))
-    const servers = yield* askAll<Snapshots>(wanted, { method: "POST", path: "/snapshot", patience: snapshotPatience })
+    const question = { method: "POST", path: "/snapshot", patience: snapshotPatience } as const
+    const servers = yield* askAll(wanted, question, snapshotReply)
     const lines = servers.map((one) => "answer" in one ? snapshotsText(one.id, one.answer) : `${one.id}: unreachable: ${one.unreachable}`)
     yield* result(flags.json, { servers }, lines.join("\n"))
     if (servers.some((one) => "unreachable" in one)) return yield* violated

@@ -2,11 +2,13 @@
 import * as Context from "effect/Context"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import { request as ask } from "node:http"
 import type { IncomingMessage } from "node:http"
 import { request as askSecurely } from "node:https"
 import { text } from "node:stream/consumers"
 import type { PeerCertificate } from "node:tls"
+import { mismatchText } from "../../check/tools/support/checkJson.ts"
 import type { ServerId } from "../../src/raft/Server.ts"
 import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
@@ -15,6 +17,8 @@ import { textOf } from "../../src/wire/Address.ts"
 import type { Address } from "../../src/wire/Address.ts"
 import { namesServer } from "../../src/wire/Certificates.ts"
 import type { Place } from "../../src/wire/ServerAddresses.ts"
+import { refusalReply } from "./adminReplies.ts"
+import type { ReplyDecoder } from "./adminReplies.ts"
 
 export const defaultReplyTimeoutMs = 2000
 
@@ -68,11 +72,17 @@ export const send = (
     sent.on("error", (error) => reject(explained(error, file))).end(body === undefined ? undefined : JSON.stringify(body))
   })
 
+/** Fails with one line that says what is wrong with the body. */
+const decodeBody = <A>(body: string, decode: ReplyDecoder<A>): Result.Result<A, string> =>
+  Result.flatMap(
+    Result.try({ try: (): unknown => JSON.parse(body), catch: () => "not JSON" }),
+    (json) => Result.mapError(decode(json), mismatchText)
+  )
+
 /** The server's reason for a reply other than 200, or else the status code. */
 export const reasonIn = (code: number, said: string): string =>
-  code === 403 && said.startsWith("{")
-    ? (JSON.parse(said) as { readonly reason: string }).reason
-    : `HTTP status ${code}${said.trim() === "" ? "" : `: ${said.trim()}`}`
+  (code === 403 ? Result.getOrUndefined(decodeBody(said, refusalReply))?.reason : undefined)
+    ?? `HTTP status ${code}${said.trim() === "" ? "" : `: ${said.trim()}`}`
 
 const exchange = async (file: ClusterFile | undefined, http: Address, question: Question, timeoutMs: number) => {
   const signal = AbortSignal.timeout(timeoutMs)
@@ -84,8 +94,8 @@ const exchange = async (file: ClusterFile | undefined, http: Address, question: 
   }
 }
 
-/** What the server says, and with which code. */
-export const request = <A>({ http }: Pick<Place, "http">, question: Question) => {
+/** The server's decoded reply, and its status code. A malformed reply counts as a lost one. */
+export const request = <A>({ http }: Pick<Place, "http">, question: Question, decode: ReplyDecoder<A>) => {
   if (http === undefined) return Effect.fail(new Unanswered({ message: "no http address is known", isUnsent: true }))
   return Effect.flatMap(Effect.all([CurrentCluster, ReplyTimeout]), ([{ file }, timeoutMs]) => Effect.tryPromise({
     try: async () => {
@@ -95,7 +105,11 @@ export const request = <A>({ http }: Pick<Place, "http">, question: Question) =>
       if (code === 403 && question.method === "GET") {
         throw new Unanswered({ message: reasonIn(code, said), isUnsent: true })
       }
-      return { code, answer: JSON.parse(said) as A }
+      const decoded = decodeBody(said, decode)
+      if (Result.isSuccess(decoded)) return { code, answer: decoded.success }
+      throw new Error(code === 200
+        ? `unexpected reply to ${question.method} ${question.path}: ${decoded.failure}`
+        : reasonIn(code, code === 403 ? said : ""))
     },
     catch: (error) => {
       if (error instanceof Unanswered) return error
@@ -108,9 +122,13 @@ export const request = <A>({ http }: Pick<Place, "http">, question: Question) =>
 export type Asked<A> = { readonly id: ServerId; readonly answer: A } | { readonly id: ServerId; readonly unreachable: string }
 
 /** Sends the request to all servers. A server that fails to reply yields the reason as its result. */
-export const askAll = <A>(addresses: ReadonlyMap<ServerId, Pick<Place, "http">>, question: Question): Effect.Effect<ReadonlyArray<Asked<A>>> =>
+export const askAll = <A>(
+  addresses: ReadonlyMap<ServerId, Pick<Place, "http">>,
+  question: Question,
+  decode: ReplyDecoder<A>
+): Effect.Effect<ReadonlyArray<Asked<A>>> =>
   Effect.forEach(addresses, ([id, where]) =>
-    Effect.match(request<A>(where, question), {
+    Effect.match(request(where, question, decode), {
       onSuccess: ({ answer, code }): Asked<A> =>
         code === 200 ? { id, answer } : { id, unreachable: reasonIn(code, code === 403 ? JSON.stringify(answer) : "") },
       onFailure: ({ message }): Asked<A> => ({ id, unreachable: message })

@@ -12,6 +12,7 @@ import { badInput, Ending } from "./Ending.ts"
 import { findServers, placeIn } from "./discovery.ts"
 import { request } from "./adminHttp.ts"
 import type { Question } from "./adminHttp.ts"
+import { controllerReply } from "./adminReplies.ts"
 
 /** Milliseconds to find a server that takes the question, between two attempts, and for the answer. */
 const findingTime = 10_000
@@ -25,7 +26,8 @@ const askLeader = Effect.fnUntraced(function*(addresses: ClusterFile["addresses"
   for (let trouble = "the controller has no leader";;) {
     const { configuration, leader } = yield* findServers(addresses, controllerName)
     if (leader !== undefined) {
-      const outcome = yield* request<Outcome>(placeIn(leader.id, configuration, addresses) ?? {}, { ...question, patience: answerTime }).pipe(
+      const place = placeIn(leader.id, configuration, addresses) ?? {}
+      const outcome = yield* request(place, { ...question, patience: answerTime }, controllerReply).pipe(
         Effect.map(({ answer }) => answer),
         Effect.catch(({ isUnsent, message }) =>
           Effect.succeed<Outcome>({ type: isUnsent ? "notDone" : "unknown", reason: `${leader.id}: ${message}` }))

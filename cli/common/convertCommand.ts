@@ -3,11 +3,11 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
 import { readClusterFile } from "../../src/shell/ClusterFile.ts"
-import type { ConversionStatus } from "../../src/shell/operating/ConvertHttp.ts"
 import { clusterFlag } from "./clusterFlag.ts"
 import { badInput, Ending } from "./Ending.ts"
 import { findPlaces } from "./discovery.ts"
 import { askAll } from "./adminHttp.ts"
+import { conversionReply } from "./adminReplies.ts"
 import { json, result } from "./results.ts"
 import { ranges } from "./shardedStatus.ts"
 
@@ -23,7 +23,7 @@ export const convert = Command.make("convert", { cluster, json }, (flags) =>
     if (sharing === undefined) return yield* badInput(`${flags.cluster}: the cluster is not sharded, so there is nothing to convert`)
     const places = yield* findPlaces(addresses, true)
     // A server of an earlier version could not follow a converted shard's log.
-    for (const one of yield* askAll<ConversionStatus>(places, { method: "GET", path: "/convert" })) {
+    for (const one of yield* askAll(places, { method: "GET", path: "/convert" }, conversionReply)) {
       if ("unreachable" in one) return yield* badInput(`not done: every server must run this version; ${one.id}: ${one.unreachable}`)
     }
     const pending = new Set(Array.from({ length: sharing.shards }, (_, n) => n + 1))
@@ -31,7 +31,7 @@ export const convert = Command.make("convert", { cluster, json }, (flags) =>
     let trouble = "no group serves them"
     while (true) {
       const before = pending.size
-      for (const one of yield* askAll<ConversionStatus>(places, { method: "POST", path: "/convert", body: {} })) {
+      for (const one of yield* askAll(places, { method: "POST", path: "/convert", body: {} }, conversionReply)) {
         if ("unreachable" in one) continue
         for (const shard of one.answer.converted) pending.delete(shard)
         trouble = one.answer.trouble ?? trouble

@@ -18,6 +18,8 @@ import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
 import { askAll } from "./adminHttp.ts"
 import type { Asked } from "./adminHttp.ts"
+import { shardedStatusReply, statusReply } from "./adminReplies.ts"
+import type { ReplyDecoder } from "./adminReplies.ts"
 import { leaderOf } from "./status.ts"
 
 export interface Found {
@@ -59,13 +61,14 @@ export const discoverUntil = Effect.fnUntraced(function*<A>(look: Effect.Effect<
 /** Asks the servers of the file, and then all whom these name. */
 const askEverybody = Effect.fnUntraced(function*<A>(
   addresses: ClusterFile["addresses"],
+  decode: ReplyDecoder<A>,
   latest: (answers: ReadonlyArray<A>) => ReadonlyArray<Configuration | undefined>
 ): Effect.fn.Return<ReadonlyArray<Asked<A>>> {
   const asked = new Set<string>()
   let answers: ReadonlyArray<Asked<A>> = []
   for (let next = new Map<ServerId, Addresses>(addresses); next.size > 0;) {
     for (const { http } of next.values()) if (http !== undefined) asked.add(textOf(http))
-    answers = [...answers, ...yield* askAll<A>(next, { method: "GET", path: "/status" })]
+    answers = [...answers, ...yield* askAll(next, { method: "GET", path: "/status" }, decode)]
     next = new Map()
     for (const configuration of latest(answers.flatMap((one) => "answer" in one ? [one.answer] : []))) {
       for (const id of configuration === undefined ? [] : Members(configuration)) {
@@ -91,7 +94,7 @@ export const configurationsIn = (answers: ReadonlyArray<ShardedStatus>): Readonl
 
 /** Discovers all servers of a sharded cluster. */
 export const findShardedServers = (addresses: ClusterFile["addresses"]): Effect.Effect<ReadonlyArray<Asked<ShardedStatus>>> =>
-  askEverybody<ShardedStatus>(addresses, (answers) => [...configurationsIn(answers).values()])
+  askEverybody(addresses, shardedStatusReply, (answers) => [...configurationsIn(answers).values()])
 
 /** Who leads each group, and where it is reached. */
 export const leadersIn = (answers: ReadonlyArray<ShardedStatus>, addresses: ClusterFile["addresses"]): ReadonlyMap<GroupName, Place | undefined> =>
@@ -109,7 +112,7 @@ const asOf = (status: ShardedStatus, name: GroupName): ServerStatus => {
 /** Discovers the servers. In a sharded cluster, `group` selects the group. */
 export const findServers = Effect.fnUntraced(function*(addresses: ClusterFile["addresses"], group?: GroupName): Effect.fn.Return<Found> {
   const answers: ReadonlyArray<Asked<ServerStatus>> = group === undefined
-    ? yield* askEverybody<ServerStatus>(addresses, (answers) => [latestIn(answers)])
+    ? yield* askEverybody(addresses, statusReply, (answers) => [latestIn(answers)])
     : (yield* findShardedServers(addresses)).map((one) => "answer" in one ? { id: one.id, answer: asOf(one.answer, group) } : one)
   const told = answers.filter((one) => "answer" in one)
   const configuration = latestIn(told.map(({ answer }) => answer))

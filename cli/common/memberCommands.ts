@@ -15,8 +15,6 @@ import { readClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile, ClusterFileError } from "../../src/shell/ClusterFile.ts"
 import { meant, successorOf } from "../../src/shell/operating/MembershipPlan.ts"
 import type { Aim } from "../../src/shell/operating/MembershipPlan.ts"
-import type { ShardedStatus } from "../../src/shell/operating/ShardedHttp.ts"
-import type { ServerStatus } from "../../src/shell/operating/AwaitingAdmission.ts"
 import { controllerName } from "../../src/shell/GroupMembership.ts"
 import type { GroupId as GroupName } from "../../src/shell/Transport.ts"
 import { textOf } from "../../src/wire/Address.ts"
@@ -30,6 +28,7 @@ import type { Ending } from "./Ending.ts"
 import { configurationsIn, findServers, findShardedServers, discoverUntil, placeIn, silenceIn } from "./discovery.ts"
 import { replacementBlocker, quorumLossAdvice } from "./replacementQuorum.ts"
 import { request } from "./adminHttp.ts"
+import { identityReply } from "./adminReplies.ts"
 import { addressFromFlags } from "./addressFromFlags.ts"
 import { ports } from "./portFlags.ts"
 import { json, result } from "./results.ts"
@@ -146,6 +145,8 @@ const placeAmong = (id: ServerId, all: Configurations, addresses: ClusterFile["a
 const presentDisk = (server: ServerId, all: Configurations): ServerId =>
   [...all.values()].flatMap((configuration) => meant(server, Members(configuration))).sort((a, b) => diskOf(a) - diskOf(b)).at(-1) ?? server
 
+const identityAt = (place: Place) => request(place, { method: "GET", path: "/status" }, identityReply)
+
 /** A server that takes part already is reached elsewhere than the log says: it has moved, or somebody had mistyped its address. */
 const move = Effect.fnUntraced(function*(server: ServerId, to: Place, all: Configurations, addresses: ClusterFile["addresses"]) {
   const place = placeText(to)
@@ -155,7 +156,7 @@ const move = Effect.fnUntraced(function*(server: ServerId, to: Place, all: Confi
   })
   if (names.length === 0) return
   // Else a mistyped id would take another server's place away.
-  const there = to.http === undefined ? undefined : yield* Effect.result(request<ServerStatus>(to, { method: "GET", path: "/status" }))
+  const there = to.http === undefined ? undefined : yield* Effect.result(identityAt(to))
   const trouble = there === undefined ? undefined : Result.isFailure(there) ? there.failure.message : serverNameOf(there.success.answer.id) === serverNameOf(server) ? undefined : `${there.success.answer.id} is there`
   if (trouble !== undefined) return yield* badInput(`${server} is already a member, and is not reachable at ${textOf(to.http!)}: ${trouble}`)
   for (const name of names) yield* changeMembership(whose(addresses, name), { type: "move", id: server, place })
@@ -221,7 +222,7 @@ export const replace = Command.make("replace", { cluster, json, force, server, .
     const isUnderWay = disks.length > 1 && server !== latest
     const names = [...found].flatMap(([name, configuration]) => disksOf(configuration).length === 0 ? [] : [name])
     if (!isUnderWay && place.http !== undefined) {
-      const there = yield* Effect.result(request<ServerStatus & Pick<ShardedStatus, "lost">>(place, { method: "GET", path: "/status" }))
+      const there = yield* Effect.result(identityAt(place))
       if (Result.isFailure(there)) return yield* badInput(`${server} can't be reached: ${there.failure.message}. Start it first, with an empty data directory`)
       const { id, lost, waitsFor } = there.success.answer
       for (const name of lost === undefined && waitsFor === undefined ? [] : names) {

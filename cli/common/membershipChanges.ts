@@ -21,6 +21,7 @@ import { discoveryTimeoutMs, findServers, pause, placeIn, silenceIn } from "./di
 import type { Found } from "./discovery.ts"
 import { request } from "./adminHttp.ts"
 import type { Question } from "./adminHttp.ts"
+import { membershipReply } from "./adminReplies.ts"
 
 type Addresses = ClusterFile["addresses"]
 
@@ -85,7 +86,7 @@ const tellLeader = ({ configuration, id }: ServerStatus, { addresses, group }: W
   const place = placeIn(id, configuration, addresses)
   if (place === undefined) return Effect.succeed({ type: "refused", reason: `the address of ${id} is unknown` })
   const path = `${group === undefined ? "" : `/groups/${group}`}${question.path}`
-  return request<Answered>(place, { method: "POST", ...question, path, patience: answerTime }).pipe(
+  return request(place, { method: "POST", ...question, path, patience: answerTime }, membershipReply).pipe(
     Effect.map(({ answer }) => answer),
     Effect.catch(({ isOlder, message }) => Effect.succeed<Answered>({ type: isOlder ? "refused" : "unknown", reason: `${id}: ${message}` }))
   )

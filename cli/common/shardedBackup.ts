@@ -23,6 +23,7 @@ import { badInput } from "./Ending.ts"
 import type { Ending } from "./Ending.ts"
 import { findShardedServers, leadersIn } from "./discovery.ts"
 import { request } from "./adminHttp.ts"
+import { refusalReply } from "./adminReplies.ts"
 
 export interface ShardedBackupOptions {
   /** Where the search for the leaders begins. */
@@ -62,7 +63,7 @@ export const overHttp = (
     }),
     tell: (server, step, id, groups) => {
       const question = { method: "POST", path: `/backup/${step}`, body: { id, groups } satisfies MomentWish } as const
-      return Effect.match(request<{ readonly reason?: string }>({ http: known.get(server)! }, question), {
+      return Effect.match(request({ http: known.get(server)! }, question, refusalReply), {
         onSuccess: ({ answer: { reason } }) => reason === undefined ? undefined : `${server} ${reason}`,
         onFailure: ({ message }) => `${server}: ${message}`
       })

@@ -10,6 +10,7 @@ import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { main } from "../support/Program.ts"
 import type { Outcome } from "../../src/shell/shards/ControllerRequests.ts"
+import { status } from "../src/shell/resp/fakes.ts"
 
 const config = { num: 3, groups: [1, 2], holder: [1, 2] }
 
@@ -35,7 +36,7 @@ const admin = async (args: string, ...outcomes: ReadonlyArray<Outcome | "lost">)
   const server = createServer((request, response) => {
     const say = (answer: object) => void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
     if (request.url === "/status") {
-      say({ id: "s1", groups: {}, config, controller: { id: "s1", role: "leader", term: 1, leader: "s1" } })
+      say({ id: "s1", groups: {}, config, controller: status })
       return
     }
     let body = ""

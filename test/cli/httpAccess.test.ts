@@ -17,6 +17,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest"
 import { download } from "../../cli/common/download.ts"
 import { request } from "../../cli/common/adminHttp.ts"
+import { statusReply } from "../../cli/common/adminReplies.ts"
 import { CurrentCluster, readClusterFile } from "../../src/shell/ClusterFile.ts"
 import type { ClusterFile } from "../../src/shell/ClusterFile.ts"
 import { layerHttp } from "../../src/shell/operating/Http.ts"
@@ -168,7 +169,7 @@ describe.skipIf(!hasOpenssl)("with the certificates of the how-to", () => {
     const file = await fileWith({ tls: { ...made.pathsOf(name), roles: serverRoles } })
     await run(layerHttp(file, "s1", Layer.empty))
     await fileWith({ tls: { ...made.pathsOf("admin"), roles } })
-    await expect(runCommand(request(file.addresses.get("s1")!, { method: "GET", path: "/status" })))
+    await expect(runCommand(request(file.addresses.get("s1")!, { method: "GET", path: "/status" }, statusReply)))
       .rejects.toThrow(message)
   })
 })

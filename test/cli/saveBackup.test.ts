@@ -21,6 +21,7 @@ import type { BackupMetadata } from "../../src/shell/backup/BackupFile.ts"
 import { restore } from "../../src/shell/backup/restore.ts"
 import { CurrentCluster } from "../../src/shell/ClusterFile.ts"
 import { status } from "../src/shell/resp/fakes.ts"
+import { shardedStatus } from "./shardedStatusReply.ts"
 import { lockstep } from "../support/Program.ts"
 
 const about: BackupMetadata = { cluster: "c", index: 7, term: 3, date: "2026-12-22T12:00:00.000Z" }
@@ -41,7 +42,7 @@ const withEarlierFile = () => {
 
 /** Starts a server that leads all groups, and returns the flag with its cluster file. */
 const mockCluster = async (root: string, isSharded: boolean, stateOf: (group: string) => Buffer) => {
-  const answer = isSharded ? { id: "s1", controller: status, groups: { 1: status } } : status
+  const answer = isSharded ? shardedStatus("s1", status, { 1: status }) : status
   const server = createServer(({ method, url = "" }, response) => {
     if (method === "POST") response.end("{}")
     else response.end(url === "/status" ? JSON.stringify(answer) : stateOf(url.split("/").at(-1)!))

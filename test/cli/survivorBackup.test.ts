@@ -27,6 +27,7 @@ import type { Sharding } from "../../src/shell/Sharding.ts"
 import { Storage } from "../../src/shell/Storage.ts"
 import { defaultGroup } from "../../src/shell/Transport.ts"
 import { status } from "../src/shell/resp/fakes.ts"
+import { shardedStatus } from "./shardedStatusReply.ts"
 
 const config: Config = { num: 1, groups: [1, 2], holder: [1, 2] }
 const sharding: Sharding = { shards: 2, controller: ["s1"], groups: new Map([[1, ["s1"]], [2, ["s1"]]]) }
@@ -93,7 +94,7 @@ const scene = (sharing?: Sharding) => {
       role: server.leads?.includes(group) === true ? "leader" : "follower",
       configuration: { voters: [[id]], learners: [] }
     }]))
-    const answer = sharing === undefined ? { id } : { id, controller, groups }
+    const answer = sharing === undefined ? { id } : shardedStatus(id, controller, groups)
     const http = createServer(({ method }, response) => response.end(JSON.stringify(method === "GET" ? answer : {})))
     await once(http.listen(0, "127.0.0.1"), "listening")
     onTestFinished(() => void http.close())

@@ -1,0 +1,119 @@
+/**
+ * The Schemas of the replies that `lockstep admin` reads. They list only the fields that a command uses. A field that
+ * an earlier version omits is optional, and unknown fields are kept, so a command works during a rolling upgrade.
+ */
+import type * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import { checkJson } from "../../check/tools/support/checkJson.ts"
+import type { Mismatch } from "../../check/tools/support/checkJson.ts"
+import type { ServerStatus } from "../../src/shell/operating/AwaitingAdmission.ts"
+import type { ConversionStatus } from "../../src/shell/operating/ConvertHttp.ts"
+import type { Answered } from "../../src/shell/operating/MembersHttp.ts"
+import type { ShardedStatus } from "../../src/shell/operating/ShardedHttp.ts"
+import type { Outcome } from "../../src/shell/shards/ControllerRequests.ts"
+
+export type ReplyDecoder<A> = (json: unknown) => Result.Result<A, Mismatch>
+
+/** `A` is the server's type for the reply. The compiler checks that the Schema accepts each of its values. */
+const decoder = <A extends Used, Used>(schema: Schema.Codec<Used>): ReplyDecoder<A> => (json) =>
+  checkJson(schema, json) as Result.Result<A, Mismatch>
+
+const Names = Schema.Array(Schema.String)
+const Numbers = Schema.Array(Schema.Number)
+
+const Membership = Schema.Struct({
+  voters: Schema.Array(Names),
+  learners: Names,
+  places: Schema.optionalKey(Schema.Record(Schema.String, Schema.String))
+})
+
+const ShardConfiguration = Schema.Struct({
+  num: Schema.Number,
+  groups: Numbers,
+  holder: Schema.Array(Schema.NullOr(Schema.Number))
+})
+
+const replica = {
+  id: Schema.String,
+  role: Schema.String,
+  term: Schema.Number,
+  leader: Schema.NullOr(Schema.String),
+  commitIndex: Schema.Number,
+  lastApplied: Schema.Number,
+  lastIndex: Schema.Number,
+  snapshotIndex: Schema.Number,
+  logBytes: Schema.Number,
+  keys: Schema.Number,
+  sessions: Schema.Number,
+  waiting: Schema.Number,
+  configuration: Schema.optionalKey(Membership),
+  changing: Schema.optionalKey(Schema.Boolean),
+  caughtUp: Schema.optionalKey(Names),
+  unresponsive: Schema.optionalKey(Names),
+  stalledMs: Schema.optionalKey(Schema.Number)
+}
+
+const Group = Schema.Struct({
+  ...replica,
+  config: Schema.Number,
+  has: Numbers,
+  awaits: Numbers,
+  hands: Schema.Array(Schema.Struct({ shard: Schema.Number, to: Schema.Number })),
+  refusal: Schema.optional(Schema.String)
+})
+
+const server = {
+  id: Schema.String,
+  version: Schema.optionalKey(Schema.String),
+  problems: Schema.optionalKey(Schema.Array(Schema.Struct({ severity: Schema.String, text: Schema.String }))),
+  waitsFor: Schema.optionalKey(Names),
+  lost: Schema.optionalKey(Names)
+}
+
+/** `GET /status` of any server, sharded or not. */
+export const identityReply: ReplyDecoder<Pick<ShardedStatus, "id" | "lost" | "waitsFor">> =
+  decoder(Schema.Struct(server))
+
+/** `GET /status` of an unsharded server. */
+export const statusReply: ReplyDecoder<ServerStatus> = decoder(Schema.Struct({ ...server, ...replica }))
+
+/** `GET /status` in a sharded cluster. A server that still runs with an unsharded cluster file has no groups. */
+export const shardedStatusReply: ReplyDecoder<ShardedStatus> = decoder(Schema.Union([
+  Schema.Struct({
+    ...server,
+    groups: Schema.Record(Schema.String, Group),
+    controller: Schema.optionalKey(Schema.Struct(replica)),
+    config: ShardConfiguration
+  }),
+  Schema.Struct({ ...server, ...replica, groups: Schema.optionalKey(Schema.Never) })
+]))
+
+/** `POST /members` and `POST /transfer`. */
+export const membershipReply: ReplyDecoder<Answered> = decoder(Schema.Union([
+  Schema.Struct({ type: Schema.Literals(["done", "outdated", "notLeader"]) }),
+  Schema.Struct({ type: Schema.Literals(["refused", "unknown"]), reason: Schema.String })
+]))
+
+/** `GET /config` and `POST /wish`. */
+export const controllerReply: ReplyDecoder<Outcome> = decoder(Schema.Union([
+  Schema.Struct({ type: Schema.Literal("done"), config: ShardConfiguration }),
+  Schema.Struct({ type: Schema.Literal("notLeader") }),
+  Schema.Struct({ type: Schema.Literals(["refused", "notDone", "unknown"]), reason: Schema.String })
+]))
+
+/** `GET /convert` and `POST /convert`. */
+export const conversionReply: ReplyDecoder<ConversionStatus> =
+  decoder(Schema.Struct({ converted: Numbers, trouble: Schema.optionalKey(Schema.String) }))
+
+/** The last index that a server's snapshot covers, or that of each of its groups. */
+export type Snapshots = { readonly index: number } | { readonly groups: Readonly<Record<string, number>> }
+
+/** `POST /snapshot`. */
+export const snapshotReply: ReplyDecoder<Snapshots> = decoder(Schema.Union([
+  Schema.Struct({ index: Schema.Number }),
+  Schema.Struct({ groups: Schema.Record(Schema.String, Schema.Number) })
+]))
+
+/** A step of a sharded backup, or any request that is forbidden. A reason is present if the server refuses. */
+export const refusalReply: ReplyDecoder<{ readonly reason?: string }> =
+  decoder(Schema.Struct({ reason: Schema.optionalKey(Schema.String) }))
