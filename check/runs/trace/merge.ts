@@ -1,8 +1,15 @@
 /** The traces of several processes as one, in which a line comes after the line that sent what it consumes. */
 import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
 import type { ServerId } from "../../../src/raft/Server.ts"
+import { whose } from "../../tools/linearizability/files/formats/wrongCommandHint.ts"
+import { checkJson, mismatchText } from "../../tools/support/checkJson.ts"
 import { TraceError } from "./Format.ts"
-import type { Line } from "./Format.ts"
+
+const step = { node: Schema.String, number: Schema.Number }
+/** The fields of a line that decide its place. */
+const Line = Schema.Struct({ ...step, consumed: Schema.optionalKey(Schema.Struct(step)) })
+type Line = typeof Line.Type
 
 interface Part {
   readonly file: string
@@ -26,12 +33,19 @@ export const mergeTraces = (
     const texts = text.slice(0, text.lastIndexOf("\n") + 1).split("\n").slice(0, -1)
     const parsed: Array<Part["lines"][number]> = []
     for (const [n, text] of texts.entries()) {
+      let json: unknown
       try {
-        const line = JSON.parse(text) as Line
-        if (n > 0) parsed.push({ text, line })
+        json = JSON.parse(text)
       } catch {
         return Result.fail(new TraceError({ file, line: n + 1, reason: "not JSON" }))
       }
+      if (n === 0) continue
+      const line = checkJson(Line, json)
+      if (Result.isFailure(line)) {
+        const reason = `not a step: ${mismatchText(line.failure)}${whose(json, "validate")}`
+        return Result.fail(new TraceError({ file, line: n + 1, reason }))
+      }
+      parsed.push({ text, line: line.success })
     }
     headers.push(...texts.slice(0, 1))
     if (headers.at(-1) !== headers[0]) {

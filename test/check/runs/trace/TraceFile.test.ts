@@ -207,6 +207,15 @@ describe("traces of several servers become one", () => {
     ]
   ])("%s is refused", (_, traces, message) => expect(failure(mergeTraces(traces))).toBe(message))
 
+  test.each([
+    ["null", "Expected object"],
+    ["{}", "node: Missing key"],
+    [`{"node":"s4","number":1,"consumed":null}`, "consumed: Expected object"]
+  ])("the line %s is refused with its file and number", (line, reason) => {
+    expect(failure(mergeTraces([...all, { file: "s4.ndjson", text: `${head}\n${line}\n` }])))
+      .toBe(`s4.ndjson:2: not a step: ${reason}`)
+  })
+
   test("lines that consume each other's messages are refused", () => {
     const line = (node: string, from: string) => ({ node, number: 1, consumed: { node: from, number: 1, position: 1 } })
     const trace = (node: string, from: string) => ({
