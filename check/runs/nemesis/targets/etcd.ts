@@ -1,5 +1,8 @@
 /** The target for etcd 3.4 or newer, through its JSON gateway. A serializable read uses one server's local state. */
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
 import { createHash } from "node:crypto"
+import { checkJson, mismatchText } from "../../../tools/support/checkJson.ts"
 import type { Place, Target } from "./Target.ts"
 
 const token = "lockstep"
@@ -9,14 +12,28 @@ const peerUrl = ({ dialPort }: Place) => `http://127.0.0.1:${dialPort}`
 const memberId = (server: Place): string =>
   createHash("sha1").update(peerUrl(server) + token).digest().readBigUInt64BE().toString(16)
 
-const post = async (port: number, path: string, body: unknown, signal?: AbortSignal): Promise<any> => {
+/** The gateway writes 64-bit numbers as strings, and omits a field that has its default value. */
+const text = Schema.optionalKey(Schema.String)
+/** The fields that are read of any reply. */
+const Reply = Schema.Struct({
+  header: Schema.Struct({ member_id: text }),
+  leader: text,
+  raftIndex: text,
+  raftTerm: text,
+  kvs: Schema.optionalKey(Schema.NonEmptyArray(Schema.Struct({ value: text }))),
+  succeeded: Schema.optionalKey(Schema.Boolean),
+  deleted: text
+})
+
+const post = async (port: number, path: string, body: unknown, signal?: AbortSignal): Promise<typeof Reply.Type> => {
   const answer = await fetch(`http://127.0.0.1:${port}/v3/${path}`, {
     method: "POST",
     body: JSON.stringify(body),
     ...signal === undefined ? {} : { signal }
   })
   if (!answer.ok) throw new Error(await answer.text())
-  return await answer.json()
+  return Result.getOrThrowWith(checkJson(Reply, await answer.json()), (mismatch) =>
+    new Error(`unexpected reply to ${path}: ${mismatchText(mismatch)}`))
 }
 
 const toBytes = (text: string) => Buffer.from(text).toString("base64")
