@@ -1,4 +1,6 @@
 /** Results on disk, so that an interrupted or repeated run continues where it stopped. */
+import * as Option from "effect/Option"
+import * as Schema from "effect/Schema"
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 
@@ -11,9 +13,11 @@ export class Cache {
     mkdirSync(directory, { recursive: true })
   }
 
-  get<A>(key: string): A | undefined {
+  /** A damaged entry counts as absent. */
+  get<A>(key: string, schema: Schema.Codec<A>): A | undefined {
     const file = join(this.#directory, key)
-    return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) as A : undefined
+    if (!existsSync(file)) return undefined
+    return Option.getOrUndefined(Schema.decodeUnknownOption(Schema.fromJsonString(schema))(readFileSync(file, "utf8")))
   }
 
   set<A>(key: string, value: A): A {

@@ -1,8 +1,8 @@
 /** A run of mutation testing: instruments the sources, draws the sample, and judges each mutant of it. */
 import { join, matchesGlob } from "node:path"
 import { Cache } from "./Cache.ts"
-import { excludedMutations, instrument, sample } from "./Mutants.ts"
-import type { Instrumented, Mutant } from "./Mutants.ts"
+import { excludedMutations, instrument, Instrumented, sample } from "./Mutants.ts"
+import type { Mutant } from "./Mutants.ts"
 import { digest, filesOf } from "./Project.ts"
 import type { Area, Project } from "./Project.ts"
 import { Sandbox } from "./Sandbox.ts"
@@ -61,7 +61,7 @@ const instrumentAll = async (
       done.add(file)
       const source = sandbox.read(file)
       const key = digest(file, source, ...excludedMutations)
-      const instrumented = cache.get<Instrumented>(key) ?? cache.set(key, await instrument(file, source))
+      const instrumented = cache.get(key, Instrumented) ?? cache.set(key, await instrument(file, source))
       sandbox.write(file, instrumented.text)
       mutants.push(...instrumented.mutants)
     }

@@ -1,24 +1,27 @@
 /** Mutants from the instrumenter of StrykerJS, with ids and a sample that unrelated edits do not change. */
+import * as Schema from "effect/Schema"
 import { parseSync, Visitor } from "rolldown/utils"
 import type { ESTree } from "rolldown/utils"
 import { digest } from "./Project.ts"
 
-export interface Mutant {
+const Mutant = Schema.Struct({
   /** A digest of the file, the function, the original text and its replacement. No line number enters it. */
-  readonly id: string
-  readonly file: string
-  readonly line: number
+  id: Schema.String,
+  file: Schema.String,
+  line: Schema.Number,
   /** The named functions around the mutant, outermost first, joined by dots. */
-  readonly within: string
-  readonly original: string
-  readonly replacement: string
-}
+  within: Schema.String,
+  original: Schema.String,
+  replacement: Schema.String
+})
+export type Mutant = typeof Mutant.Type
 
-export interface Instrumented {
+export const Instrumented = Schema.Struct({
   /** The source with all of its mutants, each behind a switch that an environment variable selects. */
-  readonly text: string
-  readonly mutants: ReadonlyArray<Mutant>
-}
+  text: Schema.String,
+  mutants: Schema.Array(Mutant)
+})
+export type Instrumented = typeof Instrumented.Type
 
 /** Both numbers count from 0. */
 interface Position {

@@ -1,31 +1,40 @@
 /** Judges one mutant: runs the tests that reach it, cheapest first, until one fails. */
+import * as Schema from "effect/Schema"
 import type { Cache } from "./Cache.ts"
-import type { Coverage, Job, Outcome } from "./Job.ts"
+import type { Job, Outcome } from "./Job.ts"
 import { digest } from "./Project.ts"
 import type { Sandbox } from "./Sandbox.ts"
 
-export type Verdict =
-  | { readonly type: "killed"; readonly by: string; readonly test: string | undefined; readonly message: string }
+const by = Schema.String
+const message = Schema.String
+
+const Verdict = Schema.Union([
+  Schema.Struct({ type: Schema.Literal("killed"), by, test: Schema.optional(Schema.String), message }),
   /** The tests did not end. That is no kill: no assertion failed. */
-  | { readonly type: "timeout"; readonly by: string }
+  Schema.Struct({ type: Schema.Literal("timeout"), by }),
   /** A test failed, but it also fails without the mutant, or it passed when repeated. */
-  | { readonly type: "flaky"; readonly by: string; readonly message: string }
+  Schema.Struct({ type: Schema.Literal("flaky"), by, message }),
   /** `tests` reach the mutant and pass; `overBudget` more reach it and were not run. */
-  | { readonly type: "survived"; readonly tests: number; readonly overBudget: number }
+  Schema.Struct({ type: Schema.Literal("survived"), tests: Schema.Number, overBudget: Schema.Number })
+])
+export type Verdict = typeof Verdict.Type
 
 export class BaselineFailed extends Error {}
 
+const MutantIds = Schema.Array(Schema.String)
+
 /** A test file's run without a mutant. */
-interface Baseline {
-  readonly file: string
-  readonly fingerprint: string
-  readonly tests: Readonly<Record<string, Coverage>>
+const Baseline = Schema.Struct({
+  file: Schema.String,
+  fingerprint: Schema.String,
+  tests: Schema.Record(Schema.String, Schema.Struct({ reached: MutantIds, cpuMs: Schema.Number })),
   /** Mutants that any test of the file may depend on: those reached by imports, hooks and started processes. */
-  readonly shared: ReadonlyArray<string>
+  shared: MutantIds,
   /** CPU time of the processes that the tests started. Such tests share servers, so their file runs as a whole. */
-  readonly processesMs: number
-  readonly wallMs: number
-}
+  processesMs: Schema.Number,
+  wallMs: Schema.Number
+})
+type Baseline = typeof Baseline.Type
 
 /** Tests of one file. */
 interface Selection {
@@ -98,7 +107,7 @@ export class Tester {
     const chosen = withinBudget(all, this.#options.budgetMs)
     const { cache } = this.#options
     const keyOf = ({ baseline, tests }: Selection): string => digest(baseline.fingerprint, mutant, ...tests.toSorted())
-    const earlier = chosen.map((selection) => cache.get<Verdict>(keyOf(selection)))
+    const earlier = chosen.map((selection) => cache.get(keyOf(selection), Verdict))
     const earlierKill = earlier.find((verdict) => verdict?.type === "killed")
     if (earlierKill !== undefined) return earlierKill
     let undecided: Verdict | undefined
@@ -116,7 +125,7 @@ export class Tester {
     const known = this.#baselines.get(file)
     if (known !== undefined) return known
     const fingerprint = digest(sandbox.fingerprint(file), String(skippedTests))
-    let baseline = cache.get<Baseline>(fingerprint)
+    let baseline = cache.get(fingerprint, Baseline)
     if (baseline === undefined) {
       onProgress(`baseline of ${file}`)
       const job = { file, skipped: skippedTests?.source, cpuLimitMs: baselineLimitMs, wallLimitMs: baselineLimitMs }
@@ -148,7 +157,8 @@ export class Tester {
   async #passesAlone(selection: Selection): Promise<boolean> {
     const { cache } = this.#options
     const key = digest(selection.baseline.fingerprint, "alone", ...selection.tests)
-    return cache.get<true>(key) ?? ((await this.#run(selection)).type === "passed" && cache.set(key, true))
+    return cache.get(key, Schema.Literal(true))
+      ?? ((await this.#run(selection)).type === "passed" && cache.set(key, true))
   }
 
   async #run({ baseline: { file, wallMs }, cpuMs, tests }: Selection, mutant?: string): Promise<Outcome> {
