@@ -2,8 +2,12 @@
 export PATH := justfile_directory() / "node_modules/.bin" + ":" + env("PATH")
 # Checks and tests start hundreds of processes: what Node has compiled for one, the next ones read.
 export NODE_COMPILE_CACHE := justfile_directory() / ".cache/node"
+export DPRINT_CACHE_DIR := justfile_directory() / ".cache/dprint"
 
 set positional-arguments
+
+# The formatter skips the files that the linter skips.
+older := "--excludes $(grep -v '^#' .oxlintignore)"
 
 # List the recipes.
 default:
@@ -18,12 +22,17 @@ setup:
 check *ARGS: setup
     @node cli/main.ts check "$@"
 
-# The type checker, the linter and the quick tests. With --all, every test; with a path, the tests there.
+# The type checker, the linter, the formatter's check and the quick tests. With --all, every test; with a path, the tests there.
 test *ARGS: setup
     @tsc -p . && tsc -p check/tools/pages/browser && tsc -p check/playground/page
     @oxlint --ignore-path=.oxlintignore
+    @dprint check --log-level warn {{ older }} || { echo 'The layout differs: run "npx --yes rust-just format"' >&2; exit 1; }
     @node test/support/Program.ts
     @case "${1-}" in "") vitest run --mode quick;; --all) shift; vitest run "$@";; *) vitest run "$@";; esac
+
+# Format the code. The files in .oxlintignore stay as they are.
+format: setup
+    @dprint fmt {{ older }}
 
 # Any command: `just lockstep explore election`.
 [no-exit-message]
