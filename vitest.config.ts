@@ -56,7 +56,9 @@ const slow = [
 
 export default defineConfig(({ mode }) => ({
   // The examples import the library by the name that it has in the package.
-  resolve: { alias: [{ find: /^lockstep\/protocol$/, replacement: `${import.meta.dirname}/check/tools/protocol/index.ts` }] },
+  resolve: {
+    alias: [{ find: /^lockstep\/protocol$/, replacement: `${import.meta.dirname}/check/tools/protocol/index.ts` }]
+  },
   test: {
     exclude: [...defaultExclude, ".cache/**", "dist/**", ...(mode === "quick" ? slow : [])],
     setupFiles: ["test/support/titles.ts"],

@@ -11,7 +11,8 @@ import { grouped } from "../check/tools/support/figures.ts"
 /** A run of three servers: each leads for a hundred entries, and has each of them stored and committed by all. */
 const run = function*(terms: number): Generator<string> {
   const nodes = ["s1", "s2", "s3"]
-  const line = (node: string, term: number, vote: string | null, rest: object) => `${JSON.stringify({ node, term, vote, ...rest })}\n`
+  const line = (node: string, term: number, vote: string | null, rest: object) =>
+    `${JSON.stringify({ node, term, vote, ...rest })}\n`
   for (const node of nodes) yield line(node, 0, null, { last: [0, 0], commit: 0 })
   for (let [term, index] = [1, 0]; term <= terms; term++) {
     const leader = nodes[term % 3]!
@@ -38,7 +39,9 @@ export const conformance = async (): Promise<string> => {
     const { lines, status } = await judge([file])
     const { system, user } = process.cpuUsage(start)
     const seconds = (system + user) / 1e6
-    return `Lines of any Raft: ${grouped(lines)} (${(statSync(file).size / 1e6).toFixed(0)} MB) ${status} in ${seconds.toFixed(1)} s of processor time: ${grouped(Math.round(lines / seconds))} lines/s`
+    return `Lines of any Raft: ${grouped(lines)} (${(statSync(file).size / 1e6).toFixed(0)} MB) ${status} in ${
+      seconds.toFixed(1)
+    } s of processor time: ${grouped(Math.round(lines / seconds))} lines/s`
   } finally {
     rmSync(folder, { recursive: true })
   }

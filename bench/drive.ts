@@ -44,8 +44,8 @@ const searchOnce = async (adapter: Adapter, options: Options): Promise<{ steps: 
   const report = await drive(adapter, options)
   if (report.verdict !== "violated") return { steps: Infinity, outcome: report.verdict }
   const { violation, transcript, search, loss } = report.finding
-  const outcome = `${violation.rule}, ${transcript.length} steps, ${JSON.stringify(search)}, ` +
-    (loss ? `${loss.violation.rule} in ${loss.transcript.length} steps` : "no further loss")
+  const outcome = `${violation.rule}, ${transcript.length} steps, ${JSON.stringify(search)}, `
+    + (loss ? `${loss.violation.rule} in ${loss.transcript.length} steps` : "no further loss")
   return { steps: report.summary.steps, outcome }
 }
 

@@ -31,14 +31,23 @@ const heapUsed = (): number => {
 
 const text = (n: number, length = 16): string => `${n}`.padStart(length, "k")
 
-const command = (n: number, operation: Operation, first = n + 1): Request =>
-  ({ type: "command", session: 1, seq: n + 1, first, operation })
+const command = (n: number, operation: Operation, first = n + 1): Request => ({
+  type: "command",
+  session: 1,
+  seq: n + 1,
+  first,
+  operation
+})
 
 const open: Request = { type: "open", timeout: year }
 
 const workloads: ReadonlyArray<readonly [name: string, count: number, request: (n: number) => Request]> = [
   ["key of 16 bytes, value of 16", 100_000, (n) => command(n, { op: "put", key: text(n), value: text(n) })],
-  ["the same with a TTL", 100_000, (n) => command(n, { op: "swap", from: [], to: [[text(n), text(n)]], lives: [[text(n), year]] })],
+  [
+    "the same with a TTL",
+    100_000,
+    (n) => command(n, { op: "swap", from: [], to: [[text(n), text(n)]], lives: [[text(n), year]] })
+  ],
   ["key of 16 bytes, value of 1,000", 20_000, (n) => command(n, { op: "put", key: text(n), value: text(n, 1000) })],
   ["key of 16 bytes, value of 100,000", 500, (n) => command(n, { op: "put", key: text(n), value: text(n, 100_000) })],
   ["session", 100_000, () => open],
@@ -72,7 +81,9 @@ const measure = (count: number, request: (n: number) => Request): Record<"state"
 /** The text of a snapshot, made without its state. */
 function* snapshotText(count: number): Generator<string> {
   const places = Uint32Array.from({ length: count }, (_, n) => placeOfKey(text(n)))
-  const order = Uint32Array.from(places, (_, n) => n).toSorted((a, b) => places[a]! - places[b]! || (text(a) < text(b) ? -1 : 1))
+  const order = Uint32Array.from(places, (_, n) => n).toSorted((a, b) =>
+    places[a]! - places[b]! || (text(a) < text(b) ? -1 : 1)
+  )
   yield `0 ${count} `
   for (const n of order) yield netstring(text(n)) + netstring(text(n))
   yield "0 "

@@ -36,7 +36,8 @@ const cpuClocks = async (page: Page): Promise<(clock: "ProcessTime" | "ThreadTim
 }
 
 /** Presses a key, and waits until the next frame is drawn. */
-const press = (key: string): string => `new Promise((done) => {
+const press = (key: string): string =>
+  `new Promise((done) => {
   document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "${key}", bubbles: true }))
   requestAnimationFrame(() => setTimeout(done))
 })`

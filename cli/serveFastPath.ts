@@ -22,10 +22,20 @@ export const options = {
 /** The flags, or `undefined` where there is anything to explain: a mistake, or `--help`. */
 export const servingFlags = (args: ReadonlyArray<string>): ServingFlags | undefined => {
   try {
-    const { clients, cluster, data, http, id, join = false, peers, trace } = parseArgs({ args: [...args], options }).values
+    const { clients, cluster, data, http, id, join = false, peers, trace } =
+      parseArgs({ args: [...args], options }).values
     if (cluster === undefined || data === undefined || id === undefined) return undefined
     const given = Option.fromUndefinedOr
-    return { cluster, data, id, join, trace: given(trace), peers: given(peers), clients: given(clients), http: given(http) }
+    return {
+      cluster,
+      data,
+      id,
+      join,
+      trace: given(trace),
+      peers: given(peers),
+      clients: given(clients),
+      http: given(http)
+    }
   } catch {
     return undefined
   }

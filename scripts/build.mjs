@@ -49,5 +49,6 @@ const callers = globSync("src/**/*.ts").filter((path) => /\/raft\b/.test(readFil
 for (const path of ["src/raft", "src/kv", "check/models/proof", ...callers]) {
   cpSync(path, `dist/sources/${path}`, { recursive: true })
 }
-for (const name of readdirSync("check/tools/pages/browser")) if (name.startsWith("page.")) copy(`check/tools/pages/browser/${name}`)
+for (const name of readdirSync("check/tools/pages/browser"))
+  if (name.startsWith("page.")) copy(`check/tools/pages/browser/${name}`)
 for (const name of ["README.md", "bundles", "etcd"]) copy(`check/runs/histories/${name}`)

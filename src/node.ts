@@ -6,7 +6,9 @@ const [oldestMajor, oldestMinor] = [22, 19]
 
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number)
 if (major < oldestMajor || (major === oldestMajor && minor < oldestMinor)) {
-  throw new Error(`Lockstep needs Node ${oldestMajor}.${oldestMinor} or newer, and this is Node ${process.versions.node}`)
+  throw new Error(
+    `Lockstep needs Node ${oldestMajor}.${oldestMinor} or newer, and this is Node ${process.versions.node}`
+  )
 }
 
 export {}

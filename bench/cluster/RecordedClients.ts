@@ -28,22 +28,37 @@ export class RecordedClients {
   static readonly start = Effect.fnUntraced(function*(servers: ReadonlyArray<string>, count: number, rest = 0) {
     const clients = new RecordedClients()
     const remote = yield* Layer.build(layer({ servers: new Map(servers.map((at) => [at, addressOf(at)!])) }))
-    const fibers = yield* Effect.forEach(Array.from({ length: count }, (_, n) => n), (client) =>
-      Effect.flatMap(Effect.provideContext(makeClerk({ patience }), remote), (clerk) => {
-        let turn = client
-        const next = Effect.suspend(() => {
-          turn += 7
-          const key = `key${turn % keys}`
-          const isRead = turn % reads === 0
-          const value = isRead ? null : `${client}.${turn} ${filling}`
-          const call = clients.#moment()
-          return Effect.map(isRead ? clerk.get(key) : Effect.as(clerk.put(key, value!), null), (output) => {
-            clients.#history.push({ client, op: isRead ? "get" : "put", key, value, call, return: clients.#moment(), output })
+    const fibers = yield* Effect.forEach(
+      Array.from({ length: count }, (_, n) => n),
+      (client) =>
+        Effect.flatMap(Effect.provideContext(makeClerk({ patience }), remote), (clerk) => {
+          let turn = client
+          const next = Effect.suspend(() => {
+            turn += 7
+            const key = `key${turn % keys}`
+            const isRead = turn % reads === 0
+            const value = isRead ? null : `${client}.${turn} ${filling}`
+            const call = clients.#moment()
+            return Effect.map(isRead ? clerk.get(key) : Effect.as(clerk.put(key, value!), null), (output) => {
+              clients.#history.push({
+                client,
+                op: isRead ? "get" : "put",
+                key,
+                value,
+                call,
+                return: clients.#moment(),
+                output
+              })
+            })
           })
+          const body = rest === 0
+            ? next
+            : Effect.andThen(next, Effect.suspend(() => Effect.sleep(2 * rest * Math.random())))
+          return Effect.forkScoped(
+            Effect.orDie(Effect.whileLoop({ while: () => !clients.#isOver, body: () => body, step: () => {} }))
+          )
         })
-        const body = rest === 0 ? next : Effect.andThen(next, Effect.suspend(() => Effect.sleep(2 * rest * Math.random())))
-        return Effect.forkScoped(Effect.orDie(Effect.whileLoop({ while: () => !clients.#isOver, body: () => body, step: () => {} })))
-      }))
+    )
     return { clients, fibers }
   })
 

@@ -30,17 +30,23 @@ export class Writers {
   readonly #writes: Array<Write> = []
 
   /** So many, each with one write after the other to one of the keys after the other, for as long as the scope is open. */
-  static readonly start = Effect.fnUntraced(function*(cluster: ShardedProcesses, count: number, keys: ReadonlyArray<string>) {
-    const writers = new Writers()
-    const clerk = yield* clerkOf(cluster)
-    let turn = 0
-    const write = Effect.suspend(() => {
-      const called = performance.now()
-      return Effect.map(clerk.put(keys[turn++ % keys.length]!, value), () => void writers.#writes.push({ called, returned: performance.now() }))
-    })
-    for (let n = 0; n < count; n++) yield* Effect.forkScoped(Effect.forever(Effect.orDie(write)))
-    return writers
-  })
+  static readonly start = Effect.fnUntraced(
+    function*(cluster: ShardedProcesses, count: number, keys: ReadonlyArray<string>) {
+      const writers = new Writers()
+      const clerk = yield* clerkOf(cluster)
+      let turn = 0
+      const write = Effect.suspend(() => {
+        const called = performance.now()
+        return Effect.map(
+          clerk.put(keys[turn++ % keys.length]!, value),
+          () => void writers.#writes.push({ called, returned: performance.now() })
+        )
+      })
+      for (let n = 0; n < count; n++)
+        yield* Effect.forkScoped(Effect.forever(Effect.orDie(write)))
+      return writers
+    }
+  )
 
   /** Acknowledged writes per second. */
   rate(from: number, to: number): number {
@@ -49,7 +55,10 @@ export class Writers {
 
   /** Milliseconds that the longest write took of those that were under way then. */
   longest(from: number, to: number): number {
-    return this.#writes.reduce((most, { called, returned }) => called < to && returned >= from ? Math.max(most, returned - called) : most, 0)
+    return this.#writes.reduce(
+      (most, { called, returned }) => called < to && returned >= from ? Math.max(most, returned - called) : most,
+      0
+    )
   }
 }
 

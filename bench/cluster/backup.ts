@@ -31,7 +31,9 @@ const timed = async <A>(work: () => Promise<A>): Promise<readonly [A, number]> =
 
 /** What the largest server takes, in MB. */
 const memoryOf = ({ processes }: ServedCluster): number =>
-  Math.max(...processes.map(({ pid }) => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]) / 1000))
+  Math.max(
+    ...processes.map(({ pid }) => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]) / 1000)
+  )
 
 const fill = async (cluster: ServedCluster, count: number): Promise<void> => {
   const client = cluster.client()
@@ -70,7 +72,14 @@ const measure = async (cluster: ServedCluster, count: number) => {
   await cluster.killAll()
   for (const id of cluster.ids) rmSync(cluster.folderOf(id), { recursive: true })
   progress("restores")
-  const [command, ...args] = lockstep("restore", file, "--cluster", `${cluster.folderOf("s1")}.json`, "--data", data) as [string, ...Array<string>]
+  const [command, ...args] = lockstep(
+    "restore",
+    file,
+    "--cluster",
+    `${cluster.folderOf("s1")}.json`,
+    "--data",
+    data
+  ) as [string, ...Array<string>]
   const [, restoring] = await timed(() => promisify(execFile)(command, args))
   cluster.start()
   const client = cluster.client()
@@ -89,12 +98,18 @@ const run = async ({ json, megabytes }: { readonly json: boolean; readonly megab
     const found = await measure(cluster, 10 * megabytes)
     progress("")
     const { bytes, longestRead, memory, restoring, saving, starting, wrong } = found
-    console.log(json ? JSON.stringify(found) : [
-      `backup of ${grouped(bytes)} bytes: ${saving.toFixed(1)} s; the longest read meanwhile ${longestRead.toFixed(0)} ms`,
-      `restored for three servers: ${restoring.toFixed(1)} s`,
-      `first read after their start: ${starting.toFixed(1)} s; the largest server then has ${grouped(Math.round(memory))} MB`,
-      wrong === 0 ? "all that was looked at is there" : `${wrong} VALUES ARE MISSING`
-    ].join("\n"))
+    console.log(
+      json ? JSON.stringify(found) : [
+        `backup of ${grouped(bytes)} bytes: ${saving.toFixed(1)} s; the longest read meanwhile ${
+          longestRead.toFixed(0)
+        } ms`,
+        `restored for three servers: ${restoring.toFixed(1)} s`,
+        `first read after their start: ${starting.toFixed(1)} s; the largest server then has ${
+          grouped(Math.round(memory))
+        } MB`,
+        wrong === 0 ? "all that was looked at is there" : `${wrong} VALUES ARE MISSING`
+      ].join("\n")
+    )
     return wrong === 0
   } finally {
     await cluster.remove()

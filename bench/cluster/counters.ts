@@ -17,7 +17,10 @@ try {
   cluster.start()
   await cluster.leader()
   const ports = cluster.ids.map((id) => Number(cluster.ports[id]!.clients.split(":")[1]))
-  const all = Array.from({ length: clients }, (_, n) => new Redis({ port: ports[n % ports.length]!, host: "127.0.0.1" }))
+  const all = Array.from(
+    { length: clients },
+    (_, n) => new Redis({ port: ports[n % ports.length]!, host: "127.0.0.1" })
+  )
   await Promise.all(all.map((client) => client.get("counter")))
   const end = performance.now() + 1000 * seconds
   const seen = new Set<number>()
@@ -36,7 +39,9 @@ try {
   const value = Number(await all[0]!.get("counter"))
   for (const client of all) client.disconnect()
   const p99 = waits.sort((a, b) => a - b)[Math.floor(0.99 * waits.length)]!
-  console.log(`${clients} clients on 3 servers: ${Math.round(total / seconds)} increments a second, p99 ${p99.toFixed(1)} ms`)
+  console.log(
+    `${clients} clients on 3 servers: ${Math.round(total / seconds)} increments a second, p99 ${p99.toFixed(1)} ms`
+  )
   console.log(`each client between ${Math.min(...counts)} and ${Math.max(...counts)}; the counter says ${value}`)
   if (value !== total || seen.size !== total) throw new Error(`${total} were answered, ${seen.size} of them different`)
 } finally {

@@ -30,20 +30,24 @@ const admin = async (cluster: ServedCluster, ...args: ReadonlyArray<string>): Pr
 }
 
 /** Runs a trial on a cluster with these fields in its cluster file, and a Redis client of s3. */
-const on = (fields: object, trial: (cluster: ServedCluster, redis: Redis) => Promise<string>) => async (): Promise<string> => {
-  const cluster = await ServedCluster.make({ commandTimeout: 60_000, ...fields })
-  const redis = new Redis(`redis://${cluster.ports["s3"]!.clients}`, { maxRetriesPerRequest: null }).on("error", () => {})
-  try {
-    cluster.start()
-    await redis.ping()
-    if ("groups" in fields) await admin(cluster, "join", "1")
-    await redis.set("first", "v")
-    return await trial(cluster, redis)
-  } finally {
-    redis.disconnect()
-    await cluster.remove()
+const on =
+  (fields: object, trial: (cluster: ServedCluster, redis: Redis) => Promise<string>) => async (): Promise<string> => {
+    const cluster = await ServedCluster.make({ commandTimeout: 60_000, ...fields })
+    const redis = new Redis(`redis://${cluster.ports["s3"]!.clients}`, { maxRetriesPerRequest: null }).on(
+      "error",
+      () => {}
+    )
+    try {
+      cluster.start()
+      await redis.ping()
+      if ("groups" in fields) await admin(cluster, "join", "1")
+      await redis.set("first", "v")
+      return await trial(cluster, redis)
+    } finally {
+      redis.disconnect()
+      await cluster.remove()
+    }
   }
-}
 
 const restart = async (cluster: ServedCluster, id: string): Promise<void> => {
   const server = cluster.processes[all.indexOf(id)]!
@@ -69,7 +73,11 @@ const keysAt = async (cluster: ServedCluster): Promise<number> => {
   return (status.groups?.["1"] ?? status).keys
 }
 
-const quietKey = (then: (cluster: ServedCluster) => Promise<void>) => async (cluster: ServedCluster, redis: Redis): Promise<string> => {
+const quietKey = (then: (cluster: ServedCluster) => Promise<void>) =>
+async (
+  cluster: ServedCluster,
+  redis: Redis
+): Promise<string> => {
   await redis.set("k", "v", "PX", 4000)
   await sleep(8000)
   await then(cluster)
@@ -104,16 +112,20 @@ const longest = async (call: () => Promise<unknown>, goesOn: () => boolean): Pro
  */
 const mass = async (cluster: ServedCluster, redis: Redis): Promise<string> => {
   const deadline = performance.now() + 150_000
-  const servers = new Map(all.map((id) => [id, { host: "127.0.0.1", port: Number(cluster.ports[id]!.clients.split(":")[1]) }]))
-  await Effect.runPromise(Effect.gen(function*() {
-    const clerk = yield* makeClerk()
-    for (let first = 0; first < massKeys; first += 10_000) {
-      const to = Array.from({ length: 10_000 }, (_, n) => [`key:${first + n}`, "value"] as const)
-      const ttlMs = Math.round(deadline - performance.now())
-      if (ttlMs < 5000) throw new Error("the keys could not be written in time")
-      yield* clerk.execute({ op: "swap", from: [], to, lives: to.map(([key]) => [key, ttlMs]) })
-    }
-  }).pipe(Effect.provide(layer({ servers })), Effect.scoped))
+  const servers = new Map(
+    all.map((id) => [id, { host: "127.0.0.1", port: Number(cluster.ports[id]!.clients.split(":")[1]) }])
+  )
+  await Effect.runPromise(
+    Effect.gen(function*() {
+      const clerk = yield* makeClerk()
+      for (let first = 0; first < massKeys; first += 10_000) {
+        const to = Array.from({ length: 10_000 }, (_, n) => [`key:${first + n}`, "value"] as const)
+        const ttlMs = Math.round(deadline - performance.now())
+        if (ttlMs < 5000) throw new Error("the keys could not be written in time")
+        yield* clerk.execute({ op: "swap", from: [], to, lives: to.map(([key]) => [key, ttlMs]) })
+      }
+    }).pipe(Effect.provide(layer({ servers })), Effect.scoped)
+  )
   const other = redis.duplicate()
   const latencies = async (until: Promise<unknown>): Promise<string> => {
     let goesOn = true
@@ -141,7 +153,11 @@ const slices = async (): Promise<string> => {
   const lines = [100_000, 200_000, massKeys].map((count) => {
     const keys = Array.from({ length: count }, (_, n) => `key:${n}`)
     const data = Table.tableOf(keys.map((key) => [key, "value"]))
-    const state: MeasuredKV = { ...mapMachine.init, data, ends: Table.tableOf(keys.map((key) => [key, 1]), (end) => end) }
+    const state: MeasuredKV = {
+      ...mapMachine.init,
+      data,
+      ends: Table.tableOf(keys.map((key) => [key, 1]), (end) => end)
+    }
     const entry = { type: "command", term: 1, value: mapMachine.encode(pulse, 2, state) } as const
     const sweeper = new Sweeper(mapMachine)
     const turns: Array<number> = []
@@ -154,7 +170,9 @@ const slices = async (): Promise<string> => {
       turns.push((system + user) / 1000)
     }
     const sum = turns.reduce((a, b) => a + b)
-    return `${count} keys: ${sum.toFixed(0)} ms of CPU in ${turns.length} turns, the longest ${Math.max(...turns).toFixed(1)} ms`
+    return `${count} keys: ${sum.toFixed(0)} ms of CPU in ${turns.length} turns, the longest ${
+      Math.max(...turns).toFixed(1)
+    } ms`
   })
   return lines.join("; ")
 }
@@ -173,10 +191,13 @@ const trials: Readonly<Record<string, () => Promise<string>>> = {
     heldThrough(redis, async () => {
       for (const id of all) await restart(cluster, id)
     })),
-  restart: on({}, quietKey(async (cluster) => {
-    await cluster.killAll()
-    cluster.start()
-  })),
+  restart: on(
+    {},
+    quietKey(async (cluster) => {
+      await cluster.killAll()
+      cluster.start()
+    })
+  ),
   move: on({ ...sharded, shards: 1 }, async (cluster, redis) => {
     await admin(cluster, "join", "2")
     return quietKey(async () => {

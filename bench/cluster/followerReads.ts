@@ -37,7 +37,13 @@ export interface Spread extends Figures {
   readonly asked: number
 }
 
-const measure = async (program: string, cluster: Cluster, asked: number, seconds: number, reads = 100): Promise<Figures> => {
+const measure = async (
+  program: string,
+  cluster: Cluster,
+  asked: number,
+  seconds: number,
+  reads = 100
+): Promise<Figures> => {
   const leader = await cluster.leader()
   const some = [leader, ...cluster.members.filter((member) => member !== leader)].slice(0, asked)
   const used = () => cluster.members.map((member) => cluster.cpuMs([member]))
@@ -56,11 +62,18 @@ const measure = async (program: string, cluster: Cluster, asked: number, seconds
 
 /** Whether the busiest server has less to do for a read with each server more that is asked. */
 export const isRelieved = (rows: ReadonlyArray<Pick<Spread, "busiestUs" | "cluster">>): boolean =>
-  rows.length > 1 && rows.every((row, n) => rows[n - 1]?.cluster !== row.cluster || row.busiestUs < rows[n - 1]!.busiestUs)
+  rows.length > 1
+  && rows.every((row, n) => rows[n - 1]?.cluster !== row.cluster || row.busiestUs < rows[n - 1]!.busiestUs)
 
 const report = (rows: ReadonlyArray<Spread>): string =>
   columns([
-    ["servers asked", "reads/s", "cores in use: servers / load", "busiest server, µs a read", "so with a core each, at most"],
+    [
+      "servers asked",
+      "reads/s",
+      "cores in use: servers / load",
+      "busiest server, µs a read",
+      "so with a core each, at most"
+    ],
     ...rows.map(({ asked, busiestUs, cluster, loadUs, perSecond, serversUs }) => [
       `${asked} of ${cluster}`,
       grouped(perSecond),
@@ -90,7 +103,12 @@ export const benchFollowers = async (
     }
     for (const [n, asked] of counts.entries()) {
       const of = (name: keyof Figures) => median(runs[n]!.map((run) => run[name]))
-      const figures = { perSecond: of("perSecond"), busiestUs: of("busiestUs"), serversUs: of("serversUs"), loadUs: of("loadUs") }
+      const figures = {
+        perSecond: of("perSecond"),
+        busiestUs: of("busiestUs"),
+        serversUs: of("serversUs"),
+        loadUs: of("loadUs")
+      }
       rows.push({ cluster: [servers, ...flags].join(" "), asked, ...figures })
     }
   }

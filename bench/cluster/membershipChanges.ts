@@ -65,11 +65,29 @@ const clusterAt = Effect.fnUntraced(function*(ports: ReadonlyArray<number>) {
     return [id, { peers: peers!, clients: clients!, http: http! }]
   }))
   const file = join(folder, "cluster.json")
-  writeFileSync(file, JSON.stringify({ cluster: "bench", servers: Object.fromEntries(first.map((id) => [id, places.get(id)])), storage: "file" }))
+  writeFileSync(
+    file,
+    JSON.stringify({
+      cluster: "bench",
+      servers: Object.fromEntries(first.map((id) => [id, places.get(id)])),
+      storage: "file"
+    })
+  )
   /** Where a server is that isn't in the file. */
   const flagsOf = (id: string) => Object.entries(places.get(id)!).flatMap(([port, at]) => [`--${port}`, at])
   const processOf = (id: string, ...joins: ReadonlyArray<string>) => {
-    const command = [process.execPath, lockstepProgram, "serve", "--cluster", file, "--id", id, "--data", join(folder, id), ...joins]
+    const command = [
+      process.execPath,
+      lockstepProgram,
+      "serve",
+      "--cluster",
+      file,
+      "--id",
+      id,
+      "--data",
+      join(folder, id),
+      ...joins
+    ]
     return new ServerProcess(id, command, join(folder, `${id}.log`))
   }
   const servers = first.map((id) => processOf(id))
@@ -95,7 +113,9 @@ const clusterAt = Effect.fnUntraced(function*(ports: ReadonlyArray<number>) {
       }, betweenLooks)
     })
   const admin = (...args: ReadonlyArray<string>) =>
-    Effect.promise(() => execute(process.execPath, [lockstepProgram, "admin", ...args, "--cluster", file], { timeout: 300_000 }))
+    Effect.promise(() =>
+      execute(process.execPath, [lockstepProgram, "admin", ...args, "--cluster", file], { timeout: 300_000 })
+    )
   for (const server of servers) server.start()
   yield* areWell(first, first[0]!)
   /** One after the other; the next one once all are well. */
@@ -109,7 +129,12 @@ const clusterAt = Effect.fnUntraced(function*(ports: ReadonlyArray<number>) {
     joining.get(id)!.start()
     return admin("add", id, ...flagsOf(id))
   }
-  return { clients: first.map((id) => places.get(id)!.clients), restart, add, remove: (...ids: ReadonlyArray<string>) => admin("remove", ...ids) }
+  return {
+    clients: first.map((id) => places.get(id)!.clients),
+    restart,
+    add,
+    remove: (...ids: ReadonlyArray<string>) => admin("remove", ...ids)
+  }
 })
 
 const percent = (part: number): string => `${(100 * part).toFixed(0)} %`
@@ -145,7 +170,9 @@ const measured = (seconds: number, rest: number) =>
       const after = yield* steady
       const then = clients.during(from, to)
       const ratio = then.rate / usual.rate
-      const rates = `${grouped(then.rate)} operations/s for ${((to - from) / 1000).toFixed(1)} s, ${percent(ratio)} of ${grouped(usual.rate)} before, ${percent(then.rate / after.rate)} of ${grouped(after.rate)} after`
+      const rates = `${grouped(then.rate)} operations/s for ${((to - from) / 1000).toFixed(1)} s, ${
+        percent(ratio)
+      } of ${grouped(usual.rate)} before, ${percent(then.rate / after.rate)} of ${grouped(after.rate)} after`
       return {
         row,
         found: `${rates}; the longest took ${then.longest.toFixed(0)} ms, ${usual.longest.toFixed(0)} ms before`,
@@ -178,30 +205,50 @@ const measured = (seconds: number, rest: number) =>
     yield* Effect.forEach(fibers, Fiber.join)
     progress("is it linearizable?")
     const { operations, verdict } = clients.judge()
-    const judged = { row: "what the clients saw", found: `${grouped(operations)} operations: ${verdict}`, goal: "linearizable", met: verdict === "ok" }
+    const judged = {
+      row: "what the clients saw",
+      found: `${grouped(operations)} operations: ${verdict}`,
+      goal: "linearizable",
+      met: verdict === "ok"
+    }
     return [...rows, judged].map((one) => rest === 0 ? one : { ...one, row: `${one.row}; clients rest ${rest} ms` })
   }).pipe(Effect.scoped)
 
 const simulated = (): ReadonlyArray<Result> => {
   progress("on virtual time")
   const { grown, shrunk } = growth(clientsCount)
-  return ([["3 servers become 5", grown], ["5 become 3, of whom 2 are new", shrunk]] as const).map(([row, { longestMs, ratio, takesMs, usualLongestMs }]) => ({
+  return ([["3 servers become 5", grown], ["5 become 3, of whom 2 are new", shrunk]] as const).map((
+    [row, { longestMs, ratio, takesMs, usualLongestMs }]
+  ) => ({
     row: `${row}; simulated, a machine each`,
-    found: `for ${(takesMs / 1000).toFixed(1)} s, ${percent(ratio)} of the first three; the longest took ${longestMs.toFixed(0)} ms, ${usualLongestMs.toFixed(0)} ms before`,
+    found: `for ${(takesMs / 1000).toFixed(1)} s, ${percent(ratio)} of the first three; the longest took ${
+      longestMs.toFixed(0)
+    } ms, ${usualLongestMs.toFixed(0)} ms before`,
     goal: `>= ${percent(leastRate)}`,
     met: ratio >= leastRate
   }))
 }
 
 /** Whether all goals are met. */
-export const benchMembers = async ({ json, seconds }: { readonly json: boolean; readonly seconds: number }): Promise<boolean> => {
-  const rows = [...await Effect.runPromise(measured(seconds, 0)), ...await Effect.runPromise(measured(seconds, rest)), ...simulated()]
+export const benchMembers = async (
+  { json, seconds }: { readonly json: boolean; readonly seconds: number }
+): Promise<boolean> => {
+  const rows = [
+    ...await Effect.runPromise(measured(seconds, 0)),
+    ...await Effect.runPromise(measured(seconds, rest)),
+    ...simulated()
+  ]
   progress("")
   const machine = thisMachine()
   console.log(
     json
       ? JSON.stringify({ machine, seconds, rows })
-      : `${table([`${clientsCount} clients`, "", "goal", ""], rows.map((one) => [one.row, one.found, one.goal, one.met === undefined ? "" : one.met ? "met" : "NOT MET"]))}\n\n${machine}`
+      : `${
+        table(
+          [`${clientsCount} clients`, "", "goal", ""],
+          rows.map((one) => [one.row, one.found, one.goal, one.met === undefined ? "" : one.met ? "met" : "NOT MET"])
+        )
+      }\n\n${machine}`
   )
   return rows.every(({ met }) => met !== false)
 }

@@ -42,12 +42,21 @@ export const relayBaseline = async (seconds: number): Promise<LoadResult> => {
   const processes = []
   try {
     for (const ports of [[otherPort], [port, otherPort]]) {
-      const child = spawn(process.execPath, [fileURLToPath(import.meta.url), ...ports.map(String)], { stdio: ["ignore", "pipe", "inherit"] })
+      const child = spawn(process.execPath, [fileURLToPath(import.meta.url), ...ports.map(String)], {
+        stdio: ["ignore", "pipe", "inherit"]
+      })
       endWithUs(child)
       processes.push(child)
       await once(child.stdout, "data")
     }
-    return await runLoad(await buildLoad(), { protocol: "resp", servers: [`${host}:${port}`], clients: 1, connections: 1, seconds, reads: 100 })
+    return await runLoad(await buildLoad(), {
+      protocol: "resp",
+      servers: [`${host}:${port}`],
+      clients: 1,
+      connections: 1,
+      seconds,
+      reads: 100
+    })
   } finally {
     for (const child of processes) child.kill()
   }

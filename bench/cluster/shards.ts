@@ -79,7 +79,11 @@ const betweenLooks = 250
 /** The shard goes to the other group; from when to when that was. */
 const move = Effect.fnUntraced(function*({ administrator }: ShardedProcesses) {
   const from = performance.now()
-  yield* administrator.change({ type: "move", shard: moving, group: holderOf(administrator.config, moving) === 1 ? 2 : 1 })
+  yield* administrator.change({
+    type: "move",
+    shard: moving,
+    group: holderOf(administrator.config, moving) === 1 ? 2 : 1
+  })
   yield* administrator.settles(betweenLooks)
   return [from, performance.now()] as const
 })
@@ -116,7 +120,9 @@ const groupRows = (seconds: number) =>
       const cores = (of: "servers" | "load") => ((after[of] - before[of]) / (to - from)).toFixed(2)
       rows.push({
         row: `writes/s, 64 clients, ${groups.length} ${groups.length === 1 ? "group" : "groups"}`,
-        found: `${grouped(writers.rate(from, to))}; of ${cpus().length} cores the servers use ${cores("servers")}, the load ${cores("load")}`,
+        found: `${grouped(writers.rate(from, to))}; of ${cpus().length} cores the servers use ${
+          cores("servers")
+        }, the load ${cores("load")}`,
         goal: "-"
       })
     }
@@ -182,7 +188,13 @@ const pauseOf = (megabytes: number) =>
     for (const start = performance.now(); moves.length < 3 && performance.now() - start < longestMoves;) {
       const [from, to] = yield* move(one)
       const frozen = Math.max(from, to - handover)
-      moves.push({ megabytes, pause: writers.longest(frozen, to), copied: writers.longest(from, frozen), whole: to - from, idle })
+      moves.push({
+        megabytes,
+        pause: writers.longest(frozen, to),
+        copied: writers.longest(from, frozen),
+        whole: to - from,
+        idle
+      })
       yield* Effect.sleep(500)
     }
     return moves.toSorted((a, b) => a.pause - b.pause)[Math.floor(moves.length / 2)]!
@@ -194,7 +206,9 @@ const unnoticed = 100
 
 const pauseRows = (pauses: ReadonlyArray<Pause>): ReadonlyArray<Result> =>
   pauses.map(({ copied, megabytes, pause, whole }, n) => {
-    const found = `${pause.toFixed(0)} ms; ${copied.toFixed(0)} ms while it was copied; the move took ${(whole / 1000).toFixed(1)} s`
+    const found = `${pause.toFixed(0)} ms; ${copied.toFixed(0)} ms while it was copied; the move took ${
+      (whole / 1000).toFixed(1)
+    } s`
     const row = { row: `pause of a shard of ${megabytes} MB`, found }
     const most = Math.max(unnoticed, mostGrowth * pauses[0]!.pause)
     return n === 0 ? { ...row, goal: "-" } : { ...row, goal: `<= ${most.toFixed(0)} ms`, met: pause <= most }
@@ -213,9 +227,17 @@ const idleRows = (pauses: ReadonlyArray<Pause>): ReadonlyArray<Result> =>
   })
 
 const picture = (pauses: ReadonlyArray<Pause>): string => {
-  const across: Axis = { title: "size of the shard, in MB", ticks: pauses.map(({ megabytes }) => megabytes), scale: "logarithmic" }
-  const curve = (name: string, colour: string, of: (pause: Pause) => number): Curve =>
-    ({ name, colour, marked: true, points: pauses.map((pause) => [pause.megabytes, of(pause)]) })
+  const across: Axis = {
+    title: "size of the shard, in MB",
+    ticks: pauses.map(({ megabytes }) => megabytes),
+    scale: "logarithmic"
+  }
+  const curve = (name: string, colour: string, of: (pause: Pause) => number): Curve => ({
+    name,
+    colour,
+    marked: true,
+    points: pauses.map((pause) => [pause.megabytes, of(pause)])
+  })
   const panel = (title: string, unit: string, curves: ReadonlyArray<Curve>): Panel => {
     const most = Math.max(...curves.flatMap(({ points }) => points.map(([, y]) => y)))
     return { title, across, up: { title: unit, ticks: ticksTo(most), scale: "linear" }, curves }
@@ -247,13 +269,16 @@ export const benchShards = async ({ json, seconds, sizes }: ShardsAsked): Promis
   const ended = await Effect.runPromise(Effect.timeoutOption(work, longestRun))
   progress("")
   all.push(...pauseRows(pauses), ...idleRows(pauses))
-  if (Option.isNone(ended)) all.push({ row: "the rest", found: `not measured within ${longestRun / 1000} s`, goal: "all of it", met: false })
+  if (Option.isNone(ended))
+    all.push({ row: "the rest", found: `not measured within ${longestRun / 1000} s`, goal: "all of it", met: false })
   const machine = thisMachine()
   const verdict = ({ met }: Result) => met === undefined ? "" : met ? "met" : "NOT MET"
   console.log(
     json
       ? JSON.stringify({ machine, seconds, rows: all, pauses })
-      : `${table(["shards", "", "goal", ""], all.map((one) => [one.row, one.found, one.goal, verdict(one)]))}\n\n${machine}; medians of up to 3 moves`
+      : `${
+        table(["shards", "", "goal", ""], all.map((one) => [one.row, one.found, one.goal, verdict(one)]))
+      }\n\n${machine}; medians of up to 3 moves`
   )
   if (pauses.length > 1) writeFileSync(fileURLToPath(new URL("shards.svg", import.meta.url)), picture(pauses))
   return all.every(({ met = true }) => met)

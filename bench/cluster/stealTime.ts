@@ -15,4 +15,5 @@ export const ticksIn = (stat: string): Ticks => {
 
 export const ticks = (): Ticks => ticksIn(readFileSync("/proc/stat", "utf8"))
 
-export const percentStolen = (before: Ticks, after: Ticks): number => 100 * (after.stolen - before.stolen) / (after.all - before.all)
+export const percentStolen = (before: Ticks, after: Ticks): number =>
+  100 * (after.stolen - before.stolen) / (after.all - before.all)

@@ -33,7 +33,9 @@ const shards = 2
 const servers = ["s1", "s2", "s3"]
 
 /** What is written, by the clients of which side. */
-const kinds: ReadonlyArray<{ readonly side: "etcd" | "Lockstep"; readonly written: string; readonly pairs?: Load["pairs"] }> = [
+const kinds: ReadonlyArray<
+  { readonly side: "etcd" | "Lockstep"; readonly written: string; readonly pairs?: Load["pairs"] }
+> = [
   { side: "etcd", written: "one key" },
   { side: "etcd", written: "two keys", pairs: { second: "same", shards: 1 } },
   { side: "Lockstep", written: "one key" },
@@ -47,14 +49,23 @@ const ours = Effect.gen(function*() {
     (folder) => Effect.sync(() => rmSync(folder, { recursive: true, force: true }))
   )
   removeWithUs(folder)
-  const one = yield* startShardedProcesses({ shards, groups: { 1: servers, 2: servers }, folder, program: [process.execPath, lockstepProgram], more: { storage: "file" } })
+  const one = yield* startShardedProcesses({
+    shards,
+    groups: { 1: servers, 2: servers },
+    folder,
+    program: [process.execPath, lockstepProgram],
+    more: { storage: "file" }
+  })
   yield* one.administrator.change({ type: "join", groups: [1, 2] })
   yield* one.administrator.settled
   return one.clients
 })
 
 const theirs = Effect.map(
-  Effect.acquireRelease(Effect.promise(() => Cluster.start(etcd)), (cluster) => Effect.promise(() => cluster[Symbol.asyncDispose]())),
+  Effect.acquireRelease(
+    Effect.promise(() => Cluster.start(etcd)),
+    (cluster) => Effect.promise(() => cluster[Symbol.asyncDispose]())
+  ),
   ({ members }) => members.map(({ clients }) => `127.0.0.1:${clients}`)
 )
 
@@ -105,7 +116,15 @@ const measured = ({ rounds, seconds }: TransactionsAsked) =>
       for (const [n, { side, written }] of kinds.entries()) {
         const single = kinds.findIndex((kind) => kind.side === side)
         const of = (name: "p50Ms" | "p99Ms") => median(runs[n]!.map((result) => result[name]))
-        rows.push({ side, written, clients, perSecond: rateOf(n), ratio: rateOf(n) / rateOf(single), p50Ms: of("p50Ms"), p99Ms: of("p99Ms") })
+        rows.push({
+          side,
+          written,
+          clients,
+          perSecond: rateOf(n),
+          ratio: rateOf(n) / rateOf(single),
+          p50Ms: of("p50Ms"),
+          p99Ms: of("p99Ms")
+        })
       }
     }
     return rows
@@ -117,12 +136,15 @@ export const benchTransactions = async (asked: TransactionsAsked): Promise<boole
   const rows = await Effect.runPromise(measured(asked))
   progress("")
   const machine = `${thisMachine()}, etcd ${version}`
-  const cells = rows.map(({ clients, p50Ms, p99Ms, perSecond, ratio, side, written }) =>
-    [String(clients), side, written, grouped(perSecond), ratio.toFixed(2), p50Ms.toFixed(1), p99Ms.toFixed(1)])
+  const cells = rows.map((
+    { clients, p50Ms, p99Ms, perSecond, ratio, side, written }
+  ) => [String(clients), side, written, grouped(perSecond), ratio.toFixed(2), p50Ms.toFixed(1), p99Ms.toFixed(1)])
   console.log(
     json
       ? JSON.stringify({ machine, rounds, seconds, rows })
-      : `${table(["clients", "", "a write", "writes/s", "of single ones", "p50 ms", "p99 ms"], cells)}\n\n${machine}; medians of ${rounds} × ${seconds} s`
+      : `${
+        table(["clients", "", "a write", "writes/s", "of single ones", "p50 ms", "p99 ms"], cells)
+      }\n\n${machine}; medians of ${rounds} × ${seconds} s`
   )
   return true
 }

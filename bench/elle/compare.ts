@@ -37,13 +37,15 @@ const outcomeOf = (ours: Verdict, theirs: Verdict, truth: Verdict): string => {
 }
 
 /** Elle has one more word for anomalies without predicates, and takes each client's order for that of time. */
-const common = (name: string): string => name.replace(/^(G-single|G-nonadjacent)-item/, "$1").replace(/-process$/, "-realtime")
+const common = (name: string): string =>
+  name.replace(/^(G-single|G-nonadjacent)-item/, "$1").replace(/-process$/, "-realtime")
 
 const compareRandom = async (elle: Elle, workload: Workload, histories: number, seed: number) => {
   const random = new Random(seed)
   const outcomes = new Map<string, { readonly counts: Map<Level, number>; readonly first: unknown }>()
   const count = (outcome: string, level: Level, example: unknown) => {
-    const { counts } = outcomes.get(outcome) ?? outcomes.set(outcome, { counts: new Map(), first: example }).get(outcome)!
+    const { counts } = outcomes.get(outcome)
+      ?? outcomes.set(outcome, { counts: new Map(), first: example }).get(outcome)!
     counts.set(level, (counts.get(level) ?? 0) + 1)
   }
   for (let n = 0; n < histories; n++) {
@@ -54,30 +56,55 @@ const compareRandom = async (elle: Elle, workload: Workload, histories: number, 
       const theirs = opinions.get(level)!
       const names = anomalies.map(({ name }) => name)
       const example = { level, ours: names, elle: theirs.anomalies, transactions }
-      const outcome = outcomeOf(verdict, theirs.verdict, verdict === theirs.verdict || holds(level, transactions) ? "ok" : "illegal")
+      const outcome = outcomeOf(
+        verdict,
+        theirs.verdict,
+        verdict === theirs.verdict || holds(level, transactions) ? "ok" : "illegal"
+      )
       if (outcome.startsWith("Lockstep is wrong")) process.exitCode = 1
       count(outcome, level, example)
-      if (outcome === "both illegal" && !names.some((name) => theirs.anomalies.map(common).includes(common(name)))) count("  by other names", level, example)
+      if (outcome === "both illegal" && !names.some((name) => theirs.anomalies.map(common).includes(common(name))))
+        count("  by other names", level, example)
     }
   }
-  const row = (title: string, cells: ReadonlyArray<number | string>) => console.log(`${title.padEnd(32)}${cells.map((cell) => String(cell).padStart(20)).join("")}`)
+  const row = (title: string, cells: ReadonlyArray<number | string>) =>
+    console.log(`${title.padEnd(32)}${cells.map((cell) => String(cell).padStart(20)).join("")}`)
   row(`${workload}: ${histories} histories`, mainLevels)
   const sorted = [...outcomes].sort(([a], [b]) => order(a) - order(b))
   for (const [outcome, { counts }] of sorted) row(outcome, mainLevels.map((level) => counts.get(level) ?? 0))
-  for (const [outcome, { first }] of sorted) if (!outcome.startsWith("both")) console.log(`\n${outcome.trim()}, such as\n${JSON.stringify(first)}`)
+  for (const [outcome, { first }] of sorted)
+    if (!outcome.startsWith("both")) console.log(`\n${outcome.trim()}, such as\n${JSON.stringify(first)}`)
 }
 
 /** Agreement first, and then what isn't. */
-const order = (outcome: string): number => ["both ok", "both unknown", "both illegal", "  by other names"].indexOf(outcome) + (outcome.startsWith("both") || outcome.startsWith(" ") ? 0 : 9)
+const order = (outcome: string): number =>
+  ["both ok", "both unknown", "both illegal", "  by other names"].indexOf(outcome)
+  + (outcome.startsWith("both") || outcome.startsWith(" ") ? 0 : 9)
 
 const compareFile = async (elle: Elle, file: string) => {
   const { histories: [report] } = await verifyFiles([file], { transactions: transactionsAt("strict-serializable") })
   const { anomalies, model, readSeconds, seconds, verdict } = report as TransactionsReport
   const theirs = await elle.judgeFile(resolve(file), model === "rw-register" ? "register" : "append")
   if (verdict !== theirs.verdict) process.exitCode = 1
-  const told = (who: string, x: { readonly verdict: string; readonly readSeconds: number; readonly seconds: number }, names: ReadonlyArray<string>) =>
-    `  ${who.padEnd(8)}  ${x.verdict.padEnd(7)}  read in ${x.readSeconds.toFixed(1)} s, checked in ${x.seconds.toFixed(1)} s  ${names.join(" ")}`
-  console.log([file, told("Lockstep", { verdict, readSeconds, seconds }, anomalies.map(({ name }) => name)), told("Elle", theirs, theirs.anomalies)].join("\n"))
+  const told = (
+    who: string,
+    x: { readonly verdict: string; readonly readSeconds: number; readonly seconds: number },
+    names: ReadonlyArray<string>
+  ) =>
+    `  ${who.padEnd(8)}  ${x.verdict.padEnd(7)}  read in ${x.readSeconds.toFixed(1)} s, checked in ${
+      x.seconds.toFixed(1)
+    } s  ${names.join(" ")}`
+  console.log(
+    [
+      file,
+      told(
+        "Lockstep",
+        { verdict, readSeconds, seconds },
+        anomalies.map(({ name }) => name)
+      ),
+      told("Elle", theirs, theirs.anomalies)
+    ].join("\n")
+  )
 }
 
 const text = { type: "string" } as const
@@ -93,7 +120,8 @@ const elle = new Elle(values.classpath)
 try {
   for (const file of files) await compareFile(elle, file)
   for (const workload of files.length > 0 ? [] : (["append", "register"] as const)) {
-    if (values.workload === undefined || values.workload === workload) await compareRandom(elle, workload, Number(values.histories), Number(values.seed))
+    if (values.workload === undefined || values.workload === workload)
+      await compareRandom(elle, workload, Number(values.histories), Number(values.seed))
   }
 } finally {
   elle.end()

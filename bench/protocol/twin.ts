@@ -30,10 +30,14 @@ export const twoPhase = (n: number): Protocol<State> => {
     actions: {
       Commit: (s) => s.tm === "init" && s.prepared.size === n && { tm: "committed", msgs: send(s, { type: "Commit" }) },
       Abort: (s) => s.tm === "init" && { tm: "aborted", msgs: send(s, { type: "Abort" }) },
-      Collect: each(rms, (s, rm) =>
-        s.tm === "init" && isSent(s, { type: "Prepared", rm }) && { prepared: new Set([...s.prepared, rm]) }),
-      Prepare: each(rms, (s, rm) =>
-        s.rm[rm] === "working" && { rm: become(s, rm, "prepared"), msgs: send(s, { type: "Prepared", rm }) }),
+      Collect: each(
+        rms,
+        (s, rm) => s.tm === "init" && isSent(s, { type: "Prepared", rm }) && { prepared: new Set([...s.prepared, rm]) }
+      ),
+      Prepare: each(
+        rms,
+        (s, rm) => s.rm[rm] === "working" && { rm: become(s, rm, "prepared"), msgs: send(s, { type: "Prepared", rm }) }
+      ),
       Refuse: each(rms, (s, rm) => s.rm[rm] === "working" && { rm: become(s, rm, "aborted") }),
       LearnCommit: each(rms, (s, rm) => isSent(s, { type: "Commit" }) && { rm: become(s, rm, "committed") }),
       LearnAbort: each(rms, (s, rm) => isSent(s, { type: "Abort" }) && { rm: become(s, rm, "aborted") })

@@ -1,8 +1,20 @@
 /** The rule files: the page carries them as text, to show, to mutate and to edit. */
 const namesByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
   "src/raft": [
-    "Alone", "Commit", "Election", "Membership", "Message", "Raft", "Read", "ReadRound", "Replication", "Server",
-    "Snapshot", "Transfer", "Vouch", "World"
+    "Alone",
+    "Commit",
+    "Election",
+    "Membership",
+    "Message",
+    "Raft",
+    "Read",
+    "ReadRound",
+    "Replication",
+    "Server",
+    "Snapshot",
+    "Transfer",
+    "Vouch",
+    "World"
   ],
   "src/kv": ["Client", "Locks", "Sessions"],
   "src/shards": ["Coordinator", "Group", "Intents"]

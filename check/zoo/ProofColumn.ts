@@ -22,8 +22,14 @@ export interface ProofRow {
 
 /** The proof implies these properties. */
 const implied = [
-  "ElectionSafety", "LogMatching", "LeaderCompleteness", "StateMachineSafety", "CommittedIsDurable", "MatchIndexIsTrue",
-  "ReadsAreFresh", "ServedReadsAreFresh"
+  "ElectionSafety",
+  "LogMatching",
+  "LeaderCompleteness",
+  "StateMachineSafety",
+  "CommittedIsDurable",
+  "MatchIndexIsTrue",
+  "ReadsAreFresh",
+  "ServedReadsAreFresh"
 ]
 
 /** These only hinder progress. A proof that fails on every change would fail on them too. */
@@ -40,7 +46,8 @@ const cellsOf = (row: ProofRow) =>
 
 export const proofFaults = (row: ProofRow): ReadonlyArray<string> =>
   cellsOf(row).flatMap(({ source, status, where }) => {
-    if (row.expected === "not proved" && status === "proved") return [`${row.id} is unsafe, yet its ${source} is proved`]
+    if (row.expected === "not proved" && status === "proved")
+      return [`${row.id} is unsafe, yet its ${source} is proved`]
     if (row.expected === "proved" && status !== "proved") {
       return [`${row.id} is safe, yet its ${source} is ${status}: ${where}`]
     }

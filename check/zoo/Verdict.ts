@@ -13,7 +13,8 @@ const fault = (line: string): Flaw => ({ line, undecided: false })
 const unknown = (line: string): Flaw => ({ line, undecided: true })
 
 const isOpen = (cell: Cell): boolean => cell.status !== "absent" && cell.undecided === true
-const noticing = ({ cells }: MutantRow): ReadonlyArray<Column> => columns.filter((column) => cells[column].status === "killed")
+const noticing = ({ cells }: MutantRow): ReadonlyArray<Column> =>
+  columns.filter((column) => cells[column].status === "killed")
 
 /**
  * What is noticed where there is no mistake. A column that didn't get to its end there matters only if some mutant is noticed by
@@ -30,7 +31,9 @@ const falseAlarms = ({ cells, title }: MutantRow, rows: ReadonlyArray<MutantRow>
       const by = noticing(row)
       return by.includes(column) && by.every((each) => open.includes(each))
     })
-    return resting.length === 0 ? [] : [unknown(`whether ${column} stays silent with ${title}, on which ${resting[0]!.id} rests: ${cell.reason}`)]
+    return resting.length === 0
+      ? []
+      : [unknown(`whether ${column} stays silent with ${title}, on which ${resting[0]!.id} rests: ${cell.reason}`)]
   })
 }
 
@@ -38,22 +41,27 @@ const falseAlarms = ({ cells, title }: MutantRow, rows: ReadonlyArray<MutantRow>
 const flawsOf = (row: MutantRow): ReadonlyArray<Flaw> => {
   const { cells, id, missing, title } = row
   const flaws: Array<Flaw> = []
-  const reasons = (of: ReadonlyArray<Column>) => of.flatMap((column) => {
-    const cell = cells[column]
-    return cell.status === "failed" ? [`; ${column}: ${cell.reason}`] : []
-  }).join("")
+  const reasons = (of: ReadonlyArray<Column>) =>
+    of.flatMap((column) => {
+      const cell = cells[column]
+      return cell.status === "failed" ? [`; ${column}: ${cell.reason}`] : []
+    }).join("")
   if (noticing(row).length === 0) {
     const open = columns.filter((column) => isOpen(cells[column]))
-    flaws.push(open.length > 0
-      ? unknown(`whether ${id} is killed (${title})${reasons(open)}`)
-      : fault(`${id} is unkilled (${title})${reasons(columns)}`))
+    flaws.push(
+      open.length > 0
+        ? unknown(`whether ${id} is killed (${title})${reasons(open)}`)
+        : fault(`${id} is unkilled (${title})${reasons(columns)}`)
+    )
   }
   if (missing.length > 0) {
     const { explorer } = cells
     const why = explorer.status === "failed" ? `: ${explorer.reason}` : ""
-    flaws.push(isOpen(explorer)
-      ? unknown(`whether the explorer finds ${missing.join(", ")} in ${id}${why}`)
-      : fault(`${id}: the explorer doesn't find ${missing.join(", ")}${why}`))
+    flaws.push(
+      isOpen(explorer)
+        ? unknown(`whether the explorer finds ${missing.join(", ")} in ${id}${why}`)
+        : fault(`${id}: the explorer doesn't find ${missing.join(", ")}${why}`)
+    )
   }
   const { pair } = cells
   if (pair.status === "failed" || pair.status === "silent") {

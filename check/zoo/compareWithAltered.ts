@@ -21,8 +21,10 @@ export const compareWithAltered = <A, M, G>(
 ): Promise<Comparison> => {
   const { graph } = exploration
   const { edges = (all) => all, initial = 0, world = (index) => graph.world(index) } = alteration
-  const explored = Array.from(graph.edges(), ({ actor, from, label, to }) =>
-    [from, layer.edgeLabel(label, layer.model.actors[actor]!), to] as const)
+  const explored = Array.from(
+    graph.edges(),
+    ({ actor, from, label, to }) => [from, layer.edgeLabel(label, layer.model.actors[actor]!), to] as const
+  )
   const spec = listedSpec(layer.module.name, { initial: [initial], edges: edges(explored) })
   return compareGraphs(spec, exploration, { ...layer, worldOf: ({ index }) => world(index as number) })
 }

@@ -78,7 +78,9 @@ class Prover {
     const failure = await orRefusal(() => this.#firstFailure(sources, source, own, expectedOf(mutant) === "not proved"))
     if (source === "code" && typeof failure !== "string") {
       const twins = await orRefusal(() => checkTwins(sources, { trusted: trustedFunctions, seed: 0 }))
-      const differing = twins instanceof Untranslatable ? undefined : twins.find(({ mismatch }) => mismatch !== undefined)
+      const differing = twins instanceof Untranslatable
+        ? undefined
+        : twins.find(({ mismatch }) => mismatch !== undefined)
       if (differing !== undefined) return { status: "refuted", where: `${differing.name} differs from its counterpart` }
       if (twins instanceof Untranslatable && failure === undefined) return { status: "refused", where: twins.message }
     }

@@ -39,14 +39,26 @@ const judged = (paths: ReadonlyArray<string>, signal: AbortSignal): Effect.Effec
     catch: (error) => error
   }).pipe(Effect.catch((error) => {
     if (signal.aborted) return Effect.succeed(undefined)
-    return error instanceof BadFile || error instanceof HistoryError ? Effect.fail(badInput(error.message)) : Effect.die(error)
+    return error instanceof BadFile || error instanceof HistoryError
+      ? Effect.fail(badInput(error.message))
+      : Effect.die(error)
   }))
 
 const verified = (path: string, asJson: boolean, signal: AbortSignal): Effect.Effect<Verified> =>
   Effect.promise(() =>
     verifyHistories({
-      ...defaults, paths: [path], json: asJson, verdictOnly: false,
-      model: undefined, format: undefined, fail: undefined, nil: undefined, keys: undefined, init: undefined, key: undefined, staleBound: undefined
+      ...defaults,
+      paths: [path],
+      json: asJson,
+      verdictOnly: false,
+      model: undefined,
+      format: undefined,
+      fail: undefined,
+      nil: undefined,
+      keys: undefined,
+      init: undefined,
+      key: undefined,
+      staleBound: undefined
     }, signal)
   )
 
@@ -59,13 +71,21 @@ export const conform = Command.make("conform", { files, history, html, json }, (
       ? undefined
       : (yield* honouringInterrupts((signal) => verified(Option.getOrThrow(flags.history), flags.json, signal))).value
     if (flags.json) {
-      const answers = { conformance: verdictData(verdict), ...beside?.text === undefined ? {} : { history: JSON.parse(beside.text) as unknown } }
+      const answers = {
+        conformance: verdictData(verdict),
+        ...beside?.text === undefined ? {} : { history: JSON.parse(beside.text) as unknown }
+      }
       yield* Console.log(JSON.stringify(answers, null, 2))
     } else {
-      yield* Console.log([verdictText(flags.files, verdict), ...beside?.text === undefined ? [] : [beside.text]].join("\n"))
+      yield* Console.log(
+        [verdictText(flags.files, verdict), ...beside?.text === undefined ? [] : [beside.text]].join("\n")
+      )
     }
     yield* writePage(flags.html, () => verdictPicture(nameOfAll(flags.files), verdict))
-    if (beside?.ending === "badInput" || beside?.ending === "interrupted") return yield* new Ending({ ending: beside.ending, message: beside.message })
-    if (verdict.status === "rejected" || beside?.ending === "violated") return yield* violated
-    if (verdict.status === "nothing" || beside?.ending === "undecided") return yield* undecided
+    if (beside?.ending === "badInput" || beside?.ending === "interrupted")
+      return yield* new Ending({ ending: beside.ending, message: beside.message })
+    if (verdict.status === "rejected" || beside?.ending === "violated")
+      return yield* violated
+    if (verdict.status === "nothing" || beside?.ending === "undecided")
+      return yield* undecided
   }))

@@ -20,7 +20,8 @@ const parameters = { module: moduleFile, driver, callTimeout, ...moduleFlags, ..
 
 export const cover = Command.make("cover", parameters, (flags) => {
   const seconds = Option.getOrUndefined(flags.callTimeout)
-  if (seconds !== undefined && seconds <= 0) return Effect.fail(badInput(`--call-timeout ${seconds}: expected more than 0`))
+  if (seconds !== undefined && seconds <= 0)
+    return Effect.fail(badInput(`--call-timeout ${seconds}: expected more than 0`))
   const options = { callTimeoutMs: seconds && 1000 * seconds }
   return checkFiles({ tool: "cover", spec: moduleOf(flags.module, flags), file: flags.driver, options }, flags)
 })

@@ -33,22 +33,26 @@ const name = Flag.String("name").pipe(
 )
 const flags = { servers, port, name, cluster: clusterFlag("cluster file to create"), json }
 
-export const init = Command.make("init", flags, Effect.fnUntraced(function*({ cluster, json, name, port, servers }) {
-  if (servers < 1 || servers > maxServers) return yield* badInput(`--servers ${servers}: expected 1 to ${maxServers}`)
-  const maxPort = 65_536 - 2 * step - servers
-  if (port < 1 || port > maxPort) return yield* badInput(`--port ${port}: expected 1 to ${maxPort}`)
-  if (name === "") return yield* badInput("--name: expected a name")
-  const ports = Array.from({ length: servers }, (_, n) => port + n)
-    .map((clients) => ({ clients, peers: clients + step, http: clients + 2 * step }))
-  yield* writeClusterFile(cluster, name, ports)
-  const commands = ports.map((_, n) => `s${n + 1}`).map((id) =>
-    cluster === defaultClusterFile
-      ? `lockstep serve --id ${id}`
-      : `lockstep serve --cluster ${cluster} --id ${id} --data ${defaultDataDirectory}/${id}`
-  )
-  yield* Console.log(
-    json
-      ? JSON.stringify({ file: cluster, commands }, null, 2)
-      : [`Wrote ${cluster}. Start each server in its own terminal:`, ...commands].join("\n  ")
-  )
-}))
+export const init = Command.make(
+  "init",
+  flags,
+  Effect.fnUntraced(function*({ cluster, json, name, port, servers }) {
+    if (servers < 1 || servers > maxServers) return yield* badInput(`--servers ${servers}: expected 1 to ${maxServers}`)
+    const maxPort = 65_536 - 2 * step - servers
+    if (port < 1 || port > maxPort) return yield* badInput(`--port ${port}: expected 1 to ${maxPort}`)
+    if (name === "") return yield* badInput("--name: expected a name")
+    const ports = Array.from({ length: servers }, (_, n) => port + n)
+      .map((clients) => ({ clients, peers: clients + step, http: clients + 2 * step }))
+    yield* writeClusterFile(cluster, name, ports)
+    const commands = ports.map((_, n) => `s${n + 1}`).map((id) =>
+      cluster === defaultClusterFile
+        ? `lockstep serve --id ${id}`
+        : `lockstep serve --cluster ${cluster} --id ${id} --data ${defaultDataDirectory}/${id}`
+    )
+    yield* Console.log(
+      json
+        ? JSON.stringify({ file: cluster, commands }, null, 2)
+        : [`Wrote ${cluster}. Start each server in its own terminal:`, ...commands].join("\n  ")
+    )
+  })
+)

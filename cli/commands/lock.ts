@@ -65,25 +65,39 @@ const grace = Flag.Finite("grace").pipe(
 )
 const { cluster, servers } = flags
 
-export const lock = Command.make("lock", { name, words, lease, wait, grace, servers, cluster }, Effect.fnUntraced(function*(given) {
-  const patience = Option.getOrElse(given.wait, () => Infinity)
-  if (!(given.lease >= 0.001)) return yield* badInput(`--lease ${given.lease}: expected more than 0`)
-  if (!Number.isSafeInteger(Math.round(1000 * given.lease))) return yield* badInput(`--lease ${given.lease}: too long`)
-  if (!(patience >= 0)) return yield* badInput(`--wait ${patience}: expected 0 or more`)
-  if (!(given.grace >= 0 && given.grace <= maxGrace)) {
-    return yield* badInput(`--grace ${given.grace}: expected 0 to ${maxGrace}`)
-  }
-  const options = yield* whom({ servers: Option.getOrUndefined(given.servers), cluster: Option.getOrUndefined(given.cluster), timeout: defaultTimeout, json: false })
-  if ("message" in options) return yield* badInput(options.message)
-  const code = yield* Effect.scoped(Effect.gen(function*() {
-    const clerk = yield* makeClerk()
-    const { lost, token } = yield* Effect.mapError(
-      take(clerk, given.name, { lease: Math.round(1000 * given.lease), patience: 1000 * patience }),
-      ({ message }) => new Ending({ ending: "undecided", message })
-    )
-    const isLost = new Ending({ ending: "violated", message: `the lock ${given.name} was lost, and the command was told to end` })
-    const job = run(given.words, { LOCKSTEP_LOCK: given.name, LOCKSTEP_TOKEN: `${token}` }, 1000 * given.grace)
-    return yield* Effect.raceFirst(job, Effect.andThen(lost, isLost))
-  })).pipe(Effect.provide(layer(options)))
-  if (code !== 0) return yield* new Ended({ code })
-}))
+export const lock = Command.make(
+  "lock",
+  { name, words, lease, wait, grace, servers, cluster },
+  Effect.fnUntraced(function*(given) {
+    const patience = Option.getOrElse(given.wait, () => Infinity)
+    if (!(given.lease >= 0.001)) return yield* badInput(`--lease ${given.lease}: expected more than 0`)
+    if (!Number.isSafeInteger(Math.round(1000 * given.lease)))
+      return yield* badInput(`--lease ${given.lease}: too long`)
+    if (!(patience >= 0))
+      return yield* badInput(`--wait ${patience}: expected 0 or more`)
+    if (!(given.grace >= 0 && given.grace <= maxGrace)) {
+      return yield* badInput(`--grace ${given.grace}: expected 0 to ${maxGrace}`)
+    }
+    const options = yield* whom({
+      servers: Option.getOrUndefined(given.servers),
+      cluster: Option.getOrUndefined(given.cluster),
+      timeout: defaultTimeout,
+      json: false
+    })
+    if ("message" in options) return yield* badInput(options.message)
+    const code = yield* Effect.scoped(Effect.gen(function*() {
+      const clerk = yield* makeClerk()
+      const { lost, token } = yield* Effect.mapError(
+        take(clerk, given.name, { lease: Math.round(1000 * given.lease), patience: 1000 * patience }),
+        ({ message }) => new Ending({ ending: "undecided", message })
+      )
+      const isLost = new Ending({
+        ending: "violated",
+        message: `the lock ${given.name} was lost, and the command was told to end`
+      })
+      const job = run(given.words, { LOCKSTEP_LOCK: given.name, LOCKSTEP_TOKEN: `${token}` }, 1000 * given.grace)
+      return yield* Effect.raceFirst(job, Effect.andThen(lost, isLost))
+    })).pipe(Effect.provide(layer(options)))
+    if (code !== 0) return yield* new Ended({ code })
+  })
+)

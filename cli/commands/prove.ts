@@ -66,44 +66,48 @@ const saveIn = (directory: string) => ({ name, source }: Obligation, query: stri
   }
 }
 
-export const prove = Command.make("prove", { source, only, seed, limit, workers, save, pin, json }, (flags) =>
-  Effect.gen(function*() {
-    const [pattern, threads] = [Option.getOrUndefined(flags.only), Option.getOrUndefined(flags.workers)]
-    yield* within("seed", flags.seed, 0, largest)
-    yield* within("limit", flags.limit, 1, largest)
-    yield* within("workers", threads ?? 1, 1, mostWorkers)
-    if (flags.pin && (pattern !== undefined || Option.isSome(flags.source))) {
-      return yield* badInput("--pin needs the whole proof: leave out --only and --source")
-    }
-    const selection = yield* Effect.try({
-      try: () => pattern === undefined ? undefined : new RegExp(pattern),
-      catch: (error) => badInput(`--only: ${(error as Error).message}`)
-    })
-    const inputs = flags.pin ? inputsDigest() : undefined
-    const { value: report } = yield* honouringInterrupts((signal) =>
-      withZ3(() =>
-        checkProof({
-          from: Option.isSome(flags.source) ? [flags.source.value] : undefined,
-          only: selection,
-          seed: flags.seed,
-          limit: flags.limit,
-          workers: threads,
-          signal,
-          onProgress: (line) => progress(line.slice(0, width - 1)),
-          onQuery: Option.getOrUndefined(Option.map(flags.save, saveIn))
-        })
+export const prove = Command.make(
+  "prove",
+  { source, only, seed, limit, workers, save, pin, json },
+  (flags) =>
+    Effect.gen(function*() {
+      const [pattern, threads] = [Option.getOrUndefined(flags.only), Option.getOrUndefined(flags.workers)]
+      yield* within("seed", flags.seed, 0, largest)
+      yield* within("limit", flags.limit, 1, largest)
+      yield* within("workers", threads ?? 1, 1, mostWorkers)
+      if (flags.pin && (pattern !== undefined || Option.isSome(flags.source))) {
+        return yield* badInput("--pin needs the whole proof: leave out --only and --source")
+      }
+      const selection = yield* Effect.try({
+        try: () => pattern === undefined ? undefined : new RegExp(pattern),
+        catch: (error) => badInput(`--only: ${(error as Error).message}`)
+      })
+      const inputs = flags.pin ? inputsDigest() : undefined
+      const { value: report } = yield* honouringInterrupts((signal) =>
+        withZ3(() =>
+          checkProof({
+            from: Option.isSome(flags.source) ? [flags.source.value] : undefined,
+            only: selection,
+            seed: flags.seed,
+            limit: flags.limit,
+            workers: threads,
+            signal,
+            onProgress: (line) => progress(line.slice(0, width - 1)),
+            onQuery: Option.getOrUndefined(Option.map(flags.save, saveIn))
+          })
+        )
       )
-    )
-    progress("")
-    const isEmpty = report.obligations.length + report.refusals.length === 0
-    if (isEmpty && report.verdict === "undecided" && !report.interrupted) {
-      return yield* badInput(`--only: no obligation matches ${pattern ?? ""}`)
-    }
-    yield* result(flags.json, report, reportText(report))
-    if (report.verdict === "refuted") return yield* violated
-    if (report.interrupted) return yield* interrupted
-    if (report.verdict === "undecided") return yield* undecided
-    if (inputs === undefined) return
-    if (inputs !== inputsDigest()) return yield* badInput("not pinned: the proof's inputs changed during the run")
-    yield* replaceFile(fileURLToPath(pinFile), pinText({ inputs, obligations: report.obligations.length }))
-  }))
+      progress("")
+      const isEmpty = report.obligations.length + report.refusals.length === 0
+      if (isEmpty && report.verdict === "undecided" && !report.interrupted) {
+        return yield* badInput(`--only: no obligation matches ${pattern ?? ""}`)
+      }
+      yield* result(flags.json, report, reportText(report))
+      if (report.verdict === "refuted") return yield* violated
+      if (report.interrupted) return yield* interrupted
+      if (report.verdict === "undecided") return yield* undecided
+      if (inputs === undefined) return
+      if (inputs !== inputsDigest()) return yield* badInput("not pinned: the proof's inputs changed during the run")
+      yield* replaceFile(fileURLToPath(pinFile), pinText({ inputs, obligations: report.obligations.length }))
+    })
+)

@@ -43,54 +43,78 @@ const id = Flag.String("id").pipe(
 )
 
 /** By which clusters with other groups are told apart. */
-const groupsText = (names: ReadonlyArray<string> | undefined, { hashTags = false, shards }: { readonly hashTags?: boolean; readonly shards?: number } = {}): string =>
-  names === undefined ? "without groups" : `of ${shards} shards${hashTags ? " with hash tags" : ""} and groups ${[...names].sort().join(", ")}`
+const groupsText = (
+  names: ReadonlyArray<string> | undefined,
+  { hashTags = false, shards }: { readonly hashTags?: boolean; readonly shards?: number } = {}
+): string =>
+  names === undefined
+    ? "without groups"
+    : `of ${shards} shards${hashTags ? " with hash tags" : ""} and groups ${[...names].sort().join(", ")}`
 
-export const restore = Command.make("restore", { file, cluster, data, id, check, json }, (flags) =>
-  Effect.gen(function*() {
-    const [clusterFile, directory] = [Option.getOrUndefined(flags.cluster), Option.getOrUndefined(flags.data)]
-    if (flags.check && clusterFile === undefined) return yield* verifyBackup(flags, yield* checkBackup(flags.file))
-    if (clusterFile === undefined) return yield* badInput("--cluster is required, except with --check")
-    if (!flags.check && directory === undefined) return yield* badInput("--data is required, except with --check")
-    const { cluster, configuration: { servers }, sharing, storage } = yield* readClusterFile(clusterFile)
-    const only = Option.getOrUndefined(flags.id)
-    if (only !== undefined && !servers.includes(only)) {
-      return yield* badInput(`${clusterFile}: no server ${only} (there are ${servers.join(", ")})`)
-    }
-    progress(`${flags.file}: verifying`)
-    const about = yield* checkBackup(flags.file)
-    const groups = sharing && new Map([...[...sharing.groups].map(([g, ids]) => [String(g), ids] as const), [controllerName, sharing.controller] as const])
-    const [theirs, ours] = [groupsText(about.groups && Object.keys(about.groups), about), groupsText(groups && [...groups.keys()], sharing)]
-    const cut = cutIn(flags.file, about)
-    const saved = groupsAmong(cut.keys())
-    if (theirs !== ours) {
-      const differs = `${flags.file} is of a cluster ${theirs}; ${clusterFile} has one ${ours}`
-      const isAlike = sharing !== undefined && sharing.shards === about.shards && sharing.hashTags === about.hashTags
-      if (!isAlike) return yield* badInput(differs)
-      // Groups that have left, or never joined, may be on one side only.
-      const reason = whyCutIsNotWhole(cut, saved.filter((group) => sharing.groups.has(group)))
-      if (reason !== undefined) return yield* badInput(`${differs}: ${reason}`)
-    } else if (sharing !== undefined && !flags.check) {
-      // An earlier version may have written such a backup, and it may be all that is left.
-      const reason = whyMissing(configsIn(controllerIn(cut)), saved)
-      if (reason !== undefined) yield* Console.error(`warning: ${flags.file} is not whole: ${reason}`)
-    }
-    if (epochAt(yield* Clock.currentTimeMillis) <= (about.epoch ?? 0)) {
-      return yield* badInput(`this machine's clock is behind the last restore in ${flags.file}: set the clock first`)
-    }
-    if (flags.check) return yield* verifyBackup(flags, about)
-    const folders = only === undefined
-      ? servers.map((one) => [one, path.join(directory!, one)] as const)
-      : [[only, directory!] as const]
-    for (const [one, folder] of folders) {
-      progress(`${folder}: writing`)
-      yield* Effect.scoped(restoreOne({ file: flags.file, about, cluster: { cluster, storage, servers, ...groups === undefined ? {} : { groups } }, id: one, folder }))
-    }
-    progress("")
-    const text = [
-      `${flags.file}: cluster ${JSON.stringify(about.cluster)} ${aboutText(about)}, of ${about.date}`,
-      ...folders.map(([one, folder]) => `${folder}: for ${one} of cluster ${JSON.stringify(cluster)}`),
-      ...caveatsOf(about)
-    ]
-    yield* result(flags.json, { backup: about, folders: Object.fromEntries(folders) }, text.join("\n"))
-  }))
+export const restore = Command.make(
+  "restore",
+  { file, cluster, data, id, check, json },
+  (flags) =>
+    Effect.gen(function*() {
+      const [clusterFile, directory] = [Option.getOrUndefined(flags.cluster), Option.getOrUndefined(flags.data)]
+      if (flags.check && clusterFile === undefined) return yield* verifyBackup(flags, yield* checkBackup(flags.file))
+      if (clusterFile === undefined) return yield* badInput("--cluster is required, except with --check")
+      if (!flags.check && directory === undefined) return yield* badInput("--data is required, except with --check")
+      const { cluster, configuration: { servers }, sharing, storage } = yield* readClusterFile(clusterFile)
+      const only = Option.getOrUndefined(flags.id)
+      if (only !== undefined && !servers.includes(only)) {
+        return yield* badInput(`${clusterFile}: no server ${only} (there are ${servers.join(", ")})`)
+      }
+      progress(`${flags.file}: verifying`)
+      const about = yield* checkBackup(flags.file)
+      const groups = sharing
+        && new Map([
+          ...[...sharing.groups].map(([g, ids]) => [String(g), ids] as const),
+          [controllerName, sharing.controller] as const
+        ])
+      const [theirs, ours] = [
+        groupsText(about.groups && Object.keys(about.groups), about),
+        groupsText(groups && [...groups.keys()], sharing)
+      ]
+      const cut = cutIn(flags.file, about)
+      const saved = groupsAmong(cut.keys())
+      if (theirs !== ours) {
+        const differs = `${flags.file} is of a cluster ${theirs}; ${clusterFile} has one ${ours}`
+        const isAlike = sharing !== undefined && sharing.shards === about.shards && sharing.hashTags === about.hashTags
+        if (!isAlike) return yield* badInput(differs)
+        // Groups that have left, or never joined, may be on one side only.
+        const reason = whyCutIsNotWhole(cut, saved.filter((group) => sharing.groups.has(group)))
+        if (reason !== undefined) return yield* badInput(`${differs}: ${reason}`)
+      } else if (sharing !== undefined && !flags.check) {
+        // An earlier version may have written such a backup, and it may be all that is left.
+        const reason = whyMissing(configsIn(controllerIn(cut)), saved)
+        if (reason !== undefined) yield* Console.error(`warning: ${flags.file} is not whole: ${reason}`)
+      }
+      if (epochAt(yield* Clock.currentTimeMillis) <= (about.epoch ?? 0)) {
+        return yield* badInput(`this machine's clock is behind the last restore in ${flags.file}: set the clock first`)
+      }
+      if (flags.check) return yield* verifyBackup(flags, about)
+      const folders = only === undefined
+        ? servers.map((one) => [one, path.join(directory!, one)] as const)
+        : [[only, directory!] as const]
+      for (const [one, folder] of folders) {
+        progress(`${folder}: writing`)
+        yield* Effect.scoped(
+          restoreOne({
+            file: flags.file,
+            about,
+            cluster: { cluster, storage, servers, ...groups === undefined ? {} : { groups } },
+            id: one,
+            folder
+          })
+        )
+      }
+      progress("")
+      const text = [
+        `${flags.file}: cluster ${JSON.stringify(about.cluster)} ${aboutText(about)}, of ${about.date}`,
+        ...folders.map(([one, folder]) => `${folder}: for ${one} of cluster ${JSON.stringify(cluster)}`),
+        ...caveatsOf(about)
+      ]
+      yield* result(flags.json, { backup: about, folders: Object.fromEntries(folders) }, text.join("\n"))
+    })
+)

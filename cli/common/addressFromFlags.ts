@@ -20,5 +20,7 @@ export const addressFromFlags = Effect.fnUntraced(function*(given: Ports) {
   }
   const { clients, http, peers } = found
   if (peers !== undefined && clients !== undefined) return { peers, clients, ...http === undefined ? {} : { http } }
-  return Object.keys(found).length === 0 ? undefined : yield* badInput("an address for --peers and one for --clients are needed")
+  return Object.keys(found).length === 0
+    ? undefined
+    : yield* badInput("an address for --peers and one for --clients are needed")
 })

@@ -23,7 +23,9 @@ import type { ReplyDecoder } from "./adminReplies.ts"
 export const defaultReplyTimeoutMs = 2000
 
 /** A server that does not reply within this many milliseconds is unreachable, unless the question allows more. */
-export const ReplyTimeout = Context.Reference<number>("lockstep/cli/ReplyTimeout", { defaultValue: () => defaultReplyTimeoutMs })
+export const ReplyTimeout = Context.Reference<number>("lockstep/cli/ReplyTimeout", {
+  defaultValue: () => defaultReplyTimeoutMs
+})
 
 export interface Question {
   readonly method: "GET" | "POST"
@@ -69,7 +71,9 @@ export const send = (
     const sent = tls === undefined
       ? ask(`http://${textOf(http)}${path}`, options, resolve)
       : askSecurely(`https://${textOf(http)}${path}`, { ...options, ...tlsOptions(tls), checkServerIdentity }, resolve)
-    sent.on("error", (error) => reject(explained(error, file))).end(body === undefined ? undefined : JSON.stringify(body))
+    sent.on("error", (error) => reject(explained(error, file))).end(
+      body === undefined ? undefined : JSON.stringify(body)
+    )
   })
 
 /** Fails with one line that says what is wrong with the body. */
@@ -97,29 +101,40 @@ const exchange = async (file: ClusterFile | undefined, http: Address, question: 
 /** The server's decoded reply, and its status code. A malformed reply counts as a lost one. */
 export const request = <A>({ http }: Pick<Place, "http">, question: Question, decode: ReplyDecoder<A>) => {
   if (http === undefined) return Effect.fail(new Unanswered({ message: "no http address is known", isUnsent: true }))
-  return Effect.flatMap(Effect.all([CurrentCluster, ReplyTimeout]), ([{ file }, timeoutMs]) => Effect.tryPromise({
-    try: async () => {
-      const { code, said } = await exchange(file, http, question, question.patience ?? timeoutMs)
-      if (code === 404) throw new Unanswered({ message: "the server runs an older version: upgrade all servers first", isUnsent: true, isOlder: true })
-      // A refused change is a reply like any other refusal, which its command reports without a retry.
-      if (code === 403 && question.method === "GET") {
-        throw new Unanswered({ message: reasonIn(code, said), isUnsent: true })
+  return Effect.flatMap(Effect.all([CurrentCluster, ReplyTimeout]), ([{ file }, timeoutMs]) =>
+    Effect.tryPromise({
+      try: async () => {
+        const { code, said } = await exchange(file, http, question, question.patience ?? timeoutMs)
+        if (code === 404)
+          throw new Unanswered({
+            message: "the server runs an older version: upgrade all servers first",
+            isUnsent: true,
+            isOlder: true
+          })
+        // A refused change is a reply like any other refusal, which its command reports without a retry.
+        if (code === 403 && question.method === "GET") {
+          throw new Unanswered({ message: reasonIn(code, said), isUnsent: true })
+        }
+        const decoded = decodeBody(said, decode)
+        if (Result.isSuccess(decoded)) return { code, answer: decoded.success }
+        throw new Error(
+          code === 200
+            ? `unexpected reply to ${question.method} ${question.path}: ${decoded.failure}`
+            : reasonIn(code, code === 403 ? said : "")
+        )
+      },
+      catch: (error) => {
+        if (error instanceof Unanswered) return error
+        const { code, message } = error as NodeJS.ErrnoException
+        return new Unanswered({ message, isUnsent: code === "ECONNREFUSED" })
       }
-      const decoded = decodeBody(said, decode)
-      if (Result.isSuccess(decoded)) return { code, answer: decoded.success }
-      throw new Error(code === 200
-        ? `unexpected reply to ${question.method} ${question.path}: ${decoded.failure}`
-        : reasonIn(code, code === 403 ? said : ""))
-    },
-    catch: (error) => {
-      if (error instanceof Unanswered) return error
-      const { code, message } = error as NodeJS.ErrnoException
-      return new Unanswered({ message, isUnsent: code === "ECONNREFUSED" })
-    }
-  }))
+    }))
 }
 
-export type Asked<A> = { readonly id: ServerId; readonly answer: A } | { readonly id: ServerId; readonly unreachable: string }
+export type Asked<A> = { readonly id: ServerId; readonly answer: A } | {
+  readonly id: ServerId
+  readonly unreachable: string
+}
 
 /** Sends the request to all servers. A server that fails to reply yields the reason as its result. */
 export const askAll = <A>(

@@ -71,8 +71,9 @@ const server = {
 }
 
 /** `GET /status` of any server, sharded or not. */
-export const identityReply: ReplyDecoder<Pick<ShardedStatus, "id" | "lost" | "waitsFor">> =
-  decoder(Schema.Struct(server))
+export const identityReply: ReplyDecoder<Pick<ShardedStatus, "id" | "lost" | "waitsFor">> = decoder(
+  Schema.Struct(server)
+)
 
 /** `GET /status` of an unsharded server. */
 export const statusReply: ReplyDecoder<ServerStatus> = decoder(Schema.Struct({ ...server, ...replica }))
@@ -102,8 +103,9 @@ export const controllerReply: ReplyDecoder<Outcome> = decoder(Schema.Union([
 ]))
 
 /** `GET /convert` and `POST /convert`. */
-export const conversionReply: ReplyDecoder<ConversionStatus> =
-  decoder(Schema.Struct({ converted: Numbers, trouble: Schema.optionalKey(Schema.String) }))
+export const conversionReply: ReplyDecoder<ConversionStatus> = decoder(
+  Schema.Struct({ converted: Numbers, trouble: Schema.optionalKey(Schema.String) })
+)
 
 /** The last index that a server's snapshot covers, or that of each of its groups. */
 export type Snapshots = { readonly index: number } | { readonly groups: Readonly<Record<string, number>> }
@@ -115,5 +117,6 @@ export const snapshotReply: ReplyDecoder<Snapshots> = decoder(Schema.Union([
 ]))
 
 /** A step of a sharded backup, or any request that is forbidden. A reason is present if the server refuses. */
-export const refusalReply: ReplyDecoder<{ readonly reason?: string }> =
-  decoder(Schema.Struct({ reason: Schema.optionalKey(Schema.String) }))
+export const refusalReply: ReplyDecoder<{ readonly reason?: string }> = decoder(
+  Schema.Struct({ reason: Schema.optionalKey(Schema.String) })
+)

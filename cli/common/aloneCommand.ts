@@ -40,7 +40,12 @@ const opened = Effect.fnUntraced(function*(file: ClusterFile, folder: string, id
     return { first: configuration.servers, own }
   }
   const first = group === controllerName ? sharing.controller : sharing.groups.get(Number(group))
-  if (first === undefined) return yield* badInput(`--group is required: name the group that lost the other server (there are ${[...sharing.groups.keys(), controllerName].join(", ")})`)
+  if (first === undefined)
+    return yield* badInput(
+      `--group is required: name the group that lost the other server (there are ${
+        [...sharing.groups.keys(), controllerName].join(", ")
+      })`
+    )
   const all = yield* openFolder({ file, folder, id })
   if (!existsSync(folderOf(folder, group!))) return yield* badInput(`${folder}: ${id} has no data of group ${group}`)
   return { first, own: (yield* all.open(group!)).storage }
@@ -53,10 +58,14 @@ export const alone = Command.make("alone", { cluster, data, group, json, server 
     const id = yield* presentId(flags.data, flags.server)
     const { first, own } = yield* opened(file, flags.data, id, Option.getOrUndefined(flags.group))
     const beginning = { first: id === serverNameOf(id) ? first : [], settings: file.configuration.settings }
-    const found: Effect.Success<ReturnType<typeof forceSingleVoter>> = yield* forceSingleVoter(id, beginning).pipe(Effect.provideContext(own))
+    const found: Effect.Success<ReturnType<typeof forceSingleVoter>> = yield* forceSingleVoter(id, beginning).pipe(
+      Effect.provideContext(own)
+    )
     if (typeof found === "string") return yield* badInput(`${flags.data}: ${found}`)
     const others = found.learners.map(serverNameOf)
-    const next = `start it, and ${others.join(", ")} with an empty data directory; then ${["replace", "promote"].map((wish) => `lockstep admin ${wish} ${others[0]}`).join(", and ")}`
+    const next = `start it, and ${others.join(", ")} with an empty data directory; then ${
+      ["replace", "promote"].map((wish) => `lockstep admin ${wish} ${others[0]}`).join(", and ")
+    }`
     yield* result(flags.json, found, `${id} votes alone: ${next}`)
   }).pipe(Effect.scoped)).pipe(
     Command.withDescription("Continue with one of two servers after the other lost its disk; keeps acknowledged writes")

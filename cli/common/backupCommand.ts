@@ -42,7 +42,11 @@ const file = Argument.String("file").pipe(
 
 /** A description of how much of the cluster's history the backup covers. */
 export const aboutText = ({ groups, index }: BackupMetadata): string =>
-  `up to index ${groups === undefined ? grouped(index) : Object.entries(groups).map(([name, { index }]) => `${grouped(index)} (${name})`).join(", ")}`
+  `up to index ${
+    groups === undefined
+      ? grouped(index)
+      : Object.entries(groups).map(([name, { index }]) => `${grouped(index)} (${name})`).join(", ")
+  }`
 
 /** What the backup may lack, a line each. */
 export const caveatsOf = ({ caveats, unconfirmed }: BackupMetadata): ReadonlyArray<string> =>
@@ -96,20 +100,24 @@ const writeBackup = (
     : Effect.map(backupOfGroups({ addresses, sharing, file, fetched }), (about) => ({ about }))
 }
 
-export const backup = Command.make("backup", { cluster, from, data, without, json, file }, (flags) =>
-  Effect.gen(function*() {
-    const clusterFile = yield* readClusterFile(flags.cluster)
-    if (clusterFile.sharing === undefined && flags.without.length > 0) {
-      return yield* badInput("--without needs a sharded cluster")
-    }
-    const { saved, written } = yield* saveBackup(flags.file, (draft) => writeBackup(clusterFile, flags, draft))
-    const { about, ...origin } = written
-    const unconfirmed = about.unconfirmed === true ? " (its whole log: no quorum has confirmed it)" : ""
-    const source = origin.server === undefined ? "" : `, from ${origin.server}${unconfirmed}`
-    const lines = [
-      `${flags.file}: ${grouped(saved.bytes)} bytes, ${aboutText(about)}${source}`,
-      ...saved.replaced ? [`note: the backup has replaced an earlier file ${flags.file}`] : [],
-      ...caveatsOf(about)
-    ]
-    yield* result(flags.json, { file: flags.file, ...saved, ...origin, ...about }, lines.join("\n"))
-  })).pipe(Command.withDescription("Back up the cluster to a file, for lockstep restore; the cluster keeps serving"))
+export const backup = Command.make(
+  "backup",
+  { cluster, from, data, without, json, file },
+  (flags) =>
+    Effect.gen(function*() {
+      const clusterFile = yield* readClusterFile(flags.cluster)
+      if (clusterFile.sharing === undefined && flags.without.length > 0) {
+        return yield* badInput("--without needs a sharded cluster")
+      }
+      const { saved, written } = yield* saveBackup(flags.file, (draft) => writeBackup(clusterFile, flags, draft))
+      const { about, ...origin } = written
+      const unconfirmed = about.unconfirmed === true ? " (its whole log: no quorum has confirmed it)" : ""
+      const source = origin.server === undefined ? "" : `, from ${origin.server}${unconfirmed}`
+      const lines = [
+        `${flags.file}: ${grouped(saved.bytes)} bytes, ${aboutText(about)}${source}`,
+        ...saved.replaced ? [`note: the backup has replaced an earlier file ${flags.file}`] : [],
+        ...caveatsOf(about)
+      ]
+      yield* result(flags.json, { file: flags.file, ...saved, ...origin, ...about }, lines.join("\n"))
+    })
+).pipe(Command.withDescription("Back up the cluster to a file, for lockstep restore; the cluster keeps serving"))

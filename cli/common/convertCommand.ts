@@ -20,11 +20,13 @@ const pauseMs = 100
 export const convert = Command.make("convert", { cluster, json }, (flags) =>
   Effect.gen(function*() {
     const { addresses, sharing } = yield* readClusterFile(flags.cluster)
-    if (sharing === undefined) return yield* badInput(`${flags.cluster}: the cluster is not sharded, so there is nothing to convert`)
+    if (sharing === undefined)
+      return yield* badInput(`${flags.cluster}: the cluster is not sharded, so there is nothing to convert`)
     const places = yield* findPlaces(addresses, true)
     // A server of an earlier version could not follow a converted shard's log.
     for (const one of yield* askAll(places, { method: "GET", path: "/convert" }, conversionReply)) {
-      if ("unreachable" in one) return yield* badInput(`not done: every server must run this version; ${one.id}: ${one.unreachable}`)
+      if ("unreachable" in one)
+        return yield* badInput(`not done: every server must run this version; ${one.id}: ${one.unreachable}`)
     }
     const pending = new Set(Array.from({ length: sharing.shards }, (_, n) => n + 1))
     let progressAt = yield* Clock.currentTimeMillis
@@ -32,7 +34,8 @@ export const convert = Command.make("convert", { cluster, json }, (flags) =>
     while (true) {
       const before = pending.size
       for (const one of yield* askAll(places, { method: "POST", path: "/convert", body: {} }, conversionReply)) {
-        if ("unreachable" in one) continue
+        if ("unreachable" in one)
+          continue
         for (const shard of one.answer.converted) pending.delete(shard)
         trouble = one.answer.trouble ?? trouble
       }

@@ -36,5 +36,7 @@ const endingOf = (cause: unknown): Ending =>
 export const decodeBackup = (file: string, about: BackupMetadata): Effect.Effect<BackupContents, Ending> =>
   Effect.suspend(() => {
     const fits = heapPerByte * statSync(file).size < getHeapStatistics().heap_size_limit
-    return fits ? Effect.try({ try: () => backupContents(file, about), catch: (cause) => cause }) : inThread(file, about)
+    return fits
+      ? Effect.try({ try: () => backupContents(file, about), catch: (cause) => cause })
+      : inThread(file, about)
   }).pipe(Effect.mapError(endingOf))

@@ -31,7 +31,11 @@ export interface Found {
 }
 
 /** Where a member is reached: as the log says, else the cluster file. */
-export const placeIn = (id: ServerId, configuration: Configuration | undefined, addresses: ClusterFile["addresses"]): Place | undefined =>
+export const placeIn = (
+  id: ServerId,
+  configuration: Configuration | undefined,
+  addresses: ClusterFile["addresses"]
+): Place | undefined =>
   placeOf(configuration?.places?.[id] ?? "") ?? addresses.get(id) ?? addresses.get(serverNameOf(id))
 
 /** Of whoever knows most. */
@@ -41,7 +45,9 @@ const latestIn = (answers: ReadonlyArray<ReplicaStatus>): Configuration | undefi
 /** Why nobody says who takes part. */
 export const silenceIn = ({ servers }: Pick<Found, "servers">): string => {
   const older = servers.filter((one) => "answer" in one && one.answer.configuration === undefined).map(({ id }) => id)
-  return older.length === 0 ? "no server responds" : `an older version runs on ${older.join(", ")}: upgrade all servers first`
+  return older.length === 0
+    ? "no server responds"
+    : `an older version runs on ${older.join(", ")}: upgrade all servers first`
 }
 
 /** Milliseconds: for so long somebody is looked for, and so long it rests between two looks. */
@@ -49,14 +55,16 @@ export const discoveryTimeoutMs = 10_000
 export const pause = 250
 
 /** Looks again until it has found enough: a busy machine answers late. */
-export const discoverUntil = Effect.fnUntraced(function*<A>(look: Effect.Effect<A>, suffices: (found: A) => boolean): Effect.fn.Return<A> {
-  const deadline = (yield* Clock.currentTimeMillis) + discoveryTimeoutMs
-  for (;;) {
-    const found = yield* look
-    if (suffices(found) || (yield* Clock.currentTimeMillis) > deadline) return found
-    yield* Effect.sleep(pause)
+export const discoverUntil = Effect.fnUntraced(
+  function*<A>(look: Effect.Effect<A>, suffices: (found: A) => boolean): Effect.fn.Return<A> {
+    const deadline = (yield* Clock.currentTimeMillis) + discoveryTimeoutMs
+    for (;;) {
+      const found = yield* look
+      if (suffices(found) || (yield* Clock.currentTimeMillis) > deadline) return found
+      yield* Effect.sleep(pause)
+    }
   }
-})
+)
 
 /** Asks the servers of the file, and then all whom these name. */
 const askEverybody = Effect.fnUntraced(function*<A>(
@@ -85,7 +93,11 @@ const groupIn = ({ controller, groups }: ShardedStatus, name: GroupName): Replic
 
 /** The latest of each group, by its name. */
 export const configurationsIn = (answers: ReadonlyArray<ShardedStatus>): ReadonlyMap<GroupName, Configuration> => {
-  const names = new Set(answers.flatMap(({ controller, groups = {} }) => [...Object.keys(groups), ...controller === undefined ? [] : [controllerName]]))
+  const names = new Set(
+    answers.flatMap((
+      { controller, groups = {} }
+    ) => [...Object.keys(groups), ...controller === undefined ? [] : [controllerName]])
+  )
   return new Map([...names].flatMap((name) => {
     const configuration = latestIn(answers.flatMap((one) => groupIn(one, name) ?? []))
     return configuration === undefined ? [] : [[name, configuration] as const]
@@ -93,11 +105,16 @@ export const configurationsIn = (answers: ReadonlyArray<ShardedStatus>): Readonl
 }
 
 /** Discovers all servers of a sharded cluster. */
-export const findShardedServers = (addresses: ClusterFile["addresses"]): Effect.Effect<ReadonlyArray<Asked<ShardedStatus>>> =>
+export const findShardedServers = (
+  addresses: ClusterFile["addresses"]
+): Effect.Effect<ReadonlyArray<Asked<ShardedStatus>>> =>
   askEverybody(addresses, shardedStatusReply, (answers) => [...configurationsIn(answers).values()])
 
 /** Who leads each group, and where it is reached. */
-export const leadersIn = (answers: ReadonlyArray<ShardedStatus>, addresses: ClusterFile["addresses"]): ReadonlyMap<GroupName, Place | undefined> =>
+export const leadersIn = (
+  answers: ReadonlyArray<ShardedStatus>,
+  addresses: ClusterFile["addresses"]
+): ReadonlyMap<GroupName, Place | undefined> =>
   new Map([...configurationsIn(answers)].flatMap(([name, configuration]) => {
     const leader = leaderOf(answers.flatMap((one) => groupIn(one, name) ?? []))
     return leader === undefined ? [] : [[name, placeIn(leader.id, configuration, addresses)] as const]
@@ -110,38 +127,56 @@ const asOf = (status: ShardedStatus, name: GroupName): ServerStatus => {
 }
 
 /** Discovers the servers. In a sharded cluster, `group` selects the group. */
-export const findServers = Effect.fnUntraced(function*(addresses: ClusterFile["addresses"], group?: GroupName): Effect.fn.Return<Found> {
-  const answers: ReadonlyArray<Asked<ServerStatus>> = group === undefined
-    ? yield* askEverybody(addresses, statusReply, (answers) => [latestIn(answers)])
-    : (yield* findShardedServers(addresses)).map((one) => "answer" in one ? { id: one.id, answer: asOf(one.answer, group) } : one)
-  const told = answers.filter((one) => "answer" in one)
-  const configuration = latestIn(told.map(({ answer }) => answer))
-  const members = configuration === undefined || Members(configuration).length === 0 ? [...addresses.keys()] : Members(configuration)
-  const leader = leaderOf(told.map(({ answer }) => answer))
-  return {
-    servers: [
-      ...members.map((id) => {
-        const own = told.find(({ answer }) => answer.id === id)
-        if (own !== undefined) return { id, answer: own.answer }
-        const silent = answers.find((one) => "unreachable" in one && serverNameOf(one.id) === serverNameOf(id))
-        const other = told.find((one) => one.id === id)?.answer.id ?? "another disk"
-        return { id, unreachable: silent !== undefined && "unreachable" in silent ? silent.unreachable : `${other} answers there` }
-      }),
-      ...told.filter(({ answer }) => !members.includes(answer.id)).map(({ answer }) => ({ id: answer.id, answer }))
-    ],
-    ...configuration === undefined ? {} : { configuration },
-    ...leader === undefined ? {} : { leader }
+export const findServers = Effect.fnUntraced(
+  function*(addresses: ClusterFile["addresses"], group?: GroupName): Effect.fn.Return<Found> {
+    const answers: ReadonlyArray<Asked<ServerStatus>> = group === undefined
+      ? yield* askEverybody(addresses, statusReply, (answers) => [latestIn(answers)])
+      : (yield* findShardedServers(addresses)).map((one) =>
+        "answer" in one ? { id: one.id, answer: asOf(one.answer, group) } : one
+      )
+    const told = answers.filter((one) => "answer" in one)
+    const configuration = latestIn(told.map(({ answer }) => answer))
+    const members = configuration === undefined || Members(configuration).length === 0
+      ? [...addresses.keys()]
+      : Members(configuration)
+    const leader = leaderOf(told.map(({ answer }) => answer))
+    return {
+      servers: [
+        ...members.map((id) => {
+          const own = told.find(({ answer }) => answer.id === id)
+          if (own !== undefined) return { id, answer: own.answer }
+          const silent = answers.find((one) => "unreachable" in one && serverNameOf(one.id) === serverNameOf(id))
+          const other = told.find((one) => one.id === id)?.answer.id ?? "another disk"
+          return {
+            id,
+            unreachable: silent !== undefined && "unreachable" in silent
+              ? silent.unreachable
+              : `${other} answers there`
+          }
+        }),
+        ...told.filter(({ answer }) => !members.includes(answer.id)).map(({ answer }) => ({ id: answer.id, answer }))
+      ],
+      ...configuration === undefined ? {} : { configuration },
+      ...leader === undefined ? {} : { leader }
+    }
   }
-})
+)
 
 /** Where everybody is who takes part. `shared`: in any group. */
-export const findPlaces = (addresses: ClusterFile["addresses"], shared = false): Effect.Effect<ReadonlyMap<ServerId, Pick<Place, "http">>> =>
+export const findPlaces = (
+  addresses: ClusterFile["addresses"],
+  shared = false
+): Effect.Effect<ReadonlyMap<ServerId, Pick<Place, "http">>> =>
   Effect.map(
     shared
-      ? Effect.map(findShardedServers(addresses), (all) => [...configurationsIn(all.flatMap((one) => "answer" in one ? [one.answer] : [])).values()])
+      ? Effect.map(findShardedServers(addresses), (all) => [
+        ...configurationsIn(all.flatMap((one) => "answer" in one ? [one.answer] : [])).values()
+      ])
       : Effect.map(findServers(addresses), ({ configuration }) => configuration === undefined ? [] : [configuration]),
     (configurations) => {
-      const members = configurations.flatMap((one) => Members(one).map((id) => [id, placeIn(id, one, addresses) ?? {}] as const))
+      const members = configurations.flatMap((one) =>
+        Members(one).map((id) => [id, placeIn(id, one, addresses) ?? {}] as const)
+      )
       return members.length === 0 ? addresses : new Map(members)
     }
   )

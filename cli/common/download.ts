@@ -19,40 +19,49 @@ const nameOf = (cluster: ClusterFile | undefined, http: Address): string => {
 }
 
 /** Into a new file that only its owner can read, durable when it returns. `onProgress` hears how many bytes there are. */
-export const download = (http: Address, path: string, file: string, onProgress: (bytes: number) => void): Effect.Effect<number, Unanswered> =>
-  CurrentCluster.use(({ file: cluster }) => Effect.tryPromise({
-    try: async (interrupted) => {
-      const silence = new AbortController()
-      await rm(file, { force: true })
-      const handle = await open(file, "w", 0o600)
-      let timer = setTimeout(() => silence.abort(), patience)
-      try {
-        const signal = AbortSignal.any([interrupted, silence.signal])
-        const response = await send(cluster, http, { method: "GET", path }, signal)
-        if (response.statusCode !== 200) {
-          const said = await text(response)
-          // A route that exists explains its 404.
-          throw new Error(response.statusCode === 404 && said === ""
-            ? `${nameOf(cluster, http)} runs an earlier version, which cannot make this backup: upgrade it first`
-            : reasonIn(response.statusCode!, said))
-        }
-        let bytes = 0
-        for await (const part of response as AsyncIterable<Uint8Array>) {
+export const download = (
+  http: Address,
+  path: string,
+  file: string,
+  onProgress: (bytes: number) => void
+): Effect.Effect<number, Unanswered> =>
+  CurrentCluster.use(({ file: cluster }) =>
+    Effect.tryPromise({
+      try: async (interrupted) => {
+        const silence = new AbortController()
+        await rm(file, { force: true })
+        const handle = await open(file, "w", 0o600)
+        let timer = setTimeout(() => silence.abort(), patience)
+        try {
+          const signal = AbortSignal.any([interrupted, silence.signal])
+          const response = await send(cluster, http, { method: "GET", path }, signal)
+          if (response.statusCode !== 200) {
+            const said = await text(response)
+            // A route that exists explains its 404.
+            throw new Error(
+              response.statusCode === 404 && said === ""
+                ? `${nameOf(cluster, http)} runs an earlier version, which cannot make this backup: upgrade it first`
+                : reasonIn(response.statusCode!, said)
+            )
+          }
+          let bytes = 0
+          for await (const part of response as AsyncIterable<Uint8Array>) {
+            clearTimeout(timer)
+            await handle.writeFile(part)
+            bytes += part.length
+            onProgress(bytes)
+            timer = setTimeout(() => silence.abort(), patience)
+          }
+          await handle.sync()
+          return bytes
+        } catch (error) {
+          if (silence.signal.aborted) throw new Error(`nothing came for ${patience / 1000} seconds`, { cause: error })
+          throw error
+        } finally {
           clearTimeout(timer)
-          await handle.writeFile(part)
-          bytes += part.length
-          onProgress(bytes)
-          timer = setTimeout(() => silence.abort(), patience)
+          await handle.close()
         }
-        await handle.sync()
-        return bytes
-      } catch (error) {
-        if (silence.signal.aborted) throw new Error(`nothing came for ${patience / 1000} seconds`, { cause: error })
-        throw error
-      } finally {
-        clearTimeout(timer)
-        await handle.close()
-      }
-    },
-    catch: (error) => new Unanswered({ message: (error as Error).message, isUnsent: false })
-  }))
+      },
+      catch: (error) => new Unanswered({ message: (error as Error).message, isUnsent: false })
+    })
+  )

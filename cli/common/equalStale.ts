@@ -93,7 +93,8 @@ export const equalStale = Effect.fnUntraced(function*(models: ReadonlyArray<Mode
   const byInputs = [
     ...changed.map((spec): Stale => ({ kind: "safety", spec })),
     ...models.flatMap((spec): Array<Stale> =>
-      spec.layer === "raft" && hasStaleLivenessPin(spec) ? [{ kind: "liveness", spec }] : [])
+      spec.layer === "raft" && hasStaleLivenessPin(spec) ? [{ kind: "liveness", spec }] : []
+    )
   ]
   const { wasInterrupted } = yield* honouringInterrupts(Effect.fnUntraced(function*(signal) {
     yield* compareAll(byInputs, "with changed inputs of TLC", signal)

@@ -7,8 +7,13 @@ import type { Found } from "./discovery.ts"
  * What the operator must do first, or `undefined` if the other servers are a running quorum. `name` is the group's
  * name.
  */
-export const replacementBlocker = (server: ServerId, name: string, { configuration, servers }: Pick<Found, "configuration" | "servers">): string | undefined => {
-  const isThere = (id: ServerId) => servers.some((one) => one.id === id && "answer" in one && one.answer.waitsFor === undefined)
+export const replacementBlocker = (
+  server: ServerId,
+  name: string,
+  { configuration, servers }: Pick<Found, "configuration" | "servers">
+): string | undefined => {
+  const isThere = (id: ServerId) =>
+    servers.some((one) => one.id === id && "answer" in one && one.answer.waitsFor === undefined)
   for (const voters of configuration?.voters ?? []) {
     const others = voters.filter((id) => serverNameOf(id) !== serverNameOf(server))
     if (others.length === voters.length || 2 * others.filter(isThere).length > voters.length) continue
@@ -23,14 +28,20 @@ export const replacementBlocker = (server: ServerId, name: string, { configurati
 }
 
 /** Too many have lost their disks: nobody can let a new one in. What can be done; `undefined`: a majority may be there. */
-export const quorumLossAdvice = (name: string | undefined, { configuration, leader, servers }: Found): string | undefined => {
+export const quorumLossAdvice = (
+  name: string | undefined,
+  { configuration, leader, servers }: Found
+): string | undefined => {
   if (leader !== undefined) return undefined
-  const hasLost = (id: ServerId) => servers.some((one) => one.id === id && "answer" in one && one.answer.waitsFor !== undefined)
+  const hasLost = (id: ServerId) =>
+    servers.some((one) => one.id === id && "answer" in one && one.answer.waitsFor !== undefined)
   for (const voters of configuration?.voters ?? []) {
     const left = voters.filter((id) => !hasLost(id))
     if (2 * left.length > voters.length || left.length === voters.length) continue
     const how = voters.length === 2 && left.length === 1
-      ? `stop ${left[0]}, and make it the only voter: lockstep admin alone ${left[0]} --data DIR${name === undefined ? "" : ` --group ${name}`}`
+      ? `stop ${left[0]}, and make it the only voter: lockstep admin alone ${left[0]} --data DIR${
+        name === undefined ? "" : ` --group ${name}`
+      }`
       : "restore a backup: lockstep restore"
     return `too many of ${voters.join(", ")} have lost their disks to form a quorum for the replacement; ${how}`
   }

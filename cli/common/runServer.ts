@@ -48,29 +48,44 @@ const ofGroup = (file: string, group: string): string => {
 /** Most servers write none, and start sooner without what that takes. */
 const layerTrace = (file: string, servers: ReadonlyArray<ServerId>, settings: Settings) =>
   Layer.unwrap(Effect.promise(async () => {
-    const [{ layerTraceFile }, { headerOf }] = await Promise.all([import("../../check/runs/trace/TraceFile.ts"), import("../../check/runs/trace/TraceWriter.ts")])
-    return layerTraceFile(file, headerOf(servers, settings, null, { lockstep: packageJson.version, node: process.version }))
+    const [{ layerTraceFile }, { headerOf }] = await Promise.all([
+      import("../../check/runs/trace/TraceFile.ts"),
+      import("../../check/runs/trace/TraceWriter.ts")
+    ])
+    return layerTraceFile(
+      file,
+      headerOf(servers, settings, null, { lockstep: packageJson.version, node: process.version })
+    )
   }))
 
 /** So it is with groups. */
 const layerShared = <E>(options: ShardedServerOptions<E>) =>
-  Layer.unwrap(Effect.promise(async () => (await import("../../src/shell/operating/ShardedServer.ts")).layerShardedServer(options)))
+  Layer.unwrap(
+    Effect.promise(async () => (await import("../../src/shell/operating/ShardedServer.ts")).layerShardedServer(options))
+  )
 
 /** The file, and where the server is in it. */
-const fileFor = Effect.fnUntraced(function*(flags: Ports & { readonly cluster: string; readonly id: ServerId; readonly join: boolean }) {
-  const file = yield* readClusterFile(flags.cluster)
-  const place = yield* addressFromFlags(flags)
-  if (place !== undefined) {
-    if (!flags.join) return yield* badInput("--peers, --clients and --http require --join")
-    if (!isServerId(flags.id)) return yield* badInput(`--id ${flags.id}: expected an id like s1`)
-    return { ...file, addresses: new Map([...file.addresses, [flags.id, place]]) }
+const fileFor = Effect.fnUntraced(
+  function*(flags: Ports & { readonly cluster: string; readonly id: ServerId; readonly join: boolean }) {
+    const file = yield* readClusterFile(flags.cluster)
+    const place = yield* addressFromFlags(flags)
+    if (place !== undefined) {
+      if (!flags.join) return yield* badInput("--peers, --clients and --http require --join")
+      if (!isServerId(flags.id)) return yield* badInput(`--id ${flags.id}: expected an id like s1`)
+      return { ...file, addresses: new Map([...file.addresses, [flags.id, place]]) }
+    }
+    if (file.addresses.has(flags.id)) return file
+    const there = `no server ${flags.id} (there are ${[...file.addresses.keys()].join(", ")})`
+    return yield* badInput(
+      `${flags.cluster}: ${there}${flags.join ? ": give its addresses with --peers and --clients" : ""}`
+    )
   }
-  if (file.addresses.has(flags.id)) return file
-  const there = `no server ${flags.id} (there are ${[...file.addresses.keys()].join(", ")})`
-  return yield* badInput(`${flags.cluster}: ${there}${flags.join ? ": give its addresses with --peers and --clients" : ""}`)
-})
+)
 
-type How = { readonly type: "stopped" } | { readonly type: "removed" } | { readonly type: "adopted"; readonly id: ServerId }
+type How = { readonly type: "stopped" } | { readonly type: "removed" } | {
+  readonly type: "adopted"
+  readonly id: ServerId
+}
 
 export const serving = (flags: ServingFlags) =>
   Effect.gen(function*() {
@@ -80,12 +95,18 @@ export const serving = (flags: ServingFlags) =>
     const layerOf = (id: ServerId) => {
       const server = { file, folder: flags.data, id, joins: flags.join }
       return sharing === undefined
-        ? Layer.provide(layerServer(server), Option.match(flags.trace, { onNone: () => Layer.empty, onSome: (path) => traceOf(path, servers) }))
+        ? Layer.provide(
+          layerServer(server),
+          Option.match(flags.trace, { onNone: () => Layer.empty, onSome: (path) => traceOf(path, servers) })
+        )
         : layerShared({
           ...server,
           sharing,
           observer: (group, members) =>
-            Option.match(flags.trace, { onNone: () => Layer.empty, onSome: (path) => traceOf(ofGroup(path, group), members) })
+            Option.match(flags.trace, {
+              onNone: () => Layer.empty,
+              onSome: (path) => traceOf(ofGroup(path, group), members)
+            })
         })
     }
     const log = (id: ServerId, line: string) => Effect.annotateLogs(Effect.logInfo(line), { server: id })
@@ -93,7 +114,10 @@ export const serving = (flags: ServingFlags) =>
     const deadline = yield* exitDeadline
     /** Until it ends, or is to go on by another id. */
     const live = (id: ServerId) => {
-      const stopped = Fiber.join(signal).pipe(Effect.tap((name) => log(id, `stops after ${name}`)), Effect.as({ type: "stopped" } satisfies How))
+      const stopped = Fiber.join(signal).pipe(
+        Effect.tap((name) => log(id, `stops after ${name}`)),
+        Effect.as({ type: "stopped" } satisfies How)
+      )
       let serves = false
       const started = Effect.gen(function*() {
         serves = true
@@ -109,15 +133,18 @@ export const serving = (flags: ServingFlags) =>
         ])
       }).pipe(Effect.provide(layerOf(id)), Effect.provideService(OnClosing, deadline.set))
       // Who serves ends in order, which an interrupt would cut short.
-      const gaveUp = Effect.flatMap(Fiber.join(signal), () => serves ? Effect.never : Effect.andThen(Effect.sync(() => deadline.set(closingMs.usual)), stopped))
+      const gaveUp = Effect.flatMap(Fiber.join(signal), () =>
+        serves ? Effect.never : Effect.andThen(Effect.sync(() => deadline.set(closingMs.usual)), stopped))
       return Effect.raceFirst(started, gaveUp)
     }
     yield* Effect.gen(function*() {
       for (let id = yield* presentId(flags.data, flags.id);;) {
         const how: How = yield* live(id)
         deadline.clear()
-        if (how.type === "stopped") return
-        if (how.type === "removed") return yield* new Ending({ ending: "removed", message: `${id} was removed: the cluster goes on without it` })
+        if (how.type === "stopped")
+          return
+        if (how.type === "removed")
+          return yield* new Ending({ ending: "removed", message: `${id} was removed: the cluster goes on without it` })
         yield* log(how.id, `has the place of ${id} from now on`)
         id = how.id
       }

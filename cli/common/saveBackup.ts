@@ -19,8 +19,13 @@ export interface Saved {
 /** The rename is durable when the effect ends. */
 const moveTo = (file: string, draft: string): Effect.Effect<void, StorageError> => {
   const directory = path.dirname(file)
-  return Effect.scoped(Effect.flatMap(realDisk(directory), ({ rename, syncFolder }) =>
-    Effect.andThen(rename(path.relative(directory, draft), path.basename(file)), syncFolder)))
+  return Effect.scoped(
+    Effect.flatMap(
+      realDisk(directory),
+      ({ rename, syncFolder }) =>
+        Effect.andThen(rename(path.relative(directory, draft), path.basename(file)), syncFolder)
+    )
+  )
 }
 
 /** A backup that this machine has no memory for may be valid, so it is kept under another name. */
@@ -34,23 +39,31 @@ const keepUnverified = (file: string, draft: string, { ending, message }: Ending
  * `write` makes a durable backup at the path that it gets. That path is in a new directory beside `file`, so concurrent
  * backups share no temporary file. The directory is removed with all that `write` leaves there.
  */
-export const saveBackup = Effect.fnUntraced(function*<A, E, R>(
-  file: string,
-  write: (draft: string) => Effect.Effect<A, E, R>
-) {
-  const scratch = yield* Effect.acquireRelease(
-    Effect.try({ try: () => fs.mkdtempSync(`${file}.new-`), catch: (cause) => diskFailure(file, "write", cause) }),
-    (made) => Effect.sync(() => fs.rmSync(made, { recursive: true, force: true }))
-  )
-  const draft = path.join(scratch, "backup")
-  const written = yield* write(draft)
-  progress(`${file}: reading back`)
-  const unreadable = (reason: string): Ending => badInput(`no backup: the file cannot be read back: ${reason}`)
-  const about = yield* Effect.mapError(checkBackup(draft), ({ reason }) => unreadable(reason))
-  const { fault, keys } = yield* Effect.catch(decodeBackup(draft, about), (failure) =>
-    failure.ending === "undecided" ? keepUnverified(file, draft, failure) : Effect.fail(unreadable(failure.message)))
-  if (fault !== undefined) return yield* unreadable(fault)
-  const saved: Saved = { bytes: fs.statSync(draft).size, keys, replaced: fs.existsSync(file) }
-  yield* moveTo(file, draft)
-  return { saved, written }
-}, Effect.scoped, Effect.ensuring(Effect.sync(() => progress(""))))
+export const saveBackup = Effect.fnUntraced(
+  function*<A, E, R>(
+    file: string,
+    write: (draft: string) => Effect.Effect<A, E, R>
+  ) {
+    const scratch = yield* Effect.acquireRelease(
+      Effect.try({ try: () => fs.mkdtempSync(`${file}.new-`), catch: (cause) => diskFailure(file, "write", cause) }),
+      (made) => Effect.sync(() => fs.rmSync(made, { recursive: true, force: true }))
+    )
+    const draft = path.join(scratch, "backup")
+    const written = yield* write(draft)
+    progress(`${file}: reading back`)
+    const unreadable = (reason: string): Ending => badInput(`no backup: the file cannot be read back: ${reason}`)
+    const about = yield* Effect.mapError(checkBackup(draft), ({ reason }) => unreadable(reason))
+    const { fault, keys } = yield* Effect.catch(
+      decodeBackup(draft, about),
+      (failure) =>
+        failure.ending === "undecided" ? keepUnverified(file, draft, failure) : Effect.fail(unreadable(failure.message))
+    )
+    if (fault !== undefined)
+      return yield* unreadable(fault)
+    const saved: Saved = { bytes: fs.statSync(draft).size, keys, replaced: fs.existsSync(file) }
+    yield* moveTo(file, draft)
+    return { saved, written }
+  },
+  Effect.scoped,
+  Effect.ensuring(Effect.sync(() => progress("")))
+)

@@ -83,8 +83,11 @@ export const aboutOf = (
   sharing: Sharding
 ): BackupMetadata => {
   const { hashTags, shards } = about.shards === undefined ? sharing : { ...about, shards: about.shards }
-  const groups = Object.fromEntries([...cut].map(([name, { index, placement, term }]) =>
-    [name, { index, term, ...placement === undefined ? {} : { placement } }]))
+  const groups = Object.fromEntries(
+    [...cut].map((
+      [name, { index, placement, term }]
+    ) => [name, { index, term, ...placement === undefined ? {} : { placement } }])
+  )
   return {
     cluster: about.cluster,
     index: 0,
@@ -115,13 +118,16 @@ export const write = (file: string, bytes: Iterable<Uint8Array>): Effect.Effect<
 export const backupOfGroups = Effect.fnUntraced(function*(
   options: ShardedBackupOptions
 ): Effect.fn.Return<BackupMetadata, Ending | StorageError> {
-  const cut = yield* Effect.catchDefect(takeCut(overHttp(options)), (cause) =>
-    cause instanceof SyntaxError ? badInput(`no backup: ${undecodable(cause)}`) : Effect.die(cause))
+  const cut = yield* Effect.catchDefect(
+    takeCut(overHttp(options)),
+    (cause) => cause instanceof SyntaxError ? badInput(`no backup: ${undecodable(cause)}`) : Effect.die(cause)
+  )
   if (typeof cut === "string") {
     return yield* badInput(`no backup: ${cut}. After a loss of quorum, use --from, --data or --without`)
   }
   const other = groupsAmong(cut.keys()).find((g) =>
-    cut.get(`${g}`)!.about.cluster !== cut.get(controllerName)!.about.cluster)
+    cut.get(`${g}`)!.about.cluster !== cut.get(controllerName)!.about.cluster
+  )
   if (other !== undefined) return yield* badInput(`no backup: group ${other} belongs to another cluster`)
   const about = aboutOf(cut, cut.get(controllerName)!.about, options.sharing)
   yield* write(options.file, joined(new Map([...cut].map(([name, { file }]) => [name, file])), about))

@@ -17,7 +17,16 @@ import { serverNameOf } from "../../src/wire/ServerAddresses.ts"
 import { nameOf } from "./membershipChanges.ts"
 import { configurationsIn, findShardedServers, pause } from "./discovery.ts"
 import type { Asked } from "./adminHttp.ts"
-import { awaitingText, leaderOf, outageIn, problemsIn, recoveryHint, summaryOf, unreachableIn, versionsIn } from "./status.ts"
+import {
+  awaitingText,
+  leaderOf,
+  outageIn,
+  problemsIn,
+  recoveryHint,
+  summaryOf,
+  unreachableIn,
+  versionsIn
+} from "./status.ts"
 import type { Shown } from "./status.ts"
 
 /** `1-3, 7`. */
@@ -35,7 +44,8 @@ const underWay = ({ awaits, hands }: GroupStatus): string =>
   [
     ...awaits.length === 0 ? [] : [`awaits ${ranges(awaits)}`],
     ...[...new Set(hands.map(({ to }) => to))].map((to) =>
-      `sends ${ranges(hands.flatMap((one) => one.to === to ? [one.shard] : []))} to group ${to}`)
+      `sends ${ranges(hands.flatMap((one) => one.to === to ? [one.shard] : []))} to group ${to}`
+    )
   ].join(", ")
 
 const waitingText = ({ id, lost, waitsFor }: ShardedStatus): ReadonlyArray<string> => [
@@ -81,8 +91,13 @@ const duplicatedText = (shards: ReadonlyArray<Shard>): string =>
 
 /** The groups whose leader knows no configuration, although other servers know one. */
 const isolatedGroups = (servers: Servers): ReadonlyArray<string> =>
-  (latestIn(servers)?.num ?? 0) === 0 ? [] : answersIn(servers).flatMap(({ config, groups }) =>
-    config.num > 0 ? [] : Object.entries(groups).flatMap(([g, one]) => one.role === "leader" && one.config === 0 ? [g] : []))
+  (latestIn(servers)?.num ?? 0) === 0
+    ? []
+    : answersIn(servers).flatMap(({ config, groups }) =>
+      config.num > 0
+        ? []
+        : Object.entries(groups).flatMap(([g, one]) => one.role === "leader" && one.config === 0 ? [g] : [])
+    )
 
 const isolatedText = (group: string): string =>
   `group ${group} does not reach the controller. If its servers have started empty under names that were used before, `
@@ -126,7 +141,8 @@ export const lookAtShards = Effect.fnUntraced(function*(
 export const isControllerEmpty = (servers: Servers): boolean =>
   leadersIn(servers).some(({ config }) => config > 0)
   && answersIn(servers).some(({ config, controller: one }) =>
-    config.num === 0 && one?.role === "leader" && one.keys === 0 && one.lastApplied === one.lastIndex)
+    config.num === 0 && one?.role === "leader" && one.keys === 0 && one.lastApplied === one.lastIndex
+  )
 
 export const emptyControllerText = "the controller has no configurations, so no shard can move. "
   + "If it has lost all of its disks, restore a backup: lockstep restore"
@@ -135,8 +151,10 @@ const shardTroubles = (servers: Servers, groups: ReadonlyArray<GroupId>): Readon
   const lost = lostShards(servers, groups)
   const sent = sentShards(servers)
   const others = unservedShards(servers).filter((shard) => !lost.includes(shard))
-  const byCause = Map.groupBy(others, (shard) =>
-    sent.has(shard) ? "a migration is in flight" : "the owning group is down or behind")
+  const byCause = Map.groupBy(
+    others,
+    (shard) => sent.has(shard) ? "a migration is in flight" : "the owning group is down or behind"
+  )
   const duplicated = duplicatedShards(servers)
   return [
     ...leadersIn(servers).flatMap(({ refusal }) => refusal ?? []),
@@ -153,7 +171,12 @@ export const sharedStatusOf = (servers: Servers, { controller, groups }: Shardin
   const troubles = [...shardTroubles(servers, [...groups.keys()])]
   const configurations = configurationsIn(answers)
   /** Who takes part, as text. `first`: by the cluster file. */
-  const judge = (name: GroupName, replicas: ReadonlyArray<ReplicaStatus>, first: ReadonlyArray<ServerId>, isNeeded: boolean) => {
+  const judge = (
+    name: GroupName,
+    replicas: ReadonlyArray<ReplicaStatus>,
+    first: ReadonlyArray<ServerId>,
+    isNeeded: boolean
+  ) => {
     const known = configurations.get(name)
     const configuration = known === undefined || Members(known).length === 0 ? Configuration([first], []) : known
     const { line, works } = summaryOf(replicas, configuration.voters)
@@ -170,22 +193,56 @@ export const sharedStatusOf = (servers: Servers, { controller, groups }: Shardin
     const replicas = replicasIn(servers, g)
     const leader = leaderOf(replicas)
     const voters = judge(String(g), replicas, members, isMissed || latest?.groups.includes(g) === true)
-    const found = leader === undefined ? ["-"] : [leader.id, String(leader.term), String(leader.config), String(leader.keys), ranges(leader.has), underWay(leader)]
+    const found = leader === undefined
+      ? ["-"]
+      : [
+        leader.id,
+        String(leader.term),
+        String(leader.config),
+        String(leader.keys),
+        ranges(leader.has),
+        underWay(leader)
+      ]
     return [String(g), voters, ...found]
   })
   if (troubles.length === 0) troubles.push(...outageIn(answers))
   const members = new Set([...configurations.values()].flatMap(Members).map(serverNameOf))
   // The cluster file may name some that have gone, or have moved.
-  const awaited = members.size === 0 ? servers : servers.filter(({ id }) => members.has(serverNameOf(id)) && !answers.some((one) => serverNameOf(one.id) === serverNameOf(id)))
+  const awaited = members.size === 0
+    ? servers
+    : servers.filter(({ id }) =>
+      members.has(serverNameOf(id)) && !answers.some((one) => serverNameOf(one.id) === serverNameOf(id))
+    )
   const first = leaderOf(controls)
   const head = ["group", "servers", "leader", "term", "configuration", "keys", "shards", "migrations"]
-  const verdict = latest?.groups.length === 0 ? "no group has joined, so no client is served: lockstep admin join" : "all groups that have joined are available"
-  const text = table(head, [["controller", controllers, ...first === undefined ? ["-"] : [first.id, String(first.term), String(latest!.num)]], ...rows])
-  return { works: troubles.length === 0, text: [text, "", ...versionsIn(answers), ...unreachableIn(awaited), ...answers.flatMap(waitingText), ...recoveryHint(answers), ...problemsIn(answers), ...troubles, ...troubles.length === 0 ? [verdict] : []].join("\n") }
+  const verdict = latest?.groups.length === 0
+    ? "no group has joined, so no client is served: lockstep admin join"
+    : "all groups that have joined are available"
+  const text = table(head, [[
+    "controller",
+    controllers,
+    ...first === undefined ? ["-"] : [first.id, String(first.term), String(latest!.num)]
+  ], ...rows])
+  return {
+    works: troubles.length === 0,
+    text: [
+      text,
+      "",
+      ...versionsIn(answers),
+      ...unreachableIn(awaited),
+      ...answers.flatMap(waitingText),
+      ...recoveryHint(answers),
+      ...problemsIn(answers),
+      ...troubles,
+      ...troubles.length === 0 ? [verdict] : []
+    ].join("\n")
+  }
 }
 
 /** A configuration: which group has which shards. */
 export const configText = ({ groups, holder, num }: Config): string => {
-  const takesPart = groups.length === 0 ? "no group has joined" : table(["group", "shards"], groups.map((g) => [String(g), ranges(shardsOf(holder, g))]))
+  const takesPart = groups.length === 0
+    ? "no group has joined"
+    : table(["group", "shards"], groups.map((g) => [String(g), ranges(shardsOf(holder, g))]))
   return `configuration ${num}\n${takesPart}`
 }

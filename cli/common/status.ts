@@ -50,7 +50,8 @@ export const summaryOf = (
   const isQuorum = (ids: ReadonlyArray<ServerId>): boolean =>
     voters.every((group) => 2 * group.filter((id) => ids.includes(id)).length > group.length)
   const works = isQuorum(follow)
-  if (!works) return { works, line: `unavailable: no majority ${strays.length === 0 ? "responds" : `follows ${leader.id}`}` }
+  if (!works)
+    return { works, line: `unavailable: no majority ${strays.length === 0 ? "responds" : `follows ${leader.id}`}` }
   const stalled = answers.filter(({ stalledMs }) => stalledMs !== undefined).map(({ id }) => id)
   if (stalled.includes(leader.id) || !isQuorum(follow.filter((id) => !stalled.includes(id)))) {
     return { works: false, line: `unavailable: the disk is stalled on ${stalled.join(", ")}` }
@@ -74,7 +75,9 @@ export const problemsIn = (answers: ReadonlyArray<Diagnosed>): ReadonlyArray<str
 
 /** A leader and a quorum are of no use if no client can connect, as when all certificates have expired. */
 export const outageIn = (answers: ReadonlyArray<Diagnosed>): ReadonlyArray<string> =>
-  answers.length === 0 || answers.some(({ problems = [] }) => canServe(problems)) ? [] : ["unavailable: no server can serve"]
+  answers.length === 0 || answers.some(({ problems = [] }) => canServe(problems))
+    ? []
+    : ["unavailable: no server can serve"]
 
 /** One line, or none if no server replies. */
 export const versionsIn = (answers: ReadonlyArray<Pick<ServerStatus, "id" | "version">>): ReadonlyArray<string> => {
@@ -99,8 +102,10 @@ const membersIn = ({ configuration, leader, servers }: Found): ReadonlyArray<str
   if (configuration === undefined) return []
   const answers = servers.flatMap((one) => "answer" in one ? [one.answer] : [])
   const learnerText = (id: ServerId): string =>
-    leader?.unresponsive?.includes(id) === true ? `${id} (does not respond)`
-      : leader?.caughtUp?.includes(id) === true ? id
+    leader?.unresponsive?.includes(id) === true
+      ? `${id} (does not respond)`
+      : leader?.caughtUp?.includes(id) === true
+      ? id
       : `${id} (catching up)`
   return [
     ...answers.flatMap(({ id, waitsFor }) =>
@@ -108,22 +113,44 @@ const membersIn = ({ configuration, leader, servers }: Found): ReadonlyArray<str
         leader !== undefined && Members(configuration).includes(id)
           ? `${id} has a different disk than the cluster recorded: lockstep admin replace ${serverNameOf(id)}`
           : awaitingText(id, waitsFor)
-      ]),
-    ...configuration.voters.length < 2 ? [] : [`a membership change is in progress: from ${configuration.voters.map((group) => group.join(" ")).join(" to ")}`],
+      ]
+    ),
+    ...configuration.voters.length < 2
+      ? []
+      : [
+        `a membership change is in progress: from ${configuration.voters.map((group) => group.join(" ")).join(" to ")}`
+      ],
     ...configuration.learners.length === 0 ? [] : [`learners: ${configuration.learners.map(learnerText).join(", ")}`],
-    ...answers.filter(({ id, waitsFor }) => waitsFor === undefined && !Members(configuration).includes(id)).map(({ id }) => `${id} is not a member`)
+    ...answers.filter(({ id, waitsFor }) => waitsFor === undefined && !Members(configuration).includes(id)).map((
+      { id }
+    ) => `${id} is not a member`)
   ]
 }
 
 export const statusOf = (found: Found): Shown => {
   const { configuration, servers } = found
-  const rows = servers.map((one) =>
-    [one.id, ..."answer" in one ? columns.map(([, show]) => show(one.answer)) : ["unreachable"]]
-  )
+  const rows = servers.map((
+    one
+  ) => [one.id, ..."answer" in one ? columns.map(([, show]) => show(one.answer)) : ["unreachable"]])
   const answers = servers.flatMap((one) => "answer" in one ? [one.answer] : [])
   const { line, works } = answers.length === 0
-    ? { line: "no server responds: the cluster is down, or none of its current servers is in the cluster file", works: false }
+    ? {
+      line: "no server responds: the cluster is down, or none of its current servers is in the cluster file",
+      works: false
+    }
     : summaryOf(answers, configuration?.voters ?? [servers.map(({ id }) => id)], servers.length)
   const [outage] = works ? outageIn(answers) : []
-  return { works: works && outage === undefined, text: [table(["server", ...columns.map(([name]) => name)], rows), "", ...versionsIn(answers), ...unreachableIn(servers), ...membersIn(found), ...recoveryHint(answers), ...problemsIn(answers), outage ?? line].join("\n") }
+  return {
+    works: works && outage === undefined,
+    text: [
+      table(["server", ...columns.map(([name]) => name)], rows),
+      "",
+      ...versionsIn(answers),
+      ...unreachableIn(servers),
+      ...membersIn(found),
+      ...recoveryHint(answers),
+      ...problemsIn(answers),
+      outage ?? line
+    ].join("\n")
+  }
 }

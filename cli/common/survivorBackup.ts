@@ -161,14 +161,18 @@ const writeSharded = Effect.fnUntraced(function*(
   }
   const needed = absent.find((group) => !without.includes(group))
   if (needed !== undefined) {
-    return yield* badInput(`no backup: ${nameOf(needed)} has no leader. Name a survivor with --from or a data `
-      + `directory with --data, or give up its data with --without ${needed}`)
+    return yield* badInput(
+      `no backup: ${nameOf(needed)} has no leader. Name a survivor with --from or a data `
+        + `directory with --data, or give up its data with --without ${needed}`
+    )
   }
   const caveats = [
     ...ofLogs,
-    ...absent.map((group) => group === controllerName
-      ? "the controller is missing: the backup has the latest configuration that a group knows"
-      : `group ${group} is missing: its shards have lost all writes since they arrived there`),
+    ...absent.map((group) =>
+      group === controllerName
+        ? "the controller is missing: the backup has the latest configuration that a group knows"
+        : `group ${group} is missing: its shards have lost all writes since they arrived there`
+    ),
     ...emptyShards.length === 0 ? [] : [`no copy was found of these shards, which are empty: ${emptyShards.join(", ")}`]
   ]
   if (caveats.length > 0) caveats.push("a cross-shard transaction that has lost a write may be restored in part")
@@ -204,7 +208,8 @@ export const backupOfSurvivors = Effect.fnUntraced(function*(options: SurvivorsO
     ...[...chosen.values()].filter(({ isConfirmed }) => !isConfirmed).map((one) => caveatOf(one, all)),
     ...leaders.filter(isStopped).map(({ group }) =>
       `${nameOf(group)} has a leader, whose later writes the backup lacks: to use it, give --data DIR/groups/NAME `
-      + "for the other groups only")
+      + "for the other groups only"
+    )
   ]
   const about = sharing === undefined
     ? yield* writeUnsharded(file, chosen.get(defaultGroup)!, caveats)

@@ -13,8 +13,10 @@ export const verifyBackup = Effect.fnUntraced(function*(
   { file, json }: { readonly file: string; readonly json: boolean },
   about: BackupMetadata
 ) {
-  const { fault, keys } = yield* Effect.mapError(decodeBackup(file, about), ({ ending, message }) =>
-    new Ending({ ending, message: `${file}: ${message}` }))
+  const { fault, keys } = yield* Effect.mapError(
+    decodeBackup(file, about),
+    ({ ending, message }) => new Ending({ ending, message: `${file}: ${message}` })
+  )
   progress("")
   const lines = [
     `${file}: cluster ${JSON.stringify(about.cluster)} ${aboutText(about)}, of ${about.date}`,

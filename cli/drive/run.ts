@@ -57,12 +57,18 @@ const failureEnding = ({ failure, message, requests }: AdapterFailure): Ending =
   return isInRun ? violated : badInput(printable(message))
 }
 
-const failureData = ({ failure, message, requests, stderr }: AdapterError): AdapterFailure =>
-  ({ failure, message, requests, stderr })
+const failureData = ({ failure, message, requests, stderr }: AdapterError): AdapterFailure => ({
+  failure,
+  message,
+  requests,
+  stderr
+})
 
 export const runCheck = Effect.fnUntraced(function*(given: Flags) {
-  const { value: checked, wasInterrupted } =
-    yield* withAdapter(given, (adapter) => checkAdapter(adapter, searchOptions(given)))
+  const { value: checked, wasInterrupted } = yield* withAdapter(
+    given,
+    (adapter) => checkAdapter(adapter, searchOptions(given))
+  )
   if (checked === undefined || wasInterrupted) return yield* interrupted
   const error = checked.error && failureData(checked.error)
   yield* result(given.json, { ...checked, error }, checksText(checked))
@@ -70,11 +76,13 @@ export const runCheck = Effect.fnUntraced(function*(given: Flags) {
 })
 
 const readSavedRun = (path: string): Effect.Effect<SavedRun, Ending> =>
-  readFile(path).pipe(Effect.flatMap((text) =>
-    Effect.try({ try: () => parseSavedRun(text, path), catch: (error) => error }).pipe(
-      Effect.catch((error) => error instanceof BadSavedRun ? Effect.fail(badInput(error.message)) : Effect.die(error))
+  readFile(path).pipe(
+    Effect.flatMap((text) =>
+      Effect.try({ try: () => parseSavedRun(text, path), catch: (error) => error }).pipe(
+        Effect.catch((error) => error instanceof BadSavedRun ? Effect.fail(badInput(error.message)) : Effect.die(error))
+      )
     )
-  ))
+  )
 
 const searchOptions = (given: Flags): Options => ({
   seed: Option.getOrUndefined(given.seed),

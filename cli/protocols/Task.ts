@@ -1,6 +1,12 @@
 /** The messages between a command and the thread that runs the user's code. */
 import type {
-  Counts, CoverOptions, EqualOptions, ExploreOptions, Finding, FollowOptions, TlcOptions
+  Counts,
+  CoverOptions,
+  EqualOptions,
+  ExploreOptions,
+  Finding,
+  FollowOptions,
+  TlcOptions
 } from "../../check/tools/protocol/index.ts"
 
 export interface ModuleFiles {

@@ -50,7 +50,8 @@ export const areSame = (a: string, b: string): boolean => {
 
 /** Why an output file is refused. Any source file may be an input, because modules and twins import others. */
 export const outputProblem = (task: Task, html: string | undefined, itf: string | undefined): string | undefined => {
-  if (html !== undefined && itf !== undefined && areSame(html, itf)) return `--html and --itf name the same file, ${itf}`
+  if (html !== undefined && itf !== undefined && areSame(html, itf))
+    return `--html and --itf name the same file, ${itf}`
   const inputs = ["file" in task ? task.file : undefined, ..."spec" in task ? [task.spec.module, task.spec.config] : []]
   for (const [flag, path] of Object.entries({ html, itf })) {
     if (path === undefined) continue

@@ -52,7 +52,9 @@ export const loadExports = async (file: string, what: string): Promise<Exports> 
   if (exports.default === undefined) throw refusal(`no default export: write \`export default ${what}\``)
   const { actions } = Object(exports.default) as { readonly actions?: unknown }
   if (typeof exports.default !== "object" || actions === undefined) {
-    throw refusal(`the default export is not a ${what}: expected an object with ${what === "twin" ? "init" : "start"} and actions`)
+    throw refusal(
+      `the default export is not a ${what}: expected an object with ${what === "twin" ? "init" : "start"} and actions`
+    )
   }
   return { ...exports, default: exports.default as object }
 }

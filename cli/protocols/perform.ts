@@ -1,7 +1,15 @@
 /** Does a task with `lockstep/protocol`, in the thread of worker.ts. */
 import { withNotes } from "../../check/tools/protocol/finding/index.ts"
 import {
-  cover, equal, explore, follow, ProtocolError, skeleton, tla, tlc, ToolMissing
+  cover,
+  equal,
+  explore,
+  follow,
+  ProtocolError,
+  skeleton,
+  tla,
+  tlc,
+  ToolMissing
 } from "../../check/tools/protocol/index.ts"
 import type { Driver, EqualOptions, Finding, Limits, Protocol, Spec } from "../../check/tools/protocol/index.ts"
 import { closingNotes } from "../../check/tools/protocol/spec/index.ts"
@@ -33,8 +41,11 @@ const withExports = async (file: string, command: Command, check: (exports: Expo
 const findingOf = async (task: Exclude<Task, { tool: "twin" }>, limits: Limits): Promise<Finding> => {
   switch (task.tool) {
     case "explore":
-      return withExports(task.file, "explore", ({ default: twin }) =>
-        explore(twin as Protocol<object>, { ...task.options, ...limits }))
+      return withExports(
+        task.file,
+        "explore",
+        ({ default: twin }) => explore(twin as Protocol<object>, { ...task.options, ...limits })
+      )
     case "tlc": {
       const { module, ...options } = task.spec
       return tlc(module, { ...options, ...task.options, ...limits })

@@ -25,10 +25,12 @@ port.once("message", () => interruption.abort())
 port.unref()
 
 const { perform } = await import("./perform.ts")
-send(await perform(task, {
-  ...limits,
-  signal: interruption.signal,
-  onProgress: (counts) => send({ kind: "progress", counts })
-}))
+send(
+  await perform(task, {
+    ...limits,
+    signal: interruption.signal,
+    onProgress: (counts) => send({ kind: "progress", counts })
+  })
+)
 // The user's code may have left a server or a timer running.
 process.exit()

@@ -27,19 +27,26 @@ export interface Histories {
 }
 
 /** `tokens`: whether writes say the lock's. `tell`: what happens, as it does. */
-export const pausedHolder = async (servers: ReadonlyArray<string>, tokens: boolean, tell: (who: string, what: string) => void): Promise<Histories> => {
+export const pausedHolder = async (
+  servers: ReadonlyArray<string>,
+  tokens: boolean,
+  tell: (who: string, what: string) => void
+): Promise<Histories> => {
   const start = performance.now()
   const now = () => Math.round(performance.now() - start)
   const lock: Array<object> = []
   const list: Array<object> = []
-  const transaction = (type: string, process: number, value: ReadonlyArray<unknown>, time = now()) => list.push({ type, process, f: "txn", value, time })
+  const transaction = (type: string, process: number, value: ReadonlyArray<unknown>, time = now()) =>
+    list.push({ type, process, f: "txn", value, time })
 
   // On a busy machine it takes a while until anybody answers.
   const own = connect({ servers, patience: 600_000 })
   await own.delete("list")
   const children: Array<ChildProcess> = []
   const begin = async (client: number, name: string) => {
-    const child = spawn(process.execPath, [program, servers.join(), name, tokens ? "tokens" : "none"], { stdio: ["pipe", "pipe", "inherit"] })
+    const child = spawn(process.execPath, [program, servers.join(), name, tokens ? "tokens" : "none"], {
+      stdio: ["pipe", "pipe", "inherit"]
+    })
     children.push(child)
     const ended = once(child, "close")
     const lines = createInterface(child.stdout)[Symbol.asyncIterator]()

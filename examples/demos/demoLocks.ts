@@ -12,12 +12,16 @@ import { pausedHolder } from "./PausedHolder.ts"
 import { lockstep, processes, ServerProcess } from "../../check/runs/nemesis/Processes.ts"
 
 const start = performance.now()
-const tell = (who: string, what: string) => console.log(`${((performance.now() - start) / 1000).toFixed(2).padStart(6)} s  ${who.padEnd(5)} ${what}`)
+const tell = (who: string, what: string) =>
+  console.log(`${((performance.now() - start) / 1000).toFixed(2).padStart(6)} s  ${who.padEnd(5)} ${what}`)
 
 /** The history as a file, and what `lockstep verify` makes of it. */
 const judge = (file: string, lines: ReadonlyArray<object>): void => {
   writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(""))
-  const [program, ...args] = lockstep("verify", file, "--html", file.replace(/jsonl$/, "html")) as [string, ...Array<string>]
+  const [program, ...args] = lockstep("verify", file, "--html", file.replace(/jsonl$/, "html")) as [
+    string,
+    ...Array<string>
+  ]
   console.log(spawnSync(program, args, { encoding: "utf8" }).stdout)
 }
 
@@ -38,12 +42,25 @@ const folder = mkdtempSync(join(tmpdir(), "lockstep-demo-"))
 try {
   const [peers, clients] = await freePorts(2)
   const file = join(folder, "cluster.json")
-  writeFileSync(file, JSON.stringify({ cluster: "demo", servers: { s1: { peers: `127.0.0.1:${peers}`, clients: `127.0.0.1:${clients}` } } }))
-  const server = new ServerProcess("s1", lockstep("serve", "--cluster", file, "--id", "s1", "--data", join(folder, "s1")), join(folder, "s1.log"))
-  await Effect.runPromise(Effect.scoped(Effect.andThen(processes([server]), Effect.promise(async () => {
-    server.start()
-    await demo([`127.0.0.1:${clients}`])
-  }))))
+  writeFileSync(
+    file,
+    JSON.stringify({
+      cluster: "demo",
+      servers: { s1: { peers: `127.0.0.1:${peers}`, clients: `127.0.0.1:${clients}` } }
+    })
+  )
+  const server = new ServerProcess(
+    "s1",
+    lockstep("serve", "--cluster", file, "--id", "s1", "--data", join(folder, "s1")),
+    join(folder, "s1.log")
+  )
+  await Effect.runPromise(Effect.scoped(Effect.andThen(
+    processes([server]),
+    Effect.promise(async () => {
+      server.start()
+      await demo([`127.0.0.1:${clients}`])
+    })
+  )))
 } finally {
   rmSync(folder, { recursive: true, force: true })
 }

@@ -26,7 +26,8 @@ const wishes: ReadonlyArray<Wish> = [
   { type: "leave", groups: [1] },
   { type: "join", groups: [1] }
 ]
-const textOf = (wish: Wish) => wish.type === "move" ? `move ${wish.shard} ${wish.group}` : `${wish.type} ${wish.groups.join(" ")}`
+const textOf = (wish: Wish) =>
+  wish.type === "move" ? `move ${wish.shard} ${wish.group}` : `${wish.type} ${wish.groups.join(" ")}`
 
 let start = performance.now()
 const now = () => performance.now() - start
@@ -42,7 +43,11 @@ interface Write {
 }
 
 /** Looks at the servers until `isOver`. */
-const watch = async ({ administrator }: ShardedProcesses, course: ShardTimeline, isOver: () => boolean): Promise<void> => {
+const watch = async (
+  { administrator }: ShardedProcesses,
+  course: ShardTimeline,
+  isOver: () => boolean
+): Promise<void> => {
   while (!isOver()) {
     for (const status of await Effect.runPromise(administrator.statuses)) course.see(now(), status)
     await sleep(25)
@@ -86,9 +91,21 @@ const demo = async (cluster: ShardedProcesses): Promise<void> => {
     const to = now()
     await sleep(100)
     const moved = all.filter((shard) => course.at(shard, now()) !== course.at(shard, from))
-    const waits = writes.flatMap((write) => moved.includes(write.shard) && write.to >= from ? [write.to - write.from] : [])
-    const [which, longest] = [`${moved.length === 1 ? "shard" : "shards"} ${moved.join(", ")}`, `${Math.max(0, ...waits).toFixed(0)} ms`]
-    changes.push({ lane: 0, from, to, label, look: "migration", facts: [["moved", which], ["longest write there", longest]] })
+    const waits = writes.flatMap((write) =>
+      moved.includes(write.shard) && write.to >= from ? [write.to - write.from] : []
+    )
+    const [which, longest] = [
+      `${moved.length === 1 ? "shard" : "shards"} ${moved.join(", ")}`,
+      `${Math.max(0, ...waits).toFixed(0)} ms`
+    ]
+    changes.push({
+      lane: 0,
+      from,
+      to,
+      label,
+      look: "migration",
+      facts: [["moved", which], ["longest write there", longest]]
+    })
     tell("admin", `${label}: ${which} moved in ${seconds(to - from)} s; the longest write there took ${longest}`)
     await sleep(1400)
   }
@@ -122,13 +139,32 @@ const timeline = (course: ShardTimeline): string =>
 
 const pictureOf = (course: ShardTimeline, changes: ReadonlyArray<CourseBar>, writes: ReadonlyArray<Write>): Picture => {
   const end = now()
-  const inSecond = Array.from({ length: Math.floor(end / 1000) }, (_, n) => writes.filter(({ to }) => Math.floor(to / 1000) === n))
+  const inSecond = Array.from(
+    { length: Math.floor(end / 1000) },
+    (_, n) => writes.filter(({ to }) => Math.floor(to / 1000) === n)
+  )
   return {
     title: "shards move while a client writes",
     about: `${grouped(writes.length)} writes to ${shards} shards, ${changes.length} changes`,
     texts: [],
-    operations: { clients: [], labels: [], names: [], values: [], outputs: [], calls: [], returns: [], outcomes: [], reads: [], lines: [] },
-    annotations: changes.map(({ from, label, to }) => ({ group: "migration", label, from: Math.round(1000 * from), to: Math.round(1000 * to) })),
+    operations: {
+      clients: [],
+      labels: [],
+      names: [],
+      values: [],
+      outputs: [],
+      calls: [],
+      returns: [],
+      outcomes: [],
+      reads: [],
+      lines: []
+    },
+    annotations: changes.map(({ from, label, to }) => ({
+      group: "migration",
+      label,
+      from: Math.round(1000 * from),
+      to: Math.round(1000 * to)
+    })),
     sheets: [{
       kind: "course",
       name: "the run",
@@ -147,7 +183,11 @@ const pictureOf = (course: ShardTimeline, changes: ReadonlyArray<CourseBar>, wri
           if (some.length === 0) return []
           const bar = { from: 1000 * n, to: 1000 * (n + 1), look: "answered", facts: [] }
           const longest = Math.max(...some.map(({ from, to }) => to - from))
-          return [{ ...bar, lane: shards + 1, label: String(some.length) }, { ...bar, lane: shards + 2, label: longest.toFixed(0) }]
+          return [{ ...bar, lane: shards + 1, label: String(some.length) }, {
+            ...bar,
+            lane: shards + 2,
+            label: longest.toFixed(0)
+          }]
         })
       ]
     }]

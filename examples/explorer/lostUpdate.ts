@@ -14,7 +14,11 @@ export const counter = modelOfStates<Shared>({
   name: "counter",
   first: { number: 0, read: { alice: null, bob: null }, done: [] },
   steps: Object.fromEntries(clients.flatMap((client) => [
-    [`${client} reads`, ({ read, ...rest }: Shared) => read[client] === null ? [{ ...rest, read: { ...read, [client]: rest.number } }] : []],
+    [
+      `${client} reads`,
+      ({ read, ...rest }: Shared) =>
+        read[client] === null ? [{ ...rest, read: { ...read, [client]: rest.number } }] : []
+    ],
     [`${client} writes`, ({ done, read }: Shared) => {
       const seen = read[client] ?? null
       return seen === null || done.includes(client) ? [] : [{ number: seen + 1, read, done: [...done, client] }]

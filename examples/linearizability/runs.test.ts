@@ -25,14 +25,28 @@ const failover = (schedule: Schedule): Server => {
 const [key, value] = [fc.constantFrom("x", "y"), fc.constantFrom("a", "b", "c")]
 const commands = fc.oneof(
   key.map((key) => ({ op: "get", key, run: (server: Server) => server.get(key) })),
-  fc.tuple(key, value).map(([key, value]) => ({ op: "put", key, value, run: (server: Server) => server.put(key, value) })),
-  fc.tuple(key, value).map(([key, value]) => ({ op: "append", key, value, run: (server: Server) => server.append(key, value) }))
+  fc.tuple(key, value).map(([key, value]) => ({
+    op: "put",
+    key,
+    value,
+    run: (server: Server) => server.put(key, value)
+  })),
+  fc.tuple(key, value).map(([key, value]) => ({
+    op: "append",
+    key,
+    value,
+    run: (server: Server) => server.append(key, value)
+  }))
 )
 
 test("a mistake that needs a coincidence needs more runs than the usual 100", async () => {
   const runsUntilFound: Array<number> = []
   for (let seed = 0; seed < 20; seed++) {
-    const { failed, numRuns } = await fc.check(linearizable(kv, { system: failover, commands }), { seed, numRuns: 1_000, endOnFailure: true })
+    const { failed, numRuns } = await fc.check(linearizable(kv, { system: failover, commands }), {
+      seed,
+      numRuns: 1_000,
+      endOnFailure: true
+    })
     if (failed) runsUntilFound.push(numRuns)
   }
   expect(runsUntilFound).toHaveLength(20)

@@ -9,7 +9,11 @@ export const target: Target = {
   command: ({ clientPort, id, peerPort }, servers) => {
     const [first, ...rest] = servers
     const others = id === first!.id ? rest : [first!]
-    return [process.execPath, server, ...[clientPort, peerPort, id === first!.id, ...others.map(({ dialPort }) => dialPort)].map(String)]
+    return [
+      process.execPath,
+      server,
+      ...[clientPort, peerPort, id === first!.id, ...others.map(({ dialPort }) => dialPort)].map(String)
+    ]
   },
   status: async ({ clientPort, id }, signal) => {
     const writes = await (await fetch(`http://127.0.0.1:${clientPort}/status`, { signal })).text()

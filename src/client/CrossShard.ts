@@ -41,12 +41,14 @@ export const partsOf = (swap: Swap, shardOf: (key: string) => Shard): ReadonlyMa
     Map.groupBy(pairs, ([key]) => shards.get(key)!)
   const [from, to, lives, until] = [byShard(swap.from), byShard(swap.to), byShard(swap.lives), byShard(swap.until)]
   const reservation = reservationOf(swap)
-  return new Map([...new Set(shards.values())].sort((a, b) => a - b).map((s) => [s, {
-    op: "swap",
-    from: from.get(s) ?? [],
-    to: to.get(s) ?? [],
-    ...lives.has(s) ? { lives: lives.get(s)! } : {},
-    ...until.has(s) ? { until: until.get(s)! } : {},
-    ...reservation && { reservation }
-  }]))
+  return new Map(
+    [...new Set(shards.values())].sort((a, b) => a - b).map((s) => [s, {
+      op: "swap",
+      from: from.get(s) ?? [],
+      to: to.get(s) ?? [],
+      ...lives.has(s) ? { lives: lives.get(s)! } : {},
+      ...until.has(s) ? { until: until.get(s)! } : {},
+      ...reservation && { reservation }
+    }])
+  )
 }

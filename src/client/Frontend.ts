@@ -29,7 +29,11 @@ export class Frontend extends Context.Service<Frontend, {
    */
   readonly ask: (request: Request, timeoutMs?: number, shard?: Shard) => Effect.Effect<Answer>
   /** Submits a transaction coordinator's request, like `ask`. Absent: the cluster is not sharded. */
-  readonly transact?: (request: TransactionRequest, timeoutMs: number | undefined, shard: Shard) => Effect.Effect<Answer<Vote>>
+  readonly transact?: (
+    request: TransactionRequest,
+    timeoutMs: number | undefined,
+    shard: Shard
+  ) => Effect.Effect<Answer<Vote>>
   /**
    * Reads these keys without a log entry. The reply takes at most about one election timeout. `shard` is the keys'
    * shard, as for `ask`. Absent: reads go through the log.
@@ -39,7 +43,12 @@ export class Frontend extends Context.Service<Frontend, {
    * `look` without a fiber, which costs as much as the rest of a read. If the callback gets `undefined`, the caller
    * falls back to `look`.
    */
-  readonly glanceAt?: (keys: ReadonlyArray<string>, mode: InternalReadMode, callback: (values: Values | undefined) => void, shard?: Shard) => void
+  readonly glanceAt?: (
+    keys: ReadonlyArray<string>,
+    mode: InternalReadMode,
+    callback: (values: Values | undefined) => void,
+    shard?: Shard
+  ) => void
   /** Reads the whole store atomically, without a log entry. Absent: the cluster is sharded. */
   readonly map?: Effect.Effect<Answer<WholeMap>>
 }>()("lockstep/client/Front") {}

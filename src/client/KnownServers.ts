@@ -29,7 +29,11 @@ export class KnownServers<Link extends { readonly fails: boolean }> {
    * `arePermanent`: the given servers stay known, whatever the cluster's configuration says. `connect` also gets the
    * server's id, if that is known.
    */
-  constructor(given: ReadonlyMap<ServerId, Address>, arePermanent: boolean, connect: (address: Address, id: ServerId | undefined) => Link) {
+  constructor(
+    given: ReadonlyMap<ServerId, Address>,
+    arePermanent: boolean,
+    connect: (address: Address, id: ServerId | undefined) => Link
+  ) {
     this.#connect = connect
     this.#hasIds = [...given.keys()].every((name) => addressOf(name) === undefined)
     for (const [name, address] of given) this.#add(name, address, this.#hasIds ? name : undefined, arePermanent)

@@ -68,7 +68,8 @@ export const lock = Effect.fnUntraced(function*(
   name: string,
   { lease: asked = defaultLeaseMs, patience: timeoutMs = usualPatience }: LockOptions = {}
 ): Effect.fn.Return<Lock, ClerkError, Scope.Scope> {
-  if (!Number.isSafeInteger(asked) || asked < 1) return yield* Effect.die(new TypeError(`lease ${asked}: expected milliseconds, 1 or more`))
+  if (!Number.isSafeInteger(asked) || asked < 1)
+    return yield* Effect.die(new TypeError(`lease ${asked}: expected milliseconds, 1 or more`))
   const lease = Math.min(asked, maxDurationMs)
   const clock = yield* Clock.Clock
   const deadline = now(clock) + timeoutMs
@@ -103,8 +104,14 @@ export const lock = Effect.fnUntraced(function*(
       }
       const found = (yield* clerk.get(name)) === null ? yield* tryAcquire(greatest) : undefined
       if (found !== undefined) return found
-      if (now(clock) >= deadline) return yield* new Unavailable({ operation: Take(name, greatest, lease), reason: `another client holds the lock ${name}` })
-      yield* Effect.sleep(Math.min(Math.max(1, deadline - now(clock)), maxPollIntervalMs * (1 + (yield* Random.next)) / 2))
+      if (now(clock) >= deadline)
+        return yield* new Unavailable({
+          operation: Take(name, greatest, lease),
+          reason: `another client holds the lock ${name}`
+        })
+      yield* Effect.sleep(
+        Math.min(Math.max(1, deadline - now(clock)), maxPollIntervalMs * (1 + (yield* Random.next)) / 2)
+      )
     }
   })
   const { token, until } = yield* acquire
@@ -115,7 +122,10 @@ export const lock = Effect.fnUntraced(function*(
       yield* Effect.sleep(Math.min(lease * renewalFraction, last - now(clock)))
       const [began, left] = [now(clock), last - now(clock)]
       // A holder that has slept past its lease still tries to renew: the lock may not have been acquired since.
-      const reply = yield* Effect.catch(clerk.execute(Renew(name, token, lease), Math.max(left, maxPollIntervalMs)), () => Effect.succeed(undefined))
+      const reply = yield* Effect.catch(
+        clerk.execute(Renew(name, token, lease), Math.max(left, maxPollIntervalMs)),
+        () => Effect.succeed(undefined)
+      )
       if (reply === false) return
       if (reply === true) last = began + lease
     }

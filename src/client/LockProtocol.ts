@@ -12,7 +12,17 @@ import type { Limits } from "../kv/Limits.ts"
 import { keysOf, livesOf } from "../kv/Map.ts"
 import type { Operation, Said, Swap } from "../kv/Map.ts"
 import {
-  Commit, Finish, isLockText, isRecordText, keysFrom, lockFrom, LockKeys, lockOf, recordOf, recordText, Undo
+  Commit,
+  Finish,
+  isLockText,
+  isRecordText,
+  keysFrom,
+  lockFrom,
+  LockKeys,
+  lockOf,
+  recordOf,
+  recordText,
+  Undo
 } from "../shards/Transactions.ts"
 import { now } from "../wire/Timer.ts"
 import { cleanupTimeoutMs, contended, holdMs, partsOf } from "./CrossShard.ts"
@@ -113,8 +123,10 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     keys: ReadonlyArray<string>,
     deadline: number
   ): Effect.Effect<ReadonlyArray<{ key: string; value: string | null; lock: string | null }>, E> =>
-    Effect.map(look([...keys, ...keys.map(lockOf)], deadline), (values) =>
-      keys.map((key, n) => ({ key, value: values[n]!, lock: values[keys.length + n]! })))
+    Effect.map(
+      look([...keys, ...keys.map(lockOf)], deadline),
+      (values) => keys.map((key, n) => ({ key, value: values[n]!, lock: values[keys.length + n]! }))
+    )
 
   const finishShard = Effect.fnUntraced(function*(
     id: string,
@@ -155,7 +167,12 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
   })
 
   /** Frees the keys of a decided transaction, and then drops its record; null: it has none, and is aborted. */
-  const finish = (id: string, record: string | null, keys: ReadonlyArray<string>, deadline: number): Effect.Effect<void, E> =>
+  const finish = (
+    id: string,
+    record: string | null,
+    keys: ReadonlyArray<string>,
+    deadline: number
+  ): Effect.Effect<void, E> =>
     Effect.andThen(
       Effect.forEach(Map.groupBy(keys, shardOf).values(), (some) => finishShard(id, record !== null, some, deadline), {
         concurrency: "unbounded",
@@ -197,7 +214,8 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
       else if (differs >= 0) return differs < compared ? "mismatch" : "retry"
       else if (part.until !== undefined) {
         const texts = yield* look(part.until.map(([key]) => key), deadline, "ends")
-        if (part.until.some(([, end], n) => (texts[n] === null ? null : lastingFrom(texts[n]!).end) !== end)) return "mismatch"
+        if (part.until.some(([, end], n) => (texts[n] === null ? null : lastingFrom(texts[n]!).end) !== end))
+          return "mismatch"
       }
       if (now(clock) >= deadline) return yield* Effect.fail(notDone(part, contended))
     }
@@ -230,26 +248,34 @@ export const lockProtocol = Effect.fnUntraced(function*<E extends Refusal>(
     const keys = keysOf(swap)
     const parts = [...partsOf(swap, shardOf).values()]
     const home = keysOf(parts[0]!)[0]!
-    const id = `${shardOf(home)}.${Math.min(retries, 6)}.${random.nextIntUnsafe().toString(36)}${random.nextIntUnsafe().toString(36)}`
-    return Effect.mapError(lockAll(id, home, parts, deadline), ({ message, reason = message }) => notDone(swap, reason)).pipe(
-      Effect.flatMap((locked): Effect.Effect<AttemptResult, E> =>
-        typeof locked === "string"
-          ? Effect.succeed(locked)
-          : Effect.map(execute(Commit(id, home, locked, keys), deadline), (done) => done === true ? "committed" : "retry")),
-      // The cleanup runs in the background. A request that meets a remaining lock does the same cleanup.
-      Effect.onExit((exit) => {
-        const until = now(clock) + cleanupTimeoutMs + transferTime(swap)
-        const isCommitted = exit._tag === "Success" && exit.value === "committed"
-        return Effect.forkDetach(Effect.ignore(
-          isCommitted ? finish(id, recordText(keys), keys, until) : resolve(id, home, keys, 0, until)
-        ))
-      })
-    )
+    const id = `${shardOf(home)}.${Math.min(retries, 6)}.${random.nextIntUnsafe().toString(36)}${
+      random.nextIntUnsafe().toString(36)
+    }`
+    return Effect.mapError(lockAll(id, home, parts, deadline), ({ message, reason = message }) => notDone(swap, reason))
+      .pipe(
+        Effect.flatMap((locked): Effect.Effect<AttemptResult, E> =>
+          typeof locked === "string"
+            ? Effect.succeed(locked)
+            : Effect.map(execute(Commit(id, home, locked, keys), deadline), (done) =>
+              done === true ? "committed" : "retry")
+        ),
+        // The cleanup runs in the background. A request that meets a remaining lock does the same cleanup.
+        Effect.onExit((exit) => {
+          const until = now(clock) + cleanupTimeoutMs + transferTime(swap)
+          const isCommitted = exit._tag === "Success" && exit.value === "committed"
+          return Effect.forkDetach(Effect.ignore(
+            isCommitted ? finish(id, recordText(keys), keys, until) : resolve(id, home, keys, 0, until)
+          ))
+        })
+      )
   }
 
   return {
     free: (key, deadline) =>
-      Effect.flatMap(look([lockOf(key)], deadline), ([lock]) => lock === null ? Effect.void : freeAll([{ key, lock: lock! }], deadline)),
+      Effect.flatMap(
+        look([lockOf(key)], deadline),
+        ([lock]) => lock === null ? Effect.void : freeAll([{ key, lock: lock! }], deadline)
+      ),
     swap: Effect.fnUntraced(function*(swap: Swap, deadline: number): Effect.fn.Return<boolean, E> {
       const problem = numberProblem(swap)
       if (problem !== undefined) return yield* Effect.fail(notDone(swap, problem))

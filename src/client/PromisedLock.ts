@@ -30,12 +30,21 @@ export interface Lock {
 export type Run = <A>(effect: Effect.Effect<A, ClerkError | LockLost>) => Promise<A>
 
 /** Acquires a lock for a caller that uses promises. `scope` is the client's scope. */
-export const promisedLock = async (clerk: Clerk, scope: Scope.Scope, run: Run, name: string, options?: LockOptions): Promise<Lock> => {
+export const promisedLock = async (
+  clerk: Clerk,
+  scope: Scope.Scope,
+  run: Run,
+  name: string,
+  options?: LockOptions
+): Promise<Lock> => {
   const lockScope = Scope.forkUnsafe(scope)
   const release = () => Effect.runPromise(Scope.close(lockScope, Exit.void))
   try {
     const lost = new AbortController()
-    const watched = Effect.tap(lock(clerk, name, options), (held) => Effect.forkScoped(Effect.map(held.lost, () => lost.abort())))
+    const watched = Effect.tap(
+      lock(clerk, name, options),
+      (held) => Effect.forkScoped(Effect.map(held.lost, () => lost.abort()))
+    )
     const held = await run(Scope.provide(watched, lockScope))
     return {
       name,

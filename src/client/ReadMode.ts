@@ -27,7 +27,8 @@ export type InternalReadMode = WireReadMode | `${typeof afterEntryPrefix}${WireR
 
 const hasEntry = (mode: InternalReadMode): boolean => mode.startsWith(afterEntryPrefix)
 
-const plainOf = (mode: InternalReadMode): WireReadMode => (hasEntry(mode) ? mode.slice(afterEntryPrefix.length) : mode) as WireReadMode
+const plainOf = (mode: InternalReadMode): WireReadMode =>
+  (hasEntry(mode) ? mode.slice(afterEntryPrefix.length) : mode) as WireReadMode
 
 /**
  * The mode for a read that has put an entry into the shard's log since it began. The read takes effect as that entry

@@ -54,7 +54,8 @@ export type Reserve = <A, E>(
  * Whether optimistic attempts should give way to a reservation. A slow attempt has waited in a queue, and the next
  * would wait again.
  */
-export const shouldReserve = (conflicts: number, elapsedMs: number): boolean => conflicts >= 2 || (conflicts === 1 && elapsedMs >= 50)
+export const shouldReserve = (conflicts: number, elapsedMs: number): boolean =>
+  conflicts >= 2 || (conflicts === 1 && elapsedMs >= 50)
 
 /** A release may take this long past the caller's deadline. No caller waits for it. */
 const releaseTimeoutMs = 1000
@@ -62,11 +63,16 @@ const releaseTimeoutMs = 1000
 const concurrently = { concurrency: "unbounded", discard: true } as const
 
 /** A key in the same shard that no transaction can lock. Without shards, that is the key itself. */
-export const unlockedKey = (key: string, shard: Shard | undefined): string => shard === undefined ? key : partName(shard, 0, 0)
+export const unlockedKey = (key: string, shard: Shard | undefined): string =>
+  shard === undefined ? key : partName(shard, 0, 0)
 
 /** A swap that writes nothing. Like any command, it waits for the intents on its keys, and advances log time. */
-const stepOn = (keys: ReadonlyArray<string>, reservation: Reservation): ReservingSwap =>
-  ({ op: "swap", from: keys.map((key) => [key, null]), to: [], reservation })
+const stepOn = (keys: ReadonlyArray<string>, reservation: Reservation): ReservingSwap => ({
+  op: "swap",
+  from: keys.map((key) => [key, null]),
+  to: [],
+  reservation
+})
 
 export const reservations = (
   execute: (operation: Operation, deadline: number) => Effect.Effect<Response, unknown>,
@@ -74,26 +80,37 @@ export const reservations = (
 ): Reserve =>
   Effect.fnUntraced(function*(keys, step, deadline, work) {
     const id = `${(yield* Random.nextInt).toString(36)}${(yield* Random.nextInt).toString(36)}`
-    const parts = [...Map.groupBy(new Set(keys), (key) => shardOf(key) ?? 0)].sort(([s], [t]) => s - t).map(([, part]) => part)
+    const parts = [...Map.groupBy(new Set(keys), (key) => shardOf(key) ?? 0)].sort(([s], [t]) => s - t).map((
+      [, part]
+    ) => part)
     const granted = new Set<ReadonlyArray<string>>()
     const take = (part: ReadonlyArray<string>, how: Reservation["step"]): Effect.Effect<unknown, unknown> =>
       Effect.map(execute(stepOn(part, { step: how, id }), deadline), () => granted.add(part))
     const release = (some: ReadonlyArray<ReadonlyArray<string>>, until: number): Effect.Effect<void> =>
       Effect.forEach(some.filter((part) => granted.delete(part)), ([key]) =>
         Effect.ignore(execute(stepOn([unlockedKey(key!, shardOf(key!))], { step: "end", id }), until)), concurrently)
-    const releaseAll = Effect.suspend(() => Effect.forkDetach(release(parts, deadline + releaseTimeoutMs), { startImmediately: true }))
+    const releaseAll = Effect.suspend(() =>
+      Effect.forkDetach(release(parts, deadline + releaseTimeoutMs), { startImmediately: true })
+    )
 
     // All shards are reserved at once if none has a queue. A request that waits holds only lower shards, so no deadlock
     // arises.
     const reserveAll = Effect.gen(function*() {
-      if (parts.length > 1) yield* Effect.forEach(parts, (part) => Effect.ignore(take(part, `try-${step}`)), concurrently)
-      const first = parts.findIndex((part) => !granted.has(part))
+      if (parts.length > 1)
+        yield* Effect.forEach(parts, (part) =>
+          Effect.ignore(take(part, `try-${step}`)), concurrently)
+      const first = parts.findIndex((part) =>
+        !granted.has(part)
+      )
       if (first < 0) return
       yield* release(parts.slice(first), deadline)
       for (const part of parts.slice(first)) yield* take(part, step)
     })
     return yield* Effect.ensuring(
-      Effect.matchEffect(reserveAll, { onSuccess: () => work(id), onFailure: () => Effect.andThen(releaseAll, work(undefined)) }),
+      Effect.matchEffect(reserveAll, {
+        onSuccess: () => work(id),
+        onFailure: () => Effect.andThen(releaseAll, work(undefined))
+      }),
       releaseAll
     )
   })

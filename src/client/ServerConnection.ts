@@ -35,7 +35,8 @@ export interface Link {
 
 export const link = ({ address, certificates, server }: LinkOptions, scope: Scope.Scope, clock: Clock.Clock): Link => {
   // A server renews its certificates in place, so each connection reads them again.
-  const tls = () => certificates && { tls: { ...certificates, ...server === undefined ? {} : { server: serverNameOf(server) } } }
+  const tls = () =>
+    certificates && { tls: { ...certificates, ...server === undefined ? {} : { server: serverNameOf(server) } } }
   let present: RespConnection | undefined
   let pendingConnection: Deferred.Deferred<RespConnection, ConnectionLost> | undefined
   let backoffMs = minBackoffMs
@@ -62,7 +63,10 @@ export const link = ({ address, certificates, server }: LinkOptions, scope: Scop
   const attempt = (restore: <A, E>(effect: Effect.Effect<A, E>) => Effect.Effect<A, E>) => {
     const connected = pendingConnection = Deferred.makeUnsafe<RespConnection, ConnectionLost>()
     // The attempt runs in its own fiber, because the first caller may be interrupted.
-    return Effect.andThen(Effect.forkIn(Effect.interruptible(holdConnection(connected)), scope), restore(Deferred.await(connected)))
+    return Effect.andThen(
+      Effect.forkIn(Effect.interruptible(holdConnection(connected)), scope),
+      restore(Deferred.await(connected))
+    )
   }
 
   return {

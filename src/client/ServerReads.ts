@@ -32,7 +32,11 @@ export interface ServerReadsOptions {
 }
 
 /** Reads keys of one shard. */
-export type ServerRead = (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode) => Effect.Effect<Values, Refusal>
+export type ServerRead = (
+  keys: ReadonlyArray<string>,
+  deadline: number,
+  mode?: InternalReadMode
+) => Effect.Effect<Values, Refusal>
 
 interface Read {
   readonly keys: ReadonlyArray<string>
@@ -52,7 +56,10 @@ export const lockedReadMs = 12
 const maxRetryDelayMs = 100
 
 /** An operation that only advances the log time of the key's shard. No intent or reservation holds it up. */
-export const entryFor = (key: string, shard: Shard | undefined): Operation => ({ op: "get", key: unlockedKey(key, shard) })
+export const entryFor = (key: string, shard: Shard | undefined): Operation => ({
+  op: "get",
+  key: unlockedKey(key, shard)
+})
 
 export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers }: ServerReadsOptions): ServerRead => {
   const othersOf = perShard((shard: Shard | undefined) => makeLeader(null, shard))
@@ -71,12 +78,18 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
     if (now(clock) >= read.deadline || reason.includes(isConverted)) return Effect.fail(notDone(reason))
     if (isPlain(read)) return getByLog(read)
     if (!reason.includes(isDoubted)) return Effect.fail(notDone(reason))
-    return Effect.flatMap(execute(entryFor(read.keys[0]!, servers.shardOf?.(read.keys[0]!)), read.deadline), () => readLocally({ ...read, hasEntry: true }))
+    return Effect.flatMap(
+      execute(entryFor(read.keys[0]!, servers.shardOf?.(read.keys[0]!)), read.deadline),
+      () => readLocally({ ...read, hasEntry: true })
+    )
   }
 
   const readRemotely = (read: Read): Effect.Effect<Values, Refusal> =>
-    Effect.flatMap(othersOf(servers.shardOf?.(read.keys[0]!)).look(read.keys, read.mode, read.deadline, 0), ({ reply, trouble }) =>
-      reply !== undefined ? Effect.succeed(reply) : trouble === isLocked ? onLocked(read) : onRefused(read, trouble))
+    Effect.flatMap(
+      othersOf(servers.shardOf?.(read.keys[0]!)).look(read.keys, read.mode, read.deadline, 0),
+      ({ reply, trouble }) =>
+        reply !== undefined ? Effect.succeed(reply) : trouble === isLocked ? onLocked(read) : onRefused(read, trouble)
+    )
 
   const onLocked = (read: Read): Effect.Effect<Values, Refusal> => {
     const { deadline, hasEntry, hasQueued, keys, lockedAt = now(clock), mode } = read
@@ -84,9 +97,15 @@ export const serverReads = ({ clock, execute, makeLeader, own, reserve, servers 
     const pauseMs = Math.min(maxRetryDelayMs, Math.ceil(2 + waitedMs / 2))
     if (now(clock) + pauseMs >= deadline) return Effect.fail(notDone(isLocked))
     // A scan names no keys that it could reserve.
-    if (waitedMs < lockedReadMs || hasQueued === true || mode === "scan") return Effect.delay(readLocally({ ...read, lockedAt }), pauseMs)
+    if (waitedMs < lockedReadMs || hasQueued === true || mode === "scan")
+      return Effect.delay(readLocally({ ...read, lockedAt }), pauseMs)
     if (isPlain(read)) return getByLog(read)
-    return reserve(keys, "read", deadline, (id) => readLocally({ ...read, hasQueued: true, hasEntry: hasEntry || id !== undefined }))
+    return reserve(
+      keys,
+      "read",
+      deadline,
+      (id) => readLocally({ ...read, hasQueued: true, hasEntry: hasEntry || id !== undefined })
+    )
   }
 
   const readLocally = (read: Read): Effect.Effect<Values, Refusal> =>

@@ -33,8 +33,10 @@ export class TransactionSessions {
         if (usedAt - idle.usedAt < this.#timeoutMs / 2) return Effect.succeed({ ...idle, seq: idle.seq + 1 })
       }
       const opened = this.#leader.ask(() => ({ type: "open", timeout: this.#timeoutMs }), deadline)
-      return Effect.map(opened, ({ reply, trouble }) =>
-        reply === undefined ? trouble : { session: reply.session, seq: 1, usedAt })
+      return Effect.map(
+        opened,
+        ({ reply, trouble }) => reply === undefined ? trouble : { session: reply.session, seq: 1, usedAt }
+      )
     })
   }
 

@@ -21,7 +21,12 @@ export interface Transactions<E> {
   /** Executes the swap atomically, across any shards. */
   readonly swap: (swap: Swap, deadline: number) => Effect.Effect<boolean, E>
   /** Reads these keys atomically, across any shards. `reservation`: the id of the caller's reservation for the keys. */
-  readonly look: (keys: ReadonlyArray<string>, deadline: number, mode?: InternalReadMode, reservation?: string) => Effect.Effect<Values, E>
+  readonly look: (
+    keys: ReadonlyArray<string>,
+    deadline: number,
+    mode?: InternalReadMode,
+    reservation?: string
+  ) => Effect.Effect<Values, E>
   /** Waits for the transaction of the lock protocol that has locked this key, or aborts it. */
   readonly free: (key: string, deadline: number) => Effect.Effect<void, E>
   /** Runs a recovery (`RecoverIntent`, `RecoverRecord`) to its end. */
@@ -59,7 +64,8 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
   /** Runs `otherwise` if a converted shard has refused the lock protocol, which then has had no effect. */
   const unlessConverted = <A>(work: Effect.Effect<A, E>, otherwise: () => Effect.Effect<A, E>): Effect.Effect<A, E> =>
     Effect.catch(work, (error) => {
-      if (intents === undefined || error._tag !== "Unavailable" || !error.message.includes(isConverted)) return Effect.fail(error)
+      if (intents === undefined || error._tag !== "Unavailable" || !error.message.includes(isConverted))
+        return Effect.fail(error)
       hasSeenConverted = true
       return otherwise()
     })
@@ -68,14 +74,21 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
     Effect.suspend(() =>
       hasSeenConverted
         ? intents!.swap(operation, deadline)
-        : unlessConverted(locks.swap(operation, deadline), () => intents!.swap(operation, deadline)))
+        : unlessConverted(locks.swap(operation, deadline), () => intents!.swap(operation, deadline))
+    )
 
   /** The version of one shard's keys, and then their values. A shard that is not converted has no version. */
-  const versioned = (keys: ReadonlyArray<string>, deadline: number, mode: InternalReadMode | undefined): Effect.Effect<Values, E> => {
+  const versioned = (
+    keys: ReadonlyArray<string>,
+    deadline: number,
+    mode: InternalReadMode | undefined
+  ): Effect.Effect<Values, E> => {
     const plain = Effect.suspend(() => Effect.map(shards.look(keys, deadline, mode), (values) => [null, ...values]))
     if (intents === undefined) return plain
-    return Effect.catch(shards.look(keys, deadline, mode === "ends" ? "versioned-ends" : "versioned"), (error) =>
-      error.message.includes(knowsNoMode) ? plain : Effect.fail(error))
+    return Effect.catch(
+      shards.look(keys, deadline, mode === "ends" ? "versioned-ends" : "versioned"),
+      (error) => error.message.includes(knowsNoMode) ? plain : Effect.fail(error)
+    )
   }
 
   /**
@@ -89,15 +102,18 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
     { byLocks, reservation }: { readonly byLocks: boolean; readonly reservation?: string | undefined }
   ): Effect.fn.Return<Values | undefined, E> {
     const parts = [...Map.groupBy(new Set(keys), shardOf).values()]
-    const readEachPart = (read: (part: ReadonlyArray<string>) => Effect.Effect<Values, E>): Effect.Effect<Array<Values>, E> =>
-      Effect.forEach(parts, read, { concurrency: "unbounded" })
+    const readEachPart = (
+      read: (part: ReadonlyArray<string>) => Effect.Effect<Values, E>
+    ): Effect.Effect<Array<Values>, E> => Effect.forEach(parts, read, { concurrency: "unbounded" })
     const first = yield* readEachPart((part) => versioned(part, deadline, mode))
     const seen = new Map(parts.flatMap((part, p) => part.map((key, n) => [key, first[p]![n + 1]!] as const)))
     hasSeenConverted ||= first.some(([version]) => version !== null)
     // Txn.Version: each shard was read at a different moment. If no version has changed since, all values held together
     // between the rounds.
     const isAtomic = !byLocks && first.every(([version]) => version !== null)
-      ? (yield* readEachPart((part) => shards.look(part, deadline, "version"))).every(([version], p) => version === first[p]![0])
+      ? (yield* readEachPart((part) => shards.look(part, deadline, "version"))).every(([version], p) =>
+        version === first[p]![0]
+      )
       : yield* swap(asHolder(unchanged(seen, mode), reservation) as Swap, deadline)
     return isAtomic ? keys.map((key) => seen.get(key)!) : undefined
   })
@@ -108,7 +124,12 @@ export const transactions = Effect.fnUntraced(function*<E extends Refusal>(
       const byLocks = conflicts >= versionedAttempts
       const values = yield* held !== undefined || !shouldReserve(conflicts, now(clock) - began)
         ? attempt(keys, deadline, mode, { byLocks, reservation: held })
-        : reserve(keys, "read", deadline, (id) => attempt(keys, deadline, mode, { byLocks: byLocks || id === undefined, reservation: id }))
+        : reserve(
+          keys,
+          "read",
+          deadline,
+          (id) => attempt(keys, deadline, mode, { byLocks: byLocks || id === undefined, reservation: id })
+        )
       if (values !== undefined) return values
     }
   })

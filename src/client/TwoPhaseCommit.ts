@@ -55,7 +55,12 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
   const sessionsOf = perShard((shard) => new TransactionSessions(leaderOf(shard!), clock, sessionTimeoutMs))
 
   /** Sends one request. Only `prepare` and `decide` have a `slot`. */
-  const send = (shard: Shard, request: TransactionRequest, deadline: number, slot?: Reserved): Effect.Effect<Reported> => {
+  const send = (
+    shard: Shard,
+    request: TransactionRequest,
+    deadline: number,
+    slot?: Reserved
+  ): Effect.Effect<Reported> => {
     const sentAt = now(clock)
     return Effect.map(leaderOf(shard).transact(request, deadline), ({ puts, reply, trouble }): Reported => {
       if (reply === undefined) return { type: puts === 0 ? "refused" : "timeout", shard, trouble }
@@ -78,10 +83,22 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
     for (let m = coordinator; m.phase !== "done";) m = (yield* sendWanted(m, deadline)).reduce(Step, m)
   })
 
-  const prepare = (m: Coordinator, shard: Shard, swap: Swap, timeoutMs: number, deadline: number): Effect.Effect<Reported> =>
+  const prepare = (
+    m: Coordinator,
+    shard: Shard,
+    swap: Swap,
+    timeoutMs: number,
+    deadline: number
+  ): Effect.Effect<Reported> =>
     Effect.flatMap(sessionsOf(shard).reserve(deadline), (slot) => {
       if (typeof slot === "string") return Effect.succeed<Reported>({ type: "refused", shard, trouble: slot })
-      const request = { type: "prepare", id: m.id, slot: { session: slot.session, seq: slot.seq }, swap, timeoutMs } as const
+      const request = {
+        type: "prepare",
+        id: m.id,
+        slot: { session: slot.session, seq: slot.seq },
+        swap,
+        timeoutMs
+      } as const
       return Effect.ensuring(send(shard, request, deadline, slot), Effect.sync(() => sessionsOf(shard).release(slot)))
     })
 
@@ -100,7 +117,8 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
     const next = (): Effect.Effect<Reported> => {
       const [shard] = Wanted(m) as [Shard]
       if (m.phase === "prepare") return prepare(m, shard, parts.get(shard)!, timeoutMs, deadline)
-      if (m.phase === "decide") return send(shard, { type: "decide", id: m.id, swap: parts.get(shard)!, participants }, deadline, slot)
+      if (m.phase === "decide")
+        return send(shard, { type: "decide", id: m.id, swap: parts.get(shard)!, participants }, deadline, slot)
       return now(clock) < deadline
         ? send(shard, { type: "settle", id: m.id }, deadline)
         : Effect.succeed({ type: "interrupt", shard })
@@ -114,11 +132,14 @@ export const twoPhaseCommit = Effect.fnUntraced(function*<E extends Refusal>(
       }
     })
     // The rest runs without the caller, also when the caller is interrupted.
-    yield* Effect.ensuring(decided, Effect.suspend(() => {
-      if (m.outcome === "pending") m = Step(m, { type: "interrupt", shard: home })
-      sessionsOf(home).release(slot)
-      return Effect.forkDetach(finish(m), { startImmediately: true })
-    }))
+    yield* Effect.ensuring(
+      decided,
+      Effect.suspend(() => {
+        if (m.outcome === "pending") m = Step(m, { type: "interrupt", shard: home })
+        sessionsOf(home).release(slot)
+        return Effect.forkDetach(finish(m), { startImmediately: true })
+      })
+    )
     return { outcome: m.outcome, trouble }
   })
 

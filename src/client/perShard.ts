@@ -14,7 +14,10 @@ export const perShard = <A>(make: (shard: Shard | undefined) => A): (shard: Shar
 }
 
 /** The shard of these keys; `undefined`: the cluster is not sharded; `null`: the keys span several shards. */
-export const shardOfAll = (keys: ReadonlyArray<string>, { shardOf }: Pick<Servers["Service"], "shardOf">): Shard | undefined | null => {
+export const shardOfAll = (
+  keys: ReadonlyArray<string>,
+  { shardOf }: Pick<Servers["Service"], "shardOf">
+): Shard | undefined | null => {
   const shard = shardOf?.(keys[0]!)
   return shard === undefined || keys.every((key) => shardOf!(key) === shard) ? shard : null
 }

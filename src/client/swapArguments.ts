@@ -17,13 +17,26 @@ import type { Bytes } from "../wire/Resp.ts"
 
 type Numbers = NonNullable<Swap["lives"]>
 
-const valueClauses = (all: ReadonlyArray<Said>, present: string, absent: string, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> =>
+const valueClauses = (
+  all: ReadonlyArray<Said>,
+  present: string,
+  absent: string,
+  toBytes: (text: string) => Bytes
+): ReadonlyArray<Bytes> =>
   all.flatMap(([key, value]) => value === null ? [absent, toBytes(key)] : [present, toBytes(key), toBytes(value)])
 
-const numberClauses = (all: Numbers, some: string, none: string, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> =>
+const numberClauses = (
+  all: Numbers,
+  some: string,
+  none: string,
+  toBytes: (text: string) => Bytes
+): ReadonlyArray<Bytes> =>
   all.flatMap(([key, number]) => number === null ? [none, toBytes(key)] : [some, toBytes(key), `${number}`])
 
-export const swapArguments = ({ from, lives = [], reservation, to, until = [] }: ReservingSwap, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> => [
+export const swapArguments = (
+  { from, lives = [], reservation, to, until = [] }: ReservingSwap,
+  toBytes: (text: string) => Bytes
+): ReadonlyArray<Bytes> => [
   ...valueClauses(from, "is", "absent", toBytes),
   ...valueClauses(to, "put", "delete", toBytes),
   ...numberClauses(lives, "last", "keep", toBytes),
@@ -53,7 +66,10 @@ const reservationIn = (arg: Bytes | undefined, id: Bytes | undefined): Reservati
 /** Parses a swap from these arguments; `undefined` if they are malformed. */
 export const swapIn = (args: ReadonlyArray<Bytes>): ReservingSwap | undefined => {
   const values: { readonly from: Array<Said>; readonly to: Array<Said> } = { from: [], to: [] }
-  const numbers: { readonly lives: Array<Numbers[number]>; readonly until: Array<Numbers[number]> } = { lives: [], until: [] }
+  const numbers: { readonly lives: Array<Numbers[number]>; readonly until: Array<Numbers[number]> } = {
+    lives: [],
+    until: []
+  }
   let reservation: Reservation | undefined
   for (let at = 0; at < args.length;) {
     const name = args[at]!.toLowerCase()
@@ -77,7 +93,12 @@ export const swapIn = (args: ReadonlyArray<Bytes>): ReservingSwap | undefined =>
     at += hasValue ? 3 : 2
   }
   const { lives, until } = numbers
-  const swap: Swap = { op: "swap", ...values, ...lives.length === 0 ? {} : { lives }, ...until.length === 0 ? {} : { until } }
+  const swap: Swap = {
+    op: "swap",
+    ...values,
+    ...lives.length === 0 ? {} : { lives },
+    ...until.length === 0 ? {} : { until }
+  }
   if (reservation === undefined) return swap
   // The keys choose the shard.
   return keysOf(swap).length === 0 ? undefined : { ...swap, reservation }

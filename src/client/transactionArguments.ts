@@ -12,10 +12,14 @@ import { readInteger } from "../wire/Resp.ts"
 import type { Bytes } from "../wire/Resp.ts"
 import { swapIn, swapArguments } from "./swapArguments.ts"
 
-export const transactionArguments = (request: TransactionRequest, toBytes: (text: string) => Bytes): ReadonlyArray<Bytes> => {
+export const transactionArguments = (
+  request: TransactionRequest,
+  toBytes: (text: string) => Bytes
+): ReadonlyArray<Bytes> => {
   if (request.type === "convert") return [request.type]
   const head = [request.type, toBytes(request.id)]
-  if (request.type === "decide") return [...head, request.participants.join(","), ...swapArguments(request.swap, toBytes)]
+  if (request.type === "decide")
+    return [...head, request.participants.join(","), ...swapArguments(request.swap, toBytes)]
   if (request.type !== "prepare") return head
   const { slot, swap, timeoutMs } = request
   return [...head, `${slot.session}`, `${slot.seq}`, `${timeoutMs}`, ...swapArguments(swap, toBytes)]
@@ -34,7 +38,9 @@ export const transactionIn = ([name, id, ...rest]: ReadonlyArray<Bytes>): Transa
   switch (type) {
     case "prepare": {
       const [[session, seq, timeoutMs] = [], swap] = [positives(rest.slice(0, 3)), swapIn(rest.slice(3))]
-      return timeoutMs === undefined ? undefined : swap && { type, id, slot: { session: session!, seq: seq! }, swap, timeoutMs }
+      return timeoutMs === undefined
+        ? undefined
+        : swap && { type, id, slot: { session: session!, seq: seq! }, swap, timeoutMs }
     }
     case "decide": {
       const [participants, swap] = [positives((rest[0] ?? "").split(",")), swapIn(rest.slice(1))]

@@ -9,6 +9,8 @@ export const withinLimits = (leader: Leader, limits: Limits): Leader => ({
   ...leader,
   transact: (request, deadline) => {
     const trouble = "swap" in request ? operationProblem(request.swap, limits) : undefined
-    return trouble === undefined ? leader.transact(request, deadline) : Effect.succeed({ reply: undefined, puts: 0, trouble })
+    return trouble === undefined
+      ? leader.transact(request, deadline)
+      : Effect.succeed({ reply: undefined, puts: 0, trouble })
   }
 })

@@ -37,13 +37,18 @@ export const storeGrowth = (before: KV = InitKV, after: KV = InitKV): Footprint 
   for (const [id, session] of Table.changes(before.sessions, after.sessions)) {
     sessions += sessionGrowth(Table.get(before.sessions, id), session)
   }
-  const ttls = Table.growth<string, number>(before.ends ?? Table.empty, after.ends ?? Table.empty, (key) => heapOf(1, key.length))
+  const ttls = Table.growth<string, number>(
+    before.ends ?? Table.empty,
+    after.ends ?? Table.empty,
+    (key) => heapOf(1, key.length)
+  )
   return { keys: heapOf(after.data.size - before.data.size, 0) + ttls, sessions }
 }
 
 /** Whether the operation may store a value. */
 export const writes = (o: Operation): boolean =>
-  o.op === "put" || o.op === "append" || o.op === "add" || (o.op === "cas" && o.to !== null) || (o.op === "swap" && o.to.some(([, value]) => value !== null))
+  o.op === "put" || o.op === "append" || o.op === "add" || (o.op === "cas" && o.to !== null)
+  || (o.op === "swap" && o.to.some(([, value]) => value !== null))
 
 /** The heap that the operation adds at most. */
 export const heapOfOperation = (operation: Operation): number =>
@@ -58,7 +63,8 @@ const usualWindow = 1024
 
 /** `kv`: `undefined` if the state does not tell what the keys will hold. */
 export const demandOf = (kv: KV | undefined, request: Request): Demand => {
-  if (request.type === "open") return { kind: "session", heap: heapPerSession, isUnreadable: !isNatural(request.timeout) }
+  if (request.type === "open")
+    return { kind: "session", heap: heapPerSession, isUnreadable: !isNatural(request.timeout) }
   const { first, operation, seq } = request
   const stored = (key: string): number => kv === undefined ? Infinity : valueOf(kv.data, key)?.length ?? 0
   if (operation.op === "get") {

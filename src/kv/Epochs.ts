@@ -64,8 +64,10 @@ export const Claims = (
   lease: number
 ): ReadonlyArray<Claim> => {
   const floor = tokenFloor(greatest, epoch)
-  const takeIf = ({ from }: Swap): Claim =>
-    ({ swap: { ...TakeFor(name, owner, floor, lease), from }, token: tokenAfter(floor) })
+  const takeIf = ({ from }: Swap): Claim => ({
+    swap: { ...TakeFor(name, owner, floor, lease), from },
+    token: tokenAfter(floor)
+  })
   const take = takeIf(Take(name, greatest, lease))
   if (greatest === null) return [take]
   const keep = { swap: Keep(name, owner, greatest, lease), token: Number(greatest) }
@@ -84,7 +86,8 @@ export const epochKey = (name: string): string => keyPrefix + name
 
 export const hasEpochPrefix = (key: string): boolean => key.startsWith(keyPrefix)
 
-export const isEpochKey = (kv: Pick<KV, "restored">, key: string): boolean => kv.restored !== undefined && hasEpochPrefix(key)
+export const isEpochKey = (kv: Pick<KV, "restored">, key: string): boolean =>
+  kv.restored !== undefined && hasEpochPrefix(key)
 
 /** The value that a read without a log entry returns. The epoch does not hide a value that a client has stored. */
 export const visibleValue = (kv: Pick<KV, "data" | "restored">, key: string): string | null =>

@@ -26,17 +26,31 @@ export const tokenAfter = (greatest: string | null): number => Number(greatest ?
  */
 export const Take = (name: string, greatest: string | null, lease: number): Swap => {
   const token = `${tokenAfter(greatest)}`
-  return { op: "swap", from: [[name, null], [tokenKey(name), greatest]], to: [[name, token], [tokenKey(name), token]], lives: [[name, lease]] }
+  return {
+    op: "swap",
+    from: [[name, null], [tokenKey(name), greatest]],
+    to: [[name, token], [tokenKey(name), token]],
+    lives: [[name, lease]]
+  }
 }
 
 /** The condition that the lock is still held with this token. */
 const isMine = (name: string, token: number): Said => [name, `${token}`]
 
 /** Restarts the lease, if the lock is still held with this token. */
-export const Renew = (name: string, token: number, lease: number): Swap => ({ op: "swap", from: [isMine(name, token)], to: [], lives: [[name, lease]] })
+export const Renew = (name: string, token: number, lease: number): Swap => ({
+  op: "swap",
+  from: [isMine(name, token)],
+  to: [],
+  lives: [[name, lease]]
+})
 
 /** Releases the lock, if it is still held with this token (Lock.Mine). */
-export const Release = (name: string, token: number): Swap => ({ op: "swap", from: [isMine(name, token)], to: [[name, null]] })
+export const Release = (name: string, token: number): Swap => ({
+  op: "swap",
+  from: [isMine(name, token)],
+  to: [[name, null]]
+})
 
 /** Acquires the lock as `Take` does, and records its owner (Lock.Owner). */
 export const TakeFor = (name: string, owner: string, greatest: string | null, lease: number): Swap => {
@@ -57,4 +71,7 @@ export const Keep = (name: string, owner: string, greatest: string | null, lease
 })
 
 /** The swap, on the condition that no later token was issued (Lock.Fence). */
-export const Guarded = (name: string, token: number, swap: Swap): Swap => ({ ...swap, from: [[tokenKey(name), `${token}`], ...swap.from] })
+export const Guarded = (name: string, token: number, swap: Swap): Swap => ({
+  ...swap,
+  from: [[tokenKey(name), `${token}`], ...swap.from]
+})

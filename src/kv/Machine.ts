@@ -28,7 +28,7 @@ export const bytesAt = (data: Data, key: string): number => {
 /** The growth of the store in bytes, given that only these keys have changed. */
 export const grown = (before: Data, after: Data, keys: Iterable<string>): number => {
   let by = 0
-  if (before !== after) for (const key of keys) by += bytesAt(after, key) - bytesAt(before, key)
+  if (before !== after) { for (const key of keys) by += bytesAt(after, key) - bytesAt(before, key) }
   return by
 }
 
@@ -48,7 +48,10 @@ export function* countBytes(data: Data): Sliced<number> {
 export const touched = (before: KV, after: KV, request: Request): Iterable<string> => {
   const own = request.type === "open" ? [] : keysOf(request.operation)
   if (before.ends === after.ends) return own
-  return new Set([...own, ...[...Table.changes<string, number>(before.ends ?? Table.empty, after.ends ?? Table.empty)].map(([key]) => key)])
+  return new Set([
+    ...own,
+    ...[...Table.changes<string, number>(before.ends ?? Table.empty, after.ends ?? Table.empty)].map(([key]) => key)
+  ])
 }
 
 /** The reply to a command that has taken effect, while its session caches that reply for retries. */

@@ -96,7 +96,11 @@ export interface Machine<State, Request, Reply, Gauges extends string = string> 
    */
   readonly expiry?: Expiry<State, Request>
   /** `reply` is undefined for an entry without a client request: a leader's no-op. */
-  readonly apply: (state: State, index: Index, entry: Entry) => { readonly state: State; readonly reply: Reply | undefined }
+  readonly apply: (
+    state: State,
+    index: Index,
+    entry: Entry
+  ) => { readonly state: State; readonly reply: Reply | undefined }
   /** Encodes the state as snapshot chunks of about `size` characters, lazily, so that other work can run in between. */
   readonly piecesOf: (state: State, size: number) => Iterable<string>
   /** Decodes the chunks of `piecesOf`. The list is never empty. */

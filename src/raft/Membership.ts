@@ -49,7 +49,9 @@ export const ChangeMembers = (
   if (next.length === 0) return undefined
   const known = places === undefined ? now.places : { ...now.places, ...places }
   const configuration = placed(Configuration(same(next, old) ? [old] : [old, next], sorted(learners)), known)
-  return JSON.stringify(configuration) === JSON.stringify(placed(now, now.places)) ? undefined : Configure(s, configuration)
+  return JSON.stringify(configuration) === JSON.stringify(placed(now, now.places))
+    ? undefined
+    : Configure(s, configuration)
 }
 
 /**

@@ -19,7 +19,9 @@ export const Vouches = (s: Server, term: Term): boolean => s.currentTerm === ter
  */
 export const ConfirmedBy = (s: Server, read: Read, vouchers: ReadonlyArray<ServerId>): boolean =>
   s.role === "leader" && s.currentTerm === read.term
-  && IsQuorum(s, [...new Set([s.id, ...vouchers, ...Object.keys(s.answered).filter((j) => s.answered[j]! > read.round)])])
+  && IsQuorum(s, [
+    ...new Set([s.id, ...vouchers, ...Object.keys(s.answered).filter((j) => s.answered[j]! > read.round)])
+  ])
 
 /**
  * The read index for a read at `j`, which has confirmed the leader of `term` since the read began. A server that has

@@ -18,7 +18,11 @@ export interface Config {
   readonly holder: ReadonlyArray<GroupId | null>
 }
 
-export const InitConfig = (shards: number): Config => ({ num: 0, groups: [], holder: Array.from({ length: shards }, () => null) })
+export const InitConfig = (shards: number): Config => ({
+  num: 0,
+  groups: [],
+  holder: Array.from({ length: shards }, () => null)
+})
 
 /** The group that the shard is assigned to; null if the shard was never assigned. */
 export const holderOf = (config: Config, s: Shard): GroupId | null => config.holder[s - 1] ?? null
@@ -28,7 +32,10 @@ export const shardsOf = (holder: Config["holder"], g: GroupId): ReadonlyArray<Sh
   holder.flatMap((h, n) => h === g ? [n + 1] : [])
 
 /** The shards of each group, ascending. */
-const shardsByGroup = (holder: Config["holder"], groups: ReadonlyArray<GroupId>): ReadonlyMap<GroupId, Array<Shard>> => {
+const shardsByGroup = (
+  holder: Config["holder"],
+  groups: ReadonlyArray<GroupId>
+): ReadonlyMap<GroupId, Array<Shard>> => {
   const all = new Map(groups.map((g): [GroupId, Array<Shard>] => [g, []]))
   for (const [n, g] of holder.entries()) if (g !== null) all.get(g)?.push(n + 1)
   return all
@@ -56,7 +63,11 @@ export const Rebalance = (holder: Config["holder"], groups: ReadonlyArray<GroupI
   return next.map((g) => g ?? free[slot++]!)
 }
 
-const following = ({ num }: Config, groups: ReadonlyArray<GroupId>, holder: Config["holder"]): Config => ({ num: num + 1, groups, holder })
+const following = ({ num }: Config, groups: ReadonlyArray<GroupId>, holder: Config["holder"]): Config => ({
+  num: num + 1,
+  groups,
+  holder
+})
 
 /** The next configuration, with these groups added; `undefined` if one is already a member, or the list is empty. */
 export const Join = (config: Config, groups: ReadonlyArray<GroupId>): Config | undefined => {

@@ -46,8 +46,14 @@ export const Enter = (m: Coordinator, phase: Phase, outcome: Outcome): Coordinat
 }
 
 /** A new transaction. Its home is above all `participants`. */
-export const Begin = (id: TransactionId, participants: ReadonlyArray<Shard>): Coordinator =>
-  ({ id, participants, knowsAll: true, phase: "prepare", remaining: participants, outcome: "pending" })
+export const Begin = (id: TransactionId, participants: ReadonlyArray<Shard>): Coordinator => ({
+  id,
+  participants,
+  knowsAll: true,
+  phase: "prepare",
+  remaining: participants,
+  outcome: "pending"
+})
 
 /** Resolves the intent that a transaction has left in one shard. */
 export const RecoverIntent = (id: TransactionId, shard: Shard): Coordinator =>
@@ -58,7 +64,8 @@ export const RecoverRecord = (id: TransactionId, participants: ReadonlyArray<Sha
   Enter(Begin(id, participants), "commit", "committed")
 
 /** The shards that get the phase's request now. Txn.Ascending: shards are locked in order, so no deadlock arises. */
-export const Wanted = (m: Coordinator): ReadonlyArray<Shard> => m.phase === "prepare" ? m.remaining.slice(0, 1) : m.remaining
+export const Wanted = (m: Coordinator): ReadonlyArray<Shard> =>
+  m.phase === "prepare" ? m.remaining.slice(0, 1) : m.remaining
 
 export const Step = (m: Coordinator, event: Event): Coordinator => {
   const { shard, type } = event

@@ -2,7 +2,16 @@
  * The memory that a group's shards and requests need, and their checks against the limits on values
  * (`../kv/Demands.ts`).
  */
-import { cachedBytes, demandOf, heapOf, heapOfOperation, isEncodable, storeGrowth, takesEffect, writes } from "../kv/Demands.ts"
+import {
+  cachedBytes,
+  demandOf,
+  heapOf,
+  heapOfOperation,
+  isEncodable,
+  storeGrowth,
+  takesEffect,
+  writes
+} from "../kv/Demands.ts"
 import { isNatural } from "../kv/Limits.ts"
 import { keysOf, livesOf } from "../kv/Map.ts"
 import type { Swap } from "../kv/Map.ts"
@@ -22,15 +31,21 @@ import { isQuotaFree } from "./Transactions.ts"
 
 /** A locked key is in the intent and in the index of owners. `size.bytes` counts the writes. */
 const heapOfIntent = (id: string, { held, lives, to }: Intent): number =>
-  heapOf(2 + 2 * held.length + to.length + lives.length, [...held, ...lives].reduce((sum, [key]) => sum + key.length, id.length))
+  heapOf(
+    2 + 2 * held.length + to.length + lives.length,
+    [...held, ...lives].reduce((sum, [key]) => sum + key.length, id.length)
+  )
 
-const heapOfRecord = (id: string, participants: ReadonlyArray<Shard>): number => heapOf(1, id.length + 8 * participants.length)
+const heapOfRecord = (id: string, participants: ReadonlyArray<Shard>): number =>
+  heapOf(1, id.length + 8 * participants.length)
 
 const contentGrowth = (before: Content | undefined, after: Content | undefined): Footprint => {
   const [old, now] = [before?.ledger ?? EmptyLedger, after?.ledger ?? EmptyLedger]
   const { keys, sessions } = storeGrowth(before?.kv, after?.kv)
-  const entries = 2 * (Number(after !== undefined) - Number(before !== undefined)) + now.versions.size - old.versions.size
-  const ledger = Table.growth(old.intents, now.intents, heapOfIntent) + Table.growth(old.records, now.records, heapOfRecord)
+  const entries = 2 * (Number(after !== undefined) - Number(before !== undefined)) + now.versions.size
+    - old.versions.size
+  const ledger = Table.growth(old.intents, now.intents, heapOfIntent)
+    + Table.growth(old.records, now.records, heapOfRecord)
   return { keys: keys + ledger + heapOf(entries, 0), sessions }
 }
 
@@ -43,7 +58,8 @@ const growth = (before: Group, after: Group): Footprint => {
     if (old !== undefined) copies.old.push(old)
     if (now !== undefined) copies.now.push(now)
   }
-  for (const [shard, content] of Table.changes(before.shards, after.shards)) addCopies(shard, Table.get(before.shards, shard), content)
+  for (const [shard, content] of Table.changes(before.shards, after.shards))
+    addCopies(shard, Table.get(before.shards, shard), content)
   for (const [shard, copy] of Table.changes(before.arriving, after.arriving)) {
     addCopies(shard, Table.get(before.arriving, shard)?.content, copy?.content)
   }
@@ -66,7 +82,9 @@ const growth = (before: Group, after: Group): Footprint => {
 const storeFor = (g: Group, i: GroupId, shard: Shard, request: Request): KV | undefined => {
   if (!serves(g, i, shard)) return undefined
   const content = Table.get(g.shards, shard)!
-  return request.type === "open" || obstacleTo(content, keysOf(request.operation)) === undefined ? content.kv : undefined
+  return request.type === "open" || obstacleTo(content, keysOf(request.operation)) === undefined
+    ? content.kv
+    : undefined
 }
 
 /** The maximum encoding overhead of a key and its value or TTL. */
@@ -88,7 +106,8 @@ const transactionDemand = (request: PrepareRequest | DecideRequest): Demand => {
 }
 
 const heapOfChange = ({ ends, sessions, values }: Change): number =>
-  heapOf((ends?.size ?? 0) + sessions.size, 0) + Table.sum(values, (key, value) => value === null ? 0 : heapOf(1, key.length + value.length))
+  heapOf((ends?.size ?? 0) + sessions.size, 0)
+  + Table.sum(values, (key, value) => value === null ? 0 : heapOf(1, key.length + value.length))
 
 const release: Demand = { kind: "release", heap: 0 }
 
@@ -97,7 +116,10 @@ export const groupDemands = (i: GroupId): Demands<Group, GroupCommand> => ({
   growth,
   of: (g, entry) => {
     // The first chunk of a copy replaces an earlier copy.
-    if (entry.type === "install") return entry.piece.offset === 0 ? release : { kind: "reserve", heap: heapOfChange(entry.piece.change) }
+    if (entry.type === "install")
+      return entry.piece.offset === 0
+        ? release
+        : { kind: "reserve", heap: heapOfChange(entry.piece.change) }
     if (entry.type === "transact") return "swap" in entry.request ? transactionDemand(entry.request) : release
     if (entry.type !== "serve") return release
     const { request, shard } = entry

@@ -22,7 +22,19 @@
  *     epoch     = "restored" number               if the shard, or the group, was ever restored from a backup
  *     content   = ledger? opened kv
  */
-import { decode, encode, newest, numbersFrom, numbersText, readKV, responseText, sessionFrom, sessionText, textOf, valueFrom } from "../kv/Encoding.ts"
+import {
+  decode,
+  encode,
+  newest,
+  numbersFrom,
+  numbersText,
+  readKV,
+  responseText,
+  sessionFrom,
+  sessionText,
+  textOf,
+  valueFrom
+} from "../kv/Encoding.ts"
 import { deadline } from "../kv/Sessions.ts"
 import * as Table from "../kv/Table.ts"
 import { inPieces, netstring, Reader } from "../kv/Netstrings.ts"
@@ -77,7 +89,13 @@ export const pieceText = ({ change, copy, done, num, offset, shard }: Piece): st
 
 const pieceFrom = (reader: Reader): Piece => {
   const head = headFrom(reader)
-  const [shard, num, copy, offset, done] = [reader.number(), reader.number(), reader.number(), reader.number(), reader.number() === 1]
+  const [shard, num, copy, offset, done] = [
+    reader.number(),
+    reader.number(),
+    reader.number(),
+    reader.number(),
+    reader.number() === 1
+  ]
   const [opened, time] = [reader.number(), reader.number()]
   const values = Table.tableOf(reader.many(() => [reader.text(), valueFrom(reader)] as const))
   const sessions = Table.tableOf(reader.many(() => [reader.number(), sessionFrom(reader)] as const), deadline)
@@ -109,7 +127,8 @@ const intentsPrefix = "***"
 /** The prefix of entries that versions without group identities cannot read. */
 const identityPrefix = "****"
 
-const prefixOf = ({ appends, ledger }: Change): string => appends === true ? identityPrefix : ledger === undefined ? "" : intentsPrefix
+const prefixOf = ({ appends, ledger }: Change): string =>
+  appends === true ? identityPrefix : ledger === undefined ? "" : intentsPrefix
 
 const requestText = (shard: Shard, text: string): string =>
   text.startsWith(newest) ? `${newest}${shard} ${text.slice(newest.length)}` : `${shard} ${text}`
@@ -152,7 +171,10 @@ const groupRequestFrom = (reader: Reader): StampedRequest => {
 /** The inverse of `encodeRequest`; `undefined` for any other text. */
 export const decodeRequest = (value: string): StampedRequest | undefined => {
   if (value.startsWith(intentsPrefix)) {
-    return parseAll(value.slice((value.startsWith(identityPrefix) ? identityPrefix : intentsPrefix).length), groupRequestFrom)
+    return parseAll(
+      value.slice((value.startsWith(identityPrefix) ? identityPrefix : intentsPrefix).length),
+      groupRequestFrom
+    )
   }
   const shard = Number.parseInt(value.startsWith(newest) ? value.slice(newest.length) : value, 10)
   if (Number.isNaN(shard)) return parseAll(value, groupRequestFrom)
@@ -161,7 +183,10 @@ export const decodeRequest = (value: string): StampedRequest | undefined => {
 }
 
 export const encodeIdentityRequest = (request: IdentityRequest): string =>
-  identityPrefix + (request.type === "skip" ? `skip ${configText(request.config)}` : `identify ${request.id} ${Number(request.inherited)} `)
+  identityPrefix
+  + (request.type === "skip"
+    ? `skip ${configText(request.config)}`
+    : `identify ${request.id} ${Number(request.inherited)} `)
 
 const identityRequestFrom = (reader: Reader): IdentityRequest => {
   const type = reader.word()
@@ -202,7 +227,8 @@ function* stateText({ ahead, arriving, config, leaving, shards, time, ...rest }:
   yield `${shards.size} `
   for (const [s, content] of Table.entries(shards)) yield* contentText(`${s}`, content)
   yield `${arriving.size} `
-  for (const [s, { content, copy, pieces }] of Table.entries(arriving)) yield* contentText(`${s} ${copy} ${pieces}`, content)
+  for (const [s, { content, copy, pieces }] of Table.entries(arriving))
+    yield* contentText(`${s} ${copy} ${pieces}`, content)
   yield `${leaving.length} `
   for (const { content, dest, num, shard } of leaving) yield* contentText(`${shard} ${num} ${dest}`, content)
   yield identityText(rest)

@@ -48,7 +48,8 @@ export const groupExpiry: Expiry<GroupState, GroupRequest> = {
     Table.entries(state.shards).flatMap(([shard, { kv: { ends } }]) =>
       ends === undefined || !serves(state, holderOf(state.config, shard)!, shard)
         ? []
-        : [{ expiry: ends.least - aheadOf(state, shard), pulse: { type: "serve", shard, request: pulse } }]),
+        : [{ expiry: ends.least - aheadOf(state, shard), pulse: { type: "serve", shard, request: pulse } }]
+    ),
 
   *sweep(state, entry, size, apply) {
     const shard = shardIn(entry.value)

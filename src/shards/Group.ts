@@ -64,7 +64,8 @@ export const awaited = (g: Group, i: GroupId): ReadonlyArray<Shard> =>
   shardsOf(g.config.holder, i).filter((s) => Table.get(g.shards, s) === undefined)
 
 /** Whether shard `s` is one of the `awaited` shards. */
-const awaits = (g: Group, i: GroupId, s: Shard): boolean => holderOf(g.config, s) === i && Table.get(g.shards, s) === undefined
+const awaits = (g: Group, i: GroupId, s: Shard): boolean =>
+  holderOf(g.config, s) === i && Table.get(g.shards, s) === undefined
 
 export const serves = (g: Group, i: GroupId, s: Shard): boolean =>
   Table.get(g.shards, s) !== undefined && g.config.groups.includes(i)
@@ -95,9 +96,15 @@ export interface Change {
 export const joined = (content: Content, news: Change): Content => {
   let ends = content.kv.ends ?? Table.empty
   let { data, sessions, time } = Advance(withEnds(content.kv, Table.empty), news.time)
-  for (const [key, value] of Table.walk(news.values)) data = value === null ? Table.remove(data, key) : Table.set(data, key, value)
+  for (const [key, value] of Table.walk(news.values))
+    data = value === null
+      ? Table.remove(data, key)
+      : Table.set(data, key, value)
   for (const [id, session] of Table.walk(news.sessions)) sessions = Table.set(sessions, id, session, deadline(session))
-  for (const [key, end] of Table.walk(news.ends ?? Table.empty)) ends = end === null ? Table.remove(ends, key) : Table.set(ends, key, end, end)
+  for (const [key, end] of Table.walk(news.ends ?? Table.empty))
+    ends = end === null
+      ? Table.remove(ends, key)
+      : Table.set(ends, key, end, end)
   const ledger = news.ledger === undefined ? {} : { ledger: withChange(content.ledger ?? EmptyLedger, news.ledger) }
   const restored = news.epoch === undefined ? undefined : { epoch: news.epoch, offset: 0 }
   return { opened: news.opened, kv: withRestore(withEnds({ time, data, sessions }, ends), restored), ...ledger }
@@ -107,7 +114,8 @@ export const joined = (content: Content, news: Change): Content => {
  * The store for a read that bypasses the log; `undefined` unless the group serves the shard at that moment (SKV.Look).
  * An outgoing copy may be stale.
  */
-export const Look = (g: Group, i: GroupId, s: Shard): KV | undefined => serves(g, i, s) ? Table.get(g.shards, s)!.kv : undefined
+export const Look = (g: Group, i: GroupId, s: Shard): KV | undefined =>
+  serves(g, i, s) ? Table.get(g.shards, s)!.kv : undefined
 
 // The entries of the group's log. Each function returns the next state of the group and its replies.
 
@@ -164,7 +172,8 @@ export const Reconfigure = (g: Group, i: GroupId, config: Config): Done<never> =
     leaving.push({ shard: s, num: config.num, dest, content })
   }
   // A shard that was never assigned starts empty.
-  for (const s of shardsOf(config.holder, i)) if (holderOf(g.config, s) === null) shards = Table.set(shards, s, InitShard)
+  for (const s of shardsOf(config.holder, i))
+    if (holderOf(g.config, s) === null) shards = Table.set(shards, s, InitShard)
   return Done({ config, shards, arriving: g.arriving, leaving }, [])
 }
 
@@ -215,7 +224,8 @@ export const Install = (g: Group, i: GroupId, piece: Piece): Done<Arrival> => {
   // SKV.InOrder: the chunk belongs to an earlier copy, is a duplicate, or is out of order.
   if (copy !== before.copy || offset !== before.pieces) return Done(g, [])
   const content = joined(before.content, change)
-  if (!done) return Done({ ...g, arriving: Table.set(g.arriving, s, { ...before, pieces: before.pieces + 1, content }) }, [])
+  if (!done)
+    return Done({ ...g, arriving: Table.set(g.arriving, s, { ...before, pieces: before.pieces + 1, content }) }, [])
   return Done({ ...g, arriving: Table.remove(g.arriving, s), shards: Table.set(g.shards, s, content) }, arrived)
 }
 

@@ -23,7 +23,8 @@ export const partName = (shard: Shard, from: number, count: number): string => r
  * or delete are neither listed nor counted; their locks (`lockOf`) are listed instead. Earlier versions refuse the
  * name.
  */
-export const openPartName = (shard: Shard, from: number, count: number): string => `${partName(shard, from, count)}.open`
+export const openPartName = (shard: Shard, from: number, count: number): string =>
+  `${partName(shard, from, count)}.open`
 
 const pageNamePattern = /^\0record \d+\.(\d+)\.(\d+)(\.open)?$/
 
@@ -78,8 +79,14 @@ export const partValues = (data: Data, name: string, ledger?: Ledger, isOverdue 
   if (!name.endsWith(".open")) return { values: [after, `${size}`, ...listed], locked }
   const undecided = new Set(locked)
   const stored = [...undecided].filter((key) => valueOf(data, key) !== null).length
-  return { values: [after, `${size - stored}`, ...listed.filter((key) => !undecided.has(key)), ...[...undecided].map(lockOf)], locked: [] }
+  return {
+    values: [after, `${size - stored}`, ...listed.filter((key) => !undecided.has(key)), ...[...undecided].map(lockOf)],
+    locked: []
+  }
 }
 
-export const partIn = ([next, size, ...keys]: ReadonlyArray<string | null>): Part =>
-  ({ next: next === null ? null : Number(next), size: Number(size), keys: keys as ReadonlyArray<string> })
+export const partIn = ([next, size, ...keys]: ReadonlyArray<string | null>): Part => ({
+  next: next === null ? null : Number(next),
+  size: Number(size),
+  keys: keys as ReadonlyArray<string>
+})

@@ -63,8 +63,12 @@ export const transactionFrom = (reader: Reader): TransactionRequest => {
 const intentText = ({ held, lives, timeoutMs, to }: Intent): string =>
   `${timeoutMs} ${numbersText(held)}${saidText(to)}${numbersText(lives)}`
 
-const intentFrom = (reader: Reader): Intent =>
-  ({ timeoutMs: reader.number(), held: numbersFrom(reader), to: saidIn(reader), lives: numbersFrom(reader) })
+const intentFrom = (reader: Reader): Intent => ({
+  timeoutMs: reader.number(),
+  held: numbersFrom(reader),
+  to: saidIn(reader),
+  lives: numbersFrom(reader)
+})
 
 function* tableText<A>(table: Table.Table<string, A | null>, text: (value: A) => string): Generator<string> {
   yield `${table.size} `
@@ -77,7 +81,9 @@ const expectWord = (reader: Reader, word: string): null => {
 }
 
 const tableFrom = <A>(reader: Reader, from: (reader: Reader) => A): Table.Table<string, A | null> =>
-  Table.tableOf(reader.many(() => [reader.text(), reader.atNumber ? from(reader) : expectWord(reader, "null")] as const))
+  Table.tableOf(
+    reader.many(() => [reader.text(), reader.atNumber ? from(reader) : expectWord(reader, "null")] as const)
+  )
 
 /** A whole ledger is written as the change that produces it from an empty ledger. */
 export function* ledgerText({ barrier, intents, records, versions }: LedgerChange): Generator<string> {

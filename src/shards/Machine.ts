@@ -8,12 +8,31 @@ import * as Table from "../kv/Table.ts"
 import type { Config, GroupId, Shard } from "./Configs.ts"
 import { Convert } from "./Conversion.ts"
 import { groupDemands } from "./Demands.ts"
-import { decodeIdentityRequest, decodeRequest, encodeIdentityRequest, encodeRequest, fromPieces, piecesOf, restore } from "./Encoding.ts"
+import {
+  decodeIdentityRequest,
+  decodeRequest,
+  encodeIdentityRequest,
+  encodeRequest,
+  fromPieces,
+  piecesOf,
+  restore
+} from "./Encoding.ts"
 import type { StampedRequest } from "./Encoding.ts"
 import { afterRestore, keepingEpoch } from "./Epochs.ts"
 import type { GroupEpoch } from "./Epochs.ts"
 import { groupExpiry } from "./Expiry.ts"
-import { arrivingIn, awaited, Forget, hasArrived, InitGroup, Install, Look, Reconfigure, Serve, serves } from "./Group.ts"
+import {
+  arrivingIn,
+  awaited,
+  Forget,
+  hasArrived,
+  InitGroup,
+  Install,
+  Look,
+  Reconfigure,
+  Serve,
+  serves
+} from "./Group.ts"
 import type { Arrival, Group, Piece, ShardReply } from "./Group.ts"
 import { answersFor } from "./GroupIdentity.ts"
 import { afterIdentityRequest } from "./IdentityEntries.ts"
@@ -42,7 +61,8 @@ export type GroupRequest =
 /** Any command of a group's log. */
 export type GroupCommand = GroupRequest | IdentityRequest
 
-const isIdentityRequest = (command: GroupCommand): command is IdentityRequest => command.type === "identify" || command.type === "skip"
+const isIdentityRequest = (command: GroupCommand): command is IdentityRequest =>
+  command.type === "identify" || command.type === "skip"
 
 export type GroupReply =
   | ShardReply
@@ -53,7 +73,13 @@ export type GroupReply =
   /** A reply to `install`: the shard is complete. */
   | { readonly status: "ARRIVED"; readonly shard: Shard; readonly num: number }
   /** A reply to `install`: the next expected chunk. `copy` is a later one if another leader has restarted the copy. */
-  | { readonly status: "EXPECTS"; readonly shard: Shard; readonly num: number; readonly copy: Term; readonly offset: number }
+  | {
+    readonly status: "EXPECTS"
+    readonly shard: Shard
+    readonly num: number
+    readonly copy: Term
+    readonly offset: number
+  }
   /** A reply to `install`: the last chunk is ahead of the group's configuration, or the chunk is for another log. */
   | { readonly status: "NOT_YET" }
   | { readonly status: "FORGOTTEN" }
@@ -88,7 +114,13 @@ interface Applied {
 }
 
 /** A coordinator's request, at the shard's log time. The first one converts the shard. */
-export const ServeTransaction = (g: Group, i: GroupId, shard: Shard, time: Time, request: TransactionRequest): Applied => {
+export const ServeTransaction = (
+  g: Group,
+  i: GroupId,
+  shard: Shard,
+  time: Time,
+  request: TransactionRequest
+): Applied => {
   if (!serves(g, i, shard)) return { group: g, reply: { status: "WRONG_GROUP" } }
   const content = Table.get(g.shards, shard)!
   const { kv, ledger, opened } = content
@@ -100,8 +132,10 @@ export const ServeTransaction = (g: Group, i: GroupId, shard: Shard, time: Time,
   }
 }
 
-const withLedgers = (g: Group): Group =>
-  ({ ...g, shards: Table.tableOf(Table.entries(g.shards).map(([s, content]) => [s, { ...content, ledger: EmptyLedger }])) })
+const withLedgers = (g: Group): Group => ({
+  ...g,
+  shards: Table.tableOf(Table.entries(g.shards).map(([s, content]) => [s, { ...content, ledger: EmptyLedger }]))
+})
 
 /**
  * Whether the quota applies to the request. An incoming shard is exempt because it has nowhere else to go. A
@@ -151,7 +185,11 @@ const applyRequest = (state: GroupState, i: GroupId, { request, time }: StampedR
 }
 
 /** Applies an entry that is not a `GroupRequest`. */
-const applyWithoutTime = (state: GroupState, i: GroupId, entry: Entry): { state: GroupState; reply: GroupReply | undefined } => {
+const applyWithoutTime = (
+  state: GroupState,
+  i: GroupId,
+  entry: Entry
+): { state: GroupState; reply: GroupReply | undefined } => {
   const request = entry.type === "command" ? decodeIdentityRequest(entry.value) : undefined
   if (request === undefined) return { state: afterRestore(state, entry), reply: undefined }
   const after = afterIdentityRequest(state, i, request)
@@ -159,7 +197,11 @@ const applyWithoutTime = (state: GroupState, i: GroupId, entry: Entry): { state:
 }
 
 /** A shard that arrives with this entry keeps its own log time. */
-const aheadAfter = ({ ahead, shards }: GroupState, after: Group, { request, time }: StampedRequest): GroupState["ahead"] => {
+const aheadAfter = (
+  { ahead, shards }: GroupState,
+  after: Group,
+  { request, time }: StampedRequest
+): GroupState["ahead"] => {
   if (request.type !== "install" || after.shards.size === shards.size) return ahead
   const { shard } = request.piece
   return Table.set(ahead, shard, Table.get(after.shards, shard)!.kv.time - time)

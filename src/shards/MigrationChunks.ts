@@ -128,7 +128,11 @@ export interface Readiness {
  * - `later`: once this group or a target has copied more
  * - `soon`: after a timeout, because a target that is down or waits for other groups must not block the cluster
  */
-export const turn = (num: number, isNear: boolean, targets: ReadonlyArray<Readiness | undefined>): "now" | "later" | "soon" => {
+export const turn = (
+  num: number,
+  isNear: boolean,
+  targets: ReadonlyArray<Readiness | undefined>
+): "now" | "later" | "soon" => {
   const behind = targets.filter((target) => target === undefined || target.num < num)
   if (!isNear || behind.some((target) => target?.copies === true)) return "later"
   return behind.length > 0 ? "soon" : "now"

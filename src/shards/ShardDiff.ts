@@ -27,14 +27,20 @@ const sliceLength = 4 * 2 ** 20
 /** The change with each slice appended to the part of its value that the content already has, as `joined` expects. */
 export const withWholeValues = ({ kv }: Content, { appends, ...change }: Change): Change => {
   if (appends !== true) return change
-  const values = Table.entries(change.values).map(([key, slice]) => [key, (valueOf(kv.data, key) ?? "") + slice] as const)
+  const values = Table.entries(change.values).map(([key, slice]) =>
+    [key, (valueOf(kv.data, key) ?? "") + slice] as const
+  )
   return { ...change, values: Table.tableOf(values) }
 }
 
 /**
  * Yields the difference in chunks of about `size` units. There is at least one chunk, and `last` marks the final one.
  */
-export function* partsOf(before: Content, after: Content, size: number): Generator<{ readonly change: Change; readonly last: boolean }> {
+export function* partsOf(
+  before: Content,
+  after: Content,
+  size: number
+): Generator<{ readonly change: Change; readonly last: boolean }> {
   const { kv: { data, restored, sessions, time }, opened } = after
   let values: Change["values"] = Table.empty
   let used: Change["sessions"] = Table.empty

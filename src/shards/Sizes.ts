@@ -26,7 +26,8 @@ const resized = ({ bytes, sizes }: Sizes, sizeKey: number, size: number): Sizes 
   bytes: bytes - (Table.get(sizes, sizeKey) ?? 0) + size
 })
 
-const moved = (all: Sizes, from: number, to: number): Sizes => resized(resized(all, from, 0), to, Table.get(all.sizes, from) ?? 0)
+const moved = (all: Sizes, from: number, to: number): Sizes =>
+  resized(resized(all, from, 0), to, Table.get(all.sizes, from) ?? 0)
 
 /** The growth in bytes of the writes that intents hold. */
 const intentGrowth = ({ ledger: old = EmptyLedger }: Content, { ledger: now = EmptyLedger }: Content): number => {
@@ -85,7 +86,10 @@ export const sizesAfter = (before: Group & Sizes, after: Group, request: GroupRe
     }
     case "reconfigure":
       return after.leaving.filter(({ num }) => num === after.config.num)
-        .reduce((all: Sizes, { num, shard }) => moved(all, sizeKeyOf(after, shard), sizeKeyOf(after, shard, num)), before)
+        .reduce(
+          (all: Sizes, { num, shard }) => moved(all, sizeKeyOf(after, shard), sizeKeyOf(after, shard, num)),
+          before
+        )
     case "forget":
       return resized(before, sizeKeyOf(after, request.arrival.shard, request.arrival.num), 0)
   }

@@ -29,7 +29,8 @@ const recordPrefix = "\0record "
 export const lockOf = (key: string): string => lockPrefix + key
 
 /** The key that this name locks; `undefined` if the name is not a lock's. */
-export const lockedBy = (name: string): string | undefined => name.startsWith(lockPrefix) ? name.slice(lockPrefix.length) : undefined
+export const lockedBy = (name: string): string | undefined =>
+  name.startsWith(lockPrefix) ? name.slice(lockPrefix.length) : undefined
 
 /**
  * The reserved key of the commit record, which lists the transaction's keys. The record is in the home's shard, whose
@@ -38,14 +39,17 @@ export const lockedBy = (name: string): string | undefined => name.startsWith(lo
 export const recordOf = (id: string): string => recordPrefix + id
 
 /** Names that no client may use. */
-export const isReserved = (key: string): boolean => key.startsWith("\0") && (key.startsWith(lockPrefix) || key.startsWith(recordPrefix))
+export const isReserved = (key: string): boolean =>
+  key.startsWith("\0") && (key.startsWith(lockPrefix) || key.startsWith(recordPrefix))
 
 /** The location of a reserved key: the key whose shard it shares, or a shard number. */
-export const placeOf = (name: string): string | Shard => lockedBy(name) ?? Number.parseInt(name.slice(recordPrefix.length))
+export const placeOf = (name: string): string | Shard =>
+  lockedBy(name) ?? Number.parseInt(name.slice(recordPrefix.length))
 
 // JSON encodes a text and its bytes in the same way, so clients with either representation read each other's locks.
 
-export const lockText = ({ home, id, life, to }: Lock): string => JSON.stringify([id, home, to, ...life === undefined ? [] : [life]])
+export const lockText = ({ home, id, life, to }: Lock): string =>
+  JSON.stringify([id, home, to, ...life === undefined ? [] : [life]])
 
 export const lockFrom = (text: string): Lock => {
   const [id, home, to, life] = JSON.parse(text) as [string, string, Lock["to"], (number | null)?]
@@ -178,7 +182,8 @@ export const Undo = (home: string, lock: string): Operation => ({ op: "cas", key
 export const Finish = (key: string, value: string | null, lock: string, committed: boolean): Swap => {
   const { life, to } = lockFrom(lock)
   const free = [lockOf(key), null] as const
-  if (!committed || (value === null && (to.length === 0 || life === null))) return { op: "swap", from: [[lockOf(key), lock]], to: [free] }
+  if (!committed || (value === null && (to.length === 0 || life === null)))
+    return { op: "swap", from: [[lockOf(key), lock]], to: [free] }
   return {
     op: "swap",
     from: [[lockOf(key), lock], ...life === undefined ? [] : [[key, value] as const]],

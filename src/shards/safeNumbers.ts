@@ -13,7 +13,9 @@ const safeEnd = (end: Time | null): Time | null => end === null ? null : Math.mi
 
 /** A session beyond the safe sequence numbers can take no further command, and arrives expired. */
 const safeSession = (session: Session): Session =>
-  Number.isSafeInteger(session.first) ? session : { timeout: 0, used: 0, first: Number.MAX_SAFE_INTEGER, replies: Table.empty }
+  Number.isSafeInteger(session.first)
+    ? session
+    : { timeout: 0, used: 0, first: Number.MAX_SAFE_INTEGER, replies: Table.empty }
 
 const safeIntent = (intent: Intent | null): Intent | null =>
   intent && { ...intent, held: intent.held.map(([key, end]) => [key, safeEnd(end)]) }

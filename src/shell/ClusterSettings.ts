@@ -35,7 +35,9 @@ export const shardedAgreementOf = (configuration: Configuration, sharding: Shard
 
 /** The fields that must still agree. The cluster file gives only the initial members of a group. */
 export const lastingIn = ({ indices }: Pick<GroupMembership, "indices">, agreement: Agreement): Agreement =>
-  Object.fromEntries(Object.entries(agreement).filter(([field]) => !((indices[field.replace(/^groups\./, "")] ?? 0) > 0)))
+  Object.fromEntries(
+    Object.entries(agreement).filter(([field]) => !((indices[field.replace(/^groups\./, "")] ?? 0) > 0))
+  )
 
 /** A field of a peer that conflicts with a field of this server, usually the same field. */
 export interface Difference {
@@ -53,11 +55,13 @@ export const differences = (ours: Agreement, theirs: Agreement): ReadonlyArray<D
   const found: Array<Difference> = []
   const compare = (field: string, ourField: string, differs: (theirs: unknown, ours: unknown) => boolean) => {
     if (!Object.hasOwn(theirs, field) || !Object.hasOwn(ours, ourField)) return
-    if (differs(theirs[field], ours[ourField])) found.push({ field, theirs: theirs[field], ourField, ours: ours[ourField] })
+    if (differs(theirs[field], ours[ourField]))
+      found.push({ field, theirs: theirs[field], ourField, ours: ours[ourField] })
   }
   for (const field of Object.keys(ours)) {
     if (field === "heartbeatInterval") compare(field, "electionTimeout.min", isTooSlow)
-    else if (field === "electionTimeout.min") compare(field, "heartbeatInterval", (theirs, ours) => isTooSlow(ours, theirs))
+    else if (field === "electionTimeout.min")
+      compare(field, "heartbeatInterval", (theirs, ours) => isTooSlow(ours, theirs))
     else compare(field, field, (theirs, ours) => JSON.stringify(theirs) !== JSON.stringify(ours))
   }
   return found

@@ -113,13 +113,16 @@ export class GroupMembership implements Sharding {
   /** A member's addresses (`placeText`), if a log has them. */
   placeOf(id: ServerId): string | undefined {
     // The highest index wins, although indices of different logs are only roughly comparable.
-    return this.#all.toSorted((a, b) => b.index - a.index).find(({ configuration }) => configuration.places?.[id] !== undefined)?.configuration.places![id]
+    return this.#all.toSorted((a, b) => b.index - a.index).find(({ configuration }) =>
+      configuration.places?.[id] !== undefined
+    )?.configuration.places![id]
   }
 
   /** The groups of which this server is a member. With `byLog`, membership by the cluster file alone is ignored. */
   namesOf(id: ServerId, byLog: boolean): ReadonlyArray<GroupName> {
     return [...this.#latest].flatMap(([name, { configuration, index }]) =>
-      Members(configuration).includes(id) && (index > 0 || !byLog) ? [name] : [])
+      Members(configuration).includes(id) && (index > 0 || !byLog) ? [name] : []
+    )
   }
 
   /** Whether a log lists this server. After a start, its own log may do so before the commit index is known. */
@@ -130,7 +133,8 @@ export class GroupMembership implements Sharding {
   /** Whether the group has removed this server, which still has a replica of it. */
   isWithout(name: GroupName, id: ServerId): boolean {
     const latest = this.#latest.get(name)
-    return latest !== undefined && !Members(latest.configuration).includes(id) && latest.index >= (this.#inForce.get(name)?.index ?? 0)
+    return latest !== undefined && !Members(latest.configuration).includes(id)
+      && latest.index >= (this.#inForce.get(name)?.index ?? 0)
   }
 
   /** The servers that must know the disk identity of a member of these groups. */

@@ -2,7 +2,22 @@
 
 /** The upper bounds of the buckets, in seconds. A last bucket has no bound. */
 export const bucketBounds: ReadonlyArray<number> = [
-  0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
+  0.0001,
+  0.00025,
+  0.0005,
+  0.001,
+  0.0025,
+  0.005,
+  0.01,
+  0.025,
+  0.05,
+  0.1,
+  0.25,
+  0.5,
+  1,
+  2.5,
+  5,
+  10
 ]
 
 export interface Durations {

@@ -57,18 +57,27 @@ const sharedAddress = (servers: ReadonlyMap<ServerId, ServerAddresses>): string 
 }
 
 /** The first error in the fields, in one line; `undefined` if they are valid. */
-export const shardingProblem = ({ controller, groups, hashTags, shards }: ShardingFields, addresses: ReadonlyMap<ServerId, ServerAddresses>): string | undefined => {
+export const shardingProblem = (
+  { controller, groups, hashTags, shards }: ShardingFields,
+  addresses: ReadonlyMap<ServerId, ServerAddresses>
+): string | undefined => {
   const servers = [...addresses.keys()]
   if (groups === undefined) {
     const [stray] = Object.entries({ shards, hashTags, controller }).filter(([, value]) => value !== undefined)
     return stray === undefined ? undefined : `${stray[0]}: makes sense only with groups`
   }
-  if (shards !== undefined && !(Number.isInteger(shards) && shards >= 1 && shards <= maxShards)) return `shards: expected 1 to ${maxShards}`
+  if (shards !== undefined && !(Number.isInteger(shards) && shards >= 1 && shards <= maxShards))
+    return `shards: expected 1 to ${maxShards}`
   const all = Object.entries(groups)
   if (all.length === 0) return "groups: expected at least one group"
   const invalid = all.find(([name]) => !/^[1-9][0-9]{0,8}$/.test(name))
   if (invalid !== undefined) return `groups: expected a number like 1, found ${JSON.stringify(invalid[0])}`
-  for (const [field, members] of [...all.map(([name, ids]) => [`groups.${name}`, ids] as const), ["controller", controller] as const]) {
+  for (
+    const [field, members] of [
+      ...all.map(([name, ids]) => [`groups.${name}`, ids] as const),
+      ["controller", controller] as const
+    ]
+  ) {
     const problem = members === undefined ? undefined : problemOf(members, servers)
     if (problem !== undefined) return `${field}: ${problem}`
   }
@@ -77,11 +86,18 @@ export const shardingProblem = ({ controller, groups, hashTags, shards }: Shardi
 }
 
 /** The sharding that valid fields describe. */
-export const shardingOf = ({ controller, groups = {}, hashTags = false, shards = defaultShards }: ShardingFields): Sharding => {
+export const shardingOf = (
+  { controller, groups = {}, hashTags = false, shards = defaultShards }: ShardingFields
+): Sharding => {
   const sorted = Object.entries(groups)
     .map(([name, ids]): [GroupId, ReadonlyArray<ServerId>] => [Number(name), [...ids].sort()])
     .sort(([g], [h]) => g - h)
-  return { shards, ...hashTags ? { hashTags } : {}, groups: new Map(sorted), controller: controller === undefined ? sorted[0]![1] : [...controller].sort() }
+  return {
+    shards,
+    ...hashTags ? { hashTags } : {},
+    groups: new Map(sorted),
+    controller: controller === undefined ? sorted[0]![1] : [...controller].sort()
+  }
 }
 
 /** The groups that a server has a replica of. */
@@ -90,4 +106,6 @@ export const groupsOf = ({ groups }: Sharding, id: ServerId): ReadonlyArray<Grou
 
 /** The maximum number of groups that share the memory of one process. */
 export const maxGroupsPerProcess = (sharding: Sharding | undefined): number =>
-  sharding === undefined ? 1 : Math.max(...[...sharding.groups.values()].flat().map((id) => groupsOf(sharding, id).length))
+  sharding === undefined
+    ? 1
+    : Math.max(...[...sharding.groups.values()].flat().map((id) => groupsOf(sharding, id).length))

@@ -21,6 +21,9 @@ export const oldSpaceBytes = (heapLimit: number, options: string): number => {
 
 /** Each group gets an equal share, so a leader's limit also holds on a follower that hosts more groups. */
 export const heapShare = (groups: number): number => {
-  const old = oldSpaceBytes(getHeapStatistics().heap_size_limit, `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`)
+  const old = oldSpaceBytes(
+    getHeapStatistics().heap_size_limit,
+    `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`
+  )
   return Math.floor(usable * Math.max(old - programBytes, old / 8) / groups)
 }

@@ -14,7 +14,11 @@ export interface Place {
 
 /** Encodes the addresses as JSON. Equal addresses have equal texts. */
 export const placeText = ({ clients, http, peers }: Place): string =>
-  JSON.stringify({ peers: textOf(peers), clients: textOf(clients), ...http === undefined ? {} : { http: textOf(http) } })
+  JSON.stringify({
+    peers: textOf(peers),
+    clients: textOf(clients),
+    ...http === undefined ? {} : { http: textOf(http) }
+  })
 
 const portIn = (fields: object, port: string): Address | undefined => {
   const text = (fields as Readonly<Record<string, unknown>>)[port]

@@ -30,7 +30,8 @@ const run = async (args: string, replies: Replies, isSharded = false) => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-replies-"))
   const lines: Array<string> = []
   const spies = (["log", "error"] as const).map((name) =>
-    vi.spyOn(console, name).mockImplementation((text: string) => void lines.push(...text.split("\n"))))
+    vi.spyOn(console, name).mockImplementation((text: string) => void lines.push(...text.split("\n")))
+  )
   onTestFinished(() => {
     for (const spy of spies) spy.mockRestore()
     server.close()

@@ -34,7 +34,8 @@ const run = async (args: string, http?: string) => {
 const admin = async (args: string, ...outcomes: ReadonlyArray<Outcome | "lost">) => {
   const wishes: Array<string> = []
   const server = createServer((request, response) => {
-    const say = (answer: object) => void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
+    const say = (answer: object) =>
+      void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
     if (request.url === "/status") {
       say({ id: "s1", groups: {}, config, controller: status })
       return
@@ -53,18 +54,30 @@ const admin = async (args: string, ...outcomes: ReadonlyArray<Outcome | "lost">)
 }
 
 test("where no server can be asked, that is said at once", async () => {
-  expect(await run("join 1")).toEqual({ status: 2, stdout: "", stderr: "no server in the cluster file has an http address\n" })
+  expect(await run("join 1")).toEqual({
+    status: 2,
+    stdout: "",
+    stderr: "no server in the cluster file has an http address\n"
+  })
 })
 
 test("a wish is put again to a leader that has done nothing", async () => {
-  const found = await admin("join 2", { type: "notDone", reason: "busy" }, { type: "notLeader", leader: null }, { type: "done", config })
+  const found = await admin("join 2", { type: "notDone", reason: "busy" }, { type: "notLeader", leader: null }, {
+    type: "done",
+    config
+  })
   expect(found).toMatchObject({ status: 0, stderr: "", stdout: expect.stringMatching(/^configuration 3\n/) })
-  expect(found.wishes).toEqual(Array.from({ length: 3 }, () => "POST /wish {\"type\":\"join\",\"groups\":[2]}"))
+  expect(found.wishes).toEqual(Array.from({ length: 3 }, () => 'POST /wish {"type":"join","groups":[2]}'))
 })
 
 test.each<readonly [args: string, outcome: Outcome | "lost", status: number, stderr: RegExp]>([
   ["leave 2", "lost", 3, /^outcome unknown: s1: .*; lockstep admin config shows the latest configuration\n$/],
-  ["move 1 2", { type: "unknown", reason: "no answer" }, 3, /^outcome unknown: no answer; lockstep admin config shows the latest configuration\n$/],
+  [
+    "move 1 2",
+    { type: "unknown", reason: "no answer" },
+    3,
+    /^outcome unknown: no answer; lockstep admin config shows the latest configuration\n$/
+  ],
   ["move 1 2", { type: "refused", reason: "group 2 has shard 1 already" }, 2, /^group 2 has shard 1 already\n$/]
 ])("%s, answered by %j: once, and exit code %i", async (args, outcome, status, stderr) => {
   const found = await admin(args, outcome)

@@ -19,11 +19,16 @@ const correct = ["--", process.execPath, join(import.meta.dirname, "../../exampl
 const forgetful = [...correct, "--bug", "unsaved-vote"]
 
 /** An adapter that answers `reset`, and runs this code for each other request. */
-const scripted = (code: string): ReadonlyArray<string> => ["--", process.execPath, "-e", `
+const scripted = (code: string): ReadonlyArray<string> => [
+  "--",
+  process.execPath,
+  "-e",
+  `
   require("readline").createInterface({ input: process.stdin }).on("line", (line) => {
     if (line.includes("reset")) console.log('{"traits":{"electionTimeoutMs":9,"heartbeatMs":1,"transport":"calls"}}')
     else { ${code} }
-  })`]
+  })`
+]
 const idle = scripted(`console.log('{"state":{"term":0,"leader":false,"commit":0,"log":[]}}')`)
 const dying = scripted(`console.error("last words"); process.exit(7)`)
 
@@ -48,27 +53,31 @@ test("--json is one document, --ignore shows the next finding, and the run is sa
   })
 })
 
-test.for([
-  ["idle servers", 3, /^undecided no server/, idle],
-  ["a death", 1, /exited with code 7[^]*"op":"start"[^]*last words/, dying],
-  ["nonsense", 2, /^FAILED .*not JSON/, scripted(`console.log("hello")`)],
-  ["a death at the start", 2, /^FAILED .*exited with code 0/, ["--", process.execPath, "-e", ""]],
-  ["a missing command", 4, /^$/, ["--", "./absent"]],
-  ["a failed check", 1, /^FAILED +protocol: .*state is missing/, ["--check", ...scripted(`console.log("{}")`)]]
-] as const)("%s: the exit code is %i", ([, status, stdout, args]) => {
+test.for(
+  [
+    ["idle servers", 3, /^undecided no server/, idle],
+    ["a death", 1, /exited with code 7[^]*"op":"start"[^]*last words/, dying],
+    ["nonsense", 2, /^FAILED .*not JSON/, scripted(`console.log("hello")`)],
+    ["a death at the start", 2, /^FAILED .*exited with code 0/, ["--", process.execPath, "-e", ""]],
+    ["a missing command", 4, /^$/, ["--", "./absent"]],
+    ["a failed check", 1, /^FAILED +protocol: .*state is missing/, ["--check", ...scripted(`console.log("{}")`)]]
+  ] as const
+)("%s: the exit code is %i", ([, status, stdout, args]) => {
   const runs = args[0] === "--check" ? [] : ["--runs", "1"]
   expect(lockstep("drive", ...runs, ...args)).toMatchObject({ status, stdout: expect.stringMatching(stdout) })
 })
 
-test.for([
-  ["--runs 0", "--runs 0: expected 1 to"],
-  ["--ignore vote", "--ignore vote: expected one of"],
-  ["--replay a --seed 2", "--seed has no effect with --replay"],
-  ["--replay a --html ./a", "--replay and --html name the same file"],
-  ["--save absent/a", "there is no directory absent"],
-  ["--save adapter", "the command names this file"],
-  ["--replay absent", "absent: cannot be read"]
-] as const)("%s is refused in one line before the adapter starts", ([flags, message]) => {
+test.for(
+  [
+    ["--runs 0", "--runs 0: expected 1 to"],
+    ["--ignore vote", "--ignore vote: expected one of"],
+    ["--replay a --seed 2", "--seed has no effect with --replay"],
+    ["--replay a --html ./a", "--replay and --html name the same file"],
+    ["--save absent/a", "there is no directory absent"],
+    ["--save adapter", "the command names this file"],
+    ["--replay absent", "absent: cannot be read"]
+  ] as const
+)("%s is refused in one line before the adapter starts", ([flags, message]) => {
   const { status, stderr, stdout } = lockstep("drive", ...flags.split(" "), "--", "./adapter")
   expect({ status, stdout, lines: stderr.trimEnd().split("\n") })
     .toEqual({ status: 2, stdout: "", lines: [expect.stringContaining(message)] })

@@ -47,10 +47,12 @@ test("serve needs no flags, keeps its data, and is found by other commands; get 
   let stop = await serve()
   expect(lockstep("put é é --timeout 300")).toEqual({ status: 0, stdout: "", stderr: "" })
   const bytes = String.fromCharCode(...Array(256).keys())
-  await Effect.runPromise(makeClerk({ patience: 300_000 }).pipe(
-    Effect.flatMap((clerk) => clerk.execute({ op: "put", key: "bytes", value: bytes })),
-    Effect.provide(layerBytes({ servers: new Map([["s1", addresses().get("s1")!.clients]]) }))
-  ))
+  await Effect.runPromise(
+    makeClerk({ patience: 300_000 }).pipe(
+      Effect.flatMap((clerk) => clerk.execute({ op: "put", key: "bytes", value: bytes })),
+      Effect.provide(layerBytes({ servers: new Map([["s1", addresses().get("s1")!.clients]]) }))
+    )
+  )
   expect(await stop()).toEqual([0, null])
   expect(existsSync(join(cwd, "lockstep-data/s1"))).toBe(true)
 

@@ -16,7 +16,20 @@ afterEach(() => cluster.stop())
 
 /** Runs it to its end; the command is a program of Node. */
 const lock = (program: string, ...flags: ReadonlyArray<string>) => {
-  const child = spawn(process.execPath, [main(), "lock", "l", "--servers", cluster.servers[0]!.address, ...flags, "--", process.execPath, "-e", program, "--", "-x"])
+  const child = spawn(process.execPath, [
+    main(),
+    "lock",
+    "l",
+    "--servers",
+    cluster.servers[0]!.address,
+    ...flags,
+    "--",
+    process.execPath,
+    "-e",
+    program,
+    "--",
+    "-x"
+  ])
   let stdout = ""
   let stderr = ""
   child.stdout.setEncoding("utf8").on("data", (text: string) => stdout += text)
@@ -29,26 +42,37 @@ const has = (key: string) => valueOf(cluster.kv.data, key)
 
 test("runs it with its token, ends with its exit code, and frees the lock", async () => {
   cluster.kv = { ...cluster.kv, data: tableOf([["l:token", "7"]]) }
-  const program = "const { LOCKSTEP_LOCK, LOCKSTEP_TOKEN } = process.env; console.log(LOCKSTEP_LOCK, LOCKSTEP_TOKEN, ...process.argv.slice(1)); process.exit(9)"
+  const program =
+    "const { LOCKSTEP_LOCK, LOCKSTEP_TOKEN } = process.env; console.log(LOCKSTEP_LOCK, LOCKSTEP_TOKEN, ...process.argv.slice(1)); process.exit(9)"
   expect(await lock(program).ended).toEqual({ status: 9, stdout: "l 8 -x\n", stderr: "" })
   expect([has("l"), has("l:token")]).toEqual([null, "8"])
 })
 
 test("doesn't run it while somebody else has the lock", async () => {
   cluster.kv = { ...cluster.kv, data: tableOf([["l", "7"], ["l:token", "7"]]) }
-  expect(await lock("console.log('runs')", "--wait", "0").ended).toEqual({ status: 3, stdout: "", stderr: "not done: another client holds the lock l\n" })
+  expect(await lock("console.log('runs')", "--wait", "0").ended).toEqual({
+    status: 3,
+    stdout: "",
+    stderr: "not done: another client holds the lock l\n"
+  })
 })
 
 test("tells it to end when the lock is lost", async () => {
   const { ended, said } = lock("console.log('runs'); setInterval(() => {}, 1000)", "--lease", "0.3")
   await until("the command to run", () => said() === "runs\n")
   cluster.kv = { ...cluster.kv, data: set(cluster.kv.data, "l", "9") }
-  expect(await ended).toEqual({ status: 1, stdout: "runs\n", stderr: "the lock l was lost, and the command was told to end\n" })
+  expect(await ended).toEqual({
+    status: 1,
+    stdout: "runs\n",
+    stderr: "the lock l was lost, and the command was told to end\n"
+  })
   expect(has("l")).toBe("9")
 })
 
 test("ends when it is told to, after the command has", async () => {
-  const { child, ended, said } = lock("process.on('SIGTERM', () => process.exit(5)); console.log('runs'); setInterval(() => {}, 1000)")
+  const { child, ended, said } = lock(
+    "process.on('SIGTERM', () => process.exit(5)); console.log('runs'); setInterval(() => {}, 1000)"
+  )
   await until("the command to run", () => said() === "runs\n")
   child.kill("SIGTERM")
   expect(await ended).toEqual({ status: 5, stdout: "runs\n", stderr: "" })
@@ -87,7 +111,13 @@ test.each([["SIGTERM", 143], ["SIGHUP", 129], ["SIGINT", 130], ["the command's e
 test.each([["SIGTERM", 143], ["a lost lock", 1], ["SIGKILL", null]] as const)(
   "after %s, a child that ignores signals is killed",
   async (event, status) => {
-    const { child, ended, said } = lock(withChild(""), "--grace", "0.1", "--lease", event === "a lost lock" ? "3" : "600")
+    const { child, ended, said } = lock(
+      withChild(""),
+      "--grace",
+      "0.1",
+      "--lease",
+      event === "a lost lock" ? "3" : "600"
+    )
     await until("the child to run", () => said().endsWith("\n"))
     if (event === "a lost lock") cluster.kv = { ...cluster.kv, data: set(cluster.kv.data, "l", "9") }
     else child.kill(event)

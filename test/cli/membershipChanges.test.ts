@@ -26,11 +26,17 @@ let said = ""
 const admin = (args: ReadonlyArray<string>, ...says: ReadonlyArray<Says>) => adminOf(status.configuration, args, says)
 
 /** The leader of these; another voter, if there is one, follows it. */
-const adminOf = async (first: Configuration, args: ReadonlyArray<string>, says: ReadonlyArray<Says>, isOlder = false) => {
+const adminOf = async (
+  first: Configuration,
+  args: ReadonlyArray<string>,
+  says: ReadonlyArray<Says>,
+  isOlder = false
+) => {
   const asked: Array<string> = []
   let configuration = first
   const server = createServer((request, response) => {
-    const say = (answer: object) => void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
+    const say = (answer: object) =>
+      void response.setHeader("content-type", "application/json").end(JSON.stringify(answer))
     const who = request.headers.host?.startsWith("localhost") === true ? { id: "s2", role: "follower" } : {}
     const members = isOlder ? { configuration: undefined } : { configuration, caughtUp: configuration.learners }
     if (request.url === "/status") return say({ ...status, ...members, ...who })
@@ -41,7 +47,11 @@ const adminOf = async (first: Configuration, args: ReadonlyArray<string>, says: 
       asked.push(`${request.url} ${JSON.stringify(wish)}`)
       if (typeof next === "object") return say(next)
       if (next === "outdated") return say({ type: "outdated", configuration })
-      configuration = { voters: [wish.voters], learners: wish.learners, places: { ...configuration.places, ...wish.places } }
+      configuration = {
+        voters: [wish.voters],
+        learners: wish.learners,
+        places: { ...configuration.places, ...wish.places }
+      }
       if (next === "lost") request.socket.destroy()
       else say({ type: "done", configuration })
     })
@@ -54,8 +64,14 @@ const adminOf = async (first: Configuration, args: ReadonlyArray<string>, says: 
   })
   const file = join(folder, "cluster.json")
   const { port } = server.address() as AddressInfo
-  const servers = first.voters[0]!.map((id, n) =>
-    [id, { peers: `127.0.0.1:${2 * n + 1}`, clients: `127.0.0.1:${2 * n + 2}`, http: `${["127.0.0.1", "localhost"][n]}:${port}` }])
+  const servers = first.voters[0]!.map((
+    id,
+    n
+  ) => [id, {
+    peers: `127.0.0.1:${2 * n + 1}`,
+    clients: `127.0.0.1:${2 * n + 2}`,
+    http: `${["127.0.0.1", "localhost"][n]}:${port}`
+  }])
   writeFileSync(file, JSON.stringify({ cluster: "c", servers: Object.fromEntries(servers) }))
   const child = spawn(process.execPath, [main(), "admin", ...args, "--cluster", file])
   let stdout = ""
@@ -67,7 +83,7 @@ const adminOf = async (first: Configuration, args: ReadonlyArray<string>, says: 
 }
 
 const place = ["--peers", "127.0.0.1:3", "--clients", "127.0.0.1:4"]
-const places = { s2: "{\"peers\":\"127.0.0.1:3\",\"clients\":\"127.0.0.1:4\"}" }
+const places = { s2: '{"peers":"127.0.0.1:3","clients":"127.0.0.1:4"}' }
 
 test.each<readonly [how: string, says: ReadonlyArray<Says>]>([
   ["as told", ["done", "done"]],
@@ -85,14 +101,21 @@ test.each<readonly [how: string, says: ReadonlyArray<Says>]>([
 })
 
 test("a server that comes without the disk that it had: one line says what to do", async () => {
-  const hint = "s2 has a different disk than the cluster recorded: if the old disk is lost, run lockstep admin replace s2\n"
+  const hint =
+    "s2 has a different disk than the cluster recorded: if the old disk is lost, run lockstep admin replace s2\n"
   const blank = createServer((_, response) => {
     const waits = said.includes(hint) ? {} : { waitsFor: ["s1"] }
-    response.setHeader("content-type", "application/json").end(JSON.stringify({ ...status, id: "s2", role: "follower", ...waits }))
+    response.setHeader("content-type", "application/json").end(
+      JSON.stringify({ ...status, id: "s2", role: "follower", ...waits })
+    )
   }).listen(0, "127.0.0.1")
   await once(blank, "listening")
   onTestFinished(() => void blank.close())
-  const { stderr } = await admin(["add", "s2", ...place, "--http", `127.0.0.1:${(blank.address() as AddressInfo).port}`], "done", "done")
+  const { stderr } = await admin(
+    ["add", "s2", ...place, "--http", `127.0.0.1:${(blank.address() as AddressInfo).port}`],
+    "done",
+    "done"
+  )
   expect(stderr).toBe(`s2 becomes a learner\nwaits until s2 has caught up\n${hint}s2 votes\n`)
 })
 
@@ -102,18 +125,27 @@ test("who takes part already is added again without its addresses, which the log
 })
 
 test("who takes part already, and is said to be elsewhere, is reached there from then on", async () => {
-  const found = await adminOf({ voters: [["s1"]], learners: ["s2"], places: { s2: "{}" } }, ["add", "s2", ...place], ["done", "done"])
+  const found = await adminOf({ voters: [["s1"]], learners: ["s2"], places: { s2: "{}" } }, ["add", "s2", ...place], [
+    "done",
+    "done"
+  ])
   expect(found).toMatchObject({ code: 0, stdout: "s1, s2 vote\n", stderr: "s2 is reached elsewhere\ns2 votes\n" })
   expect(found.asked[0]).toBe(`/members ${JSON.stringify({ voters: ["s1"], learners: ["s2"], places })}`)
 })
 
 test("an address isn't taken from a server that takes part for another one", async () => {
-  const other = createServer((_, response) => void response.setHeader("content-type", "application/json").end(JSON.stringify({ ...status, id: "s4" }))).listen(0, "127.0.0.1")
+  const other = createServer((_, response) =>
+    void response.setHeader("content-type", "application/json").end(JSON.stringify({ ...status, id: "s4" }))
+  ).listen(0, "127.0.0.1")
   await once(other, "listening")
   onTestFinished(() => void other.close())
   const http = `127.0.0.1:${(other.address() as AddressInfo).port}`
   expect(await admin(["add", "s1", ...place, "--http", http]))
-    .toMatchObject({ code: 2, stderr: `s1 is already a member, and is not reachable at ${http}: s4 is there\n`, asked: [] })
+    .toMatchObject({
+      code: 2,
+      stderr: `s1 is already a member, and is not reachable at ${http}: s4 is there\n`,
+      asked: []
+    })
 })
 
 test("a leader that is to go lets another one lead first", async () => {
@@ -143,7 +175,11 @@ test("whose wish was for other members looks again", async () => {
 })
 
 test.each<readonly [args: ReadonlyArray<string>, says: ReadonlyArray<Says>, stderr: string]>([
-  [["add", "s2", ...place], [{ type: "refused", reason: "s3 can't change members yet" }], "s2 becomes a learner\ns3 can't change members yet\n"],
+  [
+    ["add", "s2", ...place],
+    [{ type: "refused", reason: "s3 can't change members yet" }],
+    "s2 becomes a learner\ns3 can't change members yet\n"
+  ],
   [["remove", "s1"], [], "no voter would be left\n"],
   [["remove", "s9"], [], "s9 is not a member (there are s1)\n"],
   [["promote", "s3"], [], "s3 is not a member (there are s1)\n"],
@@ -159,7 +195,15 @@ test.each<readonly [args: ReadonlyArray<string>, says: ReadonlyArray<Says>, stde
   expect(found.asked).toHaveLength(says.length)
 })
 
-test.each([[["add", "s2", ...place]], [["remove", "s1"]], [["replace", "s1"]], [["promote", "s1"]], [["transfer"]]])("%j: a leader whose program knows no changes is named", async (args) => {
-  expect(await adminOf(status.configuration, args, [], true))
-    .toEqual({ code: 2, stdout: "", stderr: "nothing has changed: an older version runs on s1: upgrade all servers first\n", asked: [] })
-})
+test.each([[["add", "s2", ...place]], [["remove", "s1"]], [["replace", "s1"]], [["promote", "s1"]], [["transfer"]]])(
+  "%j: a leader whose program knows no changes is named",
+  async (args) => {
+    expect(await adminOf(status.configuration, args, [], true))
+      .toEqual({
+        code: 2,
+        stdout: "",
+        stderr: "nothing has changed: an older version runs on s1: upgrade all servers first\n",
+        asked: []
+      })
+  }
+)

@@ -31,7 +31,11 @@ test.each([
   [true, "bob ", "holds: "]
 ])("a holder pauses; writes say the lock's token: %s", async (tokens, found, verdict) => {
   const told: Array<string> = []
-  const histories = await pausedHolder(cluster.servers.map(({ address }) => address), tokens, (who, what) => void told.push(`${who} ${what}`))
+  const histories = await pausedHolder(
+    cluster.servers.map(({ address }) => address),
+    tokens,
+    (who, what) => void told.push(`${who} ${what}`)
+  )
   expect(histories.found).toBe(found)
   expect(told.includes("anna is refused: another client has taken the lock")).toBe(tokens)
   expect(await judged("list.jsonl", histories.list)).toBe(verdict)

@@ -18,8 +18,14 @@ const twinWith = (fields: string, before = ""): string =>
 const files = {
   "lib/Limit.tla": "---- MODULE Limit ----\nLimit == 3\n====",
   "Counter.tla": [
-    "---- MODULE Counter ----", "EXTENDS Naturals, Limit", "VARIABLE n", "Init == n = 0",
-    "Add == n < Limit /\\ n' = n + 1", "Next == Add", "Small == n < 2", "===="
+    "---- MODULE Counter ----",
+    "EXTENDS Naturals, Limit",
+    "VARIABLE n",
+    "Init == n = 0",
+    "Add == n < Limit /\\ n' = n + 1",
+    "Next == Add",
+    "Small == n < 2",
+    "===="
   ].join("\n"),
   "Counter.cfg": "INIT Init NEXT Next CHECK_DEADLOCK FALSE",
   "small.cfg": "INIT Init NEXT Next INVARIANT Small",
@@ -64,11 +70,18 @@ const read = (name: string): string => readFileSync(join(directory, name), "utf8
 
 describe("explore", () => {
   it("exits with 0 if the protocol holds", () => {
-    expect(lockstep("explore holds.mjs")).toMatchObject({ status: 0, stderr: "", stdout: expect.stringMatching(/^holds: .*4 states/) })
+    expect(lockstep("explore holds.mjs")).toMatchObject({
+      status: 0,
+      stderr: "",
+      stdout: expect.stringMatching(/^holds: .*4 states/)
+    })
   })
 
   it("reports a state without steps with --deadlock", () => {
-    expect(lockstep("explore holds.mjs --deadlock")).toMatchObject({ status: 1, stdout: expect.stringContaining("n: 2 -> 3") })
+    expect(lockstep("explore holds.mjs --deadlock")).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining("n: 2 -> 3")
+    })
   })
 
   it("shares its library with the twin, keeps the twin's output off stdout, and writes every format", () => {
@@ -100,32 +113,38 @@ describe("explore", () => {
   })
 })
 
-it.for([
-  ["explore absent.ts", /^absent.ts: no such file/],
-  ["explore syntax.ts", /^syntax.ts:2: cannot be loaded: SyntaxError/],
-  ["explore syntax.mjs", /^syntax.mjs:2: cannot be loaded: SyntaxError/],
-  ["explore throws.mjs", /^throws.mjs:3: cannot be loaded: Error: first/],
-  ["explore named.mjs", /^named.mjs: no default export/],
-  ["explore function.mjs", /^function.mjs: the default export is not a twin/],
-  ["explore misspelt.mjs", /^misspelt.mjs: .*allways/],
-  ["explore common/twin.ts", /set "type": "module"/],
-  ["explore exits.mjs", /^exits.mjs: .* process.exit/],
-  ["explore Counter.tla", /lockstep tlc checks a TLA\+ module/],
-  ["explore holds.mjs --workers 1", /^--workers applies only to a model/],
-  ["explore holds.mjs --timeout 0", /^--timeout 0: expected more than 0/],
-  ["explore holds.mjs --html a.out --itf ./a.out", /name the same file/],
-  ["explore holds.mjs --html absent/page.html", /there is no directory absent/],
-  ["explore election --max-states 5", /^--max-states applies only to a .ts or .js file/],
-  ["equal election --no-properties", /^--no-properties applies only to a .tla file/],
-  ["equal Counter.tla", /^expected two files/],
-  ["equal holds.mjs Counter.tla", /^holds.mjs: expected a TLA\+ module/],
-  ["tlc Counter.tla --servers 3", /^--servers applies only to a model/],
-  ["tlc Counter.tla --html lib/Limit.tla", /must not replace an input/],
-  ["follow Counter.tla link.json --itf log.ndjson", /must not replace an input/],
-  ["twin Counter.tla seen.ts", /^seen.ts exists/]
-] as const)("%s is refused in one line", ([line, message]) => {
+it.for(
+  [
+    ["explore absent.ts", /^absent.ts: no such file/],
+    ["explore syntax.ts", /^syntax.ts:2: cannot be loaded: SyntaxError/],
+    ["explore syntax.mjs", /^syntax.mjs:2: cannot be loaded: SyntaxError/],
+    ["explore throws.mjs", /^throws.mjs:3: cannot be loaded: Error: first/],
+    ["explore named.mjs", /^named.mjs: no default export/],
+    ["explore function.mjs", /^function.mjs: the default export is not a twin/],
+    ["explore misspelt.mjs", /^misspelt.mjs: .*allways/],
+    ["explore common/twin.ts", /set "type": "module"/],
+    ["explore exits.mjs", /^exits.mjs: .* process.exit/],
+    ["explore Counter.tla", /lockstep tlc checks a TLA\+ module/],
+    ["explore holds.mjs --workers 1", /^--workers applies only to a model/],
+    ["explore holds.mjs --timeout 0", /^--timeout 0: expected more than 0/],
+    ["explore holds.mjs --html a.out --itf ./a.out", /name the same file/],
+    ["explore holds.mjs --html absent/page.html", /there is no directory absent/],
+    ["explore election --max-states 5", /^--max-states applies only to a .ts or .js file/],
+    ["equal election --no-properties", /^--no-properties applies only to a .tla file/],
+    ["equal Counter.tla", /^expected two files/],
+    ["equal holds.mjs Counter.tla", /^holds.mjs: expected a TLA\+ module/],
+    ["tlc Counter.tla --servers 3", /^--servers applies only to a model/],
+    ["tlc Counter.tla --html lib/Limit.tla", /must not replace an input/],
+    ["follow Counter.tla link.json --itf log.ndjson", /must not replace an input/],
+    ["twin Counter.tla seen.ts", /^seen.ts exists/]
+  ] as const
+)("%s is refused in one line", ([line, message]) => {
   const { status, stderr, stdout } = lockstep(line)
-  expect({ status, stdout, lines: stderr.trim().split("\n") }).toEqual({ status: 2, stdout: "", lines: [expect.stringMatching(message)] })
+  expect({ status, stdout, lines: stderr.trim().split("\n") }).toEqual({
+    status: 2,
+    stdout: "",
+    lines: [expect.stringMatching(message)]
+  })
 })
 
 it("exits with 4 without Java", () => {
@@ -155,7 +174,10 @@ describe.skipIf(!hasJava)("with a module (needs Java)", () => {
 
   it("follow reads stdin, and allows the steps of --unlogged", () => {
     const input = `{"action":"Add","state":{"n":3},"time":5}\n`
-    expect(findingOf("follow Counter.tla - --unlogged Add --ignore time", { input })).toMatchObject({ status: 0, counts: { lines: 1 } })
+    expect(findingOf("follow Counter.tla - --unlogged Add --ignore time", { input })).toMatchObject({
+      status: 0,
+      counts: { lines: 1 }
+    })
   })
 
   it("twin writes the skeleton beside the module", () => {

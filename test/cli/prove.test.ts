@@ -30,20 +30,25 @@ test("too few steps leave the named obligation undecided", () => {
   expect(status).toBe(3)
 })
 
-test.for([
-  ["--only (", "--only: Invalid regular expression"],
-  ["--only ^nothing --source spec --workers 1", "no obligation matches"],
-  ["--limit 0", "--limit must be from 1"],
-  ["--pin --source spec", "--pin needs the whole proof"]
-] as const)("%s is bad usage", ([args, message]) => {
+test.for(
+  [
+    ["--only (", "--only: Invalid regular expression"],
+    ["--only ^nothing --source spec --workers 1", "no obligation matches"],
+    ["--limit 0", "--limit must be from 1"],
+    ["--pin --source spec", "--pin needs the whole proof"]
+  ] as const
+)("%s is bad usage", ([args, message]) => {
   expect(prove(args.split(" "))).toMatchObject({ status: 2, stdout: "", stderr: expect.stringContaining(message) })
 })
 
 test("without z3-solver it prints the line that installs it", () => {
   const hide = join(directory, "hide.cjs")
-  writeFileSync(hide, `
+  writeFileSync(
+    hide,
+    `
     const Module = require("node:module"), resolve = Module._resolveFilename
-    Module._resolveFilename = (name, ...rest) => resolve(name.replace("z3-solver", "./not-installed"), ...rest)`)
+    Module._resolveFilename = (name, ...rest) => resolve(name.replace("z3-solver", "./not-installed"), ...rest)`
+  )
   expect(prove(lemma, ["--require", hide]))
     .toMatchObject({ status: 4, stdout: "", stderr: expect.stringMatching(/^[^\n]*npm install z3-solver@[\d.]+\n$/) })
 })

@@ -11,9 +11,16 @@ type Health = "well" | "lost" | "away"
 const groupOf = (health: Readonly<Record<string, Health>>, isLed = true): Found => {
   const configuration = { voters: [Object.keys(health)], learners: [] }
   const servers = Object.entries(health).map(([id, how]) =>
-    how === "away" ? { id, unreachable: "connect ECONNREFUSED" } : { id, answer: { ...blank, id, ...how === "lost" ? { waitsFor: [] } : { configuration } } })
+    how === "away"
+      ? { id, unreachable: "connect ECONNREFUSED" }
+      : { id, answer: { ...blank, id, ...how === "lost" ? { waitsFor: [] } : { configuration } } }
+  )
   const leader = servers.find((one) => health[one.id] === "well")
-  return { servers, configuration, ...isLed && leader !== undefined && "answer" in leader ? { leader: leader.answer } : {} }
+  return {
+    servers,
+    configuration,
+    ...isLed && leader !== undefined && "answer" in leader ? { leader: leader.answer } : {}
+  }
 }
 
 test.each<readonly [health: Readonly<Record<string, Health>>, need: string | undefined]>([
@@ -25,15 +32,25 @@ test.each<readonly [health: Readonly<Record<string, Health>>, need: string | und
   [{ s2: "well" }, "add another server to it"]
 ])("%j may have to do without s2 for a moment", (health, need) => {
   expect(replacementBlocker("s2", "1", groupOf(health)))
-    .toBe(need === undefined ? undefined : `s2 is still a voter in that group, and the other voters are no majority without it; first ${need}`)
+    .toBe(
+      need === undefined
+        ? undefined
+        : `s2 is still a voter in that group, and the other voters are no majority without it; first ${need}`
+    )
 })
 
 test.each<readonly [health: Readonly<Record<string, Health>>, way: string | undefined]>([
   [{ s1: "well", s2: "lost", s3: "well" }, undefined],
   [{ s1: "well", s2: "lost", s3: "away" }, undefined],
   [{ s1: "well", s2: "away" }, undefined],
-  [{ s1: "well", s2: "lost" }, "s1, s2 have lost their disks to form a quorum for the replacement; stop s1, and make it the only voter: lockstep admin alone s1 --data DIR --group 1"],
-  [{ s1: "well", s2: "lost", s3: "lost" }, "s1, s2, s3 have lost their disks to form a quorum for the replacement; restore a backup: lockstep restore"]
+  [
+    { s1: "well", s2: "lost" },
+    "s1, s2 have lost their disks to form a quorum for the replacement; stop s1, and make it the only voter: lockstep admin alone s1 --data DIR --group 1"
+  ],
+  [
+    { s1: "well", s2: "lost", s3: "lost" },
+    "s1, s2, s3 have lost their disks to form a quorum for the replacement; restore a backup: lockstep restore"
+  ]
 ])("%j without a leader", (health, way) => {
   expect(quorumLossAdvice("1", groupOf(health, false))).toBe(way === undefined ? undefined : `too many of ${way}`)
   expect(quorumLossAdvice("1", groupOf(health))).toBeUndefined()

@@ -11,19 +11,32 @@ const words = (line: string) => line.split(" ").filter((word) => word !== "")
 it("takes plain flags", () => {
   const named = { cluster: "c.json", id: "s4", data: "d" }
   expect(servingFlags(words("--cluster c.json --id=s4 --data d"))).toEqual({ ...named, ...none, join: false })
-  expect(servingFlags(words("--id s4 --data d --join --peers a:1 --clients a:2 --http a:3 --trace t --cluster c.json"))).toEqual({
-    ...named,
-    join: true,
-    trace: Option.some("t"),
-    peers: Option.some("a:1"),
-    clients: Option.some("a:2"),
-    http: Option.some("a:3")
-  })
+  expect(servingFlags(words("--id s4 --data d --join --peers a:1 --clients a:2 --http a:3 --trace t --cluster c.json")))
+    .toEqual({
+      ...named,
+      join: true,
+      trace: Option.some("t"),
+      peers: Option.some("a:1"),
+      clients: Option.some("a:2"),
+      http: Option.some("a:3")
+    })
 })
 
 it("leaves all that is to be explained to the other command line", () => {
   const whole = "--cluster c --id s1 --data d"
-  for (const line of ["", "--help", `${whole} --help`, "--cluster c --id s1", `${whole} more`, `${whole} --joins`, `${whole} --join=yes`, `${whole} --trace`, `${whole} --log-level all`]) {
+  for (
+    const line of [
+      "",
+      "--help",
+      `${whole} --help`,
+      "--cluster c --id s1",
+      `${whole} more`,
+      `${whole} --joins`,
+      `${whole} --join=yes`,
+      `${whole} --trace`,
+      `${whole} --log-level all`
+    ]
+  ) {
     expect([line, servingFlags(words(line))]).toEqual([line, undefined])
   }
 })

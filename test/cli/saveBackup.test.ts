@@ -57,18 +57,26 @@ const mockCluster = async (root: string, isSharded: boolean, stateOf: (group: st
 }
 
 const run = async (...args: ReadonlyArray<string>) => {
-  const [log, error] = [vi.spyOn(console, "log"), vi.spyOn(console, "error")].map((spy) => spy.mockImplementation(() => {}))
-  const code = exitCodeOf(await Effect.runPromiseExit(Command.runWith(backup, { version: "0" })(args).pipe(
-    Effect.provideService(CurrentCluster, {}),
-    Effect.provide(NodeServices.layer)
-  )))
+  const [log, error] = [vi.spyOn(console, "log"), vi.spyOn(console, "error")].map((spy) =>
+    spy.mockImplementation(() => {})
+  )
+  const code = exitCodeOf(
+    await Effect.runPromiseExit(
+      Command.runWith(backup, { version: "0" })(args).pipe(
+        Effect.provideService(CurrentCluster, {}),
+        Effect.provide(NodeServices.layer)
+      )
+    )
+  )
   const printed = { code, stdout: log!.mock.calls.join("\n"), stderr: error!.mock.calls.join("\n") }
   for (const spy of [log, error]) spy!.mockRestore()
   return printed
 }
 
-const unsharded = (...flags: ReadonlyArray<string>) => async (root: string, isValid: boolean) =>
-  [...await mockCluster(root, false, () => bytesOf(isValid ? oneKey : undecodable)), ...flags]
+const unsharded = (...flags: ReadonlyArray<string>) => async (root: string, isValid: boolean) => [
+  ...await mockCluster(root, false, () => bytesOf(isValid ? oneKey : undecodable)),
+  ...flags
+]
 
 const sharded = (broken: string, ...flags: ReadonlyArray<string>) => async (root: string, isValid: boolean) => {
   const machine = groupMachine(1, 2)
@@ -112,13 +120,21 @@ describe.each([
     expect(names()).toEqual(["backup"])
     const { size } = fs.statSync(file)
     fs.rmSync(file)
-    expect(JSON.parse((await run(file, "--json", ...flags)).stdout)).toMatchObject({ file, bytes: size, replaced: false })
+    expect(JSON.parse((await run(file, "--json", ...flags)).stdout)).toMatchObject({
+      file,
+      bytes: size,
+      replaced: false
+    })
   })
 })
 
 test.each([
   ["torn", bytesOf(oneKey).subarray(0, -1), /cannot be read back: /],
-  ["without a group", fs.readFileSync(join(import.meta.dirname, "../src/shell/backup/dcf1bf7/without-group-2.backup")), /group 2 is missing/]
+  [
+    "without a group",
+    fs.readFileSync(join(import.meta.dirname, "../src/shell/backup/dcf1bf7/without-group-2.backup")),
+    /group 2 is missing/
+  ]
 ])("a backup that is %s does not get its name", async (_, bytes, reason) => {
   const { file, names } = withEarlierFile()
   const saving = saveBackup(file, (draft) => Effect.sync(() => fs.writeFileSync(draft, bytes)))
@@ -129,8 +145,13 @@ test.each([
 test("a backup that fails does not disturb another one to the same file", async () => {
   const { file } = withEarlierFile()
   const failing = saveBackup(file, (draft) => Effect.sync(() => fs.writeFileSync(draft, "torn")))
-  await Effect.runPromise(saveBackup(file, (draft) =>
-    Effect.andThen(Effect.sync(() => fs.writeFileSync(draft, bytesOf(oneKey))), Effect.flip(failing))))
+  await Effect.runPromise(
+    saveBackup(file, (draft) =>
+      Effect.andThen(
+        Effect.sync(() => fs.writeFileSync(draft, bytesOf(oneKey))),
+        Effect.flip(failing)
+      ))
+  )
   expect(fs.readFileSync(file)).toEqual(bytesOf(oneKey))
 })
 
@@ -143,10 +164,15 @@ test("a backup that exceeds the heap is undecided and kept aside; a large one th
   let state = stateOf(800)
   const flags = await mockCluster(root, false, () => state)
   const [node, ...args] = lockstep("admin", "backup", file, "--json", ...flags)
-  const backUp = () => new Promise<readonly [unknown, string]>((resolve) => {
-    execFile(node!, ["--max-old-space-size=64", ...args], (error, stdout, stderr) => resolve([error?.code ?? 0, stdout + stderr]))
-  })
-  expect(await backUp()).toEqual([3, expect.stringMatching(/^\S+unverified: written, but not read back: the heap.*\n$/)])
+  const backUp = () =>
+    new Promise<readonly [unknown, string]>((resolve) => {
+      execFile(node!, ["--max-old-space-size=64", ...args], (error, stdout, stderr) =>
+        resolve([error?.code ?? 0, stdout + stderr]))
+    })
+  expect(await backUp()).toEqual([
+    3,
+    expect.stringMatching(/^\S+unverified: written, but not read back: the heap.*\n$/)
+  ])
   expect([names(), fs.readFileSync(file, "utf8")]).toEqual([["backup", "backup.unverified"], "earlier"])
   expect(fs.readFileSync(`${file}.unverified`).equals(state)).toBe(true)
   state = stateOf(40)

@@ -38,18 +38,38 @@ type Ports = Readonly<Record<"peers" | "clients" | "http", number>>
 
 const newPorts = async (count: number): Promise<ReadonlyArray<Ports>> => {
   const free = await freePorts(3 * count)
-  return Array.from({ length: count }, (_, n) => ({ peers: free[3 * n]!, clients: free[3 * n + 1]!, http: free[3 * n + 2]! }))
+  return Array.from(
+    { length: count },
+    (_, n) => ({ peers: free[3 * n]!, clients: free[3 * n + 1]!, http: free[3 * n + 2]! })
+  )
 }
 
 /** Starts one of the servers s1, s2, … and waits until it listens. */
 const start = async (id: string, all: ReadonlyArray<Ports>, fields: object = {}, descriptors?: number) => {
-  const addressesOf = (ports: Ports) => Object.fromEntries(Object.entries(ports).map(([name, port]) => [name, `${host}:${port}`]))
+  const addressesOf = (ports: Ports) =>
+    Object.fromEntries(Object.entries(ports).map(([name, port]) => [name, `${host}:${port}`]))
   const servers = Object.fromEntries(all.map((ports, n) => [`s${n + 1}`, addressesOf(ports)]))
   const file = join(directory, `${id}.json`)
   const timing = { commandTimeout: 600_000, electionTimeout: { min: 1000, max: 1200 } }
   writeFileSync(file, JSON.stringify({ cluster: "process", servers, ...timing, ...fields }))
-  const command = [process.execPath, "--inspect-port=0", main(), "serve", "--cluster", file, "--id", id, "--data", join(directory, id)]
-  const child = spawn("sh", ["-c", `${descriptors === undefined ? "" : `ulimit -n ${descriptors} && `}exec "$@"`, "sh", ...command])
+  const command = [
+    process.execPath,
+    "--inspect-port=0",
+    main(),
+    "serve",
+    "--cluster",
+    file,
+    "--id",
+    id,
+    "--data",
+    join(directory, id)
+  ]
+  const child = spawn("sh", [
+    "-c",
+    `${descriptors === undefined ? "" : `ulimit -n ${descriptors} && `}exec "$@"`,
+    "sh",
+    ...command
+  ])
   children.push(child)
   let log = ""
   child.stderr.on("data", (chunk) => log += chunk)
@@ -60,8 +80,13 @@ const start = async (id: string, all: ReadonlyArray<Ports>, fields: object = {},
     })
   /** Repeats `lockstep admin` until it succeeds. */
   const admin = (...args: ReadonlyArray<string>): Promise<void> =>
-    until(args.join(" "), () => new Promise((resolve) =>
-      execFile(process.execPath, [main(), "admin", ...args, "--cluster", file], (error) => resolve(error === null))))
+    until(
+      args.join(" "),
+      () =>
+        new Promise((resolve) =>
+          execFile(process.execPath, [main(), "admin", ...args, "--cluster", file], (error) => resolve(error === null))
+        )
+    )
   await logs("serves clients")
   return { admin, child, log: () => log, logs }
 }
@@ -78,7 +103,9 @@ const open = (port: number, certificates?: Certificates): net.Socket => {
 const send = (socket: net.Socket, command: string): Promise<string> =>
   new Promise((resolve) => {
     if (socket.destroyed) resolve("closed")
-    socket.once("data", (chunk) => resolve(String(chunk).trim())).once("close", () => resolve("closed")).write(`${command}\r\n`)
+    socket.once("data", (chunk) => resolve(String(chunk).trim())).once("close", () => resolve("closed")).write(
+      `${command}\r\n`
+    )
   })
 
 test("SIGUSR1 opens no debugger, and the server survives SIGHUP and the end of its log's reader", async () => {
@@ -106,13 +133,16 @@ test.each(kinds)("%s: idle callers on every port leave the descriptors that a sn
   if (kind === "sharded") await server.admin("join", "1")
   const client = open(ports.clients)
   expect(await send(client, "SET a 1")).toBe("+OK")
-  for (const port of Object.values(ports)) await Promise.all(Array.from({ length: 160 }, () => once(open(port), "connect")))
+  for (const port of Object.values(ports))
+    await Promise.all(Array.from({ length: 160 }, () => once(open(port), "connect")))
   await server.logs("new clients are refused")
   expect(await send(open(ports.clients), "PING")).toBe("-ERR max number of clients reached")
   const request = (path: string, method = "GET") => fetch(`http://${host}:${ports.http}${path}`, { method })
   expect((await request("/snapshot", "POST")).status).toBe(200)
   expect(await send(client, "SET a 2")).toBe("+OK")
-  expect(await (await request("/health")).text()).toMatch(/^warning: new clients are refused: .* has 160 file descriptors\)$/m)
+  expect(await (await request("/health")).text()).toMatch(
+    /^warning: new clients are refused: .* has 160 file descriptors\)$/m
+  )
   const metrics = await (await request("/metrics")).text()
   expect(metrics).toMatch(/^lockstep_snapshot_index\S* [1-9]/m)
   expect(metrics).toMatch(/^lockstep_clients_refused_total [1-9]/m)
@@ -125,7 +155,8 @@ describe.skipIf(!hasOpenssl)("SIGHUP (needs the openssl command, version 3)", ()
     await once(socket, "secureConnect")
     return socket.getPeerCertificate().serialNumber
   }
-  const serialsOn = (ports: Ports, own: Certificates) => Promise.all(Object.values(ports).map((port) => serialOn(port, own)))
+  const serialsOn = (ports: Ports, own: Certificates) =>
+    Promise.all(Object.values(ports).map((port) => serialOn(port, own)))
   const thrice = ({ cert }: Certificates) => Array.from({ length: 3 }, () => new X509Certificate(cert).serialNumber)
 
   test("renews the certificates of every port and of outgoing connections; bad files keep the old ones", async () => {
@@ -133,7 +164,10 @@ describe.skipIf(!hasOpenssl)("SIGHUP (needs the openssl command, version 3)", ()
     const [before, after] = [new Authority("before"), new Authority("after")]
     const secured = (id: string, own: Certificates) => ({ tls: { ...install(join(directory, id), own), roles: true } })
     const old = before.issue("s1")
-    const [s1, s2] = await Promise.all([start("s1", all, secured("s1", old)), start("s2", all, secured("s2", before.issue("s2")))])
+    const [s1, s2] = await Promise.all([
+      start("s1", all, secured("s1", old)),
+      start("s2", all, secured("s2", before.issue("s2")))
+    ])
     for (const { clients } of all) expect(await send(open(clients, old), "SET a 1")).toBe("+OK")
 
     const renewed = after.issue("s1/OU=administrator")

@@ -9,11 +9,23 @@ import { status } from "../src/shell/resp/fakes.ts"
 const sharing: Sharding = { shards: 2, groups: new Map([[1, ["s1"]], [2, ["s2", "s3"]]]), controller: ["s1"] }
 
 /** `s1` leads the controller and the first group; `s4` is what is left of the second one, which has other members by now. */
-const said = (groups: ReadonlyArray<number>, { awaits = [], has = [] }: Partial<Pick<GroupStatus, "awaits" | "has">>): ReadonlyArray<{ id: string; answer: ShardedStatus }> => {
+const said = (
+  groups: ReadonlyArray<number>,
+  { awaits = [], has = [] }: Partial<Pick<GroupStatus, "awaits" | "has">>
+): ReadonlyArray<{ id: string; answer: ShardedStatus }> => {
   const config = { num: 3, groups, holder: [1, groups.at(-1) ?? 1] }
-  const left = { ...status, id: "s4", role: "follower", leader: null, configuration: { voters: [["s4", "s5"]], learners: [] } } as const
+  const left = {
+    ...status,
+    id: "s4",
+    role: "follower",
+    leader: null,
+    configuration: { voters: [["s4", "s5"]], learners: [] }
+  } as const
   return [
-    { id: "s1", answer: { id: "s1", config, controller: status, groups: { 1: { ...status, config: 3, has, awaits, hands: [] } } } },
+    {
+      id: "s1",
+      answer: { id: "s1", config, controller: status, groups: { 1: { ...status, config: 3, has, awaits, hands: [] } } }
+    },
     { id: "s4", answer: { id: "s4", config, groups: { 2: { ...left, config: 2, has: [2], awaits: [], hands: [] } } } }
   ]
 }
@@ -39,7 +51,10 @@ test("a shard that two groups serve, and a group that refuses its shards, make t
 test("a server's problems are shown, and a stalled disk at a group's leader makes the group unavailable", () => {
   const { answer } = said([1], { has: [1, 2] })[0]!
   const groups = { 1: { ...answer.groups[1]!, stalledMs: 2000 } }
-  const { text, works } = sharedStatusOf([{ id: "s1", answer: { ...answer, groups, problems: replicaProblems(groups[1], "1") } }], sharing)
+  const { text, works } = sharedStatusOf([{
+    id: "s1",
+    answer: { ...answer, groups, problems: replicaProblems(groups[1], "1") }
+  }], sharing)
   expect([works, ...text.split("\n").slice(-2)]).toEqual([
     false,
     "s1: group 1: the disk is stalled: a write has been pending for 2.0 s",
@@ -57,11 +72,17 @@ test("a group whose leader knows no configuration is named", () => {
 
 test("one that takes no part any more is needed while others wait for its shards", () => {
   expect(sharedStatusOf(said([1], { has: [1], awaits: [2] }), sharing).works).toBe(false)
-  expect(sharedStatusOf(said([1], { has: [1, 2] }), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nall groups that have joined are available$/) })
+  expect(sharedStatusOf(said([1], { has: [1, 2] }), sharing)).toMatchObject({
+    works: true,
+    text: expect.stringMatching(/\nall groups that have joined are available$/)
+  })
 })
 
 test("when no group has joined, it says what is to be done", () => {
-  expect(sharedStatusOf(said([], {}), sharing)).toMatchObject({ works: true, text: expect.stringMatching(/\nno group has joined, .*: lockstep admin join$/) })
+  expect(sharedStatusOf(said([], {}), sharing)).toMatchObject({
+    works: true,
+    text: expect.stringMatching(/\nno group has joined, .*: lockstep admin join$/)
+  })
 })
 
 /** Both groups have a leader, and group 2 is to have shard 2. */

@@ -4,7 +4,10 @@
 export const shardedStatus = (id: string, controller: object | undefined, groups: Record<string, object>) => ({
   id,
   controller,
-  groups: Object.fromEntries(Object.entries(groups).map(([name, replica]) =>
-    [name, { ...replica, config: 1, has: name === "1" ? [1, 2] : [], awaits: [], hands: [] }])),
+  groups: Object.fromEntries(
+    Object.entries(groups).map((
+      [name, replica]
+    ) => [name, { ...replica, config: 1, has: name === "1" ? [1, 2] : [], awaits: [], hands: [] }])
+  ),
   config: { num: 1, groups: [1], holder: [1, 1] }
 })

@@ -36,7 +36,13 @@ const commands: Readonly<Record<string, ReadonlyArray<string>>> = {
   zoo: [],
   validate: [join(import.meta.dirname, "../../traces/request.ndjson")],
   conform: ["-"],
-  drive: ["--runs", "1000000", "--", process.execPath, join(import.meta.dirname, "../../examples/adapters/typescript/main.ts")],
+  drive: [
+    "--runs",
+    "1000000",
+    "--",
+    process.execPath,
+    join(import.meta.dirname, "../../examples/adapters/typescript/main.ts")
+  ],
   verify: ["-"],
   init: [],
   get: ["k", ...noServer],
@@ -93,12 +99,14 @@ it.for(Object.entries(commands).map(([name, args], n) => [name, n % 2 === 0 ? "S
   async ([name, signal, args]) => expect(await exitCodeAfter(signal, [name, ...args])).toBe(130)
 )
 
-it.concurrent.for([
-  ["conform", "SIGTERM", "an endless loop", "for (;;);"],
-  ["conform", "SIGINT", "a blocking read", `fs.readFileSync(${JSON.stringify(pipe)})`],
-  ["verify", "SIGTERM", "a blocking wait", "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"],
-  ["get", "SIGTERM", "a blocking read", `fs.readFileSync(${JSON.stringify(pipe)})`],
-  ["models", "SIGINT", "an endless loop", "for (;;);"]
-] as const)("%s exits with 130 on %s during %s", options, async ([name, signal, , block], { expect }) => {
+it.concurrent.for(
+  [
+    ["conform", "SIGTERM", "an endless loop", "for (;;);"],
+    ["conform", "SIGINT", "a blocking read", `fs.readFileSync(${JSON.stringify(pipe)})`],
+    ["verify", "SIGTERM", "a blocking wait", "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"],
+    ["get", "SIGTERM", "a blocking read", `fs.readFileSync(${JSON.stringify(pipe)})`],
+    ["models", "SIGINT", "an endless loop", "for (;;);"]
+  ] as const
+)("%s exits with 130 on %s during %s", options, async ([name, signal, , block], { expect }) => {
   expect(await exitCodeAfter(signal, [name, ...commands[name]!], block)).toBe(130)
 })

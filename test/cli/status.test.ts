@@ -19,7 +19,9 @@ test("when one of two has lost its disk, nobody leads, and the way out is named"
   const servers = [{ id: "s1", answer: s1 }, { id: "s2", answer: { ...s1, id: "s2", waitsFor: ["s1"] } }]
   const { text, works } = statusOf({ servers, configuration })
   expect(works).toBe(false)
-  expect(text).toContain("s2 has a new disk, and waits until s1 knows it. If it has lost its disk: lockstep admin replace s2\n")
+  expect(text).toContain(
+    "s2 has a new disk, and waits until s1 knows it. If it has lost its disk: lockstep admin replace s2\n"
+  )
 })
 
 test("when nobody answers, the cluster file may be out of date", () => {
@@ -28,7 +30,10 @@ test("when nobody answers, the cluster file may be out of date", () => {
 })
 
 test("a server that waits to be let in isn't taken for one that has lost its disk", () => {
-  const servers = [{ id: "s1", answer: status }, { id: "s4", answer: { ...status, id: "s4", role: "follower", leader: null, waitsFor: [] } }] as const
+  const servers = [{ id: "s1", answer: status }, {
+    id: "s4",
+    answer: { ...status, id: "s4", role: "follower", leader: null, waitsFor: [] }
+  }] as const
   expect(statusOf({ servers, configuration: status.configuration }).text)
     .toContain("s4 has a new disk, and waits until it is added to the cluster: lockstep admin add s4\n")
 })
@@ -45,11 +50,14 @@ test("the server that is too old for membership changes is named, and not the fi
 })
 
 const configuration = { voters: [["s1", "s2", "s3"]], learners: [] }
-const three = (...more: ReadonlyArray<object>) => statusOf({
-  configuration,
-  servers: ["s1", "s2", "s3"].map((id, n) =>
-    ({ id, answer: { ...status, id, configuration, role: n === 0 ? "leader" : "follower", ...more[n] } as const }))
-})
+const three = (...more: ReadonlyArray<object>) =>
+  statusOf({
+    configuration,
+    servers: ["s1", "s2", "s3"].map((id, n) => ({
+      id,
+      answer: { ...status, id, configuration, role: n === 0 ? "leader" : "follower", ...more[n] } as const
+    }))
+  })
 
 test("each server's problems are shown, and a cluster with a minority of them works", () => {
   const { text, works } = three({ problems: [warning("a")] }, { stalledMs: 5000, problems: [error("b")] })
@@ -75,9 +83,15 @@ test("--timeout sets the time after which a silent server is unreachable", async
     rmSync(directory, { recursive: true })
   })
   const at = `127.0.0.1:${(silent.address() as AddressInfo).port}`
-  writeFileSync(join(directory, "lockstep.json"), JSON.stringify({ cluster: "c", servers: { s1: { peers: at, clients: at, http: at } } }))
+  writeFileSync(
+    join(directory, "lockstep.json"),
+    JSON.stringify({ cluster: "c", servers: { s1: { peers: at, clients: at, http: at } } })
+  )
   const run = (seconds: string) =>
     spawnSync(process.execPath, [main(), "admin", "status", "--timeout", seconds], { cwd: directory, encoding: "utf8" })
-  expect(run("0.05")).toMatchObject({ status: 1, stdout: expect.stringContaining("s1 is unreachable: timeout: no reply within 0.05 s") })
+  expect(run("0.05")).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining("s1 is unreachable: timeout: no reply within 0.05 s")
+  })
   expect(run("0")).toMatchObject({ status: 2, stderr: expect.stringContaining("--timeout 0: expected more than 0") })
 })

@@ -44,9 +44,12 @@ const stateOf = (group: string, source: string): Array<string> => {
 
 const valueIn = (file: string, group: string, key: string): string | null => {
   const pieces = [...storedPieces(file, group === defaultGroup ? undefined : group)()]
-  return valueOf(isGroup(group)
-    ? Table.get(groupMachine(Number(group), 2).fromPieces(pieces).shards, Number(group))!.kv.data
-    : mapMachine.fromPieces(pieces).data, key)
+  return valueOf(
+    isGroup(group)
+      ? Table.get(groupMachine(Number(group), 2).fromPieces(pieces).shards, Number(group))!.kv.data
+      : mapMachine.fromPieces(pieces).data,
+    key
+  )
 }
 
 /** A log with a snapshot at index 1. `terms`: of the snapshot, and of each entry behind it. */
@@ -78,22 +81,30 @@ const scene = (sharing?: Sharding) => {
 
   const stopped = (name: string, { currentTerm, terms }: Log, owner?: Partial<DataOptions>): Promise<void> => {
     const data = stateOf(owner?.group ?? defaultGroup, name)
-    return Effect.runPromise(Storage.use(({ save }) => terms.length === 0 && currentTerm === undefined ? Effect.void : save({
-      sequence: 1,
-      currentTerm: currentTerm ?? terms.at(-1)!,
-      votedFor: null,
-      log: { keep: Math.min(1, terms.length), append: terms.slice(1).map((term, n) => entryAt(n + 2, term)) },
-      ...terms.length === 0 ? {} : { snapshot: { lastIncludedIndex: 1, lastIncludedTerm: terms[0]!, members: ["s1"], data } }
-    })).pipe(Effect.provide(layerData({ cluster: "c", id: "s1", folder: join(root, name), storage: "file", ...owner }))))
+    return Effect.runPromise(
+      Storage.use(({ save }) =>
+        terms.length === 0 && currentTerm === undefined ? Effect.void : save({
+          sequence: 1,
+          currentTerm: currentTerm ?? terms.at(-1)!,
+          votedFor: null,
+          log: { keep: Math.min(1, terms.length), append: terms.slice(1).map((term, n) => entryAt(n + 2, term)) },
+          ...terms.length === 0
+            ? {}
+            : { snapshot: { lastIncludedIndex: 1, lastIncludedTerm: terms[0]!, members: ["s1"], data } }
+        })
+      ).pipe(Effect.provide(layerData({ cluster: "c", id: "s1", folder: join(root, name), storage: "file", ...owner })))
+    )
   }
 
   const start = async (id: string, server: Running): Promise<void> => {
-    const { controller, ...groups } = Object.fromEntries(Object.keys(server.logs).map((group) => [group, {
-      ...status,
-      id,
-      role: server.leads?.includes(group) === true ? "leader" : "follower",
-      configuration: { voters: [[id]], learners: [] }
-    }]))
+    const { controller, ...groups } = Object.fromEntries(
+      Object.keys(server.logs).map((group) => [group, {
+        ...status,
+        id,
+        role: server.leads?.includes(group) === true ? "leader" : "follower",
+        configuration: { voters: [[id]], learners: [] }
+      }])
+    )
     const answer = sharing === undefined ? { id } : shardedStatus(id, controller, groups)
     const http = createServer(({ method }, response) => response.end(JSON.stringify(method === "GET" ? answer : {})))
     await once(http.listen(0, "127.0.0.1"), "listening")
@@ -103,21 +114,24 @@ const scene = (sharing?: Sharding) => {
     running.set(port, [id, server])
   }
 
-  const fetched: SurvivorsOptions["fetched"] = ({ port }, route, _, file) => Effect.sync(() => {
-    const [id, { logs }] = running.get(port)!
-    const [, , cut = "log", group = defaultGroup] = route.split("/")
-    const own = cut === "log" ? { unconfirmed: true } as const : {}
-    const about = { cluster: "c", index: 1, term: 1, date: "", ...own, ...logs[group] }
-    fs.writeFileSync(file, Buffer.concat([...framesOfState(() => stateOf(group, id), about)]))
-    return { about }
-  })
+  const fetched: SurvivorsOptions["fetched"] = ({ port }, route, _, file) =>
+    Effect.sync(() => {
+      const [id, { logs }] = running.get(port)!
+      const [, , cut = "log", group = defaultGroup] = route.split("/")
+      const own = cut === "log" ? { unconfirmed: true } as const : {}
+      const about = { cluster: "c", index: 1, term: 1, date: "", ...own, ...logs[group] }
+      fs.writeFileSync(file, Buffer.concat([...framesOfState(() => stateOf(group, id), about)]))
+      return { about }
+    })
 
   /** `values`: by group, the source whose state the file has. */
   const backUp = async ({ data = [], from = [], without = [] }: Partial<SurvivorsOptions>) => {
     const file = join(root, "backup")
     const cluster = { cluster: "c", addresses, ...sharing === undefined ? {} : { sharing } }
     const options = { cluster, data: data.map((name) => join(root, name)), fetched, file, from, without }
-    const { about, sources } = await Effect.runPromise(Effect.provideService(backupOfSurvivors(options), CurrentCluster, {}))
+    const { about, sources } = await Effect.runPromise(
+      Effect.provideService(backupOfSurvivors(options), CurrentCluster, {})
+    )
     expect(await Effect.runPromise(checkBackup(file))).toEqual(about)
     return {
       about,
@@ -233,7 +247,11 @@ describe("a sharded cluster", () => {
       ]
     })
     const { about, values } = await backUp({ from: ["s2"], without: ["1"] })
-    expect([values, about.unconfirmed, about.caveats]).toEqual([{ 1: "s1", 2: "s1", controller: "s1" }, undefined, undefined])
+    expect([values, about.unconfirmed, about.caveats]).toEqual([
+      { 1: "s1", 2: "s1", controller: "s1" },
+      undefined,
+      undefined
+    ])
   })
 
   test("a group without a leader comes from the best of the survivors that have it", async () => {
@@ -253,7 +271,9 @@ describe("a sharded cluster", () => {
   test("each lost group must be given up by its name", async () => {
     const { backUp, stopped } = scene(sharding)
     await stopped("a", { terms: [1] }, { group: "1" })
-    await expect(backUp({ data: ["a"], without: ["2"] })).rejects.toThrow(/the controller has no leader.*--without controller$/)
+    await expect(backUp({ data: ["a"], without: ["2"] })).rejects.toThrow(
+      /the controller has no leader.*--without controller$/
+    )
     await expect(backUp({ data: ["a"], without: ["controller", "1"] })).rejects.toThrow(/--without 2$/)
     expect((await backUp({ data: ["a"], without: all })).caveats).toEqual([
       starting("group 1 has the whole log of a,"),

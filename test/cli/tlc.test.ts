@@ -29,7 +29,8 @@ interface Ended {
 const begin = (...args: ReadonlyArray<string>) => {
   const child = spawn(process.execPath, [main(), "tlc", ...args], { stdio: ["ignore", "pipe", "pipe"] })
   let text = ""
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (more: string) => text += more)
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding("utf8").on("data", (more: string) => text += more)
   const ended = new Promise<Ended>((resolve) => child.on("close", (status) => resolve({ status, text })))
   const said = async (what: RegExp) => {
     while (!what.test(text) && child.exitCode === null) await new Promise((resolve) => setTimeout(resolve, 100))
@@ -54,14 +55,23 @@ describe("Bad usage", () => {
 
 it("--save keeps what is there: a second model's modules, and a file of somebody else's", async () => {
   const folder = join(dir, "shared")
-  expect(await begin("one-server", "--save", folder, "--json").ended).toMatchObject({ status: 0, text: expect.stringContaining(`"module": "MCOneServer"`) })
+  expect(await begin("one-server", "--save", folder, "--json").ended).toMatchObject({
+    status: 0,
+    text: expect.stringContaining(`"module": "MCOneServer"`)
+  })
   expect(await begin("chunks", "--save", folder).ended).toMatchObject({ status: 0 })
   writeFileSync(join(folder, "Raft.tla"), "my own")
   const { status, text } = await begin("kv-retry", "--save", folder).ended
   expect(status).toBe(0)
   expect(text).toContain("MCKvRetry")
-  expect(await begin("window", "--save", folder).ended).toEqual({ status: 2, text: expect.stringMatching(/Raft.tla is there already.*\n$/) })
-  expect([readFileSync(join(folder, "Raft.tla"), "utf8"), readdirSync(folder).includes("MCWindow.tla")]).toEqual(["my own", false])
+  expect(await begin("window", "--save", folder).ended).toEqual({
+    status: 2,
+    text: expect.stringMatching(/Raft.tla is there already.*\n$/)
+  })
+  expect([readFileSync(join(folder, "Raft.tla"), "utf8"), readdirSync(folder).includes("MCWindow.tla")]).toEqual([
+    "my own",
+    false
+  ])
 })
 
 describe.skipIf(!hasJava)("With Java", () => {
@@ -70,16 +80,36 @@ describe.skipIf(!hasJava)("With Java", () => {
     async (name, module) => {
       const folder = join(dir, name)
       const { status, text } = await begin(name, "--save", folder).ended
-      expect({ status, text }).toMatchObject({ status: 0, text: expect.stringContaining(`-config ${module}.cfg ${module}.tla`) })
+      expect({ status, text }).toMatchObject({
+        status: 0,
+        text: expect.stringContaining(`-config ${module}.cfg ${module}.tla`)
+      })
       const head = readFileSync(join(folder, `${module}.tla`), "utf8").split("\n").slice(0, 2)
-      expect(head).toEqual([`---- MODULE ${module} ----`, `(* Model ${name} of Lockstep, with all modules that it extends:`])
-      copyFileSync(await Effect.runPromise(projectJar.pipe(Effect.provide(NodeServices.layer))), join(folder, "tla2tools.jar"))
-      const ran = spawnSync("java", ["-XX:TieredStopAtLevel=1", `-Djava.io.tmpdir=${folder}`, "-cp", "tla2tools.jar", "tlc2.TLC", "-config", `${module}.cfg`, `${module}.tla`], {
+      expect(head).toEqual([
+        `---- MODULE ${module} ----`,
+        `(* Model ${name} of Lockstep, with all modules that it extends:`
+      ])
+      copyFileSync(
+        await Effect.runPromise(projectJar.pipe(Effect.provide(NodeServices.layer))),
+        join(folder, "tla2tools.jar")
+      )
+      const ran = spawnSync("java", [
+        "-XX:TieredStopAtLevel=1",
+        `-Djava.io.tmpdir=${folder}`,
+        "-cp",
+        "tla2tools.jar",
+        "tlc2.TLC",
+        "-config",
+        `${module}.cfg`,
+        `${module}.tla`
+      ], {
         cwd: folder,
         encoding: "utf8"
       })
       const { distinct, generated } = pinned(name)
-      expect(ran.stdout).toContain(`${generated} states generated, ${distinct} distinct states found, 0 states left on queue.`)
+      expect(ran.stdout).toContain(
+        `${generated} states generated, ${distinct} distinct states found, 0 states left on queue.`
+      )
       expect([ran.status, readdirSync(folder).includes("models.json")]).toEqual([0, false])
     }
   )
@@ -99,7 +129,11 @@ describe.skipIf(!hasJava)("With Java", () => {
     const distinct = / undecided, ([\d,]+) distinct states/.exec(text)?.[1]?.replaceAll(",", "")
     expect({ status, distinct }).toEqual({ status: 3, distinct: String(pinned("unpruned").distinct) })
     expect(text).toMatch(/all invariants hold; .* to check .*RefinesReplicatedLog/)
-    for (const { ended } of workers) expect(await ended).toMatchObject({ status: 0, text: expect.stringContaining(`the server at ${server} has finished`) })
+    for (const { ended } of workers)
+      expect(await ended).toMatchObject({
+        status: 0,
+        text: expect.stringContaining(`the server at ${server} has finished`)
+      })
   })
 
   it("a server that is interrupted ends its workers, and says what there was", async () => {

@@ -13,15 +13,21 @@ const configuration = join(root, ".oxlintrc.json")
 /** What the linter finds: `file:line:column: what is wrong [Error/rule]`. */
 const findings = (...args: ReadonlyArray<string>) => {
   const linter = join(root, "node_modules/oxlint/bin/oxlint")
-  const { status, stdout } = spawnSync(process.execPath, [linter, "-c", configuration, "-f", "unix", ...args], { cwd: root, encoding: "utf8" })
+  const { status, stdout } = spawnSync(process.execPath, [linter, "-c", configuration, "-f", "unix", ...args], {
+    cwd: root,
+    encoding: "utf8"
+  })
   return { status, found: stdout.split("\n").filter((line) => line.endsWith("]")) }
 }
 
 it("an unused import and a circle of imports in new files are found", () => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-linter-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  writeFileSync(join(folder, "a.ts"), "import * as fs from \"node:fs\"\nimport { b } from \"./b.ts\"\nexport const a = () => b\n")
-  writeFileSync(join(folder, "b.ts"), "import { a } from \"./a.ts\"\nexport const b = () => a\n")
+  writeFileSync(
+    join(folder, "a.ts"),
+    'import * as fs from "node:fs"\nimport { b } from "./b.ts"\nexport const a = () => b\n'
+  )
+  writeFileSync(join(folder, "b.ts"), 'import { a } from "./a.ts"\nexport const b = () => a\n')
   const { found, status } = findings(folder)
   expect(status).toBe(1)
   expect(found.map((line) => /(.\.ts:\d+).*\/(.*)\]$/.exec(line)!.slice(1).join(" ")).sort()).toEqual([
@@ -32,6 +38,8 @@ it("an unused import and a circle of imports in new files are found", () => {
 })
 
 it("each file that it leaves out is there", () => {
-  const older = readFileSync(join(root, ".oxlintignore"), "utf8").split("\n").filter((line) => line !== "" && !line.startsWith("#"))
+  const older = readFileSync(join(root, ".oxlintignore"), "utf8").split("\n").filter((line) =>
+    line !== "" && !line.startsWith("#")
+  )
   expect(older.filter((file) => !existsSync(join(root, file)))).toEqual([])
 })

@@ -22,15 +22,29 @@ test("a reference to what isn't there is noticed, with its line", () => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-references-"))
   try {
     const page = [
-      "# A page", "## One's `own` heading", "[right](#ones-own-heading) [wrong](#another)", "[right](b.ts) [wrong](c.md)",
-      "`src/b.ts` `src/*.ts` `src/c.ts`, b.ts, c.ts, ./mine.ts", "`lockstep explore election --workers 2`, `lockstep explore --wrong`, `lockstep wrong`",
-      "```", "npx --yes rust-just test", "npx --yes rust-just wrong", "```"
+      "# A page",
+      "## One's `own` heading",
+      "[right](#ones-own-heading) [wrong](#another)",
+      "[right](b.ts) [wrong](c.md)",
+      "`src/b.ts` `src/*.ts` `src/c.ts`, b.ts, c.ts, ./mine.ts",
+      "`lockstep explore election --workers 2`, `lockstep explore --wrong`, `lockstep wrong`",
+      "```",
+      "npx --yes rust-just test",
+      "npx --yes rust-just wrong",
+      "```"
     ]
     writeFileSync(join(folder, "a.md"), page.join("\n"))
-    writeFileSync(join(folder, "b.ts"), "// See a.md and docs/a.md#another.\nconst path = \"src/wrong.ts\"\n")
+    writeFileSync(join(folder, "b.ts"), '// See a.md and docs/a.md#another.\nconst path = "src/wrong.ts"\n')
     const find = findDangling({ ...project, root: folder, files: ["a.md", "b.ts", "src/b.ts"] })
     expect([...find("a.md"), ...find("b.ts")].map(({ line, reference }) => `${line}: ${reference}`)).toEqual([
-      "3: #another", "4: c.md", "5: src/c.ts", "5: c.ts", "6: `lockstep explore --wrong", "6: `lockstep wrong", "9: rust-just wrong", "1: docs/a.md#another"
+      "3: #another",
+      "4: c.md",
+      "5: src/c.ts",
+      "5: c.ts",
+      "6: `lockstep explore --wrong",
+      "6: `lockstep wrong",
+      "9: rust-just wrong",
+      "1: docs/a.md#another"
     ])
   } finally {
     rmSync(folder, { recursive: true })
@@ -47,9 +61,13 @@ test("docs/README.md lists every page, layout.md every directory, and specificat
     const folders = readdirSync(join(root, top), { withFileTypes: true }).filter((one) => one.isDirectory())
     expect(missing("docs/internals/layout.md", folders.map(({ name }) => `\`${top}/${name}\``))).toEqual([])
   }
-  const guide = readFileSync(join(root, "docs/reference/specification.md"), "utf8").split(/^## /m).find((part) => part.startsWith("Reading order"))!
+  const guide = readFileSync(join(root, "docs/reference/specification.md"), "utf8").split(/^## /m).find((part) =>
+    part.startsWith("Reading order")
+  )!
   const modules = Array.from(guide.matchAll(/^\| ([A-Z][^|]+) \|/gm), ([, names]) => names!.split(", ")).flat().sort()
-  expect(modules).toEqual(readdirSync(join(root, "spec")).filter((name) => name.endsWith(".tla")).map((name) => name.slice(0, -4)).sort())
+  expect(modules).toEqual(
+    readdirSync(join(root, "spec")).filter((name) => name.endsWith(".tla")).map((name) => name.slice(0, -4)).sort()
+  )
 })
 
 test("docs/reference/commands.md has the flags of all commands (if not: node test/correspondence/flags.ts)", async () => {

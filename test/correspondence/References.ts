@@ -24,12 +24,15 @@ const anchorOf = (heading: string): string =>
   heading.toLowerCase().replaceAll(/[^\p{L}\p{N}\s_-]/gu, "").trim().replaceAll(/\s/g, "-")
 
 const anchorsOf = (page: string): ReadonlySet<string> =>
-  new Set(Array.from(page.replaceAll(/^```[^]*?^```$/gm, "").matchAll(/^#+ (.*)$/gm), ([, heading]) => anchorOf(heading!)))
+  new Set(
+    Array.from(page.replaceAll(/^```[^]*?^```$/gm, "").matchAll(/^#+ (.*)$/gm), ([, heading]) => anchorOf(heading!))
+  )
 
 /** From the top of the project; a `*` stands for any name. */
 const paths = /(?<![\w/.@-])(?:bench|check|cli|docs|examples|spec|src|test|traces)\/[\w*./-]*[\w*](?:#[\w-]+)?/g
 /** On pages also files by their last names, such as Network.test.ts; not those of the reader (./mine.ts). */
-const names = /(?<![\w./*-])(?!(?:bench|check|cli|docs|examples|spec|src|test|traces)\/)\w[\w.-]*(?:\/[\w.-]+)*\.(?:tla|ts)\b/g
+const names =
+  /(?<![\w./*-])(?!(?:bench|check|cli|docs|examples|spec|src|test|traces)\/)\w[\w.-]*(?:\/[\w.-]+)*\.(?:tla|ts)\b/g
 const links = /\]\((?!https?:)([^)\s]+)\)/g
 const commands = /(?:^|`|rust-just )lockstep ((?:admin )?[a-z]+)([^`]*)/g
 const recipes = /(?:`just|rust-just) ([a-z-]+)/g
@@ -37,7 +40,7 @@ const recipes = /(?:`just|rust-just) ([a-z-]+)/g
 /** A comment's text in a line of code; what is no comment is held by the compiler. */
 const comment = /(?:^\s*(?:\/\*)?\*|\/\/|\\\*|^#)(.*)$/
 
-export const findDangling = (project: Project): ((file: string) => ReadonlyArray<Dangling>) => {
+export const findDangling = (project: Project): (file: string) => ReadonlyArray<Dangling> => {
   const { files, flags, root } = project
   const known = new Set(files.flatMap((file) => file.split("/").map((_, n, parts) => parts.slice(0, n + 1).join("/"))))
   const anchors = new Map<string, ReadonlySet<string>>()
@@ -60,9 +63,20 @@ export const findDangling = (project: Project): ((file: string) => ReadonlyArray
     return readFileSync(join(root, file), "utf8").split("\n").flatMap((text, n) => {
       const prose = isPage ? text.replaceAll(links, "") : comment.exec(text)?.[1] ?? ""
       const references = [
-        ...(isPage ? Array.from(text.matchAll(links), ([, to]) => [to!, isPath(to!.startsWith("#") ? `${file}${to}` : normalize(join(dirname(file), to!)))] as const) : []),
+        ...(isPage
+          ? Array.from(
+            text.matchAll(links),
+            ([, to]) =>
+              [to!, isPath(to!.startsWith("#") ? `${file}${to}` : normalize(join(dirname(file), to!)))] as const
+          )
+          : []),
         ...Array.from(prose.matchAll(paths), ([path]) => [path, isPath(path)] as const),
-        ...(isPage ? Array.from(prose.matchAll(names), ([name]) => [name, files.some((one) => `/${one}`.endsWith(`/${name}`))] as const) : []),
+        ...(isPage
+          ? Array.from(
+            prose.matchAll(names),
+            ([name]) => [name, files.some((one) => `/${one}`.endsWith(`/${name}`))] as const
+          )
+          : []),
         ...Array.from(prose.matchAll(commands), ([command, name, rest]) => [command, isCommand(name!, rest!)] as const),
         ...Array.from(prose.matchAll(recipes), ([recipe, name]) => [recipe, project.recipes.includes(name!)] as const)
       ]

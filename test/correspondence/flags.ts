@@ -24,7 +24,9 @@ export const allFlags = async (): Promise<ReadonlyMap<string, ReadonlyArray<Flag
     for (const child of children) add(`${words} ${child.name}`, child)
   }
   for (const name of readdirSync(commands)) {
-    for (const command of Object.values(await import(new URL(name, commands).href) as Record<string, Command.Command.Any>)) add(command.name, command)
+    for (
+      const command of Object.values(await import(new URL(name, commands).href) as Record<string, Command.Command.Any>)
+    ) add(command.name, command)
   }
   return found
 }
@@ -48,7 +50,9 @@ const table = (names: ReadonlyArray<string>, all: ReadonlyMap<string, ReadonlyAr
   }
   const rows = Array.from(owners.values())
     .filter(({ flag }) => !common.includes(flag.name))
-    .map((one) => row(one.flag, one.names.length === names.length ? "" : `${one.names.map((name) => `\`${name}\``).join(", ")}: `))
+    .map((one) =>
+      row(one.flag, one.names.length === names.length ? "" : `${one.names.map((name) => `\`${name}\``).join(", ")}: `)
+    )
   return ["| flag | description |", "|---|---|", ...rows].join("\n")
 }
 
@@ -57,13 +61,18 @@ const places = /<!-- flags of (.+?) -->\n[^]*?<!-- end of flags -->/g
 /** The page as it should be. */
 export const withFlags = async (page: string): Promise<string> => {
   const all = await allFlags()
-  return page.replaceAll(places, (_, names: string) => `<!-- flags of ${names} -->\n${table(names.split(", "), all)}\n<!-- end of flags -->`)
+  return page.replaceAll(
+    places,
+    (_, names: string) => `<!-- flags of ${names} -->\n${table(names.split(", "), all)}\n<!-- end of flags -->`
+  )
 }
 
 /** The commands whose flags the page has no table for. */
 export const commandsWithout = async (page: string): Promise<ReadonlyArray<string>> => {
   const there = Array.from(page.matchAll(places), ([, names]) => names!.split(", ")).flat()
-  return Array.from(await allFlags()).flatMap(([name, flags]) => !there.includes(name) && flags.some((flag) => !common.includes(flag.name)) ? [name] : [])
+  return Array.from(await allFlags()).flatMap(([name, flags]) =>
+    !there.includes(name) && flags.some((flag) => !common.includes(flag.name)) ? [name] : []
+  )
 }
 
 if (import.meta.main) writeFileSync(file, await withFlags(readFileSync(file, "utf8")))

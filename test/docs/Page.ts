@@ -33,18 +33,22 @@ export interface Block {
 }
 
 export const blocksIn = (page: string, text: string): ReadonlyArray<Block> =>
-  Array.from(text.matchAll(/^```(\w*) *([^\n]*)\n([^]*?)^```$/gm), ({ 1: language = "", 2: info = "", 3: code = "", index }) => ({
-    page,
-    line: text.slice(0, index).split("\n").length + 1,
-    language,
-    info,
-    text: code
-  }))
+  Array.from(
+    text.matchAll(/^```(\w*) *([^\n]*)\n([^]*?)^```$/gm),
+    ({ 1: language = "", 2: info = "", 3: code = "", index }) => ({
+      page,
+      line: text.slice(0, index).split("\n").length + 1,
+      language,
+      info,
+      text: code
+    })
+  )
 
 export const blocksOf = (page: string): ReadonlyArray<Block> => blocksIn(page, readFileSync(join(root, page), "utf8"))
 
 /** What a block says that it prints. */
-export const promised = (block: Block): ReadonlyArray<string> => Array.from(block.text.matchAll(/\/\/ => (.*)$/gm), ([, line]) => line!)
+export const promised = (block: Block): ReadonlyArray<string> =>
+  Array.from(block.text.matchAll(/\/\/ => (.*)$/gm), ([, line]) => line!)
 
 /** The sources behind the package's import paths: `lockstep/raft` is `src/raft/index.ts`. */
 export const sources: ReadonlyMap<string, string> = new Map(
@@ -97,7 +101,9 @@ export interface Ended {
 export const runModule = async (block: Block, changed: (text: string) => string = (text) => text): Promise<Ended> => {
   using dir = folder()
   const file = write(dir.path, { ...block, text: changed(block.text) })
-  return await run([process.execPath, "--import", new URL("./resolve.ts", import.meta.url).href, file], { cwd: dir.path })
+  return await run([process.execPath, "--import", new URL("./resolve.ts", import.meta.url).href, file], {
+    cwd: dir.path
+  })
 }
 
 export interface CommandLine {
@@ -109,14 +115,20 @@ export interface CommandLine {
 export const commandLines = (block: Block): ReadonlyArray<CommandLine> =>
   block.text.split("\n").flatMap((line) => {
     const [, command = "", comment = ""] = /^(.*?)(?:\s+#\s*(.*))?$/.exec(line)!
-    return command.trim() === "" || command.startsWith("#") ? [] : [{ command, status: Number(/^exits (\d+)/.exec(comment)?.[1] ?? 0) }]
+    return command.trim() === "" || command.startsWith("#")
+      ? []
+      : [{ command, status: Number(/^exits (\d+)/.exec(comment)?.[1] ?? 0) }]
   })
 
 /**
  * Runs a command line as if `lockstep` were installed; in the project's folder, unless told. Files that it has in /tmp go
  * into `scratch` instead.
  */
-export const runCommand = async ({ command }: Pick<CommandLine, "command">, cwd: string = root, scratch = "/tmp"): Promise<Ended> => {
+export const runCommand = async (
+  { command }: Pick<CommandLine, "command">,
+  cwd: string = root,
+  scratch = "/tmp"
+): Promise<Ended> => {
   using dir = folder()
   const lockstep = join(dir.path, "lockstep")
   writeFileSync(lockstep, `#!/bin/sh\nexec "${process.execPath}" "${main()}" "$@"\n`)
@@ -126,7 +138,10 @@ export const runCommand = async ({ command }: Pick<CommandLine, "command">, cwd:
 }
 
 /** Not synchronously: servers of this process may have to answer. */
-const run = ([command, ...args]: ReadonlyArray<string>, options: { readonly cwd: string; readonly env?: NodeJS.ProcessEnv }): Promise<Ended> =>
+const run = (
+  [command, ...args]: ReadonlyArray<string>,
+  options: { readonly cwd: string; readonly env?: NodeJS.ProcessEnv }
+): Promise<Ended> =>
   new Promise((resolve, reject) => {
     const child = spawn(command!, args, { ...options, stdio: ["ignore", "pipe", "pipe"] })
     let stdout = ""

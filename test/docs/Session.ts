@@ -14,7 +14,8 @@ export interface Result {
 }
 
 const patched = (text: string, diff: string): string => {
-  const without = (sign: string) => diff.split("\n").filter((line) => !line.startsWith(sign)).map((line) => line.slice(1)).join("\n")
+  const without = (sign: string) =>
+    diff.split("\n").filter((line) => !line.startsWith(sign)).map((line) => line.slice(1)).join("\n")
   const parts = text.split(without("+"))
   if (parts.length !== 2) throw new Error(`this change matches ${parts.length - 1} times:\n${diff}`)
   return parts.join(without("-"))

@@ -4,14 +4,28 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { RespCluster } from "../src/client/RespCluster.ts"
 import { loadModels } from "../../check/models/table/load.ts"
-import { blocksIn, blocksOf, commandLines, folder, guides, promised, root, runCommand, runModule, typeErrors } from "./Page.ts"
+import {
+  blocksIn,
+  blocksOf,
+  commandLines,
+  folder,
+  guides,
+  promised,
+  root,
+  runCommand,
+  runModule,
+  typeErrors
+} from "./Page.ts"
 import type { CommandLine, Ended } from "./Page.ts"
 
 const pages = ["README.md", ...globSync("docs/**/*.md", { cwd: root }).sort()]
 const modules = pages.flatMap(blocksOf).filter(({ language }) => language === "ts")
 const commands = pages.flatMap(blocksOf).filter(({ info, language }) => language === "sh" && info === "")
 
-const [wrong] = blocksIn("docs/x.md", "# A page\n\n```ts\nimport { InitServer } from \"lockstep/raft\"\nconst n: string = InitServer\nconsole.log(1) // => 2\n```\n")
+const [wrong] = blocksIn(
+  "docs/x.md",
+  '# A page\n\n```ts\nimport { InitServer } from "lockstep/raft"\nconst n: string = InitServer\nconsole.log(1) // => 2\n```\n'
+)
 
 test("the examples of all pages are well typed; a wrong one among them is noticed, by its line on the page", async () => {
   expect(modules.length).toBeGreaterThan(0)
@@ -25,10 +39,15 @@ describe("prints what the page says", () => {
     cluster = await RespCluster.start()
   })
   afterAll(() => cluster.stop())
-  const withPorts = (text: string) => cluster.servers.reduce((text, { port }, n) => text.replaceAll(`700${n + 1}`, `${port}`), text)
+  const withPorts = (text: string) =>
+    cluster.servers.reduce((text, { port }, n) => text.replaceAll(`700${n + 1}`, `${port}`), text)
 
   test.for(modules.filter((block) => promised(block).length > 0))("$page, line $line", async (block) => {
-    expect(await runModule(block, withPorts)).toEqual({ status: 0, stdout: promised(block).map((line) => `${line}\n`).join(""), stderr: "" })
+    expect(await runModule(block, withPorts)).toEqual({
+      status: 0,
+      stdout: promised(block).map((line) => `${line}\n`).join(""),
+      stderr: ""
+    })
   })
 })
 
@@ -60,7 +79,9 @@ test("a model has the number of states that the tutorials and the guide to the c
     ...text.matchAll(/`(?:explore|equal) ([\w-]+)`[^`]*?([\d,]+)\s+states/g),
     ...text.matchAll(/^([\w-]+): ([\d,]+) distinct states.*\nall \d+ properties hold/gm)
   ]
-  expect(said.map(([, model]) => model)).toEqual(expect.arrayContaining(["election", "figure-8", "restart", "kv-expiry"]))
+  expect(said.map(([, model]) => model)).toEqual(
+    expect.arrayContaining(["election", "figure-8", "restart", "kv-expiry"])
+  )
   const pinned = new Map(loadModels().map(({ name, pinned }) => [name, pinned?.distinct]))
   for (const [text, model, states] of said) expect(Number(states!.replaceAll(",", "")), text).toBe(pinned.get(model!))
 })
@@ -71,8 +92,14 @@ test("an example that prints something else than the page says is noticed", asyn
 })
 
 test("commands run as if lockstep were installed", async () => {
-  const [block] = blocksIn("docs/x.md", "```sh\n# Models.\nlockstep models --json | grep -c election\nlockstep explore nothing # exits 2: no such model\n```\n")
+  const [block] = blocksIn(
+    "docs/x.md",
+    "```sh\n# Models.\nlockstep models --json | grep -c election\nlockstep explore nothing # exits 2: no such model\n```\n"
+  )
   const lines = commandLines(block!)
-  expect(lines).toEqual([{ command: "lockstep models --json | grep -c election", status: 0 }, { command: "lockstep explore nothing", status: 2 }])
+  expect(lines).toEqual([{ command: "lockstep models --json | grep -c election", status: 0 }, {
+    command: "lockstep explore nothing",
+    status: 2
+  }])
   for (const line of lines) expect((await runCommand(line)).status).toBe(line.status)
 })

@@ -16,20 +16,32 @@ const blocks = [...guides, "docs/reference/tla-primer.md"].flatMap(blocksOf)
 
 const rule = "&& termAt(s.log, n) === s.currentTerm"
 const vote = "s.votedFor === null || s.votedFor === m.source"
-const guard = "({ ...swap, from: [[tokenKey(name), `${token}`], ...swap.from] })"
+const guard = "({\n  ...swap,\n  from: [[tokenKey(name), `${token}`], ...swap.from]\n})"
 
 test.for<readonly [command: string, violated: string, Edit]>([
   ["explore figure-8", "LeaderCompleteness", { file: "src/raft/Commit.ts", from: rule, to: "" }],
-  ["scenario check/models/scenarios/figure-8.txt", "StateMachineSafety", { file: "src/raft/Commit.ts", from: rule, to: "" }],
+  ["scenario check/models/scenarios/figure-8.txt", "StateMachineSafety", {
+    file: "src/raft/Commit.ts",
+    from: rule,
+    to: ""
+  }],
   ["explore election", "VoteOnce", { file: "src/raft/Election.ts", from: `voteFree = ${vote}`, to: "voteFree = true" }],
-  ["explore one-to-three", "CommittedIsDurable", { file: "src/raft/Server.ts", from: "InForce(s).voters.every(", to: "InForce(s).voters.some(" }],
+  ["explore one-to-three", "CommittedIsDurable", {
+    file: "src/raft/Server.ts",
+    from: "InForce(s).voters.every(",
+    to: "InForce(s).voters.some("
+  }],
   ["explore read-new-leader", "ReadsAreFresh", { file: "src/raft/Read.ts", from: "|| !KnowsCommitted(s)", to: "" }],
   ["explore locks", "OldTokensAreRefused", { file: "src/kv/Locks.ts", from: guard, to: "swap" }]
 ])("%s violates %s when the rule is broken", ([command, violated, edit]) => {
   using scratch = folder()
   const mutant = makeMutant(join(scratch.path, "mutant"), "exercise", [edit])
   const args = ["--import", hooks, join(root, "cli/main.ts"), ...command.split(" ")]
-  const { status, stdout } = spawnSync(process.execPath, args, { cwd: root, encoding: "utf8", env: { ...process.env, LOCKSTEP_MUTANT: mutant } })
+  const { status, stdout } = spawnSync(process.execPath, args, {
+    cwd: root,
+    encoding: "utf8",
+    env: { ...process.env, LOCKSTEP_MUTANT: mutant }
+  })
   expect(status).toBe(1)
   expect(stdout).toContain(`violates ${violated}`)
   const describes = (page: string) => [command, edit.file, violated].every((said) => read(page).includes(said))

@@ -11,7 +11,9 @@ const root = fileURLToPath(new URL("../../", import.meta.url))
 
 /** What npm and vitest tell their own children would have npm work on the checkout. */
 const environment = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => !/^(NODE_ENV|VITEST.*|npm_(package|lifecycle|config_local_prefix|command).*)$/.test(name))
+  Object.entries(process.env).filter(([name]) =>
+    !/^(NODE_ENV|VITEST.*|npm_(package|lifecycle|config_local_prefix|command).*)$/.test(name)
+  )
 )
 
 export interface Ended {
@@ -21,7 +23,12 @@ export interface Ended {
 }
 
 export const run = (cwd: string, command: string, ...args: ReadonlyArray<string>): Ended => {
-  const { error, status, stderr, stdout } = spawnSync(command, args, { cwd, encoding: "utf8", env: { ...environment, NO_COLOR: "1" }, maxBuffer: 2 ** 28 })
+  const { error, status, stderr, stdout } = spawnSync(command, args, {
+    cwd,
+    encoding: "utf8",
+    env: { ...environment, NO_COLOR: "1" },
+    maxBuffer: 2 ** 28
+  })
   if (error !== undefined) throw error
   return { status, stdout, stderr }
 }
@@ -50,7 +57,8 @@ export const start = (cwd: string, command: string, ...args: ReadonlyArray<strin
   const child = spawn(command, args, { cwd, env: environment, stdio: ["ignore", "pipe", "pipe"] })
   running.add(child)
   const written = { stdout: "", stderr: "" }
-  for (const name of ["stdout", "stderr"] as const) child[name].setEncoding("utf8").on("data", (text: string) => written[name] += text)
+  for (const name of ["stdout", "stderr"] as const)
+    child[name].setEncoding("utf8").on("data", (text: string) => written[name] += text)
   const ended = new Promise<Ended>((resolve) =>
     child.on("close", (status) => {
       running.delete(child)
@@ -60,7 +68,8 @@ export const start = (cwd: string, command: string, ...args: ReadonlyArray<strin
   return {
     says: async (text) => {
       while (!(written.stdout + written.stderr).includes(text)) {
-        if (child.exitCode !== null) throw new Error(`${args.join(" ")}: exit code ${child.exitCode}\n${written.stdout}\n${written.stderr}`)
+        if (child.exitCode !== null)
+          throw new Error(`${args.join(" ")}: exit code ${child.exitCode}\n${written.stdout}\n${written.stderr}`)
         await setTimeout(50)
       }
     },
@@ -75,13 +84,17 @@ export const folder = (): string => mkdtempSync(join(tmpdir(), "lockstep-package
 
 /** A repository of what is in the work tree, as a fresh clone has it: without dependencies, and never built. */
 export const clone = (path: string): string => {
-  for (const file of output(root, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate").split("\0")) {
+  for (
+    const file of output(root, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate")
+      .split("\0")
+  ) {
     // One that was deleted is still in git's index.
     if (file === "" || !existsSync(join(root, file))) continue
     mkdirSync(dirname(join(path, file)), { recursive: true })
     cpSync(join(root, file), join(path, file), { force: true })
   }
-  const git = (...args: ReadonlyArray<string>) => output(path, "git", "-c", "user.name=test", "-c", "user.email=test@localhost", ...args)
+  const git = (...args: ReadonlyArray<string>) =>
+    output(path, "git", "-c", "user.name=test", "-c", "user.email=test@localhost", ...args)
   git("init", "--quiet")
   git("add", "--all")
   git("commit", "--quiet", "--message", "All")

@@ -30,7 +30,10 @@ beforeAll(() => {
   oldestNode = nodeOf(here, `${oldest}.0`)
   tooOld = nodeOf(here, "20.20.2")
   const generator = new URL("../../check/runs/histories/generate.ts", import.meta.url).pathname
-  write("large.jsonl", output(user, process.execPath, generator, "--model=kv", "--ops=200000", "--keys=20", "--clients=20"))
+  write(
+    "large.jsonl",
+    output(user, process.execPath, generator, "--model=kv", "--ops=200000", "--keys=20", "--clients=20")
+  )
 })
 afterAll(() => {
   endAll()
@@ -46,7 +49,11 @@ const write = (name: string, text: string): string => {
 const files = (project: string): ReadonlyMap<string, string> => {
   const path = join(project, "node_modules/lockstep")
   const names = readdirSync(path, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
-  return new Map(names.map((entry) => join(entry.parentPath, entry.name)).sort().map((name) => [name.slice(path.length + 1), readFileSync(name, "utf8")]))
+  return new Map(
+    names.map((entry) => join(entry.parentPath, entry.name)).sort().map((
+      name
+    ) => [name.slice(path.length + 1), readFileSync(name, "utf8")])
+  )
 }
 const paths = Object.keys(packageJson.exports).map((path) => path.replace(".", "lockstep"))
 
@@ -58,9 +65,12 @@ test("what git brings and what npm packs are the same files", () => {
 })
 
 test("it brings one Effect and one fast-check, and no Node", () => {
-  const { packages } = JSON.parse(readFileSync(join(fromGit, "node_modules/.package-lock.json"), "utf8")) as { packages: object }
+  const { packages } = JSON.parse(readFileSync(join(fromGit, "node_modules/.package-lock.json"), "utf8")) as {
+    packages: object
+  }
   const names = Object.keys(packages).map((path) => path.replace(/.*node_modules\//, ""))
-  expect(names.filter((name) => /^(effect|@effect\/.*|fast-check|node|node-(bin|linux|darwin|win).*)$/.test(name))).toEqual(["effect", "fast-check"])
+  expect(names.filter((name) => /^(effect|@effect\/.*|fast-check|node|node-(bin|linux|darwin|win).*)$/.test(name)))
+    .toEqual(["effect", "fast-check"])
   expect(existsSync(join(fromGit, "node_modules/.bin/node"))).toBe(false)
 })
 
@@ -69,7 +79,8 @@ test("the built files import only what is installed with them, and Effect in one
   for (const [name, text] of files(user)) {
     // Declarations that an import path reaches are the type checker's to judge.
     if (!/^dist\/.*\.js$/.test(name)) continue
-    for (const [, from] of text.matchAll(/^(?:import|export) (?:[^"';=]* from )?["']([^"'.][^"']*)["']/gm)) imported.add(/^(@[^/]+\/)?[^/]+/.exec(from!)![0])
+    for (const [, from] of text.matchAll(/^(?:import|export) (?:[^"';=]* from )?["']([^"'.][^"']*)["']/gm))
+      imported.add(/^(@[^/]+\/)?[^/]+/.exec(from!)![0])
   }
   const known = Object.keys({ ...packageJson.dependencies, ...packageJson.peerDependencies })
   expect([...imported].filter((name) => !name.startsWith("node:") && !known.includes(name))).toEqual([])
@@ -80,8 +91,15 @@ test("the built files import only what is installed with them, and Effect in one
 test("each file that a built file imports is there", () => {
   const all = files(user)
   const imports = [...all].flatMap(([name, text]) => {
-    const found = /^dist\/(?!sources\/).*\.[jt]s$/.test(name) ? text.matchAll(/\b(?:from|import)[ (]*["'](\.\.?\/[^"']+)["']/g) : []
-    return Array.from(found, ([, path]) => [name, join(dirname(name), name.endsWith(".d.ts") ? path!.replace(/(\.d)?\.[jt]s$/, ".d.ts") : path!)])
+    const found = /^dist\/(?!sources\/).*\.[jt]s$/.test(name)
+      ? text.matchAll(/\b(?:from|import)[ (]*["'](\.\.?\/[^"']+)["']/g)
+      : []
+    return Array.from(
+      found,
+      (
+        [, path]
+      ) => [name, join(dirname(name), name.endsWith(".d.ts") ? path!.replace(/(\.d)?\.[jt]s$/, ".d.ts") : path!)]
+    )
   })
   expect(imports.length).toBeGreaterThan(1000)
   expect(imports.filter(([, path]) => !all.has(path!))).toEqual([])
@@ -96,13 +114,28 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
       JSON.stringify({ client, op, key: "k", value, call, return: call + 1, output })
     write("right.jsonl", `${operation(1, "put", "v", 0, null)}\n${operation(2, "get", null, 2, "v")}\n`)
     write("wrong.jsonl", `${operation(1, "put", "v", 0, null)}\n${operation(2, "get", null, 2, "w")}\n`)
-    expect(lockstep("verify", "right.jsonl")).toMatchObject({ status: 0, stderr: "", stdout: expect.stringMatching(/^ok .* 2 operations, 1 key/) })
-    expect(lockstep("verify", "wrong.jsonl")).toMatchObject({ status: 1, stderr: "", stdout: expect.stringContaining("is not linearizable") })
-    expect(lockstep("verify", "--threads", "2", "large.jsonl")).toMatchObject({ status: 0, stderr: "", stdout: expect.stringContaining(" 200,000 operations, 20 keys") })
+    expect(lockstep("verify", "right.jsonl")).toMatchObject({
+      status: 0,
+      stderr: "",
+      stdout: expect.stringMatching(/^ok .* 2 operations, 1 key/)
+    })
+    expect(lockstep("verify", "wrong.jsonl")).toMatchObject({
+      status: 1,
+      stderr: "",
+      stdout: expect.stringContaining("is not linearizable")
+    })
+    expect(lockstep("verify", "--threads", "2", "large.jsonl")).toMatchObject({
+      status: 0,
+      stderr: "",
+      stdout: expect.stringContaining(" 200,000 operations, 20 keys")
+    })
   })
 
   test("explore explores", () => {
-    expect(lockstep("explore", "election", "--workers", "2")).toMatchObject({ status: 0, stdout: expect.stringMatching(/^election: 21,771 distinct states/) })
+    expect(lockstep("explore", "election", "--workers", "2")).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(/^election: 21,771 distinct states/)
+    })
   })
 
   test("drive finds a bug with a copy of the shipped adapter, and draws it", () => {
@@ -128,15 +161,26 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     await check.says("  holds  ")
     const { status, stdout } = await check.end("SIGINT")
     expect(status).toBe(130)
-    expect((JSON.parse(stdout) as { rows: ReadonlyArray<object> }).rows[0]).toMatchObject({ section: "scenarios", verdict: "holds" })
+    expect((JSON.parse(stdout) as { rows: ReadonlyArray<object> }).rows[0]).toMatchObject({
+      section: "scenarios",
+      verdict: "holds"
+    })
   })
 
   test("three servers serve, and are asked", async () => {
     const ports = await freePorts(9)
-    const addresses = (n: number) => Object.fromEntries(["peers", "clients", "http"].map((use, k) => [use, `127.0.0.1:${ports[3 * n + k]}`]))
+    const addresses = (n: number) =>
+      Object.fromEntries(["peers", "clients", "http"].map((use, k) => [use, `127.0.0.1:${ports[3 * n + k]}`]))
     // Other programs may keep a server from running for a while.
     const patient = { electionTimeout: { min: 2000, max: 4000 }, heartbeatInterval: 100 }
-    write("cluster.json", JSON.stringify({ cluster: "installed", servers: { s1: addresses(0), s2: addresses(1), s3: addresses(2) }, ...patient }))
+    write(
+      "cluster.json",
+      JSON.stringify({
+        cluster: "installed",
+        servers: { s1: addresses(0), s2: addresses(1), s3: addresses(2) },
+        ...patient
+      })
+    )
     const servers = ["s1", "s2", "s3"].map((id) =>
       start(user, node(), main(), "serve", "--cluster", "cluster.json", "--id", id, "--data", join(user, which, id))
     )
@@ -144,7 +188,10 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
     await Promise.all(servers.map((server) => server.says("serves clients")))
     expect(asked("put", "greeting", "hello", "--timeout", "300")).toMatchObject({ status: 0, stderr: "" })
     expect(asked("get", "greeting", "--timeout", "300")).toEqual({ status: 0, stdout: "hello\n", stderr: "" })
-    await until("all servers to answer in time", () => asked("admin", "status").stdout.includes("3 of 3 servers respond"))
+    await until(
+      "all servers to answer in time",
+      () => asked("admin", "status").stdout.includes("3 of 3 servers respond")
+    )
     for (const { status, stderr } of await Promise.all(servers.map((server) => server.end("SIGTERM")))) {
       expect(status).toBe(0)
       expect(stderr).not.toContain("Warning")
@@ -154,7 +201,9 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
   test("all import paths can be used from JavaScript", async () => {
     const [nobody] = await freePorts(1)
     write("paths.js", `for (const path of ${JSON.stringify(paths)}) console.log(path, typeof await import(path))`)
-    write("use.js", `
+    write(
+      "use.js",
+      `
       import fc from "fast-check"
       import { connect, Unavailable } from "lockstep/client"
       import { checkLinearizable, kv } from "lockstep/linearizability"
@@ -163,7 +212,8 @@ describe.each([`Node ${oldest}`, "the Node of the checkout"])("with %s", (which)
       const fails = async (answer) => (await fc.check(linearizable(kv, { system: () => answer, commands: fc.constant(command) }), { numRuns: 5 })).failed
       const client = connect({ servers: ["127.0.0.1:${nobody}"], patience: 100 })
       console.log(checkLinearizable([], kv).verdict, await fails("v"), await fails(null), await client.get("k").catch((error) => error instanceof Unavailable))
-      await client.close()`)
+      await client.close()`
+    )
     // The matcher belongs into vitest.
     expect(output(user, node(), "paths.js").split("\n")).toHaveLength(paths.length + 1)
     expect(output(user, node(), "use.js")).toBe("ok true false true\n")
@@ -174,36 +224,72 @@ test("strict TypeScript knows all import paths, declarations checked, as Node an
   write("paths.ts", paths.map((path, n) => `import * as path${n} from "${path}"\nconsole.log(path${n})\n`).join(""))
   const options = ["--ignoreConfig", "--noEmit", "--strict", "--skipLibCheck", "false", "--target", "es2023"]
   for (const resolution of [["--module", "nodenext"], ["--module", "esnext", "--moduleResolution", "bundler"]]) {
-    expect(run(user, "node_modules/.bin/tsc", ...options, ...resolution, "paths.ts")).toEqual({ status: 0, stdout: "", stderr: "" })
+    expect(run(user, "node_modules/.bin/tsc", ...options, ...resolution, "paths.ts")).toEqual({
+      status: 0,
+      stdout: "",
+      stderr: ""
+    })
   }
 })
 
 test("the examples of its pages are well typed there, and those for vitest pass", () => {
   const named = /^From \[examples\/linearizability\/(.+)\]/gm
   const page = "check/tools/linearizability/README.md"
-  const names = Array.from(readFileSync(join(user, "node_modules/lockstep", page), "utf8").matchAll(named), ([, name]) => name!)
+  const names = Array.from(
+    readFileSync(join(user, "node_modules/lockstep", page), "utf8").matchAll(named),
+    ([, name]) => name!
+  )
   const examples = blocksOf(page).filter(({ language }) => language === "ts")
   expect(examples).toHaveLength(names.length)
   const written = examples.map(({ text }, n) => write(names[n]!, text))
-  for (const { line, text } of blocksOf("docs/reference/libraries.md").filter(({ language }) => language === "ts")) written.push(write(`libraries-${line}.ts`, text))
-  const options = ["--ignoreConfig", "--noEmit", "--strict", "--target", "esnext", "--module", "nodenext", "--allowImportingTsExtensions"]
+  for (const { line, text } of blocksOf("docs/reference/libraries.md").filter(({ language }) => language === "ts"))
+    written.push(write(`libraries-${line}.ts`, text))
+  const options = [
+    "--ignoreConfig",
+    "--noEmit",
+    "--strict",
+    "--target",
+    "esnext",
+    "--module",
+    "nodenext",
+    "--allowImportingTsExtensions"
+  ]
   expect(run(user, "node_modules/.bin/tsc", ...options, ...written)).toEqual({ status: 0, stdout: "", stderr: "" })
   // Without a limit, as the examples are quick only on a quick machine.
   expect(output(user, "node_modules/.bin/vitest", "run", "--testTimeout=0")).toMatch(/Test Files +\d+ passed \(\d+\)/)
 })
 
 test.skipIf(!hasJava)("tutorial 6 prints what it shows, and its files are well typed (needs Java)", () => {
-  const { actual, shown } = session("docs/tutorials/6-check-your-protocol.md", user, (command) => run(user, "sh", "-c", command))
+  const { actual, shown } = session(
+    "docs/tutorials/6-check-your-protocol.md",
+    user,
+    (command) => run(user, "sh", "-c", command)
+  )
   expect(shown.map(({ status }) => status)).toEqual([0, 1, 0, 1, 0])
   expect(actual).toEqual(shown)
-  const options = ["--ignoreConfig", "--noEmit", "--strict", "--target", "esnext", "--module", "nodenext", "--allowImportingTsExtensions"]
-  expect(run(user, "node_modules/.bin/tsc", ...options, "twin.ts", "driver.ts")).toEqual({ status: 0, stdout: "", stderr: "" })
+  const options = [
+    "--ignoreConfig",
+    "--noEmit",
+    "--strict",
+    "--target",
+    "esnext",
+    "--module",
+    "nodenext",
+    "--allowImportingTsExtensions"
+  ]
+  expect(run(user, "node_modules/.bin/tsc", ...options, "twin.ts", "driver.ts")).toEqual({
+    status: 0,
+    stdout: "",
+    stderr: ""
+  })
 })
 
 test("an older Node is told so in one line", () => {
   const line = `Lockstep needs Node ${oldest} or newer, and this is Node 20.20.2`
   expect(run(user, tooOld, main(), "models")).toEqual({ status: 4, stdout: "", stderr: `${line}\n` })
-  const refused = paths.filter((path) => run(user, tooOld, "--input-type=module", "--eval", `import "${path}"`).stderr.includes(`Error: ${line}\n`))
+  const refused = paths.filter((path) =>
+    run(user, tooOld, "--input-type=module", "--eval", `import "${path}"`).stderr.includes(`Error: ${line}\n`)
+  )
   // Pure functions run anywhere.
   expect(refused).toEqual(paths.filter((path) => !["lockstep/raft", "lockstep/kv", "lockstep/scenario"].includes(path)))
 })

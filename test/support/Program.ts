@@ -25,7 +25,10 @@ const make = (folder: string): string => {
   if (existsSync(folder)) return folder
   const own = `${folder}-${process.pid}`
   const rolldown = join(root, "node_modules/rolldown/bin/cli.mjs")
-  execFileSync(process.execPath, [rolldown, "-c", "test/support/joined.config.mjs", "-d", own], { cwd: root, stdio: ["ignore", "ignore", "pipe"] })
+  execFileSync(process.execPath, [rolldown, "-c", "test/support/joined.config.mjs", "-d", own], {
+    cwd: root,
+    stdio: ["ignore", "ignore", "pipe"]
+  })
   // Tests that began with earlier sources may still need theirs.
   for (const name of readdirSync(dirname(folder))) {
     const other = join(dirname(folder), name)

@@ -41,9 +41,15 @@ export class ServedCluster {
 
   private constructor(ports: ReadonlyArray<number>) {
     const at = (n: number) => `127.0.0.1:${ports[n]!}`
-    this.ports = Object.fromEntries(this.ids.map((id, n) => [id, { peers: at(3 * n), clients: at(3 * n + 1), http: at(3 * n + 2) }]))
+    this.ports = Object.fromEntries(
+      this.ids.map((id, n) => [id, { peers: at(3 * n), clients: at(3 * n + 1), http: at(3 * n + 2) }])
+    )
     this.processes = this.ids.map((id) =>
-      new ServerProcess(id, lockstep("serve", "--cluster", `${this.folderOf(id)}.json`, "--id", id, "--data", this.folderOf(id)), `${this.folderOf(id)}.log`)
+      new ServerProcess(
+        id,
+        lockstep("serve", "--cluster", `${this.folderOf(id)}.json`, "--id", id, "--data", this.folderOf(id)),
+        `${this.folderOf(id)}.log`
+      )
     )
   }
 
@@ -53,7 +59,10 @@ export class ServedCluster {
   }
 
   configure(id: string, more: object): void {
-    writeFileSync(`${this.folderOf(id)}.json`, JSON.stringify({ cluster: "served", servers: this.ports, ...patient, ...more }))
+    writeFileSync(
+      `${this.folderOf(id)}.json`,
+      JSON.stringify({ cluster: "served", servers: this.ports, ...patient, ...more })
+    )
   }
 
   start(): void {
@@ -64,7 +73,17 @@ export class ServedCluster {
   async join(id: string): Promise<ServerProcess> {
     const [peers, clients, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`) as [string, string, string]
     this.ports[id] = { peers, clients, http }
-    const command = lockstep("serve", "--cluster", `${this.folderOf("s1")}.json`, "--id", id, "--data", this.folderOf(id), "--join", ...this.placeOf(id))
+    const command = lockstep(
+      "serve",
+      "--cluster",
+      `${this.folderOf("s1")}.json`,
+      "--id",
+      id,
+      "--data",
+      this.folderOf(id),
+      "--join",
+      ...this.placeOf(id)
+    )
     const joining = new ServerProcess(id, command, `${this.folderOf(id)}.log`)
     this.processes.push(joining)
     joining.start()

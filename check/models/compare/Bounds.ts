@@ -97,7 +97,10 @@ const clocks = <Spec extends KVSpec | ShardsSpec>(): Bound<Spec> => ({
   of: ({ clock }) => clock.length,
   set: (spec, to) => ({
     ...spec,
-    clock: Array.from({ length: to }, (_, n) => spec.clock[n] ?? (spec.clock.at(-1) ?? 0) + (n - spec.clock.length + 1) * (spec.timeout + 4))
+    clock: Array.from(
+      { length: to },
+      (_, n) => spec.clock[n] ?? (spec.clock.at(-1) ?? 0) + (n - spec.clock.length + 1) * (spec.timeout + 4)
+    )
   })
 })
 
@@ -183,7 +186,9 @@ export const withBounds = (spec: ModelSpec, bounds: Readonly<Record<string, numb
   const { pinned: _, ...rest } = Object.entries(bounds).reduce((changed, [name, to]) => {
     const bound = known[name]
     if (bound === undefined) {
-      throw new BoundsRefused({ message: `--${name}: ${spec.name} has no such bound (it has ${Object.keys(known).join(", ")})` })
+      throw new BoundsRefused({
+        message: `--${name}: ${spec.name} has no such bound (it has ${Object.keys(known).join(", ")})`
+      })
     }
     if (!Number.isInteger(to) || to < bound.least || to > bound.most) {
       throw new BoundsRefused({ message: `--${name} ${to}: expected ${bound.least} to ${bound.most}` })

@@ -58,7 +58,12 @@ export const diskLayer = (spec: DiskSpec): Layer<Disk, never, null> => {
     refuted: (worlds, property) => refuted(model, worlds, property),
     told: (worlds, title) => {
       const labels = ["at first", ...labelsOf(model, worlds)]
-      return { text: [title, ...worlds.flatMap((world, n) => ["", labels[n]!, ...worldLines(world).map((line) => `  ${line}`)])].join("\n") }
+      return {
+        text: [
+          title,
+          ...worlds.flatMap((world, n) => ["", labels[n]!, ...worldLines(world).map((line) => `  ${line}`)])
+        ].join("\n")
+      }
     }
   }
 }

@@ -55,7 +55,9 @@ export const saveModel = Effect.fnUntraced(function*(spec: ModelSpec, dir: strin
   const texts = [...filesOf(spec)].map(([name, text]) => ({ path: join(dir, name), text }))
   for (const { path, text } of texts) {
     if ((yield* files.exists(path)) && (yield* files.readFileString(path)) !== text) {
-      return yield* new ConflictingFile({ message: `${path} is there already, and is another: take another folder, or remove it` })
+      return yield* new ConflictingFile({
+        message: `${path} is there already, and is another: take another folder, or remove it`
+      })
     }
   }
   for (const { path, text } of texts) yield* files.writeFileString(path, text)

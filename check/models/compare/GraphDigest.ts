@@ -50,7 +50,11 @@ export const digestOf = (graph: Graph<unknown, unknown, unknown>): string => {
       ]
     }
     const { ghost, left } = graph.world(index)
-    return [place === width - 2 ? parts.of(ghost, () => `ghost ${toTla(ghost)}`) : parts.text(`left ${Object.values(left).join(" ")}`)]
+    return [
+      place === width - 2
+        ? parts.of(ghost, () => `ghost ${toTla(ghost)}`)
+        : parts.text(`left ${Object.values(left).join(" ")}`)
+    ]
   }
   /** By place, then number. Sums, for messages have no order. */
   const known: Array<Map<number, Int32Array>> = []
@@ -61,7 +65,8 @@ export const digestOf = (graph: Graph<unknown, unknown, unknown>): string => {
     for (let place = 0; place < vector.length; place++) {
       const at = known[place] ??= new Map()
       let found = at.get(vector[place]!)
-      if (found === undefined) at.set(vector[place]!, found = sumOf(partsAt(index, place, vector[place]!, vector.length)))
+      if (found === undefined)
+        at.set(vector[place]!, found = sumOf(partsAt(index, place, vector[place]!, vector.length)))
       sum[0]! += found[0]!
       sum[1]! += found[1]!
     }

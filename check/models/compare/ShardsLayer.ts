@@ -14,6 +14,7 @@ import type { Value } from "../../tools/tlc/Value.ts"
 export const shardsLayer = (spec: ShardsSpec): Layer<ShardedWorld, never, null> => {
   const model = shardsModel(spec)
   const hasLocks = Object.keys(spec.shardOf).some(isReserved)
-  const worldOf = (variables: { readonly [variable: string]: Value }) => decodeShardedWorld(hasLocks ? withLocks(variables) as typeof variables : variables)
+  const worldOf = (variables: { readonly [variable: string]: Value }) =>
+    decodeShardedWorld(hasLocks ? withLocks(variables) as typeof variables : variables)
   return oneActorLayer({ model, sometimes, module: shardsModule(spec, model.root), worldOf, linesOf: worldLines })
 }

@@ -8,11 +8,17 @@ import type { Module } from "../table/Module.ts"
 import { reduced } from "../table/singleCheck.ts"
 
 /** The step of ours that leads from one world to the next, if any. */
-const stepBetween = <A, M, G>(model: Model<A, M, G>, from: World<A, M, G>, to: World<A, M, G>): LocalStep<A, M> | undefined =>
-  successors(model, from).find(({ world }) => textOf(world) === textOf(to))?.step
+const stepBetween = <A, M, G>(
+  model: Model<A, M, G>,
+  from: World<A, M, G>,
+  to: World<A, M, G>
+): LocalStep<A, M> | undefined => successors(model, from).find(({ world }) => textOf(world) === textOf(to))?.step
 
 /** Labels of the steps that lead through these worlds. */
-export const labelsOf = <A, M, G>(model: Model<A, M, G>, worlds: ReadonlyArray<World<A, M, G>>): ReadonlyArray<string> =>
+export const labelsOf = <A, M, G>(
+  model: Model<A, M, G>,
+  worlds: ReadonlyArray<World<A, M, G>>
+): ReadonlyArray<string> =>
   worlds.slice(1).map((world, n) => stepBetween(model, worlds[n]!, world)?.label ?? "(no step of the code)")
 
 /** `Layer.refuted`. */
@@ -46,7 +52,9 @@ interface OneActorLayer<A> {
 const leftLines = ({ left }: World<unknown, never, null>): ReadonlyArray<string> =>
   Object.entries(left).map(([budget, n]) => `${budget} left: ${n}`)
 
-export const oneActorLayer = <A>({ linesOf, model, module, sometimes, worldOf }: OneActorLayer<A>): Layer<A, never, null> => ({
+export const oneActorLayer = <A>(
+  { linesOf, model, module, sometimes, worldOf }: OneActorLayer<A>
+): Layer<A, never, null> => ({
   model,
   reduced: (name) => reduced(model, sometimes, name),
   module,

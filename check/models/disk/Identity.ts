@@ -3,7 +3,18 @@
  * comments explain the omissions. An action maps a state to its successors; a disabled action has none.
  */
 import type { ServerId } from "../../../src/raft/Server.ts"
-import { Begin, Blank, CanVouch, Enough, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "../../../src/shell/identity/DiskIdentity.ts"
+import {
+  Begin,
+  Blank,
+  CanVouch,
+  Enough,
+  KnownOf,
+  markLength,
+  MayHaveForgotten,
+  Unknown,
+  Used,
+  WriteDown
+} from "../../../src/shell/identity/DiskIdentity.ts"
 import type { Folder, Known } from "../../../src/shell/identity/DiskIdentity.ts"
 import type { Predicate } from "../../tools/explorer/Model.ts"
 
@@ -57,13 +68,17 @@ const withSeat = (w: IdentityWorld, s: ServerId, changed: Partial<Seat>): Identi
   servers: { ...w.servers, [s]: { ...w.servers[s]!, ...changed } }
 })
 
-const othersOf = (w: IdentityWorld, s: ServerId): ReadonlyArray<ServerId> => Object.keys(w.servers).filter((j) => j !== s)
+const othersOf = (w: IdentityWorld, s: ServerId): ReadonlyArray<ServerId> =>
+  Object.keys(w.servers).filter((j) => j !== s)
 
-const isKnown = (known: Known | undefined, of: Folder): boolean => known?.starts === of.starts && known.mark === KnownOf(of).mark
+const isKnown = (known: Known | undefined, of: Folder): boolean =>
+  known?.starts === of.starts && known.mark === KnownOf(of).mark
 
 const StartAction: Action = (w, s) => {
   const { folder, starts, up } = w.servers[s]!
-  return up ? [] : [withSeat(w, s, { up: true, starts: starts + 1, vouched: [], folder: Begin(folder, markOf(starts + 1)) })]
+  return up
+    ? []
+    : [withSeat(w, s, { up: true, starts: starts + 1, vouched: [], folder: Begin(folder, markOf(starts + 1)) })]
 }
 
 const StopAction: Action = (w, s) => {
@@ -79,7 +94,8 @@ const MeetAction: Action = (w, s) => {
   return othersOf(w, s).flatMap((j) => {
     const other = w.servers[j]!
     const known = other.folder.book[s] ?? Unknown
-    if (!other.up || isKnown(known, folder) || MayHaveForgotten(folder, known) || !CanVouch(other.folder, known)) return []
+    if (!other.up || isKnown(known, folder) || MayHaveForgotten(folder, known) || !CanVouch(other.folder, known))
+      return []
     return [withSeat(w, j, { folder: WriteDown(other.folder, s, KnownOf(folder)) })]
   })
 }
@@ -104,7 +120,9 @@ const WelcomeAction: Action = (w, s) => {
 const PromiseAction: Action = (w, s) => {
   const { folder, promised, promises, up } = w.servers[s]!
   const isHeard = othersOf(w, s).some((j) => w.servers[j]!.up && isKnown(w.servers[j]!.folder.book[s], folder))
-  return up && folder.standing === "counts" && isHeard ? [withSeat(w, s, { promised: promised + 1, promises: promises + 1 })] : []
+  return up && folder.standing === "counts" && isHeard
+    ? [withSeat(w, s, { promised: promised + 1, promises: promises + 1 })]
+    : []
 }
 
 const WipeAction: Action = (w, s) => {
@@ -126,11 +144,13 @@ const ReplaceAction: Action = (w, s) => {
   const { folder, up } = w.servers[s]!
   if (!up || folder.standing === "counts") return []
   const used = Object.fromEntries(othersOf(w, s).map((j) => [j, Used]))
-  const seats = Object.fromEntries(Object.entries(w.servers).map(([j, seat]): [ServerId, Seat] => {
-    if (j === s) return [j, { ...seat, promises: 0, promised: 0, vouched: [], folder: { ...folder, book: used } }]
-    const { [s]: _, ...book } = seat.folder.book
-    return [j, { ...seat, folder: { ...seat.folder, book } }]
-  }))
+  const seats = Object.fromEntries(
+    Object.entries(w.servers).map(([j, seat]): [ServerId, Seat] => {
+      if (j === s) return [j, { ...seat, promises: 0, promised: 0, vouched: [], folder: { ...folder, book: used } }]
+      const { [s]: _, ...book } = seat.folder.book
+      return [j, { ...seat, folder: { ...seat.folder, book } }]
+    })
+  )
   return [{ servers: seats, copy: w.copy.of === s ? NoCopy : w.copy }]
 }
 
@@ -167,38 +187,57 @@ export const Actions: ReadonlyArray<{
 
 type Property = Predicate<IdentityWorld, never, null>
 
-const state = (name: string, holds: (w: IdentityWorld) => boolean): Property => ({ name, reads: "actors", holds: ([w]) => holds(w!) })
+const state = (name: string, holds: (w: IdentityWorld) => boolean): Property => ({
+  name,
+  reads: "actors",
+  holds: ([w]) => holds(w!)
+})
 
 /** `budgets`: what could happen at first. */
 export const properties = (budgets: Left): ReadonlyArray<Property> => [
-  state("NothingIsForgotten", ({ servers }) =>
-    Object.values(servers).every(({ folder, promised, promises, up }) => !up || folder.standing !== "counts" || promises === promised)),
+  state(
+    "NothingIsForgotten",
+    ({ servers }) =>
+      Object.values(servers).every(({ folder, promised, promises, up }) =>
+        !up || folder.standing !== "counts" || promises === promised
+      )
+  ),
   {
     name: "OnlyLossIsRefused",
     reads: "world",
     holds: ({ actors: [w], left }) =>
       (["wipes", "clones", "replacements"] as const).some((budget) => left[budget] !== budgets[budget])
       || Object.entries(w!.servers).every(([s, { folder, up }]) =>
-        !up || Object.values(w!.servers).every((other) => !MayHaveForgotten(folder, other.folder.book[s] ?? Unknown)))
+        !up || Object.values(w!.servers).every((other) => !MayHaveForgotten(folder, other.folder.book[s] ?? Unknown))
+      )
   }
 ]
 
 /** What a model must reach ("sometimes"), by name. */
 export const sometimes: ReadonlyMap<string, Property> = new Map(([
   state("AllCount", ({ servers }) => Object.values(servers).every(({ folder }) => folder.standing === "counts")),
-  state("WipedIsRefused", ({ servers }) =>
-    Object.entries(servers).some(([s, { folder, promised, up }]) =>
-      up && promised > 0 && folder.starts === 1 && Object.values(servers).some((other) => MayHaveForgotten(folder, other.folder.book[s] ?? Unknown)))),
+  state(
+    "WipedIsRefused",
+    ({ servers }) =>
+      Object.entries(servers).some(([s, { folder, promised, up }]) =>
+        up && promised > 0 && folder.starts === 1
+        && Object.values(servers).some((other) => MayHaveForgotten(folder, other.folder.book[s] ?? Unknown))
+      )
+  ),
   {
     name: "MovedCounts",
     reads: "step",
     holds: ({ after, before, label }) =>
       label.startsWith("WelcomeAction")
-      && Object.entries(after.servers).some(([s, { folder }]) => folder.standing === "counts" && before.servers[s]!.folder.standing === "moved")
+      && Object.entries(after.servers).some(([s, { folder }]) =>
+        folder.standing === "counts" && before.servers[s]!.folder.standing === "moved"
+      )
   },
   {
     name: "ReplacedCounts",
     reads: "world",
-    holds: ({ actors: [w], left }) => left["replacements"] === 0 && Object.values(w!.servers).every(({ folder, up }) => up && folder.standing === "counts")
+    holds: ({ actors: [w], left }) =>
+      left["replacements"] === 0
+      && Object.values(w!.servers).every(({ folder, up }) => up && folder.standing === "counts")
   }
 ] as const satisfies ReadonlyArray<Property>).map((predicate) => [predicate.name, predicate]))

@@ -27,10 +27,18 @@ export const sometimes: ReadonlyMap<string, Predicate<Disk, never, null>> = new 
     reads: "step",
     holds: ({ after, before, label }) => label === "RecoverAction" && after.memory.length > before.acknowledged
   },
-  { name: "RecoveredFromCheckpoint", reads: "step", holds: ({ after, label }) => label === "RecoverAction" && after.checkpoint.first > 1 },
+  {
+    name: "RecoveredFromCheckpoint",
+    reads: "step",
+    holds: ({ after, label }) => label === "RecoverAction" && after.checkpoint.first > 1
+  },
   { name: "Trimmed", reads: "step", holds: ({ after }) => after.trimmed > 0 },
   { name: "Refused", reads: "step", holds: ({ after }) => after.status === "refused" },
-  { name: "TwoCrashes", reads: "world", holds: ({ actors: [disk], left }) => left["crashes"] === 0 && disk!.status === "up" }
+  {
+    name: "TwoCrashes",
+    reads: "world",
+    holds: ({ actors: [disk], left }) => left["crashes"] === 0 && disk!.status === "up"
+  }
 ] as const satisfies ReadonlyArray<Predicate<Disk, never, null>>).map((predicate) => [predicate.name, predicate]))
 
 /** The model of a single disk. Tests pass other actions to provoke a violation. */

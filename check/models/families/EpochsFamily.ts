@@ -8,8 +8,11 @@ import { budget, takes } from "./Bound.ts"
 import { atMostOne, fieldsOf, tlcModule } from "./Family.ts"
 import type { Family, Move, Variables } from "./Family.ts"
 
-const moveOf = ({ sharded }: EpochsSpec, action: Action, by: string | number): Move<EpochsWorld> =>
-  ({ ...action, by, next: (w) => atMostOne(action.outcome(w, sharded)) })
+const moveOf = ({ sharded }: EpochsSpec, action: Action, by: string | number): Move<EpochsWorld> => ({
+  ...action,
+  by,
+  next: (w) => atMostOne(action.outcome(w, sharded))
+})
 
 const ascending = (numbers: ReadonlyArray<number>): ReadonlyArray<number> => numbers.toSorted((a, b) => a - b)
 

@@ -13,21 +13,26 @@ import type { Value } from "../../tools/tlc/Value.ts"
 
 /** The world as a record of the specification's variables. */
 export const tlaOfWorld = ({ shardOf }: ShardsSpec, { actors: [world], left }: ShardsModelWorld): string => {
-  const { clients, configs, groups, logs, messages, terms } = complete(world!, Object.keys(shardOf)) as typeof world & object
+  const { clients, configs, groups, logs, messages, terms } = complete(world!, Object.keys(shardOf)) as
+    & typeof world
+    & object
   // (A configuration's `groups` are a set, and the world's a function from their numbers.)
   return `[groups |-> ${toTla(groups)}, ${toTla({ configs, logs, clients, terms, messages, left }).slice(1)}`
 }
 
 /** Locks have names that TLA+ can't write. */
 const lockNames = [[JSON.stringify(lockOf("")).slice(1, -1), "lock_"], [lockOf(""), "lock_"]] as const
-const withNames = (text: string): string => lockNames.reduce((all, [ours, theirs]) => all.replaceAll(ours, theirs), text)
+const withNames = (text: string): string =>
+  lockNames.reduce((all, [ours, theirs]) => all.replaceAll(ours, theirs), text)
 
 /** A value as TLC has it, with the names that the code has for locks. */
 export const withLocks = (value: Value): Value => {
   if (typeof value === "string") return value.startsWith("lock_") ? lockOf(value.slice("lock_".length)) : value
   if (typeof value !== "object") return value
   if (Array.isArray(value)) return value.map(withLocks)
-  return Object.fromEntries(Object.entries(value).map(([name, v]) => [withLocks(name) as string, withLocks(v as Value)]))
+  return Object.fromEntries(
+    Object.entries(value).map(([name, v]) => [withLocks(name) as string, withLocks(v as Value)])
+  )
 }
 
 export const shardsModule = (spec: ShardsSpec, root: ShardsModelWorld): Module => {
@@ -44,11 +49,18 @@ EXTENDS ShardedKV, TLC
 
 MCOperation == [${clients.map((c) => `${c} |-> {${operations[c]!.map(toTla).join(", ")}}`).join(", ")}]
 MCShardOf == ${toTla(shardOf)}
-MCLockOf == ${toTla(Object.fromEntries(Object.keys(shardOf).map((key) => [key, lockOf(key) in shardOf ? lockOf(key) : key])))}
+MCLockOf == ${
+      toTla(Object.fromEntries(Object.keys(shardOf).map((key) => [key, lockOf(key) in shardOf ? lockOf(key) : key])))
+    }
 MCPlan == <<
 ${plan.map((possible) => `  {${possible.map(toTla).join(",\n   ")}}`).join(",\n")}>>
 MCRoot == ${tlaOfWorld(spec, root)}
-${nextOf([...clients.map((id) => ({ id, actions: named("client") })), ...ids.map((id) => ({ id, actions: named("group") }))])}====
+${
+      nextOf([
+        ...clients.map((id) => ({ id, actions: named("client") })),
+        ...ids.map((id) => ({ id, actions: named("group") }))
+      ])
+    }====
 `),
     cfg: withNames(`SPECIFICATION MCSpec
 CONSTANTS

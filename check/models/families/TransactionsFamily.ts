@@ -20,8 +20,11 @@ import { plain } from "./Decode.ts"
 import { tlcModule } from "./Family.ts"
 import type { Family, Outline } from "./Family.ts"
 
-export const boundsOf = ({ initial, operations, shardOf }: TransactionsSpec): Bounds =>
-  ({ initial, shardOf, operations: operations as Readonly<Record<string, ReadonlyArray<Swap>>> })
+export const boundsOf = ({ initial, operations, shardOf }: TransactionsSpec): Bounds => ({
+  initial,
+  shardOf,
+  operations: operations as Readonly<Record<string, ReadonlyArray<Swap>>>
+})
 
 const transactionsModule = (spec: TransactionsSpec, outline: Outline): Module => {
   const { initial, left, operations, shardOf } = spec
@@ -79,14 +82,15 @@ const mapText = ({ data, ends, sessions, time }: KV): string => {
   return `at time ${time}: values ${tableText(data)}, expiry ${tableText(ends)}, sessions ${votes.join(" ")}`
 }
 
-const storeLines = ({ kv, ledger }: Store, n: number): ReadonlyArray<string> => [
-  mapText(kv),
-  ...Table.entries(ledger.intents).map(([id, { held, lives, to }]) =>
-    `intent ${id} ${canonical({ held, to, lives })}`
-  ),
-  ...Table.keys(ledger.records).map((id) => `record ${id}`),
-  `versions ${tableText(ledger.versions)}, barrier ${ledger.barrier}`
-].map((line) => `shard ${n + 1} ${line}`)
+const storeLines = ({ kv, ledger }: Store, n: number): ReadonlyArray<string> =>
+  [
+    mapText(kv),
+    ...Table.entries(ledger.intents).map(([id, { held, lives, to }]) =>
+      `intent ${id} ${canonical({ held, to, lives })}`
+    ),
+    ...Table.keys(ledger.records).map((id) => `record ${id}`),
+    `versions ${tableText(ledger.versions)}, barrier ${ledger.barrier}`
+  ].map((line) => `shard ${n + 1} ${line}`)
 
 const lines = (w: TransactionsWorld): ReadonlyArray<string> => [
   ...w.stores.flatMap(storeLines),

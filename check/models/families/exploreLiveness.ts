@@ -89,10 +89,12 @@ export const exploreLiveness = async (spec: RaftSpec, options: LivenessOptions =
     model: spec.name,
     chaos: chaos.size,
     calm: calm.size,
-    violations: complete ? names.flatMap((name) => {
-      const lasso = calm.violation(name)
-      return lasso === undefined ? [] : [endless(explored, name, lasso)]
-    }) : [],
+    violations: complete
+      ? names.flatMap((name) => {
+        const lasso = calm.violation(name)
+        return lasso === undefined ? [] : [endless(explored, name, lasso)]
+      })
+      : [],
     missed: complete
       ? names.filter((name) => name !== withinHorizon && calm.foundBy.some((_, n) => calm.missing(name)(n)))
       : [],

@@ -17,7 +17,12 @@ const name = "lock"
 const guarded = "guarded"
 
 /** All keys that there are, by the names that they have in the specification. */
-export const keys: Readonly<Record<string, string>> = { lock: name, token: tokenKey(name), owner: ownerKey(name), guarded }
+export const keys: Readonly<Record<string, string>> = {
+  lock: name,
+  token: tokenKey(name),
+  owner: ownerKey(name),
+  guarded
+}
 
 /** The fields are explained in `InitHolder` of the specification. */
 export interface Holder {
@@ -43,11 +48,16 @@ export interface Bounds {
   readonly pause: ReadonlyArray<number>
 }
 
-export const InitWorld = ({ clients }: Bounds): LocksWorld =>
-  ({ kv: InitKV, clients: Object.fromEntries(clients.map((c) => [c, InitHolder])), writes: 0 })
+export const InitWorld = ({ clients }: Bounds): LocksWorld => ({
+  kv: InitKV,
+  clients: Object.fromEntries(clients.map((c) => [c, InitHolder])),
+  writes: 0
+})
 
-const Become = (w: LocksWorld, c: string, changed: Partial<Holder>): LocksWorld =>
-  ({ ...w, clients: { ...w.clients, [c]: { ...w.clients[c]!, ...changed } } })
+const Become = (w: LocksWorld, c: string, changed: Partial<Holder>): LocksWorld => ({
+  ...w,
+  clients: { ...w.clients, [c]: { ...w.clients[c]!, ...changed } }
+})
 
 const Holds = ({ token }: Holder): boolean => token > 0
 
@@ -59,7 +69,10 @@ interface After {
 /** What the operation leaves of the map, and how it was answered. */
 const after = (kv: KV, operation: Swap): After => {
   const { data, response } = execute(kv.data, operation)
-  return { kv: withEnds({ ...kv, data }, endsAfter(kv.ends ?? Table.empty, kv.data, operation, kv.time)), isDone: response === true }
+  return {
+    kv: withEnds({ ...kv, data }, endsAfter(kv.ends ?? Table.empty, kv.data, operation, kv.time)),
+    isDone: response === true
+  }
 }
 
 type Action<Of> = (bounds: Bounds, w: LocksWorld, of: Of) => LocksWorld | undefined
@@ -80,7 +93,10 @@ const AskAction: Action<string> = ({ lease }, w, c) => {
   const greatest = valueOf(w.kv.data, tokenKey(name))
   const [kept, taken] = [Keep, TakeFor].map((ask) => after(w.kv, ask(name, c, greatest, lease))) as [After, After]
   const token = kept.isDone ? Number(greatest) : taken.isDone ? tokenAfter(greatest) : 0
-  return { ...Become(w, c, token === w.clients[c]!.token ? {} : { ...InitHolder, token }), kv: (kept.isDone ? kept : taken).kv }
+  return {
+    ...Become(w, c, token === w.clients[c]!.token ? {} : { ...InitHolder, token }),
+    kv: (kept.isDone ? kept : taken).kv
+  }
 }
 
 const ForgetAction: Action<string> = (_, w, c) => Holds(w.clients[c]!) ? Become(w, c, InitHolder) : undefined
@@ -92,7 +108,8 @@ const RenewAction: Action<string> = ({ lease }, w, c) => {
   return { ...Become(w, c, isDone ? client : InitHolder), kv }
 }
 
-const ReadAction: Action<string> = (_, w, c) => Holds(w.clients[c]!) ? Become(w, c, { value: [valueOf(w.kv.data, guarded)] }) : undefined
+const ReadAction: Action<string> = (_, w, c) =>
+  Holds(w.clients[c]!) ? Become(w, c, { value: [valueOf(w.kv.data, guarded)] }) : undefined
 
 const WriteAction: Action<string> = (_, w, c) => {
   const { token, value: [value] } = w.clients[c]!
@@ -127,9 +144,12 @@ export const clientActions: ReadonlyArray<{
 ]
 
 /** What this client may do. */
-export const actionsOf = ({ asking = [] }: Bounds, c: string) => clientActions.filter((action) => (action.asking ?? asking.includes(c)) === asking.includes(c))
+export const actionsOf = ({ asking = [] }: Bounds, c: string) =>
+  clientActions.filter((action) => (action.asking ?? asking.includes(c)) === asking.includes(c))
 
-export const timeActions: ReadonlyArray<{ readonly name: string; readonly spends: "passes"; readonly outcome: Action<number> }> = [
+export const timeActions: ReadonlyArray<
+  { readonly name: string; readonly spends: "passes"; readonly outcome: Action<number> }
+> = [
   { name: "PassAction", spends: "passes", outcome: PassAction }
 ]
 
@@ -157,7 +177,11 @@ export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
       return valueOf(data, name) === null || (end !== undefined && end >= time && end <= time + lease)
     }
   },
-  { name: "NoUpdateIsLost", reads: "actors", holds: ([world]) => Number(valueOf(world!.kv.data, guarded) ?? 0) === world!.writes },
+  {
+    name: "NoUpdateIsLost",
+    reads: "actors",
+    holds: ([world]) => Number(valueOf(world!.kv.data, guarded) ?? 0) === world!.writes
+  },
   {
     name: "TokensGrow",
     reads: "step",
@@ -171,8 +195,11 @@ export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
     reads: "step",
     holds: ({ after, before }) => {
       const token = valueOf(before.kv.data, name)
-      return token === null || valueOf(after.kv.data, name) === token || after.kv.time > Table.get<string, number>(before.kv.ends ?? Table.empty, name)!
-        || Object.entries(before.clients).some(([c, client]) => `${client.token}` === token && after.clients[c]!.token === 0)
+      return token === null || valueOf(after.kv.data, name) === token
+        || after.kv.time > Table.get<string, number>(before.kv.ends ?? Table.empty, name)!
+        || Object.entries(before.clients).some(([c, client]) =>
+          `${client.token}` === token && after.clients[c]!.token === 0
+        )
     }
   },
   {
@@ -181,7 +208,10 @@ export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
     holds: ({ after, before, label }) => {
       const held = valueOf(before.kv.data, name)
       const owner = valueOf(before.kv.data, ownerKey(name))
-      return held === null || Object.entries(after.clients).every(([c, { token }]) => label !== `AskAction_${c}` || owner !== `${held} ${c}` || `${token}` === held)
+      return held === null
+        || Object.entries(after.clients).every(([c, { token }]) =>
+          label !== `AskAction_${c}` || owner !== `${held} ${c}` || `${token}` === held
+        )
     }
   },
   {
@@ -189,19 +219,44 @@ export const properties = ({ lease }: Bounds): ReadonlyArray<Property> => [
     reads: "step",
     holds: ({ after, before }) =>
       after.writes === before.writes
-      || Object.entries(before.clients).some(([c, client]) => !isDeepStrictEqual(client, after.clients[c]) && `${client.token}` === greatestIn(before.kv.data))
+      || Object.entries(before.clients).some(([c, client]) =>
+        !isDeepStrictEqual(client, after.clients[c]) && `${client.token}` === greatestIn(before.kv.data)
+      )
   }
 ]
 
-const step = (name: string, holds: (s: LocalStep<LocksWorld, never>) => boolean): Property => ({ name, reads: "step", holds })
+const step = (name: string, holds: (s: LocalStep<LocksWorld, never>) => boolean): Property => ({
+  name,
+  reads: "step",
+  holds
+})
 
 /** What a model must reach ("sometimes"), by name. */
 export const sometimes: ReadonlyMap<string, Property> = new Map([
-  step("LateWriteIsRefused", ({ after, before, label }) => label.startsWith("WriteAction") && after.writes === before.writes),
-  step("LostUnnoticed", ({ after, label }) => label.startsWith("TakeAction") && Object.values(after.clients).filter(Holds).length > 1),
-  step("TakenByAnother", ({ after, label }) => label.startsWith("TakeAction") && !Object.values(after.clients).some(Holds)),
-  step("AskedInVain", ({ after, before, label }) => label.startsWith("AskAction") && isDeepStrictEqual(after.kv, before.kv)),
-  step("AskedAgain", ({ after, before, label }) =>
-    label.startsWith("AskAction") && !Object.values(before.clients).some(Holds) && valueOf(before.kv.data, name) !== null && Object.values(after.clients).some(Holds)),
-  step("Renewed", ({ after, before, label }) => label.startsWith("RenewAction") && !isDeepStrictEqual(after.kv, before.kv))
+  step(
+    "LateWriteIsRefused",
+    ({ after, before, label }) => label.startsWith("WriteAction") && after.writes === before.writes
+  ),
+  step(
+    "LostUnnoticed",
+    ({ after, label }) => label.startsWith("TakeAction") && Object.values(after.clients).filter(Holds).length > 1
+  ),
+  step(
+    "TakenByAnother",
+    ({ after, label }) => label.startsWith("TakeAction") && !Object.values(after.clients).some(Holds)
+  ),
+  step(
+    "AskedInVain",
+    ({ after, before, label }) => label.startsWith("AskAction") && isDeepStrictEqual(after.kv, before.kv)
+  ),
+  step(
+    "AskedAgain",
+    ({ after, before, label }) =>
+      label.startsWith("AskAction") && !Object.values(before.clients).some(Holds)
+      && valueOf(before.kv.data, name) !== null && Object.values(after.clients).some(Holds)
+  ),
+  step(
+    "Renewed",
+    ({ after, before, label }) => label.startsWith("RenewAction") && !isDeepStrictEqual(after.kv, before.kv)
+  )
 ].map((predicate) => [predicate.name, predicate]))

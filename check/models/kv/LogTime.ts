@@ -61,11 +61,15 @@ const LeaderOf = (w: TimeWorld, g: number): number => g === 2 ? 3 : w.leader
 const serverOf = (w: TimeWorld, s: number): TimedServer => w.servers[s - 1]!
 const lastOf = (w: TimeWorld, g: number): Summary => w.last[g - 1]!
 
-const AnchorOf = (w: TimeWorld, s: number): Anchor =>
-  ({ time: serverOf(w, s).state.time, clock: w.now - serverOf(w, s).elapsed })
+const AnchorOf = (w: TimeWorld, s: number): Anchor => ({
+  time: serverOf(w, s).state.time,
+  clock: w.now - serverOf(w, s).elapsed
+})
 const ReadingOf = (w: TimeWorld, s: number): Time => ReadingAt(AnchorOf(w, s), w.now)
-const WithAnchor = (server: TimedServer, anchor: Anchor, clock: number): TimedServer =>
-  ({ ...server, elapsed: ReadingAt(anchor, clock) - server.state.time })
+const WithAnchor = (server: TimedServer, anchor: Anchor, clock: number): TimedServer => ({
+  ...server,
+  elapsed: ReadingAt(anchor, clock) - server.state.time
+})
 
 const WithoutShard = (time: Time): Summary => ({ time, has: false, shardTime: 0, ahead: 0, expiry: null })
 
@@ -108,8 +112,11 @@ const after = (w: TimeWorld, g: number, request: GroupCommand): GroupState => {
   return apply(stateOf(g, lastOf(w, g)), 1, { type: "command", term: OwnTerm, value }).state
 }
 
-const command = (operation: Operation): GroupCommand =>
-  ({ type: "serve", shard, request: { type: "command", session: 1, seq: 1, first: 1, operation } })
+const command = (operation: Operation): GroupCommand => ({
+  type: "serve",
+  shard,
+  request: { type: "command", session: 1, seq: 1, first: 1, operation }
+})
 
 // Reads.
 
@@ -150,8 +157,10 @@ const duePulses = ({ period }: Bounds, w: TimeWorld, g: number): ReadonlyArray<{
   return Pulses(machines[g - 1]!.expiry!.earliest(stateOf(g, state)), state.time, ReadingOf(w, s), period)
 }
 
-const InNewTerm = (server: TimedServer): TimedServer =>
-  ({ ...server, backlog: server.backlog.map(({ state }) => ({ state, term: OtherTerm })) })
+const InNewTerm = (server: TimedServer): TimedServer => ({
+  ...server,
+  backlog: server.backlog.map(({ state }) => ({ state, term: OtherTerm }))
+})
 
 const SetAction: Action = (bounds, w, g) => {
   if (w.age !== null || !lastOf(w, g).has) return []
@@ -186,7 +195,10 @@ const ApplyAction: Action = (_, w, s) => {
   if (next === undefined) return []
   const led = s === LeaderOf(w, GroupOf(s)) ? OwnTerm : 0
   const anchor = Anchored(AnchorOf(w, s), { type: "command", term: next.term }, led, next.state.time, w.now)
-  return [{ ...w, servers: w.servers.with(s - 1, WithAnchor({ ...server, state: next.state, backlog }, anchor, w.now)) }]
+  return [{
+    ...w,
+    servers: w.servers.with(s - 1, WithAnchor({ ...server, state: next.state, backlog }, anchor, w.now))
+  }]
 }
 
 const ElectAction: Action = (_, w, s) => {
@@ -208,7 +220,8 @@ const TickAction: Action = (bounds, w, ticks) => {
   if (w.now + ticks > bounds.horizon || groups.some((g) => duePulses(bounds, w, g).length > 0)) return []
   const later = (s: number): ReadonlyArray<TimedServer> =>
     (lastOf(w, GroupOf(s)).has || serverOf(w, s).state.has ? bounds.rates : [0]).map((rate) =>
-      WithAnchor(serverOf(w, s), AnchorOf(w, s), w.now + ticks * rate))
+      WithAnchor(serverOf(w, s), AnchorOf(w, s), w.now + ticks * rate)
+    )
   const isInFlight = w.chunk !== null || w.servers.some(({ backlog }) => backlog.length > 0)
   const passed = {
     ...w,
@@ -234,7 +247,12 @@ const observing = (action: Action): Action => (bounds, w, of) =>
 const unobserved: ReadonlyArray<NamedAction> = [
   { name: "SetAction", of: [1], outcomes: SetAction },
   { name: "TouchAction", of: groups, spends: "writes", outcomes: writing(command({ op: "get", key })) },
-  { name: "OtherAction", of: groups, spends: "writes", outcomes: writing({ type: "forget", arrival: { shard, num: 0 } }) },
+  {
+    name: "OtherAction",
+    of: groups,
+    spends: "writes",
+    outcomes: writing({ type: "forget", arrival: { shard, num: 0 } })
+  },
   { name: "PulseAction", of: groups, outcomes: PulseAction },
   { name: "FreezeAction", of: [1], spends: "moves", outcomes: FreezeAction },
   { name: "InstallAction", of: [2], outcomes: InstallAction },
@@ -245,7 +263,10 @@ const unobserved: ReadonlyArray<NamedAction> = [
 ]
 
 /** The actions of the specification's `Next`. */
-export const actions: ReadonlyArray<NamedAction> = unobserved.map((one) => ({ ...one, outcomes: observing(one.outcomes) }))
+export const actions: ReadonlyArray<NamedAction> = unobserved.map((one) => ({
+  ...one,
+  outcomes: observing(one.outcomes)
+}))
 
 const InitState = (g: number): Summary =>
   g === 1 ? { ...WithoutShard(0), has: true, shardTime: 5, ahead: 5 } : WithoutShard(0)
@@ -265,8 +286,11 @@ export const InitWorld: TimeWorld = {
 
 type Property = Predicate<TimeWorld, never, null>
 
-const state = (name: string, holds: (w: TimeWorld) => boolean): Property =>
-  ({ name, reads: "actors", holds: ([w]) => holds(w!) })
+const state = (name: string, holds: (w: TimeWorld) => boolean): Property => ({
+  name,
+  reads: "actors",
+  holds: ([w]) => holds(w!)
+})
 
 export const properties = ({ rates, ttl }: Pick<Bounds, "rates" | "ttl">): ReadonlyArray<Property> => [
   state("NeverEarly", (w) => !SomeRead(w, "gone") || rates.some((rate) => w.age! * rate > ttl)),

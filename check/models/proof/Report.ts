@@ -37,11 +37,13 @@ const unproved = ({ obligations }: ProofReport) => obligations.filter(({ verdict
 /** A line for each thing that prevents a proof, the most certain first. */
 export const obstaclesOf = (report: ProofReport): ReadonlyArray<string> => [
   ...report.trusted.flatMap(({ mismatch, name }) =>
-    mismatch === undefined ? [] : [`refuted (code): ${name} differs from its TLA+ counterpart`]),
+    mismatch === undefined ? [] : [`refuted (code): ${name} differs from its TLA+ counterpart`]
+  ),
   ...report.counterexamples.map(({ counterexample, source }) => `refuted (${source}): ${counterexample.refutes}`),
   ...report.refusals.map((message) => `refused: ${message}`),
   ...unproved(report).map(({ answer, name, source, steps }) =>
-    `not proved (${source}): ${name}: ${answer} after ${amount(steps, "step")}`)
+    `not proved (${source}): ${name}: ${answer} after ${amount(steps, "step")}`
+  )
 ]
 
 const groupTable = ({ obligations }: ProofReport): string =>
@@ -63,7 +65,8 @@ const theorems: Readonly<Record<string, string>> = {
     + "assumes.",
   fold: "SnapshotIsFold holds: a snapshot is the image of the committed log up to its index, if TakeSnapshot gets the "
     + "image of the applied log.",
-  sessions: "Sessions execute each command at most once, for any log (in src/kv: if the store was never restored from a "
+  sessions:
+    "Sessions execute each command at most once, for any log (in src/kv: if the store was never restored from a "
     + "backup, and with Table.ts trusted)."
 }
 

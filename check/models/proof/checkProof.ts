@@ -40,7 +40,9 @@ export const orRefusal = async <A>(call: () => A | Promise<A>): Promise<A | Untr
 
 /** A pattern such as `^rule Timeout` begins with plain text, which saves the translation of all other topics. */
 const topicsOf = (only: RegExp | undefined): ProofOptions["wanted"] => {
-  const start = only === undefined || only.flags !== "" ? undefined : /^\^([\w ]+)(?![?*{])[^|]*$/.exec(only.source)?.[1]
+  const start = only === undefined || only.flags !== ""
+    ? undefined
+    : /^\^([\w ]+)(?![?*{])[^|]*$/.exec(only.source)?.[1]
   return start === undefined ? undefined : (topic) => topic.startsWith(start) || start.startsWith(topic)
 }
 
@@ -55,7 +57,8 @@ const counterexamplesOf = async (
     const abstract = own.filter(({ group }) => group === "action" || group === "lemma")
     const searches = abstract.slice(0, mostSearches).map((each) => () => explain(sources, source, each, solver, signal))
     // The search for a run is the same for all other obligations.
-    if (own.length > abstract.length || refusal !== undefined) searches.push(() => explainRules(sources, source, signal))
+    if (own.length > abstract.length || refusal !== undefined)
+      searches.push(() => explainRules(sources, source, signal))
     for (const search of searches) {
       const counterexample = await orRefusal(search)
       if (counterexample === undefined || counterexample instanceof Untranslatable) continue

@@ -32,8 +32,11 @@ export interface ProofOptions extends Effort {
   readonly onProgress?: ((result: ObligationResult) => void) | undefined
 }
 
-export const solverOptions = ({ seed = 0, limit = defaultLimit }: Effort): SolverOptions =>
-  ({ "smt.random_seed": seed, "smt.auto_config": false, rlimit: limit })
+export const solverOptions = ({ seed = 0, limit = defaultLimit }: Effort): SolverOptions => ({
+  "smt.random_seed": seed,
+  "smt.auto_config": false,
+  rlimit: limit
+})
 
 export const attempt = (solver: Solver, query: string, effort: Effort = {}): Promise<Answer> =>
   solver.ask(query, solverOptions(effort))

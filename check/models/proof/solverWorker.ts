@@ -7,8 +7,11 @@ const reply = (message: Reply): void => parentPort!.postMessage(message)
 
 try {
   const solver = await startSolver()
-  parentPort!.on("message", (question: Question) =>
-    void solver.ask(...question).then((answer) => reply({ answer }), (error: unknown) => reply({ error })))
+  parentPort!.on(
+    "message",
+    (question: Question) =>
+      void solver.ask(...question).then((answer) => reply({ answer }), (error: unknown) => reply({ error }))
+  )
   reply({ version: solver.version })
 } catch (error) {
   if (!(error instanceof SolverMissing)) throw error

@@ -44,7 +44,9 @@ const textOf = (m: object): string => {
 
 /** Messages, or what else has a term, each once, by term: equal sets are equal values. */
 export const mail = <M extends { readonly term: number }>(messages: ReadonlyArray<M>): ReadonlyArray<M> =>
-  [...new Map(messages.map((m) => [textOf(m), m])).values()].sort((a, b) => a.term - b.term || (textOf(a) < textOf(b) ? -1 : 1))
+  [...new Map(messages.map((m) => [textOf(m), m])).values()].sort((a, b) =>
+    a.term - b.term || (textOf(a) < textOf(b) ? -1 : 1)
+  )
 
 const taken = new WeakMap<Server, Map<Message | string, Step | undefined>>()
 
@@ -60,7 +62,11 @@ const handle = (s: Server, m: Message): Step | undefined => once(s, m, () => Han
 
 type Action = (bounds: Bounds & ClockBounds, w: ClockedWorld, i: ServerId) => ReadonlyArray<ClockedWorld>
 
-const takeNow = (bounds: Bounds & ClockBounds, w: ClockedWorld, step: Step | undefined): ReadonlyArray<ClockedWorld> => {
+const takeNow = (
+  bounds: Bounds & ClockBounds,
+  w: ClockedWorld,
+  step: Step | undefined
+): ReadonlyArray<ClockedWorld> => {
   if (step === undefined) return []
   const s = Settle(bounds, step.server)
   return [{
@@ -88,7 +94,9 @@ const Beat: Action = (bounds, w, i) => {
 
 const Expire: Action = (bounds, w, i) => {
   const s = w.servers[i]!
-  return w.silence[i] === 0 && s.currentTerm < bounds.maxTerm ? takeNow(bounds, w, once(s, "expire", () => Timeout(s))) : []
+  return w.silence[i] === 0 && s.currentTerm < bounds.maxTerm
+    ? takeNow(bounds, w, once(s, "expire", () => Timeout(s)))
+    : []
 }
 
 const LoseContact: Action = (bounds, w, i) => {
@@ -108,7 +116,9 @@ const Crash: Action = (bounds, w, i) => {
 
 const HandOver: Action = (bounds, w, i) => {
   const s = w.servers[i]!
-  return Object.keys(w.servers).flatMap((j) => takeNow(bounds, w, once(s, `hand over to ${j}`, () => TransferLeadership(s, j))))
+  return Object.keys(w.servers).flatMap((j) =>
+    takeNow(bounds, w, once(s, `hand over to ${j}`, () => TransferLeadership(s, j)))
+  )
 }
 
 /** What may happen to a server, in the specification's order. */
@@ -128,9 +138,19 @@ export const ClockedActions: ReadonlyArray<{
 ]
 
 /** At first: all clocks show 1, and nobody has heard a leader lately. */
-export const ClockedInit = (servers: ReadonlyArray<Server>, messages: ReadonlyArray<Message>, ghost: Ghost): ClockedWorld => {
+export const ClockedInit = (
+  servers: ReadonlyArray<Server>,
+  messages: ReadonlyArray<Message>,
+  ghost: Ghost
+): ClockedWorld => {
   const all = (value: number): Ticks => Object.fromEntries(servers.map(({ id }) => [id, value]))
-  return { servers: Object.fromEntries(servers.map((s) => [s.id, s])), messages: mail(messages), ghost, clock: all(1), silence: all(0) }
+  return {
+    servers: Object.fromEntries(servers.map((s) => [s.id, s])),
+    messages: mail(messages),
+    ghost,
+    clock: all(1),
+    silence: all(0)
+  }
 }
 
 type Property = Predicate<ClockedWorld, never, null>
@@ -146,10 +166,13 @@ const LeasesAreFresh: Property = {
 
 /** Those of servers that leases could break, and their own. */
 export const clockedProperties: ReadonlyArray<Property> = [
-  ...stateProperties.filter(({ name }) => name === "ElectionSafety" || name === "LeaderCompleteness").map(({ holds, name }): Property => ({
+  ...stateProperties.filter(({ name }) => name === "ElectionSafety" || name === "LeaderCompleteness").map((
+    { holds, name }
+  ): Property => ({
     name,
     reads: "actors",
-    holds: ([w]) => (holds as (servers: ReadonlyArray<Server>, ghost: Ghost) => boolean)(Object.values(w!.servers), w!.ghost)
+    holds: ([w]) =>
+      (holds as (servers: ReadonlyArray<Server>, ghost: Ghost) => boolean)(Object.values(w!.servers), w!.ghost)
   })),
   LeasesAreFresh
 ]

@@ -14,7 +14,8 @@ export const samePieces = (a: ReadonlyArray<string>, b: ReadonlyArray<string>): 
 export const areMajority = (ids: ReadonlyArray<ServerId>, { voters }: Configuration): boolean =>
   voters.every((group) => 2 * group.filter((j) => ids.includes(j)).length > group.length)
 
-const sameVoters = (a: Configuration["voters"], b: Configuration["voters"]): boolean => JSON.stringify(a) === JSON.stringify(b)
+const sameVoters = (a: Configuration["voters"], b: Configuration["voters"]): boolean =>
+  JSON.stringify(a) === JSON.stringify(b)
 
 /** Whether voters may change like this from one configuration of a log to the next. */
 const follows = (before: Configuration["voters"], after: Configuration["voters"]): boolean => {
@@ -52,13 +53,15 @@ const SnapshotsAgree: Property = {
     servers.every((a) =>
       servers.every((b) =>
         a.log.lastIncludedIndex === 0 || a.log.lastIncludedIndex !== b.log.lastIncludedIndex
-        || (sameConfiguration(configurationOf(a.snapshot), configurationOf(b.snapshot)) && samePieces(a.snapshot.data, b.snapshot.data))
+        || (sameConfiguration(configurationOf(a.snapshot), configurationOf(b.snapshot))
+          && samePieces(a.snapshot.data, b.snapshot.data))
       )
     )
 }
 
 /** Of one server, for who looks at one at a time. */
-export const oneChangeAtATime = (s: Server, ghost: Ghost): boolean => changesFrom(s, ghost.committed.length + 1).length <= 1
+export const oneChangeAtATime = (s: Server, ghost: Ghost): boolean =>
+  changesFrom(s, ghost.committed.length + 1).length <= 1
 
 const OneChangeAtATime: Property = {
   name: "OneChangeAtATime",

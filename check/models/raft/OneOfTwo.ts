@@ -27,9 +27,12 @@ const LacksNothing: Property = {
   name: "LacksNothing",
   reads: "world",
   holds: ({ actors, ghost: { committed }, left }) =>
-    left["alone"] === 0 || actors.every((s) =>
+    left["alone"] === 0
+    || actors.every((s) =>
       !IsIndispensable(s) || committed.every(({ entry }, n) =>
-        n < s.log.lastIncludedIndex || (n < lastIndex(s.log) && sameEntry(entryAt(s.log, n + 1), entry))))
+        n < s.log.lastIncludedIndex || (n < lastIndex(s.log) && sameEntry(entryAt(s.log, n + 1), entry))
+      )
+    )
 }
 
 /** Who goes on alone changes the voters by itself, whatever change is under way. All else of Raft holds on. */
@@ -45,7 +48,10 @@ const leads = (name: string, voters: number): Property => ({
   name,
   reads: "world",
   holds: ({ actors, left }) =>
-    left["alone"] === 0 && actors.some((s) => s.role === "leader" && Voters(InForce(s)).length === voters && s.commitIndex === lastIndex(s.log))
+    left["alone"] === 0
+    && actors.some((s) =>
+      s.role === "leader" && Voters(InForce(s)).length === voters && s.commitIndex === lastIndex(s.log)
+    )
 })
 
 /** What models must reach, by name. */

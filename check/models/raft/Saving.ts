@@ -38,7 +38,13 @@ const Found = (s: Server): Server => Restart(s).server
 
 const same = (a: Server, b: Server): boolean => a === b || canonical(a) === canonical(b)
 
-const become = (w: SavingWorld, s: Server, found: Server, sends: ReadonlyArray<Message>, held: ReadonlyArray<Message>): SavingWorld => {
+const become = (
+  w: SavingWorld,
+  s: Server,
+  found: Server,
+  sends: ReadonlyArray<Message>,
+  held: ReadonlyArray<Message>
+): SavingWorld => {
   const servers = { ...w.servers, [s.id]: s }
   const disk = { ...w.disk, [s.id]: found }
   return {
@@ -62,9 +68,11 @@ const takeAhead = (bounds: Bounds, w: SavingWorld, i: ServerId, step: Step | und
   return [isSaved ? become(w, s, found, step.sends, []) : become(w, s, found, [], [...held, ...step.sends])]
 }
 
-const Campaigns: Action = (bounds, w, i) => w.servers[i]!.currentTerm < bounds.maxTerm ? takeAhead(bounds, w, i, Timeout(w.servers[i]!)) : []
+const Campaigns: Action = (bounds, w, i) =>
+  w.servers[i]!.currentTerm < bounds.maxTerm ? takeAhead(bounds, w, i, Timeout(w.servers[i]!)) : []
 
-const Appends: Action = (bounds, w, i) => Batches(bounds).flatMap((values) => takeAhead(bounds, w, i, ClientRequest(w.servers[i]!, values)))
+const Appends: Action = (bounds, w, i) =>
+  Batches(bounds).flatMap((values) => takeAhead(bounds, w, i, ClientRequest(w.servers[i]!, values)))
 
 const Receives: Action = (bounds, w, i) =>
   w.messages.filter(({ dest }) => dest === i).flatMap((m) => takeAhead(bounds, w, i, Handle(w.servers[i]!, m)))
@@ -98,7 +106,11 @@ export const SavingActions: ReadonlyArray<{
 ]
 
 /** At first all is saved. */
-export const SavingInit = (servers: ReadonlyArray<Server>, messages: ReadonlyArray<Message>, ghost: Ghost): SavingWorld => ({
+export const SavingInit = (
+  servers: ReadonlyArray<Server>,
+  messages: ReadonlyArray<Message>,
+  ghost: Ghost
+): SavingWorld => ({
   servers: Object.fromEntries(servers.map((s) => [s.id, s])),
   messages: mail(messages),
   ghost,
@@ -109,12 +121,20 @@ export const SavingInit = (servers: ReadonlyArray<Server>, messages: ReadonlyArr
 
 type Property = Predicate<SavingWorld, never, null>
 
-const of = (name: string, holds: (w: SavingWorld) => boolean): Property => ({ name, reads: "actors", holds: ([w]) => holds(w!) })
+const of = (name: string, holds: (w: SavingWorld) => boolean): Property => ({
+  name,
+  reads: "actors",
+  holds: ([w]) => holds(w!)
+})
 
 /** One of `stateProperties`, of these servers. */
 const ofServers = (name: string, servers: (w: SavingWorld) => SavingWorld["servers"], as = name): Property => {
   const property = stateProperties.find((one) => one.name === name)!
-  return of(as, (w) => (property.holds as (servers: ReadonlyArray<Server>, ghost: Ghost) => boolean)(Object.values(servers(w)), w.ghost))
+  return of(
+    as,
+    (w) =>
+      (property.holds as (servers: ReadonlyArray<Server>, ghost: Ghost) => boolean)(Object.values(servers(w)), w.ghost)
+  )
 }
 
 const VouchedReadsAreFresh = of("VouchedReadsAreFresh", ({ servers, vouches }) =>
@@ -127,24 +147,34 @@ const VouchedReadsAreFresh = of("VouchedReadsAreFresh", ({ servers, vouches }) =
 
 /** Those of servers in memory that a crash could break, and their own. */
 export const savingProperties: ReadonlyArray<Property> = [
-  ...["ElectionSafety", "LeaderCompleteness", "StateMachineSafety"].map((name) => ofServers(name, ({ servers }) => servers)),
+  ...["ElectionSafety", "LeaderCompleteness", "StateMachineSafety"].map((name) =>
+    ofServers(name, ({ servers }) => servers)
+  ),
   ofServers("CommittedIsDurable", ({ disk }) => disk, "CommittedIsSaved"),
   VouchedReadsAreFresh
 ]
 
 /** What models must reach, by name. */
 export const savingSometimes: ReadonlyMap<string, Property> = new Map([
-  of("VouchesWhileSaving", ({ disk, servers, vouches }) => vouches.some(({ by }) => !same(Found(servers[by]!), disk[by]!))),
-  of("TermIsForgotten", ({ ghost, servers, vouches }) =>
-    vouches.some(({ by, term }) => term > servers[by]!.currentTerm) && ghost.leaders.length > 0),
+  of(
+    "VouchesWhileSaving",
+    ({ disk, servers, vouches }) => vouches.some(({ by }) => !same(Found(servers[by]!), disk[by]!))
+  ),
+  of(
+    "TermIsForgotten",
+    ({ ghost, servers, vouches }) =>
+      vouches.some(({ by, term }) => term > servers[by]!.currentTerm) && ghost.leaders.length > 0
+  ),
   of("OldLeaderIsAsked", ({ ghost, servers }) =>
     Object.values(servers).some((s) => {
       const read = ReadIndex(s)
-      return read !== undefined && read.index < ghost.committed.length && ghost.leaders.some(({ term }) => term > s.currentTerm)
+      return read !== undefined && read.index < ghost.committed.length
+        && ghost.leaders.some(({ term }) => term > s.currentTerm)
     })),
   of("VouchedInTime", ({ servers, vouches }) =>
     Object.values(servers).some((s) => {
       const read = ReadIndex(s)
-      return read !== undefined && ConfirmedBy(s, read, vouches.filter(({ term }) => term === read.term).map(({ by }) => by))
+      return read !== undefined
+        && ConfirmedBy(s, read, vouches.filter(({ term }) => term === read.term).map(({ by }) => by))
     }))
 ].map((predicate) => [predicate.name, predicate]))

@@ -85,7 +85,8 @@ const HearsReply: Action = (_, w, i) => {
   return w.responses.flatMap(({ by, index, number, term, to }) =>
     to !== i || round === null
       ? []
-      : withRound(w, i, index === null ? Vouched(round, by, term, number) : Told(round, number, index)))
+      : withRound(w, i, index === null ? Vouched(round, by, term, number) : Told(round, number, index))
+  )
 }
 
 /** In the specification's order. */
@@ -140,23 +141,38 @@ export const readsProperties: ReadonlyArray<Property> = [{
   holds: ([w]) => readingsOf(w!).every(({ began, index }) => index === undefined || index >= began)
 }]
 
-const some = (name: string, holds: (reading: Reading, w: ReadsWorld) => boolean): Property =>
-  ({ name, reads: "actors", holds: ([w]) => readingsOf(w!).some((reading) => holds(reading, w!)) })
+const some = (name: string, holds: (reading: Reading, w: ReadsWorld) => boolean): Property => ({
+  name,
+  reads: "actors",
+  holds: ([w]) => readingsOf(w!).some((reading) => holds(reading, w!))
+})
 
 const isJoint = (s: Server): boolean => InForce(s).voters.length > 1
 
 /** What models must reach, by name. */
 export const readsSometimes: ReadonlyMap<string, Property> = new Map([
   some("ConfirmedWhileJoint", ({ index, round, s }) => index !== undefined && round.vouchers.length > 0 && isJoint(s)),
-  some("ToldWhileJoint", ({ round, s }, { responses, servers }) =>
-    round.told !== null && responses.some(({ by, to }) => to === s.id && isJoint(servers[by]!))),
+  some(
+    "ToldWhileJoint",
+    ({ round, s }, { responses, servers }) =>
+      round.told !== null && responses.some(({ by, to }) => to === s.id && isJoint(servers[by]!))
+  ),
   // The round began before C_old,new was committed, and is confirmed with C_new committed.
-  some("ConfirmedAcrossChange", ({ began, index, round, s }, { ghost }) =>
-    index !== undefined && round.vouchers.length > 0 && !isJoint(s)
-    && ghost.committed.slice(began).filter(({ entry }) => entry.type === "configuration").length === 2),
-  some("StaleRoundIsVouchedFor", ({ began, round: { read, vouchers } }) =>
-    read !== null && read.index < began && vouchers.length > 0),
-  some("OlderReplyIsStale", ({ began, round, s }, { responses }) =>
-    responses.some(({ index, number, to }) =>
-      to === s.id && number !== round.number && (index ?? round.read?.index ?? Infinity) < began))
+  some(
+    "ConfirmedAcrossChange",
+    ({ began, index, round, s }, { ghost }) =>
+      index !== undefined && round.vouchers.length > 0 && !isJoint(s)
+      && ghost.committed.slice(began).filter(({ entry }) => entry.type === "configuration").length === 2
+  ),
+  some(
+    "StaleRoundIsVouchedFor",
+    ({ began, round: { read, vouchers } }) => read !== null && read.index < began && vouchers.length > 0
+  ),
+  some(
+    "OlderReplyIsStale",
+    ({ began, round, s }, { responses }) =>
+      responses.some(({ index, number, to }) =>
+        to === s.id && number !== round.number && (index ?? round.read?.index ?? Infinity) < began
+      )
+  )
 ].map((predicate) => [predicate.name, predicate]))

@@ -28,8 +28,7 @@ export const transitionOf = ({ after, before, label }: LocalStep<unknown, unknow
 }
 
 /** `EndSessionAction` is `end-session`. */
-const verbOf = (action: string): string =>
-  action.replace(/Action$/, "").replace(/(?<=.)[A-Z]/g, "-$&").toLowerCase()
+const verbOf = (action: string): string => action.replace(/Action$/, "").replace(/(?<=.)[A-Z]/g, "-$&").toLowerCase()
 
 type Networked = { readonly messages: ReadonlyArray<unknown> }
 
@@ -65,7 +64,8 @@ export const choicesIn = ({ messageText, model, wording }: RunLayer, world: AnyW
     const effects = outcomes(alone).map(({ actor }) => actor as Networked)
     const caused = edges.filter(({ step }) =>
       step.label === label
-      && effects.some((effect) => isSameEffect(before as Networked, step.after as Networked, effect)))
+      && effects.some((effect) => isSameEffect(before as Networked, step.after as Networked, effect))
+    )
     if (caused.length > 0) return caused.map((edge) => ({ ...edge, line, step: { ...edge.step, alone } }))
     const step = named({ label, before, after: before, message: undefined, sends: [] })
     return [{ line, world, step: { ...step, alone, ignored: true } }]

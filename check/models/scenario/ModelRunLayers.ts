@@ -34,11 +34,12 @@ export interface RunLayer {
 const oneActor = <W>(model: Model<W, never, null>, lines: (world: W) => ReadonlyArray<string>, wording?: Wording<W>) =>
   ({ model, lines: ({ actors }: AnyWorld) => lines(actors[0] as W), wording }) as unknown as RunLayer
 
-const servers = (model: RaftModel): RunLayer => ({
-  model,
-  lines: (world: RaftModel["root"]) => raftLines({ ...world, left: {} }),
-  messageText: (m: Message) => `${m.source}->${m.dest} ${m.type} ${contents(m)}`
-}) as unknown as RunLayer
+const servers = (model: RaftModel): RunLayer =>
+  ({
+    model,
+    lines: (world: RaftModel["root"]) => raftLines({ ...world, left: {} }),
+    messageText: (m: Message) => `${m.source}->${m.dest} ${m.type} ${contents(m)}`
+  }) as unknown as RunLayer
 
 const fieldLines = (state: object): ReadonlyArray<string> =>
   Object.entries(state).map(([field, value]) => `${field} ${canonical(value)}`).sort()

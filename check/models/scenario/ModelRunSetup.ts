@@ -7,7 +7,17 @@ type Fields = Readonly<Record<string, unknown>>
 
 /** The fields of a table row that do not change its steps, and those that hold further settings. */
 const fixed = [
-  "name", "about", "layer", "root", "scope", "edges", "mustReach", "pinned", "liveness", "left", "settings"
+  "name",
+  "about",
+  "layer",
+  "root",
+  "scope",
+  "edges",
+  "mustReach",
+  "pinned",
+  "liveness",
+  "left",
+  "settings"
 ]
 
 /** The limits keep a scenario from exhausting memory, because these numbers multiply the steps of each state. */

@@ -73,8 +73,13 @@ interface Node extends Tree {
   readonly children: Array<Node>
 }
 
-const nodeOf = (moment: Moment, { line, words }: Line): Node =>
-  ({ moment, line, marks: [], children: [], ...(words === "" ? {} : { comment: words }) })
+const nodeOf = (moment: Moment, { line, words }: Line): Node => ({
+  moment,
+  line,
+  marks: [],
+  children: [],
+  ...(words === "" ? {} : { comment: words })
+})
 
 const courseOf = (end: Node): Course => {
   const path = pathTo(end)
@@ -137,7 +142,7 @@ class Run {
   #print(text: string): boolean {
     const { moment } = this.at
     if (moment.kind === "raft") return this.output.print(moment, text)
-    if (text === "show") for (const line of stateLinesOf(moment)) this.output.add(line)
+    if (text === "show") { for (const line of stateLinesOf(moment)) this.output.add(line) }
     return text === "show"
   }
 

@@ -86,8 +86,11 @@ const contentOf = (state: State): Content => ({ opened: state.count, kv: kvOf(st
 
 const group = groupMachine(1, 1)
 
-const groupOf = (state: State): GroupState =>
-  ({ ...group.init, config: { num: 1, groups: [1], holder: [1] }, shards: Table.tableOf([[1, contentOf(state)]]) })
+const groupOf = (state: State): GroupState => ({
+  ...group.init,
+  config: { num: 1, groups: [1], holder: [1] },
+  shards: Table.tableOf([[1, contentOf(state)]])
+})
 
 /** An entry, applied to the state as a snapshot or a backup stores it. */
 const appliedBy = <S, R, Reply>(machine: Machine<S, R, Reply>, state: S, index: number, value: string) =>
@@ -114,11 +117,15 @@ const after = (state: State, swap: Swap): State | undefined => {
 
 // The steps.
 
-const Tell = (w: EpochsWorld, kind: Kind, n: number): EpochsWorld =>
-  ({ ...w, issued: { ...w.issued, [kind]: [...new Set([...w.issued[kind], n])].toSorted((a, b) => a - b) } })
+const Tell = (w: EpochsWorld, kind: Kind, n: number): EpochsWorld => ({
+  ...w,
+  issued: { ...w.issued, [kind]: [...new Set([...w.issued[kind], n])].toSorted((a, b) => a - b) }
+})
 
-const Issue = (w: EpochsWorld, kind: Kind, n: number): EpochsWorld =>
-  ({ ...Tell(w, kind, n), repeated: w.repeated || w.issued[kind].includes(n) })
+const Issue = (w: EpochsWorld, kind: Kind, n: number): EpochsWorld => ({
+  ...Tell(w, kind, n),
+  repeated: w.repeated || w.issued[kind].includes(n)
+})
 
 /** `undefined`: the action is not enabled. */
 type Outcome = (w: EpochsWorld, isSharded: boolean) => EpochsWorld | undefined
@@ -197,8 +204,11 @@ export const clientActions: ReadonlyArray<Action> = [
 ]
 
 /** Restores the `n`-th backup. */
-export const restoreAction = (n: number): Action =>
-  ({ name: "RestoreAction", spends: "restores", outcome: RestoreAction(n) })
+export const restoreAction = (n: number): Action => ({
+  name: "RestoreAction",
+  spends: "restores",
+  outcome: RestoreAction(n)
+})
 
 // What must hold, and what a model must reach.
 
@@ -211,15 +221,24 @@ export const properties: ReadonlyArray<Property> = [{
     !w!.repeated && (["session", "token"] as const).every((kind) => w!.issued[kind].every((n) => n > w!.ceiling[kind]))
 }]
 
-const step = (name: string, action: string, holds: (s: LocalStep<EpochsWorld, never>) => boolean): Property =>
-  ({ name, reads: "step", holds: (s) => s.label.startsWith(action) && holds(s) })
+const step = (name: string, action: string, holds: (s: LocalStep<EpochsWorld, never>) => boolean): Property => ({
+  name,
+  reads: "step",
+  holds: (s) => s.label.startsWith(action) && holds(s)
+})
 
 export const sometimes: ReadonlyMap<string, Property> = new Map([
   step("OpenedAfterTwoRestores", "OpenAction", ({ before }) => before.now === 2 && before.ceiling.session > 100),
-  step("TakenAfterTwoRestores", "CheckAction", ({ after }) =>
-    after.ceiling.token > 100 && after.issued.token.length > 0),
+  step(
+    "TakenAfterTwoRestores",
+    "CheckAction",
+    ({ after }) => after.ceiling.token > 100 && after.issued.token.length > 0
+  ),
   step("TakenByAnOldToken", "TakeAction", ({ after }) => after.taken > 0 && after.taken <= after.ceiling.token),
-  step("Reissued", "AskAction", ({ after, before }) =>
-    before.state.keys.owner > 0 && after.state.keys.owner > before.state.keys.owner),
+  step(
+    "Reissued",
+    "AskAction",
+    ({ after, before }) => before.state.keys.owner > 0 && after.state.keys.owner > before.state.keys.owner
+  ),
   step("OlderAfterNewer", "RestoreAction_1", ({ before }) => (before.backups[1]?.epoch ?? 0) > 0)
 ].map((predicate) => [predicate.name, predicate]))

@@ -104,9 +104,11 @@ class Group {
   check(): void {
     for (const server of this.#servers) this.#catchUp(server)
     const [one, ...others] = this.#servers
-    if (!others.every(({ state }) => isDeepStrictEqual(state, one!.state))) throw new Violation("SameLogSameState", `group ${this.i}`)
+    if (!others.every(({ state }) => isDeepStrictEqual(state, one!.state)))
+      throw new Violation("SameLogSameState", `group ${this.i}`)
     const { bytes, sizes } = this.state
-    if (!isDeepStrictEqual({ bytes, sizes }, sizesOf(this.state))) throw new Violation("BytesCounted", `group ${this.i}: ${bytes}`)
+    if (!isDeepStrictEqual({ bytes, sizes }, sizesOf(this.state)))
+      throw new Violation("BytesCounted", `group ${this.i}: ${bytes}`)
   }
 
   /** A piece that this leader may send: the next one, or one that it has sent. */
@@ -175,20 +177,33 @@ class Execution {
     const shard = 1 + random.below(shards)
     if (random.percent(15)) return { shard, request: { type: "open", timeout: random.of([50, 5000]) } }
     const [key, value] = [`${shard}${random.of(["k", "é", "l"])}`, random.of(["x", "yy", "\ud800"])]
-    const operation = random.of([
-      { op: "append", key, value },
-      { op: "put", key, value },
-      { op: "delete", key },
-      { op: "get", key },
-      { op: "cas", key, from: value, to: null }
-    ] as const)
+    const operation = random.of(
+      [
+        { op: "append", key, value },
+        { op: "put", key, value },
+        { op: "delete", key },
+        { op: "get", key },
+        { op: "cas", key, from: value, to: null }
+      ] as const
+    )
     const seq = 1 + random.below(8)
-    return { shard, request: { type: "command", session: 1 + random.below(4), seq, first: Math.max(1, seq - random.below(3)), operation } }
+    return {
+      shard,
+      request: {
+        type: "command",
+        session: 1 + random.below(4),
+        seq,
+        first: Math.max(1, seq - random.below(3)),
+        operation
+      }
+    }
   }
 
   #ask(any: Group): void {
     const asked = this.#request()
-    const group = this.#random.percent(70) ? this.#groups.find(({ state }) => Table.get(state.shards, asked.shard) !== undefined) ?? any : any
+    const group = this.#random.percent(70)
+      ? this.#groups.find(({ state }) => Table.get(state.shards, asked.shard) !== undefined) ?? any
+      : any
     this.#asked.push(asked)
     const { request, shard } = asked
     const reply = group.ask({ type: "serve", shard, request }, this.#random.below(10))
@@ -199,7 +214,12 @@ class Execution {
     const promised = apply(before.kv, before.opened + 1, { time, request })
     this.#promised[shard - 1] = { opened: before.opened + (request.type === "open" ? 1 : 0), kv: promised.kv }
     if (!isDeepStrictEqual(reply, promised.reply)) {
-      throw new Violation("OneMap", `group ${group.i} answers ${JSON.stringify(request)} with ${JSON.stringify(reply)}, not ${JSON.stringify(promised.reply)}`)
+      throw new Violation(
+        "OneMap",
+        `group ${group.i} answers ${JSON.stringify(request)} with ${JSON.stringify(reply)}, not ${
+          JSON.stringify(promised.reply)
+        }`
+      )
     }
   }
 
@@ -249,7 +269,8 @@ class Execution {
     if (reply.status === "EXPECTS" && piece.num > target.state.config.num) this.rich.ahead++
     if (had === undefined && has !== undefined) {
       this.rich.moves++
-      if (!isDeepStrictEqual(has, this.#promised[shard - 1])) throw new Violation("ArrivesAsItWas", `shard ${shard} at group ${dest}`)
+      if (!isDeepStrictEqual(has, this.#promised[shard - 1]))
+        throw new Violation("ArrivesAsItWas", `shard ${shard} at group ${dest}`)
     }
     if (reply.status === "ARRIVED") this.#groups[from - 1]!.ask({ type: "forget", arrival: reply }, 0)
   }
@@ -271,18 +292,24 @@ class Execution {
       }
     }
     for (const { i, state } of this.#groups) {
-      if (state.config.num !== last.num || state.leaving.length > 0) throw new Violation("EndsSettled", `group ${i} is in ${state.config.num} of ${last.num}`)
+      if (state.config.num !== last.num || state.leaving.length > 0)
+        throw new Violation("EndsSettled", `group ${i} is in ${state.config.num} of ${last.num}`)
     }
     for (const [n, promised] of this.#promised.entries()) {
       const content = this.#groups.map(({ state }) => Table.get(state.shards, n + 1)).filter((one) => one !== undefined)
-      const isThere = last.holder[n] === null ? content.length === 0 : content.length === 1 && isDeepStrictEqual(content[0], promised)
+      const isThere = last.holder[n] === null
+        ? content.length === 0
+        : content.length === 1 && isDeepStrictEqual(content[0], promised)
       if (!isThere) throw new Violation("EndsSettled", `shard ${n + 1} isn't as it was`)
     }
   }
 }
 
 /** Runs with these seeds; the first violation, with its seed. Anything else that is thrown is thrown on. */
-export const execute = (seeds: Iterable<number>, rich: Richness = noRichness()): { readonly seed: number; readonly violation: Violation } | undefined => {
+export const execute = (
+  seeds: Iterable<number>,
+  rich: Richness = noRichness()
+): { readonly seed: number; readonly violation: Violation } | undefined => {
   for (const seed of seeds) {
     try {
       new Execution(seed, rich).run(400)

@@ -24,8 +24,10 @@ import type { Bounds, ClientId, Log, ShardedWorld } from "./ShardedKV.ts"
 type Property = Predicate<ShardedWorld, never, null>
 
 /** Every log that has had number `i`, by its identity. */
-const LogsOf = ({ groups, logs }: ShardedWorld, i: GroupId): ReadonlyArray<Log> =>
-  [...logs[i - 1]!.former, { group: groups[i - 1]!, since: logs[i - 1]!.since }]
+const LogsOf = (
+  { groups, logs }: ShardedWorld,
+  i: GroupId
+): ReadonlyArray<Log> => [...logs[i - 1]!.former, { group: groups[i - 1]!, since: logs[i - 1]!.since }]
 
 const AllLogs = (world: ShardedWorld): ReadonlyArray<Group> =>
   world.groups.flatMap((_, n) => LogsOf(world, n + 1).map(({ group }) => group))
@@ -40,8 +42,12 @@ export const HasOnlyItsOwn: Property = {
       const { config } = g
       return isDeepStrictEqual(config, config.num === 0 ? InitConfig(config.holder.length) : configs[config.num - 1])
         && Table.keys(g.shards).every((s) => holderOf(config, s) === i)
-        && Table.keys(g.arriving).every((s) => awaited(g, i).includes(s) || configs.slice(config.num).some((next) => holderOf(next, s) === i))
-        && g.leaving.every((l) => l.num <= config.num && l.dest === holderOf(configs[l.num - 1]!, l.shard) && l.dest !== i)
+        && Table.keys(g.arriving).every((s) =>
+          awaited(g, i).includes(s) || configs.slice(config.num).some((next) => holderOf(next, s) === i)
+        )
+        && g.leaving.every((l) =>
+          l.num <= config.num && l.dest === holderOf(configs[l.num - 1]!, l.shard) && l.dest !== i
+        )
     })
   }
 }
@@ -64,7 +70,8 @@ export const DeletedAfterArrival: Property = {
         if (after.groups[n]!.leaving.some((l) => l.shard === shard && l.num === num)) return true
         if (after.logs[n]!.former.length !== before.logs[n]!.former.length) return true
         return LogsOf(before, dest).some(({ group: { config, shards }, since }) =>
-          num > since && (config.num > num || (config.num === num && Table.get(shards, shard) !== undefined)))
+          num > since && (config.num > num || (config.num === num && Table.get(shards, shard) !== undefined))
+        )
       })
     )
 }
@@ -73,7 +80,9 @@ export const DeletedAfterArrival: Property = {
 export const ContentOf = (world: ShardedWorld, s: Shard): Content => {
   const groups = AllLogs(world)
   const served = groups.map(({ shards }) => Table.get(shards, s)).find((content) => content !== undefined)
-  const frozen = groups.flatMap(({ leaving }) => leaving.filter(({ shard }) => shard === s)).sort((a, b) => b.num - a.num)
+  const frozen = groups.flatMap(({ leaving }) => leaving.filter(({ shard }) => shard === s)).sort((a, b) =>
+    b.num - a.num
+  )
   return served ?? frozen[0]?.content ?? InitShard
 }
 
@@ -107,14 +116,24 @@ const ExpireOnlyByTime: Property = {
   name: "ExpireOnlyByTime",
   reads: "actors",
   holds: ([world]) =>
-    world!.messages.every((m) => m.type !== "Reply" || m.reply.status !== "SESSION_EXPIRED" || ContentOf(world!, m.shard).kv.time > 0)
+    world!.messages.every((m) =>
+      m.type !== "Reply" || m.reply.status !== "SESSION_EXPIRED" || ContentOf(world!, m.shard).kv.time > 0
+    )
 }
 
 /** The answer that was given to command `seq` of the client's session with the shard, if any. */
-export const AnswerGiven = ({ clients, messages }: ShardedWorld, c: ClientId, s: Shard, seq: number): Call["answer"] => {
+export const AnswerGiven = (
+  { clients, messages }: ShardedWorld,
+  c: ClientId,
+  s: Shard,
+  seq: number
+): Call["answer"] => {
   const { session } = clients[c]![s - 1]!
   for (const m of messages) {
-    if (m.type === "Reply" && m.dest === c && m.shard === s && m.reply.status === "OK" && m.reply.session === session && m.reply.seq === seq) {
+    if (
+      m.type === "Reply" && m.dest === c && m.shard === s && m.reply.status === "OK" && m.reply.session === session
+      && m.reply.seq === seq
+    ) {
       return [m.reply.response]
     }
   }
@@ -124,11 +143,15 @@ export const AnswerGiven = ({ clients, messages }: ShardedWorld, c: ClientId, s:
 /** The map as the specification has it; a client's session with a shard is a client of it. */
 export const promised = (world: ShardedWorld): Promised => {
   const shards = world.groups[0]!.config.holder.map((_, n) => n + 1)
-  const sessions = Object.entries(world.clients).flatMap(([c, all]) => all.map((client, n) => ({ name: `${c} ${n + 1}`, c, s: n + 1, client })))
+  const sessions = Object.entries(world.clients).flatMap(([c, all]) =>
+    all.map((client, n) => ({ name: `${c} ${n + 1}`, c, s: n + 1, client }))
+  )
   return {
     data: Table.tableOf(shards.flatMap((s) => Table.entries(ContentOf(world, s).kv.data))),
     mortal: shards.flatMap((s) => mortalIn(ContentOf(world, s).kv)).sort(),
-    calls: Object.fromEntries(sessions.map(({ c, client, name, s }) => [name, callsOf(client, (_, seq) => AnswerGiven(world, c, s, seq))])),
+    calls: Object.fromEntries(
+      sessions.map(({ c, client, name, s }) => [name, callsOf(client, (_, seq) => AnswerGiven(world, c, s, seq))])
+    ),
     heard: Object.fromEntries(sessions.map(({ client, name }) => [name, client.heard]))
   }
 }
@@ -144,11 +167,15 @@ const Settled = ({ down, plan }: Bounds, world: ShardedWorld): boolean => {
   const { clients, configs, groups } = world
   return groups.every((g, n) =>
     down.includes(n + 1)
-    || (g.config.num === plan.length && awaited(g, n + 1).length === 0 && g.leaving.every(({ dest }) => down.includes(dest)))
+    || (g.config.num === plan.length && awaited(g, n + 1).length === 0
+      && g.leaving.every(({ dest }) => down.includes(dest)))
   ) && Object.values(clients).every((all) =>
     all.every((client, n) =>
       down.includes(holderOf(configs.at(-1)!, n + 1)!)
-      || outstanding(client).every((seq) => obstacleTo(ContentOf(world, n + 1), keysOf(commandOf(client, seq).operation)) !== undefined))
+      || outstanding(client).every((seq) =>
+        obstacleTo(ContentOf(world, n + 1), keysOf(commandOf(client, seq).operation)) !== undefined
+      )
+    )
   )
 }
 
@@ -161,7 +188,8 @@ const goesOn = (bounds: Bounds, world: ShardedWorld): boolean =>
   Actions.some((action) =>
     action.of === "group"
       ? action.spends === undefined && world.groups.some((_, n) => action.outcomes(bounds, world, n + 1).length > 0)
-      : action.name === "HearAction" && Object.keys(world.clients).some((c) => action.outcomes(bounds, world, c).length > 0)
+      : action.name === "HearAction"
+        && Object.keys(world.clients).some((c) => action.outcomes(bounds, world, c).length > 0)
   )
 
 const EndsSettled = (bounds: Bounds): Property => ({

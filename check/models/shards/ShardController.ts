@@ -57,7 +57,8 @@ const WishAction: Action = ({ shards, wishes }, w, a) => {
   const since = w.configs.length
   const cached = [InitConfig(shards), ...w.configs.slice(-1)]
   return [...wishes, null].flatMap((wish) =>
-    cached.map((known) => withAdmin(w, a, { number: number + 1, task: Begin(wish, known), since })))
+    cached.map((known) => withAdmin(w, a, { number: number + 1, task: Begin(wish, known), since }))
+  )
 }
 
 const wanted = (w: ControllerWorld, a: AdminId): Operation | undefined => {
@@ -102,7 +103,8 @@ export const Actions: ReadonlyArray<{
 
 type Property = Predicate<ControllerWorld, never, null>
 
-export const Moves = (one: Config["holder"], other: Config["holder"]): number => one.filter((g, n) => g !== other[n]).length
+export const Moves = (one: Config["holder"], other: Config["holder"]): number =>
+  one.filter((g, n) => g !== other[n]).length
 
 export const IsEven = (holder: Config["holder"], groups: ReadonlyArray<GroupId>): boolean => {
   const sizes = groups.map((g) => shardsOf(holder, g).length)
@@ -113,7 +115,11 @@ export const IsEven = (holder: Config["holder"], groups: ReadonlyArray<GroupId>)
 export const assignments = <A>(shards: number, groups: ReadonlyArray<A>): ReadonlyArray<ReadonlyArray<A>> =>
   shards === 0 ? [[]] : assignments(shards - 1, groups).flatMap((rest) => groups.map((g) => [...rest, g]))
 
-const state = (name: string, holds: (w: ControllerWorld) => boolean): Property => ({ name, reads: "actors", holds: ([w]) => holds(w!) })
+const state = (name: string, holds: (w: ControllerWorld) => boolean): Property => ({
+  name,
+  reads: "actors",
+  holds: ([w]) => holds(w!)
+})
 
 /** Each current request, with the configurations that it has written. */
 const requestsOf = ({ admins, configs, ghost }: ControllerWorld) =>
@@ -124,24 +130,41 @@ const requestsOf = ({ admins, configs, ghost }: ControllerWorld) =>
 
 export const properties: ReadonlyArray<Property> = [
   state("NumberedInOrder", ({ configs }) => configs.every(({ num }, n) => num === n + 1)),
-  state("NoDeadHolder", ({ configs }) =>
-    configs.every(({ groups, holder }) => groups.length === 0 || holder.every((g) => g !== null && groups.includes(g)))),
+  state(
+    "NoDeadHolder",
+    ({ configs }) =>
+      configs.every(({ groups, holder }) =>
+        groups.length === 0 || holder.every((g) => g !== null && groups.includes(g))
+      )
+  ),
   state("EvenWithFewestMoves", ({ configs }) => {
     const { groups, holder } = configs.at(-1) ?? InitConfig(0)
     const before = configs.at(-2) ?? InitConfig(holder.length)
     if (groups.length === 0 || isDeepStrictEqual(groups, before.groups)) return true
     const moves = Moves(before.holder, holder)
     return IsEven(holder, groups)
-      && assignments(holder.length, groups).every((other) => !IsEven(other, groups) || Moves(before.holder, other) >= moves)
+      && assignments(holder.length, groups).every((other) =>
+        !IsEven(other, groups) || Moves(before.holder, other) >= moves
+      )
   }),
-  state("OnceEach", ({ ghost }) => new Set(ghost.map(({ admin, number }) => `${admin} ${number}`)).size === ghost.length),
-  state("OutcomesAreTrue", (w) =>
-    requestsOf(w).every(({ known, phase, wish, written }) =>
-      phase === "done" && wish !== null
-        ? isDeepStrictEqual(written, [known])
-        : (phase !== "refused" && phase !== "notDone") || written.length === 0)),
-  state("OutcomesAreFresh", (w) =>
-    requestsOf(w).every(({ known, phase, since }) => (phase !== "done" && phase !== "refused") || known.num >= since)),
+  state(
+    "OnceEach",
+    ({ ghost }) => new Set(ghost.map(({ admin, number }) => `${admin} ${number}`)).size === ghost.length
+  ),
+  state(
+    "OutcomesAreTrue",
+    (w) =>
+      requestsOf(w).every(({ known, phase, wish, written }) =>
+        phase === "done" && wish !== null
+          ? isDeepStrictEqual(written, [known])
+          : (phase !== "refused" && phase !== "notDone") || written.length === 0
+      )
+  ),
+  state(
+    "OutcomesAreFresh",
+    (w) =>
+      requestsOf(w).every(({ known, phase, since }) => (phase !== "done" && phase !== "refused") || known.num >= since)
+  ),
   {
     name: "RefinesReplicatedLog",
     reads: "step",
@@ -154,18 +177,29 @@ const LostTheRace: Property = {
   reads: "step",
   holds: ({ after, before }) =>
     Object.entries(after.admins).some(([a, { task }]) =>
-      task?.phase === "read" && before.admins[a]!.task?.phase === "write")
+      task?.phase === "read" && before.admins[a]!.task?.phase === "write"
+    )
 }
 
 /** What a model must reach ("sometimes"), by name. */
 export const sometimes: ReadonlyMap<string, Property> = new Map([
   LostTheRace,
   state("NothingToChange", (w) => requestsOf(w).some(({ phase }) => phase === "refused")),
-  state("WrittenButUnknown", (w) =>
-    requestsOf(w).some(({ phase, written }) => phase === "unknown" && written.length > 0)),
-  state("LatestIsRead", (w) =>
-    requestsOf(w).some(({ phase, since, wish }) => phase === "done" && wish === null && since > 1)),
+  state(
+    "WrittenButUnknown",
+    (w) => requestsOf(w).some(({ phase, written }) => phase === "unknown" && written.length > 0)
+  ),
+  state(
+    "LatestIsRead",
+    (w) => requestsOf(w).some(({ phase, since, wish }) => phase === "done" && wish === null && since > 1)
+  ),
   state("AllHaveLeft", ({ configs }) => configs.at(-1)?.groups.length === 0),
-  state("JoinedAfterAllHadLeft", ({ configs }) => configs.some(({ groups }, n) => groups.length === 0 && n + 1 < configs.length)),
-  state("MovedByHand", ({ configs }) => configs.some(({ groups }, n) => n > 0 && isDeepStrictEqual(groups, configs[n - 1]!.groups)))
+  state(
+    "JoinedAfterAllHadLeft",
+    ({ configs }) => configs.some(({ groups }, n) => groups.length === 0 && n + 1 < configs.length)
+  ),
+  state(
+    "MovedByHand",
+    ({ configs }) => configs.some(({ groups }, n) => n > 0 && isDeepStrictEqual(groups, configs[n - 1]!.groups))
+  )
 ].map((predicate) => [predicate.name, predicate]))

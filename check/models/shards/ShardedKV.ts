@@ -105,7 +105,9 @@ export const InitWorld = ({ groups, operations, plan, shards }: Bounds): Sharded
   configs: [],
   groups: Array.from({ length: groups }, () => InitGroup(shards)),
   logs: Array.from({ length: groups }, () => ({ owners: plan.map(() => null), since: 0, former: [] })),
-  clients: Object.fromEntries(Object.keys(operations).map((c) => [c, Array.from({ length: shards }, () => InitClient)])),
+  clients: Object.fromEntries(
+    Object.keys(operations).map((c) => [c, Array.from({ length: shards }, () => InitClient)])
+  ),
   terms: Array.from({ length: groups }, () => [InitLeader]),
   messages: []
 })
@@ -113,7 +115,12 @@ export const InitWorld = ({ groups, operations, plan, shards }: Bounds): Sharded
 /** The identity of the present log. */
 export const identityOf = (l: Logs): Identity => l.former.length + 1
 
-export const Ask = (source: ClientId, shard: Shard, request: Request): Mail => ({ type: "Request", source, shard, request })
+export const Ask = (source: ClientId, shard: Shard, request: Request): Mail => ({
+  type: "Request",
+  source,
+  shard,
+  request
+})
 
 export const Answer = (dest: ClientId, shard: Shard, reply: Reply): Mail => ({ type: "Reply", dest, shard, reply })
 
@@ -131,12 +138,15 @@ const remembered = <A extends object, B>(make: (value: A) => B): (value: A) => B
 
 /** What the leader has sent of a shard that leaves. */
 export const sentOf = (leader: Leader, l: Leaving): Sent =>
-  leader.sent.find(({ num, shard }) => shard === l.shard && num === l.num) ?? { shard: l.shard, num: l.num, pieces: 0, content: InitShard }
+  leader.sent.find(({ num, shard }) => shard === l.shard && num === l.num)
+    ?? { shard: l.shard, num: l.num, pieces: 0, content: InitShard }
 
 /** All that has changed, in one part. (A world that was read shares nothing, so that its sessions look changed.) */
 const changed = (before: Content, after: Content): Change => {
   const { change } = partsOf(before, after, Infinity).next().value!
-  const sessions = Table.entries<SessionId, Session>(change.sessions).filter(([id, session]) => !isDeepStrictEqual(session, Table.get(before.kv.sessions, id)))
+  const sessions = Table.entries<SessionId, Session>(change.sessions).filter(([id, session]) =>
+    !isDeepStrictEqual(session, Table.get(before.kv.sessions, id))
+  )
   return { ...change, sessions: Table.tableOf(sessions, deadline) }
 }
 
@@ -145,8 +155,16 @@ export const Offers = (bounds: Bounds, leader: Leader, term: Term, l: Leaving, d
   const { dest, num, shard } = l
   const sent = sentOf(leader, l)
   const change = changed(sent.content, l.content)
-  const offer = (n: number, last: boolean, part: Change): Mail =>
-    ({ type: "Offer", dest, shard, num, copy: term, offset: sent.pieces + n, done: last, change: part })
+  const offer = (n: number, last: boolean, part: Change): Mail => ({
+    type: "Offer",
+    dest,
+    shard,
+    num,
+    copy: term,
+    offset: sent.pieces + n,
+    done: last,
+    change: part
+  })
   return bounds.pieces === 1
     ? [offer(0, done, change)]
     : [offer(0, false, { ...change, sessions: Table.empty }), offer(1, done, { ...change, values: Table.empty })]
@@ -154,7 +172,9 @@ export const Offers = (bounds: Bounds, leader: Leader, term: Term, l: Leaving, d
 
 const handing = remembered((bounds: Bounds) =>
   remembered((l: Leaving) =>
-    remembered((leaders: ReadonlyArray<Leader>) => leaders.flatMap((leader, n) => Offers(bounds, leader, n + 1, l, true)))
+    remembered((leaders: ReadonlyArray<Leader>) =>
+      leaders.flatMap((leader, n) => Offers(bounds, leader, n + 1, l, true))
+    )
   )
 )
 
@@ -174,21 +194,43 @@ const union = (messages: ReadonlyArray<Mail>, more: ReadonlyArray<Mail>): Readon
 type Action<Id> = (bounds: Bounds, w: ShardedWorld, id: Id) => ReadonlyArray<ShardedWorld>
 
 /** Group `i` has applied an entry of its log, says something, and offers what it hands on. */
-const Apply = (bounds: Bounds, w: ShardedWorld, i: GroupId, group: Group, says: ReadonlyArray<Mail>): ReadonlyArray<ShardedWorld> => {
+const Apply = (
+  bounds: Bounds,
+  w: ShardedWorld,
+  i: GroupId,
+  group: Group,
+  says: ReadonlyArray<Mail>
+): ReadonlyArray<ShardedWorld> => {
   if (bounds.down.includes(i)) return []
   const messages = union(w.messages, [...says, ...Handing(bounds, group, w.terms[i - 1]!)])
-  return messages === w.messages && isDeepStrictEqual(group, w.groups[i - 1]) ? [] : [{ ...w, groups: w.groups.with(i - 1, group), messages }]
+  return messages === w.messages && isDeepStrictEqual(group, w.groups[i - 1])
+    ? []
+    : [{ ...w, groups: w.groups.with(i - 1, group), messages }]
 }
 
 /** The log of group `i` has a client's request. */
-const TakeRequest = (bounds: Bounds, w: ShardedWorld, i: GroupId, m: RequestMail, time: Time): ReadonlyArray<ShardedWorld> => {
+const TakeRequest = (
+  bounds: Bounds,
+  w: ShardedWorld,
+  i: GroupId,
+  m: RequestMail,
+  time: Time
+): ReadonlyArray<ShardedWorld> => {
   const { group, says } = Serve(w.groups[i - 1]!, i, { shard: m.shard, time, request: m.request })
-  return Apply(bounds, w, i, group, says.flatMap((reply) => "session" in reply ? [Answer(m.source, m.shard, reply)] : []))
+  return Apply(
+    bounds,
+    w,
+    i,
+    group,
+    says.flatMap((reply) => "session" in reply ? [Answer(m.source, m.shard, reply)] : [])
+  )
 }
 
 const requests = (type: Request["type"]): Action<GroupId> => (bounds, w, i) =>
   w.messages.flatMap((m) =>
-    m.type === "Request" && m.request.type === type ? bounds.clock.flatMap((time) => TakeRequest(bounds, w, i, m, time)) : []
+    m.type === "Request" && m.request.type === type
+      ? bounds.clock.flatMap((time) => TakeRequest(bounds, w, i, m, time))
+      : []
   )
 
 const withClient = (w: ShardedWorld, c: ClientId, s: Shard, client: Client): ShardedWorld => ({
@@ -230,8 +272,10 @@ const Possible = ({ plan }: Bounds, { configs }: ShardedWorld, n: number): Reado
 const Learn = (w: ShardedWorld, n: number, config: Config): ShardedWorld =>
   n <= w.configs.length ? w : { ...w, configs: [...w.configs, config] }
 
-const withLogs = (w: ShardedWorld, i: GroupId, changes: Partial<Logs>): ShardedWorld =>
-  ({ ...w, logs: w.logs.with(i - 1, { ...w.logs[i - 1]!, ...changes }) })
+const withLogs = (w: ShardedWorld, i: GroupId, changes: Partial<Logs>): ShardedWorld => ({
+  ...w,
+  logs: w.logs.with(i - 1, { ...w.logs[i - 1]!, ...changes })
+})
 
 const ReconfigureAction: Action<GroupId> = (bounds, w, i) => {
   const [group, { owners }, identity] = [w.groups[i - 1]!, w.logs[i - 1]!, identityOf(w.logs[i - 1]!)]
@@ -266,7 +310,8 @@ const RecreateAction: Action<GroupId> = ({ down, shards }, w, i) => {
 }
 
 /** As `leaving` has them. */
-export const inOrder = <A extends Arrival>(all: ReadonlyArray<A>): ReadonlyArray<A> => all.toSorted((a, b) => a.num - b.num || a.shard - b.shard)
+export const inOrder = <A extends Arrival>(all: ReadonlyArray<A>): ReadonlyArray<A> =>
+  all.toSorted((a, b) => a.num - b.num || a.shard - b.shard)
 
 const CopyAction: Action<GroupId> = (bounds, w, i) => {
   const [group, leaders] = [w.groups[i - 1]!, w.terms[i - 1]!]
@@ -277,7 +322,11 @@ const CopyAction: Action<GroupId> = (bounds, w, i) => {
       leaders.flatMap((leader, t) => {
         const sent = sentOf(leader, l)
         if (isDeepStrictEqual(l.content, sent.content)) return []
-        const copies = [...leader.sent.filter((copy) => copy !== sent), { ...sent, pieces: sent.pieces + bounds.pieces, content: l.content }]
+        const copies = [...leader.sent.filter((copy) => copy !== sent), {
+          ...sent,
+          pieces: sent.pieces + bounds.pieces,
+          content: l.content
+        }]
         return [{
           ...Learn(w, n, config),
           messages: union(w.messages, Offers(bounds, leader, t + 1, l, false)),
@@ -291,7 +340,11 @@ const CopyAction: Action<GroupId> = (bounds, w, i) => {
 const LeadAction: Action<GroupId> = (bounds, w, i) => {
   if (bounds.down.includes(i)) return []
   const leaders = [...w.terms[i - 1]!, InitLeader]
-  return [{ ...w, terms: w.terms.with(i - 1, leaders), messages: union(w.messages, Handing(bounds, w.groups[i - 1]!, leaders)) }]
+  return [{
+    ...w,
+    terms: w.terms.with(i - 1, leaders),
+    messages: union(w.messages, Handing(bounds, w.groups[i - 1]!, leaders))
+  }]
 }
 
 const InstallAction: Action<GroupId> = (bounds, w, i) =>
@@ -302,7 +355,9 @@ const InstallAction: Action<GroupId> = (bounds, w, i) =>
   })
 
 const ForgetAction: Action<GroupId> = (bounds, w, i) =>
-  w.messages.flatMap((m) => m.type === "Arrived" ? Apply(bounds, w, i, Forget(w.groups[i - 1]!, m.shard, m.num).group, []) : [])
+  w.messages.flatMap((m) =>
+    m.type === "Arrived" ? Apply(bounds, w, i, Forget(w.groups[i - 1]!, m.shard, m.num).group, []) : []
+  )
 
 interface Named<Of, Id> {
   readonly name: string

@@ -19,7 +19,9 @@ const contentText = ({ kv, opened }: Content): string => `${mapText(kv)}, ${open
 const changeText = ({ opened, sessions, time, values }: Change): string => {
   const { present, gone } = Object.groupBy(Table.entries(values), ([, value]) => value === null ? "gone" : "present")
   const data = Table.tableOf((present ?? []).map(([key, value]) => [key, value!] as const))
-  return [contentText({ opened, kv: { time, data, sessions } }), ...(gone ?? []).map(([key]) => `${key} gone`)].join(", ")
+  return [contentText({ opened, kv: { time, data, sessions } }), ...(gone ?? []).map(([key]) => `${key} gone`)].join(
+    ", "
+  )
 }
 
 const groupLine = (g: Group, i: number): string =>
@@ -27,7 +29,9 @@ const groupLine = (g: Group, i: number): string =>
     `group ${i} in config ${g.config.num}`,
     ...Table.entries(g.shards).map(([s, content]) => `has shard ${s}: ${contentText(content)}`),
     ...awaited(g, i).map((s) => `awaits shard ${s}`),
-    ...Table.entries(g.arriving).map(([s, { content, copy, pieces }]) => `has chunk ${pieces} of shard ${s} from leader ${copy}: ${contentText(content)}`),
+    ...Table.entries(g.arriving).map(([s, { content, copy, pieces }]) =>
+      `has chunk ${pieces} of shard ${s} from leader ${copy}: ${contentText(content)}`
+    ),
     ...g.leaving.map((l) => `froze shard ${l.shard} for group ${l.dest} in config ${l.num}: ${contentText(l.content)}`)
   ].join("; ")
 
@@ -51,8 +55,12 @@ export const configLine = ({ groups, holder, num }: Config): string =>
 
 const leaderLines = (i: number, leaders: ReadonlyArray<Leader>): ReadonlyArray<string> =>
   leaders.map((leader, n) =>
-    [`leader ${n + 1} of group ${i}`, ...leader.sent.map(({ content, num, pieces, shard }) =>
-      `has sent ${pieces} chunks of shard ${shard} for config ${num}: ${contentText(content)}`)].join("; ")
+    [
+      `leader ${n + 1} of group ${i}`,
+      ...leader.sent.map(({ content, num, pieces, shard }) =>
+        `has sent ${pieces} chunks of shard ${shard} for config ${num}: ${contentText(content)}`
+      )
+    ].join("; ")
   )
 
 /** A number that has had only one log needs no line. */
@@ -67,11 +75,15 @@ const formerLines = (i: number, { former, owners, since }: Logs): ReadonlyArray<
   ]
 
 /** Each configuration, group, client and message. */
-export const worldLines = ({ clients, configs, groups, logs, messages, terms }: ShardedWorld): ReadonlyArray<string> => [
+export const worldLines = (
+  { clients, configs, groups, logs, messages, terms }: ShardedWorld
+): ReadonlyArray<string> => [
   ...configs.map(configLine),
   ...groups.map((g, n) => groupLine(g, n + 1)),
   ...logs.flatMap((all, n) => formerLines(n + 1, all)),
   ...terms.flatMap((leaders, n) => leaderLines(n + 1, leaders)),
-  ...Object.entries(clients).flatMap(([c, all]) => all.map((client, n) => clientLine(`${c} at shard ${n + 1}`, client))),
+  ...Object.entries(clients).flatMap(([c, all]) =>
+    all.map((client, n) => clientLine(`${c} at shard ${n + 1}`, client))
+  ),
   ...messages.map(mailLine)
 ]

@@ -11,9 +11,17 @@ import type { Bounds, Cell, TransactionsWorld as World } from "./Transactions.ts
 
 type Property = Predicate<World, never, null>
 
-const ofStep = (name: string, holds: (step: LocalStep<World, never>) => boolean): Property => ({ name, reads: "step", holds })
+const ofStep = (name: string, holds: (step: LocalStep<World, never>) => boolean): Property => ({
+  name,
+  reads: "step",
+  holds
+})
 
-const ofWorld = (name: string, holds: (w: World) => boolean): Property => ({ name, reads: "actors", holds: ([w]) => holds(w!) })
+const ofWorld = (name: string, holds: (w: World) => boolean): Property => ({
+  name,
+  reads: "actors",
+  holds: ([w]) => holds(w!)
+})
 
 const fits = (cells: Readonly<Record<string, Cell>>, swap: Swap): boolean =>
   swap.from.every(([key, value]) => cells[key]!.value === value)
@@ -22,10 +30,13 @@ const fits = (cells: Readonly<Record<string, Cell>>, swap: Swap): boolean =>
 const isAtomicStep = (bounds: Bounds, before: World, after: World): boolean => {
   const [old, now] = [Cells(bounds, before), Cells(bounds, after)]
   const keys = Object.keys(old)
-  if (before.restored !== after.restored) return isDeepStrictEqual(now, Cells(bounds, { ...after, stores: before.backup!.stores }))
+  if (before.restored !== after.restored)
+    return isDeepStrictEqual(now, Cells(bounds, { ...after, stores: before.backup!.stores }))
   const changed = Object.keys(before.results).filter((c) => before.results[c] !== after.results[c])
   if (changed.length === 0) {
-    return keys.every((key) => isDeepStrictEqual(now[key], old[key]) || (old[key]!.expires && isDeepStrictEqual(now[key], Absent)))
+    return keys.every((key) =>
+      isDeepStrictEqual(now[key], old[key]) || (old[key]!.expires && isDeepStrictEqual(now[key], Absent))
+    )
   }
   return changed.every((c) => {
     const [swap, isDone] = [after.calls[c]!, after.results[c] === "yes"]
@@ -66,7 +77,10 @@ export const properties = (bounds: Bounds): ReadonlyArray<Property> => [
   ofStep("Atomic", ({ after, before }) => isAtomicStep(bounds, before, after)),
   ofWorld("TellsTruth", TellsTruth),
   ofWorld("ReadsOneMoment", ReadsOneMoment),
-  ofWorld("RecoveryNeverWaits", (w) => wantedBy(w.machines["recovery"]!).every((sent) => Deliver(bounds, w, sent).reply !== "locked")),
+  ofWorld(
+    "RecoveryNeverWaits",
+    (w) => wantedBy(w.machines["recovery"]!).every((sent) => Deliver(bounds, w, sent).reply !== "locked")
+  ),
   ofStep("RecoveryCleans", RecoveryCleans)
 ]
 
@@ -82,13 +96,21 @@ export const sometimes: ReadonlyMap<string, Property> = new Map([
   ofWorld("CommittedAcrossShards", (w) => isTold(w, "committed")),
   ofWorld("RefusedAcrossShards", (w) => isTold(w, "mismatch")),
   ofWorld("CommittedButUnknown", (w) => isTold(w, "unknown", "yes")),
-  ofStep("Fenced", ({ after, before, label }) => label.startsWith("HearAction") && isTold(after, "aborted") && !isTold(before, "aborted")),
+  ofStep(
+    "Fenced",
+    ({ after, before, label }) =>
+      label.startsWith("HearAction") && isTold(after, "aborted") && !isTold(before, "aborted")
+  ),
   ofStep("CommittedByRecovery", recoversBy("commit")),
   ofStep("AbortedByRecovery", recoversBy("abort")),
   ofStep("ForgottenByRecovery", recoversBy("forget")),
   ofStep("RecoveredAfterRestore", (step) => step.after.restored && recoversBy("commit")(step)),
-  ofWorld("OutlivedItsExpiry", ({ stores }) =>
-    stores.some(({ kv, ledger }) =>
-      kv.time > 0 && Table.entries(ledger.intents).some(([, { held }]) => held.some(([, end]) => end === 0)))),
+  ofWorld(
+    "OutlivedItsExpiry",
+    ({ stores }) =>
+      stores.some(({ kv, ledger }) =>
+        kv.time > 0 && Table.entries(ledger.intents).some(([, { held }]) => held.some(([, end]) => end === 0))
+      )
+  ),
   ofWorld("ReadBesideWrites", (w) => hasRead(w) && w.reader!.moments.length > 1)
 ].map((predicate) => [predicate.name, predicate]))

@@ -131,8 +131,10 @@ const groupOf = (bounds: Bounds, { stores }: World): Group => ({
   shards: Table.tableOf(stores.map((store, n) => [n + 1, { opened: clientsOf(bounds).length, ...store }] as const))
 })
 
-const withStore = (w: World, s: Shard, { kv, ledger }: { kv: Store["kv"]; ledger?: Store["ledger"] }): World =>
-  ({ ...w, stores: w.stores.with(s - 1, { kv, ledger: ledger! }) })
+const withStore = (w: World, s: Shard, { kv, ledger }: { kv: Store["kv"]; ledger?: Store["ledger"] }): World => ({
+  ...w,
+  stores: w.stores.with(s - 1, { kv, ledger: ledger! })
+})
 
 const partsIn = ({ shardOf }: Bounds, swap: Swap): ReadonlyMap<Shard, Swap> => partsOf(swap, (key) => shardOf[key]!)
 
@@ -148,7 +150,11 @@ export const wantedBy = (m: Coordinator | null): ReadonlyArray<Sent> =>
   m === null ? [] : Wanted(m).map((shard) => ({ type: m.phase, id: m.id, shard }))
 
 /** The world after the request's entry, and the reply. */
-export const Deliver = (bounds: Bounds, w: World, sent: Sent): { readonly world: World; readonly reply: Vote | "locked" } => {
+export const Deliver = (
+  bounds: Bounds,
+  w: World,
+  sent: Sent
+): { readonly world: World; readonly reply: Vote | "locked" } => {
   const { id, shard, type } = sent
   const { group, reply: said } = ServeTransaction(groupOf(bounds, w), 1, shard, 0, requestOf(bounds, w, sent))
   const reply = said.status === "VOTED" ? said.vote : "locked"
@@ -161,8 +167,10 @@ export const Deliver = (bounds: Bounds, w: World, sent: Sent): { readonly world:
   return { world: { ...world, results: { ...w.results, [c]: result }, net: setOf([...w.net, sent]) }, reply }
 }
 
-const withMachine = (w: World, p: string, m: Coordinator): World =>
-  ({ ...w, machines: { ...w.machines, [p]: p === "recovery" && m.phase === "done" ? null : m } })
+const withMachine = (w: World, p: string, m: Coordinator): World => ({
+  ...w,
+  machines: { ...w.machines, [p]: p === "recovery" && m.phase === "done" ? null : m }
+})
 
 const Reported = (w: World, p: string, type: Event["type"], shard: Shard): World =>
   withMachine(w, p, Step(w.machines[p]!, { type, shard }))
@@ -217,7 +225,9 @@ const Pass: Action<Shard> = (_, w, s) => [withStore(w, s, { ...w.stores[s - 1]!,
 
 const EndSession: Action<Shard> = (_, w, s) => {
   const { kv, ledger } = w.stores[s - 1]!
-  return Table.keys(kv.sessions).map((n) => withStore(w, s, { ledger, kv: { ...kv, sessions: Table.remove(kv.sessions, n) } }))
+  return Table.keys(kv.sessions).map((n) =>
+    withStore(w, s, { ledger, kv: { ...kv, sessions: Table.remove(kv.sessions, n) } })
+  )
 }
 
 const Backup: Action<string> = (_, w) =>
@@ -245,7 +255,9 @@ const ReadShard: Action<Shard> = (bounds, w, s) => {
     const values = byName(keys, (key) => seen[keys.indexOf(key) + 1]!)
     return [{ ...w, reader: { ...w.reader, got: got.with(s - 1, { version, values }) } }]
   }
-  return got.includes(null) || first.version !== version ? [] : [{ ...w, reader: { ...w.reader, checked: setOf([...checked, s]) } }]
+  return got.includes(null) || first.version !== version
+    ? []
+    : [{ ...w, reader: { ...w.reader, checked: setOf([...checked, s]) } }]
 }
 
 /** The ghost notes each state of the map that the reader's call overlaps. */
@@ -288,5 +300,9 @@ export const Actions: ReadonlyArray<NamedAction> = [
   action("ReadAction", "shard", ReadShard)
 ]
 
-export const actorsOf = (bounds: Bounds): Readonly<Record<NamedAction["of"], ReadonlyArray<string | Shard>>> =>
-  ({ client: clientsOf(bounds), machine: [...clientsOf(bounds), "recovery"], shard: shardsOf(bounds), cluster: ["cluster"] })
+export const actorsOf = (bounds: Bounds): Readonly<Record<NamedAction["of"], ReadonlyArray<string | Shard>>> => ({
+  client: clientsOf(bounds),
+  machine: [...clientsOf(bounds), "recovery"],
+  shard: shardsOf(bounds),
+  cluster: ["cluster"]
+})

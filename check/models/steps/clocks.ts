@@ -6,8 +6,7 @@ import type { ClockBounds, ClockedWorld } from "../raft/Clocks.ts"
 import { contents } from "../story/Notation.ts"
 import type { Transition, Wording } from "./Wording.ts"
 
-const holdsLease = ({ clock, servers }: ClockedWorld, id: ServerId): boolean =>
-  HoldsLease(servers[id]!, clock[id]!)
+const holdsLease = ({ clock, servers }: ClockedWorld, id: ServerId): boolean => HoldsLease(servers[id]!, clock[id]!)
 
 const messageName = ({ type }: Message): string => type.replace(/Request$/, "").replace("Response", " reply")
 

@@ -29,7 +29,8 @@ const deliveriesOf = (world: ShardedWorld, m: Mail): ReadonlyArray<Delivery<Shar
     }
     case "Arrived":
       return world.groups.flatMap(({ leaving }, n) =>
-        leaving.length === 0 ? [] : [to("Forget", n + 1, "forget", `config ${m.num}`)])
+        leaving.length === 0 ? [] : [to("Forget", n + 1, "forget", `config ${m.num}`)]
+      )
   }
 }
 
@@ -104,7 +105,8 @@ export const shardsWording: Wording<ShardedWorld> = {
     if (step.action === "Reconfigure") return reconfigured(step)
     if (step.action === "Lead") return `${actor(step.of)} elects a new leader, which restarts any migration`
     if (step.action === "Recreate") return `${actor(step.of)} starts again empty, as a new log with the same number`
-    if (step.action === "Skip") return `${actor(step.of)} skips the configurations that belong to an earlier log with its number`
+    if (step.action === "Skip")
+      return `${actor(step.of)} skips the configurations that belong to an earlier log with its number`
     if (step.action === "Copy") return `${actor(step.of)} copies a shard ahead of its migration, and still serves it`
     const m = requestIn(step)
     return m === undefined ? `${step.of} sends a request` : `${step.of} sends ${requestName(m)} for shard ${m.shard}`

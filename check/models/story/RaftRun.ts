@@ -144,7 +144,7 @@ const afterAct = (parent: RaftMoment, act: TimedAct, command: string, around: Ar
   const client = "client" in act ? { client: act.client } : null
   if (ignored === undefined) {
     if (client !== null) answers.taken(cluster.memory(server), client.client)
-    if (!parent.applyAlone) while (cluster.execute({ type: "apply", server }));
+    if (!parent.applyAlone) { while (cluster.execute({ type: "apply", server })); }
   } else if (delivery === null && client === null) throw new Refused(command, ignored)
 
   const { flights, network } = receive(parent.internal.network, delivery?.position ?? -1)

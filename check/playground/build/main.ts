@@ -20,7 +20,9 @@ const digest = createHash("sha256").update(script).digest("base64")
 const policy = "default-src 'none'; base-uri 'none'; form-action 'none'; style-src 'unsafe-inline'; worker-src blob:; "
   + `script-src 'unsafe-eval' 'sha256-${digest}'`
 
-writeFileSync(process.argv[2] ?? "playground.html", `<!doctype html>
+writeFileSync(
+  process.argv[2] ?? "playground.html",
+  `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${policy}">
@@ -35,4 +37,5 @@ ${jsonElement("opened", {})}
 </html>
 <!--
 ${notices}-->
-`)
+`
+)

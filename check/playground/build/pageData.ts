@@ -20,8 +20,11 @@ const withoutPins = ({ pinned, ...spec }: ModelSpec): OfferedModel => {
 /** The mutants of rule files that violate a safety property, with only those expectations. */
 const offeredMutants = (models: ReadonlyArray<ModelSpec>, texts: Texts): ReadonlyArray<Mutant> => {
   const used = new Set(mutants.flatMap(({ expected }) => expected.map(({ model }) => model)))
-  const properties = new Set(models.filter(({ name }) => used.has(name)).flatMap((spec) =>
-    layerOf(spec).model.properties.map(({ name }) => `${spec.name} ${name}`)))
+  const properties = new Set(
+    models.filter(({ name }) => used.has(name)).flatMap((spec) =>
+      layerOf(spec).model.properties.map(({ name }) => `${spec.name} ${name}`)
+    )
+  )
   return mutants
     .filter(({ edits, given }) => [...edits, ...given?.code ?? []].every(({ file }) => file in texts))
     .map(({ story: _story, ...mutant }) => ({

@@ -30,12 +30,22 @@ export const App = (): JSX.Element => {
     <>
       <TopBar />
       <main class="areas">
-        <Area name="lesson"><LessonBar /></Area>
-        <Area name="checker"><CheckerDialog /></Area>
+        <Area name="lesson">
+          <LessonBar />
+        </Area>
+        <Area name="checker">
+          <CheckerDialog />
+        </Area>
         <Area name="middle">{session.node.moment.kind === "model" ? <ModelView /> : <ClusterRow />}</Area>
-        <Area name="invariants"><Invariants /></Area>
-        <Area name="timeline"><Timeline /></Area>
-        <Area name="why"><WhyPanel /></Area>
+        <Area name="invariants">
+          <Invariants />
+        </Area>
+        <Area name="timeline">
+          <Timeline />
+        </Area>
+        <Area name="why">
+          <WhyPanel />
+        </Area>
       </main>
       <ErrorLine />
     </>

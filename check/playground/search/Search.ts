@@ -71,9 +71,17 @@ export interface Exploration {
   readonly depth: number
   /** `complete`: every check of the model passed. `partial`: only invariants were checked, and they hold. */
   readonly status:
-    | "running" | "waiting" | "stopped" | "memory limit" | "broken opening"
-    | "found" | "unreached" | "wrongly ignored" | "no progress"
-    | "partial" | "complete"
+    | "running"
+    | "waiting"
+    | "stopped"
+    | "memory limit"
+    | "broken opening"
+    | "found"
+    | "unreached"
+    | "wrongly ignored"
+    | "no progress"
+    | "partial"
+    | "complete"
   /** What went wrong, in sentences. */
   readonly findings: ReadonlyArray<string>
   /** Whether progress belongs to the model's checks. Absent: the search checks only invariants. */

@@ -34,13 +34,32 @@ export const topicOf = ({ id }: Mutant): string => topics.find(([pattern]) => pa
 /** Small models that together run the rules of each directory. */
 const modelsByDirectory: Readonly<Record<string, ReadonlyArray<string>>> = {
   "src/raft": [
-    "split-vote", "election", "replication", "backup", "restart", "figure-8", "pre-vote", "check-quorum", "install",
-    "chunks", "one-to-three", "transfer", "read", "lease", "one-of-two", "save-then-send", "served-read-rounds",
+    "split-vote",
+    "election",
+    "replication",
+    "backup",
+    "restart",
+    "figure-8",
+    "pre-vote",
+    "check-quorum",
+    "install",
+    "chunks",
+    "one-to-three",
+    "transfer",
+    "read",
+    "lease",
+    "one-of-two",
+    "save-then-send",
+    "served-read-rounds",
     "apply"
   ],
   "src/kv": ["kv-retry", "kv-failover", "kv-expiry", "kv-window", "kv-ends", "locks", "locks-asked"],
   "src/shards": [
-    "shards-move", "shards-there-and-back", "shards-ahead", "transactions", "transactions-faults",
+    "shards-move",
+    "shards-there-and-back",
+    "shards-ahead",
+    "transactions",
+    "transactions-faults",
     "transactions-restore"
   ]
 }

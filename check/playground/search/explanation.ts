@@ -135,8 +135,8 @@ const raftLoss = (moment: RaftMoment, name: string): string | undefined => {
   if (name === "ReadsAreFresh") {
     const read = moment.reads.findLast(({ answeredAt }) => answeredAt === moment.depth)
     const missed = read && committed[read.index]
-    return missed && `${read.leader} serves a stale read: it misses ${entryText(missed.entry, read.index + 1)}, ` +
-        "which was committed before the read began."
+    return missed && `${read.leader} serves a stale read: it misses ${entryText(missed.entry, read.index + 1)}, `
+        + "which was committed before the read began."
   }
   for (const [n, { configuration, entry, term }] of committed.entries()) {
     const lacking = servers.filter((server) => !holds(server, entry, n + 1))
@@ -174,5 +174,5 @@ const storeLoss = (moment: ModelMoment): string | undefined => {
 
 /** What the violation of an invariant at this moment has cost. */
 export const lossAt = (moment: Moment, name: string): string =>
-  (moment.kind === "raft" ? raftLoss(moment, name) : name === "RefinesKV" ? storeLoss(moment) : undefined) ??
-    `This guarantee is lost: ${invariantTexts[name] ?? name}`
+  (moment.kind === "raft" ? raftLoss(moment, name) : name === "RefinesKV" ? storeLoss(moment) : undefined)
+    ?? `This guarantee is lost: ${invariantTexts[name] ?? name}`

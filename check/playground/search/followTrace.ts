@@ -20,8 +20,8 @@ type RaftStep = LocalStep<Server, Message>
 const localSteps = (model: AnyModel, trace: Trace): ReadonlyArray<LocalStep<unknown, unknown>> =>
   trace.slice(1).map(({ actor, label, message, world }, n) =>
     successors(model, trace[n]!.world).find((next) =>
-      next.step.label === label && model.actors[next.actor] === actor &&
-      canonical(next.step.message ?? null) === canonical(message ?? null) && textOf(next.world) === textOf(world)
+      next.step.label === label && model.actors[next.actor] === actor
+      && canonical(next.step.message ?? null) === canonical(message ?? null) && textOf(next.world) === textOf(world)
     )!.step
   )
 

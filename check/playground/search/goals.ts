@@ -17,8 +17,8 @@ export const goals: Readonly<Record<string, Goal>> = {
   // Every leader leaves a no-op in its log.
   threeTermsWithoutLeader: (servers) => servers.every((s) => s.currentTerm >= 3 && lastIndex(s) === 0),
   committedWithTwoDown: (servers, down) =>
-    servers.some((s) => s.commitIndex >= 2 && holdsSecondEntry(s, 1)) &&
-    servers.filter((s) => down.includes(s.id) && !holdsSecondEntry(s, 1)).length >= 2,
+    servers.some((s) => s.commitIndex >= 2 && holdsSecondEntry(s, 1))
+    && servers.filter((s) => down.includes(s.id) && !holdsSecondEntry(s, 1)).length >= 2,
   twoLeaders: (servers, down) => leaders(servers, down).length >= 2,
   writeIsLost: (servers) => !servers.some((s) => holdsSecondEntry(s, 1)),
   majorityIsOverwritten: (servers) => 2 * servers.filter((s) => holdsSecondEntry(s, 2)).length < servers.length,

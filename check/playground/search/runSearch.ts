@@ -76,7 +76,8 @@ const coveredActions = ({ model: { actions, root } }: Space, { skip }: Coverage)
   actions.map((action) =>
     action.spends !== undefined && root.left[action.spends] === 0
       ? { ...action, outcomes: (actor) => skip(() => action.outcomes(actor)) }
-      : action)
+      : action
+  )
 
 const openingFindings = ({ broken }: Space): ReadonlyArray<string> =>
   broken === undefined ? [] : [`With these rules, ${broken}. The search started before that step.`]
@@ -117,8 +118,13 @@ export const runSearch = async (
     const actions = probes === undefined ? whole.model.actions : coveredActions(whole, probes)
     const model = { ...whole.model, actions, properties, mustReach: spec && isAsListed ? whole.model.mustReach : [] }
     const about = { name: whole.name, bounds: whole.bounds, findings: openingFindings(whole) }
-    const now = (states: number, depth: number, status: Exploration["status"]): Exploration =>
-      ({ ...about, states, depth, status, ...(spec && { progress: progressOf(spec) }) })
+    const now = (states: number, depth: number, status: Exploration["status"]): Exploration => ({
+      ...about,
+      states,
+      depth,
+      status,
+      ...(spec && { progress: progressOf(spec) })
+    })
     report([...explorations, now(0, 0, "running")])
     // The rules that make the initial state are checked with it. Those of the opening run on one path only.
     if (spec !== undefined) await cover(() => modelOfRun({ ...spec, root: [] }))
@@ -127,7 +133,8 @@ export const runSearch = async (
         memory: memory ?? memoryLimits[isAsListed ? "model" : "moment"],
         progressInterval: 100,
         onProgress: ({ level, states }) => report([...explorations, now(states, level, "running")])
-      }))
+      })
+    )
     const { complete, depth, distinct, violations } = result
     // An opening, or a restart that prepares the search, has steps that the explorer has not seen.
     const early = space.root.violated.filter((name) => properties.some((each) => each.name === name))
@@ -153,6 +160,7 @@ export const runSearch = async (
     if (explorations[n].status === "no progress") break
   }
   const ended = explorations.map((each): Exploration =>
-    each.status === "waiting" ? { ...each, status: "partial" } : each)
+    each.status === "waiting" ? { ...each, status: "partial" } : each
+  )
   return outcomeOf(request, ended, probes?.coverage)
 }

@@ -16,12 +16,16 @@ const failure = (explorations: Explorations): Outcome | undefined => {
   return reasons.length === 0 ? undefined : { verdict: "failed", summary, explorations }
 }
 
-const undecided = (reason: string, explorations: Explorations): Outcome =>
-  ({ verdict: "undecided", summary: `Undecided: ${reason}.`, explorations })
+const undecided = (reason: string, explorations: Explorations): Outcome => ({
+  verdict: "undecided",
+  summary: `Undecided: ${reason}.`,
+  explorations
+})
 
 export const stoppedOutcome = (latest: Explorations): Outcome => {
   const explorations = latest.map((each): Exploration =>
-    each.status === "running" || each.status === "waiting" ? { ...each, status: "stopped" } : each)
+    each.status === "running" || each.status === "waiting" ? { ...each, status: "stopped" } : each
+  )
   const failed = failure(explorations)
   const outcome = failed === undefined
     ? undecided(`the search was stopped after ${statesOf(explorations)}`, explorations)
@@ -31,7 +35,8 @@ export const stoppedOutcome = (latest: Explorations): Outcome => {
 
 const isReached = ({ file, rule, site }: Change, coverage: ReadonlyArray<Covered>): boolean =>
   coverage.some((each) =>
-    each.file === file && each.name === rule && (site === undefined ? each.hasRun : each.sites.has(site)))
+    each.file === file && each.name === rule && (site === undefined ? each.hasRun : each.sites.has(site))
+  )
 
 const unrunIn = (coverage: ReadonlyArray<Covered>): NonNullable<Outcome["unrun"]> =>
   Object.fromEntries([...Map.groupBy(coverage.filter(({ hasRun }) => !hasRun), ({ file }) => file)]
@@ -47,7 +52,9 @@ export const outcomeOf = (
   if (failed !== undefined) return failed
   const nothing = goal === undefined
     ? "no violation"
-    : "violates" in goal ? `no violation of ${goal.violates}` : "no way to the goal"
+    : "violates" in goal
+    ? `no violation of ${goal.violates}`
+    : "no way to the goal"
   const states = statesOf(explorations)
   const areAll = (...statuses: ReadonlyArray<Exploration["status"]>): boolean =>
     explorations.length > 0 && explorations.every(({ status }) => statuses.includes(status))

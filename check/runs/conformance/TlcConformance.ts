@@ -52,7 +52,8 @@ const startText = ({ looks, setting: { bootstrap = [], members = [], silent = ne
   return `Start(${servers},${set([...silent])},{${logs}},${groups(members)})`
 }
 
-const moduleOf = (traces: ReadonlyArray<Run>): string => `---- MODULE CheckObserved ----
+const moduleOf = (traces: ReadonlyArray<Run>): string =>
+  `---- MODULE CheckObserved ----
 EXTENDS Observed
 VARIABLES trace, line, seen, facts
 Traces == <<${traces.map(linesText).join(",\n")}>>
@@ -85,18 +86,29 @@ export const tlcVerdicts = Effect.fnUntraced(function*(jar: string, traces: Read
   const files = yield* FileSystem.FileSystem
   const dir = yield* files.makeTempDirectoryScoped({ prefix: "lockstep-observed-" })
   yield* files.writeFileString(join(dir, "CheckObserved.tla"), moduleOf(traces))
-  yield* files.writeFileString(join(dir, "CheckObserved.cfg"), `SPECIFICATION Spec
+  yield* files.writeFileString(
+    join(dir, "CheckObserved.cfg"),
+    `SPECIFICATION Spec
 VIEW View
 CONSTANTS
   Nobody = ""
 CHECK_DEADLOCK FALSE
-`)
-  const { message, printed } = yield* runTlc({ jar, dir, module: "CheckObserved", library: spec, workers: 1, heapMb: 2048 })
+`
+  )
+  const { message, printed } = yield* runTlc({
+    jar,
+    dir,
+    module: "CheckObserved",
+    library: spec,
+    workers: 1,
+    heapMb: 2048
+  })
   const verdicts = new Map(printed.map((text) => {
     const [word, trace, line] = parseValue(text) as readonly [string, number, number]
     return [trace, word === "ACCEPTED" ? 0 : line]
   }))
-  if (verdicts.size !== traces.length) throw new Error(`TLC has judged ${verdicts.size} of ${traces.length} traces: ${message ?? ""}`)
+  if (verdicts.size !== traces.length)
+    throw new Error(`TLC has judged ${verdicts.size} of ${traces.length} traces: ${message ?? ""}`)
   return traces.map((_, n) => verdicts.get(n + 1)!)
 }, Effect.scoped)
 
@@ -112,10 +124,13 @@ export const watchModel = Effect.fnUntraced(function*(jar: string, model: RaftSp
   yield* files.copyFile(join(import.meta.dirname, "Watched.tla"), join(dir, "Watched.tla"))
   // What is checked of the model itself comes after its constants.
   const [constants] = cfg.split(/VIEW|CHECK_DEADLOCK/) as [string]
-  yield* files.writeFileString(join(dir, "Watched.cfg"), `${constants.replace("SPECIFICATION MCSpec", "SPECIFICATION WatchedSpec")}
+  yield* files.writeFileString(
+    join(dir, "Watched.cfg"),
+    `${constants.replace("SPECIFICATION MCSpec", "SPECIFICATION WatchedSpec")}
   Lazy = ${toTla(lazy)}
 INVARIANT Accepted
 CHECK_DEADLOCK FALSE
-`)
+`
+  )
   return yield* runTlc({ jar, dir, module: "Watched", library: spec, workers: 1, heapMb: 3072 })
 }, Effect.scoped)

@@ -36,9 +36,12 @@ export interface Found {
 const follows = new Set(consequences)
 
 const permutations = (items: ReadonlyArray<number>): ReadonlyArray<ReadonlyArray<number>> =>
-  items.length === 0 ? [[]] : items.flatMap((item, n) => permutations(items.toSpliced(n, 1)).map((rest) => [item, ...rest]))
+  items.length === 0
+    ? [[]]
+    : items.flatMap((item, n) => permutations(items.toSpliced(n, 1)).map((rest) => [item, ...rest]))
 
-const range = (from: number, to: number): ReadonlyArray<number> => Array.from({ length: Math.max(0, to - from + 1) }, (_, n) => from + n)
+const range = (from: number, to: number): ReadonlyArray<number> =>
+  Array.from({ length: Math.max(0, to - from + 1) }, (_, n) => from + n)
 
 export const explore = (bounds: Bounds, onProgress: (states: number) => void = () => {}): Found => {
   const { bootstrap = empty, but, entries, servers: count, terms } = bounds
@@ -48,8 +51,27 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
   const numbers = new Map<Id | undefined, number>([[undefined, 0], ...ids.map((id, n) => [id, n + 1] as const)])
   const nameOf = (number: number): Id | undefined => number === 0 ? undefined : ids[number - 1]
   const orders = permutations(range(1, count)).map((order) => [0, ...order])
-  const lookOf = (node: Id, term: number, vote: Id | undefined, leader: boolean, last: Log, commit = 0): Observation =>
-    ({ node, term, vote, leader, last, saved: last[0], commit, restart: false, members, written: undefined, file: "", line: 0 })
+  const lookOf = (
+    node: Id,
+    term: number,
+    vote: Id | undefined,
+    leader: boolean,
+    last: Log,
+    commit = 0
+  ): Observation => ({
+    node,
+    term,
+    vote,
+    leader,
+    last,
+    saved: last[0],
+    commit,
+    restart: false,
+    members,
+    written: undefined,
+    file: "",
+    line: 0
+  })
 
   /** All that is known, with the servers renamed, as text. */
   const textIn = (f: Facts, order: ReadonlyArray<number>): string => {
@@ -57,7 +79,8 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
     const looks = [...f.seen.values()].sort((a, b) => number(a.node) - number(b.node))
     const isOpen = (t: number) => t > 0 && !f.leaders.has(t) && looks.some(({ term }) => term <= t)
     const codes: Array<number> = []
-    for (const { last, leader, term, vote } of looks) codes.push(term, isOpen(term) ? number(vote) : 0, leader ? 1 : 0, ...last)
+    for (const { last, leader, term, vote } of looks)
+      codes.push(term, isOpen(term) ? number(vote) : 0, leader ? 1 : 0, ...last)
     const [committed] = f.committed.log
     codes.push(...f.committed.log, f.committed.by)
     for (let t = 1; t <= terms; t++) {
@@ -74,9 +97,13 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
     const moves = new Set<string>()
     for (const [id, those] of f.moves) {
       for (const { after, before } of those) {
-        const isCampaign = after.vote === id && isOpen(after.term) && !(before.term === after.term && before.vote === id)
+        const isCampaign = after.vote === id && isOpen(after.term)
+          && !(before.term === after.term && before.vote === id)
         const passes = range(before.term, after.term - 1).some(isOpen)
-        if (isCampaign || passes) moves.add(String.fromCharCode(number(id), before.term, ...before.last, after.term, isCampaign ? 1 : 0, ...after.last))
+        if (isCampaign || passes)
+          moves.add(
+            String.fromCharCode(number(id), before.term, ...before.last, after.term, isCampaign ? 1 : 0, ...after.last)
+          )
       }
     }
     return String.fromCharCode(...codes) + [...moves].sort().join("")
@@ -108,22 +135,30 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
     return f
   }
 
-  const logs: ReadonlyArray<Log> = [empty, ...range(1, entries).flatMap((index) =>
-    range(index <= bootstrap[0] ? 0 : 1, terms).map((term): Log => [index, term])
-  )]
+  const logs: ReadonlyArray<Log> = [
+    empty,
+    ...range(1, entries).flatMap((index) =>
+      range(index <= bootstrap[0] ? 0 : 1, terms).map((term): Log => [index, term])
+    )
+  ]
 
   /** What may come next, whether it is allowed or not, but for what the first three rules forbid at once. */
   const nexts = function*(f: Facts): Generator<Observation> {
     const [committed] = f.committed.log
     for (const a of f.seen.values()) {
       for (let term = Math.max(1, a.term); term <= terms; term++) {
-        const votes = f.leaders.has(term) ? [undefined] : term === a.term && a.vote !== undefined ? [a.vote] : [undefined, ...ids]
+        const votes = f.leaders.has(term)
+          ? [undefined]
+          : term === a.term && a.vote !== undefined
+          ? [a.vote]
+          : [undefined, ...ids]
         for (const vote of votes) {
           for (const leader of vote === a.node || f.leaders.get(term)?.id === a.node ? [false, true] : [false]) {
             for (const last of logs) {
               if (last[1] > term) continue
               yield lookOf(a.node, term, vote, leader, last)
-              for (let commit = committed + 1; commit <= last[0]; commit++) yield lookOf(a.node, term, vote, leader, last, commit)
+              for (let commit = committed + 1; commit <= last[0]; commit++)
+                yield lookOf(a.node, term, vote, leader, last, commit)
             }
           }
         }
@@ -154,7 +189,8 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
       const vote = f.leaders.has(look.term) ? look.term === a.term ? a.vote : undefined : named(look.vote)
       const b = { ...look, node: a.node, vote }
       const broken = take(f, b, aside)
-      if (broken !== undefined) throw new Error(`states that aren't alike are taken for one: ${JSON.stringify(b)}: ${broken.why}`)
+      if (broken !== undefined)
+        throw new Error(`states that aren't alike are taken for one: ${JSON.stringify(b)}: ${broken.why}`)
       return b
     })
   }
@@ -164,7 +200,8 @@ export const explore = (bounds: Bounds, onProgress: (states: number) => void = (
     for (const b of nexts(f)) {
       const broken = take(f, b, asked)
       if (broken !== undefined) {
-        if (follows.has(broken.by) && take(f, b, aside) === undefined) return { states: states.size, looks, broken: runOf(text, b) }
+        if (follows.has(broken.by) && take(f, b, aside) === undefined)
+          return { states: states.size, looks, broken: runOf(text, b) }
         continue
       }
       looks++
@@ -187,11 +224,21 @@ if (import.meta.main) {
       but: { type: "string" }
     }
   })
-  const bounds = { servers: Number(values.servers), terms: Number(values.terms), entries: Number(values.entries), but: values.but as RuleName | undefined }
+  const bounds = {
+    servers: Number(values.servers),
+    terms: Number(values.terms),
+    entries: Number(values.entries),
+    but: values.but as RuleName | undefined
+  }
   const [index = 0, term = 0] = values.bootstrap.split(",").map(Number)
   const onProgress = (done: number): void => console.error(grouped(done))
   const { broken, looks, states } = explore({ ...bounds, bootstrap: [index, term] }, onProgress)
-  for (const { commit, last, leader, node, term, vote } of broken ?? []) console.log(JSON.stringify({ node, term, vote, leader, last, commit }))
-  console.log(`${grouped(states)} states, ${grouped(looks)} lines accepted, ${broken === undefined ? "none" : "the last of these"} against Figure 3`)
+  for (const { commit, last, leader, node, term, vote } of broken ?? [])
+    console.log(JSON.stringify({ node, term, vote, leader, last, commit }))
+  console.log(
+    `${grouped(states)} states, ${grouped(looks)} lines accepted, ${
+      broken === undefined ? "none" : "the last of these"
+    } against Figure 3`
+  )
   if (broken !== undefined) process.exitCode = 1
 }

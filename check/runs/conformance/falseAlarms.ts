@@ -33,12 +33,16 @@ export interface Known {
   readonly why: string
 }
 
-const sorted = <K extends Id | number, V>(facts: ReadonlyMap<K, V>): ReadonlyArray<readonly [K, V]> => [...facts].sort(([a], [b]) => (a < b ? -1 : 1))
+const sorted = <K extends Id | number, V>(facts: ReadonlyMap<K, V>): ReadonlyArray<readonly [K, V]> =>
+  [...facts].sort(([a], [b]) => (a < b ? -1 : 1))
 
 const textOf = (f: Facts): string =>
   JSON.stringify([
     sorted(f.leaders).map(([term, { base, id, log, more }]) => [term, { id, base, log, more }]),
-    sorted(f.moves).map(([id, moves]) => [id, moves.map((move) => [move.before, move.after].map(({ last, node, term, vote }) => ({ node, term, vote, last })))]),
+    sorted(f.moves).map(([id, moves]) => [
+      id,
+      moves.map((move) => [move.before, move.after].map(({ last, node, term, vote }) => ({ node, term, vote, last })))
+    ]),
     sorted(f.votes).map(([term, votes]) => [term, sorted(votes)]),
     sorted(f.held).map(([term, held]) => [term, sorted(held)]),
     f.committed.log,
@@ -80,7 +84,11 @@ export const watched = (spec: RaftSpec, model: RaftModel = raftModel(spec)): Mod
   const why = looks.map((look) => take(f, look)?.why).find((reason) => reason !== undefined) ?? ""
 
   /** A line may be left out where no message leaves, and the members stay. */
-  const outcome = (a: Watched, { actor, sends }: Outcome<Server, Message>, isTold: boolean): Outcome<Watched, Message> => {
+  const outcome = (
+    a: Watched,
+    { actor, sends }: Outcome<Server, Message>,
+    isTold: boolean
+  ): Outcome<Watched, Message> => {
     const look = lookOf(actor)
     const isQuiet = sends.length === 0 && !isTold && JSON.stringify(look.members) === JSON.stringify(a.look.members)
     return { actor: { server: actor, look: isQuiet ? a.look : look }, sends }
@@ -88,10 +96,16 @@ export const watched = (spec: RaftSpec, model: RaftModel = raftModel(spec)): Mod
   return {
     name: spec.name,
     actors: model.actors,
-    root: { ...model.root, actors: model.root.actors.map((server) => ({ server, look: lookOf(server) })), ghost: { facts: textOf(f), why } },
+    root: {
+      ...model.root,
+      actors: model.root.actors.map((server) => ({ server, look: lookOf(server) })),
+      ghost: { facts: textOf(f), why }
+    },
     actions: [
       ...model.actions.map(({ name, outcomes, ...rest }) => ({
-        ...rest, name, outcomes: (a: Watched) => outcomes(a.server).map((step) => outcome(a, step, name === restarts))
+        ...rest,
+        name,
+        outcomes: (a: Watched) => outcomes(a.server).map((step) => outcome(a, step, name === restarts))
       })),
       { name: "look", outcomes: (a) => [{ actor: { ...a, look: lookOf(a.server) }, sends: [] }] }
     ],
@@ -118,11 +132,17 @@ export type Seen = Result<Watched, Message, Known>
 
 /** The reason for an alarm; `undefined` if there was no alarm. */
 export const alarmOf = ({ violations: [violation] }: Seen): string | undefined =>
-  violation === undefined ? undefined : "trace" in violation && violation.kind === "property" ? violation.trace.at(-1)!.world.ghost.why : violation.name
+  violation === undefined
+    ? undefined
+    : "trace" in violation && violation.kind === "property"
+    ? violation.trace.at(-1)!.world.ghost.why
+    : violation.name
 
 if (import.meta.main) {
   const names = process.argv.slice(2)
-  const models = loadModels().filter((spec): spec is RaftSpec => spec.layer === "raft" && (names.length === 0 || names.includes(spec.name)))
+  const models = loadModels().filter((spec): spec is RaftSpec =>
+    spec.layer === "raft" && (names.length === 0 || names.includes(spec.name))
+  )
   const rows: Array<ReadonlyArray<string>> = []
   for (const spec of models) {
     const { result } = await explore(watched(spec))

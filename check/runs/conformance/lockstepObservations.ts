@@ -25,8 +25,13 @@ export const lookOf = (s: Server, restart = false, file = "", line = 0): Observa
 /** The reason and the line at which a trace fails to conform; `undefined` if the trace conforms. */
 export const firstViolationIn = (trace: Trace): (Broken & { readonly look: Observation }) | undefined => {
   const firsts = new Map<string, Observation>()
-  for (const { before } of trace.steps) if (!firsts.has(before.id)) firsts.set(before.id, lookOf(before, false, trace.file, 1))
-  const named = new Set(trace.steps.flatMap(({ after }) => [...after.votedFor === null ? [] : [after.votedFor], ...InForce(after).voters.flat()]))
+  for (const { before } of trace.steps)
+    if (!firsts.has(before.id)) firsts.set(before.id, lookOf(before, false, trace.file, 1))
+  const named = new Set(
+    trace.steps.flatMap((
+      { after }
+    ) => [...after.votedFor === null ? [] : [after.votedFor], ...InForce(after).voters.flat()])
+  )
   const f = new Facts([...firsts.keys()], { silent: new Set([...named].filter((id) => !firsts.has(id))) })
   for (const look of firsts.values()) begin(f, look)
   for (const { action, after, line } of trace.steps) {

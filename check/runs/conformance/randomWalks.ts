@@ -26,15 +26,27 @@ export interface Walk {
 /** What servers begin with. */
 const startOf = (servers: ReadonlyArray<string>, last: Log): ReadonlyArray<Observation> =>
   servers.map((node) => ({
-    node, term: 0, vote: undefined, leader: false, last, saved: last[0], commit: 0, restart: false,
-    members: [servers], written: undefined, file: "", line: 0
+    node,
+    term: 0,
+    vote: undefined,
+    leader: false,
+    last,
+    saved: last[0],
+    commit: 0,
+    restart: false,
+    members: [servers],
+    written: undefined,
+    file: "",
+    line: 0
   }))
 
 /** The logs that a walk may begin with: none, a placeholder of term 0, or bootstrap entries of term 1. */
 const beginnings: ReadonlyArray<Log> = [empty, empty, [1, 0], [2, 1]]
 
-const settingOf = (servers: ReadonlyArray<string>, last: Log): Setting =>
-  ({ bootstrap: last[0] === 0 ? [] : [last], members: [servers] })
+const settingOf = (servers: ReadonlyArray<string>, last: Log): Setting => ({
+  bootstrap: last[0] === 0 ? [] : [last],
+  members: [servers]
+})
 
 const nameServers = (count: number): ReadonlyArray<string> => Array.from({ length: count }, (_, n) => `s${n + 1}`)
 
@@ -42,13 +54,15 @@ const follows = new Set(consequences)
 
 /** Figure 3, asked of the lines themselves: a term has one leader, and all apply the same entries. */
 const isAgainst = (f: Facts, b: Observation, lines: ReadonlyArray<Observation>): boolean =>
-  (b.leader && lines.some(({ leader, node, term }) => leader && term === b.term && node !== b.node)) ||
-  !begins(f, [b.commit, termAt(f, b.last, b.commit)], f.committed.log)
+  (b.leader && lines.some(({ leader, node, term }) => leader && term === b.term && node !== b.node))
+  || !begins(f, [b.commit, termAt(f, b.last, b.commit)], f.committed.log)
 
 /** Whether a second leader of a term is elected as the first was, by votes that lines show: then who votes has voted twice. */
 const isElectedTwice = (f: Facts, b: Observation, lines: ReadonlyArray<Observation>): boolean =>
   [b.node, f.leaders.get(b.term)?.id].every((id) => {
-    const voters = new Set([...lines, b].filter(({ term, vote }) => term === b.term && vote === id).map(({ node }) => node))
+    const voters = new Set(
+      [...lines, b].filter(({ term, vote }) => term === b.term && vote === id).map(({ node }) => node)
+    )
     return voters.size * 2 > f.servers.length
   })
 
@@ -115,7 +129,14 @@ const isPossible = (f: Facts, { last, leader, term, vote }: Observation): boolea
   (term > 0 || (vote === undefined && !leader)) && last[1] >= 0 && (last[1] <= term || isBootstrap(f, last))
 
 /** A walk of so many tries. `but`: a rule that is set aside. */
-export const walk = (seed: number, { but, servers: count = 3, tries = 300 }: { readonly but?: RuleName; readonly servers?: number; readonly tries?: number } = {}): Walk => {
+export const walk = (
+  seed: number,
+  { but, servers: count = 3, tries = 300 }: {
+    readonly but?: RuleName
+    readonly servers?: number
+    readonly tries?: number
+  } = {}
+): Walk => {
   const random = new Random(seed)
   const servers = nameServers(count)
   const last = beginnings[seed % beginnings.length]!
@@ -131,7 +152,8 @@ export const walk = (seed: number, { but, servers: count = 3, tries = 300 }: { r
     const before = f.committed.log[0]
     const broken = take(f, b, aside)
     if (broken !== undefined) {
-      if (broken.by === "OneLeader" && isElectedTwice(f, b, lines)) return { accepted: lines.length, commits, broken: [...lines, b] }
+      if (broken.by === "OneLeader" && isElectedTwice(f, b, lines))
+        return { accepted: lines.length, commits, broken: [...lines, b] }
       if (!follows.has(broken.by) || take(f, b, new Set([...aside, ...consequences])) !== undefined) continue
       return { accepted: lines.length, commits, broken: [...lines, b] }
     }
@@ -165,7 +187,12 @@ export const refusedAfter = (seed: number, accepted: number): Run => {
 
 if (import.meta.main) {
   const { values } = parseArgs({
-    options: { walks: { type: "string", default: "1000" }, servers: { type: "string", default: "3" }, seed: { type: "string", default: "1" }, but: { type: "string" } }
+    options: {
+      walks: { type: "string", default: "1000" },
+      servers: { type: "string", default: "3" },
+      seed: { type: "string", default: "1" },
+      but: { type: "string" }
+    }
   })
   const [walks, servers, first] = [Number(values.walks), Number(values.servers), Number(values.seed)]
   let [accepted, commits, broken] = [0, 0, 0]
@@ -174,9 +201,14 @@ if (import.meta.main) {
     accepted += found.accepted
     commits += found.commits
     if (found.broken !== undefined && broken++ === 0) {
-      for (const { commit, last, leader, node, restart, term, vote } of found.broken) console.log(JSON.stringify({ node, restart, term, vote, leader, last, commit }))
+      for (const { commit, last, leader, node, restart, term, vote } of found.broken)
+        console.log(JSON.stringify({ node, restart, term, vote, leader, last, commit }))
       console.log(`walk ${seed}`)
     }
   }
-  console.log(`${grouped(walks)} walks, ${grouped(accepted)} lines accepted, ${grouped(commits)} commits, ${grouped(broken)} walks end against Figure 3`)
+  console.log(
+    `${grouped(walks)} walks, ${grouped(accepted)} lines accepted, ${grouped(commits)} commits, ${
+      grouped(broken)
+    } walks end against Figure 3`
+  )
 }

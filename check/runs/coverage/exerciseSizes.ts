@@ -15,7 +15,12 @@ const { apply, encode, init, piecesOf } = mapMachine
 // Two of the keys have one hash.
 const keys = ["costarring", "liquid", ...Array.from({ length: 700 }, (_, n) => `k${n}`)]
 const operations: ReadonlyArray<Operation> = [
-  { op: "swap", from: [["k", null]], to: keys.map((key) => [key, "x".repeat(100)]), lives: [["k1", Number.MAX_SAFE_INTEGER]] },
+  {
+    op: "swap",
+    from: [["k", null]],
+    to: keys.map((key) => [key, "x".repeat(100)]),
+    lives: [["k1", Number.MAX_SAFE_INTEGER]]
+  },
   { op: "get", key: "k1" },
   { op: "get", key: "none" },
   { op: "append", key: "k1", value: "y" },
@@ -27,7 +32,13 @@ const operations: ReadonlyArray<Operation> = [
 ]
 const requests: ReadonlyArray<Request> = [
   { type: "open", timeout: 99 },
-  ...operations.map((operation, n): Request => ({ type: "command", session: 1, seq: n + 1, first: n < 7 ? 1 : 3, operation }))
+  ...operations.map((operation, n): Request => ({
+    type: "command",
+    session: 1,
+    seq: n + 1,
+    first: n < 7 ? 1 : 3,
+    operation
+  }))
 ]
 let state = init
 for (const [n, request] of requests.entries()) {

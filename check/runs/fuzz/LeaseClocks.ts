@@ -43,7 +43,9 @@ export class Clocks {
   /** The event as time has it; `undefined`: it is too early for that. */
   timed(event: Event): Event | undefined {
     if (event.type === "heartbeat") return { ...event, now: this.now(event.server) }
-    return (event.type === "timeout" || event.type === "contact-lost") && this.isSilent(event.server) ? undefined : event
+    return (event.type === "timeout" || event.type === "contact-lost") && this.isSilent(event.server)
+      ? undefined
+      : event
   }
 
   /** Whatever starts the election timer anew begins the silence anew. */

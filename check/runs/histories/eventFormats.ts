@@ -29,7 +29,11 @@ const eventsOf = (operations: Iterable<Operation>): ReadonlyArray<Event> => {
 }
 
 const edn = (value: Json): string =>
-  value === null ? "nil" : Array.isArray(value) ? `[${(value as ReadonlyArray<Json>).map(edn).join(" ")}]` : JSON.stringify(value)
+  value === null
+    ? "nil"
+    : Array.isArray(value)
+    ? `[${(value as ReadonlyArray<Json>).map(edn).join(" ")}]`
+    : JSON.stringify(value)
 
 /** A history as a file of this format has it. Where there are several keys, Jepsen's formats have them in the values: `[key value]`. */
 export const inFormat = (operations: Iterable<Operation>, format: EventFormat): string => {
@@ -38,12 +42,19 @@ export const inFormat = (operations: Iterable<Operation>, format: EventFormat): 
   const valueOf = ({ key, value }: Event): Json => (isKeyed ? [key, value] : value)
   switch (format) {
     case "jepsen-json":
-      return `[${events.map((x, index) => JSON.stringify({ index, process: x.process, type: x.type, f: x.f, value: valueOf(x) })).join(",\n")}]\n`
+      return `[${
+        events.map((x, index) => JSON.stringify({ index, process: x.process, type: x.type, f: x.f, value: valueOf(x) }))
+          .join(",\n")
+      }]\n`
     case "jepsen-edn":
-      return events.map((x, index) => `{:index ${index}, :process ${x.process}, :type :${x.type}, :f :${x.f}, :value ${edn(valueOf(x))}}\n`).join("")
+      return events.map((x, index) =>
+        `{:index ${index}, :process ${x.process}, :type :${x.type}, :f :${x.f}, :value ${edn(valueOf(x))}}\n`
+      ).join("")
     case "jepsen-log":
       return events.map((x) => `INFO  jepsen.util - ${x.process}\t:${x.type}\t:${x.f}\t${edn(valueOf(x))}\n`).join("")
     case "porcupine":
-      return events.map((x) => `{:process ${x.process}, :type :${x.type}, :f :${x.f}, :key ${JSON.stringify(x.key)}, :value ${edn(x.value)}}\n`).join("")
+      return events.map((x) =>
+        `{:process ${x.process}, :type :${x.type}, :f :${x.f}, :key ${JSON.stringify(x.key)}, :value ${edn(x.value)}}\n`
+      ).join("")
   }
 }

@@ -111,7 +111,13 @@ export class Client {
       const at = history.length
       const client = this.#idle.pop() ?? this.#service.process()
       const call: Operation = {
-        client, op, key, value: argumentOf(asked), call: this.#service.now(), return: null, output: null
+        client,
+        op,
+        key,
+        value: argumentOf(asked),
+        call: this.#service.now(),
+        return: null,
+        output: null
       }
       history.push(call)
       const said = call.value === null ? "" : JSON.stringify(call.value)

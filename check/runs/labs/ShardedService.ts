@@ -44,20 +44,27 @@ const groupsOf = (sizes: ReadonlyArray<number>): ReadonlyMap<GroupId, ReadonlyAr
 /** One for each shard, in their order, and again, so many times. */
 const keysOfShards = (times: number, prefix = "k"): ReadonlyArray<string> => {
   const found = Array.from({ length: shards }, (): Array<string> => [])
-  for (let n = 0; found.some(({ length }) => length < times); n++) found[shardOf(`${prefix}${n}`, shards) - 1]!.push(`${prefix}${n}`)
+  for (let n = 0; found.some(({ length }) => length < times); n++)
+    found[shardOf(`${prefix}${n}`, shards) - 1]!.push(`${prefix}${n}`)
   return Array.from({ length: times }, (_, n) => found.map((keys) => keys[n]!)).flat()
 }
 
 export class ShardedService extends LabClients<ShardedSimulation> {
-  constructor(configuration: Configuration, seed: number, { groups: sizes, pieceSize = 100, unreliable: isUnreliable }: SharedOptions) {
+  constructor(
+    configuration: Configuration,
+    seed: number,
+    { groups: sizes, pieceSize = 100, unreliable: isUnreliable }: SharedOptions
+  ) {
     const groups = groupsOf(sizes)
-    super(new ShardedSimulation({
-      ...chanceOf(seed),
-      sharing: { shards, groups, controller },
-      pieceSize,
-      configuration: { ...configuration, servers: [...controller, ...[...groups.values()].flat()] },
-      conditions: isUnreliable === true ? unreliable : inOrder
-    }))
+    super(
+      new ShardedSimulation({
+        ...chanceOf(seed),
+        sharing: { shards, groups, controller },
+        pieceSize,
+        configuration: { ...configuration, servers: [...controller, ...[...groups.values()].flat()] },
+        conditions: isUnreliable === true ? unreliable : inOrder
+      })
+    )
   }
 
   get config(): Config {
@@ -72,7 +79,10 @@ export class ShardedService extends LabClients<ShardedSimulation> {
     let mayBeDone = false
     while ((outcome = yield* wish(this.world, wished, 30_000))?.type === "unknown") mayBeDone = true
     if (outcome?.type === "done") return outcome.config
-    this.expect(mayBeDone && outcome?.type === "refused", `${JSON.stringify(wished)} is done, not ${JSON.stringify(outcome)}`)
+    this.expect(
+      mayBeDone && outcome?.type === "refused",
+      `${JSON.stringify(wished)} is done, not ${JSON.stringify(outcome)}`
+    )
     return this.config
   })
 
@@ -122,7 +132,11 @@ export class ShardedService extends LabClients<ShardedSimulation> {
   }
 
   /** So many for each shard, each with its own value. */
-  fill(client: Client, times = 1, value: (key: string) => string = (key) => `value of ${key}`): Effect.Effect<ReadonlyMap<string, string>, ClerkError> {
+  fill(
+    client: Client,
+    times = 1,
+    value: (key: string) => string = (key) => `value of ${key}`
+  ): Effect.Effect<ReadonlyMap<string, string>, ClerkError> {
     const keys = keysOfShards(times)
     return Effect.as(
       Effect.forEach(keys, (key) => client.put(key, value(key)), { concurrency: shards }),
@@ -132,12 +146,20 @@ export class ShardedService extends LabClients<ShardedSimulation> {
 
   /** Everybody is there, with the value that it should have. */
   check(client: Client, values: ReadonlyMap<string, string>): Effect.Effect<void, ClerkError> {
-    return Effect.forEach(values, ([key, value]) =>
-      Effect.map(client.get(key), (found) => this.expect(found === value, `${key} is ${value}, not ${found}`)), { concurrency: shards, discard: true })
+    return Effect.forEach(
+      values,
+      ([key, value]) =>
+        Effect.map(client.get(key), (found) => this.expect(found === value, `${key} is ${value}, not ${found}`)),
+      { concurrency: shards, discard: true }
+    )
   }
 
   /** The same, and then each is made longer; what they are now. */
-  extend(client: Client, values: ReadonlyMap<string, string>, by: string): Effect.Effect<ReadonlyMap<string, string>, ClerkError> {
+  extend(
+    client: Client,
+    values: ReadonlyMap<string, string>,
+    by: string
+  ): Effect.Effect<ReadonlyMap<string, string>, ClerkError> {
     return Effect.andThen(
       this.check(client, values),
       Effect.as(
@@ -153,45 +175,57 @@ export class ShardedService extends LabClients<ShardedSimulation> {
   }
 
   /** While these groups are down, keys are read that are not theirs, within 2 s, and no others. */
-  readonly downCheck = Effect.fnUntraced({ self: this }, function*(this: ShardedService, values: ReadonlyMap<string, string>, ...groups: ReadonlyArray<GroupId>) {
-    this.down(...groups)
-    const readers = yield* this.clients(values.size, { patience: 2000 })
-    const read = new Set<string>()
-    yield* Effect.forEach([...values], ([key, value], n) =>
-      Effect.match(readers[n]!.get(key), {
-        onFailure: () => {},
-        onSuccess: (found) => {
-          this.expect(found === value, `${key} is ${value}, not ${found}`)
-          read.add(key)
-        }
-      }), { concurrency: "unbounded" })
-    for (const key of values.keys()) {
-      const holder = this.holderOf(key)!
-      this.expect(read.has(key) !== groups.includes(holder), `${key} of group ${holder} is ${read.has(key) ? "" : "not "}read while ${groups.join(" and ")} are down`)
+  readonly downCheck = Effect.fnUntraced(
+    { self: this },
+    function*(this: ShardedService, values: ReadonlyMap<string, string>, ...groups: ReadonlyArray<GroupId>) {
+      this.down(...groups)
+      const readers = yield* this.clients(values.size, { patience: 2000 })
+      const read = new Set<string>()
+      yield* Effect.forEach([...values], ([key, value], n) =>
+        Effect.match(readers[n]!.get(key), {
+          onFailure: () => {},
+          onSuccess: (found) => {
+            this.expect(found === value, `${key} is ${value}, not ${found}`)
+            read.add(key)
+          }
+        }), { concurrency: "unbounded" })
+      for (const key of values.keys()) {
+        const holder = this.holderOf(key)!
+        this.expect(
+          read.has(key) !== groups.includes(holder),
+          `${key} of group ${holder} is ${read.has(key) ? "" : "not "}read while ${groups.join(" and ")} are down`
+        )
+      }
+      return read.size
     }
-    return read.size
-  })
+  )
 
   /** Somebody for each shard, who appends to a key of it again and again; the result ends that, and checks what has come of it. */
   readonly appenders = Effect.fnUntraced({ self: this }, function*(this: ShardedService, pause: number) {
     let goesOn = true
     const clients = yield* this.clients(shards)
-    const fibers = yield* Effect.forEach(keysOfShards(1, "a"), (key, n) =>
-      Effect.forkChild(Effect.gen({ self: this }, function*() {
-        const client = clients[n]!
-        let expected = ""
-        for (let k = 0; goesOn; k++) {
-          yield* client.append(key, `${k} `)
-          expected += `${k} `
-          yield* Effect.sleep(pause)
-        }
-        const found = yield* client.get(key)
-        this.expect(found === expected, `what was appended to ${key} is there once: ${expected}, not ${found}`)
-        return expected.split(" ").length - 1
-      })))
+    const fibers = yield* Effect.forEach(
+      keysOfShards(1, "a"),
+      (key, n) =>
+        Effect.forkChild(Effect.gen({ self: this }, function*() {
+          const client = clients[n]!
+          let expected = ""
+          for (let k = 0; goesOn; k++) {
+            yield* client.append(key, `${k} `)
+            expected += `${k} `
+            yield* Effect.sleep(pause)
+          }
+          const found = yield* client.get(key)
+          this.expect(found === expected, `what was appended to ${key} is there once: ${expected}, not ${found}`)
+          return expected.split(" ").length - 1
+        }))
+    )
     return Effect.suspend(() => {
       goesOn = false
-      return Effect.map(Effect.forEach(fibers, (fiber) => Fiber.join(fiber)), (counts) => counts.reduce((sum, n) => sum + n, 0))
+      return Effect.map(
+        Effect.forEach(fibers, (fiber) => Fiber.join(fiber)),
+        (counts) => counts.reduce((sum, n) => sum + n, 0)
+      )
     })
   })
 
@@ -205,7 +239,10 @@ export class ShardedService extends LabClients<ShardedSimulation> {
   /** Of the server's log and its snapshot. */
   storedBytes(g: GroupId, id: ServerId): { readonly log: number; readonly snapshot: number } {
     const { log, snapshot } = this.world.groups.get(g)!.disks.get(id)!
-    return { log: Buffer.byteLength(JSON.stringify(log)), snapshot: snapshot.data.reduce((sum, piece) => sum + Buffer.byteLength(piece), 0) }
+    return {
+      log: Buffer.byteLength(JSON.stringify(log)),
+      snapshot: snapshot.data.reduce((sum, piece) => sum + Buffer.byteLength(piece), 0)
+    }
   }
 }
 

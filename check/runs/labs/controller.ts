@@ -9,23 +9,38 @@ import type { ShardedService } from "./ShardedService.ts"
 
 /** These take part, and have the shards evenly. */
 const isEven = (s: ShardedService, config: Config, ...groups: ReadonlyArray<GroupId>): void => {
-  s.expect(isDeepStrictEqual(config.groups, [...groups].sort((a, b) => a - b)), `${groups.join(" ")} take part, not ${config.groups.join(" ")}`)
+  s.expect(
+    isDeepStrictEqual(config.groups, [...groups].sort((a, b) => a - b)),
+    `${groups.join(" ")} take part, not ${config.groups.join(" ")}`
+  )
   if (groups.length === 0) return
   const loads = groups.map((g) => shardsOf(config.holder, g).length)
   const all = loads.reduce((sum, n) => sum + n, 0)
-  s.expect(all === config.holder.length && Math.max(...loads) - Math.min(...loads) <= 1, `shards are shared out evenly: ${config.holder.join(" ")}`)
+  s.expect(
+    all === config.holder.length && Math.max(...loads) - Math.min(...loads) <= 1,
+    `shards are shared out evenly: ${config.holder.join(" ")}`
+  )
 }
 
 /** No shard has moved between groups that take part in both. */
 const isMinimal = (s: ShardedService, before: Config, after: Config): void => {
   const both = before.groups.filter((g) => after.groups.includes(g))
-  const moved = before.holder.filter((g, n) => both.includes(g!) && both.includes(after.holder[n]!) && g !== after.holder[n])
-  s.expect(moved.length === 0, `no shard moves without need: ${before.holder.join(" ")} becomes ${after.holder.join(" ")}`)
+  const moved = before.holder.filter((g, n) =>
+    both.includes(g!) && both.includes(after.holder[n]!) && g !== after.holder[n]
+  )
+  s.expect(
+    moved.length === 0,
+    `no shard moves without need: ${before.holder.join(" ")} becomes ${after.holder.join(" ")}`
+  )
 }
 
 /** As each of the controller's servers has it that is up. */
 const known = Effect.fnUntraced(function*(s: ShardedService, num: number) {
-  yield* s.world.until(() => s.world.sharing.controller.every((id) => !s.world.isUp(id) || s.world.program(id)?.shards.catalogue.at(num) !== undefined))
+  yield* s.world.until(() =>
+    s.world.sharing.controller.every((id) =>
+      !s.world.isUp(id) || s.world.program(id)?.shards.catalogue.at(num) !== undefined
+    )
+  )
   return s.world.sharing.controller.flatMap((id) => s.world.program(id)?.shards.catalogue.at(num) ?? [])
 })
 
@@ -33,54 +48,77 @@ const ten: ReadonlyArray<GroupId> = Array.from({ length: 10 }, (_, n) => n + 1)
 const alone = (count: number) => ({ groups: Array.from({ length: count }, () => 1) })
 
 export const controllerLabs: ReadonlyArray<Lab> = [
-  shardedService("C-1", "C-2 C-12 LeaveJoin: shards are shared out evenly, and old configurations stay as they were, whoever is down", function*(s) {
-    const all = [yield* s.join(1), yield* s.join(2), yield* s.leave(1), yield* s.leave(2)]
-    for (const [n, groups] of [[1], [1, 2], [2], []].entries()) isEven(s, all[n]!, ...groups)
-    for (const id of s.world.sharing.controller) {
-      s.world.crash(id)
-      for (const config of all) {
-        const found = yield* known(s, config.num)
-        s.expect(found.length === 2 && found.every((one) => isDeepStrictEqual(one, config)), `configuration ${config.num} is as it was while ${id} is down`)
+  shardedService(
+    "C-1",
+    "C-2 C-12 LeaveJoin: shards are shared out evenly, and old configurations stay as they were, whoever is down",
+    function*(s) {
+      const all = [yield* s.join(1), yield* s.join(2), yield* s.leave(1), yield* s.leave(2)]
+      for (const [n, groups] of [[1], [1, 2], [2], []].entries()) isEven(s, all[n]!, ...groups)
+      for (const id of s.world.sharing.controller) {
+        s.world.crash(id)
+        for (const config of all) {
+          const found = yield* known(s, config.num)
+          s.expect(
+            found.length === 2 && found.every((one) => isDeepStrictEqual(one, config)),
+            `configuration ${config.num} is as it was while ${id} is down`
+          )
+        }
+        s.world.start(id)
       }
-      s.world.start(id)
-    }
-  }, alone(2)),
+    },
+    alone(2)
+  ),
 
-  shardedService("C-3", "Move: shards go where they are told to, and the next group that joins evens that out", function*(s) {
-    yield* s.join(1, 2)
-    let last = 0
-    for (let shard = 1; shard <= 10; shard++) {
-      const g = shard <= 5 ? 1 : 2
-      if (s.config.holder[shard - 1] !== g) {
-        const { num } = yield* s.move(shard, g)
-        s.expect(num > last, "each move makes a new configuration")
-        last = num
+  shardedService(
+    "C-3",
+    "Move: shards go where they are told to, and the next group that joins evens that out",
+    function*(s) {
+      yield* s.join(1, 2)
+      let last = 0
+      for (let shard = 1; shard <= 10; shard++) {
+        const g = shard <= 5 ? 1 : 2
+        if (s.config.holder[shard - 1] !== g) {
+          const { num } = yield* s.move(shard, g)
+          s.expect(num > last, "each move makes a new configuration")
+          last = num
+        }
       }
-    }
-    s.expect(s.config.holder.join("") === "1111122222", `as told, not ${s.config.holder.join(" ")}`)
-    yield* s.move(6, 1)
-    s.expect(s.config.holder.join("") === "1111112222", "a move evens out nothing")
-    isEven(s, yield* s.join(3), 1, 2, 3)
-  }, alone(3)),
+      s.expect(s.config.holder.join("") === "1111122222", `as told, not ${s.config.holder.join(" ")}`)
+      yield* s.move(6, 1)
+      s.expect(s.config.holder.join("") === "1111112222", "a move evens out nothing")
+      isEven(s, yield* s.join(3), 1, 2, 3)
+    },
+    alone(3)
+  ),
 
-  shardedService("C-4", "C-9 ConcurrentLeaveJoin: of ten administrators at once each has what it asked for, also several groups at a time", function*(s) {
-    yield* Effect.forEach(ten, (g) =>
-      Effect.gen(function*() {
-        yield* s.join(g + 10, ...g % 2 === 0 ? [g] : [])
-        if (g % 2 === 1) yield* s.join(g)
-        yield* s.leave(g + 10)
-      }), { concurrency: "unbounded" })
-    isEven(s, s.config, ...ten)
-    s.expect(s.config.num === 25, `each change is made once: 25, not ${s.config.num}`)
-  }, alone(20)),
+  shardedService(
+    "C-4",
+    "C-9 ConcurrentLeaveJoin: of ten administrators at once each has what it asked for, also several groups at a time",
+    function*(s) {
+      yield* Effect.forEach(ten, (g) =>
+        Effect.gen(function*() {
+          yield* s.join(g + 10, ...g % 2 === 0 ? [g] : [])
+          if (g % 2 === 1) yield* s.join(g)
+          yield* s.leave(g + 10)
+        }), { concurrency: "unbounded" })
+      isEven(s, s.config, ...ten)
+      s.expect(s.config.num === 25, `each change is made once: 25, not ${s.config.num}`)
+    },
+    alone(20)
+  ),
 
-  shardedService("C-5", "C-6 C-8 C-10 MinimalTransfer: who joins or leaves, alone or with others, moves no shard between those who stay", function*(s) {
-    let before = yield* s.join(1, 2, 3, 4, 5)
-    for (const next of [s.join(6), s.join(7, 8), s.leave(1), s.leave(2, 8), s.join(1, 9), s.leave(3, 4, 5)]) {
-      const after = yield* next
-      isEven(s, after, ...after.groups)
-      isMinimal(s, before, after)
-      before = after
-    }
-  }, alone(9))
+  shardedService(
+    "C-5",
+    "C-6 C-8 C-10 MinimalTransfer: who joins or leaves, alone or with others, moves no shard between those who stay",
+    function*(s) {
+      let before = yield* s.join(1, 2, 3, 4, 5)
+      for (const next of [s.join(6), s.join(7, 8), s.leave(1), s.leave(2, 8), s.join(1, 9), s.leave(3, 4, 5)]) {
+        const after = yield* next
+        isEven(s, after, ...after.groups)
+        isMinimal(s, before, after)
+        before = after
+      }
+    },
+    alone(9)
+  )
 ]

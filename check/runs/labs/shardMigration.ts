@@ -25,26 +25,27 @@ const manyJoinLeave = function*(s: ShardedService): Effect.fn.Return<void, unkno
   yield* s.settled()
 }
 
-const clerksMeanwhile = (count: number) => function*(s: ShardedService): Effect.fn.Return<string, unknown> {
-  yield* s.join(1)
-  let goesOn = true
-  const clients = yield* s.clients(count)
-  const asking = yield* Effect.forEach(clients, (client, n) =>
-    Effect.forkChild(Effect.gen(function*() {
-      for (let k = 0; goesOn; k++) {
-        const key = `k${s.chance.below(5)}`
-        if (k % 2 === 0) yield* client.put(key, `${n}.${k}`)
-        else yield* client.get(key)
-        yield* Effect.sleep(s.chance.between(0, 60))
-      }
-    })))
-  yield* joinAndLeave(s, 500)
-  goesOn = false
-  yield* Effect.forEach(asking, Fiber.join)
-  s.heal()
-  yield* s.settled()
-  return `${s.history.length} operations`
-}
+const clerksMeanwhile = (count: number) =>
+  function*(s: ShardedService): Effect.fn.Return<string, unknown> {
+    yield* s.join(1)
+    let goesOn = true
+    const clients = yield* s.clients(count)
+    const asking = yield* Effect.forEach(clients, (client, n) =>
+      Effect.forkChild(Effect.gen(function*() {
+        for (let k = 0; goesOn; k++) {
+          const key = `k${s.chance.below(5)}`
+          if (k % 2 === 0) yield* client.put(key, `${n}.${k}`)
+          else yield* client.get(key)
+          yield* Effect.sleep(s.chance.between(0, 60))
+        }
+      })))
+    yield* joinAndLeave(s, 500)
+    goesOn = false
+    yield* Effect.forEach(asking, Fiber.join)
+    s.heal()
+    yield* s.settled()
+    return `${s.history.length} operations`
+  }
 
 /** Several administrators at once, each with its own group. */
 const concurrent = function*(s: ShardedService): Effect.fn.Return<string, unknown> {
@@ -61,7 +62,10 @@ const concurrent = function*(s: ShardedService): Effect.fn.Return<string, unknow
         changes++
       }
     }), { concurrency: "unbounded" })
-  s.expect(s.config.num === first + changes, `each number has one winner: ${changes} changes, and ${s.config.num - first} configurations`)
+  s.expect(
+    s.config.num === first + changes,
+    `each number has one winner: ${changes} changes, and ${s.config.num - first} configurations`
+  )
   s.heal()
   yield* s.settled(20_000)
   yield* s.check(client, values)
@@ -69,91 +73,138 @@ const concurrent = function*(s: ShardedService): Effect.fn.Return<string, unknow
 }
 
 /** Whoever leads the controller is cut off in the middle of a change, and comes back when another one has gone on. */
-const partitions = (rounds: number, withClients: boolean) => function*(s: ShardedService): Effect.fn.Return<string, unknown> {
-  const client = yield* s.client()
-  yield* s.join(1)
-  const values = yield* s.fill(client)
-  const end = withClients ? yield* s.appenders(100) : Effect.succeed(0)
-  for (let round = 0; round < rounds; round++) {
-    const change = yield* Effect.forkChild(round % 2 === 0 ? s.join(2) : s.leave(2))
-    yield* Effect.sleep(s.chance.between(0, 30))
-    const old = s.world.leaderOf(s.world.controller)!
-    s.world.disconnect(old)
-    yield* Fiber.join(change)
-    yield* s.settled()
-    s.world.connect(old)
-    yield* Effect.sleep(1000)
-  }
-  const appends = yield* end
-  if (!withClients) yield* s.check(client, values)
-  return withClients ? `${appends} appends` : `${s.config.num} configurations`
-}
-
-export const handovers: ReadonlyArray<Lab> = [
-  shardedService("S5-1", "S5-2 S5-3 S5-5 JoinLeaveBasic: the first group has all, a second one its half, and the last one all again", function*(s) {
-    const client = yield* s.client()
-    const { holder, num } = yield* s.join(1)
-    s.expect(num === 1 && holder.every((g) => g === 1), "the first configuration gives all shards to group 1")
-    const values = yield* s.fill(client, 2)
-    yield* s.settled()
-    s.world.crash(s.world.leaderOf(s.world.groups.get(1)!)!)
-    yield* s.check(client, values)
-    s.up(1)
-    s.expect((yield* s.join(2)).num === 2, "a join makes the next configuration")
-    yield* s.settled()
-    for (const g of [1, 2]) {
-      yield* s.downCheck(values, g)
-      s.up(g)
-    }
-    yield* s.leave(1)
-    yield* s.settled()
-    s.down(1)
-    yield* s.check(client, values)
-    s.up(1)
-    yield* s.join(1)
-    yield* s.settled()
-    yield* s.downCheck(values, 2)
-  }, { groups: [3, 3] }),
-
-  shardedService("S5-6", "ManyJoinLeaveReliable: groups join and leave every 200 ms", manyJoinLeave, four),
-  shardedService("S5-7", "ManyJoinLeaveUnreliable: the same on a network that loses", manyJoinLeave, { ...four, unreliable: true }),
-
-  shardedService("S5-8", "S5-9 ProgressShutdown: all groups crash; then two are down, and the keys of the others are read", function*(s) {
-    const client = yield* s.client()
-    yield* s.join(1, 2, 3, 4)
-    const values = yield* s.fill(client, 2)
-    yield* s.settled()
-    s.down(1, 2, 3, 4)
-    s.up(1, 2, 3, 4)
-    yield* s.check(client, values)
-    yield* s.downCheck(values, 1, 3)
-  }, four),
-
-  shardedService("S5-11", "OneConcurrentClerkReliable: what one client sees while groups join and leave", clerksMeanwhile(1), four),
-  shardedService("S5-12", "ManyConcurrentClerkReliable: what ten clients see", clerksMeanwhile(10), four),
-  shardedService("S5-13", "ConcurrentClerkUnreliable: the same on a network that loses", clerksMeanwhile(5), { ...four, unreliable: true }),
-
-  shardedService("S5-15", "W-7 JoinLeave: shards wait for a group that is down, for 2 s and more, and are there 2 s after it is up", function*(s) {
+const partitions = (rounds: number, withClients: boolean) =>
+  function*(s: ShardedService): Effect.fn.Return<string, unknown> {
     const client = yield* s.client()
     yield* s.join(1)
     const values = yield* s.fill(client)
-    yield* s.settled()
-    for (const [down, change] of [[1, s.join(2)], [2, s.leave(1)]] as const) {
-      s.down(down)
-      yield* change
-      const end = s.world.simulator.now + 2000
-      yield* s.world.until(() => s.world.isSettled || s.world.simulator.now > end)
-      s.expect(!s.world.isSettled, `no shard moves while group ${down} is down`)
-      s.up(down)
-      yield* s.settled(2000)
+    const end = withClients ? yield* s.appenders(100) : Effect.succeed(0)
+    for (let round = 0; round < rounds; round++) {
+      const change = yield* Effect.forkChild(round % 2 === 0 ? s.join(2) : s.leave(2))
+      yield* Effect.sleep(s.chance.between(0, 30))
+      const old = s.world.leaderOf(s.world.controller)!
+      s.world.disconnect(old)
+      yield* Fiber.join(change)
+      yield* s.settled()
+      s.world.connect(old)
+      yield* Effect.sleep(1000)
     }
-    yield* s.check(client, values)
-  }, { groups: [3, 3] }),
+    const appends = yield* end
+    if (!withClients) yield* s.check(client, values)
+    return withClients ? `${appends} appends` : `${s.config.num} configurations`
+  }
 
-  shardedService("S5-17", "ConcurrentReliable: several administrators at once; each number has one winner", concurrent, four),
-  shardedService("S5-18", "ConcurrentUnreliable: the same on a network that loses", concurrent, { ...four, unreliable: true }),
+export const handovers: ReadonlyArray<Lab> = [
+  shardedService(
+    "S5-1",
+    "S5-2 S5-3 S5-5 JoinLeaveBasic: the first group has all, a second one its half, and the last one all again",
+    function*(s) {
+      const client = yield* s.client()
+      const { holder, num } = yield* s.join(1)
+      s.expect(num === 1 && holder.every((g) => g === 1), "the first configuration gives all shards to group 1")
+      const values = yield* s.fill(client, 2)
+      yield* s.settled()
+      s.world.crash(s.world.leaderOf(s.world.groups.get(1)!)!)
+      yield* s.check(client, values)
+      s.up(1)
+      s.expect((yield* s.join(2)).num === 2, "a join makes the next configuration")
+      yield* s.settled()
+      for (const g of [1, 2]) {
+        yield* s.downCheck(values, g)
+        s.up(g)
+      }
+      yield* s.leave(1)
+      yield* s.settled()
+      s.down(1)
+      yield* s.check(client, values)
+      s.up(1)
+      yield* s.join(1)
+      yield* s.settled()
+      yield* s.downCheck(values, 2)
+    },
+    { groups: [3, 3] }
+  ),
 
-  shardedService("S5-20", "PartitionRecoveryReliableNoClerk: another server of the controller goes on where the last one was cut off", partitions(4, false), { groups: [3, 3] }),
-  shardedService("S5-21", "PartitionRecoveryUnreliableNoClerk: the same on a network that loses", partitions(2, false), { groups: [3, 3], unreliable: true }),
-  shardedService("S5-22", "PartitionRecoveryReliableClerks: the same while clients append", partitions(4, true), { groups: [3, 3] })
+  shardedService("S5-6", "ManyJoinLeaveReliable: groups join and leave every 200 ms", manyJoinLeave, four),
+  shardedService("S5-7", "ManyJoinLeaveUnreliable: the same on a network that loses", manyJoinLeave, {
+    ...four,
+    unreliable: true
+  }),
+
+  shardedService(
+    "S5-8",
+    "S5-9 ProgressShutdown: all groups crash; then two are down, and the keys of the others are read",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1, 2, 3, 4)
+      const values = yield* s.fill(client, 2)
+      yield* s.settled()
+      s.down(1, 2, 3, 4)
+      s.up(1, 2, 3, 4)
+      yield* s.check(client, values)
+      yield* s.downCheck(values, 1, 3)
+    },
+    four
+  ),
+
+  shardedService(
+    "S5-11",
+    "OneConcurrentClerkReliable: what one client sees while groups join and leave",
+    clerksMeanwhile(1),
+    four
+  ),
+  shardedService("S5-12", "ManyConcurrentClerkReliable: what ten clients see", clerksMeanwhile(10), four),
+  shardedService("S5-13", "ConcurrentClerkUnreliable: the same on a network that loses", clerksMeanwhile(5), {
+    ...four,
+    unreliable: true
+  }),
+
+  shardedService(
+    "S5-15",
+    "W-7 JoinLeave: shards wait for a group that is down, for 2 s and more, and are there 2 s after it is up",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1)
+      const values = yield* s.fill(client)
+      yield* s.settled()
+      for (const [down, change] of [[1, s.join(2)], [2, s.leave(1)]] as const) {
+        s.down(down)
+        yield* change
+        const end = s.world.simulator.now + 2000
+        yield* s.world.until(() => s.world.isSettled || s.world.simulator.now > end)
+        s.expect(!s.world.isSettled, `no shard moves while group ${down} is down`)
+        s.up(down)
+        yield* s.settled(2000)
+      }
+      yield* s.check(client, values)
+    },
+    { groups: [3, 3] }
+  ),
+
+  shardedService(
+    "S5-17",
+    "ConcurrentReliable: several administrators at once; each number has one winner",
+    concurrent,
+    four
+  ),
+  shardedService("S5-18", "ConcurrentUnreliable: the same on a network that loses", concurrent, {
+    ...four,
+    unreliable: true
+  }),
+
+  shardedService(
+    "S5-20",
+    "PartitionRecoveryReliableNoClerk: another server of the controller goes on where the last one was cut off",
+    partitions(4, false),
+    { groups: [3, 3] }
+  ),
+  shardedService(
+    "S5-21",
+    "PartitionRecoveryUnreliableNoClerk: the same on a network that loses",
+    partitions(2, false),
+    { groups: [3, 3], unreliable: true }
+  ),
+  shardedService("S5-22", "PartitionRecoveryReliableClerks: the same while clients append", partitions(4, true), {
+    groups: [3, 3]
+  })
 ]

@@ -16,165 +16,217 @@ const logsAreBounded = (s: ShardedService, limit: number): void => {
 
 /** Everything that all servers keep of shards: logs and snapshots. */
 const storedInAll = (s: ShardedService): number =>
-  [...s.world.groups].reduce((sum, [g, { ids }]) => sum + ids.reduce((more, id) => more + s.storedBytes(g, id).log + s.storedBytes(g, id).snapshot, 0), 0)
+  [...s.world.groups].reduce(
+    (sum, [g, { ids }]) =>
+      sum + ids.reduce((more, id) => more + s.storedBytes(g, id).log + s.storedBytes(g, id).snapshot, 0),
+    0
+  )
 
 export const sharded: ReadonlyArray<Lab> = [
-  shardedService("S-1", "StaticShards: while a group is down, the keys of the other are read, and no others", function*(s) {
-    const client = yield* s.client()
-    yield* s.join(1, 2)
-    const values = yield* s.fill(client)
-    yield* s.settled()
-    const read = yield* s.downCheck(values, 1)
-    s.expect(read === 5, `5 of 10 keys are read, not ${read}`)
-    s.up(1)
-    yield* s.check(client, values)
-  }, { groups: [3, 3] }),
+  shardedService(
+    "S-1",
+    "StaticShards: while a group is down, the keys of the other are read, and no others",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1, 2)
+      const values = yield* s.fill(client)
+      yield* s.settled()
+      const read = yield* s.downCheck(values, 1)
+      s.expect(read === 5, `5 of 10 keys are read, not ${read}`)
+      s.up(1)
+      yield* s.check(client, values)
+    },
+    { groups: [3, 3] }
+  ),
 
-  shardedService("S-3", "JoinLeave: what a group had when it left is at the other, also when the first is down", function*(s) {
-    const client = yield* s.client()
-    yield* s.join(1)
-    let values = yield* s.fill(client)
-    yield* s.join(2)
-    values = yield* s.extend(client, values, "+")
-    yield* s.leave(1)
-    values = yield* s.extend(client, values, "-")
-    yield* s.settled(1000)
-    s.down(1)
-    yield* s.check(client, values)
-  }, { groups: [3, 3] }),
+  shardedService(
+    "S-3",
+    "JoinLeave: what a group had when it left is at the other, also when the first is down",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1)
+      let values = yield* s.fill(client)
+      yield* s.join(2)
+      values = yield* s.extend(client, values, "+")
+      yield* s.leave(1)
+      values = yield* s.extend(client, values, "-")
+      yield* s.settled(1000)
+      s.down(1)
+      yield* s.check(client, values)
+    },
+    { groups: [3, 3] }
+  ),
 
-  shardedService("S-4", "Snapshot: shards are found in snapshots after all servers were down, and logs stay short", function*(s) {
-    const client = yield* s.client()
-    yield* s.join(1)
-    let values = yield* s.fill(client, 3)
-    yield* s.join(2, 3)
-    yield* s.leave(1)
-    values = yield* s.extend(client, values, "+")
-    yield* s.leave(2)
-    yield* s.join(1)
-    values = yield* s.extend(client, values, "-")
-    yield* s.settled()
-    logsAreBounded(s, 1000)
-    s.down(1, 2, 3)
-    s.up(1, 2, 3)
-    yield* s.check(client, values)
-  }, { groups: [3, 3, 3], maxRaftStateBytes: 1000 }),
-
-  shardedService("S-6", "Concurrent1: appends take effect once while groups join, leave and crash one after the other", function*(s) {
-    yield* s.join(1)
-    const end = yield* s.appenders(10)
-    yield* Effect.sleep(150)
-    yield* s.join(2)
-    yield* Effect.sleep(500)
-    yield* s.join(3)
-    yield* Effect.sleep(500)
-    yield* s.leave(1)
-    for (const g of [1, 2, 3]) {
-      yield* Effect.sleep(100)
-      s.down(g)
-    }
-    s.up(1, 2, 3)
-    yield* s.leave(3)
-    yield* s.join(1)
-    yield* s.leave(2)
-    yield* s.join(2)
-    yield* Effect.sleep(1000)
-    return `${yield* end} appends`
-  }, { groups: [3, 3, 3], maxRaftStateBytes: 100 }),
-
-  shardedService("S-7", "Concurrent2: a group gets its shards from several others, two of which were down", function*(s) {
-    yield* s.join(1)
-    const end = yield* s.appenders(50)
-    yield* s.join(2, 3)
-    yield* s.settled()
-    yield* s.leave(1)
-    yield* s.settled()
-    yield* s.join(1)
-    yield* s.leave(2, 3)
-    s.down(2, 3)
-    yield* Effect.sleep(1000)
-    s.up(2, 3)
-    yield* s.settled()
-    return `${yield* end} appends`
-  }),
-
-  shardedService("S-8", "S-13 Concurrent3: all groups crash again and again in the middle of their migrations", function*(s) {
-    yield* s.join(1)
-    const end = yield* s.appenders(20)
-    for (let round = 0; round < 4; round++) {
+  shardedService(
+    "S-4",
+    "Snapshot: shards are found in snapshots after all servers were down, and logs stay short",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1)
+      let values = yield* s.fill(client, 3)
       yield* s.join(2, 3)
-      yield* Effect.sleep(s.chance.between(0, 900))
+      yield* s.leave(1)
+      values = yield* s.extend(client, values, "+")
+      yield* s.leave(2)
+      yield* s.join(1)
+      values = yield* s.extend(client, values, "-")
+      yield* s.settled()
+      logsAreBounded(s, 1000)
       s.down(1, 2, 3)
       s.up(1, 2, 3)
-      yield* Effect.sleep(s.chance.between(0, 900))
-      yield* s.leave(2, 3)
-    }
-    yield* s.settled()
-    return `${yield* end} appends`
-  }, { groups: [3, 3, 3], maxRaftStateBytes: 300 }),
+      yield* s.check(client, values)
+    },
+    { groups: [3, 3, 3], maxRaftStateBytes: 1000 }
+  ),
 
-  shardedService("S-9", "S-10 Unreliable1, Unreliable2: the same values, and appends once, on a network that loses, repeats and reorders", function*(s) {
-    const client = yield* s.client()
-    yield* s.join(1)
-    let values = yield* s.fill(client, 2)
-    const end = yield* s.appenders(50)
-    for (const change of [s.join(2, 3), s.leave(1), s.leave(2), s.join(1)]) {
-      yield* change
-      values = yield* s.extend(client, values, "+")
-    }
-    s.heal()
-    yield* s.check(client, values)
-    yield* s.settled()
-    return `${yield* end} appends`
-  }, { groups: [3, 3, 3], maxRaftStateBytes: 100, unreliable: true }),
+  shardedService(
+    "S-6",
+    "Concurrent1: appends take effect once while groups join, leave and crash one after the other",
+    function*(s) {
+      yield* s.join(1)
+      const end = yield* s.appenders(10)
+      yield* Effect.sleep(150)
+      yield* s.join(2)
+      yield* Effect.sleep(500)
+      yield* s.join(3)
+      yield* Effect.sleep(500)
+      yield* s.leave(1)
+      for (const g of [1, 2, 3]) {
+        yield* Effect.sleep(100)
+        s.down(g)
+      }
+      s.up(1, 2, 3)
+      yield* s.leave(3)
+      yield* s.join(1)
+      yield* s.leave(2)
+      yield* s.join(2)
+      yield* Effect.sleep(1000)
+      return `${yield* end} appends`
+    },
+    { groups: [3, 3, 3], maxRaftStateBytes: 100 }
+  ),
 
-  shardedService("S-12", "Challenge1Delete: shards are deleted where they have left, so all servers together keep what they have to", function*(s) {
-    const client = yield* s.client()
-    yield* s.join(1)
-    const values = yield* s.fill(client, 3, (key) => key.padEnd(1000, "."))
-    for (const change of [s.join(2), s.leave(1), s.join(3), s.leave(2), s.join(1), s.leave(3), s.join(2, 3)]) {
-      yield* change
+  shardedService(
+    "S-7",
+    "Concurrent2: a group gets its shards from several others, two of which were down",
+    function*(s) {
+      yield* s.join(1)
+      const end = yield* s.appenders(50)
+      yield* s.join(2, 3)
       yield* s.settled()
+      yield* s.leave(1)
+      yield* s.settled()
+      yield* s.join(1)
+      yield* s.leave(2, 3)
+      s.down(2, 3)
+      yield* Effect.sleep(1000)
+      s.up(2, 3)
+      yield* s.settled()
+      return `${yield* end} appends`
     }
-    yield* s.check(client, values)
-    yield* s.askShortly(client)
-    yield* Effect.sleep(1000)
-    // Three copies of what there is, some of it in the log as well; an empty log and the sessions, too.
-    const limit = 3 * (27 * 1000 + 2 * 3 * 1000 + 6000)
-    const stored = storedInAll(s)
-    s.expect(stored <= limit, `${stored} bytes are stored, at most ${limit}`)
-    return `${stored} bytes`
-  }, { groups: [3, 3, 3], maxRaftStateBytes: 1, pieceSize: 10_000 }),
+  ),
 
-  shardedService("S-14", "Challenge2Unaffected: shards that stay are served, though their group waits for another one that is down", function*(s) {
-    const client = yield* s.client()
-    yield* s.join(1, 2)
-    const values = yield* s.fill(client)
-    yield* s.settled()
-    const own = new Map([...values].filter(([key]) => s.holderOf(key) === 2))
-    s.down(1)
-    yield* s.leave(1)
-    yield* Effect.sleep(1000)
-    const quick = yield* s.client({ patience: 1000 })
-    const longer = yield* s.extend(quick, own, "+")
-    s.up(1)
-    yield* s.settled()
-    yield* s.check(client, new Map([...values, ...longer]))
-  }, { groups: [3, 3] }),
+  shardedService(
+    "S-8",
+    "S-13 Concurrent3: all groups crash again and again in the middle of their migrations",
+    function*(s) {
+      yield* s.join(1)
+      const end = yield* s.appenders(20)
+      for (let round = 0; round < 4; round++) {
+        yield* s.join(2, 3)
+        yield* Effect.sleep(s.chance.between(0, 900))
+        s.down(1, 2, 3)
+        s.up(1, 2, 3)
+        yield* Effect.sleep(s.chance.between(0, 900))
+        yield* s.leave(2, 3)
+      }
+      yield* s.settled()
+      return `${yield* end} appends`
+    },
+    { groups: [3, 3, 3], maxRaftStateBytes: 300 }
+  ),
 
-  shardedService("S-15", "Challenge2Partial: a shard is served as soon as it is there, though others are awaited from a group that is down", function*(s) {
-    const client = yield* s.client()
-    yield* s.join(1, 2, 3)
-    const values = yield* s.fill(client)
-    yield* s.settled()
-    const ofFirst = new Map([...values].filter(([key]) => s.holderOf(key) === 1))
-    s.down(2)
-    yield* s.leave(1, 2)
-    const quick = yield* s.client({ patience: 5000 })
-    yield* s.check(quick, ofFirst)
-    s.expect(!s.world.isSettled, "others are still awaited")
-    s.up(2)
-    yield* s.settled()
-    yield* s.check(client, values)
-  })
+  shardedService(
+    "S-9",
+    "S-10 Unreliable1, Unreliable2: the same values, and appends once, on a network that loses, repeats and reorders",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1)
+      let values = yield* s.fill(client, 2)
+      const end = yield* s.appenders(50)
+      for (const change of [s.join(2, 3), s.leave(1), s.leave(2), s.join(1)]) {
+        yield* change
+        values = yield* s.extend(client, values, "+")
+      }
+      s.heal()
+      yield* s.check(client, values)
+      yield* s.settled()
+      return `${yield* end} appends`
+    },
+    { groups: [3, 3, 3], maxRaftStateBytes: 100, unreliable: true }
+  ),
+
+  shardedService(
+    "S-12",
+    "Challenge1Delete: shards are deleted where they have left, so all servers together keep what they have to",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1)
+      const values = yield* s.fill(client, 3, (key) => key.padEnd(1000, "."))
+      for (const change of [s.join(2), s.leave(1), s.join(3), s.leave(2), s.join(1), s.leave(3), s.join(2, 3)]) {
+        yield* change
+        yield* s.settled()
+      }
+      yield* s.check(client, values)
+      yield* s.askShortly(client)
+      yield* Effect.sleep(1000)
+      // Three copies of what there is, some of it in the log as well; an empty log and the sessions, too.
+      const limit = 3 * (27 * 1000 + 2 * 3 * 1000 + 6000)
+      const stored = storedInAll(s)
+      s.expect(stored <= limit, `${stored} bytes are stored, at most ${limit}`)
+      return `${stored} bytes`
+    },
+    { groups: [3, 3, 3], maxRaftStateBytes: 1, pieceSize: 10_000 }
+  ),
+
+  shardedService(
+    "S-14",
+    "Challenge2Unaffected: shards that stay are served, though their group waits for another one that is down",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1, 2)
+      const values = yield* s.fill(client)
+      yield* s.settled()
+      const own = new Map([...values].filter(([key]) => s.holderOf(key) === 2))
+      s.down(1)
+      yield* s.leave(1)
+      yield* Effect.sleep(1000)
+      const quick = yield* s.client({ patience: 1000 })
+      const longer = yield* s.extend(quick, own, "+")
+      s.up(1)
+      yield* s.settled()
+      yield* s.check(client, new Map([...values, ...longer]))
+    },
+    { groups: [3, 3] }
+  ),
+
+  shardedService(
+    "S-15",
+    "Challenge2Partial: a shard is served as soon as it is there, though others are awaited from a group that is down",
+    function*(s) {
+      const client = yield* s.client()
+      yield* s.join(1, 2, 3)
+      const values = yield* s.fill(client)
+      yield* s.settled()
+      const ofFirst = new Map([...values].filter(([key]) => s.holderOf(key) === 1))
+      s.down(2)
+      yield* s.leave(1, 2)
+      const quick = yield* s.client({ patience: 5000 })
+      yield* s.check(quick, ofFirst)
+      s.expect(!s.world.isSettled, "others are still awaited")
+      s.up(2)
+      yield* s.settled()
+      yield* s.check(client, values)
+    }
+  )
 ]

@@ -55,7 +55,10 @@ export class Pace {
     // Where answers come sooner than that, so do questions: they are to meet.
     const within = () => Math.min(spread, (this.#usual ?? spread) / 2) * this.#random.fraction()
     const rest = Effect.suspend(() => Effect.sleep(interval - (this.#now() / 1000) % interval + within()))
-    const turns: Effect.Effect<void> = Effect.andThen(rest, Effect.suspend(() => this.#isOver ? Effect.void : Effect.andThen(once, turns)))
+    const turns: Effect.Effect<void> = Effect.andThen(
+      rest,
+      Effect.suspend(() => this.#isOver ? Effect.void : Effect.andThen(once, turns))
+    )
     return turns
   }
 
@@ -83,7 +86,11 @@ export class Pace {
   }
 
   /** Of a time: how many of these operations were called and answered in it, and how many waited at its end or gave up. */
-  during(operations: ReadonlyArray<Recorded>, from: number, to: number): { readonly answered: number; readonly inVain: number } {
+  during(
+    operations: ReadonlyArray<Recorded>,
+    from: number,
+    to: number
+  ): { readonly answered: number; readonly inVain: number } {
     const called = operations.filter(({ call }) => call >= from - 1000 * this.patience && call <= to)
     return {
       answered: called.filter((x) => x.call >= from && x.return !== null && x.return <= to).length,

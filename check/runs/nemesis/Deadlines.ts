@@ -31,12 +31,15 @@ export class Deadlines {
 
   /** Waits for what must come within so many milliseconds; `undefined`: it was too late. `late` says so. */
   meets<A>(work: Effect.Effect<A>, within: number, late: string): Effect.Effect<A | undefined> {
-    const over = Effect.map(Effect.all([this.#keepsTime, Effect.sleep(within)], { concurrency: "unbounded" }), ([keepsTime]) => {
-      const line = `${late} within ${within / 1000} s`
-      if (keepsTime) this.missed.push(line)
-      else this.undecided.push(`${line}, but the machine was too busy to say whose fault that is`)
-      return undefined
-    })
+    const over = Effect.map(
+      Effect.all([this.#keepsTime, Effect.sleep(within)], { concurrency: "unbounded" }),
+      ([keepsTime]) => {
+        const line = `${late} within ${within / 1000} s`
+        if (keepsTime) this.missed.push(line)
+        else this.undecided.push(`${line}, but the machine was too busy to say whose fault that is`)
+        return undefined
+      }
+    )
     return Effect.raceFirst(work, over)
   }
 }

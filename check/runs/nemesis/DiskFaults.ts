@@ -136,7 +136,10 @@ const loss = (
     const refusal = (): Bite => {
       const text = fs.readFileSync(disks.logOf(id)).toString("utf8", said)
       const reason = refusals.flatMap((pattern) => pattern.exec(text)?.[1] ?? [])[0]
-      return { bit: reason !== undefined, evidence: reason === undefined ? `nobody has refused ${id}` : `refused: ${reason.replaceAll(/\\?"/g, "")}` }
+      return {
+        bit: reason !== undefined,
+        evidence: reason === undefined ? `nobody has refused ${id}` : `refused: ${reason.replaceAll(/\\?"/g, "")}`
+      }
     }
     let by: ServerId | undefined
     return {
@@ -157,36 +160,48 @@ const loss = (
   })
 })
 
-const wipe = loss("wipe", true, Effect.fnUntraced(function*(scene, server, of) {
-  const { disks } = scene
-  yield* strikeDown(scene, server)
-  if (of === undefined) disks!.empty(server)
-  else fs.rmSync(disks!.dataOf(server.id, of), { recursive: true })
-}))
+const wipe = loss(
+  "wipe",
+  true,
+  Effect.fnUntraced(function*(scene, server, of) {
+    const { disks } = scene
+    yield* strikeDown(scene, server)
+    if (of === undefined) disks!.empty(server)
+    else fs.rmSync(disks!.dataOf(server.id, of), { recursive: true })
+  })
+)
 
 /** The copy is of a server that had stopped in order; then it has gone on, and others know that. */
-const restore = loss("restore", false, Effect.fnUntraced(function*(scene, server, of) {
-  const { clients, disks, now, watch } = scene
-  const { id } = server
-  yield* Effect.promise(() => server.end())
-  disks!.copy(id, of)
-  server.start()
-  const since = now()
-  yield* watch.until(() => watch.isWell && clients.during(since, now()).answered > 0, returns)
-  yield* strikeDown(scene, server)
-  disks!.putBack(id, of)
-}))
+const restore = loss(
+  "restore",
+  false,
+  Effect.fnUntraced(function*(scene, server, of) {
+    const { clients, disks, now, watch } = scene
+    const { id } = server
+    yield* Effect.promise(() => server.end())
+    disks!.copy(id, of)
+    server.start()
+    const since = now()
+    yield* watch.until(() => watch.isWell && clients.during(since, now()).answered > 0, returns)
+    yield* strikeDown(scene, server)
+    disks!.putBack(id, of)
+  })
+)
 
 /** The copy is of another server, which stands still meanwhile. */
-const swap = loss("swap", false, Effect.fnUntraced(function*(scene, server, of) {
-  const { disks, random, servers } = scene
-  const { id } = server
-  const other = random.of([...servers.values()].filter((one) => one.id !== id && disks!.partsOf(one.id).includes(of)))
-  yield* strikeDown(scene, server)
-  other.stop()
-  disks!.copy(other.id, of)
-  other.goOn()
-  disks!.putBack(id, of)
-}))
+const swap = loss(
+  "swap",
+  false,
+  Effect.fnUntraced(function*(scene, server, of) {
+    const { disks, random, servers } = scene
+    const { id } = server
+    const other = random.of([...servers.values()].filter((one) => one.id !== id && disks!.partsOf(one.id).includes(of)))
+    yield* strikeDown(scene, server)
+    other.stop()
+    disks!.copy(other.id, of)
+    other.goOn()
+    disks!.putBack(id, of)
+  })
+)
 
 export const diskFaults: ReadonlyArray<Fault> = [wipe, restore, swap]

@@ -76,96 +76,102 @@ const answersEach = 20
 const rest = 300
 
 /** Starts the servers, injects the faults, and stops the servers. */
-export const play = Effect.fnUntraced(function*(scene: Scene, { faults, folder, onProgress, seconds, seed, thorough = false }: FaultLoopOptions) {
-  const { clients, deadlines, random, seen, servers, staleBound = 0, watch } = scene
-  const now = () => scene.now() / 1000
-  const wrong: Array<string> = []
-  const ended = () => [...servers.values()].flatMap(({ ended }) => ended ?? [])
-  const becomesWell = Effect.fnUntraced(function*(since: number) {
-    const isServed = () => clients.during(since, scene.now()).answered > 0
-    const well = watch.comes(() => ended().length > 0 || (watch.isWell && isServed()))
-    const isWell = yield* deadlines.meets(well, recoveryLimit, `at ${(now() / 1000).toFixed(1)} s: not well again`)
-    wrong.push(...ended())
-    return ended().length === 0 && isWell === true
-  })
+export const play = Effect.fnUntraced(
+  function*(scene: Scene, { faults, folder, onProgress, seconds, seed, thorough = false }: FaultLoopOptions) {
+    const { clients, deadlines, random, seen, servers, staleBound = 0, watch } = scene
+    const now = () => scene.now() / 1000
+    const wrong: Array<string> = []
+    const ended = () => [...servers.values()].flatMap(({ ended }) => ended ?? [])
+    const becomesWell = Effect.fnUntraced(function*(since: number) {
+      const isServed = () => clients.during(since, scene.now()).answered > 0
+      const well = watch.comes(() => ended().length > 0 || (watch.isWell && isServed()))
+      const isWell = yield* deadlines.meets(well, recoveryLimit, `at ${(now() / 1000).toFixed(1)} s: not well again`)
+      wrong.push(...ended())
+      return ended().length === 0 && isWell === true
+    })
 
-  for (const server of servers.values()) server.start()
-  yield* Effect.forkScoped(watch.look)
-  const struck: Array<InjectedFault> = []
-  onProgress("nemesis: the cluster starts")
-  yield* watch.until(() => watch.isWell || ended().length > 0, recoveryLimit)
-  const first = now()
-  const working = yield* Effect.forkScoped(clients.work)
-  const order = inOrder(faults, random)
-  let goesOn = yield* becomesWell(first * 1000)
-  const felt = new Set<string>()
-  let more = 0
-  const hasSeenAll = () => {
-    // In the end each key is read once more.
-    const all = clients.history.length + new Set(clients.history.map(({ key }) => key)).size
-    const [first] = missing({ struck, all, unknown: clients.unknown, areTransactions: false, ...seen?.() }, faults, seconds)
-    if (first !== undefined) onProgress(`nemesis: goes on, since ${first}`)
-    return first === undefined
-  }
-  while (goesOn) {
-    let fault = order.next().value
-    // The last one, too, must have the time to be survived.
-    if (now() - first + fault.lasts + 1_000 > 1000 * seconds) {
-      if (struck.length === 0 || felt.size < owed(faults, seconds)) {
-        if (now() - first > 1000 * seconds + overtimeLimit) break
-        if (felt.has(fault.name)) continue
-      } else {
-        yield* Effect.sleep(Math.max(0, 1000 * seconds - (now() - first)))
-        yield* watch.until(() => ended().length > 0 || clients.answered >= answersEach * seconds, overtimeLimit)
-        if (!thorough || more++ === mostMore || hasSeenAll()) break
-      }
-      // What has struck in vain strikes again.
-      fault = faults.find(({ name }) => !felt.has(name) && struck.some((one) => one.name === name)) ?? fault
+    for (const server of servers.values()) server.start()
+    yield* Effect.forkScoped(watch.look)
+    const struck: Array<InjectedFault> = []
+    onProgress("nemesis: the cluster starts")
+    yield* watch.until(() => watch.isWell || ended().length > 0, recoveryLimit)
+    const first = now()
+    const working = yield* Effect.forkScoped(clients.work)
+    const order = inOrder(faults, random)
+    let goesOn = yield* becomesWell(first * 1000)
+    const felt = new Set<string>()
+    let more = 0
+    const hasSeenAll = () => {
+      // In the end each key is read once more.
+      const all = clients.history.length + new Set(clients.history.map(({ key }) => key)).size
+      const [first] = missing(
+        { struck, all, unknown: clients.unknown, areTransactions: false, ...seen?.() },
+        faults,
+        seconds
+      )
+      if (first !== undefined) onProgress(`nemesis: goes on, since ${first}`)
+      return first === undefined
     }
-    yield* Effect.sleep(rest * (1 + random.fraction()))
-    const from = now()
-    const { aftermath = all, bite, end, label } = yield* fault.strike(scene)
-    onProgress(`nemesis: ${(from / 1000).toFixed(1)} s ${fault.name} ${label}`)
-    yield* Effect.sleep(fault.lasts)
-    yield* watch.until(() => bite().bit, biteLimit)
-    const bitten = bite()
-    yield* end
-    const to = now()
-    goesOn = yield* becomesWell(to * 1000)
-    const whole = all(bitten, aftermath())
-    if (whole.bit) felt.add(fault.name)
-    struck.push({ name: fault.name, kind: fault.kind, label, from, to, recovered: goesOn ? now() : null, ...whole })
-  }
-  if (goesOn) wrong.push(...ended())
-  clients.finish()
-  yield* Fiber.join(working)
-  const tormented = clients.history.length
-  for (const read of goesOn ? clients.lastReads() : []) {
-    const isRead = yield* deadlines.meets(read, readLimit, unread)
-    if (isRead === false) wrong.push(unread)
-    if (isRead !== true) break
-  }
-  const duration = now() - first
-  yield* Effect.promise(() => Promise.all([...servers.values()].map((server) => server.kill())))
+    while (goesOn) {
+      let fault = order.next().value
+      // The last one, too, must have the time to be survived.
+      if (now() - first + fault.lasts + 1_000 > 1000 * seconds) {
+        if (struck.length === 0 || felt.size < owed(faults, seconds)) {
+          if (now() - first > 1000 * seconds + overtimeLimit) break
+          if (felt.has(fault.name)) continue
+        } else {
+          yield* Effect.sleep(Math.max(0, 1000 * seconds - (now() - first)))
+          yield* watch.until(() => ended().length > 0 || clients.answered >= answersEach * seconds, overtimeLimit)
+          if (!thorough || more++ === mostMore || hasSeenAll()) break
+        }
+        // What has struck in vain strikes again.
+        fault = faults.find(({ name }) => !felt.has(name) && struck.some((one) => one.name === name)) ?? fault
+      }
+      yield* Effect.sleep(rest * (1 + random.fraction()))
+      const from = now()
+      const { aftermath = all, bite, end, label } = yield* fault.strike(scene)
+      onProgress(`nemesis: ${(from / 1000).toFixed(1)} s ${fault.name} ${label}`)
+      yield* Effect.sleep(fault.lasts)
+      yield* watch.until(() => bite().bit, biteLimit)
+      const bitten = bite()
+      yield* end
+      const to = now()
+      goesOn = yield* becomesWell(to * 1000)
+      const whole = all(bitten, aftermath())
+      if (whole.bit) felt.add(fault.name)
+      struck.push({ name: fault.name, kind: fault.kind, label, from, to, recovered: goesOn ? now() : null, ...whole })
+    }
+    if (goesOn) wrong.push(...ended())
+    clients.finish()
+    yield* Fiber.join(working)
+    const tormented = clients.history.length
+    for (const read of goesOn ? clients.lastReads() : []) {
+      const isRead = yield* deadlines.meets(read, readLimit, unread)
+      if (isRead === false) wrong.push(unread)
+      if (isRead !== true) break
+    }
+    const duration = now() - first
+    yield* Effect.promise(() => Promise.all([...servers.values()].map((server) => server.kill())))
 
-  onProgress("nemesis: is it linearizable?")
-  fs.writeFileSync(join(folder, "history.jsonl"), clients.history.map((x) => `${JSON.stringify(x)}\n`).join(""))
-  const history = History.of(clients.history)
-  return {
-    seed,
-    servers: [...servers.keys()],
-    started: first,
-    duration,
-    struck,
-    sightings: watch.sightings,
-    leaders: [...watch.leaders].sort(([a], [b]) => a - b),
-    history,
-    tormented,
-    linearizable: checkBoundedStaleness(history, kv, staleBound, { timeoutMs: 60_000 }),
-    wrong: [...wrong, ...deadlines.missed, ...new Set(clients.complaints)],
-    late: deadlines.undecided
-  } satisfies FaultLoopResult
-})
+    onProgress("nemesis: is it linearizable?")
+    fs.writeFileSync(join(folder, "history.jsonl"), clients.history.map((x) => `${JSON.stringify(x)}\n`).join(""))
+    const history = History.of(clients.history)
+    return {
+      seed,
+      servers: [...servers.keys()],
+      started: first,
+      duration,
+      struck,
+      sightings: watch.sightings,
+      leaders: [...watch.leaders].sort(([a], [b]) => a - b),
+      history,
+      tormented,
+      linearizable: checkBoundedStaleness(history, kv, staleBound, { timeoutMs: 60_000 }),
+      wrong: [...wrong, ...deadlines.missed, ...new Set(clients.complaints)],
+      late: deadlines.undecided
+    } satisfies FaultLoopResult
+  }
+)
 
 /** The first one, then all the others in an order of chance, and so on, all of them. */
 function* inOrder(all: ReadonlyArray<Fault>, random: Random): Generator<Fault, never> {

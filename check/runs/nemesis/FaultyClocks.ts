@@ -13,7 +13,9 @@ export const findFaketime = (): string | undefined => {
   if (program === undefined) return undefined
   const libraries = join(dirname(dirname(realpathSync(program))), "lib")
   if (!existsSync(libraries)) return undefined
-  return ["", ...readdirSync(libraries)].map((folder) => join(libraries, folder, "faketime/libfaketimeMT.so.1")).find((file) => existsSync(file))
+  return ["", ...readdirSync(libraries)].map((folder) => join(libraries, folder, "faketime/libfaketimeMT.so.1")).find((
+    file
+  ) => existsSync(file))
 }
 
 /** What a clock showed at a moment, both in milliseconds, and how fast it has gone on. */
@@ -74,7 +76,8 @@ export class Clocks {
   async read(id: ServerId): Promise<Reading | undefined> {
     const from = performance.now()
     try {
-      const text = await (await fetch(`http://${this.#http.get(id)!}/metrics`, { signal: AbortSignal.timeout(2_000) })).text()
+      const text = await (await fetch(`http://${this.#http.get(id)!}/metrics`, { signal: AbortSignal.timeout(2_000) }))
+        .text()
       const [, seconds] = /^lockstep_clock_seconds ([\d.e+]+)$/m.exec(text) ?? []
       return seconds === undefined ? undefined : { clock: 1000 * Number(seconds), from, to: performance.now() }
     } catch {
@@ -87,9 +90,15 @@ export class Clocks {
     let best: Reading | undefined
     for (let n = 0; n < looks; n++) {
       const reading = await this.read(id)
-      if (reading !== undefined && (best === undefined || reading.to - reading.from < best.to - best.from)) best = reading
+      if (reading !== undefined && (best === undefined || reading.to - reading.from < best.to - best.from))
+        best = reading
     }
-    if (best !== undefined) this.#settings.set(id, { shown: best.clock, at: Date.now() - (performance.now() - best.from), speed: this.#settings.get(id)!.speed })
+    if (best !== undefined)
+      this.#settings.set(id, {
+        shown: best.clock,
+        at: Date.now() - (performance.now() - best.from),
+        speed: this.#settings.get(id)!.speed
+      })
     return best
   }
 
@@ -102,10 +111,16 @@ export class Clocks {
 const local = (date: Date): string => {
   const two = (n: number) => String(n).padStart(2, "0")
   return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())} `
-    + `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}.${String(date.getMilliseconds()).padStart(3, "0")}`
+    + `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}.${
+      String(date.getMilliseconds()).padStart(3, "0")
+    }`
 }
 
 /** The library leaves these behind for each process that was killed. */
 export const sweep = (pids: ReadonlyArray<number>): void => {
-  for (const pid of pids) for (const name of [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`]) rmSync(join("/dev/shm", name), { force: true })
+  for (const pid of pids)
+    for (const name of [`faketime_shm_${pid}`, `sem.faketime_sem_${pid}`])
+      rmSync(join("/dev/shm", name), {
+        force: true
+      })
 }

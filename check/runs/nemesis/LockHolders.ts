@@ -84,24 +84,28 @@ export class LockHolders {
     plain: transactKinds.plain
   }
 
-  #hold = Effect.fnUntraced(function*(this: LockHolders, holder: Holder, wanted: Wanted, name: string, patience: number) {
-    const { clerk, goesOn } = holder
-    holder.patience = morePatience * patience
-    const random = this.#random
-    const standStill = Effect.suspend(() =>
-      random.percent(this.#pauses) ? Effect.andThen(goesOn.close, Effect.andThen(Effect.sleep(lease * (1 + random.fraction())), goesOn.open)) : Effect.void
-    )
-    // Who doesn't get it has something else to do.
-    const held = yield* Effect.option(lock(clerk, name, { lease, patience: 0 }))
-    if (Option.isNone(held)) return none
-    yield* standStill
-    const key = wanted.keys[0]!
-    const found = yield* Effect.option(clerk.get(key))
-    if (Option.isNone(found)) return none
-    yield* standStill
-    holder.patience = patience
-    return yield* this.#write(holder, wanted, { held: held.value, key, value: found.value, writes: 0 })
-  })
+  #hold = Effect.fnUntraced(
+    function*(this: LockHolders, holder: Holder, wanted: Wanted, name: string, patience: number) {
+      const { clerk, goesOn } = holder
+      holder.patience = morePatience * patience
+      const random = this.#random
+      const standStill = Effect.suspend(() =>
+        random.percent(this.#pauses)
+          ? Effect.andThen(goesOn.close, Effect.andThen(Effect.sleep(lease * (1 + random.fraction())), goesOn.open))
+          : Effect.void
+      )
+      // Who doesn't get it has something else to do.
+      const held = yield* Effect.option(lock(clerk, name, { lease, patience: 0 }))
+      if (Option.isNone(held)) return none
+      yield* standStill
+      const key = wanted.keys[0]!
+      const found = yield* Effect.option(clerk.get(key))
+      if (Option.isNone(found)) return none
+      yield* standStill
+      holder.patience = patience
+      return yield* this.#write(holder, wanted, { held: held.value, key, value: found.value, writes: 0 })
+    }
+  )
 
   #write({ clerk, had }: Holder, { change }: Wanted, { held, key, value, writes }: Had): Effect.Effect<Ended> {
     const { name, token } = held
@@ -126,20 +130,23 @@ export class LockHolders {
 /** Decided by the log, as writes are. */
 const look = ({ clerk }: Holder, { keys: [key] }: Wanted): Effect.Effect<Ended> =>
   Effect.match(clerk.execute({ op: "get", key: key! }), {
-    onFailure: (error): Ended => error instanceof Unavailable ? none : { type: "unknown", values: new Map([[key!, null]]), changes: [] },
+    onFailure: (error): Ended =>
+      error instanceof Unavailable ? none : { type: "unknown", values: new Map([[key!, null]]), changes: [] },
     onSuccess: (value): Ended => ({ type: "committed", values: new Map([[key!, value as string | null]]), changes: [] })
   })
 
 /** A process that can be stopped: until it goes on, it asks for nothing, and renews nothing. */
 const newHolder = (clerk: Clerk): Holder => {
   const goesOn = Latch.makeUnsafe(true)
-  const execute: Clerk["execute"] = (operation, most = holder.patience) => goesOn.whenOpen(clerk.execute(operation, Math.min(most, holder.patience)))
+  const execute: Clerk["execute"] = (operation, most = holder.patience) =>
+    goesOn.whenOpen(clerk.execute(operation, Math.min(most, holder.patience)))
   const get: Clerk["get"] = (key, options) =>
     goesOn.whenOpen(Effect.timeoutOrElse(clerk.get(key, options), {
       duration: holder.patience,
       orElse: () => Effect.fail(new Unavailable({ operation: { op: "get", key }, reason: "no answer in time" }))
     }))
-  const swap: Clerk["swap"] = (from, to) => Effect.map(execute({ op: "swap", from: [...from], to: [...to] }), (done) => done === true)
+  const swap: Clerk["swap"] = (from, to) =>
+    Effect.map(execute({ op: "swap", from: [...from], to: [...to] }), (done) => done === true)
   const holder: Holder = { clerk: { ...clerk, execute, get, swap }, goesOn, had: new Map(), patience: 0 }
   return holder
 }

@@ -43,14 +43,19 @@ export class Members {
 
   /** Takes this one's vote, or gives it back, wherever it is a member; whether it is so in the end. */
   vote(id: ServerId, has: boolean): Effect.Effect<boolean> {
-    return this.#ask(`${id} hasn't ${has ? "got" : "lost"} its vote`, ({ changing, configuration: { learners, voters } }) => {
-      if (changing) return "wait"
-      const [own] = voters as [ReadonlyArray<ServerId>]
-      const isMember = own.includes(id) || learners.includes(id)
-      if (!isMember || own.includes(id) === has) return undefined
-      const others = own.filter((j) => j !== id)
-      return has ? { voters: [...others, id].sort(), learners: learners.filter((j) => j !== id) } : { voters: others, learners: [...learners, id].sort() }
-    })
+    return this.#ask(
+      `${id} hasn't ${has ? "got" : "lost"} its vote`,
+      ({ changing, configuration: { learners, voters } }) => {
+        if (changing) return "wait"
+        const [own] = voters as [ReadonlyArray<ServerId>]
+        const isMember = own.includes(id) || learners.includes(id)
+        if (!isMember || own.includes(id) === has) return undefined
+        const others = own.filter((j) => j !== id)
+        return has
+          ? { voters: [...others, id].sort(), learners: learners.filter((j) => j !== id) }
+          : { voters: others, learners: [...learners, id].sort() }
+      }
+    )
   }
 
   /** Lets a server take part with the disk that it has now: by which id, if it does in the end. */
@@ -61,7 +66,11 @@ export class Members {
       if (meant(server, Configured(status.configuration)).length === 0) return undefined
       const next = nextStep({ type: "replace", by, place: "" }, status)
       // Where it is, the cluster file says.
-      return next.type === "done" ? undefined : next.type === "change" ? { voters: next.wish.voters, learners: next.wish.learners } : "wait"
+      return next.type === "done"
+        ? undefined
+        : next.type === "change"
+        ? { voters: next.wish.voters, learners: next.wish.learners }
+        : "wait"
     }
     return Effect.map(this.#ask(`${server} isn't replaced`, wish), (isOver) => {
       if (isOver) this.#ids.set(server, by)
@@ -71,8 +80,14 @@ export class Members {
 
   /** Asks whoever leads each log for what is wished next, until that is nothing (`undefined`); whether it came to that. `late`: it didn't. */
   #ask(late: string, next: (status: Status) => Wish | "wait" | undefined): Effect.Effect<boolean> {
-    return Effect.reduce(this.#logs, () => true, (isSo, log) =>
-      isSo ? Effect.map(this.#deadlines.meets(this.#askOf(log, next), longest, late), (isOver) => isOver === true) : Effect.succeed(false))
+    return Effect.reduce(
+      this.#logs,
+      () => true,
+      (isSo, log) =>
+        isSo
+          ? Effect.map(this.#deadlines.meets(this.#askOf(log, next), longest, late), (isOver) => isOver === true)
+          : Effect.succeed(false)
+    )
   }
 
   #askOf(log: string | undefined, next: (status: Status) => Wish | "wait" | undefined): Effect.Effect<true> {
@@ -82,7 +97,8 @@ export class Members {
         if (status?.role !== "leader") continue
         const wish = next(status)
         if (wish === undefined) return true
-        if (wish !== "wait") yield* adminRequest<Answered>(address, `${pathOf(log)}/members`, wishTime, { ...wish, force: true })
+        if (wish !== "wait")
+          yield* adminRequest<Answered>(address, `${pathOf(log)}/members`, wishTime, { ...wish, force: true })
       }
       yield* Effect.sleep(pause)
       return yield* attempt
@@ -92,14 +108,21 @@ export class Members {
 
   /** Asks the leader to hand leadership on, of all that it leads, to a certain server or any. */
   transfer(leader: ServerId, to?: ServerId): Effect.Effect<unknown> {
-    return Effect.forEach(this.#logs, (log) => adminRequest<Answered>(this.#http.get(leader)!, `${pathOf(log)}/transfer`, wishTime, { to }))
+    return Effect.forEach(
+      this.#logs,
+      (log) => adminRequest<Answered>(this.#http.get(leader)!, `${pathOf(log)}/transfer`, wishTime, { to })
+    )
   }
 }
 
 const pathOf = (log: string | undefined): string => log === undefined ? "" : `/groups/${log}`
 
 const statusIn = (status: Status | ShardedStatus | undefined, log: string | undefined): Status | undefined =>
-  status === undefined || !("groups" in status) ? status : log === controllerName ? status.controller : status.groups[Number(log)]
+  status === undefined || !("groups" in status)
+    ? status
+    : log === controllerName
+    ? status.controller
+    : status.groups[Number(log)]
 
 /** A voter, now and then the leader, has no vote for a while; what is left decides without it. */
 const demote: Fault = {

@@ -102,12 +102,19 @@ export class Migrations {
     const { clients: { history }, shared: { course } } = this.#options
     const migrations = changes.map(({ from, shards }, n): Migration => {
       const to = changes[n + 1]?.from ?? 1000 * Math.max(...shards.map((shard) => course.since(shard)))
-      const met = history.filter((x) => x.call <= to && (x.return === null || x.return >= from) && shards.includes(shardOf(x.key, course.shards.length)))
+      const met = history.filter((x) =>
+        x.call <= to && (x.return === null || x.return >= from) && shards.includes(shardOf(x.key, course.shards.length))
+      )
       return { shards, met: met.length }
     })
     this.ended.push(...migrations)
     const met = migrations.reduce((sum, one) => sum + one.met, 0)
-    return { bit: met > 0, evidence: `shards ${migrations.map(({ shards }) => shards.join(" ")).join(", ")} moved, ${met} operations met them` }
+    return {
+      bit: met > 0,
+      evidence: `shards ${
+        migrations.map(({ shards }) => shards.join(" ")).join(", ")
+      } moved, ${met} operations met them`
+    }
   }
 
   /** Groups come and go, and between that a shard that is in use moves. */
@@ -116,7 +123,8 @@ export class Migrations {
     const [first, ...others] = groups as [GroupId, ...Array<GroupId>]
     const away = others.filter((g) => !config.groups.includes(g))
     if (away.length > 0) return { type: "join", groups: [random.of(away)] }
-    if (random.percent(50) && config.holder.some((g) => g !== first)) return { type: "leave", groups: [random.of(others)] }
+    if (random.percent(50) && config.holder.some((g) => g !== first))
+      return { type: "leave", groups: [random.of(others)] }
     const shard = shardOf(history.at(-1)?.key ?? "", config.holder.length)
     const holder = holderOf(config, shard)
     return { type: "move", shard, group: holder === first ? random.of(others) : first }

@@ -25,18 +25,28 @@ const fewestInShort = 0.5
 const fewestAmongOthers = 0.5
 
 /** The missing events, one line each. */
-export const missing = ({ all, areTransactions, refused, struck, underLoad, ...seen }: Seen, asked: ReadonlyArray<Fault>, seconds: number): ReadonlyArray<string> => {
+export const missing = (
+  { all, areTransactions, refused, struck, underLoad, ...seen }: Seen,
+  asked: ReadonlyArray<Fault>,
+  seconds: number
+): ReadonlyArray<string> => {
   const felt = new Set(struck.filter(({ bit }) => bit).map(({ name }) => name))
   const unstruck = asked.filter(({ name }) => !struck.some((one) => one.name === name))
   // A short run can't have all faults, and may have few that strike the leader.
   const isLong = owed(asked, seconds) === asked.length
   const lying = asked.filter(({ clock }) => clock !== undefined)
-  const fewest = lying.length === asked.length ? 0
-    : areTransactions || lying.length > 0 ? fewestAmongOthers
-    : isLong ? fewestUnknown : fewestInShort
+  const fewest = lying.length === asked.length
+    ? 0
+    : areTransactions || lying.length > 0
+    ? fewestAmongOthers
+    : isLong
+    ? fewestUnknown
+    : fewestInShort
   const unknown = 100 * seen.unknown / all
   return [
-    ...struck.filter(({ name }) => !felt.has(name)).map(({ evidence, label, name }) => `${name} ${label} had no observable effect: ${evidence}`),
+    ...struck.filter(({ name }) => !felt.has(name)).map(({ evidence, label, name }) =>
+      `${name} ${label} had no observable effect: ${evidence}`
+    ),
     ...isLong ? unstruck.map(({ name }) => `${name} never struck`) : [],
     ...felt.size === 0 ? ["no fault had an observable effect"] : [],
     ...underLoad === 0 ? ["no migration was under load"] : [],

@@ -41,18 +41,20 @@ export interface Numbers {
 }
 
 /** The given number of clients of each kind, plus one clerk with a long timeout. All last until the scope closes. */
-export const redisClients = Effect.fnUntraced(function*<A>(servers: ReadonlyMap<ServerId, Address>, { clerks, plain, shards = 0 }: Numbers, kinds: Kinds<A>) {
-  const remote = yield* Layer.build(layerRemote({ servers }))
-  const newClerk = (patience?: number) => Effect.provide(makeClerk({ patience, sessionTimeout: 120_000 }), remote)
-  const clients: Array<A> = []
-  for (let n = 0; n < clerks; n++) {
-    const clerk = yield* newClerk()
-    yield* Effect.forkScoped(openSessions(clerk, shards))
-    clients.push(kinds.clerk(clerk))
+export const redisClients = Effect.fnUntraced(
+  function*<A>(servers: ReadonlyMap<ServerId, Address>, { clerks, plain, shards = 0 }: Numbers, kinds: Kinds<A>) {
+    const remote = yield* Layer.build(layerRemote({ servers }))
+    const newClerk = (patience?: number) => Effect.provide(makeClerk({ patience, sessionTimeout: 120_000 }), remote)
+    const clients: Array<A> = []
+    for (let n = 0; n < clerks; n++) {
+      const clerk = yield* newClerk()
+      yield* Effect.forkScoped(openSessions(clerk, shards))
+      clients.push(kinds.clerk(clerk))
+    }
+    for (let n = 0; n < plain; n++) clients.push(kinds.plain(visitor([...servers.values()], n % servers.size)))
+    return { clients, patient: kinds.clerk(yield* newClerk(firstTimeoutMs)) }
   }
-  for (let n = 0; n < plain; n++) clients.push(kinds.plain(visitor([...servers.values()], n % servers.size)))
-  return { clients, patient: kinds.clerk(yield* newClerk(firstTimeoutMs)) }
-})
+)
 
 /** With each shard, in advance: with little patience a clerk would never get beyond that on a busy machine. */
 const openSessions = ({ execute }: Clerk, shards: Shard) =>
@@ -112,8 +114,10 @@ const plainly = (visit: Visit, operation: KeyOperation, words: ReadonlyArray<str
     patience,
     (): Outcome => ({ type: "unknown" })
   )
-const plainClient = (visit: Visit): Client => (operation, patience) => plainly(visit, operation, words(operation), patience)
-const plainRead = (visit: Visit): NonNullable<Party["read"]> => (key, mode, patience) => plainly(visit, { op: "get", key }, ["LOCKSTEP.READ", mode, key], patience)
+const plainClient = (visit: Visit): Client => (operation, patience) =>
+  plainly(visit, operation, words(operation), patience)
+const plainRead = (visit: Visit): NonNullable<Party["read"]> => (key, mode, patience) =>
+  plainly(visit, { op: "get", key }, ["LOCKSTEP.READ", mode, key], patience)
 
 export const mapKinds: Kinds<Party> = {
   clerk: (clerk) => ({ client: clientOf(clerk), read: readBy(clerk), remembers: true }),

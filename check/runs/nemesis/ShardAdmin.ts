@@ -26,7 +26,9 @@ export class ShardAdmin {
   /** What the servers say that answer. */
   readonly statuses: Effect.Effect<ReadonlyArray<ShardedStatus>> = Effect.suspend(() =>
     Effect.map(
-      Effect.forEach(this.#http.keys(), (id) => this.#ask<ShardedStatus>(id, "/status", lookTime), { concurrency: "unbounded" }),
+      Effect.forEach(this.#http.keys(), (id) => this.#ask<ShardedStatus>(id, "/status", lookTime), {
+        concurrency: "unbounded"
+      }),
       (all) => all.flatMap((status) => status ?? [])
     )
   )
@@ -36,7 +38,12 @@ export class ShardAdmin {
     const attempt = (isOver: boolean): Effect.Effect<Config> =>
       Effect.gen({ self: this }, function*() {
         for (const id of this.#http.keys()) {
-          const outcome = yield* this.#ask<Outcome>(id, isOver ? "/config" : "/wish", wishTime, isOver ? undefined : { ...wish, force: true })
+          const outcome = yield* this.#ask<Outcome>(
+            id,
+            isOver ? "/config" : "/wish",
+            wishTime,
+            isOver ? undefined : { ...wish, force: true }
+          )
           if (outcome?.type === "done") return this.config = outcome.config
           // An earlier attempt, of which nobody told, has made it so.
           if (outcome?.type === "refused") return yield* attempt(true)
@@ -52,10 +59,13 @@ export class ShardAdmin {
 
   /** The same, with so many milliseconds between two looks: each takes some of the servers' time. */
   settles(every: number): Effect.Effect<void> {
-    return Effect.flatMap(this.statuses, (statuses) =>
-      statuses.length === this.#http.size && statuses.every((status) => isSettled(status, this.config))
-        ? Effect.void
-        : Effect.andThen(Effect.sleep(every), this.settles(every)))
+    return Effect.flatMap(
+      this.statuses,
+      (statuses) =>
+        statuses.length === this.#http.size && statuses.every((status) => isSettled(status, this.config))
+          ? Effect.void
+          : Effect.andThen(Effect.sleep(every), this.settles(every))
+    )
   }
 
   #ask<A>(id: ServerId, path: string, patience: number, body?: unknown): Effect.Effect<A | undefined> {

@@ -52,7 +52,14 @@ export class ShardTimeline {
       changes.flatMap(({ group, time }, k): ReadonlyArray<CourseBar> =>
         group === null
           ? []
-          : [{ lane: lane + n, from: time, to: changes[k + 1]?.time ?? end, label: `group ${group}`, look: `group${(group - 1) % 5 + 1}`, facts: [] }]
+          : [{
+            lane: lane + n,
+            from: time,
+            to: changes[k + 1]?.time ?? end,
+            label: `group ${group}`,
+            look: `group${(group - 1) % 5 + 1}`,
+            facts: []
+          }]
       )
     )
   }

@@ -30,25 +30,30 @@ export interface ShardedProcesses {
 }
 
 /** Starts the cluster, with no group joined yet. The processes exit when the scope closes. */
-export const startShardedProcesses = Effect.fnUntraced(function*({ folder, groups, more, program = lockstep(), shards }: SharedOptions) {
-  const ids = [...new Set(Object.values(groups).flat())]
-  const ports = yield* Effect.promise(() => freePorts(3 * ids.length))
-  const places = new Map(ids.map((id, n) => {
-    const [peers, clients, http] = ports.slice(3 * n).map((port) => `127.0.0.1:${port}`)
-    return [id, { peers: peers!, clients: clients!, http: http! }]
-  }))
-  const file = join(folder, "cluster.json")
-  writeFileSync(file, JSON.stringify({ cluster: "shared", servers: Object.fromEntries(places), shards, groups, ...more }, null, 2))
-  const servers = new Map(ids.map((id) => {
-    const command = [...program, "serve", "--cluster", file, "--id", id, "--data", join(folder, id)]
-    return [id, new ServerProcess(id, command, join(folder, `${id}.log`))]
-  }))
-  yield* processes([...servers.values()])
-  for (const server of servers.values()) server.start()
-  return {
-    file,
-    servers,
-    clients: [...places.values()].map(({ clients }) => clients),
-    administrator: new ShardAdmin(new Map([...places].map(([id, { http }]) => [id, http])), shards)
-  } satisfies ShardedProcesses
-})
+export const startShardedProcesses = Effect.fnUntraced(
+  function*({ folder, groups, more, program = lockstep(), shards }: SharedOptions) {
+    const ids = [...new Set(Object.values(groups).flat())]
+    const ports = yield* Effect.promise(() => freePorts(3 * ids.length))
+    const places = new Map(ids.map((id, n) => {
+      const [peers, clients, http] = ports.slice(3 * n).map((port) => `127.0.0.1:${port}`)
+      return [id, { peers: peers!, clients: clients!, http: http! }]
+    }))
+    const file = join(folder, "cluster.json")
+    writeFileSync(
+      file,
+      JSON.stringify({ cluster: "shared", servers: Object.fromEntries(places), shards, groups, ...more }, null, 2)
+    )
+    const servers = new Map(ids.map((id) => {
+      const command = [...program, "serve", "--cluster", file, "--id", id, "--data", join(folder, id)]
+      return [id, new ServerProcess(id, command, join(folder, `${id}.log`))]
+    }))
+    yield* processes([...servers.values()])
+    for (const server of servers.values()) server.start()
+    return {
+      file,
+      servers,
+      clients: [...places.values()].map(({ clients }) => clients),
+      administrator: new ShardAdmin(new Map([...places].map(([id, { http }]) => [id, http])), shards)
+    } satisfies ShardedProcesses
+  }
+)

@@ -33,7 +33,12 @@ export class Sharded {
     // Whoever starts first leads all groups that it is in, and shards wouldn't cross the network. Without a majority of all servers no
     // group must have one: so of an even number none can be left out.
     const others = all.slice(all.length % 2)
-    this.fields = { ...timing, shards, hashTags: true, groups: Object.fromEntries(this.groups.map((g) => [g, g === watched ? all : others])) }
+    this.fields = {
+      ...timing,
+      shards,
+      hashTags: true,
+      groups: Object.fromEntries(this.groups.map((g) => [g, g === watched ? all : others]))
+    }
     this.administrator = new ShardAdmin(http, shards)
     this.#now = now
   }
@@ -44,6 +49,11 @@ export class Sharded {
     const all = [...Object.values(status.groups), ...status.controller === undefined ? [] : [status.controller]]
     const { leader, role, term } = status.groups[watched]!
     const isWell = isSettled(status, this.administrator.config) && all.every((one) => one.leader !== null)
-    return { role, term, leader: isWell ? leader : null, commitIndex: all.reduce((sum, one) => sum + one.commitIndex, 0) }
+    return {
+      role,
+      term,
+      leader: isWell ? leader : null,
+      commitIndex: all.reduce((sum, one) => sum + one.commitIndex, 0)
+    }
   }
 }

@@ -62,7 +62,14 @@ export class TransactionClients implements Load {
   readonly work: Effect.Effect<void> = Effect.suspend(() => {
     const { clients, now, patient, workload: { first, next } } = this.#options
     // It tells how long an answer takes here, before anybody gives up.
-    const begin = Effect.suspend(() => this.#record(this.#numbers++, patient, first ?? { keys: next(now() / 1000).keys, change: () => [] }, firstTimeoutMs))
+    const begin = Effect.suspend(() =>
+      this.#record(
+        this.#numbers++,
+        patient,
+        first ?? { keys: next(now() / 1000).keys, change: () => [] },
+        firstTimeoutMs
+      )
+    )
     return Effect.andThen(
       Effect.repeat(begin, { until: ({ type }) => type === "committed" || this.#pace.isOver }),
       Effect.all(clients.map((client) => this.#ask(client)), { concurrency: "unbounded", discard: true })
@@ -75,8 +82,14 @@ export class TransactionClients implements Load {
 
   lastReads(): ReadonlyArray<Effect.Effect<boolean>> {
     const keys = [...new Set(this.history.map(({ key }) => key))].sort()
-    const parts = Array.from({ length: Math.ceil(keys.length / keysTogether) }, (_, n) => keys.slice(n * keysTogether, (n + 1) * keysTogether))
-    const read = (keys: ReadonlyArray<string>) => Effect.suspend(() => this.#record(this.#numbers++, this.#options.patient, { keys, change: () => [] }, lastPatience))
+    const parts = Array.from(
+      { length: Math.ceil(keys.length / keysTogether) },
+      (_, n) => keys.slice(n * keysTogether, (n + 1) * keysTogether)
+    )
+    const read = (keys: ReadonlyArray<string>) =>
+      Effect.suspend(() =>
+        this.#record(this.#numbers++, this.#options.patient, { keys, change: () => [] }, lastPatience)
+      )
     return parts.map((keys) => Effect.map(read(keys), ({ type }) => type === "committed"))
   }
 
@@ -98,13 +111,19 @@ export class TransactionClients implements Load {
   /** Transaction after transaction. */
   #ask(client: Transact): Effect.Effect<void> {
     let number = this.#numbers++
-    return this.#pace.keep(Effect.suspend(() =>
-      Effect.flatMap(this.#record(number, client, this.#options.workload.next(this.#options.now() / 1000), this.#pace.patience), ({ type }) => {
-        if (type !== "unknown") return Effect.void
-        // As for Jepsen: who doesn't know what has become of it is somebody else from then on.
-        number = this.#numbers++
-        return Effect.sleep(recovery)
-      })))
+    return this.#pace.keep(
+      Effect.suspend(() =>
+        Effect.flatMap(
+          this.#record(number, client, this.#options.workload.next(this.#options.now() / 1000), this.#pace.patience),
+          ({ type }) => {
+            if (type !== "unknown") return Effect.void
+            // As for Jepsen: who doesn't know what has become of it is somebody else from then on.
+            number = this.#numbers++
+            return Effect.sleep(recovery)
+          }
+        )
+      )
+    )
   }
 
   #record(process: number, client: Transact, wanted: Wanted, patience: number): Effect.Effect<Ended> {
@@ -112,7 +131,17 @@ export class TransactionClients implements Load {
       const { told, wrong } = this.#options.workload
       const call = this.#pace.moment()
       const first = this.history.length
-      this.history.push(...wanted.keys.map((key): Recorded => ({ client: process, op: "get", key, value: null, call, return: null, output: null })))
+      this.history.push(
+        ...wanted.keys.map((key): Recorded => ({
+          client: process,
+          op: "get",
+          key,
+          value: null,
+          call,
+          return: null,
+          output: null
+        }))
+      )
       const place = this.events.length
       const event = { process, f: "txn" } as const
       this.events.push({ ...event, type: "invoke", value: wanted.keys.flatMap((key) => told(key, null)), time: call })
@@ -126,10 +155,13 @@ export class TransactionClients implements Load {
         }
         const isKnown = type === "committed"
         const changes = new Map(ended.changes)
-        const operations = (isKnown: boolean) => wanted.keys.flatMap((key) => told(key, isKnown ? ended.values.get(key)! : null, changes.get(key)))
+        const operations = (isKnown: boolean) =>
+          wanted.keys.flatMap((key) => told(key, isKnown ? ended.values.get(key)! : null, changes.get(key)))
         wanted.keys.forEach((key, n) => {
           const [from, to] = [ended.values.get(key)!, changes.get(key)]
-          const what = to === undefined ? { output: isKnown ? from : null } : { op: "cas", value: [from, to], output: isKnown ? true : null }
+          const what = to === undefined
+            ? { output: isKnown ? from : null }
+            : { op: "cas", value: [from, to], output: isKnown ? true : null }
           this.history[first + n] = { ...this.history[first + n]!, ...what, return: isKnown ? time : null }
         })
         // What it writes follows from what it has read.
@@ -142,7 +174,8 @@ export class TransactionClients implements Load {
         this.answered++
         this.#pace.learn(time - call)
         const complaint = wrong?.(new Map([...ended.values, ...changes]))
-        if (complaint !== undefined) this.complaints.push(`line ${this.events.length} of the transactions: ${complaint}`)
+        if (complaint !== undefined)
+          this.complaints.push(`line ${this.events.length} of the transactions: ${complaint}`)
         return ended
       })
     })

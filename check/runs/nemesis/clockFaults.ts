@@ -16,7 +16,12 @@ interface Lie {
 const interval = 100
 
 /** What a clock has shown since it was struck is nearer to the lie than to the truth, whenever within a look it was read. */
-const felt = (id: ServerId, { ahead = 0, speed }: Lie, before: Reading | undefined, last: Reading | undefined): Bite => {
+const felt = (
+  id: ServerId,
+  { ahead = 0, speed }: Lie,
+  before: Reading | undefined,
+  last: Reading | undefined
+): Bite => {
   if (before === undefined || last === undefined) return { bit: false, evidence: `${id} doesn't tell the time` }
   const went = last.clock - before.clock
   const [least, most] = [last.from - before.to, last.to - before.from]
@@ -29,7 +34,11 @@ const felt = (id: ServerId, { ahead = 0, speed }: Lie, before: Reading | undefin
   }
 }
 
-const clocks = (name: string, clock: "keeps" | "lies", lies: (scene: Scene) => ReadonlyArray<readonly [ServerId, Lie]>): Fault => ({
+const clocks = (
+  name: string,
+  clock: "keeps" | "lies",
+  lies: (scene: Scene) => ReadonlyArray<readonly [ServerId, Lie]>
+): Fault => ({
   name,
   kind: "clock",
   clock,
@@ -43,15 +52,23 @@ const clocks = (name: string, clock: "keeps" | "lies", lies: (scene: Scene) => R
     const last: Array<Reading | undefined> = struck.map(() => undefined)
     const looking = yield* Effect.forkDetach(Effect.forEach(
       struck,
-      (one, n) => read(one).pipe(Effect.map((reading) => last[n] = reading ?? last[n]), Effect.andThen(Effect.sleep(interval)), Effect.forever),
+      (one, n) =>
+        read(one).pipe(
+          Effect.map((reading) => last[n] = reading ?? last[n]),
+          Effect.andThen(Effect.sleep(interval)),
+          Effect.forever
+        ),
       { concurrency: "unbounded", discard: true }
     ))
     return {
       label: struck.map(([id]) => id).join(" "),
       bite: () => all(...struck.map(([id, lie], n) => felt(id, lie, before[n], last[n]))),
-      end: Effect.andThen(Fiber.interrupt(looking), Effect.sync(() => {
-        for (const [id] of struck) clocks!.run(id, 1)
-      }))
+      end: Effect.andThen(
+        Fiber.interrupt(looking),
+        Effect.sync(() => {
+          for (const [id] of struck) clocks!.run(id, 1)
+        })
+      )
     }
   })
 })
@@ -63,5 +80,9 @@ export const clockFaults: ReadonlyArray<Fault> = [
   clocks("fast-clocks", "lies", (scene) => followers(scene).map((id) => [id, { speed: 5 }])),
   clocks("jumping-clocks", "lies", (scene) => followers(scene).map((id) => [id, { speed: 1, ahead: 10_000 }])),
   // As far apart as the cluster file allows: a tenth. Whoever leads, a lease is as good as it says.
-  clocks("drift", "keeps", (scene) => [...scene.servers.keys()].map((id) => [id, { speed: id === leaderOf(scene) ? 0.95 : 1.04 }]))
+  clocks(
+    "drift",
+    "keeps",
+    (scene) => [...scene.servers.keys()].map((id) => [id, { speed: id === leaderOf(scene) ? 0.95 : 1.04 }])
+  )
 ]

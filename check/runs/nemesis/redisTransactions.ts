@@ -23,7 +23,10 @@ export const byClerk = ({ execute, get }: Pick<Clerk, "execute" | "get">): Trans
     const deadline = now(clock) + patience
     const left = () => Math.max(1, deadline - now(clock))
     while (now(clock) < deadline) {
-      const found = yield* Effect.forEach(keys, (key) => get(key), { concurrency: "unbounded" }).pipe(Effect.option, Effect.timeoutOption(left()))
+      const found = yield* Effect.forEach(keys, (key) => get(key), { concurrency: "unbounded" }).pipe(
+        Effect.option,
+        Effect.timeoutOption(left())
+      )
       const read = Option.getOrUndefined(Option.flatten(found))
       if (read === undefined) break
       const values: Values = new Map(keys.map((key, n) => [key, read[n]!]))
@@ -43,32 +46,41 @@ export const byClerk = ({ execute, get }: Pick<Clerk, "execute" | "get">): Trans
 const byRedis = (visit: Visit): Transact => ({ change, keys }, patience) => {
   /** If nothing more is heard. */
   let last: Ended = { type: "none" }
-  return visit(Effect.fnUntraced(function*(connection) {
-    const clock = yield* Clock.Clock
-    const deadline = now(clock) + patience
-    while (now(clock) < deadline) {
-      const [watched, found] = yield* Effect.all([connection.command(["WATCH", ...keys]), connection.command(["MGET", ...keys])], { concurrency: "unbounded" })
-      if (watched.type === "error" || found.type !== "array") break
-      const values: Values = new Map(keys.map((key, n) => {
-        const item = found.items[n]!
-        return [key, item.type === "bulk" ? item.value : null]
-      }))
-      const changes = change(values)
-      const done = (type: "committed" | "unknown"): Ended => ({ type, values, changes })
-      if (changes.length === 0) return done("committed")
-      last = done("unknown")
-      const said = yield* Effect.all(
-        [["MULTI"], ...changes.map(([key, value]: Said) => value === null ? ["DEL", key] : ["SET", key, value]), ["EXEC"]].map((words) => connection.command(words)),
-        { concurrency: "unbounded" }
-      )
-      const answer = said.at(-1)!
-      if (answer.type === "array") return done("committed")
-      if (answer.type !== "null" && !(answer.type === "error" && /^(?:BUSY|EXECABORT)/.test(answer.text))) return last
-      last = { type: "none" }
-      if (answer.type === "error") break
-    }
-    return last
-  }), patience, () => last)
+  return visit(
+    Effect.fnUntraced(function*(connection) {
+      const clock = yield* Clock.Clock
+      const deadline = now(clock) + patience
+      while (now(clock) < deadline) {
+        const [watched, found] = yield* Effect.all([
+          connection.command(["WATCH", ...keys]),
+          connection.command(["MGET", ...keys])
+        ], { concurrency: "unbounded" })
+        if (watched.type === "error" || found.type !== "array") break
+        const values: Values = new Map(keys.map((key, n) => {
+          const item = found.items[n]!
+          return [key, item.type === "bulk" ? item.value : null]
+        }))
+        const changes = change(values)
+        const done = (type: "committed" | "unknown"): Ended => ({ type, values, changes })
+        if (changes.length === 0) return done("committed")
+        last = done("unknown")
+        const said = yield* Effect.all(
+          [["MULTI"], ...changes.map(([key, value]: Said) => value === null ? ["DEL", key] : ["SET", key, value]), [
+            "EXEC"
+          ]].map((words) => connection.command(words)),
+          { concurrency: "unbounded" }
+        )
+        const answer = said.at(-1)!
+        if (answer.type === "array") return done("committed")
+        if (answer.type !== "null" && !(answer.type === "error" && /^(?:BUSY|EXECABORT)/.test(answer.text))) return last
+        last = { type: "none" }
+        if (answer.type === "error") break
+      }
+      return last
+    }),
+    patience,
+    () => last
+  )
 }
 
 export const transactKinds: Kinds<Transact> = { clerk: byClerk, plain: byRedis }

@@ -48,12 +48,15 @@ const append = (random: Random): Workload => {
   return {
     next: (now) => {
       const time = Math.floor(now / keysLast)
-      const keys = new Set(Array.from({ length: 1 + random.below(most) }, () => `list${random.below(keysAtATime)}.${time}`))
+      const keys = new Set(
+        Array.from({ length: 1 + random.below(most) }, () => `list${random.below(keysAtATime)}.${time}`)
+      )
       const written = [...keys].filter(() => random.percent(50)).map((key) => [key, String(elements++)] as const)
       if (random.percent(lookingBack)) keys.add(`list${random.below(keysAtATime)}.${random.below(time + 1)}`)
       return {
         keys: [...keys],
-        change: (values) => written.map(([key, element]) => [key, values.get(key) === null ? element : `${values.get(key)} ${element}`])
+        change: (values) =>
+          written.map(([key, element]) => [key, values.get(key) === null ? element : `${values.get(key)} ${element}`])
       }
     },
     told: (key, from, to) => to === undefined ? [["r", key, listOf(from)]] : [["append", key, listOf(to!)!.at(-1)!]]
@@ -72,7 +75,11 @@ const bank = (random: Random): Workload => {
   const balance = (amount: number) => `${amount} #${transfers++}`
   const all = (change: Wanted["change"]): Wanted => ({ keys: accounts, change })
   return {
-    first: all((values) => accounts.every((account) => values.get(account) === null) ? accounts.map((account) => [account, balance(opening)]) : []),
+    first: all((values) =>
+      accounts.every((account) => values.get(account) === null)
+        ? accounts.map((account) => [account, balance(opening)])
+        : []
+    ),
     next: () => {
       if (random.percent(10)) return all(() => [])
       const from = random.of(accounts)
@@ -109,15 +116,23 @@ const lock = (random: Random): Workload => {
     next: () => {
       const name = `lock${random.below(locks)}`
       const key = `${name}.${Math.floor(transactions++ / listsLast)}`
-      return { keys: [key], lock: name, change: (values, right) => right === undefined ? [] : [[key, `${values.get(key) ?? ""}${right.token}.${right.write} `]] }
+      return {
+        keys: [key],
+        lock: name,
+        change: (values, right) =>
+          right === undefined ? [] : [[key, `${values.get(key) ?? ""}${right.token}.${right.write} `]]
+      }
     },
     told: (key, from, to) => [["r", key, from], ...to === undefined ? [] : [["w", key, to] as const]],
     wrong: (values) => {
       for (const [key, value] of values) {
-        const rights = (value?.trim().split(" ") ?? []).map((right) => right.split(".").map(Number) as [token: number, write: number])
+        const rights = (value?.trim().split(" ") ?? []).map((right) =>
+          right.split(".").map(Number) as [token: number, write: number]
+        )
         for (const [n, [token, write]] of rights.entries()) {
           const [before, last] = rights[n - 1] ?? [0, 0]
-          if (token < before || (token === before && write <= last)) return `${key} was written with token ${token} after token ${before}`
+          if (token < before || (token === before && write <= last))
+            return `${key} was written with token ${token} after token ${before}`
         }
       }
       return undefined

@@ -15,28 +15,49 @@ const most = 100_000
 
 /** Whatever the servers of a model can do. */
 export const watchRow = ({ deep, onProgress, signal }: SuiteOptions) =>
-  row("models", "seen as any Raft's", Effect.promise(async () => {
-    const models = loadModels().filter((spec): spec is RaftSpec => spec.layer === "raft" && (deep || (spec.pinned?.distinct ?? 0) <= most))
-    let states = 0
-    for (const spec of models) {
-      onProgress(`${spec.name}, seen as any Raft`)
-      const { result } = await explore(watched(spec), { signal })
-      if (signal.aborted) return { status: "stopped" as const, found: "interrupted" }
-      const alarm = alarmOf(result)
-      if (alarm !== undefined) return { status: "failed" as const, found: `${spec.name}: ${alarm}`, detail: `node check/runs/conformance/falseAlarms.ts ${spec.name}` }
-      states += result.distinct
-    }
-    return { status: "ran" as const, found: `${grouped(states)} states of ${grouped(models.length)} models, also with lines left out` }
-  }))
+  row(
+    "models",
+    "seen as any Raft's",
+    Effect.promise(async () => {
+      const models = loadModels().filter((spec): spec is RaftSpec =>
+        spec.layer === "raft" && (deep || (spec.pinned?.distinct ?? 0) <= most)
+      )
+      let states = 0
+      for (const spec of models) {
+        onProgress(`${spec.name}, seen as any Raft`)
+        const { result } = await explore(watched(spec), { signal })
+        if (signal.aborted) return { status: "stopped" as const, found: "interrupted" }
+        const alarm = alarmOf(result)
+        if (alarm !== undefined)
+          return {
+            status: "failed" as const,
+            found: `${spec.name}: ${alarm}`,
+            detail: `node check/runs/conformance/falseAlarms.ts ${spec.name}`
+          }
+        states += result.distinct
+      }
+      return {
+        status: "ran" as const,
+        found: `${grouped(states)} states of ${grouped(models.length)} models, also with lines left out`
+      }
+    })
+  )
 
 /** The row that checks the conformance of random executions. */
 export const conformanceRow = (traces: () => ReadonlyArray<Trace>) =>
-  row("traces", "seen as any Raft's", Effect.sync(() => {
-    const all = traces()
-    for (const trace of all) {
-      const broken = firstViolationIn(trace)
-      if (broken !== undefined) return { status: "failed", found: `${trace.file}:${broken.look.line}: ${broken.look.node} ${broken.why}` }
-    }
-    const lines = all.reduce((sum, { steps }) => sum + steps.length, 0)
-    return lines === 0 ? { status: "failed", found: "there are no traces" } : { status: "ran", found: `${grouped(lines)} lines of ${grouped(all.length)} runs` }
-  }))
+  row(
+    "traces",
+    "seen as any Raft's",
+    Effect.sync(() => {
+      const all = traces()
+      for (const trace of all) {
+        const broken = firstViolationIn(trace)
+        if (broken !== undefined)
+          return { status: "failed", found: `${trace.file}:${broken.look.line}: ${broken.look.node} ${broken.why}` }
+      }
+      const lines = all.reduce((sum, { steps }) => sum + steps.length, 0)
+      return lines === 0
+        ? { status: "failed", found: "there are no traces" }
+        : { status: "ran", found: `${grouped(lines)} lines of ${grouped(all.length)} runs` }
+    })
+  )

@@ -33,7 +33,8 @@ const unstated: Observation["members"] = [[]]
 const noVoteWords =
   /^(0|-\d*|<?(none|nil|null|nobody|undefined)>?|n\/a|2147483647|4294967295|9223372036854\d{6}|18446744073709\d{6})$/i
 
-const textOf = (members: Observation["members"]): string => JSON.stringify(members.map((group) => group.toSorted()).sort())
+const textOf = (members: Observation["members"]): string =>
+  JSON.stringify(members.map((group) => group.toSorted()).sort())
 
 /** What the lines so far have shown. */
 class Tally {
@@ -153,9 +154,9 @@ const surveyOf = (tally: Tally, torn: ReadonlyArray<string>): Survey => {
     applied.set(look.node, index)
     return { ...voted, applied: index, commit: hasCommit ? look.commit : index ?? 0 }
   }
-  const first = new Map(Array.from(tally.first, ([id, look]) =>
-    [id, meant(look.members === unstated ? { ...look, members } : look)]
-  ))
+  const first = new Map(
+    Array.from(tally.first, ([id, look]) => [id, meant(look.members === unstated ? { ...look, members } : look)])
+  )
   const meaningOf = (look: Observation): Observation => {
     const known = first.get(look.node)
     if (known === undefined) throw new BadFile(`${look.file}:${look.line}: the file has changed while it was read`)
@@ -191,8 +192,8 @@ export const survey = async (
   const again = tally.secondRun.start
   if (again !== undefined) {
     throw new BadFile(
-      `${again.file}:${again.line}: another run begins here, since the servers start over: write one file for each ` +
-        "test. If this is one run, the servers have saved nothing to disk"
+      `${again.file}:${again.line}: another run begins here, since the servers start over: write one file for each `
+        + "test. If this is one run, the servers have saved nothing to disk"
     )
   }
   return surveyOf(tally, torn)

@@ -84,7 +84,10 @@ export class LineFile {
         this.#doubt = undefined
       }
       if (look === undefined) {
-        this.#doubt = { line: this.line, reason: `expected a JSON object on each line, and found ${text.trim().slice(0, 60)}` }
+        this.#doubt = {
+          line: this.line,
+          reason: `expected a JSON object on each line, and found ${text.trim().slice(0, 60)}`
+        }
         continue
       }
       this.#hasLooks = true

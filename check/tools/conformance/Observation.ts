@@ -34,7 +34,9 @@ export interface Observation {
 
 export interface Written {
   readonly from: Index
-  readonly entries: ReadonlyArray<{ readonly term: Term; readonly value: string | undefined; readonly changesMembers: boolean }>
+  readonly entries: ReadonlyArray<
+    { readonly term: Term; readonly value: string | undefined; readonly changesMembers: boolean }
+  >
   /** The log up to here was replaced by a snapshot before; 0: it wasn't. */
   readonly snapshot: Index
 }

@@ -10,8 +10,23 @@ import { absent, unknown } from "./Facts.ts"
 import type { Committed, Facts } from "./Facts.ts"
 import { deposed, held, led, ledIn, logged, told, written } from "./recordFacts.ts"
 import {
-  asked, begins, conflicts, hasUnknownLeader, holders, isBootstrap, isFromLeader, isQuorum, isSame, leadersIn, logsIn,
-  mayBecome, mayHaveLedUnseen, mayVoteFor, movesThrough, termAt, voters
+  asked,
+  begins,
+  conflicts,
+  hasUnknownLeader,
+  holders,
+  isBootstrap,
+  isFromLeader,
+  isQuorum,
+  isSame,
+  leadersIn,
+  logsIn,
+  mayBecome,
+  mayHaveLedUnseen,
+  mayVoteFor,
+  movesThrough,
+  termAt,
+  voters
 } from "./deductions.ts"
 import type { Id, Log, Observation } from "./Observation.ts"
 import type { RuleText } from "./ruleTexts.ts"
@@ -46,13 +61,21 @@ const leadersOf = (f: Facts, { leader }: Observation): ReadonlyArray<Id> => lead
 
 /** A server that is as at the very first: mostly the file has another run in it. */
 const lost = ({ last, restart, term }: Observation): string =>
-  term === 0 && last[0] === 0 ? ": another run begins here, or nothing was on disk" : restart ? ": the server had not saved it to disk" : ""
+  term === 0 && last[0] === 0
+    ? ": another run begins here, or nothing was on disk"
+    : restart
+    ? ": the server had not saved it to disk"
+    : ""
 
 /** votedFor is on disk: a vote is for the whole of the term. */
 const Votes: Rule = (_f, _i, a, b) =>
   b.term !== a.term || a.vote === undefined || a.vote === b.vote
     ? undefined
-    : { rule: "votedFor", why: `voted for ${a.vote} in term ${a.term}, and now for ${b.vote ?? "nobody"}${lost(b)}`, against: a }
+    : {
+      rule: "votedFor",
+      why: `voted for ${a.vote} in term ${a.term}, and now for ${b.vote ?? "nobody"}${lost(b)}`,
+      against: a
+    }
 
 /** Fig2.L2: a leader's log grows by its own entries alone. */
 const AppendOnly: Rule = (f, i, a, b) => {
@@ -76,10 +99,12 @@ const Elected: Rule = (f, i, a, b) => {
   const term = ledIn(f, i, a, b)
   const leader = f.leaders.get(term)
   if (term === absent || leader?.id === i) return undefined
-  if (b.leader && b.vote !== i) return { rule: "Fig2.C2", why: `leads in term ${term} without a vote for itself`, against: leader?.look ?? a }
+  if (b.leader && b.vote !== i)
+    return { rule: "Fig2.C2", why: `leads in term ${term} without a vote for itself`, against: leader?.look ?? a }
   const those = a.term === term && a.vote === i ? voters(f, i, term) : new Set([i])
   if (isQuorum(a, b, those)) return undefined
-  if (leader !== undefined) return { rule: "ElectionSafety", why: `leads in term ${term}, and so does ${leader.id}`, against: leader.look }
+  if (leader !== undefined)
+    return { rule: "ElectionSafety", why: `leads in term ${term}, and so does ${leader.id}`, against: leader.look }
   const who = [...those].filter((j) => !f.silent.has(j)).sort().join(", ")
   return {
     rule: "Fig2.C2",
@@ -105,7 +130,8 @@ const Voting: Rule = (f, i, a, b) => {
   const own = logsIn(f, { before: a, after: b }, b.term)
   if (mayVoteFor(f, own, b.vote, b.term)) return undefined
   const candidates = asked(f, b.vote, b.term)
-  if (candidates.length === 0) return { rule: "Fig2.RV2", why: `votes for ${b.vote}, who hasn't asked for it in term ${b.term}`, awaits: [b.vote] }
+  if (candidates.length === 0)
+    return { rule: "Fig2.RV2", why: `votes for ${b.vote}, who hasn't asked for it in term ${b.term}`, awaits: [b.vote] }
   return {
     rule: "Fig2.RV2",
     why: `has ${entry(own[0] ?? b.last)}, and votes for ${b.vote}, who asked with ${entry(candidates[0]!)}`,
@@ -115,7 +141,8 @@ const Voting: Rule = (f, i, a, b) => {
 }
 
 /** A log that its own crash has shortened, by entries that were on their way to the disk. */
-const isCut = (f: Facts, a: Observation, b: Observation): boolean => b.restart && begins(f, b.last, a.last) && b.last[0] >= a.saved
+const isCut = (f: Facts, a: Observation, b: Observation): boolean =>
+  b.restart && begins(f, b.last, a.last) && b.last[0] >= a.saved
 
 /** Fig2.AE2, Fig2.AE4: a log changes only to what a leader has, or on the way there. */
 const Sent: Rule = (f, i, a, b) => {
@@ -157,12 +184,19 @@ const Fitting: Rule = (f, _i, a, b) => {
   const [kept, right] = [termAt(f, a.last, from - 1), termAt(f, b.last, from - 1)]
   if (kept !== right && kept !== unknown && right !== unknown && snapshot < from - 1) {
     const before = kept === absent ? "where its log had none before it" : `after ${entry([from - 1, kept])}`
-    return { rule: "Fig2.AE2", why: `writes entry ${from} ${before}; in the leader's log it follows ${entry([from - 1, right])}`, against: a }
+    return {
+      rule: "Fig2.AE2",
+      why: `writes entry ${from} ${before}; in the leader's log it follows ${entry([from - 1, right])}`,
+      against: a
+    }
   }
   for (const [n, { term }] of entries.entries()) {
     const right = termAt(f, b.last, from + n)
     if (term !== right && right !== unknown) {
-      return { rule: "Fig2.AE3", why: `writes ${entry([from + n, term])}; before ${entry(b.last)} comes ${entry([from + n, right])}` }
+      return {
+        rule: "Fig2.AE3",
+        why: `writes ${entry([from + n, term])}; before ${entry(b.last)} comes ${entry([from + n, right])}`
+      }
     }
   }
   return undefined
@@ -174,7 +208,11 @@ const Matching: Rule = (f, _i, _a, b) => {
     const at: Log = [b.written!.from + n, term]
     const known = f.values.get(String(at))
     if (value !== undefined && known !== undefined && known.value !== value) {
-      return { rule: "LogMatching", why: `${entry(at)} holds ${value}, and elsewhere ${known.value}`, against: known.look }
+      return {
+        rule: "LogMatching",
+        why: `${entry(at)} holds ${value}, and elsewhere ${known.value}`,
+        against: known.look
+      }
     }
   }
   return undefined
@@ -189,7 +227,12 @@ const OneChange: Rule = (f, _i, a, b) => {
   for (const [n, { changesMembers, term }] of entries.entries()) {
     if (!changesMembers || term !== b.term) continue
     const [first] = open
-    if (first !== undefined) return { rule: "Diss.4.1", why: `changes the members by ${entry([from + n, term])}, while ${entry(first)} does, and isn't committed`, against: a }
+    if (first !== undefined)
+      return {
+        rule: "Diss.4.1",
+        why: `changes the members by ${entry([from + n, term])}, while ${entry(first)} does, and isn't committed`,
+        against: a
+      }
     if (from + n > done) open.push([from + n, term])
   }
   return undefined
@@ -248,11 +291,23 @@ const Counting: Rule = (f, i, a, b) => {
   if (f.leaders.get(term)?.id !== i || term < a.term) {
     const awaits = Array.from(leadersIn(f, term, b.term), ([, { id }]) => id).filter((id) => id !== i)
     return b.leader
-      ? { rule: "Fig2.L4", why: `leads in term ${b.term}, and commits ${entry(last)}, an earlier one, by counting (Figure 8)`, awaits }
-      : { rule: "Fig2.AE5", why: `counts ${entry(last)} as committed, and no leader does: they are at ${committed[0]}`, awaits }
+      ? {
+        rule: "Fig2.L4",
+        why: `leads in term ${b.term}, and commits ${entry(last)}, an earlier one, by counting (Figure 8)`,
+        awaits
+      }
+      : {
+        rule: "Fig2.AE5",
+        why: `counts ${entry(last)} as committed, and no leader does: they are at ${committed[0]}`,
+        awaits
+      }
   }
   const those = holders(f, [b.commit, term])
-  return { rule: "Fig2.L4", why: `commits ${entry(last)}, which only ${[...those].sort().join(", ")} had`, awaits: f.servers.filter((j) => !those.has(j)) }
+  return {
+    rule: "Fig2.L4",
+    why: `commits ${entry(last)}, which only ${[...those].sort().join(", ")} had`,
+    awaits: f.servers.filter((j) => !those.has(j))
+  }
 }
 
 /**
@@ -291,7 +346,12 @@ const Complete: Rule = (f, i, a, b) => {
   const term = ledIn(f, i, a, b)
   const { by, log, look } = f.committed
   if (term === absent || f.leaders.has(term) || by >= term || begins(f, log, a.last)) return undefined
-  return { rule: "LeaderCompleteness", why: `leads in term ${term} without ${entry(log)}, which is committed`, against: look, awaits: leadersOf(f, b) }
+  return {
+    rule: "LeaderCompleteness",
+    why: `leads in term ${term} without ${entry(log)}, which is committed`,
+    against: look,
+    awaits: leadersOf(f, b)
+  }
 }
 
 /** Fig2.AE5: whatever is counted as committed is what leaders have committed. */
@@ -299,7 +359,11 @@ const Agreed: Rule = (f, _i, _a, b) => {
   const { log, look } = f.committed
   const last = at(f, b.last, b.commit)
   if (b.commit > log[0] || begins(f, last, log)) return undefined
-  return { rule: "StateMachineSafety", why: `counts ${entry(last)} as committed; that is ${entry(at(f, log, b.commit))}`, against: look }
+  return {
+    rule: "StateMachineSafety",
+    why: `counts ${entry(last)} as committed; that is ${entry(at(f, log, b.commit))}`,
+    against: look
+  }
 }
 
 /** Figure 3: what is committed stays, and later leaders have it. */
@@ -307,10 +371,19 @@ const Durable: Rule = (f, i, a, b) => {
   const { log, look } = f.committed
   if (b.commit <= log[0]) return undefined
   const { by, log: last } = counted(f, i, a, b)
-  if (!begins(f, log, last)) return { rule: "StateMachineSafety", why: `commits ${entry(last)} without ${entry(log)}, which is committed`, against: look }
+  if (!begins(f, log, last))
+    return {
+      rule: "StateMachineSafety",
+      why: `commits ${entry(last)} without ${entry(log)}, which is committed`,
+      against: look
+    }
   for (const [term, { base, id, look: later }] of leadersIn(f, by + 1, f.newest)) {
     if (!begins(f, last, base)) {
-      return { rule: "LeaderCompleteness", why: `commits ${entry(last)}, which ${id}, who leads in term ${term}, lacks`, against: later }
+      return {
+        rule: "LeaderCompleteness",
+        why: `commits ${entry(last)}, which ${id}, who leads in term ${term}, lacks`,
+        against: later
+      }
     }
   }
   return undefined

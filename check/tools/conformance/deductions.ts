@@ -128,9 +128,9 @@ export const conflicts = (f: Facts, l: Log, m: Log, from: Term, to: Term): boole
  * or by bootstrapping.
  */
 export const mayBecome = (f: Facts, i: Id, l: Log, m: Log, from: Term, to: Term): boolean =>
-  isFromLeader(f, i, m, from, to) ||
-  (begins(f, m, l) && conflicts(f, l, m, from, to)) ||
-  (isBootstrap(f, m) && begins(f, l, m))
+  isFromLeader(f, i, m, from, to)
+  || (begins(f, m, l) && conflicts(f, l, m, from, to))
+  || (isBootstrap(f, m) && begins(f, l, m))
 
 /** The logs that a server may have had in term t before it heard its leader: the one it came with, or already the next. */
 export const logsIn = (f: Facts, { after: b, before: a }: Move, t: Term): ReadonlyArray<Log> =>
@@ -162,7 +162,9 @@ export const isQuorum = (a: Observation, b: Observation, ids: ReadonlySet<Id>): 
 export const asked = (f: Facts, i: Id, t: Term): ReadonlyArray<Log> =>
   movesThrough(f, i, t).flatMap((move) => {
     const { after, before } = move
-    const isCampaign = t === after.term ? after.vote === i && !(before.term === t && before.vote === i) : t > before.term
+    const isCampaign = t === after.term
+      ? after.vote === i && !(before.term === t && before.vote === i)
+      : t > before.term
     return isCampaign ? logsIn(f, move, t) : []
   })
 

@@ -197,7 +197,8 @@ export const judge = async (paths: ReadonlyArray<string>, options: Options = {})
   const twice = paths.find((path, n) => paths.indexOf(path) < n)
   if (twice !== undefined) throw new BadFile(`${twice} is given twice`)
   const folder = paths.find((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory())
-  if (folder !== undefined) throw new BadFile(`${folder} is a folder: name its files, such as ${join(folder, "*.ndjson")}`)
+  if (folder !== undefined)
+    throw new BadFile(`${folder} is a folder: name its files, such as ${join(folder, "*.ndjson")}`)
   return withInputs(paths, options.signal, (inputs) => judgeInputs(inputs, options))
 }
 
@@ -247,7 +248,9 @@ const judgeInputs = async (inputs: ReadonlyArray<Input>, options: Options): Prom
       goesOn = taken() > before
       await pause()
     }
-    const waiting = sources.flatMap((source) => Array.from(source.waiting.values(), ({ broken, looks }): Wrong => ({ ...broken, look: looks[0]! })))
+    const waiting = sources.flatMap((source) =>
+      Array.from(source.waiting.values(), ({ broken, looks }): Wrong => ({ ...broken, look: looks[0]! }))
+    )
     return verdict(...waiting.length > 0 ? culprits(waiting) : [])
   } finally {
     for (const { file } of sources) await file.close()

@@ -14,24 +14,40 @@ const wrong = (field: string, expected: string, found: unknown): never => {
 }
 
 const natural = (field: string, value: unknown): number =>
-  typeof value === "number" && value >= 0 && value <= most && Number.isInteger(value) ? value : wrong(field, "a whole number from 0 on", value)
+  typeof value === "number" && value >= 0 && value <= most && Number.isInteger(value)
+    ? value
+    : wrong(field, "a whole number from 0 on", value)
 
-const optional = (field: string, value: unknown): number => (value === undefined || value === null ? 0 : natural(field, value))
+const optional = (
+  field: string,
+  value: unknown
+): number => (value === undefined || value === null ? 0 : natural(field, value))
 
 const flag = (field: string, value: unknown): boolean =>
-  value === undefined || value === null ? false : typeof value === "boolean" ? value : wrong(field, "true or false", value)
+  value === undefined || value === null
+    ? false
+    : typeof value === "boolean"
+    ? value
+    : wrong(field, "true or false", value)
 
 const idOf = (field: string, value: unknown): Id =>
-  (typeof value === "string" && value !== "") || (typeof value === "number" && Number.isInteger(value)) ? String(value) : wrong(field, "a server's name or number", value)
+  (typeof value === "string" && value !== "") || (typeof value === "number" && Number.isInteger(value))
+    ? String(value)
+    : wrong(field, "a server's name or number", value)
 
 /** Nobody, as Go, Java and Rust say it. */
 const isNobody = (value: unknown): boolean =>
   value === undefined || value === null || value === "" || value === -1 || value === false
 
-const listOf = (field: string, value: unknown): ReadonlyArray<unknown> => (Array.isArray(value) ? value : wrong(field, "a list", value))
+const listOf = (
+  field: string,
+  value: unknown
+): ReadonlyArray<unknown> => (Array.isArray(value) ? value : wrong(field, "a list", value))
 
 const pairOf = (field: string, value: unknown): readonly [unknown, unknown] =>
-  Array.isArray(value) && value.length === 2 ? value as unknown as readonly [unknown, unknown] : wrong(field, "[index, term]", value)
+  Array.isArray(value) && value.length === 2
+    ? value as unknown as readonly [unknown, unknown]
+    : wrong(field, "[index, term]", value)
 
 /** One majority or, while the configuration changes by joint consensus, two. */
 const membersOf = (value: unknown): Observation["members"] | undefined => {
@@ -39,23 +55,35 @@ const membersOf = (value: unknown): Observation["members"] | undefined => {
   const list = listOf("members", value)
   if (list.length === 0) return undefined
   // A list that Go has left empty is null.
-  const groups = list.every((group) => group === null || Array.isArray(group)) ? list.map((group) => (group ?? []) as ReadonlyArray<unknown>) : [list]
+  const groups = list.every((group) => group === null || Array.isArray(group))
+    ? list.map((group) => (group ?? []) as ReadonlyArray<unknown>)
+    : [list]
   return groups.filter((group) => group.length > 0).map((group) => group.map((id) => idOf("members", id)))
 }
 
 const writtenOf = (line: Readonly<Record<string, unknown>>): Observation["written"] => {
   if (line["from"] === undefined || line["from"] === null) {
-    return line["entries"] === undefined || line["entries"] === null ? undefined : wrong("from", "the index of the first of these entries", line["from"])
+    return line["entries"] === undefined || line["entries"] === null
+      ? undefined
+      : wrong("from", "the index of the first of these entries", line["from"])
   }
   const entries = listOf("entries", line["entries"] ?? []).map((entry) => {
     const [term, value, changesMembers] = Array.isArray(entry) ? entry as ReadonlyArray<unknown> : [entry]
     return {
       term: natural("entries", term),
-      value: value === undefined || value === null ? undefined : typeof value === "string" ? value : JSON.stringify(value),
+      value: value === undefined || value === null
+        ? undefined
+        : typeof value === "string"
+        ? value
+        : JSON.stringify(value),
       changesMembers: flag("entries", changesMembers)
     }
   })
-  return { from: natural("from", line["from"]) || wrong("from", "an index from 1 on", 0), entries, snapshot: optional("snapshot", line["snapshot"]) }
+  return {
+    from: natural("from", line["from"]) || wrong("from", "an index from 1 on", 0),
+    entries,
+    snapshot: optional("snapshot", line["snapshot"])
+  }
 }
 
 /** A line as JSON has it. */
@@ -69,11 +97,20 @@ export const fieldsOf = (text: string): Fields => {
 }
 
 /** What a line tells, but for the members where it doesn't say them: those that `members` has. Throws a `LineError`. */
-export const parseObservation = (text: string, file: string, line: number, members: Observation["members"]): Observation =>
-  observationFrom(fieldsOf(text), file, line, members)
+export const parseObservation = (
+  text: string,
+  file: string,
+  line: number,
+  members: Observation["members"]
+): Observation => observationFrom(fieldsOf(text), file, line, members)
 
 /** The same for a line that is already parsed. */
-export const observationFrom = (it: Fields, file: string, line: number, members: Observation["members"]): Observation => {
+export const observationFrom = (
+  it: Fields,
+  file: string,
+  line: number,
+  members: Observation["members"]
+): Observation => {
   const another = it["node"] === undefined ? whose(it, "conform") : ""
   if (another !== "") throw new LineError(`not a line of a server${another}`)
   if (it["node"] === undefined || it["term"] === undefined || it["last"] === undefined) {
@@ -89,7 +126,9 @@ export const observationFrom = (it: Fields, file: string, line: number, members:
   if (last[0] === 0 && last[1] !== 0) wrong("last", "[0, 0] of an empty log, and else an index from 1 on", last)
   const written = it["from"] === undefined && it["entries"] === undefined ? undefined : writtenOf(it)
   if (written !== undefined && written.from + written.entries.length - 1 > last[0]) {
-    throw new LineError(`entries: ${written.entries.length} from index ${written.from} on, where the last one is ${last[0]}`)
+    throw new LineError(
+      `entries: ${written.entries.length} from index ${written.from} on, where the last one is ${last[0]}`
+    )
   }
   return {
     node,
@@ -97,7 +136,9 @@ export const observationFrom = (it: Fields, file: string, line: number, members:
     vote: isNobody(it["vote"]) ? undefined : idOf("vote", it["vote"]),
     leader: flag("leader", it["leader"]),
     last,
-    saved: it["saved"] === undefined || it["saved"] === null ? last[0] : Math.min(natural("saved", it["saved"]), last[0]),
+    saved: it["saved"] === undefined || it["saved"] === null
+      ? last[0]
+      : Math.min(natural("saved", it["saved"]), last[0]),
     commit: optional("commit", it["commit"]),
     applied: it["applied"] === undefined || it["applied"] === null ? undefined : natural("applied", it["applied"]),
     restart: flag("restart", it["restart"]),

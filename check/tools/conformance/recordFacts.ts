@@ -29,7 +29,8 @@ export const deposed = (f: Facts, i: Id, a: Observation, b: Observation): void =
 export const ledIn = (f: Facts, i: Id, a: Observation, b: Observation): Term => {
   const [, term] = b.last
   if (b.leader) return b.term
-  const hasAsked = (term === a.term && a.vote === i) || (term === b.term && b.vote === i && isQuorum(a, b, new Set([i])))
+  const hasAsked = (term === a.term && a.vote === i)
+    || (term === b.term && b.vote === i && isQuorum(a, b, new Set([i])))
   if (!hasAsked || isSame(a.last, b.last) || f.leaders.has(term)) return absent
   // The entries may be those of a rival that no line shows.
   return [...f.silent, ...f.servers].some((j) => j !== i && mayHaveLedUnseen(f, j, term)) ? absent : term
@@ -72,4 +73,3 @@ export const held = (f: Facts, i: Id, from: Term, { last, saved }: Observation):
     log = base !== undefined && base[1] < term ? base : undefined
   }
 }
-

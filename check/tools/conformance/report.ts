@@ -12,28 +12,34 @@ const place = ({ file, line }: Observation): string => `${file}:${line}`
 /** `leads in term 5, log up to entry 13 of term 3, commitIndex 4`. */
 const stateWords = (
   { applied = 0, commit, last: [index, term], leader, node, restart, term: current, vote }: Observation
-): string => [
-  `${restart ? "restarts, " : ""}${leader ? "leads" : vote === node ? "campaigned" : "follows"} in term ${current}`,
-  ...vote === undefined || vote === node ? [] : [`voted for ${vote}`],
-  index === 0 ? "empty log" : `log up to entry ${index} of term ${term}`,
-  ...commit === 0 ? [] : [`commitIndex ${commit}`],
-  ...applied === 0 ? [] : [`lastApplied ${applied}`]
-].join(", ")
+): string =>
+  [
+    `${restart ? "restarts, " : ""}${leader ? "leads" : vote === node ? "campaigned" : "follows"} in term ${current}`,
+    ...vote === undefined || vote === node ? [] : [`voted for ${vote}`],
+    index === 0 ? "empty log" : `log up to entry ${index} of term ${term}`,
+    ...commit === 0 ? [] : [`commitIndex ${commit}`],
+    ...applied === 0 ? [] : [`lastApplied ${applied}`]
+  ].join(", ")
 
 /** `s1.ndjson:29: s1 leads in term 4, and …` */
 const wrongWords = ({ look, why }: Wrong): string => `${place(look)}: ${look.node} ${why}`
 
 const counts = ({ committed, lines, servers, terms }: Verdict): string =>
-  `${amount(servers.length, "server")}, ${amount(lines, "line")}, ${amount(terms, "term")} with a leader, ${amount(committed, "entry")} committed`
+  `${amount(servers.length, "server")}, ${amount(lines, "line")}, ${amount(terms, "term")} with a leader, ${
+    amount(committed, "entry")
+  } committed`
 
 /** What all these files are called. */
-export const nameOfAll = (files: ReadonlyArray<string>): string => files.length === 1 ? nameOf(files[0]!) : amount(files.length, "file")
+export const nameOfAll = (files: ReadonlyArray<string>): string =>
+  files.length === 1 ? nameOf(files[0]!) : amount(files.length, "file")
 
 export const verdictText = (files: ReadonlyArray<string>, verdict: Verdict): string => {
   const { broken, notes, others, status } = verdict
   const name = nameOfAll(files)
   const more = [
-    ...status === "accepted" ? ["what was logged can be a Raft's; that doesn't say that the implementation is right"] : [],
+    ...status === "accepted"
+      ? ["what was logged can be a Raft's; that doesn't say that the implementation is right"]
+      : [],
     ...notes
   ].map((note) => `          ${note}`)
   if (broken === undefined) {
@@ -54,7 +60,13 @@ export const verdictText = (files: ReadonlyArray<string>, verdict: Verdict): str
 const lookData = (look: Observation | undefined) =>
   look === undefined ? undefined : { file: look.file, line: look.line, node: look.node, state: stateWords(look) }
 
-const wrongData = ({ against, look, rule, why }: Wrong) => ({ ...lookData(look), rule, text: ruleTexts[rule], why, against: lookData(against) })
+const wrongData = ({ against, look, rule, why }: Wrong) => ({
+  ...lookData(look),
+  rule,
+  text: ruleTexts[rule],
+  why,
+  against: lookData(against)
+})
 
 /** What `--json` has. */
 export const verdictData = ({ broken, committed, lines, notes, others, servers, status, terms }: Verdict) => ({
@@ -75,7 +87,8 @@ const changes = (before: Observation | undefined, after: Observation): string =>
   return parts(after).filter((part) => !known.includes(part)).join(", ")
 }
 
-const roleOf = ({ leader, node, vote }: Observation): string => leader ? "leader" : vote === node ? "candidate" : "follower"
+const roleOf = ({ leader, node, vote }: Observation): string =>
+  leader ? "leader" : vote === node ? "candidate" : "follower"
 
 /** The lines around the one that can't be, as steps on the lanes of their servers; the line against it is marked. */
 export const verdictPicture = (title: string, { broken, lines, others, recent, servers, status }: Verdict): Picture => {
@@ -106,7 +119,18 @@ export const verdictPicture = (title: string, { broken, lines, others, recent, s
     title,
     about: `${status} · ${amount(servers.length, "server")} · ${amount(lines, "line")}`,
     texts: [],
-    operations: { clients: [], labels: [], names: [], values: [], outputs: [], calls: [], returns: [], outcomes: [], reads: [], lines: [] },
+    operations: {
+      clients: [],
+      labels: [],
+      names: [],
+      values: [],
+      outputs: [],
+      calls: [],
+      returns: [],
+      outcomes: [],
+      reads: [],
+      lines: []
+    },
     annotations: [],
     sheets: [{
       kind: "story",

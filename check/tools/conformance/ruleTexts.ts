@@ -3,11 +3,11 @@ export const ruleTexts = {
   currentTerm: "Figure 2, State: currentTerm starts at 0, never decreases, and is saved to disk",
   votedFor: "Figure 2, State: a server votes for one candidate in a term, and saves that vote to disk",
   log: "Figure 2, State: a server saves log[] to disk before it replies",
-  commitIndex: "Figure 2, State: commitIndex never decreases; only a line with \"restart\": true may have less",
+  commitIndex: 'Figure 2, State: commitIndex never decreases; only a line with "restart": true may have less',
   lastApplied: "Figure 2, State: lastApplied never decreases; only a restart may lower it",
   "Fig2.A1": "Figure 2, All servers: a server applies only committed entries",
-  "Fig2.A2": "Figure 2, All servers: a server adopts any later term that it sees, so no entry is of a later term. " +
-    "\"last\" is [index, term]",
+  "Fig2.A2": "Figure 2, All servers: a server adopts any later term that it sees, so no entry is of a later term. "
+    + '"last" is [index, term]',
   "Fig2.RV2": "Figure 2, RequestVote 2: a candidate gets a vote only if its log is not behind the voter's",
   "Fig2.C2": "Figure 2, Candidates: a candidate wins once a majority has voted for it",
   "Fig2.AE2": "Figure 2, AppendEntries 2: a follower accepts entries only if its log matches just before them",

@@ -9,8 +9,12 @@ import type { Fields } from "./parseLine.ts"
 
 export type Lines = ReadonlyArray<Fields | string>
 
-export const see = (node: string, term: number, last: readonly [number, number], rest: Fields = {}): Fields =>
-  ({ node, term, last, ...rest })
+export const see = (node: string, term: number, last: readonly [number, number], rest: Fields = {}): Fields => ({
+  node,
+  term,
+  last,
+  ...rest
+})
 
 export const start = ["s1", "s2", "s3"].map((node) => see(node, 0, [0, 0]))
 

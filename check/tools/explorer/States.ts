@@ -53,7 +53,11 @@ export const modelOfStates = <State>(states: States<State>): Model<State, never,
   const { always, first, name, sometimes = {}, steps } = states
   for (const [key, holds] of [...Object.entries(always), ...Object.entries(sometimes)]) refuseAsync(key, holds)
   const predicates = (of: States<State>["always"]) =>
-    Object.entries(of).map(([name, holds]) => ({ name, reads: "actors" as const, holds: ([state]: ReadonlyArray<State>) => holds(state!) }))
+    Object.entries(of).map(([name, holds]) => ({
+      name,
+      reads: "actors" as const,
+      holds: ([state]: ReadonlyArray<State>) => holds(state!)
+    }))
   return {
     name,
     actors: [name],

@@ -2,9 +2,18 @@
 import type { TraceStep, Violation } from "./Result.ts"
 
 /** Who did what, and what each actor was then that it wasn't before. */
-const stepLines = <A, M, G>({ actor, label, message, world }: TraceStep<A, M, G>, before: TraceStep<A, M, G> | undefined): ReadonlyArray<string> => [
-  actor === undefined ? "at first" : world.actors.length === 1 ? label : `${actor}: ${label}${message === undefined ? "" : ` ${JSON.stringify(message)}`}`,
-  ...world.actors.map((state) => JSON.stringify(state)).filter((text, n) => text !== JSON.stringify(before?.world.actors[n])).map((text) => `  ${text}`)
+const stepLines = <A, M, G>(
+  { actor, label, message, world }: TraceStep<A, M, G>,
+  before: TraceStep<A, M, G> | undefined
+): ReadonlyArray<string> => [
+  actor === undefined
+    ? "at first"
+    : world.actors.length === 1
+    ? label
+    : `${actor}: ${label}${message === undefined ? "" : ` ${JSON.stringify(message)}`}`,
+  ...world.actors.map((state) => JSON.stringify(state)).filter((text, n) =>
+    text !== JSON.stringify(before?.world.actors[n])
+  ).map((text) => `  ${text}`)
 ]
 
 /** A readable description of a violation, with the shortest trace that reaches it. */

@@ -1,7 +1,13 @@
 /** What every page needs to keep data from becoming markup or code. */
 import { createHash } from "node:crypto"
 
-const entities: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", "\"": "&quot;", "'": "&#39;" }
+const entities: Readonly<Record<string, string>> = {
+  "&": "&amp;",
+  "<": "&lt;",
+  ">": "&gt;",
+  '"': "&quot;",
+  "'": "&#39;"
+}
 
 export const escaped = (text: string): string => text.replaceAll(/[&<>"']/g, (c) => entities[c]!)
 

@@ -6,4 +6,5 @@ export const percentile = (values: ReadonlyArray<number>, percent: number): numb
 
 export const median = (values: ReadonlyArray<number>): number => percentile(values, 50)
 
-export const mean = (values: ReadonlyArray<number>): number => values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length)
+export const mean = (values: ReadonlyArray<number>): number =>
+  values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length)

@@ -49,10 +49,21 @@ const start = (jar: string, shared: ReadonlyArray<string>) =>
       const java = spawn("java", [
         ...shared,
         ...residentOptions,
-        ...javaOptions(folder, heapMb), ...quickly, "-cp", `${jar}${delimiter}${classes}`,
-        ...mended(classes, "Resident"), jar
+        ...javaOptions(folder, heapMb),
+        ...quickly,
+        "-cp",
+        `${jar}${delimiter}${classes}`,
+        ...mended(classes, "Resident"),
+        jar
       ], { cwd: folder })
-      const resident: Resident = { jar, java, folder, ended: new Promise((resolve) => java.once("close", resolve)), complaints: "", isFree: false }
+      const resident: Resident = {
+        jar,
+        java,
+        folder,
+        ended: new Promise((resolve) => java.once("close", resolve)),
+        complaints: "",
+        isFree: false
+      }
       java.stderr.setEncoding("utf8").on("data", (text: string) => resident.complaints += text)
       // Whoever writes to one that has ended learns it by its exit code.
       java.stdin.on("error", () => {})

@@ -42,9 +42,19 @@ const make = Effect.fnUntraced(function*(jar: string) {
   const dir = yield* files.makeTempDirectoryScoped({ directory: cache, prefix: "classes-" })
   for (const [name, text] of Object.entries(tiny)) yield* files.writeFileString(join(dir, name), text)
   const made = join(dir, "classes.jsa")
-  const options = [`-XX:ArchiveClassesAtExit=${made}`, "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1", `-Djava.io.tmpdir=${dir}`]
+  const options = [
+    `-XX:ArchiveClassesAtExit=${made}`,
+    "-XX:+UseParallelGC",
+    "-XX:TieredStopAtLevel=1",
+    `-Djava.io.tmpdir=${dir}`
+  ]
   const tlc = ["-cp", jar, "tlc2.TLC", "-workers", "1", "-tool", "-metadir", dir, "-config", "Tiny.cfg", "Tiny"]
-  const java = yield* ChildProcess.make("java", [...options, ...tlc], { cwd: dir, stdin: "ignore", stdout: "ignore", stderr: "ignore" })
+  const java = yield* ChildProcess.make("java", [...options, ...tlc], {
+    cwd: dir,
+    stdin: "ignore",
+    stdout: "ignore",
+    stderr: "ignore"
+  })
   if ((yield* java.exitCode) === 0 && existsSync(made)) yield* files.rename(made, join(cache, name))
   yield* Effect.try(() => removeOldArchives(cache))
 }, Effect.scoped)

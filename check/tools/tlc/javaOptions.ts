@@ -1,6 +1,9 @@
 /** How Java runs TLC. The jar unpacks its standard modules into `folder`: two runs at once in the same would trip over each other. */
 export const javaOptions = (folder: string, heapMb?: number): ReadonlyArray<string> => [
-  "-XX:+UseParallelGC", "-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8", `-Djava.io.tmpdir=${folder}`,
+  "-XX:+UseParallelGC",
+  "-Dfile.encoding=UTF-8",
+  "-Dstdout.encoding=UTF-8",
+  `-Djava.io.tmpdir=${folder}`,
   // TLC recurses where the specification does, as `sizeOf` for each entry of a log: Java's usual stack ends after some hundred of them.
   "-Xss256m",
   ...(heapMb === undefined ? [] : [`-Xmx${heapMb}m`])

@@ -3,11 +3,38 @@
 
 const routine: ReadonlySet<number> = new Set([
   // The version, the mode, the start and the end; Java classes that were loaded; files that were written.
-  2262, 2187, 2188, 2185, 2186, 2168, 2501,
+  2262,
+  2187,
+  2188,
+  2185,
+  2186,
+  2168,
+  2501,
   // Progress of the initial states, of the search, of a simulation and of the liveness check; checkpoints.
-  2190, 2191, 2207, 2208, 2269, 2204, 2205, 2206, 2209, 2210, 2211, 2268, 2192, 2267, 2263, 2195, 2196,
+  2190,
+  2191,
+  2207,
+  2208,
+  2269,
+  2204,
+  2205,
+  2206,
+  2209,
+  2210,
+  2211,
+  2268,
+  2192,
+  2267,
+  2263,
+  2195,
+  2196,
   // Coverage.
-  2202, 2774, 2776, 2777, 2778, 2779
+  2202,
+  2774,
+  2776,
+  2777,
+  2778,
+  2779
 ])
 
 /** Distributed TLC reports its workers with the codes from 7000, which `distributed/` reads. */
@@ -15,13 +42,29 @@ export const isRoutine = (code: number): boolean => routine.has(code) || (code >
 
 const harmless: ReadonlySet<number> = new Set([
   // TLC evaluated an unusual expression as TLA+ defines it: EXCEPT outside a domain, or a contradicted UNCHANGED.
-  2141, 2142, 2143, 2144,
+  2141,
+  2142,
+  2143,
+  2144,
   // Advice: a constant invariant, a property of the initial state, a tautology, no fairness, a small symmetry set.
-  2149, 2255, 2257, 2258, 2259, 2300,
+  2149,
+  2255,
+  2257,
+  2258,
+  2259,
+  2300,
   // Java: the garbage collector, a class that matches no operator, a temporary file, the kind of fingerprint set.
-  2401, 2400, 2402, 2403, 2270, 2156,
+  2401,
+  2400,
+  2402,
+  2403,
+  2270,
+  2156,
   // The caller judges these itself: the subscript of Next, and liveness under SYMMETRY or a constraint.
-  2139, 2140, 2279, 2284
+  2139,
+  2140,
+  2279,
+  2284
 ])
 
 export const isHarmless = (code: number): boolean => harmless.has(code)

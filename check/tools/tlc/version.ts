@@ -10,8 +10,8 @@ export const versionNote = (banner: string): string => {
   const version = /Version ([^(\n]*)/.exec(banner)?.[1]?.trim() ?? "of an unknown version"
   // Mend.java adds this word.
   if (banner.includes("(mended)")) {
-    return `TLC ${version} (pinned) has known faults; Lockstep works around those known to hide a violation ` +
-      `(tlaplus issues 725, 971, 1145, 1302); ${seeManual}`
+    return `TLC ${version} (pinned) has known faults; Lockstep works around those known to hide a violation `
+      + `(tlaplus issues 725, 971, 1145, 1302); ${seeManual}`
   }
   if (/^\d{4}\.\d\d\.\d\d/.test(version) && version >= allFixed) return `TLC ${version}`
   return `TLC ${version} may have known faults that hide a violation (tlaplus issues 725, 1145, 1302); ${seeManual}`

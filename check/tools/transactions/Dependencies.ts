@@ -40,7 +40,7 @@ export const graphOf = (placement: Placement, conclusions: Conclusions, rung: Ru
   const barriers = chains + 2 * conclusions.heads.length
   const size = barriers + (rung.time === "all" ? length + 1 : 0)
   return digraph(size, (emit) => {
-    if (rung.snapshots) for (let t = 0; t < length; t++) emit(t, commits + t, ON)
+    if (rung.snapshots) { for (let t = 0; t < length; t++) emit(t, commits + t, ON) }
     dependencies(placement, conclusions, rung, {
       ww: (from, to) => emit(commits + from, to, WW),
       wr: (from, to) => emit(commits + from, to, WR),
@@ -58,14 +58,21 @@ export const graphOf = (placement: Placement, conclusions: Conclusions, rung: Ru
 }
 
 /** A cycle of dependencies, as short as could be found, or `undefined`. */
-export const cycleIn = (placement: Placement, conclusions: Conclusions, rung: Rung): ReadonlyArray<Step> | undefined => {
+export const cycleIn = (
+  placement: Placement,
+  conclusions: Conclusions,
+  rung: Rung
+): ReadonlyArray<Step> | undefined => {
   const { length } = placement.history
   const graph = graphOf(placement, conclusions, rung)
   const components = cyclicComponents(graph, placement.patience)
   if (components === undefined) return undefined
   const { edges, sources } = shortestCycle(graph, components)
   // What costs nothing goes on from the same transaction, or from none.
-  const counted = edges.flatMap((edge, n) => (graph.labels[edge] === ON ? [] : [{ from: sources[n]! % length, kind: graph.labels[edge] as Step["kind"] }]))
+  const counted = edges.flatMap((
+    edge,
+    n
+  ) => (graph.labels[edge] === ON ? [] : [{ from: sources[n]! % length, kind: graph.labels[edge] as Step["kind"] }]))
   const first = counted.reduce((least, { from }, n) => (from < counted[least]!.from ? n : least), 0)
   const steps = [...counted.slice(first), ...counted.slice(0, first)]
   return steps.map(({ from, kind }, n) => ({ from, kind, to: steps[(n + 1) % steps.length]!.from }))
@@ -82,7 +89,12 @@ interface Visitor {
   readonly follows: (transaction: number, chain: number) => void
 }
 
-const dependencies = (placement: Placement, conclusions: Conclusions, { antidependencies, reads }: Rung, visitor: Visitor) => {
+const dependencies = (
+  placement: Placement,
+  conclusions: Conclusions,
+  { antidependencies, reads }: Rung,
+  visitor: Visitor
+) => {
   const { chains, earlier, heads, later, lost, numbers } = conclusions
   const { committed, history, isPassing, owners, patience, versions } = placement
   const { keys, kinds } = history

@@ -92,7 +92,10 @@ const ENOUGH = 20_000_000
  * A cycle as its edges, each by its place in the graph; `sources` has their nodes. It is the shortest of those through one
  * of its nodes, and of the whole graph where that is small.
  */
-export const shortestCycle = (graph: Digraph, components: Int32Array): { readonly edges: ReadonlyArray<number>; readonly sources: ReadonlyArray<number> } => {
+export const shortestCycle = (
+  graph: Digraph,
+  components: Int32Array
+): { readonly edges: ReadonlyArray<number>; readonly sources: ReadonlyArray<number> } => {
   const { labels, size, starts, targets } = graph
   // The edge by which each node was reached, its source, its distance; and the search for which that is so.
   const via = new Int32Array(size)

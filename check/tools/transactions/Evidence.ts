@@ -54,10 +54,14 @@ export class Evidence {
     if (kind === TIME) return this.#ended(from, to)
     const shared = this.#shared(from, to)
     if (kind === RW) {
-      return this.#miss(from, to, DEPTH) ?? this.#first(shared.flatMap(([{ firstRead: read }, { lastWrite: write }]) =>
-        read !== NONE && this.#writeOf(read) !== NONE && assumes(read, write)
-          ? [{ is: "outdated", read, write, order: assumed(this.#writeOf(read), write) } as const]
-          : []))
+      return this.#miss(from, to, DEPTH)
+        ?? this.#first(
+          shared.flatMap(([{ firstRead: read }, { lastWrite: write }]) =>
+            read !== NONE && this.#writeOf(read) !== NONE && assumes(read, write)
+              ? [{ is: "outdated", read, write, order: assumed(this.#writeOf(read), write) } as const]
+              : []
+          )
+        )
     }
     const written = shared.filter(([a]) => a.lastWrite !== NONE)
     const pairs = written.map(([a, b]) => [a.lastWrite, b.lastWrite] as const)
@@ -131,9 +135,12 @@ export class Evidence {
       const writer = this.#placement.owners[this.#writeOf(read)]
       return writer !== undefined && writer !== from && this.#among?.includes(writer) !== false
     })
-    return this.#first(foreign.slice(0, TRIED).values().flatMap(({ read, write }) =>
-      this.#orders(this.#writeOf(read), write, depth - 1)
-        .map((order): Miss => ({ is: "outdated", read, write, order }))))
+    return this.#first(
+      foreign.slice(0, TRIED).values().flatMap(({ read, write }) =>
+        this.#orders(this.#writeOf(read), write, depth - 1)
+          .map((order): Miss => ({ is: "outdated", read, write, order }))
+      )
+    )
   }
 
   /** Direct reasons why the write of `a` comes before the write of `b`. */
@@ -213,8 +220,10 @@ export class Evidence {
   *#commits(transaction: number): Generator<Finding> {
     const { history, owners, versions } = this.#placement
     for (const write of operationsOf(history, transaction).filter((i) => history.kinds.at(i) === WRITE)) {
-      const read = this.#readsOf(write).find((i) => owners[i] !== transaction
-        && (history.workload === "append" ? versions[i]! >= versions[write]! : versions[i] === versions[write]))
+      const read = this.#readsOf(write).find((i) =>
+        owners[i] !== transaction
+        && (history.workload === "append" ? versions[i]! >= versions[write]! : versions[i] === versions[write])
+      )
       if (read !== undefined) yield { is: "committed", read, write }
     }
   }

@@ -23,7 +23,18 @@ const CLOSE_BRACKET = byte("]")
 const RECORD = word("#jepsen.history.Op")
 const NIL = word("nil")
 const NULL = word("null")
-const names = { process: word("process"), type: word("type"), f: word("f"), value: word("value"), index: word("index"), time: word("time"), txn: word("txn"), r: word("r"), append: word("append"), w: word("w") }
+const names = {
+  process: word("process"),
+  type: word("type"),
+  f: word("f"),
+  value: word("value"),
+  index: word("index"),
+  time: word("time"),
+  txn: word("txn"),
+  r: word("r"),
+  append: word("append"),
+  w: word("w")
+}
 const types = (["invoke", "ok", "fail", "info"] as const).map((name) => ({ name, text: word(name) }))
 /** Holds one event: each parsed event overwrites the previous one. */
 export class FastEventParser implements Event {
@@ -56,7 +67,11 @@ export class FastEventParser implements Event {
     this.#at = opened + 1
     this.#sign = bytes[opened + 1] === QUOTE ? QUOTE : COLON
     this.process = OTHERWISE
-    this.type = this.workload = this.index = this.time = undefined
+    this.type =
+      this.workload =
+      this.index =
+      this.time =
+        undefined
     this.kinds.truncate(0)
     this.keys.truncate(0)
     this.values.truncate(0)
@@ -90,10 +105,17 @@ export class FastEventParser implements Event {
       if (this.#next() !== OPEN_BRACKET) return false
       this.#at++
       this.#next()
-      const workload = this.#passes(names.r) ? undefined : this.#passes(names.append) ? "append" : this.#passes(names.w) ? "register" : OTHERWISE
+      const workload = this.#passes(names.r)
+        ? undefined
+        : this.#passes(names.append)
+        ? "append"
+        : this.#passes(names.w)
+        ? "register"
+        : OTHERWISE
       const key = this.#integer()
       const value = workload === undefined ? this.#answer() : this.#integer()
-      if (workload === OTHERWISE || key === OTHERWISE || value === OTHERWISE || this.#next() !== CLOSE_BRACKET) return false
+      if (workload === OTHERWISE || key === OTHERWISE || value === OTHERWISE || this.#next() !== CLOSE_BRACKET)
+        return false
       this.#at++
       if (workload !== undefined && workload !== (this.workload ??= workload)) return false
       this.kinds.push(workload === undefined ? READ : WRITE)
@@ -184,4 +206,5 @@ export class FastEventParser implements Event {
 }
 
 /** Does this byte end a word? */
-const ends = (next: number | undefined): boolean => next === SPACE || next === COMMA || next === CLOSE_BRACKET || next === CLOSE_BRACE
+const ends = (next: number | undefined): boolean =>
+  next === SPACE || next === COMMA || next === CLOSE_BRACKET || next === CLOSE_BRACE

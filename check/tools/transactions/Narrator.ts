@@ -58,7 +58,8 @@ export class Narrator {
       operations: all.map((i) =>
         kinds.at(i) === READ
           ? `r ${this.#key(i)} ${this.#result(i)}`
-          : `${workload === "append" ? "append" : "w"} ${this.#key(i)} ${this.#value(this.history.values.at(i))}`),
+          : `${workload === "append" ? "append" : "w"} ${this.#key(i)} ${this.#value(this.history.values.at(i))}`
+      ),
       cited: all.flatMap((i, n) => (this.#cited.has(i) ? [n] : []))
     }
   }

@@ -109,7 +109,19 @@ export const place = (history: Transactions, patience: Deadline): Placement | Re
   }
   const { isPassing, previous } = withinTransactions(history, owners)
   const chains = chainsOf(history, firstUnseen, next)
-  const placement = { history, patience, owners, versions, writers, initial, firstUnseen, committed, isPassing, previous, chains }
+  const placement = {
+    history,
+    patience,
+    owners,
+    versions,
+    writers,
+    initial,
+    firstUnseen,
+    committed,
+    isPassing,
+    previous,
+    chains
+  }
   if (history.workload === "append") followOwn(placement)
   return placement
 }
@@ -117,7 +129,8 @@ export const place = (history: Transactions, patience: Deadline): Placement | Re
 /** For a history in which no read returns a repeated value. */
 export const placeAgain = (history: Transactions, patience: Deadline): Placement => {
   const placement = place(history, patience)
-  if ("repeated" in placement) throw new Error(`writes ${placement.repeated.join(" and ")} are the same, and weren't before`)
+  if ("repeated" in placement)
+    throw new Error(`writes ${placement.repeated.join(" and ")} are the same, and weren't before`)
   return placement
 }
 

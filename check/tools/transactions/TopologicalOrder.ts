@@ -20,7 +20,15 @@ export class TopologicalOrder {
   /** Further edges, the last one first: of each node, the edge that leaves it and the one that reaches it. */
   readonly #leaving: Int32Array
   readonly #reaching: Int32Array
-  readonly #edges: Array<{ readonly from: number; readonly to: number; readonly reason: number; readonly leaving: number; readonly reaching: number }> = []
+  readonly #edges: Array<
+    {
+      readonly from: number
+      readonly to: number
+      readonly reason: number
+      readonly leaving: number
+      readonly reaching: number
+    }
+  > = []
   /** By which search each node was seen last, and from where and for which reason the way led there. */
   readonly #seen: Int32Array
   readonly #before: Int32Array
@@ -107,7 +115,8 @@ export class TopologicalOrder {
     if (first === last) return undefined
     for (let n = 0; n < found.length; n++) {
       const node = found[n]!
-      for (let edge = starts[node]!; edge < starts[node + 1]!; edge++) if (isLast(targets[edge]!, node, NONE)) return undefined
+      for (let edge = starts[node]!; edge < starts[node + 1]!; edge++)
+        if (isLast(targets[edge]!, node, NONE)) return undefined
       for (let edge = this.#leaving[node]!; edge !== NONE; edge = this.#edges[edge]!.leaving) {
         if (isLast(this.#edges[edge]!.to, node, this.#edges[edge]!.reason)) return undefined
       }
@@ -128,7 +137,8 @@ export class TopologicalOrder {
     for (let n = 0; n < found.length; n++) {
       const node = found[n]!
       for (let edge = this.#begins[node]!; edge < this.#begins[node + 1]!; edge++) see(this.#sources[edge]!)
-      for (let edge = this.#reaching[node]!; edge !== NONE; edge = this.#edges[edge]!.reaching) see(this.#edges[edge]!.from)
+      for (let edge = this.#reaching[node]!; edge !== NONE; edge = this.#edges[edge]!.reaching)
+        see(this.#edges[edge]!.from)
     }
     return found
   }

@@ -25,14 +25,20 @@ export interface Transaction {
 }
 
 /** What their clients saw, one event after the other; `n` is the transaction's place. */
-export const eventsOf = (transactions: Iterable<Transaction>): ReadonlyArray<{ readonly n: number; readonly event: Event }> => {
-  const events = [...transactions].flatMap((x, n): Array<{ readonly time: number; readonly isCall: boolean; readonly n: number; readonly event: Event }> => {
-    const timestamps = { startTs: x.startTs?.toString(), commitTs: x.commitTs?.toString() }
-    const event = (type: string, value: Json): Event => ({ process: x.client, type, f: "txn", value, ...timestamps })
-    const asked = x.operations.map(([name, key, value]) => [name, key, name === "r" ? null : value])
-    const end = x.return === null ? [] : [{ time: x.return, isCall: false, n, event: event(x.aborted === true ? "fail" : "ok", x.operations) }]
-    return [{ time: x.call, isCall: true, n, event: event("invoke", asked) }, ...end]
-  })
+export const eventsOf = (
+  transactions: Iterable<Transaction>
+): ReadonlyArray<{ readonly n: number; readonly event: Event }> => {
+  const events = [...transactions].flatMap(
+    (x, n): Array<{ readonly time: number; readonly isCall: boolean; readonly n: number; readonly event: Event }> => {
+      const timestamps = { startTs: x.startTs?.toString(), commitTs: x.commitTs?.toString() }
+      const event = (type: string, value: Json): Event => ({ process: x.client, type, f: "txn", value, ...timestamps })
+      const asked = x.operations.map(([name, key, value]) => [name, key, name === "r" ? null : value])
+      const end = x.return === null
+        ? []
+        : [{ time: x.return, isCall: false, n, event: event(x.aborted === true ? "fail" : "ok", x.operations) }]
+      return [{ time: x.call, isCall: true, n, event: event("invoke", asked) }, ...end]
+    }
+  )
   // At equal times both were going on.
   return events.sort((a, b) => a.time - b.time || Number(b.isCall) - Number(a.isCall) || a.n - b.n)
 }

@@ -106,7 +106,8 @@ export class Transactions {
     }
     for (const t of chosen) {
       const copy = some.begin(this.processes.at(t), this.calls.at(t), this.lines.at(t))
-      for (let i = this.starts.at(t); i < this.endOf(t); i++) some.add(this.kinds.at(i), some.key(this.#keyValues[this.keys.at(i)]!), this.values.at(i))
+      for (let i = this.starts.at(t); i < this.endOf(t); i++)
+        some.add(this.kinds.at(i), some.key(this.#keyValues[this.keys.at(i)]!), this.values.at(i))
       some.end(copy, this.outcomes.at(t), this.returns.at(t))
     }
     return some
@@ -146,7 +147,9 @@ export class Transactions {
 
   /** Small integers are their own numbers; all other values have those of their texts. */
   numberOf(value: Json): number {
-    return typeof value === "number" && Number.isInteger(value) && value >= 0 && value < 2 ** 30 ? value : ~this.texts.of(value)
+    return typeof value === "number" && Number.isInteger(value) && value >= 0 && value < 2 ** 30
+      ? value
+      : ~this.texts.of(value)
   }
 
   valueOf(number: number): Json {

@@ -9,7 +9,11 @@ export const nameOf = (placement: Placement, steps: ReadonlyArray<Step>): string
   const antidependencies = steps.filter(({ kind }) => kind === RW).length
   const times = steps.filter(({ kind }) => kind === TIME)
   const { processes } = placement.history
-  const time = times.length === 0 ? "" : times.every(({ from, to }) => processes.at(from) === processes.at(to)) ? "-process" : "-realtime"
+  const time = times.length === 0
+    ? ""
+    : times.every(({ from, to }) => processes.at(from) === processes.at(to))
+    ? "-process"
+    : "-realtime"
   if (antidependencies === 0) return (steps.some(({ kind }) => kind === WR) ? "G1c" : "G0") + time
   if (steps.length === 2 && time === "" && isLostUpdate(placement, steps[0]!)) return "lost-update"
   if (antidependencies === 1) return `G-single${time}`

@@ -9,8 +9,7 @@ const ASSUMPTION = "this cycle assumes one order of the writes; every other orde
 /** The operations of a transaction. A long transaction is abbreviated to those that the explanation cites. */
 export const operationsShown = (
   { cited, operations }: ExplainedAnomaly["transactions"][number]
-): ReadonlyArray<string> =>
-  abbreviated(operations, cited)
+): ReadonlyArray<string> => abbreviated(operations, cited)
 
 const stepLine = ({ basis, from, reason, to }: ExplainedAnomaly["steps"][number]): string =>
   `${from} before ${to}${basis === "observed" ? "" : ` (${basis})`}: ${reason}`
@@ -27,7 +26,8 @@ export const anomalyLines = (anomaly: ExplainedAnomaly): ReadonlyArray<string> =
   `${anomaly.name} (${anomaly.meaning})`,
   ...[
     ...anomaly.transactions.map((t) =>
-      `${t.name}, line ${t.line}, process ${t.process}${outcomes[t.outcome]}: ${operationsShown(t).join(", ")}`),
+      `${t.name}, line ${t.line}, process ${t.process}${outcomes[t.outcome]}: ${operationsShown(t).join(", ")}`
+    ),
     ...anomaly.steps.map(stepLine),
     ...(anomaly.reason === undefined ? [] : [anomaly.reason]),
     ...closingLines(anomaly)

@@ -134,7 +134,9 @@ const nothingIn = (history: Transactions): string | undefined => {
     }
   }
   if (!hasRead) return "no committed transaction has read anything, so there is nothing to check"
-  const isShared = readers.some((reader, key) => reader !== NONE && writers[key] !== NONE && (reader !== writers[key] || reader === SEVERAL))
+  const isShared = readers.some((reader, key) =>
+    reader !== NONE && writers[key] !== NONE && (reader !== writers[key] || reader === SEVERAL)
+  )
   return isShared ? undefined : "no transaction has read what another one writes, so there is nothing to check"
 }
 

@@ -62,8 +62,11 @@ interface Steps {
   readonly assumes?: Assumption
 }
 
-const argued = (evidence: Evidence, { assumes, steps }: Steps): Argument =>
-  ({ evidence, steps, claims: steps.map((step) => evidence.dependency(step, assumes)) })
+const argued = (evidence: Evidence, { assumes, steps }: Steps): Argument => ({
+  evidence,
+  steps,
+  claims: steps.map((step) => evidence.dependency(step, assumes))
+})
 
 /** A list orders all its elements, so one step replaces a run of write dependencies that one read shows. */
 const shortened = (evidence: Evidence, cycle: Steps): Steps => {
@@ -84,14 +87,18 @@ const isProven = ({ claims }: Argument): boolean => claims.every((claim) => clai
 const writePairs = ({ history, isPassing }: Placement, operations: ReadonlyArray<number>): ReadonlyArray<WritePair> => {
   const writes = operations.filter((i) => history.kinds.at(i) === WRITE && isPassing[i] === 0)
   return writes.flatMap((a) =>
-    writes.filter((b) => a < b && history.keys.at(a) === history.keys.at(b)).map((b) => [a, b] as const))
+    writes.filter((b) => a < b && history.keys.at(a) === history.keys.at(b)).map((b) => [a, b] as const)
+  )
 }
 
 /** A shortest cycle that the level forbids, of steps for which there is evidence. */
 const shortestCycle = (evidence: Evidence, level: Level, transactions: ReadonlyArray<number>): Argument | undefined => {
-  const edges = transactions.flatMap((from) => transactions.flatMap((to) =>
-    ([WR, TIME, WW, RW] as const).map((kind) => ({ from, to, kind }))
-      .find((step) => from !== to && evidence.dependency(step) !== undefined) ?? []))
+  const edges = transactions.flatMap((from) =>
+    transactions.flatMap((to) =>
+      ([WR, TIME, WW, RW] as const).map((kind) => ({ from, to, kind }))
+        .find((step) => from !== to && evidence.dependency(step) !== undefined) ?? []
+    )
+  )
   // Snapshot isolation allows cycles with two antidependencies in a row.
   const mayFollow = (last: Step, next: Step) =>
     last.to === next.from && (last.kind !== RW || next.kind !== RW || includes(level, "serializable"))
@@ -116,8 +123,9 @@ const inWholeHistory = (whole: Transactions, { chains, placement, steps }: Cycle
   const rowByCall = new Map(steps.map(({ from }) => [part.calls.at(from), NONE]))
   for (let t = 0; t < whole.length; t++) if (rowByCall.has(whole.calls.at(t))) rowByCall.set(whole.calls.at(t), t)
   const inWhole = (t: number) => rowByCall.get(part.calls.at(t))!
-  const offsets = new Map(steps.map(({ from }) =>
-    [inWhole(from), part.starts.at(from) - whole.starts.at(inWhole(from))]))
+  const offsets = new Map(
+    steps.map(({ from }) => [inWhole(from), part.starts.at(from) - whole.starts.at(inWhole(from))])
+  )
   const versionOf = (operation: number) => versions[operation + offsets.get(whole.ownerOf(operation))!]!
   return {
     steps: steps.map(({ from, kind, to }) => ({ from: inWhole(from), to: inWhole(to), kind })),

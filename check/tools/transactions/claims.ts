@@ -5,11 +5,23 @@ import type { Transactions } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
 /** Transaction `from` ended before transaction `to` began. */
-interface Ended { readonly is: "ended"; readonly from: number; readonly to: number }
+interface Ended {
+  readonly is: "ended"
+  readonly from: number
+  readonly to: number
+}
 /** The read returned the written value, or a list with the appended element. */
-interface Observed { readonly is: "observed"; readonly read: number; readonly write: number }
+interface Observed {
+  readonly is: "observed"
+  readonly read: number
+  readonly write: number
+}
 /** The read returned the initial value, or a list without the appended element. */
-interface Missed { readonly is: "missed"; readonly read: number; readonly write: number }
+interface Missed {
+  readonly is: "missed"
+  readonly read: number
+  readonly write: number
+}
 /** The writer read the same value of the register (`base`) before its write. */
 interface Overwritten {
   readonly is: "overwritten"
@@ -18,13 +30,33 @@ interface Overwritten {
   readonly write: number
 }
 /** The read returned the value of `order.first`, and `write` came later. */
-interface Outdated { readonly is: "outdated"; readonly read: number; readonly write: number; readonly order: Ordered }
+interface Outdated {
+  readonly is: "outdated"
+  readonly read: number
+  readonly write: number
+  readonly order: Ordered
+}
 /** The list has the element of `first`, and not the element of `second` before it. */
-interface Listed { readonly is: "listed"; readonly read: number; readonly first: number; readonly second: number }
+interface Listed {
+  readonly is: "listed"
+  readonly read: number
+  readonly first: number
+  readonly second: number
+}
 /** The transaction of `second` read the value of `first` before its write. */
-interface Updated { readonly is: "updated"; readonly read: number; readonly first: number; readonly second: number }
+interface Updated {
+  readonly is: "updated"
+  readonly read: number
+  readonly first: number
+  readonly second: number
+}
 /** Two transactions wrote the same key, and the first one missed some write of the second one. */
-interface Unaware { readonly is: "unaware"; readonly first: number; readonly second: number; readonly miss: Miss }
+interface Unaware {
+  readonly is: "unaware"
+  readonly first: number
+  readonly second: number
+  readonly miss: Miss
+}
 
 /**
  * Two writes to a register are in this order. `path` leads from the first writer to the second writer, or to the

@@ -1,157 +1,157 @@
 // Stores paired events of transactions as Jepsen writes them:
 // `{:process 0, :type :ok, :f :txn, :value [[:append 5 1] [:r 7 [1 2]]], :index 3}`.
-import { Events } from "../linearizability/files/formats/events.ts";
-import type { Event, Outcome } from "../linearizability/files/formats/events.ts";
-import type { Read, TransactionSink } from "../linearizability/files/formats/Format.ts";
-import { isStep, stepName } from "../linearizability/files/formats/steps.ts";
-import { nameOf } from "../linearizability/files/formats/values.ts";
-import { HistoryError } from "../linearizability/history/History.ts";
-import type { Json } from "../linearizability/history/Texts.ts";
-import { canonical } from "../linearizability/history/Texts.ts";
-import type { ExplainedAnomaly } from "./explain.ts";
-import { mergeByTime } from "./merge.ts";
-import { refutedMismatch, unprovenMismatch } from "./mismatches.ts";
-import { plainTransactions } from "./plainOperations.ts";
-import { LIST, NOTHING, FastEventParser } from "./FastEventParser.ts";
-import { TimestampRanks } from "./TimestampRanks.ts";
-import { ABORTED, COMMITTED, INITIAL, READ, Transactions, UNREAD, WRITE } from "./Transactions.ts";
-import type { Workload } from "./Transactions.ts";
+import { Events } from "../linearizability/files/formats/events.ts"
+import type { Event, Outcome } from "../linearizability/files/formats/events.ts"
+import type { Read, TransactionSink } from "../linearizability/files/formats/Format.ts"
+import { isStep, stepName } from "../linearizability/files/formats/steps.ts"
+import { nameOf } from "../linearizability/files/formats/values.ts"
+import { HistoryError } from "../linearizability/history/History.ts"
+import type { Json } from "../linearizability/history/Texts.ts"
+import { canonical } from "../linearizability/history/Texts.ts"
+import type { ExplainedAnomaly } from "./explain.ts"
+import { mergeByTime } from "./merge.ts"
+import { refutedMismatch, unprovenMismatch } from "./mismatches.ts"
+import { plainTransactions } from "./plainOperations.ts"
+import { LIST, NOTHING, FastEventParser } from "./FastEventParser.ts"
+import { TimestampRanks } from "./TimestampRanks.ts"
+import { ABORTED, COMMITTED, INITIAL, READ, Transactions, UNREAD, WRITE } from "./Transactions.ts"
+import type { Workload } from "./Transactions.ts"
 
-type List = ReadonlyArray<Json>;
+type List = ReadonlyArray<Json>
 
 /** The row of a transaction that `--key` leaves out. */
-const LEFT_OUT = -1;
+const LEFT_OUT = -1
 /** The reason why a quick event is read again as a form. */
-const UNUSUAL = "not written in the usual way";
+const UNUSUAL = "not written in the usual way"
 const MISMATCH =
-  "answered false, but may have found its expected value; write its read as a transaction, [:r key value]";
+  "answered false, but may have found its expected value; write its read as a transaction, [:r key value]"
 
 export class TransactionEvents implements TransactionSink {
-  readonly history = new Transactions();
+  readonly history = new Transactions()
   /** How the file was understood, and what of it was not checked; known after `finish`. */
-  notes: ReadonlyArray<string> = [];
+  notes: ReadonlyArray<string> = []
   /** Why a history without anomalies is still undecided; known after `finish`. */
-  doubt: string | undefined;
+  doubt: string | undefined
   /** A compare-and-set whose false answer contradicts real time; known after `finish`. */
-  refuted: ExplainedAnomaly | undefined;
-  readonly #file: string;
-  readonly #stamps = new TimestampRanks();
+  refuted: ExplainedAnomaly | undefined
+  readonly #file: string
+  readonly #stamps = new TimestampRanks()
   /** The file's clock at each event. Calls and returns in the history are positions in this list. */
-  readonly #clocks: Array<number> = [-Infinity];
-  readonly #quick = new FastEventParser();
+  readonly #clocks: Array<number> = [-Infinity]
+  readonly #quick = new FastEventParser()
   /** Are there independent tests in one, each with a key of its own? */
-  #hasKeys: boolean | undefined;
+  #hasKeys: boolean | undefined
   /** The only one of these tests that counts. */
-  readonly #only: string | undefined;
-  #reader: Events | undefined;
+  readonly #only: string | undefined
+  #reader: Events | undefined
 
   /** `init`: the initial value of every register. */
   constructor(file: string, only?: string, init: Json = null) {
-    this.#file = file;
-    this.#only = only;
-    this.history.initial = this.#numberOf(init);
+    this.#file = file
+    this.#only = only
+    this.history.initial = this.#numberOf(init)
   }
 
   get operations(): number {
-    return this.history.length;
+    return this.history.length
   }
 
   /** Takes the next event of a history that comes from no file. Returns what is wrong with it, if something is. */
   add(event: Event, line: number): string | undefined {
-    const reading = { file: this.#file, emit: (read: Read) => this.finish(read), transactions: () => this };
-    return (this.#reader ??= new Events(reading, { fail: "no-effect", nil: "absent" })).add(event, line);
+    const reading = { file: this.#file, emit: (read: Read) => this.finish(read), transactions: () => this }
+    return (this.#reader ??= new Events(reading, { fail: "no-effect", nil: "absent" })).add(event, line)
   }
 
   /** Ends the events that `add` took. */
   end(): void {
-    this.#reader?.end();
+    this.#reader?.end()
   }
 
   scan(bytes: Uint8Array, at: number): FastEventParser | undefined {
-    return this.#hasKeys !== true && this.#only === undefined && this.#quick.read(bytes, at) ? this.#quick : undefined;
+    return this.#hasKeys !== true && this.#only === undefined && this.#quick.read(bytes, at) ? this.#quick : undefined
   }
 
   invoke(event: Event, client: number, clock: number, line: number): number | string {
-    if (event === this.#quick) return this.#invokeQuickly(this.#quick, client, clock, line);
-    const { key, steps } = stepsOf(event);
-    if ((this.#hasKeys ??= key !== undefined) !== (key !== undefined)) return SOME_HAVE_KEYS;
+    if (event === this.#quick) return this.#invokeQuickly(this.#quick, client, clock, line)
+    const { key, steps } = stepsOf(event)
+    if ((this.#hasKeys ??= key !== undefined) !== (key !== undefined)) return SOME_HAVE_KEYS
     if (this.#only !== undefined) {
       if (key === undefined) {
-        return "--key is for transactions that are written [key [operation ...]], and this one may be on any objects";
+        return "--key is for transactions that are written [key [operation ...]], and this one may be on any objects"
       }
-      if (nameOf(key) !== this.#only) return LEFT_OUT;
+      if (nameOf(key) !== this.#only) return LEFT_OUT
     }
-    const row = this.history.begin(client, this.#position(clock), line);
-    this.#stamps.add(row, event);
-    return this.#ask(steps) ?? row;
+    const row = this.history.begin(client, this.#position(clock), line)
+    this.#stamps.add(row, event)
+    return this.#ask(steps) ?? row
   }
 
   complete(row: number, outcome: Outcome, event: Event, clock: number): string | undefined {
-    if (row === LEFT_OUT) return undefined;
+    if (row === LEFT_OUT) return undefined
     if (outcome === "ok") {
       const wrong = event === this.#quick
         ? this.#answerQuickly(row, this.#quick)
-        : this.#answer(row, stepsOf(event).steps);
-      if (wrong !== undefined) return wrong;
+        : this.#answer(row, stepsOf(event).steps)
+      if (wrong !== undefined) return wrong
     }
-    if (outcome !== "info") this.history.end(row, outcome === "ok" ? COMMITTED : ABORTED, this.#position(clock));
-    this.#stamps.add(row, event);
-    return undefined;
+    if (outcome !== "info") this.history.end(row, outcome === "ok" ? COMMITTED : ABORTED, this.#position(clock))
+    this.#stamps.add(row, event)
+    return undefined
   }
 
   /** Adds the plain operations of the file, each as a transaction of its own, and the facts about the whole. */
   finish(read: Read): void {
-    const { history } = this;
+    const { history } = this
     const refuse = (reason: string, line?: number): HistoryError =>
-      new HistoryError({ file: this.#file, ...(line === undefined ? {} : { line }), reason });
-    const plain = plainTransactions(read, this.#file, this.#hasKeys === undefined ? this.#only : undefined);
+      new HistoryError({ file: this.#file, ...(line === undefined ? {} : { line }), reason })
+    const plain = plainTransactions(read, this.#file, this.#hasKeys === undefined ? this.#only : undefined)
     if (this.#hasKeys === true && plain.transactions.length > 0) {
-      throw refuse(SOME_HAVE_KEYS, plain.transactions[0]!.line);
+      throw refuse(SOME_HAVE_KEYS, plain.transactions[0]!.line)
     }
-    const mismatches: Array<number> = [];
+    const mismatches: Array<number> = []
     for (const { call, client, isMismatch, line, outcome, returned, steps } of plain.transactions) {
-      const row = history.begin(client, this.#position(call), line);
-      if (isMismatch) mismatches.push(row);
+      const row = history.begin(client, this.#position(call), line)
+      if (isMismatch) mismatches.push(row)
       // The read of a compare-and-set is known even if its outcome is not.
       const wrong = this.#ask(steps)
-        ?? (outcome === COMMITTED || steps.length > 1 ? this.#answer(row, steps) : undefined);
-      if (wrong !== undefined) throw refuse(wrong, line);
-      if (returned !== undefined) history.end(row, outcome, this.#position(returned));
+        ?? (outcome === COMMITTED || steps.length > 1 ? this.#answer(row, steps) : undefined)
+      if (wrong !== undefined) throw refuse(wrong, line)
+      if (returned !== undefined) history.end(row, outcome, this.#position(returned))
     }
     if (history.length === 0) {
       throw refuse(
         this.#only === undefined ? "no transactions" : `has no transaction on key ${JSON.stringify(this.#only)}`
-      );
+      )
     }
     if (history.workload === "append" && history.initial !== INITIAL) {
-      throw refuse("--init is for registers: lists begin empty");
+      throw refuse("--init is for registers: lists begin empty")
     }
-    history.timestamps = this.#stamps.ranks(history.length);
-    history.hasRealTime = read.hasRealTime ?? true;
-    history.hasProcesses = read.hasProcesses ?? true;
-    history.processNames = plain.processNames;
+    history.timestamps = this.#stamps.ranks(history.length)
+    history.hasRealTime = read.hasRealTime ?? true
+    history.hasProcesses = read.hasProcesses ?? true
+    history.processNames = plain.processNames
     if (plain.transactions.length > 0) {
-      const rows = mergeByTime(history, this.#clocks);
-      const merged = mismatches.map((row) => rows[row]!);
-      const unproven = unprovenMismatch(history, merged);
+      const rows = mergeByTime(history, this.#clocks)
+      const merged = mismatches.map((row) => rows[row]!)
+      const unproven = unprovenMismatch(history, merged)
       if (unproven !== undefined) {
-        this.doubt = `the cas of line ${history.lines.at(unproven)} ${MISMATCH}`;
-        this.refuted = refutedMismatch(history, merged);
+        this.doubt = `the cas of line ${history.lines.at(unproven)} ${MISMATCH}`
+        this.refuted = refutedMismatch(history, merged)
       }
     }
-    const { unreadable } = this.#stamps;
+    const { unreadable } = this.#stamps
     this.notes = [
       ...plain.notes,
       ...(unreadable === 0 ? [] : [`ignored timestamps that are no numbers: ${unreadable}`])
-    ];
+    ]
   }
 
   #position(clock: number): number {
-    return this.#clocks.push(clock) - 1;
+    return this.#clocks.push(clock) - 1
   }
 
   #numberOf(value: Json): number {
-    return value === null ? INITIAL : this.history.numberOf(value);
+    return value === null ? INITIAL : this.history.numberOf(value)
   }
 
   #invokeQuickly(
@@ -160,15 +160,15 @@ export class TransactionEvents implements TransactionSink {
     clock: number,
     line: number
   ): number | string {
-    const { history } = this;
-    if (type !== "invoke" || (workload !== undefined && this.#isOf(workload) !== undefined)) return UNUSUAL;
-    this.#hasKeys = false;
-    const row = history.begin(client, this.#position(clock), line);
+    const { history } = this
+    if (type !== "invoke" || (workload !== undefined && this.#isOf(workload) !== undefined)) return UNUSUAL
+    this.#hasKeys = false
+    const row = history.begin(client, this.#position(clock), line)
     for (let n = 0; n < kinds.length; n++) {
-      const kind = kinds.at(n);
-      history.add(kind, history.key(keys.at(n)), kind === READ ? UNREAD : values.at(n));
+      const kind = kinds.at(n)
+      history.add(kind, history.key(keys.at(n)), kind === READ ? UNREAD : values.at(n))
     }
-    return row;
+    return row
   }
 
   /** Changes nothing unless the event has the operations that were invoked, and answers that the workload can have. */
@@ -176,126 +176,126 @@ export class TransactionEvents implements TransactionSink {
     transaction: number,
     { elements, ends, keys, kinds, values, workload }: FastEventParser
   ): string | undefined {
-    const { history } = this;
-    const first = history.starts.at(transaction);
-    if (kinds.length !== history.endOf(transaction) - first) return UNUSUAL;
-    if (history.workload === undefined || (workload !== undefined && workload !== history.workload)) return UNUSUAL;
+    const { history } = this
+    const first = history.starts.at(transaction)
+    if (kinds.length !== history.endOf(transaction) - first) return UNUSUAL
+    if (history.workload === undefined || (workload !== undefined && workload !== history.workload)) return UNUSUAL
     for (let n = 0; n < kinds.length; n++) {
-      const [i, value] = [first + n, values.at(n)];
-      if (kinds.at(n) !== history.kinds.at(i) || history.key(keys.at(n)) !== history.keys.at(i)) return UNUSUAL;
-      const isAnswer = value === NOTHING || (value === LIST) === (history.workload === "append");
-      if (kinds.at(n) === WRITE ? value !== history.values.at(i) : !isAnswer) return UNUSUAL;
+      const [i, value] = [first + n, values.at(n)]
+      if (kinds.at(n) !== history.kinds.at(i) || history.key(keys.at(n)) !== history.keys.at(i)) return UNUSUAL
+      const isAnswer = value === NOTHING || (value === LIST) === (history.workload === "append")
+      if (kinds.at(n) === WRITE ? value !== history.values.at(i) : !isAnswer) return UNUSUAL
     }
     for (let n = 0, element = 0; n < kinds.length; n++) {
-      if (kinds.at(n) === WRITE) continue;
-      let read = values.at(n);
-      if (read === NOTHING) read = INITIAL;
+      if (kinds.at(n) === WRITE) continue
+      let read = values.at(n)
+      if (read === NOTHING) read = INITIAL
       else if (read === LIST) {
-        read = history.versions.initial(history.keys.at(first + n));
-        for (; element < ends.at(n); element++) read = history.versions.next(read, elements.at(element));
+        read = history.versions.initial(history.keys.at(first + n))
+        for (; element < ends.at(n); element++) read = history.versions.next(read, elements.at(element))
       }
-      history.values.set(first + n, read);
+      history.values.set(first + n, read)
     }
-    return undefined;
+    return undefined
   }
 
   /** Adds the operations of the transaction that began last. */
   #ask(value: Json): string | undefined {
     if (!Array.isArray(value)) {
-      return `${canonical(value)} is no transaction: expected a list of operations such as [:r 5 nil]`;
+      return `${canonical(value)} is no transaction: expected a list of operations such as [:r 5 nil]`
     }
-    const { history } = this;
+    const { history } = this
     for (const operation of value as List) {
-      const name = stepName(operation);
-      const [, key, given = null] = name === undefined ? [] : (operation as List);
+      const name = stepName(operation)
+      const [, key, given = null] = name === undefined ? [] : (operation as List)
       if (key === undefined || (operation as List).length > 3) {
-        const expected = "[:r key value], [:append key element] or [:w key value]";
-        return `${canonical(operation)} is no operation of a transaction: expected ${expected}`;
+        const expected = "[:r key value], [:append key element] or [:w key value]"
+        return `${canonical(operation)} is no operation of a transaction: expected ${expected}`
       }
-      const number = history.key(history.numberOf(key));
+      const number = history.key(history.numberOf(key))
       if (name === "r") {
-        history.add(READ, number, UNREAD);
-        continue;
+        history.add(READ, number, UNREAD)
+        continue
       }
       if (given === null && history.initial === INITIAL) {
-        return `${canonical(operation)} writes nil, which is what an object has at first`;
+        return `${canonical(operation)} writes nil, which is what an object has at first`
       }
-      const wrong = this.#isOf(name === "w" ? "register" : "append");
-      if (wrong !== undefined) return wrong;
-      history.add(WRITE, number, this.#numberOf(given));
+      const wrong = this.#isOf(name === "w" ? "register" : "append")
+      if (wrong !== undefined) return wrong
+      history.add(WRITE, number, this.#numberOf(given))
     }
-    return undefined;
+    return undefined
   }
 
   #isOf(workload: Workload): string | undefined {
-    this.history.workload ??= workload;
+    this.history.workload ??= workload
     return this.history.workload === workload
       ? undefined
-      : "lists and registers in one history: [:append key element] and [:w key value]";
+      : "lists and registers in one history: [:append key element] and [:w key value]"
   }
 
   /** What came back: the same operations, with what was read. */
   #answer(transaction: number, value: Json): string | undefined {
-    const { history } = this;
-    const first = history.starts.at(transaction);
-    const operations = (Array.isArray(value) ? value : []) as List;
+    const { history } = this
+    const first = history.starts.at(transaction)
+    const operations = (Array.isArray(value) ? value : []) as List
     const isOther = (operation: Json, i: number): boolean => {
-      const name = stepName(operation);
-      const [, key, given = null] = name === undefined ? [] : (operation as List);
+      const name = stepName(operation)
+      const [, key, given = null] = name === undefined ? [] : (operation as List)
       if (
         key === undefined || (operation as List).length > 3 || history.keys.at(i) !== history.key(history.numberOf(key))
-      ) return true;
-      if (name === "r") return history.kinds.at(i) !== READ;
+      ) return true
+      if (name === "r") return history.kinds.at(i) !== READ
       return history.kinds.at(i) !== WRITE || history.values.at(i) !== this.#numberOf(given)
-        || (name === "w") !== (history.workload === "register");
-    };
+        || (name === "w") !== (history.workload === "register")
+    }
     if (
       operations.length !== history.endOf(transaction) - first
       || operations.some((operation, n) => isOther(operation, first + n))
     ) {
-      return `${canonical(value)} are not the operations that were invoked in line ${history.lines.at(transaction)}`;
+      return `${canonical(value)} are not the operations that were invoked in line ${history.lines.at(transaction)}`
     }
     for (const [n, operation] of operations.entries()) {
-      if (history.kinds.at(first + n) !== READ) continue;
-      const wrong = this.#read(first + n, (operation as List)[2] ?? null);
-      if (wrong !== undefined) return wrong;
+      if (history.kinds.at(first + n) !== READ) continue
+      const wrong = this.#read(first + n, (operation as List)[2] ?? null)
+      if (wrong !== undefined) return wrong
     }
-    return undefined;
+    return undefined
   }
 
   #read(operation: number, value: Json): string | undefined {
-    const { history } = this;
+    const { history } = this
     if (value !== null) {
-      history.workload ??= Array.isArray(value) && history.initial === INITIAL ? "append" : "register";
+      history.workload ??= Array.isArray(value) && history.initial === INITIAL ? "append" : "register"
     }
     if (value === null || history.workload === "register") {
-      history.values.set(operation, this.#numberOf(value));
-      return undefined;
+      history.values.set(operation, this.#numberOf(value))
+      return undefined
     }
-    if (!Array.isArray(value)) return `a list was read as ${canonical(value)}`;
-    let version = history.versions.initial(history.keys.at(operation));
-    for (const element of value as List) version = history.versions.next(version, history.numberOf(element));
-    history.values.set(operation, version);
-    return undefined;
+    if (!Array.isArray(value)) return `a list was read as ${canonical(value)}`
+    let version = history.versions.initial(history.keys.at(operation))
+    for (const element of value as List) version = history.versions.next(version, history.numberOf(element))
+    history.values.set(operation, version)
+    return undefined
   }
 }
 
-const SOME_HAVE_KEYS = "some transactions have a key, [key [operation ...]], and others have none";
+const SOME_HAVE_KEYS = "some transactions have a key, [key [operation ...]], and others have none"
 
 /**
  * The steps of an event's transaction. jepsen.independent makes one test of many by writing `[key [[:r 5 nil]]]` for
  * the transaction `[[:r 5 nil]]`, and an event's `:key` means the same: objects then have that key in their names.
  */
 const stepsOf = ({ key = null, value = null }: Event): { readonly key?: Json; readonly steps: Json } => {
-  const steps = isStep(value) ? [value] : value;
-  if (!Array.isArray(steps)) return { steps };
-  const [first, second] = steps as List;
-  const isList = Array.isArray(second) && second.every((step) => Array.isArray(step));
-  if (steps.length === 2 && stepName(first) === undefined && isList) return within(first!, second as List);
-  return key === null ? { steps } : within(key, steps as List);
-};
+  const steps = isStep(value) ? [value] : value
+  if (!Array.isArray(steps)) return { steps }
+  const [first, second] = steps as List
+  const isList = Array.isArray(second) && second.every((step) => Array.isArray(step))
+  if (steps.length === 2 && stepName(first) === undefined && isList) return within(first!, second as List)
+  return key === null ? { steps } : within(key, steps as List)
+}
 
 const within = (key: Json, steps: List): { readonly key: Json; readonly steps: Json } => ({
   key,
   steps: steps.map((step) => (Array.isArray(step) && step.length > 1 ? step.with(1, [key, step[1]]) : step))
-});
+})

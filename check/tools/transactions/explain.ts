@@ -95,7 +95,8 @@ export const explainAll = (
 ): ReadonlyArray<ExplainedAnomaly> => {
   const all = anomalies.map((anomaly) => explain(placement, anomaly, history))
   const identities = all.map(({ name, transactions }) =>
-    `${name} ${transactions.map(({ call }) => call).sort().join()}`)
+    `${name} ${transactions.map(({ call }) => call).sort().join()}`
+  )
   return all.filter((_, n) => identities.indexOf(identities[n]!) === n)
 }
 

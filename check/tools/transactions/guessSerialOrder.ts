@@ -8,7 +8,8 @@ import { READ } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
 /** All nodes of a graph without circles, each behind those from which an edge leads to it. `latest`: when each should have run. */
-export const guessSerialOrder = (placement: Placement, graph: Digraph, latest: Int32Array): Int32Array => new Rehearsal(placement, graph, latest).order()
+export const guessSerialOrder = (placement: Placement, graph: Digraph, latest: Int32Array): Int32Array =>
+  new Rehearsal(placement, graph, latest).order()
 
 class Rehearsal {
   readonly #placement: Placement

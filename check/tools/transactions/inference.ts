@@ -146,13 +146,15 @@ class Inference {
 
   #eachAfter(node: number, visit: (number: number) => void) {
     const { starts, targets } = this.#graph
-    for (let edge = starts[node]!; edge < starts[node + 1]!; edge++) if (this.#numbers[targets[edge]!] !== NONE) visit(this.#numbers[targets[edge]!]!)
+    for (let edge = starts[node]!; edge < starts[node + 1]!; edge++)
+      if (this.#numbers[targets[edge]!] !== NONE) visit(this.#numbers[targets[edge]!]!)
     for (const next of this.#followers.get(node) ?? []) if (this.#numbers[next] !== NONE) visit(this.#numbers[next]!)
   }
 
   #isBefore(node: number, other: number): boolean {
     const number = this.#numbers[node]!
-    return ((this.#before[this.#numbers[other]! * ((this.#count + 31) >> 5) + (number >> 5)]! >>> (number & 31)) & 1) === 1
+    return ((this.#before[this.#numbers[other]! * ((this.#count + 31) >> 5) + (number >> 5)]! >>> (number & 31)) & 1)
+      === 1
   }
 
   /** Has anything more been found out? */
@@ -177,7 +179,8 @@ class Inference {
 
   /** Does anything of the version come after what another transaction wrote? */
   #mustFollow({ reads, writes }: End, other: number): boolean {
-    return writes.some((write) => this.#isBefore(other, write)) || reads.some((read) => this.#isBefore(this.#commits + other, read))
+    return writes.some((write) => this.#isBefore(other, write))
+      || reads.some((read) => this.#isBefore(this.#commits + other, read))
   }
 
   /** Says that a node comes after others; false if all that was known. */

@@ -36,8 +36,14 @@ export interface TransactionsResult {
   readonly placement?: Placement
 }
 
-export const undecided = (level: Level, reason: string): TransactionsResult =>
-  ({ verdict: "unknown", level, strongest: undefined, undecidedLevels: mainLevels, anomalies: [], reason })
+export const undecided = (level: Level, reason: string): TransactionsResult => ({
+  verdict: "unknown",
+  level,
+  strongest: undefined,
+  undecidedLevels: mainLevels,
+  anomalies: [],
+  reason
+})
 
 /** The share of the remaining time for a strict order, as a proof of a weaker level that is hard to decide. */
 const STRICT_SHARE = 2 / 3

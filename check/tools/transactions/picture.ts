@@ -23,8 +23,16 @@ export const transactionsPicture = (report: TransactionsReport): Picture => ({
   ].join(" · "),
   texts: [],
   operations: {
-    clients: [], labels: [], names: [], values: [], outputs: [],
-    calls: [], returns: [], outcomes: [], reads: [], lines: []
+    clients: [],
+    labels: [],
+    names: [],
+    values: [],
+    outputs: [],
+    calls: [],
+    returns: [],
+    outcomes: [],
+    reads: [],
+    lines: []
   },
   annotations: [],
   sheets: report.anomalies.map(sheetOf)

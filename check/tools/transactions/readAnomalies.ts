@@ -5,7 +5,15 @@ import type { Placement } from "./Placement.ts"
 import { ABORTED, READ, UNREAD, WRITE } from "./Transactions.ts"
 import { NONE } from "./Versions.ts"
 
-export const faultNames = ["thin-air-read", "G1a", "G1b", "duplicate-elements", "incompatible-order", "future-read", "internal"] as const
+export const faultNames = [
+  "thin-air-read",
+  "G1a",
+  "G1b",
+  "duplicate-elements",
+  "incompatible-order",
+  "future-read",
+  "internal"
+] as const
 export type FaultName = (typeof faultNames)[number]
 
 export interface Fault {
@@ -24,7 +32,8 @@ export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
   const found = new Map<FaultName, Fault>()
   const fault = (name: FaultName, breaks: Level, read: number, other: number) => {
     const known = found.get(name)
-    if (known === undefined || (known.breaks !== breaks && includes(known.breaks, breaks))) found.set(name, { name, breaks, read, other })
+    if (known === undefined || (known.breaks !== breaks && includes(known.breaks, breaks)))
+      found.set(name, { name, breaks, read, other })
   }
   const roots = wrongVersions(placement)
   /** For each operation: has its transaction written the object, up to here? */
@@ -45,7 +54,12 @@ export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
       const writer = writers[wrong]!
       if (writer === NONE) fault("thin-air-read", "read-committed", i, NONE)
       else if (outcomes.at(owners[writer]!) === ABORTED) fault("G1a", "read-committed", i, writer)
-      else fault(isAbove(placement, versions[writer]!, wrong) ? "duplicate-elements" : "incompatible-order", "read-committed", i, writer)
+      else fault(
+          isAbove(placement, versions[writer]!, wrong) ? "duplicate-elements" : "incompatible-order",
+          "read-committed",
+          i,
+          writer
+        )
       continue
     }
     const writer = writers[version]!
@@ -55,11 +69,13 @@ export const faultsIn = (placement: Placement): ReadonlyArray<Fault> => {
       if (writer !== before) fault("internal", "read-committed", i, before)
       else if (history.workload === "append") {
         const base = previous[before]!
-        if (base !== NONE && kinds.at(base) === READ && versions[base] !== chains.before[version]) fault("internal", "snapshot-isolation", i, base)
+        if (base !== NONE && kinds.at(base) === READ && versions[base] !== chains.before[version])
+          fault("internal", "snapshot-isolation", i, base)
       }
     } else {
       if (!isOwn && writer !== NONE && isPassing[writer] === 1) fault("G1b", "read-committed", i, writer)
-      if (before !== NONE && versions[before] !== version) fault("internal", isOwn || hasWritten[before] === 1 ? "read-committed" : "snapshot-isolation", i, before)
+      if (before !== NONE && versions[before] !== version)
+        fault("internal", isOwn || hasWritten[before] === 1 ? "read-committed" : "snapshot-isolation", i, before)
     }
   }
   return faultNames.flatMap((name) => found.get(name) ?? [])
@@ -73,21 +89,26 @@ const wrongVersions = (placement: Placement): Int32Array => {
     const before = history.versions.before(v)
     if (before === NONE) continue
     const writer = writers[v]!
-    const isWrong =
-      writer === NONE || history.outcomes.at(owners[writer]!) === ABORTED || versions[writer] !== v || history.versions.after(before) !== v || !isInTurn(placement, writer, before)
+    const isWrong = writer === NONE || history.outcomes.at(owners[writer]!) === ABORTED || versions[writer] !== v
+      || history.versions.after(before) !== v || !isInTurn(placement, writer, before)
     roots[v] = roots[before] !== NONE ? roots[before]! : isWrong ? v : NONE
   }
   // Registers: whatever an aborted transaction wrote.
   if (history.workload === "register") {
     for (let i = 0; i < versions.length; i++) {
-      if (history.kinds.at(i) === WRITE && history.outcomes.at(owners[i]!) === ABORTED) roots[versions[i]!] = versions[i]!
+      if (history.kinds.at(i) === WRITE && history.outcomes.at(owners[i]!) === ABORTED)
+        roots[versions[i]!] = versions[i]!
     }
   }
   return roots
 }
 
 /** Transactions append in their own order, and leave nothing out. What others appended in between shows as a circle. */
-const isInTurn = ({ firstUnseen, history, owners, previous, versions, writers }: Placement, write: number, before: number): boolean => {
+const isInTurn = (
+  { firstUnseen, history, owners, previous, versions, writers }: Placement,
+  write: number,
+  before: number
+): boolean => {
   let own = previous[write]!
   while (own !== NONE && history.kinds.at(own) === READ) own = previous[own]!
   const writer = writers[before]!

@@ -17,7 +17,9 @@ export const replay = (placement: Placement, time: Rung["time"]): Replayed =>
   isTorn(placement) ? "unknown" : new Replay(placement, time).result()
 
 /** Has somebody appended to a list between two elements of one transaction? No order has room for that: the graph tells why. */
-const isTorn = ({ chains, committed, firstUnseen, history, isPassing, owners, previous, versions }: Placement): boolean => {
+const isTorn = (
+  { chains, committed, firstUnseen, history, isPassing, owners, previous, versions }: Placement
+): boolean => {
   if (history.workload !== "append") return false
   // What nobody has read counts only if it is the last one: then it comes behind what was read.
   const hasPlace = (i: number) => history.kinds.at(i) === WRITE && (versions[i]! < firstUnseen || isPassing[i] === 0)
@@ -209,7 +211,8 @@ class Replay {
       const version = versions[i]!
       const current = this.#current[history.keys.at(i)]!
       if (this.#isRead(i)) {
-        if (version !== current && makerOf(this.#placement, version) !== t) return this.#needs(makerOf(this.#placement, version), NONE)
+        if (version !== current && makerOf(this.#placement, version) !== t)
+          return this.#needs(makerOf(this.#placement, version), NONE)
         continue
       }
       if (this.#isFirstWrite[i] === 0) continue
@@ -219,7 +222,8 @@ class Replay {
       // Lists have said what comes next.
       const before = chains.before[version]!
       if (before !== NONE && before !== current) return this.#needs(makerOf(this.#placement, before), NONE)
-      if (before === NONE && chains.after[current] !== NONE) return this.#needs(makerOf(this.#placement, chains.after[current]!), NONE)
+      if (before === NONE && chains.after[current] !== NONE)
+        return this.#needs(makerOf(this.#placement, chains.after[current]!), NONE)
     }
     return NONE
   }
@@ -309,7 +313,13 @@ class Replay {
       }
     }
     const { first, second } = choices.pop()!
-    this.#learnt.push({ first, second, before: this.#lessons[second]!, others: choices, reasons: { lessons, transactions } })
+    this.#learnt.push({
+      first,
+      second,
+      before: this.#lessons[second]!,
+      others: choices,
+      reasons: { lessons, transactions }
+    })
     this.#lessons[second] = this.#learnt.length - 1
     return second
   }
@@ -334,7 +344,8 @@ class Replay {
         return true
       }
       see(this.#sessions[one]!, one, NONE)
-      for (let i = history.starts.at(one), last = history.endOf(one); i < last; i++) if (this.#isRead(i)) see(makerOf(this.#placement, versions[i]!), one, NONE)
+      for (let i = history.starts.at(one), last = history.endOf(one); i < last; i++)
+        if (this.#isRead(i)) see(makerOf(this.#placement, versions[i]!), one, NONE)
       for (let n = this.#lessons[one]!; n !== NONE; n = this.#learnt[n]!.before) see(this.#learnt[n]!.first, one, n)
     }
     return false

@@ -97,7 +97,9 @@ class Search<C extends Conflict> {
       const clause = watchers[n]!
       if (clause[0] === wrong) [clause[0], clause[1]] = [clause[1]!, wrong]
       const other = clause[0]!
-      const next = this.#holds.has(other) ? -1 : clause.findIndex((literal, at) => at > 1 && !this.#holds.has(contraryOf(literal)))
+      const next = this.#holds.has(other)
+        ? -1
+        : clause.findIndex((literal, at) => at > 1 && !this.#holds.has(contraryOf(literal)))
       if (next > 1) {
         clause[1] = clause[next]!
         clause[next] = wrong
@@ -147,9 +149,10 @@ class Search<C extends Conflict> {
     } while (--open > 0)
     learnt[0] = contraryOf(last)
     const levelOf = (literal: Literal) => this.#levels.get(variableOf(literal))!
-    for (let n = 2; n < learnt.length; n++) if (levelOf(learnt[n]!) > levelOf(learnt[1]!)) [learnt[1], learnt[n]] = [learnt[n]!, learnt[1]!]
+    for (let n = 2; n < learnt.length; n++)
+      if (levelOf(learnt[n]!) > levelOf(learnt[1]!)) [learnt[1], learnt[n]] = [learnt[n]!, learnt[1]!]
     this.#goBack(learnt.length === 1 ? 0 : levelOf(learnt[1]!))
-    if (learnt.length > 1) for (const literal of learnt.slice(0, 2)) this.#watch(literal, learnt)
+    if (learnt.length > 1) { for (const literal of learnt.slice(0, 2)) this.#watch(literal, learnt) }
     this.#set(learnt[0], learnt)
     return true
   }

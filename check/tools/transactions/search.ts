@@ -104,7 +104,12 @@ const hasCycle = (placement: Placement, known: Conclusions, rung: Rung): boolean
   cyclicComponents(graphOf(placement, known, rung), placement.patience) !== undefined
 
 /** The order of versions in which the loose ones follow the times of their transactions. */
-const sorted = (placement: Placement, { chains }: Conclusions, loose: UnorderedWrites, timeOf: (t: number) => number): Chains => {
+const sorted = (
+  placement: Placement,
+  { chains }: Conclusions,
+  loose: UnorderedWrites,
+  timeOf: (t: number) => number
+): Chains => {
   const all = chains.copy()
   for (const [key, heads] of loose) {
     let last = all.end(placement.initial[key]!)

@@ -48,7 +48,10 @@ export const windowsOf = ({ history }: Placement, { snapshots }: Rung): Windows 
  * has no lower bound if its dependencies contradict that bound, so the result is acyclic too. `latest` is the moment
  * by which each node must have taken effect.
  */
-export const scheduled = (required: Digraph, windows: Windows): { readonly graph: Digraph; readonly latest: Int32Array } => {
+export const scheduled = (
+  required: Digraph,
+  windows: Windows
+): { readonly graph: Digraph; readonly latest: Int32Array } => {
   const { size, starts, targets } = required
   const latest = deadlines(required, windows.latest)
   const isBounded = (node: number) => windows.earliest[node]! <= latest[node]!

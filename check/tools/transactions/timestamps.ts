@@ -50,7 +50,7 @@ export const timestampNote = (placement: Placement): string | undefined => {
 }
 
 /** A lookup of the last transaction that commits a write to a key before a timestamp, or NONE. */
-const lastWriters = (placement: Placement, commits: Int32Array): ((key: number, timestamp: number) => number) => {
+const lastWriters = (placement: Placement, commits: Int32Array): (key: number, timestamp: number) => number => {
   const { committed, history, isPassing, owners } = placement
   const writers = Array.from({ length: history.keyCount }, (): Array<number> => [])
   for (const [i, t] of owners.entries()) {

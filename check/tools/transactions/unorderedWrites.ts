@@ -8,7 +8,11 @@ import { NONE } from "./Versions.ts"
 export type UnorderedWrites = ReadonlyMap<number, ReadonlyArray<number>>
 
 /** The unordered writes. With `snapshots`, the order matters even if none of the versions was read. */
-export const unorderedWritesIn = (placement: Placement, { chains }: Conclusions, snapshots: boolean): UnorderedWrites => {
+export const unorderedWritesIn = (
+  placement: Placement,
+  { chains }: Conclusions,
+  snapshots: boolean
+): UnorderedWrites => {
   const { committed, history, isPassing, owners, versions } = placement
   const found = new Map<number, Array<number>>()
   const wasRead = new Set<number>()

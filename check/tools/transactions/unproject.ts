@@ -12,7 +12,7 @@ const readCount = (history: Transactions, transaction: number): number =>
   operationsOf(history, transaction).filter((i) => history.kinds.at(i) !== WRITE).length
 
 /** A function that restates claims about `projection` as claims about `history`. */
-export const unprojected = (history: Transactions, projection: Transactions): (<A extends Claim>(claim: A) => A) => {
+export const unprojected = (history: Transactions, projection: Transactions): <A extends Claim>(claim: A) => A => {
   const origins = new Map<number, number>()
   /** A projection that drops reads of a transaction keeps its other reads whole. */
   const isOrigin = (i: number, copy: number, dropsReads: boolean): boolean => {
@@ -34,6 +34,9 @@ export const unprojected = (history: Transactions, projection: Transactions): (<
     }
     return origins.get(operation)!
   }
-  return <A extends Claim>(claim: A): A => JSON.parse(JSON.stringify(claim), (field, value: unknown) =>
-    typeof value === "number" && !NOT_OPERATIONS.has(field) ? originOf(value) : value) as A
+  return <A extends Claim>(claim: A): A =>
+    JSON.parse(
+      JSON.stringify(claim),
+      (field, value: unknown) => typeof value === "number" && !NOT_OPERATIONS.has(field) ? originOf(value) : value
+    ) as A
 }

@@ -1,32 +1,32 @@
 // The implementation of `lockstep verify` for a file of transactions.
-import type { Checkable } from "../linearizability/files/read.ts";
-import { notesOn } from "../linearizability/files/verify.ts";
-import type { HistoryReport, TransactionsReader } from "../linearizability/files/verify.ts";
-import { HistoryError } from "../linearizability/history/History.ts";
-import type { Json } from "../linearizability/history/Texts.ts";
-import { TransactionEvents } from "./events.ts";
-import type { ExplainedAnomaly } from "./explain.ts";
-import { includes, promiseOf } from "./levels.ts";
-import type { Level } from "./levels.ts";
-import { verifyTransactions } from "./verifyTransactions.ts";
-import type { TransactionsVerdict } from "./verifyTransactions.ts";
+import type { Checkable } from "../linearizability/files/read.ts"
+import { notesOn } from "../linearizability/files/verify.ts"
+import type { HistoryReport, TransactionsReader } from "../linearizability/files/verify.ts"
+import { HistoryError } from "../linearizability/history/History.ts"
+import type { Json } from "../linearizability/history/Texts.ts"
+import { TransactionEvents } from "./events.ts"
+import type { ExplainedAnomaly } from "./explain.ts"
+import { includes, promiseOf } from "./levels.ts"
+import type { Level } from "./levels.ts"
+import { verifyTransactions } from "./verifyTransactions.ts"
+import type { TransactionsVerdict } from "./verifyTransactions.ts"
 
 /** `operations` are transactions here. */
 export interface TransactionsReport extends HistoryReport {
-  readonly level: Level;
+  readonly level: Level
   /** The strongest level that holds; `undefined`: none does, or it is undecided. */
-  readonly strongest: Level | undefined;
+  readonly strongest: Level | undefined
   /** Main levels above `strongest` that may hold too: they were not decided. */
-  readonly undecidedLevels: ReadonlyArray<Level>;
-  readonly anomalies: ReadonlyArray<ExplainedAnomaly>;
+  readonly undecidedLevels: ReadonlyArray<Level>
+  readonly anomalies: ReadonlyArray<ExplainedAnomaly>
 }
 
 /** What else may be said of a check. */
 export interface TransactionsOptions {
   /** The initial value of every register. */
-  readonly init?: Json | undefined;
+  readonly init?: Json | undefined
   /** Notes for each report on transactions. */
-  readonly notes?: ReadonlyArray<string>;
+  readonly notes?: ReadonlyArray<string>
 }
 
 /** For `VerifyOptions.transactions`. `key`: only this one of independent tests. */
@@ -38,12 +38,12 @@ export const transactionsAt =
       said: ReadonlyArray<string>,
       readSeconds: number
     ): TransactionsReport => {
-      const start = performance.now();
-      const { history } = events;
-      const result = verifyTransactions(history, level, start + timeoutMs, memoryBytes);
-      const { anomalies, reason, strongest, undecidedLevels, verdict } = withMismatches(result, events);
-      const mismatch = result.timestampMismatch === undefined ? [] : [result.timestampMismatch];
-      const notes = [...said, ...events.notes, ...options.notes ?? [], ...mismatch];
+      const start = performance.now()
+      const { history } = events
+      const result = verifyTransactions(history, level, start + timeoutMs, memoryBytes)
+      const { anomalies, reason, strongest, undecidedLevels, verdict } = withMismatches(result, events)
+      const mismatch = result.timestampMismatch === undefined ? [] : [result.timestampMismatch]
+      const notes = [...said, ...events.notes, ...options.notes ?? [], ...mismatch]
       return {
         file,
         format,
@@ -62,35 +62,35 @@ export const transactionsAt =
         anomalies,
         readSeconds,
         seconds: (performance.now() - start) / 1000
-      };
-    };
+      }
+    }
 
     /** Linearizability is strict serializability of single operations, and so implies every level. */
     const reportOfPlain = (plain: Checkable, own: HistoryReport): HistoryReport => {
       const noted = (note: string): HistoryReport => ({
         ...own,
         notes: [...own.notes ?? [], `--level ${level}: ${note}`]
-      });
-      if (level === "strict-serializable") return noted("for transactions of one step, this level is linearizability");
-      if (own.verdict === "ok") return noted("the history is linearizable, which implies this level");
-      if (own.nothing !== undefined) return noted("the same holds for transactions of one step");
-      const { history, model, notes = [], passedOver = [] } = plain;
+      })
+      if (level === "strict-serializable") return noted("for transactions of one step, this level is linearizability")
+      if (own.verdict === "ok") return noted("the history is linearizable, which implies this level")
+      if (own.nothing !== undefined) return noted("the same holds for transactions of one step")
+      const { history, model, notes = [], passedOver = [] } = plain
       if (!registers.includes(model.name) || history.opNames.includes("append")) {
-        const found = `this history of ${model.name} is ${own.verdict} as to linearizability`;
-        const reason = `--level ${level} needs reads and writes of registers, or lists; ${found}`;
-        throw new HistoryError({ file, reason });
+        const found = `this history of ${model.name} is ${own.verdict} as to linearizability`
+        const reason = `--level ${level} needs reads and writes of registers, or lists; ${found}`
+        throw new HistoryError({ file, reason })
       }
-      const events = new TransactionEvents(file, undefined, options.init ?? (model.name === "kv-empty" ? "" : null));
-      events.finish({ history, ...(plain.keyForms === undefined ? {} : { keyForms: plain.keyForms }) });
-      const report = reportOn(events, [...notes, ...notesOn(passedOver), ONE_STEP], own.readSeconds);
-      return { ...report, ...(own.id === undefined ? {} : { id: own.id }), seconds: own.seconds + report.seconds };
-    };
+      const events = new TransactionEvents(file, undefined, options.init ?? (model.name === "kv-empty" ? "" : null))
+      events.finish({ history, ...(plain.keyForms === undefined ? {} : { keyForms: plain.keyForms }) })
+      const report = reportOn(events, [...notes, ...notesOn(passedOver), ONE_STEP], own.readSeconds)
+      return { ...report, ...(own.id === undefined ? {} : { id: own.id }), seconds: own.seconds + report.seconds }
+    }
 
-    const events = new TransactionEvents(file, key, options.init);
-    let said: ReadonlyArray<string> = [];
+    const events = new TransactionEvents(file, key, options.init)
+    let said: ReadonlyArray<string> = []
     return {
       get operations() {
-        return events.operations;
+        return events.operations
       },
       add: (event, line) => events.add(event, line),
       end: () => events.end(),
@@ -102,25 +102,25 @@ export const transactionsAt =
           ...read.notes ?? [],
           ...notesOn(read.passedOver ?? []),
           ...(read.history.length === 0 ? [] : [ONE_STEP])
-        ];
-        events.finish(read);
+        ]
+        events.finish(read)
       },
       report: (readSeconds) => reportOn(events, said, readSeconds),
       reportOfPlain
-    };
-  };
+    }
+  }
 
 /** The checker takes a compare-and-set that answered false for aborted. This adds what the answer itself shows. */
 const withMismatches = (result: TransactionsVerdict, { doubt, refuted }: TransactionEvents): TransactionsVerdict => {
-  const { level, verdict } = result;
-  if (doubt === undefined || verdict === "illegal") return result;
+  const { level, verdict } = result
+  if (doubt === undefined || verdict === "illegal") return result
   if (refuted !== undefined && includes(level, refuted.breaks)) {
-    return { anomalies: [refuted], level, strongest: undefined, undecidedLevels: [], verdict: "illegal" };
+    return { anomalies: [refuted], level, strongest: undefined, undecidedLevels: [], verdict: "illegal" }
   }
-  return verdict === "ok" ? { ...result, reason: doubt, strongest: undefined, verdict: "unknown" } : result;
-};
+  return verdict === "ok" ? { ...result, reason: doubt, strongest: undefined, verdict: "unknown" } : result
+}
 
-const ONE_STEP = "each plain operation is judged as a transaction of its own";
+const ONE_STEP = "each plain operation is judged as a transaction of its own"
 
 /** The models whose objects are registers. */
-const registers = ["register", "cas", "kv", "kv-empty"];
+const registers = ["register", "cas", "kv", "kv-empty"]

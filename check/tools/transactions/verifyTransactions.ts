@@ -32,7 +32,13 @@ export interface TransactionsVerdict {
  * item that is not a transaction. The verdict is `unknown` if the check is undecided at `deadline` (on the clock of
  * `performance`) or needs more than `memory` bytes. `init` is the initial value of every register.
  */
-export const verifyTransactions = (transactions: Iterable<Transaction> | Transactions, level?: Level, deadline?: number, memory?: number, init?: Json): TransactionsVerdict => {
+export const verifyTransactions = (
+  transactions: Iterable<Transaction> | Transactions,
+  level?: Level,
+  deadline?: number,
+  memory?: number,
+  init?: Json
+): TransactionsVerdict => {
   const history = transactions instanceof Transactions ? transactions : transactionsOf(transactions, init)
   const { placement, ...result } = checkTransactions(history, level, deadline, memory)
   if (placement === undefined) return { ...result, anomalies: [] }

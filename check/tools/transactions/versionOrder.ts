@@ -32,7 +32,10 @@ export const concluded = (placement: Placement, chains: Chains, lost: Conclusion
   }
   for (const version of initial) add(version)
   for (let i = 0; i < owners.length; i++) {
-    if (history.kinds.at(i) === WRITE && isPassing[i] === 0 && committed[owners[i]!] === 1 && chains.before[versions[i]!] === NONE) add(versions[i]!)
+    if (
+      history.kinds.at(i) === WRITE && isPassing[i] === 0 && committed[owners[i]!] === 1
+      && chains.before[versions[i]!] === NONE
+    ) add(versions[i]!)
   }
   return { chains, numbers, heads: heads.whole(), earlier: new Column(), later: new Column(), lost }
 }
@@ -45,7 +48,10 @@ export const conclude = (placement: Placement): Conclusions => {
   for (let i = 0; i < owners.length; i++) {
     patience.spend()
     const version = versions[i]!
-    if (history.kinds.at(i) !== WRITE || isPassing[i] === 1 || committed[owners[i]!] === 0 || chains.before[version] !== NONE) continue
+    if (
+      history.kinds.at(i) !== WRITE || isPassing[i] === 1 || committed[owners[i]!] === 0
+      || chains.before[version] !== NONE
+    ) continue
     let first = i
     while (previous[first] !== NONE) first = previous[first]!
     const read = history.kinds.at(first) === READ ? versions[first]! : NONE

@@ -37,7 +37,13 @@ interface Cycle extends Conflict {
 const MOVES_PER_ROUND = 100_000
 
 /** `known` must have no cycle. The windows of time are guesses: each one that a refutation uses is dropped. */
-export const arrange = (placement: Placement, known: Conclusions, loose: UnorderedWrites, rung: Rung, steps = Infinity): Arranged => {
+export const arrange = (
+  placement: Placement,
+  known: Conclusions,
+  loose: UnorderedWrites,
+  rung: Rung,
+  steps = Infinity
+): Arranged => {
   const arrangement = new Arrangement(placement, known, loose, rung)
   const budget = { steps }
   let rounds = 4
@@ -164,7 +170,8 @@ class Arrangement implements Meaning<Cycle> {
     const [first, second] = (literal & 1) === 0 ? pair : [pair[1], pair[0]]
     const before = this.#order.length
     const [end, maker] = [this.#ends + 2 * first, this.#makers[second]!]
-    const others = this.#order.add(end, maker, literal, this.#moved) ?? this.#order.add(end + 1, this.#commits + maker, literal, this.#moved)
+    const others = this.#order.add(end, maker, literal, this.#moved)
+      ?? this.#order.add(end + 1, this.#commits + maker, literal, this.#moved)
     if (others === undefined) {
       this.#edges.push(before)
       return undefined
@@ -226,7 +233,9 @@ class Arrangement implements Meaning<Cycle> {
     }
     const { places } = this.#order
     const [end, maker] = [this.#ends + 2 * first, this.#makers[second]!]
-    return places[end]! < places[maker]! && places[end + 1]! < places[this.#commits + maker]! ? undefined : this.#literal(first, second)
+    return places[end]! < places[maker]! && places[end + 1]! < places[this.#commits + maker]!
+      ? undefined
+      : this.#literal(first, second)
   }
 
   #literal(first: number, second: number): Literal {

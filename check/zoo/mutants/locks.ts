@@ -9,9 +9,14 @@ export const locksMutants: ReadonlyArray<Mutant> = [
   {
     id: "LK1",
     rule: "Lock.Fence",
-    title: "a write under a lock doesn't say the token: one that comes after the lock's time undoes what the next holder has written",
-    edits: [{ file: rules, from: "({ ...swap, from: [[tokenKey(name), `${token}`], ...swap.from] })", to: "swap" }],
-    spec: [{ file: spec, from: "[swap EXCEPT !.from = <<<<\"token\", token>>>> \\o @]", to: "swap" }],
+    title:
+      "a write under a lock doesn't say the token: one that comes after the lock's time undoes what the next holder has written",
+    edits: [{
+      file: rules,
+      from: "({\n  ...swap,\n  from: [[tokenKey(name), `${token}`], ...swap.from]\n})",
+      to: "swap"
+    }],
+    spec: [{ file: spec, from: '[swap EXCEPT !.from = <<<<"token", token>>>> \\o @]', to: "swap" }],
     expected: [{ model, name: "NoUpdateIsLost" }, { model, name: "OldTokensAreRefused" }]
   },
   {
@@ -19,31 +24,51 @@ export const locksMutants: ReadonlyArray<Mutant> = [
     rule: "Lock.Greater",
     title: "a lock is taken by a token that somebody else has had meanwhile",
     edits: [{ file: rules, from: "from: [[name, null], [tokenKey(name), greatest]]", to: "from: [[name, null]]" }],
-    spec: [{ file: spec, from: "from |-> <<<<\"lock\", Nil>>, <<\"token\", greatest>>>>", to: "from |-> <<<<\"lock\", Nil>>>>" }],
+    spec: [{
+      file: spec,
+      from: 'from |-> <<<<"lock", Nil>>, <<"token", greatest>>>>',
+      to: 'from |-> <<<<"lock", Nil>>>>'
+    }],
     expected: [{ model, name: "OneHolder" }]
   },
   {
     id: "LK3",
     rule: "Lock.Free",
     title: "a lock is taken from its holder",
-    edits: [{ file: rules, from: "from: [[name, null], [tokenKey(name), greatest]]", to: "from: [[tokenKey(name), greatest]]" }],
-    spec: [{ file: spec, from: "from |-> <<<<\"lock\", Nil>>, <<\"token\", greatest>>>>", to: "from |-> <<<<\"token\", greatest>>>>" }],
+    edits: [{
+      file: rules,
+      from: "from: [[name, null], [tokenKey(name), greatest]]",
+      to: "from: [[tokenKey(name), greatest]]"
+    }],
+    spec: [{
+      file: spec,
+      from: 'from |-> <<<<"lock", Nil>>, <<"token", greatest>>>>',
+      to: 'from |-> <<<<"token", greatest>>>>'
+    }],
     expected: [{ model, name: "KeptUntilItsTime" }]
   },
   {
     id: "LK4",
     rule: "Lock.Mine",
     title: "who releases a lock after its time frees the next holder's",
-    edits: [{ file: rules, from: "from: [isMine(name, token)], to: [[name, null]]", to: "from: [], to: [[name, null]]" }],
-    spec: [{ file: spec, from: "from |-> <<<<\"lock\", token>>>>, to |-> <<<<\"lock\", Nil>>>>", to: "from |-> <<>>, to |-> <<<<\"lock\", Nil>>>>" }],
+    edits: [{
+      file: rules,
+      from: "from: [isMine(name, token)],\n  to: [[name, null]]",
+      to: "from: [],\n  to: [[name, null]]"
+    }],
+    spec: [{
+      file: spec,
+      from: 'from |-> <<<<"lock", token>>>>, to |-> <<<<"lock", Nil>>>>',
+      to: 'from |-> <<>>, to |-> <<<<"lock", Nil>>>>'
+    }],
     expected: [{ model, name: "KeptUntilItsTime" }]
   },
   {
     id: "LK5",
     rule: "Lock.Ends",
     title: "a lock lasts for ever: whose holder dies is never free",
-    edits: [{ file: rules, from: ", lives: [[name, lease]] }\n}", to: " }\n}" }],
-    spec: [{ file: spec, from: ",\n      lives |-> <<<<\"lock\", Lease>>>>]", to: "]" }],
+    edits: [{ file: rules, from: ",\n    lives: [[name, lease]]\n  }\n}", to: "\n  }\n}" }],
+    spec: [{ file: spec, from: ',\n      lives |-> <<<<"lock", Lease>>>>]', to: "]" }],
     expected: [{ model, name: "LocksEnd" }]
   },
   {

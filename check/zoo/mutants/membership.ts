@@ -48,8 +48,16 @@ const onApply: ReadonlyArray<Edit> = [
   }
 ]
 const specOnApply: ReadonlyArray<Edit> = [
-  { file: specServer, from: "InForce(s) == configurationAt(s, lastIndex(s.log))", to: "InForce(s) == configurationAt(s, s.lastApplied)" },
-  { file: specCommit, from: "Step([s EXCEPT !.lastApplied = @ + 1],", to: "Step(Meet([s EXCEPT !.lastApplied = @ + 1])," }
+  {
+    file: specServer,
+    from: "InForce(s) == configurationAt(s, lastIndex(s.log))",
+    to: "InForce(s) == configurationAt(s, s.lastApplied)"
+  },
+  {
+    file: specCommit,
+    from: "Step([s EXCEPT !.lastApplied = @ + 1],",
+    to: "Step(Meet([s EXCEPT !.lastApplied = @ + 1]),"
+  }
 ]
 
 export const membershipMutants: ReadonlyArray<Mutant> = [
@@ -57,7 +65,10 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
     id: "M01",
     rule: "diss. 4.3",
     title: "a majority of all voters decides, whichever half they are in",
-    edits: [{ ...majorities, to: "[Voters(InForce(s))].every((voters) => 2 * ids.filter((j) => voters.includes(j)).length > voters.length)" }],
+    edits: [{
+      ...majorities,
+      to: "[Voters(InForce(s))].every((voters) => 2 * ids.filter((j) => voters.includes(j)).length > voters.length)"
+    }],
     spec: [{
       ...specMajorities,
       to: "LET all == UNION {voters[n] : n \\in DOMAIN voters} IN 2 * Cardinality(ids \\cap all) > Cardinality(all)"
@@ -70,7 +81,10 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
     title: "C_new decides alone",
     edits: [{ ...majorities, to: majorities.from.replace(".voters.every", ".voters.slice(-1).every") }],
     spec: [{ ...specMajorities, to: specMajorities.from.replace("DOMAIN voters :", "{Len(voters)} :") }],
-    expected: [{ model: "one-to-three", name: "CommittedIsDurable" }, { model: "zoo-two-majorities", name: "ElectionSafety" }]
+    expected: [{ model: "one-to-three", name: "CommittedIsDurable" }, {
+      model: "zoo-two-majorities",
+      name: "ElectionSafety"
+    }]
   },
   {
     id: "M01c",
@@ -90,8 +104,16 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
       { file: commit, from: "? { ...s, commitIndex: n }", to: "? Meet({ ...s, commitIndex: n })" }
     ],
     spec: [
-      { file: specServer, from: "InForce(s) == configurationAt(s, lastIndex(s.log))", to: "InForce(s) == configurationAt(s, s.commitIndex)" },
-      { file: specCommit, from: "ELSE [s EXCEPT !.commitIndex = Max(committed)]", to: "ELSE Meet([s EXCEPT !.commitIndex = Max(committed)])" }
+      {
+        file: specServer,
+        from: "InForce(s) == configurationAt(s, lastIndex(s.log))",
+        to: "InForce(s) == configurationAt(s, s.commitIndex)"
+      },
+      {
+        file: specCommit,
+        from: "ELSE [s EXCEPT !.commitIndex = Max(committed)]",
+        to: "ELSE Meet([s EXCEPT !.commitIndex = Max(committed)])"
+      }
     ],
     expected: [{ model: "zoo-grown", name: "ElectionSafety" }]
   },
@@ -106,7 +128,8 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
   {
     id: "M02c",
     rule: "diss. 4.1",
-    title: "the same, but who knows of a committed change that it has to apply doesn't campaign; a restart forgets what is committed",
+    title:
+      "the same, but who knows of a committed change that it has to apply doesn't campaign; a restart forgets what is committed",
     edits: [
       single,
       ...onApply,
@@ -114,7 +137,8 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
       {
         file: election,
         from: `if (s.role === "leader" || !Eligible(s)) return undefined`,
-        to: `if (s.role === "leader" || !Eligible(s) || configurationIndex(s.log, s.commitIndex) > s.lastApplied) return undefined`
+        to:
+          `if (s.role === "leader" || !Eligible(s) || configurationIndex(s.log, s.commitIndex) > s.lastApplied) return undefined`
       }
     ],
     spec: [
@@ -124,7 +148,8 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
         file: specElection,
         from: `IF s.role = "leader" \\/ ~ Eligible(s) THEN None ELSE
   IF ~ Settings.preVote`,
-        to: `IF s.role = "leader" \\/ ~ Eligible(s) \\/ configurationIndex(s.log, s.commitIndex) > s.lastApplied THEN None ELSE
+        to:
+          `IF s.role = "leader" \\/ ~ Eligible(s) \\/ configurationIndex(s.log, s.commitIndex) > s.lastApplied THEN None ELSE
   IF ~ Settings.preVote`
       }
     ],
@@ -152,15 +177,24 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
     title: "one voter more or less at once, by a leader that has nothing of its own term committed (the bug of 2015)",
     edits: [single],
     spec: [specSingle],
-    expected: [{ model: "zoo-two-removals", name: "LeaderCompleteness" }, { model: "one-to-three", name: "ChangesAreJoint" }]
+    expected: [{ model: "zoo-two-removals", name: "LeaderCompleteness" }, {
+      model: "one-to-three",
+      name: "ChangesAreJoint"
+    }]
   },
   {
     id: "M06",
     rule: "diss. 4.2.2",
     title: "a leader that C_new leaves out counts itself",
     edits: [{ ...majorities, to: majorities.from.replace("voters.includes(j)", "(voters.includes(j) || j === s.id)") }],
-    spec: [{ ...specMajorities, to: specMajorities.from.replace("ids \\cap voters[n]", "ids \\cap (voters[n] \\cup {s.id})") }],
-    expected: [{ model: "leader-leaves", name: "CommittedIsDurable" }, { model: "three-to-one", name: "LeaderCompleteness" }]
+    spec: [{
+      ...specMajorities,
+      to: specMajorities.from.replace("ids \\cap voters[n]", "ids \\cap (voters[n] \\cup {s.id})")
+    }],
+    expected: [{ model: "leader-leaves", name: "CommittedIsDurable" }, {
+      model: "three-to-one",
+      name: "LeaderCompleteness"
+    }]
   },
   {
     id: "M07",
@@ -212,7 +246,10 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
       to: `IF s.role # "leader" \\/ (Len(now.voters) = 1 /\\ ~ ConfigurationIsCommitted(s)) THEN None ELSE
      IF Len`
     }],
-    expected: [{ model: "leader-leaves", name: "OneChangeAtATime" }, { model: "three-to-one", name: "LeaderCompleteness" }]
+    expected: [{ model: "leader-leaves", name: "OneChangeAtATime" }, {
+      model: "three-to-one",
+      name: "LeaderCompleteness"
+    }]
   },
   {
     id: "M14",
@@ -223,7 +260,11 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
       from: "snapshot: { ...namedBy(configurationOf(m)), data },",
       to: "snapshot: { ...namedBy(configurationOf(s.snapshot)), data },"
     }],
-    spec: [{ file: specSnapshot, from: "[configuration |-> m.configuration, data |-> data]", to: "[configuration |-> @.configuration, data |-> data]" }],
+    spec: [{
+      file: specSnapshot,
+      from: "[configuration |-> m.configuration, data |-> data]",
+      to: "[configuration |-> @.configuration, data |-> data]"
+    }],
     expected: [{ model: "zoo-snapshot-for-new", name: "SnapshotsAgree" }]
   },
   {
@@ -247,7 +288,10 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
     rule: "diss. 4.3",
     title: "a vote counts in both halves, wherever it comes from",
     edits: [{ ...majorities, to: majorities.from.replace("voters.includes(j)", "Voters(InForce(s)).includes(j)") }],
-    spec: [{ ...specMajorities, to: specMajorities.from.replace("ids \\cap voters[n]", "ids \\cap UNION {voters[k] : k \\in DOMAIN voters}") }],
+    spec: [{
+      ...specMajorities,
+      to: specMajorities.from.replace("ids \\cap voters[n]", "ids \\cap UNION {voters[k] : k \\in DOMAIN voters}")
+    }],
     expected: [{ model: "zoo-two-majorities", name: "ElectionSafety" }]
   },
   {
@@ -274,7 +318,11 @@ export const membershipMutants: ReadonlyArray<Mutant> = [
     id: "S05b",
     rule: "Fig13.IS8",
     title: "a snapshot has the configuration in force, and not that at its index",
-    edits: [{ file: snapshot, from: "namedBy(configurationAt(s, index))", to: "namedBy(configurationAt(s, lastIndex(s.log)))" }],
+    edits: [{
+      file: snapshot,
+      from: "namedBy(configurationAt(s, index))",
+      to: "namedBy(configurationAt(s, lastIndex(s.log)))"
+    }],
     spec: [{
       file: specSnapshot,
       from: "!.snapshot = [configuration |-> configurationAt(s, index), data |-> data]",

@@ -27,7 +27,11 @@ export const readMutants: ReadonlyArray<Mutant> = [
     rule: "diss. 6.4",
     title: "a read begins before the leader knows what is committed",
     edits: [{ file: read, from: `s.role !== "leader" || !KnowsCommitted(s)`, to: `s.role !== "leader"` }],
-    spec: [{ file: specRead, from: `IF s.role # "leader" \\/ ~ KnowsCommitted(s) THEN {}`, to: `IF s.role # "leader" THEN {}` }],
+    spec: [{
+      file: specRead,
+      from: `IF s.role # "leader" \\/ ~ KnowsCommitted(s) THEN {}`,
+      to: `IF s.role # "leader" THEN {}`
+    }],
     expected: [{ model: "read-new-leader", name: "ReadsAreFresh" }]
   },
   {
@@ -42,8 +46,16 @@ export const readMutants: ReadonlyArray<Mutant> = [
     id: "Q02",
     rule: "diss. 6.4",
     title: "a read is answered without asking anybody whether its leader still leads",
-    edits: [{ file: read, from: "s.currentTerm === read.term && IsQuorum(s, answering(s, (round) => round > read.round))", to: "s.currentTerm === read.term" }],
-    spec: [{ file: specRead, from: "  /\\ IsQuorum(s, {s.id} \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round})\n", to: "" }],
+    edits: [{
+      file: read,
+      from: "s.currentTerm === read.term && IsQuorum(s, answering(s, (round) => round > read.round))",
+      to: "s.currentTerm === read.term"
+    }],
+    spec: [{
+      file: specRead,
+      from: "  /\\ IsQuorum(s, {s.id} \\cup {j \\in DOMAIN s.answered : s.answered[j] > read.round})\n",
+      to: ""
+    }],
     expected: [{ model: "read", name: "ReadsAreFresh" }]
   },
   {
@@ -74,16 +86,32 @@ export const readMutants: ReadonlyArray<Mutant> = [
     id: "Q08",
     rule: "diss. 6.4.1",
     title: "a lease lasts one tick longer than clocks allow",
-    edits: [{ file: read, from: "now < round + (s.settings.lease ?? 0)", to: "now <= round + (s.settings.lease ?? 0)" }],
-    spec: [{ file: specRead, from: "now < s.answered[j] + Settings.lease", to: "now <= s.answered[j] + Settings.lease" }],
+    edits: [{
+      file: read,
+      from: "now < round + (s.settings.lease ?? 0)",
+      to: "now <= round + (s.settings.lease ?? 0)"
+    }],
+    spec: [{
+      file: specRead,
+      from: "now < s.answered[j] + Settings.lease",
+      to: "now <= s.answered[j] + Settings.lease"
+    }],
     expected: [{ model: "lease", name: "LeasesAreFresh" }]
   },
   {
     id: "Q09",
     rule: "diss. 4.2.3",
     title: "a lease counts on servers that vote for others all the same",
-    edits: [{ file: election, from: "if (s0.settings.checkQuorum && HearsLeader(s0) && m.transfer !== true) return undefined", to: "" }],
-    spec: [{ file: specElection, from: "IF Settings.checkQuorum /\\ HearsLeader(s0) /\\ ~ m.transfer THEN None ELSE\n", to: "\n" }],
+    edits: [{
+      file: election,
+      from: "if (s0.settings.checkQuorum && HearsLeader(s0) && m.transfer !== true) return undefined",
+      to: ""
+    }],
+    spec: [{
+      file: specElection,
+      from: "IF Settings.checkQuorum /\\ HearsLeader(s0) /\\ ~ m.transfer THEN None ELSE\n",
+      to: "\n"
+    }],
     expected: [{ model: "lease", name: "LeasesAreFresh" }]
   },
   {
@@ -99,7 +127,11 @@ export const readMutants: ReadonlyArray<Mutant> = [
     rule: "diss. 6.4.1",
     title: "a late answer of a higher term ends a server's silence",
     edits: [{ file: election, from: "leaderContact: s.leaderContact && HasLeases(s)", to: "leaderContact: false" }],
-    spec: [{ file: specElection, from: "!.leaderContact = s.leaderContact /\\ HasLeases(s)", to: "!.leaderContact = FALSE" }],
+    spec: [{
+      file: specElection,
+      from: "!.leaderContact = s.leaderContact /\\ HasLeases(s)",
+      to: "!.leaderContact = FALSE"
+    }],
     expected: [{ model: "lease-late-answer", name: "LeasesAreFresh" }]
   },
   {
@@ -142,7 +174,11 @@ export const readMutants: ReadonlyArray<Mutant> = [
     rule: "diss. 6.4",
     title: "a server vouches for a leader though it has voted for a later one",
     edits: [{ file: vouch, from: "s.currentTerm === term", to: "s.currentTerm >= term" }],
-    spec: [{ file: specVouch, from: "Vouches(s, term) == s.currentTerm = term", to: "Vouches(s, term) == s.currentTerm >= term" }],
+    spec: [{
+      file: specVouch,
+      from: "Vouches(s, term) == s.currentTerm = term",
+      to: "Vouches(s, term) == s.currentTerm >= term"
+    }],
     expected: [{ model: "save-then-send", name: "VouchedReadsAreFresh" }]
   },
   {

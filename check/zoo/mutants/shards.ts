@@ -71,7 +71,7 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     title: "each server of a group takes the next configuration when it hears of it, not when the log has it",
     edits: [{
       file: executions,
-      from: "this.ask({ type: \"reconfigure\", config }, 0)",
+      from: 'this.ask({ type: "reconfigure", config }, 0)',
       to: `const value = this.#machine.encode({ type: "reconfigure", config }, 0, this.state)
     const hears = (server: Server) => this.#machine.apply(server.state, 0, { type: "command", term: 1, value }).state
     for (const server of this.#servers) if (this.#random.percent(90)) server.state = hears(server)`
@@ -92,13 +92,19 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     title: "a group goes on to the next configuration while a shard is still under way to it",
     edits: [{ ...turn, to: "if (config.num !== g.config.num + 1)" }],
     spec: [{ ...specTurn, to: "config.num # g.config.num + 1" }],
-    expected: [{ model: "shards-there-and-back", name: "RefinesKV" }, { model: "shards-there-and-back", name: "HasOnlyItsOwn" }]
+    expected: [{ model: "shards-there-and-back", name: "RefinesKV" }, {
+      model: "shards-there-and-back",
+      name: "HasOnlyItsOwn"
+    }]
   },
   {
     id: "G04",
     rule: "SKV.Freeze",
     title: "the map moves without its sessions",
-    edits: [{ ...installed, to: "Table.set(g.shards, s, { ...content, kv: { ...content.kv, sessions: Table.empty } })" }],
+    edits: [{
+      ...installed,
+      to: "Table.set(g.shards, s, { ...content, kv: { ...content.kv, sessions: Table.empty } })"
+    }],
     spec: [{ ...specInstalled, to: "!.shards = with(@, s, [content EXCEPT !.kv.sessions = NoTable])" }],
     expected: [{ model: "shards-move", name: "ExpireOnlyByTime" }]
   },
@@ -121,7 +127,8 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     }],
     spec: [{
       ...specInstalled,
-      to: "!.shards = with(@, s, [content EXCEPT !.kv.sessions = [n \\in DOMAIN @ |-> [@[n] EXCEPT !.replies = NoTable]]])"
+      to:
+        "!.shards = with(@, s, [content EXCEPT !.kv.sessions = [n \\in DOMAIN @ |-> [@[n] EXCEPT !.replies = NoTable]]])"
     }],
     expected: [{ model: "shards-move", name: "RefinesKV" }]
   },
@@ -137,8 +144,16 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "G05b",
     rule: "SKV.NotYet",
     title: "the target says that a shard has arrived when it has received it, not when its log has it",
-    edits: [{ file: group, from: "num > g.config.num) return Done(g, [])", to: "num > g.config.num) return Done(g, arrived)" }],
-    spec: [{ file: specGroup, from: "piece.num > g.config.num THEN Done(g, {})", to: "piece.num > g.config.num THEN Done(g, arrived)" }],
+    edits: [{
+      file: group,
+      from: "num > g.config.num) return Done(g, [])",
+      to: "num > g.config.num) return Done(g, arrived)"
+    }],
+    spec: [{
+      file: specGroup,
+      from: "piece.num > g.config.num THEN Done(g, {})",
+      to: "piece.num > g.config.num THEN Done(g, arrived)"
+    }],
     expected: [{ model: "shards-move", name: "DeletedAfterArrival" }]
   },
   {
@@ -158,7 +173,11 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
       from: "pieces: before.pieces + 1, content }) }, [])",
       to: "pieces: before.pieces + 1, content }) }, arrived)"
     }],
-    spec: [{ file: specGroup, from: "!.pieces = @ + 1, !.content = content])], {})", to: "!.pieces = @ + 1, !.content = content])], arrived)" }],
+    spec: [{
+      file: specGroup,
+      from: "!.pieces = @ + 1, !.content = content])], {})",
+      to: "!.pieces = @ + 1, !.content = content])], arrived)"
+    }],
     expected: [{ model: "shards-move", name: "DeletedAfterArrival" }]
   },
   {
@@ -189,7 +208,11 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "G08",
     rule: "SKV.Freeze",
     title: "a group serves a shard before it has arrived",
-    edits: [{ file: group, from: "if (holderOf(g.config, s) === null)", to: "if (Table.get(g.shards, s) === undefined)" }],
+    edits: [{
+      file: group,
+      from: "if (holderOf(g.config, s) === null)",
+      to: "if (Table.get(g.shards, s) === undefined)"
+    }],
     spec: [{
       file: specGroup,
       from: "new == {s \\in shardsOf(config.holder, i) : g.config.holder[s] = Nil}",
@@ -200,7 +223,8 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   {
     id: "G09",
     rule: "SKV.Freeze",
-    title: "a group copies what it hands on before it stops serving it (and so does one that copies from a server that lags)",
+    title:
+      "a group copies what it hands on before it stops serving it (and so does one that copies from a server that lags)",
     edits: [{
       file: world,
       from: "...Handing(bounds, group, w.terms[i - 1]!)]",
@@ -223,8 +247,16 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "G20",
     rule: "SKV.Look",
     title: "a read sees a shard that the group hands on, though another one has changed it",
-    edits: [{ file: group, from: "Table.get(g.shards, s)!.kv : undefined", to: "Table.get(g.shards, s)!.kv : g.leaving.find((l) => l.shard === s)?.content.kv" }],
-    spec: [{ file: specGroup, from: "THEN {g.shards[s].kv} ELSE {}", to: "THEN {g.shards[s].kv} ELSE {l.content.kv : l \\in {l \\in g.leaving : l.shard = s}}" }],
+    edits: [{
+      file: group,
+      from: "Table.get(g.shards, s)!.kv : undefined",
+      to: "Table.get(g.shards, s)!.kv : g.leaving.find((l) => l.shard === s)?.content.kv"
+    }],
+    spec: [{
+      file: specGroup,
+      from: "THEN {g.shards[s].kv} ELSE {}",
+      to: "THEN {g.shards[s].kv} ELSE {l.content.kv : l \\in {l \\in g.leaving : l.shard = s}}"
+    }],
     expected: [{ model: "shards-move", name: "LooksAreFresh" }]
   },
   {
@@ -270,14 +302,18 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "G12",
     rule: "SKV.Forget",
     title: "a snapshot doesn't have what the group hands on",
-    edits: [{ file: "src/shards/Encoding.ts", from: "yield `${leaving.length} `", to: "yield \"0 \"; return" }],
+    edits: [{ file: "src/shards/Encoding.ts", from: "yield `${leaving.length} `", to: 'yield "0 "; return' }],
     expected: []
   },
   {
     id: "G12b",
     rule: "SKV.InOrder",
     title: "a snapshot doesn't have what has arrived of a shard, only how many pieces",
-    edits: [{ file: "src/shards/Encoding.ts", from: "contentText(`${s} ${copy} ${pieces}`, content)", to: "contentText(`${s} ${copy} ${pieces}`, { ...content, kv: { ...content.kv, data: Table.empty } })" }],
+    edits: [{
+      file: "src/shards/Encoding.ts",
+      from: "contentText(`${s} ${copy} ${pieces}`, content)",
+      to: "contentText(`${s} ${copy} ${pieces}`, { ...content, kv: { ...content.kv, data: Table.empty } })"
+    }],
     expected: []
   },
   {
@@ -310,7 +346,11 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     ],
     spec: [
       { ...specTurn, to: "config.num # g.config.num + 1 \\/ awaited(g, i) # {} \\/ g.leaving # {}" },
-      { file: specGroup, from: "THEN Done(g, arrived)", to: "THEN Done(g, IF piece.num < g.config.num THEN arrived ELSE {})" },
+      {
+        file: specGroup,
+        from: "THEN Done(g, arrived)",
+        to: "THEN Done(g, IF piece.num < g.config.num THEN arrived ELSE {})"
+      },
       { file: specGroup, from: "!.shards = with(@, s, content)], arrived)", to: "!.shards = with(@, s, content)], {})" }
     ],
     expected: [{ model: "shards-exchange-back", name: "EndsSettled" }]
@@ -319,7 +359,10 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "G13c",
     rule: "SKV.OneByOne",
     title: "the next configuration waits for what leaves, too: one dead target stops a move between two others",
-    edits: [{ ...turn, to: "if (config.num !== g.config.num + 1 || awaited(g, i).length > 0 || g.leaving.length > 0)" }],
+    edits: [{
+      ...turn,
+      to: "if (config.num !== g.config.num + 1 || awaited(g, i).length > 0 || g.leaving.length > 0)"
+    }],
     spec: [{ ...specTurn, to: "config.num # g.config.num + 1 \\/ awaited(g, i) # {} \\/ g.leaving # {}" }],
     expected: [{ model: "shards-down", name: "EndsSettled" }]
   },
@@ -378,16 +421,32 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "G17b",
     rule: "SKV.NewCopy",
     title: "a new leader goes on where the last one was, as if it knew what that one had sent",
-    edits: [{ file: group, from: "copy > here.copy ? { copy, pieces: 0, content: InitShard } : here", to: "copy > here.copy ? { pieces: 0, content: InitShard, ...here, copy } : here" }],
-    spec: [{ file: specGroup, from: "IF copy > here.copy THEN nothing ELSE here", to: "[here EXCEPT !.copy = Max({copy, @})]" }],
+    edits: [{
+      file: group,
+      from: "copy > here.copy ? { copy, pieces: 0, content: InitShard } : here",
+      to: "copy > here.copy ? { pieces: 0, content: InitShard, ...here, copy } : here"
+    }],
+    spec: [{
+      file: specGroup,
+      from: "IF copy > here.copy THEN nothing ELSE here",
+      to: "[here EXCEPT !.copy = Max({copy, @})]"
+    }],
     expected: [{ model: "shards-ahead-leaders", name: "RefinesKV" }]
   },
   {
     id: "G18",
     rule: "SKV.CopyAhead",
     title: "keys that are gone since a shard was copied aren't mentioned",
-    edits: [{ file: changes, from: "values = Table.set(values, key, value ?? null)", to: "if (value !== undefined) values = Table.set(values, key, value)" }],
-    spec: [{ file: specGroup, from: "{key \\in Key : before.kv.data[key] # after.kv.data[key]}", to: "{key \\in Key : after.kv.data[key] \\notin {Nil, before.kv.data[key]}}" }],
+    edits: [{
+      file: changes,
+      from: "values = Table.set(values, key, value ?? null)",
+      to: "if (value !== undefined) values = Table.set(values, key, value)"
+    }],
+    spec: [{
+      file: specGroup,
+      from: "{key \\in Key : before.kv.data[key] # after.kv.data[key]}",
+      to: "{key \\in Key : after.kv.data[key] \\notin {Nil, before.kv.data[key]}}"
+    }],
     expected: [{ model: "shards-ahead", name: "RefinesKV" }]
   },
   {
@@ -404,7 +463,12 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
   return Done({ config, shards, arriving: Table.empty, leaving }, [])`
     }],
     spec: [
-      { file: specGroup, from: "[s \\in (DOMAIN g.shards \\ gone) \\cup new |-> IF s \\in new THEN InitShard ELSE g.shards[s]]", to: "[s \\in (DOMAIN g.shards \\ gone) \\cup new \\cup DOMAIN g.arriving |-> IF s \\in new THEN InitShard ELSE IF s \\in DOMAIN g.arriving THEN g.arriving[s].content ELSE g.shards[s]]" },
+      {
+        file: specGroup,
+        from: "[s \\in (DOMAIN g.shards \\ gone) \\cup new |-> IF s \\in new THEN InitShard ELSE g.shards[s]]",
+        to:
+          "[s \\in (DOMAIN g.shards \\ gone) \\cup new \\cup DOMAIN g.arriving |-> IF s \\in new THEN InitShard ELSE IF s \\in DOMAIN g.arriving THEN g.arriving[s].content ELSE g.shards[s]]"
+      },
       { file: specGroup, from: "arriving |-> g.arriving,", to: "arriving |-> NoTable," }
     ],
     expected: [{ model: "shards-ahead", name: "OneServes" }]
@@ -417,9 +481,14 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
       {
         file: world,
         from: "? plan[n - 1] ?? [] : []",
-        to: "? [...plan[n - 1] ?? [], ...n > plan.length ? [] : configs.slice(-1).map((latest) => ({ ...latest, num: n }))] : []"
+        to:
+          "? [...plan[n - 1] ?? [], ...n > plan.length ? [] : configs.slice(-1).map((latest) => ({ ...latest, num: n }))] : []"
       },
-      { file: world, from: "Learn(next, n + 1, config)", to: "bounds.plan[n]!.includes(config) ? Learn(next, n + 1, config) : next" }
+      {
+        file: world,
+        from: "Learn(next, n + 1, config)",
+        to: "bounds.plan[n]!.includes(config) ? Learn(next, n + 1, config) : next"
+      }
     ],
     spec: [
       {
@@ -498,7 +567,8 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     edits: [{ file: configs, from: "slice(0, quota)", to: "slice(0, 0)" }],
     spec: [{
       file: specConfigs,
-      from: "{s \\in shardsOf(holder, g) : Cardinality({t \\in shardsOf(holder, g) : t < s}) < quota(holder, groups, g)}",
+      from:
+        "{s \\in shardsOf(holder, g) : Cardinality({t \\in shardsOf(holder, g) : t < s}) < quota(holder, groups, g)}",
       to: "{}"
     }],
     expected: [{ model: "shards-controller", name: "EvenWithFewestMoves" }]
@@ -520,7 +590,11 @@ export const shardsMutants: ReadonlyArray<Mutant> = [
     id: "H05",
     rule: "SC.LastHolder",
     title: "a group that leaves keeps its shards",
-    edits: [{ file: configs, from: "following(config, rest, Rebalance(config.holder, rest))", to: "following(config, rest, config.holder)" }],
+    edits: [{
+      file: configs,
+      from: "following(config, rest, Rebalance(config.holder, rest))",
+      to: "following(config, rest, config.holder)"
+    }],
     spec: [{
       file: specConfigs,
       from: "config.groups \\ groups, Rebalance(config.holder, config.groups \\ groups))",

@@ -4,10 +4,13 @@ import type { Mutant } from "./Mutant.ts"
 const rules = "src/kv/LogTime.ts"
 const spec = "spec/LogTime.tla"
 
-const resets = { file: rules, from: "entry.type === \"command\" && entry.term !== led ?" }
-const specResets = { file: spec, from: "IF entry.type = \"command\" /\\ entry.term # led THEN" }
+const resets = { file: rules, from: 'entry.type === "command" && entry.term !== led ?' }
+const specResets = { file: spec, from: 'IF entry.type = "command" /\\ entry.term # led THEN' }
 
-const pulses = { file: rules, from: "overdue.length === 0 && reading >= time + period ? expiries.slice(0, 1) : overdue" }
+const pulses = {
+  file: rules,
+  from: "overdue.length === 0 && reading >= time + period ? expiries.slice(0, 1) : overdue"
+}
 const specPulses = {
   file: spec,
   from: "IF overdue = <<>> /\\ expiries # <<>> /\\ reading >= time + period THEN <<expiries[1]>> ELSE overdue"
@@ -26,8 +29,8 @@ export const timeMutants: ReadonlyArray<Mutant> = [
     id: "LT2",
     rule: "T1",
     title: "another leader's command resets the anchor only if it changes log time",
-    edits: [{ ...resets, to: "entry.type === \"command\" && entry.term !== led && time !== anchor.time ?" }],
-    spec: [{ ...specResets, to: "IF entry.type = \"command\" /\\ entry.term # led /\\ time # anchor.time THEN" }],
+    edits: [{ ...resets, to: 'entry.type === "command" && entry.term !== led && time !== anchor.time ?' }],
+    spec: [{ ...specResets, to: 'IF entry.type = "command" /\\ entry.term # led /\\ time # anchor.time THEN' }],
     expected: [{ model: "time-failover", name: "NeverEarly" }]
   },
   {
@@ -42,8 +45,8 @@ export const timeMutants: ReadonlyArray<Mutant> = [
     id: "LT4",
     rule: "T1",
     title: "a new leader resets its anchor at its no-op, and loses the time since the last command",
-    edits: [{ ...resets, to: "entry.type === \"noop\" || entry.term !== led ?" }],
-    spec: [{ ...specResets, to: "IF entry.type = \"noop\" \\/ entry.term # led THEN" }],
+    edits: [{ ...resets, to: 'entry.type === "noop" || entry.term !== led ?' }],
+    spec: [{ ...specResets, to: 'IF entry.type = "noop" \\/ entry.term # led THEN' }],
     expected: [{ model: "time-failover", name: "NeverLate" }]
   },
   {
@@ -78,8 +81,8 @@ export const timeMutants: ReadonlyArray<Mutant> = [
     id: "LT8",
     rule: "T5",
     title: "a reader hides a key that is overdue by its own clock",
-    edits: [{ file: "src/kv/Reads.ts", from: "return \"overdue\"", to: "return keys.map(() => null)" }],
-    spec: [{ file: spec, from: "+ x.ahead THEN \"overdue\"", to: "+ x.ahead THEN \"gone\"" }],
+    edits: [{ file: "src/kv/Reads.ts", from: 'return "overdue"', to: "return keys.map(() => null)" }],
+    spec: [{ file: spec, from: '+ x.ahead THEN "overdue"', to: '+ x.ahead THEN "gone"' }],
     expected: [{ model: "time-drift", name: "NeverBack" }]
   }
 ]

@@ -15,7 +15,10 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
     id: "TX1",
     rule: "Txn.HomeDecides",
     title: "a coordinator whose caller is gone aborts, although its decision may have committed",
-    edits: coordinator(`if (type === "interrupt") return Enter(m, "settle"`, `if (type === "interrupt") return Enter(m, "abort"`),
+    edits: coordinator(
+      `if (type === "interrupt") return Enter(m, "settle"`,
+      `if (type === "interrupt") return Enter(m, "abort"`
+    ),
     spec: specCoordinator(`type = "interrupt" THEN Enter(m, "settle"`, `type = "interrupt" THEN Enter(m, "abort"`),
     expected: [{ model: "transactions-faults", name: "Atomic" }]
   },
@@ -30,7 +33,8 @@ export const transactionsMutants: ReadonlyArray<Mutant> = [
   {
     id: "TX3",
     rule: "Txn.ForgetLast",
-    title: "a recovery that has committed one shard's intent forgets the record, while another shard still has an intent",
+    title:
+      "a recovery that has committed one shard's intent forgets the record, while another shard still has an intent",
     edits: coordinator(`m.phase === "commit" && m.knowsAll`, `m.phase === "commit"`),
     spec: specCoordinator(`m.phase = "commit" /\\ m.knowsAll`, `m.phase = "commit"`),
     expected: [{ model: "transactions-three", name: "Atomic" }]

@@ -28,11 +28,13 @@ export const filesOf = (root: string, globs: ReadonlyArray<string>): ReadonlyArr
 
 /** Reads lines of the form `ID FILE: REASON`. A line that begins with `#` is a comment. */
 export const parseHarmless = (text: string): ReadonlyMap<string, string> =>
-  new Map(text.split("\n").filter((line) => line !== "" && !line.startsWith("#")).map((line) => {
-    const [, id, reason] = /^([0-9a-f]{10}) \S+: (\S.*)$/.exec(line) ?? []
-    if (id === undefined || reason === undefined) throw new Error(`expected "ID FILE: REASON", found "${line}"`)
-    return [id, reason]
-  }))
+  new Map(
+    text.split("\n").filter((line) => line !== "" && !line.startsWith("#")).map((line) => {
+      const [, id, reason] = /^([0-9a-f]{10}) \S+: (\S.*)$/.exec(line) ?? []
+      if (id === undefined || reason === undefined) throw new Error(`expected "ID FILE: REASON", found "${line}"`)
+      return [id, reason]
+    })
+  )
 
 const simulations = ["test/check/runs/simulation/shards/*.test.ts", "test/check/runs/simulation/system/Fuzz.test.ts"]
 const sharding = ["test/src/shards/!(Configs|Encoding).test.ts", "test/src/shell/shards/*.test.ts", ...simulations]

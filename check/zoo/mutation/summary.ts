@@ -6,8 +6,16 @@ const verdicts = ["killed", "timeout", "flaky", "harmless", "survived"] as const
 
 /** Every mutant that needs attention, and a table of the areas. */
 export const summaryText = ({ generated, interrupted, outdated, results, seed }: Report): string => {
-  const row = (name: string, mutants: number, tried: ReadonlyArray<Result>): ReadonlyArray<string | number> =>
-    [name, mutants, tried.length, ...verdicts.map((type) => tried.filter((r) => r.verdict.type === type).length)]
+  const row = (
+    name: string,
+    mutants: number,
+    tried: ReadonlyArray<Result>
+  ): ReadonlyArray<string | number> => [
+    name,
+    mutants,
+    tried.length,
+    ...verdicts.map((type) => tried.filter((r) => r.verdict.type === type).length)
+  ]
   const table = [
     [`seed ${seed}`, "mutants", "tried", ...verdicts],
     ...Object.entries(generated).map(([name, mutants]) => row(name, mutants, results.filter((r) => r.area === name))),

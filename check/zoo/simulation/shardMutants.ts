@@ -4,7 +4,9 @@ import type { Edit } from "../../zoo/mutants/Mutant.ts"
 const handover = "src/shell/shards/MigrationDriver.ts"
 
 /** The bugs, keyed by their behaviour, with the properties that each may violate. */
-export const mistakes: Readonly<Record<string, { readonly edits: ReadonlyArray<Edit>; readonly properties: ReadonlyArray<string> }>> = {
+export const mistakes: Readonly<
+  Record<string, { readonly edits: ReadonlyArray<Edit>; readonly properties: ReadonlyArray<string> }>
+> = {
   "a server that lags hands a shard on, too": {
     edits: [{ file: handover, from: "if (leader !== replica.id) return stepDown()", to: "" }],
     properties: ["Linearizability", "MachinesAgree", "Recovers", "AnswersInTheEnd"]
@@ -13,13 +15,14 @@ export const mistakes: Readonly<Record<string, { readonly edits: ReadonlyArray<E
     edits: [{
       file: handover,
       from: "incoming.proposed(piece)",
-      to: `if (piece.done) return Effect.andThen(sendReply(source, from, { shard, num }, { type: "arrived" }), proposeChunk(piece))
+      to:
+        `if (piece.done) return Effect.andThen(sendReply(source, from, { shard, num }, { type: "arrived" }), proposeChunk(piece))
     incoming.proposed(piece)`
     }],
     properties: ["DeletedAfterArrival"]
   },
   "whoever has the shard answers reads, and asks no leader": {
-    edits: [{ file: "src/shell/shards/Router.ts", from: "read(readModeOf(mode)", to: "read(\"stale\"" }],
+    edits: [{ file: "src/shell/shards/Router.ts", from: "read(readModeOf(mode)", to: 'read("stale"' }],
     properties: ["Linearizability"]
   }
 }

@@ -144,7 +144,9 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     title: "the backup of a survivor has only what it knows to be committed",
     profile: "unsharded",
     properties: wrongReply,
-    edits: [edit("src/shell/replica/survivorState.ts", "let { state } = applied", "return applied\n  let { state } = applied")]
+    edits: [
+      edit("src/shell/replica/survivorState.ts", "let { state } = applied", "return applied\n  let { state } = applied")
+    ]
   },
   "quota-locks": {
     title: "the quota refuses the request that frees a lock",

@@ -31,7 +31,7 @@ const TRAITS = {
   heartbeatMs: HEARTBEAT_MS,
   transport: "datagrams",
   restart: true,
-  compact: true,
+  compact: true
 } as const
 
 export type Reply = { traits: typeof TRAITS } | ({ state: State } & Effects) | { error: string }
@@ -45,7 +45,7 @@ export function createAdapter(bug?: Bug): { ask(request: Request): Reply; close(
       cluster = new Cluster(request.servers, request.seed, bug)
       return { traits: TRAITS }
     },
-    close(): void {},
+    close(): void {}
   }
 }
 
@@ -67,7 +67,7 @@ class Cluster {
     apply: (index, value) => this.effects.applied.push([index, value]),
     acknowledge: (value) => this.effects.acked.push(value),
     // A run can be replayed only if all randomness comes from the seed.
-    random: () => (this.seed = (Math.imul(this.seed, 1664525) + 1013904223) >>> 0) / 2 ** 32,
+    random: () => (this.seed = (Math.imul(this.seed, 1664525) + 1013904223) >>> 0) / 2 ** 32
   }
 
   constructor(size: number, seed: number, bug: Bug | undefined) {

@@ -22,16 +22,19 @@ describe.skipIf(!hasJava)("against Lease.tla (needs Java)", () => {
 
   test("the twin has the same state graph", () => holds(equal(spec, lease)))
 
-  test("the correct service follows every edge, and refuses every forbidden call", () => holds(cover(spec, driverWith())))
+  test("the correct service follows every edge, and refuses every forbidden call", () =>
+    holds(cover(spec, driverWith())))
 
-  test.for([
-    ["strict-fence", "Write"],
-    ["reused-token", "Acquire"],
-    ["no-fence", "Write"],
-    ["fence-per-client", "Write"],
-    ["double-grant", "Acquire"],
-    ["stale-release", "Release"]
-  ] as const)("cover finds the bug %s, in %s", async ([bug, action]) => {
+  test.for(
+    [
+      ["strict-fence", "Write"],
+      ["reused-token", "Acquire"],
+      ["no-fence", "Write"],
+      ["fence-per-client", "Write"],
+      ["double-grant", "Acquire"],
+      ["stale-release", "Release"]
+    ] as const
+  )("cover finds the bug %s, in %s", async ([bug, action]) => {
     const finding = await cover(spec, driverWith(bug))
     expect(finding).toMatchObject({ verdict: "violated", title: expect.stringContaining(action) })
   })
@@ -45,7 +48,8 @@ describe.skipIf(!hasJava)("against Lease.tla (needs Java)", () => {
     expect(found).toEqual(["strict-fence", "reused-token"])
   })
 
-  test("a log that omits the expiries is a behaviour", () => holds(follow(spec, file("good.ndjson"), { unlogged: ["Expire"] })))
+  test("a log that omits the expiries is a behaviour", () =>
+    holds(follow(spec, file("good.ndjson"), { unlogged: ["Expire"] })))
 
   test("a log with a stale write is rejected at that line", async () => {
     const text = textOf(await follow(spec, file("stale-write.ndjson"), { unlogged: ["Expire"] }))

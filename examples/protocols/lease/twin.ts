@@ -17,8 +17,10 @@ const fence = (s: State): number => s.writes.at(-1) ?? 1
 const lease: Protocol<State> = {
   init: [{ holder: null, issued: 0, token: { a: 0, b: 0 }, writes: [] }],
   actions: {
-    Acquire: each(clients, (s, c) =>
-      s.holder === null && { holder: c, issued: s.issued + 1, token: { ...s.token, [c]: s.issued + 1 } }),
+    Acquire: each(
+      clients,
+      (s, c) => s.holder === null && { holder: c, issued: s.issued + 1, token: { ...s.token, [c]: s.issued + 1 } }
+    ),
     Release: each(clients, (s, c) => s.holder === c && { holder: null }),
     Expire: (s) => s.holder !== null && { holder: null },
     Write: each(clients, (s, c) => s.token[c] >= fence(s) && { writes: [...s.writes, s.token[c]] })

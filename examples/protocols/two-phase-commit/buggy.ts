@@ -8,8 +8,10 @@ const buggy: Protocol<State> = {
   ...twin,
   actions: {
     ...twin.actions,
-    VoteNo: each(participants, (s, p) =>
-      (s.phase[p] === "active" || s.phase[p] === "prepared") && castVote(s, p, false))
+    VoteNo: each(
+      participants,
+      (s, p) => (s.phase[p] === "active" || s.phase[p] === "prepared") && castVote(s, p, false)
+    )
   }
 }
 

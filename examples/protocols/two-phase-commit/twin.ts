@@ -37,13 +37,21 @@ export const twoPhaseCommit = (participants: ReadonlyArray<string>): Protocol<St
   actions: {
     VoteYes: each(participants, (s, p) => s.phase[p] === "active" && castVote(s, p, true)),
     VoteNo: each(participants, (s, p) => s.phase[p] === "active" && castVote(s, p, false)),
-    Count: each(participants, (s, p) =>
-      s.decision === "pending" && s.sent.has(vote(p, true)) && { counted: new Set(s.counted).add(p) }),
-    Decide: each(decisions, (s, d) =>
-      s.decision === "pending" && (d === "abort" || s.counted.size === participants.length)
-      && { decision: d, sent: new Set(s.sent).add(outcome(d)) }),
-    Learn: each(participants, decisions, (s, p, d) =>
-      s.sent.has(outcome(d)) && { phase: { ...s.phase, [p]: d === "commit" ? "committed" : "aborted" } })
+    Count: each(
+      participants,
+      (s, p) => s.decision === "pending" && s.sent.has(vote(p, true)) && { counted: new Set(s.counted).add(p) }
+    ),
+    Decide: each(
+      decisions,
+      (s, d) =>
+        s.decision === "pending" && (d === "abort" || s.counted.size === participants.length)
+        && { decision: d, sent: new Set(s.sent).add(outcome(d)) }
+    ),
+    Learn: each(
+      participants,
+      decisions,
+      (s, p, d) => s.sent.has(outcome(d)) && { phase: { ...s.phase, [p]: d === "commit" ? "committed" : "aborted" } }
+    )
   },
   always: { Atomicity: (s) => !(someAre(s, "committed") && someAre(s, "aborted")) }
 })

@@ -128,11 +128,14 @@ export const takeCut = <Part extends Taken, E>(
 export const takeLeaders = <Part extends Taken, E>(
   { fetch, leaders, tell }: CutServers<Part, E>
 ): Effect.Effect<Cut<Part> | string, E> =>
-  retried(Effect.gen(function*() {
-    const leaderOf = yield* leaders
-    const capture = yield* captureStates(tell, leaderOf)
-    if (capture.failure !== undefined) return capture.failure
-    const cut = new Map<GroupName, Part>()
-    for (const [name, server] of leaderOf) cut.set(name, yield* fetch(server, capture.id, name))
-    return cut
-  }), defaultTimeoutMs)
+  retried(
+    Effect.gen(function*() {
+      const leaderOf = yield* leaders
+      const capture = yield* captureStates(tell, leaderOf)
+      if (capture.failure !== undefined) return capture.failure
+      const cut = new Map<GroupName, Part>()
+      for (const [name, server] of leaderOf) cut.set(name, yield* fetch(server, capture.id, name))
+      return cut
+    }),
+    defaultTimeoutMs
+  )

@@ -14,7 +14,16 @@ import { pack } from "../Packed.ts"
 import { StorageError } from "../Storage.ts"
 import type { GroupId } from "../Transport.ts"
 import { diskFailure } from "../storage/Disk.ts"
-import { fileHeader, fileHeaderLength, frame, frameEnd, frameHeaderLength, headerFault, idIn, payloadAt } from "../storage/Frame.ts"
+import {
+  fileHeader,
+  fileHeaderLength,
+  frame,
+  frameEnd,
+  frameHeaderLength,
+  headerFault,
+  idIn,
+  payloadAt
+} from "../storage/Frame.ts"
 import type { FileFault, FileId } from "../storage/Frame.ts"
 import { pieceParts, piecesIn } from "../storage/Records.ts"
 
@@ -70,8 +79,9 @@ const chunkLength = 65_536
 /** The chunks of a state, produced on demand. */
 export type Pieces = () => Iterable<string>
 
-export const piecesOf = <State>(machine: Pick<Machine<State, never, unknown>, "piecesOf">, state: State): Pieces => () =>
-  machine.piecesOf(state, chunkLength)
+export const piecesOf =
+  <State>(machine: Pick<Machine<State, never, unknown>, "piecesOf">, state: State): Pieces => () =>
+    machine.piecesOf(state, chunkLength)
 
 function* framesOf(payloads: Iterable<Buffer>, about: BackupMetadata): Generator<Uint8Array, void> {
   yield fileHeader(backup)
@@ -103,8 +113,10 @@ export function* framesOfGroups(
 
 /** The bytes of a backup, produced on demand. The state is an immutable value, so it cannot change meanwhile. */
 export const backupOf = (pieces: Pieces, about: BackupMetadata): Stream.Stream<Uint8Array> =>
-  Stream.mapEffect(Stream.fromIterable(framesOfState(pieces, about), { chunkSize: 1 }), (bytes) =>
-    Effect.as(Effect.yieldNow, bytes))
+  Stream.mapEffect(
+    Stream.fromIterable(framesOfState(pieces, about), { chunkSize: 1 }),
+    (bytes) => Effect.as(Effect.yieldNow, bytes)
+  )
 
 /**
  * The bytes of one backup that joins the backups of several groups from one consistent cut. `files` has the verified
@@ -135,13 +147,18 @@ function* payloadsOf(handle: number): Generator<{ readonly at: number; readonly 
   const read = (at: number, length: number): Buffer => {
     const bytes = Buffer.allocUnsafe(length)
     let done = 0
-    for (let more = -1; more !== 0 && done < length; done += more) more = fs.readSync(handle, bytes, done, length - done, at + done)
+    for (let more = -1; more !== 0 && done < length; done += more)
+      more = fs.readSync(handle, bytes, done, length - done, at + done)
     return bytes.subarray(0, done)
   }
   const header = read(0, fileHeaderLength)
   const fault = headerFault(header, backup.number)
   if (fault !== undefined) {
-    throw new BackupFault(fault.kind === "foreign" || fault.offset === 12 ? { kind: "foreign", reason: `no backup: ${fault.reason}` } : fault)
+    throw new BackupFault(
+      fault.kind === "foreign" || fault.offset === 12
+        ? { kind: "foreign", reason: `no backup: ${fault.reason}` }
+        : fault
+    )
   }
   const file = idIn(header)
   for (let at = fileHeaderLength;;) {
@@ -177,14 +194,23 @@ export const checkBackup = (path: string): Effect.Effect<BackupMetadata, Storage
           const control = piecesIn(payload) === undefined ? parseControlFrame(payload) : undefined
           if (control !== undefined && "backup" in control) last = { at, about: control.backup }
         }
-        if (last === undefined) throw new BackupFault({ kind: "corrupt", offset: fs.fstatSync(handle).size, reason: "the file ends before the backup does" })
+        if (last === undefined)
+          throw new BackupFault({
+            kind: "corrupt",
+            offset: fs.fstatSync(handle).size,
+            reason: "the file ends before the backup does"
+          })
         return last.about
       }),
-    catch: (cause) => cause instanceof BackupFault ? new StorageError({ ...cause.fault, file: path }) : diskFailure(path, "read", cause)
+    catch: (cause) =>
+      cause instanceof BackupFault ? new StorageError({ ...cause.fault, file: path }) : diskFailure(path, "read", cause)
   })
 
 /** The chunks of a state in a verified file, frame by frame. `group` selects the state in a sharded backup. */
-export function* partsOf(path: string, group?: GroupId): Generator<{ readonly payload: Buffer; readonly pieces: ReadonlyArray<string> }, void> {
+export function* partsOf(
+  path: string,
+  group?: GroupId
+): Generator<{ readonly payload: Buffer; readonly pieces: ReadonlyArray<string> }, void> {
   const handle = fs.openSync(path, "r")
   try {
     let currentGroup: GroupId | undefined

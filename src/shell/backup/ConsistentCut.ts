@@ -59,64 +59,66 @@ export interface ConsistentCuts {
 
 const holdExpired = "requests have waited too long"
 
-export const makeConsistentCuts = Effect.fnUntraced(function*(sourceOf: (group: GroupId) => Source | undefined): Effect.fn.Return<ConsistentCuts, never, Scope.Scope> {
-  const scope = yield* Effect.scope
-  const gate = Latch.makeUnsafe(true)
-  let held: Hold | undefined
+export const makeConsistentCuts = Effect.fnUntraced(
+  function*(sourceOf: (group: GroupId) => Source | undefined): Effect.fn.Return<ConsistentCuts, never, Scope.Scope> {
+    const scope = yield* Effect.scope
+    const gate = Latch.makeUnsafe(true)
+    let held: Hold | undefined
 
-  const open = (current: Hold) =>
-    Effect.sync(() => {
-      current.isOver = true
-      if (held === current) gate.openUnsafe()
+    const open = (current: Hold) =>
+      Effect.sync(() => {
+        current.isOver = true
+        if (held === current) gate.openUnsafe()
+      })
+
+    /** The group's state and term, or the reason why they cannot be read. */
+    const look = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Taken | string> {
+      const source = sourceOf(group)
+      if (source === undefined) return `isn't in group ${group}`
+      const term = yield* source.term
+      const answer = yield* source.look
+      if (answer.type !== "replied") return `doesn't lead group ${group}`
+      return term === (yield* source.term) ? { ...answer.reply, term } : `group ${group} has another leader`
     })
 
-  /** The group's state and term, or the reason why they cannot be read. */
-  const look = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Taken | string> {
-    const source = sourceOf(group)
-    if (source === undefined) return `isn't in group ${group}`
-    const term = yield* source.term
-    const answer = yield* source.look
-    if (answer.type !== "replied") return `doesn't lead group ${group}`
-    return term === (yield* source.term) ? { ...answer.reply, term } : `group ${group} has another leader`
-  })
-
-  return {
-    pass: (work) => Effect.suspend(() => held === undefined || held.isOver ? work : Effect.andThen(gate.await, work)),
-    hold: (id) =>
-      Effect.suspend(() => {
-        if (held !== undefined && !held.isOver) return Effect.succeed("another backup is being made")
-        const current = held = { id, taken: new Map(), isOver: false }
-        gate.closeUnsafe()
-        return Effect.as(Effect.forkIn(Effect.delay(open(current), maxHoldMs), scope), undefined)
+    return {
+      pass: (work) => Effect.suspend(() => held === undefined || held.isOver ? work : Effect.andThen(gate.await, work)),
+      hold: (id) =>
+        Effect.suspend(() => {
+          if (held !== undefined && !held.isOver) return Effect.succeed("another backup is being made")
+          const current = held = { id, taken: new Map(), isOver: false }
+          gate.closeUnsafe()
+          return Effect.as(Effect.forkIn(Effect.delay(open(current), maxHoldMs), scope), undefined)
+        }),
+      take: Effect.fnUntraced(function*(id, groups) {
+        const current = held
+        if (current?.id !== id || current.isOver) return holdExpired
+        for (const group of groups) {
+          const found = yield* look(group)
+          if (typeof found === "string") return found
+          current.taken.set(group, found)
+        }
+        return undefined
       }),
-    take: Effect.fnUntraced(function*(id, groups) {
-      const current = held
-      if (current?.id !== id || current.isOver) return holdExpired
-      for (const group of groups) {
-        const found = yield* look(group)
-        if (typeof found === "string") return found
-        current.taken.set(group, found)
+      release: Effect.fnUntraced(function*(id) {
+        const current = held
+        if (current?.id !== id || current.isOver) return holdExpired
+        let failure: string | undefined
+        for (const [group, { term }] of current.taken) {
+          const found = yield* look(group)
+          if (typeof found === "string") failure ??= found
+          else if (found.term !== term) failure ??= `group ${group} has had another leader`
+        }
+        if (current.isOver) failure ??= holdExpired
+        yield* open(current)
+        return failure
+      }),
+      hand: (id, group) => {
+        if (held?.id !== id) return undefined
+        const taken = held.taken.get(group)
+        held.taken.delete(group)
+        return taken
       }
-      return undefined
-    }),
-    release: Effect.fnUntraced(function*(id) {
-      const current = held
-      if (current?.id !== id || current.isOver) return holdExpired
-      let failure: string | undefined
-      for (const [group, { term }] of current.taken) {
-        const found = yield* look(group)
-        if (typeof found === "string") failure ??= found
-        else if (found.term !== term) failure ??= `group ${group} has had another leader`
-      }
-      if (current.isOver) failure ??= holdExpired
-      yield* open(current)
-      return failure
-    }),
-    hand: (id, group) => {
-      if (held?.id !== id) return undefined
-      const taken = held.taken.get(group)
-      held.taken.delete(group)
-      return taken
     }
   }
-})
+)

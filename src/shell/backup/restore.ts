@@ -48,7 +48,10 @@ export interface RestoreOptions {
  * that is restored a second time is detected, because it lacks the marks of the later starts.
  */
 const markFor = ({ about, cluster }: RestoreOptions, id: ServerId): string =>
-  createHash("sha256").update(JSON.stringify([about, cluster.cluster, cluster.servers, id])).digest("base64url").slice(0, markLength)
+  createHash("sha256").update(JSON.stringify([about, cluster.cluster, cluster.servers, id])).digest("base64url").slice(
+    0,
+    markLength
+  )
 
 const identityFor = (options: RestoreOptions): Folder => {
   const started = (id: ServerId) => ({ starts: 1, marks: markFor(options, id) })
@@ -99,7 +102,8 @@ const makeDatabase = (part: Part): Effect.Effect<void, StorageError> =>
         store.close()
       }
     },
-    catch: (cause) => cause instanceof StoreFault ? new StorageError(cause.fault) : diskFailure(part.folder, "write", cause)
+    catch: (cause) =>
+      cause instanceof StoreFault ? new StorageError(cause.fault) : diskFailure(part.folder, "write", cause)
   })
 
 /** The cut in a verified sharded backup. */
@@ -121,31 +125,46 @@ const writeDirectory = Effect.fnUntraced(function*(part: Part): Effect.fn.Return
  * Creates one server's data directory. The directory gets its owner only once all of its content is durable, so a
  * directory left incomplete by a crash is rejected.
  */
-export const restore = Effect.fnUntraced(function*(options: RestoreOptions): Effect.fn.Return<void, StorageError, Scope.Scope> {
-  const { about, cluster: { cluster, groups, servers, storage }, file, folder, id } = options
-  const found = yield* Effect.try({
-    try: () => fs.existsSync(folder) ? fs.readdirSync(folder).filter((name) => name !== fsckDirectory) : [],
-    catch: (cause) => diskFailure(folder, "list", cause)
-  })
-  if (found.length > 0) {
-    return yield* new StorageError({ kind: "foreign", file: path.resolve(folder), reason: `isn't empty (it has ${found[0]}): restore needs a new or empty directory` })
+export const restore = Effect.fnUntraced(
+  function*(options: RestoreOptions): Effect.fn.Return<void, StorageError, Scope.Scope> {
+    const { about, cluster: { cluster, groups, servers, storage }, file, folder, id } = options
+    const found = yield* Effect.try({
+      try: () => fs.existsSync(folder) ? fs.readdirSync(folder).filter((name) => name !== fsckDirectory) : [],
+      catch: (cause) => diskFailure(folder, "list", cause)
+    })
+    if (found.length > 0) {
+      return yield* new StorageError({
+        kind: "foreign",
+        file: path.resolve(folder),
+        reason: `isn't empty (it has ${found[0]}): restore needs a new or empty directory`
+      })
+    }
+    if (groups === undefined) {
+      const disk = yield* writeDirectory({ ...about, folder, storage, members: servers, pieces: storedPieces(file) })
+      return yield* writeIdentity(disk, fileNameIn(folder), { cluster, id }, identityFor(options))
+    }
+    yield* claim(folder, () => false)
+    const cut = cutIn(file, about)
+    const written: Array<readonly [GroupId, string, Disk]> = []
+    for (const [group, members] of groups) {
+      if (!members.includes(id)) continue
+      const groupDirectory = path.join(folder, "groups", group)
+      const taken = cut.get(group) ?? vacantGroup(cut, Number(group), about.shards!)
+      written.push([
+        group,
+        groupDirectory,
+        yield* writeDirectory({ ...taken, folder: groupDirectory, storage, members })
+      ])
+    }
+    // The top directory records the disk identity, and each group's directory records its owner.
+    yield* writeIdentity(yield* realDisk(folder), fileNameIn(folder), {}, identityFor(options))
+    for (const [group, groupDirectory, disk] of written) {
+      yield* writeIdentity(disk, fileNameIn(groupDirectory), {
+        cluster,
+        id,
+        group,
+        ...about.hashTags === true ? { hashTags: true } : {}
+      })
+    }
   }
-  if (groups === undefined) {
-    const disk = yield* writeDirectory({ ...about, folder, storage, members: servers, pieces: storedPieces(file) })
-    return yield* writeIdentity(disk, fileNameIn(folder), { cluster, id }, identityFor(options))
-  }
-  yield* claim(folder, () => false)
-  const cut = cutIn(file, about)
-  const written: Array<readonly [GroupId, string, Disk]> = []
-  for (const [group, members] of groups) {
-    if (!members.includes(id)) continue
-    const groupDirectory = path.join(folder, "groups", group)
-    const taken = cut.get(group) ?? vacantGroup(cut, Number(group), about.shards!)
-    written.push([group, groupDirectory, yield* writeDirectory({ ...taken, folder: groupDirectory, storage, members })])
-  }
-  // The top directory records the disk identity, and each group's directory records its owner.
-  yield* writeIdentity(yield* realDisk(folder), fileNameIn(folder), {}, identityFor(options))
-  for (const [group, groupDirectory, disk] of written) {
-    yield* writeIdentity(disk, fileNameIn(groupDirectory), { cluster, id, group, ...about.hashTags === true ? { hashTags: true } : {} })
-  }
-})
+)

@@ -100,8 +100,11 @@ export interface Salvaged {
 
 /** `defaultShards`: the number of shards, if no state has a configuration. */
 export const salvage = (found: Cut, defaultShards: number): Salvaged => {
-  const states: States = new Map(groupsAmong(found.keys()).map((group) =>
-    [group, groupMachine(group, defaultShards).fromPieces([...found.get(`${group}`)!.pieces()])]))
+  const states: States = new Map(
+    groupsAmong(found.keys()).map((
+      group
+    ) => [group, groupMachine(group, defaultShards).fromPieces([...found.get(`${group}`)!.pieces()])])
+  )
   // A group's configuration is committed, while the controller's last one may not be: the sort keeps groups first.
   const configs = [...states.values()].map(({ config }) => config).filter(({ num }) => num > 0)
     .concat(found.has(controllerName) ? configsIn(controllerIn(found)) : [])

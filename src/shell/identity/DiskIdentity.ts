@@ -69,7 +69,11 @@ export const Begin = (f: Folder, mark: string): Folder =>
     }
 
 /** The record that peers keep of this disk. */
-export const KnownOf = (f: Pick<Folder, "marks" | "starts">): Known => ({ used: true, starts: f.starts, mark: markAt(f, f.starts) ?? "" })
+export const KnownOf = (f: Pick<Folder, "marks" | "starts">): Known => ({
+  used: true,
+  starts: f.starts,
+  mark: markAt(f, f.starts) ?? ""
+})
 
 /** Whether this disk is the recorded disk, or a later state of it. */
 export const Follows = (f: Pick<Folder, "marks" | "starts">, known: Known): boolean =>
@@ -83,7 +87,8 @@ export const MayHaveForgotten = (f: Pick<Folder, "marks" | "standing" | "starts"
  * Whether a peer with this record can confirm the directory. A moved directory can be confirmed only by a peer that it
  * already knows: a later peer may have missed its latest start, and is refused.
  */
-export const CanVouch = ({ standing }: Pick<Folder, "standing">, known: Known): boolean => standing !== "moved" || known.starts > 0
+export const CanVouch = ({ standing }: Pick<Folder, "standing">, known: Known): boolean =>
+  standing !== "moved" || known.starts > 0
 
 /** The state with this record of server `j`. */
 export const WriteDown = (f: Folder, j: ServerId, known: Known): Folder => ({ ...f, book: { ...f.book, [j]: known } })

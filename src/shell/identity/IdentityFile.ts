@@ -60,25 +60,36 @@ export const fileNameIn = (folder: string): FileName => (name) =>
   })
 
 /** Returns `undefined` if the file is absent. Fails with `corrupt` if it is not an identity file. */
-export const readIdentity = Effect.fnUntraced(function*(disk: Disk, fileName: FileName): Effect.fn.Return<Found | undefined, StorageError> {
-  if (!(yield* disk.names).includes(identityFile)) return undefined
-  const text = (yield* disk.read(identityFile)).toString()
-  const stored = yield* Effect.try({
-    try: () => Schema.decodeUnknownSync(Stored)(JSON.parse(text)),
-    catch: () => new StorageError({ kind: "corrupt", file: path.join(disk.folder, identityFile), reason: "doesn't say whose data this is" })
-  })
-  const { disk: found, ...owner } = stored
-  if (found === undefined) return { owner }
-  const { file, ...folder } = found
-  return { owner, folder: { ...Blank, ...folder, copied: file !== (yield* fileName(identityFile)) } }
-})
+export const readIdentity = Effect.fnUntraced(
+  function*(disk: Disk, fileName: FileName): Effect.fn.Return<Found | undefined, StorageError> {
+    if (!(yield* disk.names).includes(identityFile)) return undefined
+    const text = (yield* disk.read(identityFile)).toString()
+    const stored = yield* Effect.try({
+      try: () => Schema.decodeUnknownSync(Stored)(JSON.parse(text)),
+      catch: () =>
+        new StorageError({
+          kind: "corrupt",
+          file: path.join(disk.folder, identityFile),
+          reason: "doesn't say whose data this is"
+        })
+    })
+    const { disk: found, ...owner } = stored
+    if (found === undefined) return { owner }
+    const { file, ...folder } = found
+    return { owner, folder: { ...Blank, ...folder, copied: file !== (yield* fileName(identityFile)) } }
+  }
+)
 
 /** Replaces the identity file. The new content is durable when the effect completes. */
-export const writeIdentity = Effect.fnUntraced(function*(disk: Disk, fileName: FileName, owner: Owned, folder?: Folder) {
-  const unfinished = `${identityFile}.new`
-  // The file must exist before its identity can be read. A crash may have left an old one.
-  yield* disk.truncate(unfinished, 0)
-  const { copied: _, ...rest } = folder ?? Blank
-  const stored: typeof Stored.Type = folder === undefined ? owner : { ...owner, disk: { ...rest, file: yield* fileName(unfinished) } }
-  yield* replaceFile(disk, identityFile, Buffer.from(`${JSON.stringify(stored)}\n`))
-})
+export const writeIdentity = Effect.fnUntraced(
+  function*(disk: Disk, fileName: FileName, owner: Owned, folder?: Folder) {
+    const unfinished = `${identityFile}.new`
+    // The file must exist before its identity can be read. A crash may have left an old one.
+    yield* disk.truncate(unfinished, 0)
+    const { copied: _, ...rest } = folder ?? Blank
+    const stored: typeof Stored.Type = folder === undefined
+      ? owner
+      : { ...owner, disk: { ...rest, file: yield* fileName(unfinished) } }
+    yield* replaceFile(disk, identityFile, Buffer.from(`${JSON.stringify(stored)}\n`))
+  }
+)

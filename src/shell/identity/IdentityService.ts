@@ -40,7 +40,8 @@ export interface Participants {
 /** The disk identity in a handshake, if its fields are present and valid. */
 export const diskIn = ({ blank, disk, starts }: Readonly<Record<string, unknown>>): Partial<Disk> =>
   // Some older versions had no disk identities in sharded clusters, and sent "".
-  typeof disk === "string" && disk !== "" && disk.length <= 1000 && Number.isSafeInteger(starts) && typeof blank === "boolean"
+  typeof disk === "string" && disk !== "" && disk.length <= 1000 && Number.isSafeInteger(starts)
+    && typeof blank === "boolean"
     ? { disk, starts: starts as number, blank }
     : {}
 
@@ -69,16 +70,19 @@ export class Admission extends Context.Service<Admission, {
   readonly adopted: Effect.Effect<ServerId>
 }>()("lockstep/shell/Standing") {
   /** The layer for servers whose disks cannot be lost: every server is admitted and accepted. */
-  static readonly trusting: Layer.Layer<Admission> = Layer.succeed(Admission, Admission.of({
-    own: { disk: "", starts: 1, blank: false },
-    meet: () => Effect.succeed(undefined),
-    welcomed: () => Effect.succeed(undefined),
-    adopt: () => Effect.succeed(false),
-    goBy: () => Effect.void,
-    counts: Effect.void,
-    waitingFor: Effect.succeed([]),
-    adopted: Effect.never
-  }))
+  static readonly trusting: Layer.Layer<Admission> = Layer.succeed(
+    Admission,
+    Admission.of({
+      own: { disk: "", starts: 1, blank: false },
+      meet: () => Effect.succeed(undefined),
+      welcomed: () => Effect.succeed(undefined),
+      adopt: () => Effect.succeed(false),
+      goBy: () => Effect.void,
+      counts: Effect.void,
+      waitingFor: Effect.succeed([]),
+      adopted: Effect.never
+    })
+  )
 }
 
 /** @deprecated Use `Admission`. */

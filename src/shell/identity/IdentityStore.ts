@@ -15,7 +15,19 @@ import type { Disk } from "../storage/Disk.ts"
 import type { GroupId } from "../Transport.ts"
 import { identityFile, readIdentity, writeIdentity } from "./IdentityFile.ts"
 import type { FileName, Owned } from "./IdentityFile.ts"
-import { Begin, Blank, CanVouch, Enough, Follows, KnownOf, markLength, MayHaveForgotten, Unknown, Used, WriteDown } from "./DiskIdentity.ts"
+import {
+  Begin,
+  Blank,
+  CanVouch,
+  Enough,
+  Follows,
+  KnownOf,
+  markLength,
+  MayHaveForgotten,
+  Unknown,
+  Used,
+  WriteDown
+} from "./DiskIdentity.ts"
 import type { Folder } from "./DiskIdentity.ts"
 import type { Admission, Introduction, Participants } from "./IdentityService.ts"
 
@@ -49,7 +61,9 @@ const warningDelayMs = 2000
  * server has seen are unknown.
  */
 const unmarked = ({ first, hasData, id }: IdentityStoreOptions): Folder =>
-  hasData ? { ...Blank, standing: "counts", book: Object.fromEntries(first.filter((j) => j !== id).map((j) => [j, Used])) } : Blank
+  hasData
+    ? { ...Blank, standing: "counts", book: Object.fromEntries(first.filter((j) => j !== id).map((j) => [j, Used])) }
+    : Blank
 
 const rejectedFile = `${identityFile}.rejected`
 
@@ -58,8 +72,10 @@ const recoveryHint = (directory: string): string =>
   `. The data in ${directory} is kept. If no quorum is left, stop this server, run `
   + `lockstep admin backup FILE --data ${directory}, and restore a new cluster from that file`
 
-const newMark = Effect.map(Random.nextIntBetween(0, 2 ** (6 * markLength)), (bits) =>
-  Buffer.from([bits >> 16, bits >> 8, bits]).toString("base64url"))
+const newMark = Effect.map(
+  Random.nextIntBetween(0, 2 ** (6 * markLength)),
+  (bits) => Buffer.from([bits >> 16, bits >> 8, bits]).toString("base64url")
+)
 
 /** Registers a new start with this directory, until the scope closes. The caller must have exclusive access. */
 export const keep = Effect.fnUntraced(function*(
@@ -90,7 +106,13 @@ export const keep = Effect.fnUntraced(function*(
     writing.withPermit(Effect.suspend(() => {
       const [next, result] = decide()
       if (next === undefined) return Effect.succeed(result)
-      return Effect.as(Effect.tap(writeIdentity(disk, fileName, owner, next), () => Effect.sync(() => { folder = next })), result)
+      return Effect.as(
+        Effect.tap(writeIdentity(disk, fileName, owner, next), () =>
+          Effect.sync(() => {
+            folder = next
+          })),
+        result
+      )
     }))
 
   /** Whether the membership is still that of the cluster file. */
@@ -102,12 +124,16 @@ export const keep = Effect.fnUntraced(function*(
    * A server that is a voter by the log has made promises. Until the voters are known, no server can be assumed to have
    * made none.
    */
-  const usedByLog = (j: ServerId) => !isInitialMembership() && (participants.logged ?? participants.voters.flat()).includes(j)
-  const knownOf = (j: ServerId) => folder.book[j] ?? (first.length === 0 && isInitialMembership() || usedByLog(j) ? Used : Unknown)
+  const usedByLog = (j: ServerId) =>
+    !isInitialMembership() && (participants.logged ?? participants.voters.flat()).includes(j)
+  const knownOf = (j: ServerId) =>
+    folder.book[j] ?? (first.length === 0 && isInitialMembership() || usedByLog(j) ? Used : Unknown)
   /** The peers among these ids. The disk that this one replaces is gone, so admission cannot wait for it. */
   const othersIn = (ids: ReadonlyArray<ServerId>) => ids.filter((j) => serverNameOf(j) !== serverNameOf(id))
   const waitingFor = () =>
-    folder.standing === "counts" ? [] : othersIn([...new Set(participants.voters.flat())]).filter((j) => !confirmedBy.has(j))
+    folder.standing === "counts"
+      ? []
+      : othersIn([...new Set(participants.voters.flat())]).filter((j) => !confirmedBy.has(j))
   const isEnough = () =>
     participants.voters.every((ids) => {
       const others = othersIn(ids)
@@ -125,7 +151,9 @@ export const keep = Effect.fnUntraced(function*(
       return `${id} ${what}: this one lacks what ${j} has promised; lockstep admin replace ${serverNameOf(j)}`
     }
     if (!CanVouch(folder, known)) {
-      return `${id} has another folder than when ${j} came, and can't tell what it has promised since; lockstep admin replace ${serverNameOf(id)}`
+      return `${id} has another folder than when ${j} came, and can't tell what it has promised since; lockstep admin replace ${
+        serverNameOf(id)
+      }`
     }
     const now = KnownOf(theirs)
     return known.starts === now.starts && known.mark === now.mark ? undefined : WriteDown(folder, j, now)
@@ -138,8 +166,10 @@ export const keep = Effect.fnUntraced(function*(
   const countIfEnough = Effect.suspend(() =>
     folder.standing === "counts" || !isEnough() ? Effect.void : Effect.tap(
       change(() => [{ ...folder, standing: "counts" }, undefined]),
-      () => Effect.andThen(Deferred.succeed(counts, undefined), Effect.logInfo(`${id} counts: enough others know its disk`))
-    ))
+      () =>
+        Effect.andThen(Deferred.succeed(counts, undefined), Effect.logInfo(`${id} counts: enough others know its disk`))
+    )
+  )
 
   // This start gives the copy a new disk identity. The old identity file is kept, so nothing is destroyed.
   if (found?.folder?.copied === true && !found.folder.stopped) {
@@ -165,7 +195,11 @@ export const keep = Effect.fnUntraced(function*(
     const begun = Begin(stored?.folder ?? Blank, yield* newMark)
     if (MayHaveForgotten(begun, folder.book[place] ?? Unknown)) {
       lost.add(group)
-      yield* Effect.logWarning(`${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${serverNameOf(id)}${recoveryHint(disk.folder)}`)
+      yield* Effect.logWarning(
+        `${id} knows another folder of group ${group}: this one lacks what ${id} has promised there; lockstep admin replace ${
+          serverNameOf(id)
+        }${recoveryHint(disk.folder)}`
+      )
       return false
     }
     hasData = true
@@ -189,7 +223,8 @@ export const keep = Effect.fnUntraced(function*(
         return countIfEnough
       }),
     adopt: (next) => {
-      if ((folder.standing === "counts" && lost.size === 0) || next === id || serverNameOf(next) !== serverNameOf(id)) return Effect.succeed(false)
+      if ((folder.standing === "counts" && lost.size === 0) || next === id || serverNameOf(next) !== serverNameOf(id))
+        return Effect.succeed(false)
       if ((successor ??= next) !== next) return Effect.succeed(false)
       return Effect.as(
         Effect.tap(

@@ -21,10 +21,16 @@ export interface Owner {
 }
 
 const nameOf = ({ cluster, group, hashTags, id }: Owner): string =>
-  `${group === undefined ? "" : `group ${JSON.stringify(group)} of `}${id} of cluster ${JSON.stringify(cluster)}${hashTags === true ? " with hash tags" : ""}`
+  `${group === undefined ? "" : `group ${JSON.stringify(group)} of `}${id} of cluster ${JSON.stringify(cluster)}${
+    hashTags === true ? " with hash tags" : ""
+  }`
 
 /** The current id of the disk's owner. A server whose disk was replaced has a new id and the same server name. */
-export const presentIdOn = (disk: Disk, fileName: FileName, serverName: ServerId): Effect.Effect<ServerId, StorageError> =>
+export const presentIdOn = (
+  disk: Disk,
+  fileName: FileName,
+  serverName: ServerId
+): Effect.Effect<ServerId, StorageError> =>
   Effect.map(readIdentity(disk, fileName), (found) => {
     const known = found?.owner.id
     return known !== undefined && serverNameOf(known) === serverName ? known : serverName
@@ -53,10 +59,12 @@ export const checkOwner = Effect.fnUntraced(function*(
  * Records the owner on a new disk. Fails with `foreign` if the disk has another owner, or has data but no owner. The
  * caller already has exclusive access (`claim`), so no other process writes between the check and the write.
  */
-export const own = Effect.fnUntraced(function*(disk: Disk, fileName: FileName, expected: Owner): Effect.fn.Return<void, StorageError, Storage> {
-  const foreign = (reason: string) => new StorageError({ kind: "foreign", file: disk.folder, reason })
-  if (yield* checkOwner(disk, fileName, expected)) return
-  const storage = yield* Storage
-  if ((yield* storage.load) !== undefined) return yield* foreign("has data, but no file that says whose")
-  yield* writeIdentity(disk, fileName, expected)
-})
+export const own = Effect.fnUntraced(
+  function*(disk: Disk, fileName: FileName, expected: Owner): Effect.fn.Return<void, StorageError, Storage> {
+    const foreign = (reason: string) => new StorageError({ kind: "foreign", file: disk.folder, reason })
+    if (yield* checkOwner(disk, fileName, expected)) return
+    const storage = yield* Storage
+    if ((yield* storage.load) !== undefined) return yield* foreign("has data, but no file that says whose")
+    yield* writeIdentity(disk, fileName, expected)
+  }
+)

@@ -13,10 +13,17 @@ import { Admission } from "./IdentityService.ts"
  * Each build of the layer counts as a start. `first` has the initial members of the cluster, and is empty for a server
  * that waits to be added.
  */
-export const layerStanding = (directory: string, id: ServerId, first: ReadonlyArray<ServerId>): Layer.Layer<Admission, StorageError, Storage> =>
-  Layer.effect(Admission, Effect.gen(function*() {
-    // The storage is already open, so this process has exclusive access to the directory.
-    const storage = yield* Storage
-    const hasData = (yield* storage.load) !== undefined
-    return yield* keep(yield* realDisk(directory), fileNameIn(directory), { id, first, hasData })
-  }))
+export const layerStanding = (
+  directory: string,
+  id: ServerId,
+  first: ReadonlyArray<ServerId>
+): Layer.Layer<Admission, StorageError, Storage> =>
+  Layer.effect(
+    Admission,
+    Effect.gen(function*() {
+      // The storage is already open, so this process has exclusive access to the directory.
+      const storage = yield* Storage
+      const hasData = (yield* storage.load) !== undefined
+      return yield* keep(yield* realDisk(directory), fileNameIn(directory), { id, first, hasData })
+    })
+  )

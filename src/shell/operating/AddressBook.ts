@@ -27,7 +27,11 @@ export class AddressBook extends Map<ServerId, string> {
 
   /** Lists the servers of all groups of a sharded cluster. The index is a sum, so it grows with every change. */
   goByRoster(membership: GroupMembership): void {
-    this.#list(Object.values(membership.indices).reduce((sum, index) => sum + index, 0), membership.members, (id) => membership.placeOf(id))
+    this.#list(
+      Object.values(membership.indices).reduce((sum, index) => sum + index, 0),
+      membership.members,
+      (id) => membership.placeOf(id)
+    )
   }
 
   #list(index: Index, members: Iterable<ServerId>, addressesOf: (id: ServerId) => string | undefined): void {
@@ -58,11 +62,16 @@ export const differenceFrom = (file: ClusterFile["addresses"], configuration: Co
     const place = configuration.places?.[id]
     return place !== undefined && place !== placeText(file.get(serverNameOf(id))!)
   })
-  return moved === undefined ? undefined : `the cluster file has another address of ${moved} than the log, which counts: ${configuration.places![moved]}`
+  return moved === undefined
+    ? undefined
+    : `the cluster file has another address of ${moved} than the log, which counts: ${configuration.places![moved]}`
 }
 
 /** Logs that difference once, when the first committed configuration is known. */
-export const logConfigDifference = (file: ClusterFile["addresses"], id: ServerId): (heeded: Heeded) => Effect.Effect<void> => {
+export const logConfigDifference = (
+  file: ClusterFile["addresses"],
+  id: ServerId
+): (heeded: Heeded) => Effect.Effect<void> => {
   let isCompared = false
   return ({ committed, configuration, index }) =>
     Effect.suspend(() => {

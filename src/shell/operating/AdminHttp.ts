@@ -23,23 +23,40 @@ export interface Diagnosis<Status> {
 }
 
 /** `/status` and `/health`. */
-export const healthRoutes = <Status extends object>(status: Effect.Effect<Status>, { outage, problems }: Diagnosis<Status>) =>
+export const healthRoutes = <Status extends object>(
+  status: Effect.Effect<Status>,
+  { outage, problems }: Diagnosis<Status>
+) =>
   Layer.unwrap(ProcessHealth.useSync((figures) => {
-    const examined = Effect.zipWith(status, figures, (found, process) =>
-      ({ ...found, problems: [...problems(found), ...processProblems(process)] }))
+    const examined = Effect.zipWith(
+      status,
+      figures,
+      (found, process) => ({ ...found, problems: [...problems(found), ...processProblems(process)] })
+    )
     return Layer.mergeAll(
-      HttpRouter.add("GET", "/status", Effect.map(examined, (found) =>
-        HttpServerResponse.jsonUnsafe({ ...found, version: packageJson.version }))),
-      HttpRouter.add("GET", "/health", Effect.map(examined, (found) => {
-        const reason = outage(found)
-        const { status, text } = healthOf([...reason === undefined ? [] : [error(reason)], ...found.problems])
-        return HttpServerResponse.text(text, { status })
-      }))
+      HttpRouter.add(
+        "GET",
+        "/status",
+        Effect.map(examined, (found) => HttpServerResponse.jsonUnsafe({ ...found, version: packageJson.version }))
+      ),
+      HttpRouter.add(
+        "GET",
+        "/health",
+        Effect.map(examined, (found) => {
+          const reason = outage(found)
+          const { status, text } = healthOf([...reason === undefined ? [] : [error(reason)], ...found.problems])
+          return HttpServerResponse.text(text, { status })
+        })
+      )
     )
   }))
 
 export const metricsRoute = (metrics: Effect.Effect<string>) =>
-  HttpRouter.add("GET", "/metrics", Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" })))
+  HttpRouter.add(
+    "GET",
+    "/metrics",
+    Effect.map(metrics, (text) => HttpServerResponse.text(text, { contentType: "text/plain; version=0.0.4" }))
+  )
 
 /** The routes of an unsharded server. */
 export const adminRoutes = Layer.unwrap(Effect.gen(function*() {
@@ -48,8 +65,15 @@ export const adminRoutes = Layer.unwrap(Effect.gen(function*() {
   const metrics = yield* metricsOf(() => measured)
 
   return Layer.mergeAll(
-    healthRoutes(replica.status, { problems: replicaProblems, outage: ({ leader }) => leader === null ? "no leader" : undefined }),
+    healthRoutes(replica.status, {
+      problems: replicaProblems,
+      outage: ({ leader }) => leader === null ? "no leader" : undefined
+    }),
     metricsRoute(metrics),
-    HttpRouter.add("POST", "/snapshot", Effect.map(replica.snapshot, (index) => HttpServerResponse.jsonUnsafe({ index })))
+    HttpRouter.add(
+      "POST",
+      "/snapshot",
+      Effect.map(replica.snapshot, (index) => HttpServerResponse.jsonUnsafe({ index }))
+    )
   )
 }))

@@ -48,11 +48,17 @@ export const blank: Omit<Status, "id"> = {
 }
 
 export const whatFor = (id: ServerId, others: ReadonlyArray<ServerId>): string =>
-  `${id} has a new disk, and waits until ${others.length === 0 ? "it is added to the cluster" : `${others.join(", ")} ${others.length === 1 ? "knows" : "know"} it`}`
+  `${id} has a new disk, and waits until ${
+    others.length === 0
+      ? "it is added to the cluster"
+      : `${others.join(", ")} ${others.length === 1 ? "knows" : "know"} it`
+  }`
 
 /** The message for a server that has lost only a part of its disk: the data of these groups. */
 export const whatIsLost = (id: ServerId, groups: ReadonlyArray<GroupId>): string =>
-  `${id} counts for nothing in ${groups.map((name) => name === controllerName ? `the ${name}` : `group ${name}`).join(", ")}: it has lost what it had there`
+  `${id} counts for nothing in ${
+    groups.map((name) => name === controllerName ? `the ${name}` : `group ${name}`).join(", ")
+  }: it has lost what it had there`
 
 export interface WaitingOptions<R> {
   readonly id: ServerId
@@ -73,20 +79,30 @@ export const awaited = Effect.fnUntraced(function*<R>({ id, start, waitingFor }:
   const replicaScope = yield* Scope.fork(yield* Effect.scope)
   yield* start.pipe(
     Scope.provide(replicaScope),
-    Effect.tap((replica) => Effect.sync(() => { running = replica })),
+    Effect.tap((replica) =>
+      Effect.sync(() => {
+        running = replica
+      })
+    ),
     Effect.onExit((exit) => Deferred.done(started, exit)),
     Effect.ignoreCause,
     Effect.forkScoped
   )
   const reason = Effect.map(waitingFor, (others) => whatFor(id, others))
   const refused = Effect.map(reason, (reason): Changed => ({ type: "refused", reason }))
-  const onceStarted = <A>(use: (replica: Replica["Service"]) => Effect.Effect<A, StorageError>) => Effect.flatMap(Deferred.await(started), use)
+  const onceStarted = <A>(use: (replica: Replica["Service"]) => Effect.Effect<A, StorageError>) =>
+    Effect.flatMap(Deferred.await(started), use)
   return {
     id,
     ask: (request, timeoutMs) =>
-      running === undefined ? Effect.map(reason, (reason) => ({ type: "notLeader", leader: null, reason })) : running.ask(request, timeoutMs),
+      running === undefined
+        ? Effect.map(reason, (reason) => ({ type: "notLeader", leader: null, reason }))
+        : running.ask(request, timeoutMs),
     status: Effect.suspend(() =>
-      running === undefined ? Effect.map(waitingFor, (waitsFor): ServerStatus => ({ id, ...blank, waitsFor })) : running.status),
+      running === undefined
+        ? Effect.map(waitingFor, (waitsFor): ServerStatus => ({ id, ...blank, waitsFor }))
+        : running.status
+    ),
     get glance() {
       return running?.glance
     },

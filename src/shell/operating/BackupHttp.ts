@@ -22,22 +22,28 @@ export const ownLog = "log"
 
 /** `GET /backup`. `cluster` is the name of the cluster. */
 export const backupRoute = (cluster: string) =>
-  HttpRouter.add("GET", "/backup", Effect.gen(function*() {
-    const { kept, read, status } = yield* Replica
-    if (kept === undefined || read === undefined) return HttpServerResponse.text(noReplica, { status: 503 })
-    const { index, isUnconfirmed, lastTerm, state, term } = yield* backupState({ kept, read, status })
-    // A server with an empty log also has a state, which needs the index of an entry.
-    const about: BackupMetadata = {
-      cluster,
-      index: Math.max(index, 1),
-      term,
-      date: new Date().toISOString(),
-      ...epochField(state),
-      ...isUnconfirmed ? { unconfirmed: true } : {},
-      ...lastTerm === undefined ? {} : { lastTerm }
-    }
-    return HttpServerResponse.stream(backupOf(piecesOf(mapMachine, state), about), { contentType: "application/octet-stream" })
-  }))
+  HttpRouter.add(
+    "GET",
+    "/backup",
+    Effect.gen(function*() {
+      const { kept, read, status } = yield* Replica
+      if (kept === undefined || read === undefined) return HttpServerResponse.text(noReplica, { status: 503 })
+      const { index, isUnconfirmed, lastTerm, state, term } = yield* backupState({ kept, read, status })
+      // A server with an empty log also has a state, which needs the index of an entry.
+      const about: BackupMetadata = {
+        cluster,
+        index: Math.max(index, 1),
+        term,
+        date: new Date().toISOString(),
+        ...epochField(state),
+        ...isUnconfirmed ? { unconfirmed: true } : {},
+        ...lastTerm === undefined ? {} : { lastTerm }
+      }
+      return HttpServerResponse.stream(backupOf(piecesOf(mapMachine, state), about), {
+        contentType: "application/octet-stream"
+      })
+    })
+  )
 
 /** The request that `lockstep admin backup` sends to group leaders at each step of a consistent cut. */
 export interface CutRequest {
@@ -49,36 +55,49 @@ export interface CutRequest {
 /** @deprecated Use `CutRequest`. */
 export type MomentWish = CutRequest
 
-const CutRequestSchema: Schema.Codec<CutRequest> = Schema.Struct({ id: Schema.String, groups: Schema.Array(Schema.String) })
+const CutRequestSchema: Schema.Codec<CutRequest> = Schema.Struct({
+  id: Schema.String,
+  groups: Schema.Array(Schema.String)
+})
 
 const stepResponse = (failure: string | undefined) =>
-  HttpServerResponse.jsonUnsafe(failure === undefined ? { done: true } : { done: false, reason: failure }, { status: failure === undefined ? 200 : 409 })
+  HttpServerResponse.jsonUnsafe(failure === undefined ? { done: true } : { done: false, reason: failure }, {
+    status: failure === undefined ? 200 : 409
+  })
 
 export const momentRoutes = (cluster: string) =>
   Layer.unwrap(ShardedGroups.useSync(({ moments, sharing: { hashTags, shards }, wholeLogs }) => {
     const step = (name: "hold" | "take" | "release") =>
-      HttpRouter.add("POST", `/backup/${name}`, Effect.gen(function*() {
-        const request = yield* HttpServerRequest.HttpServerRequest
-        // A browser sends this content type for a web page only after a CORS preflight.
-        if (request.headers["content-type"] !== "application/json") return stepResponse("expected application/json")
-        const { groups, id } = yield* HttpServerRequest.schemaBodyJson(CutRequestSchema)
-        return stepResponse(yield* moments[name](id, groups))
-      }).pipe(Effect.catch(() => Effect.succeed(stepResponse("expected an id and groups")))))
-    const state = HttpRouter.add("GET", "/backup/:id/:group", Effect.gen(function*() {
-      const { group, id } = yield* HttpRouter.params
-      const taken = id === ownLog ? yield* wholeLogs.get(group!) ?? Effect.undefined : moments.hand(id!, group!)
-      if (taken === undefined) return HttpServerResponse.text("there is no such backup any more\n", { status: 404 })
-      const { index, pieces, ...rest } = taken
-      const about: BackupMetadata = {
-        cluster,
-        index: Math.max(index, 1),
-        ...rest,
-        date: new Date().toISOString(),
-        shards,
-        ...id === ownLog ? { unconfirmed: true } : {},
-        ...hashTags === true ? { hashTags } : {}
-      }
-      return HttpServerResponse.stream(backupOf(pieces, about), { contentType: "application/octet-stream" })
-    }))
+      HttpRouter.add(
+        "POST",
+        `/backup/${name}`,
+        Effect.gen(function*() {
+          const request = yield* HttpServerRequest.HttpServerRequest
+          // A browser sends this content type for a web page only after a CORS preflight.
+          if (request.headers["content-type"] !== "application/json") return stepResponse("expected application/json")
+          const { groups, id } = yield* HttpServerRequest.schemaBodyJson(CutRequestSchema)
+          return stepResponse(yield* moments[name](id, groups))
+        }).pipe(Effect.catch(() => Effect.succeed(stepResponse("expected an id and groups"))))
+      )
+    const state = HttpRouter.add(
+      "GET",
+      "/backup/:id/:group",
+      Effect.gen(function*() {
+        const { group, id } = yield* HttpRouter.params
+        const taken = id === ownLog ? yield* wholeLogs.get(group!) ?? Effect.undefined : moments.hand(id!, group!)
+        if (taken === undefined) return HttpServerResponse.text("there is no such backup any more\n", { status: 404 })
+        const { index, pieces, ...rest } = taken
+        const about: BackupMetadata = {
+          cluster,
+          index: Math.max(index, 1),
+          ...rest,
+          date: new Date().toISOString(),
+          shards,
+          ...id === ownLog ? { unconfirmed: true } : {},
+          ...hashTags === true ? { hashTags } : {}
+        }
+        return HttpServerResponse.stream(backupOf(pieces, about), { contentType: "application/octet-stream" })
+      })
+    )
     return Layer.mergeAll(step("hold"), step("take"), step("release"), state)
   }))

@@ -22,13 +22,20 @@ export interface CertificateReport {
 }
 
 const certificatesIn = (pem: string): ReadonlyArray<X509Certificate> =>
-  Array.from(pem.matchAll(/-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----[^-]*-----END \1-----/g), ([one]) => new X509Certificate(one))
+  Array.from(
+    pem.matchAll(/-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----[^-]*-----END \1-----/g),
+    ([one]) => new X509Certificate(one)
+  )
 
 const byExpiry = (a: X509Certificate, b: X509Certificate): number => Date.parse(a.validTo) - Date.parse(b.validTo)
 
 /** The certificate and its issuers, as far as they are known. Of a renewed authority, the later certificate counts. */
-const chainOf = (certificate: X509Certificate, known: ReadonlyArray<X509Certificate>): ReadonlyArray<X509Certificate> => {
-  const isIssuedBy = (issuer: X509Certificate): boolean => certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey)
+const chainOf = (
+  certificate: X509Certificate,
+  known: ReadonlyArray<X509Certificate>
+): ReadonlyArray<X509Certificate> => {
+  const isIssuedBy = (issuer: X509Certificate): boolean =>
+    certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey)
   const issuer = isIssuedBy(certificate) ? undefined : known.filter(isIssuedBy).toSorted(byExpiry).at(-1)
   return [certificate, ...issuer === undefined ? [] : chainOf(issuer, known.filter((other) => other !== issuer))]
 }
@@ -39,8 +46,11 @@ const usages = [
   ["clientAuth", "1.3.6.1.5.5.7.3.2", "peers refuse the connections of this server"]
 ] as const
 
-const validityOf = (certificate: Validity["certificate"], { validFrom, validTo }: X509Certificate): Validity =>
-  ({ certificate, from: Date.parse(validFrom), to: Date.parse(validTo) })
+const validityOf = (certificate: Validity["certificate"], { validFrom, validTo }: X509Certificate): Validity => ({
+  certificate,
+  from: Date.parse(validFrom),
+  to: Date.parse(validTo)
+})
 
 /** Throws if a certificate cannot be parsed. */
 export const inspectCertificates = ({ ca, cert }: Certificates, id: ServerId): CertificateReport => {
@@ -54,7 +64,9 @@ export const inspectCertificates = ({ ca, cert }: Certificates, id: ServerId): C
   return {
     validities: [validityOf("server", own), ...authority === undefined ? [] : [validityOf("authority", authority)]],
     defects: [
-      ...missing.map(([name, , effect]) => `the server's certificate lacks the extended key usage ${name}, so ${effect}`),
+      ...missing.map(([name, , effect]) =>
+        `the server's certificate lacks the extended key usage ${name}, so ${effect}`
+      ),
       ...isTrusted ? [] : ["the server's certificate is not signed by an authority in tls.ca"],
       ...[otherThan(serverNameOf(id), own.raw) ?? []].flat()
     ]

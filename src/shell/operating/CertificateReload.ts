@@ -25,7 +25,11 @@ const objectionsTo = (next: Certificates, current: Certificates, id: ServerId, n
 }
 
 /** Logs one line, whatever the outcome. */
-export const reloadCertificates = (current: RenewableCertificates, paths: Certificates, id: ServerId): Effect.Effect<void> =>
+export const reloadCertificates = (
+  current: RenewableCertificates,
+  paths: Certificates,
+  id: ServerId
+): Effect.Effect<void> =>
   Effect.gen(function*() {
     const next = yield* Effect.try({ try: () => read(paths), catch: reasonOf })
     yield* Effect.mapError(checkFiles(next), ({ message }) => message)
@@ -35,4 +39,6 @@ export const reloadCertificates = (current: RenewableCertificates, paths: Certif
     current.renew(next)
     const expiry = new Date(inspectCertificates(next, id).validities[0]!.to).toISOString()
     yield* Effect.logInfo(`reloaded its certificates: the server's certificate is valid until ${expiry}`)
-  }).pipe(Effect.catch((reason) => Effect.logWarning(`keeps its old certificates, because the new ones are unusable: ${reason}`)))
+  }).pipe(Effect.catch((reason) =>
+    Effect.logWarning(`keeps its old certificates, because the new ones are unusable: ${reason}`)
+  ))

@@ -24,7 +24,9 @@ export const connectivityProblem = (samples: ReadonlyArray<Contact>, at: string)
   const last = samples.at(-1)!
   const reached = first.reaches.filter((id) => samples.every(({ reaches }) => reaches.includes(id)))
   if (reached.length > 0 && first.received === last.received) {
-    return `no peer reaches this server at ${at}, though it reaches ${reached.join(", ")}: is that its address, and the port open?`
+    return `no peer reaches this server at ${at}, though it reaches ${
+      reached.join(", ")
+    }: is that its address, and the port open?`
   }
   return samples.every(({ leader }) => leader === null) ? "knows no leader: no client can be served here" : undefined
 }

@@ -29,8 +29,9 @@ export const convertRoutes = Layer.unwrap(Effect.gen(function*() {
         .map(([shard, { ledger }]) => ({ shard, isConverted: ledger !== undefined, leads: leader === id }))
     })
 
-  const status = (): ConversionStatus =>
-    ({ converted: shardsHere().filter(({ isConverted }) => isConverted).map(({ shard }) => shard) })
+  const status = (): ConversionStatus => ({
+    converted: shardsHere().filter(({ isConverted }) => isConverted).map(({ shard }) => shard)
+  })
 
   const convert = Effect.gen(function*() {
     // A browser sends this content type for a web page only after a CORS preflight.

@@ -20,12 +20,20 @@ export interface DataOptions extends Owner {
 }
 
 /** The directory of one group's storage. */
-export const folderOf = (folder: string, group: GroupId): string => group === defaultGroup ? folder : path.join(folder, "groups", group)
+export const folderOf = (folder: string, group: GroupId): string =>
+  group === defaultGroup ? folder : path.join(folder, "groups", group)
 
 /** The storage of one group. The layer fails, and changes nothing, if the data belongs to another owner. */
-export const layerData = ({ cluster, folder, group = defaultGroup, hashTags, id, storage }: DataOptions): Layer.Layer<Storage, StorageError> => {
+export const layerData = (
+  { cluster, folder, group = defaultGroup, hashTags, id, storage }: DataOptions
+): Layer.Layer<Storage, StorageError> => {
   const groupDirectory = folderOf(folder, group)
-  return Layer.effectDiscard(identify(groupDirectory, group === defaultGroup ? { cluster, id } : { cluster, id, group, ...hashTags === true ? { hashTags } : {} })).pipe(
+  return Layer.effectDiscard(
+    identify(
+      groupDirectory,
+      group === defaultGroup ? { cluster, id } : { cluster, id, group, ...hashTags === true ? { hashTags } : {} }
+    )
+  ).pipe(
     Layer.provideMerge(storage === "file" ? layerFile(groupDirectory) : layerSqlite(groupDirectory))
   )
 }

@@ -14,14 +14,16 @@ interface Monitor {
 }
 
 /** Returns a function that reads the delay, in seconds. */
-export const recentMaximum = Effect.fnUntraced(function*(monitor: Monitor): Effect.fn.Return<() => number, never, Scope.Scope> {
-  let earlier: ReadonlyArray<number> = []
-  yield* Effect.sync(() => {
-    earlier = [...earlier, monitor.max].slice(-steps)
-    monitor.reset()
-  }).pipe(Effect.delay(stepMs), Effect.forever, Effect.forkScoped)
-  return () => Math.max(monitor.max, ...earlier) / 1e9
-})
+export const recentMaximum = Effect.fnUntraced(
+  function*(monitor: Monitor): Effect.fn.Return<() => number, never, Scope.Scope> {
+    let earlier: ReadonlyArray<number> = []
+    yield* Effect.sync(() => {
+      earlier = [...earlier, monitor.max].slice(-steps)
+      monitor.reset()
+    }).pipe(Effect.delay(stepMs), Effect.forever, Effect.forkScoped)
+    return () => Math.max(monitor.max, ...earlier) / 1e9
+  }
+)
 
 export const eventLoopDelay: Effect.Effect<() => number, never, Scope.Scope> = Effect.suspend(() => {
   const monitor = monitorEventLoopDelay({ resolution: 10 })

@@ -23,12 +23,16 @@ const catchUpTimeout = "5 seconds"
 export const closingMs = { usual: 10_000, stalled: 1_000 }
 
 /** Receives the time that the server has left to close its storage. The process should be forced to exit after it. */
-export const OnClosing = Context.Reference<(milliseconds: number) => void>("lockstep/shell/OnClosing", { defaultValue: () => () => {} })
+export const OnClosing = Context.Reference<(milliseconds: number) => void>("lockstep/shell/OnClosing", {
+  defaultValue: () => () => {}
+})
 
 type ReplicationProgress = Pick<ReplicaStatus, "configuration" | "id" | "lastIndex" | "matchIndex" | "role">
 
 /** Whether the other servers can continue without delay, as far as they could before. */
-export const canShutDown = ({ configuration: { voters }, id, lastIndex, matchIndex, role }: ReplicationProgress): boolean =>
+export const canShutDown = (
+  { configuration: { voters }, id, lastIndex, matchIndex, role }: ReplicationProgress
+): boolean =>
   role !== "leader" || voters.every((ids) => {
     const others = ids.filter((j) => j !== id)
     const ready = others.filter((j) => isCaughtUp(matchIndex[j], lastIndex))
@@ -38,10 +42,19 @@ export const canShutDown = ({ configuration: { voters }, id, lastIndex, matchInd
 type StoppingReplica = Pick<Replicated<never, unknown, "bytes">, "failed" | "snapshot" | "status" | "transfer">
 
 /** Returns whether the replica's disk is stalled. */
-const shutDown = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, status, transfer }: StoppingReplica): Effect.Effect<boolean> => {
+const shutDown = (
+  { maxRaftStateBytes }: Configuration,
+  { failed, snapshot, status, transfer }: StoppingReplica
+): Effect.Effect<boolean> => {
   const othersAreReady = Effect.repeat(status, { until: canShutDown, schedule: Schedule.spaced(20) })
-  const transferLeadership = Effect.andThen(Effect.timeoutOption(othersAreReady, catchUpTimeout), Effect.suspend(() => transfer()))
-  const compact = Effect.flatMap(status, ({ bytes, logBytes }) => snapshotPays(maxRaftStateBytes, logBytes, bytes) ? snapshot : Effect.void)
+  const transferLeadership = Effect.andThen(
+    Effect.timeoutOption(othersAreReady, catchUpTimeout),
+    Effect.suspend(() => transfer())
+  )
+  const compact = Effect.flatMap(
+    status,
+    ({ bytes, logBytes }) => snapshotPays(maxRaftStateBytes, logBytes, bytes) ? snapshot : Effect.void
+  )
   const isStalled = Effect.map(status, ({ stalledMs }) => stalledMs !== undefined)
   const stalls = Effect.repeat(isStalled, { until: (stalled) => stalled, schedule: Schedule.spaced(100) })
   // A server whose disk has failed or stalled skips both the transfer and the snapshot.
@@ -49,19 +62,25 @@ const shutDown = ({ maxRaftStateBytes }: Configuration, { failed, snapshot, stat
   return Effect.andThen(Effect.interruptible(finished), isStalled)
 }
 
-const shutDownAll = Effect.fnUntraced(function*(configuration: Configuration, replicas: ReadonlyArray<StoppingReplica>) {
-  const stalled = yield* Effect.forEach(replicas, (replica) => shutDown(configuration, replica), { concurrency: "unbounded" })
-  const onClosing = yield* OnClosing
-  onClosing(stalled.includes(true) ? closingMs.stalled : closingMs.usual)
-})
+const shutDownAll = Effect.fnUntraced(
+  function*(configuration: Configuration, replicas: ReadonlyArray<StoppingReplica>) {
+    const stalled = yield* Effect.forEach(replicas, (replica) => shutDown(configuration, replica), {
+      concurrency: "unbounded"
+    })
+    const onClosing = yield* OnClosing
+    onClosing(stalled.includes(true) ? closingMs.stalled : closingMs.usual)
+  }
+)
 
 /** Build this layer last, so that it is released first. */
 export const layerGracefulShutdown = (configuration: Configuration) =>
   Layer.effectDiscard(Replica.use((replica) => Effect.addFinalizer(() => shutDownAll(configuration, [replica]))))
 
 /** Graceful shutdown for every group of a sharded server. */
-export const layerGracefulShutdownAll = (configuration: Configuration) => Layer.effectDiscard(ShardedGroups.use(({ controller, groups }) =>
-  Effect.addFinalizer(() => {
-    const one = controller()
-    return shutDownAll(configuration, [...groups.values(), ...one === undefined ? [] : [one]])
-  })))
+export const layerGracefulShutdownAll = (configuration: Configuration) =>
+  Layer.effectDiscard(ShardedGroups.use(({ controller, groups }) =>
+    Effect.addFinalizer(() => {
+      const one = controller()
+      return shutDownAll(configuration, [...groups.values(), ...one === undefined ? [] : [one]])
+    })
+  ))

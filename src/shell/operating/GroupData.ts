@@ -61,7 +61,9 @@ export const openFolder = Effect.fnUntraced(function*(
   yield* isFor(folder, "several")
   yield* claim(folder, () => false)
   const groupsDirectory = path.join(folder, "groups")
-  const groups = Effect.sync(() => fs.existsSync(groupsDirectory) ? fs.readdirSync(groupsDirectory).filter(isGroupId) : [])
+  const groups = Effect.sync(() =>
+    fs.existsSync(groupsDirectory) ? fs.readdirSync(groupsDirectory).filter(isGroupId) : []
+  )
   const owner = { cluster, id: serverNameOf(id), ...sharing?.hashTags === true ? { hashTags: true } as const : {} }
   // This check precedes the creation of any group's directory: a wrong owner would block the right server's start.
   for (const group of yield* groups) {
@@ -101,29 +103,33 @@ export interface GroupDataOptions {
 }
 
 /** Opens the storage. `first`: the server's initial groups; `used`: the groups for which it has data. */
-export const openData = Effect.fnUntraced(function*({ id, joins, sharing }: GroupDataOptions, membership: GroupMembership, own: ServerFolder) {
-  const isInitialMember = !joins && id === serverNameOf(id)
-  const first = !isInitialMember ? [] : [...groupsOf(sharing, id).map(String), ...sharing.controller.includes(id) ? [controllerName] : []]
-  const scope = yield* Effect.scope
-  const open = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Opened, StorageError> {
-    const groupScope = yield* Scope.fork(scope)
-    return { ...yield* Scope.provide(own.open(group), groupScope), scope: groupScope }
-  })
-  const earlier = (yield* readIdentity(own.disk, own.fileName))?.owner.earlier
-  if (earlier !== undefined) yield* own.setAside(earlier)
-  const opened = new Map<GroupId, Opened>()
-  const used: Array<GroupId> = []
-  for (const name of new Set([...first, ...yield* own.groups])) {
-    const found = yield* open(name)
-    opened.set(name, found)
-    if ((yield* Context.get(found.storage, Storage).load) !== undefined) used.push(name)
+export const openData = Effect.fnUntraced(
+  function*({ id, joins, sharing }: GroupDataOptions, membership: GroupMembership, own: ServerFolder) {
+    const isInitialMember = !joins && id === serverNameOf(id)
+    const first = !isInitialMember
+      ? []
+      : [...groupsOf(sharing, id).map(String), ...sharing.controller.includes(id) ? [controllerName] : []]
+    const scope = yield* Effect.scope
+    const open = Effect.fnUntraced(function*(group: GroupId): Effect.fn.Return<Opened, StorageError> {
+      const groupScope = yield* Scope.fork(scope)
+      return { ...yield* Scope.provide(own.open(group), groupScope), scope: groupScope }
+    })
+    const earlier = (yield* readIdentity(own.disk, own.fileName))?.owner.earlier
+    if (earlier !== undefined) yield* own.setAside(earlier)
+    const opened = new Map<GroupId, Opened>()
+    const used: Array<GroupId> = []
+    for (const name of new Set([...first, ...yield* own.groups])) {
+      const found = yield* open(name)
+      opened.set(name, found)
+      if ((yield* Context.get(found.storage, Storage).load) !== undefined) used.push(name)
+    }
+    const { voters } = membership.participantsOf(first)
+    const standing = yield* keep(own.disk, own.fileName, {
+      id,
+      first: [...new Set(voters.flat())].sort(),
+      ...first.length === 0 ? {} : { groups: voters },
+      hasData: used.length > 0
+    })
+    return { first, open, opened, standing, used }
   }
-  const { voters } = membership.participantsOf(first)
-  const standing = yield* keep(own.disk, own.fileName, {
-    id,
-    first: [...new Set(voters.flat())].sort(),
-    ...first.length === 0 ? {} : { groups: voters },
-    hasData: used.length > 0
-  })
-  return { first, open, opened, standing, used }
-})
+)

@@ -30,12 +30,20 @@ export const serveGroup = <State, Request, Reply, Gauges extends string>(
   configuration: Configuration,
   group: GroupId = defaultGroup,
   onConfiguration: (of: Heeded) => Effect.Effect<void> = () => Effect.void
-): Effect.Effect<Readable<State, Request, Reply, Gauges> & Kept<State>, StorageError, Scope.Scope | SharedTransport | Storage> =>
+): Effect.Effect<
+  Readable<State, Request, Reply, Gauges> & Kept<State>,
+  StorageError,
+  Scope.Scope | SharedTransport | Storage
+> =>
   Effect.flatMap(
     Effect.andThen(proposeEpoch(id), SharedTransport.use((shared) => shared.of(group))),
-    (transport) => Effect.provideService(replicate(machine, id, configuration), Transport, {
-      ...transport,
-      goBy: (configuration, index, committed, term) =>
-        Effect.andThen(onConfiguration({ configuration, index, committed }), transport.goBy?.(configuration, index, committed, term) ?? Effect.void)
-    })
+    (transport) =>
+      Effect.provideService(replicate(machine, id, configuration), Transport, {
+        ...transport,
+        goBy: (configuration, index, committed, term) =>
+          Effect.andThen(
+            onConfiguration({ configuration, index, committed }),
+            transport.goBy?.(configuration, index, committed, term) ?? Effect.void
+          )
+      })
   )

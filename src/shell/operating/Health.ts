@@ -19,7 +19,9 @@ export const lineOf = ({ severity, text }: Problem): string => severity === "err
 const usage = (fraction: number, limit: string): ReadonlyArray<Problem> =>
   fraction >= nearLimit ? [warning(`the state uses ${Math.floor(100 * fraction)}% of ${limit}`)] : []
 
-type Figures = Pick<ReplicaStatus, "catchingUp" | "lagging" | "measurements" | "stalledMs"> & { readonly bytes?: number }
+type Figures = Pick<ReplicaStatus, "catchingUp" | "lagging" | "measurements" | "stalledMs"> & {
+  readonly bytes?: number
+}
 
 /** The problems of a replica, other than the lack of a leader. `group` names it in a sharded cluster. */
 export const replicaProblems = (status: Figures, group?: string): ReadonlyArray<Problem> => {

@@ -7,7 +7,10 @@ import { lookup } from "node:dns/promises"
 const timeout = "1 minute"
 
 /** Waits until all of these hosts resolve, and logs a warning if that is delayed. It never fails. */
-export const awaitHostResolution = (hosts: ReadonlyArray<string>, resolve: (host: string) => Promise<unknown> = lookup): Effect.Effect<void> =>
+export const awaitHostResolution = (
+  hosts: ReadonlyArray<string>,
+  resolve: (host: string) => Promise<unknown> = lookup
+): Effect.Effect<void> =>
   Effect.forEach(new Set(hosts), (host) => {
     const found = Effect.tryPromise(() => resolve(host))
     return found.pipe(

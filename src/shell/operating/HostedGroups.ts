@@ -57,17 +57,32 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     readonly shards: Shards
     readonly transport: Context.Context<SharedTransport>
   }
-): Effect.fn.Return<Omit<ShardedGroups["Service"], "failed" | "shards" | "sharing"> & { readonly failed: Effect.Effect<never, E | StorageError> }, E | StorageError, Scope.Scope> {
+): Effect.fn.Return<
+  Omit<ShardedGroups["Service"], "failed" | "shards" | "sharing"> & {
+    readonly failed: Effect.Effect<never, E | StorageError>
+  },
+  E | StorageError,
+  Scope.Scope
+> {
   const groups: GroupReplicas = new Map()
   let controller: Watched<typeof mapMachine> | undefined
-  const running = new Map<GroupName, { readonly scope: Scope.Closeable; readonly replica: Pick<Replicated<never, unknown>, "removed" | "status">; leaves: boolean }>()
+  const running = new Map<
+    GroupName,
+    {
+      readonly scope: Scope.Closeable
+      readonly replica: Pick<Replicated<never, unknown>, "removed" | "status">
+      leaves: boolean
+    }
+  >()
   const lost = new Set<GroupName>()
   const failed = Deferred.makeUnsafe<never, E | StorageError>()
   const removed = Deferred.makeUnsafe<void>()
   const scope = yield* Effect.scope
   /** A failure of `work` stops the process. An interruption is not a failure. */
   const stopOnFailure = (work: Effect.Effect<never, E | StorageError>) =>
-    Effect.ignoreCause(Effect.tapCause(work, (cause) => Cause.hasInterruptsOnly(cause) ? Effect.void : Deferred.failCause(failed, cause)))
+    Effect.ignoreCause(
+      Effect.tapCause(work, (cause) => Cause.hasInterruptsOnly(cause) ? Effect.void : Deferred.failCause(failed, cause))
+    )
   /**
    * Whether the server has been a member of a group since it started. Otherwise it waits to be added, perhaps again.
    */
@@ -77,7 +92,9 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
   const wholeLogs = new Map<GroupName, Effect.Effect<Taken & LogEnd>>()
   const moments = yield* makeConsistentCuts((name) => sources.get(name))
   /** Wraps a replica so that its requests wait while a backup takes a consistent cut. */
-  const pausing = <Request, Reply, R extends Pick<Replicated<Request, Reply>, "ask">>(replica: R & Pick<Replicated<Request, Reply>, "ask">): R => ({
+  const pausing = <Request, Reply, R extends Pick<Replicated<Request, Reply>, "ask">>(
+    replica: R & Pick<Replicated<Request, Reply>, "ask">
+  ): R => ({
     ...replica,
     ask: (request: Request, timeoutMs?: number) => moments.pass(replica.ask(request, timeoutMs))
   })
@@ -91,7 +108,9 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     const initialMembers = (name === controllerName ? sharing.controller : sharing.groups.get(Number(name))) ?? []
     const servers = first.includes(name) ? initialMembers : []
     const observerContext = yield* Layer.build(observer(name, initialMembers))
-    const logDifference = servers.length === 0 ? () => Effect.void : logConfigDifference(new Map([...file.addresses].filter(([j]) => servers.includes(j))), id)
+    const logDifference = servers.length === 0
+      ? () => Effect.void
+      : logConfigDifference(new Map([...file.addresses].filter(([j]) => servers.includes(j))), id)
     const onConfiguration = (change: Heeded) =>
       Effect.suspend(() => {
         const { committed, configuration, index } = change
@@ -103,14 +122,24 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     )
     sources.set(name, {
       term: Effect.map(replica.status, ({ term }) => term),
-      look: replica.read("linearizable", (state, index) => ({ index, pieces: piecesOf(machine, state), ...describe(state) }))
+      look: replica.read(
+        "linearizable",
+        (state, index) => ({ index, pieces: piecesOf(machine, state), ...describe(state) })
+      )
     })
-    wholeLogs.set(name, Effect.map(replica.kept, ({ index, lastTerm, state, term }) =>
-      ({ index, lastTerm, term, pieces: piecesOf(machine, state) })))
-    yield* Effect.addFinalizer(() => Effect.sync(() => {
-      sources.delete(name)
-      wholeLogs.delete(name)
-    }))
+    wholeLogs.set(
+      name,
+      Effect.map(
+        replica.kept,
+        ({ index, lastTerm, state, term }) => ({ index, lastTerm, term, pieces: piecesOf(machine, state) })
+      )
+    )
+    yield* Effect.addFinalizer(() =>
+      Effect.sync(() => {
+        sources.delete(name)
+        wholeLogs.delete(name)
+      })
+    )
     return replica
   })
 
@@ -128,8 +157,12 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
         controller = replica
         return replica
       }
-      const replica = yield* replicaOf(groupMachine(Number(name), sharing.shards), name, own, (state) =>
-        ({ placement: placementOf(state, Number(name)) }))
+      const replica = yield* replicaOf(
+        groupMachine(Number(name), sharing.shards),
+        name,
+        own,
+        (state) => ({ placement: placementOf(state, Number(name)) })
+      )
       yield* shards.serve(Number(name), pausing(replica))
       groups.set(Number(name), replica)
       return replica
@@ -139,16 +172,33 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     yield* Effect.forkIn(stopOnFailure(replica.failed), own.scope)
     const look = Effect.map(replica.status, ({ leader }) => ({ leader, received: 0, reaches: [] }))
     yield* Effect.forkIn(Effect.annotateLogs(watchConnectivity(look, ""), { server: id, group: name }), own.scope)
-    const untilLeaderKnown = Effect.repeat(replica.status, { until: ({ leader }) => leader !== null, schedule: Schedule.spaced("200 millis") })
-    if (!hasJoined) yield* Effect.forkIn(Effect.andThen(untilLeaderKnown, Effect.sync(() => { hasJoined = true })), own.scope)
+    const untilLeaderKnown = Effect.repeat(replica.status, {
+      until: ({ leader }) => leader !== null,
+      schedule: Schedule.spaced("200 millis")
+    })
+    if (!hasJoined)
+      yield* Effect.forkIn(
+        Effect.andThen(
+          untilLeaderKnown,
+          Effect.sync(() => {
+            hasJoined = true
+          })
+        ),
+        own.scope
+      )
   })
 
-  const reportIfRemoved = Effect.suspend(() => running.size + lost.size === 0 && hasJoined ? Deferred.succeed(removed, undefined) : Effect.void)
+  const reportIfRemoved = Effect.suspend(() =>
+    running.size + lost.size === 0 && hasJoined ? Deferred.succeed(removed, undefined) : Effect.void
+  )
 
   /** Stops the replica of a group that has removed this server. A leader first waits until another takes over. */
   const stopGroup = Effect.fnUntraced(function*(name: GroupName) {
     const { replica: { removed: replicaRemoved, status }, scope } = running.get(name)!
-    const untilSteppedDown = Effect.repeat(status, { until: ({ role }) => role !== "leader", schedule: Schedule.spaced("50 millis") })
+    const untilSteppedDown = Effect.repeat(status, {
+      until: ({ role }) => role !== "leader",
+      schedule: Schedule.spaced("50 millis")
+    })
     yield* Effect.raceFirst(replicaRemoved, untilSteppedDown)
     yield* Effect.logInfo(`${id} isn't in group ${name} any more`)
     if (name === controllerName) controller = undefined
@@ -161,7 +211,8 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
 
   /** Starts and stops replicas to match the current membership. */
   const reconcile = Effect.gen(function*() {
-    for (const name of roster.namesOf(id, first.length === 0)) if (!running.has(name) && !lost.has(name)) yield* startGroup(name)
+    for (const name of roster.namesOf(id, first.length === 0))
+      if (!running.has(name) && !lost.has(name)) yield* startGroup(name)
     for (const [name, hosted] of running) {
       if (hosted.leaves || !roster.isWithout(name, id)) continue
       hosted.leaves = true
@@ -186,7 +237,9 @@ export const hostGroups = Effect.fnUntraced(function*<E>(
     membershipChanged.closeUnsafe()
     return Effect.andThen(reconcile, membershipChanged.await)
   }))
-  const lifecycle = standing.own.blank ? Effect.andThen(standing.counts, Effect.andThen(start, keepReconciling)) : keepReconciling
+  const lifecycle = standing.own.blank
+    ? Effect.andThen(standing.counts, Effect.andThen(start, keepReconciling))
+    : keepReconciling
   if (!standing.own.blank) yield* start
   yield* Effect.forkScoped(stopOnFailure(lifecycle))
   return {

@@ -21,8 +21,12 @@ const normalized = (host: string): string => host.toLowerCase().replace(/^\[(.*)
 
 export const policyOf = ({ addresses, httpHosts = [], roles = false }: ClusterFile, id: ServerId): HttpPolicy => {
   const configured = [...addresses.values()].flatMap(({ listen = {}, ...reached }) =>
-    [...Object.values(reached), ...Object.values(listen)].map(({ host }) => host))
-  return { hosts: new Set(["localhost", hostname(), serverNameOf(id), ...configured, ...httpHosts].map(normalized)), roles }
+    [...Object.values(reached), ...Object.values(listen)].map(({ host }) => host)
+  )
+  return {
+    hosts: new Set(["localhost", hostname(), serverNameOf(id), ...configured, ...httpHosts].map(normalized)),
+    roles
+  }
 }
 
 /** Browsers add these headers to the requests of a page, but not to those for an address that the user types. */

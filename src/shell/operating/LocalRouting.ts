@@ -18,36 +18,44 @@ export interface LocalRoutingOptions extends RemoteOptions {
 }
 
 export const layerLocalRouting = ({ directory = new Map(), ...options }: LocalRoutingOptions) =>
-  Layer.effect(Servers, Effect.gen(function*() {
-    const front = yield* Frontend
-    const { known, servers: others } = yield* bytewise(options)
-    const { hashTags, shards } = front
-    /**
-     * The local server refers to peers by their ids. This function translates them to the names that the client uses.
-     */
-    const translated = <R>(reply: Answer<R>): Answer<R> => {
-      if (reply.type !== "notLeader" && reply.type !== "elsewhere") return reply
-      if (directory.size > 0) known.learn(directory.index ?? 0, [...directory])
-      const named = (id: ServerId | null) => id === null || id === front.id ? id : known.named([id, directory.get(id)])
-      return reply.type === "elsewhere" ? { type: "elsewhere", server: named(reply.server) } : { ...reply, leader: named(reply.leader) }
-    }
-    return Servers.of({
-      ...shards === undefined ? {} : { shardOf: (key) => shardOfBytes(key, shards, hashTags) },
-      ids: others.ids,
-      ask: (server, request, timeoutMs, shard) =>
-        server === front.id ? Effect.map(front.ask(request, timeoutMs, shard), translated) : others.ask(server, request, timeoutMs, shard),
-      ...front.transact === undefined ? {} : {
-        transact: (server, request, timeoutMs, shard) =>
-          server === front.id
-            ? Effect.map(front.transact!(request, timeoutMs, shard), translated)
-            : others.transact!(server, request, timeoutMs, shard)
-      },
-      look: (server, keys, mode, timeoutMs) => {
-        if (server !== front.id) return others.look!(server, keys, mode, timeoutMs)
-        const shard = shards === undefined ? undefined : shardOfBytes(keys[0]!, shards, hashTags)
-        return front.look === undefined
-          ? Effect.succeed({ type: "refused", reason: "reads only by its log" })
-          : Effect.map(patiently(front.look(keys, mode, shard), timeoutMs), translated)
+  Layer.effect(
+    Servers,
+    Effect.gen(function*() {
+      const front = yield* Frontend
+      const { known, servers: others } = yield* bytewise(options)
+      const { hashTags, shards } = front
+      /**
+       * The local server refers to peers by their ids. This function translates them to the names that the client uses.
+       */
+      const translated = <R>(reply: Answer<R>): Answer<R> => {
+        if (reply.type !== "notLeader" && reply.type !== "elsewhere") return reply
+        if (directory.size > 0) known.learn(directory.index ?? 0, [...directory])
+        const named = (id: ServerId | null) =>
+          id === null || id === front.id ? id : known.named([id, directory.get(id)])
+        return reply.type === "elsewhere"
+          ? { type: "elsewhere", server: named(reply.server) }
+          : { ...reply, leader: named(reply.leader) }
       }
+      return Servers.of({
+        ...shards === undefined ? {} : { shardOf: (key) => shardOfBytes(key, shards, hashTags) },
+        ids: others.ids,
+        ask: (server, request, timeoutMs, shard) =>
+          server === front.id
+            ? Effect.map(front.ask(request, timeoutMs, shard), translated)
+            : others.ask(server, request, timeoutMs, shard),
+        ...front.transact === undefined ? {} : {
+          transact: (server, request, timeoutMs, shard) =>
+            server === front.id
+              ? Effect.map(front.transact!(request, timeoutMs, shard), translated)
+              : others.transact!(server, request, timeoutMs, shard)
+        },
+        look: (server, keys, mode, timeoutMs) => {
+          if (server !== front.id) return others.look!(server, keys, mode, timeoutMs)
+          const shard = shards === undefined ? undefined : shardOfBytes(keys[0]!, shards, hashTags)
+          return front.look === undefined
+            ? Effect.succeed({ type: "refused", reason: "reads only by its log" })
+            : Effect.map(patiently(front.look(keys, mode, shard), timeoutMs), translated)
+        }
+      })
     })
-  }))
+  )

@@ -27,7 +27,12 @@ const MembersRequestSchema = Schema.Struct({
   voters: Ids,
   learners: Ids,
   /** The addresses of new members, in the format of `placeText`. */
-  places: Schema.optionalKey(Schema.Record(Id, Schema.String.check(Schema.makeFilter((text) => placeOf(text) !== undefined || "expected a place")))),
+  places: Schema.optionalKey(
+    Schema.Record(
+      Id,
+      Schema.String.check(Schema.makeFilter((text) => placeOf(text) !== undefined || "expected a place"))
+    )
+  ),
   /** The expected current members. The check keeps concurrent administrators from undoing each other's changes. */
   from: Schema.optionalKey(Schema.Struct({ voters: Schema.Array(Ids), learners: Ids })),
   /** Skips the check that the servers which respond are a quorum afterwards. */
@@ -36,7 +41,13 @@ const MembersRequestSchema = Schema.Struct({
 
 const TransferSchema = Schema.Struct({ to: Schema.optionalKey(Id) })
 
-const codes: Readonly<Record<Answered["type"], number>> = { done: 200, refused: 409, outdated: 409, notLeader: 421, unknown: 504 }
+const codes: Readonly<Record<Answered["type"], number>> = {
+  done: 200,
+  refused: 409,
+  outdated: 409,
+  notLeader: 421,
+  unknown: 504
+}
 
 const sameAs = (a: Omit<Configuration, "places">, b: Omit<Configuration, "places">): boolean =>
   JSON.stringify([a.voters, a.learners]) === JSON.stringify([b.voters, b.learners])
@@ -46,9 +57,11 @@ const adminHandler = <A>(schema: Schema.Codec<A>, handle: (body: A) => Effect.Ef
   Effect.gen(function*() {
     const request = yield* HttpServerRequest.HttpServerRequest
     // A browser sends this content type for a web page only after a CORS preflight.
-    if (request.headers["content-type"] !== "application/json") return { type: "refused", reason: "expected application/json" } as const
+    if (request.headers["content-type"] !== "application/json")
+      return { type: "refused", reason: "expected application/json" } as const
     return yield* Effect.matchEffect(HttpServerRequest.schemaBodyJson(schema), {
-      onFailure: ({ message }) => Effect.succeed<Answered>({ type: "refused", reason: `not an admin request: ${message.replace(/\s+/g, " ")}` }),
+      onFailure: ({ message }) =>
+        Effect.succeed<Answered>({ type: "refused", reason: `not an admin request: ${message.replace(/\s+/g, " ")}` }),
       onSuccess: handle
     })
   }).pipe(Effect.map((reply) => HttpServerResponse.jsonUnsafe(reply, { status: codes[reply.type] })))
@@ -61,25 +74,41 @@ export const answersOf = (addresses: ClusterFile["addresses"], { reconfigure, st
    * The addresses of these servers. The cluster file has those of the initial members; after the first change, the log
    * has all of them.
    */
-  const places = (ids: ReadonlyArray<ServerId>, { places: known = {} }: Configuration, requested: Readonly<Record<ServerId, string>>) =>
+  const places = (
+    ids: ReadonlyArray<ServerId>,
+    { places: known = {} }: Configuration,
+    requested: Readonly<Record<ServerId, string>>
+  ) =>
     ids.flatMap((id) => {
       const first = addresses.get(serverNameOf(id))
       const place = requested[id] ?? known[id] ?? (first === undefined ? undefined : placeText(first))
       return place === undefined ? [] : [[id, place] as const]
     })
   return {
-    members: adminHandler(MembersRequestSchema, ({ force, from, learners, places: requested = {}, voters }) =>
-      Effect.flatMap(status, ({ configuration }): Effect.Effect<Answered> => {
-        if (from !== undefined && !sameAs(configuration, from)) return Effect.succeed({ type: "outdated", configuration })
-        const ids = [...voters, ...learners]
-        const found = places(ids, configuration, requested)
-        const unaddressed = ids.find((id) => !found.some(([one]) => one === id))
-        if (unaddressed !== undefined) return Effect.succeed({ type: "refused", reason: `the address of ${unaddressed} is unknown` })
-        return reconfigure({ voters, learners, places: Object.fromEntries(found), guarded: force !== true })
-      })),
-    transfer: adminHandler(TransferSchema, ({ to }) =>
-      Effect.flatMap(status, ({ configuration }) =>
-        transfer(to === undefined ? undefined : Members(configuration).findLast((id) => id === to || serverNameOf(id) === to) ?? to)))
+    members: adminHandler(
+      MembersRequestSchema,
+      ({ force, from, learners, places: requested = {}, voters }) =>
+        Effect.flatMap(status, ({ configuration }): Effect.Effect<Answered> => {
+          if (from !== undefined && !sameAs(configuration, from))
+            return Effect.succeed({ type: "outdated", configuration })
+          const ids = [...voters, ...learners]
+          const found = places(ids, configuration, requested)
+          const unaddressed = ids.find((id) => !found.some(([one]) => one === id))
+          if (unaddressed !== undefined)
+            return Effect.succeed({ type: "refused", reason: `the address of ${unaddressed} is unknown` })
+          return reconfigure({ voters, learners, places: Object.fromEntries(found), guarded: force !== true })
+        })
+    ),
+    transfer: adminHandler(
+      TransferSchema,
+      ({ to }) =>
+        Effect.flatMap(status, ({ configuration }) =>
+          transfer(
+            to === undefined
+              ? undefined
+              : Members(configuration).findLast((id) => id === to || serverNameOf(id) === to) ?? to
+          ))
+    )
   }
 }
 

@@ -36,12 +36,19 @@ export const meant = (name: ServerId, members: ReadonlyArray<ServerId>): Readonl
 const goes = (ids: ReadonlyArray<ServerId>): string => ids.length === 1 ? "goes" : "go"
 const list = (ids: ReadonlyArray<ServerId>): string => ids.join(", ")
 
-export const nextStep = (goal: Aim, { caughtUp, changing, configuration: { learners, places, voters: groups } }: MembersStatus): Next => {
+export const nextStep = (
+  goal: Aim,
+  { caughtUp, changing, configuration: { learners, places, voters: groups } }: MembersStatus
+): Next => {
   if (changing || groups.length > 1) return { type: "wait", until: "the pending membership change is complete" }
   const voters = groups[0]!
   const members = [...voters, ...learners]
 
-  const change = (does: string, to: Partial<Wish>): Next => ({ type: "change", does, wish: { voters, learners, ...to } })
+  const change = (does: string, to: Partial<Wish>): Next => ({
+    type: "change",
+    does,
+    wish: { voters, learners, ...to }
+  })
   const join = (id: ServerId, place: string): Next =>
     change(`${id} becomes a learner`, { learners: withAll(learners, [id]), places: { [id]: place } })
   /**
@@ -50,11 +57,15 @@ export const nextStep = (goal: Aim, { caughtUp, changing, configuration: { learn
    */
   const promote = (ids: ReadonlyArray<ServerId>, gone: ReadonlyArray<ServerId> = []): Next => {
     const lagging = ids.filter((id) => !caughtUp.includes(id))
-    if (lagging.length > 0) return { type: "wait", until: `${list(lagging)} ${lagging.length === 1 ? "has" : "have"} caught up` }
-    return change(`${list(ids)} ${ids.length === 1 ? "votes" : "vote"}${gone.length === 0 ? "" : ` instead of ${list(gone)}`}`, {
-      voters: withAll(without(voters, gone), ids),
-      learners: without(learners, [...ids, ...gone])
-    })
+    if (lagging.length > 0)
+      return { type: "wait", until: `${list(lagging)} ${lagging.length === 1 ? "has" : "have"} caught up` }
+    return change(
+      `${list(ids)} ${ids.length === 1 ? "votes" : "vote"}${gone.length === 0 ? "" : ` instead of ${list(gone)}`}`,
+      {
+        voters: withAll(without(voters, gone), ids),
+        learners: without(learners, [...ids, ...gone])
+      }
+    )
   }
 
   switch (goal.type) {
@@ -91,10 +102,17 @@ export const nextStep = (goal: Aim, { caughtUp, changing, configuration: { learn
       const gone = without(all, [by])
       if (all.length === 0) return refused(`${serverNameOf(by)} is not a member (there are ${list(members)})`)
       if (gone.length === 0) return done
-      if (voters.includes(by)) return change(`${list(gone)} ${goes(gone)}`, { voters: without(voters, gone), learners: without(learners, gone) })
+      if (voters.includes(by))
+        return change(`${list(gone)} ${goes(gone)}`, {
+          voters: without(voters, gone),
+          learners: without(learners, gone)
+        })
       // A learner can be removed at once, because no quorum depends on it.
       if (!gone.some((id) => voters.includes(id))) {
-        return change(`${by} learns instead of ${list(gone)}`, { learners: withAll(without(learners, gone), [by]), places: { [by]: place } })
+        return change(`${by} learns instead of ${list(gone)}`, {
+          learners: withAll(without(learners, gone), [by]),
+          places: { [by]: place }
+        })
       }
       return learners.includes(by) ? promote([by], gone) : join(by, place)
     }

@@ -31,8 +31,18 @@ const addRaft = (out: Exposition, s: ReplicaStatus, labels: Labels): void => {
   out.gauge("snapshot_index", "index of the last entry in the latest snapshot", s.snapshotIndex, labels)
   out.gauge("log_bytes", "size of the log", s.logBytes, labels)
   out.gauge("waiting", "requests in flight", s.waiting, labels)
-  out.gauge("disk_stalled_seconds", "time for which the disk has been stalled; 0 if it is not", (s.stalledMs ?? 0) / 1000, labels)
-  out.gauge("catching_up", "1 if this follower hears its leader but does not catch up", s.catchingUp === true ? 1 : 0, labels)
+  out.gauge(
+    "disk_stalled_seconds",
+    "time for which the disk has been stalled; 0 if it is not",
+    (s.stalledMs ?? 0) / 1000,
+    labels
+  )
+  out.gauge(
+    "catching_up",
+    "1 if this follower hears its leader but does not catch up",
+    s.catchingUp === true ? 1 : 0,
+    labels
+  )
   out.counter("steps_total", "Raft steps taken", s.steps, labels)
   out.counter("saves_total", "records written and fsynced", s.saves, labels)
   out.counter("messages_sent_total", "Raft messages passed to the transport", s.sent, labels)
@@ -47,7 +57,10 @@ const addLag = (out: Exposition, s: ReplicaStatus, labels: Labels): void => {
     const lag = s.lastIndex - (s.matchIndex[follower] ?? 0)
     out.gauge("follower_lag_entries", "entries that the follower has not acknowledged", lag, { ...labels, follower })
     const isLagging = s.lagging?.includes(follower) === true
-    out.gauge("follower_lagging", "1 if the follower responds but does not catch up", isLagging ? 1 : 0, { ...labels, follower })
+    out.gauge("follower_lagging", "1 if the follower responds but does not catch up", isLagging ? 1 : 0, {
+      ...labels,
+      follower
+    })
   }
 }
 
@@ -58,7 +71,12 @@ const addMeasurements = (out: Exposition, { measurements }: ReplicaStatus, label
   out.counter("leader_changes_total", "terms in which this server saw a leader", leaderChanges, labels)
   if (quotaBytes !== undefined) out.gauge("quota_bytes", "the quota, maxStateBytes", quotaBytes, labels)
   if (memory === undefined) return
-  out.gauge("memory_estimate_bytes", "heap that the state needs at its peak, by estimate", memory.estimatedBytes, labels)
+  out.gauge(
+    "memory_estimate_bytes",
+    "heap that the state needs at its peak, by estimate",
+    memory.estimatedBytes,
+    labels
+  )
   out.gauge("memory_limit_bytes", "the estimate at which writes are refused", memory.limitBytes, labels)
 }
 
@@ -80,7 +98,9 @@ const addProcess = (out: Exposition, figures: ProcessFigures): void => {
   out.gauge("max_clients", "the number of connections at which new clients are refused", figures.maxClients)
   out.counter("clients_refused_total", "connections refused at that limit", figures.refusedClients)
   for (const { certificate, to } of figures.validities) {
-    out.gauge("certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", to / 1000, { certificate })
+    out.gauge("certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", to / 1000, {
+      certificate
+    })
   }
 }
 

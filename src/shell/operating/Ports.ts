@@ -18,7 +18,10 @@ import { layerProcessHealth } from "./ProcessHealth.ts"
 import { awaitHostResolution } from "./HostResolution.ts"
 
 /** The addresses on which the server listens. */
-export const portsOf = ({ addresses }: ClusterFile, id: ServerId): Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address } => {
+export const portsOf = (
+  { addresses }: ClusterFile,
+  id: ServerId
+): Readonly<Record<"peers" | "clients", Address>> & { readonly http?: Address } => {
   const { listen, ...reached } = addresses.get(serverNameOf(id))!
   return { ...reached, ...listen }
 }
@@ -27,7 +30,8 @@ export const portsOf = ({ addresses }: ClusterFile, id: ServerId): Readonly<Reco
 export const whenHostsAreKnown = (file: ClusterFile, id: ServerId): Effect.Effect<void> =>
   awaitHostResolution(Object.values(portsOf(file, id)).map(({ host }) => host))
 
-export const securedOf = ({ certificates, insecure }: ClusterFile) => certificates === undefined ? { insecure } : { tls: certificates }
+export const securedOf = ({ certificates, insecure }: ClusterFile) =>
+  certificates === undefined ? { insecure } : { tls: certificates }
 
 /** The transport's options: the server's listen address, and the addresses of its peers. */
 export const peersOf = (file: ClusterFile, id: ServerId) => ({
@@ -66,12 +70,17 @@ export const layerClients = (file: ClusterFile, id: ServerId, addressBook: Addre
 }
 
 /** Logs a warning when the server is cut off from its peers. */
-export const watch = Effect.fnUntraced(function*(file: ClusterFile, id: ServerId, leader: Effect.Effect<Contact["leader"]>) {
-  const counts = yield* TransportCounts
-  const look = Effect.zipWith(leader, counts, (leader, peers) => ({
-    leader,
-    received: [...peers.values()].reduce((sum, peer) => sum + peer.in.messages, 0),
-    reaches: [...peers].filter(([, peer]) => peer.out.connected).map(([j]) => j)
-  }))
-  yield* watchConnectivity(look, textOf(file.addresses.get(serverNameOf(id))!.peers)).pipe(Effect.annotateLogs({ server: id }), Effect.forkScoped)
-})
+export const watch = Effect.fnUntraced(
+  function*(file: ClusterFile, id: ServerId, leader: Effect.Effect<Contact["leader"]>) {
+    const counts = yield* TransportCounts
+    const look = Effect.zipWith(leader, counts, (leader, peers) => ({
+      leader,
+      received: [...peers.values()].reduce((sum, peer) => sum + peer.in.messages, 0),
+      reaches: [...peers].filter(([, peer]) => peer.out.connected).map(([j]) => j)
+    }))
+    yield* watchConnectivity(look, textOf(file.addresses.get(serverNameOf(id))!.peers)).pipe(
+      Effect.annotateLogs({ server: id }),
+      Effect.forkScoped
+    )
+  }
+)

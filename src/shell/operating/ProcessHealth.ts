@@ -42,7 +42,11 @@ export const processProblems = (figures: ProcessFigures): ReadonlyArray<Problem>
   if (clients >= maxClients) problems.push(warning(`new clients are refused: all ${connections}`))
   else if (clients >= nearLimit * maxClients) problems.push(warning(`over ${100 * nearLimit}% of the ${connections}`))
   if (heapBytes >= nearHeapLimit * maxHeapBytes) {
-    problems.push(warning(`memory is nearly exhausted: over ${100 * nearHeapLimit}% of the heap limit of ${maxHeapBytes} bytes is in use`))
+    problems.push(
+      warning(
+        `memory is nearly exhausted: over ${100 * nearHeapLimit}% of the heap limit of ${maxHeapBytes} bytes is in use`
+      )
+    )
   }
   return problems
 }
@@ -62,7 +66,8 @@ export const logChanges = (problems: Effect.Effect<ReadonlyArray<Problem>>, quie
       lastFound.set(text, run)
     }
     for (const [text, found] of lastFound) if (run - found >= quietRuns) lastFound.delete(text)
-    if (hadProblems && lastFound.size === 0) yield* Effect.logInfo("has no warning about certificates, connections or memory any more")
+    if (hadProblems && lastFound.size === 0)
+      yield* Effect.logInfo("has no warning about certificates, connections or memory any more")
   })
 }
 
@@ -76,31 +81,37 @@ const reportOn = (certificates: Certificates | undefined, id: ServerId): Certifi
 }
 
 /** Provides `ProcessHealth`, and logs the problems of the process. */
-export const layerProcessHealth = (certificates: Certificates | undefined, id: ServerId): Layer.Layer<ProcessHealth, never, RespServer> =>
-  Layer.effect(ProcessHealth, Effect.gen(function*() {
-    const port = yield* RespServer
-    let report = reportOn(certificates, id)
-    if (certificates instanceof RenewableCertificates) {
-      const stop = certificates.onRenewal(() => report = reportOn(certificates, id))
-      yield* Effect.addFinalizer(() => Effect.sync(stop))
-    }
-    const figures = Effect.gen(function*(): Effect.fn.Return<ProcessFigures> {
-      const heap = getHeapStatistics()
-      return {
-        ...report,
-        now: yield* Clock.currentTimeMillis,
-        clients: yield* port.clients,
-        maxClients: port.maxClients,
-        refusedClients: yield* port.refused,
-        maxDescriptors: descriptorLimit(),
-        heapBytes: heap.used_heap_size,
-        maxHeapBytes: heap.heap_size_limit
+export const layerProcessHealth = (
+  certificates: Certificates | undefined,
+  id: ServerId
+): Layer.Layer<ProcessHealth, never, RespServer> =>
+  Layer.effect(
+    ProcessHealth,
+    Effect.gen(function*() {
+      const port = yield* RespServer
+      let report = reportOn(certificates, id)
+      if (certificates instanceof RenewableCertificates) {
+        const stop = certificates.onRenewal(() => report = reportOn(certificates, id))
+        yield* Effect.addFinalizer(() => Effect.sync(stop))
       }
+      const figures = Effect.gen(function*(): Effect.fn.Return<ProcessFigures> {
+        const heap = getHeapStatistics()
+        return {
+          ...report,
+          now: yield* Clock.currentTimeMillis,
+          clients: yield* port.clients,
+          maxClients: port.maxClients,
+          refusedClients: yield* port.refused,
+          maxDescriptors: descriptorLimit(),
+          heapBytes: heap.used_heap_size,
+          maxHeapBytes: heap.heap_size_limit
+        }
+      })
+      yield* logChanges(Effect.map(figures, processProblems)).pipe(
+        Effect.repeat(Schedule.spaced("1 second")),
+        Effect.annotateLogs({ server: id }),
+        Effect.forkScoped
+      )
+      return figures
     })
-    yield* logChanges(Effect.map(figures, processProblems)).pipe(
-      Effect.repeat(Schedule.spaced("1 second")),
-      Effect.annotateLogs({ server: id }),
-      Effect.forkScoped
-    )
-    return figures
-  }))
+  )

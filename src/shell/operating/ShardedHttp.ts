@@ -64,7 +64,10 @@ export interface ShardedStatus {
   readonly config: Config
 }
 
-const statusOf = (migration: MigrationDriver | undefined, status: Omit<GroupStatus, "has" | "awaits" | "hands">): GroupStatus => {
+const statusOf = (
+  migration: MigrationDriver | undefined,
+  status: Omit<GroupStatus, "has" | "awaits" | "hands">
+): GroupStatus => {
   const state = migration?.seen()?.state
   if (migration === undefined || state === undefined) return { ...status, has: [], awaits: [], hands: [] }
   return {
@@ -76,8 +79,12 @@ const statusOf = (migration: MigrationDriver | undefined, status: Omit<GroupStat
   }
 }
 
-const replicasIn = ({ controller, groups }: ShardedStatus): ReadonlyArray<readonly [GroupName, ReplicaStatus]> =>
-  [...Object.entries(groups), ...controller === undefined ? [] : [[controllerName, controller] as const]]
+const replicasIn = (
+  { controller, groups }: ShardedStatus
+): ReadonlyArray<readonly [GroupName, ReplicaStatus]> => [
+  ...Object.entries(groups),
+  ...controller === undefined ? [] : [[controllerName, controller] as const]
+]
 
 const diagnosis: Diagnosis<ShardedStatus> = {
   problems: (status) => replicasIn(status).flatMap(([name, replica]) => replicaProblems(replica, name)),
@@ -100,84 +107,122 @@ const ConfigRequestSchema: Schema.Codec<ConfigChange & { readonly force?: boolea
   Schema.Struct({ type: Schema.Literal("move"), shard: Positive, group: Positive, force })
 ])
 
-const codes: Readonly<Record<Outcome["type"], number>> = { done: 200, refused: 409, notLeader: 421, notDone: 503, unknown: 504 }
+const codes: Readonly<Record<Outcome["type"], number>> = {
+  done: 200,
+  refused: 409,
+  notLeader: 421,
+  notDone: 503,
+  unknown: 504
+}
 const responseOf = (outcome: Outcome) => HttpServerResponse.jsonUnsafe(outcome, { status: codes[outcome.type] })
 const refused = (reason: string) => responseOf({ type: "refused", reason })
 
 /** The routes of a sharded server. `addresses` come from the cluster file. */
-export const shardedRoutes = (addresses: ClusterFile["addresses"]) => Layer.unwrap(Effect.gen(function*() {
-  const { controller, groups, id, lost, shards: { catalogue, handovers, objection, wishes }, waitingFor } = yield* ShardedGroups
-  const replicas = () => {
-    const one = controller()
-    return [...[...groups].map(([g, replica]) => ({ name: String(g), replica })), ...one === undefined ? [] : [{ name: controllerName, replica: one }]]
-  }
-  const measured = new WeakMap<object, Measured<string>>()
-  const metrics = yield* metricsOf(() => replicas().map(({ name, replica }) => {
-    const gauges: Measured<string>["gauges"] = name === controllerName ? mapMachine.gauges : groupMachine(1, 1).gauges
-    const one = measured.get(replica) ?? { status: replica.status as Measured<string>["status"], gauges, attributes: { group: name } }
-    measured.set(replica, one)
-    return one
+export const shardedRoutes = (addresses: ClusterFile["addresses"]) =>
+  Layer.unwrap(Effect.gen(function*() {
+    const { controller, groups, id, lost, shards: { catalogue, handovers, objection, wishes }, waitingFor } =
+      yield* ShardedGroups
+    const replicas = () => {
+      const one = controller()
+      return [
+        ...[...groups].map(([g, replica]) => ({ name: String(g), replica })),
+        ...one === undefined ? [] : [{ name: controllerName, replica: one }]
+      ]
+    }
+    const measured = new WeakMap<object, Measured<string>>()
+    const metrics = yield* metricsOf(() =>
+      replicas().map(({ name, replica }) => {
+        const gauges: Measured<string>["gauges"] = name === controllerName
+          ? mapMachine.gauges
+          : groupMachine(1, 1).gauges
+        const one = measured.get(replica)
+          ?? { status: replica.status as Measured<string>["status"], gauges, attributes: { group: name } }
+        measured.set(replica, one)
+        return one
+      })
+    )
+
+    const status = Effect.gen(function*(): Effect.fn.Return<ShardedStatus> {
+      const own = yield* Effect.forEach(
+        groups,
+        ([g, replica]) => Effect.map(replica.status, (status) => [g, statusOf(handovers.get(g), status)] as const)
+      )
+      const waitsFor = yield* waitingFor
+      const one = controller()
+      return {
+        id,
+        groups: Object.fromEntries(own),
+        config: catalogue.latest,
+        ...waitsFor === undefined ? {} : { waitsFor },
+        ...lost.size === 0 ? {} : { lost: [...lost] },
+        ...one === undefined ? {} : { controller: yield* one.status }
+      }
+    })
+
+    const latest = Effect.suspend(() =>
+      wishes()?.latest ?? Effect.succeed<Outcome>({ type: "notLeader", leader: null })
+    )
+    const configuration = Effect.zipWith(HttpRouter.params, latest, ({ num }, outcome): Outcome => {
+      if (outcome.type !== "done") return outcome
+      const config = catalogue.at(Number(num))
+      return config === undefined
+        ? { type: "refused", reason: `there is no configuration ${num} (the latest is ${outcome.config.num})` }
+        : { type: "done", config }
+    })
+
+    const changeConfig = Effect.gen(function*() {
+      const request = yield* HttpServerRequest.HttpServerRequest
+      const requests = wishes()
+      if (requests === undefined) return responseOf({ type: "notLeader", leader: null })
+      // A browser sends this content type for a web page only after a CORS preflight.
+      if (request.headers["content-type"] !== "application/json") return refused("expected application/json")
+      const { force: isForced, ...change } = yield* HttpServerRequest.schemaBodyJson(ConfigRequestSchema)
+      if (isForced !== true) {
+        const current = yield* requests.latest
+        if (current.type !== "done") return responseOf(current)
+        const reason = yield* objection(current.config, change)
+        // The caller retries on `notDone`, which gives a starting group time to come up.
+        if (reason !== undefined) return responseOf({ type: "notDone", reason })
+      }
+      return responseOf(yield* requests.grant(change))
+    }).pipe(Effect.catch(() => Effect.succeed(refused("not an admin request"))))
+
+    /** A route of `MembersHttp.ts`, for one group. */
+    const groupRoute = (action: "members" | "transfer") =>
+      HttpRouter.add(
+        "POST",
+        `/groups/:name/${action}`,
+        Effect.gen(function*() {
+          const { name } = yield* HttpRouter.params
+          const one = replicas().find((one) => one.name === name)
+          if (one === undefined)
+            return HttpServerResponse.jsonUnsafe({ type: "notLeader", leader: null } satisfies Answered, {
+              status: 421
+            })
+          return yield* answersOf(addresses, one.replica)[action]
+        })
+      )
+
+    return Layer.mergeAll(
+      groupRoute("members"),
+      groupRoute("transfer"),
+      healthRoutes(status, diagnosis),
+      metricsRoute(metrics),
+      HttpRouter.add(
+        "POST",
+        "/snapshot",
+        Effect.map(
+          Effect.suspend(() =>
+            Effect.forEach(
+              replicas(),
+              ({ name, replica }) => Effect.map(replica.snapshot, (index) => [name, index] as const)
+            )
+          ),
+          (found) => HttpServerResponse.jsonUnsafe({ groups: Object.fromEntries(found) })
+        )
+      ),
+      HttpRouter.add("GET", "/config", Effect.map(latest, responseOf)),
+      HttpRouter.add("GET", "/config/:num", Effect.map(configuration, responseOf)),
+      HttpRouter.add("POST", "/wish", changeConfig)
+    )
   }))
-
-  const status = Effect.gen(function*(): Effect.fn.Return<ShardedStatus> {
-    const own = yield* Effect.forEach(groups, ([g, replica]) =>
-      Effect.map(replica.status, (status) => [g, statusOf(handovers.get(g), status)] as const))
-    const waitsFor = yield* waitingFor
-    const one = controller()
-    return {
-      id,
-      groups: Object.fromEntries(own),
-      config: catalogue.latest,
-      ...waitsFor === undefined ? {} : { waitsFor },
-      ...lost.size === 0 ? {} : { lost: [...lost] },
-      ...one === undefined ? {} : { controller: yield* one.status }
-    }
-  })
-
-  const latest = Effect.suspend(() => wishes()?.latest ?? Effect.succeed<Outcome>({ type: "notLeader", leader: null }))
-  const configuration = Effect.zipWith(HttpRouter.params, latest, ({ num }, outcome): Outcome => {
-    if (outcome.type !== "done") return outcome
-    const config = catalogue.at(Number(num))
-    return config === undefined ? { type: "refused", reason: `there is no configuration ${num} (the latest is ${outcome.config.num})` } : { type: "done", config }
-  })
-
-  const changeConfig = Effect.gen(function*() {
-    const request = yield* HttpServerRequest.HttpServerRequest
-    const requests = wishes()
-    if (requests === undefined) return responseOf({ type: "notLeader", leader: null })
-    // A browser sends this content type for a web page only after a CORS preflight.
-    if (request.headers["content-type"] !== "application/json") return refused("expected application/json")
-    const { force: isForced, ...change } = yield* HttpServerRequest.schemaBodyJson(ConfigRequestSchema)
-    if (isForced !== true) {
-      const current = yield* requests.latest
-      if (current.type !== "done") return responseOf(current)
-      const reason = yield* objection(current.config, change)
-      // The caller retries on `notDone`, which gives a starting group time to come up.
-      if (reason !== undefined) return responseOf({ type: "notDone", reason })
-    }
-    return responseOf(yield* requests.grant(change))
-  }).pipe(Effect.catch(() => Effect.succeed(refused("not an admin request"))))
-
-  /** A route of `MembersHttp.ts`, for one group. */
-  const groupRoute = (action: "members" | "transfer") =>
-    HttpRouter.add("POST", `/groups/:name/${action}`, Effect.gen(function*() {
-      const { name } = yield* HttpRouter.params
-      const one = replicas().find((one) => one.name === name)
-      if (one === undefined) return HttpServerResponse.jsonUnsafe({ type: "notLeader", leader: null } satisfies Answered, { status: 421 })
-      return yield* answersOf(addresses, one.replica)[action]
-    }))
-
-  return Layer.mergeAll(
-    groupRoute("members"),
-    groupRoute("transfer"),
-    healthRoutes(status, diagnosis),
-    metricsRoute(metrics),
-    HttpRouter.add("POST", "/snapshot", Effect.map(
-      Effect.suspend(() => Effect.forEach(replicas(), ({ name, replica }) => Effect.map(replica.snapshot, (index) => [name, index] as const))),
-      (found) => HttpServerResponse.jsonUnsafe({ groups: Object.fromEntries(found) })
-    )),
-    HttpRouter.add("GET", "/config", Effect.map(latest, responseOf)),
-    HttpRouter.add("GET", "/config/:num", Effect.map(configuration, responseOf)),
-    HttpRouter.add("POST", "/wish", changeConfig)
-  )
-}))

@@ -42,83 +42,108 @@ export interface ShardedServerOptions<E> extends GroupDataOptions, HostedGroupsO
   readonly folder: string
 }
 
-const start = <E>(options: ShardedServerOptions<E>, addressBook: AddressBook) => Effect.gen(function*() {
-  const { file, id, sharing } = options
-  const { configuration } = file
-  const roster = new GroupMembership(sharing)
-  roster.watch(() => addressBook.goByRoster(roster))
-  const data = yield* openData(options, roster, yield* openFolder(options))
-  const { first, standing } = data
-  const connections = yield* Layer.build(Layer.provide(
-    layerTcp({
-      ...peersOf(file, id),
-      first: first.length === 0 ? [] : configuration.servers,
-      roster,
-      configuration: `in groups ${fingerprint(configuration)}`,
-      agreement: shardedAgreementOf(configuration, sharing, id)
-    }),
-    Layer.succeed(Admission, standing)
-  ))
-  const control = routeByGroup(Context.get(connections, Mail))
-  const transport = connections.pipe(
-    Context.add(Mail, control.own),
-    Context.add(SharedTransport, {
-      of: (group) => Effect.map(Context.get(connections, SharedTransport).of(group), (own) => ({ ...own, mail: control.of(group) }))
-    })
-  )
-  const converts = (): boolean => Effect.runSync(allKnowIntents(Context.get(connections, TransportCounts)))
-  const support = (servers: ReadonlyArray<ServerId>): Support => {
-    const peers = Effect.runSync(Context.get(connections, TransportCounts))
-    const known = servers.filter((j) => j !== id).map((j) => peers.get(j)?.takes?.has("identity"))
-    return known.includes(false) ? "lacking" : known.includes(undefined) ? "unknown" : "all"
-  }
-  const shards = yield* Effect.provideContext(serveShards({ sharing: roster, roster, id, converts, support }), transport)
-  const own = yield* hostGroups(options, { data, roster, shards, transport })
-  // A failure of a group's observer also stops the server.
-  const failed = Effect.catch(own.failed, (error) => error instanceof StorageError ? Effect.fail(error) : Effect.die(error))
-  return Context.merge(transport, Context.make(ShardedGroups, { ...own, failed, sharing: roster, shards })).pipe(Context.add(Admission, standing))
-})
+const start = <E>(options: ShardedServerOptions<E>, addressBook: AddressBook) =>
+  Effect.gen(function*() {
+    const { file, id, sharing } = options
+    const { configuration } = file
+    const roster = new GroupMembership(sharing)
+    roster.watch(() => addressBook.goByRoster(roster))
+    const data = yield* openData(options, roster, yield* openFolder(options))
+    const { first, standing } = data
+    const connections = yield* Layer.build(Layer.provide(
+      layerTcp({
+        ...peersOf(file, id),
+        first: first.length === 0 ? [] : configuration.servers,
+        roster,
+        configuration: `in groups ${fingerprint(configuration)}`,
+        agreement: shardedAgreementOf(configuration, sharing, id)
+      }),
+      Layer.succeed(Admission, standing)
+    ))
+    const control = routeByGroup(Context.get(connections, Mail))
+    const transport = connections.pipe(
+      Context.add(Mail, control.own),
+      Context.add(SharedTransport, {
+        of: (group) =>
+          Effect.map(
+            Context.get(connections, SharedTransport).of(group),
+            (own) => ({ ...own, mail: control.of(group) })
+          )
+      })
+    )
+    const converts = (): boolean => Effect.runSync(allKnowIntents(Context.get(connections, TransportCounts)))
+    const support = (servers: ReadonlyArray<ServerId>): Support => {
+      const peers = Effect.runSync(Context.get(connections, TransportCounts))
+      const known = servers.filter((j) => j !== id).map((j) => peers.get(j)?.takes?.has("identity"))
+      return known.includes(false) ? "lacking" : known.includes(undefined) ? "unknown" : "all"
+    }
+    const shards = yield* Effect.provideContext(
+      serveShards({ sharing: roster, roster, id, converts, support }),
+      transport
+    )
+    const own = yield* hostGroups(options, { data, roster, shards, transport })
+    // A failure of a group's observer also stops the server.
+    const failed = Effect.catch(
+      own.failed,
+      (error) => error instanceof StorageError ? Effect.fail(error) : Effect.die(error)
+    )
+    return Context.merge(transport, Context.make(ShardedGroups, { ...own, failed, sharing: roster, shards })).pipe(
+      Context.add(Admission, standing)
+    )
+  })
 
-const refusedAsSharded: Changed = { type: "refused", reason: "the cluster is sharded: each group has its own members and leader" }
+const refusedAsSharded: Changed = {
+  type: "refused",
+  reason: "the cluster is sharded: each group has its own members and leader"
+}
 
 /** The replica that `INFO` describes. The process has no single log, so one of its groups stands in. */
-export const layerReplica = Layer.effect(Replica, ShardedGroups.use(({ controller, failed, groups, id, removed }) => {
-  const sum = (numbers: ReadonlyArray<number>) => numbers.reduce((total, n) => total + n, 0)
-  const one = () => [...groups.values()][0] ?? controller()
-  return Effect.succeed(Replica.of({
-    id,
-    ask: () => Effect.succeed({ type: "refused", reason: "ERR the cluster is sharded" }),
-    status: Effect.gen(function*() {
-      const all = yield* Effect.forEach(groups.values(), ({ status }) => status)
-      return {
-        ...blank,
-        id,
-        ...yield* one()?.status ?? Effect.succeed({}),
-        keys: sum(all.map(({ keys }) => keys)),
-        sessions: sum(all.map(({ sessions }) => sessions)),
-        bytes: sum(all.map(({ bytes }) => bytes))
-      }
-    }),
-    snapshot: Effect.suspend(() => one()?.snapshot ?? Effect.succeed(0)),
-    reconfigure: () => Effect.succeed(refusedAsSharded),
-    transfer: () => Effect.succeed(refusedAsSharded),
-    removed,
-    failed
-  }))
-}))
+export const layerReplica = Layer.effect(
+  Replica,
+  ShardedGroups.use(({ controller, failed, groups, id, removed }) => {
+    const sum = (numbers: ReadonlyArray<number>) => numbers.reduce((total, n) => total + n, 0)
+    const one = () => [...groups.values()][0] ?? controller()
+    return Effect.succeed(Replica.of({
+      id,
+      ask: () => Effect.succeed({ type: "refused", reason: "ERR the cluster is sharded" }),
+      status: Effect.gen(function*() {
+        const all = yield* Effect.forEach(groups.values(), ({ status }) => status)
+        return {
+          ...blank,
+          id,
+          ...yield* one()?.status ?? Effect.succeed({}),
+          keys: sum(all.map(({ keys }) => keys)),
+          sessions: sum(all.map(({ sessions }) => sessions)),
+          bytes: sum(all.map(({ bytes }) => bytes))
+        }
+      }),
+      snapshot: Effect.suspend(() => one()?.snapshot ?? Effect.succeed(0)),
+      reconfigure: () => Effect.succeed(refusedAsSharded),
+      transfer: () => Effect.succeed(refusedAsSharded),
+      removed,
+      failed
+    }))
+  })
+)
 
-export const layerFront = Layer.effect(Frontend, Effect.gen(function*() {
-  const { id, shards: { router }, sharing } = yield* ShardedGroups
-  return {
-    id,
-    shards: sharing.shards,
-    hashTags: sharing.hashTags === true,
-    ask: withExpiryVersionGate((request, timeoutMs, shard) => router.ask(request, timeoutMs, shard!), yield* TransportCounts),
-    transact: router.transact,
-    look: (keys, mode, shard) => router.look(keys, mode, shard!),
-    glanceAt: (keys, mode, onReply, shard) => router.glance(keys, mode, onReply, shard!)
-  }
-}))
+export const layerFront = Layer.effect(
+  Frontend,
+  Effect.gen(function*() {
+    const { id, shards: { router }, sharing } = yield* ShardedGroups
+    return {
+      id,
+      shards: sharing.shards,
+      hashTags: sharing.hashTags === true,
+      ask: withExpiryVersionGate(
+        (request, timeoutMs, shard) => router.ask(request, timeoutMs, shard!),
+        yield* TransportCounts
+      ),
+      transact: router.transact,
+      look: (keys, mode, shard) => router.look(keys, mode, shard!),
+      glanceAt: (keys, mode, onReply, shard) => router.glance(keys, mode, onReply, shard!)
+    }
+  })
+)
 
 export const layerLocks = Layer.effectDiscard(Effect.gen(function*() {
   const { shards } = yield* ShardedGroups
@@ -137,9 +162,12 @@ export const layerShardedServer = <E>(options: ShardedServerOptions<E>) => {
     layerConnectivity(file, id),
     layerHttp(file, id, Layer.mergeAll(shardedRoutes(file.addresses), convertRoutes, momentRoutes(file.cluster)))
   ).pipe(Layer.provideMerge(layerClients(file, id, addressBook)))
-  return Layer.unwrap(Effect.as(whenHostsAreKnown(file, id), layerGracefulShutdownAll(file.configuration).pipe(
-    Layer.provideMerge(ports),
-    Layer.provideMerge(Layer.mergeAll(layerReplica, layerFront)),
-    Layer.provideMerge(Layer.effectContext(start(options, addressBook)))
-  )))
+  return Layer.unwrap(Effect.as(
+    whenHostsAreKnown(file, id),
+    layerGracefulShutdownAll(file.configuration).pipe(
+      Layer.provideMerge(ports),
+      Layer.provideMerge(Layer.mergeAll(layerReplica, layerFront)),
+      Layer.provideMerge(Layer.effectContext(start(options, addressBook)))
+    )
+  ))
 }

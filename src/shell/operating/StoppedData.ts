@@ -50,11 +50,16 @@ const logIn = Effect.fnUntraced(function*(directory: string, shards: number, scr
   const found = yield* readStopped(directory, scratch)
   if (found === undefined) return undefined
   const taken = yield* Effect.try({
-    try: () => group === defaultGroup || group === controllerName
-      ? afterWholeLog(mapMachine, found)
-      : afterWholeLog(groupMachine(Number(group), shards), found),
+    try: () =>
+      group === defaultGroup || group === controllerName
+        ? afterWholeLog(mapMachine, found)
+        : afterWholeLog(groupMachine(Number(group), shards), found),
     catch: (cause) =>
-      new StorageError({ kind: "corrupt", file: directory, reason: `a state cannot be decoded: ${(cause as Error).message}` })
+      new StorageError({
+        kind: "corrupt",
+        file: directory,
+        reason: `a state cannot be decoded: ${(cause as Error).message}`
+      })
   })
   return taken.index === 0 ? undefined : { ...taken, cluster, id, group, hashTags } satisfies StoppedLog
 })

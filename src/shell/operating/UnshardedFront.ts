@@ -18,33 +18,60 @@ const expiryUnknown = { type: "refused", reason: isDoubted } as const
 /** The reply, or a refusal if the reply depends on whether a key has expired. */
 const unlessExpiryUnknown = <A>(answer: Effect.Effect<Answer<A | undefined>> | undefined): Effect.Effect<Answer<A>> =>
   // The replica may not have started yet.
-  answer === undefined ? Effect.succeed({ type: "notLeader", leader: null }) : Effect.map(answer, (result): Answer<A> =>
-    result.type !== "replied" ? result : result.reply === undefined ? expiryUnknown : { type: "replied", reply: result.reply })
+  answer === undefined
+    ? Effect.succeed({ type: "notLeader", leader: null })
+    : Effect.map(answer, (result): Answer<A> =>
+      result.type !== "replied"
+        ? result
+        : result.reply === undefined
+        ? expiryUnknown
+        : { type: "replied", reply: result.reply })
 
 /** The values of the keys; `undefined` if they depend on whether a key has expired. */
 const valuesOf = (kv: KV, elapsed: number, keys: ReadonlyArray<string>, mode: InternalReadMode): Values | undefined => {
   const kind = kindOf(mode)
-  const values = valuesAt(kv, timeOf(mode, kv.time, kv.time + elapsed), keys, kind === "stale" || kind === "ends" ? kind : "values")
+  const values = valuesAt(
+    kv,
+    timeOf(mode, kv.time, kv.time + elapsed),
+    keys,
+    kind === "stale" || kind === "ends" ? kind : "values"
+  )
   return values === "overdue" ? undefined : values
 }
 
 const frontendOf = (replica: Replica["Service"], queue: KeyQueue): Frontend["Service"] => ({
   id: replica.id,
   ask: (request, timeoutMs) =>
-    request.type === "command" ? queue.submit(0, request, replica.ask(request, timeoutMs)) : replica.ask(request, timeoutMs),
+    request.type === "command"
+      ? queue.submit(0, request, replica.ask(request, timeoutMs))
+      : replica.ask(request, timeoutMs),
   look: (keys, mode) =>
-    Effect.suspend(() => unlessExpiryUnknown<Values>(replica.read?.(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode)))),
+    Effect.suspend(() =>
+      unlessExpiryUnknown<Values>(
+        replica.read?.(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode))
+      )
+    ),
   glanceAt: (keys, mode, onReply) =>
     replica.glance === undefined
       ? onReply(undefined)
       : replica.glance(readModeOf(mode), (kv, _, elapsed) => valuesOf(kv, elapsed, keys, mode), onReply),
-  map: Effect.suspend(() => unlessExpiryUnknown<WholeMap>(replica.read?.("follower", (kv, _, elapsed) => {
-    const time = kv.time + elapsed
-    return kv.ends === undefined ? { data: kv.data, time } : { data: kv.data, ends: kv.ends, time }
-  })))
+  map: Effect.suspend(() =>
+    unlessExpiryUnknown<WholeMap>(
+      replica.read?.("follower", (kv, _, elapsed) => {
+        const time = kv.time + elapsed
+        return kv.ends === undefined ? { data: kv.data, time } : { data: kv.data, ends: kv.ends, time }
+      })
+    )
+  )
 })
 
-export const layerFront = Layer.effect(Frontend, Effect.gen(function*() {
-  const replica = yield* Replica
-  return frontendOf(replica, new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader")))
-}))
+export const layerFront = Layer.effect(
+  Frontend,
+  Effect.gen(function*() {
+    const replica = yield* Replica
+    return frontendOf(
+      replica,
+      new KeyQueue(yield* Clock.Clock, () => Effect.map(replica.status, ({ role }) => role === "leader"))
+    )
+  })
+)

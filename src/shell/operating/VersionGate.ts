@@ -15,24 +15,35 @@ import type { PeerCounts } from "../transport/Tcp.ts"
 
 const needsNewerVersion = (request: Request): boolean =>
   request.type === "command"
-  && (request.operation.op === "swap" || request.operation.op === "add" || (request.operation.op === "cas" && request.operation.to === null))
+  && (request.operation.op === "swap" || request.operation.op === "add"
+    || (request.operation.op === "cas" && request.operation.to === null))
 
 /** A swap or an increment is refused at once, because the caller may have another way to perform it. */
 const refusal = (request: Request) =>
   request.type === "command" && request.operation.op !== "cas"
-    ? { type: "refused", reason: `${isOlder}, and can't ${request.operation.op === "add" ? "add to a number" : "swap several keys"}: upgrade all first` } as const
+    ? {
+      type: "refused",
+      reason: `${isOlder}, and can't ${
+        request.operation.op === "add" ? "add to a number" : "swap several keys"
+      }: upgrade all first`
+    } as const
     : { type: "busy" } as const
 
 /** Wraps the replica to refuse operations that a peer cannot decode, for as long as `hasOlderPeer` is true. */
-export const withVersionGate = (replica: Replica["Service"], hasOlderPeer: Effect.Effect<boolean>): Replica["Service"] => ({
+export const withVersionGate = (
+  replica: Replica["Service"],
+  hasOlderPeer: Effect.Effect<boolean>
+): Replica["Service"] => ({
   ...replica,
   ask: (request, timeoutMs) =>
     needsNewerVersion(request)
-      ? Effect.flatMap(hasOlderPeer, (isPresent) => isPresent ? Effect.succeed(refusal(request)) : replica.ask(request, timeoutMs))
+      ? Effect.flatMap(hasOlderPeer, (isPresent) =>
+        isPresent ? Effect.succeed(refusal(request)) : replica.ask(request, timeoutMs))
       : replica.ask(request, timeoutMs)
 })
 
-const needsExpiryTimes = (request: Request): boolean => request.type === "command" && untilOf(request.operation).length > 0
+const needsExpiryTimes = (request: Request): boolean =>
+  request.type === "command" && untilOf(request.operation).length > 0
 
 const expiryRefusal: Answer = { type: "refused", reason: `${isOlder}, and can't tell when keys end: upgrade all first` }
 
@@ -43,9 +54,14 @@ export const withExpiryVersionGate = <Rest extends ReadonlyArray<unknown>>(
 ): typeof ask =>
 (request, ...rest) =>
   needsExpiryTimes(request)
-    ? Effect.flatMap(peers, (all) => [...all.values()].some(({ takes }) => takes?.has("until") === false) ? Effect.succeed(expiryRefusal) : ask(request, ...rest))
+    ? Effect.flatMap(peers, (all) =>
+      [...all.values()].some(({ takes }) => takes?.has("until") === false)
+        ? Effect.succeed(expiryRefusal)
+        : ask(request, ...rest))
     : ask(request, ...rest)
 
 /** Whether no peer is known to run a version without intents. */
-export const allKnowIntents = (peers: Effect.Effect<ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>>): Effect.Effect<boolean> =>
+export const allKnowIntents = (
+  peers: Effect.Effect<ReadonlyMap<ServerId, Pick<PeerCounts, "takes">>>
+): Effect.Effect<boolean> =>
   Effect.map(peers, (all) => ![...all.values()].some(({ takes }) => takes?.has("intents") === false))

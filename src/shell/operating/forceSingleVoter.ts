@@ -32,10 +32,17 @@ export const forceSingleVoter = Effect.fnUntraced(function*(
   const step = GoOnAlone(before)
   if (step === undefined) {
     const { voters } = InForce(before)
-    return `only one of two can go on alone and lack nothing; who votes here is ${voters.map((ids) => ids.join(", ")).join(", and on the way ")}`
+    return `only one of two can go on alone and lack nothing; who votes here is ${
+      voters.map((ids) => ids.join(", ")).join(", and on the way ")
+    }`
   }
   const { currentTerm, log, votedFor } = step.server
   const keep = lastIndex(before.log)
-  yield* storage.save({ sequence: found.sequence + 1, currentTerm, votedFor, log: { keep, append: entriesFrom(log, keep + 1, lastIndex(log)) } })
+  yield* storage.save({
+    sequence: found.sequence + 1,
+    currentTerm,
+    votedFor,
+    log: { keep, append: entriesFrom(log, keep + 1, lastIndex(log)) }
+  })
   return InForce(step.server)
 })

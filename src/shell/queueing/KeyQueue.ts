@@ -69,7 +69,9 @@ const operationOf = (request: KeyRequest): Operation => request.type === "comman
 
 /** The name that all retries of a request share. */
 const nameOf = (shard: Shard, request: KeyRequest): string =>
-  request.type === "command" ? `${shard} command ${request.session} ${request.seq}` : `${shard} ${request.type} ${request.id}`
+  request.type === "command"
+    ? `${shard} command ${request.session} ${request.seq}`
+    : `${shard} ${request.type} ${request.id}`
 
 /** Versions count the writes to a hash bucket, so a lane is a bucket: a reservation keeps the versions of its keys. */
 const lanesOf = (shard: Shard, keys: ReadonlyArray<string>): ReadonlySet<number> =>
@@ -137,15 +139,25 @@ export class KeyQueue {
     return !keys.some(isReserved) && lanesOf(shard, keys).values().some((lane) => this.#lanes.isBusy(lane))
   }
 
-  #proposeNow<R>(shard: Shard, request: KeyRequest, propose: Effect.Effect<Answer<R> | Blocked>): Effect.Effect<Answer<R>> {
+  #proposeNow<R>(
+    shard: Shard,
+    request: KeyRequest,
+    propose: Effect.Effect<Answer<R> | Blocked>
+  ): Effect.Effect<Answer<R>> {
     return Effect.map(propose, (reply) => reply.type === "blocked" ? this.#block(shard, request, reply) : reply)
   }
 
   /** `held`: the name under which a reservation keeps the ticket. */
-  #proposeInTurn<R>(shard: Shard, request: KeyRequest, propose: Effect.Effect<Answer<R> | Blocked>, held?: string): Effect.Effect<Answer<R>> {
+  #proposeInTurn<R>(
+    shard: Shard,
+    request: KeyRequest,
+    propose: Effect.Effect<Answer<R> | Blocked>,
+    held?: string
+  ): Effect.Effect<Answer<R>> {
     const ticket = this.#ticketOf(shard, request)
     const { blocked } = ticket
-    const isBlocked = blocked !== undefined && this.#intents.has(blocked.intent) && now(this.#clock) < blocked.at + retryIntervalMs
+    const isBlocked = blocked !== undefined && this.#intents.has(blocked.intent)
+      && now(this.#clock) < blocked.at + retryIntervalMs
     if (isBlocked || this.#lanes.ahead(ticket) > 0) {
       const later = this.#retryLater(ticket)
       return Effect.flatMap(this.#leads(shard), (leads) => {
@@ -159,7 +171,9 @@ export class KeyQueue {
     return Effect.map(propose, (reply) => {
       if (reply.type === "blocked") return this.#block(shard, request, reply)
       const name = nameOf(shard, request)
-      if (held === undefined || reply.type !== "replied" || this.#tickets.get(name) !== ticket || this.#tickets.has(held)) this.#drop(name)
+      if (
+        held === undefined || reply.type !== "replied" || this.#tickets.get(name) !== ticket || this.#tickets.has(held)
+      ) this.#drop(name)
       else {
         this.#tickets.delete(name)
         this.#tickets.set(held, ticket)

@@ -36,7 +36,10 @@ export class Lanes {
 
   /** The maximum number of turns ahead of this place in any of its lanes. */
   ahead(place: Place): number {
-    return place.lanes.values().reduce((most, lane) => Math.max(most, this.#batches.get(lane)!.findIndex(({ places }) => places.has(place))), 0)
+    return place.lanes.values().reduce(
+      (most, lane) => Math.max(most, this.#batches.get(lane)!.findIndex(({ places }) => places.has(place))),
+      0
+    )
   }
 
   leave(place: Place): void {

@@ -51,7 +51,8 @@ export interface ChangesOptions {
 }
 
 const refused = (reason: string): ChangeResult => ({ type: "refused", reason })
-const sameIds = (a: ReadonlyArray<ServerId>, b: ReadonlyArray<ServerId>): boolean => [...a].sort().join() === [...b].sort().join()
+const sameIds = (a: ReadonlyArray<ServerId>, b: ReadonlyArray<ServerId>): boolean =>
+  [...a].sort().join() === [...b].sort().join()
 
 /** Whether the configuration, or the target of a joint configuration, is the requested one. */
 const isRequested = ({ learners, places, voters }: Configuration, request: MembershipRequest): boolean =>
@@ -122,7 +123,8 @@ export class Changes {
     if (server.role !== "leader") this.#reply([caller], { type: "notLeader", leader })
     else if (to === server.id) this.#reply([caller], { type: "done", configuration: InForce(server) })
     else if (to !== undefined && !others.includes(to)) this.#reply([caller], refused(`${to} has no vote`))
-    else if (to !== undefined && older.includes(to)) this.#reply([caller], refused(`${to} runs an older version, which can't take over`))
+    else if (to !== undefined && older.includes(to))
+      this.#reply([caller], refused(`${to} runs an older version, which can't take over`))
     else if (others.every((j) => older.includes(j))) this.#reply([caller], refused("no other server can become leader"))
     else if (this.#transfer === undefined) this.#beginTransfer(to, older, [caller])
     else if (to === undefined || to === this.#transfer.to) this.#transfer.callers.push(caller)
@@ -131,7 +133,13 @@ export class Changes {
 
   #beginTransfer(to: ServerId | undefined, older: ReadonlyArray<ServerId>, callers: Array<Caller>): void {
     const { now, patience: timeoutMs, steps } = this.#options
-    this.#transfer = { ...to === undefined ? {} : { to }, older, term: steps.server.currentTerm, deadline: now() + timeoutMs, callers }
+    this.#transfer = {
+      ...to === undefined ? {} : { to },
+      older,
+      term: steps.server.currentTerm,
+      deadline: now() + timeoutMs,
+      callers
+    }
   }
 
   /** Replies `unknown` to every pending request, because the server stops. */
@@ -144,7 +152,7 @@ export class Changes {
 
   /** Advances the pending requests as far as the server's in-memory state allows. */
   proceed(): void {
-    if (this.#probing.length > 0) for (const proposal of this.#probing.splice(0)) this.#attempt(proposal)
+    if (this.#probing.length > 0) { for (const proposal of this.#probing.splice(0)) this.#attempt(proposal) }
     this.#finishChange()
     if (this.#transfer !== undefined) this.#advanceTransfer(this.#transfer)
   }
@@ -158,7 +166,10 @@ export class Changes {
       const { changing, configuration } = membersStatus(server)
       if (!leads || !changing) {
         this.#pendingChange = undefined
-        this.#reply(callers, leads ? { type: "done", configuration } : { type: "unknown", reason: `${server.id} leads no more` })
+        this.#reply(
+          callers,
+          leads ? { type: "done", configuration } : { type: "unknown", reason: `${server.id} leads no more` }
+        )
       }
     }
     if (server.role !== "leader" || !ConfigurationIsCommitted(server)) return
@@ -182,23 +193,38 @@ export class Changes {
       // The receiver of TimeoutNow is about to win its election. If none was sent, clients need not wait here.
       if (leader === null && !isTimedOut && transfer.sent !== undefined) return
       const hasSucceeded = leader !== null && leader !== server.id && (to ?? leader) === leader
-      end(hasSucceeded ? { type: "done", configuration: InForce(server) } : { type: "unknown", reason: `${leader ?? "nobody"} leads after ${server.id}` })
+      end(
+        hasSucceeded
+          ? { type: "done", configuration: InForce(server) }
+          : { type: "unknown", reason: `${leader ?? "nobody"} leads after ${server.id}` }
+      )
       return
     }
     const next = to ?? successor(server, older)
-    if (next !== undefined && transfer.sent?.round !== server.round && steps.take("TransferAction", TransferLeadership(server, next))) {
+    if (
+      next !== undefined && transfer.sent?.round !== server.round
+      && steps.take("TransferAction", TransferLeadership(server, next))
+    ) {
       transfer.sent = { to: next, round: server.round }
     }
     const isRemoved = !Voters(InForce(server)).includes(server.id)
-    if (isRemoved && (transfer.sent !== undefined || isTimedOut) && steps.take("FinishChangeAction", FinishChange(steps.server))) {
+    if (
+      isRemoved && (transfer.sent !== undefined || isTimedOut)
+      && steps.take("FinishChangeAction", FinishChange(steps.server))
+    ) {
       // A removed server gets no message from the next leader.
       steps.expect(transfer.sent?.to ?? null)
       end({ type: "done", configuration: InForce(server) })
     } else if (isTimedOut) {
       const { sent } = transfer
-      end(sent === undefined
-        ? refused(`${to ?? "no other server"} had the whole log within ${Math.ceil(timeoutMs)} ms`)
-        : { type: "unknown", reason: `${sent.to} was told to take over, and hasn't within ${Math.ceil(timeoutMs)} ms` })
+      end(
+        sent === undefined
+          ? refused(`${to ?? "no other server"} had the whole log within ${Math.ceil(timeoutMs)} ms`)
+          : {
+            type: "unknown",
+            reason: `${sent.to} was told to take over, and hasn't within ${Math.ceil(timeoutMs)} ms`
+          }
+      )
     }
   }
 }

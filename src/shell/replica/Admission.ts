@@ -61,7 +61,9 @@ const lookAhead = <State>(
   return (judge) => {
     while (room > 0 && index < last + values.length) {
       index++
-      const entry = index <= last ? entryAt(log, index) : { term: currentTerm, type: "command" as const, value: values[index - last - 1]! }
+      const entry = index <= last
+        ? entryAt(log, index)
+        : { term: currentTerm, type: "command" as const, value: values[index - last - 1]! }
       const at = index
       const applying = (before: State): State => apply(before, at, entry).state
       const slice = expiry?.sweep(state, entry, room, applying).next()
@@ -166,26 +168,44 @@ export class Admission<State, Request> {
   #formRefusal(request: Request, value: string, { isUnreadable }: Demand, ahead: Ahead<State>): Refusal | undefined {
     if (isUnreadable === true) return refusal(exceeded.number)
     if (fitsEntry(value, this.#limits)) return undefined
-    return ahead((future) => this.#machine.once?.replyIn(future, request) === undefined ? refusal(exceeded.entry(this.#limits)) : busy)
+    return ahead((future) =>
+      this.#machine.once?.replyIn(future, request) === undefined ? refusal(exceeded.entry(this.#limits)) : busy
+    )
   }
 
   /** Refuses a request for which the quota or the heap has no room, or has none until earlier requests are applied. */
-  #roomRefusal(request: Request, state: State, demand: Demand, pending: Pending, ahead: Ahead<State>): Refusal | undefined {
-    const verdict = this.#quota.refuses(state, request) ? refusal(this.#quota.reason)
-      : !this.#memory.admits(demand, 0) ? refusal(this.#memory.reason)
-      : !this.#memory.admits(demand, pending.heap) ? busy
+  #roomRefusal(
+    request: Request,
+    state: State,
+    demand: Demand,
+    pending: Pending,
+    ahead: Ahead<State>
+  ): Refusal | undefined {
+    const verdict = this.#quota.refuses(state, request)
+      ? refusal(this.#quota.reason)
+      : !this.#memory.admits(demand, 0)
+      ? refusal(this.#memory.reason)
+      : !this.#memory.admits(demand, pending.heap)
+      ? busy
       : undefined
     return verdict && ahead((future) => this.#takesEffect(future, request) ? verdict : undefined)
   }
 
   /** Refuses a value, an intent or a session that would be too large for a chunk of a migration. */
-  #growthRefusal(request: Request, demand: Demand, slack: number, pending: Pending, ahead: Ahead<State>): Refusal | undefined {
+  #growthRefusal(
+    request: Request,
+    demand: Demand,
+    slack: number,
+    pending: Pending,
+    ahead: Ahead<State>
+  ): Refusal | undefined {
     const limits = this.#limits
     const largestItem = limits.entry - limits.value
     const largestCache = limits.entry / 2
     const isDoubtful = (demand.value !== undefined && demand.value + slack > limits.value)
       || (demand.item !== undefined && demand.item > largestItem)
-      || (demand.reply !== undefined && this.#memory.sessionBytes + pending.replies + demand.reply + slack > largestCache)
+      || (demand.reply !== undefined
+        && this.#memory.sessionBytes + pending.replies + demand.reply + slack > largestCache)
     if (!isDoubtful) return undefined
     return ahead((future) => {
       const { cachedBytes, of, takesEffect } = this.#machine.demands!

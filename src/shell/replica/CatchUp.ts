@@ -65,9 +65,13 @@ export class CatchUp {
     const hasReached = reached >= follower.target
     if (isOverdue !== follower.isLagging && (isOverdue || hasReached)) {
       follower.isLagging = isOverdue
-      this.#logLines.push(isOverdue
-        ? Effect.logWarning(`${id} does not catch up: it is at index ${reached} of ${follower.committed}. Check its link and its disk`)
-        : Effect.logInfo(`${id} has caught up`))
+      this.#logLines.push(
+        isOverdue
+          ? Effect.logWarning(
+            `${id} does not catch up: it is at index ${reached} of ${follower.committed}. Check its link and its disk`
+          )
+          : Effect.logInfo(`${id} has caught up`)
+      )
     }
     if (hasReached) {
       follower.target = follower.committed
@@ -89,7 +93,9 @@ export class CatchUp {
 
   status(s: Server): Pick<ReplicaStatus, "catchingUp" | "lagging"> {
     const since = this.#now() - this.#timeoutMs
-    const lagging = [...this.#followers].flatMap(([id, { heardAt, isLagging }]) => isLagging && heardAt >= since ? [id] : [])
+    const lagging = [...this.#followers].flatMap(([id, { heardAt, isLagging }]) =>
+      isLagging && heardAt >= since ? [id] : []
+    )
     if (s.role !== "leader") return lagging.includes(s.id) ? { catchingUp: true } : {}
     const members = s.currentTerm === this.#term ? lagging.filter((id) => s.members.includes(id)) : []
     return members.length === 0 ? {} : { lagging: members }

@@ -75,7 +75,9 @@ export class DiskWatch {
     this.#stalledSince = undefined
     this.#completedAt = now(this.#options.clock)
     this.#arm(this.#completedAt)
-    return stalledMs === undefined ? Effect.void : this.#log(Effect.logInfo(`the disk responds again after ${stalledMs} ms`))
+    return stalledMs === undefined
+      ? Effect.void
+      : this.#log(Effect.logInfo(`the disk responds again after ${stalledMs} ms`))
   }
 
   #expired(lateMs: number): Effect.Effect<void> {

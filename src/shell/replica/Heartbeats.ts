@@ -26,7 +26,8 @@ export class Heartbeats {
       if (message.type !== "AppendEntriesRequest" || message.entries.some(({ type }) => type === "command")) continue
       const { dest, prevLogIndex, term } = message
       // The earliest heartbeat is kept: under load, a later one is always ahead of the acknowledged index.
-      if (this.#unacknowledged.get(dest)?.term !== term) this.#unacknowledged.set(dest, { parcel: { ...parcel, again: true }, term, prevLogIndex })
+      if (this.#unacknowledged.get(dest)?.term !== term)
+        this.#unacknowledged.set(dest, { parcel: { ...parcel, again: true }, term, prevLogIndex })
     }
   }
 
@@ -39,7 +40,9 @@ export class Heartbeats {
       this.#acknowledged.set(j, heartbeat)
     }
     return s.members.flatMap((j) => {
-      const heartbeat = [this.#acknowledged.get(j), this.#unacknowledged.get(j)].find((candidate) => candidate !== undefined && isSafeToResend(candidate, s, j))
+      const heartbeat = [this.#acknowledged.get(j), this.#unacknowledged.get(j)].find((candidate) =>
+        candidate !== undefined && isSafeToResend(candidate, s, j)
+      )
       return heartbeat !== undefined && (isSaving || s.matchIndex[j]! < lastIndex(s.log)) ? [heartbeat.parcel] : []
     })
   }

@@ -58,11 +58,16 @@ const appliesPerTurn = 256
 export const checkpointPeriodMs = 5000
 
 /** T2. Only a leader waits: any other server redirects its clients. */
-const mustWait = ({ isRestoring, server: { currentTerm, lastApplied, log, role } }: Pick<Steps<never>, "isRestoring" | "server">): boolean =>
-  role === "leader" && (isRestoring || !MayStamp(currentTerm, lastApplied < lastIndex(log) ? termAt(log, lastApplied + 1) : currentTerm))
+const mustWait = (
+  { isRestoring, server: { currentTerm, lastApplied, log, role } }: Pick<Steps<never>, "isRestoring" | "server">
+): boolean =>
+  role === "leader"
+  && (isRestoring || !MayStamp(currentTerm, lastApplied < lastIndex(log) ? termAt(log, lastApplied + 1) : currentTerm))
 
 /** The action of the Raft core for each timer's expiry. `now`: the server's clock. */
-const timeouts: Readonly<Record<TimerName, readonly [action: string, rule: (s: Server, now: number) => Step | undefined]>> = {
+const timeouts: Readonly<
+  Record<TimerName, readonly [action: string, rule: (s: Server, now: number) => Step | undefined]>
+> = {
   election: ["TimeoutAction", Timeout],
   contact: ["LeaderContactLostAction", LeaderContactLost],
   heartbeat: ["HeartbeatTimeoutAction", HeartbeatTimeout],
@@ -256,7 +261,8 @@ export class Loop<State, Request, Reply> {
       clock.applied(state, entry, role === "leader" ? currentTerm : 0)
       steps.take("ApplyAction", Apply(steps.server), requests.applied(index, entry, reply, steps.leader))
     }
-    const isDue = snapshots.isDue(steps.server, steps.state, this.#options.catchUp) || this.#options.admission.needsSnapshot(steps.server, steps.state)
+    const isDue = snapshots.isDue(steps.server, steps.state, this.#options.catchUp)
+      || this.#options.admission.needsSnapshot(steps.server, steps.state)
     if (isDue) snapshots.begin(steps.server, steps.state)
   }
 }

@@ -47,17 +47,23 @@ export const isCaughtUp = (matchIndex: Index | undefined, last: Index): boolean 
   matchIndex !== undefined && matchIndex > 0 && matchIndex + maxLagEntries >= last
 
 /** Why a change of the voters is unsafe if only `responding` are up; `undefined` if it is safe. */
-export const riskOf = (from: Configuration, to: MembershipRequest, responding: ReadonlyArray<ServerId>): string | undefined => {
+export const riskOf = (
+  from: Configuration,
+  to: MembershipRequest,
+  responding: ReadonlyArray<ServerId>
+): string | undefined => {
   const silentIn = (ids: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> => ids.filter((j) => !responding.includes(j))
   const explain = (ids: ReadonlyArray<ServerId>, effect: string): string =>
     `${ids.join(", ")} ${ids.length === 1 ? "does" : "do"} not respond, so ${effect} (--force overrides this check)`
   const old = Voters(from)
   const promoted = to.voters.filter((j) => !old.includes(j))
   if (promoted.length === 0 && to.voters.length === old.length) return undefined
-  if (silentIn(promoted).length > 0) return explain(silentIn(promoted), "the change would give a vote to a stopped server")
+  if (silentIn(promoted).length > 0)
+    return explain(silentIn(promoted), "the change would give a vote to a stopped server")
   // Joint consensus needs a majority of the old voters, too.
   const withoutQuorum = [to.voters, old].find((ids) => 2 * silentIn(ids).length >= ids.length)
-  return withoutQuorum && explain(silentIn(withoutQuorum), `the change would leave ${withoutQuorum.join(", ")} without a quorum`)
+  return withoutQuorum
+    && explain(silentIn(withoutQuorum), `the change would leave ${withoutQuorum.join(", ")} without a quorum`)
 }
 
 export const membersStatus = (s: Server): MembersStatus => {
@@ -65,6 +71,8 @@ export const membersStatus = (s: Server): MembersStatus => {
   return {
     configuration,
     changing: configuration.voters.length > 1 || !ConfigurationIsCommitted(s),
-    caughtUp: s.role !== "leader" ? [] : configuration.learners.filter((j) => isCaughtUp(s.matchIndex[j], lastIndex(s.log)))
+    caughtUp: s.role !== "leader"
+      ? []
+      : configuration.learners.filter((j) => isCaughtUp(s.matchIndex[j], lastIndex(s.log)))
   }
 }

@@ -34,7 +34,9 @@ export class Quota<State, Request> {
     const isNear = bytes >= nearLimit * this.#maxBytes
     if (isNear === this.#warned) return undefined
     this.#warned = isNear
-    return isNear ? `the state has ${bytes} of at most ${this.#maxBytes} bytes (maxStateBytes); at the quota, writes are refused` : undefined
+    return isNear
+      ? `the state has ${bytes} of at most ${this.#maxBytes} bytes (maxStateBytes); at the quota, writes are refused`
+      : undefined
   }
 }
 
@@ -81,7 +83,8 @@ export class MemoryGuard<State> {
     this.#heap = heapBytes
     this.#limit = Math.floor((1 - reserve) * heapBytes)
     this.#compacts = maxRaftStateBytes >= 0
-    this.reason = `OOM the state has reached its memory limit of ${this.#limit} bytes (--max-old-space-size): only reads and deletions are taken`
+    this.reason =
+      `OOM the state has reached its memory limit of ${this.#limit} bytes (--max-old-space-size): only reads and deletions are taken`
   }
 
   /** The other members describe the state and the log that were measured last. */

@@ -27,7 +27,8 @@ export interface ReadIndexOptions {
  * A request to confirm the leader of this term and round, or its reply, which repeats both. The text is JSON, but a
  * template and a regular expression are faster.
  */
-const confirmationText = (kind: "vouch" | "vouched", term: Term, round: number): string => `{"${kind}":[${term},${round}]}`
+const confirmationText = (kind: "vouch" | "vouched", term: Term, round: number): string =>
+  `{"${kind}":[${term},${round}]}`
 const confirmationPattern = /^\{"vouch(ed)?":\[(\d{1,16}),(\d{1,16})\]\}$/
 
 /** The fields of a request for the read index, and of its reply. */
@@ -50,33 +51,44 @@ const parseIndexMessage = (text: string): IndexMessage => {
 }
 
 /** Sends the ReadIndex requests of this incarnation of the server. */
-export const readIndexSender = ({ post, ask = post }: Mail["Service"], incarnation: string, requests: ReadonlyArray<ReadIndexRequest>): void => {
+export const readIndexSender = (
+  { post, ask = post }: Mail["Service"],
+  incarnation: string,
+  requests: ReadonlyArray<ReadIndexRequest>
+): void => {
   for (const { asks, round, term, to } of requests) {
-    ask(to, asks === "vouch" ? confirmationText("vouch", term, round) : JSON.stringify({ question: `${incarnation} ${round}`, term } satisfies IndexMessage))
+    ask(
+      to,
+      asks === "vouch"
+        ? confirmationText("vouch", term, round)
+        : JSON.stringify({ question: `${incarnation} ${round}`, term } satisfies IndexMessage)
+    )
   }
 }
 
 /** Replies to the peers' ReadIndex requests, and receives their replies. */
-export const serveReadIndex = ({ announce, index: ownIndex, life: incarnation, mail, proceed, reads, server }: ReadIndexOptions) => (message: Letter): void => {
-  const { source, text, reply = (response) => mail.post(source, response) } = message
-  const match = confirmationPattern.exec(text)
-  if (match !== null) {
-    const [isReply, term, round] = [match[1] !== undefined, Number(match[2]), Number(match[3])]
-    if (!isReply && Vouches(server(), term)) reply(confirmationText("vouched", term, round))
-    if (isReply && reads.vouched(source, term, round)) proceed()
-    return
-  }
-  const { answers, index, question, term } = parseIndexMessage(text)
-  if (typeof question === "string") {
-    const respond = (committed: Index | undefined) => {
-      if (committed === undefined) return
-      reply(JSON.stringify({ answers: question, index: committed } satisfies IndexMessage))
-      announce(source, committed)
+export const serveReadIndex =
+  ({ announce, index: ownIndex, life: incarnation, mail, proceed, reads, server }: ReadIndexOptions) =>
+  (message: Letter): void => {
+    const { source, text, reply = (response) => mail.post(source, response) } = message
+    const match = confirmationPattern.exec(text)
+    if (match !== null) {
+      const [isReply, term, round] = [match[1] !== undefined, Number(match[2]), Number(match[3])]
+      if (!isReply && Vouches(server(), term)) reply(confirmationText("vouched", term, round))
+      if (isReply && reads.vouched(source, term, round)) proceed()
+      return
     }
-    const known = term === undefined ? undefined : reads.ticket(source, term)
-    if (known === undefined) ownIndex(respond)
-    else respond(known)
-  } else if (typeof answers === "string" && answers.startsWith(`${incarnation} `) && Number.isSafeInteger(index)) {
-    if (reads.told(Number(answers.slice(incarnation.length + 1)), index!)) proceed()
+    const { answers, index, question, term } = parseIndexMessage(text)
+    if (typeof question === "string") {
+      const respond = (committed: Index | undefined) => {
+        if (committed === undefined) return
+        reply(JSON.stringify({ answers: question, index: committed } satisfies IndexMessage))
+        announce(source, committed)
+      }
+      const known = term === undefined ? undefined : reads.ticket(source, term)
+      if (known === undefined) ownIndex(respond)
+      else respond(known)
+    } else if (typeof answers === "string" && answers.startsWith(`${incarnation} `) && Number.isSafeInteger(index)) {
+      if (reads.told(Number(answers.slice(incarnation.length + 1)), index!)) proceed()
+    }
   }
-}

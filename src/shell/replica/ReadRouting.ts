@@ -49,7 +49,11 @@ export const reading = <State>(
   const read: Readable<State, never, unknown>["read"] = (mode, look) =>
     Effect.suspend(() => {
       const olderMembers = mode === "stale" ? [] : older()
-      if (olderMembers.length > 0) return Effect.succeed({ type: "refused", reason: `the program of ${olderMembers.join(", ")} is older: only the log can be read` })
+      if (olderMembers.length > 0)
+        return Effect.succeed({
+          type: "refused",
+          reason: `the program of ${olderMembers.join(", ")} is older: only the log can be read`
+        })
       const { answer, wanted: pending } = lookFor(mode, (state: State, index) => look(state, index, elapsed(state)))
       begin(pending)
       return Deferred.await(answer)
@@ -75,7 +79,8 @@ export const reading = <State>(
   }
 
   if (mail !== undefined) {
-    const index = (callback: (index: Index | undefined) => void) => glance("linearizable", (_, index) => index, callback)
+    const index = (callback: (index: Index | undefined) => void) =>
+      glance("linearizable", (_, index) => index, callback)
     const handleMessage = serveReadIndex({ mail, life, server: () => steps.server, reads, proceed, index, announce })
     mail.listen((message) => {
       if (!isOver()) handleMessage(message)

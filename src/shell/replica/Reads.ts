@@ -35,7 +35,10 @@ export interface Looking<State, A> {
 export const lookFor = <State, A>(mode: ReadMode, read: (state: State, index: Index) => A): Looking<State, A> => {
   const answer = Deferred.makeUnsafe<Answer<A>>()
   const prepare = (response: Answer<A>): PreparedReply => () => Deferred.doneUnsafe(answer, Effect.succeed(response))
-  return { answer, wanted: { mode, see: (state, index) => prepare({ type: "replied", reply: read(state, index) }), refuse: prepare } }
+  return {
+    answer,
+    wanted: { mode, see: (state, index) => prepare({ type: "replied", reply: read(state, index) }), refuse: prepare }
+  }
 }
 
 export interface ReadsOptions<State> {
@@ -131,7 +134,7 @@ export class Reads<State> {
       if (steps.server.lastApplied === steps.server.commitIndex) this.#serve(read)
       else this.askFrom(steps.server.commitIndex, read)
     } else {
-      (this.#queued ??= { since: elapsed(), reads: [] }).reads.push(read)
+      ;(this.#queued ??= { since: elapsed(), reads: [] }).reads.push(read)
       return true
     }
     return false
@@ -193,9 +196,11 @@ export class Reads<State> {
    */
   proceed(isLast = false): void {
     const { steps } = this.#options
-    if (steps.leader === null || this.#isTimedOut(this.#inFlight ?? this.#queued)) steps.aside(...this.#redirectUnconfirmed())
+    if (steps.leader === null || this.#isTimedOut(this.#inFlight ?? this.#queued))
+      steps.aside(...this.#redirectUnconfirmed())
     this.#confirm()
-    this.gathers = !isLast && this.#inFlight === undefined && this.#queued !== undefined && this.#isGrowing(this.#queued)
+    this.gathers = !isLast && this.#inFlight === undefined && this.#queued !== undefined
+      && this.#isGrowing(this.#queued)
     if (this.#inFlight === undefined && this.#queued !== undefined && !this.gathers) {
       this.#begin(this.#queued)
       // A single server is a quorum by itself.
@@ -254,16 +259,24 @@ export class Reads<State> {
     this.#queued = undefined
     // Some reads may date from when this server was the leader.
     const reads = queued.reads.filter(({ mode }) => this.answers(mode))
-    if (reads.length < queued.reads.length) steps.aside(...queued.reads.filter((read) => !reads.includes(read)).map((read) => this.#redirect(read)))
+    if (reads.length < queued.reads.length)
+      steps.aside(...queued.reads.filter((read) => !reads.includes(read)).map((read) => this.#redirect(read)))
     if (reads.length === 0) return
     this.#inFlight = { ...queued, reads, round }
     this.#round = round.number
     this.#lastRoundSize = reads.length
     this.#lastQueueSize = 0
     const targets = readIndex === null ? [steps.leader!] : this.#confirmers.toAsk(server)
-    for (const to of targets) this.#outgoing.push({ asks: readIndex === null ? "index" : "vouch", to, term, round: this.#round })
+    for (const to of targets)
+      this.#outgoing.push({ asks: readIndex === null ? "index" : "vouch", to, term, round: this.#round })
     if (readIndex === null || targets.every((j) => this.#confirmers.has(j))) return
-    steps.take("HeartbeatTimeoutAction", HeartbeatTimeout(server, Math.max(elapsed(), server.round + 1)), [], undefined, targets)
+    steps.take(
+      "HeartbeatTimeoutAction",
+      HeartbeatTimeout(server, Math.max(elapsed(), server.round + 1)),
+      [],
+      undefined,
+      targets
+    )
   }
 
   #confirm(): void {

@@ -74,7 +74,9 @@ export interface OfMap {
 }
 
 /** A replica of the key-value store, from which clients are served. */
-export class Replica extends Context.Service<Replica, Replicated<Request, Reply, MapGauges> & OfMap>()("lockstep/shell/Replica") {
+export class Replica
+  extends Context.Service<Replica, Replicated<Request, Reply, MapGauges> & OfMap>()("lockstep/shell/Replica")
+{
   static readonly layer = (id: ServerId, configuration: Configuration) =>
     Layer.effect(Replica, replicate(mapMachine, id, configuration))
 }
@@ -90,7 +92,11 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
   machine: Machine<State, Request, Reply, Gauges>,
   id: ServerId,
   configuration: Configuration
-): Effect.Effect<Readable<State, Request, Reply, Gauges> & Kept<State>, StorageError, Scope.Scope | Storage | Transport> =>
+): Effect.Effect<
+  Readable<State, Request, Reply, Gauges> & Kept<State>,
+  StorageError,
+  Scope.Scope | Storage | Transport
+> =>
   Effect.gen(function*() {
     const { servers } = configuration
     const limits = yield* CurrentLimits
@@ -112,7 +118,8 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       ? initial
       : { ...initial, ...persisted, snapshot: persisted.snapshot ?? initial.snapshot }
     const number = yield* observer.resume(id, persisted?.sequence ?? 0)
-    const timers = keepTimers(configuration, clock, random, (timer, epoch) => Queue.offer(inbox, { type: "timer", timer, epoch }))
+    const timers = keepTimers(configuration, clock, random, (timer, epoch) =>
+      Queue.offer(inbox, { type: "timer", timer, epoch }))
     const requests = new Requests<Request, Reply>(clock, settings.maxBatchBytes, (request) =>
       machine.encode(request, 0, steps.state).length)
     const snapshots = new Snapshots(machine, configuration, server)
@@ -124,17 +131,30 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       number,
       machine,
       timers,
-      deposed: (leader) => changes.holds ? [] : requests.dismiss(leader)
+      deposed: (leader) =>
+        changes.holds ? [] : requests.dismiss(leader)
     })
-    const contact = new PeerContact(() => now(clock), 2 * peerTimeoutMs)
-    const changes = new Changes({ contact, steps, now: () => now(clock), patience: peerTimeoutMs })
-    const catchUp = new CatchUp(() => now(clock), 20 * peerTimeoutMs)
-    const otherLeader = (): ServerId | null => steps.leader === id ? null : steps.leader
+    const contact = new PeerContact(() =>
+      now(clock), 2 * peerTimeoutMs)
+    const changes = new Changes({
+      contact,
+      steps,
+      now: () =>
+        now(clock),
+      patience: peerTimeoutMs
+    })
+    const catchUp = new CatchUp(() =>
+      now(clock), 20 * peerTimeoutMs)
+    const otherLeader = (): ServerId | null =>
+      steps.leader === id ? null : steps.leader
     /** A reason tells the client that the request has had no effect. */
     const notTaken = (reason: string): Answer<never> => ({ type: "notLeader", leader: otherLeader(), reason })
-    const stalled = (): Answer<never> => notTaken(`the disk of ${id} is stalled`)
+    const stalled = (): Answer<never> =>
+      notTaken(`the disk of ${id} is stalled`)
     const onStall = Effect.sync(() => {
-      const untaken = requests.take().map((pending) => requests.answer(pending, { type: "notLeader", leader: otherLeader() }))
+      const untaken = requests.take().map((pending) =>
+        requests.answer(pending, { type: "notLeader", leader: otherLeader() })
+      )
       for (const reply of [...untaken, ...requests.dismiss(otherLeader()), ...reads.end(stalled())]) reply()
     })
     const disk = new DiskWatch({ id, clock, timeoutMs: 2 * peerTimeoutMs, onStall })
@@ -143,8 +163,27 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     const startedAt = now(clock)
     const elapsed = () => Math.max(1, Math.floor(10 * (now(clock) - startedAt)))
     const machineClock = new MachineClock(clock, machine, steps.state)
-    const reads: Reads<State> = new Reads({ steps, elapsed, patience: peerTimeoutMs, saved: () => lastIndex(writer.saved.log), asksLeader: transport.mail !== undefined })
-    const loop = new Loop({ clock: machineClock, elapsed, machine, steps, timers, requests, changes, contact, catchUp, reads, snapshots, admission })
+    const reads: Reads<State> = new Reads({
+      steps,
+      elapsed,
+      patience: peerTimeoutMs,
+      saved: () => lastIndex(writer.saved.log),
+      asksLeader: transport.mail !== undefined
+    })
+    const loop = new Loop({
+      clock: machineClock,
+      elapsed,
+      machine,
+      steps,
+      timers,
+      requests,
+      changes,
+      contact,
+      catchUp,
+      reads,
+      snapshots,
+      admission
+    })
     const activeConfiguration = new ActiveConfiguration()
 
     const log = (line: string) =>
@@ -154,9 +193,15 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     /** The leader that was logged last. */
     let loggedLeader: ServerId | null = null
 
-    const updatePeers = transport.goBy === undefined ? Effect.void : Effect.suspend(() =>
-      Effect.forEach(activeConfiguration.changed(steps.server), ({ committed, configuration, index, term }) =>
-        transport.goBy!(configuration, index, committed, term), { discard: true }))
+    const updatePeers = transport.goBy === undefined
+      ? Effect.void
+      : Effect.suspend(() =>
+        Effect.forEach(
+          activeConfiguration.changed(steps.server),
+          ({ committed, configuration, index, term }) => transport.goBy!(configuration, index, committed, term),
+          { discard: true }
+        )
+      )
 
     /** Passes the accumulated steps and replies to the writer. */
     const handOver = Effect.fnUntraced(function*() {
@@ -175,8 +220,11 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       if (work.steps.length > 0) yield* observer.taken(work.steps)
       yield* updatePeers
       // The leader has removed itself. A leader that has become a learner is still a member.
-      if (work.steps.some(({ action, step: { server } }) =>
-        action === "FinishChangeAction" && server.role !== "leader" && !server.members.includes(id))) {
+      if (
+        work.steps.some(({ action, step: { server } }) =>
+          action === "FinishChangeAction" && server.role !== "leader" && !server.members.includes(id)
+        )
+      ) {
         yield* Deferred.succeed(removed, undefined)
       }
       yield* writer.add(work)
@@ -226,10 +274,13 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     /** Replies to an event that came too late for the loop. */
     const refuse = (input: Input<Request, Reply>) => {
       if (input.type === "request") requests.tell(input.answer, { type: "notLeader", leader: steps.leader })()
-      if (input.type === "reconfigure" || input.type === "transfer") tell(input.answer, { type: "notLeader", leader: steps.leader })()
-      if (input.type === "snapshot") tell(input.answer, writer.saved.log.lastIncludedIndex)()
+      if (input.type === "reconfigure" || input.type === "transfer")
+        tell(input.answer, { type: "notLeader", leader: steps.leader })()
+      if (input.type === "snapshot")
+        tell(input.answer, writer.saved.log.lastIncludedIndex)()
       // Every step is on disk by now, unless the disk has failed.
-      if (input.type === "look" && !Deferred.isDoneUnsafe(failed)) input.look()()
+      if (input.type === "look" && !Deferred.isDoneUnsafe(failed))
+        input.look()()
     }
 
     /** Clearing the mailbox admits the events that waited for room, so this repeats until the mailbox stays empty. */
@@ -258,7 +309,9 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
     yield* supervise(snapshots.run({ stage }, (index, pieces) => Queue.offer(inbox, { type: "made", index, pieces })))
     const looping = yield* supervise(Effect.whileLoop({ while: () => !loop.stopped, body: () => turn, step: () => {} }))
     yield* supervise(transport.receive.pipe(
-      Effect.flatMap((parcels) => Queue.offerAll(inbox, parcels.map((parcel) => ({ type: "parcel" as const, parcel })))),
+      Effect.flatMap((parcels) =>
+        Queue.offerAll(inbox, parcels.map((parcel) => ({ type: "parcel" as const, parcel })))
+      ),
       Effect.forever
     ))
     yield* Effect.addFinalizer(() =>
@@ -302,7 +355,8 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       Effect.suspend(() =>
         loop.stopping || disk.isStalled || steps.server.role !== "leader"
           ? Effect.succeed<ChangeResult>({ type: "notLeader", leader: disk.isStalled ? otherLeader() : steps.leader })
-          : change)
+          : change
+      )
     /** The members whose version supports neither membership changes nor leadership transfer. */
     const older = () => transport.understood?.("members") ?? []
 
@@ -313,7 +367,8 @@ export const replicate = <State, Request, Reply, Gauges extends string>(
       gather,
       wake,
       isOver: () => loop.stopping,
-      unavailable: () => disk.isStalled ? stalled() : steps.isRestoring ? notTaken(`${id} is installing a snapshot`) : undefined,
+      unavailable: () =>
+        disk.isStalled ? stalled() : steps.isRestoring ? notTaken(`${id} is installing a snapshot`) : undefined,
       elapsed: (state) => machineClock.elapsed(state),
       older,
       mail: transport.mail,

@@ -12,7 +12,8 @@ import { now } from "../../wire/Timer.ts"
 /** A reply that is computed but not yet delivered. Calling the function delivers it. */
 export type PreparedReply = () => void
 
-export const tell = <A>(caller: Deferred.Deferred<A>, answer: A): PreparedReply => () => Deferred.doneUnsafe(caller, Effect.succeed(answer))
+export const tell = <A>(caller: Deferred.Deferred<A>, answer: A): PreparedReply => () =>
+  Deferred.doneUnsafe(caller, Effect.succeed(answer))
 
 /** A request and its waiting callers: one for the first attempt, and one for each retry. */
 export interface PendingRequest<Request, Reply> {
@@ -60,8 +61,10 @@ export class Requests<Request, Reply> {
 
   /** `sizeOf`: the estimated size of a request in the log, in bytes. */
   constructor(clock: Clock.Clock, maxBatchBytes: number, sizeOf: (request: Request) => number) {
-    this.patience = makeReplyTimeouts(clock, (caller, milliseconds) =>
-      Deferred.doneUnsafe(caller, Effect.succeed(silent(milliseconds))))
+    this.patience = makeReplyTimeouts(
+      clock,
+      (caller, milliseconds) => Deferred.doneUnsafe(caller, Effect.succeed(silent(milliseconds)))
+    )
     this.#maxBatchBytes = maxBatchBytes
     this.#sizeOf = sizeOf
     this.#clock = clock

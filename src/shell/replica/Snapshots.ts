@@ -42,7 +42,11 @@ export class Snapshots<State> {
   /** The callers that wait for that snapshot. */
   readonly #callers: Array<Deferred.Deferred<Index>> = []
 
-  constructor(machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">, configuration: Configuration, server: Server) {
+  constructor(
+    machine: Pick<Machine<State, never, unknown>, "piecesOf" | "size">,
+    configuration: Configuration,
+    server: Server
+  ) {
     this.#machine = machine
     this.#configuration = configuration
     this.#meter = new LogMeter(server.log)
@@ -58,9 +62,11 @@ export class Snapshots<State> {
     const { lastApplied, log, snapshot } = server
     if (snapshot !== this.#limit.snapshot) this.#limit = logLimits(this.#configuration, server)
     const size = this.logBytes(server)
-    if (snapshotIsDue(server, this.#limit.bytes, size)) return size >= this.#limit.postponed || !catchUp.isTransferring(server)
+    if (snapshotIsDue(server, this.#limit.bytes, size))
+      return size >= this.#limit.postponed || !catchUp.isTransferring(server)
     const { maxRaftStateBytes } = this.#configuration
-    return lastApplied > log.lastIncludedIndex && snapshotPays(maxRaftStateBytes, size, this.#machine.size?.bytes(state) ?? Infinity) && isAwaited(server)
+    return lastApplied > log.lastIncludedIndex
+      && snapshotPays(maxRaftStateBytes, size, this.#machine.size?.bytes(state) ?? Infinity) && isAwaited(server)
   }
 
   /**

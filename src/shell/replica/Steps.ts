@@ -138,7 +138,8 @@ export class Steps<State> {
     }
     if (server.snapshot !== before.snapshot && action !== "SnapshotAction") this.#install()
     for (const m of step.sends) {
-      if (m.type === "AppendEntriesRequest" && only?.includes(m.dest) !== false) this.#announced.set(m.dest, m.leaderCommit)
+      if (m.type === "AppendEntriesRequest" && only?.includes(m.dest) !== false)
+        this.#announced.set(m.dest, m.leaderCommit)
     }
     const deposed = wasLeader && server.role !== "leader" ? this.#options.deposed(this.#leader) : []
     const all = deposed.length === 0 ? answers : [...answers, ...deposed]

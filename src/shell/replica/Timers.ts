@@ -46,8 +46,13 @@ export const keepTimers = (
   onExpiry: (timer: TimerName, epoch: number) => Effect.Effect<unknown>
 ): Timers => {
   const timer = (name: TimerName): Timer =>
-    keepTimer(clock, (epoch, lateMs) =>
-      lateMs > maxLateMs && name !== "heartbeat" ? Effect.delay(onExpiry(name, epoch), catchingUp) : onExpiry(name, epoch))
+    keepTimer(
+      clock,
+      (epoch, lateMs) =>
+        lateMs > maxLateMs && name !== "heartbeat"
+          ? Effect.delay(onExpiry(name, epoch), catchingUp)
+          : onExpiry(name, epoch)
+    )
   const timers: Record<TimerName, Timer> = {
     election: timer("election"),
     heartbeat: timer("heartbeat"),

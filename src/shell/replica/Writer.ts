@@ -53,13 +53,14 @@ const groupCommit = (before: Persistent, steps: ReadonlyArray<PendingStep>): Gro
       if (effect.type === "send") {
         const { parcels } = saved === before ? atOnce : afterwards
         position++
-        if (taken.only?.includes(effect.message.dest) ?? true) parcels.push({ number, position, message: effect.message })
+        if (taken.only?.includes(effect.message.dest) ?? true)
+          parcels.push({ number, position, message: effect.message })
       } else if (!samePersistent(saved, effect.state)) {
         saved = effect.state
         sequence = number
       }
     }
-    (saved === before ? atOnce : afterwards).steps.push(taken)
+    ;(saved === before ? atOnce : afterwards).steps.push(taken)
   }
   return { atOnce, record: recordBetween(before, saved, sequence), saved, afterwards }
 }
@@ -69,7 +70,9 @@ const groupCommit = (before: Persistent, steps: ReadonlyArray<PendingStep>): Gro
  */
 const bytesOf = ({ log, snapshot }: StorageRecord, saved: Persistent, steps: ReadonlyArray<PendingStep>): number => {
   if (snapshot === undefined) return log.append.reduce((bytes, entry) => bytes + Size(entry), 0)
-  const isStaged = steps.some(({ action, step }) => action === "SnapshotAction" && step.server.snapshot === saved.snapshot)
+  const isStaged = steps.some(({ action, step }) =>
+    action === "SnapshotAction" && step.server.snapshot === saved.snapshot
+  )
   return logSize(saved.log) + (isStaged ? 0 : snapshotSize(snapshot))
 }
 
@@ -92,7 +95,13 @@ export class Writer {
   readonly #probes = new ProbeThrottle()
   #isSaving = false
 
-  constructor(saved: Persistent, storage: Storage["Service"], transport: Transport["Service"], observer: Watching, disk: DiskWatch) {
+  constructor(
+    saved: Persistent,
+    storage: Storage["Service"],
+    transport: Transport["Service"],
+    observer: Watching,
+    disk: DiskWatch
+  ) {
     this.#disk = disk
     this.#saved = saved
     this.#storage = storage
@@ -118,7 +127,9 @@ export class Writer {
     this.#work.openUnsafe()
     const heartbeat = steps.findLast(({ action, only }) => action === "HeartbeatTimeoutAction" && only === undefined)
     // Repeated heartbeats would keep a leader in office that can commit nothing.
-    const resent = heartbeat === undefined || this.#disk.isStalled ? [] : this.#heartbeats.again(heartbeat.step.server, this.#isSaving)
+    const resent = heartbeat === undefined || this.#disk.isStalled
+      ? []
+      : this.#heartbeats.again(heartbeat.step.server, this.#isSaving)
     return resent.length === 0 ? this.#room.await : Effect.andThen(this.#transport.send(resent), this.#room.await)
   }
 
@@ -168,8 +179,12 @@ export class Writer {
   readonly #emit = Effect.fnUntraced({ self: this }, function*({ parcels, steps }: Output) {
     if (steps.length > 0) yield* this.#observer.durable(steps)
     // The write that hangs may be a snapshot's, which does not hold up the writer.
-    const outgoing = this.#disk.isStalled ? [] : this.#probes.leave(parcels, (step) =>
-      steps.some(({ action, number }) => number === step && action === "HeartbeatTimeoutAction"))
+    const outgoing = this.#disk.isStalled
+      ? []
+      : this.#probes.leave(
+        parcels,
+        (step) => steps.some(({ action, number }) => number === step && action === "HeartbeatTimeoutAction")
+      )
     this.count.sent += outgoing.length
     this.#heartbeats.leave(outgoing)
     if (outgoing.length > 0) yield* this.#transport.send(outgoing)

@@ -99,16 +99,20 @@ export const bitCommands: Readonly<Record<string, Command>> = {
     keys: [2, -1, 1],
     arity: -4,
     writes: true,
-    summary: `BITOP ${Object.keys(operations).join("|")} key from ...: gives a key what comes of others' bits; its length.`,
+    summary: `BITOP ${
+      Object.keys(operations).join("|")
+    } key from ...: gives a key what comes of others' bits; its length.`,
     does: ([, word, key, ...from], view, limits) => {
       const name = word!.toUpperCase()
       const operation = Object.hasOwn(operations, name) ? operations[name]! : undefined
       if (operation === undefined) return syntaxError
       if (name === "NOT" && from.length > 1) return error("ERR BITOP NOT must be called with a single source key.")
-      if (from.length < operation.values) return error(`ERR BITOP ${name} must be called with at least two source keys.`)
+      if (from.length < operation.values)
+        return error(`ERR BITOP ${name} must be called with at least two source keys.`)
       const values = from.map((each) => view.get(each) ?? "")
       const { reply: most } = limitsFor(limits)
-      if (values.reduce((sum, { length }) => sum + length, 0) > most) return error(`ERR BITOP sources of more than ${most} bytes`)
+      if (values.reduce((sum, { length }) => sum + length, 0) > most)
+        return error(`ERR BITOP sources of more than ${most} bytes`)
       const result = combined(operation.byte, values)
       view.set(key!, result === "" ? null : result)
       return integer(result.length)
@@ -118,7 +122,8 @@ export const bitCommands: Readonly<Record<string, Command>> = {
   BITCOUNT: onKeys({
     ...singleKey,
     arity: -2,
-    summary: "BITCOUNT key [first last [BYTE | BIT]]: how many bits are set, from one byte or bit to another; negative: from the end.",
+    summary:
+      "BITCOUNT key [first last [BYTE | BIT]]: how many bits are set, from one byte or bit to another; negative: from the end.",
     does: (words, view) => {
       const [, key, first = "0", last = "-1", unit = "BYTE"] = words
       const [from, to] = [numberIn(first), numberIn(last)]

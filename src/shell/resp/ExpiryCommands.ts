@@ -32,13 +32,18 @@ const conditions: Readonly<Record<string, (left: number | null, ttl: number) => 
 const wrongConditions = (names: ReadonlyArray<string>): RespValue | undefined => {
   const unknown = names.find((name) => !Object.hasOwn(conditions, name))
   if (unknown !== undefined) return error(`ERR Unsupported option ${unknown}`)
-  if (names.includes("NX") && names.some((name) => name !== "NX")) return error("ERR NX and XX, GT or LT options at the same time are not compatible")
-  return names.includes("GT") && names.includes("LT") ? error("ERR GT and LT options at the same time are not compatible") : undefined
+  if (names.includes("NX") && names.some((name) => name !== "NX"))
+    return error("ERR NX and XX, GT or LT options at the same time are not compatible")
+  return names.includes("GT") && names.includes("LT")
+    ? error("ERR GT and LT options at the same time are not compatible")
+    : undefined
 }
 
 const expire = (name: string, unit: Unit, summary: string): Command => {
   /** Parses the TTL and the conditions, or returns an error reply. */
-  const read = ([, , word, ...options]: ReadonlyArray<Bytes>): { readonly ttl: number; readonly names: ReadonlyArray<string> } | RespValue => {
+  const read = (
+    [, , word, ...options]: ReadonlyArray<Bytes>
+  ): { readonly ttl: number; readonly names: ReadonlyArray<string> } | RespValue => {
     const names = options.map((option) => option.toUpperCase())
     const ttl = wrongConditions(names) ?? parseTtlMs(unit, word!, name)
     return typeof ttl === "number" ? { ttl, names } : ttl
@@ -64,8 +69,11 @@ const expire = (name: string, unit: Unit, summary: string): Command => {
       if ("type" in asked) return asked
       const { ttl, names } = asked
       const key = words[1]!
-      if (names.length > 0) return alone(server.turns.take({ keys: [key], weight: 0, run: (view) => does(words, view, server.limits) }))
-      const operation = ttl > 0 ? { op: "swap", from: [], to: [], lives: [[key, ttl]] } as const : { op: "delete", key } as const
+      if (names.length > 0)
+        return alone(server.turns.take({ keys: [key], weight: 0, run: (view) => does(words, view, server.limits) }))
+      const operation = ttl > 0
+        ? { op: "swap", from: [], to: [], lives: [[key, ttl]] } as const
+        : { op: "delete", key } as const
       return alone(Effect.map(server.gateway.execute(operation) as Effect.Effect<boolean, Refusal>, yesOrNo))
     }
   })
@@ -87,14 +95,21 @@ const telling = (summary: string, tell: (milliseconds: number) => number): Comma
 const inSeconds = (milliseconds: number): number => Math.floor((milliseconds + 500) / 1000)
 
 export const expiryCommands: Readonly<Record<string, Command>> = {
-  EXPIRE: expire("expire", units.EX, "EXPIRE key seconds [NX | XX | GT | LT]: a key lasts so long from now on; 1, or 0 when it is absent or has another end."),
+  EXPIRE: expire(
+    "expire",
+    units.EX,
+    "EXPIRE key seconds [NX | XX | GT | LT]: a key lasts so long from now on; 1, or 0 when it is absent or has another end."
+  ),
   PEXPIRE: expire("pexpire", units.PX, "The same in milliseconds."),
   EXPIREAT: expire("expireat", units.EXAT, "The same until a moment, in seconds since 1970."),
   PEXPIREAT: expire("pexpireat", units.PXAT, "The same in milliseconds."),
 
   TTL: telling("How many seconds a key has left; -1: it lasts for ever, -2: it is absent.", inSeconds),
   PTTL: telling("The same in milliseconds.", (left) => left),
-  EXPIRETIME: telling("When a key ends, in seconds since 1970; -1: it lasts for ever, -2: it is absent.", (left) => inSeconds(Date.now() + left)),
+  EXPIRETIME: telling(
+    "When a key ends, in seconds since 1970; -1: it lasts for ever, -2: it is absent.",
+    (left) => inSeconds(Date.now() + left)
+  ),
   PEXPIRETIME: telling("The same in milliseconds.", (left) => Date.now() + left),
 
   PERSIST: onKeys({
@@ -130,7 +145,8 @@ export const expiryCommands: Readonly<Record<string, Command>> = {
     ...singleKey,
     arity: -2,
     writes: true,
-    summary: "GETEX key [EX seconds | PX milliseconds | EXAT moment | PXAT moment | PERSIST]: the value, which lasts so long from now on.",
+    summary:
+      "GETEX key [EX seconds | PX milliseconds | EXAT moment | PXAT moment | PERSIST]: the value, which lasts so long from now on.",
     does: ([, key, option, word, ...more], view) => {
       const value = view.get(key!)
       if (option !== undefined) {

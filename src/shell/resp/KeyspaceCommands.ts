@@ -16,28 +16,39 @@ import { array, bulk, type Bytes, error, integer, nil, readInteger, type RespVal
 const retryDelayMs = 20
 
 /** Reads a snapshot of the whole store. Requires `front.map`. */
-const readWholeStore = Effect.fnUntraced(function*({ commandTimeout, front, gateway, now }: Surroundings): Effect.fn.Return<WholeMap, Refusal> {
-  const deadline = now() + commandTimeout
-  for (let hasEntry = false, left; (left = deadline - now()) > 0;) {
-    const answer = yield* patiently(front.map!, left)
-    if (answer.type !== "replied") yield* Effect.sleep(Math.min(retryDelayMs, left))
-    // T5: one entry removes the overdue keys. Keys that are due after it existed at some point during this command.
-    else if (hasEntry || (answer.reply.ends?.least ?? Infinity) >= answer.reply.time) return answer.reply
-    else {
-      yield* Effect.mapError(gateway.execute({ op: "get", key: "" }, Math.max(1, deadline - now())), asNotDone)
-      hasEntry = true
+const readWholeStore = Effect.fnUntraced(
+  function*({ commandTimeout, front, gateway, now }: Surroundings): Effect.fn.Return<WholeMap, Refusal> {
+    const deadline = now() + commandTimeout
+    for (let hasEntry = false, left; (left = deadline - now()) > 0;) {
+      const answer = yield* patiently(front.map!, left)
+      if (answer.type !== "replied") yield* Effect.sleep(Math.min(retryDelayMs, left))
+      // T5: one entry removes the overdue keys. Keys that are due after it existed at some point during this command.
+      else if (hasEntry || (answer.reply.ends?.least ?? Infinity) >= answer.reply.time) return answer.reply
+      else {
+        yield* Effect.mapError(gateway.execute({ op: "get", key: "" }, Math.max(1, deadline - now())), asNotDone)
+        hasEntry = true
+      }
     }
+    return yield* Effect.fail<Refusal>({ _tag: "Unavailable", message: "no leader was reached in time" })
   }
-  return yield* Effect.fail<Refusal>({ _tag: "Unavailable", message: "no leader was reached in time" })
-})
+)
 
 type PendingReply = Effect.Effect<RespValue, Refusal> | RespValue
 
-const asEffect = (reply: PendingReply): Effect.Effect<RespValue, Refusal> => Effect.isEffect(reply) ? reply : Effect.succeed(reply)
+const asEffect = (reply: PendingReply): Effect.Effect<RespValue, Refusal> =>
+  Effect.isEffect(reply) ? reply : Effect.succeed(reply)
 
 /** Computes a reply from a snapshot of the whole store or, in a sharded cluster, with `sharded`. */
-const onKeyspace = (server: Surroundings, make: (map: WholeMap) => PendingReply, sharded: () => Effect.Effect<RespValue, Refusal>): Later =>
-  alone(server.front.map === undefined ? Effect.suspend(sharded) : Effect.flatMap(readWholeStore(server), (map) => asEffect(make(map))))
+const onKeyspace = (
+  server: Surroundings,
+  make: (map: WholeMap) => PendingReply,
+  sharded: () => Effect.Effect<RespValue, Refusal>
+): Later =>
+  alone(
+    server.front.map === undefined
+      ? Effect.suspend(sharded)
+      : Effect.flatMap(readWholeStore(server), (map) => asEffect(make(map)))
+  )
 
 /** The number of keys that are visited before the fiber yields, and the maximum for one SCAN. */
 const keysPerSlice = 10_000
@@ -100,8 +111,13 @@ const batchesOf = (keys: Iterable<Bytes>, maxBytes: number): ReadonlyArray<Reado
   return batches
 }
 
-const removeAll = (batches: ReadonlyArray<ReadonlyArray<Bytes>>, { gateway }: Surroundings): Effect.Effect<void, Refusal> =>
-  Effect.forEach(batches, (batch) => gateway.execute({ op: "swap", from: [], to: batch.map((key) => [key, null]) }), { discard: true })
+const removeAll = (
+  batches: ReadonlyArray<ReadonlyArray<Bytes>>,
+  { gateway }: Surroundings
+): Effect.Effect<void, Refusal> =>
+  Effect.forEach(batches, (batch) => gateway.execute({ op: "swap", from: [], to: batch.map((key) => [key, null]) }), {
+    discard: true
+  })
 
 const flush = (summary: string): Command => ({
   arity: -1,
@@ -112,7 +128,10 @@ const flush = (summary: string): Command => ({
   run: ([, mode = "SYNC", ...more], _, server) => {
     if (!/^a?sync$/i.test(mode) || more.length > 0) return syntaxError
     // When one batch fails, earlier batches may already be deleted.
-    const inDoubt = Effect.mapError(({ message }: Refusal): Refusal => ({ _tag: "OutcomeUnknown", message: `some of the keys may be deleted: ${message}` }))
+    const inDoubt = Effect.mapError(({ message }: Refusal): Refusal => ({
+      _tag: "OutcomeUnknown",
+      message: `some of the keys may be deleted: ${message}`
+    }))
     const maxBytes = Math.min(maxDeleteBatch.bytes, server.limits.value)
     return onKeyspace(server, ({ data }) => {
       const batches = batchesOf(Array.from(Table.walk(data), ([key]) => key), maxBytes)
@@ -125,7 +144,8 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
   DBSIZE: {
     arity: 1,
     summary: "How many keys there are.",
-    run: (_, __, server) => onKeyspace(server, ({ data }) => integer(data.size), () => Effect.map(sizeSharded(server), integer))
+    run: (_, __, server) =>
+      onKeyspace(server, ({ data }) => integer(data.size), () => Effect.map(sizeSharded(server), integer))
   },
 
   FLUSHDB: flush("FLUSHDB [ASYNC | SYNC]: deletes all keys that are there."),
@@ -138,25 +158,32 @@ export const keyspaceCommands: Readonly<Record<string, Command>> = {
       onKeyspace(server, ({ data }) => matchingKeys(data, pattern!), () => {
         const isWanted = fits(pattern!)
         const found: Array<RespValue> = []
-        const take = (keys: ReadonlyArray<Bytes>) => Effect.sync(() => void found.push(...keys.filter(isWanted).map(bulk)))
+        const take = (keys: ReadonlyArray<Bytes>) =>
+          Effect.sync(() => void found.push(...keys.filter(isWanted).map(bulk)))
         return Effect.as(eachPart(server, take), array(found))
       })
   },
 
   SCAN: {
     arity: -2,
-    summary: "SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]: some of the keys, and the cursor for the next ones, 0 at the end.",
+    summary:
+      "SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]: some of the keys, and the cursor for the next ones, 0 at the end.",
     run: ([, word, ...words], _, server) => {
       const cursor = readInteger(word!)
       // The cursor is the position of the next key. A position depends on the key alone, so a scan returns every key
       // that exists throughout, and no key twice.
-      if (cursor === undefined || cursor < 0 || cursor >= (server.front.shards ?? 1) * 2 ** 32) return error("ERR invalid cursor")
+      if (cursor === undefined || cursor < 0 || cursor >= (server.front.shards ?? 1) * 2 ** 32)
+        return error("ERR invalid cursor")
       const options = scanOptions(words)
       if ("type" in options) return options
-      return onKeyspace(server, ({ data }) => {
-        const { keys, next } = Table.keysFrom(data, cursor, options.count)
-        return scanReply(next ?? 0, keys, options)
-      }, () => Effect.map(scanSharded(server, cursor, options.count), ({ keys, next }) => scanReply(next, keys, options)))
+      return onKeyspace(
+        server,
+        ({ data }) => {
+          const { keys, next } = Table.keysFrom(data, cursor, options.count)
+          return scanReply(next ?? 0, keys, options)
+        },
+        () => Effect.map(scanSharded(server, cursor, options.count), ({ keys, next }) => scanReply(next, keys, options))
+      )
     }
   },
 

@@ -29,7 +29,13 @@ class ScriptError extends Error {
 }
 
 /** Runs the script on a view of the store: returns its reply and records its writes. */
-export const runLibraryScript = (script: LibraryScript, view: View, limits: Limits, key: Bytes, args: ReadonlyArray<Bytes>): RespValue => {
+export const runLibraryScript = (
+  script: LibraryScript,
+  view: View,
+  limits: Limits,
+  key: Bytes,
+  args: ReadonlyArray<Bytes>
+): RespValue => {
   const call: Call = (...words) => {
     const answer = commands[words[0]!]!.does!(words, view, limits)
     if (answer.type === "error") throw new ScriptError(answer)
@@ -43,7 +49,8 @@ export const runLibraryScript = (script: LibraryScript, view: View, limits: Limi
   }
 }
 
-const numberOf = (answer: RespValue): number => answer.type === "integer" || answer.type === "long" ? Number(answer.value) : NaN
+const numberOf = (answer: RespValue): number =>
+  answer.type === "integer" || answer.type === "long" ? Number(answer.value) : NaN
 
 /** A script's numeric argument. Lua also accepts other notations, which are refused here. */
 const integerIn = (word: Bytes, least = -Infinity): number => {
@@ -98,9 +105,18 @@ const extend: LibraryScript = {
 /** The known scripts, by fingerprint. */
 export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string, LibraryScript>([
   ["929af6b5d6bbcaa6809b36652641093dcda56a38", consume],
-  ["25c3c60e3952eebe3191872eb4e947642502c4e0", { arguments: 1, does: (call, key, ttlMs) => hit(call, key, ttlMs!, false) }],
-  ["c508b6f02c30c4b2b22146bdf4eb2bd49ec04691", { arguments: 2, does: (call, key, reset, ttlMs) => hit(call, key, ttlMs!, reset === "1") }],
-  ["ac9716023b63afc9e096020120083f27bf028f6e", { arguments: 0, does: (call, key) => array([call("GET", key), call("PTTL", key)]) }],
+  ["25c3c60e3952eebe3191872eb4e947642502c4e0", {
+    arguments: 1,
+    does: (call, key, ttlMs) => hit(call, key, ttlMs!, false)
+  }],
+  ["c508b6f02c30c4b2b22146bdf4eb2bd49ec04691", {
+    arguments: 2,
+    does: (call, key, reset, ttlMs) => hit(call, key, ttlMs!, reset === "1")
+  }],
+  ["ac9716023b63afc9e096020120083f27bf028f6e", {
+    arguments: 0,
+    does: (call, key) => array([call("GET", key), call("PTTL", key)])
+  }],
   // limits (PyPI): a fixed window.
   ["401a7cf754c29da17850c13a3ae3908cc09dfea0", {
     arguments: 2,
@@ -111,17 +127,28 @@ export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string
     }
   }],
   // The documentation of go-redis: increments a key only if it exists.
-  ["350853a41e3940b47f29a6d14b7e3792dd506b6e", { arguments: 1, does: (call, key, by) => call("GET", key).type === "null" ? nil : call("INCRBY", key, by!) }],
+  ["350853a41e3940b47f29a6d14b7e3792dd506b6e", {
+    arguments: 1,
+    does: (call, key, by) => call("GET", key).type === "null" ? nil : call("INCRBY", key, by!)
+  }],
   ["dd83194a6cb2db0fcb18a15891cadafcc3653a9e", extend],
   // redsync: releases a lock, and distinguishes an expired lock from another owner's; extends or reacquires a lock.
-  ["d4c2f7344baa4e058328158f12738c9f9d895a11", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("DEL", key) : integer(numberOf(call("EXISTS", key)) - 1) }],
+  ["d4c2f7344baa4e058328158f12738c9f9d895a11", {
+    arguments: 1,
+    does: (call, key, token) => holds(call, key, token!) ? call("DEL", key) : integer(numberOf(call("EXISTS", key)) - 1)
+  }],
   ["3fbda6690336b23d5563b916310efc5925882de2", {
     arguments: 2,
     does: (call, key, token, ttlMs) =>
-      holds(call, key, token!) ? call("PEXPIRE", key, ttlMs!) : integer(call("SET", key, token!, "PX", ttlMs!, "NX").type === "null" ? 0 : 1)
+      holds(call, key, token!)
+        ? call("PEXPIRE", key, ttlMs!)
+        : integer(call("SET", key, token!, "PX", ttlMs!, "NX").type === "null" ? 0 : 1)
   }],
   // redislock: returns a lock's TTL; acquires a lock that is free, or whose token has the caller's prefix.
-  ["d4756acb785b4f73e29400ce367850ca539f3a10", { arguments: 1, does: (call, key, token) => holds(call, key, token!) ? call("PTTL", key) : integer(-3) }],
+  ["d4756acb785b4f73e29400ce367850ca539f3a10", {
+    arguments: 1,
+    does: (call, key, token) => holds(call, key, token!) ? call("PTTL", key) : integer(-3)
+  }],
   ["12f495b3bae41c50bb1396875e343b985aa9c1dc", {
     arguments: 3,
     does: (call, key, token, length, ttlMs) => {
@@ -129,7 +156,9 @@ export const libraryScripts: ReadonlyMap<string, LibraryScript> = new Map<string
       if (taken.type !== "null") return taken
       const prefix = integerIn(length!, 0)
       const begins = call("GETRANGE", key, "0", `${prefix - 1}`)
-      return begins.type === "bulk" && begins.value === token!.slice(0, prefix) ? call("SET", key, token!, "PX", ttlMs!) : nil
+      return begins.type === "bulk" && begins.value === token!.slice(0, prefix)
+        ? call("SET", key, token!, "PX", ttlMs!)
+        : nil
     }
   }]
 ])

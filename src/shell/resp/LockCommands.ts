@@ -24,7 +24,8 @@ export const lockCommands: Readonly<Record<string, Command>> = {
     keys: [1, 1, 1],
     arity: 4,
     writes: true,
-    summary: "LOCKSTEP.LOCK key owner milliseconds: takes a lock, or keeps it for so long; its token, or null while somebody else has it.",
+    summary:
+      "LOCKSTEP.LOCK key owner milliseconds: takes a lock, or keeps it for so long; its token, or null while somebody else has it.",
     does: ([, key, owner, word], view, limits) => {
       const [name, ttlMs] = [key!, parsePositiveTtlMs(units.PX, word!, "lockstep.lock")]
       if (typeof ttlMs !== "number") return ttlMs

@@ -12,7 +12,8 @@ import type { View } from "./TransactionView.ts"
 
 const notInteger = error("ERR value is not an integer or out of range")
 
-const integerReply = (n: bigint): RespValue => Number.isSafeInteger(Number(n)) ? integer(Number(n)) : { type: "long", value: n }
+const integerReply = (n: bigint): RespValue =>
+  Number.isSafeInteger(Number(n)) ? integer(Number(n)) : { type: "long", value: n }
 
 const add = (view: View, key: Bytes, by: bigint | null): RespValue => {
   const before = numberIn(view.get(key))

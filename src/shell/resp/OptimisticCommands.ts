@@ -55,7 +55,10 @@ const maxBatch = { weight: 2 ** 20, jobs: 1024 }
 /** The longest pause after a reservation has not helped, in milliseconds. */
 const maxPauseMs = 8
 
-const tooManyConflicts: Refusal = { _tag: "Unavailable", message: "others change the key all the time; nothing was stored" }
+const tooManyConflicts: Refusal = {
+  _tag: "Unavailable",
+  message: "others change the key all the time; nothing was stored"
+}
 
 const repliesOf = (jobs: ReadonlyArray<Job>, view: View): ReadonlyArray<RespValue> | LimitExceeded => {
   try {
@@ -116,7 +119,9 @@ export class OptimisticCommands {
     const blockedKeys = new Set<Bytes>()
     let weight = 0
     const rest = this.#queue.filter((queued) => {
-      const joins = jobs.length === 0 || (queued.keys.some((key) => keys.has(key)) && weight + queued.weight <= maxBatch.weight && jobs.length < maxBatch.jobs)
+      const joins = jobs.length === 0
+        || (queued.keys.some((key) => keys.has(key)) && weight + queued.weight <= maxBatch.weight
+          && jobs.length < maxBatch.jobs)
       const isFree = queued.keys.every((key) => !this.#busyKeys.has(key) && !blockedKeys.has(key))
       if (!joins || !isFree) {
         for (const key of queued.keys) blockedKeys.add(key)
@@ -135,7 +140,9 @@ export class OptimisticCommands {
   #runBatch(jobs: ReadonlyArray<QueuedJob>): Effect.Effect<void> {
     const end = (exit: Exit.Exit<ReadonlyArray<Outcome>>) => {
       for (const { keys } of jobs) for (const key of keys) this.#busyKeys.delete(key)
-      const completions = jobs.map(({ answer }, n) => Deferred.done(answer, Exit.isSuccess(exit) ? exit.value[n]! : Exit.failCause(exit.cause)))
+      const completions = jobs.map(({ answer }, n) =>
+        Deferred.done(answer, Exit.isSuccess(exit) ? exit.value[n]! : Exit.failCause(exit.cause))
+      )
       return Effect.andThen(Effect.all(completions, { discard: true }), this.#startBatches)
     }
     return Effect.ignoreCause(Effect.onExit(this.#outcomes(jobs), end))
@@ -153,19 +160,24 @@ export class OptimisticCommands {
     })
   }
 
-  readonly #attempts = Effect.fnUntraced(function*(this: OptimisticCommands, jobs: ReadonlyArray<QueuedJob>): Effect.fn.Return<ReadonlyArray<RespValue>, Refusal> {
-    const { gateway, now } = this.#options
-    const deadline = Math.min(...jobs.map((job) => job.deadline))
-    const tryBy = (access: KeyAccess): Effect.Effect<AttemptResult, Refusal> => this.#try(jobs, access, deadline)
-    let tried = yield* tryBy(gateway)
-    for (let rounds = 0; "contended" in tried; rounds++) {
-      // The pause is random: without reservations, as under an older leader, a server whose attempts take equally long
-      // would conflict every time.
-      if (rounds > 0) yield* Effect.sleep((yield* Random.next) * maxPauseMs)
-      tried = yield* gateway.reserve?.(tried.contended, deadline - now(), tryBy) ?? tryBy(gateway)
+  readonly #attempts = Effect.fnUntraced(
+    function*(
+      this: OptimisticCommands,
+      jobs: ReadonlyArray<QueuedJob>
+    ): Effect.fn.Return<ReadonlyArray<RespValue>, Refusal> {
+      const { gateway, now } = this.#options
+      const deadline = Math.min(...jobs.map((job) => job.deadline))
+      const tryBy = (access: KeyAccess): Effect.Effect<AttemptResult, Refusal> => this.#try(jobs, access, deadline)
+      let tried = yield* tryBy(gateway)
+      for (let rounds = 0; "contended" in tried; rounds++) {
+        // The pause is random: without reservations, as under an older leader, a server whose attempts take equally long
+        // would conflict every time.
+        if (rounds > 0) yield* Effect.sleep((yield* Random.next) * maxPauseMs)
+        tried = yield* gateway.reserve?.(tried.contended, deadline - now(), tryBy) ?? tryBy(gateway)
+      }
+      return tried
     }
-    return tried
-  }).bind(this)
+  ).bind(this)
 
   readonly #try = Effect.fnUntraced(function*(
     this: OptimisticCommands,
@@ -195,8 +207,12 @@ export class OptimisticCommands {
       const { older, operation } = view
       if (operation === undefined) return replies
       const changed = gateway.execute(operation, left)
-      const done = operation.op !== "swap" || older === undefined ? changed : Effect.catch(changed, (refusal) =>
-        isVersionRefusal(refusal) && deadline > now() ? gateway.execute(older, deadline - now()) : Effect.fail(refusal))
+      const done = operation.op !== "swap" || older === undefined
+        ? changed
+        : Effect.catch(changed, (refusal) =>
+          isVersionRefusal(refusal) && deadline > now()
+            ? gateway.execute(older, deadline - now())
+            : Effect.fail(refusal))
       if ((yield* done) !== false) return replies
       if (shouldReserve(++conflicts, now() - began)) return { contended: keysOf(operation) }
       seen = new Map()

@@ -4,8 +4,22 @@ import { Histogram } from "../Histogram.ts"
 
 /** The first words of error replies. The list is fixed, so that each series exists before its first error. */
 const errorKinds: ReadonlyArray<string> = [
-  "BUSY", "CROSSSLOT", "ERR", "EXECABORT", "NOPERM", "NOPROTO", "NOSCRIPT", "NOTLEADER", "OOM", "SESSIONEXPIRED",
-  "SHARDED", "STALE", "TAGGED", "UNKNOWN", "WRONGGROUP", "other"
+  "BUSY",
+  "CROSSSLOT",
+  "ERR",
+  "EXECABORT",
+  "NOPERM",
+  "NOPROTO",
+  "NOSCRIPT",
+  "NOTLEADER",
+  "OOM",
+  "SESSIONEXPIRED",
+  "SHARDED",
+  "STALE",
+  "TAGGED",
+  "UNKNOWN",
+  "WRONGGROUP",
+  "other"
 ]
 
 export class RequestMetrics {

@@ -20,7 +20,12 @@ interface LockScript {
   /** The number of keys; any number if absent. */
   readonly keys?: 1
   readonly arguments: number
-  readonly run: (keys: ReadonlyArray<Bytes>, token: Bytes, server: Surroundings, ttl: number) => Effect.Effect<number, Refusal>
+  readonly run: (
+    keys: ReadonlyArray<Bytes>,
+    token: Bytes,
+    server: Surroundings,
+    ttl: number
+  ) => Effect.Effect<number, Refusal>
 }
 
 const release: LockScript = {
@@ -33,28 +38,48 @@ const release: LockScript = {
  * Sets the keys to the token with this TTL, if all of them have the value `from` (null: all are absent). Returns the
  * number of keys, or 0.
  */
-const setWithTtl = (keys: ReadonlyArray<Bytes>, from: Bytes | null, token: Bytes, ttl: number, { gateway }: Surroundings): Effect.Effect<number, Refusal> => {
+const setWithTtl = (
+  keys: ReadonlyArray<Bytes>,
+  from: Bytes | null,
+  token: Bytes,
+  ttl: number,
+  { gateway }: Surroundings
+): Effect.Effect<number, Refusal> => {
   const pairsWith = (value: Bytes | null) => keys.map((key) => [key, value] as const)
-  const operation = { op: "swap", from: pairsWith(from), to: from === token ? [] : pairsWith(token), lives: keys.map((key) => [key, ttl] as const) } as const
+  const operation = {
+    op: "swap",
+    from: pairsWith(from),
+    to: from === token ? [] : pairsWith(token),
+    lives: keys.map((key) => [key, ttl] as const)
+  } as const
   return Effect.map(gateway.execute(operation), (done) => done === true ? keys.length : 0)
 }
 
-const acquireAll: LockScript = { arguments: 2, run: (keys, token, server, ttl) => setWithTtl(keys, null, token, ttl, server) }
-const renewAll: LockScript = { arguments: 2, run: (keys, token, server, ttl) => setWithTtl(keys, token, token, ttl, server) }
+const acquireAll: LockScript = {
+  arguments: 2,
+  run: (keys, token, server, ttl) => setWithTtl(keys, null, token, ttl, server)
+}
+const renewAll: LockScript = {
+  arguments: 2,
+  run: (keys, token, server, ttl) => setWithTtl(keys, token, token, ttl, server)
+}
 const renew: LockScript = { ...renewAll, keys: 1 }
 
 const releaseAll: LockScript = {
   arguments: 1,
   run: (keys, token, { turns }) =>
-    Effect.map(turns.take({
-      keys: [...new Set(keys)],
-      weight: 0,
-      run: (view) => {
-        const own = keys.filter((key) => view.get(key) === token)
-        for (const key of own) view.set(key, null)
-        return integer(own.length)
-      }
-    }), (answer) => (answer as { readonly value: number }).value)
+    Effect.map(
+      turns.take({
+        keys: [...new Set(keys)],
+        weight: 0,
+        run: (view) => {
+          const own = keys.filter((key) => view.get(key) === token)
+          for (const key of own) view.set(key, null)
+          return integer(own.length)
+        }
+      }),
+      (answer) => (answer as { readonly value: number }).value
+    )
 }
 
 /** The TTL of a key that holds the token; 0 if the key has another value or no expiry. */
@@ -64,7 +89,11 @@ const remainingTtl = (key: Bytes, token: Bytes, { gateway }: Surroundings): Effe
     return view.get(key) === token ? view.left(key) ?? 0 : 0
   })
 
-const reportTtl: LockScript = { keys: 1, arguments: 1, run: ([key], token, server) => remainingTtl(key!, token, server) }
+const reportTtl: LockScript = {
+  keys: 1,
+  arguments: 1,
+  run: ([key], token, server) => remainingTtl(key!, token, server)
+}
 
 /** The known scripts, by fingerprint. */
 export const acts: ReadonlyMap<string, LockScript | LibraryScript> = new Map<string, LockScript | LibraryScript>([
@@ -105,7 +134,11 @@ const notSupported = error("ERR scripts are not supported, except those of libra
 const amount = (n: number, what: string): string => n === 1 ? `one ${what}` : `${n === 0 ? "no" : n} ${what}s`
 
 /** Runs a known script. The arguments begin with the number of keys. */
-const runScript = (known: LockScript | LibraryScript, [count, ...words]: ReadonlyArray<Bytes>, server: Surroundings): RespValue | Later => {
+const runScript = (
+  known: LockScript | LibraryScript,
+  [count, ...words]: ReadonlyArray<Bytes>,
+  server: Surroundings
+): RespValue | Later => {
   const keys = words.slice(0, Number(count))
   const args = words.slice(keys.length)
   const isOfLibrary = "does" in known
@@ -115,7 +148,12 @@ const runScript = (known: LockScript | LibraryScript, [count, ...words]: Readonl
   if (String(keys.length) !== count || keys.length === 0 || (takesOneKey && keys.length !== 1) || !hasArguments) {
     return error(`ERR this script has ${takesOneKey ? "one key" : "keys"} and ${amount(known.arguments, "argument")}`)
   }
-  if (isOfLibrary) return alone(server.turns.take({ keys, weight: 0, run: (view) => runLibraryScript(known, view, server.limits, keys[0]!, args) }))
+  if (isOfLibrary)
+    return alone(server.turns.take({
+      keys,
+      weight: 0,
+      run: (view) => runLibraryScript(known, view, server.limits, keys[0]!, args)
+    }))
   const [token, ttl] = args
   const milliseconds = ttl === undefined ? 0 : parsePositiveTtlMs(units.PX, ttl, "eval")
   if (typeof milliseconds !== "number") return milliseconds
@@ -128,7 +166,8 @@ export const scriptCommands: Readonly<Record<string, Command>> = {
     keys: [3, 3, 1],
     keysCounted: 2,
     writes: true,
-    summary: "EVAL script keys key ... argument ...: only scripts of libraries for locks and for limits of rates are understood.",
+    summary:
+      "EVAL script keys key ... argument ...: only scripts of libraries for locks and for limits of rates are understood.",
     run: ([, script, ...words], _, server) => {
       const known = recognise(script!, server)
       return known === undefined ? notSupported : runScript(known, words, server)
@@ -143,7 +182,9 @@ export const scriptCommands: Readonly<Record<string, Command>> = {
     summary: "EVALSHA digest keys key ... argument ...: as EVAL, with a script that this server has seen.",
     run: ([, digest, ...words], _, server) => {
       const known = acts.get(server.scripts.get(digest!.toLowerCase()) ?? "")
-      return known === undefined ? error("NOSCRIPT No matching script. Please use EVAL.") : runScript(known, words, server)
+      return known === undefined
+        ? error("NOSCRIPT No matching script. Please use EVAL.")
+        : runScript(known, words, server)
     }
   },
 

@@ -23,11 +23,15 @@ const pageSize = 10_000
 /** Undecided keys in one read: few enough that their values fit a reply. */
 const keysPerRead = 32
 
-const presentAmong = ({ gateway }: Surroundings, keys: ReadonlyArray<Bytes>): Effect.Effect<ReadonlyArray<Bytes>, Refusal> =>
+const presentAmong = (
+  { gateway }: Surroundings,
+  keys: ReadonlyArray<Bytes>
+): Effect.Effect<ReadonlyArray<Bytes>, Refusal> =>
   Effect.map(
     Effect.forEach(Map.groupBy(keys, (_, n) => Math.floor(n / keysPerRead)).values(), (some) =>
       Effect.map(gateway.look(some), (values) => some.filter((_, n) => values[n] !== null)), { concurrency: 16 }),
-    (found) => found.flat()
+    (found) =>
+      found.flat()
   )
 
 const read = ({ gateway }: Surroundings, name: string): Effect.Effect<Part, Refusal> =>
@@ -37,32 +41,40 @@ const read = ({ gateway }: Surroundings, name: string): Effect.Effect<Part, Refu
  * Under steady transactions, some key of a shard is always about to be created or deleted. The page does not wait for a
  * moment without one: such keys are read afterwards, which takes a bounded time.
  */
-const partOf = Effect.fnUntraced(function*(server: Surroundings, shard: Shard, from: number, count: number): Effect.fn.Return<Part, Refusal> {
-  const { keys, next, size } = yield* Effect.catch(read(server, openPartName(shard, from, count)), (refusal) =>
-    refusal.message.includes(knowsNoMode) ? read(server, partName(shard, from, count)) : Effect.fail(refusal))
-  const undecided = keys.flatMap((name) => lockedBy(name) ?? [])
-  if (undecided.length === 0) return { keys, next, size }
-  const present = yield* presentAmong(server, undecided)
-  const decided = keys.filter((name) => lockedBy(name) === undefined)
-  return { keys: count === 0 ? decided : [...decided, ...present], next, size: size + present.length }
-})
+const partOf = Effect.fnUntraced(
+  function*(server: Surroundings, shard: Shard, from: number, count: number): Effect.fn.Return<Part, Refusal> {
+    const { keys, next, size } = yield* Effect.catch(
+      read(server, openPartName(shard, from, count)),
+      (refusal) =>
+        refusal.message.includes(knowsNoMode) ? read(server, partName(shard, from, count)) : Effect.fail(refusal)
+    )
+    const undecided = keys.flatMap((name) => lockedBy(name) ?? [])
+    if (undecided.length === 0)
+      return { keys, next, size }
+    const present = yield* presentAmong(server, undecided)
+    const decided = keys.filter((name) => lockedBy(name) === undefined)
+    return { keys: count === 0 ? decided : [...decided, ...present], next, size: size + present.length }
+  }
+)
 
 /** A page of keys and the next cursor, which is 0 at the end. A cursor encodes a shard and a position in it. */
-export const scanSharded = Effect.fnUntraced(function*(server: Surroundings, cursor: number, count: number): Effect.fn.Return<{
-  readonly keys: ReadonlyArray<Bytes>
-  readonly next: number
-}, Refusal> {
-  const keys: Array<Bytes> = []
-  let at = cursor
-  while (at < server.front.shards! * positions) {
-    const shard = Math.floor(at / positions) + 1
-    const part = yield* partOf(server, shard, at % positions, count - keys.length)
-    for (const key of part.keys) keys.push(key)
-    at = part.next === null ? shard * positions : (shard - 1) * positions + part.next
-    if (keys.length >= count) break
+export const scanSharded = Effect.fnUntraced(
+  function*(server: Surroundings, cursor: number, count: number): Effect.fn.Return<{
+    readonly keys: ReadonlyArray<Bytes>
+    readonly next: number
+  }, Refusal> {
+    const keys: Array<Bytes> = []
+    let at = cursor
+    while (at < server.front.shards! * positions) {
+      const shard = Math.floor(at / positions) + 1
+      const part = yield* partOf(server, shard, at % positions, count - keys.length)
+      for (const key of part.keys) keys.push(key)
+      at = part.next === null ? shard * positions : (shard - 1) * positions + part.next
+      if (keys.length >= count) break
+    }
+    return { keys, next: at < server.front.shards! * positions ? at : 0 }
   }
-  return { keys, next: at < server.front.shards! * positions ? at : 0 }
-})
+)
 
 /** Iterates over all keys, page by page. */
 export const eachPart = Effect.fnUntraced(function*<E>(
@@ -89,14 +101,18 @@ const sizeOf = Effect.fnUntraced(function*(server: Surroundings, shard: Shard): 
 /** The number of keys. Each shard is counted at a different moment. */
 export const sizeSharded = (server: Surroundings): Effect.Effect<number, Refusal> =>
   Effect.map(
-    Effect.forEach(Array.from({ length: server.front.shards! }, (_, n) => n + 1), (shard) => sizeOf(server, shard), { concurrency: 16 }),
+    Effect.forEach(Array.from({ length: server.front.shards! }, (_, n) => n + 1), (shard) => sizeOf(server, shard), {
+      concurrency: 16
+    }),
     (sizes) => sizes.reduce((sum, size) => sum + size, 0)
   )
 
 /** A random key, if any exists. */
-export const randomSharded = Effect.fnUntraced(function*(server: Surroundings): Effect.fn.Return<Bytes | undefined, Refusal> {
-  const all = server.front.shards! * positions
-  const cursor = yield* Random.nextIntBetween(0, all, { halfOpen: true })
-  const after = yield* scanSharded(server, cursor, 1)
-  return after.keys[0] ?? (yield* scanSharded(server, 0, 1)).keys[0]
-})
+export const randomSharded = Effect.fnUntraced(
+  function*(server: Surroundings): Effect.fn.Return<Bytes | undefined, Refusal> {
+    const all = server.front.shards! * positions
+    const cursor = yield* Random.nextIntBetween(0, all, { halfOpen: true })
+    const after = yield* scanSharded(server, cursor, 1)
+    return after.keys[0] ?? (yield* scanSharded(server, 0, 1)).keys[0]
+  }
+)

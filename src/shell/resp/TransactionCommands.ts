@@ -27,10 +27,16 @@ const keylessCommands = new Set(["PING", "ECHO", "UNWATCH"])
 const queued = simple("QUEUED")
 
 /** Queues or refuses a command inside a transaction; `undefined` if the command is not part of one. */
-export const keep = (words: ReadonlyArray<Bytes>, command: Command, { transaction }: Client, server: Surroundings): RespValue | undefined => {
+export const keep = (
+  words: ReadonlyArray<Bytes>,
+  command: Command,
+  { transaction }: Client,
+  server: Surroundings
+): RespValue | undefined => {
   const name = words[0]!.toUpperCase()
   if (transaction === undefined || notQueued.has(name)) return undefined
-  if (command.does === undefined && !keylessCommands.has(name)) return error(`ERR ${name} can't be part of a transaction`)
+  if (command.does === undefined && !keylessCommands.has(name))
+    return error(`ERR ${name} can't be part of a transaction`)
   transaction.bytes += words.reduce((sum, word) => sum + word.length, 0)
   transaction.words += words.length
   const most = requestLimitsOf(server).words
@@ -42,7 +48,8 @@ export const keep = (words: ReadonlyArray<Bytes>, command: Command, { transactio
 }
 
 /** The digest of a watched key's value. The value itself may be long, and may be watched for hours. */
-const digestOf = (value: string | null): string => value === null ? "" : createHash("sha256").update(value, "latin1").digest().toString("latin1")
+const digestOf = (value: string | null): string =>
+  value === null ? "" : createHash("sha256").update(value, "latin1").digest().toString("latin1")
 
 /** Clears the client's transaction and its watched keys. */
 const resetTransaction = (client: Client): void => {
@@ -57,7 +64,9 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
   resetTransaction(client)
   if (transaction.isBroken) return error("EXECABORT Transaction discarded because of previous errors.")
   const { bytes, commands } = transaction
-  const plain = commands.map(({ command, words }) => command.does === undefined ? command.run(words, client, server) as RespValue : undefined)
+  const plain = commands.map(({ command, words }) =>
+    command.does === undefined ? command.run(words, client, server) as RespValue : undefined
+  )
   const limits = limitsFor(server.limits)
   const { madeBytes } = requestLimitsOf(server)
   /** A short command can make a long value or reply, so both are measured after each command. */
@@ -69,12 +78,15 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
       if ((replied += length) > limits.reply) throw new LimitExceeded(exceeded.reply(limits))
       // Such a reply may keep a value alive that a later command has replaced.
       if (view.writtenBytes > 0) repliedAfterWrite += length
-      if (view.writtenBytes + repliedAfterWrite > madeBytes) throw new LimitExceeded(`ERR transaction makes more than ${madeBytes} bytes of values`)
+      if (view.writtenBytes + repliedAfterWrite > madeBytes)
+        throw new LimitExceeded(`ERR transaction makes more than ${madeBytes} bytes of values`)
       return reply
     })
   }
   return alone(server.turns.take({
-    keys: [...new Set([...watched.map(([key]) => key), ...commands.flatMap(({ command, words }) => keysIn(words, command))])],
+    keys: [
+      ...new Set([...watched.map(([key]) => key), ...commands.flatMap(({ command, words }) => keysIn(words, command))])
+    ],
     weight: bytes,
     run: (view) =>
       // Every watched key is read, so that one read of the store fetches them all.
@@ -87,18 +99,20 @@ const exec = (client: Client, server: Surroundings): RespValue | Later => {
 /** WATCH. A key that is already watched keeps the value from its first WATCH. */
 const watch = (keys: ReadonlyArray<Bytes>, client: Client, server: Surroundings): RespValue | Later => {
   if (client.transaction !== undefined) return error("ERR WATCH inside MULTI is not allowed")
-  return alone(Effect.map(lookStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length)), (values) => {
-    const watched = client.watched ??= { digests: new Map(), bytes: 0 }
-    const added = new Map(keys.flatMap((key, n) => watched.digests.has(key) ? [] : [[key, values[n]!] as const]))
-    const bytes = added.keys().reduce((sum, key) => sum + key.length, watched.bytes)
-    const limit = bytesLimit(server.limits)
-    if (bytes > limit) return error(`ERR watched keys of more than ${limit} bytes`)
-    const most = requestLimitsOf(server).words
-    if (watched.digests.size + added.size > most) return error(`ERR more than ${most} watched keys`)
-    for (const [key, value] of added) watched.digests.set(key, digestOf(value))
-    watched.bytes = bytes
-    return ok
-  }))
+  return alone(
+    Effect.map(lookStored(server.gateway, keys, server.commandTimeout + extraTimeoutMs(keys.length)), (values) => {
+      const watched = client.watched ??= { digests: new Map(), bytes: 0 }
+      const added = new Map(keys.flatMap((key, n) => watched.digests.has(key) ? [] : [[key, values[n]!] as const]))
+      const bytes = added.keys().reduce((sum, key) => sum + key.length, watched.bytes)
+      const limit = bytesLimit(server.limits)
+      if (bytes > limit) return error(`ERR watched keys of more than ${limit} bytes`)
+      const most = requestLimitsOf(server).words
+      if (watched.digests.size + added.size > most) return error(`ERR more than ${most} watched keys`)
+      for (const [key, value] of added) watched.digests.set(key, digestOf(value))
+      watched.bytes = bytes
+      return ok
+    })
+  )
 }
 
 export const transactionCommands: Readonly<Record<string, Command>> = {

@@ -108,7 +108,9 @@ export class View {
   get operation(): Operation | undefined {
     const from = [...this.#from]
     // An unchanged value needs no write, unless the write removes its TTL.
-    const to = [...this.#to].filter(([key, value]) => this.#from.get(key) !== value || (value !== null && !this.#ttls.has(key)))
+    const to = [...this.#to].filter(([key, value]) =>
+      this.#from.get(key) !== value || (value !== null && !this.#ttls.has(key))
+    )
     const written = new Set(to.map(([key]) => key))
     const lives = [...this.#ttls]
       .filter(([key, ttlMs]) => ttlMs !== null || (this.#from.get(key) !== null && written.has(key)))
@@ -122,7 +124,9 @@ export class View {
   /** The equivalent of `operation` for older versions without swap. While such servers exist, no key has a TTL. */
   get older(): Operation | undefined {
     const to = [...this.#to].filter(([key, value]) => this.#from.get(key) !== value)
-    return this.#until.size === 0 && [...this.#ttls.values()].every((ttlMs) => ttlMs === null) ? this.#ofOneKey([...this.#from], to) : undefined
+    return this.#until.size === 0 && [...this.#ttls.values()].every((ttlMs) => ttlMs === null)
+      ? this.#ofOneKey([...this.#from], to)
+      : undefined
   }
 
   #ofOneKey(from: ReadonlyArray<Said>, to: ReadonlyArray<Said>): Operation | undefined {

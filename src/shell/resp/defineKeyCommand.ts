@@ -6,7 +6,11 @@ import { View } from "./TransactionView.ts"
  * `run`: an optional fast path with the same effect. `looksAtEnds`: whether a read-only command reports expiry times.
  */
 export const onKeys = (
-  { looksAtEnds = false, ...command }: Omit<Command, "run"> & Required<Pick<Command, "does">> & Partial<Pick<Command, "run">> & { readonly looksAtEnds?: boolean }
+  { looksAtEnds = false, ...command }:
+    & Omit<Command, "run">
+    & Required<Pick<Command, "does">>
+    & Partial<Pick<Command, "run">>
+    & { readonly looksAtEnds?: boolean }
 ): Command => ({
   ...command,
   run: command.run ?? ((words, client, server) => {
@@ -16,7 +20,11 @@ export const onKeys = (
       const weight = words.reduce((sum, word) => sum + word.length, 0)
       return alone(server.turns.take({ keys, weight, run: (view) => does(words, view, server.limits) }))
     }
-    return seen(keys, looksAtEnds ? { read: "ends" } : client, server, (values) =>
-      does(words, new View(new Map(keys.map((key, n) => [key, values[n]!])), looksAtEnds), server.limits))
+    return seen(
+      keys,
+      looksAtEnds ? { read: "ends" } : client,
+      server,
+      (values) => does(words, new View(new Map(keys.map((key, n) => [key, values[n]!])), looksAtEnds), server.limits)
+    )
   })
 })

@@ -13,9 +13,12 @@ export interface RequestLimits {
 const heapPerWord = 400
 
 /** The memory guard admits less than a quarter of the heap to a state. */
-const limitsOfHeap = (heapBytes: number): RequestLimits =>
-  ({ words: Math.floor(heapBytes / heapPerWord), madeBytes: Math.min(Math.floor(heapBytes / 4), defaultLimits.reply) })
+const limitsOfHeap = (heapBytes: number): RequestLimits => ({
+  words: Math.floor(heapBytes / heapPerWord),
+  madeBytes: Math.min(Math.floor(heapBytes / 4), defaultLimits.reply)
+})
 
 const ofProcess = limitsOfHeap(heapShare(1))
 
-export const requestLimitsOf = (server: { readonly requestLimits?: RequestLimits }): RequestLimits => server.requestLimits ?? ofProcess
+export const requestLimitsOf = (server: { readonly requestLimits?: RequestLimits }): RequestLimits =>
+  server.requestLimits ?? ofProcess

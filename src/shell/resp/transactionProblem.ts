@@ -17,9 +17,11 @@ export const transactionProblem = (
   if (request.type === "convert") return undefined
   const exists = (s: Shard): boolean => s >= 1 && s <= front.shards!
   const home = homeOf(request.id)
-  if (request.id.length > maxTransactionIdLength || !exists(home)) return "ERR the transaction's id does not begin with a shard"
+  if (request.id.length > maxTransactionIdLength || !exists(home))
+    return "ERR the transaction's id does not begin with a shard"
   if (request.type === "decide" && !request.participants.every(exists)) return "ERR a participant is no shard"
-  if (request.type === "decide" && request.participants.length > front.shards!) return "ERR more participants than shards"
+  if (request.type === "decide" && request.participants.length > front.shards!)
+    return "ERR more participants than shards"
   if (request.type === "prepare" && !isDuration(request.timeoutMs)) return exceeded.duration
   const isForHome = request.type === "decide" || request.type === "settle" || request.type === "forget"
   if (isForHome && home !== shard) return `ERR the transaction's home is shard ${home}`

@@ -80,7 +80,10 @@ export const syncConfigs = (
    * Returns the controller's current servers, and the state of its local replica. The caller passes the servers'
    * replies to `hear`.
    */
-  currentController: () => { readonly servers: ReadonlyArray<ServerId>; readonly applied: Effect.Effect<Applied<KV>> | undefined }
+  currentController: () => {
+    readonly servers: ReadonlyArray<ServerId>
+    readonly applied: Effect.Effect<Applied<KV>> | undefined
+  }
 ): Effect.Effect<unknown, never, Mail> =>
   Effect.gen(function*() {
     const mail = yield* Mail
@@ -99,7 +102,10 @@ export const syncConfigs = (
  * Replies to a configuration request, even if there is nothing new: the reply shows a server that shares no group with
  * this one that it is connected.
  */
-export const hear = (cache: ConfigCache, message: Extract<ShardMessage, { readonly type: "configs" | "configsAfter" }>): ShardMessage | undefined => {
+export const hear = (
+  cache: ConfigCache,
+  message: Extract<ShardMessage, { readonly type: "configs" | "configsAfter" }>
+): ShardMessage | undefined => {
   if (message.type === "configsAfter") {
     cache.witness(Math.max(message.num, message.witnessed ?? 0))
     return { type: "configs", configs: cache.after(message.num) }

@@ -51,17 +51,23 @@ export const reasonAgainst = (config: Config, wish: ConfigChange): string => {
     case "join":
       return `group ${list(wish.groups.filter((g) => config.groups.includes(g)))} has joined already`
     case "leave":
-      return `group ${list(wish.groups.filter((g) => !config.groups.includes(g)))} has not joined (${config.groups.length === 0 ? "no group has" : `joined groups: ${list(config.groups)}`})`
+      return `group ${list(wish.groups.filter((g) => !config.groups.includes(g)))} has not joined (${
+        config.groups.length === 0 ? "no group has" : `joined groups: ${list(config.groups)}`
+      })`
     case "move": {
       const { group, shard } = wish
-      if (config.holder[shard - 1] === undefined) return `there is no shard ${shard} (there are 1 to ${config.holder.length})`
-      return holderOf(config, shard) === group ? `group ${group} has shard ${shard} already` : reasonAgainst(config, { type: "leave", groups: [group] })
+      if (config.holder[shard - 1] === undefined)
+        return `there is no shard ${shard} (there are 1 to ${config.holder.length})`
+      return holderOf(config, shard) === group
+        ? `group ${group} has shard ${shard} already`
+        : reasonAgainst(config, { type: "leave", groups: [group] })
     }
   }
 }
 
-const eventOf = ({ _tag }: ClerkError): TaskEvent =>
-  ({ type: _tag === "OutcomeUnknown" || _tag === "SessionExpired" ? "timeout" : "failure" })
+const eventOf = ({ _tag }: ClerkError): TaskEvent => ({
+  type: _tag === "OutcomeUnknown" || _tag === "SessionExpired" ? "timeout" : "failure"
+})
 
 const outcomeOf = ({ known, phase, wish }: Task, reason: string): Outcome => {
   if (phase === "done") return { type: "done", config: known }
@@ -85,78 +91,101 @@ export interface ControllerRequestsOptions {
   readonly claims?: (group: GroupId) => boolean
 }
 
-export const makeControllerRequests = Effect.fnUntraced(function*({ catalogue, claims = () => true, groups, replica }: ControllerRequestsOptions): Effect.fn.Return<ControllerRequests> {
-  // The leader sends its requests only to itself.
-  const self = Servers.of({ ids: [replica.id], ask: (_, request, timeoutMs) => replica.ask(request, timeoutMs) })
-  const clerk = yield* Effect.provideService(makeClerk({ patience: entryTimeoutMs }), Servers, self)
+export const makeControllerRequests = Effect.fnUntraced(
+  function*({
+    catalogue,
+    claims = () => true,
+    groups,
+    replica
+  }: ControllerRequestsOptions): Effect.fn.Return<ControllerRequests> {
+    // The leader sends its requests only to itself.
+    const self = Servers.of({ ids: [replica.id], ask: (_, request, timeoutMs) => replica.ask(request, timeoutMs) })
+    const clerk = yield* Effect.provideService(makeClerk({ patience: entryTimeoutMs }), Servers, self)
 
-  /** Opens the tenures that begin with the configuration which the task is about to write. */
-  const openTenures = ({ known, phase, wish }: Task): Effect.Effect<void, ClerkError> => {
-    if (phase !== "write") return Effect.void
-    const next = change(known, wish!)!
-    const joining = next.groups.filter((group) => joins(known, next, group) && claims(group))
-    return Effect.forEach(joining, (group) => openTenure(clerk, { group, num: next.num }), { concurrency: "unbounded", discard: true })
-  }
-
-  /**
-   * Executes the task's operations until it has an outcome. `witnessed`: a configuration that existed before the task
-   * began. `reason`: why the latest operation got no reply.
-   */
-  const drive = (task: Task, witnessed: number, reason = ""): Effect.Effect<Outcome> => {
-    const { known, phase } = task
-    catalogue.learn([known])
-    if ((phase === "write" || phase === "refused") && known.num < witnessed) {
-      return Effect.succeed({ type: "refused", reason: dataLossText(known.num, witnessed) })
+    /** Opens the tenures that begin with the configuration which the task is about to write. */
+    const openTenures = ({ known, phase, wish }: Task): Effect.Effect<void, ClerkError> => {
+      if (phase !== "write") return Effect.void
+      const next = change(known, wish!)!
+      const joining = next.groups.filter((group) => joins(known, next, group) && claims(group))
+      return Effect.forEach(joining, (group) => openTenure(clerk, { group, num: next.num }), {
+        concurrency: "unbounded",
+        discard: true
+      })
     }
-    const operation = Wanted(task)
-    if (operation === undefined) return Effect.succeed(outcomeOf(task, reason))
-    return Effect.matchEffect(openTenures(task), {
-      onFailure: (error) => drive(Step(task, { type: "failure" }), witnessed, error.message),
-      onSuccess: () =>
-        Effect.matchEffect(clerk.execute(operation), {
-          onSuccess: (response) => drive(Step(task, { type: "reply", response }), witnessed),
-          onFailure: (error) => drive(Step(task, eventOf(error)), witnessed, error.message)
-        })
-    })
-  }
 
-  const run = (wish: ConfigChange | null): Effect.Effect<Outcome> =>
-    Effect.suspend(() => drive(Begin(wish, catalogue.latest), catalogue.witnessed))
+    /**
+     * Executes the task's operations until it has an outcome. `witnessed`: a configuration that existed before the task
+     * began. `reason`: why the latest operation got no reply.
+     */
+    const drive = (task: Task, witnessed: number, reason = ""): Effect.Effect<Outcome> => {
+      const { known, phase } = task
+      catalogue.learn([known])
+      if ((phase === "write" || phase === "refused") && known.num < witnessed) {
+        return Effect.succeed({ type: "refused", reason: dataLossText(known.num, witnessed) })
+      }
+      const operation = Wanted(task)
+      if (operation === undefined) return Effect.succeed(outcomeOf(task, reason))
+      return Effect.matchEffect(openTenures(task), {
+        onFailure: (error) => drive(Step(task, { type: "failure" }), witnessed, error.message),
+        onSuccess: () =>
+          Effect.matchEffect(clerk.execute(operation), {
+            onSuccess: (response) => drive(Step(task, { type: "reply", response }), witnessed),
+            onFailure: (error) => drive(Step(task, eventOf(error)), witnessed, error.message)
+          })
+      })
+    }
 
-  /** `applied` waits for the disk, so a server whose disk has stalled names no leader. */
-  const currentLeader = Effect.flatMap(replica.status, ({ stalledMs }) =>
-    stalledMs === undefined ? Effect.map(replica.applied, ({ leader }) => leader) : Effect.succeed(null))
+    const run = (wish: ConfigChange | null): Effect.Effect<Outcome> =>
+      Effect.suspend(() => drive(Begin(wish, catalogue.latest), catalogue.witnessed))
 
-  /** The claims in progress. Claims are repeated, and must not pile up behind a slow log. */
-  const pendingClaims = new Set<string>()
+    /** `applied` waits for the disk, so a server whose disk has stalled names no leader. */
+    const currentLeader = Effect.flatMap(
+      replica.status,
+      ({ stalledMs }) =>
+        stalledMs === undefined ? Effect.map(replica.applied, ({ leader }) => leader) : Effect.succeed(null)
+    )
 
-  const claim = (claimed: TenureClaim, isListed: boolean): Effect.Effect<Owner | undefined> =>
-    Effect.suspend(() => {
-      const name = `${claimed.group} ${claimed.num} ${claimed.identity}`
-      if (pendingClaims.has(name) || claimed.num > catalogue.latest.num) return Effect.undefined
-      pendingClaims.add(name)
-      return currentLeader.pipe(
-        Effect.flatMap((leader): Effect.Effect<Owner | undefined, ClerkError> =>
-          leader !== replica.id ? Effect.undefined : isListed ? claimTenure(clerk, claimed) : Effect.succeed("unlisted")),
-        Effect.orElseSucceed(() => undefined),
-        Effect.ensuring(Effect.sync(() => pendingClaims.delete(name)))
+    /** The claims in progress. Claims are repeated, and must not pile up behind a slow log. */
+    const pendingClaims = new Set<string>()
+
+    const claim = (claimed: TenureClaim, isListed: boolean): Effect.Effect<Owner | undefined> =>
+      Effect.suspend(() => {
+        const name = `${claimed.group} ${claimed.num} ${claimed.identity}`
+        if (pendingClaims.has(name) || claimed.num > catalogue.latest.num) return Effect.undefined
+        pendingClaims.add(name)
+        return currentLeader.pipe(
+          Effect.flatMap((leader): Effect.Effect<Owner | undefined, ClerkError> =>
+            leader !== replica.id
+              ? Effect.undefined
+              : isListed
+              ? claimTenure(clerk, claimed)
+              : Effect.succeed("unlisted")
+          ),
+          Effect.orElseSucceed(() => undefined),
+          Effect.ensuring(Effect.sync(() => pendingClaims.delete(name)))
+        )
+      })
+
+    /** Runs `work` only on the leader. Any other server redirects. */
+    const onLeader = (work: Effect.Effect<Outcome>): Effect.Effect<Outcome> =>
+      Effect.flatMap(
+        currentLeader,
+        (leader) => leader === replica.id ? work : Effect.succeed<Outcome>({ type: "notLeader", leader })
       )
-    })
 
-  /** Runs `work` only on the leader. Any other server redirects. */
-  const onLeader = (work: Effect.Effect<Outcome>): Effect.Effect<Outcome> =>
-    Effect.flatMap(currentLeader, (leader) =>
-      leader === replica.id ? work : Effect.succeed<Outcome>({ type: "notLeader", leader }))
-
-  return {
-    grant: (wish) => {
-      const named = wish.type === "move" ? [wish.group] : wish.groups
-      const unknown = named.find((g) => !groups.includes(g))
-      return unknown === undefined
-        ? onLeader(run(wish))
-        : Effect.succeed<Outcome>({ type: "refused", reason: `there is no group ${unknown} (the cluster file has ${list(groups)})` })
-    },
-    latest: onLeader(run(null)),
-    claim
+    return {
+      grant: (wish) => {
+        const named = wish.type === "move" ? [wish.group] : wish.groups
+        const unknown = named.find((g) => !groups.includes(g))
+        return unknown === undefined
+          ? onLeader(run(wish))
+          : Effect.succeed<Outcome>({
+            type: "refused",
+            reason: `there is no group ${unknown} (the cluster file has ${list(groups)})`
+          })
+      },
+      latest: onLeader(run(null)),
+      claim
+    }
   }
-})
+)

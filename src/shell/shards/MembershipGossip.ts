@@ -23,25 +23,35 @@ type MembershipMessage = Extract<ShardMessage, { readonly type: "members" | "mem
 const updateRequest = ({ indices }: GroupMembership): MembershipMessage => ({ type: "membersAfter", indices })
 
 /** Polls the peers in turn, and all at once after a local change. */
-export const gossipMembership = Effect.fnUntraced(function*(membership: GroupMembership, id: ServerId): Effect.fn.Return<unknown, never, Mail> {
-  const mail = yield* Mail
-  let lastRequest: string | undefined
-  let turn = 0
-  return yield* Effect.repeat(Effect.suspend(() => {
-    const others = [...membership.members].filter((j) => j !== id)
-    const text = encodeShardMessage(updateRequest(membership))
-    const hasChanged = text !== lastRequest
-    lastRequest = text
-    const dests = hasChanged ? others : others.length === 0 ? [] : [others[turn++ % others.length]!]
-    return Effect.forEach(dests, (dest) => mail.send(dest, text), { discard: true })
-  }), Schedule.spaced(pollIntervalMs))
-})
+export const gossipMembership = Effect.fnUntraced(
+  function*(membership: GroupMembership, id: ServerId): Effect.fn.Return<unknown, never, Mail> {
+    const mail = yield* Mail
+    let lastRequest: string | undefined
+    let turn = 0
+    return yield* Effect.repeat(
+      Effect.suspend(() => {
+        const others = [...membership.members].filter((j) => j !== id)
+        const text = encodeShardMessage(updateRequest(membership))
+        const hasChanged = text !== lastRequest
+        lastRequest = text
+        const dests = hasChanged ? others : others.length === 0 ? [] : [others[turn++ % others.length]!]
+        return Effect.forEach(dests, (dest) => mail.send(dest, text), { discard: true })
+      }),
+      Schedule.spaced(pollIntervalMs)
+    )
+  }
+)
 
 /**
  * The message without the members of groups that were created anew. A group counts as such while it has no tenure, if
  * this server knows it by entirely different servers. The former members would otherwise outlive every rolling restart.
  */
-export const withoutFormerGroups = (message: MembershipMessage, membership: GroupMembership, latest: Config, id?: ServerId): MembershipMessage => {
+export const withoutFormerGroups = (
+  message: MembershipMessage,
+  membership: GroupMembership,
+  latest: Config,
+  id?: ServerId
+): MembershipMessage => {
   if (message.type !== "members") return message
   const groups = message.groups.filter(([name, { configuration }]) => {
     const known = new Set(membership.membersOf(name).map(serverNameOf))
@@ -52,7 +62,10 @@ export const withoutFormerGroups = (message: MembershipMessage, membership: Grou
 }
 
 /** Handles a gossip message and replies if necessary. */
-export const handleMembershipGossip = (membership: GroupMembership, message: MembershipMessage): ShardMessage | undefined => {
+export const handleMembershipGossip = (
+  membership: GroupMembership,
+  message: MembershipMessage
+): ShardMessage | undefined => {
   if (message.type === "members") {
     for (const [name, enrolled] of message.groups) membership.learn(name, enrolled)
     return undefined
@@ -61,5 +74,7 @@ export const handleMembershipGossip = (membership: GroupMembership, message: Mem
   if (groups.length > 0) return { type: "members", groups }
   // If the sender knows more than this process, the reply requests an update.
   const { indices } = membership
-  return Object.entries(message.indices).some(([name, index]) => index > (indices[name] ?? 0)) ? updateRequest(membership) : undefined
+  return Object.entries(message.indices).some(([name, index]) => index > (indices[name] ?? 0))
+    ? updateRequest(membership)
+    : undefined
 }

@@ -30,7 +30,10 @@ import { encodeShardMessage } from "./ShardMessages.ts"
 import type { MigrationReply, ShardMessage } from "./ShardMessages.ts"
 import type { TenureClaims } from "./TenureClaims.ts"
 
-export type GroupReplica = Pick<Readable<GroupState, GroupCommand, GroupReply>, "applied" | "ask" | "glance" | "id" | "read">
+export type GroupReplica = Pick<
+  Readable<GroupState, GroupCommand, GroupReply>,
+  "applied" | "ask" | "glance" | "id" | "read"
+>
 
 /** The maximum time between two polls of the group's applied state. */
 const pollIntervalMs = 50
@@ -123,7 +126,9 @@ export const driveMigrations = Effect.fnUntraced(function*(
     const progress = `${num} ${waiting === 0} ${leaving.length === 0}`
     if (progress === loggedProgress) return Effect.void
     loggedProgress = progress
-    return Effect.logInfo(`is in configuration ${num}: has ${shards.size} shards, awaits ${waiting}, hands on ${leaving.length}`).pipe(
+    return Effect.logInfo(
+      `is in configuration ${num}: has ${shards.size} shards, awaits ${waiting}, hands on ${leaving.length}`
+    ).pipe(
       Effect.annotateLogs({ server: replica.id, group })
     )
   }
@@ -147,15 +152,18 @@ export const driveMigrations = Effect.fnUntraced(function*(
   }
 
   /** The next configuration, if the group may apply it. */
-  const admitted = Effect.fnUntraced(function*(state: GroupState, next: Config | undefined): Effect.fn.Return<Config | undefined> {
-    yield* tenures.claim(state, now(clock))
-    const decision = yield* tenures.course(state, next)
-    const before = refusal
-    refusal = decision.type === "refuse" ? decision.reason : undefined
-    if (refusal !== undefined && refusal !== before) yield* Effect.annotateLogs(Effect.logError(refusal), { server: replica.id, group })
-    if (decision.type === "enter") yield* propose(decision.request)
-    return decision.type === "take" ? next : undefined
-  })
+  const admitted = Effect.fnUntraced(
+    function*(state: GroupState, next: Config | undefined): Effect.fn.Return<Config | undefined> {
+      yield* tenures.claim(state, now(clock))
+      const decision = yield* tenures.course(state, next)
+      const before = refusal
+      refusal = decision.type === "refuse" ? decision.reason : undefined
+      if (refusal !== undefined && refusal !== before)
+        yield* Effect.annotateLogs(Effect.logError(refusal), { server: replica.id, group })
+      if (decision.type === "enter") yield* propose(decision.request)
+      return decision.type === "take" ? next : undefined
+    }
+  )
 
   const poll = Effect.gen(function*() {
     wakeUp.closeUnsafe()
@@ -173,7 +181,10 @@ export const driveMigrations = Effect.fnUntraced(function*(
   })
 
   /** The group's reply to a chunk or to an offer. */
-  const migrationReplyOf = (reply: GroupReply, more: Pick<Extract<MigrationReply, { type: "expects" }>, "echo" | "idle">): MigrationReply => {
+  const migrationReplyOf = (
+    reply: GroupReply,
+    more: Pick<Extract<MigrationReply, { type: "expects" }>, "echo" | "idle">
+  ): MigrationReply => {
     switch (reply.status) {
       case "ARRIVED":
         return { type: "arrived" }
@@ -186,9 +197,12 @@ export const driveMigrations = Effect.fnUntraced(function*(
 
   /** Proposes a chunk, unless the log is known to reject it. */
   const proposeChunk = (piece: Piece): Effect.Effect<MigrationReply> => {
-    if (seen === undefined || (piece.done && piece.num > seen.state.config.num)) return Effect.succeed({ type: "notYet" })
+    if (seen === undefined || (piece.done && piece.num > seen.state.config.num))
+      return Effect.succeed({ type: "notYet" })
     if (!tenures.receives(seen.state, piece.num) || (piece.change.appends === true && tenures.isMixed)) {
-      return Effect.succeed(seen.leader === replica.id ? { type: "notYet" } : { type: "notLeader", leader: seen.leader })
+      return Effect.succeed(
+        seen.leader === replica.id ? { type: "notYet" } : { type: "notLeader", leader: seen.leader }
+      )
     }
     const isIdle = traffic.idleSinceNow(piece.shard)
     return Effect.map(replica.ask({ type: "install", piece }, proposalTimeoutMs), (result): MigrationReply => {
@@ -215,10 +229,19 @@ export const driveMigrations = Effect.fnUntraced(function*(
         const { arrival, copy, from, sentAt } = message
         // The reply to that chunk serves as the reply to the probe. An earlier one would have the chunk resent.
         if (incoming.isPending(arrival)) return Effect.void
-        return fork(Effect.flatMap(replica.applied, ({ leader, state }) =>
-          sendReply(source, from, arrival, leader !== replica.id ? { type: "notLeader", leader }
-            : refusal !== undefined || !tenures.receives(state, arrival.num) ? { type: "notYet", refusal }
-            : migrationReplyOf(replyTo(state, group, { ...arrival, copy }), { echo: sentAt }))))
+        return fork(
+          Effect.flatMap(replica.applied, ({ leader, state }) =>
+            sendReply(
+              source,
+              from,
+              arrival,
+              leader !== replica.id
+                ? { type: "notLeader", leader }
+                : refusal !== undefined || !tenures.receives(state, arrival.num)
+                ? { type: "notYet", refusal }
+                : migrationReplyOf(replyTo(state, group, { ...arrival, copy }), { echo: sentAt })
+            ))
+        )
       }
       case "owner":
         tenures.hear(message.num, message.owner)

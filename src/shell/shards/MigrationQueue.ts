@@ -70,7 +70,12 @@ export class MigrationQueue {
     this.#to = to
     this.servers = servers
     const timeout = new RetransmissionTimeout()
-    this.#options = { pacer, pieceSize, timeout, encode: (piece) => encodeShardMessage({ type: "piece", from, to, piece }) }
+    this.#options = {
+      pacer,
+      pieceSize,
+      timeout,
+      encode: (piece) => encodeShardMessage({ type: "piece", from, to, piece })
+    }
     this.#server = servers[0]!
     this.#repliedAt = this.#leaderRepliedAt = now
   }

@@ -78,14 +78,23 @@ export interface Unfinished {
 /** Passes a client's request to the group that owns the shard, if that group is in this process. */
 export interface Router {
   readonly ask: (request: Request, timeoutMs: number | undefined, shard: Shard) => Effect.Effect<Answer>
-  readonly transact: (request: TransactionRequest, timeoutMs: number | undefined, shard: Shard) => Effect.Effect<Answer<Vote>>
+  readonly transact: (
+    request: TransactionRequest,
+    timeoutMs: number | undefined,
+    shard: Shard
+  ) => Effect.Effect<Answer<Vote>>
   /** Reads these keys of the shard without a log entry. */
   readonly look: (keys: ReadonlyArray<string>, mode: InternalReadMode, shard: Shard) => Effect.Effect<Answer<Values>>
   /**
    * `look` with a callback, if the local group can serve the read. Otherwise the callback gets `undefined`, and the
    * caller falls back to `look`.
    */
-  readonly glance: (keys: ReadonlyArray<string>, mode: InternalReadMode, callback: (values: Values | undefined) => void, shard: Shard) => void
+  readonly glance: (
+    keys: ReadonlyArray<string>,
+    mode: InternalReadMode,
+    callback: (values: Values | undefined) => void,
+    shard: Shard
+  ) => void
   /** The obstacles that have blocked requests: intents, and keys that the lock protocol has locked. */
   readonly locked: Queue.Dequeue<Unfinished | string>
   /** The intents and records in the groups that this server leads. */
@@ -93,21 +102,39 @@ export interface Router {
 }
 
 /** The result of reading these keys in this mode; `undefined`: the group does not serve the shard. */
-const readIn = (g: GroupId, shard: Shard, keys: ReadonlyArray<string>, mode: InternalReadMode) =>
-(state: GroupState, _: Index, elapsed: number): Seen | undefined => {
-  const kv = Look(state, g, shard)
-  const reading = state.time + elapsed + (Table.get(state.ahead, shard) ?? 0)
-  return kv && Read({ kv, ledger: Table.get(state.shards, shard)?.ledger }, timeOf(mode, kv.time, reading), keys, kindOf(mode))
-}
+const readIn =
+  (g: GroupId, shard: Shard, keys: ReadonlyArray<string>, mode: InternalReadMode) =>
+  (state: GroupState, _: Index, elapsed: number): Seen | undefined => {
+    const kv = Look(state, g, shard)
+    const reading = state.time + elapsed + (Table.get(state.ahead, shard) ?? 0)
+    return kv
+      && Read(
+        { kv, ledger: Table.get(state.shards, shard)?.ledger },
+        timeOf(mode, kv.time, reading),
+        keys,
+        kindOf(mode)
+      )
+  }
 
 const unfinishedIn = ({ shards }: GroupState): ReadonlyArray<Unfinished> =>
-  [...Table.walk(shards)].flatMap(([shard, { ledger }]) => ledger === undefined ? [] : [
-    ...Array.from(Table.walk(ledger.intents), ([id, { timeoutMs }]) => ({ recovery: RecoverIntent(id, shard), timeoutMs })),
-    ...Array.from(Table.walk(ledger.records), ([id, others]) => ({ recovery: RecoverRecord(id, others), timeoutMs: firstHoldMs }))
-  ])
+  [...Table.walk(shards)].flatMap(([shard, { ledger }]) =>
+    ledger === undefined ? [] : [
+      ...Array.from(
+        Table.walk(ledger.intents),
+        ([id, { timeoutMs }]) => ({ recovery: RecoverIntent(id, shard), timeoutMs })
+      ),
+      ...Array.from(
+        Table.walk(ledger.records),
+        ([id, others]) => ({ recovery: RecoverRecord(id, others), timeoutMs: firstHoldMs })
+      )
+    ]
+  )
 
 const malformed: Answer<never> = { type: "refused", reason: "ERR names of locks between shards are the servers' own" }
-const olderServers: Answer<never> = { type: "refused", reason: "ERR a server runs an earlier version, without intents: upgrade all first" }
+const olderServers: Answer<never> = {
+  type: "refused",
+  reason: "ERR a server runs an earlier version, without intents: upgrade all first"
+}
 
 /** The capacity of the `locked` queue. A dropped key that stays locked is reported again by the next retry. */
 const maxBlockers = 1000
@@ -126,14 +153,19 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
     const g = whereIs(options, shard)
     const servers = g === null ? [] : groups.get(g) ?? []
     if (servers.length === 0) return Effect.succeed({ type: "elsewhere", server: null })
-    return Effect.map(Random.nextIntBetween(0, servers.length, { halfOpen: true }), (n) => ({ type: "elsewhere", server: servers[n]! }))
+    return Effect.map(
+      Random.nextIntBetween(0, servers.length, { halfOpen: true }),
+      (n) => ({ type: "elsewhere", server: servers[n]! })
+    )
   }
 
   /** A transaction that holds one of the keys either finishes soon or needs recovery. */
   const obstructed = (shard: Shard, obstacle: Obstacle): Effect.Effect<Answer<never>> => {
     if (obstacle.status === "RESERVED") return Effect.succeed({ type: "refused", reason: isConverted })
     const { by } = obstacle
-    const blockers = "id" in by ? [{ recovery: RecoverIntent(by.id, shard), timeoutMs: by.timeoutMs }] : by.slice(0, maxBlockers)
+    const blockers = "id" in by
+      ? [{ recovery: RecoverIntent(by.id, shard), timeoutMs: by.timeoutMs }]
+      : by.slice(0, maxBlockers)
     return Effect.as(Queue.offerAll<Unfinished | string, never>(locked, blockers), { type: "busy", locked: true })
   }
 
@@ -141,14 +173,26 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
   const notExecuted = (shard: Shard, reply: GroupReply): Effect.Effect<Answer<never> | Blocked> => {
     if (reply.status !== "LOCKED" && reply.status !== "RESERVED") return elsewhere(shard)
     const result = obstructed(shard, reply)
-    return reply.status === "LOCKED" && "id" in reply.by ? Effect.as(result, { type: "blocked", by: reply.by.id }) : result
+    return reply.status === "LOCKED" && "id" in reply.by
+      ? Effect.as(result, { type: "blocked", by: reply.by.id })
+      : result
   }
 
   /** Only a request with keys can be blocked. */
-  const inTurn = <R>(shard: Shard, request: Request | TransactionRequest, propose: Effect.Effect<Answer<R> | Blocked>): Effect.Effect<Answer<R>> =>
-    request.type === "command" || "swap" in request ? queue.submit(shard, request, propose) : propose as Effect.Effect<Answer<R>>
+  const inTurn = <R>(
+    shard: Shard,
+    request: Request | TransactionRequest,
+    propose: Effect.Effect<Answer<R> | Blocked>
+  ): Effect.Effect<Answer<R>> =>
+    request.type === "command" || "swap" in request
+      ? queue.submit(shard, request, propose)
+      : propose as Effect.Effect<Answer<R>>
 
-  const voteReply = (shard: Shard, request: TransactionRequest, result: Answer<GroupReply>): Effect.Effect<Answer<Vote> | Blocked> => {
+  const voteReply = (
+    shard: Shard,
+    request: TransactionRequest,
+    result: Answer<GroupReply>
+  ): Effect.Effect<Answer<Vote> | Blocked> => {
     if (result.type !== "replied") return Effect.succeed(result)
     if (result.reply.status !== "VOTED") return notExecuted(shard, result.reply)
     if (request.type === "commit" || request.type === "abort") queue.ended(shard, request.id)
@@ -179,7 +223,9 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
   return {
     locked,
     unfinished: () =>
-      [...here.values()].flatMap(({ replica, seen }) => seen()?.leader === replica.id ? unfinishedIn(seen()!.state) : []),
+      [...here.values()].flatMap(({ replica, seen }) =>
+        seen()?.leader === replica.id ? unfinishedIn(seen()!.state) : []
+      ),
     transact: (request, timeoutMs, shard) =>
       Effect.suspend(() => {
         const found = localGroup(shard)
@@ -194,18 +240,32 @@ export const route = Effect.fnUntraced(function*(options: RouterOptions): Effect
         if (request.type === "command" && !isWellFormed(request.operation)) return Effect.succeed(malformed)
         const found = localGroup(shard)
         if (found === undefined) return elsewhere(shard)
-        return inTurn(shard, request, Effect.flatMap(found.replica.ask({ type: "serve", shard, request }, timeoutMs), (result) => commandReply(shard, result)))
+        return inTurn(
+          shard,
+          request,
+          Effect.flatMap(
+            found.replica.ask({ type: "serve", shard, request }, timeoutMs),
+            (result) => commandReply(shard, result)
+          )
+        )
       }),
     look: (keys, mode, shard) =>
       Effect.suspend(() => {
         const found = localGroup(shard)
         if (found === undefined) return elsewhere(shard)
-        return Effect.flatMap(found.replica.read(readModeOf(mode), readIn(found.g, shard, keys, mode)), (result): Effect.Effect<Answer<Values>> =>
-          result.type !== "replied" ? Effect.succeed(result)
-            : result.reply === undefined ? elsewhere(shard)
-            : result.reply === "overdue" ? Effect.succeed({ type: "refused", reason: isDoubted })
-            : "status" in result.reply ? obstructed(shard, result.reply)
-            : Effect.succeed({ type: "replied", reply: result.reply }))
+        return Effect.flatMap(
+          found.replica.read(readModeOf(mode), readIn(found.g, shard, keys, mode)),
+          (result): Effect.Effect<Answer<Values>> =>
+            result.type !== "replied"
+              ? Effect.succeed(result)
+              : result.reply === undefined
+              ? elsewhere(shard)
+              : result.reply === "overdue"
+              ? Effect.succeed({ type: "refused", reason: isDoubted })
+              : "status" in result.reply
+              ? obstructed(shard, result.reply)
+              : Effect.succeed({ type: "replied", reply: result.reply })
+        )
       }),
     glance: (keys, mode, callback, shard) => {
       const found = localGroup(shard)

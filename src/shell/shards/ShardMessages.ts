@@ -58,7 +58,13 @@ export type ShardMessage =
   }
   | { readonly type: "piece"; readonly from: GroupId; readonly to: GroupId; readonly piece: Piece }
   /** The reply of group `to` to group `from`. */
-  | { readonly type: "opinion"; readonly from: GroupId; readonly to: GroupId; readonly arrival: Arrival; readonly opinion: MigrationReply }
+  | {
+    readonly type: "opinion"
+    readonly from: GroupId
+    readonly to: GroupId
+    readonly arrival: Arrival
+    readonly opinion: MigrationReply
+  }
 
 /** Encodes a chunk in the log's format, because it may be large, and every other message as JSON. */
 export const encodeShardMessage = (message: ShardMessage): string =>
@@ -75,4 +81,13 @@ export const decodeShardMessage = (text: string): ShardMessage | undefined => {
   return piece && { type: "piece", from: Number(from), to: Number(to), piece }
 }
 
-const jsonMessageTypes: ReadonlySet<string> = new Set<ShardMessage["type"]>(["configsAfter", "configs", "membersAfter", "members", "claim", "owner", "offer", "opinion"])
+const jsonMessageTypes: ReadonlySet<string> = new Set<ShardMessage["type"]>([
+  "configsAfter",
+  "configs",
+  "membersAfter",
+  "members",
+  "claim",
+  "owner",
+  "offer",
+  "opinion"
+])

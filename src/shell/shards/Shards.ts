@@ -75,14 +75,18 @@ export const serveShards = Effect.fnUntraced(function*(
   const probe = new GroupProbe((g) => groups.get(g) ?? [], (dest, text) => mail.send(dest, text))
   let controller: { readonly replica: ControllerReplica; readonly wishes: ControllerRequests } | undefined
 
-  const reply = (source: ServerId, message: ShardMessage | undefined) => message === undefined ? Effect.void : mail.send(source, encodeShardMessage(message))
-  const membersOf = (group: GroupId): ReadonlyArray<ServerId> => roster?.membersOf(`${group}`) ?? groups.get(group) ?? []
+  const reply = (source: ServerId, message: ShardMessage | undefined) =>
+    message === undefined ? Effect.void : mail.send(source, encodeShardMessage(message))
+  const membersOf = (group: GroupId): ReadonlyArray<ServerId> =>
+    roster?.membersOf(`${group}`) ?? groups.get(group) ?? []
 
   const replyToClaim = (source: ServerId, claim: TenureClaim): Effect.Effect<void> => {
     const { group, num } = claim
     if (controller === undefined) return Effect.void
-    const replied = Effect.flatMap(controller.wishes.claim(claim, membersOf(group).includes(source)), (owner) =>
-      owner === undefined ? Effect.void : reply(source, { type: "owner", group, num, owner }))
+    const replied = Effect.flatMap(
+      controller.wishes.claim(claim, membersOf(group).includes(source)),
+      (owner) => owner === undefined ? Effect.void : reply(source, { type: "owner", group, num, owner })
+    )
     return Effect.asVoid(Effect.forkIn(replied, scope))
   }
 
@@ -91,7 +95,8 @@ export const serveShards = Effect.fnUntraced(function*(
       group,
       catalogue,
       support: () => ({ members: support(membersOf(group)), controller: support(sharing.controller) }),
-      send: (claim) => Effect.forEach(sharing.controller, (dest) => reply(dest, { type: "claim", ...claim }), { discard: true })
+      send: (claim) =>
+        Effect.forEach(sharing.controller, (dest) => reply(dest, { type: "claim", ...claim }), { discard: true })
     })
 
   const dispatch = (source: ServerId, text: string): Effect.Effect<void> => {
@@ -104,7 +109,9 @@ export const serveShards = Effect.fnUntraced(function*(
         return reply(source, hear(catalogue, message))
       case "members":
       case "membersAfter":
-        return roster === undefined ? Effect.void : reply(source, handleMembershipGossip(roster, withoutFormerGroups(message, roster, catalogue.latest, id)))
+        return roster === undefined
+          ? Effect.void
+          : reply(source, handleMembershipGossip(roster, withoutFormerGroups(message, roster, catalogue.latest, id)))
       case "claim":
         return replyToClaim(source, message)
       case "owner":
@@ -117,10 +124,13 @@ export const serveShards = Effect.fnUntraced(function*(
         return handovers.get(message.from)?.hear(source, message) ?? Effect.void
     }
   }
-  const dispatchAll = (messages: ReadonlyArray<Letter>) => Effect.forEach(messages, ({ source, text }) => dispatch(source, text), { discard: true })
+  const dispatchAll = (messages: ReadonlyArray<Letter>) =>
+    Effect.forEach(messages, ({ source, text }) => dispatch(source, text), { discard: true })
 
   yield* mail.receive.pipe(Effect.flatMap(dispatchAll), Effect.forever, Effect.forkScoped)
-  yield* Effect.forkScoped(syncConfigs(catalogue, () => ({ servers: sharing.controller, applied: controller?.replica.applied })))
+  yield* Effect.forkScoped(
+    syncConfigs(catalogue, () => ({ servers: sharing.controller, applied: controller?.replica.applied }))
+  )
   if (roster !== undefined && id !== undefined) yield* Effect.forkScoped(gossipMembership(roster, id))
   return {
     catalogue,
@@ -136,8 +146,15 @@ export const serveShards = Effect.fnUntraced(function*(
     }),
     control: Effect.fnUntraced(function*(replica) {
       const claims = (group: GroupId): boolean => support(membersOf(group)) !== "lacking"
-      controller = { replica, wishes: yield* makeControllerRequests({ replica, catalogue, claims, groups: [...groups.keys()] }) }
-      yield* Effect.addFinalizer(() => Effect.sync(() => { controller = undefined }))
+      controller = {
+        replica,
+        wishes: yield* makeControllerRequests({ replica, catalogue, claims, groups: [...groups.keys()] })
+      }
+      yield* Effect.addFinalizer(() =>
+        Effect.sync(() => {
+          controller = undefined
+        })
+      )
     })
   }
 })

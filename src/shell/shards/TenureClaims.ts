@@ -78,19 +78,23 @@ export class TenureClaims {
   /** `next`: the next configuration, if it is known and the group awaits no shard. */
   course(state: GroupState, next: Config | undefined): Effect.Effect<ConfigDecision> {
     const { config, identity } = state
-    if (identity !== undefined) return Effect.succeed(next === undefined ? { type: "wait" } : this.#decide(state, identity, next))
+    if (identity !== undefined)
+      return Effect.succeed(next === undefined ? { type: "wait" } : this.#decide(state, identity, next))
     const { group, support } = this.#options
     const isNew = config.num === 0
     const isMixed = this.isMixed
     const used = isNew && isMixed ? this.#nextTenure(config) : undefined
-    if (used !== undefined && this.#endOf(used) !== undefined) return Effect.succeed({ type: "refuse", reason: upgradeText(group) })
+    if (used !== undefined && this.#endOf(used) !== undefined)
+      return Effect.succeed({ type: "refuse", reason: upgradeText(group) })
     // A member of unknown version may be unable to read the entry, so the entry waits until it is needed.
     const isNeeded = isNew ? next !== undefined : this.#nextTenure(config) !== undefined
     const { members } = support()
     const isDue = isNeeded ? members !== "lacking" : members === "all" && !isNew
     if (!isDue) return Effect.succeed({ type: next === undefined ? "wait" : "take" })
-    return Effect.map(Random.nextIntBetween(1, 2 ** 48), (id) =>
-      ({ type: "enter", request: { type: "identify", id, inherited: !isNew || isMixed } }))
+    return Effect.map(
+      Random.nextIntBetween(1, 2 ** 48),
+      (id) => ({ type: "enter", request: { type: "identify", id, inherited: !isNew || isMixed } })
+    )
   }
 
   /** Whether the log may reply to an offer or store a chunk for configuration `num`. */
@@ -102,7 +106,8 @@ export class TenureClaims {
     for (let before = config; before.num < num;) {
       const after = catalogue.at(before.num + 1)
       if (after === undefined) return isNamed(before, group) && before.num + 1 === num
-      if (joins(before, after, group) && (identity === undefined || this.#owners.get(after.num) !== identity.id)) return false
+      if (joins(before, after, group) && (identity === undefined || this.#owners.get(after.num) !== identity.id))
+        return false
       before = after
     }
     return true

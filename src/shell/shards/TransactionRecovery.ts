@@ -49,7 +49,9 @@ export const recoverTransactions = Effect.fnUntraced(function*(
   })
 
   yield* Queue.take(locked).pipe(
-    Effect.flatMap((blocker) => typeof blocker === "string" ? start(`key ${blocker}`, free(blocker)) : observe(blocker)),
+    Effect.flatMap((blocker) =>
+      typeof blocker === "string" ? start(`key ${blocker}`, free(blocker)) : observe(blocker)
+    ),
     Effect.forever,
     Effect.forkScoped
   )

@@ -5,7 +5,20 @@
 import * as Effect from "effect/Effect"
 import type { StorageError } from "../Storage.ts"
 import type { Disk } from "./Disk.ts"
-import { changingVersion, type FileFault, type FileId, fileHeader, fileHeaderLength, frame, frameEnd, frameHeader, frameHeaderLength, headerFault, idIn, payloadAt } from "./Frame.ts"
+import {
+  changingVersion,
+  type FileFault,
+  type FileId,
+  fileHeader,
+  fileHeaderLength,
+  frame,
+  frameEnd,
+  frameHeader,
+  frameHeaderLength,
+  headerFault,
+  idIn,
+  payloadAt
+} from "./Frame.ts"
 import { isChanging } from "./Image.ts"
 import { type Checkpoint, type CheckpointParts, entryParts, packCheckpoint, takePart } from "./Records.ts"
 
@@ -24,14 +37,16 @@ export interface Begun extends FileId {
 const maxCopiedBytes = 2 ** 16
 
 /** Writes a frame at `offset` of the file, and returns the offset of its end. */
-export const writeFrame = Effect.fnUntraced(function*(disk: Disk, name: string, file: FileId, offset: number, payload: Buffer) {
-  if (payload.length <= maxCopiedBytes) yield* disk.write(name, offset, frame(file, offset, payload))
-  else {
-    yield* disk.write(name, offset, frameHeader(file, offset, payload))
-    yield* disk.write(name, offset + frameHeaderLength, payload)
+export const writeFrame = Effect.fnUntraced(
+  function*(disk: Disk, name: string, file: FileId, offset: number, payload: Buffer) {
+    if (payload.length <= maxCopiedBytes) yield* disk.write(name, offset, frame(file, offset, payload))
+    else {
+      yield* disk.write(name, offset, frameHeader(file, offset, payload))
+      yield* disk.write(name, offset + frameHeaderLength, payload)
+    }
+    return offset + frameHeaderLength + payload.length
   }
-  return offset + frameHeaderLength + payload.length
-})
+)
 
 const addParts = Effect.fnUntraced(function*(
   disk: Disk,

@@ -4,7 +4,8 @@
  */
 import { pack, unpack } from "../Packed.ts"
 
-export const encodeControlFrame = (texts: ReadonlyArray<string>): Buffer => pack({ mail: texts.map(({ length }) => length) }, texts)
+export const encodeControlFrame = (texts: ReadonlyArray<string>): Buffer =>
+  pack({ mail: texts.map(({ length }) => length) }, texts)
 
 export const isControlFrame = (body: Buffer): boolean => body[0] === 0x7b
 
@@ -16,7 +17,9 @@ export const decodeControlFrame = (body: Buffer): ReadonlyArray<string> | string
   if (!Array.isArray(lengths) || lengths.length === 0) return "no letters"
   const texts: Array<string> = []
   for (const length of lengths as ReadonlyArray<unknown>) {
-    const text = typeof length === "number" && Number.isSafeInteger(length) && length >= 0 ? found.text(length) : undefined
+    const text = typeof length === "number" && Number.isSafeInteger(length) && length >= 0
+      ? found.text(length)
+      : undefined
     if (text === undefined) return `letter ${texts.length + 1} of ${lengths.length} isn't there`
     texts.push(text)
   }

@@ -23,7 +23,10 @@ export const routeByGroup = (mail: Mail["Service"]): GroupControl => {
     const inbox = group === undefined ? own : inboxes.get(group)
     if (inbox?.isFull !== false) return
     const message = { source, text: text.slice(head.length) }
-    inbox.put([reply === undefined ? message : { ...message, reply: (response) => reply(head + response) }], 2 * text.length)
+    inbox.put(
+      [reply === undefined ? message : { ...message, reply: (response) => reply(head + response) }],
+      2 * text.length
+    )
   })
   return {
     own: Mail.of({ send: mail.send, post: mail.post, receive: own.receive, listen: own.listen }),

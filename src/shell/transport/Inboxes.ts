@@ -29,14 +29,17 @@ export class Inbox<A> {
   }
 
   /** Waits for at least one message, and takes all queued messages. */
-  readonly receive: Effect.Effect<ReadonlyArray<A>> = Effect.andThen(this.#arrived.await, Effect.sync(() => {
-    const queued = this.#queue
-    this.#queue = []
-    this.#bytes = 0
-    this.#arrived.closeUnsafe()
-    this.#onEmptied()
-    return queued
-  }))
+  readonly receive: Effect.Effect<ReadonlyArray<A>> = Effect.andThen(
+    this.#arrived.await,
+    Effect.sync(() => {
+      const queued = this.#queue
+      this.#queue = []
+      this.#bytes = 0
+      this.#arrived.closeUnsafe()
+      this.#onEmptied()
+      return queued
+    })
+  )
 
   /** Passes the queued messages to the listener, and then each message as it arrives. */
   readonly listen = (listener: (message: A) => void): void => {

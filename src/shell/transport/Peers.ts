@@ -128,7 +128,8 @@ export class Peers implements PeerDirectory {
 
   #isInitial({ configuration: { learners, places, voters }, point }: ConfigurationAt): boolean {
     return point.index === 0
-      || (places === undefined && learners.length === 0 && voters.length === 1 && voters[0]!.join() === this.#initialMembers.join())
+      || (places === undefined && learners.length === 0 && voters.length === 1
+        && voters[0]!.join() === this.#initialMembers.join())
   }
 
   goBy(configuration: Configuration, point: Point, committed: boolean): void {
@@ -141,7 +142,10 @@ export class Peers implements PeerDirectory {
   refusal(id: ServerId, point: Point, blank: boolean): Refusal | undefined {
     const { configuration, point: committedAt } = this.#committed
     // A peer that knows a later configuration may be a member of it (6).
-    if ([configuration, this.#inForce.configuration].some((known) => Members(known).includes(id)) || isLater(point, committedAt)) return undefined
+    if (
+      [configuration, this.#inForce.configuration].some((known) => Members(known).includes(id))
+      || isLater(point, committedAt)
+    ) return undefined
     return blank || this.#isInitial(this.#committed)
       ? { reason: `${JSON.stringify(id)} isn't a server of this cluster` }
       : { reason: `${id} was removed from this cluster, by index ${committedAt.index}`, removed: committedAt }
@@ -185,6 +189,7 @@ export class Peers implements PeerDirectory {
 
   #addressOf(j: ServerId): Address | undefined {
     const place = this.#inForce.configuration.places?.[j] ?? this.#committed.configuration.places?.[j]
-    return (place === undefined ? undefined : placeOf(place)?.peers) ?? this.#addresses.get(serverNameOf(j)) ?? this.#callers.get(j)?.address
+    return (place === undefined ? undefined : placeOf(place)?.peers) ?? this.#addresses.get(serverNameOf(j))
+      ?? this.#callers.get(j)?.address
   }
 }

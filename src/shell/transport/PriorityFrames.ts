@@ -32,13 +32,14 @@ export type Line = PriorityChannel
 export type PriorityChannels = (peer: ServerId, socket: Writable) => PriorityChannel
 
 /** Creates priority channels. `inbox` receives their messages; `post` sends an ordinary control message. */
-export const priorityChannels = (inbox: Inbox<Letter>, post: (dest: ServerId, text: string) => void): PriorityChannels => (peer, socket) => {
-  const say = (text: string): void => {
-    if (!socket.writable || socket.writableNeedDrain || !fits.test(text)) post(peer, text)
-    else socket.write(`\0\0\0${String.fromCharCode(1 + text.length)}${mark}${text}`, "latin1")
+export const priorityChannels =
+  (inbox: Inbox<Letter>, post: (dest: ServerId, text: string) => void): PriorityChannels => (peer, socket) => {
+    const say = (text: string): void => {
+      if (!socket.writable || socket.writableNeedDrain || !fits.test(text)) post(peer, text)
+      else socket.write(`\0\0\0${String.fromCharCode(1 + text.length)}${mark}${text}`, "latin1")
+    }
+    const take = (body: Buffer): void => {
+      if (!inbox.isFull) inbox.put([{ source: peer, text: body.toString("latin1", 1), reply: say }], body.length)
+    }
+    return { say, take }
   }
-  const take = (body: Buffer): void => {
-    if (!inbox.isFull) inbox.put([{ source: peer, text: body.toString("latin1", 1), reply: say }], body.length)
-  }
-  return { say, take }
-}

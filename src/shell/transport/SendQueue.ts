@@ -107,7 +107,8 @@ export class SendQueue {
     // The lane would drop such a message without a report.
     if (bytes > longestFrame) return this.#dropTooLong(bytes)
     // On a slow link, the copies of a probe would pile up ahead of the next one.
-    const isInFlight = lane.length > 0 || lane === this.#fragmenting || (lane === this.#fragmented && this.#fragmentsInFlight > 0)
+    const isInFlight = lane.length > 0 || lane === this.#fragmenting
+      || (lane === this.#fragmented && this.#fragmentsInFlight > 0)
     if (isInFlight && lane.latestLarge !== undefined && repeats(parcel.message, lane.latestLarge)) return
     lane.latestLarge = bytes > large ? parcel.message : undefined
     lane.add(parcel)

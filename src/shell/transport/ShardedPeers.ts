@@ -20,7 +20,12 @@ export class ShardedPeers implements PeerDirectory {
   readonly #callers = new Map<ServerId, Caller>()
 
   /** `addresses`: the addresses in the cluster file. */
-  constructor(id: ServerId, membership: GroupMembership, addresses: ReadonlyMap<ServerId, Address>, waitsToJoin: boolean) {
+  constructor(
+    id: ServerId,
+    membership: GroupMembership,
+    addresses: ReadonlyMap<ServerId, Address>,
+    waitsToJoin: boolean
+  ) {
     this.#id = id
     this.#membership = membership
     this.#addresses = addresses
@@ -32,7 +37,9 @@ export class ShardedPeers implements PeerDirectory {
    * removal.
    */
   refusal(id: ServerId, _: Point, blank: boolean): Refusal | undefined {
-    return !blank || this.#membership.members.has(id) ? undefined : { reason: `${JSON.stringify(id)} isn't a server of this cluster` }
+    return !blank || this.#membership.members.has(id)
+      ? undefined
+      : { reason: `${JSON.stringify(id)} isn't a server of this cluster` }
   }
 
   called(id: ServerId, caller: Caller): void {
@@ -47,11 +54,14 @@ export class ShardedPeers implements PeerDirectory {
   dialled(): ReadonlyMap<ServerId, Address> {
     if (!this.#hasJoined && !this.#membership.hasByLog(this.#id)) return new Map()
     // The members may still include this server under the id of its previous disk.
-    const others = [...this.#membership.members, ...this.#callers.keys()].filter((j) => serverNameOf(j) !== serverNameOf(this.#id))
+    const others = [...this.#membership.members, ...this.#callers.keys()].filter((j) =>
+      serverNameOf(j) !== serverNameOf(this.#id)
+    )
     return latestDisks(this.#id, others, (j) => this.#addressOf(j))
   }
 
   #addressOf(j: ServerId): Address | undefined {
-    return placeOf(this.#membership.placeOf(j) ?? "")?.peers ?? this.#addresses.get(serverNameOf(j)) ?? this.#callers.get(j)?.address
+    return placeOf(this.#membership.placeOf(j) ?? "")?.peers ?? this.#addresses.get(serverNameOf(j))
+      ?? this.#callers.get(j)?.address
   }
 }

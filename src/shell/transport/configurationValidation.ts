@@ -11,7 +11,8 @@ const areIds = (x: unknown): x is ReadonlyArray<ServerId> =>
   Array.isArray(x) && x.every((id, n) => typeof id === "string" && isServerId(id) && (n === 0 || x[n - 1] < id))
 
 const arePlaces = (x: unknown, members: ReadonlyArray<ServerId>): x is Places =>
-  typeof x === "object" && x !== null && Object.entries(x).every(([id, place]) => members.includes(id) && typeof place === "string")
+  typeof x === "object" && x !== null
+  && Object.entries(x).every(([id, place]) => members.includes(id) && typeof place === "string")
 
 const configurationFrom = (x: unknown): Configuration | undefined => {
   if (typeof x !== "object" || x === null) return undefined

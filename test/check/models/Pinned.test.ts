@@ -32,11 +32,28 @@ describe("What TLC reads of a model", () => {
 
   test("are the modules that the model's own extends or instantiates, and theirs", () => {
     expect([...modulesOf(module).keys()].sort()).toEqual([
-      "Commit", "Election", "Membership", "Memo", "Message", "Properties", "Raft", "Read", "ReplicatedLog", "Replication", "Server",
-      "Snapshot", "Transfer", "World"
+      "Commit",
+      "Election",
+      "Membership",
+      "Memo",
+      "Message",
+      "Properties",
+      "Raft",
+      "Read",
+      "ReplicatedLog",
+      "Replication",
+      "Server",
+      "Snapshot",
+      "Transfer",
+      "World"
     ])
     expect([...modulesOf(layerOf(named("kv-retry")).module).keys()].sort()).toEqual([
-      "Client", "KV", "Map", "ReplicatedKV", "ReplicatedLog", "Sessions"
+      "Client",
+      "KV",
+      "Map",
+      "ReplicatedKV",
+      "ReplicatedLog",
+      "Sessions"
     ])
   })
 
@@ -44,7 +61,9 @@ describe("What TLC reads of a model", () => {
     expect(edited("Election.tla", "!.currentTerm = @ + 1", "!.currentTerm = @ + 2")).not.toBe(usual)
     expect(edited("Election.tla", "IN \\* ", "IN TRUE \\/ \\* ")).not.toBe(usual)
     expect(edited("ReplicatedLog.tla", "Len(a) <= Len(b)", "TRUE")).not.toBe(usual)
-    expect(tlcInputsDigest({ ...module, cfg: module.cfg.replace(/MaxTerm = \d/, "MaxTerm = 9") }, usualJar)).not.toBe(usual)
+    expect(tlcInputsDigest({ ...module, cfg: module.cfg.replace(/MaxTerm = \d/, "MaxTerm = 9") }, usualJar)).not.toBe(
+      usual
+    )
     expect(tlcInputsDigest(module, usualJar.replace("f", "0"))).not.toBe(usual)
   })
 
@@ -56,7 +75,9 @@ describe("What TLC reads of a model", () => {
 })
 
 describe("The digest of a graph", () => {
-  const digest = async (change: (model: ReturnType<typeof modelOf>) => ReturnType<typeof modelOf> = (model) => model) => {
+  const digest = async (
+    change: (model: ReturnType<typeof modelOf>) => ReturnType<typeof modelOf> = (model) => model
+  ) => {
     const { graph, result } = await explore({ ...change(modelOf(raft)), properties: [], mustReach: [] })
     return { digest: digestOf(graph), distinct: result.distinct, generated: result.generated }
   }
@@ -68,7 +89,10 @@ describe("The digest of a graph", () => {
 
   test("is another with one label, or one state's field, otherwise, though the numbers are the same", async () => {
     const usual = await digest()
-    const label = await digest((model) => ({ ...model, receives: (m) => model.receives(m).replace("Response", "Answer") }))
+    const label = await digest((model) => ({
+      ...model,
+      receives: (m) => model.receives(m).replace("Response", "Answer")
+    }))
     const marked = (ghost: unknown) => ({ ...ghost as object, marked: true })
     const field = await digest((model) => ({
       ...model,

@@ -20,7 +20,8 @@ import { hasJava } from "../../support/hasJava.ts"
 const dir = mkdtempSync(join(tmpdir(), "lockstep-resident-test-"))
 afterAll(() => rmSync(dir, { recursive: true }))
 
-const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))
+const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
+  Effect.runPromise(Effect.provide(effect, NodeServices.layer))
 
 /** Its names, numbers and values are those of other modules, too, and mean something else. */
 const Small = `---- MODULE Small ----
@@ -39,9 +40,20 @@ Odd == servers["s2"] = 2 => log[9] = "s1"
 `
 
 /** Modules with configurations, and what becomes of them. */
-const cases = (): ReadonlyArray<{ readonly name: string; readonly ends: string; readonly tla: string; readonly cfg: string }> => {
-  const small = (ends: string, what: string, tla = Small) => ({ name: `${ends}: ${what}`, ends, tla, cfg: `SPECIFICATION Spec\n${what}\n` })
-  const model = (name: string) => ({ ...layerOf(loadModels().find((spec) => spec.name === name)!).module, name, ends: "ok" })
+const cases = (): ReadonlyArray<
+  { readonly name: string; readonly ends: string; readonly tla: string; readonly cfg: string }
+> => {
+  const small = (ends: string, what: string, tla = Small) => ({
+    name: `${ends}: ${what}`,
+    ends,
+    tla,
+    cfg: `SPECIFICATION Spec\n${what}\n`
+  })
+  const model = (name: string) => ({
+    ...layerOf(loadModels().find((spec) => spec.name === name)!).module,
+    name,
+    ends: "ok"
+  })
   return [
     model("lost-batch"),
     small("invariant", "INVARIANT Few"),
@@ -77,7 +89,12 @@ const told = async ({ cfg, tla }: { readonly tla: string; readonly cfg: string }
     })
   })))
   const steps = edges.map(([from, label, to]) => `${states.get(from)} ${label} ${states.get(to)}`).toSorted()
-  return { ...(Result.isSuccess(found) ? { ...found.success, seconds: 0 } : { outcome: "refused", why: found.failure.message }), steps }
+  return {
+    ...(Result.isSuccess(found)
+      ? { ...found.success, seconds: 0 }
+      : { outcome: "refused", why: found.failure.message }),
+    steps
+  }
 }
 
 describe.skipIf(!hasJava)(`A Java that stays${hasJava ? "" : " (not run: no Java 11 or newer on the PATH)"}`, () => {
@@ -86,7 +103,8 @@ describe.skipIf(!hasJava)(`A Java that stays${hasJava ? "" : " (not run: no Java
     for (const each of cases()) all.push({ ...each, fresh: await told(each, false) })
     expect(all.map(({ fresh }) => fresh.outcome)).toEqual(all.map(({ ends }) => ends))
     for (const order of [all, all.toReversed()]) {
-      for (const { fresh, name, ...module } of order) expect({ name, ...(await told(module, true)) }).toEqual({ name, ...fresh })
+      for (const { fresh, name, ...module } of order)
+        expect({ name, ...(await told(module, true)) }).toEqual({ name, ...fresh })
     }
   })
 
@@ -121,7 +139,10 @@ describe.skipIf(!hasJava)(`A Java that stays${hasJava ? "" : " (not run: no Java
       expect(await ended).toEqual(module === "Ends" ? [0, null] : [null, "SIGKILL"])
       expect(said).toContain("initial states")
       // The last that Java does is to remove its folder.
-      await until("the end of Java", () => readdirSync(temporary).every((name) => !existsSync(join(temporary, name, "classes"))))
+      await until(
+        "the end of Java",
+        () => readdirSync(temporary).every((name) => !existsSync(join(temporary, name, "classes")))
+      )
     }
   })
 })

@@ -82,7 +82,8 @@ describe("On random runs, the page's rules take the steps of src, with and witho
         expected = real.step(expected, command).at(-1)!
         const before = found
         const { calls, result } = rules.record(() =>
-          engines.map((engine, k) => engine.step(before[k]!, command).at(-1)!))
+          engines.map((engine, k) => engine.step(before[k]!, command).at(-1)!)
+        )
         found = result
         for (const { file } of calls) called.add(file)
         expect(found.map(stateOf), `seed ${seed}: ${command}`).toEqual(engines.map(() => stateOf(expected)))

@@ -13,7 +13,8 @@ const loaded = (text: string) => {
     [...probes.record(() => withProbes.Rule(...args)).calls[0]?.seen ?? []].flatMap(([n, value]) =>
       sites[n] === undefined || sites[n].kind === "statement"
         ? []
-        : [[text.slice(sites[n].start, sites[n].end), value]])
+        : [[text.slice(sites[n].start, sites[n].end), value]]
+    )
   return { functions, probes, seen, withProbes, without }
 }
 

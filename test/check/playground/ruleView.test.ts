@@ -40,7 +40,8 @@ describe("conditions in both languages", () => {
     const stale = Object.entries(conditionPairs).flatMap(([name, pairs]) =>
       pairs.filter(([typescript, wording]) =>
         !rules.some(({ conditions, counterparts, name: rule, tla }) =>
-          rule === name && counterparts.some((found, n) =>
+          rule === name
+          && counterparts.some((found, n) =>
             conditions[n] === typescript && found !== undefined && tla.text.slice(found.start, found.end) === wording
           )
         )

@@ -30,7 +30,10 @@ const marked = ({ marks, text }: Listing): ReadonlyArray<string> =>
 
 const { rules, run, sentence, view } = load()
 const secondCandidate = [
-  "timeout s1", "timeout s2", "deliver RequestVoteRequest s1->s3", "deliver RequestVoteRequest s2->s3"
+  "timeout s1",
+  "timeout s2",
+  "deliver RequestVoteRequest s1->s3",
+  "deliver RequestVoteRequest s2->s3"
 ]
 
 describe("the rule of a step", () => {
@@ -106,7 +109,11 @@ describe("the rule of a step", () => {
 describe("a step in words", () => {
   it("an election, a commit and a crash", () => {
     const end = run(
-      "servers 3", "elect s1 by s2", "replicate s1 to s2", "deliver RequestVoteRequest s1->s3", "crash s1"
+      "servers 3",
+      "elect s1 by s2",
+      "replicate s1 to s2",
+      "deliver RequestVoteRequest s1->s3",
+      "crash s1"
     )
     expect(pathTo(end).map(sentence)).toEqual([
       "Every server starts as a follower in term 0",
@@ -122,7 +129,11 @@ describe("a step in words", () => {
 
   it("a deposed leader discards its conflicting entries", () => {
     const node = run(
-      "servers 3", "elect s1 by s2", "propose s1 a", "elect s2 by s3", "deliver AppendEntriesRequest s2->s1"
+      "servers 3",
+      "elect s1 by s2",
+      "propose s1 a",
+      "elect s2 by s3",
+      "deliver AppendEntriesRequest s2->s1"
     )
     expect(sentence(node))
       .toBe("s1 receives AppendEntries from s2, steps down, discards entries 1–2 and appends entry 1")

@@ -17,7 +17,8 @@ const run = (check: Check<NodeServices.NodeServices>): Promise<Row> =>
 
 describe("A check", () => {
   test("that the machine has no room for is undecided; one that finds a mistake, or dies of one, fails", async () => {
-    const status = async (work: Effect.Effect<Outcome, { readonly message: string }>) => (await run(row("s", "c", work))).status
+    const status = async (work: Effect.Effect<Outcome, { readonly message: string }>) =>
+      (await run(row("s", "c", work))).status
     expect(await status(Effect.fail(new TlcCrashed({ message: "TLC ended with exit code 137" })))).toBe("undecided")
     expect(await status(Effect.fail({ message: "Election.tla:3: unknown operator" }))).toBe("failed")
     expect(await status(Effect.die(new TypeError("no")))).toBe("failed")
@@ -45,12 +46,18 @@ describe("A model whose result of TLC is pinned", () => {
 
   test("is undecided without TLC when one of them is another", async () => {
     for (const stale of [{ reads: "0" }, { graph: "0" }]) {
-      expect(await outcome({ ...pinned, ...stale })).toMatchObject({ status: "undecided", found: expect.stringContaining("not what is pinned") })
+      expect(await outcome({ ...pinned, ...stale })).toMatchObject({
+        status: "undecided",
+        found: expect.stringContaining("not what is pinned")
+      })
     }
   })
 
   test("fails when the code has other numbers than the specification that is still the same", async () => {
-    expect(await outcome({ ...pinned, distinct: pinned.distinct + 1 })).toMatchObject({ status: "failed", found: expect.stringMatching(/^distinct: /) })
+    expect(await outcome({ ...pinned, distinct: pinned.distinct + 1 })).toMatchObject({
+      status: "failed",
+      found: expect.stringMatching(/^distinct: /)
+    })
   })
 
   test.skipIf(!hasJava)("fails with a wrong number in its pin, also when TLC runs (needs Java)", async () => {
@@ -63,9 +70,28 @@ describe("A model whose result of TLC is pinned", () => {
 
 test("The summary has at most 100 columns, and says what pinned means where something is", () => {
   const rows: ReadonlyArray<Row> = [
-    { section: "random executions", check: "a name of some length that doesn't fit", status: "ran", found: "1,234 events, ".repeat(12), seconds: 1234.5 },
-    { section: "models", check: "election", status: "pinned", found: "21,771 states, 245,953 generated, depth 18", seconds: 0.3 },
-    { section: "models", check: "restart", status: "undecided", found: "TLC was stopped", detail: "lockstep equal restart", seconds: 3 }
+    {
+      section: "random executions",
+      check: "a name of some length that doesn't fit",
+      status: "ran",
+      found: "1,234 events, ".repeat(12),
+      seconds: 1234.5
+    },
+    {
+      section: "models",
+      check: "election",
+      status: "pinned",
+      found: "21,771 states, 245,953 generated, depth 18",
+      seconds: 0.3
+    },
+    {
+      section: "models",
+      check: "restart",
+      status: "undecided",
+      found: "TLC was stopped",
+      detail: "lockstep equal restart",
+      seconds: 3
+    }
   ]
   const text = summary(rows, 1300, 100)
   expect(Math.max(...text.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100)

@@ -7,7 +7,14 @@ import { fuzzRow, runtimeRow } from "../../../check/suite/rows/executions.ts"
 
 it("random runs of the rules and of real replicas are a Raft's; one with a vote changed isn't", async () => {
   const traces: Array<Trace> = []
-  const options = { deep: false, requireTlc: false, seed: 7, signal: new AbortController().signal, onProgress: () => {}, onRow: () => {} }
+  const options = {
+    deep: false,
+    requireTlc: false,
+    seed: 7,
+    signal: new AbortController().signal,
+    onProgress: () => {},
+    onRow: () => {}
+  }
   await Effect.runPromise(fuzzRow(3, 20, traces, options).run)
   await Effect.runPromise(runtimeRow(3, 10, traces, options).run)
   const judged = (those: ReadonlyArray<Trace>) => Effect.runPromise(conformanceRow(() => those).run)
@@ -15,7 +22,11 @@ it("random runs of the rules and of real replicas are a Raft's; one with a vote 
   expect(await judged(traces)).toMatchObject({ status: "ran" })
   const wrong = traces.map((trace) => ({
     ...trace,
-    steps: trace.steps.map((step, n) => n === trace.steps.length - 1 ? { ...step, after: { ...step.after, currentTerm: step.before.currentTerm - 1 } } : step)
+    steps: trace.steps.map((step, n) =>
+      n === trace.steps.length - 1
+        ? { ...step, after: { ...step.after, currentTerm: step.before.currentTerm - 1 } }
+        : step
+    )
   }))
   expect(await judged(wrong)).toMatchObject({ status: "failed" })
   expect(await judged([])).toMatchObject({ status: "failed" })

@@ -13,7 +13,10 @@ const row = (id: string, cells: Partial<Record<Column, Cell>>, missing: Readonly
   id,
   rule: "",
   title: `mistake ${id}`,
-  cells: { ...Object.fromEntries(columns.map((column) => [column, { status: "absent" }])) as Record<Column, Cell>, ...cells },
+  cells: {
+    ...Object.fromEntries(columns.map((column) => [column, { status: "absent" }])) as Record<Column, Cell>,
+    ...cells
+  },
   missing
 })
 const sober = row("none", { explorer: silent, fuzz: silent })
@@ -34,7 +37,10 @@ describe("A mutant", () => {
     expect(verdict([row("E01", { explorer: silent, fuzz: threw })]))
       .toEqual({ faults: ["E01 is unkilled (mistake E01); fuzz: TypeError"], undecided: [] })
     expect(verdict([row("E01", { explorer: silent, fuzz: open })]))
-      .toEqual({ faults: [], undecided: ["whether E01 is killed (mistake E01); fuzz: not done after 240 s of computing"] })
+      .toEqual({
+        faults: [],
+        undecided: ["whether E01 is killed (mistake E01); fuzz: not done after 240 s of computing"]
+      })
   })
 
   test("whose expected property the explorer hadn't the time to find is undecided", () => {
@@ -61,7 +67,14 @@ describe("Without a mistake", () => {
 })
 
 test("A watcher whose check was ended before its time is undecided", () => {
-  const watcher: WatcherRow = { id: "W01", title: "a mistake", noticedBy: "a check", notice: undefined, skipped: false, seconds: 1 }
+  const watcher: WatcherRow = {
+    id: "W01",
+    title: "a mistake",
+    noticedBy: "a check",
+    notice: undefined,
+    skipped: false,
+    seconds: 1
+  }
   expect(verdict([], [], [watcher]).faults).toEqual(["W01 is not noticed (a mistake): a check"])
   expect(verdict([], [], [{ ...watcher, undecided: "out of memory" }]).undecided).toHaveLength(1)
 })

@@ -16,10 +16,13 @@ const cases: ReadonlyArray<readonly [id: string, scenario: string, options: Core
   ["E10", "duplicated-replies", {}, [5]]
 ]
 
-test.each(cases)("mutant %s is a visible loss within 300 steps of %s: %j", (id, scenario, options, sizes) =>
-  withMutant(id, options, async (adapter) => {
-    for (const servers of sizes) expect(await stepsToLoss(scenario, adapter, servers)).toBeLessThan(300)
-  }))
+test.each(cases)(
+  "mutant %s is a visible loss within 300 steps of %s: %j",
+  (id, scenario, options, sizes) =>
+    withMutant(id, options, async (adapter) => {
+      for (const servers of sizes) expect(await stepsToLoss(scenario, adapter, servers)).toBeLessThan(300)
+    })
+)
 
 test("only long-figure-8 fills a message that holds dozens of entries", () =>
   withMutant("C01", { maxBatchBytes: 150, maxInflight: 1000 }, async (adapter) => {

@@ -14,7 +14,8 @@ import { findProgram } from "../../../check/tools/support/findProgram.ts"
 import { labAdapter } from "../../../scripts/labAdapter.ts"
 import { blocksOf } from "../../docs/Page.ts"
 
-const read = (file: string): string => readFileSync(join(import.meta.dirname, "../../../examples/adapters/lab", file), "utf8")
+const read = (file: string): string =>
+  readFileSync(join(import.meta.dirname, "../../../examples/adapters/lab", file), "utf8")
 
 it("the file that students copy is the current kit: node scripts/labAdapter.ts", () => {
   expect(read("lockstep.go")).toBe(labAdapter())
@@ -31,32 +32,49 @@ const beforeSnapshot = "func (rf *Raft) Snapshot("
 /** The service asks before it installs a snapshot, and the Raft prints all the time. */
 const of2022: ReadonlyArray<Edit> = [
   ["raft/skeleton.go", "// Persister", "func (*Persister) SaveStateAndSnapshot(_, _ []byte) {}\n//"],
-  inRaft("\t\"math/rand\"", "\t\"fmt\"\n\t\"math/rand\""),
-  inRaft("func (rf *Raft) persist() {", "var _, _ = fmt.Println(\"loaded\")\nfunc (rf *Raft) persist() {\nfmt.Println(\"saved\")"),
-  inRaft(beforeSnapshot, `func (rf *Raft) CondInstallSnapshot(_, index int, _ []byte) bool { return index > 0 }\n${beforeSnapshot}`),
+  inRaft('\t"math/rand"', '\t"fmt"\n\t"math/rand"'),
+  inRaft(
+    "func (rf *Raft) persist() {",
+    'var _, _ = fmt.Println("loaded")\nfunc (rf *Raft) persist() {\nfmt.Println("saved")'
+  ),
+  inRaft(
+    beforeSnapshot,
+    `func (rf *Raft) CondInstallSnapshot(_, index int, _ []byte) bool { return index > 0 }\n${beforeSnapshot}`
+  ),
   inRaft("applyCh <- message", "applyCh <- ApplyMsg{SnapshotValid: true}\napplyCh <- message")
 ]
 
 /** Make returns an interface, and CondInstallSnapshot is left over from an earlier year. */
 const of2025: ReadonlyArray<Edit> = [
   ["go.mod", "go 1.15", "go 1.22"],
-  inRaft(beforeSnapshot, `func (rf *Raft) CondInstallSnapshot(int, int, []byte) bool { return false }\n${beforeSnapshot}`),
+  inRaft(
+    beforeSnapshot,
+    `func (rf *Raft) CondInstallSnapshot(int, int, []byte) bool { return false }\n${beforeSnapshot}`
+  ),
   inRaft("applyCh chan ApplyMsg) *Raft {", "applyCh chan ApplyMsg) interface{ Start(any) (int, int, bool) } {")
 ]
 
 /** A leader appends a no-op, which the service neither sees nor counts. */
 const hiddenNoOps = [
-  inRaft("rf.toOthers(func(peer int) { rf.nextIndex", "rf.log = append(rf.log, Entry{Term: rf.currentTerm})\nrf.persist()\nrf.toOthers(func(peer int) { rf.nextIndex"),
+  inRaft(
+    "rf.toOthers(func(peer int) { rf.nextIndex",
+    "rf.log = append(rf.log, Entry{Term: rf.currentTerm})\nrf.persist()\nrf.toOthers(func(peer int) { rf.nextIndex"
+  ),
   inRaft("applied int) {", "applied int) {\nshown := 0"),
-  inRaft("applyCh <- message", "if message.Command != nil { shown++; message.CommandIndex = shown; applyCh <- message }"),
+  inRaft(
+    "applyCh <- message",
+    "if message.Command != nil { shown++; message.CommandIndex = shown; applyCh <- message }"
+  ),
   inRaft("if index > rf.snapshotIndex {", "if false {")
 ]
 
 /** Each of these values makes Start misbehave. */
 const misbehaving = [
-  inRaft("\t\"math/rand\"", "\t\"log\"\n\t\"math/rand\""),
+  inRaft('\t"math/rand"', '\t"log"\n\t"math/rand"'),
   inRaft("go rf.ticker()", "go rf.ticker()\nservices[me] = applyCh"),
-  inRaft("func (rf *Raft) Start(command interface{}) (int, int, bool) {", `var services [3]chan ApplyMsg
+  inRaft(
+    "func (rf *Raft) Start(command interface{}) (int, int, bool) {",
+    `var services [3]chan ApplyMsg
 func (rf *Raft) Start(command interface{}) (int, int, bool) {
 switch command {
 case 1: go rf.at(7)
@@ -67,7 +85,8 @@ case 5: services[0] <- ApplyMsg{SnapshotValid: true, SnapshotIndex: 2}
 case 6: rf.log = nil
 case 7: rf.mu.Lock()
 case 8: services[1] <- ApplyMsg{}
-}`)
+}`
+  )
 ]
 
 describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", () => {
@@ -94,10 +113,13 @@ describe.skipIf(findProgram(["go"]) === undefined)("the sample lab (needs go)", 
     expect(await drive(adapterWith(hiddenNoOps), { runs: 4 })).toMatchObject({ verdict: "passed" })
   })
 
-  it.for([["unsaved vote", "votedFor"], ["Figure 8", "Fig2.L4"]] as const)("is rejected with the bug: %s", async ([bug, rule]) => {
-    const report = await drive(adapterWith(labBugs[bug]))
-    expect(report).toMatchObject({ finding: { violation: { rule }, loss: { violation: {} } } })
-  })
+  it.for([["unsaved vote", "votedFor"], ["Figure 8", "Fig2.L4"]] as const)(
+    "is rejected with the bug: %s",
+    async ([bug, rule]) => {
+      const report = await drive(adapterWith(labBugs[bug]))
+      expect(report).toMatchObject({ finding: { violation: { rule }, loss: { violation: {} } } })
+    }
+  )
 
   it("reports panics, exits and misuse of applyCh as findings, and its own trouble as no finding", async () => {
     const adapter = adapterWith(misbehaving)

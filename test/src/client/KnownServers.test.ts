@@ -9,14 +9,18 @@ const at = (port: number) => `${host}:${port}`
 const know = (names: ReadonlyArray<string>, areForGood = true) => {
   const fails = new Set<number>()
   const connected: Array<string | undefined> = []
-  const known = new KnownServers(new Map(names.map((name, n) => [name, { host, port: n + 1 }])), areForGood, ({ port }: Address, id) => {
-    connected.push(id)
-    return {
-      get fails() {
-        return fails.has(port)
+  const known = new KnownServers(
+    new Map(names.map((name, n) => [name, { host, port: n + 1 }])),
+    areForGood,
+    ({ port }: Address, id) => {
+      connected.push(id)
+      return {
+        get fails() {
+          return fails.has(port)
+        }
       }
     }
-  })
+  )
   return { known, fails, connected }
 }
 

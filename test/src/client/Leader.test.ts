@@ -38,25 +38,28 @@ const ids = ["s1", "s2", "s3", "s4", "s5"]
 
 /** The client knows five servers and asks s1 first. */
 const ask = (script: Script, { deadlineMs = 5_000, request = open, requests = 1, seed, shard }: Setting = {}) =>
-  runVirtually(Effect.gen(function*() {
-    const start = yield* nowMs
-    const attempts: Array<Attempt> = []
-    const servers = Servers.of({
-      ids,
-      ask: Effect.fnUntraced(function*(server, _, timeoutMs): Effect.fn.Return<Answer> {
-        if (attempts.length > 10_000) throw new Error("the client does not pause")
-        const atMs = (yield* nowMs) - start
-        const answer = script(server, attempts.push({ server, atMs, timeoutMs }) - 1, atMs)
-        if (answer !== "silence") return answer
-        yield* Effect.sleep(timeoutMs)
-        return { type: "unreachable", reason: `silent for ${timeoutMs} ms` }
+  runVirtually(
+    Effect.gen(function*() {
+      const start = yield* nowMs
+      const attempts: Array<Attempt> = []
+      const servers = Servers.of({
+        ids,
+        ask: Effect.fnUntraced(function*(server, _, timeoutMs): Effect.fn.Return<Answer> {
+          if (attempts.length > 10_000) throw new Error("the client does not pause")
+          const atMs = (yield* nowMs) - start
+          const answer = script(server, attempts.push({ server, atMs, timeoutMs }) - 1, atMs)
+          if (answer !== "silence") return answer
+          yield* Effect.sleep(timeoutMs)
+          return { type: "unreachable", reason: `silent for ${timeoutMs} ms` }
+        })
       })
-    })
-    const leader = (yield* Effect.provideService(leaders, Servers, servers))("s1", shard)
-    let last: Asked | undefined
-    for (let n = 0; n < requests; n++) last = yield* leader.ask(() => request, start + deadlineMs)
-    return { ...last!, attempts, asked: attempts.map(({ server }) => server), tookMs: (yield* nowMs) - start }
-  }), seed)
+      const leader = (yield* Effect.provideService(leaders, Servers, servers))("s1", shard)
+      let last: Asked | undefined
+      for (let n = 0; n < requests; n++) last = yield* leader.ask(() => request, start + deadlineMs)
+      return { ...last!, attempts, asked: attempts.map(({ server }) => server), tookMs: (yield* nowMs) - start }
+    }),
+    seed
+  )
 
 /** The servers asked at each moment, and the pauses between these rounds. */
 const roundsOf = (attempts: ReadonlyArray<Attempt>) => {
@@ -168,7 +171,9 @@ describe("The timeout of an attempt", () => {
       ids,
       ask: () => Effect.die("a read needs no entry"),
       look: (_server, _keys, _mode, timeoutMs) =>
-        Effect.succeed(timeouts.push(timeoutMs) <= 3 ? { type: "unreachable", reason: "silent" } : { type: "replied", reply: [null] })
+        Effect.succeed(
+          timeouts.push(timeoutMs) <= 3 ? { type: "unreachable", reason: "silent" } : { type: "replied", reply: [null] }
+        )
     })
     runVirtually(Effect.gen(function*() {
       const leader = (yield* Effect.provideService(leaders, Servers, servers))("s1")

@@ -14,7 +14,10 @@ import { plans } from "./Plans.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 import { ShardedServers } from "./ShardedServers.ts"
 
-const run = <A, E>(work: Effect.Effect<A, E, Servers>, servers: ScriptedServers | ShardedServers = new ScriptedServers()): A => {
+const run = <A, E>(
+  work: Effect.Effect<A, E, Servers>,
+  servers: ScriptedServers | ShardedServers = new ScriptedServers()
+): A => {
   const exit = onVirtualTime(servers, work)
   if (Exit.isSuccess(exit)) return exit.value
   throw new Error(String(exit.cause))
@@ -58,25 +61,28 @@ describe("a lock", () => {
 
   test("whose holder pauses goes to another; the holder's writes are refused from then on, and it hears that it lost it", () => {
     const servers = new ScriptedServers()
-    expect(run(Effect.gen(function*() {
-      const [one, other] = [yield* makeClerk(), yield* makeClerk()]
-      return yield* Effect.scoped(Effect.gen(function*() {
-        const held = yield* lock(one, "l", { lease })
-        yield* held.put("k", "a")
-        // For the log much more time passes than for the holder.
-        servers.script.push({ passes: 2 * lease })
-        const late = yield* outcome(held.put("k", "b"))
-        const next = yield* Effect.scoped(Effect.gen(function*() {
-          const { put, token } = yield* lock(other, "l", { patience: 0 })
-          yield* put("k", "c")
-          return token
+    expect(run(
+      Effect.gen(function*() {
+        const [one, other] = [yield* makeClerk(), yield* makeClerk()]
+        return yield* Effect.scoped(Effect.gen(function*() {
+          const held = yield* lock(one, "l", { lease })
+          yield* held.put("k", "a")
+          // For the log much more time passes than for the holder.
+          servers.script.push({ passes: 2 * lease })
+          const late = yield* outcome(held.put("k", "b"))
+          const next = yield* Effect.scoped(Effect.gen(function*() {
+            const { put, token } = yield* lock(other, "l", { patience: 0 })
+            yield* put("k", "c")
+            return token
+          }))
+          const tooLate = yield* outcome(held.put("k", "d"))
+          const swapped = yield* outcome(held.swap([["k", "c"]], [["k", "e"]]))
+          yield* held.lost
+          return [late, next, tooLate, swapped, yield* one.get("k")]
         }))
-        const tooLate = yield* outcome(held.put("k", "d"))
-        const swapped = yield* outcome(held.swap([["k", "c"]], [["k", "e"]]))
-        yield* held.lost
-        return [late, next, tooLate, swapped, yield* one.get("k")]
-      }))
-    }), servers)).toEqual([undefined, 2, "LockLost", "LockLost", "c"])
+      }),
+      servers
+    )).toEqual([undefined, 2, "LockLost", "LockLost", "c"])
   })
 
   test("guards a swap, which may be refused for its own conditions, too", () => {
@@ -87,57 +93,79 @@ describe("a lock", () => {
   })
 
   test("can't be taken where the key of its token has another value", () => {
-    expect(() => run(Effect.scoped(Effect.gen(function*() {
-      const clerk = yield* makeClerk()
-      yield* clerk.put("l:token", "x")
-      yield* lock(clerk, "l")
-    })))).toThrow("not done: l:token has a value that is no token")
+    expect(() =>
+      run(Effect.scoped(Effect.gen(function*() {
+        const clerk = yield* makeClerk()
+        yield* clerk.put("l:token", "x")
+        yield* lock(clerk, "l")
+      })))
+    ).toThrow("not done: l:token has a value that is no token")
   })
 
   test("works where its keys are in several shards", () => {
     const servers = new ShardedServers(4)
     servers.looks = true
-    const key = Array.from({ length: 20 }, (_, n) => `k${n}`).find((name) => new Set([name, "l", "l:token"].map((each) => shardOf(each, 4))).size === 3)!
-    expect(run(Effect.gen(function*() {
-      const clerk = yield* makeClerk()
-      const first = yield* Effect.scoped(Effect.flatMap(lock(clerk, "l"), ({ put, token }) => Effect.as(put(key, "a"), token)))
-      const second = yield* Effect.scoped(lock(clerk, "l"))
-      return [first, second.token, yield* clerk.get(key)]
-    }), servers)).toEqual([1, 2, "a"])
+    const key = Array.from({ length: 20 }, (_, n) => `k${n}`).find((name) =>
+      new Set([name, "l", "l:token"].map((each) => shardOf(each, 4))).size === 3
+    )!
+    expect(run(
+      Effect.gen(function*() {
+        const clerk = yield* makeClerk()
+        const first = yield* Effect.scoped(
+          Effect.flatMap(lock(clerk, "l"), ({ put, token }) => Effect.as(put(key, "a"), token))
+        )
+        const second = yield* Effect.scoped(lock(clerk, "l"))
+        return [first, second.token, yield* clerk.get(key)]
+      }),
+      servers
+    )).toEqual([1, 2, "a"])
   })
 })
 
 test("whatever becomes of their commands, no client undoes under the lock what another has counted", () => {
   let [known, late] = [0, 0]
-  fc.assert(fc.property(plans, ({ departures, script, seed }) => {
-    const servers = new ScriptedServers()
-    servers.script.push(...script)
-    const told: Array<string | void> = []
-    const tokens: Array<number> = []
-    const count = Effect.fnUntraced(function*(pause: number, passes: number) {
-      const clerk = yield* makeClerk({ patience: 2_000 })
-      for (let n = 0; n < 3; n++) {
-        yield* Effect.ignore(Effect.scoped(Effect.gen(function*() {
-          const { put, token } = yield* lock(clerk, "l", { lease, patience: 10_000 })
-          tokens.push(token)
-          const before = Number(yield* clerk.get("n"))
-          // For the log, more time may pass than for the holder.
-          if (passes > 0) servers.script.unshift({ passes })
-          yield* Effect.sleep(pause)
-          told.push(yield* outcome(put("n", `${before + 1}`)))
-        })))
-      }
-    })
-    const found = onVirtualTime(servers, Effect.gen(function*() {
-      yield* Effect.all([count(0, 0), count(3 * lease, 0), count(1_000, 2 * lease)], { concurrency: "unbounded", discard: true })
-      servers.script.splice(0)
-      return Number(yield* (yield* makeClerk()).get("n"))
-    }), { seed, departures })
-    const [done, unknown] = [told.filter((one) => one === undefined).length, told.filter((one) => one === "OutcomeUnknown" || one === "SessionExpired").length]
-    known += done
-    late += told.filter((one) => one === "LockLost").length
-    expect(new Set(tokens).size).toBe(tokens.length)
-    expect(Exit.isSuccess(found) && found.value >= done && found.value <= done + unknown).toBe(true)
-  }), { numRuns: 100 })
+  fc.assert(
+    fc.property(plans, ({ departures, script, seed }) => {
+      const servers = new ScriptedServers()
+      servers.script.push(...script)
+      const told: Array<string | void> = []
+      const tokens: Array<number> = []
+      const count = Effect.fnUntraced(function*(pause: number, passes: number) {
+        const clerk = yield* makeClerk({ patience: 2_000 })
+        for (let n = 0; n < 3; n++) {
+          yield* Effect.ignore(Effect.scoped(Effect.gen(function*() {
+            const { put, token } = yield* lock(clerk, "l", { lease, patience: 10_000 })
+            tokens.push(token)
+            const before = Number(yield* clerk.get("n"))
+            // For the log, more time may pass than for the holder.
+            if (passes > 0) servers.script.unshift({ passes })
+            yield* Effect.sleep(pause)
+            told.push(yield* outcome(put("n", `${before + 1}`)))
+          })))
+        }
+      })
+      const found = onVirtualTime(
+        servers,
+        Effect.gen(function*() {
+          yield* Effect.all([count(0, 0), count(3 * lease, 0), count(1_000, 2 * lease)], {
+            concurrency: "unbounded",
+            discard: true
+          })
+          servers.script.splice(0)
+          return Number(yield* (yield* makeClerk()).get("n"))
+        }),
+        { seed, departures }
+      )
+      const [done, unknown] = [
+        told.filter((one) => one === undefined).length,
+        told.filter((one) => one === "OutcomeUnknown" || one === "SessionExpired").length
+      ]
+      known += done
+      late += told.filter((one) => one === "LockLost").length
+      expect(new Set(tokens).size).toBe(tokens.length)
+      expect(Exit.isSuccess(found) && found.value >= done && found.value <= done + unknown).toBe(true)
+    }),
+    { numRuns: 100 }
+  )
   expect([known > 0, late > 0]).toEqual([true, true])
 })

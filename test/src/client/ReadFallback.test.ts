@@ -35,11 +35,14 @@ const run = <A>(
         return answer === undefined ? Effect.never : Effect.as(Effect.sleep(1), answer)
       })
   }
-  const exit = onVirtualTime(servers, Effect.gen(function*() {
-    const start = yield* nowMs
-    const told = yield* Effect.match(work, { onSuccess: (value) => value, onFailure: ({ message }) => message })
-    return { told, tookMs: Math.round((yield* nowMs) - start) }
-  }))
+  const exit = onVirtualTime(
+    servers,
+    Effect.gen(function*() {
+      const start = yield* nowMs
+      const told = yield* Effect.match(work, { onSuccess: (value) => value, onFailure: ({ message }) => message })
+      return { told, tookMs: Math.round((yield* nowMs) - start) }
+    })
+  )
   if (Exit.isFailure(exit)) throw exit.cause
   return { ...exit.value, asked, logged: servers.attempts.length > 0 }
 }
@@ -61,7 +64,8 @@ describe("The library's client", () => {
   test("sends lease reads to the leader that it knows, and keeps other reads with the server that answered", () => {
     const reads = ["follower", "follower", "lease", "follower"] as const
     const work = using((clerk) =>
-      Effect.andThen(clerk.put("k", "v"), Effect.forEach(reads, (read) => clerk.get("k", { read }))))
+      Effect.andThen(clerk.put("k", "v"), Effect.forEach(reads, (read) => clerk.get("k", { read })))
+    )
     const { asked } = run(work, (_, n) => n === 0 ? { type: "notLeader", leader: "s3" } : direct)
     expect(asked.slice(-4)).toEqual([asked[1], asked[1], "s1", asked[1]])
     expect(asked[1]).not.toBe("s1")

@@ -41,40 +41,43 @@ const heldServer = async () => {
   return { held, sockets, address: { host: "127.0.0.1", port: (server.address() as net.AddressInfo).port } }
 }
 
-test.each([1, 2, 3, 4, 5, 6])("replies in any portions reach their senders once, and a loss reaches the rest (seed %i)", async (seed) => {
-  const random = new Random(seed)
-  const { address, held, sockets } = await heldServer()
-  await Effect.runPromise(Effect.scoped(Effect.gen(function*() {
-    const { lost, send } = yield* connect({ ...address, connectTimeout: never })
-    const heard: Array<readonly [number, RespValue | "lost"]> = []
-    let [sent, released] = [0, 0]
-    const sendNext = (): void => {
-      const n = sent++
-      send([`${n}`], (reply) => {
-        heard.push([n, reply instanceof ConnectionLost ? "lost" : reply])
-        // A caller may send its next command while it is told.
-        if (random.percent(20)) sendNext()
-      })
-    }
-    let partial = ""
-    for (let round = 0; round < 40; round++) {
-      for (let n = random.below(8); n >= 0; n--) sendNext()
-      yield* until(() => released + held.length === sent)
-      const whole = held.splice(0, random.below(Math.min(held.length, 9)))
-      // The portion ends inside the next reply.
-      const next = held[0]!.slice(0, Math.max(whole.length === 0 ? partial.length : 0, random.below(5)))
-      sockets[0]!.write((whole.join("") + next).slice(partial.length))
-      partial = next
-      released += whole.length
-      yield* until(() => heard.length >= released)
-    }
-    sockets[0]!.destroy()
-    yield* lost
-    expect(sent).toBeGreaterThan(released)
-    expect(heard.toSorted(([a], [b]) => a - b))
-      .toEqual(Array.from({ length: sent }, (_, n) => [n, n < released ? echoOf(`${n}`) : "lost"]))
-  })))
-})
+test.each([1, 2, 3, 4, 5, 6])(
+  "replies in any portions reach their senders once, and a loss reaches the rest (seed %i)",
+  async (seed) => {
+    const random = new Random(seed)
+    const { address, held, sockets } = await heldServer()
+    await Effect.runPromise(Effect.scoped(Effect.gen(function*() {
+      const { lost, send } = yield* connect({ ...address, connectTimeout: never })
+      const heard: Array<readonly [number, RespValue | "lost"]> = []
+      let [sent, released] = [0, 0]
+      const sendNext = (): void => {
+        const n = sent++
+        send([`${n}`], (reply) => {
+          heard.push([n, reply instanceof ConnectionLost ? "lost" : reply])
+          // A caller may send its next command while it is told.
+          if (random.percent(20)) sendNext()
+        })
+      }
+      let partial = ""
+      for (let round = 0; round < 40; round++) {
+        for (let n = random.below(8); n >= 0; n--) sendNext()
+        yield* until(() => released + held.length === sent)
+        const whole = held.splice(0, random.below(Math.min(held.length, 9)))
+        // The portion ends inside the next reply.
+        const next = held[0]!.slice(0, Math.max(whole.length === 0 ? partial.length : 0, random.below(5)))
+        sockets[0]!.write((whole.join("") + next).slice(partial.length))
+        partial = next
+        released += whole.length
+        yield* until(() => heard.length >= released)
+      }
+      sockets[0]!.destroy()
+      yield* lost
+      expect(sent).toBeGreaterThan(released)
+      expect(heard.toSorted(([a], [b]) => a - b))
+        .toEqual(Array.from({ length: sent }, (_, n) => [n, n < released ? echoOf(`${n}`) : "lost"]))
+    })))
+  }
+)
 
 test("a late reply, after a timeout or an interruption, is not taken for the reply to a later request", async () => {
   const { address, held, sockets } = await heldServer()

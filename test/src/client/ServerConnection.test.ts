@@ -27,8 +27,9 @@ const setUp = async () => {
     for (const socket of sockets) socket.destroy()
   })
   /** Resolves when the link has also finished with a failed attempt. */
-  const connect = () => Effect.runPromise(Effect.match(linked.connection, { onFailure: (e) => e, onSuccess: (c) => c }))
-    .finally(nextTurn)
+  const connect = () =>
+    Effect.runPromise(Effect.match(linked.connection, { onFailure: (e) => e, onSuccess: (c) => c }))
+      .finally(nextTurn)
   return {
     linked,
     time,

@@ -12,7 +12,12 @@ import type { Answer, Values } from "../../../src/client/Servers.ts"
 import { onVirtualTime, ScriptedServers } from "./ScriptedServers.ts"
 
 /** What servers say to a look, `first` to the first, or nothing for ever; and whom the clerks of s1 ask. */
-const looking = (says: Readonly<Record<string, Answer<Values> | undefined>>, looks: ReadonlyArray<ReadonlyArray<string>>, first?: Answer<Values>, mode?: ReadMode) => {
+const looking = (
+  says: Readonly<Record<string, Answer<Values> | undefined>>,
+  looks: ReadonlyArray<ReadonlyArray<string>>,
+  first?: Answer<Values>,
+  mode?: ReadMode
+) => {
   const servers = new ScriptedServers()
   const asked: Array<string> = []
   servers.shardOf = () => 1
@@ -22,10 +27,17 @@ const looking = (says: Readonly<Record<string, Answer<Values> | undefined>>, loo
       if (first !== undefined && asked.length === 1) return Effect.succeed(first)
       return says[server] === undefined ? Effect.never : Effect.succeed(says[server])
     })
-  const exit = onVirtualTime(servers, Gateway.use((pool) =>
-    Effect.forEach(looks, (keys) =>
-      Effect.map(Effect.result(pool.look(keys, 1_500, mode)), (result) => Result.isSuccess(result) ? result.success : result.failure.message))
-  ).pipe(Effect.provide(layerClerks("s1"))))
+  const exit = onVirtualTime(
+    servers,
+    Gateway.use((pool) =>
+      Effect.forEach(
+        looks,
+        (keys) =>
+          Effect.map(Effect.result(pool.look(keys, 1_500, mode)), (result) =>
+            Result.isSuccess(result) ? result.success : result.failure.message)
+      )
+    ).pipe(Effect.provide(layerClerks("s1")))
+  )
   return { asked, byLog: servers.decided.length, told: Exit.isSuccess(exit) ? exit.value : exit.cause }
 }
 
@@ -41,7 +53,12 @@ test("their own server says it, each time", () => {
 })
 
 test("in the mode that they want, whoever is asked", () => {
-  const { asked, told } = looking({ s2: replied("a"), s3: replied("a") }, [["k"]], { type: "notLeader", leader: null }, "stale")
+  const { asked, told } = looking(
+    { s2: replied("a"), s3: replied("a") },
+    [["k"]],
+    { type: "notLeader", leader: null },
+    "stale"
+  )
   expect([told, new Set(asked.map((one) => one.slice(3)))]).toEqual([[["a"]], new Set(["stale k"])])
 })
 
@@ -61,7 +78,10 @@ test("older servers have the log, which says what one key has", () => {
 })
 
 test("the log says whether keys have ended, and then they can be seen", () => {
-  const { asked, byLog, told } = looking({ s1: replied("a", null) }, [["k", "l"]], { type: "refused", reason: isDoubted })
+  const { asked, byLog, told } = looking({ s1: replied("a", null) }, [["k", "l"]], {
+    type: "refused",
+    reason: isDoubted
+  })
   expect([told, byLog, asked.length]).toEqual([[["a", null]], 2, 2])
 })
 

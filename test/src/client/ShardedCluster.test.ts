@@ -22,7 +22,11 @@ const bytes = (text: string): Bytes => Buffer.from(text).toString("latin1")
 /** As a Redis client would, one after the other, on one connection. */
 const plainly = (id: string, ...commands: ReadonlyArray<ReadonlyArray<string>>) => plainlyAt(cluster, id, ...commands)
 
-const plainlyAt = ({ ports }: ShardedCluster, id: string, ...commands: ReadonlyArray<ReadonlyArray<string>>): Promise<ReadonlyArray<RespValue>> =>
+const plainlyAt = (
+  { ports }: ShardedCluster,
+  id: string,
+  ...commands: ReadonlyArray<ReadonlyArray<string>>
+): Promise<ReadonlyArray<RespValue>> =>
   Effect.runPromise(Effect.scoped(Effect.flatMap(
     connectPlain({ host: "127.0.0.1", port: ports.get(id)!, connectTimeout: 60_000 }),
     ({ command }) => Effect.forEach(commands, (words) => command(words.map(bytes)))
@@ -35,7 +39,9 @@ test("what a client with a session writes, knowing one server, a plain one reads
   const client = connect({ servers: [address("s5")] })
   for (const key of keys) await client.put(key, `${key}!`)
   for (const id of ["s1", "s6"]) {
-    expect(await plainly(id, ...keys.map((key) => ["GET", key]))).toEqual(keys.map((key) => ({ type: "bulk", value: bytes(`${key}!`) })))
+    expect(await plainly(id, ...keys.map((key) => ["GET", key]))).toEqual(
+      keys.map((key) => ({ type: "bulk", value: bytes(`${key}!`) }))
+    )
   }
   await plainly("s2", ...keys.map((key) => ["SET", key, `${key}?`]))
   expect(await Promise.all(keys.map((key) => client.get(key)))).toEqual(keys.map((key) => `${key}?`))
@@ -44,7 +50,13 @@ test("what a client with a session writes, knowing one server, a plain one reads
 
 test("commands with several keys do what they do of one group", async () => {
   await plainly("s1", ...keys.map((key) => ["SET", key, "v"]))
-  expect(await plainly("s3", ["EXISTS", "none", ...keys], ["DEL", "k", "none", "ключ"], ["EXISTS", ...keys], ["MGET", "é", "é"])).toEqual([
+  expect(
+    await plainly("s3", ["EXISTS", "none", ...keys], ["DEL", "k", "none", "ключ"], ["EXISTS", ...keys], [
+      "MGET",
+      "é",
+      "é"
+    ])
+  ).toEqual([
     { type: "integer", value: 8 },
     { type: "integer", value: 2 },
     { type: "integer", value: 6 },
@@ -88,21 +100,35 @@ test("commands on all keys see those of every shard, each once, while shards mov
     let cursor = "0"
     do {
       const [answer] = await at(["SCAN", cursor, "COUNT", "7", "MATCH", "key *"])
-      const { items: [next, keys] } = answer as unknown as { readonly items: readonly [{ readonly value: string }, { readonly items: ReadonlyArray<{ readonly value: string }> }] }
+      const { items: [next, keys] } = answer as unknown as {
+        readonly items: readonly [
+          { readonly value: string },
+          { readonly items: ReadonlyArray<{ readonly value: string }> }
+        ]
+      }
       found.push(...keys.items.map(({ value }) => value))
       cursor = next.value
       await Effect.runPromise(shared.groups.move(found.length % 4 + 1, found.length % 2, 5))
     } while (cursor !== "0")
     expect(found.sort()).toEqual(names.sort())
     const [all, size, random] = await at(["KEYS", "key 1*"], ["DBSIZE"], ["RANDOMKEY"])
-    expect([(all as { readonly items: ReadonlyArray<unknown> }).items.length, size]).toEqual([11, { type: "integer", value: 50 }])
+    expect([(all as { readonly items: ReadonlyArray<unknown> }).items.length, size]).toEqual([11, {
+      type: "integer",
+      value: 50
+    }])
     expect(names).toContain((random as { readonly value: string }).value)
     expect(await at(["SCAN", `${4 * 2 ** 32}`], ["FLUSHDB"], ["DBSIZE"], ["RANDOMKEY"], ["SCAN", "0"])).toEqual([
-      { type: "error", text: "ERR invalid cursor" }, { type: "simple", text: "OK" }, { type: "integer", value: 0 }, { type: "null" },
+      { type: "error", text: "ERR invalid cursor" },
+      { type: "simple", text: "OK" },
+      { type: "integer", value: 0 },
+      { type: "null" },
       { type: "array", items: [{ type: "bulk", value: "0" }, { type: "array", items: [] }] }
     ])
     // What was answered counts at once, though its transaction isn't finished in all shards.
-    expect(await at(["MSET", ...names.flatMap((name) => [name, "w"])], ["DBSIZE"])).toEqual([{ type: "simple", text: "OK" }, { type: "integer", value: 50 }])
+    expect(await at(["MSET", ...names.flatMap((name) => [name, "w"])], ["DBSIZE"])).toEqual([{
+      type: "simple",
+      text: "OK"
+    }, { type: "integer", value: 50 }])
   } finally {
     await shared.stop()
   }

@@ -90,7 +90,9 @@ export class ShardedServers {
       const clock = yield* Clock.Clock
       const at = clock.currentTimeMillisUnsafe()
       if (!this.dead.has(server)) yield* Effect.sleep(this.latency())
-      const answer = this.dead.has(server) ? undefined : this.#answer(server, request, shard, clock.currentTimeMillisUnsafe())
+      const answer = this.dead.has(server)
+        ? undefined
+        : this.#answer(server, request, shard, clock.currentTimeMillisUnsafe())
       this.attempts.push({ at, server, request, shard, said: answer?.type ?? "unreachable" })
       if (answer?.type === "replied") yield* this.delayed()
       return answer ?? (yield* Effect.never)
@@ -121,16 +123,23 @@ export class ShardedServers {
   }
 
   /** What a server says to a look. */
-  look(server: ServerId, keys: ReadonlyArray<string>, mode: InternalReadMode = "linearizable"): Effect.Effect<Answer<Values>> {
-    return Effect.andThen(this.dead.has(server) ? Effect.never : Effect.sleep(this.latency()), Effect.sync((): Answer<Values> => {
-      const shard = shardOf(keys[0]!, this.#shards)
-      const elsewhere = this.#elsewhere(server, shard)
-      if (elsewhere !== undefined) return elsewhere
-      const content = this.content(shard)
-      const seen = Read(content, content.kv.time, keys, kindOf(mode))
-      if (seen === "overdue") return { type: "refused", reason: isDoubted }
-      return "status" in seen ? obstructed(seen) : { type: "replied", reply: seen }
-    }))
+  look(
+    server: ServerId,
+    keys: ReadonlyArray<string>,
+    mode: InternalReadMode = "linearizable"
+  ): Effect.Effect<Answer<Values>> {
+    return Effect.andThen(
+      this.dead.has(server) ? Effect.never : Effect.sleep(this.latency()),
+      Effect.sync((): Answer<Values> => {
+        const shard = shardOf(keys[0]!, this.#shards)
+        const elsewhere = this.#elsewhere(server, shard)
+        if (elsewhere !== undefined) return elsewhere
+        const content = this.content(shard)
+        const seen = Read(content, content.kv.time, keys, kindOf(mode))
+        if (seen === "overdue") return { type: "refused", reason: isDoubted }
+        return "status" in seen ? obstructed(seen) : { type: "replied", reply: seen }
+      })
+    )
   }
 
   content(shard: Shard): Content {

@@ -44,7 +44,10 @@ const run = <A, E>(servers: ShardedServers, work: Effect.Effect<A, E, Servers>, 
 const leftovers = (servers: ShardedServers) =>
   accounts.flatMap((_, n) => {
     const { kv, ledger = EmptyLedger } = servers.content(n + 1)
-    return [...Table.keys(kv.data).filter(isReserved), ...[ledger.intents, ledger.owners, ledger.records].flatMap<string>(Table.keys)]
+    return [
+      ...Table.keys(kv.data).filter(isReserved),
+      ...[ledger.intents, ledger.owners, ledger.records].flatMap<string>(Table.keys)
+    ]
   })
 
 /** Does what servers do about unfinished transactions. */
@@ -67,57 +70,83 @@ describe("a swap of keys in several shards", () => {
   test.each(protocols)("changes all of them, or none (%s)", (protocol) => {
     const servers = clusterWith(protocol)
     const [a, b, c] = accounts as [string, string, string]
-    expect(run(servers, Effect.gen(function*() {
-      const clerk = yield* makeClerk()
-      yield* open(clerk)
-      const first = yield* clerk.swap([[a, "10"], [b, "10"]], [[a, "9"], [b, "11"], [c, null]])
-      const second = yield* clerk.swap([[a, "9"], [c, "10"]], [[b, "0"]])
-      return [first, second, yield* Effect.all([a, b, c].map((key) => clerk.get(key)))]
-    }))).toEqual([true, false, ["9", "11", null]])
+    expect(run(
+      servers,
+      Effect.gen(function*() {
+        const clerk = yield* makeClerk()
+        yield* open(clerk)
+        const first = yield* clerk.swap([[a, "10"], [b, "10"]], [[a, "9"], [b, "11"], [c, null]])
+        const second = yield* clerk.swap([[a, "9"], [c, "10"]], [[b, "0"]])
+        return [first, second, yield* Effect.all([a, b, c].map((key) => clerk.get(key)))]
+      })
+    )).toEqual([true, false, ["9", "11", null]])
     expect(leftovers(servers)).toEqual([])
   })
 })
 
-test.each(protocols)("Keys of several shards end when a swap says so, and no later for being locked (%s)", (protocol) => {
-  const servers = clusterWith(protocol)
-  const [a, b, c] = accounts as [string, string, string]
-  expect(run(servers, Effect.gen(function*() {
-    yield* open(yield* makeClerk())
-    const pool = yield* Gateway
-    const there = () => Effect.map(Effect.forEach([a, b, c], (key) => pool.execute({ op: "get", key })), (values) => values.map((value) => value !== null))
-    const swap = (from: Swap["from"], to: Swap["to"], lives: NonNullable<Swap["lives"]>) => pool.execute({ op: "swap", from, to, lives })
-    const first = yield* swap([], [[a, "1"], [b, "1"], [c, "1"]], [[a, 100], [b, 1_000]])
-    yield* Effect.sleep(50)
-    // One gets a new value, and lasts as long as it would have; another one gets another end.
-    const second = yield* swap([[a, "1"], [b, "1"], [c, "1"]], [[a, "2"]], [[a, null], [c, 400]])
-    const seen = [yield* there()]
-    for (const pause of [100, 500, 1_000]) {
-      yield* Effect.sleep(pause)
-      seen.push(yield* there())
-    }
-    return [first, second, ...seen]
-  }).pipe(Effect.provide(layerClerks("s1"))))).toEqual([
-    true, true, [true, true, true], [false, true, true], [false, true, false], [false, false, false]
-  ])
-  expect(leftovers(servers)).toEqual([])
-})
+test.each(protocols)(
+  "Keys of several shards end when a swap says so, and no later for being locked (%s)",
+  (protocol) => {
+    const servers = clusterWith(protocol)
+    const [a, b, c] = accounts as [string, string, string]
+    expect(run(
+      servers,
+      Effect.gen(function*() {
+        yield* open(yield* makeClerk())
+        const pool = yield* Gateway
+        const there = () =>
+          Effect.map(
+            Effect.forEach([a, b, c], (key) => pool.execute({ op: "get", key })),
+            (values) => values.map((value) => value !== null)
+          )
+        const swap = (from: Swap["from"], to: Swap["to"], lives: NonNullable<Swap["lives"]>) =>
+          pool.execute({ op: "swap", from, to, lives })
+        const first = yield* swap([], [[a, "1"], [b, "1"], [c, "1"]], [[a, 100], [b, 1_000]])
+        yield* Effect.sleep(50)
+        // One gets a new value, and lasts as long as it would have; another one gets another end.
+        const second = yield* swap([[a, "1"], [b, "1"], [c, "1"]], [[a, "2"]], [[a, null], [c, 400]])
+        const seen = [yield* there()]
+        for (const pause of [100, 500, 1_000]) {
+          yield* Effect.sleep(pause)
+          seen.push(yield* there())
+        }
+        return [first, second, ...seen]
+      }).pipe(Effect.provide(layerClerks("s1")))
+    )).toEqual([
+      true,
+      true,
+      [true, true, true],
+      [false, true, true],
+      [false, true, false],
+      [false, false, false]
+    ])
+    expect(leftovers(servers)).toEqual([])
+  }
+)
 
-test.each(protocols)("What keys of several shards have left is seen at one moment, and a swap can ask for it (%s)", (protocol) => {
-  const servers = clusterWith(protocol)
-  const [a, b] = accounts as [string, string]
-  expect(run(servers, Effect.gen(function*() {
-    yield* open(yield* makeClerk())
-    const pool = yield* Gateway
-    const look = Effect.map(pool.look([a, b], undefined, "ends"), (seen) => seen.map((text) => lastingFrom(text!)))
-    const swap = (until: Swap["until"], life: number) => pool.execute({ op: "swap", from: [], to: [], lives: [[a, life], [b, life]], until: until! })
-    const first = yield* swap([[a, null], [b, null]], 5000)
-    const seen = yield* look
-    const again = yield* swap([[a, null], [b, null]], 9000)
-    const then = yield* swap(seen.map(({ end }, n) => [n === 0 ? a : b, end]), 9000)
-    return [first, seen.map(({ end, value }) => [value, end !== null]), again, then]
-  }).pipe(Effect.provide(layerClerks("s1"))))).toEqual([true, [["10", true], ["10", true]], false, true])
-  expect(leftovers(servers)).toEqual([])
-})
+test.each(protocols)(
+  "What keys of several shards have left is seen at one moment, and a swap can ask for it (%s)",
+  (protocol) => {
+    const servers = clusterWith(protocol)
+    const [a, b] = accounts as [string, string]
+    expect(run(
+      servers,
+      Effect.gen(function*() {
+        yield* open(yield* makeClerk())
+        const pool = yield* Gateway
+        const look = Effect.map(pool.look([a, b], undefined, "ends"), (seen) => seen.map((text) => lastingFrom(text!)))
+        const swap = (until: Swap["until"], life: number) =>
+          pool.execute({ op: "swap", from: [], to: [], lives: [[a, life], [b, life]], until: until! })
+        const first = yield* swap([[a, null], [b, null]], 5000)
+        const seen = yield* look
+        const again = yield* swap([[a, null], [b, null]], 9000)
+        const then = yield* swap(seen.map(({ end }, n) => [n === 0 ? a : b, end]), 9000)
+        return [first, seen.map(({ end, value }) => [value, end !== null]), again, then]
+      }).pipe(Effect.provide(layerClerks("s1")))
+    )).toEqual([true, [["10", true], ["10", true]], false, true])
+    expect(leftovers(servers)).toEqual([])
+  }
+)
 
 type Amounts = readonly [from: string | null, to: string | null]
 
@@ -126,7 +155,11 @@ const transfer = (pool: Gateway["Service"], from: string, to: string) =>
   Effect.gen(function*() {
     while (true) {
       const [a, b] = (yield* pool.look([from, to])) as Amounts
-      const swap: Swap = { op: "swap", from: [[from, a], [to, b]], to: [[from, `${Number(a) - 1}`], [to, `${Number(b) + 1}`]] }
+      const swap: Swap = {
+        op: "swap",
+        from: [[from, a], [to, b]],
+        to: [[from, `${Number(a) - 1}`], [to, `${Number(b) + 1}`]]
+      }
       if (yield* pool.execute(swap)) return
     }
   })
@@ -142,55 +175,86 @@ const deposit = (pool: Gateway["Service"], account: string) =>
 
 const time = (most: number) => fc.integer({ min: 1, max: most })
 
-test.each(protocols)("Transfers by many clients, some of which vanish, neither make nor lose anything, and leave no locks (%s)", (protocol) => {
-  let [done, gone] = [0, 0]
-  fc.assert(fc.property(
-    fc.array(fc.record({ from: fc.nat(shards - 1), by: time(shards - 1), begins: time(30), lasts: fc.option(time(300), { freq: 2 }) }), { minLength: 3, maxLength: 8 }),
-    fc.array(fc.record({ account: fc.nat(shards - 1), begins: time(60) }), { maxLength: 4 }),
-    fc.infiniteStream(fc.oneof({ weight: 9, arbitrary: time(4) }, { weight: 1, arbitrary: time(500) })),
-    fc.nat(),
-    (transfers, deposits, latencies, seed) => {
-      const servers = clusterWith(protocol)
-      servers.latency = servers.replyLatency = () => latencies.next().value
-      const balances = run(servers, Effect.gen(function*() {
-        yield* open(yield* makeClerk())
-        const pool = yield* Gateway
-        if (protocol === "intents") yield* Effect.forkChild(Effect.forever(Effect.delay(recoverAll(servers, pool), 5_000)))
-        const acts = transfers.map(({ begins, by, from, lasts }) =>
-          Effect.gen(function*() {
-            yield* Effect.sleep(begins)
-            const fiber = yield* Effect.forkDetach(transfer(pool, accounts[from]!, accounts[(from + by) % shards]!))
-            if (lasts === null) return yield* Fiber.join(fiber)
-            yield* Effect.sleep(lasts)
-            yield* Fiber.interrupt(fiber)
-          }))
-        const others = deposits.map(({ account, begins }) => Effect.delay(deposit(pool, accounts[account]!), begins))
-        yield* Effect.all([...acts, ...others], { concurrency: "unbounded" })
-        yield* recoverAll(servers, pool)
-        return (yield* pool.look(accounts)).map(Number)
-      }).pipe(Effect.provide(layerClerks("s1", { patience: 60_000 }))), seed)
-      expect(balances.reduce((sum, balance) => sum + balance)).toBe(10 * shards + deposits.length)
-      const stay = transfers.filter(({ lasts }) => lasts === null)
-      done += stay.length
-      gone += transfers.length - stay.length
-      if (stay.length === transfers.length) {
-        const moved = (n: number) => stay.reduce((sum, { by, from }) => sum + Number((from + by) % shards === n) - Number(from === n), 10)
-        expect(balances).toEqual(accounts.map((_, n) => moved(n) + deposits.filter(({ account }) => account === n).length))
-      }
-      expect(leftovers(servers)).toEqual([])
-    }
-  ), { numRuns: 100 })
-  expect(done).toBeGreaterThan(100)
-  expect(gone).toBeGreaterThan(100)
-})
+test.each(protocols)(
+  "Transfers by many clients, some of which vanish, neither make nor lose anything, and leave no locks (%s)",
+  (protocol) => {
+    let [done, gone] = [0, 0]
+    fc.assert(
+      fc.property(
+        fc.array(
+          fc.record({
+            from: fc.nat(shards - 1),
+            by: time(shards - 1),
+            begins: time(30),
+            lasts: fc.option(time(300), { freq: 2 })
+          }),
+          { minLength: 3, maxLength: 8 }
+        ),
+        fc.array(fc.record({ account: fc.nat(shards - 1), begins: time(60) }), { maxLength: 4 }),
+        fc.infiniteStream(fc.oneof({ weight: 9, arbitrary: time(4) }, { weight: 1, arbitrary: time(500) })),
+        fc.nat(),
+        (transfers, deposits, latencies, seed) => {
+          const servers = clusterWith(protocol)
+          servers.latency = servers.replyLatency = () => latencies.next().value
+          const balances = run(
+            servers,
+            Effect.gen(function*() {
+              yield* open(yield* makeClerk())
+              const pool = yield* Gateway
+              if (protocol === "intents")
+                yield* Effect.forkChild(Effect.forever(Effect.delay(recoverAll(servers, pool), 5_000)))
+              const acts = transfers.map(({ begins, by, from, lasts }) =>
+                Effect.gen(function*() {
+                  yield* Effect.sleep(begins)
+                  const fiber = yield* Effect.forkDetach(
+                    transfer(pool, accounts[from]!, accounts[(from + by) % shards]!)
+                  )
+                  if (lasts === null)
+                    return yield* Fiber.join(fiber)
+                  yield* Effect.sleep(lasts)
+                  yield* Fiber.interrupt(fiber)
+                })
+              )
+              const others = deposits.map(({ account, begins }) =>
+                Effect.delay(deposit(pool, accounts[account]!), begins)
+              )
+              yield* Effect.all([...acts, ...others], { concurrency: "unbounded" })
+              yield* recoverAll(servers, pool)
+              return (yield* pool.look(accounts)).map(Number)
+            }).pipe(Effect.provide(layerClerks("s1", { patience: 60_000 }))),
+            seed
+          )
+          expect(balances.reduce((sum, balance) => sum + balance)).toBe(10 * shards + deposits.length)
+          const stay = transfers.filter(({ lasts }) => lasts === null)
+          done += stay.length
+          gone += transfers.length - stay.length
+          if (stay.length === transfers.length) {
+            const moved = (n: number) =>
+              stay.reduce((sum, { by, from }) => sum + Number((from + by) % shards === n) - Number(from === n), 10)
+            expect(balances).toEqual(
+              accounts.map((_, n) => moved(n) + deposits.filter(({ account }) => account === n).length)
+            )
+          }
+          expect(leftovers(servers)).toEqual([])
+        }
+      ),
+      { numRuns: 100 }
+    )
+    expect(done).toBeGreaterThan(100)
+    expect(gone).toBeGreaterThan(100)
+  }
+)
 
 const [a, b, c] = accounts as [string, string, string]
 
 const withPool = <A, E>(servers: ShardedServers, work: (pool: Gateway["Service"]) => Effect.Effect<A, E>): A =>
-  run(servers, Effect.gen(function*() {
-    yield* open(yield* makeClerk())
-    return yield* work(yield* Gateway)
-  }).pipe(Effect.provide(layerClerks("s1"))))
+  run(
+    servers,
+    Effect.gen(function*() {
+      yield* open(yield* makeClerk())
+      return yield* work(yield* Gateway)
+    }).pipe(Effect.provide(layerClerks("s1")))
+  )
 
 const both = (value: string): Swap => ({ op: "swap", from: [], to: [[a, value], [b, value]] })
 
@@ -200,48 +264,63 @@ describe.each(protocols)("with %s", (protocol) => {
     for (let ms = 0; ms < 120; ms++) {
       const servers = clusterWith(protocol)
       servers.replyLatency = () => 7
-      seen.add(withPool(servers, (pool) => Effect.gen(function*() {
-        yield* Effect.timeoutOption(pool.execute(both("x")), ms)
-        yield* Effect.sleep(1_000)
-        expect(leftovers(servers)).toEqual([])
-        return (yield* pool.look([a, b])).join()
-      })))
+      seen.add(withPool(servers, (pool) =>
+        Effect.gen(function*() {
+          yield* Effect.timeoutOption(pool.execute(both("x")), ms)
+          yield* Effect.sleep(1_000)
+          expect(leftovers(servers)).toEqual([])
+          return (yield* pool.look([a, b])).join()
+        })))
     }
     expect([...seen]).toEqual(["10,10", "x,x"])
   })
 
   test.each([[a, b], [b, a]])("a write that keeps the TTL of an absent key is not lost (%s, %s)", (kept, other) => {
-    expect(withPool(clusterWith(protocol), (pool) => Effect.gen(function*() {
-      yield* pool.execute({ op: "delete", key: kept })
-      const done = yield* pool.execute({ op: "swap", from: [], to: [[other, "1"], [kept, "2"]], lives: [[kept, null]] })
-      return [done, yield* pool.look([other, kept])]
-    }))).toEqual([true, ["1", "2"]])
+    expect(withPool(clusterWith(protocol), (pool) =>
+      Effect.gen(function*() {
+        yield* pool.execute({ op: "delete", key: kept })
+        const done = yield* pool.execute({
+          op: "swap",
+          from: [],
+          to: [[other, "1"], [kept, "2"]],
+          lives: [[kept, null]]
+        })
+        return [done, yield* pool.look([other, kept])]
+      }))).toEqual([true, ["1", "2"]])
   })
 
-  test.each([[a, b], [b, a]])("a renewal holds if it is acknowledged, whenever the old TTL runs out (%s, %s)", (renewed, other) => {
-    const seen = new Set<string>()
-    for (let ttl = 1; ttl < 120; ttl++) {
-      const servers = clusterWith(protocol)
-      servers.replyLatency = () => 7
-      seen.add(withPool(servers, (pool) => Effect.gen(function*() {
-        yield* pool.execute({ op: "swap", from: [], to: [], lives: [[renewed, ttl]] })
-        const done = yield* pool.execute({ op: "swap", from: [], to: [[other, "x"]], lives: [[renewed, 60_000]] })
-        yield* Effect.sleep(1_000)
-        return [done, ...yield* Effect.forEach([renewed, other], (key) => pool.execute({ op: "get", key }))].join()
-      })))
+  test.each([[a, b], [b, a]])(
+    "a renewal holds if it is acknowledged, whenever the old TTL runs out (%s, %s)",
+    (renewed, other) => {
+      const seen = new Set<string>()
+      for (let ttl = 1; ttl < 120; ttl++) {
+        const servers = clusterWith(protocol)
+        servers.replyLatency = () => 7
+        seen.add(withPool(servers, (pool) =>
+          Effect.gen(function*() {
+            yield* pool.execute({ op: "swap", from: [], to: [], lives: [[renewed, ttl]] })
+            const done = yield* pool.execute({ op: "swap", from: [], to: [[other, "x"]], lives: [[renewed, 60_000]] })
+            yield* Effect.sleep(1_000)
+            return [done, ...yield* Effect.forEach([renewed, other], (key) => pool.execute({ op: "get", key }))].join()
+          })))
+      }
+      expect([...seen]).toEqual(["false,,10", "true,10,x"])
     }
-    expect([...seen]).toEqual(["false,,10", "true,10,x"])
-  })
+  )
 
   test("a read of several shards sees one moment, although values change and change back", () => {
     const servers = clusterWith(protocol)
     let turn = 0
     servers.latency = () => 1 + (turn++ * 7919) % 23
-    const seen = withPool(servers, (pool) => Effect.gen(function*() {
-      let flips = 0
-      yield* Effect.forkChild(Effect.forever(Effect.suspend(() => Effect.delay(pool.execute(both(flips++ % 2 === 0 ? "x" : "10")), 20))))
-      return yield* Effect.forEach(Array.from({ length: 200 }), () => Effect.map(pool.look([a, b]), (values) => values.join()))
-    }))
+    const seen = withPool(servers, (pool) =>
+      Effect.gen(function*() {
+        let flips = 0
+        yield* Effect.forkChild(
+          Effect.forever(Effect.suspend(() => Effect.delay(pool.execute(both(flips++ % 2 === 0 ? "x" : "10")), 20)))
+        )
+        return yield* Effect.forEach(Array.from({ length: 200 }), () =>
+          Effect.map(pool.look([a, b]), (values) => values.join()))
+      }))
     expect(new Set(seen)).toEqual(new Set(["10,10", "x,x"]))
   })
 })
@@ -253,12 +332,18 @@ test("With intents, a write of two shards takes four entries, a failed compariso
       const before = servers.entries.length
       return Effect.map(Effect.andThen(work, Effect.sleep(1_000)), () => servers.entries.slice(before))
     })
-  expect(withPool(servers, (pool) => Effect.all([
-    entriesOf(pool.look([a, b])),
-    entriesOf(pool.execute(both("x"))),
-    entriesOf(pool.execute(both("y"))),
-    entriesOf(pool.execute({ ...both("z"), from: [[a, "x"]] }))
-  ]))).toEqual([[], ["open", "open", "prepare", "decide", "commit", "forget"], ["prepare", "decide", "commit", "forget"], ["prepare"]])
+  expect(withPool(servers, (pool) =>
+    Effect.all([
+      entriesOf(pool.look([a, b])),
+      entriesOf(pool.execute(both("x"))),
+      entriesOf(pool.execute(both("y"))),
+      entriesOf(pool.execute({ ...both("z"), from: [[a, "x"]] }))
+    ]))).toEqual([[], ["open", "open", "prepare", "decide", "commit", "forget"], [
+      "prepare",
+      "decide",
+      "commit",
+      "forget"
+    ], ["prepare"]])
 })
 
 test("A conversion of any shards at any moment of a transaction leaves all of its writes or none, as its caller is told", () => {
@@ -267,31 +352,36 @@ test("A conversion of any shards at any moment of a transaction leaves all of it
     for (let ms = 0; ms < 90; ms++) {
       const servers = clusterWith("locks")
       servers.replyLatency = () => 3
-      seen.add(withPool(servers, (pool) => Effect.gen(function*() {
-        const converting = yield* Effect.forkChild(Effect.delay(Effect.sync(() => servers.convert(converted)), ms))
-        yield* Effect.forkChild(Effect.forever(Effect.delay(recoverAll(servers, pool), 500)))
-        const done = yield* pool.execute({ op: "swap", from: [[a, "10"]], to: [[a, "x"], [b, "x"], [c, null]] })
-        yield* Fiber.join(converting)
-        const values = yield* pool.look([a, b, c])
-        servers.convert()
-        yield* Effect.sleep(2_000)
-        expect(leftovers(servers)).toEqual([])
-        return [done, ...values].join()
-      })))
+      seen.add(withPool(servers, (pool) =>
+        Effect.gen(function*() {
+          const converting = yield* Effect.forkChild(Effect.delay(Effect.sync(() => servers.convert(converted)), ms))
+          yield* Effect.forkChild(Effect.forever(Effect.delay(recoverAll(servers, pool), 500)))
+          const done = yield* pool.execute({ op: "swap", from: [[a, "10"]], to: [[a, "x"], [b, "x"], [c, null]] })
+          yield* Fiber.join(converting)
+          const values = yield* pool.look([a, b, c])
+          servers.convert()
+          yield* Effect.sleep(2_000)
+          expect(leftovers(servers)).toEqual([])
+          return [done, ...values].join()
+        })))
     }
   }
   expect([...seen]).toEqual(["true,x,x,"])
 })
 
 test("A malformed lock that an earlier version has stored is removed when it blocks its key", () => {
-  expect(withPool(clusterWith("locks"), (pool) => Effect.gen(function*() {
-    yield* pool.execute({ op: "put", key: `\0lock ${a}`, value: "hello" })
-    yield* pool.free(a)
-    return yield* pool.look([a])
-  }))).toEqual(["10"])
+  expect(withPool(clusterWith("locks"), (pool) =>
+    Effect.gen(function*() {
+      yield* pool.execute({ op: "put", key: `\0lock ${a}`, value: "hello" })
+      yield* pool.free(a)
+      return yield* pool.look([a])
+    }))).toEqual(["10"])
 })
 
 test.each(["\0record x", "\0record 999.x", "\0lock x"])("A converted shard refuses the reserved name %j", (key) => {
-  const refusal = withPool(clusterWith("intents"), (pool) => Effect.flip(pool.execute({ op: "put", key, value: "hello" })))
+  const refusal = withPool(
+    clusterWith("intents"),
+    (pool) => Effect.flip(pool.execute({ op: "put", key, value: "hello" }))
+  )
   expect(refusal).toMatchObject({ _tag: "Unavailable", message: expect.stringContaining("reserved keys are refused") })
 })

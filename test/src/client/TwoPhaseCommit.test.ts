@@ -53,8 +53,13 @@ const run = <A>(script: Script, work: (transact: Effect.Effect<unknown>) => Effe
       unknown: (_, reason) => ({ _tag: "OutcomeUnknown", message: `unknown: ${reason}` })
     }
     const driver = yield* twoPhaseCommit(shards as OneShard<Refusal>, leaderOf)
-    const told = yield* work(Effect.flatMap(nowMs, (start) =>
-      Effect.match(driver.swap(swap, start + 1_000), { onSuccess: (ok) => ok, onFailure: ({ message }) => message })))
+    const told = yield* work(
+      Effect.flatMap(nowMs, (start) =>
+        Effect.match(driver.swap(swap, start + 1_000), {
+          onSuccess: (ok) => ok,
+          onFailure: ({ message }) => message
+        }))
+    )
     yield* Effect.sleep(60_000)
     const prepares = requests.filter((request) => request.type === "prepare")
     const slots = prepares.map(({ id, slot }) => `${id} ${slot.session}:${slot.seq}`)
@@ -115,8 +120,10 @@ describe("Sessions", () => {
 
   test.each(["prepare", "decide"] as const)("that `%s` finds gone are replaced, with the idle ones", (type) => {
     const script: Script = { [type]: ["yes", "yes", "unknown"] as Array<Fate> }
-    const { slots, told } = run(script, (transact) =>
-      Effect.andThen(Effect.all([transact, transact], { concurrency: 2 }), transact))
+    const { slots, told } = run(
+      script,
+      (transact) => Effect.andThen(Effect.all([transact, transact], { concurrency: 2 }), transact)
+    )
     expect([told, slots.slice(2)]).toEqual([true, ["10:3:2 4:2", type === "prepare" ? "10:3:3 5:1" : "10:5:1 4:3"]])
   })
 })

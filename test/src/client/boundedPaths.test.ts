@@ -34,14 +34,19 @@ describe("DBSIZE without shards", () => {
   })
 
   test("is refused, and not unknown, if that entry gets no reply", () => {
-    const gateway = new MemoryGateway(() => Effect.fail({ _tag: "OutcomeUnknown", message: "outcome unknown: silence", reason: "silence" }))
+    const gateway = new MemoryGateway(() =>
+      Effect.fail({ _tag: "OutcomeUnknown", message: "outcome unknown: silence", reason: "silence" })
+    )
     return runDialogue([["DBSIZE", "-BUSY not done: silence"]], serverWith(gateway))
   })
 })
 
 describe("A listing of a shard", () => {
   const serverWith = (look: (key: string) => Effect.Effect<Values, Refusal>) =>
-    testServer({ ...new MemoryGateway().service, look: ([key]) => look(key!) }, memoryReplica(), { ...memoryReplica(), shards: 1 })
+    testServer({ ...new MemoryGateway().service, look: ([key]) => look(key!) }, memoryReplica(), {
+      ...memoryReplica(),
+      shards: 1
+    })
 
   test("reads the undecided keys afterwards", () => {
     const undecided = [lockOf("created"), lockOf("deleted")]
@@ -50,12 +55,21 @@ describe("A listing of a shard", () => {
       [openPartName(1, 0, 10_000)]: [null, "1", "stays", ...undecided],
       created: ["v", null]
     }
-    return runDialogue([["DBSIZE", ":2"], ["KEYS *", "*2 | $5 | stays | $7 | created"]], serverWith((key) => Effect.succeed(replies[key]!)))
+    return runDialogue(
+      [["DBSIZE", ":2"], ["KEYS *", "*2 | $5 | stays | $7 | created"]],
+      serverWith((key) => Effect.succeed(replies[key]!))
+    )
   })
 
   test("asks an older server for the page that it knows", () =>
-    runDialogue([["DBSIZE", ":7"]], serverWith((key) =>
-      key === openPartName(1, 0, 0) ? Effect.fail(notDone(`s2: ${knowsNoMode} linearizable`)) : Effect.succeed([null, "7"]))))
+    runDialogue(
+      [["DBSIZE", ":7"]],
+      serverWith((key) =>
+        key === openPartName(1, 0, 0)
+          ? Effect.fail(notDone(`s2: ${knowsNoMode} linearizable`))
+          : Effect.succeed([null, "7"])
+      )
+    ))
 })
 
 describe("The client inside a server", () => {
@@ -71,18 +85,32 @@ describe("The client inside a server", () => {
     const scripted = new ScriptedServers()
     const steps: Array<string> = []
     const layer = layerClerks("s1")
-    const exit = onVirtualTime(scripted, Servers.use((servers) =>
-      Effect.provideService(Effect.provide(Effect.match(Gateway.use(work), { onSuccess: (a) => a, onFailure: ({ _tag }) => _tag }), layer), Servers, {
-        ...servers,
-        look: (_, __, mode) => Effect.sync(() => look(mode, steps)),
-        ask: (server, request, ...rest) => {
-          if (request.type === "open") return servers.ask(server, request, ...rest)
-          const step = reservationOf(request.operation)?.step ?? request.operation.op
-          if (steps.at(-1) !== step) steps.push(step)
-          const answer = says(step)
-          return answer === undefined ? servers.ask(server, request, ...rest) : Effect.succeed(answer)
-        }
-      })))
+    const exit = onVirtualTime(
+      scripted,
+      Servers.use((servers) =>
+        Effect.provideService(
+          Effect.provide(
+            Effect.match(Gateway.use(work), {
+              onSuccess: (a) => a,
+              onFailure: ({ _tag }) => _tag
+            }),
+            layer
+          ),
+          Servers,
+          {
+            ...servers,
+            look: (_, __, mode) => Effect.sync(() => look(mode, steps)),
+            ask: (server, request, ...rest) => {
+              if (request.type === "open") return servers.ask(server, request, ...rest)
+              const step = reservationOf(request.operation)?.step ?? request.operation.op
+              if (steps.at(-1) !== step) steps.push(step)
+              const answer = says(step)
+              return answer === undefined ? servers.ask(server, request, ...rest) : Effect.succeed(answer)
+            }
+          }
+        )
+      )
+    )
     if (Exit.isFailure(exit)) throw exit.cause
     return { result: exit.value, steps }
   }
@@ -103,7 +131,10 @@ describe("The client inside a server", () => {
     const look = (_: string, steps: ReadonlyArray<string>): Answer<Values> =>
       steps.at(-1) === "read" ? { type: "replied", reply: ["a", "b"] } : { type: "busy", locked: true }
     expect(run((gateway) => gateway.look(["k"]), undefined, look)).toEqual({ result: [null], steps: ["get"] })
-    expect(run((gateway) => gateway.look(["k", "l"]), undefined, look)).toEqual({ result: ["a", "b"], steps: ["read", "end"] })
+    expect(run((gateway) => gateway.look(["k", "l"]), undefined, look)).toEqual({
+      result: ["a", "b"],
+      steps: ["read", "end"]
+    })
   })
 
   test("reads by log time only after its entry has a reply, and is refused without one", () => {

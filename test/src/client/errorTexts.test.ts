@@ -3,7 +3,15 @@
 import * as Effect from "effect/Effect"
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { hasNoRoom, isConverted, isDoubted, isOlder, knowsNoCommand, knowsNoMode, knowsNoOperation } from "../../../src/client/Servers.ts"
+import {
+  hasNoRoom,
+  isConverted,
+  isDoubted,
+  isOlder,
+  knowsNoCommand,
+  knowsNoMode,
+  knowsNoOperation
+} from "../../../src/client/Servers.ts"
 import { withVersionGate } from "../../../src/shell/operating/VersionGate.ts"
 import { memoryReplica, Terminal, testServer } from "../shell/resp/fakes.ts"
 
@@ -11,7 +19,10 @@ const manual = readFileSync(new URL("../../../docs/reference/wire-protocol.md", 
 
 test.each([
   ["a key may have ended: only the log can tell", isDoubted],
-  ["ERR the shard is converted to intents: reserved keys are refused, and cross-shard operations need a newer client library", isConverted],
+  [
+    "ERR the shard is converted to intents: reserved keys are refused, and cross-shard operations need a newer client library",
+    isConverted
+  ],
   ["ERR mode is none of", knowsNoMode],
   ["the program of a server is older", isOlder],
   ["ERR syntax error", knowsNoOperation],

@@ -30,23 +30,26 @@ const newFolder = () => {
 const run = (name: WorkloadName, transactBy: (clerk: Clerk) => ReturnType<typeof byClerk>) => {
   const servers = new ShardedServers()
   servers.looks = true
-  const exit = onVirtualTime(servers, Effect.gen(function*() {
-    const clock = yield* Clock.Clock
-    const random = new Random(1)
-    const clients = yield* Effect.forEach(Array.from({ length: 8 }), () => Effect.map(makeClerk(), transactBy))
-    const transactors = new TransactionClients({
-      clients,
-      patient: transactBy(yield* makeClerk()),
-      workload: workloads[name](random),
-      random,
-      now: () => 1000 * clock.currentTimeMillisUnsafe()
+  const exit = onVirtualTime(
+    servers,
+    Effect.gen(function*() {
+      const clock = yield* Clock.Clock
+      const random = new Random(1)
+      const clients = yield* Effect.forEach(Array.from({ length: 8 }), () => Effect.map(makeClerk(), transactBy))
+      const transactors = new TransactionClients({
+        clients,
+        patient: transactBy(yield* makeClerk()),
+        workload: workloads[name](random),
+        random,
+        now: () => 1000 * clock.currentTimeMillisUnsafe()
+      })
+      const working = yield* Effect.forkChild(transactors.work)
+      yield* Effect.sleep(3_000)
+      transactors.finish()
+      yield* Fiber.join(working)
+      return { transactors, isRead: (yield* Effect.all(transactors.lastReads())).every((isRead) => isRead) }
     })
-    const working = yield* Effect.forkChild(transactors.work)
-    yield* Effect.sleep(3_000)
-    transactors.finish()
-    yield* Fiber.join(working)
-    return { transactors, isRead: (yield* Effect.all(transactors.lastReads())).every((isRead) => isRead) }
-  }))
+  )
   if (!Exit.isSuccess(exit)) throw new Error(String(exit.cause))
   const { isRead, transactors } = exit.value
   const file = join(newFolder(), "transactions.jsonl")
@@ -63,7 +66,8 @@ const withoutLocks = ({ execute, get }: Clerk) =>
     execute: Effect.fnUntraced(function*(operation, patience) {
       if (operation.op !== "swap") return yield* execute(operation, patience)
       const from = new Map(operation.from)
-      for (const [key, to] of operation.to) if (!(yield* execute({ op: "cas", key, from: from.get(key)!, to }, patience))) return false
+      for (const [key, to] of operation.to)
+        if (!(yield* execute({ op: "cas", key, from: from.get(key)!, to }, patience))) return false
       return true
     })
   })
@@ -71,39 +75,49 @@ const withoutLocks = ({ execute, get }: Clerk) =>
 describe.each(["append", "bank"] as const)("%s", (name) => {
   test("holds where transactions are what they should be", () => {
     const { answered, judged, ...found } = run(name, byClerk)
-    expect([judged.verdict, judged.anomalies, found]).toEqual(["ok", [], { isRead: true, linearizable: "ok", complaints: [] }])
+    expect([judged.verdict, judged.anomalies, found]).toEqual(["ok", [], {
+      isRead: true,
+      linearizable: "ok",
+      complaints: []
+    }])
     expect(answered).toBeGreaterThan(40)
   })
 
   test("is broken by clients that lock nothing", () => {
     const { complaints, judged } = run(name, withoutLocks)
     expect([judged.verdict, judged.anomalies.length > 0]).toEqual(["illegal", true])
-    if (name === "bank") expect(complaints[0]).toMatch(/^line \d+ of the transactions: all accounts together had \d+, not 600$/)
+    if (name === "bank")
+      expect(complaints[0]).toMatch(/^line \d+ of the transactions: all accounts together had \d+, not 600$/)
   })
 })
 
-test.each(["append", "bank", "lock"] as const)("%s: somebody with patience is first, and tells how long an answer takes", async (name) => {
-  let time = 0
-  const told: Array<number> = []
-  const transactors: TransactionClients = new TransactionClients({
-    clients: [(_, patience) => Effect.sync(() => {
-      told.push(patience)
-      transactors.finish()
-      return { type: "none" }
-    })],
-    patient: ({ change, keys }) => Effect.sync(() => {
-      time += 1_000_000
-      const values = new Map(keys.map((key) => [key, null]))
-      return { type: "committed", values, changes: change(values) }
-    }),
-    workload: workloads[name](new Random(1)),
-    random: new Random(1),
-    now: () => time
-  })
-  await Effect.runPromise(transactors.work)
-  expect(told).toHaveLength(1)
-  expect(told[0]).toBeGreaterThan(1_000)
-})
+test.each(["append", "bank", "lock"] as const)(
+  "%s: somebody with patience is first, and tells how long an answer takes",
+  async (name) => {
+    let time = 0
+    const told: Array<number> = []
+    const transactors: TransactionClients = new TransactionClients({
+      clients: [(_, patience) =>
+        Effect.sync(() => {
+          told.push(patience)
+          transactors.finish()
+          return { type: "none" }
+        })],
+      patient: ({ change, keys }) =>
+        Effect.sync(() => {
+          time += 1_000_000
+          const values = new Map(keys.map((key) => [key, null]))
+          return { type: "committed", values, changes: change(values) }
+        }),
+      workload: workloads[name](new Random(1)),
+      random: new Random(1),
+      now: () => time
+    })
+    await Effect.runPromise(transactors.work)
+    expect(told).toHaveLength(1)
+    expect(told[0]).toBeGreaterThan(1_000)
+  }
+)
 
 describe("lock", () => {
   const holdersWith = (tokens: boolean, pauses?: number) => {
@@ -120,6 +134,8 @@ describe("lock", () => {
   test("writes that don't say the token undo those of newer holders", () => {
     const { complaints, judged, linearizable } = holdersWith(false, 20)
     expect([judged.verdict, linearizable]).toEqual(["illegal", "illegal"])
-    expect(complaints[0]).toMatch(/^line \d+ of the transactions: lock\d\.\d+ was written with token \d+ after token \d+$/)
+    expect(complaints[0]).toMatch(
+      /^line \d+ of the transactions: lock\d\.\d+ was written with token \d+ after token \d+$/
+    )
   })
 })

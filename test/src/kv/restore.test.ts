@@ -24,12 +24,24 @@ const open: Request = { type: "open", timeout: Number.MAX_SAFE_INTEGER }
 
 const stateAfter = <State, R>(machine: Machine<State, R, unknown>, requests: ReadonlyArray<R>): State =>
   requests.reduce(
-    (state, request, n) => machine.apply(state, n + 1, { type: "command", term: 1, value: machine.encode(request, 3, state) }).state,
+    (state, request, n) =>
+      machine.apply(state, n + 1, { type: "command", term: 1, value: machine.encode(request, 3, state) }).state,
     machine.init
   )
 
 describe("numbers at the edges", () => {
-  const edge = fc.constantFrom(1, 2, 50, 2 ** 52, Number.MAX_SAFE_INTEGER - 1, Number.MAX_SAFE_INTEGER, 2 ** 53, 1e21, -1, 0.5)
+  const edge = fc.constantFrom(
+    1,
+    2,
+    50,
+    2 ** 52,
+    Number.MAX_SAFE_INTEGER - 1,
+    Number.MAX_SAFE_INTEGER,
+    2 ** 53,
+    1e21,
+    -1,
+    0.5
+  )
   const session = fc.constantFrom(1, 2)
   const swap = fc.tuple(fc.constantFrom("a", "b", "c"), edge)
     .map(([key, life]): Swap => ({ op: "swap", from: [], to: [[key, "v"]], lives: [[key, life]] }))
@@ -40,7 +52,13 @@ describe("numbers at the edges", () => {
   const id = fc.tuple(session, fc.constantFrom("1", "2", "9007199254740993", "1234567890".repeat(3), "9".repeat(400)))
     .map(([number, seq]) => `1:${number}:${seq}`)
   const transaction = fc.oneof(
-    fc.record({ type: fc.constant("prepare" as const), id, slot: fc.record({ session, seq: edge }), swap, timeoutMs: edge }),
+    fc.record({
+      type: fc.constant("prepare" as const),
+      id,
+      slot: fc.record({ session, seq: edge }),
+      swap,
+      timeoutMs: edge
+    }),
     fc.record({ type: fc.constant("decide" as const), id, swap, participants: fc.array(edge, { maxLength: 1 }) }),
     fc.record({ type: fc.constantFrom("settle" as const, "commit" as const, "abort" as const), id })
   ).map((asked): GroupRequest => ({ type: "transact", shard: 1, request: asked }))
@@ -56,28 +74,40 @@ describe("numbers at the edges", () => {
   })
 
   test("a group's snapshot gives the same state", () => {
-    fc.assert(fc.property(groupState, pieceSize, (state, size) => {
-      expect(group.fromPieces([...group.piecesOf(state, size)])).toEqual(state)
-    }), { numRuns: 200 })
+    fc.assert(
+      fc.property(groupState, pieceSize, (state, size) => {
+        expect(group.fromPieces([...group.piecesOf(state, size)])).toEqual(state)
+      }),
+      { numRuns: 200 }
+    )
   })
 
   test("a shard migrates with its keys, TTLs and intents", () => {
-    fc.assert(fc.property(groupState, (state) => {
-      const content = Table.get(state.shards, 1)!
-      let arrived = InitShard
-      for (const { change, last } of partsOf(InitShard, content, 40)) {
-        arrived = joined(arrived, pieceIn(pieceText({ shard: 1, num: 2, copy: 1, offset: 0, done: last, change }))!.change)
-      }
-      const ends = Table.entries<string, number>(content.kv.ends ?? Table.empty)
-      expect(arrived.kv.data).toEqual(content.kv.data)
-      expect(Table.entries(arrived.kv.ends ?? Table.empty)).toEqual(ends.map(([key, end]) => [key, Math.min(end, Number.MAX_SAFE_INTEGER)]))
-      expect(Table.keys(arrived.ledger!.intents)).toEqual(Table.keys(content.ledger!.intents))
-    }), { numRuns: 200 })
+    fc.assert(
+      fc.property(groupState, (state) => {
+        const content = Table.get(state.shards, 1)!
+        let arrived = InitShard
+        for (const { change, last } of partsOf(InitShard, content, 40)) {
+          arrived = joined(
+            arrived,
+            pieceIn(pieceText({ shard: 1, num: 2, copy: 1, offset: 0, done: last, change }))!.change
+          )
+        }
+        const ends = Table.entries<string, number>(content.kv.ends ?? Table.empty)
+        expect(arrived.kv.data).toEqual(content.kv.data)
+        expect(Table.entries(arrived.kv.ends ?? Table.empty)).toEqual(
+          ends.map(([key, end]) => [key, Math.min(end, Number.MAX_SAFE_INTEGER)])
+        )
+        expect(Table.keys(arrived.ledger!.intents)).toEqual(Table.keys(content.ledger!.intents))
+      }),
+      { numRuns: 200 }
+    )
   })
 
   test("an entry with an unsafe number is still no request, as on earlier versions", () => {
     expect(decode("*1 swap 1 1 1 0 0 1 1:k 9007199254740991 ")).toBeDefined()
-    for (const life of ["9007199254740992", "1e+21", "Infinity"]) expect(decode(`*1 swap 1 1 1 0 0 1 1:k ${life} `)).toBeUndefined()
+    for (const life of ["9007199254740992", "1e+21", "Infinity"])
+      expect(decode(`*1 swap 1 1 1 0 0 1 1:k ${life} `)).toBeUndefined()
   })
 
   test("a snapshot with a malformed number is refused", () => {
@@ -138,8 +168,12 @@ describe("tables", () => {
   test("`growth` is the difference of two sums, and the parts of a table add up to it", () => {
     fc.assert(fc.property(entries, entries, (all, more) => {
       const before = Table.tableOf(all)
-      const after = more.reduce((table, [name, value]) => value < 5 ? Table.remove(table, name) : Table.set(table, name, value), before)
-      const total = (table: typeof before): number => Table.entries(table).reduce((sum, entry) => sum + weight(...entry), 0)
+      const after = more.reduce(
+        (table, [name, value]) => value < 5 ? Table.remove(table, name) : Table.set(table, name, value),
+        before
+      )
+      const total = (table: typeof before): number =>
+        Table.entries(table).reduce((sum, entry) => sum + weight(...entry), 0)
       expect(Table.growth(before, after, weight)).toBe(total(after) - total(before))
       expect([...Table.partsOf(after, 3)].reduce((sum, part) => sum + Table.sum(part, weight), 0)).toBe(total(after))
     }))
@@ -147,5 +181,7 @@ describe("tables", () => {
 })
 
 test("`extended` appends, whether it copies or not", () => {
-  fc.assert(fc.property(fc.nat(9000), text, (length, more) => extended("x".repeat(length), more) === "x".repeat(length) + more))
+  fc.assert(
+    fc.property(fc.nat(9000), text, (length, more) => extended("x".repeat(length), more) === "x".repeat(length) + more)
+  )
 })

@@ -4,18 +4,27 @@ import { lastIndex, replaceAfter } from "../../../src/raft/Server.ts"
 import type { Entry, Log } from "../../../src/raft/Server.ts"
 import { entriesOf, firstDifference, logOf } from "../../../check/models/raft/Log.ts"
 
-const entries = (count: number, term = 1): ReadonlyArray<Entry> => Array.from({ length: count }, () => ({ term, type: "command", value: "v" }))
+const entries = (count: number, term = 1): ReadonlyArray<Entry> =>
+  Array.from({ length: count }, () => ({ term, type: "command", value: "v" }))
 const copy = (log: Log): Log => logOf(log.lastIncludedIndex, log.lastIncludedTerm, entriesOf(log))
 
 test("logs differ where the first entry is another, or where one ends, also when the other was made of it", () => {
   const log = logOf(7, 1, entries(300))
-  expect([lastIndex(log), firstDifference(log, log), firstDifference(log, copy(log))]).toEqual([307, Infinity, Infinity])
+  expect([lastIndex(log), firstDifference(log, log), firstDifference(log, copy(log))]).toEqual([
+    307,
+    Infinity,
+    Infinity
+  ])
   for (let k = 7; k < 307; k++) {
     const shorter = replaceAfter(log, k, [])
     const other = replaceAfter(log, k, entries(2, 2))
     const same = replaceAfter(log, k, entries(307 - k))
     expect([shorter, other, same].map((changed) => firstDifference(log, changed))).toEqual([k + 1, k + 1, Infinity])
-    expect([shorter, other, same].map((changed) => firstDifference(copy(changed), log))).toEqual([k + 1, k + 1, Infinity])
+    expect([shorter, other, same].map((changed) => firstDifference(copy(changed), log))).toEqual([
+      k + 1,
+      k + 1,
+      Infinity
+    ])
   }
 })
 

@@ -68,8 +68,12 @@ describe("The configuration in force", () => {
           ? { ...s, log: compact(s.log, k), snapshot: { ...s.snapshot, configuration: configurationAt(s, k) } }
           : { ...s, log: replaceAfter(s.log, k, entries) }
         for (let n = s.log.lastIncludedIndex; n <= lastIndex(s.log); n++) {
-          const last = entriesFrom(s.log, s.log.lastIncludedIndex + 1, n).findLast(({ type }) => type === "configuration")
-          const expected = last === undefined ? s.snapshot.configuration ?? Configuration([s.snapshot.members], []) : configurationIn(last)
+          const last = entriesFrom(s.log, s.log.lastIncludedIndex + 1, n).findLast(({ type }) =>
+            type === "configuration"
+          )
+          const expected = last === undefined
+            ? s.snapshot.configuration ?? Configuration([s.snapshot.members], [])
+            : configurationIn(last)
           expect(configurationAt(s, n)).toEqual(expected)
         }
       }
@@ -111,7 +115,16 @@ describe("Servers of earlier versions", () => {
     const leader = after(HeartbeatTimeout(alone))
     expect(Object.keys(Accept(leader, "s2", 1))).not.toContain("round")
     expect(Object.keys(InstallSnapshot(leader, "s1"))).toEqual([
-      "type", "source", "dest", "term", "lastIncludedIndex", "lastIncludedTerm", "members", "offset", "data", "done"
+      "type",
+      "source",
+      "dest",
+      "term",
+      "lastIncludedIndex",
+      "lastIncludedTerm",
+      "members",
+      "offset",
+      "data",
+      "done"
     ])
   })
 })
@@ -119,7 +132,11 @@ describe("Servers of earlier versions", () => {
 describe("A leader that two others answer", () => {
   const ids = ["s1", "s2", "s3"]
   const elected = Handle(after(Campaign(InitServer("s1", ids, settings))), {
-    type: "RequestVoteResponse", source: "s2", dest: "s1", term: 1, voteGranted: true
+    type: "RequestVoteResponse",
+    source: "s2",
+    dest: "s1",
+    term: 1,
+    voteGranted: true
   })
   const leader = answered(elected)
 

@@ -9,7 +9,10 @@ import { assignments, IsEven, Moves } from "../../../check/models/shards/ShardCo
 type Holder = Config["holder"]
 
 const subsets = <A>(values: ReadonlyArray<A>): ReadonlyArray<ReadonlyArray<A>> =>
-  values.reduce<ReadonlyArray<ReadonlyArray<A>>>((found, value) => [...found, ...found.map((each) => [...each, value])], [[]])
+  values.reduce<ReadonlyArray<ReadonlyArray<A>>>(
+    (found, value) => [...found, ...found.map((each) => [...each, value])],
+    [[]]
+  )
 
 /** Spread evenly over these groups, and no others. */
 const isSpread = (holder: Holder, groups: ReadonlyArray<GroupId>): boolean =>
@@ -50,9 +53,24 @@ describe("Rebalance", () => {
   it("is even, with the fewest moves, for 100 shards and 20 groups that come and go", () => {
     const group = fc.integer({ min: 1, max: 20 })
     const wish = fc.oneof(
-      { weight: 3, arbitrary: fc.record({ type: fc.constant("join" as const), groups: fc.uniqueArray(group, { minLength: 1, maxLength: 5 }) }) },
-      { weight: 2, arbitrary: fc.record({ type: fc.constant("leave" as const), groups: fc.uniqueArray(group, { minLength: 1, maxLength: 3 }) }) },
-      { weight: 2, arbitrary: fc.record({ type: fc.constant("move" as const), shard: fc.integer({ min: 1, max: 100 }), group }) }
+      {
+        weight: 3,
+        arbitrary: fc.record({
+          type: fc.constant("join" as const),
+          groups: fc.uniqueArray(group, { minLength: 1, maxLength: 5 })
+        })
+      },
+      {
+        weight: 2,
+        arbitrary: fc.record({
+          type: fc.constant("leave" as const),
+          groups: fc.uniqueArray(group, { minLength: 1, maxLength: 3 })
+        })
+      },
+      {
+        weight: 2,
+        arbitrary: fc.record({ type: fc.constant("move" as const), shard: fc.integer({ min: 1, max: 100 }), group })
+      }
     )
     let changes = 0
     fc.assert(fc.property(fc.array(wish, { minLength: 10, maxLength: 30 }), (wishes) => {

@@ -16,7 +16,10 @@ const config = fc.record({
   groups: fc.array(number, { maxLength: 4 }),
   holder: fc.array(fc.option(number), { minLength: 1, maxLength: 10 })
 })
-const content: fc.Arbitrary<Content> = fc.record({ opened: fc.nat(), kv: fc.oneof(log, fc.array(stamped, { maxLength: 12 })).map((all) => stateAfter(all)) })
+const content: fc.Arbitrary<Content> = fc.record({
+  opened: fc.nat(),
+  kv: fc.oneof(log, fc.array(stamped, { maxLength: 12 })).map((all) => stateAfter(all))
+})
 const piece: fc.Arbitrary<Piece> = fc.record({
   shard: number,
   num: number,
@@ -47,11 +50,19 @@ describe("entries of a group's log", () => {
   })
 
   it("are the texts that servers have stored", () => {
-    const change = { opened: 1, time: 5, values: Table.tableOf<string, string | null>([["k", null], ["l", "x"]]), sessions: Table.empty }
+    const change = {
+      opened: 1,
+      time: 5,
+      values: Table.tableOf<string, string | null>([["k", null], ["l", "x"]]),
+      sessions: Table.empty
+    }
     const stored: ReadonlyArray<readonly [GroupRequest, string]> = [
       [{ type: "serve", shard: 3, request: { type: "open", timeout: 9 } }, "3 7 open 9 "],
       [{ type: "reconfigure", config: { num: 2, groups: [1, 4], holder: [4, null, 1] } }, "config 7 2 2 1 4 3 4 0 1 "],
-      [{ type: "install", piece: { shard: 1, num: 2, copy: 3, offset: 4, done: true, change } }, "piece 7 1 2 3 4 1 1 5 2 1:k null 1:l 1:x 0 "],
+      [
+        { type: "install", piece: { shard: 1, num: 2, copy: 3, offset: 4, done: true, change } },
+        "piece 7 1 2 3 4 1 1 5 2 1:k null 1:l 1:x 0 "
+      ],
       [{ type: "forget", arrival: { shard: 1, num: 2 } }, "arrived 7 1 2 "]
     ]
     for (const [asked, text] of stored) {
@@ -63,8 +74,22 @@ describe("entries of a group's log", () => {
   it("any other text is no request", () => {
     for (
       const value of [
-        "", " ", "x", "3", "3 ", "3 7 open", "3 7 open 9 1 ", "x 7 open 9 ", "config 7 ", "config 7 2 1 1 1 1", "config 7 2 1 1 1 1 1 ",
-        "piece 7 1 2 3 4 1 1 5 1 1:k true 0 ", "piece 7 1 2 3 4 1 1 5 1 1:k 1:x ", "arrived 7 1 ", "arrived 7 1 2 3 ", "gone 7 1 2 "
+        "",
+        " ",
+        "x",
+        "3",
+        "3 ",
+        "3 7 open",
+        "3 7 open 9 1 ",
+        "x 7 open 9 ",
+        "config 7 ",
+        "config 7 2 1 1 1 1",
+        "config 7 2 1 1 1 1 1 ",
+        "piece 7 1 2 3 4 1 1 5 1 1:k true 0 ",
+        "piece 7 1 2 3 4 1 1 5 1 1:k 1:x ",
+        "arrived 7 1 ",
+        "arrived 7 1 2 3 ",
+        "gone 7 1 2 "
       ]
     ) expect(decodeRequest(value), value).toBeUndefined()
   })
@@ -73,7 +98,8 @@ describe("entries of a group's log", () => {
     fc.assert(fc.property(piece, (one) => {
       expect(plain(pieceIn(pieceText(one)))).toEqual(plain(one))
     }))
-    for (const text of ["", "1 2 3", "piece 7 1 2 3 4 1 1 5 0 0 ", "1 2 3 4 1 1 5 0 0 1 "]) expect(pieceIn(text), text).toBeUndefined()
+    for (const text of ["", "1 2 3", "piece 7 1 2 3 4 1 1 5 0 0 ", "1 2 3 4 1 1 5 0 0 1 "])
+      expect(pieceIn(text), text).toBeUndefined()
   })
 })
 
@@ -81,7 +107,9 @@ it("a snapshot has all of a group: what it serves, what comes and what leaves, a
   const group: fc.Arbitrary<Kept> = fc.record({
     config,
     time: fc.nat(),
-    ahead: fc.dictionary(fc.constantFrom("1", "2", "3"), fc.integer()).map((all) => Table.tableOf(Object.entries(all).map(([s, by]) => [Number(s), by] as const))),
+    ahead: fc.dictionary(fc.constantFrom("1", "2", "3"), fc.integer()).map((all) =>
+      Table.tableOf(Object.entries(all).map(([s, by]) => [Number(s), by] as const))
+    ),
     shards: fc.array(content, { maxLength: 3 }).map((all) => Table.tableOf(all.map((one, n) => [n + 1, one] as const))),
     arriving: fc.array(fc.record({ copy: number, pieces: number, content }), { maxLength: 2 })
       .map((all) => Table.tableOf(all.map((one, n) => [n + 4, one] as const))),
@@ -92,6 +120,17 @@ it("a snapshot has all of a group: what it serves, what comes and what leaves, a
     expect(plain(fromPieces(pieces))).toEqual(plain(state))
     expect(pieces.every((text) => text.length <= size + 1)).toBe(true)
   }))
-  expect(fromPieces(piecesOf({ config: { num: 0, groups: [], holder: [null] }, time: 0, ahead: Table.empty, shards: Table.tableOf([[1, InitShard]]), arriving: Table.empty, leaving: [] }, 9)))
+  expect(
+    fromPieces(
+      piecesOf({
+        config: { num: 0, groups: [], holder: [null] },
+        time: 0,
+        ahead: Table.empty,
+        shards: Table.tableOf([[1, InitShard]]),
+        arriving: Table.empty,
+        leaving: []
+      }, 9)
+    )
+  )
     .toMatchObject({ shards: { key: 1, value: InitShard } })
 })

@@ -5,7 +5,18 @@ import type { Operation } from "../../../src/kv/Map.ts"
 import type { Request } from "../../../src/kv/Sessions.ts"
 import * as Table from "../../../src/kv/Table.ts"
 import { Join, InitConfig, Leave } from "../../../src/shards/Configs.ts"
-import { awaited, Forget, InitGroup, InitShard, Install, joined, Look, Reconfigure, Serve, serves } from "../../../src/shards/Group.ts"
+import {
+  awaited,
+  Forget,
+  InitGroup,
+  InitShard,
+  Install,
+  joined,
+  Look,
+  Reconfigure,
+  Serve,
+  serves
+} from "../../../src/shards/Group.ts"
 import type { Change, Content, Group, Piece } from "../../../src/shards/Group.ts"
 import { partsOf } from "../../../src/shards/ShardDiff.ts"
 import { lockOf } from "../../../src/shards/Transactions.ts"
@@ -15,7 +26,13 @@ const second = Join(first, [2])!
 const third = Leave(second, [1])!
 
 const open: Request = { type: "open", timeout: 5 }
-const append: Request = { type: "command", session: 1, seq: 1, first: 1, operation: { op: "append", key: "k", value: "x" } }
+const append: Request = {
+  type: "command",
+  session: 1,
+  seq: 1,
+  first: 1,
+  operation: { op: "append", key: "k", value: "x" }
+}
 
 const served = (g: Group, i: number, ...requests: ReadonlyArray<Request>): Group =>
   requests.reduce((group, request) => Serve(group, i, { shard: 2, time: 0, request }).group, g)
@@ -41,18 +58,25 @@ describe("a request", () => {
   })
 
   it("SKV.WrongGroup: leaves no trace where the shard isn't", () => {
-    for (const [g, i] of [[source, 1], [target, 2]] as const) expect(Serve(g, i, { shard: 2, time: 9, request: append }).group).toBe(g)
+    for (const [g, i] of [[source, 1], [target, 2]] as const)
+      expect(Serve(g, i, { shard: 2, time: 9, request: append }).group).toBe(g)
   })
 
   it("Txn.Locked: leaves no trace while somebody has locked its key, unless it names the lock", () => {
     const key = "k"
     const serve = (g: Group, operation: Operation) =>
-      Serve(g, 1, { shard: 2, time: 0, request: { type: "command", session: 1, seq: 2 + Number(g !== before), first: 2, operation } })
+      Serve(g, 1, {
+        shard: 2,
+        time: 0,
+        request: { type: "command", session: 1, seq: 2 + Number(g !== before), first: 2, operation }
+      })
     const { group: locked } = serve(before, { op: "put", key: lockOf(key), value: "t" })
     for (const operation of [{ op: "get", key }, { op: "swap", from: [], to: [[key, "x"]] }] as const) {
       expect(serve(locked, operation)).toEqual({ group: locked, says: [{ status: "LOCKED", by: [key] }] })
     }
-    expect(serve(locked, { op: "swap", from: [], to: [[key, "x"], [lockOf(key), null]] }).says).toMatchObject([{ status: "OK" }])
+    expect(serve(locked, { op: "swap", from: [], to: [[key, "x"], [lockOf(key), null]] }).says).toMatchObject([{
+      status: "OK"
+    }])
   })
 })
 
@@ -82,13 +106,25 @@ describe("the next configuration", () => {
 
 describe("a shard that arrives", () => {
   it("SKV.EndsTravel: a key lasts as it does where it comes from, whatever was copied of it before", () => {
-    const lasting = (seq: number, life: number, time: number) =>
-      ({ shard: 2, time, request: { type: "command", session: 1, seq, first: 1, operation: { op: "swap", from: [], to: [], lives: [["k", life]] } } as const })
+    const lasting = (seq: number, life: number, time: number) => ({
+      shard: 2,
+      time,
+      request: {
+        type: "command",
+        session: 1,
+        seq,
+        first: 1,
+        operation: { op: "swap", from: [], to: [], lives: [["k", life]] }
+      } as const
+    })
     const one = Serve(before, 1, lasting(2, 3, 0)).group
     const other = Serve(one, 1, lasting(3, 9, 2)).group
     const later = Serve(other, 1, { shard: 2, time: 5, request: open }).group
     const [first, last] = [one, later].map((g) => Table.get(g.shards, 2)!) as [Content, Content]
-    const copied = [[InitShard, first], [first, last]].reduce((sum, [from, to]) => joined(sum, partsOf(from!, to!, Infinity).next().value!.change), InitShard)
+    const copied = [[InitShard, first], [first, last]].reduce(
+      (sum, [from, to]) => joined(sum, partsOf(from!, to!, Infinity).next().value!.change),
+      InitShard
+    )
     expect(copied).toEqual(last)
     expect(Table.get(copied.kv.data, "k")).toBe("x")
     expect(Table.entries(copied.kv.ends!)).toEqual([["k", 11]])

@@ -43,7 +43,9 @@ describe("rules", () => {
     const arriving = Table.tableOf([[1, { copy: 1, pieces: 1, content: InitShard }]])
     expect(Skip({ ...empty, arriving }, 1, left)).toEqual({ ...empty, config: left })
     const lastHolder: Config = { num: 2, groups: [], holder: [1, 1] }
-    for (const [config, to] of [[joined, left], [empty.config, joined], [empty.config, lastHolder], [left, left]] as const) {
+    for (
+      const [config, to] of [[joined, left], [empty.config, joined], [empty.config, lastHolder], [left, left]] as const
+    ) {
       const group = { ...empty, config }
       expect(Skip(group, 1, to)).toBe(group)
     }
@@ -66,9 +68,14 @@ describe("the identity of a log", () => {
   })
 
   it("is absent in a snapshot of eb4a7548, which it only extends", () => {
-    const snapshot = "4 2 2 1 2 2 1 2 0 1 1 ledger 0 0 0 0 0 0 0 0 0 1 2 2 2 ledger 0 0 0 1 862 1 1 3 1 1:k 1:v 1 1 50 3 1 1 1 null "
+    const snapshot =
+      "4 2 2 1 2 2 1 2 0 1 1 ledger 0 0 0 0 0 0 0 0 0 1 2 2 2 ledger 0 0 0 1 862 1 1 3 1 1:k 1:v 1 1 50 3 1 1 1 null "
     const state = machine.fromPieces([snapshot])
-    expect([state.identity, state.config.num, Table.get(state.leaving[0]!.content.kv.data, "k")]).toEqual([undefined, 2, "v"])
+    expect([state.identity, state.config.num, Table.get(state.leaving[0]!.content.kv.data, "k")]).toEqual([
+      undefined,
+      2,
+      "v"
+    ])
     expect([...machine.piecesOf(after(state, identify), 1000)].join("")).toBe(`${snapshot}identity 7 0 0 `)
   })
 

@@ -32,7 +32,11 @@ describe("a shard's keys, and their number", () => {
   })
 
   test("locks and records are none of them", () => {
-    const data = after(locked({ op: "swap", from: [], to: [["one", "w"]] }), { op: "put", key: recordOf("1.0.y"), value: "[]" })
+    const data = after(locked({ op: "swap", from: [], to: [["one", "w"]] }), {
+      op: "put",
+      key: recordOf("1.0.y"),
+      value: "[]"
+    })
     expect(data.size).toBe(5)
     expect(part(data)).toMatchObject({ size: 3, waitsFor: [] })
     expect(part(data).keys.toSorted()).toEqual(["one", "three", "two"])
@@ -41,8 +45,12 @@ describe("a shard's keys, and their number", () => {
   test("a key that may be there by now, or gone, is waited for", () => {
     const comes = locked({ op: "swap", from: [], to: [["four", "w"], ["one", "w"]] })
     const goes = locked({ op: "swap", from: [], to: [["two", null], ["five", null]] })
-    for (const count of [0, 100]) expect([part(comes, 0, count).waitsFor, part(goes, 0, count).waitsFor]).toEqual([["four"], ["two"]])
-    expect(part(after(comes, Finish("four", null, Table.get(comes, lockOf("four"))!, true)))).toMatchObject({ size: 4, waitsFor: [] })
+    for (const count of [0, 100])
+      expect([part(comes, 0, count).waitsFor, part(goes, 0, count).waitsFor]).toEqual([["four"], ["two"]])
+    expect(part(after(comes, Finish("four", null, Table.get(comes, lockOf("four"))!, true)))).toMatchObject({
+      size: 4,
+      waitsFor: []
+    })
   })
 
   test("also where its lock is in another part", () => {

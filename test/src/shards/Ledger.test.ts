@@ -33,7 +33,11 @@ class Log {
   }
 
   take(request: GroupRequest, elapsed = 0) {
-    const { reply, state } = machine.apply(this.state, 1, { type: "command", term: 1, value: machine.encode(request, elapsed, this.state) })
+    const { reply, state } = machine.apply(this.state, 1, {
+      type: "command",
+      term: 1,
+      value: machine.encode(request, elapsed, this.state)
+    })
     this.state = state
     return reply
   }
@@ -44,7 +48,10 @@ class Log {
 
   command(operation: Operation, shard = 1, elapsed = 0) {
     const seq = ++this.seq
-    return this.take({ type: "serve", shard, request: { type: "command", session: 3, seq, first: seq, operation } }, elapsed)
+    return this.take(
+      { type: "serve", shard, request: { type: "command", session: 3, seq, first: seq, operation } },
+      elapsed
+    )
   }
 
   content(shard = 1) {
@@ -57,57 +64,94 @@ class Log {
 }
 
 const writing = (to: Swap["to"], more: Partial<Swap> = {}): Swap => ({ op: "swap", from: [], to, ...more })
-const prepare = (swap: Swap, seq = 1): TransactionRequest => ({ type: "prepare", id: `2:1:${seq}`, slot: { session: 1, seq }, swap, timeoutMs: 200 })
+const prepare = (swap: Swap, seq = 1): TransactionRequest => ({
+  type: "prepare",
+  id: `2:1:${seq}`,
+  slot: { session: 1, seq },
+  swap,
+  timeoutMs: 200
+})
 
 const key = fc.constantFrom("a", "b", "c", "d é\n")
 const said = fc.array(fc.tuple(key, fc.option(fc.string({ unit: "binary", maxLength: 3 }))), { maxLength: 3 })
 const swap: fc.Arbitrary<Swap> = fc.tuple(said, fc.option(fc.tuple(key, fc.option(fc.nat(30))), { freq: 2 }))
-  .map(([to, life]) => writing([["a", "v"], ...to].slice(to.length > 0 ? 1 : 0) as Swap["to"], life === null ? {} : { lives: [life] }))
-const step = fc.record({ type: fc.constantFrom("prepare", "prepare", "decide", "commit", "abort", "forget", "settle", "command"), swap, back: fc.nat(3), elapsed: fc.nat(9) })
+  .map(([to, life]) =>
+    writing([["a", "v"], ...to].slice(to.length > 0 ? 1 : 0) as Swap["to"], life === null ? {} : { lives: [life] })
+  )
+const step = fc.record({
+  type: fc.constantFrom("prepare", "prepare", "decide", "commit", "abort", "forget", "settle", "command"),
+  swap,
+  back: fc.nat(3),
+  elapsed: fc.nat(9)
+})
 
 const requestOf = (type: string, operation: Swap, n: number, back: number): TransactionRequest =>
-  type === "prepare" ? prepare(operation, n)
-    : type === "decide" ? { type, id: `1:2:${n}`, swap: operation, participants: [2] }
-    : { type, id: `${type === "forget" || type === "settle" ? "1:2" : "2:1"}:${Math.max(1, n - back)}` } as TransactionRequest
+  type === "prepare"
+    ? prepare(operation, n)
+    : type === "decide"
+    ? { type, id: `1:2:${n}`, swap: operation, participants: [2] }
+    : {
+      type,
+      id: `${type === "forget" || type === "settle" ? "1:2" : "2:1"}:${Math.max(1, n - back)}`
+    } as TransactionRequest
 
 const plain = <A>(value: A): A => JSON.parse(JSON.stringify(value)) as A
 
 test("after any entries, a snapshot and a migration in rounds of small chunks give the same shard, of the same size", () => {
   const met = { intents: 0, records: 0, removals: 0 }
-  fc.assert(fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), fc.integer({ min: 1, max: 60 }), (steps, size) => {
-    const log = new Log(true)
-    const target = groupMachine(2, 2)
-    let [sent, arrived, there, offset] = [InitShard, InitShard, target.init, 0] as [Content, Content, typeof target.init, number]
-    for (const [n, { back, elapsed, swap: operation, type }] of steps.entries()) {
-      const request = requestOf(type, operation, n + 1, back)
-      if (type === "command") log.command(operation, 1, elapsed)
-      else {
-        log.transact(request, 1, elapsed)
-        expect(plain(transactionIn(transactionArguments(request, (text) => text)))).toEqual(plain(request))
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), fc.integer({ min: 1, max: 60 }), (steps, size) => {
+      const log = new Log(true)
+      const target = groupMachine(2, 2)
+      let [sent, arrived, there, offset] = [InitShard, InitShard, target.init, 0] as [
+        Content,
+        Content,
+        typeof target.init,
+        number
+      ]
+      for (const [n, { back, elapsed, swap: operation, type }] of steps.entries()) {
+        const request = requestOf(type, operation, n + 1, back)
+        if (type === "command") log.command(operation, 1, elapsed)
+        else {
+          log.transact(request, 1, elapsed)
+          expect(plain(transactionIn(transactionArguments(request, (text) => text)))).toEqual(plain(request))
+        }
+        expect(machine.fromPieces([...machine.piecesOf(log.state, 50)])).toEqual(log.state)
+        if (n % 3 > 0) continue
+        for (const { change } of partsOf(sent, log.content(), size)) {
+          const piece = pieceIn(pieceText({ shard: 1, num: 1, copy: 1, offset: offset++, done: false, change }))!
+          arrived = joined(arrived, piece.change)
+          there = target.apply(there, 1, {
+            type: "command",
+            term: 1,
+            value: target.encode({ type: "install", piece }, 0, there)
+          }).state
+          met.removals += Table.entries(change.ledger!.intents).filter(([, intent]) => intent === null).length
+        }
+        sent = log.content()
+        expect(arrived).toEqual(sent)
+        expect(there.bytes).toBe(log.state.bytes)
+        met.intents += sent.ledger!.intents.size
+        met.records += sent.ledger!.records.size
       }
-      expect(machine.fromPieces([...machine.piecesOf(log.state, 50)])).toEqual(log.state)
-      if (n % 3 > 0) continue
-      for (const { change } of partsOf(sent, log.content(), size)) {
-        const piece = pieceIn(pieceText({ shard: 1, num: 1, copy: 1, offset: offset++, done: false, change }))!
-        arrived = joined(arrived, piece.change)
-        there = target.apply(there, 1, { type: "command", term: 1, value: target.encode({ type: "install", piece }, 0, there) }).state
-        met.removals += Table.entries(change.ledger!.intents).filter(([, intent]) => intent === null).length
-      }
-      sent = log.content()
-      expect(arrived).toEqual(sent)
-      expect(there.bytes).toBe(log.state.bytes)
-      met.intents += sent.ledger!.intents.size
-      met.records += sent.ledger!.records.size
-    }
-  }), { seed: 1, numRuns: 150 })
+    }),
+    { seed: 1, numRuns: 150 }
+  )
   for (const count of Object.values(met)) expect(count).toBeGreaterThan(20)
 })
 
 test("entries with intents have the texts that servers have stored, and a type that earlier versions refuse", () => {
   const stored: ReadonlyArray<readonly [GroupRequest, string]> = [
     [{ type: "reconfigure", config, converted: true }, "***start 7 1 1 1 2 1 1 "],
-    [{ type: "transact", shard: 1, request: prepare(writing([["k", "v"]], { lives: [["k", 9]] })) }, "***txn 7 1 prepare 5:2:1:1 1 1 200 0 1 1:k 1:v 1 1:k 9 0 "],
-    [{ type: "transact", shard: 2, request: { type: "decide", id: "2:1:1", swap: writing([["k", null]]), participants: [1] } }, "***txn 7 2 decide 5:2:1:1 1 1 0 1 1:k null 0 0 "],
+    [
+      { type: "transact", shard: 1, request: prepare(writing([["k", "v"]], { lives: [["k", 9]] })) },
+      "***txn 7 1 prepare 5:2:1:1 1 1 200 0 1 1:k 1:v 1 1:k 9 0 "
+    ],
+    [{
+      type: "transact",
+      shard: 2,
+      request: { type: "decide", id: "2:1:1", swap: writing([["k", null]]), participants: [1] }
+    }, "***txn 7 2 decide 5:2:1:1 1 1 0 1 1:k null 0 0 "],
     [{ type: "transact", shard: 1, request: { type: "commit", id: "2:1:1" } }, "***txn 7 1 commit 5:2:1:1 "],
     [{ type: "transact", shard: 1, request: { type: "convert" } }, "***txn 7 1 convert "]
   ]
@@ -124,33 +168,45 @@ test("entries with intents have the texts that servers have stored, and a type t
 describe("the quota", () => {
   const grows = (request: TransactionRequest) => machine.size!.grows({ type: "transact", shard: 1, request })
   const growsBy = (operation: Operation) =>
-    machine.size!.grows({ type: "serve", shard: 1, request: { type: "command", session: 1, seq: 1, first: 1, operation } })
+    machine.size!.grows({
+      type: "serve",
+      shard: 1,
+      request: { type: "command", session: 1, seq: 1, first: 1, operation }
+    })
   const [writes, deletes, reads] = [writing([["k", "v"]]), writing([["k", null]]), writing([], { from: [["k", "v"]] })]
 
   test("charges an intent's writes once, from the prepare on", () => {
     const log = new Log(true)
-    const sizes = [prepare(writing([["k", "1234"]])), { type: "commit", id: "2:1:1" }, prepare(writes, 2), { type: "abort", id: "2:1:2" }]
+    const sizes = [prepare(writing([["k", "1234"]])), { type: "commit", id: "2:1:1" }, prepare(writes, 2), {
+      type: "abort",
+      id: "2:1:2"
+    }]
       .map((request) => log.transact(request as TransactionRequest) && log.state.bytes)
     expect(sizes).toEqual([5, 5, 7, 5])
   })
 
   test("refuses new writes, but no read, deletion or end of a transaction", () => {
     expect([writes, deletes, reads].map((part) => grows(prepare(part)))).toEqual([true, false, false])
-    expect([writes, deletes].map((part) => grows({ type: "decide", id: "1:1:1", swap: part, participants: [2] }))).toEqual([true, false])
-    for (const type of ["settle", "commit", "abort", "forget"] as const) expect(grows({ type, id: "1:1:1" })).toBe(false)
+    expect([writes, deletes].map((part) => grows({ type: "decide", id: "1:1:1", swap: part, participants: [2] })))
+      .toEqual([true, false])
+    for (const type of ["settle", "commit", "abort", "forget"] as const)
+      expect(grows({ type, id: "1:1:1" })).toBe(false)
   })
 
   test("does the same in the lock protocol", () => {
     const locking = [writes, deletes, reads].map((part) => LockKeys("1.0.x", "k", part))
     expect(locking.map(growsBy)).toEqual([true, false, false])
-    expect([Commit("1.0.x", "k", writes, ["k"]), Finish("k", null, locking[0]!.to[0]![1]!, true), writes].map(growsBy)).toEqual([false, false, true])
+    expect([Commit("1.0.x", "k", writes, ["k"]), Finish("k", null, locking[0]!.to[0]![1]!, true), writes].map(growsBy))
+      .toEqual([false, false, true])
   })
 })
 
 test("a leader takes a retried prepare or decide for a copy, but not a settle", () => {
   const idOf = (request: TransactionRequest) => machine.once!.idOf({ type: "transact", shard: 2, request })
   const decide = { type: "decide", id: "2:1:1", swap: writing([]), participants: [1] } as const
-  expect(new Set([idOf(decide), idOf({ ...decide }), idOf(prepare(writing([]))), idOf({ ...decide, id: "2:1:2" })]).size).toBe(3)
+  expect(
+    new Set([idOf(decide), idOf({ ...decide }), idOf(prepare(writing([]))), idOf({ ...decide, id: "2:1:2" })]).size
+  ).toBe(3)
   expect(idOf({ type: "settle", id: "2:1:1" })).toBeUndefined()
 })
 
@@ -169,7 +225,10 @@ describe("a shard's size", () => {
   test("says when it counts a key that is due to expire", () => {
     const log = new Log(true)
     log.command(writing([["a", "1"]], { lives: [["a", 5]] }))
-    expect([5, 6].map((time) => (size(log, time) as ReadonlyArray<string>).slice(1))).toEqual([["1"], ["1", partName(1, 0, 0)]])
+    expect([5, 6].map((time) => (size(log, time) as ReadonlyArray<string>).slice(1))).toEqual([["1"], [
+      "1",
+      partName(1, 0, 0)
+    ]])
     log.command({ op: "get", key: partName(1, 0, 0) }, 1, 6)
     expect(size(log, 6)).toEqual([null, "0"])
   })
@@ -182,7 +241,10 @@ describe("a shard's size", () => {
 })
 
 test("a server takes only well-formed locks and records under reserved names", () => {
-  const good = [LockKeys("1.0.x", "k", writing([["k", "v"]], { lives: [["k", 5]] })), Commit("1.0.x", "k", writing([["k", "v"]]), ["k"])]
+  const good = [
+    LockKeys("1.0.x", "k", writing([["k", "v"]], { lives: [["k", 5]] })),
+    Commit("1.0.x", "k", writing([["k", "v"]]), ["k"])
+  ]
   expect(good.map(isWellFormed)).toEqual([true, true])
   const texts = ["hello", "null", "[]", `["1.0.x","k"]`, `["1.0.x","k",[1]]`, `["1.0.x","k",["v"],-1]`, `[1,"k",[]]`]
   const bad: ReadonlyArray<Operation> = [
@@ -201,8 +263,12 @@ describe("a transaction of the lock protocol, with its home in shard 1,", () => 
   const stoppedAfter = (entries: number) => {
     const log = new Log(false)
     log.command(writing([["o", "old"], [lockOf("m"), "malformed"]], { lives: [["o", 50]] }), 2)
-    const all = [[LockKeys(id, "h", home), 1], [LockKeys(id, "h", other), 2], [Commit(id, "h", home, ["h", "o"]), 1]] as const
-    for (const [operation, shard] of all.slice(0, entries)) expect(log.command(operation, shard)).toMatchObject({ response: true })
+    const all = [[LockKeys(id, "h", home), 1], [LockKeys(id, "h", other), 2], [
+      Commit(id, "h", home, ["h", "o"]),
+      1
+    ]] as const
+    for (const [operation, shard] of all.slice(0, entries))
+      expect(log.command(operation, shard)).toMatchObject({ response: true })
     return log
   }
 
@@ -219,7 +285,10 @@ describe("a transaction of the lock protocol, with its home in shard 1,", () => 
       expect(Table.keys(log.content(2).kv.data)).toEqual([lockOf("m"), "o"])
       expect(machine.fromPieces([...machine.piecesOf(log.state, 50)])).toEqual(log.state)
       // An earlier client would take an absent record for an abort.
-      expect([log.read([recordOf(id)]), log.command({ op: "get", key: recordOf(id) })]).toEqual([{ status: "RESERVED" }, { status: "RESERVED" }])
+      expect([log.read([recordOf(id)]), log.command({ op: "get", key: recordOf(id) })]).toEqual([
+        { status: "RESERVED" },
+        { status: "RESERVED" }
+      ])
     }
   )
 

@@ -29,7 +29,13 @@ class Log {
 }
 
 const put = (seq: number): GroupRequest => {
-  const request: Command = { type: "command", session: 1, seq, first: seq, operation: { op: "put", key: "k", value: `${seq}` } }
+  const request: Command = {
+    type: "command",
+    session: 1,
+    seq,
+    first: seq,
+    operation: { op: "put", key: "k", value: `${seq}` }
+  }
   return { type: "serve", shard: 2, request }
 }
 
@@ -37,7 +43,10 @@ describe("a group's machine", () => {
   it("hands a shard on, with the sessions in it, however far the groups' clocks are apart", () => {
     const [source, target] = [new Log(1), new Log(2)]
     expect(source.take({ type: "reconfigure", config: first }, 1_000_000)).toEqual({ status: "IN", num: 1 })
-    expect(source.take({ type: "serve", shard: 2, request: { type: "open", timeout: 100 } })).toEqual({ status: "OPENED", session: 1 })
+    expect(source.take({ type: "serve", shard: 2, request: { type: "open", timeout: 100 } })).toEqual({
+      status: "OPENED",
+      session: 1
+    })
     expect(source.take(put(1))).toMatchObject({ status: "OK" })
     expect(source.take({ type: "reconfigure", config: second })).toEqual({ status: "IN", num: 2 })
     expect(source.take(put(2))).toEqual({ status: "WRONG_GROUP" })
@@ -45,7 +54,13 @@ describe("a group's machine", () => {
     const piece = new Copy(1).next(departuresOf(source.state, 1)[0]!)!
     expect(target.take({ type: "install", piece })).toEqual({ status: "NOT_YET" })
     for (const config of [first, second]) target.take({ type: "reconfigure", config }, 10)
-    expect(target.take({ type: "install", piece: { ...piece, offset: 1 } })).toEqual({ status: "EXPECTS", shard: 2, num: 2, copy: 1, offset: 0 })
+    expect(target.take({ type: "install", piece: { ...piece, offset: 1 } })).toEqual({
+      status: "EXPECTS",
+      shard: 2,
+      num: 2,
+      copy: 1,
+      offset: 0
+    })
     expect(target.take({ type: "install", piece })).toEqual({ status: "ARRIVED", shard: 2, num: 2 })
     expect(target.take(put(2), 90)).toMatchObject({ status: "OK" })
     expect(target.take(put(3), 101)).toMatchObject({ status: "SESSION_EXPIRED" })

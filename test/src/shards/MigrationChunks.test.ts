@@ -34,14 +34,18 @@ const withKeys = (content: Content, keys: number, value: string): Content => {
 
 describe("a copy", () => {
   it("SKV.CopyAhead: amounts to what the shard was when it froze, whatever happened while it was copied", () => {
-    const turns = fc.array(fc.record({ entries: fc.oneof(log, fc.array(stamped, { maxLength: 5 })), pieces: fc.nat({ max: 4 }) }), { maxLength: 8 })
+    const turns = fc.array(
+      fc.record({ entries: fc.oneof(log, fc.array(stamped, { maxLength: 5 })), pieces: fc.nat({ max: 4 }) }),
+      { maxLength: 8 }
+    )
     fc.assert(fc.property(turns, fc.integer({ min: 1, max: 100 }), (all, size) => {
       const copy = new Copy(7, size)
       let content = InitShard
       const pieces: Array<Piece> = []
       for (const turn of all) {
         content = turn.entries.reduce(after, content)
-        for (let n = 0; n < turn.pieces; n++) pieces.push(...[copy.next(departure(content, false))].filter((piece) => piece !== undefined))
+        for (let n = 0; n < turn.pieces; n++)
+          pieces.push(...[copy.next(departure(content, false))].filter((piece) => piece !== undefined))
       }
       pieces.push(...rest(copy, content))
       expect(pieces.map(({ copy: of, offset }) => [of, offset])).toEqual(pieces.map((_, n) => [7, n]))

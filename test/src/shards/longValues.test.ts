@@ -11,7 +11,13 @@ import { rowsOf } from "../../../src/shell/Packed.ts"
 test("a value of 66 MiB migrates in entries that fit, between its neighbours", () => {
   const long = Array.from({ length: 66 }, (_, n) => `${n % 10}`.repeat(2 ** 20)).join("")
   const data = Table.tableOf([["a", "before"], ["b", long], ["c", "after"]])
-  const departure = { shard: 1, num: 2, dest: 2, frozen: true, content: { ...InitShard, kv: { ...InitShard.kv, data } } }
+  const departure = {
+    shard: 1,
+    num: 2,
+    dest: 2,
+    frozen: true,
+    content: { ...InitShard, kv: { ...InitShard.kv, data } }
+  }
   const machine = groupMachine(2, 1)
   let state = machine.init
   const types = new Set<string | undefined>()
@@ -26,7 +32,11 @@ test("a value of 66 MiB migrates in entries that fit, between its neighbours", (
   for (let piece; (piece = copy.next(departure)) !== undefined;) enter({ type: "install", piece })
 
   const arrived = Table.get(state.shards, 1)!.kv.data
-  expect([Table.get(arrived, "a"), Table.get(arrived, "b") === long, Table.get(arrived, "c")]).toEqual(["before", true, "after"])
+  expect([Table.get(arrived, "a"), Table.get(arrived, "b") === long, Table.get(arrived, "c")]).toEqual([
+    "before",
+    true,
+    "after"
+  ])
   expect(state.bytes).toBe(long.length + 14)
   // An earlier version refuses a slice, which it would take for the whole value.
   expect([...types]).toEqual([undefined, "identity"])

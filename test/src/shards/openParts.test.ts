@@ -23,7 +23,9 @@ test("an open page names the keys that a transaction creates or deletes, and nei
 })
 
 test("a command in the log may not name an open page, as in earlier versions", () => {
-  expect([obstacleTo(shard, [partName(1, 0, 0)]), obstacleTo(shard, [openPartName(1, 0, 0)])]).toEqual([undefined, { status: "RESERVED" }])
+  expect([obstacleTo(shard, [partName(1, 0, 0)]), obstacleTo(shard, [openPartName(1, 0, 0)])]).toEqual([undefined, {
+    status: "RESERVED"
+  }])
 })
 
 test("pages of long keys end after a mebibyte, and together list each key once", () => {

@@ -35,7 +35,17 @@ it("gives each of ten shards its part of a thousand keys", () => {
 })
 
 it("is that of the hash tag, where there are some, as Redis Cluster says", () => {
-  const tags = { "{user1}.name": "user1", "cart.{user1}": "user1", "{a}{b}": "a", "x{{a}}y": "{a", "{}{a}": "{}{a}", "a}b{c": "a}b{c", "}{a}": "a", "é{ключ}": "ключ", k: "k" }
+  const tags = {
+    "{user1}.name": "user1",
+    "cart.{user1}": "user1",
+    "{a}{b}": "a",
+    "x{{a}}y": "{a",
+    "{}{a}": "{}{a}",
+    "a}b{c": "a}b{c",
+    "}{a}": "a",
+    "é{ключ}": "ключ",
+    k: "k"
+  }
   for (const [key, tag] of Object.entries(tags)) {
     expect([key, tagOf(key)]).toEqual([key, tag])
     expect(shardOf(key, 1000, true)).toBe(shardOf(tag, 1000))

@@ -27,5 +27,7 @@ test("a request times out at its deadline, and all that still wait do when the t
     }
     yield* Fiber.interrupt(timer)
     expect(expected.some(({ at }) => at > time())).toBe(true)
-    expect(ended.toSorted((a, b) => a.id - b.id)).toEqual(expected.map((one) => ({ ...one, at: Math.min(one.at, time()) })))
+    expect(ended.toSorted((a, b) => a.id - b.id)).toEqual(
+      expected.map((one) => ({ ...one, at: Math.min(one.at, time()) }))
+    )
   })))

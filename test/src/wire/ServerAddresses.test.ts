@@ -6,14 +6,24 @@ const at = (port: number) => ({ host: "::1", port })
 
 test("a place is read back, and its text doesn't depend on the order of its fields", () => {
   const place = { peers: at(1), clients: at(2), http: at(3) }
-  expect(placeText(place)).toBe("{\"peers\":\"[::1]:1\",\"clients\":\"[::1]:2\",\"http\":\"[::1]:3\"}")
+  expect(placeText(place)).toBe('{"peers":"[::1]:1","clients":"[::1]:2","http":"[::1]:3"}')
   expect(placeText({ http: at(3), clients: at(2), peers: at(1) })).toBe(placeText(place))
   expect(placeOf(placeText(place))).toEqual(place)
   expect(placeOf(placeText({ peers: at(1), clients: at(2) }))).toEqual({ peers: at(1), clients: at(2) })
 })
 
-test.each(["", "1", "null", "[]", "{\"peers\":\"a:1\"}", "{\"peers\":\"a:1\",\"clients\":\"a:0\"}", "{\"peers\":\"a:1\",\"clients\":\"a:2\",\"http\":3}"])(
-  "%j is no place", (text) => expect(placeOf(text)).toBeUndefined())
+test.each([
+  "",
+  "1",
+  "null",
+  "[]",
+  '{"peers":"a:1"}',
+  '{"peers":"a:1","clients":"a:0"}',
+  '{"peers":"a:1","clients":"a:2","http":3}'
+])(
+  "%j is no place",
+  (text) => expect(placeOf(text)).toBeUndefined()
+)
 
 test("later disks of a server have its seat", () => {
   expect(["s2", "s2.2", "s12.10"].map(serverNameOf)).toEqual(["s2", "s2", "s12"])

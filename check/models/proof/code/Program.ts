@@ -20,8 +20,16 @@ interface Module {
 }
 
 /** The globals that the code may use. No declaration may hide one of them. */
-export const globals: ReadonlySet<string> =
-  new Set(["undefined", "Math", "Object", "JSON", "Set", "WeakMap", "Error", "RangeError"])
+export const globals: ReadonlySet<string> = new Set([
+  "undefined",
+  "Math",
+  "Object",
+  "JSON",
+  "Set",
+  "WeakMap",
+  "Error",
+  "RangeError"
+])
 
 export const pathOf = (module: string): string => `src/raft/${module}.ts`
 

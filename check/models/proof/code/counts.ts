@@ -25,11 +25,12 @@ export const withConstant = (a: Datum, operator: string, b: Datum, node: AnyNode
 }
 
 /** `2 * part.length > whole.length`. The result is unknown unless `part` is a subset, without duplicates. */
-const isMajority = (part: Sets, whole: Sets, { reader }: Context): Term => ite(
-  and(not(repeatsIn(part)), not(repeatsIn(whole)), condition(part.all(whole.has))),
-  reader.tla.call("Majority", part, whole) as Term,
-  some("counted", "Bool", [asGroup(part), asGroup(whole)])
-)
+const isMajority = (part: Sets, whole: Sets, { reader }: Context): Term =>
+  ite(
+    and(not(repeatsIn(part)), not(repeatsIn(whole)), condition(part.all(whole.has))),
+    reader.tla.call("Majority", part, whole) as Term,
+    some("counted", "Bool", [asGroup(part), asGroup(whole)])
+  )
 
 const isLength = (datum: Datum): datum is Count => datum instanceof Count && datum.form === "n"
 

@@ -28,8 +28,10 @@ const declaredBy = (statement: AnyNode): ReadonlyArray<AnyNode> => {
 export const exportsOf = (sources: Sources, module: string): ReadonlyArray<Mention> =>
   parse(pathOf(module), sources.read(pathOf(module))).flatMap((statement) => {
     if (module !== "index") {
-      return declaredBy(statement).map((node) =>
-        ({ id: `${module}.${nameOf(node) ?? refuse(node, "an exported constant must have a plain name")}`, node }))
+      return declaredBy(statement).map((node) => ({
+        id: `${module}.${nameOf(node) ?? refuse(node, "an exported constant must have a plain name")}`,
+        node
+      }))
     }
     const path = statement.type === "ExportAllDeclaration" && !statement.exported ? String(statement.source.value) : ""
     const from = /^\.\/(?!index\.)(\w+)\.ts$/.exec(path)?.[1]
@@ -53,7 +55,8 @@ const takenBy = (node: AnyNode, statements: ReadonlyArray<AnyNode>): ReadonlyArr
   return node.specifiers.flatMap((specifier) =>
     specifier.type === "ImportSpecifier"
       ? [nameOf(specifier.imported)]
-      : statements.flatMap((statement) => usesOf(specifier.local.name, statement)))
+      : statements.flatMap((statement) => usesOf(specifier.local.name, statement))
+  )
 }
 
 /** The values of src/raft that a file outside it imports, exports again, or loads with `import()`. */

@@ -11,8 +11,23 @@ import { result } from "./statements.ts"
 import { located, nameOf, propertyIn, refuse, unsupported } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import {
-  booleanAt, branch, Callable, Count, either, inEach, isTable, loaded, maybe, narrowed, None, numberAt, pathTo, read,
-  Text, toTerm, valueAt
+  booleanAt,
+  branch,
+  Callable,
+  Count,
+  either,
+  inEach,
+  isTable,
+  loaded,
+  maybe,
+  narrowed,
+  None,
+  numberAt,
+  pathTo,
+  read,
+  Text,
+  toTerm,
+  valueAt
 } from "./values.ts"
 import type { Context, Datum } from "./values.ts"
 
@@ -53,8 +68,16 @@ const member = (node: AnyNode, context: Context, rest: (datum: Datum) => Datum):
   const definition = imported(node, context)
   if (definition !== undefined) return rest(context.reader.definition(definition))
   const name = propertyIn(node)?.name
-  const select = (object: Datum): Datum => rest(narrowed(located(node, () =>
-    name === undefined ? element(object, node.property, context) : property(object, name, node, context)), context))
+  const select = (object: Datum): Datum =>
+    rest(
+      narrowed(
+        located(
+          node,
+          () => name === undefined ? element(object, node.property, context) : property(object, name, node, context)
+        ),
+        context
+      )
+    )
   const unlessNullish = (leaf: Datum): Datum => {
     const isAbsent = isNullish(leaf, node, context)
     return isAbsent === TRUE ? None : either(isAbsent, None, select(leaf))
@@ -93,8 +116,10 @@ const call = (node: NodeOf<"CallExpression">, context: Context): Datum => {
     }
     // The specification's entry has the configuration itself as its value.
     case "JSON.stringify": {
-      const configuration = inEach(read(only(), context), (leaf) =>
-        leaf instanceof Text ? refuse(node, "a configuration is expected, not its text") : leaf)
+      const configuration = inEach(
+        read(only(), context),
+        (leaf) => leaf instanceof Text ? refuse(node, "a configuration is expected, not its text") : leaf
+      )
       return new Text(toTerm(configuration, "Value", node, "a configuration"))
     }
     default:

@@ -36,16 +36,17 @@ const readerOf = (program: Program, tla: Evaluator): Reader => {
   return reader
 }
 
-const operatorOf = (sources: Sources, program: Program, definition: Definition, tla: Evaluator): Operator =>
-(...args) => {
-  const node = definition.value
-  const rule = readerOf(program, tla).definition(definition)
-  if (!(rule instanceof Callable)) refuse(node, `${definition.id} must be a function`)
-  // An operator's lists of voters and learners come as they are.
-  const given = args.map((argument, n) => () =>
-    definition.id === "Membership.ChangeMembers" && n > 0 ? new Unsorted(argument()) : argument())
-  return located(node, () => toResult(rule.call(argumentsOf(sources, definition, given), [], node), node))
-}
+const operatorOf =
+  (sources: Sources, program: Program, definition: Definition, tla: Evaluator): Operator => (...args) => {
+    const node = definition.value
+    const rule = readerOf(program, tla).definition(definition)
+    if (!(rule instanceof Callable)) refuse(node, `${definition.id} must be a function`)
+    // An operator's lists of voters and learners come as they are.
+    const given = args.map((argument, n) => () =>
+      definition.id === "Membership.ChangeMembers" && n > 0 ? new Unsorted(argument()) : argument()
+    )
+    return located(node, () => toResult(rule.call(argumentsOf(sources, definition, given), [], node), node))
+  }
 
 export interface Code {
   readonly program: Program

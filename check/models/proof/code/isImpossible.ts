@@ -8,7 +8,7 @@ export const isImpossible = (facts: ReadonlyArray<Term>): boolean => {
   const assume = (term: Term, value: boolean): void => {
     known.set(term, value)
     if (term.op === "not") assume(term.args[0]!, !value)
-    else if (term.op === (value ? "and" : "or")) for (const part of term.args) assume(part, value)
+    else if (term.op === (value ? "and" : "or")) { for (const part of term.args) assume(part, value) }
   }
   const cannotBe = (term: Term, value: boolean): boolean => {
     if (known.get(term) === !value || term === (value ? FALSE : TRUE)) return true

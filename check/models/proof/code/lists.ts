@@ -5,15 +5,44 @@
 import { and, FALSE, ite, le, not, number, or, plus, some, symbol, TRUE, valueOf } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import {
-  apply, asGroup, asSet, concat, condition, exists, extreme, filter, image, isEither, isSequence, isSet, isTerm, merge,
-  sequence, setOf, subSeq, tuple, union
+  apply,
+  asGroup,
+  asSet,
+  concat,
+  condition,
+  exists,
+  extreme,
+  filter,
+  image,
+  isEither,
+  isSequence,
+  isSet,
+  isTerm,
+  merge,
+  sequence,
+  setOf,
+  subSeq,
+  tuple,
+  union
 } from "../symbolic/index.ts"
 import type { Sequence, Sets, Value } from "../symbolic/index.ts"
 import { orNaN, withoutNaN } from "./nan.ts"
 import { nameOf, refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import {
-  Callable, Choice, either, hasSort, loaded, maybe, None, pathTo, read, toBoolean, toTerm, toValue, valueAt
+  Callable,
+  Choice,
+  either,
+  hasSort,
+  loaded,
+  maybe,
+  None,
+  pathTo,
+  read,
+  toBoolean,
+  toTerm,
+  toValue,
+  valueAt
 } from "./values.ts"
 import type { Context, Datum, Maybe } from "./values.ts"
 
@@ -34,9 +63,12 @@ export const repeatsIn = (set: Sets): Term => set.repeats ?? FALSE
  * A list that has a server twice if `repeats` holds. Of such a list nothing is known. It becomes another unknown list
  * whenever it is filtered or stored, so that no test of its elements can tell what it counts for.
  */
-const repeating = (set: Sets, repeats: Term): Sets => repeats === FALSE ? set : {
-  ...asSet(merge(repeats, some("twice", "Group", [asGroup(set), repeats]), set)), group: undefined, repeats
-}
+const repeating = (set: Sets, repeats: Term): Sets =>
+  repeats === FALSE ? set : {
+    ...asSet(merge(repeats, some("twice", "Group", [asGroup(set), repeats]), set)),
+    group: undefined,
+    repeats
+  }
 
 export const stored = (value: Value): Value => isSet(value) ? repeating(value, repeatsIn(value)) : value
 
@@ -101,8 +133,11 @@ const distinct = (node: AnyNode, context: Context): Sets | undefined => {
   if (node.type !== "NewExpression" || nameOf(node.callee) !== "Set") return undefined
   const list = node.arguments[0] ?? refuse(node, "a set must be made from an array")
   const setAt = (part: AnyNode): Sets => toSet(valueAt(part, context), part)
-  const parts = list.type !== "ArrayExpression" ? [setAt(list)] : elementsOf(list).map((part) =>
-    part.type === "SpreadElement" ? setAt(part.argument) : setOf([valueAt(part, context)]))
+  const parts = list.type !== "ArrayExpression"
+    ? [setAt(list)]
+    : elementsOf(list).map((part) =>
+      part.type === "SpreadElement" ? setAt(part.argument) : setOf([valueAt(part, context)])
+    )
   return parts.reduce(union, setOf([]))
 }
 
@@ -116,9 +151,11 @@ const concatenated = (lists: ReadonlyArray<Value>, node: AnyNode): Value => {
 }
 
 export const arrayLiteral = (node: NodeOf<"ArrayExpression">, context: Context): Value => {
-  const lists = elementsOf(node).map((part) => part.type === "SpreadElement"
-    ? distinct(part.argument, context) ?? valueAt(part.argument, context)
-    : tuple([stored(valueAt(part, context))]))
+  const lists = elementsOf(node).map((part) =>
+    part.type === "SpreadElement"
+      ? distinct(part.argument, context) ?? valueAt(part.argument, context)
+      : tuple([stored(valueAt(part, context))])
+  )
   return concatenated(lists, node)
 }
 

@@ -44,9 +44,10 @@ export const countingLoop = (node: NodeOf<"WhileStatement">, context: Context): 
   })
 
   const from = start.value
-  const end = some(up ? "up" : "down", "Int", [from, key], (k) => up
-    ? and(le(from, k), not(goesOn(k)), range(from, plus(k, -1)).all(goesOn))
-    : and(le(k, from), not(goesOn(k)), range(plus(k, 1), from).all(goesOn)))
+  const end = some(up ? "up" : "down", "Int", [from, key], (k) =>
+    up
+      ? and(le(from, k), not(goesOn(k)), range(from, plus(k, -1)).all(goesOn))
+      : and(le(k, from), not(goesOn(k)), range(plus(k, 1), from).all(goesOn)))
   return withLocal(context, name, () => maybe(end, start.defined))
 }
 
@@ -97,8 +98,10 @@ const inTurns = ([node, ...rest]: ReadonlyArray<AnyNode>, turns: Turns, context:
     return inTurns(rest, { ...turns, at: (j) => declared(at(j), node) }, context, isBody)
   }
   if (node.type !== "IfStatement") return inTurns(rest, turns, gather(node, turns, context), isBody)
-  const where = (outcome: (test: Term) => Term): Turns =>
-    ({ ...turns, servers: filter(servers, (j) => outcome(booleanAt(node.test, at(j)))) })
+  const where = (outcome: (test: Term) => Term): Turns => ({
+    ...turns,
+    servers: filter(servers, (j) => outcome(booleanAt(node.test, at(j))))
+  })
   const [yes, no] = [statementsOf(node.consequent), node.alternate ? statementsOf(node.alternate) : []]
   const skips = isBody && yes.at(-1)?.type === "ContinueStatement"
   const after = inTurns(skips ? yes.slice(0, -1) : yes, where((test) => test), context, false)

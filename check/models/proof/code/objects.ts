@@ -7,8 +7,27 @@ import { isCounted, nth, stored, toSet } from "./lists.ts"
 import { nameOf, refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import {
-  branch, Choice, closed, Count, either, hasSort, inEach, isNull, isTable, isValue, loaded, None, numberAt, opaque,
-  Optional, read, Text, Thrown, toTerm, toValue, valueAt
+  branch,
+  Choice,
+  closed,
+  Count,
+  either,
+  hasSort,
+  inEach,
+  isNull,
+  isTable,
+  isValue,
+  loaded,
+  None,
+  numberAt,
+  opaque,
+  Optional,
+  read,
+  Text,
+  Thrown,
+  toTerm,
+  toValue,
+  valueAt
 } from "./values.ts"
 import type { Context, Datum } from "./values.ts"
 
@@ -24,14 +43,16 @@ const hidden = new Set(["pages", "configuration", "configurationIndex"])
 const inRounds = ["AppendEntriesRequest", "AppendEntriesResponse", "InstallSnapshotRequest", "InstallSnapshotResponse"]
 
 /** The types that have each field. The proof's arbitrary message has all fields, where a real one has `undefined`. */
-const typesWith = new Map(Object.entries({
-  "lastLogIndex lastLogTerm": /VoteRequest/,
-  "voteGranted": /VoteResponse/,
-  "prevLogIndex prevLogTerm entries leaderCommit": /AppendEntriesRequest/,
-  "success matchIndex rejectedIndex conflictTerm conflictIndex": /AppendEntriesResponse/,
-  "lastIncludedTerm data": /InstallSnapshotRequest/,
-  "lastIncludedIndex offset done": /InstallSnapshot/
-}).flatMap(([names, types]) => names.split(" ").map((name) => [name, types] as const)))
+const typesWith = new Map(
+  Object.entries({
+    "lastLogIndex lastLogTerm": /VoteRequest/,
+    "voteGranted": /VoteResponse/,
+    "prevLogIndex prevLogTerm entries leaderCommit": /AppendEntriesRequest/,
+    "success matchIndex rejectedIndex conflictTerm conflictIndex": /AppendEntriesResponse/,
+    "lastIncludedTerm data": /InstallSnapshotRequest/,
+    "lastIncludedIndex offset done": /InstallSnapshot/
+  }).flatMap(([names, types]) => names.split(" ").map((name) => [name, types] as const))
+)
 
 /** The records whose literal names all their fields. Any other record may have fields that the specification lacks. */
 const complete = new WeakSet<Value>()
@@ -67,10 +88,11 @@ const fieldOf = (object: Value, name: string, node: AnyNode, { reader }: Context
 }
 
 /** Applies `f` to the object. JavaScript throws if that is `undefined` or `null`. */
-export const inObject = (object: Datum, node: AnyNode, f: (object: Value) => Datum): Datum => inEach(object, (leaf) => {
-  if (leaf instanceof Text) refuse(node, "a string is used as an object")
-  return leaf === None || isNull(leaf) ? Thrown : f(toValue(leaf, node))
-})
+export const inObject = (object: Datum, node: AnyNode, f: (object: Value) => Datum): Datum =>
+  inEach(object, (leaf) => {
+    if (leaf instanceof Text) refuse(node, "a string is used as an object")
+    return leaf === None || isNull(leaf) ? Thrown : f(toValue(leaf, node))
+  })
 
 /** `object.name`. */
 export const property = (object: Datum, name: string, node: AnyNode, context: Context): Datum =>
@@ -79,11 +101,12 @@ export const property = (object: Datum, name: string, node: AnyNode, context: Co
 const serverAt = (node: AnyNode, context: Context): Term => toTerm(read(node, context), "Id", node, "a server")
 
 /** `object[key]`. */
-export const element = (object: Datum, key: AnyNode, context: Context): Datum => inObject(object, key, (value) => {
-  if (!isTable(value)) return nth(value, numberAt(key, context), key)
-  const j = serverAt(key, context)
-  return either(value.domain[0]!.has(j), loaded(toTerm(apply(value, [j]), "Int", key, "a table of numbers")), None)
-})
+export const element = (object: Datum, key: AnyNode, context: Context): Datum =>
+  inObject(object, key, (value) => {
+    if (!isTable(value)) return nth(value, numberAt(key, context), key)
+    const j = serverAt(key, context)
+    return either(value.domain[0]!.has(j), loaded(toTerm(apply(value, [j]), "Int", key, "a table of numbers")), None)
+  })
 
 /** `key in table`. */
 export const hasRow = (table: AnyNode, key: AnyNode, context: Context): Term => {
@@ -124,7 +147,8 @@ const spreadFields = (object: Value, earlier: Fields, node: AnyNode): Fields => 
   if (isLog(object)) refuse(node, "only trusted code may change a log")
   // A field that is absent in the code would not replace the earlier one.
   const replaced = Object.keys(object.fields).find((name) =>
-    Object.hasOwn(earlier, name) && (hidden.has(name) || (!complete.has(object) && absentAs(object, name))))
+    Object.hasOwn(earlier, name) && (hidden.has(name) || (!complete.has(object) && absentAs(object, name)))
+  )
   if (replaced !== undefined) refuse(node, `${replaced} may be absent, and cannot replace a field`)
   // In the code, the members of a snapshot are a part of its configuration.
   const mixes = (a: string, b: string): boolean => a in earlier && has(object, b)
@@ -144,18 +168,22 @@ const spread = (object: Datum, earlier: Fields, node: AnyNode): Fields => {
   if (!(object instanceof Choice)) return spreadFields(toValue(object, node), earlier, node)
   const [yes, no] = [spread(object.yes, earlier, node), spread(object.no, earlier, node)]
   const before = { ...earlier }
-  return Object.fromEntries(Object.keys({ ...yes, ...no }).map((name) => {
-    const absent = "type" in before ? absentAs({ kind: "record", fields: before }, name) : undefined
-    const [a, b] = [yes, no].map((side) =>
-      side[name] ?? before[name] ?? (absent ? () => absent : refuse(node, `the field ${name} may be absent`)))
-    return [name, () => merge(object.test, a!(), b!())]
-  }))
+  return Object.fromEntries(
+    Object.keys({ ...yes, ...no }).map((name) => {
+      const absent = "type" in before ? absentAs({ kind: "record", fields: before }, name) : undefined
+      const [a, b] = [yes, no].map((side) =>
+        side[name] ?? before[name] ?? (absent ? () => absent : refuse(node, `the field ${name} may be absent`))
+      )
+      return [name, () => merge(object.test, a!(), b!())]
+    })
+  )
 }
 
 /** Whether the reader knows every field that `...object` yields. */
-const isClosed = (object: Datum): boolean => object instanceof Choice
-  ? isClosed(object.yes) && isClosed(object.no)
-  : !isValue(object) || !isRecord(object) || closed.has(object)
+const isClosed = (object: Datum): boolean =>
+  object instanceof Choice
+    ? isClosed(object.yes) && isClosed(object.no)
+    : !isValue(object) || !isRecord(object) || closed.has(object)
 
 const named = (part: NodeOf<"Property">, context: Context): Fields => {
   const { value } = part
@@ -169,8 +197,11 @@ const named = (part: NodeOf<"Property">, context: Context): Fields => {
 
 /** `{ lastIncludedIndex, lastIncludedTerm, pages: [] }`; `undefined` for any other literal. */
 const emptyLog = ({ properties }: NodeOf<"ObjectExpression">, context: Context): Value | undefined => {
-  const parts = new Map<string | undefined, AnyNode>(properties.map((part) =>
-    part.type === "Property" && !part.computed ? [nameOf(part.key), part.value] : [undefined, part]))
+  const parts = new Map<string | undefined, AnyNode>(
+    properties.map((part) =>
+      part.type === "Property" && !part.computed ? [nameOf(part.key), part.value] : [undefined, part]
+    )
+  )
   const [index, term, pages] = ["lastIncludedIndex", "lastIncludedTerm", "pages"].map((name) => parts.get(name))
   const hasNoPages = pages?.type === "ArrayExpression" && pages.elements.length === 0
   return parts.size !== 3 || !index || !term || !hasNoPages ? undefined : record({

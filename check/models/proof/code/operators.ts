@@ -7,8 +7,24 @@ import { hasRow } from "./objects.ts"
 import { refuse } from "./syntax.ts"
 import type { AnyNode, NodeOf } from "./syntax.ts"
 import {
-  assuming, branch, Callable, Count, either, hasSort, inEach, isNull, Maybe, maybe, narrowed, None, Optional, pathTo,
-  read, toBoolean, toNumber, toValue
+  assuming,
+  branch,
+  Callable,
+  Count,
+  either,
+  hasSort,
+  inEach,
+  isNull,
+  Maybe,
+  maybe,
+  narrowed,
+  None,
+  Optional,
+  pathTo,
+  read,
+  toBoolean,
+  toNumber,
+  toValue
 } from "./values.ts"
 import type { Context, Datum } from "./values.ts"
 
@@ -66,7 +82,9 @@ export const product = (a: Term, b: Term, node: AnyNode): Term => {
 }
 
 const arithmetic = new Map<string, (a: Term, b: Term, node: AnyNode) => Term>([
-  ["+", plus], ["-", minus], ["*", product]
+  ["+", plus],
+  ["-", minus],
+  ["*", product]
 ])
 
 export const binary = (node: NodeOf<"BinaryExpression">, context: Context): Datum => {
@@ -74,12 +92,20 @@ export const binary = (node: NodeOf<"BinaryExpression">, context: Context): Datu
   if (operator === "in") return hasRow(node.right, node.left, context)
   const [left, right] = [read(node.left, context), read(node.right, context)] as const
   switch (operator) {
-    case "===": return identical(left, right, node, context)
-    case "!==": return not(identical(left, right, node, context))
-    case "==": return looselyEqual(left, right, node, context)
-    case "!=": return not(looselyEqual(left, right, node, context))
-    case "<": case "<=": return isBelow(left, right, operator === "<=", node, context)
-    case ">": case ">=": return isBelow(right, left, operator === ">=", node, context)
+    case "===":
+      return identical(left, right, node, context)
+    case "!==":
+      return not(identical(left, right, node, context))
+    case "==":
+      return looselyEqual(left, right, node, context)
+    case "!=":
+      return not(looselyEqual(left, right, node, context))
+    case "<":
+    case "<=":
+      return isBelow(left, right, operator === "<=", node, context)
+    case ">":
+    case ">=":
+      return isBelow(right, left, operator === ">=", node, context)
   }
   if (left instanceof Count || right instanceof Count) return withConstant(left, operator, right, node)
   const operation = arithmetic.get(operator) ?? refuse(node, `the operator ${operator} is not supported`)
@@ -88,7 +114,13 @@ export const binary = (node: NodeOf<"BinaryExpression">, context: Context): Datu
 }
 
 /** `datum`, or `fallback` in place of `undefined`: a default value. With `orNull`, it is `datum ?? fallback`. */
-export const orDefault = (datum: Datum, fallback: () => Datum, node: AnyNode, context: Context, orNull = false): Datum =>
+export const orDefault = (
+  datum: Datum,
+  fallback: () => Datum,
+  node: AnyNode,
+  context: Context,
+  orNull = false
+): Datum =>
   inEach(datum, (leaf) => {
     if (leaf instanceof Optional && fallback() === leaf.absent) return leaf.value
     const isAbsent = (orNull ? isNullish : isUndefined)(leaf, node, context)

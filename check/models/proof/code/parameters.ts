@@ -18,8 +18,19 @@ const mayBeAbsent = (parameter: AnyNode, text: string): boolean =>
 
 /** The types that have no other values than the arbitrary ones. A union or an alias may have others, such as `null`. */
 const plainTypes = [
-  "Server", "Message", "Read", "ReadRound", "KV", "Stamped", "number", "Index", "Term", "Time", "ServerId",
-  "ReadonlyArray<ServerId>", "ReadonlyArray<string>"
+  "Server",
+  "Message",
+  "Read",
+  "ReadRound",
+  "KV",
+  "Stamped",
+  "number",
+  "Index",
+  "Term",
+  "Time",
+  "ServerId",
+  "ReadonlyArray<ServerId>",
+  "ReadonlyArray<string>"
 ]
 
 /** The declared type, without `Readonly<…>` or `Pick<…>` around it, and with one spelling of arrays. */

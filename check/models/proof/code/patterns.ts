@@ -22,16 +22,26 @@ export const bound = (context: Context, pattern: AnyNode, value: Lazy): Context 
     }
     case "ObjectPattern": {
       const names = pattern.properties.flatMap((item) => item.type === "Property" ? [nameOf(item.key)!] : [])
-      return pattern.properties.reduce((outer, item, n) => item.type === "Property"
-        ? bound(outer, item.value, part((object) => property(object, names[n]!, item, context)))
-        : bound(outer, item.argument, part((object) => without(object, names, item))), context)
+      return pattern.properties.reduce((outer, item, n) =>
+        item.type === "Property"
+          ? bound(outer, item.value, part((object) => property(object, names[n]!, item, context)))
+          : bound(outer, item.argument, part((object) => without(object, names, item))), context)
     }
     case "ArrayPattern":
       return pattern.elements.reduce((outer: Context, item, n) => {
         if (item === null) return outer
         const isRest = item.type === "RestElement"
-        return bound(outer, isRest ? item.argument : item, part((array) => inObject(array, item, (list) =>
-          isRest ? slice(list, [number(n)], item) : nth(list, new Maybe(number(n), TRUE), item))))
+        return bound(
+          outer,
+          isRest ? item.argument : item,
+          part((array) =>
+            inObject(
+              array,
+              item,
+              (list) => isRest ? slice(list, [number(n)], item) : nth(list, new Maybe(number(n), TRUE), item)
+            )
+          )
+        )
       }, context)
     default:
       return unsupported(pattern)

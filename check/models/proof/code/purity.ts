@@ -14,19 +14,49 @@ import { trustedAs } from "./trusted.ts"
 
 /** Syntax without an effect of its own. */
 const harmless = new Set([
-  "Literal", "TemplateLiteral", "TemplateElement", "ArrayExpression", "ObjectExpression", "SpreadElement",
-  "BinaryExpression", "LogicalExpression", "ConditionalExpression", "ChainExpression", "NewExpression",
-  "IfStatement", "ReturnStatement", "ThrowStatement", "EmptyStatement"
+  "Literal",
+  "TemplateLiteral",
+  "TemplateElement",
+  "ArrayExpression",
+  "ObjectExpression",
+  "SpreadElement",
+  "BinaryExpression",
+  "LogicalExpression",
+  "ConditionalExpression",
+  "ChainExpression",
+  "NewExpression",
+  "IfStatement",
+  "ReturnStatement",
+  "ThrowStatement",
+  "EmptyStatement"
 ])
-const globalFunctions =
-  new Set(["Math.min", "Math.max", "Math.floor", "Object.keys", "Object.fromEntries", "JSON.stringify", "JSON.parse"])
+const globalFunctions = new Set([
+  "Math.min",
+  "Math.max",
+  "Math.floor",
+  "Object.keys",
+  "Object.fromEntries",
+  "JSON.stringify",
+  "JSON.parse"
+])
 /** Methods that return a new array. */
 const copying = new Set(["map", "filter", "slice", "concat", "flat", "toSorted"])
 const reading = new Set([...copying, "includes", "every", "some", "find", "findLastIndex", "join", "get"])
 /** Properties through which a change could be made without a call that this check sees. */
 const forbidden = new Set([
-  "push", "pop", "shift", "unshift", "splice", "sort", "reverse", "fill", "copyWithin", "set",
-  "constructor", "prototype", "__proto__"
+  "push",
+  "pop",
+  "shift",
+  "unshift",
+  "splice",
+  "sort",
+  "reverse",
+  "fill",
+  "copyWithin",
+  "set",
+  "constructor",
+  "prototype",
+  "__proto__"
 ])
 /** The one cache: it maps an entry to its parsed value. The function is trusted, so its text is pinned. */
 const caching = "Server.configurationIn"
@@ -220,9 +250,12 @@ const check = (program: Program, definition: Definition): ReadonlyArray<Definiti
   visit(definition.value, { variables: new Map(), owner: undefined, loop: undefined })
   for (const { end, node, variable } of changes) {
     if (variable.firstUse >= end) continue
-    refuse(node, variable.kind === "let"
-      ? "this assigns a variable that an inner function uses already"
-      : "this changes a value in place that is in use already")
+    refuse(
+      node,
+      variable.kind === "let"
+        ? "this assigns a variable that an inner function uses already"
+        : "this changes a value in place that is in use already"
+    )
   }
   return references
 }

@@ -43,8 +43,9 @@ const changeIn = (node: AnyNode): readonly [variable: AnyNode, value: AnyNode] =
   if (node.type !== "AssignmentExpression" && node.type !== "UpdateExpression") {
     refuse(node, "an expression that stands as a statement must assign, push or call a function")
   }
-  const [left, right] =
-    node.type === "UpdateExpression" ? [node.argument, made("Literal", { value: 1 })] : [node.left, node.right]
+  const [left, right] = node.type === "UpdateExpression"
+    ? [node.argument, made("Literal", { value: 1 })]
+    : [node.left, node.right]
   const operator = node.operator.slice(0, -1)
   const type = ["&&", "||", "??"].includes(operator) ? "LogicalExpression" : "BinaryExpression"
   const value = operator === "" ? right : made(type, { left, operator, right })

@@ -104,21 +104,30 @@ export const propertyIn = (node: AnyNode): { readonly object: AnyNode; readonly 
 /** The variables that a parameter or the left side of a declaration introduces. */
 export const boundBy = (pattern: AnyNode | null): Array<string> => {
   switch (pattern?.type) {
-    case undefined: return []
-    case "Identifier": return [pattern.name]
-    case "AssignmentPattern": return boundBy(pattern.left)
-    case "RestElement": return boundBy(pattern.argument)
-    case "Property": return boundBy(pattern.value)
-    case "ArrayPattern": return pattern.elements.flatMap(boundBy)
-    case "ObjectPattern": return pattern.properties.flatMap(boundBy)
-    default: return unsupported(pattern!)
+    case undefined:
+      return []
+    case "Identifier":
+      return [pattern.name]
+    case "AssignmentPattern":
+      return boundBy(pattern.left)
+    case "RestElement":
+      return boundBy(pattern.argument)
+    case "Property":
+      return boundBy(pattern.value)
+    case "ArrayPattern":
+      return pattern.elements.flatMap(boundBy)
+    case "ObjectPattern":
+      return pattern.properties.flatMap(boundBy)
+    default:
+      return unsupported(pattern!)
   }
 }
 
 /** The variables that these statements declare. */
-export const declaredIn = (statements: ReadonlyArray<AnyNode>): Array<string> => statements
-  .flatMap((node) => node.type === "VariableDeclaration" ? node.declarations : [])
-  .flatMap(({ id }) => boundBy(id))
+export const declaredIn = (statements: ReadonlyArray<AnyNode>): Array<string> =>
+  statements
+    .flatMap((node) => node.type === "VariableDeclaration" ? node.declarations : [])
+    .flatMap(({ id }) => boundBy(id))
 
 export const statementsOf = (node: AnyNode): ReadonlyArray<AnyNode> =>
   node.type === "BlockStatement" ? node.body : [node]

@@ -23,8 +23,11 @@ export const checkDigests = (references: ReadonlyMap<Definition, ReadonlyArray<D
     const parts = [...reached].map((part) => [part.value, references.get(part)!.map(({ id }) => id)])
     const digest = digestOf(parts)
     if (digest === entry.digest) continue
-    refuse(definition.value, `${entry.name} is taken on trust, and it or a function that it calls has changed: `
-      + `test it against its twin, then set its digest to ${digest} in check/models/proof/code/trusted.ts`)
+    refuse(
+      definition.value,
+      `${entry.name} is taken on trust, and it or a function that it calls has changed: `
+        + `test it against its twin, then set its digest to ${digest} in check/models/proof/code/trusted.ts`
+    )
   }
 }
 

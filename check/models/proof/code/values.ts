@@ -99,7 +99,17 @@ export const None: unique symbol = Symbol("undefined")
 export const Thrown: unique symbol = Symbol("thrown")
 
 export type Datum =
-  | Value | Callable | Maybe | Optional | Unsorted | Choice | Count | Text | typeof opaque | typeof None | typeof Thrown
+  | Value
+  | Callable
+  | Maybe
+  | Optional
+  | Unsorted
+  | Choice
+  | Count
+  | Text
+  | typeof opaque
+  | typeof None
+  | typeof Thrown
 
 /** What all evaluations of one program share. */
 export interface Reader {
@@ -123,13 +133,17 @@ export interface Context {
 
 export const read = (node: AnyNode, context: Context): Datum => context.reader.read(node, context)
 
-export const withLocal = (context: Context, name: string, value: Lazy): Context =>
-  ({ ...context, locals: new Map(context.locals).set(name, value) })
+export const withLocal = (context: Context, name: string, value: Lazy): Context => ({
+  ...context,
+  locals: new Map(context.locals).set(name, value)
+})
 
 export const pathTo = (node: AnyNode, { path, reader }: Context): Path => [...path, number(reader.site(node))]
 
-export const assuming = (fact: Term, context: Context): Context =>
-  ({ ...context, facts: [...context.facts ?? [], fact] })
+export const assuming = (fact: Term, context: Context): Context => ({
+  ...context,
+  facts: [...context.facts ?? [], fact]
+})
 
 export const isValue = (datum: Datum): datum is Value =>
   typeof datum === "object" && datum !== opaque && ("kind" in datum || "sort" in datum)

@@ -9,7 +9,13 @@ import { parseExpression } from "../tla/index.ts"
 import type { Modules, Node } from "../tla/index.ts"
 import { Evaluator } from "./Evaluator.ts"
 import {
-  configurationValue, entryValue, idsValue, logValue, namedValue, serverValue, settingsConstants
+  configurationValue,
+  entryValue,
+  idsValue,
+  logValue,
+  namedValue,
+  serverValue,
+  settingsConstants
 } from "./fromCode.ts"
 import { frozen } from "./Samples.ts"
 import type { Code } from "./Samples.ts"

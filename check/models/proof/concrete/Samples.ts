@@ -58,8 +58,9 @@ export class Samples {
     this.#log = frozen(
       choice === 0
         ? { lastIncludedIndex: this.#base(), lastIncludedTerm: this.between(0, 3), pages: [] }
-      : choice <= 2 ? compact(log, this.index())
-      : replaceAfter(log, choice <= 4 ? this.index() : last, this.entries())
+        : choice <= 2
+        ? compact(log, this.index())
+        : replaceAfter(log, choice <= 4 ? this.index() : last, this.entries())
     )
   }
 
@@ -163,13 +164,18 @@ export class Samples {
     const log = this.#log
     const snapshot = { ...this.named(), data: ["a", "b", "c", "d", "e"].slice(0, this.between(0, 5)) }
     const newest = log.pages.flat().findLast(({ type }) => type === "configuration")
-    const members = this.random.percent(40) ? this.ids()
-      : newest === undefined ? snapshot.members
+    const members = this.random.percent(40)
+      ? this.ids()
+      : newest === undefined
+      ? snapshot.members
       : membersOf(JSON.parse(newest.value) as Configuration)
     const row = (initial: number): number => this.random.of([initial, this.between(-1, 6), this.index()])
-    const table = (initial: number): Record<ServerId, number> => Object.fromEntries(this.random.percent(60)
-      ? members.map((j) => [j, initial])
-      : this.random.of([members, this.ids()]).map((j) => [j, row(initial)]))
+    const table = (initial: number): Record<ServerId, number> =>
+      Object.fromEntries(
+        this.random.percent(60)
+          ? members.map((j) => [j, initial])
+          : this.random.of([members, this.ids()]).map((j) => [j, row(initial)])
+      )
     return frozen({
       id: this.id(),
       members,

@@ -34,8 +34,11 @@ export const nameds: ReadonlyArray<Named> = frozen([
 const value = JSON.stringify({ voters: [["b", "a"]], learners: [] })
 
 /** A command may have the text of a configuration. */
-export const entries: ReadonlyArray<Entry> =
-  frozen([{ term: 1, type: "configuration", value }, { term: 2, type: "command", value }])
+export const entries: ReadonlyArray<Entry> = frozen([{ term: 1, type: "configuration", value }, {
+  term: 2,
+  type: "command",
+  value
+}])
 
 /** All sequences of those entries up to this length. */
 export const sequences = (most: number): ReadonlyArray<ReadonlyArray<Entry>> =>
@@ -43,12 +46,16 @@ export const sequences = (most: number): ReadonlyArray<ReadonlyArray<Entry>> =>
 
 /** All logs up to this length that begin below 0, at 0, or just before the end of a page. */
 export const logs = ({ replaceAfter }: Code, most: number): ReadonlyArray<Log> =>
-  frozen(product([-2, 0, 127], sequences(most)).map(([base, sequence]) =>
-    replaceAfter({ lastIncludedIndex: base, lastIncludedTerm: 1, pages: [] }, base, sequence)))
+  frozen(
+    product([-2, 0, 127], sequences(most)).map(([base, sequence]) =>
+      replaceAfter({ lastIncludedIndex: base, lastIncludedTerm: 1, pages: [] }, base, sequence)
+    )
+  )
 
 /** The indexes of the log, the nearest ones outside it, and those that are no number. */
-export const indexes = (log: Log): ReadonlyArray<Index> =>
-  [...integers(log.lastIncludedIndex - 1, lastOf(log) + 2), ...noNumbers]
+export const indexes = (
+  log: Log
+): ReadonlyArray<Index> => [...integers(log.lastIncludedIndex - 1, lastOf(log) + 2), ...noNumbers]
 
 /** All tables of the two servers, in which a row is missing, has this value, or has another. */
 export const tables = (initial: number): ReadonlyArray<Server["nextIndex"]> =>
@@ -61,7 +68,12 @@ export const server = (members: ReadonlyArray<ServerId>): Server => {
     id: "a",
     members,
     settings: {
-      maxBatchBytes: 2, maxInflight: 2, maxUncommittedBytes: 9, chunkSize: 1, preVote: false, checkQuorum: false
+      maxBatchBytes: 2,
+      maxInflight: 2,
+      maxUncommittedBytes: 9,
+      chunkSize: 1,
+      preVote: false,
+      checkQuorum: false
     },
     currentTerm: 3,
     votedFor: null,

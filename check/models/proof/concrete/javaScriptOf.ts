@@ -120,8 +120,10 @@ class Translation {
     const scope = this.#bind(bound.map(({ name }) => name), outer)
     const implication = t === "\\A" ? operandsOf(body, "=>") : undefined
     const guards = t === "\\E" ? conjunctsOf(body) : implication === undefined ? [] : conjunctsOf(implication[0]!)
-    const claim = t === "\\E" ? "true"
-      : implication === undefined ? this.#condition(body, scope)
+    const claim = t === "\\E"
+      ? "true"
+      : implication === undefined
+      ? this.#condition(body, scope)
       : `(${this.#linker.premiseHolds(body)}, ${this.#condition(implication[1]!, scope)})`
     const loops = (unbound: ReadonlyArray<Binder>, tests: ReadonlyArray<string>): string => {
       const [test, ...later] = tests

@@ -16,8 +16,10 @@ export const loadModules = (read: (path: string) => string, paths: ReadonlyArray
     if (known !== undefined) return known
     const text = withoutTypes(read(path))
       .replaceAll(/^import \* as (\w+) from (".*")/gm, "var $1 = load($2);")
-      .replaceAll(/^import (\{[^}]*\}) from (".*")/gm, (_, names: string, from: string) =>
-        `var ${names.replaceAll(/\bas\b/g, ":")} = load(${from});`)
+      .replaceAll(
+        /^import (\{[^}]*\}) from (".*")/gm,
+        (_, names: string, from: string) => `var ${names.replaceAll(/\bas\b/g, ":")} = load(${from});`
+      )
       .replaceAll(/^export /gm, "")
     const names = [...text.matchAll(/^(?:const|function) (\w+)/gm)].map(([, name]) => name)
     const run = compileFunction(`"use strict"; ${text}\nreturn { ${names.join()} }`, ["load"], { filename: path })

@@ -30,9 +30,10 @@ const union = (sets: ReadonlyArray<Value>): SetValue => setOf(sets.flatMap((set)
 
 const subsets = (set: SetValue): SetValue =>
   new SetValue(
-    () => set.elements()
-      .reduce<Array<Array<Value>>>((all, x) => all.flatMap((some) => [some, [...some, x]]), [[]])
-      .map(setOfDistinct),
+    () =>
+      set.elements()
+        .reduce<Array<Array<Value>>>((all, x) => all.flatMap((some) => [some, [...some, x]]), [[]])
+        .map(setOfDistinct),
     (x) => x instanceof SetValue && x.elements().every(set.has)
   )
 
@@ -43,9 +44,11 @@ const element = (sequence: ReadonlyArray<Value>, k: Value): Value => {
 }
 
 const apply = (f: Value, args: ReadonlyArray<Value>): Value =>
-  f instanceof FunctionValue ? f.at(args)
-  : isSequence(f) && args.length === 1 ? element(f, args[0]!)
-  : asFunction(f).at(args)
+  f instanceof FunctionValue
+    ? f.at(args)
+    : isSequence(f) && args.length === 1
+    ? element(f, args[0]!)
+    : asFunction(f).at(args)
 
 const subSequence = (sequence: ReadonlyArray<Value>, from: number, to: number): Value => {
   if (from > to) return []

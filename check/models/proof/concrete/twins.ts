@@ -1,7 +1,13 @@
 /** For each function that the proof of the code trusts: the arguments to try, and the value of its result. */
 import type { Index, Log, Server, ServerId, Settings } from "../../../../src/raft/index.ts"
 import {
-  configurationValue, entryValue, idsValue, logValue, messageValue, namedValue, serverValue
+  configurationValue,
+  entryValue,
+  idsValue,
+  logValue,
+  messageValue,
+  namedValue,
+  serverValue
 } from "./fromCode.ts"
 import { lastOf, noNumbers, roles } from "./Samples.ts"
 import type { Code, Samples } from "./Samples.ts"
@@ -22,8 +28,9 @@ export interface Twin<Args = ReadonlyArray<unknown>, Result = unknown> {
 
 type Functions = { [Name in keyof Code as Code[Name] extends (...args: never) => unknown ? Name : never]: Code[Name] }
 type Twins = {
-  readonly [Name in keyof Functions]?:
-    Functions[Name] extends (...args: infer Args) => infer Result ? Twin<Readonly<Args>, Result> : never
+  readonly [Name in keyof Functions]?: Functions[Name] extends (...args: infer Args) => infer Result
+    ? Twin<Readonly<Args>, Result>
+    : never
 }
 
 /** The value of a new log. The page layout and the cached index are no part of the value, so they are checked here. */
@@ -85,7 +92,8 @@ const someServer = Small.server(["a", "b"])
 /** The server in each role, with any rows in one of its tables. */
 const withAnyRows = (s: Server): ReadonlyArray<Server> =>
   Object.entries({ nextIndex: 1, matchIndex: 0, snapshotOffset: 0 }).flatMap(([name, initial]) =>
-    product(roles, Small.tables(initial)).map(([role, table]) => ({ ...s, role, [name]: table })))
+    product(roles, Small.tables(initial)).map(([role, table]) => ({ ...s, role, [name]: table }))
+  )
 
 const servers: Twins = {
   Configuration: {
@@ -100,12 +108,16 @@ const servers: Twins = {
     value: (s, _, [, , settings]) => keeping(settings, s)
   },
   Meet: {
-    small: () => product([
-      ...Small.lists.flatMap((members) => withAnyRows(Small.server(members))),
-      ...product(roles, Small.confusableLists, Small.confusableLists).map(([role, old, members]) =>
-        ({ ...Small.server(old), role, snapshot: { members, data: [] } })),
-      ...withAnyRows({ ...Small.server(["a"]), snapshot: { members: ["b"], data: [] } })
-    ]),
+    small: () =>
+      product([
+        ...Small.lists.flatMap((members) => withAnyRows(Small.server(members))),
+        ...product(roles, Small.confusableLists, Small.confusableLists).map(([role, old, members]) => ({
+          ...Small.server(old),
+          role,
+          snapshot: { members, data: [] }
+        })),
+        ...withAnyRows({ ...Small.server(["a"]), snapshot: { members: ["b"], data: [] } })
+      ]),
     random: (samples) => [samples.server(samples.settings())],
     value: (s, _, [{ settings }]) => keeping(settings, s)
   }
@@ -117,19 +129,33 @@ const withRow = (table: Server["nextIndex"], j: ServerId, row: Index | undefined
   return row === undefined ? others : { ...others, [j]: row }
 }
 
-const withIndexes = (s: Server, j: ServerId, next: Index, match: Index): readonly [Server, ServerId] =>
-  [{ ...s, nextIndex: withRow(s.nextIndex, j, next), matchIndex: withRow(s.matchIndex, j, match) }, j]
+const withIndexes = (
+  s: Server,
+  j: ServerId,
+  next: Index,
+  match: Index
+): readonly [Server, ServerId] => [{
+  ...s,
+  nextIndex: withRow(s.nextIndex, j, next),
+  matchIndex: withRow(s.matchIndex, j, match)
+}, j]
 
-const withOffset = (s: Server, j: ServerId, offset: number): readonly [Server, ServerId] =>
-  [{ ...s, snapshotOffset: withRow(s.snapshotOffset, j, offset) }, j]
+const withOffset = (
+  s: Server,
+  j: ServerId,
+  offset: number
+): readonly [Server, ServerId] => [{ ...s, snapshotOffset: withRow(s.snapshotOffset, j, offset) }, j]
 
-const withSetting = (s: Server, name: keyof Settings, value: number): Server =>
-  ({ ...s, settings: { ...s.settings, [name]: value } })
+const withSetting = (s: Server, name: keyof Settings, value: number): Server => ({
+  ...s,
+  settings: { ...s.settings, [name]: value }
+})
 
 /** Servers with each small log that begins at 0 and each of these values of a setting, and any two indexes. */
 const withTwoIndexes = (code: Code, name: keyof Settings, values: ReadonlyArray<number>) =>
   product(Small.logs(code, 2).filter((log) => log.lastIncludedIndex === 0), values).flatMap(([log, value]) =>
-    product([withSetting({ ...someServer, log }, name, value)], Small.indexes(log), Small.indexes(log)))
+    product([withSetting({ ...someServer, log }, name, value)], Small.indexes(log), Small.indexes(log))
+  )
 
 /** The twins take cubic time in the length of a range, so it stays short. */
 const notFarPast = (start: Index, end: Index): Index => end > start + 20 ? start + 20 : end
@@ -148,8 +174,9 @@ const messages: Twins = {
     mayThrow: ([{ log }, next, last]) => next <= log.lastIncludedIndex || Math.max(next, last) > lastOf(log)
   },
   Replicate: {
-    small: (code) => withTwoIndexes(code, "maxInflight", [-1, 2])
-      .map(([s, next, match]) => withIndexes(s, "b", next, match)),
+    small: (code) =>
+      withTwoIndexes(code, "maxInflight", [-1, 2])
+        .map(([s, next, match]) => withIndexes(s, "b", next, match)),
     random: (samples) => {
       const sent = samples.index()
       const next = samples.anyIndex(sent + 1)
@@ -159,10 +186,11 @@ const messages: Twins = {
     value: ({ nextIndex, sends }) => ({ nextIndex, sends: setOf(sends.map(messageValue)) })
   },
   InstallSnapshot: {
-    small: () => product(integers(0, 3), integers(-2, 2), offsets).map(([length, size, offset]) => {
-      const snapshot = { members: ["b", "a"], data: ["x", "y", "z"].slice(0, length) }
-      return withOffset(withSetting({ ...someServer, snapshot }, "chunkSize", size), "b", offset)
-    }),
+    small: () =>
+      product(integers(0, 3), integers(-2, 2), offsets).map(([length, size, offset]) => {
+        const snapshot = { members: ["b", "a"], data: ["x", "y", "z"].slice(0, length) }
+        return withOffset(withSetting({ ...someServer, snapshot }, "chunkSize", size), "b", offset)
+      }),
     random: (samples) => withOffset(samples.server(samples.settings()), samples.id(), samples.between(-1, 6)),
     value: messageValue,
     mayThrow: ([s, j]) => s.snapshotOffset[j]! < 0

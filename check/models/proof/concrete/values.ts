@@ -1,8 +1,15 @@
 /** The values of TLA+ in JavaScript: their equality, and their text. `null` is `Nil`, and a sequence is an array. */
 
 export type Value =
-  | null | boolean | number | string
-  | ReadonlyArray<Value> | RecordValue | SetValue | FunctionValue | Atom
+  | null
+  | boolean
+  | number
+  | string
+  | ReadonlyArray<Value>
+  | RecordValue
+  | SetValue
+  | FunctionValue
+  | Atom
 
 export interface RecordValue {
   readonly [field: string]: Value
@@ -65,7 +72,7 @@ class Results {
     if (typeof x === "number" && x >= -1) return (this.#byNumber ??= [])[x + 1] ??= new Results()
     let next = this.#byOther?.get(x)
     if (next === undefined && (typeof x !== "object" || x instanceof Atom)) {
-      (this.#byOther ??= new Map()).set(x, next = new Results())
+      ;(this.#byOther ??= new Map()).set(x, next = new Results())
     }
     return next
   }
@@ -135,9 +142,11 @@ export const asFunction = (v: Value): FunctionValue => {
 }
 
 export const asSequence = (v: Value): ReadonlyArray<Value> =>
-  isSequence(v) ? v
-  : v instanceof FunctionValue ? integers(1, v.points().length).map((k) => v.at([k]))
-  : wrongType(v, "a sequence")
+  isSequence(v)
+    ? v
+    : v instanceof FunctionValue
+    ? integers(1, v.points().length).map((k) => v.at([k]))
+    : wrongType(v, "a sequence")
 
 export const asSet = (v: Value): SetValue => v instanceof SetValue ? v : wrongType(v, "a set")
 

@@ -8,22 +8,45 @@ import { ids } from "./servers.ts"
 /** The rules that a run calls, on the values of src/raft, whichever source they were read from. */
 export type Rules = Pick<
   typeof raft,
-  | "InitServer" | "Timeout" | "ClientRequest" | "HeartbeatTimeout" | "Apply" | "Restart" | "TakeSnapshot"
-  | "ChangeMembers" | "FinishChange" | "TransferLeadership" | "LeaderContactLost" | "CheckQuorum" | "Handle"
+  | "InitServer"
+  | "Timeout"
+  | "ClientRequest"
+  | "HeartbeatTimeout"
+  | "Apply"
+  | "Restart"
+  | "TakeSnapshot"
+  | "ChangeMembers"
+  | "FinishChange"
+  | "TransferLeadership"
+  | "LeaderContactLost"
+  | "CheckQuorum"
+  | "Handle"
 >
 
 type PlainAction =
-  | "Timeout" | "HeartbeatTimeout" | "Apply" | "Restart" | "Snapshot" | "FinishChange" | "LeaderContactLost"
+  | "Timeout"
+  | "HeartbeatTimeout"
+  | "Apply"
+  | "Restart"
+  | "Snapshot"
+  | "FinishChange"
+  | "LeaderContactLost"
   | "CheckQuorum"
 
 /** An action of spec/World.tla. An event names a message by its sender's event, so events can be left out. */
-export type Event = { readonly node: ServerId } & (
-  | { readonly action: PlainAction }
-  | { readonly action: "ClientRequest"; readonly value: string }
-  | { readonly action: "Change"; readonly voters: ReadonlyArray<ServerId>; readonly learners: ReadonlyArray<ServerId> }
-  | { readonly action: "Transfer"; readonly to: ServerId }
-  | { readonly action: "Receive"; readonly like: Message; readonly sentBy: Event; readonly position: number }
-)
+export type Event =
+  & { readonly node: ServerId }
+  & (
+    | { readonly action: PlainAction }
+    | { readonly action: "ClientRequest"; readonly value: string }
+    | {
+      readonly action: "Change"
+      readonly voters: ReadonlyArray<ServerId>
+      readonly learners: ReadonlyArray<ServerId>
+    }
+    | { readonly action: "Transfer"; readonly to: ServerId }
+    | { readonly action: "Receive"; readonly like: Message; readonly sentBy: Event; readonly position: number }
+  )
 
 export interface Sent {
   readonly message: Message

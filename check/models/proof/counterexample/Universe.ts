@@ -43,9 +43,12 @@ export class Universe {
       const { args, op } = formula
       const [first, second] = args as [Term, Term]
       const instance = (x: Term) => substitute(this.ground(second), new Map([[first, x]]))
-      result = op === "forall" ? and(...this.domain(first.sort)!.map(instance))
-        : op === "!" ? this.ground(first)
-        : args.length === 0 ? formula
+      result = op === "forall"
+        ? and(...this.domain(first.sort)!.map(instance))
+        : op === "!"
+        ? this.ground(first)
+        : args.length === 0
+        ? formula
         : withArguments(formula, args.map((arg) => this.ground(arg)))
       this.#grounded.set(formula, result)
     }

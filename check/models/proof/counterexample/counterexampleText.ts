@@ -3,8 +3,9 @@ import type { Condition, Counterexample, RunCounterexample, StateCounterexample 
 
 const indented = (lines: ReadonlyArray<string>): ReadonlyArray<string> => lines.map((line) => `  ${line}`)
 
-const conditionLines = ({ file, line, name, sentence }: Condition): ReadonlyArray<string> =>
-  [`${name} (${file}:${line})`, ...indented(sentence.match(/\S.{0,99}(?=\s|$)|\S+/g) ?? [])]
+const conditionLines = (
+  { file, line, name, sentence }: Condition
+): ReadonlyArray<string> => [`${name} (${file}:${line})`, ...indented(sentence.match(/\S.{0,99}(?=\s|$)|\S+/g) ?? [])]
 
 const stateLines = (found: StateCounterexample): ReadonlyArray<string> => {
   const { action, condition, history, servers } = found

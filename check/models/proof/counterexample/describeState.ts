@@ -18,7 +18,8 @@ export const describeState = (state: State): Pick<StateCounterexample, "servers"
     const voters = [...new Set([at("Old", l), at("New", l)])].map(groupText).join("->")
     return `[t${at("TermOf", l)} ${at("Conf", l) === l ? voters : l.at(-1)}]`
   }
-  const logText = (l: string) => byLength.filter((a) => a !== empty && holds("prefix", a, l)).map(lastEntry).join("") || "[]"
+  const logText = (l: string) =>
+    byLength.filter((a) => a !== empty && holds("prefix", a, l)).map(lastEntry).join("") || "[]"
   /** A sentence about the longest log with a property, unless the property holds of no entry. */
   const ofLongest = (has: (l: string) => boolean, sentence: (log: string) => string) => {
     const longest = byLength.findLast(has)

@@ -27,18 +27,23 @@ interface Part {
 
 /** Servers, messages and abstract states are too long for a line, and are shown elsewhere. */
 const valueText = (v: Value): string | undefined =>
-  v instanceof WholeLog ? boxes(entriesOf(v.cuts.slice(1).map(({ last }) => last))) || "[]"
-  : isRecord(v) && "value" in v ? boxes(entriesOf([v]))
-  : v instanceof FunctionValue || (isRecord(v) && !("voters" in v)) ? undefined
-  : show(v).replaceAll('"', "")
+  v instanceof WholeLog
+    ? boxes(entriesOf(v.cuts.slice(1).map(({ last }) => last))) || "[]"
+    : isRecord(v) && "value" in v
+    ? boxes(entriesOf([v]))
+    : v instanceof FunctionValue || (isRecord(v) && !("voters" in v))
+    ? undefined
+    : show(v).replaceAll('"', "")
 
 const connectives = new Set(["/\\", "\\/", "~", "=>", "<=>"])
 
 /** The operands of the relations in a formula. */
 const operandsIn = (node: Node): ReadonlyArray<Node> =>
-  node.t === "call" && connectives.has(node.name) ? node.args.flatMap(operandsIn)
-  : node.t === "apply" || (node.t === "call" && node.args.length > 0) ? node.args
-  : [node]
+  node.t === "call" && connectives.has(node.name)
+    ? node.args.flatMap(operandsIn)
+    : node.t === "apply" || (node.t === "call" && node.args.length > 0)
+    ? node.args
+    : [node]
 
 /** `name(args)` must be false, or have no value. */
 export const falsehoodOf = (language: Language, name: string, args: ReadonlyArray<Value>): Falsehood => {
@@ -77,14 +82,19 @@ export const falsehoodOf = (language: Language, name: string, args: ReadonlyArra
     // The operators of the specification, and infix operators, are clearer by their names.
     if (infix.has(node.name) || !conditionOf(node.name)?.file.includes("/proof/")) return undefined
     const given = node.args.map((arg) => valueOf({ ...part, node: arg }))
-    return given.some((v) => v instanceof EvaluationError) ? undefined : bodyOf(node.name, given as Array<Value>, within)
+    return given.some((v) => v instanceof EvaluationError)
+      ? undefined
+      : bodyOf(node.name, given as Array<Value>, within)
   }
 
   /** The part that causes this one to be false or undefined. */
   const causeOf = (part: Part): Part | undefined => {
     const { node } = part
     const at = (inner: Node): Part => ({ ...part, node: inner })
-    if (node.t === "if") return isUndefined(at(node.c)) ? at(node.c) : at(valueOf(at(node.c)) === true ? node.a : node.b)
+    if (node.t === "if")
+      return isUndefined(at(node.c))
+        ? at(node.c)
+        : at(valueOf(at(node.c)) === true ? node.a : node.b)
     if (node.t === "\\A") {
       const [first, ...bound] = node.bound
       const set = valueOf(at(first!.set))
@@ -98,8 +108,13 @@ export const falsehoodOf = (language: Language, name: string, args: ReadonlyArra
       return isUndefined(at(antecedent)) ? at(antecedent) : { ...at(consequent), antecedent }
     }
     if (!isUndefined(part)) return unfolded(part)
-    const operands = node.t === "call" ? node.args : node.t === "apply" ? [node.of, ...node.args]
-      : node.t === "record" ? node.fields.map(([, value]) => value) : node.t === "field" ? [node.of] : []
+    const operands = node.t === "call" ? node.args : node.t === "apply"
+      ? [node.of, ...node.args]
+      : node.t === "record"
+      ? node.fields.map(([, value]) => value)
+      : node.t === "field"
+      ? [node.of]
+      : []
     return operands.map(at).find(isUndefined) ?? unfolded(part)
   }
 

@@ -16,10 +16,20 @@ export interface State {
 
 /** The functions that make up a state: the sorts of the arguments, and last the sort of the value. */
 const functions: Readonly<Record<string, string>> = {
-  prefix: "Log Log Bool", TermOf: "Log Int", Conf: "Log Log", Old: "Log Group", New: "Log Group",
-  "A.term": "Id Int", "A.log": "Id Log", "A.commit": "Id Log", "A.asked": "Id Int Log Bool",
-  "A.voted": "Id Int Id Bool", "A.leader": "Id Int Bool", "A.led": "Int Log Bool",
-  "A.acked": "Id Int Log Bool", "A.known": "Log Int Bool"
+  prefix: "Log Log Bool",
+  TermOf: "Log Int",
+  Conf: "Log Log",
+  Old: "Log Group",
+  New: "Log Group",
+  "A.term": "Id Int",
+  "A.log": "Id Log",
+  "A.commit": "Id Log",
+  "A.asked": "Id Int Log Bool",
+  "A.voted": "Id Int Id Bool",
+  "A.leader": "Id Int Bool",
+  "A.led": "Int Log Bool",
+  "A.acked": "Id Int Log Bool",
+  "A.known": "Log Int Bool"
 }
 
 /** In the solver's own steps. */

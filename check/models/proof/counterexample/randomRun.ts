@@ -32,8 +32,13 @@ const choose = (random: Random, choices: ReadonlyArray<Weighted>): Event => {
   return (choices.find(([weight]) => (rest -= weight) < 0) ?? choices[0]!)[1]
 }
 
-const receive = ({ message, position, sentBy }: Sent): Event =>
-  ({ action: "Receive", node: message.dest, like: message, sentBy, position })
+const receive = ({ message, position, sentBy }: Sent): Event => ({
+  action: "Receive",
+  node: message.dest,
+  like: message,
+  sentBy,
+  position
+})
 
 /** Ends at the first step that the link doesn't explain, or after `eventsPerRun` events. */
 export const randomRun = (subject: Subject, random: Random): Run => {

@@ -3,8 +3,19 @@ import type { Message } from "../../../../src/raft/Message.ts"
 import { figure2 } from "../../../../src/raft/Server.ts"
 import type { Server, Settings } from "../../../../src/raft/Server.ts"
 import {
-  asFunction, configurationValue, EvaluationError, Evaluator, field, idsValue, loadCode, logConstants, messageValue,
-  serverValue, settingsConstants, stepValue, Universe
+  asFunction,
+  configurationValue,
+  EvaluationError,
+  Evaluator,
+  field,
+  idsValue,
+  loadCode,
+  logConstants,
+  messageValue,
+  serverValue,
+  settingsConstants,
+  stepValue,
+  Universe
 } from "../concrete/index.ts"
 import type { Value } from "../concrete/index.ts"
 import { textsOf } from "../obligations/index.ts"

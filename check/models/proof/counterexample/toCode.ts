@@ -40,11 +40,20 @@ const recordOf = (record: Value): object => {
 }
 
 const converters: Readonly<Record<string, (v: Value) => unknown>> = {
-  members: idsOf, votesGranted: idsOf, pipelined: idsOf, recentActive: idsOf,
-  nextIndex: rowsOf, snapshotOffset: rowsOf, answered: rowsOf,
+  members: idsOf,
+  votesGranted: idsOf,
+  pipelined: idsOf,
+  recentActive: idsOf,
+  nextIndex: rowsOf,
+  snapshotOffset: rowsOf,
+  answered: rowsOf,
   // A reply has a number of this name.
   matchIndex: (v) => typeof v === "number" ? v : rowsOf(v),
-  log: pagedLog, entries: entriesOf, snapshot: recordOf, partial: recordOf, data: asSequence
+  log: pagedLog,
+  entries: entriesOf,
+  snapshot: recordOf,
+  partial: recordOf,
+  data: asSequence
 }
 
 export const serverOf = (server: Value, settings: Settings): Server => ({ ...recordOf(server), settings }) as Server

@@ -97,5 +97,4 @@ export const textOf = (t: Term): string | undefined => t.op[0] === "'" ? t.op.sl
 
 export const isLiteral = (t: Term): boolean => t.op[0] === "#" || t.op[0] === "'"
 
-export const ofSort = (sort: string, t: Term): Term =>
-  t.sort === sort ? t : refuse(`expected ${sort}, found ${t.sort}`)
+export const ofSort = (sort: string, t: Term): Term => t.sort === sort ? t : refuse(`expected ${sort}, found ${t.sort}`)

@@ -16,7 +16,7 @@ export const sum = (parts: ReadonlyArray<readonly [factor: number, term: Term]>)
   const add = (factor: number, t: Term): void => {
     const value = valueOf(ofSort("Int", t))
     if (value !== undefined) constant = exact(constant + exact(factor * value))
-    else if (t.op === "+") for (const arg of t.args) add(factor, arg)
+    else if (t.op === "+") { for (const arg of t.args) add(factor, arg) }
     else if (t.op === "*") add(exact(factor * valueOf(t.args[0]!)!), t.args[1]!)
     else factors.set(t, exact((factors.get(t) ?? 0) + factor))
   }

@@ -8,7 +8,7 @@ export const not = (a: Term): Term =>
 const junction = (op: string, unit: Term, zero: Term) => (...parts: Term[]): Term => {
   const args = new Set<Term>()
   for (const part of parts) {
-    if (ofSort("Bool", part).op === op) for (const arg of part.args) args.add(arg)
+    if (ofSort("Bool", part).op === op) { for (const arg of part.args) args.add(arg) }
     else if (part !== unit) args.add(part)
   }
   if (args.has(zero)) return zero

@@ -48,16 +48,26 @@ export const triggered = (body: Term, lists: ReadonlyArray<readonly Term[]>): Te
 const rebuilt = (t: Term, args: readonly Term[]): Term => {
   const [a, b, c] = args as [Term, Term, Term]
   switch (t.op) {
-    case "+": return sumOf(args)
-    case "*": return sum([[valueOf(a)!, b]])
-    case "<=": return le(a, b)
-    case "=": return eq(a, b)
-    case "not": return not(a)
-    case "and": return and(...args)
-    case "or": return or(...args)
-    case "=>": return implies(a, b)
-    case "ite": return ite(a, b, c)
-    default: return t.op[0] === ":" ? named(t.op.slice(1), a) : withArguments(t, args)
+    case "+":
+      return sumOf(args)
+    case "*":
+      return sum([[valueOf(a)!, b]])
+    case "<=":
+      return le(a, b)
+    case "=":
+      return eq(a, b)
+    case "not":
+      return not(a)
+    case "and":
+      return and(...args)
+    case "or":
+      return or(...args)
+    case "=>":
+      return implies(a, b)
+    case "ite":
+      return ite(a, b, c)
+    default:
+      return t.op[0] === ":" ? named(t.op.slice(1), a) : withArguments(t, args)
   }
 }
 

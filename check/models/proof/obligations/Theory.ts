@@ -39,8 +39,9 @@ export interface Claim {
 export const A: Value = anyState("A")
 
 export const scopeOf = (values: Values): Scope =>
-  Object.fromEntries(Object.entries({ A, ...values }).map(([name, x]) =>
-    [name, typeof x === "function" ? once(x) : () => x]))
+  Object.fromEntries(
+    Object.entries({ A, ...values }).map(([name, x]) => [name, typeof x === "function" ? once(x) : () => x])
+  )
 
 /** Goals are split at the definitions of the proof, except for those that only abbreviate or arrange others. */
 const labelsPart = (name: string, file: string): boolean =>

@@ -2,7 +2,17 @@
 import { described, forall, some, symbol } from "../logic/index.ts"
 import type { Term } from "../logic/index.ts"
 import {
-  apply, asFormula, asGroup, asSequence, asSet, asTerm, field, filter, nil, once, record
+  apply,
+  asFormula,
+  asGroup,
+  asSequence,
+  asSet,
+  asTerm,
+  field,
+  filter,
+  nil,
+  once,
+  record
 } from "../symbolic/index.ts"
 import type { Evaluator, Operator, Scope, Value } from "../symbolic/index.ts"
 import { constants, everything } from "./unknowns.ts"
@@ -31,25 +41,32 @@ const ofLogs = (evaluator: Evaluator): Scope => ({
   Prior: uninterpreted("Prior", "Log"),
   Old: uninterpreted("Old", "Group"),
   New: uninterpreted("New", "Group"),
-  Join: (l, entries) => described("Join", "Log", [asTerm(l()), keyOf(entries())], (r) =>
-    asFormula(evaluator.call("Joined", l(), entries(), r)))
+  Join: (l, entries) =>
+    described(
+      "Join",
+      "Log",
+      [asTerm(l()), keyOf(entries())],
+      (r) => asFormula(evaluator.call("Joined", l(), entries(), r))
+    )
 })
 
 const ofSpecification: Scope = {
   Nil: () => nil,
   ApplyAlone: uninterpreted("ApplyAlone", "Bool"),
-  Settings: () => record({
-    ...constants("Settings", "Int", "maxBatchBytes maxInflight maxUncommittedBytes chunkSize lease"),
-    ...constants("Settings", "Bool", "preVote checkQuorum")
-  })
+  Settings: () =>
+    record({
+      ...constants("Settings", "Int", "maxBatchBytes maxInflight maxUncommittedBytes chunkSize lease"),
+      ...constants("Settings", "Bool", "preVote checkQuorum")
+    })
 }
 
 const recursive = (evaluator: Evaluator): Scope => ({
   // A size is an arbitrary number.
-  sizeOf: (log, from, to) => some("size", "Int", [
-    keyOf(field(log(), "entries")),
-    ...[field(log(), "lastIncludedIndex"), from(), to()].map((value) => asTerm(value))
-  ]),
+  sizeOf: (log, from, to) =>
+    some("size", "Int", [
+      keyOf(field(log(), "entries")),
+      ...[field(log(), "lastIncludedIndex"), from(), to()].map((value) => asTerm(value))
+    ]),
   // The obligations "link Replicate" prove this contract.
   Replicate: (s, j) => {
     const key = once(() => {
@@ -68,5 +85,8 @@ const recursive = (evaluator: Evaluator): Scope => ({
   }
 })
 
-export const constantsOf = (evaluator: Evaluator): Scope =>
-  ({ ...ofLogs(evaluator), ...ofSpecification, ...recursive(evaluator) })
+export const constantsOf = (evaluator: Evaluator): Scope => ({
+  ...ofLogs(evaluator),
+  ...ofSpecification,
+  ...recursive(evaluator)
+})

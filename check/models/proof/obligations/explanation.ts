@@ -63,8 +63,13 @@ export const explainedIsSimulated = ({ request }: Theory): Obligation[] => {
     return value
   }
   const opaque = (name: string, sort = "Bool"): Operator => (...args) =>
-    symbol(name, args.map((arg) => arg()).map((x) =>
-      isTerm(x) ? x : names.get(x) ?? refuse(`${name} is applied to a value that "${topic}" does not know`)), sort)
+    symbol(
+      name,
+      args.map((arg) => arg()).map((x) =>
+        isTerm(x) ? x : names.get(x) ?? refuse(`${name} is applied to a value that "${topic}" does not know`)
+      ),
+      sort
+    )
   const Explanation: Operator = (...args) => {
     const x = asTerm(opaque("Explanation", "Word")(...args))
     const log: Value = { kind: "function", domain: [everything("Id")], at: (v) => symbol("logOf", [x, v], "Log") }

@@ -71,12 +71,15 @@ export const withFacts = (theory: Theory, facts: Facts, names: readonly string[]
 
 /** The instances that the hints name for a lemma. Only a fact that the lemma may use can be instantiated. */
 const hintedInstances = (theory: Theory, lemma: string, facts: Facts, variables: Values): Term[] =>
-  theory.hints.about("instance", lemma).flatMap((hint) => following(hint, (items) => items.map((item) => {
-    if (item.t !== "call" || !facts.has(item.name)) return refuse(`an instance must be of a fact before ${lemma}`)
-    const scope = scopeOf(variables)
-    const values = item.args.map((arg) => isName(arg, "ANY") ? undefined : theory.evaluator.value(arg, scope))
-    return instanceOf(theory, item.name, values)
-  })))
+  theory.hints.about("instance", lemma).flatMap((hint) =>
+    following(hint, (items) =>
+      items.map((item) => {
+        if (item.t !== "call" || !facts.has(item.name)) return refuse(`an instance must be of a fact before ${lemma}`)
+        const scope = scopeOf(variables)
+        const values = item.args.map((arg) => isName(arg, "ANY") ? undefined : theory.evaluator.value(arg, scope))
+        return instanceOf(theory, item.name, values)
+      }))
+  )
 
 /**
  * The lemma for all smaller values of its first variable, in a well-founded order. The variables that the hint lists
@@ -85,12 +88,18 @@ const hintedInstances = (theory: Theory, lemma: string, facts: Facts, variables:
 const inductionHypothesis = (theory: Theory, lemma: string, variables: Record<string, Term>, hint: Hint): Term => {
   const { bound } = shapeOf(theory, lemma)
   const first = bound[0] ?? refuse(`${lemma} has no variable`, hint)
-  const order = isName(first.set, "Nat") ? "<" : isName(first.set, "Logs") ? "\\prec"
+  const order = isName(first.set, "Nat") ? "<" : isName(first.set, "Logs")
+    ? "\\prec"
     : refuse(`the first variable of ${lemma} must range over Nat or Logs`, hint)
   const varying = [first.name, ...hint.text.split(/[\s,]+/)]
   const values = bound.map(({ name }) => varying.includes(name) ? undefined : variables[name])
-  return instanceOf(theory, lemma, values, (body, scope) =>
-    provided(asFormula(theory.evaluator.call(order, scope[first.name]!(), variables[first.name]!)), body))
+  return instanceOf(
+    theory,
+    lemma,
+    values,
+    (body, scope) =>
+      provided(asFormula(theory.evaluator.call(order, scope[first.name]!(), variables[first.name]!)), body)
+  )
 }
 
 /** Proves lemmas in order, each from the facts and the lemmas before it. Returns the facts with all the lemmas. */

@@ -88,8 +88,13 @@ function* machineOfWorld(theory: Theory, facts: Facts): Generator<Obligation> {
     facts,
     values: { ...values, unfolded: unfolded("MachineAt", s) },
     given: [
-      "Is(s, A)", "l = A.log[s.id]", "AppliedIsCommitted(s, l, G)", "HasImages(s, G)",
-      "FoldsEntry(l, k)", "MachineAt(s, k) = unfolded", "MachineIsImage(s, l, k - 1)"
+      "Is(s, A)",
+      "l = A.log[s.id]",
+      "AppliedIsCommitted(s, l, G)",
+      "HasImages(s, G)",
+      "FoldsEntry(l, k)",
+      "MachineAt(s, k) = unfolded",
+      "MachineIsImage(s, l, k - 1)"
     ],
     goal: "MachineIsImage(s, l, k)"
   })
@@ -97,8 +102,11 @@ function* machineOfWorld(theory: Theory, facts: Facts): Generator<Obligation> {
     facts,
     values: { ...values, unfolded: unfolded("CommittedMachine", committed) },
     given: [
-      "HasEntries(g, G)", "StartsEmpty(G)",
-      "FoldsEntry(G, k)", "CommittedMachine(g.committed, k) = unfolded", "CommittedIsImage(g, G, k - 1)"
+      "HasEntries(g, G)",
+      "StartsEmpty(G)",
+      "FoldsEntry(G, k)",
+      "CommittedMachine(g.committed, k) = unfolded",
+      "CommittedIsImage(g, G, k - 1)"
     ],
     goal: "CommittedIsImage(g, G, k)"
   })

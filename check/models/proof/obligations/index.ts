@@ -22,8 +22,11 @@ export { Theory } from "./Theory.ts"
 export { anyMessage, anyServer } from "./unknowns.ts"
 
 /** The functions that the obligations read from src/raft: the rules of `Next`, and those that confirm a read. */
-export const operatorsFromCode = (sources: Sources): ReadonlyArray<string> =>
-  [...new Set([...worldActions(modulesOf(sources)).flatMap(({ rule }) => rule?.operator ?? []), ...readOperators])]
+export const operatorsFromCode = (
+  sources: Sources
+): ReadonlyArray<string> => [
+  ...new Set([...worldActions(modulesOf(sources)).flatMap(({ rule }) => rule?.operator ?? []), ...readOperators])
+]
 
 function* safety(request: Request): Generator<Obligation> {
   const theory = new Theory(request, "Safety")

@@ -147,5 +147,6 @@ export const worldActions = (modules: Modules): WorldAction[] => {
   const actor: Local = { kind: "element", node: set, locals: new Map() }
   if (!isGlobal(actor, "Server")) misshapen(set)
   return chainOf(body.body, "\\/").map((node) =>
-    actionOf(modules, appliedTo(node, [i]) ?? misshapen(node), { node, locals: new Map([[i, actor]]) }, actor))
+    actionOf(modules, appliedTo(node, [i]) ?? misshapen(node), { node, locals: new Map([[i, actor]]) }, actor)
+  )
 }

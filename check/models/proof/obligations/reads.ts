@@ -46,8 +46,9 @@ const checkReadAction = (modules: Modules): void => {
 
 /** An arbitrary record with fields of these sorts, as a function of `args`. */
 const anyRecord = (name: string, sorts: Readonly<Record<string, string>>, ...args: Term[]): Value =>
-  record(Object.fromEntries(Object.entries(sorts).map(([key, sort]) =>
-    [key, () => symbol(`${name}.${key}`, args, sort)])))
+  record(
+    Object.fromEntries(Object.entries(sorts).map(([key, sort]) => [key, () => symbol(`${name}.${key}`, args, sort)]))
+  )
 
 /** An arbitrary set of such records. */
 const anyRecords = (name: string, sorts: Readonly<Record<string, string>>): Sets =>
@@ -79,7 +80,15 @@ const valuesIn = (theory: Theory): Values => {
 
 /** The operators that begin and confirm a read. With the source "code", they are read from src/raft. */
 export const readOperators = [
-  "ReadIndex", "Confirmed", "Vouches", "ConfirmedBy", "Ticket", "BeginRound", "Vouched", "Told", "RoundIndex"
+  "ReadIndex",
+  "Confirmed",
+  "Vouches",
+  "ConfirmedBy",
+  "Ticket",
+  "BeginRound",
+  "Vouched",
+  "Told",
+  "RoundIndex"
 ]
 
 /** The obligations that Reads.tla states whole, and whether each depends on one of those operators. */

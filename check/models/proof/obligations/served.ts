@@ -9,19 +9,25 @@ import { anyIds, anyRead, constant, constants } from "./unknowns.ts"
 
 /** An arbitrary element of `served`, in each of its four shapes: the round's `read` and `told` may be Nil. */
 const anyServed = (w: string): Sets =>
-  setOf([nil, anyRead(`${w}.round.read`)].flatMap((read) => [nil, constant(`${w}.round.told`, "Int")].map((told) =>
-    record({
-      ...constants(w, "Id", "at"),
-      ...constants(w, "Int", "term number began"),
-      confirmed: () => anyIds(`${w}.confirmed`),
-      replied: () => setWhere("Int", (k) => symbol(`${w}.replied`, [k], "Bool")),
-      round: () => record({
-        ...constants(`${w}.round`, "Int", "term number"),
-        vouchers: () => anyIds(`${w}.round.vouchers`),
-        read: () => read,
-        told: () => told
-      })
-    }))))
+  setOf(
+    [nil, anyRead(`${w}.round.read`)].flatMap((read) =>
+      [nil, constant(`${w}.round.told`, "Int")].map((told) =>
+        record({
+          ...constants(w, "Id", "at"),
+          ...constants(w, "Int", "term number began"),
+          confirmed: () => anyIds(`${w}.confirmed`),
+          replied: () => setWhere("Int", (k) => symbol(`${w}.replied`, [k], "Bool")),
+          round: () =>
+            record({
+              ...constants(`${w}.round`, "Int", "term number"),
+              vouchers: () => anyIds(`${w}.round.vouchers`),
+              read: () => read,
+              told: () => told
+            })
+        })
+      )
+    )
+  )
 
 /** The obligations, and whether each depends on a function of src/raft. */
 const statements: Readonly<Record<string, boolean>> = {

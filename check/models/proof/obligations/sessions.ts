@@ -43,20 +43,23 @@ const executeAt: Operator = (time, ends, data, operation) => {
   return record({ ...anyMap("executed", [call]), ...symbols("executed", { response: Nullable }, [call]) })
 }
 
-const anySession = (id: Term): Value => record({
-  ...symbols("session", { timeout: "Int", used: "Int", first: "Int" }, [id]),
-  replies: () => anyTable("session.replies", [id], "Int", Nullable)
-})
+const anySession = (id: Term): Value =>
+  record({
+    ...symbols("session", { timeout: "Int", used: "Int", first: "Int" }, [id]),
+    replies: () => anyTable("session.replies", [id], "Int", Nullable)
+  })
 
-const anyState = (source: Source): Value => record({
-  kv: () => record({
-    ...symbols("kv", { time: "Int" }),
-    ...source === "spec" ? anyMap("kv", []) : symbols("contents", { data: Contents, ends: Contents }),
-    sessions: () => anyTable("kv.sessions", [], "Int", anySession)
-  }),
-  ...symbols("S", { index: "Int" }),
-  answered: () => anyFunction("S.answered", ["Int", "Int", Nullable].map(everything), "Bool")
-})
+const anyState = (source: Source): Value =>
+  record({
+    kv: () =>
+      record({
+        ...symbols("kv", { time: "Int" }),
+        ...source === "spec" ? anyMap("kv", []) : symbols("contents", { data: Contents, ends: Contents }),
+        sessions: () => anyTable("kv.sessions", [], "Int", anySession)
+      }),
+    ...symbols("S", { index: "Int" }),
+    answered: () => anyFunction("S.answered", ["Int", "Int", Nullable].map(everything), "Bool")
+  })
 
 const requests: Record<string, Rec["fields"]> = {
   open: symbols("request", { timeout: "Int" }),
@@ -67,10 +70,11 @@ const requests: Record<string, Rec["fields"]> = {
   }
 }
 
-const anyEntry = (type: string): Value => record({
-  ...symbols("entry", { time: "Int" }),
-  request: () => record({ type: () => word(type), ...requests[type] })
-})
+const anyEntry = (type: string): Value =>
+  record({
+    ...symbols("entry", { time: "Int" }),
+    request: () => record({ type: () => word(type), ...requests[type] })
+  })
 
 /** The theorem is proved once for each of `requests`, so the code may declare or test no other type. */
 const checkRequestTypes = (sources: Sources): void => {

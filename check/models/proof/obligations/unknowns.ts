@@ -18,8 +18,12 @@ export const constants = (prefix: string, sort: string, names: string): Rec["fie
 
 export const anyIds = (name: string): Sets => setWhere("Id", (j) => symbol(name, [j], "Bool"))
 
-export const anyFunction = (name: string, domain: readonly Sets[], sort: string): Fun =>
-  ({ kind: "function", domain, at: (...args) => symbol(name, args, sort), unknown: true })
+export const anyFunction = (name: string, domain: readonly Sets[], sort: string): Fun => ({
+  kind: "function",
+  domain,
+  at: (...args) => symbol(name, args, sort),
+  unknown: true
+})
 
 /** Element n is `element(base + n)`: an entry is named by its index, since an offset would hide it from triggers. */
 export const anySequence = (name: string, element: (k: Term) => Value, base: Term = number(0)): Fun => {
@@ -32,38 +36,46 @@ const anyEntries = (name: string, base: Term): Fun => anySequence(name, (k) => s
 export const anyWords = (name: string): Fun => anySequence(name, (k) => symbol(name, [k], "Word"))
 
 /** A server of spec/Server.tla. */
-export const anyServer = (s: string): Value => record({
-  ...constants(s, "Id", "id votedFor"),
-  ...constants(s, "Word", "role"),
-  ...constants(s, "Int", "currentTerm commitIndex lastApplied round"),
-  ...constants(s, "Bool", "leaderContact handedOver"),
-  ...fields("members votesGranted pipelined recentActive", (name) => anyIds(`${s}.${name}`)),
-  ...fields(
-    "nextIndex matchIndex snapshotOffset answered",
-    (name) => anyFunction(`${s}.${name}`, [anyIds(`${s}.${name}.has`)], "Int")
-  ),
-  log: () => record({
-    ...constants(s, "Int", "lastIncludedIndex lastIncludedTerm"),
-    entries: () => anyEntries(`${s}.entryAt`, constant(`${s}.lastIncludedIndex`, "Int"))
-  }),
-  snapshot: () => record({ ...constants(s, "Value", "configuration"), data: () => anyWords(`${s}.data`) }),
-  partial: () => record({
-    ...constants(`${s}.partial`, "Int", "lastIncludedIndex"),
-    data: () => anyWords(`${s}.partial.data`)
+export const anyServer = (s: string): Value =>
+  record({
+    ...constants(s, "Id", "id votedFor"),
+    ...constants(s, "Word", "role"),
+    ...constants(s, "Int", "currentTerm commitIndex lastApplied round"),
+    ...constants(s, "Bool", "leaderContact handedOver"),
+    ...fields("members votesGranted pipelined recentActive", (name) => anyIds(`${s}.${name}`)),
+    ...fields(
+      "nextIndex matchIndex snapshotOffset answered",
+      (name) => anyFunction(`${s}.${name}`, [anyIds(`${s}.${name}.has`)], "Int")
+    ),
+    log: () =>
+      record({
+        ...constants(s, "Int", "lastIncludedIndex lastIncludedTerm"),
+        entries: () => anyEntries(`${s}.entryAt`, constant(`${s}.lastIncludedIndex`, "Int"))
+      }),
+    snapshot: () => record({ ...constants(s, "Value", "configuration"), data: () => anyWords(`${s}.data`) }),
+    partial: () =>
+      record({
+        ...constants(`${s}.partial`, "Int", "lastIncludedIndex"),
+        data: () => anyWords(`${s}.partial.data`)
+      })
   })
-})
 
 /** A message of one type. It has the fields of all types. */
-export const anyMessage = (type: string): Value => record({
-  type: () => word(type),
-  ...constants("m", "Id", "source dest"),
-  ...constants("m", "Value", "configuration"),
-  ...constants("m", "Bool", "transfer voteGranted success done"),
-  ...constants("m", "Int", `term lastLogIndex lastLogTerm prevLogIndex prevLogTerm leaderCommit round matchIndex
-    rejectedIndex conflictTerm conflictIndex lastIncludedIndex lastIncludedTerm offset`),
-  entries: () => anyEntries("m.entryAt", constant("m.prevLogIndex", "Int")),
-  data: () => anyWords("m.data")
-})
+export const anyMessage = (type: string): Value =>
+  record({
+    type: () => word(type),
+    ...constants("m", "Id", "source dest"),
+    ...constants("m", "Value", "configuration"),
+    ...constants("m", "Bool", "transfer voteGranted success done"),
+    ...constants(
+      "m",
+      "Int",
+      `term lastLogIndex lastLogTerm prevLogIndex prevLogTerm leaderCommit round matchIndex
+    rejectedIndex conflictTerm conflictIndex lastIncludedIndex lastIncludedTerm offset`
+    ),
+    entries: () => anyEntries("m.entryAt", constant("m.prevLogIndex", "Int")),
+    data: () => anyWords("m.data")
+  })
 
 /** A result of ReadIndex. */
 export const anyRead = (name: string): Value =>
@@ -73,16 +85,21 @@ export const anyRead = (name: string): Value =>
 export const anyGhost = (g: string): Value => {
   const hasLed = (term: Term, leader: Term): Term => symbol(`${g}.leaders`, [term, leader], "Bool")
   return record({
-    committed: () => anySequence(`${g}.committed`, (k) => record({
-      entry: () => symbol(`${g}.entry`, [k], "Entry"),
-      term: () => symbol(`${g}.term`, [k], "Int"),
-      configuration: () => symbol(`${g}.configuration`, [k], "Value")
-    })),
+    committed: () =>
+      anySequence(`${g}.committed`, (k) =>
+        record({
+          entry: () => symbol(`${g}.entry`, [k], "Entry"),
+          term: () => symbol(`${g}.term`, [k], "Int"),
+          configuration: () => symbol(`${g}.configuration`, [k], "Value")
+        })),
     leaders: () => ({
       kind: "set",
       has: (x) => hasLed(asTerm(field(x, "term")), asTerm(field(x, "leader"))),
-      all: (holds) => forall("Int", (t) => forall("Id", (c) =>
-        implies(hasLed(t, c), holds(record({ term: () => t, leader: () => c })))))
+      all: (holds) =>
+        forall(
+          "Int",
+          (t) => forall("Id", (c) => implies(hasLed(t, c), holds(record({ term: () => t, leader: () => c }))))
+        )
     }),
     reads: () => constant(`${g}.reads`, "Word")
   })
@@ -96,17 +113,18 @@ export const anyTables = (prefix: string, signatures: Readonly<Record<string, st
   }))
 
 /** A state of spec/proof/Abstract.tla. */
-export const anyState = (name: string): Value => anyTables(name, {
-  term: "Id Int",
-  role: "Id Word",
-  log: "Id Log",
-  commit: "Id Log",
-  asked: "Id Int Log Bool",
-  voted: "Id Int Id Bool",
-  leader: "Id Int Bool",
-  won: "Id Int Log Group Bool",
-  led: "Int Log Bool",
-  acked: "Id Int Log Bool",
-  counted: "Log Log Group Bool",
-  known: "Log Int Bool"
-})
+export const anyState = (name: string): Value =>
+  anyTables(name, {
+    term: "Id Int",
+    role: "Id Word",
+    log: "Id Log",
+    commit: "Id Log",
+    asked: "Id Int Log Bool",
+    voted: "Id Int Id Bool",
+    leader: "Id Int Bool",
+    won: "Id Int Log Group Bool",
+    led: "Int Log Bool",
+    acked: "Id Int Log Bool",
+    counted: "Log Log Group Bool",
+    known: "Log Int Bool"
+  })

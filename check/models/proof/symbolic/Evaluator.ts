@@ -95,25 +95,43 @@ export class Evaluator {
   #value(node: Node, scope: Scope): Value {
     const of = (n: Node): Value => this.value(n, scope)
     switch (node.t) {
-      case "number": return number(node.value)
-      case "string": return word(node.value)
-      case "call": return this.#call(node, scope)
-      case "if": return this.#conditional(node, scope)
-      case "let": return this.value(node.body, node.definitions.reduce((outer, d) => this.#define(d, outer), scope))
-      case "\\A": case "\\E": return this.#quantifier(node, scope)
-      case "set": return setOf(node.items.map(of))
-      case "filter": case "map": return this.#comprehension(node, scope)
-      case "tuple": return tuple(node.items.map(of))
-      case "function": return this.#function(node, scope)
-      case "apply": return apply(of(node.of), node.args.map(of).map(asArgument))
-      case "record": return record(Object.fromEntries(node.fields.map(([name, n]) => [name, () => of(n)])))
-      case "field": return field(of(node.of), node.name)
-      case "except": return node.changes.reduce((v, { path, value }) => {
-        const steps = path.map((step) => typeof step === "string" ? step : step.map(of).map(asArgument))
-        return except(v, steps, (old) => this.value(value, { ...scope, "@": old }))
-      }, of(node.of))
-      case "lambda": return refuse("LAMBDA is only an argument")
-      case "CHOOSE": return refuse("CHOOSE is not translated")
+      case "number":
+        return number(node.value)
+      case "string":
+        return word(node.value)
+      case "call":
+        return this.#call(node, scope)
+      case "if":
+        return this.#conditional(node, scope)
+      case "let":
+        return this.value(node.body, node.definitions.reduce((outer, d) => this.#define(d, outer), scope))
+      case "\\A":
+      case "\\E":
+        return this.#quantifier(node, scope)
+      case "set":
+        return setOf(node.items.map(of))
+      case "filter":
+      case "map":
+        return this.#comprehension(node, scope)
+      case "tuple":
+        return tuple(node.items.map(of))
+      case "function":
+        return this.#function(node, scope)
+      case "apply":
+        return apply(of(node.of), node.args.map(of).map(asArgument))
+      case "record":
+        return record(Object.fromEntries(node.fields.map(([name, n]) => [name, () => of(n)])))
+      case "field":
+        return field(of(node.of), node.name)
+      case "except":
+        return node.changes.reduce((v, { path, value }) => {
+          const steps = path.map((step) => typeof step === "string" ? step : step.map(of).map(asArgument))
+          return except(v, steps, (old) => this.value(value, { ...scope, "@": old }))
+        }, of(node.of))
+      case "lambda":
+        return refuse("LAMBDA is only an argument")
+      case "CHOOSE":
+        return refuse("CHOOSE is not translated")
     }
   }
 

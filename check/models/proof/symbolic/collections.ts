@@ -7,8 +7,12 @@ import { each } from "./Value.ts"
 import type { Sequence, Sets, Value } from "./Value.ts"
 
 /** The set over whose elements `all` ranges. */
-export const setBy = (all: Sets["all"], more: Partial<Sets> = {}): Sets =>
-  ({ kind: "set", all, has: (x) => not(all((y) => not(equal(x, y)))), ...more })
+export const setBy = (all: Sets["all"], more: Partial<Sets> = {}): Sets => ({
+  kind: "set",
+  all,
+  has: (x) => not(all((y) => not(equal(x, y)))),
+  ...more
+})
 
 export const setOf = (items: readonly Value[]): Sets =>
   setBy((holds) => and(...items.map((x) => each(x, holds))), { items })

@@ -4,7 +4,16 @@ import type { Term } from "../logic/index.ts"
 import { refuse } from "../tla/index.ts"
 import { asArgument, asSet } from "./sets.ts"
 import {
-  each, inOneSort, isEither, isFunction, isNilAndOther, isRecord, isSet, isTerm, kindOf, shapeOf
+  each,
+  inOneSort,
+  isEither,
+  isFunction,
+  isNilAndOther,
+  isRecord,
+  isSet,
+  isTerm,
+  kindOf,
+  shapeOf
 } from "./Value.ts"
 import type { Fun, Value } from "./Value.ts"
 

@@ -9,10 +9,11 @@ import { asFunction, asSequence, asTerm, checkArity, isTerm, mapFields } from ".
 import type { Sequence, Sets, Value } from "./Value.ts"
 
 export const tuple = (items: readonly Value[]): Sequence => {
-  const at = (n: Term): Value => items.slice(0, -1).reduceRight(
-    (rest, item, k) => merge(eq(n, number(k + 1)), item, rest),
-    items.at(-1) ?? refuse("the empty sequence has no element")
-  )
+  const at = (n: Term): Value =>
+    items.slice(0, -1).reduceRight(
+      (rest, item, k) => merge(eq(n, number(k + 1)), item, rest),
+      items.at(-1) ?? refuse("the empty sequence has no element")
+    )
   return sequence(number(items.length), at, { most: items.length })
 }
 
@@ -27,8 +28,10 @@ const unconstrainedSet = (set: Sets, key: readonly Term[]): Sets => ({
 const unconstrained = (v: Value, key: readonly Term[]): Value => {
   if (isTerm(v)) return some("undefined", v.sort, [...key, v])
   switch (v.kind) {
-    case "record": return mapFields(v.fields, (field, name) => unconstrained(field(), [...key, word(name)]))
-    case "set": return unconstrainedSet(v, key)
+    case "record":
+      return mapFields(v.fields, (field, name) => unconstrained(field(), [...key, word(name)]))
+    case "set":
+      return unconstrainedSet(v, key)
     case "either":
       return merge(some("undefined", "Bool", [...key, v.c]), unconstrained(v.a, key), unconstrained(v.b, key))
     case "function": {

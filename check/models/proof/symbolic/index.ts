@@ -7,7 +7,24 @@ export { choose, condition, merge } from "./merge.ts"
 export { except, field, record } from "./records.ts"
 export { asGroup, asSet, exists, extreme, filter, range, setWhere, union } from "./sets.ts"
 export {
-  asEntryValue, asFormula, asFunction, asNumber, asRecord, asSequence, asTerm, cases, each, isEither, isFunction,
-  isNil, isRecord, isSequence, isSet, isTerm, nil, once, provided
+  asEntryValue,
+  asFormula,
+  asFunction,
+  asNumber,
+  asRecord,
+  asSequence,
+  asTerm,
+  cases,
+  each,
+  isEither,
+  isFunction,
+  isNil,
+  isRecord,
+  isSequence,
+  isSet,
+  isTerm,
+  nil,
+  once,
+  provided
 } from "./Value.ts"
 export type { Either, Fun, Operator, Rec, Scope, Sequence, Sets, Value } from "./Value.ts"

@@ -5,7 +5,16 @@ import { refuse } from "../tla/index.ts"
 import { sequence } from "./collections.ts"
 import { asSet } from "./sets.ts"
 import {
-  cases, inOneSort, isEither, isFunction, isNilAndOther, isRecord, isSet, isTerm, mapFields, shapeOf
+  cases,
+  inOneSort,
+  isEither,
+  isFunction,
+  isNilAndOther,
+  isRecord,
+  isSet,
+  isTerm,
+  mapFields,
+  shapeOf
 } from "./Value.ts"
 import type { Fun, Sets, Value } from "./Value.ts"
 

@@ -7,8 +7,20 @@ import { apply } from "./functions.ts"
 import { merge } from "./merge.ts"
 import { asGroup, asSet } from "./sets.ts"
 import {
-  asEntryValue, asFunction, asNumber, asRecord, asSequence, asTerm, checkArity, isEither, isRecord, isTerm, kindOf,
-  mapFields, once, shapeOf
+  asEntryValue,
+  asFunction,
+  asNumber,
+  asRecord,
+  asSequence,
+  asTerm,
+  checkArity,
+  isEither,
+  isRecord,
+  isTerm,
+  kindOf,
+  mapFields,
+  once,
+  shapeOf
 } from "./Value.ts"
 import type { Rec, Value } from "./Value.ts"
 
@@ -32,8 +44,10 @@ export const record = (fields: Rec["fields"]): Value => {
   switch (shapeOf(fields)) {
     case "term,type,value":
       return builtIn("entry", [asNumber(get("term")), asTerm(get("type"), "Word"), asEntryValue(get("value"))], "Entry")
-    case "learners,voters": return configuration(get("voters"), get("learners"))
-    default: return mapFields(fields, (field) => field())
+    case "learners,voters":
+      return configuration(get("voters"), get("learners"))
+    default:
+      return mapFields(fields, (field) => field())
   }
 }
 

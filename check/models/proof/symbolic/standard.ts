@@ -30,10 +30,11 @@ const product = (a: Term, b: Term): Term => {
   return sum([[factor ?? refuse("a product needs a constant factor"), term]])
 }
 
-const unionOfAll = (sets: Sets): Sets => setBy(
-  (holds) => sets.all((set) => asSet(set).all(holds)),
-  { has: (x) => exists(sets, (set) => asSet(set).has(x)), infinite: true }
-)
+const unionOfAll = (sets: Sets): Sets =>
+  setBy(
+    (holds) => sets.all((set) => asSet(set).all(holds)),
+    { has: (x) => exists(sets, (set) => asSet(set).has(x)), infinite: true }
+  )
 
 const domainOf = (f: Value): Sets => {
   const { domain } = asFunction(f)

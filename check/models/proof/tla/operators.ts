@@ -2,12 +2,28 @@
 const relations = ["=", "#", "<", ">", "<=", ">=", "\\in", "\\notin", "\\subseteq", "\\preceq", "\\prec"]
 
 export const infix: ReadonlyMap<string, number> = new Map([
-  ["=>", 1], ["<=>", 2], ["/\\", 3], ["\\/", 3], ...relations.map((op) => [op, 5] as const),
-  ["\\cup", 8], ["\\cap", 8], ["\\", 8], ["..", 9], ["+", 10], ["-", 11], ["*", 13], ["\\o", 13]
+  ["=>", 1],
+  ["<=>", 2],
+  ["/\\", 3],
+  ["\\/", 3],
+  ...relations.map((op) => [op, 5] as const),
+  ["\\cup", 8],
+  ["\\cap", 8],
+  ["\\", 8],
+  ["..", 9],
+  ["+", 10],
+  ["-", 11],
+  ["*", 13],
+  ["\\o", 13]
 ])
 
 export const prefix: ReadonlyMap<string, number> = new Map([
-  ["~", 4], ["UNCHANGED", 13], ["UNION", 8], ["SUBSET", 8], ["DOMAIN", 9], ["-", 12]
+  ["~", 4],
+  ["UNCHANGED", 13],
+  ["UNION", 8],
+  ["SUBSET", 8],
+  ["DOMAIN", 9],
+  ["-", 12]
 ])
 
 const leftAssociative = new Set(["/\\", "\\/", "\\cup", "\\cap", "+", "-", "*", "\\o"])
@@ -18,12 +34,34 @@ export const conflicts = (first: string, second: string): boolean =>
 
 /** Keywords that begin a part of a module that defines nothing. */
 export const declarations: ReadonlySet<string> = new Set([
-  "EXTENDS", "CONSTANT", "CONSTANTS", "VARIABLE", "VARIABLES", "RECURSIVE", "ASSUME", "THEOREM"
+  "EXTENDS",
+  "CONSTANT",
+  "CONSTANTS",
+  "VARIABLE",
+  "VARIABLES",
+  "RECURSIVE",
+  "ASSUME",
+  "THEOREM"
 ])
 
 const keywords = new Set([
-  ...declarations, ...prefix.keys(), "IF", "THEN", "ELSE", "CASE", "OTHER", "LET", "IN", "LAMBDA", "CHOOSE", "EXCEPT",
-  "ENABLED", "INSTANCE", "LOCAL", "MODULE", "WITH"
+  ...declarations,
+  ...prefix.keys(),
+  "IF",
+  "THEN",
+  "ELSE",
+  "CASE",
+  "OTHER",
+  "LET",
+  "IN",
+  "LAMBDA",
+  "CHOOSE",
+  "EXCEPT",
+  "ENABLED",
+  "INSTANCE",
+  "LOCAL",
+  "MODULE",
+  "WITH"
 ])
 
 export const isName = (text: string): boolean => /^\w*[a-zA-Z]\w*$/.test(text) && !keywords.has(text)

@@ -8,12 +8,15 @@ export interface Token {
 }
 
 // The third line has operators that the parser refuses. They must not be read as two operators that it accepts.
-const lexeme = new RegExp([
-  /\r?\n| +|\\\*.*|\(\*|-{4,}|={4,}|"[^"\\\n]*"|\w+|\\[a-zA-Z]+/,
-  /<=>|\|->|<<|>>|\/\\|\\\/|==|=>|<=|>=|->/,
-  /-\+->|--|<-|=<|\/=|~>|<>|@@|:>|\.\.\.|\([-+./]\)/,
-  /\.\.|\[\]|[^]/
-].map(({ source }) => source).join("|"), "y")
+const lexeme = new RegExp(
+  [
+    /\r?\n| +|\\\*.*|\(\*|-{4,}|={4,}|"[^"\\\n]*"|\w+|\\[a-zA-Z]+/,
+    /<=>|\|->|<<|>>|\/\\|\\\/|==|=>|<=|>=|->/,
+    /-\+->|--|<-|=<|\/=|~>|<>|@@|:>|\.\.\.|\([-+./]\)/,
+    /\.\.|\[\]|[^]/
+  ].map(({ source }) => source).join("|"),
+  "y"
+)
 
 /** The offset after the comment that opens at `start`. Comments nest. */
 const commentEnd = (text: string, start: number): number | undefined => {

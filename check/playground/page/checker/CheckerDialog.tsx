@@ -33,10 +33,15 @@ const SearchForm = (): JSX.Element => {
   return (
     <div class="checker-form">
       <p>
-        The model checker runs <b>{rules}</b> in every order of events, with lost, delayed and duplicated messages, up
-        to fixed bounds. If an invariant can be violated, the page plays a shortest run that violates it.
+        The model checker runs <b>{rules}</b>{" "}
+        in every order of events, with lost, delayed and duplicated messages, up to fixed bounds. If an invariant can be
+        violated, the page plays a shortest run that violates it.
       </p>
-      {bug !== undefined && <p><b>Bug {bug.id}:</b> {bug.title}.</p>}
+      {bug !== undefined && (
+        <p>
+          <b>Bug {bug.id}:</b> {bug.title}.
+        </p>
+      )}
       <fieldset disabled={stop !== undefined}>
         <section>
           <h3>From the start of a model</h3>
@@ -46,7 +51,8 @@ const SearchForm = (): JSX.Element => {
               <optgroup key={layer} label={layer}>
                 {models.map((each) => (
                   <option key={each.name} value={each.name}>
-                    {each.name}{each.distinct !== undefined && ` (${counted(each.distinct, "state")})`}
+                    {each.name}
+                    {each.distinct !== undefined && ` (${counted(each.distinct, "state")})`}
                   </option>
                 ))}
               </optgroup>
@@ -54,8 +60,9 @@ const SearchForm = (): JSX.Element => {
           </select>
           <p class="muted">
             {model === undefined ? "Each model is a small cluster in one situation." : `In this model: ${model.about}.`}
-            {" "}The search checks {expected ?? "the invariants, what each model must reach, and progress"}.
-            {" "}A counterexample replaces the run on screen.
+            {" "}
+            The search checks {expected ?? "the invariants, what each model must reach, and progress"}.{" "}
+            A counterexample replaces the run on screen.
           </p>
           <button
             class="primary"
@@ -73,8 +80,8 @@ const SearchForm = (): JSX.Element => {
           </select>
           <p class="muted">
             {invariantTexts[invariant] ?? `The search starts at step ${moment.depth}, with its messages in flight.`}
-            {" "}Only invariants are checked.
-            {" "}A counterexample becomes a branch of your run.
+            {" "}
+            Only invariants are checked. A counterexample becomes a branch of your run.
           </p>
           <button onClick={() => check({ from: moment, goal: goal(invariant) })}>Search from here</button>
         </section>
@@ -99,7 +106,11 @@ export const CheckerDialog = (): JSX.Element => {
   return (
     <>
       {counterexample !== undefined && <CounterexampleStrip counterexample={counterexample} />}
-      {isOpen && <Dialog title="Model checker" onClose={closeChecker}><SearchForm /></Dialog>}
+      {isOpen && (
+        <Dialog title="Model checker" onClose={closeChecker}>
+          <SearchForm />
+        </Dialog>
+      )}
     </>
   )
 }

@@ -24,7 +24,13 @@ export const Explorations = ({ explorations }: Pick<Outcome, "explorations">): J
   <div class="checker-explorations">
     <table>
       <thead>
-        <tr><th>Search</th><th>Bounds</th><th>States</th><th>Depth</th><th>Result</th></tr>
+        <tr>
+          <th>Search</th>
+          <th>Bounds</th>
+          <th>States</th>
+          <th>Depth</th>
+          <th>Result</th>
+        </tr>
       </thead>
       <tbody>
         {explorations.map(({ bounds, depth, name, states, status }, n) => (
@@ -66,7 +72,12 @@ const Findings = ({ explorations }: Outcome): JSX.Element | null => {
     <ul>
       {items.slice(0, findingsShown)}
       {more.length > 0 && (
-        <li><details><summary>{counted(more.length, "more model")}</summary><ul>{more}</ul></details></li>
+        <li>
+          <details>
+            <summary>{counted(more.length, "more model")}</summary>
+            <ul>{more}</ul>
+          </details>
+        </li>
       )}
     </ul>
   )
@@ -81,7 +92,9 @@ const NotChecked = ({ explorations, isStopped, unrun = {} }: Outcome): JSX.Eleme
     <>
       <h3>Not checked</h3>
       <ul class="muted">
-        <li>Runs beyond the bounds, and whether the TypeScript equals its TLA+ (<code>lockstep equal</code>).</li>
+        <li>
+          Runs beyond the bounds, and whether the TypeScript equals its TLA+ (<code>lockstep equal</code>).
+        </li>
         {isStopped === true && <li>Every state, model and check that the search had not reached when it ended.</li>}
         {explorations.some(({ status }) => status === "memory limit") && <li>The states beyond the memory limit.</li>}
         {explorations.some(({ status }) => status === "broken opening") && (
@@ -96,7 +109,11 @@ const NotChecked = ({ explorations, isStopped, unrun = {} }: Outcome): JSX.Eleme
           <li>
             <details>
               <summary>{counted(files.flatMap(([, names]) => names).length, "rule")} that the search never ran</summary>
-              {files.map(([file, names]) => <div key={file}><code>{file}</code>: {names.join(", ")}</div>)}
+              {files.map(([file, names]) => (
+                <div key={file}>
+                  <code>{file}</code>: {names.join(", ")}
+                </div>
+              ))}
             </details>
           </li>
         )}
@@ -109,5 +126,10 @@ export const Report = ({ outcome }: { readonly outcome: Outcome }): JSX.Element 
   const report = useRef<HTMLDivElement>(null)
   // The dialog may be taller than the screen. The verdict is the element before the report.
   useLayoutEffect(() => void report.current?.previousElementSibling?.scrollIntoView({ block: "start" }), [outcome])
-  return <div ref={report} class="checker-report"><Findings {...outcome} /><NotChecked {...outcome} /></div>
+  return (
+    <div ref={report} class="checker-report">
+      <Findings {...outcome} />
+      <NotChecked {...outcome} />
+    </div>
+  )
 }

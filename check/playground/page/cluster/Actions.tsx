@@ -73,10 +73,14 @@ const actionsOn = (m: RaftMoment, s: Server): ReadonlyArray<Action> => {
     { name: "Write", command: `propose ${id} ${value}`, about: `A client asks ${id} to write ${value}`, shortcut: "w" },
     { name: "Read", command: `read ${id}`, about: `Read the latest write at ${id} (ReadIndex)`, shortcut: "r" },
     m.applyAlone && { name: "Apply", command: `apply ${id}`, about: `${id} applies its next committed entry` },
-    leads && checkQuorum &&
-    { name: "Check quorum", command: `check-quorum ${id}`, about: `${id} steps down unless a majority replied` },
-    !leads && (checkQuorum || preVote) &&
-    { name: "Lose contact", command: `contact-lost ${id}`, about: `${id} has heard no leader for an election timeout` },
+    leads && checkQuorum
+    && { name: "Check quorum", command: `check-quorum ${id}`, about: `${id} steps down unless a majority replied` },
+    !leads && (checkQuorum || preVote)
+    && {
+      name: "Lose contact",
+      command: `contact-lost ${id}`,
+      about: `${id} has heard no leader for an election timeout`
+    },
     { name: "Snapshot", command: `snapshot ${id}`, about: `${id} replaces its applied entries by a snapshot` },
     m.down.has(id)
       ? { name: "Restart", command: `restart ${id}`, about: `${id} starts from its disk`, shortcut: "c" }

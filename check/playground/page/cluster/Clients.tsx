@@ -37,13 +37,16 @@ const History = ({ m }: { m: RaftMoment }): JSX.Element => {
   const percent = (time: number): number => time === Infinity ? 100 : 100 * times.indexOf(time) / times.length
   return (
     <>
-      <h3>History <span class="cluster-verdict" data-verdict={verdict} role="status">{verdicts[verdict]}</span></h3>
+      <h3>
+        History <span class="cluster-verdict" data-verdict={verdict} role="status">{verdicts[verdict]}</span>
+      </h3>
       <div class="cluster-history" tabindex={0} aria-label="History, newest first">
         {core.length > 0 && <p>A single copy of the data could not have given the replies marked ✕.</p>}
         {rows.map(([row, o]) => (
           <div key={row} data-core={core.includes(row)} data-open={o.return === null}>
             <span title={`${callText(engine, o)} ${resultText(o)}`}>
-              {core.includes(row) && "✕ "}{callText(engine, o)} <b>{resultText(o)}</b>
+              {core.includes(row) && "✕ "}
+              {callText(engine, o)} <b>{resultText(o)}</b>
             </span>
             <span title="From the request to the reply">
               <i style={`left: ${percent(o.call)}%; right: ${100 - percent(o.return ?? Infinity)}%`} />
@@ -94,15 +97,21 @@ export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
   const pairs = m.clients.size === 0 ? [] : engine.tableEntries(engine.mapOf(s).data)
   const store = m.down.has(s.id) ? "crashed" : pairs.map(([key, value]) => `${key}=${value}`).join(" ") || "empty"
   const waits = m.reads.some(({ answeredAt, leader, term }) =>
-    answeredAt === undefined && !m.down.has(leader) && m.servers.get(leader)!.role === "leader" &&
-    m.servers.get(leader)!.currentTerm === term
+    answeredAt === undefined && !m.down.has(leader) && m.servers.get(leader)!.role === "leader"
+    && m.servers.get(leader)!.currentTerm === term
   )
   return (
     <section class="panel cluster-clients">
       <header>
         <h2>Clients</h2>
         {numbers.map((n) => (
-          <button key={n} type="button" title={`Client ${n}`} aria-pressed={n === client} onClick={() => setClient(n)}>
+          <button
+            key={n}
+            type="button"
+            title={`Client ${n}`}
+            aria-pressed={n === client}
+            onClick={() => setClient(n)}
+          >
             c{n}
           </button>
         ))}
@@ -110,7 +119,9 @@ export const Clients = ({ m }: { m: RaftMoment }): JSX.Element => {
       <Requests m={m} client={client} at={s.id} />
       {m.clients.size > 0 && (
         <div>
-          <p title={store}><span class="muted">{s.id}’s store:</span> {store}</p>
+          <p title={store}>
+            <span class="muted">{s.id}’s store:</span> {store}
+          </p>
           <CommandButton command={`read ${s.id} k`} about={`Read the key k at ${s.id} without the log (ReadIndex)`}>
             Read k
           </CommandButton>

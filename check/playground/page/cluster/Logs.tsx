@@ -89,7 +89,11 @@ const Row = ({ engine, indexes, leader, m, s }: RowProps): JSX.Element => {
       {indexes.slice(compacted).map((k, n) => (
         <td key={k}>
           {n === 0 && last < k && last > 0 && compacted === 0 && k === indexes[0]
-            ? <div class="cluster-slot" title={`The log ends at ${last}.`}><small>‹ {last}</small></div>
+            ? (
+              <div class="cluster-slot" title={`The log ends at ${last}.`}>
+                <small>‹ {last}</small>
+              </div>
+            )
             : chunks > 0 && k === Math.max(last + 1, indexes[0]!)
             ? <Chunks count={chunks} />
             : <Cell {...{ engine, k, m, s }} />}
@@ -146,7 +150,11 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
         <h2>Logs</h2>
         {isPlain
           ? <p class="muted">{width < 380 ? "number: term" : "number and colour: the entry’s term"}</p>
-          : <p title={members}><span class="muted">{viewer.id}’s configuration:</span> {members}</p>}
+          : (
+            <p title={members}>
+              <span class="muted">{viewer.id}’s configuration:</span> {members}
+            </p>
+          )}
         {latest > 1 && (
           <>
             <button aria-label="Earlier entries" disabled={first === 1} onClick={() => page(2 - columns)}>‹</button>
@@ -168,8 +176,12 @@ export const Logs = ({ m }: { m: RaftMoment }): JSX.Element => {
         <tbody>{servers.map((s) => <Row key={s.id} {...{ engine, indexes, leader, m, s }} />)}</tbody>
       </table>
       <footer class="muted">
-        <span><i data-committed /> committed</span>
-        <span><i /> not yet</span>
+        <span>
+          <i data-committed /> committed
+        </span>
+        <span>
+          <i /> not yet
+        </span>
         {leader !== undefined && <span class="cluster-view">{leader.id}’s {marks}</span>}
       </footer>
     </section>

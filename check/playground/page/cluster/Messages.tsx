@@ -18,11 +18,15 @@ const Row = ({ flight, m }: { m: RaftMoment; flight: Flight }): JSX.Element => {
   const id = getSession().engine.messageName(m, flight.position)
   const blocked = !isBlocked(m, flight)
     ? null
-    : m.down.has(dest) ? `${dest} is down` : `a partition separates ${source} from ${dest}`
+    : m.down.has(dest)
+    ? `${dest} is down`
+    : `a partition separates ${source} from ${dest}`
   const what = `${name} from ${source} to ${dest}`
   return (
     <li style={termStyle(term)} data-new={flight.sentAt === m.depth} data-blocked={blocked !== null}>
-      <p><b>{source} → {dest}</b> {name}</p>
+      <p>
+        <b>{source} → {dest}</b> {name}
+      </p>
       <p class="muted" title={`term ${term}, ${detail}`}>term {term}, {detail}</p>
       <CommandButton command={`deliver ${id}`} label={`Deliver ${what}`} about="The message arrives" whyNot={blocked}>
         Deliver
@@ -51,7 +55,9 @@ export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
   return (
     <section class="panel cluster-messages">
       <header>
-        <h2>In flight <span class="muted">{count}</span></h2>
+        <h2>
+          In flight <span class="muted">{count}</span>
+        </h2>
         <button
           type="button"
           aria-keyshortcuts="d"
@@ -64,7 +70,11 @@ export const Messages = ({ m }: { m: RaftMoment }): JSX.Element => {
         <CommandButton command="drop all" about="The network loses them all" whyNot={none}>Drop all</CommandButton>
       </header>
       {count === 0
-        ? <p class="cluster-empty">No messages are in flight.<br />Press Run, or choose an action below.</p>
+        ? (
+          <p class="cluster-empty">
+            No messages are in flight.<br />Press Run, or choose an action below.
+          </p>
+        )
         : (
           <ul>
             {flights.map((flight, n) => <Row key={n} m={m} flight={flight} />)}

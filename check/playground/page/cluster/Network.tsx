@@ -66,9 +66,7 @@ const ServerMark = ({ at, engine, isSelected, m, s, time }: ServerProps): JSX.El
       <title>{label}{hasTimer ? ". The ring is the time left on its election timer." : ""}</title>
       {m.event.server === s.id && <circle class="cluster-halo" r={r + 10} />}
       <circle class="cluster-selection" r={r + 10} />
-      {hasTimer && (
-        <circle class="cluster-timer" r={r + 4.5} pathLength={1} style={`stroke-dasharray: ${left} 1`} />
-      )}
+      {hasTimer && <circle class="cluster-timer" r={r + 4.5} pathLength={1} style={`stroke-dasharray: ${left} 1`} />}
       <circle class="cluster-body" r={r} />
       <text class="cluster-id" y={0} font-size={r * 0.56}>{s.id}</text>
       <text y={r * 0.45} font-size={Math.max(9, r * 0.37)}>term {s.currentTerm}</text>
@@ -171,7 +169,11 @@ export const Network = ({ m, speed }: { m: RaftMoment; speed: number }): JSX.Ele
           />
         ))}
       </svg>
-      {m.partition.length > 0 && <p class="cluster-partition"><b>Partition</b> {groupsText(m)}</p>}
+      {m.partition.length > 0 && (
+        <p class="cluster-partition">
+          <b>Partition</b> {groupsText(m)}
+        </p>
+      )}
     </section>
   )
 }

@@ -69,8 +69,8 @@ export const MembersDialog = ({ m, onClose, s }: Props): JSX.Element => {
     <Assign
       {...{ m, onClose }}
       title="Change members"
-      about={"The leader first appends a joint configuration, in which each decision needs a majority of the old " +
-        "voters and a majority of the new voters. A learner receives the log, but has no vote."}
+      about={"The leader first appends a joint configuration, in which each decision needs a majority of the old "
+        + "voters and a majority of the new voters. A learner receives the log, but has no vote."}
       columns={["voter", "learner", "not a member"]}
       initial={(id) => voters.at(-1)!.includes(id) ? 0 : learners.includes(id) ? 1 : 2}
       commandOf={([voting = [], learning = []]) => ({
@@ -100,7 +100,9 @@ export const TransferDialog = ({ m, onClose, s }: Props): JSX.Element => (
   <Dialog title="Transfer leadership" onClose={onClose}>
     <div class="cluster-dialog">
       <p>{s.id} sends TimeoutNow to a voter whose log is complete. That voter starts an election at once.</p>
-      {m.ids.filter((id) => id !== s.id).map((id) => {
+      {m.ids.filter((id) =>
+        id !== s.id
+      ).map((id) => {
         const command = `transfer ${s.id} to ${id}`
         return (
           <div key={id}>

@@ -6,7 +6,9 @@ const letters = "xyzabcdefghijmnpqrtuvw"
 export const freshValue = (moment: RaftMoment): string => {
   const used = new Set<string>()
   for (let m: RaftMoment | undefined = moment; m !== undefined; m = m.parent) {
-    if (m.event.type === "propose" || m.event.type === "client") for (const word of m.line.split(/[ "]/)) used.add(word)
+    if (m.event.type === "propose" || m.event.type === "client") {
+      for (const word of m.line.split(/[ "]/)) used.add(word)
+    }
   }
   for (let n = 0;; n++) {
     const value = letters[n % letters.length]! + (Math.floor(n / letters.length) || "")

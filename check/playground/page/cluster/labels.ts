@@ -17,8 +17,12 @@ export interface MessageLabel {
 
 const request = (name: string, token: string, detail: string): MessageLabel => ({ name, token, isReply: false, detail })
 
-const reply = (name: string, isYes: boolean, detail: string): MessageLabel =>
-  ({ name: `${name} reply`, token: isYes ? "✓" : "✕", isReply: true, detail })
+const reply = (name: string, isYes: boolean, detail: string): MessageLabel => ({
+  name: `${name} reply`,
+  token: isYes ? "✓" : "✕",
+  isReply: true,
+  detail
+})
 
 export const messageLabel = (m: Message): MessageLabel => {
   switch (m.type) {
@@ -55,8 +59,8 @@ export const messageLabel = (m: Message): MessageLabel => {
 }
 
 export const configurationLabel = ({ learners, voters }: Configuration): string =>
-  voters.map((ids) => `{${ids.join(" ")}}`).join(" and ") +
-  (learners.length === 0 ? "" : `, learners ${learners.join(" ")}`)
+  voters.map((ids) => `{${ids.join(" ")}}`).join(" and ")
+  + (learners.length === 0 ? "" : `, learners ${learners.join(" ")}`)
 
 /** `short` fits a cell of the log; `long` is its tooltip. */
 export const entryLabel = (engine: Engine, entry: Entry): { readonly short: string; readonly long: string } => {

@@ -22,8 +22,8 @@ const runUntil = (time: number): number => {
     const { next, now } = scheduleOf(engine, node.moment)
     if (!playing || node.next !== undefined) return now
     if (next !== undefined && next.at > time) return time
-    const goesOn = next !== undefined && act(next.command) &&
-      getSession().node.moment.violated.length === node.moment.violated.length
+    const goesOn = next !== undefined && act(next.command)
+      && getSession().node.moment.violated.length === node.moment.violated.length
     if (!goesOn) setPlaying(false)
   }
 }

@@ -69,7 +69,8 @@ export const compileRules = (data: Data, { edits, mutant }: RuleChanges = {}): C
     texts,
     sitesOf: (file) => compiled(file, texts[file]),
     probedCode: code((file) =>
-      (texts[file] === data.texts[file] ? data.probed[file] : undefined) ?? compiled(file, texts[file]).probed),
+      (texts[file] === data.texts[file] ? data.probed[file] : undefined) ?? compiled(file, texts[file]).probed
+    ),
     get changes(): ReadonlyArray<Change> {
       return ruleFiles.filter((file) => texts[file] !== data.texts[file]).flatMap((file) => {
         const version = (text = ""): Sites & { text: string } => {

@@ -4,9 +4,30 @@ import { childrenOf, lineOf, parse } from "./compile.ts"
 
 /** The globals whose results depend only on their arguments. `Math` counts only as `Math.NAME`, without `random`. */
 const pureGlobals = new Set([
-  "undefined", "NaN", "Infinity", "Array", "Boolean", "Number", "String", "Object", "Map", "Set", "JSON", "BigInt",
-  "RegExp", "Error", "RangeError", "TypeError", "structuredClone", "parseInt", "parseFloat", "isNaN", "isFinite",
-  "WeakMap", "WeakSet", "console"
+  "undefined",
+  "NaN",
+  "Infinity",
+  "Array",
+  "Boolean",
+  "Number",
+  "String",
+  "Object",
+  "Map",
+  "Set",
+  "JSON",
+  "BigInt",
+  "RegExp",
+  "Error",
+  "RangeError",
+  "TypeError",
+  "structuredClone",
+  "parseInt",
+  "parseFloat",
+  "isNaN",
+  "isFinite",
+  "WeakMap",
+  "WeakSet",
+  "console"
 ])
 
 const isCast = ({ type }: Node): boolean => /^TS(As|Satisfies|NonNull|Instantiation)Expression$/.test(type)

@@ -32,13 +32,22 @@ export const HelpDialog = ({ onClose }: { readonly onClose: () => void }): JSX.E
   return (
     <Dialog title="Help" onClose={onClose}>
       <p>
-        This page runs Lockstep’s own Raft code. Follow a lesson with Next, or take over at any step: deliver or drop
-        a message, crash a server, inject a bug.
+        This page runs Lockstep’s own Raft code. Follow a lesson with Next, or take over at any step: deliver or drop a
+        message, crash a server, inject a bug.
       </p>
       <div class="help">
-        <section><h3>Keys</h3><Rows rows={shortcuts} /></section>
-        <section class="help-buttons"><h3>Buttons on screen</h3><Rows rows={buttons} /></section>
-        <section class="help-timeline"><h3>Timeline</h3><Rows rows={marks} /></section>
+        <section>
+          <h3>Keys</h3>
+          <Rows rows={shortcuts} />
+        </section>
+        <section class="help-buttons">
+          <h3>Buttons on screen</h3>
+          <Rows rows={buttons} />
+        </section>
+        <section class="help-timeline">
+          <h3>Timeline</h3>
+          <Rows rows={marks} />
+        </section>
       </div>
     </Dialog>
   )

@@ -26,7 +26,9 @@ export const LinkDialog = ({ onClose }: { readonly onClose: () => void }): JSX.E
         value={link}
         onClick={({ currentTarget }) => currentTarget.select()}
       />
-      <div class="dialog-buttons"><CopyButton text={link} /></div>
+      <div class="dialog-buttons">
+        <CopyButton text={link} />
+      </div>
     </Dialog>
   )
 }

@@ -27,7 +27,11 @@ const setupOf = (form: FormData): string => {
 }
 
 const Field = (props: { name: string; text: string; children: JSX.Element }): JSX.Element => (
-  <label><b>{props.name}</b>{props.children}<span class="muted">{props.text}</span></label>
+  <label>
+    <b>{props.name}</b>
+    {props.children}
+    <span class="muted">{props.text}</span>
+  </label>
 )
 
 export const NewClusterDialog = ({ onClose }: { readonly onClose: () => void }): JSX.Element => {
@@ -46,13 +50,19 @@ export const NewClusterDialog = ({ onClose }: { readonly onClose: () => void }):
         <Field name="Spare servers" text="Further servers, for a membership change to add.">
           <input name="spares" type="number" min={0} max={3} defaultValue="0" required />
         </Field>
-        {switches.map(([verb, name, text]) => <Field {...{ name, text }}><input name={verb} type="checkbox" /></Field>)}
+        {switches.map(([verb, name, text]) => (
+          <Field {...{ name, text }}>
+            <input name={verb} type="checkbox" />
+          </Field>
+        ))}
         {limits.map(([verb, name, text]) => (
           <Field {...{ name, text }}>
             <input name={verb} type="number" min={1} max={999999999} placeholder="default" />
           </Field>
         ))}
-        <div class="dialog-buttons"><button class="primary">Start</button></div>
+        <div class="dialog-buttons">
+          <button class="primary">Start</button>
+        </div>
       </form>
     </Dialog>
   )

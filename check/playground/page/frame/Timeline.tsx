@@ -49,8 +49,10 @@ export const Timeline = (): JSX.Element => {
   const [narrowest, widest] = pitches[kind]
   const room = Math.max(narrowest, width - left - 12)
   const size = Math.floor(room / narrowest)
-  const all = columnsOf(branch, (node) =>
-    branch.length > size && node.moment.kind === "raft" && isRoutine(node.moment) && !flagOf(session, node))
+  const all = columnsOf(
+    branch,
+    (node) => branch.length > size && node.moment.kind === "raft" && isRoutine(node.moment) && !flagOf(session, node)
+  )
   const columnAt = new Uint32Array(branch.length)
   all.forEach(({ first, last }, n) => columnAt.fill(n, first.moment.depth, last.moment.depth + 1))
   const cursor = columnAt[now]!
@@ -69,7 +71,11 @@ export const Timeline = (): JSX.Element => {
           {kind === "raft" && <Lanes columns={columns.map(momentsOf)} now={now} {...scale} />}
           <Ruler session={session} columns={columns} offset={start.current} width={width} {...scale} />
           {columns.map((column, n) => (
-            <g key={column.first.moment.depth} class="timeline-column" onClick={() => pauseAt(column.last)}>
+            <g
+              key={column.first.moment.depth}
+              class="timeline-column"
+              onClick={() => pauseAt(column.last)}
+            >
               <title>{titleOf(column)}</title>
               {kind === "model" && (
                 <foreignObject x={xAt(n) - pitch / 2 + 3} y={top + 2} width={pitch - 6} height={height - top - 8}>

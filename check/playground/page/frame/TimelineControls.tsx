@@ -25,7 +25,9 @@ export const TimelineControls = ({ branch }: { readonly branch: ReadonlyArray<No
   const fork = nearestFork(node)
   return (
     <div class="timeline-controls">
-      <h2>Timeline <span class="muted">step {node.moment.depth} of {branch.length - 1}</span></h2>
+      <h2>
+        Timeline <span class="muted">step {node.moment.depth} of {branch.length - 1}</span>
+      </h2>
       <input
         type="range"
         aria-label="Step"

@@ -20,7 +20,9 @@ export const TopBar = (): JSX.Element => {
   return (
     <>
       <header class="top-bar">
-        <h1>Lockstep <span>Playground</span></h1>
+        <h1>
+          Lockstep <span>Playground</span>
+        </h1>
         <div class="top-bar-rules">
           <LessonPicker />
           <BugPicker />

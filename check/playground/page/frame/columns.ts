@@ -19,14 +19,14 @@ export interface Scale {
 const shortestFold = 4
 
 const looksAlike = (a: Server, b: Server): boolean =>
-  a.role === b.role && a.currentTerm === b.currentTerm && a.commitIndex === b.commitIndex && a.log === b.log &&
-  a.members.every((id) => a.matchIndex[id] === b.matchIndex[id] && a.nextIndex[id] === b.nextIndex[id])
+  a.role === b.role && a.currentTerm === b.currentTerm && a.commitIndex === b.commitIndex && a.log === b.log
+  && a.members.every((id) => a.matchIndex[id] === b.matchIndex[id] && a.nextIndex[id] === b.nextIndex[id])
 
 /** Whether the step only keeps a leader in office, or loses a message. */
 export const isRoutine = ({ event: { message, step, type } }: RaftMoment): boolean => {
   if (type === "drop") return true
-  const isHeartbeat = type === "heartbeat" || type === "check-quorum" ||
-    (type === "deliver" && message?.type.startsWith("AppendEntries") === true)
+  const isHeartbeat = type === "heartbeat" || type === "check-quorum"
+    || (type === "deliver" && message?.type.startsWith("AppendEntries") === true)
   return isHeartbeat && (step === undefined || looksAlike(step.before, step.after))
 }
 

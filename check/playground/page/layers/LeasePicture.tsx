@@ -21,11 +21,23 @@ const Read = ({ server, world }: { readonly server: Server; readonly world: Cloc
   const [own, latest] = [server.commitIndex, world.ghost.committed.length]
   if (server.role !== "leader") return <div class="lease-read muted">not a leader</div>
   if (!engine.HoldsLease(server, world.clock[server.id]!)) {
-    return <div class="lease-read"><b>No lease</b>must ask a majority first</div>
+    return (
+      <div class="lease-read">
+        <b>No lease</b>must ask a majority first
+      </div>
+    )
   }
   return own < latest
-    ? <div class="lease-read bad"><b>✗ Stale read</b>returns index {own}, but index {latest} is committed</div>
-    : <div class="lease-read good"><b>✓ Local read</b>returns index {own}, the latest</div>
+    ? (
+      <div class="lease-read bad">
+        <b>✗ Stale read</b>returns index {own}, but index {latest} is committed
+      </div>
+    )
+    : (
+      <div class="lease-read good">
+        <b>✓ Local read</b>returns index {own}, the latest
+      </div>
+    )
 }
 
 export const LeasePicture = ({ moment, spec }: Props): JSX.Element => {
@@ -46,7 +58,9 @@ export const LeasePicture = ({ moment, spec }: Props): JSX.Element => {
       <div class={moment.step?.actor === id ? "lease-row changed" : "lease-row"} data-server={id}>
         <div class="lease-server" style={{ "--term": `var(--term-${currentTerm % 8})` }}>
           <b class={role === "leader" ? "lease-disc leader" : "lease-disc"}>{id}</b>
-          <span><b>{role === "preCandidate" ? "pre-candidate" : role}</b>term {currentTerm}, commit {commitIndex}</span>
+          <span>
+            <b>{role === "preCandidate" ? "pre-candidate" : role}</b>term {currentTerm}, commit {commitIndex}
+          </span>
         </div>
         <div class="lease-track" style={columns}>
           {axis.map((tick) => <i class={tick < now ? "past" : undefined} style={ticks(tick)} />)}
@@ -78,9 +92,12 @@ export const LeasePicture = ({ moment, spec }: Props): JSX.Element => {
       </div>
       {Object.values(world.servers).map(row)}
       <footer class="muted">
-        Election timeout: <b>{spec.electionTimeout}</b> ticks.
-        Maximum drift between two clocks: <b>{spec.drift}</b>.
-        {spec.apart.length > 0 && <> Partitioned: <b>{spec.apart.map((pair) => pair.join(" from ")).join(", ")}</b>.</>}
+        Election timeout: <b>{spec.electionTimeout}</b> ticks. Maximum drift between two clocks: <b>{spec.drift}</b>.
+        {spec.apart.length > 0 && (
+          <>
+            Partitioned: <b>{spec.apart.map((pair) => pair.join(" from ")).join(", ")}</b>.
+          </>
+        )}
       </footer>
     </div>
   )

@@ -20,7 +20,9 @@ const Shard = ({ content, kind, shard, status }: ShardProps): JSX.Element => {
   const sessions = content === undefined ? [] : tableEntries(content.kv.sessions)
   return (
     <div class={`shard-card ${kind}`}>
-      <div><b>Shard {shard}</b> <span class="shard-status">{status}</span></div>
+      <div>
+        <b>Shard {shard}</b> <span class="shard-status">{status}</span>
+      </div>
       {content !== undefined && (
         <div class="shard-values">
           {values.length === 0 && <span class="muted">no keys</span>}
@@ -48,10 +50,12 @@ const GroupBox = ({ acts, group, id }: GroupProps): JSX.Element => {
   const { awaited, tableEntries } = useSession().engine
   const arriving = new Map(tableEntries(group.arriving))
   const cards = [
-    ...tableEntries(group.shards).map(([shard, content]) =>
-      <Shard shard={shard} kind="served" status="● serving" content={content} />),
-    ...group.leaving.map(({ content, dest, shard }) =>
-      <Shard shard={shard} kind="frozen" status={`❄ frozen for g${dest}`} content={content} />),
+    ...tableEntries(group.shards).map(([shard, content]) => (
+      <Shard shard={shard} kind="served" status="● serving" content={content} />
+    )),
+    ...group.leaving.map(({ content, dest, shard }) => (
+      <Shard shard={shard} kind="frozen" status={`❄ frozen for g${dest}`} content={content} />
+    )),
     ...[...new Set([...awaited(group, id), ...arriving.keys()])].map((shard) => {
       const { content, pieces = 0 } = arriving.get(shard) ?? {}
       const status = pieces === 0 ? "awaited" : `incomplete: chunk ${pieces}`
@@ -60,7 +64,9 @@ const GroupBox = ({ acts, group, id }: GroupProps): JSX.Element => {
   ]
   return (
     <div class={acts ? "shard-group changed" : "shard-group"} data-group={id}>
-      <h3>Group g{id} <span class="muted">in configuration {group.config.num}</span></h3>
+      <h3>
+        Group g{id} <span class="muted">in configuration {group.config.num}</span>
+      </h3>
       {cards.length === 0 ? <p class="muted">no shard</p> : cards}
     </div>
   )
@@ -77,8 +83,9 @@ export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX
     ...(step?.alone as ShardedWorld | undefined)?.messages ?? [],
     ...world.messages.filter((m) => step !== undefined && !(step.before as ShardedWorld).messages.includes(m))
   ]
-  const chip = (m: Mail, text: JSX.Element): JSX.Element =>
+  const chip = (m: Mail, text: JSX.Element): JSX.Element => (
     <div class={`shard-message ${m.type.toLowerCase()}${touched.includes(m) ? " changed" : ""}`}>{text}</div>
+  )
 
   const offers = world.messages.filter((m) => m.type === "Offer")
     .sort((a, b) => a.num - b.num || a.copy - b.copy || a.offset - b.offset)
@@ -88,7 +95,13 @@ export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX
       const keys = tableEntries(values).map(([key, value]) => `${key} = ${value}`)
       const load = [...keys, ...sessions.size > 0 ? ["sessions"] : []].join(", ") || "no keys"
       const name = `shard ${m.shard}, chunk ${m.offset + 1}`
-      return chip(m, <><b>{m.dest === 1 ? `g1 ← ${name}` : `${name} → g${m.dest}`}</b>{load}</>)
+      return chip(
+        m,
+        <>
+          <b>{m.dest === 1 ? `g1 ← ${name}` : `${name} → g${m.dest}`}</b>
+          {load}
+        </>
+      )
     }),
     ...world.messages.filter((m) => m.type === "Arrived").map((m) => chip(m, <b>✓ shard {m.shard} has arrived</b>))
   ]
@@ -98,7 +111,10 @@ export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX
     const mail = world.messages.flatMap((m) =>
       m.type === "Request" && m.source === id
         ? [chip(m, <>↑ {requestName(m)}</>)]
-        : m.type === "Reply" && m.dest === id ? [chip(m, <>↓ {replyName(m)}</>)] : [])
+        : m.type === "Reply" && m.dest === id
+        ? [chip(m, <>↓ {replyName(m)}</>)]
+        : []
+    )
     return (
       <div class={step?.actor === id ? "shard-client changed" : "shard-client"}>
         <b>Client {id}</b>
@@ -109,8 +125,13 @@ export const ShardsPicture = ({ moment }: { readonly moment: ModelMoment }): JSX
   }
 
   const planned = spec.layer === "shards" ? spec.plan : []
-  const groups = world.groups.map((group, n) =>
-    <GroupBox group={group} id={n + 1} acts={step?.actor === `g${n + 1}`} />)
+  const groups = world.groups.map((group, n) => (
+    <GroupBox
+      group={group}
+      id={n + 1}
+      acts={step?.actor === `g${n + 1}`}
+    />
+  ))
   return (
     <div class="shard-picture">
       <div class="shard-configs">

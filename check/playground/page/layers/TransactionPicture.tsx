@@ -37,7 +37,9 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
     const [machine, call] = [world.machines[name]!, world.calls[name]]
     const task = name === "recovery"
       ? machine === null ? "idle" : `finishes the transaction of ${clientOfTransaction(world, machine.id)}`
-      : call ? `${call.from.length > 0 ? `if ${pairs(call.from)}: ` : ""}${pairs(call.to)}` : "no transaction yet"
+      : call
+      ? `${call.from.length > 0 ? `if ${pairs(call.from)}: ` : ""}${pairs(call.to)}`
+      : "no transaction yet"
     return (
       <div class={moment.step?.actor === name ? "txn-box changed" : "txn-box"} style={colour(name)}>
         <h3>
@@ -46,8 +48,9 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
         </h3>
         <div class={call || machine ? undefined : "muted"}>{task}</div>
         <ol class="txn-phases">
-          {phasesOf(machine).map((phase) =>
-            <li aria-current={phase === machine?.phase ? "step" : undefined}>{phase}</li>)}
+          {phasesOf(machine).map((phase) => (
+            <li aria-current={phase === machine?.phase ? "step" : undefined}>{phase}</li>
+          ))}
         </ol>
       </div>
     )
@@ -91,7 +94,8 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
           <text x={`${(from + end) / 2}%`} y="50%">next: {type}</text>
         </g>
       )
-    }))
+    })
+  )
   const committed = Object.entries(engine.Cells(engine.transactionBounds(spec), world))
     .map(([key, { value }]) => [key, value] as const)
   return (
@@ -101,7 +105,7 @@ export const TransactionPicture = ({ moment, spec }: Props): JSX.Element => {
       <div class="txn-row">{world.stores.map(shard)}</div>
       <footer>
         <span class="muted">The committed state, across all shards:</span> <code>{pairs(committed)}</code>
-        {world.backup !== null && <span class="muted"> A backup exists.</span>}
+        {world.backup !== null && <span class="muted">A backup exists.</span>}
       </footer>
     </div>
   )

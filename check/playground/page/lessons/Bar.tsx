@@ -28,7 +28,9 @@ export const Bar = ({ actions, caption, children, onBack, onNext, tone }: BarPro
         <button onClick={() => setPlaying(!playing)}>{playing ? "Pause" : "Play"}</button>
         <small class="lesson-caption">{caption}</small>
       </nav>
-      <div class="lesson-text" aria-live="polite"><p>{children}</p></div>
+      <div class="lesson-text" aria-live="polite">
+        <p>{children}</p>
+      </div>
       <div class="lesson-actions">{actions}</div>
     </section>
   )

@@ -32,8 +32,14 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
   if (isSolved(challenge.goal, node.moment, start, engine)) {
     const following = nextPart(part)
     return (
-      <Bar caption={caption} tone="solved" onNext={following && (() => openLesson(following.id))} actions={restart}>
-        <b>✓ Solved. </b>{solutionText} {challenge.takeaway}
+      <Bar
+        caption={caption}
+        tone="solved"
+        onNext={following && (() => openLesson(following.id))}
+        actions={restart}
+      >
+        <b>✓ Solved.</b>
+        {solutionText} {challenge.takeaway}
       </Bar>
     )
   }
@@ -41,7 +47,8 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
     const onBack = (): void => jumpTo(routes[index - 1]!)
     return (
       <Bar caption={caption} tone="challenge" onBack={onBack} onNext={onward(position)} actions={restart}>
-        <b>Solution, {index} of {routes.length - 1}. </b>{solutionText}
+        <b>Solution, {index} of {routes.length - 1}.</b>
+        {solutionText}
       </Bar>
     )
   }
@@ -60,7 +67,12 @@ export const ChallengeBar = ({ challenge, position }: Props): JSX.Element => {
     <Bar caption={caption} tone="challenge" actions={actions}>
       {shown === "hint"
         ? <Hint challenge={challenge} position={position} />
-        : <><b>Challenge. </b>{part.paragraphs[0]!.text}</>}
+        : (
+          <>
+            <b>Challenge.</b>
+            {part.paragraphs[0]!.text}
+          </>
+        )}
     </Bar>
   )
 }

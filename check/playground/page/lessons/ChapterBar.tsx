@@ -32,9 +32,13 @@ export const ChapterBar = ({ position }: { readonly position: Position }): JSX.E
       caption={`${lesson} · ${index + 1} of ${routes.length}`}
       onBack={index === 0 ? undefined : () => jumpTo(routes[index - 1]!)}
       onNext={following === undefined ? onward(position) : () => openLesson(following.id)}
-      actions={following && <small class="lesson-up-next">Up next: <b>{following.title}</b></small>}
+      actions={following && (
+        <small class="lesson-up-next">
+          Up next: <b>{following.title}</b>
+        </small>
+      )}
     >
-      {index === 0 && <b>{part.title}. </b>}
+      {index === 0 && <b>{part.title}.</b>}
       {part.paragraphs[index]!.text}
     </Bar>
   )

@@ -52,13 +52,21 @@ export const Hint = ({ challenge: { goal, hint }, position: { index, route, rout
   const remaining = commands?.length === 1 ? "Last step" : `${commands?.length} steps to go`
   return (
     <>
-      <b>Hint. </b>{hint}{" "}
+      <b>Hint.</b>
+      {hint}{" "}
       <span class="lesson-hint">
         {commands === undefined
           ? playing ? "Pause to get a next step." : "Searching from here…"
           : next === undefined
           ? "No way from here was found: go back, or start over."
-          : <>{remaining}: <button onClick={() => act(next)}><code>{next}</code></button></>}
+          : (
+            <>
+              {remaining}:{" "}
+              <button onClick={() => act(next)}>
+                <code>{next}</code>
+              </button>
+            </>
+          )}
       </span>
     </>
   )

@@ -12,7 +12,9 @@ export const LessonPicker = (): JSX.Element => {
         <option value="" disabled>Choose a lesson</option>
         {parts.filter((first) => first.lesson !== undefined).map((first) => (
           <optgroup label={`${first.number}. ${first.lesson}`}>
-            {parts.filter(({ number }) => number === first.number).map(({ challenge, id, number, title }) => (
+            {parts.filter(({ number }) =>
+              number === first.number
+            ).map(({ challenge, id, number, title }) => (
               <option value={id}>{`${number}. ${challenge === undefined ? "" : "Challenge: "}${title}`}</option>
             ))}
           </optgroup>

@@ -96,8 +96,8 @@ export const select = (selected: ServerId): void => update({ selected })
 export const setPlaying = (playing: boolean): void => update({ playing })
 
 const rulesFor = (mutant: string | undefined, edits: Edits): Pick<State, "rules" | "engine" | "mutant" | "edits"> => {
-  const isLoaded = state?.rules !== undefined && state.mutant === mutant &&
-    JSON.stringify(state.edits) === JSON.stringify(edits)
+  const isLoaded = state?.rules !== undefined && state.mutant === mutant
+    && JSON.stringify(state.edits) === JSON.stringify(edits)
   const rules = isLoaded ? state.rules : loadRules({ ...(mutant === undefined ? {} : { mutant }), edits })
   return { rules, engine: rules.engine, mutant, edits }
 }
@@ -126,7 +126,7 @@ export const open = ({ at = "start", edits = {}, lesson, mutant, name = "scenari
     const loaded = rulesFor(mutant ?? mutantIn(text, name), edits)
     const roots = loaded.engine.openScenarios(text, name).map((tree) => nodesOf(loaded.rules, tree))
     let node = roots[0]!
-    if (at === "end") for (node = roots.at(-1)!; node.children.length > 0;) node = node.children.at(-1)!
+    if (at === "end") { for (node = roots.at(-1)!; node.children.length > 0;) node = node.children.at(-1)! }
     update({ ...loaded, ...showing(node), roots, lesson, selected: "s1", playing: false })
   })
 

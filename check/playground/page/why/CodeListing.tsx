@@ -58,7 +58,11 @@ const RemovedLine = ({ line, successor }: { readonly line: string; readonly succ
   return (
     <div class="why-line why-removed">
       <i>was</i>
-      <code style={indentOf(line)}>{line.slice(0, from)}<del>{line.slice(from, to)}</del>{line.slice(to)}</code>
+      <code style={indentOf(line)}>
+        {line.slice(0, from)}
+        <del>{line.slice(from, to)}</del>
+        {line.slice(to)}
+      </code>
     </div>
   )
 }
@@ -98,7 +102,12 @@ export const CodeListing = ({ explained, label, listing, onKeyDown }: Props): JS
       )
     })
     const values = lineMarks.map((mark) =>
-      mark.kind === "value" && mark.end <= line.end && <>{" "}<b class="why-value">{mark.label}</b></>
+      mark.kind === "value" && mark.end <= line.end && (
+        <>
+          {" "}
+          <b class="why-value">{mark.label}</b>
+        </>
+      )
     )
     return [pieces, values]
   }

@@ -27,7 +27,10 @@ export const Invariants = (): JSX.Element => {
         <div role="status">
           {violations.map(({ first, name }, n) => (
             <details key={name} class="invariants-violated" open={n === 0}>
-              <summary><Verdict value={false} />{name}</summary>
+              <summary>
+                <Verdict value={false} />
+                {name}
+              </summary>
               <p>
                 <button onClick={() => goTo(first)}>Violated at step {first.moment.depth}</button>
                 {invariantTexts[name]}
@@ -37,7 +40,10 @@ export const Invariants = (): JSX.Element => {
         </div>
         {listed.map((name) => (
           <details key={name} name="invariant">
-            <summary title={invariantTexts[name]}><Verdict value={true} />{name}</summary>
+            <summary title={invariantTexts[name]}>
+              <Verdict value={true} />
+              {name}
+            </summary>
             <p>{invariantTexts[name]}</p>
           </details>
         ))}
@@ -51,7 +57,10 @@ export const Invariants = (): JSX.Element => {
           <dl class="invariants-all" tabIndex={0}>
             {[...violated, ...holding].map((name) => (
               <>
-                <dt><Verdict value={!violated.includes(name)} />{name}</dt>
+                <dt>
+                  <Verdict value={!violated.includes(name)} />
+                  {name}
+                </dt>
                 <dd>{invariantTexts[name]}</dd>
               </>
             ))}

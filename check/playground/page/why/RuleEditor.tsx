@@ -37,8 +37,8 @@ export const RuleEditor = ({ listing: { end, file, start, text }, name, onClose 
   return (
     <Dialog title={`Edit ${name}`} onClose={onClose}>
       <p class="why-editor-help muted">
-        Change the rule in <code>{file}</code> and replay the run. Then run the model checker to see what breaks.
-        Links and scenarios do not contain your edit.
+        Change the rule in <code>{file}</code>{" "}
+        and replay the run. Then run the model checker to see what breaks. Links and scenarios do not contain your edit.
       </p>
       <div class="why-editor">
         <pre aria-hidden="true">{numbers.join("\n")}</pre>

@@ -10,7 +10,9 @@ export const StepSummary = (): JSX.Element => {
   const step = event?.step
   const changes = moment.kind === "model"
     ? lineChanges(engine.changesOf(moment))
-    : step === undefined ? [] : changesOf(step.before, step.after, engine)
+    : step === undefined
+    ? []
+    : changesOf(step.before, step.after, engine)
   return (
     <div class="why-step">
       <span class="why-depth">{moment.depth === 0 ? "Start" : `Step ${moment.depth}`}</span>
@@ -20,7 +22,10 @@ export const StepSummary = (): JSX.Element => {
       <ul class="why-changes" aria-label="What changed">
         {event?.ignored !== undefined && <li>{event.ignored}</li>}
         {changes.map(({ after, before, field }) => (
-          <li>{field} {before !== undefined && <span class="muted">{before} → </span>}<b>{after}</b></li>
+          <li>
+            {field} {before !== undefined && <span class="muted">{before} →</span>}
+            <b>{after}</b>
+          </li>
         ))}
         {step !== undefined && step.sends.length > 0 && <li>sends {sentText(step.sends)}</li>}
       </ul>

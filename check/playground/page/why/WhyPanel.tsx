@@ -46,19 +46,25 @@ const tlaNote = ({ edits }: Session, view: RuleView, isCalled: boolean): string 
 }
 
 const RulePicker = ({ onPick, sources }: { readonly onPick: (rule: RuleName) => void; readonly sources: Sources }) => {
-  const options = useMemo(() =>
-    ruleFiles.filter((file) => rulesIn(sources, file).length > 0).map((file) => (
-      <optgroup label={file}>
-        {rulesIn(sources, file).map((name) => <option value={`${file} ${name}`}>{name}</option>)}
-      </optgroup>
-    )), [sources])
+  const options = useMemo(
+    () =>
+      ruleFiles.filter((file) => rulesIn(sources, file).length > 0).map((file) => (
+        <optgroup label={file}>
+          {rulesIn(sources, file).map((name) => <option value={`${file} ${name}`}>{name}</option>)}
+        </optgroup>
+      )),
+    [sources]
+  )
   const pick = (select: HTMLSelectElement): void => {
     const [file, name] = select.value.split(" ")
     if (name !== undefined) onPick({ file: file!, name })
   }
   return (
-    <select aria-label="Open another rule" onChange={(event) => pick(event.currentTarget)}
-      onBlur={(event) => void (event.currentTarget.value = "")}>
+    <select
+      aria-label="Open another rule"
+      onChange={(event) => pick(event.currentTarget)}
+      onBlur={(event) => void (event.currentTarget.value = "")}
+    >
       <option value="">All rules</option>
       {options}
     </select>
@@ -109,22 +115,30 @@ export const WhyPanel = (): JSX.Element => {
         <div ref={tabs} class="why-calls" role="group" aria-label="Rules that this step called">
           {call === undefined && <button class="why-uncalled" aria-pressed>{rule.name}</button>}
           {calls.map((listed) => (
-            <button aria-pressed={listed === call} onClick={() => setChoice({ step, rule: listed })}>
-              {listed.name}{isChanged(sources, listed) && " (changed)"}
+            <button
+              aria-pressed={listed === call}
+              onClick={() => setChoice({ step, rule: listed })}
+            >
+              {listed.name}
+              {isChanged(sources, listed) && " (changed)"}
             </button>
           ))}
         </div>
         <p class="why-decision" title={decision && `${decision.condition} is ${decision.value}. ${decision.operands}`}>
           {call === undefined && (
             <span>
-              <b>{calls.length === 0 ? "No rule runs in this step." : "This step does not call this rule."}</b>
-              {" "}The rule below is shown for reference.
+              <b>{calls.length === 0 ? "No rule runs in this step." : "This step does not call this rule."}</b>{" "}
+              The rule below is shown for reference.
             </span>
           )}
           {decision !== undefined && (
             <>
               <Verdict value={decision.value} /> <code>{decision.condition}</code> is <b>{String(decision.value)}</b>
-              {decision.operands !== "" && <span class="muted">, with <code>{decision.operands}</code></span>}
+              {decision.operands !== "" && (
+                <span class="muted">
+                  , with <code>{decision.operands}</code>
+                </span>
+              )}
             </>
           )}
         </p>
@@ -136,7 +150,11 @@ export const WhyPanel = (): JSX.Element => {
             <h3>TypeScript</h3>
             <code class="muted">{typescript.file}</code>
             <span class="why-note muted" aria-hidden="true">
-              {!isEdited && <><Verdict value={true} />true <Verdict value={false} />false&ensp;<i>not reached</i></>}
+              {!isEdited && (
+                <>
+                  <Verdict value={true} />true <Verdict value={false} />false&ensp;<i>not reached</i>
+                </>
+              )}
             </span>
             <RulePicker sources={sources} onPick={(rule) => setChoice({ step, rule })} />
             {isEdited && <button onClick={() => setRules({ edits: {} })}>Undo all edits</button>}
@@ -155,7 +173,11 @@ export const WhyPanel = (): JSX.Element => {
         <TlaPane view={view} note={tlaNote(session, view, call !== undefined)} />
       </div>
       {editing !== undefined && (
-        <RuleEditor name={editing.name} listing={editing.view.typescript} onClose={() => setEditing(undefined)} />
+        <RuleEditor
+          name={editing.name}
+          listing={editing.view.typescript}
+          onClose={() => setEditing(undefined)}
+        />
       )}
     </section>
   )

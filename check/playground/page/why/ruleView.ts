@@ -16,11 +16,13 @@ export interface RuleName {
   readonly name: string
 }
 
-export type Mark = Range & (
-  | { readonly kind: "condition"; readonly value: boolean; readonly decides: boolean }
-  | { readonly kind: "value"; readonly label: string }
-  | { readonly kind: "skipped" }
-)
+export type Mark =
+  & Range
+  & (
+    | { readonly kind: "condition"; readonly value: boolean; readonly decides: boolean }
+    | { readonly kind: "value"; readonly label: string }
+    | { readonly kind: "skipped" }
+  )
 
 /** A range of a file's text, with marks in it. */
 export interface Listing extends Range {

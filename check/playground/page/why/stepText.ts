@@ -130,11 +130,13 @@ const fieldsOf = (s: Server, logs: LogReader): ReadonlyMap<string, string> => {
     "chunks received": partial.data.length,
     ...others
   }
-  return new Map(Object.entries(fields).flatMap(([field, value]): Array<[string, string]> => {
-    if (Array.isArray(value)) return [[field, `{${value.join(",")}}`]]
-    if (typeof value !== "object" || value === null) return [[field, String(value)]]
-    return Object.entries(value).map(([id, row]) => [`${field}[${id}]`, String(row)])
-  }))
+  return new Map(
+    Object.entries(fields).flatMap(([field, value]): Array<[string, string]> => {
+      if (Array.isArray(value)) return [[field, `{${value.join(",")}}`]]
+      if (typeof value !== "object" || value === null) return [[field, String(value)]]
+      return Object.entries(value).map(([id, row]) => [`${field}[${id}]`, String(row)])
+    })
+  )
 }
 
 /** Rows of one table that change alike become one change: `nextIndex[s2,s3]`. */

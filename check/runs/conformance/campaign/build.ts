@@ -11,7 +11,12 @@ export type Program = "etcd" | "etcd-3.6" | "hashicorp" | "lab" | "lab-skeletons
 const modules: Partial<Record<Program, string>> = { etcd: "go.etcd.io/raft/v3", hashicorp: "github.com/hashicorp/raft" }
 
 const run = (folder: string, program: string, ...args: ReadonlyArray<string>): string =>
-  execFileSync(program, args, { cwd: folder, encoding: "utf8", env: { ...process.env, GOFLAGS: "-buildvcs=false" }, stdio: ["ignore", "pipe", "pipe"] }).trim()
+  execFileSync(program, args, {
+    cwd: folder,
+    encoding: "utf8",
+    env: { ...process.env, GOFLAGS: "-buildvcs=false" },
+    stdio: ["ignore", "pipe", "pipe"]
+  }).trim()
 
 /** Whether a build has failed because it could not download its packages. */
 export const isOffline = (error: unknown): boolean =>
@@ -35,16 +40,22 @@ const plant = (folder: string, module: string, changes: NonNullable<Mistake["cha
 
 /** Builds the Go program in a directory, with these changes to the library that it uses, and returns its path. */
 export const buildGo = (name: Program, folder: string, changes: Mistake["changes"]): string => {
-  if (changes !== undefined) run(folder, "go", "mod", "edit", "-replace", `${modules[name]}=${plant(folder, modules[name]!, changes)}`)
+  if (changes !== undefined)
+    run(folder, "go", "mod", "edit", "-replace", `${modules[name]}=${plant(folder, modules[name]!, changes)}`)
   run(folder, "go", "build", "-o", "run", ".")
   return join(folder, "run")
 }
 
 /** Builds `campaign/NAME` in a folder, and returns the program's path. With `{}` hashicorp/raft is as it was published. */
-export const build = (name: Program, folder: string, { changes }: Partial<Mistake> = name === "hashicorp" ? repaired : {}): string => {
+export const build = (
+  name: Program,
+  folder: string,
+  { changes }: Partial<Mistake> = name === "hashicorp" ? repaired : {}
+): string => {
   mkdirSync(folder, { recursive: true })
   cpSync(fileURLToPath(new URL(name, import.meta.url)), folder, { recursive: true })
-  const emitter = (file: string) => fileURLToPath(new URL(`../../../tools/conformance/emitters/${file}`, import.meta.url))
+  const emitter = (file: string) =>
+    fileURLToPath(new URL(`../../../tools/conformance/emitters/${file}`, import.meta.url))
   if (name === "raft-rs") {
     cpSync(emitter("raft_rs.rs"), join(folder, "src/emitter.rs"))
     run(folder, "cargo", "build", "--quiet", "--locked")

@@ -32,11 +32,20 @@ interface Run {
 }
 
 /** Runs by seeds, a slice at a time. */
-const runs = async function*(program: string, folder: string, first: number, count: number, args: ReadonlyArray<string> = []): AsyncGenerator<Run> {
+const runs = async function*(
+  program: string,
+  folder: string,
+  first: number,
+  count: number,
+  args: ReadonlyArray<string> = []
+): AsyncGenerator<Run> {
   for (let from = first; from < first + count; from += slice) {
     const files = mkdtempSync(join(folder, "runs-"))
     const size = Math.min(slice, first + count - from)
-    const said = execFileSync(program, ["-seed", `${from}`, "-runs", `${size}`, "-out", files, ...args], { encoding: "utf8", maxBuffer: 1 << 26 })
+    const said = execFileSync(program, ["-seed", `${from}`, "-runs", `${size}`, "-out", files, ...args], {
+      encoding: "utf8",
+      maxBuffer: 1 << 26
+    })
     const split = new Set(Array.from(said.matchAll(/^(\d+) split$/gm), ([, seed]) => Number(seed)))
     for (const name of readdirSync(files)) {
       const seed = Number.parseInt(name)
@@ -58,7 +67,10 @@ const correct = async (name: "etcd" | "raft-rs", folder: string, first: number, 
     if (done % 1000 === 0) console.error(`${grouped(done)} runs, ${grouped(accepted)} accepted`)
   }
   const others = leaderless === 0 ? "" : `; in ${grouped(leaderless)} nobody has come to lead`
-  return [...alarms.slice(0, 10), `${grouped(accepted)} of ${amount(done, "run")} accepted, ${amount(lines, "line")}${others}`].join("\n")
+  return [
+    ...alarms.slice(0, 10),
+    `${grouped(accepted)} of ${amount(done, "run")} accepted, ${amount(lines, "line")}${others}`
+  ].join("\n")
 }
 
 /** Runs in real time, some at once. */
@@ -69,7 +81,9 @@ const live = async (name: "lab" | "hashicorp", folder: string, count: number): P
   for (let from = 0; from < count; from += together) {
     await Promise.all(Array.from({ length: Math.min(together, count - from) }, async (_, n) => {
       const out = mkdtempSync(join(folder, `run-${from + n}-`))
-      await promisify(execFile)(program, ["-for", "4s", ...name === "hashicorp" ? ["-out", out] : []], { env: { ...process.env, CONFORM: out } })
+      await promisify(execFile)(program, ["-for", "4s", ...name === "hashicorp" ? ["-out", out] : []], {
+        env: { ...process.env, CONFORM: out }
+      })
       const files = readdirSync(out).map((file) => join(out, file))
       const verdict = await judge(files)
       lines += verdict.lines
@@ -77,10 +91,17 @@ const live = async (name: "lab" | "hashicorp", folder: string, count: number): P
       else alarms.push(verdictText(files, verdict))
     }))
   }
-  return [...alarms.slice(0, 10), `${grouped(accepted)} of ${amount(count, "run")} accepted, ${amount(lines, "line")}`].join("\n")
+  return [...alarms.slice(0, 10), `${grouped(accepted)} of ${amount(count, "run")} accepted, ${amount(lines, "line")}`]
+    .join("\n")
 }
 
-const planted = async (those: ReadonlyArray<Mistake>, folder: string, first: number, count: number, only: string | undefined): Promise<string> => {
+const planted = async (
+  those: ReadonlyArray<Mistake>,
+  folder: string,
+  first: number,
+  count: number,
+  only: string | undefined
+): Promise<string> => {
   const rows: Array<ReadonlyArray<string>> = []
   for (const [n, mistake] of those.entries()) {
     if (only !== undefined && !mistake.name.includes(only)) continue
@@ -88,7 +109,15 @@ const planted = async (those: ReadonlyArray<Mistake>, folder: string, first: num
     const lines: Array<number> = []
     const rules = new Map<string, number>()
     let [split, accepted] = [0, 0]
-    for await (const { isSplit, verdict } of runs(program, folder, first, count, mistake.forget === undefined ? [] : ["-forget", mistake.forget])) {
+    for await (
+      const { isSplit, verdict } of runs(
+        program,
+        folder,
+        first,
+        count,
+        mistake.forget === undefined ? [] : ["-forget", mistake.forget]
+      )
+    ) {
       if (isSplit) split++
       if (isSplit && verdict.status === "accepted") accepted++
       if (verdict.broken === undefined) continue
@@ -97,7 +126,14 @@ const planted = async (those: ReadonlyArray<Mistake>, folder: string, first: num
     }
     const [rule = "-"] = [...rules].sort(([, a], [, b]) => b - a).map(([name]) => name)
     const median = lines.sort((a, b) => a - b)[lines.length >> 1]
-    rows.push([mistake.source === undefined ? mistake.name : `${mistake.source}: ${mistake.name}`, `${lines.length}`, `${split}`, `${accepted}`, median === undefined ? "-" : `${median}`, rule])
+    rows.push([
+      mistake.source === undefined ? mistake.name : `${mistake.source}: ${mistake.name}`,
+      `${lines.length}`,
+      `${split}`,
+      `${accepted}`,
+      median === undefined ? "-" : `${median}`,
+      rule
+    ])
     console.error(rows.at(-1)!.join("  "))
   }
   return table(["mistake", "noticed", "unsafe", "unsafe and accepted", "median line", "most by"], rows)
@@ -105,7 +141,11 @@ const planted = async (those: ReadonlyArray<Mistake>, folder: string, first: num
 
 const { positionals: [what], values } = parseArgs({
   allowPositionals: true,
-  options: { seed: { type: "string", default: "1" }, runs: { type: "string", default: "100" }, only: { type: "string" } }
+  options: {
+    seed: { type: "string", default: "1" },
+    runs: { type: "string", default: "100" },
+    only: { type: "string" }
+  }
 })
 const folder = mkdtempSync(join(tmpdir(), "lockstep-campaign-"))
 try {

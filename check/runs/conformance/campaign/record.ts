@@ -54,7 +54,15 @@ try {
   }
   for (const [n, mistake] of mistakes.entries()) {
     const program = build("etcd", join(folder, `mistake-${n}`), mistake)
-    execFileSync(program, ["-runs", "60", "-events", "1000", "-out", folder, ...mistake.forget === undefined ? [] : ["-forget", mistake.forget]])
+    execFileSync(program, [
+      "-runs",
+      "60",
+      "-events",
+      "1000",
+      "-out",
+      folder,
+      ...mistake.forget === undefined ? [] : ["-forget", mistake.forget]
+    ])
     for (let seed = 1; seed <= 60; seed++) {
       const file = join(folder, `${seed}.ndjson`)
       if ((await judge([file])).status !== "rejected") continue

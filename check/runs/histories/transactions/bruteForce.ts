@@ -96,7 +96,8 @@ const run = ({ operations }: Transaction, state: State): State => {
   for (const [name, key, value] of operations) {
     const before = next.get(String(key))
     if (name === "w") next.set(String(key), String(value))
-    else if (name === "append") next.set(String(key), before === undefined ? String(value) : `${before} ${String(value)}`)
+    else if (name === "append")
+      next.set(String(key), before === undefined ? String(value) : `${before} ${String(value)}`)
   }
   return next
 }

@@ -93,7 +93,11 @@ const shrink = (
 ): NonNullable<CampaignReport["disagreement"]> => {
   const smaller = [
     ...history.map((x) => history.filter((y) => y !== x)),
-    ...history.flatMap((x) => x.operations.map((o) => history.map((y) => (y === x ? { ...x, operations: x.operations.filter((p) => p !== o) } : y))))
+    ...history.flatMap((x) =>
+      x.operations.map((o) =>
+        history.map((y) => (y === x ? { ...x, operations: x.operations.filter((p) => p !== o) } : y))
+      )
+    )
   ]
   for (const rest of smaller) {
     const still = objection(rest, options)

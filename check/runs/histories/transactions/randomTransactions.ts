@@ -54,7 +54,8 @@ export const randomTransactions = (
     // Somebody appended between two elements of others, or between his own and theirs.
     const torn = manner === "wildly" && random.percent(20) ? keys.filter((key) => (own[key]?.length ?? 0) > 1) : []
     for (const key of torn) own = { ...own, [key]: [...own[key]!.slice(0, -2), own[key]!.at(-1)!, own[key]!.at(-2)!] }
-    if (isAborted || isOpen ? random.percent(isAborted ? 10 : 50) : true) states = [...states, { ...states.at(-1)!, ...own }]
+    if (isAborted || isOpen ? random.percent(isAborted ? 10 : 50) : true)
+      states = [...states, { ...states.at(-1)!, ...own }]
     const call = 10 * n - 10 * random.below(spread + 1)
     const returned = 10 * n + 1 + 10 * random.below(spread + 1)
     const free = [0, 1, 2].find((client) => (last.get(client) ?? -Infinity) < call) ?? 3 + n

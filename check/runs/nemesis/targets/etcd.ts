@@ -32,8 +32,10 @@ const post = async (port: number, path: string, body: unknown, signal?: AbortSig
     ...signal === undefined ? {} : { signal }
   })
   if (!answer.ok) throw new Error(await answer.text())
-  return Result.getOrThrowWith(checkJson(Reply, await answer.json()), (mismatch) =>
-    new Error(`unexpected reply to ${path}: ${mismatchText(mismatch)}`))
+  return Result.getOrThrowWith(
+    checkJson(Reply, await answer.json()),
+    (mismatch) => new Error(`unexpected reply to ${path}: ${mismatchText(mismatch)}`)
+  )
 }
 
 const toBytes = (text: string) => Buffer.from(text).toString("base64")
@@ -41,7 +43,10 @@ const toBytes = (text: string) => Buffer.from(text).toString("base64")
 export const etcd: Target = {
   name: "etcd",
   command: (server, servers) => {
-    const [clients, peers] = [server.clientPort, server.peerPort].map((port) => `http://127.0.0.1:${port}`) as [string, string]
+    const [clients, peers] = [server.clientPort, server.peerPort].map((port) => `http://127.0.0.1:${port}`) as [
+      string,
+      string
+    ]
     const flags = {
       "name": server.id,
       "data-dir": server.data,

@@ -9,7 +9,10 @@ export const targets: Readonly<Record<string, Target>> = { etcd }
 export const loadTarget = async (nameOrPath: string): Promise<Target | undefined> =>
   isPath(nameOrPath)
     ? await loadExport(nameOrPath, "target", isTarget, "name, command, status and connect")
-    : Object.hasOwn(targets, nameOrPath) ? targets[nameOrPath] : undefined
+    : Object.hasOwn(targets, nameOrPath)
+    ? targets[nameOrPath]
+    : undefined
 
 const isTarget = (x: unknown): x is Target =>
-  typeof x === "object" && x !== null && ["command", "status", "connect"].every((name) => typeof (x as Record<string, unknown>)[name] === "function")
+  typeof x === "object" && x !== null
+  && ["command", "status", "connect"].every((name) => typeof (x as Record<string, unknown>)[name] === "function")

@@ -36,7 +36,12 @@ const tormentIn = Effect.fnUntraced(function*({ clients, reads, target, ...optio
   const microseconds = () => now() * 1000
 
   const ports = yield* Effect.promise(() => freePorts(2 * ids.length))
-  const places = ids.map((id, n) => ({ id, data: join(folder, id), peerPort: ports[2 * n]!, clientPort: ports[2 * n + 1]! }))
+  const places = ids.map((id, n) => ({
+    id,
+    data: join(folder, id),
+    peerPort: ports[2 * n]!,
+    clientPort: ports[2 * n + 1]!
+  }))
   const peerPorts = new Map(places.map(({ id, peerPort }) => [id, peerPort]))
   const net = yield* network(peerPorts, new Random(seed + 1), { hasFrames: false })
   const { callerOf } = target
@@ -45,7 +50,10 @@ const tormentIn = Effect.fnUntraced(function*({ clients, reads, target, ...optio
     : yield* doors(peerPorts, net, (bytes) => callerOf(bytes, seenBy("")))
   /** The cluster as one of its servers has to see it. */
   const seenBy = (from: ServerId): ReadonlyArray<Place> =>
-    places.map((place) => ({ ...place, dialPort: entrances?.get(place.id)!.port ?? (place.id === from ? place.peerPort : net.port(from, place.id)) }))
+    places.map((place) => ({
+      ...place,
+      dialPort: entrances?.get(place.id)!.port ?? (place.id === from ? place.peerPort : net.port(from, place.id))
+    }))
   const servers = new Map(ids.map((id, n) => {
     const all = seenBy(id)
     return [id, new ServerProcess(id, target.command(all[n]!, all), join(folder, `${id}.log`))]
@@ -63,9 +71,14 @@ const tormentIn = Effect.fnUntraced(function*({ clients, reads, target, ...optio
     watch,
     clients: new Clients({
       // Each keeps to its server, whatever befalls that.
-      clients: Array.from({ length: clients }, (_, n): Party => ({ client: clientOf(connected[n % ids.length]!), remembers: true })),
+      clients: Array.from(
+        { length: clients },
+        (_, n): Party => ({ client: clientOf(connected[n % ids.length]!), remembers: true })
+      ),
       patient: { client: clientOf(connected[0]!), remembers: false },
-      operations: new Set((["get", "put", "append", "cas", "delete"] as const).filter((op) => connected[0]![op] !== undefined)),
+      operations: new Set(
+        (["get", "put", "append", "cas", "delete"] as const).filter((op) => connected[0]![op] !== undefined)
+      ),
       readsLocally: reads === "serializable",
       random: new Random(seed + 2),
       now: microseconds
@@ -85,12 +98,22 @@ const clientOf = (connected: TargetClient): Client => (operation, patience) =>
     ask(connected, operation).then(
       (response): Outcome => {
         const { key, op } = operation
-        const output = misfit(kv, { client: 0, op, key, value: valueOf(operation), call: 0, return: 0, output: response })
+        const output = misfit(kv, {
+          client: 0,
+          op,
+          key,
+          value: valueOf(operation),
+          call: 0,
+          return: 0,
+          output: response
+        })
         // No outcome, but a mistake of the target: it is told.
         if (output !== undefined) throw new TypeError(`${output}, but is ${JSON.stringify(response)}`)
         return { type: "answered", response }
       },
-      (error: { readonly applied?: unknown } | undefined): Outcome => ({ type: error?.applied === false ? "none" : "unknown" })
+      (error: { readonly applied?: unknown } | undefined): Outcome => ({
+        type: error?.applied === false ? "none" : "unknown"
+      })
     )
   ).pipe(Effect.timeoutOrElse({ duration: patience, orElse: () => Effect.succeed<Outcome>({ type: "unknown" }) }))
 

@@ -39,7 +39,9 @@ export const clusterOf = (isSharded: boolean, seed: number, count: (what: string
 /** Waits until every shard is served. */
 export const untilServing = Effect.fnUntraced(function*(world: SystemWorld) {
   if (world.sharing !== undefined) yield* reconfigure(world, () => ({ type: "join", groups: [1, 2] }), 10_000)
-  yield* world.until(() => world.served.size === world.shards && [...world.logs.keys()].every((log) => world.leaderOf(log) !== undefined))
+  yield* world.until(() =>
+    world.served.size === world.shards && [...world.logs.keys()].every((log) => world.leaderOf(log) !== undefined)
+  )
   yield* Effect.sleep(200)
 })
 
@@ -56,21 +58,32 @@ export const migrateSteadily = Effect.fnUntraced(function*(world: SystemWorld) {
 
 /** A key of this shard. The history check judges the keys of a family together. */
 export const keyOf = (shard: number, family = 1): string =>
-  [..."abcdefghijklmnopqrstuvwxyz"].map((letter) => `k${family}${letter}`).find((key) => shardOf(key, shards) === shard)!
+  [..."abcdefghijklmnopqrstuvwxyz"].map((letter) => `k${family}${letter}`).find((key) =>
+    shardOf(key, shards) === shard
+  )!
 
 /** The keys that all clients compete for, each in a shard of its own. */
 export const [a, b, c] = [keyOf(1), keyOf(3), keyOf(4)]
 
 /** Runs a client's program in a process of this name. */
 export const inProcess = <A, E>(name: string, program: Effect.Effect<A, E, Scope.Scope>): Effect.Effect<A> =>
-  Effect.orDie(Effect.provideService(Effect.scoped(program), Process, { address: name, isAlive: () => true, run: (callback) => callback() }))
+  Effect.orDie(
+    Effect.provideService(Effect.scoped(program), Process, {
+      address: name,
+      isAlive: () => true,
+      run: (callback) => callback()
+    })
+  )
 
 /** Sends commands in one pipeline, and returns the reply to the last one. */
 export type Send = (...pipeline: ReadonlyArray<Words>) => Effect.Effect<RespValue>
 
 export const connectTo = (server: ServerId): Effect.Effect<Send, never, Scope.Scope> =>
-  Effect.map(Effect.orDie(connect({ ...addressOf(server), connectTimeout: 1000 })), (connection): Send => (...pipeline) =>
-    Effect.suspend(() => {
-      for (const words of pipeline.slice(0, -1)) connection.send(words, () => {})
-      return Effect.orDie(connection.command(pipeline.at(-1)!))
-    }))
+  Effect.map(
+    Effect.orDie(connect({ ...addressOf(server), connectTimeout: 1000 })),
+    (connection): Send => (...pipeline) =>
+      Effect.suspend(() => {
+        for (const words of pipeline.slice(0, -1)) connection.send(words, () => {})
+        return Effect.orDie(connection.command(pipeline.at(-1)!))
+      })
+  )

@@ -50,10 +50,13 @@ export const runContention = ({ forMs, isSharded, migrates = false, seed }: Cont
   let values = 0
 
   const client = (number: number, request: (redis: RedisClient) => Effect.Effect<unknown>): Effect.Effect<void> =>
-    inProcess(`c${number}`, Effect.gen(function*() {
-      const redis = yield* RedisClient.connect(world, history, number, world.ids[(number + seed) % world.ids.length]!)
-      for (const end = world.now + forMs; world.now < end;) yield* request(redis)
-    }))
+    inProcess(
+      `c${number}`,
+      Effect.gen(function*() {
+        const redis = yield* RedisClient.connect(world, history, number, world.ids[(number + seed) % world.ids.length]!)
+        for (const end = world.now + forMs; world.now < end;) yield* request(redis)
+      })
+    )
   const play = (role: Role) => (redis: RedisClient): Effect.Effect<unknown> => {
     const [key, other] = chance.shuffled([a, b, c]) as [string, string, string]
     return redis.perform({ commands: chance.pick(role(key, other, () => `v${++values}`)) })
@@ -61,15 +64,22 @@ export const runContention = ({ forMs, isSharded, migrates = false, seed }: Cont
   // The listing follows the reply at once, while the transaction's intent may still be there.
   const own = [keyOf(1, 2), keyOf(2, 2)]
   const list = (redis: RedisClient): Effect.Effect<unknown> =>
-    Effect.forEach([own.map((key) => ["SET", key, `v${++values}`]), own.map((key) => ["DEL", key])], (commands) =>
-      Effect.andThen(redis.perform({ commands }), redis.listKeys([a, b, c, ...own])))
+    Effect.forEach(
+      [own.map((key) => ["SET", key, `v${++values}`]), own.map((key) => ["DEL", key])],
+      (commands) => Effect.andThen(redis.perform({ commands }), redis.listKeys([a, b, c, ...own]))
+    )
 
-  const stopped = world.run(Effect.gen(function*() {
-    yield* untilServing(world)
-    yield* Effect.forkChild(new Monitor(world, delays).run)
-    if (migrates) yield* Effect.forkChild(migrateSteadily(world))
-    yield* Effect.forEach([...roles.map(play), list], (request, n) => client(n + 1, request), { concurrency: "unbounded" })
-  }), limitMs)
+  const stopped = world.run(
+    Effect.gen(function*() {
+      yield* untilServing(world)
+      yield* Effect.forkChild(new Monitor(world, delays).run)
+      if (migrates) yield* Effect.forkChild(migrateSteadily(world))
+      yield* Effect.forEach([...roles.map(play), list], (request, n) => client(n + 1, request), {
+        concurrency: "unbounded"
+      })
+    }),
+    limitMs
+  )
   const violation = stopped ?? judgeHistory(history.operations, { drift: 0, deadline: delays.deadline })
   return { violation: violation && { property: violation.property, detail: violation.detail }, counts }
 }

@@ -8,13 +8,17 @@ export interface SteadyClient {
   readonly periodMs?: number
 }
 
-export const transaction = (...commands: ReadonlyArray<Words>): ReadonlyArray<Words> => [["MULTI"], ...commands, ["EXEC"]]
+export const transaction = (
+  ...commands: ReadonlyArray<Words>
+): ReadonlyArray<Words> => [["MULTI"], ...commands, ["EXEC"]]
 
-const times = (count: number, client: SteadyClient): ReadonlyArray<SteadyClient> => Array.from({ length: count }, () => client)
+const times = (count: number, client: SteadyClient): ReadonlyArray<SteadyClient> =>
+  Array.from({ length: count }, () => client)
 
 /** A hundred keys with TTLs a millisecond apart, ten times a second: 1,000 keys expire each second. */
 const expiringKeys: SteadyClient = {
-  request: (n) => transaction(...Array.from({ length: 100 }, (_, k) => ["SET", `steady ${n % 1000} ${k}`, "1", "PX", `${200 + k}`])),
+  request: (n) =>
+    transaction(...Array.from({ length: 100 }, (_, k) => ["SET", `steady ${n % 1000} ${k}`, "1", "PX", `${200 + k}`])),
   periodMs: 100
 }
 

@@ -71,4 +71,5 @@ export const unprobed = (names: ReadonlyArray<string>): ReadonlyArray<string> =>
 }
 
 /** Whether an error is the command's result for the value that it found, or names the server that has the key. */
-export const isResult = (error: string): boolean => /^(ERR no such key|ERR value is not|ERR increment|WRONGGROUP)/.test(error)
+export const isResult = (error: string): boolean =>
+  /^(ERR no such key|ERR value is not|ERR increment|WRONGGROUP)/.test(error)

@@ -49,31 +49,39 @@ class Judge {
   }
 
   /** `request` yields its error, if it has one. */
-  readonly time = Effect.fnUntraced({ self: this }, function*(name: string, request: Effect.Effect<string | undefined>) {
-    const from = this.world.now
-    const error = yield* request
-    const tookMs = Math.round(this.world.now - from)
-    if (tookMs > this.slowest.tookMs) this.slowest = { name, tookMs }
-    if (error !== undefined || tookMs > boundMs) this.failures.push(`${name}: ${error ?? "late"}, after ${tookMs} ms`)
-  })
+  readonly time = Effect.fnUntraced(
+    { self: this },
+    function*(name: string, request: Effect.Effect<string | undefined>) {
+      const from = this.world.now
+      const error = yield* request
+      const tookMs = Math.round(this.world.now - from)
+      if (tookMs > this.slowest.tookMs) this.slowest = { name, tookMs }
+      if (error !== undefined || tookMs > boundMs) this.failures.push(`${name}: ${error ?? "late"}, after ${tookMs} ms`)
+    }
+  )
 
   send(server: ServerId, send: Send, pipeline: ReadonlyArray<Words>): Effect.Effect<void> {
     const name = `${pipeline.slice(0, 5).map(([command]) => command).join(" ")} at ${server}`
-    return this.time(name, Effect.map(send(...pipeline), (reply) => reply.type === "error" && !isResult(reply.text) ? reply.text : undefined))
+    return this.time(
+      name,
+      Effect.map(send(...pipeline), (reply) => reply.type === "error" && !isResult(reply.text) ? reply.text : undefined)
+    )
   }
 }
 
-const keepBusy = Effect.fnUntraced(function*(judge: Judge, { periodMs = 0, request }: SteadyClient, place: number, clients: number) {
-  const { world } = judge
-  const server = world.ids[place % world.ids.length]!
-  const send = yield* connectTo(server)
-  for (let n = place;; n += clients) {
-    const next = world.now + periodMs
-    yield* judge.send(server, send, request(n))
-    world.happens("loadRequests")
-    if (next > world.now) yield* Effect.sleep(next - world.now)
+const keepBusy = Effect.fnUntraced(
+  function*(judge: Judge, { periodMs = 0, request }: SteadyClient, place: number, clients: number) {
+    const { world } = judge
+    const server = world.ids[place % world.ids.length]!
+    const send = yield* connectTo(server)
+    for (let n = place;; n += clients) {
+      const next = world.now + periodMs
+      yield* judge.send(server, send, request(n))
+      world.happens("loadRequests")
+      if (next > world.now) yield* Effect.sleep(next - world.now)
+    }
   }
-})
+)
 
 const probeServer = Effect.fnUntraced(function*(judge: Judge, server: ServerId) {
   const send = yield* connectTo(server)
@@ -88,14 +96,23 @@ const probeServer = Effect.fnUntraced(function*(judge: Judge, server: ServerId) 
 })
 
 const flushAt = (judge: Judge, server: ServerId) =>
-  Effect.flatMap(connectTo(server), (send) => Effect.forEach(flushProbes, (pipeline) => judge.send(server, send, pipeline)))
+  Effect.flatMap(
+    connectTo(server),
+    (send) => Effect.forEach(flushProbes, (pipeline) => judge.send(server, send, pipeline))
+  )
 
 const probeLibrary = Effect.fnUntraced(function*(judge: Judge) {
   const servers = new Map(judge.world.ids.map((id) => [id, addressOf(id)]))
-  const clerk = yield* Effect.provideContext(makeClerk({ patience: boundMs }), yield* Layer.build(RemoteServers.layer({ servers })))
+  const clerk = yield* Effect.provideContext(
+    makeClerk({ patience: boundMs }),
+    yield* Layer.build(RemoteServers.layer({ servers }))
+  )
   for (let round = 0; round < 5; round++) {
     for (const [name, call] of Object.entries(libraryProbes)) {
-      yield* judge.time(`${name} of the library`, Effect.match(call(clerk), { onSuccess: () => undefined, onFailure: ({ message }) => message }))
+      yield* judge.time(
+        `${name} of the library`,
+        Effect.match(call(clerk), { onSuccess: () => undefined, onFailure: ({ message }) => message })
+      )
     }
   }
 })
@@ -113,7 +130,10 @@ const scenario = Effect.fnUntraced(function*(judge: Judge, load: Load) {
     ...world.ids.map((server) => inProcess(`probe-${server}`, probeServer(judge, server))),
     inProcess("library", probeLibrary(judge))
   ], { concurrency: "unbounded" })
-  const flushing = Effect.forEach(world.ids, (server) => Effect.delay(inProcess(`flush-${server}`, flushAt(judge, server)), warmUpMs))
+  const flushing = Effect.forEach(
+    world.ids,
+    (server) => Effect.delay(inProcess(`flush-${server}`, flushAt(judge, server)), warmUpMs)
+  )
   yield* Effect.raceFirst(Effect.andThen(probing, flushing), Fiber.join(busy))
 })
 

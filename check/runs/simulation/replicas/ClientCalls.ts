@@ -58,18 +58,21 @@ export const call = <Program, Found, R>(
       )
     })
   }
-  return patiently(Effect.callback<Answer<R>>((resume) => {
-    let waits = true
-    const hear = (answer: Answer<R>) => {
-      if (!waits) return
-      waits = false
-      if (answer.type === "replied") hears(answer.reply)
-      resume(Effect.succeed(answer))
-    }
-    const broken = () => hear({ type: "unreachable", reason: "connection lost" })
-    network.connection(client, server.id, () => serve(hear), broken)
-    return Effect.sync(() => {
-      waits = false
-    })
-  }), patience)
+  return patiently(
+    Effect.callback<Answer<R>>((resume) => {
+      let waits = true
+      const hear = (answer: Answer<R>) => {
+        if (!waits) return
+        waits = false
+        if (answer.type === "replied") hears(answer.reply)
+        resume(Effect.succeed(answer))
+      }
+      const broken = () => hear({ type: "unreachable", reason: "connection lost" })
+      network.connection(client, server.id, () => serve(hear), broken)
+      return Effect.sync(() => {
+        waits = false
+      })
+    }),
+    patience
+  )
 }

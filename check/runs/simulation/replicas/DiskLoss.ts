@@ -62,8 +62,10 @@ const patience = 400
 const canSpare = (world: Identified, id: ServerId): boolean => {
   const { introductions } = world
   const { lost } = introductions
-  return !lost.has(id) && introductions.hasAnotherDisk(id) && world.groupsOf(id).every(({ ids }) =>
-    2 * (ids.filter((j) => lost.has(j)).length + 1) < ids.length && ids.every((j) => lost.has(j) || world.counts(j)))
+  return !lost.has(id) && introductions.hasAnotherDisk(id)
+    && world.groupsOf(id).every(({ ids }) =>
+      2 * (ids.filter((j) => lost.has(j)).length + 1) < ids.length && ids.every((j) => lost.has(j) || world.counts(j))
+    )
 }
 
 export const loseDisk = Effect.fnUntraced(function*(world: Identified, id: ServerId, fault: LostDisk) {
@@ -78,7 +80,10 @@ export const loseDisk = Effect.fnUntraced(function*(world: Identified, id: Serve
   world.giveDisk(id, group === undefined ? other : withPart(world.copyOfDisk(id), other, `${group.name}/`), group?.name)
   world.happens(`disks.${fault.type}`)
   if (group !== undefined) world.happens("disks.ofOneGroup")
-  world.tell(id, `comes back with another disk: ${fault.type}${group === undefined ? "" : `, only of group ${group.name}`}`)
+  world.tell(
+    id,
+    `comes back with another disk: ${fault.type}${group === undefined ? "" : `, only of group ${group.name}`}`
+  )
   yield* Effect.sleep(fault.lasts)
   world.start(id)
   yield* world.until(() => world.isRefused(id) || world.counts(id))
@@ -91,20 +96,22 @@ export const loseDisk = Effect.fnUntraced(function*(world: Identified, id: Serve
 })
 
 /** What it comes back with; `undefined`: there is nothing that it would lack. */
-const otherDisk = Effect.fnUntraced(function*(world: Identified, id: ServerId, { lasts, stopped, type }: LostDisk, group: Group | undefined) {
-  if (type === "wipe") return new ForgetfulDisk()
-  if (type === "swap") return world.copyOfDisk((group?.ids ?? world.ids).find((j) => j !== id)!)
-  if (stopped) yield* world.stop(id)
-  const copy = world.copyOfDisk(id)
-  world.start(id)
-  // What nobody has heard of isn't missed.
-  const limit = world.simulator.now + soon
-  const isKnown = () => group === undefined ? world.introductions.isKnown(id) : world.counts(id)
-  yield* world.until(() => isKnown() || world.simulator.now > limit)
-  if (!isKnown()) return undefined
-  yield* Effect.sleep(lasts)
-  return copy
-})
+const otherDisk = Effect.fnUntraced(
+  function*(world: Identified, id: ServerId, { lasts, stopped, type }: LostDisk, group: Group | undefined) {
+    if (type === "wipe") return new ForgetfulDisk()
+    if (type === "swap") return world.copyOfDisk((group?.ids ?? world.ids).find((j) => j !== id)!)
+    if (stopped) yield* world.stop(id)
+    const copy = world.copyOfDisk(id)
+    world.start(id)
+    // What nobody has heard of isn't missed.
+    const limit = world.simulator.now + soon
+    const isKnown = () => group === undefined ? world.introductions.isKnown(id) : world.counts(id)
+    yield* world.until(() => isKnown() || world.simulator.now > limit)
+    if (!isKnown()) return undefined
+    yield* Effect.sleep(lasts)
+    return copy
+  }
+)
 
 /** The disk, where this folder is the other one's. */
 const withPart = (disk: ForgetfulDisk, other: ForgetfulDisk, folder: string): ForgetfulDisk => {
@@ -128,26 +135,34 @@ const replace = Effect.fnUntraced(function*(world: Identified, id: ServerId, asI
 })
 
 /** By which id it takes part then: the same in all groups. */
-const replaceIn = Effect.fnUntraced(function*(world: Identified, id: ServerId, group: Group, known: ServerId | undefined) {
-  let by = known
-  for (;;) {
-    yield* Effect.sleep(pause)
-    const leader = group.leading()
-    const replica = leader === undefined ? undefined : group.replica(leader)
-    if (leader === undefined || replica === undefined) continue
-    const told = <A>(asked: Effect.Effect<A>) => Effect.timeoutOption(world.within(leader, asked), patience)
-    const status = yield* told(replica.status)
-    if (Option.isNone(status)) continue
-    by ??= successorOf(meant(id, Members(status.value.configuration)))
-    const next = nextStep({ type: "replace", by, place: placeIn(id) }, status.value)
-    if (next.type === "done") return by
-    if (next.type === "refused") {
-      world.violate("DisksAreReplaced", next.reason)
-      return by
+const replaceIn = Effect.fnUntraced(
+  function*(world: Identified, id: ServerId, group: Group, known: ServerId | undefined) {
+    let by = known
+    for (;;) {
+      yield* Effect.sleep(pause)
+      const leader = group.leading()
+      const replica = leader === undefined ? undefined : group.replica(leader)
+      if (leader === undefined || replica === undefined) continue
+      const told = <A>(asked: Effect.Effect<A>) => Effect.timeoutOption(world.within(leader, asked), patience)
+      const status = yield* told(replica.status)
+      if (Option.isNone(status)) continue
+      by ??= successorOf(meant(id, Members(status.value.configuration)))
+      const next = nextStep({ type: "replace", by, place: placeIn(id) }, status.value)
+      if (next.type === "done") return by
+      if (next.type === "refused") {
+        world.violate("DisksAreReplaced", next.reason)
+        return by
+      }
+      if (next.type === "wait") continue
+      const { learners, voters } = next.wish
+      world.tell("admin", next.does)
+      yield* told(
+        replica.reconfigure({
+          learners,
+          voters,
+          places: Object.fromEntries([...voters, ...learners].map((j) => [j, placeIn(j)]))
+        })
+      )
     }
-    if (next.type === "wait") continue
-    const { learners, voters } = next.wish
-    world.tell("admin", next.does)
-    yield* told(replica.reconfigure({ learners, voters, places: Object.fromEntries([...voters, ...learners].map((j) => [j, placeIn(j)])) }))
   }
-})
+)

@@ -22,7 +22,10 @@ import type { WorldOptions } from "./World.ts"
 type Program = Replica["Service"]
 
 export class IdentifiedWorld extends World implements Identified {
-  readonly introductions = new IdentityHandshakes<Program>(this, (machine, life, work) => this.does(machine, life, work))
+  readonly introductions = new IdentityHandshakes<Program>(
+    this,
+    (machine, life, work) => this.does(machine, life, work)
+  )
 
   constructor(options: WorldOptions) {
     super(options, laterDisks(options.configuration.servers))
@@ -56,7 +59,10 @@ export class IdentifiedWorld extends World implements Identified {
       const id = yield* presentIdOn(disk, fileName, machine)
       this.introductions.names(machine, id)
       const storage = yield* Scope.provide(this.surroundings(machine, life, this).storage, life.scope)
-      yield* own(disk, fileName, { cluster, id }).pipe(Effect.provideService(Storage, storage), Effect.tapError((error) => this.introductions.judge(life, error)))
+      yield* own(disk, fileName, { cluster, id }).pipe(
+        Effect.provideService(Storage, storage),
+        Effect.tapError((error) => this.introductions.judge(life, error))
+      )
       const first = id === machine ? this.configuration.servers : []
       const hasData = (yield* storage.load) !== undefined
       const standing = yield* Scope.provide(keep(disk, fileName, { id, first, hasData }), life.scope)
@@ -66,7 +72,11 @@ export class IdentifiedWorld extends World implements Identified {
       if (adopted !== undefined) return yield* this.introductions.startsAnew(machine, adopted)
       const { observer, transport } = this.surroundings(machine, life, this)
       const introduced = { ...transport, ...this.#goingBy(id, peers, standing) }
-      return yield* Effect.provideService(this.replicate(machine, life, Layer.succeed(Storage, storage), introduced), Observer, observer)
+      return yield* Effect.provideService(
+        this.replicate(machine, life, Layer.succeed(Storage, storage), introduced),
+        Observer,
+        observer
+      )
     })
   }
 

@@ -39,7 +39,8 @@ const mostDisks = 6
 
 export const addressIn = (id: ServerId) => addressOf(`${serverNameOf(id)}:1`)!
 /** Where a server is reached, as the log has it. */
-export const placeIn = (id: ServerId): string => placeText({ peers: addressIn(id), clients: addressIn(id) } satisfies Place)
+export const placeIn = (id: ServerId): string =>
+  placeText({ peers: addressIn(id), clients: addressIn(id) } satisfies Place)
 
 /** As which servers take part that have lost a disk. */
 export const laterDisks = (servers: ReadonlyArray<ServerId>): ReadonlyArray<ServerId> =>
@@ -58,7 +59,10 @@ export class IdentityHandshakes<Program extends Serving> {
   /** Those whose disk isn't the one that the others know, until it is replaced. */
   readonly lost = new Set<ServerId>()
 
-  constructor(world: Machines<Program>, does: (machine: ServerId, life: Life<Program>, work: Effect.Effect<unknown>) => void) {
+  constructor(
+    world: Machines<Program>,
+    does: (machine: ServerId, life: Life<Program>, work: Effect.Effect<unknown>) => void
+  ) {
     this.#world = world
     this.#does = does
   }
@@ -132,7 +136,10 @@ export class IdentityHandshakes<Program extends Serving> {
   startsAnew(machine: ServerId, id: ServerId): Effect.Effect<never> {
     const world = this.#world
     world.tell(machine, `starts anew as ${id}`)
-    return Effect.andThen(Effect.forkDetach(Effect.andThen(world.stop(machine), Effect.sync(() => world.start(machine)))), Effect.never)
+    return Effect.andThen(
+      Effect.forkDetach(Effect.andThen(world.stop(machine), Effect.sync(() => world.start(machine)))),
+      Effect.never
+    )
   }
 
   /** The life has begun: it calls everybody who hasn't let it in, for as long as that runs. */
@@ -164,26 +171,38 @@ export class IdentityHandshakes<Program extends Serving> {
     const { id, life, machine, peers, standing } = to
     const refused = refusal({ cluster, id, configuration: "" }, peers, hello)
     const met = refused === undefined ? orWhyNot(meet(standing, id, hello)) : Effect.succeed(refused.reason)
-    this.#does(machine, life, Effect.map(met, (reason) => {
-      if (life.over) return
-      if (reason === undefined) this.#welcome(to, hello)
-      this.#world.network.connection(machine, from.machine, () => this.#isAnswered(from, to, dest, reason), () => {})
-    }))
+    this.#does(
+      machine,
+      life,
+      Effect.map(met, (reason) => {
+        if (life.over) return
+        if (reason === undefined) this.#welcome(to, hello)
+        this.#world.network.connection(machine, from.machine, () => this.#isAnswered(from, to, dest, reason), () => {})
+      })
+    )
   }
 
-  #welcome({ life, machine, peers, standing }: Party<Program>, { address, id, point = Beginning, voters }: Hello): void {
+  #welcome(
+    { life, machine, peers, standing }: Party<Program>,
+    { address, id, point = Beginning, voters }: Hello
+  ): void {
     peers.called(id, { point, address: addressOf(address!)! })
-    if (voters !== undefined && isLater(point, peers.point)) this.#does(machine, life, standing.goBy({ voters, places: {} }))
+    if (voters !== undefined && isLater(point, peers.point))
+      this.#does(machine, life, standing.goBy({ voters, places: {} }))
   }
 
   #isAnswered(from: Party<Program>, to: Party<Program>, dest: ServerId, refused: string | undefined): void {
     const { life, machine, standing } = from
     from.called.delete(dest)
     if (refused !== undefined) return this.#isRefused(from, refused)
-    this.#does(machine, life, Effect.map(orWhyNot(standing.welcomed({ ...to.standing.own, id: dest })), (reason) => {
-      if (reason === undefined) from.reaches.set(dest, to)
-      else this.#isRefused(from, reason)
-    }))
+    this.#does(
+      machine,
+      life,
+      Effect.map(orWhyNot(standing.welcomed({ ...to.standing.own, id: dest })), (reason) => {
+        if (reason === undefined) from.reaches.set(dest, to)
+        else this.#isRefused(from, reason)
+      })
+    )
   }
 
   #isRefused({ machine, refused }: Party<Program>, reason: string): void {
@@ -195,7 +214,8 @@ export class IdentityHandshakes<Program extends Serving> {
 }
 
 /** A disk that can't write somebody down lets nobody in. */
-const orWhyNot = (met: Effect.Effect<string | undefined, StorageError>) => Effect.catch(met, ({ message }) => Effect.succeed(message))
+const orWhyNot = (met: Effect.Effect<string | undefined, StorageError>) =>
+  Effect.catch(met, ({ message }) => Effect.succeed(message))
 
 const helloOf = ({ id, peers, standing }: Pick<Party<never>, "id" | "peers" | "standing">, dest: ServerId): Hello => ({
   version: protocolVersion,

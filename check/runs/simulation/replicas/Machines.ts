@@ -131,7 +131,10 @@ export abstract class Machines<Program extends Serving> {
   readonly #log: Array<{ readonly at: number; readonly who: string; readonly what: () => string }> = []
   #clients = 0
 
-  constructor(ids: ReadonlyArray<ServerId>, { chance, choices, conditions = calm, count = () => {}, skews = [], speeds = [] }: MachinesOptions) {
+  constructor(
+    ids: ReadonlyArray<ServerId>,
+    { chance, choices, conditions = calm, count = () => {}, skews = [], speeds = [] }: MachinesOptions
+  ) {
     this.ids = ids
     this.chance = chance
     this.#count = count
@@ -343,7 +346,7 @@ export abstract class Machines<Program extends Serving> {
     else if (trouble.kind === "jump") host.clock.skip(trouble.by)
     else {
       host.clock.run(trouble.speed)
-      if (trouble.alone) for (const other of this.#others(id)) this.cut(id, other)
+      if (trouble.alone) { for (const other of this.#others(id)) this.cut(id, other) }
       if (trouble.asleep) this.pause(id)
     }
   }
@@ -353,7 +356,7 @@ export abstract class Machines<Program extends Serving> {
     this.#hosts.get(id)!.clock.run()
     if (trouble?.kind !== "speed") return
     if (trouble.asleep) this.resume(id)
-    if (trouble.alone) for (const other of this.#others(id)) this.#join(id, other)
+    if (trouble.alone) { for (const other of this.#others(id)) this.#join(id, other) }
   }
 
   /** It crashes between saving its next step and sending what that one sends. */
@@ -462,7 +465,12 @@ export abstract class Machines<Program extends Serving> {
     return {}
   }
 
-  protected call<Found, R>(client: Address, id: ServerId, question: Question<Program, Found, R>, patience: number): Effect.Effect<Answer<R>> {
+  protected call<Found, R>(
+    client: Address,
+    id: ServerId,
+    question: Question<Program, Found, R>,
+    patience: number
+  ): Effect.Effect<Answer<R>> {
     return call(this, client, { id, host: this.#hosts.get(id)!, life: () => this.#lives.get(id) }, question, patience)
   }
 
@@ -491,7 +499,11 @@ export abstract class Machines<Program extends Serving> {
 
   /** The replica's disk, network and observer, for this life of its server. */
   protected surroundings(id: ServerId, life: Life<Program>, member: Membership) {
-    return { storage: this.#storage(id, life, member), transport: this.#transport(id, life, member), observer: this.#observer(id, life, member) }
+    return {
+      storage: this.#storage(id, life, member),
+      transport: this.#transport(id, life, member),
+      observer: this.#observer(id, life, member)
+    }
   }
 
   /** The server's disk, as long as this life lasts. */
@@ -531,12 +543,16 @@ export abstract class Machines<Program extends Serving> {
   #storage(machine: ServerId, life: Life<Program>, { group, observed }: Membership) {
     const id = this.idOf(machine)
     // Salts by another chance than the replica's, which would depend on its disk.
-    return Effect.map(Random.withSeed(fileLog(this.diskOf(machine, life, group), longest), id), (storage) =>
-      Storage.of({
-        load: Effect.tap(storage.load, (found) => Effect.sync(() => life.over || observed.loaded(id, found))),
-        save: (record) => Effect.tap(storage.save(record), () => Effect.sync(() => life.over || observed.saved(id, record))),
-        stage: storage.stage
-      }))
+    return Effect.map(
+      Random.withSeed(fileLog(this.diskOf(machine, life, group), longest), id),
+      (storage) =>
+        Storage.of({
+          load: Effect.tap(storage.load, (found) => Effect.sync(() => life.over || observed.loaded(id, found))),
+          save: (record) =>
+            Effect.tap(storage.save(record), () => Effect.sync(() => life.over || observed.saved(id, record))),
+          stage: storage.stage
+        })
+    )
   }
 
   #transport(machine: ServerId, life: Life<Program>, { group = "", observed }: Membership): Transport["Service"] {
@@ -558,7 +574,12 @@ export abstract class Machines<Program extends Serving> {
     const post = (dest: ServerId, text: string) => {
       if (!life.over) this.deliver(id, dest, ({ letters }) => letters.put({ source: id, text }))
     }
-    return { post, send: (dest, text) => Effect.sync(() => post(dest, text)), receive: life.letters.receive, listen: life.letters.listen }
+    return {
+      post,
+      send: (dest, text) => Effect.sync(() => post(dest, text)),
+      receive: life.letters.receive,
+      listen: life.letters.listen
+    }
   }
 
   /** As JSON: sender and receiver share nothing. */
@@ -584,7 +605,11 @@ export abstract class Machines<Program extends Serving> {
     this.violate("NobodyWaitsInVain", `${id}, a ${role}, has ${waiting} clients waiting`)
   }
 
-  protected tellStep({ sent }: Observed, { taken: { action, consumed, server, step: { server: s } } }: Change, group = ""): void {
+  protected tellStep(
+    { sent }: Observed,
+    { taken: { action, consumed, server, step: { server: s } } }: Change,
+    group = ""
+  ): void {
     const m = consumed === undefined ? undefined : sent[consumed]!
     this.tell(server, () => {
       const what = m === undefined ? action : `${m.type} from ${m.source}: ${contents(m)}`

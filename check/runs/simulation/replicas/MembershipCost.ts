@@ -64,7 +64,13 @@ const carryOut = Effect.fnUntraced(function*(world: World, aim: Aim) {
 
 const oneRun = (clients: number, seed: number): Growth => {
   const joining: ReadonlyArray<ServerId> = ["s4", "s5"]
-  const world = new World({ configuration, joining, conditions: inOrder, chance: new Chance(seed), choices: new Choices([]) })
+  const world = new World({
+    configuration,
+    joining,
+    conditions: inOrder,
+    chance: new Chance(seed),
+    choices: new Choices([])
+  })
   const writes: Array<Span> = []
   const timed = Effect.fnUntraced(function*<E>(work: Effect.Effect<unknown, E>) {
     const from = world.simulator.now
@@ -78,10 +84,20 @@ const oneRun = (clients: number, seed: number): Growth => {
       yield* world.leader
       const writers = yield* Effect.forEach(Array.from({ length: clients }, (_, n) => `k${n}`), (key) =>
         Effect.flatMap(world.clerk(), (clerk) =>
-          Effect.forkChild(Effect.whileLoop({ while: () => !isOver, body: () => timed(clerk.put(key, `${writes.length}`)), step: (span) => writes.push(span) }))))
+          Effect.forkChild(Effect.whileLoop({
+            while: () =>
+              !isOver,
+            body: () => timed(clerk.put(key, `${writes.length}`)),
+            step: (span) => writes.push(span)
+          }))))
       yield* Effect.sleep(200)
       const usual = yield* timed(Effect.sleep(300))
-      const change = (aims: ReadonlyArray<Aim>) => timed(Effect.andThen(Effect.forEach(aims, (aim) => carryOut(world, aim)), Effect.sleep(aftermath)))
+      const change = (aims: ReadonlyArray<Aim>) =>
+        timed(Effect.andThen(
+          Effect.forEach(aims, (aim) =>
+            carryOut(world, aim)),
+          Effect.sleep(aftermath)
+        ))
       const grown = yield* change(joining.map((id) => ({ type: "add", id, place: id, learner: false })))
       // The leader is among those who go.
       const leader = yield* world.leader
@@ -95,8 +111,14 @@ const oneRun = (clients: number, seed: number): Growth => {
 
   const [usual, grown, shrunk] = spans as [Span, Span, Span]
   const rate = ({ from, to }: Span) => writes.filter((write) => from <= write.to && write.to < to).length / (to - from)
-  const longest = ({ from, to }: Span) => writes.reduce((most, write) => write.to < from || write.from > to ? most : Math.max(most, write.to - write.from), 0)
-  const cost = (span: Span): Cost => ({ ratio: rate(span) / rate(usual), takesMs: span.to - span.from, longestMs: longest(span), usualLongestMs: longest(usual) })
+  const longest = ({ from, to }: Span) =>
+    writes.reduce((most, write) => write.to < from || write.from > to ? most : Math.max(most, write.to - write.from), 0)
+  const cost = (span: Span): Cost => ({
+    ratio: rate(span) / rate(usual),
+    takesMs: span.to - span.from,
+    longestMs: longest(span),
+    usualLongestMs: longest(usual)
+  })
   return { grown: cost(grown), shrunk: cost(shrunk) }
 }
 
@@ -111,7 +133,12 @@ export const growth = (clients: number): Growth => {
   const ofAll = (change: keyof Growth): Cost => {
     const each = (figure: keyof Cost) => runs.map((run) => run[change][figure])
     const mean = (figure: keyof Cost) => each(figure).reduce((sum, one) => sum + one) / runs.length
-    return { ratio: mean("ratio"), takesMs: mean("takesMs"), longestMs: Math.max(...each("longestMs")), usualLongestMs: Math.max(...each("usualLongestMs")) }
+    return {
+      ratio: mean("ratio"),
+      takesMs: mean("takesMs"),
+      longestMs: Math.max(...each("longestMs")),
+      usualLongestMs: Math.max(...each("usualLongestMs"))
+    }
   }
   return { grown: ofAll("grown"), shrunk: ofAll("shrunk") }
 }

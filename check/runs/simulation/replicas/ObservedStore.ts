@@ -46,7 +46,13 @@ export class ObservedStore extends Observed {
   #early: Array<readonly [ServerId, Looked]> = []
 
   /** `mayBeOld`: whether clocks, or clients, have it so that such reads show the past. */
-  constructor(ids: ReadonlyArray<ServerId>, settings: Settings, hear: Hearing, first = ids, mayBeOld = (mode: ReadMode): boolean => mode === "stale") {
+  constructor(
+    ids: ReadonlyArray<ServerId>,
+    settings: Settings,
+    hear: Hearing,
+    first = ids,
+    mayBeOld = (mode: ReadMode): boolean => mode === "stale"
+  ) {
     super(ids, settings, hear, first)
     this.#mayBeOld = mayBeOld
     this.#machines = new Map(ids.map((id) => [id, InitKV]))
@@ -67,7 +73,11 @@ export class ObservedStore extends Observed {
     if (known.asked.has(seq)) return this.hear.count("retries")
     known.asked.add(seq)
     const { client } = known
-    known.client = { ...client, seq: Math.max(client.seq, seq), waiting: Table.set(client.waiting, seq, operation, seq) }
+    known.client = {
+      ...client,
+      seq: Math.max(client.seq, seq),
+      waiting: Table.set(client.waiting, seq, operation, seq)
+    }
     this.check(this.#refinement.client(known.name, known.client))
   }
 
@@ -77,7 +87,9 @@ export class ObservedStore extends Observed {
     if (reply.status === "SESSION_EXPIRED") this.hear.count("sessionsExpired")
     if (reply.status === "OPENED") this.hear.count("sessionsOpened")
     if (known === undefined || reply.status === "OPENED") return
-    if (reply.status === "STALE" && reply.seq >= known.first && Table.get(known.client.waiting, reply.seq) !== undefined) {
+    if (
+      reply.status === "STALE" && reply.seq >= known.first && Table.get(known.client.waiting, reply.seq) !== undefined
+    ) {
       this.violate("NeverStale")
     }
     const next = Hear(known.client, reply)
@@ -92,7 +104,9 @@ export class ObservedStore extends Observed {
     const { reply } = answer
     const key = request.type === "open" ? `${reply.session} 0` : keyOf(request)
     const { lastApplied } = this.servers.get(id)!
-    const decided = this.#replies.get(key)?.find(({ index, reply: ours }) => index <= lastApplied && sameReply(ours, reply))
+    const decided = this.#replies.get(key)?.find(({ index, reply: ours }) =>
+      index <= lastApplied && sameReply(ours, reply)
+    )
     if (decided === undefined) {
       const ours = this.#replies.get(key)?.map(({ index, reply }) => `${JSON.stringify(reply)} at ${index}`).join(", ")
       const what = `${id}, which has applied ${lastApplied}, answers ${JSON.stringify(reply)}`
@@ -111,7 +125,8 @@ export class ObservedStore extends Observed {
     }
     const state = this.history.stateAt(index)
     const what = () => `${id} answers ${JSON.stringify(values)} to a ${mode} read of ${keys.join(" ")}, as of ${index}`
-    if (state === undefined || keys.some((key, n) => valueOf(state.data, key) !== values[n])) return this.violate("ReadsAreTrue", what())
+    if (state === undefined || keys.some((key, n) => valueOf(state.data, key) !== values[n]))
+      return this.violate("ReadsAreTrue", what())
     this.hear.count(`reads.${mode}`)
     if (index >= committed) return
     this.hear.count(`oldReads.${mode}`)
@@ -157,7 +172,13 @@ export class ObservedStore extends Observed {
     this.#machines.set(server, after)
     const { reply } = applied ?? {}
     this.check(this.history.application({
-      server, index, entry, request: stamped?.request, before: was, reply, after
+      server,
+      index,
+      entry,
+      request: stamped?.request,
+      before: was,
+      reply,
+      after
     }))
     if (reply === undefined) return
     const key = stamped!.request.type === "open" ? `${index} 0` : keyOf(stamped!.request)

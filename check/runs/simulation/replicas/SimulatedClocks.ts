@@ -37,9 +37,19 @@ const most = clockDrift / electionTimeout.min / 2
 export const speeds = [1, 1 + most, 1 - most, 1 + most / 2, 1 - most, 1 + most, 1]
 
 /** Some runs have leases, as long as is safe; all do whose clocks are in trouble. */
-export const withLeases = <P extends { readonly settings: Settings; readonly weather: string }>(plan: P, chance: Chance): P =>
+export const withLeases = <P extends { readonly settings: Settings; readonly weather: string }>(
+  plan: P,
+  chance: Chance
+): P =>
   plan.weather === "clocks" || (plan.settings.checkQuorum && chance.percent(50))
-    ? { ...plan, settings: { ...plan.settings, checkQuorum: true, lease: Math.round(10 * safeLease(electionTimeout.min, clockDrift)) } }
+    ? {
+      ...plan,
+      settings: {
+        ...plan.settings,
+        checkQuorum: true,
+        lease: Math.round(10 * safeLease(electionTimeout.min, clockDrift))
+      }
+    }
     : plan
 
 /** Whether a read may show the past, where clocks keep to `clockDrift` or don't. */

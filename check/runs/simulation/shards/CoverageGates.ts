@@ -30,7 +30,12 @@ export const leastRuns = 40
 const leastSteps = 60_000
 
 /** The gates that the counts miss, in words. */
-export const missedGates = (counts: Readonly<Record<string, number>>, runs: number, steps: number, weather?: string): ReadonlyArray<string> => {
+export const missedGates = (
+  counts: Readonly<Record<string, number>>,
+  runs: number,
+  steps: number,
+  weather?: string
+): ReadonlyArray<string> => {
   if (runs < leastRuns || steps < leastSteps) return []
   return Object.entries(weather === undefined ? gates : gatesOfWeathers[weather] ?? {}).flatMap(([name, least]) => {
     const found = 1000 * (counts[name] ?? 0) / steps

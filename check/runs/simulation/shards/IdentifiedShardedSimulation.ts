@@ -39,10 +39,15 @@ interface Program extends ShardedProgram {
 }
 
 /** Folders of groups, by the names of files in them. */
-const groupsIn = (names: ReadonlyArray<string>) => [...new Set(names.flatMap((name) => name.includes("/") ? [name.split("/")[0]!] : []))]
+const groupsIn = (
+  names: ReadonlyArray<string>
+) => [...new Set(names.flatMap((name) => name.includes("/") ? [name.split("/")[0]!] : []))]
 
 export class IdentifiedShardedSimulation extends ShardedSimulation implements Identified {
-  readonly introductions = new IdentityHandshakes<ShardedProgram>(this, (machine, life, work) => this.does(machine, life, work))
+  readonly introductions = new IdentityHandshakes<ShardedProgram>(
+    this,
+    (machine, life, work) => this.does(machine, life, work)
+  )
 
   constructor(options: ShardedSimulationOptions) {
     super(options, laterDisks)
@@ -69,12 +74,15 @@ export class IdentifiedShardedSimulation extends ShardedSimulation implements Id
   groupsOf(machine: ServerId): ReadonlyArray<Group> {
     return [...this.logs].flatMap(([name, observed]) => {
       const ids = this.firstOf(name)
-      return ids.includes(machine) ? [{ name, ids, leading: () => this.leaderOf(observed), replica: (id: ServerId) => this.#replicaOf(id, name) }] : []
+      return ids.includes(machine)
+        ? [{ name, ids, leading: () => this.leaderOf(observed), replica: (id: ServerId) => this.#replicaOf(id, name) }]
+        : []
     })
   }
 
   counts(machine: ServerId): boolean {
-    return this.introductions.counts(machine) && this.groupsOf(machine).every(({ name }) => this.#replicaOf(machine, name!) !== undefined)
+    return this.introductions.counts(machine)
+      && this.groupsOf(machine).every(({ name }) => this.#replicaOf(machine, name!) !== undefined)
   }
 
   isRefused(machine: ServerId): boolean {
@@ -97,22 +105,43 @@ export class IdentifiedShardedSimulation extends ShardedSimulation implements Id
       const roster = new GroupMembership(sharing)
       const data = yield* openData({ id, joins: false, sharing }, roster, this.#folder(machine, life, disk))
       const { first, standing } = data
-      const peers = new ShardedPeers(id, roster, new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)])), first.length === 0)
+      const peers = new ShardedPeers(
+        id,
+        roster,
+        new Map(this.ids.filter((j) => j !== machine).map((j) => [j, addressIn(j)])),
+        first.length === 0
+      )
       yield* Effect.forkIn(introductions.begin({ id, machine, life, standing, peers }), life.scope)
 
       const mail = routeByGroup(this.mail(id, life))
-      const shards = yield* Effect.provideService(serveShards({ sharing: roster, roster, id, pieceSize: this.pieceSize }), Mail, mail.own)
+      const shards = yield* Effect.provideService(
+        serveShards({ sharing: roster, roster, id, pieceSize: this.pieceSize }),
+        Mail,
+        mail.own
+      )
       const groups = new Map<GroupId, GroupReplica>()
       const watched: Shards = {
         ...shards,
         serve: (g, replica) => {
           groups.set(g, replica)
-          return Effect.andThen(Effect.addFinalizer(() => Effect.sync(() => groups.delete(g))), shards.serve(g, replica))
+          return Effect.andThen(
+            Effect.addFinalizer(() => Effect.sync(() => groups.delete(g))),
+            shards.serve(g, replica)
+          )
         },
-        control: (replica) => shards.control({ ...replica, ask: (request, patience) => this.asked(id, life, request, replica.ask(request, patience)) })
+        control: (replica) =>
+          shards.control({
+            ...replica,
+            ask: (request, patience) => this.asked(id, life, request, replica.ask(request, patience))
+          })
       }
       const transport = SharedTransport.of({
-        of: (group) => Effect.sync(() => ({ ...this.#around(machine, life, group).transport, mail: mail.of(group), goBy: () => Effect.void }))
+        of: (group) =>
+          Effect.sync(() => ({
+            ...this.#around(machine, life, group).transport,
+            mail: mail.of(group),
+            goBy: () => Effect.void
+          }))
       })
       const participation = yield* hostGroups<never>({
         file: { addresses: new Map(), configuration: this.configuration },
@@ -152,8 +181,12 @@ export class IdentifiedShardedSimulation extends ShardedSimulation implements Id
       disk,
       fileName: introductions.fileName(machine),
       groups: Effect.map(disk.names, groupsIn),
-      setAside: () => Effect.flatMap(disk.names, (names) =>
-        Effect.forEach(names.filter((name) => name.includes("/")), (name) => disk.remove(name), { discard: true })),
+      setAside: () =>
+        Effect.flatMap(
+          disk.names,
+          (names) =>
+            Effect.forEach(names.filter((name) => name.includes("/")), (name) => disk.remove(name), { discard: true })
+        ),
       open: Effect.fnUntraced({ self: this }, function*(group) {
         const storage = yield* this.#around(machine, life, group).storage
         const part = folderOf(disk, group)

@@ -21,7 +21,14 @@ export class ObservedGroup extends Observed {
   /** After each committed entry. */
   readonly #states: Array<GroupState>
 
-  constructor(group: GroupId, shards: number, ids: ReadonlyArray<ServerId>, settings: Settings, hears: GroupHearing, first = ids) {
+  constructor(
+    group: GroupId,
+    shards: number,
+    ids: ReadonlyArray<ServerId>,
+    settings: Settings,
+    hears: GroupHearing,
+    first = ids
+  ) {
     super(ids, settings, hears, first)
     this.#machine = groupMachine(group, shards)
     this.#hears = hears
@@ -47,7 +54,8 @@ export class ObservedGroup extends Observed {
       this.#hears.entry(was, state, reply)
     }
     const isNew = action === "RestartAction" || s.snapshot !== before.snapshot
-    if (isNew && s.snapshot.data.length > 0 && !this.#isOurs(s.log.lastIncludedIndex, s.snapshot.data)) this.violate("SnapshotsAgree", server)
+    if (isNew && s.snapshot.data.length > 0 && !this.#isOurs(s.log.lastIncludedIndex, s.snapshot.data))
+      this.violate("SnapshotsAgree", server)
   }
 
   #isOurs(index: Index, pieces: ReadonlyArray<string>): boolean {

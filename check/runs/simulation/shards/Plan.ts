@@ -11,11 +11,13 @@ import { weathers } from "../replicas/Weather.ts"
 export const groups = 3
 
 /** `at` in milliseconds. */
-export type Change = { readonly at: number } & (
-  /** These groups join, or leave, whichever the first of them can. */
-  | { readonly type: "turn"; readonly groups: ReadonlyArray<GroupId> }
-  | { readonly type: "move"; readonly shard: Shard; readonly group: GroupId }
-)
+export type Change =
+  & { readonly at: number }
+  & (
+    /** These groups join, or leave, whichever the first of them can. */
+    | { readonly type: "turn"; readonly groups: ReadonlyArray<GroupId> }
+    | { readonly type: "move"; readonly shard: Shard; readonly group: GroupId }
+  )
 
 export interface ShardedPlan extends Plan {
   /** How many. */
@@ -42,13 +44,22 @@ const alsoLossy: ReadonlyArray<string> = ["standstills", "changes"]
 /** In any weather a whole group may be down for a while. */
 export const shardedFaultProfiles = weathers.filter(({ faults }) => faults.clock === undefined).map((weather) => ({
   ...weather,
-  network: alsoLossy.includes(weather.name) ? { ...weather.network, lossPercent: 5, repeatPercent: 5 } : weather.network,
-  faults: { ...weather.faults, blackout: 2, snapshot: 3 + (weather.faults.snapshot ?? 0), divide: 3 + (weather.faults.divide ?? 0) }
+  network: alsoLossy.includes(weather.name)
+    ? { ...weather.network, lossPercent: 5, repeatPercent: 5 }
+    : weather.network,
+  faults: {
+    ...weather.faults,
+    blackout: 2,
+    snapshot: 3 + (weather.faults.snapshot ?? 0),
+    divide: 3 + (weather.faults.divide ?? 0)
+  }
 }))
 
 /** Half of the disks that are lost are only what a server has of one group. */
 const inParts = (fault: Fault, chance: Chance): Fault =>
-  (fault.type === "wipe" || fault.type === "restore" || fault.type === "swap") && chance.percent(50) ? { ...fault, part: chance.below(2) } : fault
+  (fault.type === "wipe" || fault.type === "restore" || fault.type === "swap") && chance.percent(50)
+    ? { ...fault, part: chance.below(2) }
+    : fault
 
 /**
  * Plans for groups of the given size. `weather` names the only fault profile to use; the default is any profile that
@@ -56,14 +67,25 @@ const inParts = (fault: Fault, chance: Chance): Fault =>
  */
 export const shardedPlans = (servers: number, duration: number, weather?: string): Plans<ShardedPlan> =>
   new Plans((chance): ShardedPlan => {
-    const all = shardedFaultProfiles.filter(({ identified, name }) => weather === undefined ? identified === undefined : name === weather)
+    const all = shardedFaultProfiles.filter(({ identified, name }) =>
+      weather === undefined ? identified === undefined : name === weather
+    )
     const planned = planOf(groups * servers, duration, chance, all)
-    const plan = planned.identified ? { ...planned, faults: planned.faults.map((fault) => inParts(fault, chance)) } : planned
+    const plan = planned.identified
+      ? { ...planned, faults: planned.faults.map((fault) => inParts(fault, chance)) }
+      : planned
     const shards = 1 + chance.below(5)
     const changes: Array<Change> = []
-    for (let at = chance.between(0, every); at < duration; at += chance.between(0, 2 * every)) changes.push(changeAt(at, shards, chance))
+    for (let at = chance.between(0, every); at < duration; at += chance.between(0, 2 * every))
+      changes.push(changeAt(at, shards, chance))
     // Each group's log grows slowly: without a small limit there would hardly be a snapshot.
     const maxRaftStateBytes = chance.pick([-1, 50, 50, 50, 100, 800])
-    const shared = { maxRaftStateBytes, shards, controller: chance.percent(50) ? "first" : "each", pieceSize: chance.pick([10, 100, 100_000]), changes } as const
+    const shared = {
+      maxRaftStateBytes,
+      shards,
+      controller: chance.percent(50) ? "first" : "each",
+      pieceSize: chance.pick([10, 100, 100_000]),
+      changes
+    } as const
     return withLeases({ ...plan, ...shared }, chance)
   }, ["tape", "changes", "faults", "tape"])

@@ -55,8 +55,15 @@ const skews = [0, 60, -45, 25, -20, 40, 10, -5, 30]
 const sharingOf = ({ controller, servers, shards }: ShardedPlan): Sharding => {
   const ids = serverIds(servers)
   const size = servers / groups
-  const all = Array.from({ length: groups }, (_, n): [GroupId, ReadonlyArray<ServerId>] => [n + 1, ids.slice(n * size, (n + 1) * size).sort()])
-  return { shards, groups: new Map(all), controller: controller === "first" ? all[0]![1] : all.map(([, members]) => members[0]!) }
+  const all = Array.from(
+    { length: groups },
+    (_, n): [GroupId, ReadonlyArray<ServerId>] => [n + 1, ids.slice(n * size, (n + 1) * size).sort()]
+  )
+  return {
+    shards,
+    groups: new Map(all),
+    controller: controller === "first" ? all[0]![1] : all.map(([, members]) => members[0]!)
+  }
 }
 
 export const runShardedPlan = (plan: ShardedPlan): ShardedRunResult => {
@@ -78,7 +85,11 @@ export const runShardedPlan = (plan: ShardedPlan): ShardedRunResult => {
     },
     onStep: (change) => counter.step(change, undefined, () => clients?.wait === true)
   })
-  clients = new Clients(world, chance, plan.sessionTimeout, { keys, mayBeOld: (mode) => mode === "stale", endOf: (key) => world.endOf(key) })
+  clients = new Clients(world, chance, plan.sessionTimeout, {
+    keys,
+    mayBeOld: (mode) => mode === "stale",
+    endOf: (key) => world.endOf(key)
+  })
   const ask = clients.client(plan.duration)
   const story = Effect.gen(function*() {
     yield* Effect.all([

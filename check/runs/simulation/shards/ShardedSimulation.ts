@@ -72,7 +72,10 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
   readonly #configs: Array<Config> = []
 
   /** `later`: by which ids some of these take part that have lost a disk. */
-  constructor(options: ShardedSimulationOptions, later: (servers: ReadonlyArray<ServerId>) => ReadonlyArray<ServerId> = () => []) {
+  constructor(
+    options: ShardedSimulationOptions,
+    later: (servers: ReadonlyArray<ServerId>) => ReadonlyArray<ServerId> = () => []
+  ) {
     const { configuration, count = () => {}, onStep = () => {}, sharing } = options
     super(configuration.servers, options)
     this.configuration = configuration
@@ -85,13 +88,26 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
         if (isNews(change)) this.tellStep(observed(), change, `${name.slice(0, 1)} `)
         onStep(change)
       },
-      violation: ({ detail, property }: Violation) => this.violate(property, `${name === controllerName ? name : `group ${name}`}: ${detail}`)
+      violation: ({ detail, property }: Violation) =>
+        this.violate(property, `${name === controllerName ? name : `group ${name}`}: ${detail}`)
     })
-    this.controller = new ObservedStore([...sharing.controller, ...later(sharing.controller)], settings, hearing(controllerName, () => this.controller), sharing.controller)
-    this.groups = new Map([...sharing.groups].map(([g, ids]): [GroupId, ObservedGroup] => [g, new ObservedGroup(g, sharing.shards, [...ids, ...later(ids)], settings, {
-      ...hearing(String(g), () => this.groups.get(g)!),
-      entry: (before, after) => this.#entry(g, before, after)
-    }, ids)]))
+    this.controller = new ObservedStore(
+      [...sharing.controller, ...later(sharing.controller)],
+      settings,
+      hearing(controllerName, () => this.controller),
+      sharing.controller
+    )
+    this.groups = new Map(
+      [...sharing.groups].map((
+        [g, ids]
+      ): [GroupId, ObservedGroup] => [
+        g,
+        new ObservedGroup(g, sharing.shards, [...ids, ...later(ids)], settings, {
+          ...hearing(String(g), () => this.groups.get(g)!),
+          entry: (before, after) => this.#entry(g, before, after)
+        }, ids)
+      ])
+    )
   }
 
   /** Starts all servers and lets the story happen; what was violated, if anything. */
@@ -122,7 +138,9 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
   /** Who leads the replicas of this log. */
   leaderOf({ ids, servers }: Observed): ServerId | undefined {
     const server = (id: ServerId) => servers.get(this.idOf(id))!
-    const leaders = this.ids.filter((id) => ids.includes(this.idOf(id)) && this.program(id) !== undefined && server(id).role === "leader")
+    const leaders = this.ids.filter((id) =>
+      ids.includes(this.idOf(id)) && this.program(id) !== undefined && server(id).role === "leader"
+    )
     return leaders.sort((a, b) => server(b).currentTerm - server(a).currentTerm)[0]
   }
 
@@ -138,13 +156,18 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
 
   /** All groups of replicas, by name. */
   get logs(): ReadonlyMap<string, Observed> {
-    return new Map<string, Observed>([[controllerName, this.controller], ...[...this.groups].map(([g, observed]) => [String(g), observed] as const)])
+    return new Map<string, Observed>([
+      [controllerName, this.controller],
+      ...[...this.groups].map(([g, observed]) => [String(g), observed] as const)
+    ])
   }
 
   /** Which shards each group has, awaits and hands on. */
   get groupsText(): string {
     const text = ([g, { state }]: [GroupId, ObservedGroup]) =>
-      `group ${g} in ${state.config.num} has ${Table.keys(state.shards).join(" ")}, awaits ${awaited(state, g).join(" ")}, hands on ${state.leaving.map(({ shard }) => shard).join(" ")}`
+      `group ${g} in ${state.config.num} has ${Table.keys(state.shards).join(" ")}, awaits ${
+        awaited(state, g).join(" ")
+      }, hands on ${state.leaving.map(({ shard }) => shard).join(" ")}`
     return [`latest configuration ${this.config.num}`, ...[...this.groups].map(text)].join("; ")
   }
 
@@ -159,14 +182,18 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
   /** When the key ends, as the group has it whose it is; null: never, or it is on its way. */
   endOf(key: string): Time | null {
     const shard = shardOf(key, this.sharing.shards)
-    const ends = [...this.groups.values()].map(({ state }) => Table.get(state.shards, shard)?.kv.ends).find((one) => one !== undefined)
+    const ends = [...this.groups.values()].map(({ state }) => Table.get(state.shards, shard)?.kv.ends).find((one) =>
+      one !== undefined
+    )
     return ends === undefined ? null : Table.get(ends, key) ?? null
   }
 
   /** Every group has what the latest configuration gives it, and nothing else. */
   get isSettled(): boolean {
     const { num } = this.config
-    return [...this.groups].every(([g, { state }]) => state.config.num === num && state.arriving.size === 0 && !this.isMoving(g))
+    return [...this.groups].every(([g, { state }]) =>
+      state.config.num === num && state.arriving.size === 0 && !this.isMoving(g)
+    )
   }
 
   override servers(): Servers["Service"] {
@@ -184,7 +211,8 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
           const command = `${shard} ${request.session} ${request.seq}`
           const before = silent.get(command)
           if (answer.type === "unreachable" || answer.type === "notLeader") silent.set(command, server)
-          else if (answer.type === "replied" && before !== undefined && !this.#haveAGroup(before, server)) this.happens("retriesAfterMove")
+          else if (answer.type === "replied" && before !== undefined && !this.#haveAGroup(before, server))
+            this.happens("retriesAfterMove")
           return answer
         })
     }
@@ -210,11 +238,13 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
   // Between groups.
 
   #entry(g: GroupId, before: GroupState, after: GroupState): void {
-    const isSame = before.config === after.config && before.leaving === after.leaving && before.arriving === after.arriving
+    const isSame = before.config === after.config && before.leaving === after.leaving
+      && before.arriving === after.arriving
       && before.shards.size === after.shards.size
     if (isSame) return
     const { config } = this
-    if (after.config.num > config.num) return this.violate("HasOnlyItsOwn", `group ${g} takes configuration ${after.config.num}, which isn't decided`)
+    if (after.config.num > config.num)
+      return this.violate("HasOnlyItsOwn", `group ${g} takes configuration ${after.config.num}, which isn't decided`)
     const worldWith = (state: GroupState): ShardedWorld => ({
       configs: this.#configs,
       groups: [...this.groups].map(([h, { state: other }]) => h === g ? state : other),
@@ -237,7 +267,8 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
     const { config } = after
     if (config !== before.config) tell(`is in configuration ${config.num}: ${config.holder.join(" ")}`)
     for (const s of Table.keys(after.shards)) if (Table.get(before.shards, s) === undefined) tell(`has shard ${s}`)
-    for (const { dest, num, shard } of after.leaving) if (!has(before, shard, num)) tell(`hands on shard ${shard} of ${num} to ${dest}`)
+    for (const { dest, num, shard } of after.leaving)
+      if (!has(before, shard, num)) tell(`hands on shard ${shard} of ${num} to ${dest}`)
     for (const { num, shard } of before.leaving) {
       if (has(after, shard, num)) continue
       tell(`forgets shard ${shard} of ${num}`)
@@ -270,14 +301,20 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
       const mail = routeByGroup(this.mail(id, life))
       const groups = new Map<GroupId, Readable<GroupState, GroupCommand, GroupReply>>()
       for (const g of groupsOf(sharing, id)) {
-        groups.set(g, yield* this.#replica(id, life, groupMachine(g, sharing.shards), String(g), this.groups.get(g)!, mail))
+        groups.set(
+          g,
+          yield* this.#replica(id, life, groupMachine(g, sharing.shards), String(g), this.groups.get(g)!, mail)
+        )
       }
       const all: Array<Replicated<never, unknown>> = [...groups.values()]
       let controller: Readable<MeasuredKV, Request, Reply> | undefined
       if (sharing.controller.includes(id)) {
         const replica = yield* this.#replica(id, life, mapMachine, controllerName, this.controller, mail)
         all.push(replica)
-        controller = { ...replica, ask: (request, patience) => this.asked(id, life, request, replica.ask(request, patience)) }
+        controller = {
+          ...replica,
+          ask: (request, patience) => this.asked(id, life, request, replica.ask(request, patience))
+        }
       }
       const shards = yield* Effect.provideService(serveShards({ sharing, pieceSize: this.pieceSize }), Mail, mail.own)
       for (const [g, replica] of groups) yield* shards.serve(g, replica)
@@ -298,7 +335,12 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
   }
 
   /** The controller's leader asks itself, so nobody else sees it. */
-  protected asked(id: ServerId, life: Life<ShardedProgram>, request: Request, answer: ReturnType<ShardedProgram["ask"]>): ReturnType<ShardedProgram["ask"]> {
+  protected asked(
+    id: ServerId,
+    life: Life<ShardedProgram>,
+    request: Request,
+    answer: ReturnType<ShardedProgram["ask"]>
+  ): ReturnType<ShardedProgram["ask"]> {
     return Effect.suspend(() => {
       if (!life.over) this.controller.asks(request)
       return Effect.tap(answer, (said) =>
@@ -312,7 +354,10 @@ export class ShardedSimulation extends Machines<ShardedProgram> {
 
   protected override underWay(machine: ServerId): number {
     const id = this.idOf(machine)
-    return [...this.logs.values()].reduce((sum, observed) => sum + (observed.ids.includes(id) ? observed.underWay(id) : 0), 0)
+    return [...this.logs.values()].reduce(
+      (sum, observed) => sum + (observed.ids.includes(id) ? observed.underWay(id) : 0),
+      0
+    )
   }
 
   protected override finish(): void {
@@ -346,14 +391,20 @@ export const ofLeaders = (all: ReadonlyArray<Leading>): Required<Pick<Serving, "
       first((replica, configuration) => {
         const own = (ids: ReadonlyArray<ServerId>) => Members(configuration).filter((id) => ids.includes(id))
         const [voters, learners] = [own(wish.voters), own(wish.learners)]
-        return voters.length === 0 || learners.join() === configuration.learners.join() ? undefined : replica.reconfigure({ voters, learners })
+        return voters.length === 0 || learners.join() === configuration.learners.join()
+          ? undefined
+          : replica.reconfigure({ voters, learners })
       }),
-    transfer: (to) => first((replica, configuration) => to === undefined || Members(configuration).includes(to) ? replica.transfer(to) : undefined)
+    transfer: (to) =>
+      first((replica, configuration) =>
+        to === undefined || Members(configuration).includes(to) ? replica.transfer(to) : undefined
+      )
   }
 }
 
 /** Whether the group hands the shard on in that configuration. */
-const has = ({ leaving }: GroupState, s: Shard, n: number): boolean => leaving.some(({ num, shard }) => shard === s && num === n)
+const has = ({ leaving }: GroupState, s: Shard, n: number): boolean =>
+  leaving.some(({ num, shard }) => shard === s && num === n)
 
 /** Heartbeats of so many groups would fill the story. */
 const isNews = ({ taken: { action, before, step: { server } } }: Change): boolean =>

@@ -17,10 +17,19 @@ export const wish = Effect.fnUntraced(function*(world: ShardedSimulation, wished
     const wishes = world.program(id)?.shards.wishes()
     const outcome = wishes === undefined
       ? undefined
-      : yield* world.within(id, wishes.grant(wished)).pipe(Effect.timeoutOrElse({ duration: patience, orElse: () => Effect.succeed(undefined) }))
+      : yield* world.within(id, wishes.grant(wished)).pipe(
+        Effect.timeoutOrElse({ duration: patience, orElse: () => Effect.succeed(undefined) })
+      )
     if (outcome !== undefined && outcome.type !== "notLeader" && outcome.type !== "notDone") {
       world.happens(`wish.${outcome.type}`)
-      world.tell("adm", `${JSON.stringify(wished)}: ${outcome.type === "done" ? `configuration ${outcome.config.num}, ${outcome.config.holder.join(" ")}` : outcome.reason}`)
+      world.tell(
+        "adm",
+        `${JSON.stringify(wished)}: ${
+          outcome.type === "done"
+            ? `configuration ${outcome.config.num}, ${outcome.config.holder.join(" ")}`
+            : outcome.reason
+        }`
+      )
       return outcome
     }
     yield* Effect.sleep(pause)

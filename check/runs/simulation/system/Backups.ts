@@ -76,7 +76,9 @@ export class Backups {
     for (const [log, members] of world.logs) {
       const quorum = (members.length >> 1) + 1
       const others = world.chance.shuffled(members.filter((id) => id !== survivor))
-      const majority = world.chance.shuffled([...members.includes(survivor) ? [survivor] : [], ...others].slice(0, quorum))
+      const majority = world.chance.shuffled(
+        [...members.includes(survivor) ? [survivor] : [], ...others].slice(0, quorum)
+      )
       const logs = (yield* Effect.forEach(majority, (id) => this.#readDisk(id, log))).filter((one) => one !== undefined)
       if (logs.length > 0) found.set(log, mostUpToDate(logs))
     }
@@ -88,10 +90,13 @@ export class Backups {
   #readDisk(id: ServerId, log: string): Effect.Effect<Taken & LogEnd | undefined> {
     const world = this.#world
     const loaded = Effect.flatMap(fileLog(folderOf(world.copyOfDisk(id), log), segmentBytes), ({ load }) => load)
-    return Effect.map(Effect.orDie(Effect.scoped(loaded)), (found) =>
-      found && (log === defaultGroup || log === controllerName
-        ? afterWholeLog(mapMachine, found)
-        : afterWholeLog(groupMachine(Number(log), world.shards), found)))
+    return Effect.map(
+      Effect.orDie(Effect.scoped(loaded)),
+      (found) =>
+        found && (log === defaultGroup || log === controllerName
+          ? afterWholeLog(mapMachine, found)
+          : afterWholeLog(groupMachine(Number(log), world.shards), found))
+    )
   }
 
   /** The backup of a cluster without shards, by this server. */
@@ -131,12 +136,15 @@ export class Backups {
         new Map([...world.logs.keys()].flatMap((log) => {
           const leader = log === omitted ? undefined : world.leaderOf(log)
           return leader === undefined ? [] : [[log, leader] as const]
-        }))),
+        }))
+      ),
       tell: (server, step, id, groups) =>
         Effect.catch(ask(server, (moments) => moments[step](id, groups)), Effect.succeed),
       fetch: (server, id, group) =>
-        Effect.flatMap(ask(server, ({ hand }) => Effect.sync(() => hand(id, group))), (taken) =>
-          taken === undefined ? Effect.fail(`${server} has lost the backup`) : Effect.succeed(taken))
+        Effect.flatMap(
+          ask(server, ({ hand }) => Effect.sync(() => hand(id, group))),
+          (taken) => taken === undefined ? Effect.fail(`${server} has lost the backup`) : Effect.succeed(taken)
+        )
     }
   }
 

@@ -55,7 +55,10 @@ export class Clients {
   }
 
   /** Connects a Redis client to one of these servers; `undefined` if that fails. */
-  withRedis<A>(use: (client: RedisClient) => Effect.Effect<A>, servers = this.#world.ids): Effect.Effect<A | undefined> {
+  withRedis<A>(
+    use: (client: RedisClient) => Effect.Effect<A>,
+    servers = this.#world.ids
+  ): Effect.Effect<A | undefined> {
     const world = this.#world
     return this.#process((number) =>
       Effect.flatMap(RedisClient.connect(world, this.#history, number, this.#chance.pick(servers)), use)
@@ -64,7 +67,8 @@ export class Clients {
 
   withLibrary<A>(use: (client: LibraryClient, kill: () => void) => Effect.Effect<A>): Effect.Effect<A> {
     return this.#process((number, kill) =>
-      Effect.flatMap(LibraryClient.start(this.#world, this.#history, number), (client) => use(client, kill)))
+      Effect.flatMap(LibraryClient.start(this.#world, this.#history, number), (client) => use(client, kill))
+    )
   }
 
   /** Keeps clients of each kind at work until the real time `end`. */
@@ -73,11 +77,17 @@ export class Clients {
     const library = this.withLibrary((client, kill) => this.#libraryWork(client, kill, end, vanishPercent))
     const chance = this.#chance
     const redisLocks = this.withRedis((client) =>
-      this.#repeat(() => this.#world.now < end && !client.isBroken, () =>
-        Effect.andThen(client.lock(lockName, chance.pick([30, 100, 400])), Effect.sleep(chance.between(50, 300)))))
+      this.#repeat(
+        () => this.#world.now < end && !client.isBroken,
+        () => Effect.andThen(client.lock(lockName, chance.pick([30, 100, 400])), Effect.sleep(chance.between(50, 300)))
+      )
+    )
     const libraryLocks = this.withLibrary((client) =>
-      this.#repeat(() => this.#world.now < end, () =>
-        Effect.andThen(client.lock(lockName, 300, chance.between(0, 80)), Effect.sleep(chance.between(50, 400)))))
+      this.#repeat(
+        () => this.#world.now < end,
+        () => Effect.andThen(client.lock(lockName, 300, chance.between(0, 80)), Effect.sleep(chance.between(50, 400)))
+      )
+    )
     return Effect.forEach(
       [redis, redis, redis, library, redisLocks, libraryLocks],
       (life) => this.#repeat(() => this.#world.now < end, () => life),
@@ -96,7 +106,8 @@ export class Clients {
     for (let n = 0; n < 8; n++) {
       const commands = [["MSET", ...keys.flatMap((key) => [key, this.#workload.value(key)])]]
       yield* this.withRedis((client) =>
-        this.#perhapsVanishing(client.perform({ commands }), 100, () => this.#world.happens("vanished.redis")))
+        this.#perhapsVanishing(client.perform({ commands }), 100, () => this.#world.happens("vanished.redis"))
+      )
       yield* Effect.sleep(vanishWithinMs)
       yield* this.each([["MGET", ...keys]])
     }
@@ -123,16 +134,20 @@ export class Clients {
   /** One client sends these commands, one after the other. */
   each(commands: ReadonlyArray<Words>): Effect.Effect<void> {
     return this.withRedis((client) =>
-      Effect.forEach(commands, (words) => client.perform({ commands: [words] }), { discard: true }))
+      Effect.forEach(commands, (words) => client.perform({ commands: [words] }), { discard: true })
+    )
   }
 
   /** One client of these servers reads every key. */
   readAllAt(servers: ReadonlyArray<ServerId>): Effect.Effect<void> {
     const keys = this.#workload.families.flatMap((family) => family.keys)
-    return this.withRedis((client) =>
-      Effect.forEach(keys, (key) => client.isBroken ? Effect.void : client.perform({ commands: [["GET", key]] }), {
-        discard: true
-      }), servers)
+    return this.withRedis(
+      (client) =>
+        Effect.forEach(keys, (key) => client.isBroken ? Effect.void : client.perform({ commands: [["GET", key]] }), {
+          discard: true
+        }),
+      servers
+    )
   }
 
   /** Writers that keep changing keys in all shards, until they are interrupted. */
@@ -140,8 +155,13 @@ export class Clients {
     let writes = 0
     const write = (client: RedisClient): Effect.Effect<Outcome> =>
       client.send([["SET", `steady ${writer} ${++writes % 8}`, `${writes}`.padEnd(100)]])
-    return Effect.forever(Effect.suspend(() => this.withRedis((client) =>
-      this.#repeat(() => !client.isBroken, () => Effect.andThen(write(client), Effect.sleep(20))))))
+    return Effect.forever(
+      Effect.suspend(() =>
+        this.withRedis((client) =>
+          this.#repeat(() => !client.isBroken, () => Effect.andThen(write(client), Effect.sleep(20)))
+        )
+      )
+    )
   }, { concurrency: "unbounded", discard: true })
 
   #repeat(goesOn: () => boolean, step: () => Effect.Effect<unknown>): Effect.Effect<void> {

@@ -26,7 +26,10 @@ export const stallDisk = Effect.fnUntraced(function*({ clients, workload, world 
       if ((yield* clients.withRedis((client) => client.perform({ commands }), others))?.type === "done") return
       yield* Effect.sleep(50)
     }
-    world.violate("StallIsSurvived", `no write of ${key} succeeds within ${failoverLimitMs} ms while the disk of ${id} hangs`)
+    world.violate(
+      "StallIsSurvived",
+      `no write of ${key} succeeds within ${failoverLimitMs} ms while the disk of ${id} hangs`
+    )
   })
   const { keys } = workload.newFamily("mixed", world.shards)
   const writeAll = Effect.forEach(keys, write, { concurrency: "unbounded", discard: true })
@@ -36,12 +39,16 @@ export const stallDisk = Effect.fnUntraced(function*({ clients, workload, world 
   yield* writeAll
   world.happens(role === "leader" && world.leaderOf(log) !== id ? "failoversFromStall" : "writesBesideStall")
 
-  yield* Effect.forEach(keys, (key) =>
-    clients.withRedis((client) =>
-      Effect.map(client.perform({ commands: [["GET", key]] }), () => {
-        if (!client.isBroken) return world.happens("repliesDuringStall")
-        world.violate("StallIsSurvived", `${id} does not reply to GET ${key} while its disk hangs`)
-      }), [id]), { concurrency: "unbounded", discard: true })
+  yield* Effect.forEach(
+    keys,
+    (key) =>
+      clients.withRedis((client) =>
+        Effect.map(client.perform({ commands: [["GET", key]] }), () => {
+          if (!client.isBroken) return world.happens("repliesDuringStall")
+          world.violate("StallIsSurvived", `${id} does not reply to GET ${key} while its disk hangs`)
+        }), [id]),
+    { concurrency: "unbounded", discard: true }
+  )
   world.tell(id, "its fsyncs return")
   world.stalled.delete(id)
 })

@@ -60,11 +60,16 @@ const happen = Effect.fnUntraced(function*(stage: Stage, event: Event): Effect.f
       return delays.ofAll(from, world.now + recoveryMs)
     }
     case "move":
-      return yield* reconfigure(world, ({ groups, holder }) =>
-        groups.length === 2 ? { type: "move", shard: event.shard, group: 3 - holder[event.shard - 1]! } : undefined)
+      return yield* reconfigure(
+        world,
+        ({ groups, holder }) =>
+          groups.length === 2 ? { type: "move", shard: event.shard, group: 3 - holder[event.shard - 1]! } : undefined
+      )
     case "turn":
-      return yield* reconfigure(world, (config) =>
-        leave(event.group)(config) ?? { type: "join", groups: [3 - config.groups[0]!] })
+      return yield* reconfigure(
+        world,
+        (config) => leave(event.group)(config) ?? { type: "join", groups: [3 - config.groups[0]!] }
+      )
     case "drain":
       return yield* drain(stage)
     case "evacuate":

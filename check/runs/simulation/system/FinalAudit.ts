@@ -33,23 +33,31 @@ const forAllFamilies = (stage: Stage, taskFor: (keys: ReadonlyArray<string>) => 
 
 /** With no writer left, keys can only expire: DBSIZE lies between the listing before it and the one after it. */
 const compareSize = (stage: Stage): Effect.Effect<void> =>
-  insist(stage, "KEYS or DBSIZE", Effect.fnUntraced(function*(client) {
-    const before = yield* client.listKeys([])
-    const size = yield* client.send([["DBSIZE"]])
-    const after = yield* client.listKeys([])
-    if (before === undefined || after === undefined || size.type !== "done") return { type: "unknown" }
-    stage.world.happens("done.DBSIZE")
-    if (Number(size.output) > before.length || Number(size.output) < after.length) {
-      const listings = `${before.length} and ${after.length}`
-      stage.world.violate("SizeFits", `DBSIZE is ${size.output} between listings of ${listings} keys`)
-    }
-    return size
-  }))
+  insist(
+    stage,
+    "KEYS or DBSIZE",
+    Effect.fnUntraced(function*(client) {
+      const before = yield* client.listKeys([])
+      const size = yield* client.send([["DBSIZE"]])
+      const after = yield* client.listKeys([])
+      if (before === undefined || after === undefined || size.type !== "done") return { type: "unknown" }
+      stage.world.happens("done.DBSIZE")
+      if (Number(size.output) > before.length || Number(size.output) < after.length) {
+        const listings = `${before.length} and ${after.length}`
+        stage.world.violate("SizeFits", `DBSIZE is ${size.output} between listings of ${listings} keys`)
+      }
+      return size
+    })
+  )
 
 const awaitNoneHeld = Effect.fnUntraced(function*({ world }: Stage) {
   const held = (): ReadonlyArray<string> =>
-    [...world.served.values()].flatMap(({ content }) =>
-      [...heldKeys(content), ...Table.keys(content.ledger?.records ?? Table.empty).map((id) => `the record of ${id}`)])
+    [...world.served.values()].flatMap((
+      { content }
+    ) => [
+      ...heldKeys(content),
+      ...Table.keys(content.ledger?.records ?? Table.empty).map((id) => `the record of ${id}`)
+    ])
   for (const end = world.now + recoveryLimitMs; held().length > 0 && world.now < end;) yield* Effect.sleep(50)
   if (held().length > 0) world.violate("NoIntentStays", `transactions still hold ${held().join(", ")}`)
 })

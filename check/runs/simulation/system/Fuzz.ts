@@ -79,7 +79,8 @@ export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuz
   }
   let firstUndecided: RuntimeFuzzFailure | undefined
   const undecided = (): RuntimeFuzzFailure | undefined =>
-    firstUndecided && { ...firstUndecided, detail: `${firstUndecided.detail} in ${richness["undecidedRuns"]} of ${runs} runs` }
+    firstUndecided
+    && { ...firstUndecided, detail: `${firstUndecided.detail} in ${richness["undecidedRuns"]} of ${runs} runs` }
   while (runs < options.runs) {
     await yieldToEventLoop()
     if (signal?.aborted === true) return result(undecided())
@@ -98,9 +99,11 @@ export const fuzzSystem = async (options: SystemFuzzOptions): Promise<RuntimeFuz
     }
     const path = options.shrink === false ? [run] as const : await shrink(options, run, ran.violation)
     const again = runAt(options, path)
-    return result(again.violation === undefined
-      ? { ...ran.violation, seed, isReproducible: false, story: "" }
-      : failureAt(options, path, again))
+    return result(
+      again.violation === undefined
+        ? { ...ran.violation, seed, isReproducible: false, story: "" }
+        : failureAt(options, path, again)
+    )
   }
   const missed = profile === undefined && runs >= leastRuns && servers >= 3 ? missedGates(richness) : []
   if (missed.length === 0) return result(undecided())

@@ -46,7 +46,11 @@ const probeSizes = Effect.fnUntraced(function*(probe: Probe) {
   const [long, full] = ["probe ".padEnd(limits.key, "k"), filled(limits.value)]
   yield* expectEdge(probe, "key", ["SET", long, "v"], ["SET", `${long}k`, "v"])
   yield* expectEdge(probe, "value", ["SET", large, full], ["SET", large, `${full}x`])
-  yield* expectEdge(probe, "ttl", ["SET", lasting, "v", "PX", `${maxRedisTtlMs}`], ["PEXPIRE", lasting, `${maxRedisTtlMs + 1}`])
+  yield* expectEdge(probe, "ttl", ["SET", lasting, "v", "PX", `${maxRedisTtlMs}`], [
+    "PEXPIRE",
+    lasting,
+    `${maxRedisTtlMs + 1}`
+  ])
   yield* send(probe, ["SET", growing, full.slice(1)])
   yield* expectEdge(probe, "append", ["APPEND", growing, "x"], ["APPEND", growing, "x"])
   if (yield* clients.withLibrary((library) => library.append(growing, "x"))) {
@@ -68,7 +72,8 @@ const probeEntry = Effect.fnUntraced(function*(probe: Probe, keys: ReadonlyArray
   for (let bytes = limits.value; refused - accepted > 4; bytes = (accepted + refused) >> 1) {
     for (const key of keys) yield* send(probe, ["SET", key, filled(bytes)])
     const { type } = yield* send(probe, ["MULTI"], ...keys.map((key) => ["DEL", key]), ["EXEC"])
-    if (type === "unknown") return world.violate("LimitsHold", `DEL of ${keys.length} values of ${bytes} bytes has no outcome`)
+    if (type === "unknown")
+      return world.violate("LimitsHold", `DEL of ${keys.length} values of ${bytes} bytes has no outcome`)
     for (const key of keys) kept.set(key, type === "done" ? null : filled(bytes))
     if (type === "done") accepted = bytes
     else refused = bytes
@@ -90,25 +95,28 @@ const probeDurations = Effect.fnUntraced(function*(probe: Probe, ms: number) {
 
   const [lasting, until, prepared] = workload.probeKeys(`for ${ms}`, 3, 1) as [string, string, string]
   const shard = shardOf(lasting, world.shards)
-  yield* clients.withRedis(Effect.fnUntraced(function*(client) {
-    const ask = (...words: ReadonlyArray<string | number>) => client.send([words.map(String)], "ERR", "NOTLEADER")
-    const opened = yield* ask("LOCKSTEP.OPEN", ms, ...world.sharing === undefined ? [] : [shard])
-    if (opened.type !== "done") return
-    const session = opened.output as number
-    for (const [seq, key, clause] of [[1, lasting, "last"], [2, until, "until"]] as const) {
-      const outcome = yield* ask("LOCKSTEP.DO", session, seq, seq, "swap", "put", key, "v", clause, key, ms)
-      const isSwapped = outcome.type === "done" && outcome.output === 1
-      kept.set(key, isSwapped ? "v" : null)
-      if (isSwapped) world.happens("endlessTtls")
-    }
-    if (world.sharing === undefined) return
-    const id = transactionId(shard, { session, seq: 3 })
-    const step = (...words: ReadonlyArray<string | number>) => ask("LOCKSTEP.TXN", shard, ...words)
-    const vote = yield* step("prepare", id, session, 3, ms, "put", prepared, "v", "last", prepared, ms)
-    if (vote.type !== "done" || vote.output !== "yes") return
-    if ((yield* step("commit", id)).type === "done") kept.set(prepared, "v")
-    world.happens("endlessIntents")
-  }), leaderOf(world, shard))
+  yield* clients.withRedis(
+    Effect.fnUntraced(function*(client) {
+      const ask = (...words: ReadonlyArray<string | number>) => client.send([words.map(String)], "ERR", "NOTLEADER")
+      const opened = yield* ask("LOCKSTEP.OPEN", ms, ...world.sharing === undefined ? [] : [shard])
+      if (opened.type !== "done") return
+      const session = opened.output as number
+      for (const [seq, key, clause] of [[1, lasting, "last"], [2, until, "until"]] as const) {
+        const outcome = yield* ask("LOCKSTEP.DO", session, seq, seq, "swap", "put", key, "v", clause, key, ms)
+        const isSwapped = outcome.type === "done" && outcome.output === 1
+        kept.set(key, isSwapped ? "v" : null)
+        if (isSwapped) world.happens("endlessTtls")
+      }
+      if (world.sharing === undefined) return
+      const id = transactionId(shard, { session, seq: 3 })
+      const step = (...words: ReadonlyArray<string | number>) => ask("LOCKSTEP.TXN", shard, ...words)
+      const vote = yield* step("prepare", id, session, 3, ms, "put", prepared, "v", "last", prepared, ms)
+      if (vote.type !== "done" || vote.output !== "yes") return
+      if ((yield* step("commit", id)).type === "done") kept.set(prepared, "v")
+      world.happens("endlessIntents")
+    }),
+    leaderOf(world, shard)
+  )
 })
 
 /** Sends the requests, lets `between` happen, and reads back what was accepted. */
@@ -124,10 +132,19 @@ export const probeLimits = Effect.fnUntraced(function*(stage: Stage, between: Ef
   yield* run(probeSizes)
   yield* between
   for (const [key, value] of kept) {
-    yield* insist(stage, `GET ${key}`, (client) => Effect.tap(client.send([["GET", key]]), (outcome) => Effect.sync(() => {
-      if (outcome.type !== "done" || outcome.output === value) return
-      world.violate("LimitsHold", `${key} has ${JSON.stringify(outcome.output).slice(0, 40)} after it was accepted otherwise`)
-    })))
+    yield* insist(
+      stage,
+      `GET ${key}`,
+      (client) =>
+        Effect.tap(client.send([["GET", key]]), (outcome) =>
+          Effect.sync(() => {
+            if (outcome.type !== "done" || outcome.output === value) return
+            world.violate(
+              "LimitsHold",
+              `${key} has ${JSON.stringify(outcome.output).slice(0, 40)} after it was accepted otherwise`
+            )
+          }))
+    )
   }
   world.happens("limitsReadBack")
 })

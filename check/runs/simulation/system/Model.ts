@@ -73,8 +73,11 @@ const execute = (
   const [key, argument, ...options] = words as [string, string, ...Array<string>]
   const cell = cells[key]
   const valueOf = (other: string): string | null => cells[other]?.value ?? null
-  const expiryIn = (ttlMs: number): NonNullable<Cell["expiry"]> =>
-    ({ ttlMs, earliest: from + ttlMs / (1 + drift) - roundingMs, latest: deadline(key, to, ttlMs) })
+  const expiryIn = (ttlMs: number): NonNullable<Cell["expiry"]> => ({
+    ttlMs,
+    earliest: from + ttlMs / (1 + drift) - roundingMs,
+    latest: deadline(key, to, ttlMs)
+  })
   const pairs = (list: Words): Array<readonly [string, string]> =>
     list.flatMap((word, n) => n % 2 === 0 ? [[word, list[n + 1]!] as const] : [])
   switch (name) {

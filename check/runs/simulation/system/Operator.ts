@@ -58,7 +58,8 @@ export const settle = Effect.fnUntraced(function*({ world }: Stage, limitMs: num
     const states = world.groups
     return config !== undefined && [1, 2].every((g) => {
       const state = states.get(g)
-      return state !== undefined && state.config.num >= config.num && state.leaving.length + awaited(state, g).length === 0
+      return state !== undefined && state.config.num >= config.num
+        && state.leaving.length + awaited(state, g).length === 0
     })
   }
   while (!isSettled() && world.now < end) yield* Effect.sleep(25)
@@ -110,8 +111,11 @@ const join = (group: number) => ({ groups }: Config): Wish | undefined =>
   groups.includes(group) ? undefined : { type: "join", groups: [group] }
 
 export const evacuate = (stage: Stage): Effect.Effect<void> =>
-  Effect.forEach([leave(1), join(1), leave(2)], (wishFor) =>
-    Effect.andThen(reconfigure(stage.world, wishFor, migrationLimitMs), settle(stage, migrationLimitMs)), { discard: true })
+  Effect.forEach(
+    [leave(1), join(1), leave(2)],
+    (wishFor) => Effect.andThen(reconfigure(stage.world, wishFor, migrationLimitMs), settle(stage, migrationLimitMs)),
+    { discard: true }
+  )
 
 /**
  * Group 2 leaves and stops. New servers with empty disks start under its number, and the group joins. It must serve
@@ -154,9 +158,13 @@ const addServer = Effect.fnUntraced(function*(world: SystemWorld, log: string, i
 
 /** Each log grows to all of its servers. Its first server then loses power, and an added one must take over. */
 export const grow = (world: SystemWorld): Effect.Effect<void> =>
-  Effect.forEach(world.logs, Effect.fnUntraced(function*([log, members]) {
-    for (const id of members) yield* addServer(world, log, id)
-  }), { concurrency: "unbounded", discard: true }).pipe(Effect.andThen(Effect.gen(function*() {
+  Effect.forEach(
+    world.logs,
+    Effect.fnUntraced(function*([log, members]) {
+      for (const id of members) yield* addServer(world, log, id)
+    }),
+    { concurrency: "unbounded", discard: true }
+  ).pipe(Effect.andThen(Effect.gen(function*() {
     const [log, members] = world.chance.pick([...world.logs])
     if (members.length < 3) return
     const founder = world.founders.get(log)![0]!

@@ -10,48 +10,50 @@ import type { Chance } from "../rules/Chance.ts"
 import type { Moment } from "./Salvage.ts"
 
 /** `at`: milliseconds from the moment at which the cluster first serves all shards. */
-export type Event = { readonly at: number } & (
-  /** Clients of all kinds work for a while, and vanish in so many of 100 requests. */
-  | { readonly type: "work"; readonly forMs: number; readonly vanishPercent: number }
-  | { readonly type: "workAlone" }
-  /** A client gives a new key in each shard this TTL; a client reads all such keys. */
-  | { readonly type: "setTtls"; readonly ttlMs: number }
-  | { readonly type: "readTtls" }
-  | { readonly type: "fault"; readonly fault: Fault }
-  /** Servers, by their places, lose power and start again. */
-  | { readonly type: "restart"; readonly servers: ReadonlyArray<number>; readonly downMs: number }
-  /** The server takes over the leadership of all its groups. */
-  | { readonly type: "lead"; readonly server: number }
-  /** The shard moves to the other group; the group leaves, or joins again. */
-  | { readonly type: "move"; readonly shard: Shard }
-  | { readonly type: "turn"; readonly group: GroupId }
-  /** Group 1 leaves under steady writes, which must take no longer than `migrationLimitMs`. */
-  | { readonly type: "drain" }
-  /** Group 1 leaves and joins again, and then group 2 leaves: every shard migrates. */
-  | { readonly type: "evacuate" }
-  /** Group 2 leaves and stops; then a backup must succeed. */
-  | { readonly type: "retire" }
-  /** `isFileStale`: the first attempt is made with a cluster file that lacks group 2. */
-  | { readonly type: "backup"; readonly isFileStale: boolean }
-  | { readonly type: "restore" }
-  /** Right after a write, all servers but a follower are lost. Its backup is restored. */
-  | { readonly type: "disaster" }
-  | { readonly type: "convert" }
-  /** Each log grows from its first server to all of them. */
-  | { readonly type: "grow" }
-  /** Group 2 leaves, stops, starts again with empty disks, and is asked to join. */
-  | { readonly type: "recreate" }
-  /** The fsyncs of a server in this role hang for many election timeouts. */
-  | { readonly type: "stall"; readonly role: "leader" | "follower" }
-  /** All servers lose power. A backup is made from the disks of a majority of each log, and restored. */
-  | { readonly type: "salvage"; readonly during: Moment }
-  /** One client fills and frees the quota, while others change keys and keep their TTLs. */
-  | { readonly type: "raceQuota"; readonly forMs: number; readonly quotaBytes: number }
-  /** A client sends sizes and numbers at the limits. What was accepted must survive the events `between`. */
-  | { readonly type: "probeLimits"; readonly between: ReadonlyArray<Event> }
-  /** Every server takes its snapshots, loses power, and starts from them. */
-  | { readonly type: "reload" }
-)
+export type Event =
+  & { readonly at: number }
+  & (
+    /** Clients of all kinds work for a while, and vanish in so many of 100 requests. */
+    | { readonly type: "work"; readonly forMs: number; readonly vanishPercent: number }
+    | { readonly type: "workAlone" }
+    /** A client gives a new key in each shard this TTL; a client reads all such keys. */
+    | { readonly type: "setTtls"; readonly ttlMs: number }
+    | { readonly type: "readTtls" }
+    | { readonly type: "fault"; readonly fault: Fault }
+    /** Servers, by their places, lose power and start again. */
+    | { readonly type: "restart"; readonly servers: ReadonlyArray<number>; readonly downMs: number }
+    /** The server takes over the leadership of all its groups. */
+    | { readonly type: "lead"; readonly server: number }
+    /** The shard moves to the other group; the group leaves, or joins again. */
+    | { readonly type: "move"; readonly shard: Shard }
+    | { readonly type: "turn"; readonly group: GroupId }
+    /** Group 1 leaves under steady writes, which must take no longer than `migrationLimitMs`. */
+    | { readonly type: "drain" }
+    /** Group 1 leaves and joins again, and then group 2 leaves: every shard migrates. */
+    | { readonly type: "evacuate" }
+    /** Group 2 leaves and stops; then a backup must succeed. */
+    | { readonly type: "retire" }
+    /** `isFileStale`: the first attempt is made with a cluster file that lacks group 2. */
+    | { readonly type: "backup"; readonly isFileStale: boolean }
+    | { readonly type: "restore" }
+    /** Right after a write, all servers but a follower are lost. Its backup is restored. */
+    | { readonly type: "disaster" }
+    | { readonly type: "convert" }
+    /** Each log grows from its first server to all of them. */
+    | { readonly type: "grow" }
+    /** Group 2 leaves, stops, starts again with empty disks, and is asked to join. */
+    | { readonly type: "recreate" }
+    /** The fsyncs of a server in this role hang for many election timeouts. */
+    | { readonly type: "stall"; readonly role: "leader" | "follower" }
+    /** All servers lose power. A backup is made from the disks of a majority of each log, and restored. */
+    | { readonly type: "salvage"; readonly during: Moment }
+    /** One client fills and frees the quota, while others change keys and keep their TTLs. */
+    | { readonly type: "raceQuota"; readonly forMs: number; readonly quotaBytes: number }
+    /** A client sends sizes and numbers at the limits. What was accepted must survive the events `between`. */
+    | { readonly type: "probeLimits"; readonly between: ReadonlyArray<Event> }
+    /** Every server takes its snapshots, loses power, and starts from them. */
+    | { readonly type: "reload" }
+  )
 
 export interface SystemPlan {
   readonly profile: Profile
@@ -101,14 +103,34 @@ const migration = (chance: Chance, { shards }: Base) => (at: number): Event =>
     ? { at, type: "move", shard: 1 + chance.below(shards) }
     : { at, type: "turn", group: 1 + chance.below(2) }
 
-const faultTypes: ReadonlyArray<FaultType> =
-  ["crash", "crash", "crash", "stop", "pause", "divide", "divide", "disk", "snapshot", "transfer", "transfer"]
+const faultTypes: ReadonlyArray<FaultType> = [
+  "crash",
+  "crash",
+  "crash",
+  "stop",
+  "pause",
+  "divide",
+  "divide",
+  "disk",
+  "snapshot",
+  "transfer",
+  "transfer"
+]
 
-const fault = (chance: Chance, base: Base) => (at: number): Event =>
-  ({ at, type: "fault", fault: faultOf(chance.pick(faultTypes), 0, machinesOf(base), chance) })
+const fault = (chance: Chance, base: Base) => (at: number): Event => ({
+  at,
+  type: "fault",
+  fault: faultOf(chance.pick(faultTypes), 0, machinesOf(base), chance)
+})
 
-const crashOfLeader = (chance: Chance): Fault =>
-  ({ type: "crash", at: 0, lasts: chance.below(500), whom: "leader", kind: "power", moment: "now" })
+const crashOfLeader = (chance: Chance): Fault => ({
+  type: "crash",
+  at: 0,
+  lasts: chance.below(500),
+  whom: "leader",
+  kind: "power",
+  moment: "now"
+})
 
 /** An operator sets a server's wall clock, which no TTL and no timeout may depend on. Only a restore reads it. */
 const wallClockJump = (chance: Chance, base: Base) => (at: number): Event => {
@@ -255,7 +277,11 @@ const variations = {
 
   stall: (chance, _, round) => ({
     ...round % 3 === 2 ? { shards: 0 } : {},
-    events: [work(0, 1500), { at: 200 + chance.below(300), type: "stall", role: round % 3 === 1 ? "follower" : "leader" }]
+    events: [work(0, 1500), {
+      at: 200 + chance.below(300),
+      type: "stall",
+      role: round % 3 === 1 ? "follower" : "leader"
+    }]
   }),
 
   /** The cluster is rebuilt from its disks. */
@@ -281,7 +307,10 @@ const variations = {
       backup(0),
       { at: 0, type: "restore" }
     ]
-    return { ...isSharded ? { isConverted: round % 3 === 0 } : { shards: 0 }, events: [{ at: 0, type: "probeLimits", between }] }
+    return {
+      ...isSharded ? { isConverted: round % 3 === 0 } : { shards: 0 },
+      events: [{ at: 0, type: "probeLimits", between }]
+    }
   }
 } satisfies Record<string, (chance: Chance, base: Base, round: number) => Variation>
 

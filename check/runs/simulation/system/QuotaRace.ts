@@ -7,19 +7,24 @@ import type { Stage } from "./Stage.ts"
 /** No key expires during the race. */
 const ttlMs = 60_000
 
-export const raceQuota = ({ clients, workload, world }: Stage, end: number, quotaBytes: number): Effect.Effect<void> => {
+export const raceQuota = (
+  { clients, workload, world }: Stage,
+  end: number,
+  quotaBytes: number
+): Effect.Effect<void> => {
   const { chance } = world
   const goesOn = (client: RedisClient): boolean => world.now < end && !client.isBroken
 
   /** One value fills the quota of its group. */
-  const fill = (key: string) => Effect.fnUntraced(function*(client: RedisClient) {
-    while (goesOn(client)) {
-      yield* client.send([["SET", key, "x".repeat(quotaBytes)]])
-      yield* Effect.sleep(chance.between(0, 6))
-      yield* client.send([["DEL", key]])
-      yield* Effect.sleep(chance.between(0, 6))
-    }
-  })
+  const fill = (key: string) =>
+    Effect.fnUntraced(function*(client: RedisClient) {
+      while (goesOn(client)) {
+        yield* client.send([["SET", key, "x".repeat(quotaBytes)]])
+        yield* Effect.sleep(chance.between(0, 6))
+        yield* client.send([["DEL", key]])
+        yield* Effect.sleep(chance.between(0, 6))
+      }
+    })
 
   const keepTtls = Effect.fnUntraced(function*(client: RedisClient) {
     const perform = (words: Words) => client.perform({ commands: [words] })

@@ -29,15 +29,18 @@ const reach = Effect.fnUntraced(function*({ clients, workload, world }: Stage, m
     yield* world.until(() => (world.leaderOf(log) ?? isolated) !== isolated || world.now > end)
     const key = workload.newFamily("mixed", world.shards).keys.find((one) => shardOf(one, world.shards) === 1)!
     const commands = [["SET", key, workload.value(key)]]
-    const outcome = yield* clients.withRedis((client) => client.perform({ commands }), [world.leaderOf(log) ?? isolated])
+    const outcome = yield* clients.withRedis((client) => client.perform({ commands }), [
+      world.leaderOf(log) ?? isolated
+    ])
     const [longest] = world.statusesOf(log).toSorted((a, b) => b.lastIndex - a.lastIndex)
     return outcome?.type === "done" && longest?.id === isolated
   }
   yield* Effect.sleep(world.chance.between(100, 500))
   if (moment === "migration") yield* Effect.forkChild(reconfigure(world, leave(1 + world.chance.below(2)), waitLimitMs))
-  const hasCome = (): boolean => moment === "migration"
-    ? world.served.size < world.shards
-    : [...world.served.values()].some(({ content }) => heldKeys(content).length > 0)
+  const hasCome = (): boolean =>
+    moment === "migration"
+      ? world.served.size < world.shards
+      : [...world.served.values()].some(({ content }) => heldKeys(content).length > 0)
   while (!hasCome() && world.now < end) yield* Effect.sleep(1)
   return hasCome()
 })
@@ -49,7 +52,8 @@ export const salvageDisks = Effect.fnUntraced(function*(stage: Stage, moment: Mo
   const isolated = (moment === "failover" ? world.leaderOf(world.logOf(1)) : undefined) ?? world.chance.pick(members)
   if (members.length >= 3) world.disconnect(isolated)
   // What `reach` has started ends with its fiber.
-  if (yield* Effect.flatMap(Effect.forkChild(reach(stage, moment, isolated)), Fiber.join)) world.happens(`salvages.${moment}`)
+  if (yield* Effect.flatMap(Effect.forkChild(reach(stage, moment, isolated)), Fiber.join))
+    world.happens(`salvages.${moment}`)
   yield* backups.takeFromDisks(isolated)
   world.connect(isolated)
   // The model must see the restore after the backup, not at the same moment.

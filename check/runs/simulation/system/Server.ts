@@ -94,37 +94,44 @@ const clientPort = ({ configuration: { servers: ids }, id }: Surroundings) => {
 }
 
 const openLog = ({ disk, happens }: Surroundings, log: string) =>
-  Effect.map(fileLog(disk(log), segmentBytes), (storage) => Storage.of({
-    ...storage,
-    load: Effect.tap(storage.load, (found) => Effect.sync(() => {
-      if ((found?.snapshot?.data.length ?? 0) > 0) happens("snapshotsLoaded")
+  Effect.map(fileLog(disk(log), segmentBytes), (storage) =>
+    Storage.of({
+      ...storage,
+      load: Effect.tap(storage.load, (found) =>
+        Effect.sync(() => {
+          if ((found?.snapshot?.data.length ?? 0) > 0) happens("snapshotsLoaded")
+        }))
     }))
-  }))
 
 export const startUnsharded = Effect.fnUntraced(function*(
   surroundings: Surroundings
 ): Effect.fn.Return<Server, StorageError, Scope.Scope> {
   const { configuration, founders, id, mail, peers, watch } = surroundings
   const first = founders.get(defaultGroup)!
-  const replica = yield* serveGroup(mapMachine, id, { ...configuration, servers: first.includes(id) ? first : [] }).pipe(
-    Effect.provideServiceEffect(Storage, openLog(surroundings, defaultGroup)),
-    Effect.provideService(SharedTransport, { of: (log) => Effect.sync(() => ({ ...peers(log), mail })) })
-  )
+  const replica = yield* serveGroup(mapMachine, id, { ...configuration, servers: first.includes(id) ? first : [] })
+    .pipe(
+      Effect.provideServiceEffect(Storage, openLog(surroundings, defaultGroup)),
+      Effect.provideService(SharedTransport, { of: (log) => Effect.sync(() => ({ ...peers(log), mail })) })
+    )
   const watched = Replica.of({
     ...replica,
     ask: (request, patience) => Effect.map(replica.ask(request, patience), (answer) => watch(answer))
   })
-  yield* Effect.orDie(Layer.build(clientPort(surroundings).pipe(
-    Layer.provide(MapFront.layerFront),
-    Layer.provide(Layer.succeed(Replica, watched))
-  )))
+  yield* Effect.orDie(Layer.build(
+    clientPort(surroundings).pipe(
+      Layer.provide(MapFront.layerFront),
+      Layer.provide(Layer.succeed(Replica, watched))
+    )
+  ))
   return {
     replicaOf: () => replica,
     failed: replica.failed,
     unsharded: {
       glance: (see) => replica.glance("stale", (kv, index) => [kv, index] as const, (seen) => seen && see(...seen)),
-      backup: Effect.map(backupState(replica), ({ index, state, term }) =>
-        ({ index: Math.max(index, 1), term, pieces: piecesOf(mapMachine, state) }))
+      backup: Effect.map(
+        backupState(replica),
+        ({ index, state, term }) => ({ index: Math.max(index, 1), term, pieces: piecesOf(mapMachine, state) })
+      )
     }
   }
 })

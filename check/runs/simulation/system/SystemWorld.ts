@@ -78,7 +78,9 @@ export class SystemWorld extends Machines<Program> {
       : new Map([...sharing.groups].map(([g, ids]) => [`${g}`, ids])).set(controllerName, sharing.controller)
     // Group 2 has the last server to itself.
     const alone = (log: string, ids: ReadonlyArray<ServerId>) => log === "2" ? ids.slice(-1) : ids.slice(0, 1)
-    this.founders = new Map([...this.logs].map(([log, ids]) => [log, options.startsAlone === true ? alone(log, ids) : ids]))
+    this.founders = new Map(
+      [...this.logs].map(([log, ids]) => [log, options.startsAlone === true ? alone(log, ids) : ids])
+    )
     const happens = (what: string): void => this.happens(what)
     this.sockets = new Sockets({ simulator, network, chance: this.chance.branch(), happens })
   }
@@ -141,7 +143,8 @@ export class SystemWorld extends Machines<Program> {
     return new Map([...this.groups].flatMap(([group, state]) =>
       Table.entries(state.shards)
         .filter(([shard]) => serves(state, group, shard))
-        .map(([shard, content]) => [shard, { group, content }] as const)))
+        .map(([shard, content]) => [shard, { group, content }] as const)
+    ))
   }
 
   /** All servers lose power; their data is about to be replaced. */
@@ -218,7 +221,8 @@ export class SystemWorld extends Machines<Program> {
 
   /** FramesFit: the real transport drops a frame above the limit, and its sender retries for ever. */
   #checkFrame(source: ServerId, what: string, bytes: number): void {
-    if (bytes > limits.frame) this.violate("FramesFit", `${source} sends ${what} of ${bytes} bytes; a frame has ${limits.frame}`)
+    if (bytes > limits.frame)
+      this.violate("FramesFit", `${source} sends ${what} of ${bytes} bytes; a frame has ${limits.frame}`)
     else if (bytes > 0.9 * limits.frame) this.happens("framesNearLimit")
   }
 

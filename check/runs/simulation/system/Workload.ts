@@ -29,8 +29,13 @@ export interface Task {
 }
 
 const kinds: ReadonlyArray<Kind> = ["mixed", "twins", "expiring", "scripts", "mixed", "twins", "expiring", "numbers"]
-const requestsPerFamily: Readonly<Record<Kind, number>> =
-  { mixed: 24, twins: 20, expiring: 24, scripts: 16, numbers: 10 }
+const requestsPerFamily: Readonly<Record<Kind, number>> = {
+  mixed: 24,
+  twins: 20,
+  expiring: 24,
+  scripts: 16,
+  numbers: 10
+}
 
 export class Workload {
   readonly families: Array<Family> = []

@@ -63,13 +63,15 @@ export class AdapterProcess {
       // A child that has left the group may hold the pipes open.
       setTimeout(() => [child.stdout, child.stderr].forEach((pipe) => pipe?.destroy()), graceMs).unref()
     })
-    this.#closed = new Promise((resolve) => child.on("close", async (code, killer) => {
-      await this.#pipe?.drain()
-      this.#fail("died", `the adapter ${killer === null ? `exited with code ${code}` : `was ended by ${killer}`}`)
-      process.off("exit", this.#kill)
-      signal?.removeEventListener("abort", this.#abort)
-      resolve(this.#pipe?.close())
-    }))
+    this.#closed = new Promise((resolve) =>
+      child.on("close", async (code, killer) => {
+        await this.#pipe?.drain()
+        this.#fail("died", `the adapter ${killer === null ? `exited with code ${code}` : `was ended by ${killer}`}`)
+        process.off("exit", this.#kill)
+        signal?.removeEventListener("abort", this.#abort)
+        resolve(this.#pipe?.close())
+      })
+    )
     process.on("exit", this.#kill)
     signal?.addEventListener("abort", this.#abort)
   }

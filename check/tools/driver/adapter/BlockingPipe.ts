@@ -49,11 +49,13 @@ export class BlockingPipe {
     this.writing = openSync(path, constants.O_WRONLY)
     this.#waking = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK)
     this.#thread = new Worker(waker, { eval: true, execArgv: [], workerData: this.#waking })
-    this.#ready = new Promise((resolve) => this.#thread.once("message", () => {
-      this.#isReady = true
-      this.#thread.unref()
-      resolve()
-    }))
+    this.#ready = new Promise((resolve) =>
+      this.#thread.once("message", () => {
+        this.#isReady = true
+        this.#thread.unref()
+        resolve()
+      })
+    )
   }
 
   /** Hands over what arrives, as long as `wants` more. */

@@ -123,8 +123,8 @@ export const parseTraits = (reply: unknown): Traits => {
     electionTimeoutMs: whole("traits.electionTimeoutMs", it["electionTimeoutMs"], 1),
     heartbeatMs: whole("traits.heartbeatMs", it["heartbeatMs"], 1),
     stickyMs: whole("traits.stickyMs", it["stickyMs"] ?? 0),
-    transport: transports.find((name) => name === it["transport"]) ??
-      wrong("traits.transport", `one of ${transports.join(", ")}`, it["transport"]),
+    transport: transports.find((name) => name === it["transport"])
+      ?? wrong("traits.transport", `one of ${transports.join(", ")}`, it["transport"]),
     restart: flag("traits.restart", it["restart"] ?? false),
     compact: flag("traits.compact", it["compact"] ?? false),
     deterministic: flag("traits.deterministic", it["deterministic"] ?? true),

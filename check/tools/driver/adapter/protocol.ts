@@ -91,8 +91,9 @@ export interface Reply {
 }
 
 /** The index and term of a server's last entry. */
-export const lastOf = ({ log, snapshot }: State): readonly [index: number, term: number] =>
-  [snapshot[0] + log.length, log.at(-1)?.[0] ?? snapshot[1]]
+export const lastOf = (
+  { log, snapshot }: State
+): readonly [index: number, term: number] => [snapshot[0] + log.length, log.at(-1)?.[0] ?? snapshot[1]]
 
 /** A server's entry at an index, unless its snapshot covers the index or its log ends before it. */
 export const entryAt = ({ log, snapshot }: State, index: number): Entry | undefined =>

@@ -11,8 +11,10 @@ const attemptsWithThreads = 20
 
 /** Leaves out the ids of messages, which an adapter may choose freely. */
 const essenceOf = (exchange: Exchange | undefined): string =>
-  JSON.stringify(exchange && [exchange.step, exchange.outcome], (key, value) =>
-    key === "id" || key === "replyTo" ? undefined : value)
+  JSON.stringify(
+    exchange && [exchange.step, exchange.outcome],
+    (key, value) => key === "id" || key === "replyTo" ? undefined : value
+  )
 
 const firstDifference = (one: ReadonlyArray<Exchange>, other: ReadonlyArray<Exchange>): number | undefined => {
   const at = (one.length > other.length ? one : other).findIndex((_, at) => essenceOf(one[at]) !== essenceOf(other[at]))

@@ -13,10 +13,12 @@ export interface MessageName {
   readonly position: number
 }
 
-export type Action = { readonly label: number } & (
-  | Exclude<Step, { readonly op: "deliver" | "lose" }>
-  | { readonly op: "deliver" | "lose"; readonly message: MessageName; readonly keep?: boolean }
-)
+export type Action =
+  & { readonly label: number }
+  & (
+    | Exclude<Step, { readonly op: "deliver" | "lose" }>
+    | { readonly op: "deliver" | "lose"; readonly message: MessageName; readonly keep?: boolean }
+  )
 
 /** The names of a run's messages, by id. */
 class Names extends Map<number, MessageName> {
@@ -73,8 +75,8 @@ export const perform = async (run: Run, actions: ReadonlyArray<Action>): Promise
       const link = run.inFlight.filter(({ from, to }) => from === name.from && to === name.to)
       const similar = link.filter(({ text }) => kindOf(text) === kindOf(name.text))
       const spare = similar.filter(({ id }) => !wanted.has(keyOf(names.get(id)!)))
-      const message = similar.find(({ id }) => keyOf(names.get(id)!) === keyOf(name)) ??
-        spare.find(({ text }) => text === name.text) ?? spare.at(-1)
+      const message = similar.find(({ id }) => keyOf(names.get(id)!) === keyOf(name))
+        ?? spare.find(({ text }) => text === name.text) ?? spare.at(-1)
       if (message === undefined) {
         skipped.missing.push(action)
         continue

@@ -78,8 +78,8 @@ const goalOf = (run: Run, { server, peers, until, index }: MoveOf<"replicate">):
   const leader = run.state(server)
   const target = index ?? lastOf(leader)[0]
   const stores = (peer: ServerId): boolean =>
-    run.state(peer).snapshot[0] >= target ||
-    entryAt(run.state(peer), target)?.[0] === (entryAt(run.state(server), target)?.[0] ?? leader.snapshot[1])
+    run.state(peer).snapshot[0] >= target
+    || entryAt(run.state(peer), target)?.[0] === (entryAt(run.state(server), target)?.[0] ?? leader.snapshot[1])
   const progress = (): string => peers.map((peer) => [lastOf(run.state(peer)), run.state(peer).commit]).join()
   const before = progress()
   switch (until) {

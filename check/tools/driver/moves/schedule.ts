@@ -95,7 +95,7 @@ export class Schedule {
   /** Separates a minority, often with a leader, or heals the partition. Its messages arrive late, or never. */
   *#partition(): Generator<Move> {
     if (this.#separated.length > 0) {
-      if (this.#random.percent(50)) for (const server of this.#separated) yield { move: "isolate", server }
+      if (this.#random.percent(50)) { for (const server of this.#separated) yield { move: "isolate", server } }
       this.#separated = []
     } else {
       const first = this.#random.percent(50) ? this.#pick.writer() : this.#pick.any()

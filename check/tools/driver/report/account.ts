@@ -89,10 +89,10 @@ const chaptersOf = (finding: Finding): ReadonlyArray<Chapter> => {
 
 const searchNotes = ({ search, transcript }: Finding, { seed, summary }: Report): ReadonlyArray<string> =>
   search === undefined ? [] : [
-    `Found in run ${grouped(search.run)} of seed ${seed}` +
-    `${search.scenario === undefined ? "" : ` (scenario ${search.scenario})`}, ` +
-    `after ${amount(summary.steps, "step")}. Shrunk from ${grouped(search.steps)} ` +
-    `to ${amount(transcript.length, "step")} in ${amount(search.shrinkRuns, "run")}.`,
+    `Found in run ${grouped(search.run)} of seed ${seed}`
+    + `${search.scenario === undefined ? "" : ` (scenario ${search.scenario})`}, `
+    + `after ${amount(summary.steps, "step")}. Shrunk from ${grouped(search.steps)} `
+    + `to ${amount(transcript.length, "step")} in ${amount(search.shrinkRuns, "run")}.`,
     ...search.replays === false ? ["A replay did not repeat the violation: the adapter varies, or has failed."] : []
   ]
 

@@ -9,8 +9,8 @@ export const metLines = (met: Summary): ReadonlyArray<string> => [
   `writes: ${grouped(met.applied)} applied, ${grouped(met.acked)} acknowledged`,
   `snapshots: ${grouped(met.snapshotsTaken)} taken, ${grouped(met.snapshotsInstalled)} installed`,
   `messages: ${grouped(met.lost)} lost, ${grouped(met.duplicated)} duplicated, ${grouped(met.reordered)} reordered`,
-  `faults: ${amount(met.restarts, "restart")}, ${amount(met.partitions, "partition")}, ` +
-  amount(met.cuts, "broken connection")
+  `faults: ${amount(met.restarts, "restart")}, ${amount(met.partitions, "partition")}, `
+  + amount(met.cuts, "broken connection")
 ]
 
 const because = (trait: keyof Traits, traits: Traits | undefined, otherwise: string): string =>
@@ -21,8 +21,8 @@ export const unjudgedLines = (met: Summary, traits: Traits | undefined): Readonl
     [met.restarts, `persistence: ${because("restart", traits, "no server restarted")}`],
     [met.snapshotsInstalled, `snapshot transfer: ${because("compact", traits, "no server installed a snapshot")}`],
     [met.truncations, "conflicting entries: no server truncated its log"],
-    [met.applied, "applied entries: no reply had a proposed value in \"applied\""],
-    [met.acked, "acknowledged writes: no reply had \"acked\""],
+    [met.applied, 'applied entries: no reply had a proposed value in "applied"'],
+    [met.acked, 'acknowledged writes: no reply had "acked"'],
     [met.duplicated, `duplicated messages: none was delivered${traits ? ` (transport: ${traits.transport})` : ""}`],
     [met.reordered, `reordered messages: none was delivered${traits ? ` (transport: ${traits.transport})` : ""}`]
   ]

@@ -32,17 +32,17 @@ const cells = ({ commit, log, snapshot: [base, baseTerm] }: State, x: number, y:
   if (all.length === 0) return text("small muted", x + 2, y + 18, "empty log")
   return all.slice(-cellCount).map(({ index, term, value }, n) => {
     const left = x + n * cellWidth
-    return rect(`entry term${term % 5}${index <= commit ? " committed" : ""}`, left, y, cellWidth - 2, 28) +
-      text("small middle", left + cellWidth / 2 - 1, y + 11, `${index}/${term}`) +
-      text(value === "snap" ? "small middle" : "middle", left + cellWidth / 2 - 1, y + 24, value)
+    return rect(`entry term${term % 5}${index <= commit ? " committed" : ""}`, left, y, cellWidth - 2, 28)
+      + text("small middle", left + cellWidth / 2 - 1, y + 11, `${index}/${term}`)
+      + text(value === "snap" ? "small middle" : "middle", left + cellWidth / 2 - 1, y + 24, value)
   }).join("")
 }
 
 const box = ({ role, server }: Event, state: State, y: number, mark: string): string => {
   const [x, top] = [laneX(server) - boxWidth / 2, y - boxHeight / 2]
-  return rect(`state ${role} ${mark}`, x, top, boxWidth, boxHeight) +
-    text("", x + 6, top + 15, `${role}, term ${state.term}, vote ${voteText(state)}`) +
-    cells(state, x + 6, top + 21)
+  return rect(`state ${role} ${mark}`, x, top, boxWidth, boxHeight)
+    + text("", x + 6, top + 15, `${role}, term ${state.term}, vote ${voteText(state)}`)
+    + cells(state, x + 6, top + 21)
 }
 
 /** `marks` has the style of some steps, by their numbers. */
@@ -58,8 +58,8 @@ export const diagram = (
     event?.state !== undefined && (event.isChanged || event.op === "restart" || marks.has(event.number))
   const reach = (event: Event | undefined): number => hasBox(event) ? boxWidth / 2 : 5
   const lanes = servers.map((server) =>
-    `<path class="lane" d="M${laneX(server)} ${headHeight}V${height}"/>` +
-    text("name middle", laneX(server), 20, nameOf(server))
+    `<path class="lane" d="M${laneX(server)} ${headHeight}V${height}"/>`
+    + text("name middle", laneX(server), 20, nameOf(server))
   )
   const arrows = events.map((event, row) => {
     if (event.message === undefined) return ""
@@ -79,8 +79,8 @@ export const diagram = (
       ? box(event, event.state!, rowY(row), marks.get(event.number) ?? (event.op === "restart" ? "restart" : ""))
       : `<circle cx="${laneX(event.server)}" cy="${rowY(row)}" r="4"/>`
   )
-  const head = `<marker id="head" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="6" markerHeight="6" orient="auto">` +
-    `<path d="M0 0L8 4L0 8z"/></marker>`
-  return `<svg width="${width}" height="${height}" role="img" aria-label="The servers' states and messages">` +
-    `${[head, ...lanes, ...arrows, ...points].join("\n")}</svg>`
+  const head = `<marker id="head" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="6" markerHeight="6" orient="auto">`
+    + `<path d="M0 0L8 4L0 8z"/></marker>`
+  return `<svg width="${width}" height="${height}" role="img" aria-label="The servers' states and messages">`
+    + `${[head, ...lanes, ...arrows, ...points].join("\n")}</svg>`
 }

@@ -11,10 +11,10 @@ import { lastEvents } from "./story.ts"
 import { style } from "./style.ts"
 import { statesTable } from "./text.ts"
 
-const legend = "Time runs downwards. A box is a server's new state, with the end of its log: each entry has " +
-  "index/term above its value, and is filled once the server knows it to be committed. A dashed box follows a " +
-  "restart. Arrows are the messages that arrive, and crosses those that are lost. A red frame marks the step that " +
-  "violates the rule, and a purple frame the step that it contradicts."
+const legend = "Time runs downwards. A box is a server's new state, with the end of its log: each entry has "
+  + "index/term above its value, and is filled once the server knows it to be committed. A dashed box follows a "
+  + "restart. Arrows are the messages that arrive, and crosses those that are lost. A red frame marks the step that "
+  + "violates the rule, and a purple frame the step that it contradicts."
 
 const safe = (text: string): string => escaped(printable(text))
 
@@ -26,8 +26,8 @@ const chapterHtml = ({ against, conclusion, events, from, heading, violating }: 
   const shown = events.slice(from)
   const servers = lastEvents(events).map(({ server }) => server)
   const rows = shown.map(({ action, effects, number, server }) =>
-    `<li class="${marks.get(number) ?? ""}"><b>${number}</b><div>${safe(action)}` +
-    `${effects.length === 0 ? "" : `<em>${nameOf(server)} ${safe(effects.join("; "))}</em>`}</div></li>`
+    `<li class="${marks.get(number) ?? ""}"><b>${number}</b><div>${safe(action)}`
+    + `${effects.length === 0 ? "" : `<em>${nameOf(server)} ${safe(effects.join("; "))}</em>`}</div></li>`
   )
   return `<h2>${safe(heading)}</h2>
 <div class="run"><ol>${rows.join("\n")}</ol>${diagram(shown, servers, marks)}</div>

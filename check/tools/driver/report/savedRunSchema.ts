@@ -55,8 +55,9 @@ export const actionSchemas = (servers: number): Readonly<Record<Action["op"], Sc
     label,
     message: object(Schema.Struct({ from: server, to: server, sentAt: whole(0), position: whole(0), text })),
     // A null counts as false.
-    keep: Schema.optionalKey(expecting("true or false", Schema.declare((keep): keep is boolean =>
-      typeof (keep ?? false) === "boolean")))
+    keep: Schema.optionalKey(
+      expecting("true or false", Schema.declare((keep): keep is boolean => typeof (keep ?? false) === "boolean"))
+    )
   })
   return {
     start: Schema.Struct(local("start")),

@@ -44,8 +44,8 @@ export const logText = ({ log, snapshot: [index, term] }: State, shown: number):
 export const voteText = ({ vote }: State): string => vote === null ? "none" : nameOf(vote)
 
 export const stateText = (role: Role, state: State): string =>
-  `${role}, term ${state.term}, vote ${voteText(state)}, commit ${state.commit}, ` +
-  `log ${logText(state, shownEntries)}`
+  `${role}, term ${state.term}, vote ${voteText(state)}, commit ${state.commit}, `
+  + `log ${logText(state, shownEntries)}`
 
 const actionOf = ({ message, step }: Exchange, isRestart: boolean, isChanged: boolean): string => {
   const name = nameOf(step.server)

@@ -34,9 +34,11 @@ const eventLines = (event: Event, { against, violating }: Chapter): ReadonlyArra
 export const statesTable = (events: ReadonlyArray<Event>): ReadonlyArray<string> =>
   table(
     ["server", "role", "term", "vote", "commit", "log"],
-    lastEvents(events).flatMap(({ role, server, state }) => state === undefined ? [] : [
-      [nameOf(server), role, `${state.term}`, voteText(state), `${state.commit}`, logText(state, shownEntries)]
-    ])
+    lastEvents(events).flatMap(({ role, server, state }) =>
+      state === undefined ? [] : [
+        [nameOf(server), role, `${state.term}`, voteText(state), `${state.commit}`, logText(state, shownEntries)]
+      ]
+    )
   ).split("\n")
 
 /** Servers that start alike share one line. */
@@ -63,8 +65,7 @@ const chapterLines = (chapter: Chapter): ReadonlyArray<string> => [
   ...chapter.conclusion
 ]
 
-const listLines = ({ heading, lines }: List): ReadonlyArray<string> =>
-  ["", `${heading}:`, ...indented(lines, 2)]
+const listLines = ({ heading, lines }: List): ReadonlyArray<string> => ["", `${heading}:`, ...indented(lines, 2)]
 
 export const textOf = (report: Report, { isReplay = false, replay }: ReportOptions = {}): string => {
   const { chapters, headline, lists, notes, verdict } = accountOf(report, isReplay)
@@ -77,8 +78,11 @@ export const textOf = (report: Report, { isReplay = false, replay }: ReportOptio
   ].map(printable).join("\n")
 }
 
-export const checksText = ({ checks, error, ok }: AdapterCheck): string => [
-  ...checks.map(({ name, status, text }) => `${(status === "failed" ? "FAILED" : status).padEnd(10)}${name}: ${text}`),
-  ...error === undefined ? [] : failureLists(error).flatMap(listLines),
-  ...ok ? ["", "No check failed. Run the command without --check to search for bugs."] : []
-].map(printable).join("\n")
+export const checksText = ({ checks, error, ok }: AdapterCheck): string =>
+  [
+    ...checks.map(({ name, status, text }) =>
+      `${(status === "failed" ? "FAILED" : status).padEnd(10)}${name}: ${text}`
+    ),
+    ...error === undefined ? [] : failureLists(error).flatMap(listLines),
+    ...ok ? ["", "No check failed. Run the command without --check to search for bugs."] : []
+  ].map(printable).join("\n")

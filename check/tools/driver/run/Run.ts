@@ -93,24 +93,40 @@ export class Run {
   }
 
   /** The steps that `do` has taken. After `begin` with the same setup, they repeat the run. */
-  get steps(): ReadonlyArray<Step> { return this.#steps }
+  get steps(): ReadonlyArray<Step> {
+    return this.#steps
+  }
   /** Every request after the `reset`, with its reply. */
-  get transcript(): ReadonlyArray<Exchange> { return this.#transcript }
+  get transcript(): ReadonlyArray<Exchange> {
+    return this.#transcript
+  }
   /** The oldest first. */
-  get inFlight(): ReadonlyArray<Message> { return this.#network.inFlight }
-  get deliverable(): ReadonlyArray<Message> { return this.#network.deliverable }
+  get inFlight(): ReadonlyArray<Message> {
+    return this.#network.inFlight
+  }
+  get deliverable(): ReadonlyArray<Message> {
+    return this.#network.deliverable
+  }
   /** The first violation of a rule that is not set aside. */
-  get violation(): Violation | undefined { return this.#findings.first }
+  get violation(): Violation | undefined {
+    return this.#findings.first
+  }
   /** The first violation that a client can see. */
-  get loss(): Violation | undefined { return this.#findings.loss }
+  get loss(): Violation | undefined {
+    return this.#findings.loss
+  }
   /** By rule, including the rules that are set aside. */
   get violations(): ReadonlyMap<Rule, { readonly first: Violation; readonly count: number }> {
     return this.#findings.byRule
   }
   /** The input on which `lockstep conform` gives the verdict about the states. It is complete after `finish`. */
-  get lines(): ReadonlyArray<Line> { return this.#stateJudge.lines }
+  get lines(): ReadonlyArray<Line> {
+    return this.#stateJudge.lines
+  }
   /** The next value that has not been proposed. */
-  get nextValue(): number { return this.#lastValue + 1 }
+  get nextValue(): number {
+    return this.#lastValue + 1
+  }
 
   get counts(): Counts {
     const { acked, committed } = this.#writeJudge
@@ -169,12 +185,24 @@ export class Run {
   deliver({ id, to }: Message, keep = false): Promise<boolean> {
     return this.do({ op: "deliver", server: to, id, ...keep ? { keep } : {} })
   }
-  lose(message: Message): Promise<boolean> { return this.do(this.#network.loss(message)) }
-  tick(server: ServerId, ms: number): Promise<boolean> { return this.do({ op: "tick", server, ms: Math.ceil(ms) }) }
-  propose(server: ServerId): Promise<boolean> { return this.do({ op: "propose", server, value: this.nextValue }) }
-  restart(server: ServerId): Promise<boolean> { return this.do({ op: "start", server }) }
-  compact(server: ServerId): Promise<boolean> { return this.do({ op: "compact", server }) }
-  cut(server: ServerId, peer: ServerId): Promise<boolean> { return this.do({ op: "cut", server, peer }) }
+  lose(message: Message): Promise<boolean> {
+    return this.do(this.#network.loss(message))
+  }
+  tick(server: ServerId, ms: number): Promise<boolean> {
+    return this.do({ op: "tick", server, ms: Math.ceil(ms) })
+  }
+  propose(server: ServerId): Promise<boolean> {
+    return this.do({ op: "propose", server, value: this.nextValue })
+  }
+  restart(server: ServerId): Promise<boolean> {
+    return this.do({ op: "start", server })
+  }
+  compact(server: ServerId): Promise<boolean> {
+    return this.do({ op: "compact", server })
+  }
+  cut(server: ServerId, peer: ServerId): Promise<boolean> {
+    return this.do({ op: "cut", server, peer })
+  }
 
   /** Judges the changes that no message has exposed yet, and the history. Call it after the last step. */
   finish(): Violation | undefined {

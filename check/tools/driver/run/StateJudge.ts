@@ -64,7 +64,7 @@ export class StateJudge {
     const look = this.#observe(server, { state, step, isRestart: false })
     begin(this.#facts, look)
     this.#first.push([server, look])
-    if (this.#first.length === this.#unexposed.size) for (const [id, first] of this.#first) this.#judge(id, first)
+    if (this.#first.length === this.#unexposed.size) { for (const [id, first] of this.#first) this.#judge(id, first) }
   }
 
   #expose(server: ServerId): void {

@@ -85,8 +85,8 @@ export class WriteJudge {
     if (write !== undefined) write.index = Math.min(write.index ?? index, index)
     const lost = typeof before === "number" ? this.#writes.get(before) : undefined
     if (lost?.ack === undefined || lost.index !== index) return
-    const reason = `${nameOf(server)} commits ${valueText(value)} at index ${index}, in place of value ${before}, ` +
-      `which ${nameOf(lost.ack.server)} has acknowledged`
+    const reason = `${nameOf(server)} commits ${valueText(value)} at index ${index}, in place of value ${before}, `
+      + `which ${nameOf(lost.ack.server)} has acknowledged`
     this.#findings.add({ rule: "WriteLost", server, reason, step, against: lost.ack.step })
   }
 

@@ -30,7 +30,7 @@ const withError = (run: Run, result: Result): Result => {
 
 const protocol = (run: Run): Result =>
   run.transcript.every(({ outcome }) => outcome.state !== undefined)
-    ? { status: "ok", text: "The replies to \"reset\" and \"start\" are valid." }
+    ? { status: "ok", text: 'The replies to "reset" and "start" are valid.' }
     : { status: "failed", text: "A server can't start." }
 
 /** Stops at a failure on which later checks depend. Throws an `AdapterError` only if the command is missing. */

@@ -42,10 +42,11 @@ export const leaderOf = (run: Run): ServerId | undefined => {
 }
 
 /** Whether a server's log has a committed value above `floor`. */
-const hasCommitted = (run: Run, floor: number): boolean => run.servers.some((server) => {
-  const { commit, log, snapshot } = run.state(server)
-  return log.some(([, value], n) => value !== null && value > floor && snapshot[0] + n < commit)
-})
+const hasCommitted = (run: Run, floor: number): boolean =>
+  run.servers.some((server) => {
+    const { commit, log, snapshot } = run.state(server)
+    return log.some(([, value], n) => value !== null && value > floor && snapshot[0] + n < commit)
+  })
 
 /** Proposes values to the leader until one is committed; false if none ever is. */
 export const commitValue = async (run: Run): Promise<boolean> => {

@@ -25,8 +25,8 @@ const hasSameSnapshot = (a: State, b: State): boolean =>
 
 /** Equal logs of consecutive states are the same array. */
 export const isSameState = (a: State, b: State): boolean =>
-  a.term === b.term && a.vote === b.vote && a.leader === b.leader && a.commit === b.commit && a.saved === b.saved &&
-  a.log === b.log && hasSameSnapshot(a, b)
+  a.term === b.term && a.vote === b.vote && a.leader === b.leader && a.commit === b.commit && a.saved === b.saved
+  && a.log === b.log && hasSameSnapshot(a, b)
 
 /** What has been written between two states. A snapshot from elsewhere counts as its last entry, without a value. */
 const writtenBetween = (a: State, b: State): Pick<Line, "from" | "entries" | "snapshot"> => {

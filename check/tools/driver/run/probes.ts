@@ -33,25 +33,30 @@ const election: Probe = async (run) => {
   const hasTerms = run.servers.some((server) => run.state(server).term > firstState(run, server).term)
   const cause = !sendsAt("tick")
     ? hasTerms
-      ? "Terms rise, but no tick sends a message: the reply must list the server's new messages in \"sent\"."
-      : "No tick has any effect: \"tick\" must advance the server's clock and run its timers."
+      ? 'Terms rise, but no tick sends a message: the reply must list the server\'s new messages in "sent".'
+      : 'No tick has any effect: "tick" must advance the server\'s clock and run its timers.'
     : !sendsAt("deliver")
-    ? "No message is answered: \"deliver\" must hand the message to its receiver, and list the answer in \"sent\"."
-    : "Messages are answered: check \"leader\" in the state, and that every server knows its peers."
+    ? 'No message is answered: "deliver" must hand the message to its receiver, and list the answer in "sent".'
+    : 'Messages are answered: check "leader" in the state, and that every server knows its peers.'
   return failed(`No server becomes the leader in ${patience} election timeouts without faults. ${cause}`)
 }
 
 const commit: Probe = async (run) => {
   if (await commitValue(run)) return ok("A proposed value is committed.")
-  return failed(run.servers.some((server) => hasValue(run, server))
-    ? "A proposed value is in a log, but is never committed: \"commit\" must be the server's commit index."
-    : "No proposed value appears in a log: \"propose\" must reach the library, and \"log\" must show the value.")
+  return failed(
+    run.servers.some((server) => hasValue(run, server))
+      ? 'A proposed value is in a log, but is never committed: "commit" must be the server\'s commit index.'
+      : 'No proposed value appears in a log: "propose" must reach the library, and "log" must show the value.'
+  )
 }
 
 const apply: Probe = async (run) => {
-  const idle = (): ServerId | undefined => run.servers.find((server) => !run.transcript.some(({ outcome, step }) =>
-    step.server === server && outcome.applied.some(([, value]) => value !== null)
-  ))
+  const idle = (): ServerId | undefined =>
+    run.servers.find((server) =>
+      !run.transcript.some(({ outcome, step }) =>
+        step.server === server && outcome.applied.some(([, value]) => value !== null)
+      )
+    )
   // Some libraries tell followers the commit index only with the next entry.
   if (!await runUntil(run, () => idle() === undefined, 3)) await commitValue(run)
   return idle() === undefined
@@ -62,7 +67,7 @@ const apply: Probe = async (run) => {
 const acknowledge: Probe = async (run) =>
   await runUntil(run, () => run.counts.acked > 0, 2)
     ? ok("A committed value is acknowledged.")
-    : skipped("No reply has \"acked\", so the loss of an acknowledged write can't be shown.")
+    : skipped('No reply has "acked", so the loss of an acknowledged write can\'t be shown.')
 
 const timeouts: Probe = async (run) => {
   const { electionTimeoutMs, heartbeatMs } = run.traits
@@ -110,7 +115,7 @@ const sticky: Probe = async (run) => {
 const transport: Probe = async (run) => {
   const name = run.traits.transport
   const hasReplies = run.transcript.some(({ outcome }) => outcome.sent.some(({ replyTo }) => replyTo !== undefined))
-  if (name === "calls" && !hasReplies) return failed("The transport is \"calls\", but no message has \"replyTo\".")
+  if (name === "calls" && !hasReplies) return failed('The transport is "calls", but no message has "replyTo".')
   if (name !== "calls" && hasReplies) return failed(`Messages have "replyTo", but the transport is "${name}".`)
   for (let n = 0; n < 4; n++) {
     await runUntil(run, () => leaderOf(run) !== undefined)
@@ -123,7 +128,7 @@ const transport: Probe = async (run) => {
     if (last !== undefined) await run.lose(last)
   }
   for (const server of run.servers) for (const peer of run.servers.slice(server)) await run.cut(server, peer)
-  const cause = name === "connections" ? "the servers must reconnect after \"cut\"" : "\"lose\" must not block a server"
+  const cause = name === "connections" ? 'the servers must reconnect after "cut"' : '"lose" must not block a server'
   return await commitValue(run)
     ? ok(`The cluster commits again after the faults of the transport "${name}".`)
     : failed(`The cluster commits nothing after lost messages: ${cause}.`)
@@ -140,7 +145,7 @@ const restart: Probe = async (run) => {
     return failed(`${nameOf(server)} still leads after a restart: a second "start" must build a new server.`)
   }
   if (after.term < before.term && lastOf(after)[0] < before.commit) {
-    const remedy = "\"start\" must give the new server the storage of the old one, or the trait restart must be false"
+    const remedy = '"start" must give the new server the storage of the old one, or the trait restart must be false'
     return failed(`${nameOf(server)} has lost its term and its log in a restart: ${remedy}.`)
   }
   for (const other of run.servers) if (other !== server) await run.restart(other)
@@ -157,16 +162,18 @@ const compact: Probe = async (run) => {
     for (const server of run.servers) await run.compact(server)
     if (await runUntil(run, hasMoved, 1)) return ok("A server replaces the beginning of its log with a snapshot.")
   }
-  return failed("The trait compact is true, but \"compact\" never advances \"snapshot\" in a server's state.")
+  return failed('The trait compact is true, but "compact" never advances "snapshot" in a server\'s state.')
 }
 
 const rules: Probe = async (run) => {
   const violation = run.finish()
   return violation === undefined
     ? ok(`No rule is violated in ${run.transcript.length} steps.`)
-    : failed(`The rule ${violation.rule} is violated at step ${violation.step + 1}: ${violation.reason}. ` +
-      "Either the adapter reports the server wrongly, or the library has a bug. " +
-      "Run the command without --check to search for a short run that shows each step.")
+    : failed(
+      `The rule ${violation.rule} is violated at step ${violation.step + 1}: ${violation.reason}. `
+        + "Either the adapter reports the server wrongly, or the library has a bug. "
+        + "Run the command without --check to search for a short run that shows each step."
+    )
 }
 
 const reset: Probe = async (run, adapter) => {
@@ -187,14 +194,27 @@ const determinism: Probe = async (run, adapter) => {
     for (const field of ["state", "sent", "applied", "acked"] as const) {
       const [first, second] = [outcome[field], again.transcript[n]?.outcome[field]]
       if (JSON.stringify(first) === JSON.stringify(second)) continue
-      return failed(`The same seed and requests give another "${field}" at step ${n + 1}, ${excerpt(step)}: ` +
-        `${excerpt(first)}, and then ${excerpt(second)}. Random numbers must come from the seed and time from ` +
-        "\"tick\", and message ids must begin anew at \"reset\". An adapter with threads sets deterministic to false.")
+      return failed(
+        `The same seed and requests give another "${field}" at step ${n + 1}, ${excerpt(step)}: `
+          + `${excerpt(first)}, and then ${excerpt(second)}. Random numbers must come from the seed and time from `
+          + '"tick", and message ids must begin anew at "reset". An adapter with threads sets deterministic to false.'
+      )
     }
   }
   return ok("The same seed and requests give the same replies.")
 }
 
 export const probes = {
-  election, commit, apply, acknowledge, timeouts, sticky, transport, restart, compact, rules, reset, determinism
+  election,
+  commit,
+  apply,
+  acknowledge,
+  timeouts,
+  sticky,
+  transport,
+  restart,
+  compact,
+  rules,
+  reset,
+  determinism
 } as const

@@ -57,7 +57,7 @@ export const erasedVote = async (run: Run): Promise<boolean> => {
   const preVote = await nominate(run, first)
   if (!await exchange(run, first.members, first.leads)) return false
 
-  if (preVote) for (const server of swing) await play(run, { move: "campaign", server })
+  if (preVote) { for (const server of swing) await play(run, { move: "campaign", server }) }
   await deliverChosen(run, ({ from, to }) => from === first.leader && swing.includes(to))
   await tickEach(run, swing, run.traits.stickyMs)
   await finishRace(run, first, second)

@@ -18,8 +18,8 @@ const copyOldEntry = async (run: Run, side: Side, index: number, term: number): 
     return lastIndex < index || lastTerm < term
   }
   const next = (): Message | undefined =>
-    run.deliverable.find(({ from, to }) => to === leader && peers.includes(from)) ??
-      run.deliverable.find(({ from, to }) => from === leader && peers.includes(to) && lacks(to))
+    run.deliverable.find(({ from, to }) => to === leader && peers.includes(from))
+      ?? run.deliverable.find(({ from, to }) => from === leader && peers.includes(to) && lacks(to))
   let ticks = 0
   for (let left = deliveries; left > 0 && !run.violation && run.state(leader).commit < index; left--) {
     const message = next()

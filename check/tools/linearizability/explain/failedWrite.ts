@@ -11,7 +11,8 @@ export const failedMaker = (history: History, rows: Int32Array, row: number): nu
   // Null, true and false are no values that somebody has made.
   if (/^[ntf]/.test(text)) return undefined
   /** Also as the second of a compare-and-set. */
-  const makes = (i: number): boolean => i !== row && (values[i] === seen || texts.text(values[i]!).endsWith(`,${text}]`))
+  const makes = (i: number): boolean =>
+    i !== row && (values[i] === seen || texts.text(values[i]!).endsWith(`,${text}]`))
   if (rows.some(makes)) return undefined
   for (let i = 0; i < length; i++) if (returns[i] === FAILED && keys[i] === keys[row] && makes(i)) return i
   return undefined

@@ -23,7 +23,11 @@ export const filesIn = async (paths: ReadonlyArray<string>, areAll: boolean, sig
     const runs = runsIn(below)
     for (const file of below) {
       if (signal?.aborted === true) return { files, skipped, traces }
-      const kind = areAll ? "history" : isSaidElsewhere(file, below, runs) || isOfServer(file, below) ? "other" : await kindOf(file)
+      const kind = areAll
+        ? "history"
+        : isSaidElsewhere(file, below, runs) || isOfServer(file, below)
+        ? "other"
+        : await kindOf(file)
       if (kind === "history") files.push(file)
       else skipped.push(file)
       if (kind === "trace") traces.push(file)
@@ -40,13 +44,18 @@ const ofJepsen = ["history.edn", "history.txt", "jepsen.log"]
 
 /** The folders that runs have left. Deeper down are the logs of the database, and the history once more, key by key. */
 const runsIn = (below: ReadonlyArray<string>): ReadonlyArray<string> =>
-  below.filter((file) => /^test\.(?:jepsen|fressian)$/.test(basename(file))).map(dirname).filter((run) => ofJepsen.some((name) => below.includes(join(run, name))))
+  below.filter((file) => /^test\.(?:jepsen|fressian)$/.test(basename(file))).map(dirname).filter((run) =>
+    ofJepsen.some((name) => below.includes(join(run, name)))
+  )
 
 const isSaidElsewhere = (file: string, below: ReadonlyArray<string>, runs: ReadonlyArray<string>): boolean => {
   const name = basename(file)
-  if (runs.some((run) => file.startsWith(join(run, "/")) && (dirname(file) !== run || !ofJepsen.includes(name)))) return true
+  if (runs.some((run) => file.startsWith(join(run, "/")) && (dirname(file) !== run || !ofJepsen.includes(name))))
+    return true
   if (name === "results.edn") return true
-  return ofJepsen.slice(0, Math.max(0, ofJepsen.indexOf(name))).some((better) => below.includes(join(dirname(file), better)))
+  return ofJepsen.slice(0, Math.max(0, ofJepsen.indexOf(name))).some((better) =>
+    below.includes(join(dirname(file), better))
+  )
 }
 
 /** What a server has written, as a nemesis leaves it: `s1.log`, with its data beside it, in `s1`. */
@@ -64,7 +73,10 @@ const kindOf = async (file: string): Promise<"history" | "trace" | "other"> => {
     if (/^\s*\{\s*"format"\s*:\s*"lockstep-trace"/.test(text)) return "trace"
     const format = text.trim() === "" ? undefined : formatOf(text)
     // A JSON file is no JSON lines, but may be an array.
-    return isNamedSo || (format !== undefined && (format !== "jsonl" || /^\s*\[/.test(text) || !/\.json(?:\.gz)?$/.test(file))) ? "history" : "other"
+    return isNamedSo
+        || (format !== undefined && (format !== "jsonl" || /^\s*\[/.test(text) || !/\.json(?:\.gz)?$/.test(file)))
+      ? "history"
+      : "other"
   }
   return isNamedSo ? "history" : "other"
 }

@@ -21,7 +21,12 @@ export const loadModel = async (nameOrPath: string): Promise<Model | string> => 
 }
 
 /** What a module exports by default or by a name, if it is what is wanted; otherwise rejects with a `HistoryError`. */
-export const loadExport = async <A>(path: string, name: string, isWanted: (x: unknown) => x is A, parts: string): Promise<A> => {
+export const loadExport = async <A>(
+  path: string,
+  name: string,
+  isWanted: (x: unknown) => x is A,
+  parts: string
+): Promise<A> => {
   const failure = (reason: string) => new HistoryError({ file: path, reason: reason.replaceAll(/\s+/g, " ") })
   let module: { readonly [name: string]: unknown }
   try {
@@ -35,4 +40,5 @@ export const loadExport = async <A>(path: string, name: string, isWanted: (x: un
 }
 
 const isModel = (x: unknown): x is Model =>
-  typeof x === "object" && x !== null && "name" in x && typeof x.name === "string" && "init" in x && "step" in x && typeof x.step === "function"
+  typeof x === "object" && x !== null && "name" in x && typeof x.name === "string" && "init" in x && "step" in x
+  && typeof x.step === "function"

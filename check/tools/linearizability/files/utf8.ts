@@ -9,7 +9,9 @@ const isUtf16 = ([a, b]: Uint8Array): "utf-16le" | "utf-16be" | undefined => {
 }
 
 /** The same text in UTF-8. Line endings that are a lone carriage return are normalized. */
-export async function* asUtf8(blocks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* asUtf8(
+  blocks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>
+): AsyncGenerator<Uint8Array, void, undefined> {
   let isOld: boolean | undefined
   for await (const block of decoded(blocks)) {
     isOld ??= block.length === 0 ? undefined : hasOldLines(block)
@@ -25,7 +27,9 @@ const hasOldLines = (block: Uint8Array): boolean => {
   return at >= 0 && at < block.length - 1 && !block.includes(LINE_FEED)
 }
 
-async function* decoded(blocks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+async function* decoded(
+  blocks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>
+): AsyncGenerator<Uint8Array, void, undefined> {
   let decoder: InstanceType<typeof TextDecoder> | undefined
   let first: Uint8Array | undefined = new Uint8Array()
   for await (let block of blocks) {

@@ -18,7 +18,8 @@ export const firstMisfit = (history: History, model: Model): number | undefined 
 /** Throws a TypeError with a one-sentence message if an operation does not belong to the model. */
 export const validateOperations = (history: History, model: Model) => {
   const row = firstMisfit(history, model)
-  if (row !== undefined) throw new TypeError(`${show(history.operation(row))}: ${misfit(model, history.operation(row))}`)
+  if (row !== undefined)
+    throw new TypeError(`${show(history.operation(row))}: ${misfit(model, history.operation(row))}`)
 }
 
 const search = (history: History, operations: NonNullable<Model["operations"]>): number | undefined => {
@@ -37,7 +38,7 @@ const search = (history: History, operations: NonNullable<Model["operations"]>):
 }
 
 /** Says whether a shape accepts the value of a number in `texts`; each value is looked at once. */
-const accepting = ({ accepts, begins }: ShapeOf, texts: Texts): ((id: number) => boolean) => {
+const accepting = ({ accepts, begins }: ShapeOf, texts: Texts): (id: number) => boolean => {
   if (begins !== undefined) {
     const table = tableOf(begins)
     return (id) => table[texts.first(id)] === 1
@@ -45,7 +46,7 @@ const accepting = ({ accepts, begins }: ShapeOf, texts: Texts): ((id: number) =>
   const known = new Map<number, boolean>()
   return (id) => {
     let answer = known.get(id)
-    if (answer === undefined) known.set(id, (answer = accepts(texts.json(id))))
+    if (answer === undefined) known.set(id, answer = accepts(texts.json(id)))
     return answer
   }
 }
@@ -54,7 +55,7 @@ const accepting = ({ accepts, begins }: ShapeOf, texts: Texts): ((id: number) =>
 const tableOf = (characters: string): Uint8Array => {
   let table = tables.get(characters)
   if (table === undefined) {
-    tables.set(characters, (table = new Uint8Array(256)))
+    tables.set(characters, table = new Uint8Array(256))
     for (const byte of Buffer.from(characters)) table[byte] = 1
   }
   return table

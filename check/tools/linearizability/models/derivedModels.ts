@@ -17,14 +17,19 @@ export const withoutBorrowed = <S>(model: Model<S>): Model<S> => {
   if (typeof model?.step !== "function") throw new TypeError("not a model: expected an object with name, init and step")
   if (isBuiltIn(model)) return model
   mustBegin(model)
-  const isBorrowed = (name: (typeof ofStep)[number] | (typeof ofInit)[number], fits: (owner: Model) => boolean): boolean => {
+  const isBorrowed = (
+    name: (typeof ofStep)[number] | (typeof ofInit)[number],
+    fits: (owner: Model) => boolean
+  ): boolean => {
     const owners = model[name] === undefined ? [] : Object.values(models).filter((owner) => owner[name] === model[name])
     return owners.length > 0 && !owners.some(fits)
   }
   const wrong = [
     ...ofStep.filter((name) => isBorrowed(name, ({ step }) => step === model.step)),
     // Where the state is one text, the procedure asks the model how it begins.
-    ...ofInit.filter((name) => isBorrowed(name, ({ init, step }) => step === model.step && (init === model.init || typeof init === "string")))
+    ...ofInit.filter((name) =>
+      isBorrowed(name, ({ init, step }) => step === model.step && (init === model.init || typeof init === "string"))
+    )
   ]
   if (wrong.length === 0) return model
   // What the model has may be its class's.
@@ -37,7 +42,9 @@ const isBuiltIn = (model: Model): boolean => models[model.name] === model
 const mustBegin = ({ init, step }: Model) => {
   const owner = Object.values(models).find((built) => built.step === step)
   if (owner === undefined || owner.init === null || isStateOf(owner, init)) return
-  const way = owner.from === undefined ? "" : `; beginningWith(${owner.name}, value) makes a model that begins with a value`
+  const way = owner.from === undefined
+    ? ""
+    : `; beginningWith(${owner.name}, value) makes a model that begins with a value`
   throw new TypeError(`${JSON.stringify(init) ?? String(init)} is no state of model ${owner.name}${way}`)
 }
 

@@ -11,6 +11,7 @@ export function beginningWith<M extends Model & { readonly judge: unknown }>(wor
 export function beginningWith(model: Model, value: Json): Model | undefined
 export function beginningWith(model: Model, value: Json): Model | undefined {
   const begun = model.from?.(value)
-  const isBorrowed = begun !== undefined && !Object.values(models).includes(model) && Object.values(models).some(({ from }) => from === model.from)
+  const isBorrowed = begun !== undefined && !Object.values(models).includes(model)
+    && Object.values(models).some(({ from }) => from === model.from)
   return isBorrowed ? { ...model, init: begun.init as unknown } : begun
 }

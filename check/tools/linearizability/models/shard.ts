@@ -20,10 +20,12 @@ export interface Configurations {
   readonly texts: Texts
 }
 
-const isRecord = (v: Json): v is { readonly [key: string]: Json } => v !== null && typeof v === "object" && !Array.isArray(v)
+const isRecord = (v: Json): v is { readonly [key: string]: Json } =>
+  v !== null && typeof v === "object" && !Array.isArray(v)
 const groups: ShapeOf = {
   words: "{gid: [servers]}, with gids of at most nine digits",
-  accepts: (v) => isRecord(v) && Object.entries(v).every(([gid, servers]) => /^[1-9]\d{0,8}$/.test(gid) && Array.isArray(servers))
+  accepts: (v) =>
+    isRecord(v) && Object.entries(v).every(([gid, servers]) => /^[1-9]\d{0,8}$/.test(gid) && Array.isArray(servers))
 }
 const gids: ShapeOf = {
   words: "a list of group numbers",
@@ -31,7 +33,8 @@ const gids: ShapeOf = {
 }
 const placement: ShapeOf = {
   words: "{shard, gid}",
-  accepts: (v) => isRecord(v) && [0, 1, 2, 3, 4, 5, 6, 7, 8, 9].includes(v["shard"] as number) && typeof v["gid"] === "number"
+  accepts: (v) =>
+    isRecord(v) && [0, 1, 2, 3, 4, 5, 6, 7, 8, 9].includes(v["shard"] as number) && typeof v["gid"] === "number"
 }
 const configuration: ShapeOf = {
   words: "a configuration {num, shards, groups}",

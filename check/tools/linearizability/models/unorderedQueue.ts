@@ -23,8 +23,14 @@ export const unorderedQueue: Model<ReadonlyArray<string>> = {
   },
   reads: (x) => x.op === "deq" && (x.return === null || x.output === null),
   alike: sameCall,
-  about: (x) => (x.op === "enq" ? canonical(x.value) : x.return === null || x.output === null ? undefined : canonical(x.output)),
-  from: (value) => (Array.isArray(value) ? { ...unorderedQueue, init: (value as ReadonlyArray<Json>).map(canonical).sort() } : undefined),
+  about: (
+    x
+  ) => (x.op === "enq" ? canonical(x.value) : x.return === null || x.output === null ? undefined : canonical(x.output)),
+  from: (
+    value
+  ) => (Array.isArray(value)
+    ? { ...unorderedQueue, init: (value as ReadonlyArray<Json>).map(canonical).sort() }
+    : undefined),
   describeState: (elements) => `{${elements.join(", ")}}`,
   procedure: (history, model) => orGeneral(history, model, apart(history), replayer(history))
 }
@@ -52,9 +58,14 @@ const apart = ({ opNames, ops, outputs, values }: History) => {
       const element = isEnqueue ? values[row]! : outputs[row]!
       const count = (there.get(element) ?? 0) + (isEnqueue ? 1 : -1)
       if (count < 0) {
-        const others = moments.filter((m) => m.i !== i && m.at < returns[i]! && ops[rows[m.i]!] !== enq && outputs[rows[m.i]!] === element)
+        const others = moments.filter((m) =>
+          m.i !== i && m.at < returns[i]! && ops[rows[m.i]!] !== enq && outputs[rows[m.i]!] === element
+        )
         const operations = [...others.map((m) => m.i), i]
-        return illegal(operations, others.length === 0 ? `#${i} got what nobody had put there` : `#${i} got what others had got already`)
+        return illegal(
+          operations,
+          others.length === 0 ? `#${i} got what nobody had put there` : `#${i} got what others had got already`
+        )
       }
       there.set(element, count)
     }

@@ -32,7 +32,7 @@ export const mustServe = (history: History, given: Model) => {
   const samples = samplesOf(history)
   const calls = samples.map(({ op, output, value }) => JSON.stringify([op, value, output]))
   let passed = passedBy.get(given)
-  if (passed === undefined) passedBy.set(given, (passed = new Set()))
+  if (passed === undefined) passedBy.set(given, passed = new Set())
   if (calls.every((call) => passed.has(call))) return
   const wrong = mistakeIn(model, samples, trialOf(model, samples))
   if (wrong !== undefined) throw new TypeError(wrong)
@@ -115,7 +115,8 @@ const trialOf = (model: Model, samples: ReadonlyArray<Operation>): ReadonlyArray
         const given = structuredClone(state)
         const after = attempt(() => model.step(given, asked) as unknown)
         tried.push({ x, state, after, answer, isChanged: !isDeepStrictEqual(given, state) })
-        const isNew = answer === "own" && after !== undefined && !(after instanceof Thrown) && !states.some((other) => isDeepStrictEqual(other, after))
+        const isNew = answer === "own" && after !== undefined && !(after instanceof Thrown)
+          && !states.some((other) => isDeepStrictEqual(other, after))
         if (isNew && states.length < STATES) states.push(after)
       }
     }
@@ -139,54 +140,78 @@ const isCopied = (state: unknown): boolean =>
 const mistakeIn = (model: Model, samples: ReadonlyArray<Operation>, all: ReadonlyArray<Tried>): string | undefined => {
   const { partition = ({ key }) => key } = model
   const unnamed = samples.find((x) => !["string", "number"].includes(typeof partition(x)))
-  if (unnamed !== undefined) return `partition of model ${model.name} must answer a string, and answers ${JSON.stringify(partition(unnamed))}`
+  if (unnamed !== undefined)
+    return `partition of model ${model.name} must answer a string, and answers ${JSON.stringify(partition(unnamed))}`
   const step = `the step of model ${model.name}`
   const tried = all.filter(({ after }) => !(after instanceof Thrown))
   if (tried.some(({ after }) => after instanceof Promise)) return `${step} is asynchronous: it must answer at once`
-  if (all.some(({ isChanged }) => isChanged) && model.equal === undefined) return `${step} changes a state in place: it must answer a new one`
+  if (all.some(({ isChanged }) => isChanged) && model.equal === undefined)
+    return `${step} changes a state in place: it must answer a new one`
   const never = !tried.some(({ after }) => after === undefined)
   if (never && !isVerdict(model.init) && tried.some(({ after }) => isVerdict(after))) {
     return `${step} answers [allowed, state]: expected the state alone, or undefined where the operation isn't allowed`
   }
   const thrown = all.find(({ after, answer }) => never && answer === "own" && after instanceof Thrown)
-  if (thrown !== undefined) return `${step} throws at ${name(thrown.x)} (${(thrown.after as Thrown).message}): where an operation isn't allowed, it must answer undefined`
-  if (new Set(tried.map(({ x }) => x.op)).size > 1 && tried.every(({ after }) => after === undefined)) return `${step} allows nothing in any state: does it return the next one?`
+  if (thrown !== undefined)
+    return `${step} throws at ${name(thrown.x)} (${
+      (thrown.after as Thrown).message
+    }): where an operation isn't allowed, it must answer undefined`
+  if (new Set(tried.map(({ x }) => x.op)).size > 1 && tried.every(({ after }) => after === undefined))
+    return `${step} allows nothing in any state: does it return the next one?`
   const no = [null, false].find((value) => saysNoBy(value, tried, never))
-  if (no !== undefined) return `${step} answers ${no} where an operation isn't allowed, which is a state like others: expected undefined`
+  if (no !== undefined)
+    return `${step} answers ${no} where an operation isn't allowed, which is a state like others: expected undefined`
   return untrueIn(model, tried)
 }
 
-const name = ({ op, output, value }: Operation): string => `${op}(${value === null ? "" : JSON.stringify(value)})${output === null ? "" : ` -> ${JSON.stringify(output)}`}`
+const name = ({ op, output, value }: Operation): string =>
+  `${op}(${value === null ? "" : JSON.stringify(value)})${output === null ? "" : ` -> ${JSON.stringify(output)}`}`
 
 /** As Porcupine's models answer. */
-const isVerdict = (state: unknown): boolean => Array.isArray(state) && state.length === 2 && typeof state[0] === "boolean"
+const isVerdict = (state: unknown): boolean =>
+  Array.isArray(state) && state.length === 2 && typeof state[0] === "boolean"
 
 /** Does the model mean by this value that an operation is not allowed? `never`: it never says so by undefined. */
 const saysNoBy = (no: unknown, tried: ReadonlyArray<Tried>, never: boolean): boolean => {
   const others = (t: Tried) => tried.filter((other) => other.x === t.x && other.state === t.state)
   // A read may answer the state, and then leaves it; if it answers something else, it can't lead to another.
-  const isRead = (t: Tried): boolean => others(t).some(({ after, answer }) => answer === "state" && isDeepStrictEqual(after, t.state))
+  const isRead = (t: Tried): boolean =>
+    others(t).some(({ after, answer }) => answer === "state" && isDeepStrictEqual(after, t.state))
   if (tried.some((t) => t.answer === "impossible" && t.after === no && t.state !== no && isRead(t))) return true
   // One operation leads here now and then, and none is ever refused otherwise.
   const leadsHere = new Set(tried.filter(({ after }) => after === no).map(({ x }) => x))
-  return never && tried.some(({ x }) => x.output !== null) && tried.some(({ after, x }) => after !== no && leadsHere.has(x))
+  return never && tried.some(({ x }) => x.output !== null)
+    && tried.some(({ after, x }) => after !== no && leadsHere.has(x))
 }
 
 /** What the model says of its operations and states, and isn't so. */
-const untrueIn = ({ alike, equal = isDeepStrictEqual, name: model, overwrites, reads }: Model, all: ReadonlyArray<Tried>): string | undefined => {
+const untrueIn = (
+  { alike, equal = isDeepStrictEqual, name: model, overwrites, reads }: Model,
+  all: ReadonlyArray<Tried>
+): string | undefined => {
   const same = (a: unknown, b: unknown): boolean => a === b || (a !== undefined && b !== undefined && equal(a, b))
   const tried = all.filter(({ answer }) => answer === "own")
   for (const t of tried) {
-    if (all.some((other) => other.answer === "later" && other.x === t.x && other.state === t.state && !same(other.after, t.after))) {
-      return `the step of model ${model} answers differently to ${name(t.x)} at another time: it must look at nothing but the state and the operation`
+    if (
+      all.some((other) =>
+        other.answer === "later" && other.x === t.x && other.state === t.state && !same(other.after, t.after)
+      )
+    ) {
+      return `the step of model ${model} answers differently to ${
+        name(t.x)
+      } at another time: it must look at nothing but the state and the operation`
     }
-    if (t.after !== undefined && reads?.(t.x) === true && !same(t.after, t.state)) return `reads of model ${model} is true of ${name(t.x)}, which changes a state`
+    if (t.after !== undefined && reads?.(t.x) === true && !same(t.after, t.state))
+      return `reads of model ${model} is true of ${name(t.x)}, which changes a state`
     for (const other of tried) {
-      if (other.x === t.x && overwrites?.(t.x) === true && !same(other.after, t.after)) return `overwrites of model ${model} is true of ${name(t.x)}, which doesn't lead to one state from all`
+      if (other.x === t.x && overwrites?.(t.x) === true && !same(other.after, t.after))
+        return `overwrites of model ${model} is true of ${name(t.x)}, which doesn't lead to one state from all`
       if (other.x === t.x && same(other.state, t.state) && (other.after === undefined) !== (t.after === undefined)) {
         return `equal of model ${model} takes two states for one, but ${name(t.x)} is allowed in one of them only`
       }
-      if (other.state === t.state && alike !== undefined && alike(other.x) === alike(t.x) && !same(other.after, t.after)) {
+      if (
+        other.state === t.state && alike !== undefined && alike(other.x) === alike(t.x) && !same(other.after, t.after)
+      ) {
         return `alike of model ${model} says the same of ${name(other.x)} and ${name(t.x)}, which do different things`
       }
     }

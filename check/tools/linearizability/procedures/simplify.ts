@@ -69,7 +69,7 @@ export const simplifier = ({ texts, values }: Cells) => {
         // A small integer where values are few: maps are much faster with those.
         const name = (to * valueCount + from) * KINDS + k
         let number = classNumbers.get(name)
-        if (number === undefined) classNumbers.set(name, (number = classNumbers.size))
+        if (number === undefined) classNumbers.set(name, number = classNumbers.size)
         classes[n] = number
       }
       at[n] = at[i]!

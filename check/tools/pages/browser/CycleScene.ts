@@ -8,7 +8,9 @@ const leaving = 0.3
 const arriving = 0.7
 
 export const circleDrawing = ({ notes = [], reason, steps, transactions }: CircleSheet): Drawing => {
-  const times = [...new Set(transactions.flatMap(({ call, return: returned }) => (returned === null ? [call] : [call, returned])))].sort((a, b) => a - b)
+  const times = [
+    ...new Set(transactions.flatMap(({ call, return: returned }) => (returned === null ? [call] : [call, returned])))
+  ].sort((a, b) => a - b)
   const columns = times.length + 1
   const endOf = (item: number) => {
     const { return: returned } = transactions[item]!
@@ -21,7 +23,9 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
   const titleOf = (item: number) => `${transactions[item]!.name}: ${transactions[item]!.operations.join(", ")}`
   const factsOf = (item: number): ReadonlyArray<Fact> => {
     const { line, process } = transactions[item]!
-    const reasons = steps.flatMap((step): ReadonlyArray<Fact> => (step.from === item ? [[`before ${transactions[step.to]!.name}`, step.reason]] : []))
+    const reasons = steps.flatMap((
+      step
+    ): ReadonlyArray<Fact> => (step.from === item ? [[`before ${transactions[step.to]!.name}`, step.reason]] : []))
     return [["process", String(process)], ["line", String(line)], ...reasons]
   }
   const items = transactions.map((_, item) => item)
@@ -39,7 +43,14 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
       isReadWhole: true
     })),
     points: [],
-    arrows: steps.map(({ from, to }) => ({ item: from, fromLane: from, from: within(from, leaving), toLane: to, to: within(to, arriving), label: "" })),
+    arrows: steps.map(({ from, to }) => ({
+      item: from,
+      fromLane: from,
+      from: within(from, leaving),
+      toLane: to,
+      to: within(to, arriving),
+      label: ""
+    })),
     bands: [],
     columns,
     times: Float64Array.from(times),
@@ -61,14 +72,26 @@ export const circleDrawing = ({ notes = [], reason, steps, transactions }: Circl
     ordersWith: () => [],
     path: () => undefined,
     sections: (selected) => [
-      ...(selected === undefined ? [] : [{ title: titleOf(selected), note: "", facts: factsOf(selected), entries: [] }]),
+      ...(selected === undefined
+        ? []
+        : [{ title: titleOf(selected), note: "", facts: factsOf(selected), entries: [] }]),
       {
         title: steps.length === 0 ? "Transactions" : "Each must come before the next",
         note: steps.length === 0 ? reason : "",
         facts: [],
         entries: steps.length === 0
-          ? items.map((item) => ({ item, sign: transactions[item]!.name, text: transactions[item]!.operations.join(", "), hint: "" }))
-          : steps.map((step) => ({ item: step.from, sign: `${transactions[step.from]!.name} → ${transactions[step.to]!.name}`, text: step.reason, hint: step.kind }))
+          ? items.map((item) => ({
+            item,
+            sign: transactions[item]!.name,
+            text: transactions[item]!.operations.join(", "),
+            hint: ""
+          }))
+          : steps.map((step) => ({
+            item: step.from,
+            sign: `${transactions[step.from]!.name} → ${transactions[step.to]!.name}`,
+            text: step.reason,
+            hint: step.kind
+          }))
       },
       ...notes.map((note, n) => ({ title: n === 0 ? "Details" : "", note, facts: [], entries: [] }))
     ]

@@ -18,8 +18,11 @@ function plain(value: Value, nil: string): unknown {
 }
 
 export function behaviourOf({ loop, states }: Counterexample, nil: string): Pick<Finding, "behaviour" | "loop"> {
-  const behaviour = states.map(({ action, variables }) =>
-    ({ action, args: [], state: same(plain(variables, nil)) as object }))
+  const behaviour = states.map(({ action, variables }) => ({
+    action,
+    args: [],
+    state: same(plain(variables, nil)) as object
+  }))
   return loop === undefined ? { behaviour } : { behaviour, loop }
 }
 

@@ -31,10 +31,13 @@ export function limitsOf({ collision = 0 }: TlcReport, model: Model): ReadonlyAr
   return [
     ...new Set(placeholders(readable).map(({ name }) => `The sources of ${name} read and write no file.`)),
     ...note(names(model, /CONSTRAINT/), (listed) => `The search stayed within the constraint ${listed}.`),
-    ...note(names(model, /^SYMMETRY$/), (name) =>
-      `TLC assumed that the specification and its properties are symmetric in ${name}.`),
-    ...note(names(model, /^VIEW$/), (name) => `TLC explored one state for each value of the view ${name}, ` +
-      "and assumed that no action and no property depends on anything else."),
+    ...note(
+      names(model, /^SYMMETRY$/),
+      (name) => `TLC assumed that the specification and its properties are symmetric in ${name}.`
+    ),
+    ...note(names(model, /^VIEW$/), (name) =>
+      `TLC explored one state for each value of the view ${name}, `
+      + "and assumed that no action and no property depends on anything else."),
     ...note(replaced, (listed) => `The configuration replaces these definitions: ${listed}.`),
     ...note(inJava.map(([name]) => name), (listed) => `Java classes replace operators of these modules: ${listed}.`),
     ...(collision < notableCollision ? [] : [`A fingerprint collision hid a state with probability ${collision}.`])

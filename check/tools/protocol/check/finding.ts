@@ -32,8 +32,10 @@ const stuttering = "Only a fairness condition, such as WF_vars(Next), forces an 
 
 const shortened = (line: string): string => line.length > longestMessage ? `${line.slice(0, longestMessage)} …` : line
 
-export const countsOf = ({ distinct, generated }: Pick<Progress, "distinct" | "generated">): Counts =>
-  ({ states: distinct, "generated states": generated })
+export const countsOf = ({ distinct, generated }: Pick<Progress, "distinct" | "generated">): Counts => ({
+  states: distinct,
+  "generated states": generated
+})
 
 /** TLC reports these violations as errors. The result is undefined for any other error. */
 function violationIn(message: string, model: Model): Pick<Finding, "verdict" | "title" | "property"> | undefined {
@@ -60,9 +62,13 @@ function violatedProperty(report: TlcReport, model: Model): Pick<Finding, "title
   const { counterexample, outcome, violated, violatedAt } = report
   const candidates = violated === undefined ? names(model, /^PROPERT/) : [violated]
   const isInitial = counterexample?.states.length === 1
-  const kind = outcome === "invariant" ? "invariant"
-    : counterexample?.loop !== undefined ? "temporal property"
-    : isInitial ? "initial condition of the property" : "step property"
+  const kind = outcome === "invariant"
+    ? "invariant"
+    : counterexample?.loop !== undefined
+    ? "temporal property"
+    : isInitial
+    ? "initial condition of the property"
+    : "step property"
   const property = candidates.length === 1 ? candidates[0] : undefined
   const place = violatedAt === undefined
     ? property && placeOfName(property, model.readable)
@@ -78,8 +84,10 @@ function withoutViolation(report: TlcReport, model: Model): Pick<Finding, "verdi
   const hasBehaviour = names(model, /^(?:SPECIFICATION|INIT)$/).length > 0
   const properties = names(model, /^(?:INVARIANT|PROPERT|POSTCONDITION)/)
   if (report.distinct === 0 && (hasBehaviour || properties.length > 0)) {
-    const reason = !hasBehaviour ? `${config} has neither SPECIFICATION nor INIT`
-      : report.generated === 0 ? "the specification has no initial state"
+    const reason = !hasBehaviour
+      ? `${config} has neither SPECIFICATION nor INIT`
+      : report.generated === 0
+      ? "the specification has no initial state"
       : "every initial state is outside the CONSTRAINT"
     return { verdict: "undecided", title: `nothing was checked: ${reason}` }
   }
@@ -108,7 +116,7 @@ export function findingOf(report: TlcReport, model: Model): Finding {
   const notes = notesOf(report.warnings, model)
   const common = { counts: countsOf(report), ...printedBy(report), notes }
   if (outcome === "stopped") {
-    const title = "TLC ended before its search did, as it does after TLCSet(\"exit\", TRUE)"
+    const title = 'TLC ended before its search did, as it does after TLCSet("exit", TRUE)'
     return { verdict: "undecided", title, ...common }
   }
   if (outcome === "ok") {
@@ -116,8 +124,8 @@ export function findingOf(report: TlcReport, model: Model): Finding {
   }
   // TLC adds the incomplete state to the trace, with `null` for the variables that lack a value.
   const isIncomplete = /Successor state is not completely specified/.test(message)
-  const trace: Counterexample | undefined =
-    counterexample && (isIncomplete ? { states: counterexample.states.slice(0, -1) } : counterexample)
+  const trace: Counterexample | undefined = counterexample
+    && (isIncomplete ? { states: counterexample.states.slice(0, -1) } : counterexample)
   const shown = { ...common, ...(trace && behaviourOf(trace, model.nil)) }
   if (outcome === "deadlock") {
     const title = "deadlock: no action is enabled in the last state (CHECK_DEADLOCK FALSE allows that)"

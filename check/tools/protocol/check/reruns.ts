@@ -35,7 +35,8 @@ function bounded(original: string, properties: ReadonlyArray<string>): string {
   const kept = sectionsOf(original).flatMap(({ keyword }, k, sections) =>
     /^(?:CONSTANT|INIT|NEXT|SPECIFICATION)|CONSTRAINT/.test(keyword.text)
       ? [original.slice(keyword.at, sections[k + 1]?.keyword.at)]
-      : [])
+      : []
+  )
   return [...kept, "CONSTRAINT Lockstep_Bound", "CHECK_DEADLOCK FALSE", `PROPERTIES ${properties.join(" ")}`].join("\n")
 }
 

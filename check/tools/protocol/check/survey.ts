@@ -20,8 +20,11 @@ const Reduction = /^(?:VIEW|SYMMETRY)$|CONSTRAINT/
 
 const withNote = (finding: Finding, note: string): Finding => withNotes(finding, [note])
 
-const undecided = (finding: Finding, reason: string): Finding =>
-  ({ ...finding, verdict: "undecided", title: `no violation was found, but ${reason}` })
+const undecided = (finding: Finding, reason: string): Finding => ({
+  ...finding,
+  verdict: "undecided",
+  title: `no violation was found, but ${reason}`
+})
 
 /** A temporal property is about infinite behaviours, which a graph with missing or merged states does not have. */
 const hiding = (model: Model, keyword: RegExp): string =>

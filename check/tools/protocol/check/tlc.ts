@@ -70,7 +70,9 @@ async function search(check: Check, { dir, jar, model }: Copy, config?: string, 
   let counts: Counts = {}
   const stop = Deferred.makeUnsafe<void>()
   const run = runTlc({
-    jar, dir, module: basename(file, ".tla"),
+    jar,
+    dir,
+    module: basename(file, ".tla"),
     ...(config === undefined ? { workers } : { config, workers: 1 }),
     // A JVM that is kept has fixed options, and exits after a violation of liveness.
     brief: brief && config === undefined && memoryMb === undefined && java.length === 0 && maxStates === Infinity,
@@ -101,8 +103,12 @@ const specOf = ({ file, options }: Check, { jar }: Copy): Spec =>
 /** A counterexample with a loop needs further runs, and a pass needs a second look. */
 async function judged(report: TlcReport, check: Check, copy: Copy): Promise<Finding> {
   const { dir, model } = copy
-  const rerun = rerunsOf(report, model, dir, async (config, most) =>
-    Result.getOrUndefined((await search(check, copy, config, most)).result))
+  const rerun = rerunsOf(
+    report,
+    model,
+    dir,
+    async (config, most) => Result.getOrUndefined((await search(check, copy, config, most)).result)
+  )
   if (report.counterexample?.loop === undefined || report.outcome !== "property") {
     const found = findingOf(report, model)
     if (found.verdict !== "holds" || report.distinct === 0) return found

@@ -50,7 +50,7 @@ export class Coverage {
           if (outcomes.some((outcome) => outcome.counts && outcome.to !== state)) this.#changing.add(action)
           counts.edges += outcomes.filter((outcome) => outcome.counts).length
         } else {
-          (outcomes.every(({ to }) => to === state) ? this.#stuttering : lacking).add(action)
+          ;(outcomes.every(({ to }) => to === state) ? this.#stuttering : lacking).add(action)
           calls.delete(label)
         }
       }

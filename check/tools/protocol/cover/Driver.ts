@@ -30,8 +30,12 @@ export interface CoverOptions extends Limits {
 }
 
 export const driverFields = {
-  start: kinds.function, actions: kinds.object, observe: kinds.function, stop: kinds.function,
-  refuses: kinds.strings, chooses: kinds.strings
+  start: kinds.function,
+  actions: kinds.object,
+  observe: kinds.function,
+  stop: kinds.function,
+  refuses: kinds.strings,
+  chooses: kinds.strings
 }
 
 /** Drivers come from files that no compiler has checked. A driver may have fields of its own, which a note lists. */

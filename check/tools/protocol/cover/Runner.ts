@@ -87,8 +87,14 @@ export class Runner<Instance> {
   async #drive(it: Instance, init: number, choose: Chooser): Promise<Failure | undefined> {
     const { budget, counts, coverage, driver } = this.#setting
     const visits = this.#visits
-    const failure = (state: number, label: number, title: string, detail: ReadonlyArray<string>): Failure =>
-      ({ visits, label, state, title, detail, isForbidden: label >= 0 && !coverage.outcomes(state, label) })
+    const failure = (state: number, label: number, title: string, detail: ReadonlyArray<string>): Failure => ({
+      visits,
+      label,
+      state,
+      title,
+      detail,
+      isForbidden: label >= 0 && !coverage.outcomes(state, label)
+    })
     const first = await this.#observe(it, "start")
     if (!first.fits(init)) {
       return failure(init, -1, "the code starts in another state", first.nearest([init], (state) => state, "code")[1])
@@ -112,8 +118,10 @@ export class Runner<Instance> {
       const after = [...new Set(ways.map(({ to }) => to))].filter((to) => seen.fits(to))
       if (after.length === 0) {
         const [{ from }, lines] = seen.nearest(ways, ({ to }) => to, "code")
-        const title = coverage.outcomes(from, label) ? `${call} leads to another state in the code`
-          : hasThrown ? `the code refuses ${call}, but changes its state`
+        const title = coverage.outcomes(from, label)
+          ? `${call} leads to another state in the code`
+          : hasThrown
+          ? `the code refuses ${call}, but changes its state`
           : `the code takes ${call}, and the specification cannot`
         return failure(from, label, title, lines)
       }

@@ -30,9 +30,11 @@ export class Bounds {
       return `the twin's within throws: ${error.message}`
     }
     if (narrower + wider === 0) return "the twin's within has the same bounds as the configuration"
-    return `the twin's within differs from the configuration: explore ${[
-      ...narrower > 0 ? [`stops at ${amount(narrower, "state")} inside the configuration's bounds`] : [],
-      ...wider > 0 ? [`continues from ${amount(wider, "state")} beyond the constraint`] : []
-    ].join(", and ")}`
+    return `the twin's within differs from the configuration: explore ${
+      [
+        ...narrower > 0 ? [`stops at ${amount(narrower, "state")} inside the configuration's bounds`] : [],
+        ...wider > 0 ? [`continues from ${amount(wider, "state")} beyond the constraint`] : []
+      ].join(", and ")
+    }`
   }
 }

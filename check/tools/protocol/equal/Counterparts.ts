@@ -135,8 +135,10 @@ export class Counterparts<S extends object> {
       if (isViolated) notes.push(`${name} is false on both sides in a reachable ${kind} (explore shows the path)`)
       if (accepted.length > 0) weaker.push(name)
       notes.push(
-        accepted.length > 0 ? `${agreement}, but is weaker: only the twin's accepts ${witnessText(accepted, kind)}`
-          : tried > 0 ? `${agreement}, and both are false in ${amount(tried, `altered ${kind}`)}`
+        accepted.length > 0
+          ? `${agreement}, but is weaker: only the twin's accepts ${witnessText(accepted, kind)}`
+          : tried > 0
+          ? `${agreement}, and both are false in ${amount(tried, `altered ${kind}`)}`
           : `${agreement}; no altered ${kind} made both false, so it may be weaker`
       )
     }

@@ -52,9 +52,12 @@ export class Pairs {
     const key = sameAs || to
     const first = this.#firsts.get(key)
     if (first?.code === code && first.spec === to) return
-    const role = parent?.role === "member" ? "member"
-      : first === undefined ? "first"
-      : code !== first.code && !this.#furthers.has(`${key} ${code}`) && this.#mustCompare(code, first.code) ? "further"
+    const role = parent?.role === "member"
+      ? "member"
+      : first === undefined
+      ? "first"
+      : code !== first.code && !this.#furthers.has(`${key} ${code}`) && this.#mustCompare(code, first.code)
+      ? "further"
       : "member"
     if (role !== "first" && !this.#admits(`${to} ${code}`, role)) return
     if (role === "further") this.#furthers.add(`${key} ${code}`)

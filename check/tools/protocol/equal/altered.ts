@@ -8,8 +8,10 @@ const entriesOf = (value: object): Entries =>
   value instanceof Map || Array.isArray(value) ? [...value.entries()] : Object.entries(value)
 
 const withPart = (value: object, key: unknown, part: unknown): object =>
-  value instanceof Map ? new Map(value).set(key, part)
-    : Array.isArray(value) ? value.with(key as number, part)
+  value instanceof Map
+    ? new Map(value).set(key, part)
+    : Array.isArray(value)
+    ? value.with(key as number, part)
     : { ...value, [key as string]: part }
 
 const alteredSet = (set: ReadonlySet<unknown>, donor: ReadonlySet<unknown>, random: Random): ReadonlySet<unknown> => {

@@ -85,8 +85,10 @@ const onlyInSpec = <S extends object>(
   const call = labelText(label)
   const { action } = stepOf(label, {})
   const namesakes = ofCode.filter((step) => step.label === label)
-  const reason = !code.names.includes(action) ? [`  the code has no action ${action}`]
-    : namesakes.length === 0 ? [`  in the code, ${call} is not enabled here`]
+  const reason = !code.names.includes(action)
+    ? [`  the code has no action ${action}`]
+    : namesakes.length === 0
+    ? [`  in the code, ${call} is not enabled here`]
     : under("the code's closest outcome differs in:", against(namesakes))
   const detail = [`then ${call}, in the specification:`, ...effect(projection.ofSpec(from.spec), target), ...reason]
   return { title: `the specification takes ${call}, and the code does not`, only, detail }

@@ -13,7 +13,8 @@ type Row = Int32Array
 const mostOrders = 40_320
 
 const permutations = (names: Order): ReadonlyArray<Order> =>
-  names.length === 0 ? [[]]
+  names.length === 0
+    ? [[]]
     : names.flatMap((name, k) => permutations(names.toSpliced(k, 1)).map((rest) => [name, ...rest]))
 
 const pairsIn = (value: object): ReadonlyArray<readonly [unknown, unknown]> =>

@@ -44,7 +44,8 @@ export class Watch {
   constructor(limits: Limits = {}) {
     for (const name of ["timeoutMs", "memoryMb", "maxStates"] as const) {
       const limit = limits[name]
-      if (limit !== undefined && !(limit > 0)) throw new ProtocolError(`${name} is ${limit}: expected a positive number`)
+      if (limit !== undefined && !(limit > 0))
+        throw new ProtocolError(`${name} is ${limit}: expected a positive number`)
     }
     this.#limits = limits
     this.#deadline = performance.now() + (limits.timeoutMs ?? Infinity)

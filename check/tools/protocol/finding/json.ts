@@ -10,7 +10,9 @@ export interface FindingJson {
   readonly counts: Counts
   readonly property: string | null
   readonly limit: LimitName | null
-  readonly behaviour: ReadonlyArray<{ readonly action: string; readonly args: ReadonlyArray<Json>; readonly state: Json }>
+  readonly behaviour: ReadonlyArray<
+    { readonly action: string; readonly args: ReadonlyArray<Json>; readonly state: Json }
+  >
   readonly loop: number | null
   readonly detail: ReadonlyArray<string>
   readonly notes: ReadonlyArray<string>

@@ -14,8 +14,13 @@ export const optionsOf = {
   tla: { ...ofModule, onPrint: listener },
   tlc: { ...ofModule, workers: count, brief: boolean, ...limits },
   equal: {
-    toSpec: kinds.function, fromSpec: kinds.function, hidden: strings, refines: boolean, exact: boolean,
-    properties: boolean, ...limits
+    toSpec: kinds.function,
+    fromSpec: kinds.function,
+    hidden: strings,
+    refines: boolean,
+    exact: boolean,
+    properties: boolean,
+    ...limits
   },
   cover: { callTimeoutMs: positive, ...limits },
   follow: { unlogged: strings, maxUnlogged: count, ignore: strings, properties: boolean, ...limits },

@@ -81,7 +81,9 @@ const tableOf = (finding: Finding, behaviour: ReadonlyArray<Step>): string => {
     ? ""
     : `<tfoot><tr><td colspan="${heads.length + 2}"><a href="#step-${loop}">${safe(ending)}</a></td></tr></tfoot>`
   const last = behaviour.length - 1
-  return `<p>${amount(last, "step")}, with changes <mark>marked</mark>. <a href="#step-${last}">Go to the last state</a></p>
+  return `<p>${
+    amount(last, "step")
+  }, with changes <mark>marked</mark>. <a href="#step-${last}">Go to the last state</a></p>
 <table class="${name}">
 <thead><tr>${["step", "action", ...heads].map((head) => `<th>${safe(head)}</th>`).join("")}</tr></thead>
 <tbody>

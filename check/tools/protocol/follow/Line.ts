@@ -57,8 +57,9 @@ export const entryOf = (line: unknown, place: string, module: Description, ignor
     const advice = variables.includes(unknown) ? "variables belong in state" : "the option ignore skips other fields"
     throw bad(`unknown field ${show(unknown)}: expected action, args or state; ${advice}`)
   }
-  const [action, args = [], state = {}] =
-    lineFields.map((field) => ignore.includes(field) ? undefined : line[field] ?? undefined)
+  const [action, args = [], state = {}] = lineFields.map((field) =>
+    ignore.includes(field) ? undefined : line[field] ?? undefined
+  )
   if (action !== undefined && typeof action !== "string") throw bad("action is not a string")
   if (!Array.isArray(args)) throw bad("args is not an array")
   if (!isRecord(state)) throw bad("state is not an object of variables")

@@ -55,7 +55,8 @@ class Follower {
     const { name, nil } = this.#spec
     const module = await this.#budget.wait(this.#spec.describe())
     const { invariants, modelValues, stepProperties, unchecked } = module
-    const [checked, skipped] = properties ? [[...invariants, ...stepProperties], unchecked]
+    const [checked, skipped] = properties
+      ? [[...invariants, ...stepProperties], unchecked]
       : [[], [...invariants, ...stepProperties, ...unchecked]]
     if (skipped.length > 0) this.#notes.push(`not checked: ${skipped.join(", ")}`)
     const skippedFields = lineFields.filter((field) => ignore.includes(field))
@@ -137,7 +138,7 @@ class Follower {
       done = all.ways.length
       for (const action of unlogged) {
         for await (const batch of this.#steps.after(level, action, `an unlogged step before ${place}`)) {
-          if (depth < this.#maxUnlogged) for (const way of batch) all.add(way)
+          if (depth < this.#maxUnlogged) { for (const way of batch) all.add(way) }
           else if (batch.some((way) => !all.has(way))) this.#cutAt ??= place
           await this.#pause(all, place)
         }

@@ -46,7 +46,8 @@ export const wrongStep = async (
   if (matching.length > 0) {
     const [way, lines] = seen.nearest(matching, ({ state }) => state, "log")
     const [before, call] = unmoved.has(way) ? [way, "no step"] : [way.before!, labelText(way.label)]
-    const heading = action === undefined ? `then no step leads to the logged state; the nearest is ${call}`
+    const heading = action === undefined
+      ? `then no step leads to the logged state; the nearest is ${call}`
       : `then ${call} leads to another state`
     return { behaviour: behaviourOf(before), detail: [`${heading}${among(ways)}:`, ...lines] }
   }

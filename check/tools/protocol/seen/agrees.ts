@@ -8,9 +8,9 @@ type Pairs = ReadonlyArray<readonly [unknown, unknown]>
 
 /** Instances of other classes, such as Date, have no counterpart in TLA+. */
 const isComposite = (value: unknown): value is object =>
-  typeof value === "object" && value !== null &&
-  (Array.isArray(value) || value instanceof Set || value instanceof Map ||
-    Object.prototype.toString.call(value) === "[object Object]")
+  typeof value === "object" && value !== null
+  && (Array.isArray(value) || value instanceof Set || value instanceof Map
+    || Object.prototype.toString.call(value) === "[object Object]")
 
 const isRecord = (value: object): value is Readonly<Record<string, unknown>> => !(Symbol.iterator in value)
 
@@ -62,12 +62,12 @@ export const agrees = (seen: unknown, own: unknown): boolean => {
   }
   if (isRecord(seen) && isRecord(own)) {
     const keys = Object.keys(seen).filter((key) => seen[key] !== undefined)
-    return keys.length === Object.keys(own).length &&
-      keys.every((key) => Object.hasOwn(own, key) && agrees(seen[key], own[key]))
+    return keys.length === Object.keys(own).length
+      && keys.every((key) => Object.hasOwn(own, key) && agrees(seen[key], own[key]))
   }
   const [pairs, ownPairs] = [seenPairs(seen, own), pairsOf(own)]
-  return pairs.length === ownPairs.length &&
-    correspond(pairs, ownPairs, (a, b) => keysAgree(a[0], b[0]) && agrees(a[1], b[1]))
+  return pairs.length === ownPairs.length
+    && correspond(pairs, ownPairs, (a, b) => keysAgree(a[0], b[0]) && agrees(a[1], b[1]))
 }
 
 /** The seen value with the specification's own parts where they agree, so that `changes` finds only what differs. */
@@ -82,8 +82,10 @@ export const aligned = (seen: unknown, own: unknown): unknown => {
   if (seen instanceof Set) return seen
   if (Array.isArray(seen) && Array.isArray(own)) return seen.map((item, k) => aligned(item, own[k]))
   const ownPairs = pairsOf(own)
-  return new Map(seenPairs(seen, own).map(([key, value]) => {
-    const pair = ownPairs.find(([ownKey]) => keysAgree(key, ownKey))
-    return pair === undefined ? [key, value] : [pair[0], aligned(value, pair[1])]
-  }))
+  return new Map(
+    seenPairs(seen, own).map(([key, value]) => {
+      const pair = ownPairs.find(([ownKey]) => keysAgree(key, ownKey))
+      return pair === undefined ? [key, value] : [pair[0], aligned(value, pair[1])]
+    })
+  )
 }

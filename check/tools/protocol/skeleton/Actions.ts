@@ -62,8 +62,10 @@ export class Actions {
     const step = `(${list}) => todo(${list})`
     const isTyped = domains.length <= mostArguments
     this.usesEach ||= domains.length > 0 && isTyped
-    const action = domains.length === 0 ? step
-      : isTyped ? `each(${domains.join(", ")}, ${step})`
+    const action = domains.length === 0
+      ? step
+      : isTyped
+      ? `each(${domains.join(", ")}, ${step})`
       : `{ domains: [${domains.join(", ")}], step: ${step} }`
     return [
       ...definition === undefined ? [] : definitionLines(definition),
@@ -75,8 +77,7 @@ export class Actions {
   #fromState(calls: ReadonlyArray<Call>, k: number): string | undefined {
     if (calls.some(({ args }) => typeof args[k] !== "object" || args[k] === null)) return undefined
     for (const [variable, { text }] of this.#variables) {
-      const holdsAll = (has: Holder["has"]) =>
-        calls.every(({ args, from }) => has(from[variable] as object, args[k]))
+      const holdsAll = (has: Holder["has"]) => calls.every(({ args, from }) => has(from[variable] as object, args[k]))
       const read = `s${keyText(variable) === variable ? `.${variable}` : `["${variable}"]`}`
       const holder = holders.find(({ has, type }) => type.test(text) && holdsAll(has))
       if (holder !== undefined) return `(s: State) => ${holder.elements(read)}`

@@ -19,7 +19,7 @@ const mostVariants = 12
 
 export const keyText = (key: unknown): string => {
   // Unless it is computed, this key sets the prototype.
-  if (key === "__proto__") return "[\"__proto__\"]"
+  if (key === "__proto__") return '["__proto__"]'
   return /^([A-Za-z_$][\w$]*|0|[1-9]\d*)$/.test(String(key)) ? String(key) : JSON.stringify(String(key))
 }
 
@@ -75,8 +75,7 @@ const functionType = (functions: ReadonlyArray<object>, scope: Scope): Type => {
       pairsOf(value as object).map(([key, at]) => `[${from.literal(key)}, ${to.literal(at)}]`).join(", ")
     return {
       text: `ReadonlyMap<${from.text}, ${to.text}>`,
-      literal: (value) =>
-        entries(value) === "" ? "new Map()" : `new Map<${from.text}, ${to.text}>([${entries(value)}])`
+      literal: (value) => entries(value) === "" ? "new Map()" : `new Map<${from.text}, ${to.text}>([${entries(value)}])`
     }
   }
   const variants = new Set(functions.map(fieldsOf)).size
@@ -119,12 +118,14 @@ const recordType = (
 ): Type => {
   const own = new Set<object>(records)
   const others = variants.filter((value) => !own.has(value)) as ReadonlyArray<Record<string, unknown>>
-  const fields = new Map(Object.keys(records[0]!).sort().map((field) => {
-    const values = new Set(records.map((record) => record[field]))
-    const isTag = others.length > 0 && [...values].every((value) => typeof value === "string")
-      && others.every((other) => typeof other[field] === "string" && !values.has(other[field]))
-    return [field, isTag ? atom([...values].map((tag) => JSON.stringify(tag)).join(" | ")) : inferType(values, scope)]
-  }))
+  const fields = new Map(
+    Object.keys(records[0]!).sort().map((field) => {
+      const values = new Set(records.map((record) => record[field]))
+      const isTag = others.length > 0 && [...values].every((value) => typeof value === "string")
+        && others.every((other) => typeof other[field] === "string" && !values.has(other[field]))
+      return [field, isTag ? atom([...values].map((tag) => JSON.stringify(tag)).join(" | ")) : inferType(values, scope)]
+    })
+  )
   return {
     text: braces([...fields].map(([field, { text }]) => `${keyText(field)}: ${text}`), "; "),
     literal: (value) => objectLiteral(value, (field) => fields.get(String(field))!)

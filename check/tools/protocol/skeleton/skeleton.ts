@@ -81,7 +81,7 @@ export const skeleton = async (spec: Spec, options: SkeletonOptions = {}): Promi
     actions.declarations,
     calls.size === 0 ? [] : [
       "const todo = (..._: Array<unknown>): never => {",
-      "  throw new Error(\"this action is not written yet\")",
+      '  throw new Error("this action is not written yet")',
       "}"
     ],
     ...related.map(definitionLines),

@@ -31,7 +31,8 @@ const mostMessages = 1_000_000
 /** TLC's reason, in the words of this tool where TLC's own would mislead. */
 const reasonOf = (text: string): string => {
   const register = /TLCGet\("?([a-z]+)"?\) was undefined/.exec(text)?.[1]
-  if (register !== undefined) return `TLCGet("${register}") has a value only in TLC's own search: use a variable instead`
+  if (register !== undefined)
+    return `TLCGet("${register}") has a value only in TLC's own search: use a variable instead`
   const assertion = /first argument of Assert evaluated to FALSE; the second argument was:\s*([^]*)/.exec(text)?.[1]
   if (assertion !== undefined) return `Assert failed: ${oneLine(assertion, 400)}`
   const reason = oneLine(text.replace(/(?:\bat\s+)?line \d+, col \d+ to line \d+, col \d+ of module \w+\s*$/, ""), 600)

@@ -26,5 +26,8 @@ export function originalLine(line: number, translation: Translation | undefined)
 
 /** Rewrites the positions in a message of TLC as `M.tla:3`, where their module has a new translation. */
 export const withOriginalLines = (text: string, translations: ReadonlyMap<string, Translation> | undefined): string =>
-  text.replace(/line (\d+), col \d+ to line \d+, col \d+ of module (\w+)/g, (place, line: string, name: string) =>
-    translations?.has(name) ? `${name}.tla:${originalLine(Number(line), translations.get(name))}` : place)
+  text.replace(
+    /line (\d+), col \d+ to line \d+, col \d+ of module (\w+)/g,
+    (place, line: string, name: string) =>
+      translations?.has(name) ? `${name}.tla:${originalLine(Number(line), translations.get(name))}` : place
+  )

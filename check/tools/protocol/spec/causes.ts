@@ -13,9 +13,24 @@ const withCommunityJar = `${newerTlc} with CommunityModules-deps.jar beside it`
 
 /** Modules of tlaplus/CommunityModules that are written in TLA+. */
 const communityModules = new Set([
-  "BagsExt", "Bitwise", "Combinatorics", "DifferentialEquations", "DyadicRationals", "FiniteSetsExt", "Folds",
-  "Functions", "GraphViz", "Graphs", "HTML", "Quorum", "Relation", "SVG", "SequencesExt", "ShiViz",
-  "UndirectedGraphs", "VectorClocks"
+  "BagsExt",
+  "Bitwise",
+  "Combinatorics",
+  "DifferentialEquations",
+  "DyadicRationals",
+  "FiniteSetsExt",
+  "Folds",
+  "Functions",
+  "GraphViz",
+  "Graphs",
+  "HTML",
+  "Quorum",
+  "Relation",
+  "SVG",
+  "SequencesExt",
+  "ShiViz",
+  "UndirectedGraphs",
+  "VectorClocks"
 ])
 /** Those whose operators exist only in Java. */
 const communityClasses = new Set(["CSV", "IOUtils", "Statistics"])
@@ -94,13 +109,14 @@ export function placeholders(readable: Readable): ReadonlyArray<{ readonly name:
     (communityClasses.has(name) || name === "Json") && hasJavaSource(name, readable)
   return [...readable.files.values()].flatMap((file) =>
     importsOf(sourceOf(file)).filter(({ text }) => isPlaceholder(text))
-      .map(({ line, text: name }) => ({ name, cause: `${file}:${line}: ${missingModule(name)}` })))
+      .map(({ line, text: name }) => ({ name, cause: `${file}:${line}: ${missingModule(name)}` }))
+  )
 }
 
 /** TLC gives no place in the module if it fails to enumerate the placeholder of `IOEnv`. */
 const isFailureOf = (module: string, message: string): boolean =>
-  message.startsWith(`${module}.tla:`) || message.endsWith(`of module ${module}`) ||
-  (module === "IOUtils" && /STRING cannot be enumerated/.test(message))
+  message.startsWith(`${module}.tla:`) || message.endsWith(`of module ${module}`)
+  || (module === "IOUtils" && /STRING cannot be enumerated/.test(message))
 
 /** The line of a name that the configuration has and TLC's reason mentions. */
 function lineInConfig(config: string, reason: string): number | undefined {
@@ -115,8 +131,8 @@ function configSyntax(config: string, line: number | undefined, reason: string):
   const operator = tokens.findIndex((text, k) => /^(?:[-.+*[(]|<<)$/.test(text) && tokens[k - 1] !== "<")
   const assigns = tokens.slice(0, Math.max(operator, 0)).lastIndexOf("=")
   if (assigns > 0 && /It was expecting/.test(reason)) {
-    return "a value here is a natural number, a string, a model value or a set of these: " +
-      `define any other value in the module, and write ${tokens[assigns - 1]} <- Name`
+    return "a value here is a natural number, a string, a model value or a set of these: "
+      + `define any other value in the module, and write ${tokens[assigns - 1]} <- Name`
   }
   const [first] = tokens
   return /expecting a keyword/.test(reason) && first !== undefined && sectionsOf(first).length === 0
@@ -126,8 +142,9 @@ function configSyntax(config: string, line: number | undefined, reason: string):
 
 function inConfig(config: string, line: number | undefined, reason: string): string {
   const newer = sectionsOf(sourceOf(config)).find(({ keyword, body }) =>
-    NewerKeyword.test(keyword.text) && keyword.text !== "ALIAS" &&
-    (reason.includes(keyword.text) || line === keyword.line || (line !== undefined && line === body[0]?.line)))?.keyword
+    NewerKeyword.test(keyword.text) && keyword.text !== "ALIAS"
+    && (reason.includes(keyword.text) || line === keyword.line || (line !== undefined && line === body[0]?.line))
+  )?.keyword
   if (newer !== undefined) return `${config}:${newer.line}: ${newer.text} ${newerTlc}`
   const at = line ?? lineInConfig(config, reason)
   const cause = configSyntax(config, line, reason) ?? reason.replace(/ Can also be caused by.*/, "")
@@ -196,8 +213,8 @@ export const originalPlace = (place: string, { files, translations }: Readable):
 export function explained(message: string, readable: Readable, config: string): string {
   const lacksDefinition = /configuration file is not defined/.test(message) && /The name |predicate /.test(message)
   for (const file of readable.files.values()) {
-    const flaw = wrongHeader(file) ?? missingEnd(file) ??
-      (lacksDefinition ? untranslated(file, readable) : undefined)
+    const flaw = wrongHeader(file) ?? missingEnd(file)
+      ?? (lacksDefinition ? untranslated(file, readable) : undefined)
     if (flaw !== undefined) return flaw
   }
   const placeholder = placeholders(readable).find(({ name }) => isFailureOf(name, message))
@@ -211,8 +228,9 @@ export function explained(message: string, readable: Readable, config: string): 
 
   const [, file, line, reason = message] = /^(\w+\.(?:tla|cfg))(?::(\d+|\?))?: (.*)$/s.exec(message) ?? []
   if (file === undefined) return message
-  const named = /Evaluating (?:invariant|action property) (\w+)|(?:constant parameter|The invariant(?= \w+ is not a state)) (\w+)/
-    .exec(reason)
+  const named =
+    /Evaluating (?:invariant|action property) (\w+)|(?:constant parameter|The invariant(?= \w+ is not a state)) (\w+)/
+      .exec(reason)
   const defined = line === undefined && named !== null ? placeOfName(named[1] ?? named[2]!, readable) : undefined
   if (defined === undefined && file.endsWith(".cfg")) return inConfig(config, Number(line) || undefined, reason)
   // In an initial state, the place of this error would be that of the initial predicate.

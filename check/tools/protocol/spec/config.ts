@@ -10,8 +10,22 @@ export interface Section {
 /** The keywords that only a newer TLC than the pinned one has. */
 export const NewerKeyword = /^(?:ALIAS|POSTCONDITIONS?|_PERIODIC|_POSSIBLE|_RL_REWARD)$/
 const keywords = new Set([
-  "CONSTANT", "CONSTANTS", "INIT", "NEXT", "SPECIFICATION", "INVARIANT", "INVARIANTS", "PROPERTY", "PROPERTIES",
-  "CONSTRAINT", "CONSTRAINTS", "ACTION_CONSTRAINT", "ACTION_CONSTRAINTS", "SYMMETRY", "VIEW", "CHECK_DEADLOCK"
+  "CONSTANT",
+  "CONSTANTS",
+  "INIT",
+  "NEXT",
+  "SPECIFICATION",
+  "INVARIANT",
+  "INVARIANTS",
+  "PROPERTY",
+  "PROPERTIES",
+  "CONSTRAINT",
+  "CONSTRAINTS",
+  "ACTION_CONSTRAINT",
+  "ACTION_CONSTRAINTS",
+  "SYMMETRY",
+  "VIEW",
+  "CHECK_DEADLOCK"
 ])
 
 export function sectionsOf(config: string): ReadonlyArray<Section> {

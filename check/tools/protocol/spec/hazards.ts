@@ -32,8 +32,9 @@ function freeVariable({ warnings = [] }: Warned, model: Model): string | undefin
   const formulas = [...definitions.reachedFrom(names(model, /^SPECIFICATION$/))]
     .flatMap((name) => definitions.bodies(name)).map((body) => body.join(" "))
   const subscripts = formulas.flatMap((formula) => [...formula.matchAll(/\] _(?:(\w+(?: ! \w+)*)| (.*))/g)])
-  const covered = definitions.reachedFrom(subscripts.flatMap(([, name, rest]) =>
-    (name ?? rest!.replace(/ \/ \\.*/, "")).split(" ")))
+  const covered = definitions.reachedFrom(
+    subscripts.flatMap(([, name, rest]) => (name ?? rest!.replace(/ \/ \\.*/, "")).split(" "))
+  )
   return warnings.map((warning) => /does not seem to contain the state variable (\w+)/.exec(warning)?.[1])
     .find((variable) => variable !== undefined && !covered.has(variable))
 }
@@ -44,8 +45,10 @@ function ambiguousName({ warnings = [] }: Warned, model: Model): string | undefi
   const checked = names(model, /^(?:SPECIFICATION|INIT|NEXT|INVARIANT|PROPERT)|CONSTRAINT/)
   // In its own module, a name has that module's meaning. The root module and the configuration get the first one.
   const inRoot = model.definitions.reachedFrom(checked).intersection(model.rootWords)
-  return [...checked, ...inRoot].find((name) => differs(name) &&
-    warnings.some((warning) => new RegExp(`^SANY: .*(?:symbol |definition of ')${name}\\b`).test(warning)))
+  return [...checked, ...inRoot].find((name) =>
+    differs(name)
+    && warnings.some((warning) => new RegExp(`^SANY: .*(?:symbol |definition of ')${name}\\b`).test(warning))
+  )
 }
 
 /** The reasons not to trust a search that found no violation. */
@@ -57,12 +60,21 @@ export function doubtsAbout(warned: Warned, model: Model): ReadonlyArray<Doubt> 
   return [
     ...doubt(placeholder?.cause, false, (cause) => cause),
     ...doubt(warned.graveWarning, false, (warning) => `TLC warns: ${oneLine(warning, longestWarning)}`),
-    ...doubt(randomOperator(model), false, (operator) =>
-      `${operator} has another value in each run, so TLC checked only a sample`),
-    ...doubt(freeVariable(warned, model), true, (variable) =>
-      `the subscript of [][Next]_… lacks ${variable}, which may therefore change freely`),
-    ...doubt(ambiguousName(warned, model), false, (name) =>
-      `two modules define ${name} differently, and TLC checked only one definition`)
+    ...doubt(
+      randomOperator(model),
+      false,
+      (operator) => `${operator} has another value in each run, so TLC checked only a sample`
+    ),
+    ...doubt(
+      freeVariable(warned, model),
+      true,
+      (variable) => `the subscript of [][Next]_… lacks ${variable}, which may therefore change freely`
+    ),
+    ...doubt(
+      ambiguousName(warned, model),
+      false,
+      (name) => `two modules define ${name} differently, and TLC checked only one definition`
+    )
   ]
 }
 

@@ -4,6 +4,13 @@ export { EvaluationError, ToolMissing } from "./errors.ts"
 export { findTlc } from "./findTlc.ts"
 export { requireSpec } from "./requireSpec.ts"
 export type {
-  ActionDefinition, Description, Edge, InitOptions, NextOptions, Spec, SpecOptions, Subject
+  ActionDefinition,
+  Description,
+  Edge,
+  InitOptions,
+  NextOptions,
+  Spec,
+  SpecOptions,
+  Subject
 } from "./Spec.ts"
 export { refusal, tla } from "./tla.ts"

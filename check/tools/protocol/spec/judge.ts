@@ -9,14 +9,16 @@ const wordsOf = (value: unknown): string => {
   if (typeof value === "boolean") return value ? "t" : "f"
   if (typeof value === "string") return `s${encodeURIComponent(value.toWellFormed())}`
   if (!isComposite(value)) return typeof value === "number" && (value | 0) === value ? `i${value}` : "?"
-  const [kind, parts] = value instanceof Set ? ["{", [...value]]
-    : Array.isArray(value) ? ["<", value]
+  const [kind, parts] = value instanceof Set
+    ? ["{", [...value]]
+    : Array.isArray(value)
+    ? ["<", value]
     : ["[", pairsOf(value).flat()]
   return [kind + parts.length, ...parts.map(wordsOf)].join(",")
 }
 
-export const judgeBy = (ask: Session["ask"], { replies }: Session): NonNullable<Spec["judge"]> =>
-  async (name, kind, subjects) => {
+export const judgeBy =
+  (ask: Session["ask"], { replies }: Session): NonNullable<Spec["judge"]> => async (name, kind, subjects) => {
     if (!/^[\w!]+$/.test(name)) return undefined
     const stateText = (state: number): string => {
       const known = replies.theirs.get(state)

@@ -43,8 +43,13 @@ export interface Jvm {
 
 /** The oracle has one thread, and its stdout is for replies alone. */
 const flags = [
-  "-XX:-UseParallelGC", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1",
-  "-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=error:stderr"
+  "-XX:-UseParallelGC",
+  "-XX:+UseSerialGC",
+  "-XX:-UsePerfData",
+  "-XX:TieredStopAtLevel=1",
+  "-XX:+DisplayVMOutputToStderr",
+  "-Xlog:disable",
+  "-Xlog:all=error:stderr"
 ]
 
 const oracle = "tlc2.tool.impl.Oracle"
@@ -82,8 +87,14 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
     ? [...residentOptions, ...mended(classes, "tlc2.tool.impl.ResidentOracle"), jar]
     : [...isPinned ? mended(classes, oracle) : [oracle], name, name, nil]
   const java = spawn("java", [
-    ...sharing, ...javaOptions(directory), ...flags, ...given.java, `-Doracle.temporary=${directory}`,
-    "-cp", `${jar}${delimiter}${classes}`, ...main
+    ...sharing,
+    ...javaOptions(directory),
+    ...flags,
+    ...given.java,
+    `-Doracle.temporary=${directory}`,
+    "-cp",
+    `${jar}${delimiter}${classes}`,
+    ...main
     // In a process group of its own, the JVM does not fail on a Ctrl-C before this process has handled it.
   ], { cwd: directory, detached: process.platform !== "win32" })
 
@@ -117,8 +128,10 @@ export const startJvm = async (launch: Launch, isResident = false): Promise<Jvm>
     if (isPinned || (status !== unfitStatus && !/java\.lang\.(?:NoClassDefFound|Verify)Error/.test(messages))) {
       return { status, messages }
     }
-    throw new ToolMissing(`${jar} does not fit: this tool uses internals of TLC that this build lacks. ` +
-      "Use another build, or unset $TLA2TOOLS_JAR and the option jar to use the pinned one")
+    throw new ToolMissing(
+      `${jar} does not fit: this tool uses internals of TLC that this build lacks. `
+        + "Use another build, or unset $TLA2TOOLS_JAR and the option jar to use the pinned one"
+    )
   })
   return { write: (line) => void java.stdin.write(`${line}\n`), hold, ended }
 }

@@ -4,12 +4,25 @@ import { numberOf, valueOf } from "../values/index.ts"
 import type { Description, Edge, Spec } from "./Spec.ts"
 
 const description: Description = {
-  variables: ["index"], actions: [], modelValues: [], invariants: [], stepProperties: [], unchecked: [], notes: [],
-  symmetry: false, view: false, constraint: false, checksDeadlock: false
+  variables: ["index"],
+  actions: [],
+  modelValues: [],
+  invariants: [],
+  stepProperties: [],
+  unchecked: [],
+  notes: [],
+  symmetry: false,
+  view: false,
+  constraint: false,
+  checksDeadlock: false
 }
 
-const edgeOf = (label: string, index: number): Edge =>
-  ({ label: numberOf([label]), to: numberOf({ index }), inside: true, sameAs: 0 })
+const edgeOf = (label: string, index: number): Edge => ({
+  label: numberOf([label]),
+  to: numberOf({ index }),
+  inside: true,
+  sameAs: 0
+})
 
 /** The only variable is `index`, the number of the state. */
 export const listedSpec = (name: string, { edges, initial }: Pick<Dump, "edges" | "initial">): Spec => {

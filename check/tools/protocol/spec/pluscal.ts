@@ -45,9 +45,11 @@ function blockOf(module: string): Block | undefined {
 function algorithmIn(module: string): number | undefined {
   if (!/--(?:fair|algorithm)/.test(module)) return undefined
   const tokens = tokensOfModule(module)
-  const offsets = (pattern: RegExp) => [...module.matchAll(pattern)].map(({ index }) => index).filter((index) =>
-    !module.slice(module.lastIndexOf("\n", index) + 1, index).includes("\\*") &&
-    !tokens.some(({ at, text }) => at < index && index < at + text.length))
+  const offsets = (pattern: RegExp) =>
+    [...module.matchAll(pattern)].map(({ index }) => index).filter((index) =>
+      !module.slice(module.lastIndexOf("\n", index) + 1, index).includes("\\*")
+      && !tokens.some(({ at, text }) => at < index && index < at + text.length)
+    )
   if (blockOf(module) === undefined) {
     return offsets(Algorithm).find((index) => index > (tokens[0]?.at ?? 0) && index < (tokens.at(-1)?.at ?? 0))
   }
@@ -74,11 +76,11 @@ const agree = (a: ReadonlyArray<string>, b: ReadonlyArray<string>): boolean => a
 /** Which text to check where the file's translation is not the fresh one, and the note that says so. */
 function choice(module: string, written: Block, fresh: Block, other: boolean) {
   const [, algorithmSum, translationSum] = Checksums.exec(written.lines[0]!) ?? []
-  const isEdited = translationSum !== undefined &&
-    translationSum !== crc32(Buffer.from(written.lines.slice(1, -1).join(""), "latin1")).toString(16)
+  const isEdited = translationSum !== undefined
+    && translationSum !== crc32(Buffer.from(written.lines.slice(1, -1).join(""), "latin1")).toString(16)
   // The checksum is the same for every `--fair algorithm`, and it leaves out the options.
-  const isSameAlgorithm = algorithmSum !== undefined && algorithmSum === Checksums.exec(fresh.lines[0]!)?.[1] &&
-    !/--fair\s+algorithm|PlusCal\s+options/.test(module)
+  const isSameAlgorithm = algorithmSum !== undefined && algorithmSum === Checksums.exec(fresh.lines[0]!)?.[1]
+    && !/--fair\s+algorithm|PlusCal\s+options/.test(module)
   if (isEdited) {
     const keeps = isSameAlgorithm !== other
     const checked = keeps ? "the edited text, not the algorithm" : "a new translation, without the edits"
@@ -88,7 +90,7 @@ function choice(module: string, written: Block, fresh: Block, other: boolean) {
     const note = "the PlusCal translation was made with another translator or other options: TLC read it as it is."
     return { keeps: true, isEdited, note }
   }
-  const options = " Options of the translator, such as -wf, count only in a comment \"PlusCal options (-wf)\"."
+  const options = ' Options of the translator, such as -wf, count only in a comment "PlusCal options (-wf)".'
   const note = fairnessOf(written) === fairnessOf(fresh)
     ? "the translation differs from that of the PlusCal algorithm: TLC read a new translation."
     : `the translation has other fairness than the PlusCal algorithm: TLC read a new translation.${options}`
@@ -104,8 +106,12 @@ async function run(module: string, at: number, directory: string, translator: Tr
   writeFileSync(file, module.slice(0, at).replace(/--(?=algorithm|fair)/g, "  ") + module.slice(at), "latin1")
   const options = [...quickly, "-XX:+UseSerialGC", "-Dfile.encoding=UTF-8", "-cp", await jar()]
   const { failed, output } = await new Promise<{ failed: boolean; output: string }>((resolve) => {
-    execFile("java", [...options, "pcal.trans", "-nocfg", ...flags, basename(file)], { cwd: directory, signal },
-      (error, stdout, stderr) => resolve({ failed: error !== null, output: `${stdout}\n${stderr}` }))
+    execFile(
+      "java",
+      [...options, "pcal.trans", "-nocfg", ...flags, basename(file)],
+      { cwd: directory, signal },
+      (error, stdout, stderr) => resolve({ failed: error !== null, output: `${stdout}\n${stderr}` })
+    )
   })
   signal?.throwIfAborted()
   if (/java\.lang\.UnsupportedClassVersion/.test(output) || output.trim() === "") {
@@ -166,7 +172,7 @@ export async function translated(readable: Readable, directory: string, translat
       // The translator counts lines without the old translation.
       const skipped = written !== undefined && written.at < line ? written.lines.length - 2 : 0
       const where = Number(/\bline (\d+)/.exec(error)?.[1] ?? line - skipped) + skipped
-      const advice = /Missing label/.test(error) ? " (a comment \"PlusCal options (-label)\" adds missing labels)" : ""
+      const advice = /Missing label/.test(error) ? ' (a comment "PlusCal options (-label)" adds missing labels)' : ""
       const reason = error.replace(/\.+$/, "") + advice
       throw new ProtocolError(`${file}:${where}: the PlusCal algorithm cannot be translated: ${reason}`)
     }

@@ -23,7 +23,16 @@ export const proofLibraries: ReadonlyMap<string, string> = new Map([
 
 /** Those in the pinned jar. */
 const standardModules = new Set([
-  "Bags", "FiniteSets", "Integers", "Naturals", "Randomization", "RealTime", "Reals", "Sequences", "TLC", "Toolbox"
+  "Bags",
+  "FiniteSets",
+  "Integers",
+  "Naturals",
+  "Randomization",
+  "RealTime",
+  "Reals",
+  "Sequences",
+  "TLC",
+  "Toolbox"
 ])
 
 /** A module that `EXTENDS` or `INSTANCE` names, and the place that names it. */

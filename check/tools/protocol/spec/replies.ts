@@ -3,9 +3,22 @@ import { functionOf, numberOf, valueOf } from "../values/index.ts"
 import type { Edge } from "./Spec.ts"
 
 const Kind = {
-  integer: 0, boolean: 1, name: 2, string: 3, modelValue: 4, nil: 5,
-  sequence: 6, set: 7, record: 8, function: 9, state: 10,
-  edges: 11, text: 12, end: 13, failure: 14, printed: 15
+  integer: 0,
+  boolean: 1,
+  name: 2,
+  string: 3,
+  modelValue: 4,
+  nil: 5,
+  sequence: 6,
+  set: 7,
+  record: 8,
+  function: 9,
+  state: 10,
+  edges: 11,
+  text: 12,
+  end: 13,
+  failure: 14,
+  printed: 15
 } as const
 
 export interface Reply {
@@ -113,7 +126,10 @@ export class Replies {
     const edges: Array<Edge> = []
     for (let at = from; at < end; at += 5) {
       const edge = {
-        label: ours[words[at]!]!, to: ours[words[at + 1]!]!, inside: words[at + 2] === 1, sameAs: words[at + 3]!
+        label: ours[words[at]!]!,
+        to: ours[words[at + 1]!]!,
+        inside: words[at + 2] === 1,
+        sameAs: words[at + 3]!
       }
       edges.push(words[at + 4]! < 0 ? edge : { ...edge, violates: this.properties[words[at + 4]!]! })
     }

@@ -22,8 +22,9 @@ const describe = async (session: Session, config: string, nil: string): Promise<
   const { texts } = await session.ask("describe")
   const [variables = [], invariants = [], initial = [], steps = [], temporal = [], modelValues = [], actions = []] =
     texts.slice(0, 7).map((text) => text === "" ? [] : text.split("\n"))
-  const [hasSteps, symmetry = false, view = false, constraint = false, checksDeadlock = false] =
-    texts.slice(7).map((text) => text === "true")
+  const [hasSteps, symmetry = false, view = false, constraint = false, checksDeadlock = false] = texts.slice(7).map((
+    text
+  ) => text === "true")
   if (!hasSteps) throw new ProtocolError(`${config}: the configuration needs SPECIFICATION, or INIT and NEXT`)
   const isStray = nil !== "Nil" && !modelValues.includes(nil)
   const hint = isStray ? didYouMean(nil, modelValues) : ""
@@ -31,8 +32,11 @@ const describe = async (session: Session, config: string, nil: string): Promise<
   const { readable, replies, sources } = session
   // TLC names a part of a property that has no definition of its own by its position.
   const named = (name: string): string =>
-    name.replace(/^line (\d+), col .* of module (\w+)$/, (_, line: string, module: string) =>
-      `the property at ${module}.tla:${originalLine(Number(line), readable.translations?.get(module))}`)
+    name.replace(
+      /^line (\d+), col .* of module (\w+)$/,
+      (_, line: string, module: string) =>
+        `the property at ${module}.tla:${originalLine(Number(line), readable.translations?.get(module))}`
+    )
   const distinct = (names: ReadonlyArray<string>): ReadonlyArray<string> => [...new Set(names.map(named))]
   replies.variables = variables
   replies.properties = [...invariants, ...initial, ...steps].map(named)
@@ -47,7 +51,10 @@ const describe = async (session: Session, config: string, nil: string): Promise<
     invariants: distinct(invariants),
     stepProperties: distinct([...initial, ...steps]),
     unchecked: distinct([...temporal, ...namesIn(sectionsOf(sourceOf(config)), /^(?:POSTCONDITIONS?|_POSSIBLE)$/)]),
-    symmetry, view, constraint, checksDeadlock,
+    symmetry,
+    view,
+    constraint,
+    checksDeadlock,
     versionNote: versionNote(texts[12]!),
     notes: [...readable.notes, ...isStray ? [`nil names ${nil}, which is not a model value: no value is null`] : []]
   }

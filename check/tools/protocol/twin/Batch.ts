@@ -37,7 +37,9 @@ export class Batch {
       let changed = 0
       for (let left = list[k++]!; left > 0; left--, k += 2) {
         if (items[source + list[k]!] === list[k + 1]) continue
-        if (changed === 0) for (let place = 0; place < width; place++) targets[target + place] = items[source + place]!
+        if (changed === 0) {
+          for (let place = 0; place < width; place++) targets[target + place] = items[source + place]!
+        }
         changed = 1
         targets[target + list[k]!] = list[k + 1]!
       }

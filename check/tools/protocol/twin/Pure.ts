@@ -10,7 +10,13 @@ import { hasRepeats } from "../values/numbers.ts"
 import { refuse } from "../values/refusal.ts"
 import { withoutChance, withoutRarerChance } from "./chance.ts"
 import {
-  changedInPlace, impure, isRefusedWrite, refusalIn, refuseWrites, reportingSloppy, withClonedProxies
+  changedInPlace,
+  impure,
+  isRefusedWrite,
+  refusalIn,
+  refuseWrites,
+  reportingSloppy,
+  withClonedProxies
 } from "./guards.ts"
 import { withCheckedLookups } from "./lookups.ts"
 import { isOutOfMemory, NeedsPlainObjects, Thrown } from "./Machine.ts"

@@ -77,7 +77,7 @@ export class Replay<S extends object> {
       next = this.compare(next.find((visit) => visit.state === state)!, false)
       last = state
     }
-    if (andSuccessors) for (const visit of next) this.compareResults(visit)
+    if (andSuccessors) { for (const visit of next) this.compareResults(visit) }
   }
 
   /** Replays the graph or a sample of it, and yields after each state. The result is the note on a sample. */

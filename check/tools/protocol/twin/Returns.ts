@@ -22,7 +22,8 @@ const isLiteral = ({ type }: AnyNode): boolean => type === "ObjectExpression" ||
 
 /** A record as a statement. Without parentheses, `{ n: 1 }` is a block with the label `n`. */
 const isDropped = (node: AnyNode): boolean =>
-  node.type === "LabeledStatement" ? node.body.type === "ExpressionStatement"
+  node.type === "LabeledStatement"
+    ? node.body.type === "ExpressionStatement"
     : node.type === "ExpressionStatement" && resultsOf(node.expression).some(isLiteral)
 
 const isReturn = ({ type }: AnyNode): boolean => type === "ReturnStatement"
@@ -31,9 +32,12 @@ const isWork = ({ type }: AnyNode): boolean => !/^(BreakStatement|EmptyStatement
 
 /** What `x satisfies never` and `const unhandled: never = x` compile to. */
 const isTypeCheck = (node: Maybe): boolean =>
-  node?.type === "BlockStatement" ? node.body.every(isTypeCheck)
-    : node?.type === "ExpressionStatement" ? isTypeCheck(node.expression)
-    : node?.type === "VariableDeclaration" ? isTypeCheck(node.declarations[0]!.init)
+  node?.type === "BlockStatement"
+    ? node.body.every(isTypeCheck)
+    : node?.type === "ExpressionStatement"
+    ? isTypeCheck(node.expression)
+    : node?.type === "VariableDeclaration"
+    ? isTypeCheck(node.declarations[0]!.init)
     : node?.type === "Identifier" || node?.type === "MemberExpression"
 
 /** The statements after which a function ends without `return`, although they have computed something. */
@@ -68,7 +72,8 @@ const firstOf = (source: Source, nodes: ReadonlyArray<AnyNode>): string | undefi
 
 /** The expressions whose value a function may return. */
 const returnedBy = ({ node: { body } }: Code): ReadonlyArray<AnyNode> =>
-  body.type !== "BlockStatement" ? resultsOf(body)
+  body.type !== "BlockStatement"
+    ? resultsOf(body)
     : ownNodesIn(body).flatMap((node) => node.type === "ReturnStatement" ? resultsOf(node.argument) : [])
 
 const throws = ({ node }: Code): boolean => ownNodesIn(node.body).some(({ type }) => type === "ThrowStatement")

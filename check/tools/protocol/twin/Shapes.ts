@@ -35,7 +35,7 @@ export class Shapes<S extends object> {
       if (met.has(value)) return words.push(repeated, met.get(value)!)
       met.set(value, met.size)
       words.push(opened, this.constants.get(value) ?? 0)
-      if (!Array.isArray(value)) for (const key of Object.keys(value)) words.push(numberOf(key))
+      if (!Array.isArray(value)) { for (const key of Object.keys(value)) words.push(numberOf(key)) }
       for (const part of partsOf(value)) visit(part)
       return words.push(closed)
     }

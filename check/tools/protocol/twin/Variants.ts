@@ -23,8 +23,10 @@ const isOwn = (value: unknown): value is object => isComposite(value) && !isNumb
 const reversed: Change = (value) => isOwn(value) ? mapped(value, reversed, (parts) => parts.reverse()) : value
 
 const doubled: Change = (value) =>
-  !isOwn(value) ? value
-    : value instanceof Set ? new Set([...value, ...structuredClone([...value])])
+  !isOwn(value)
+    ? value
+    : value instanceof Set
+    ? new Set([...value, ...structuredClone([...value])])
     : mapped(value, doubled, (parts) => parts)
 
 const hasDuplicates = (value: unknown): boolean =>

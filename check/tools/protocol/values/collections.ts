@@ -3,7 +3,13 @@ import { ProtocolError } from "./ProtocolError.ts"
 import { refuse } from "./refusal.ts"
 
 const comparisons = [
-  "difference", "intersection", "isDisjointFrom", "isSubsetOf", "isSupersetOf", "symmetricDifference", "union"
+  "difference",
+  "intersection",
+  "isDisjointFrom",
+  "isSubsetOf",
+  "isSupersetOf",
+  "symmetricDifference",
+  "union"
 ] as const
 
 /** How many lookups have found a key by its value, where Node would have missed it. */

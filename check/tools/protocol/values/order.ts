@@ -1,8 +1,11 @@
 /** A total order of values, so that the order of a Set or Map does not depend on what the process has seen before. */
 
 const rankOf = (value: unknown): string =>
-  value === null ? "null" : Array.isArray(value) ? "array" : value instanceof Set ? "set"
-    : value instanceof Map ? "table" : typeof value
+  value === null ? "null" : Array.isArray(value) ? "array" : value instanceof Set
+    ? "set"
+    : value instanceof Map
+    ? "table"
+    : typeof value
 
 const partsOf = (value: object): ReadonlyArray<unknown> =>
   Array.isArray(value) ? value : value instanceof Set || value instanceof Map ? [...value] : Object.entries(value)

@@ -31,7 +31,8 @@ const ownAddressTowards = ({ host, port }: Address): Promise<string | undefined>
       resolve(address)
       socket.destroy()
     }
-    socket.on("connect", () => done(socket.localAddress)).on("timeout", () => done(undefined)).on("error", () => done(undefined))
+    socket.on("connect", () => done(socket.localAddress)).on("timeout", () => done(undefined)).on("error", () =>
+      done(undefined))
   })
 
 export interface WorkerOptions {
@@ -51,46 +52,59 @@ const newsOf = (line: string): string | undefined => {
 }
 
 /** Runs a worker until the server stops its workers. The server may start later than the worker. */
-export const joinServer = Effect.fnUntraced(function*({ jar, onNews, server, threads }: WorkerOptions) {
-  let host = yield* Effect.promise(() => ownAddressTowards(server))
-  if (host === undefined) onNews(`waiting for a server at ${textOf(server)}`)
-  while (host === undefined) {
-    yield* Effect.sleep(lookMs)
-    host = yield* Effect.promise(() => ownAddressTowards(server))
-  }
-  const files = yield* FileSystem.FileSystem
-  const temporary = yield* files.makeTempDirectoryScoped({ prefix: "tlc-" })
-  const java = yield* ChildProcess.make("java", [
-    `-Djava.io.tmpdir=${temporary}`,
-    `-D${packageName}.TLCWorker.threadCount=${threads}`,
-    // Otherwise nobody is told which property is violated.
-    "-Dsun.rmi.server.exceptionTrace=true",
-    ...yield* mainOf(jar, "TLCWorker", host, server.port),
-    server.host.includes(":") ? `[${server.host}]` : server.host
-  ], { stdin: "ignore", killSignal: "SIGTERM", forceKillAfter: "2 seconds" })
-  let joined = false
-  let completed = false
-  const told = new Set<string>()
-  const reading = java.all.pipe(
-    Stream.decodeText(),
-    Stream.splitLines,
-    Stream.runForEach((line) =>
-      Effect.sync(() => {
-        joined ||= /worker with \d+ threads? ready/.test(line)
-        completed ||= line.includes("work completed")
-        const news = newsOf(line)
-        if (news !== undefined && !told.has(news)) onNews(news)
-        if (news !== undefined) told.add(news)
-      })
+export const joinServer = Effect.fnUntraced(
+  function*({ jar, onNews, server, threads }: WorkerOptions) {
+    let host = yield* Effect.promise(() => ownAddressTowards(server))
+    if (host === undefined) onNews(`waiting for a server at ${textOf(server)}`)
+    while (host === undefined) {
+      yield* Effect.sleep(lookMs)
+      host = yield* Effect.promise(() => ownAddressTowards(server))
+    }
+    const files = yield* FileSystem.FileSystem
+    const temporary = yield* files.makeTempDirectoryScoped({ prefix: "tlc-" })
+    const java = yield* ChildProcess.make("java", [
+      `-Djava.io.tmpdir=${temporary}`,
+      `-D${packageName}.TLCWorker.threadCount=${threads}`,
+      // Otherwise nobody is told which property is violated.
+      "-Dsun.rmi.server.exceptionTrace=true",
+      ...yield* mainOf(jar, "TLCWorker", host, server.port),
+      server.host.includes(":") ? `[${server.host}]` : server.host
+    ], { stdin: "ignore", killSignal: "SIGTERM", forceKillAfter: "2 seconds" })
+    let joined = false
+    let completed = false
+    const told = new Set<string>()
+    const reading = java.all.pipe(
+      Stream.decodeText(),
+      Stream.splitLines,
+      Stream.runForEach((line) =>
+        Effect.sync(() => {
+          joined ||= /worker with \d+ threads? ready/.test(line)
+          completed ||= line.includes("work completed")
+          const news = newsOf(line)
+          if (news !== undefined && !told.has(news)) onNews(news)
+          if (news !== undefined) told.add(news)
+        })
+      )
     )
+    const toItsEnd = Effect.all([java.exitCode, reading], { concurrency: "unbounded" })
+    const withoutServer = Effect.gen(function*() {
+      while ((yield* Effect.promise(() => ownAddressTowards(server))) !== undefined) yield* Effect.sleep(lookMs)
+      yield* Effect.sleep(farewellMs)
+    })
+    yield* Effect.raceFirst(toItsEnd, withoutServer)
+    if (completed) return
+    return yield* new ServerGone({
+      message: `the server at ${textOf(server)} is gone before ${
+        joined ? "all was explored" : "this worker had joined"
+      }`
+    })
+  },
+  Effect.scoped,
+  Effect.catchTag(
+    "PlatformError",
+    (error) =>
+      Effect.fail(
+        error.reason._tag === "NotFound" ? new NoJava() : new TlcCrashed({ message: `TLC: ${error.message}` })
+      )
   )
-  const toItsEnd = Effect.all([java.exitCode, reading], { concurrency: "unbounded" })
-  const withoutServer = Effect.gen(function*() {
-    while ((yield* Effect.promise(() => ownAddressTowards(server))) !== undefined) yield* Effect.sleep(lookMs)
-    yield* Effect.sleep(farewellMs)
-  })
-  yield* Effect.raceFirst(toItsEnd, withoutServer)
-  if (completed) return
-  return yield* new ServerGone({ message: `the server at ${textOf(server)} is gone before ${joined ? "all was explored" : "this worker had joined"}` })
-}, Effect.scoped, Effect.catchTag("PlatformError", (error) =>
-  Effect.fail(error.reason._tag === "NotFound" ? new NoJava() : new TlcCrashed({ message: `TLC: ${error.message}` }))))
+)

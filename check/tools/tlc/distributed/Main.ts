@@ -14,20 +14,22 @@ export const packageName = "tlc2.tool.distributed"
 const reportMs = 3_000
 
 /** One of the two main classes, with its remote objects on one address only. */
-export const mainOf = Effect.fnUntraced(function*(jar: string, name: "TLCServer" | "TLCWorker", host: string, port: number) {
-  const files = yield* FileSystem.FileSystem
-  const dir = yield* files.makeTempDirectoryScoped({ prefix: "lockstep-" })
-  yield* files.writeFile(`${dir}/ListenOn.class`, classFile)
-  yield* files.writeFile(`${dir}/ExportedSet.class`, exportedSetClass)
-  return [
-    "-Dtlc2.tool.fp.FPSet.impl=ExportedSet",
-    `-D${packageName}.TLCServer.port=${port}`,
-    `-D${packageName}.TLCServer.report=${reportMs}`,
-    `-Djava.rmi.server.hostname=${host}`,
-    "-cp",
-    `${dir}${delimiter}${jar}`,
-    "ListenOn",
-    host,
-    `${packageName}.${name}`
-  ]
-})
+export const mainOf = Effect.fnUntraced(
+  function*(jar: string, name: "TLCServer" | "TLCWorker", host: string, port: number) {
+    const files = yield* FileSystem.FileSystem
+    const dir = yield* files.makeTempDirectoryScoped({ prefix: "lockstep-" })
+    yield* files.writeFile(`${dir}/ListenOn.class`, classFile)
+    yield* files.writeFile(`${dir}/ExportedSet.class`, exportedSetClass)
+    return [
+      "-Dtlc2.tool.fp.FPSet.impl=ExportedSet",
+      `-D${packageName}.TLCServer.port=${port}`,
+      `-D${packageName}.TLCServer.report=${reportMs}`,
+      `-Djava.rmi.server.hostname=${host}`,
+      "-cp",
+      `${dir}${delimiter}${jar}`,
+      "ListenOn",
+      host,
+      `${packageName}.${name}`
+    ]
+  }
+)

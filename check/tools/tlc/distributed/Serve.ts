@@ -28,7 +28,8 @@ const canListen = ({ host, port }: Address) =>
       server.close()
       await once(server, "close")
     },
-    catch: (error) => new CannotListen({ message: `can't listen on ${textOf({ host, port })}: ${(error as Error).message}` })
+    catch: (error) =>
+      new CannotListen({ message: `can't listen on ${textOf({ host, port })}: ${(error as Error).message}` })
   })
 
 /** What happens at a server: it can be joined; a thread of a worker has come, or gone. */

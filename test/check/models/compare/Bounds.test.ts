@@ -36,9 +36,21 @@ describe("Own bounds", () => {
     refused("election", { servers: 10 }, /^--servers 10: expected 1 to 9$/)
     refused("election", { restarts: -1 }, /^--restarts -1: expected 0 to 1000$/)
     refused("election", { terms: 0 }, /^--terms 0: within these bounds nothing can happen in election$/)
-    refused("figure-8", { servers: 2 }, /^--servers 2: not possible in figure-8, which starts after "elect s1 by s2; .*": no server s3/)
-    refused("kv-failover", { servers: 1 }, /^--servers 1: not possible in kv-failover, .* LearnAction_s2 isn't possible/)
-    refused("election", { requests: 1000, heartbeats: 1000, restarts: 1000, snapshots: 1000 }, /together too much may happen/)
+    refused(
+      "figure-8",
+      { servers: 2 },
+      /^--servers 2: not possible in figure-8, which starts after "elect s1 by s2; .*": no server s3/
+    )
+    refused(
+      "kv-failover",
+      { servers: 1 },
+      /^--servers 1: not possible in kv-failover, .* LearnAction_s2 isn't possible/
+    )
+    refused(
+      "election",
+      { requests: 1000, heartbeats: 1000, restarts: 1000, snapshots: 1000 },
+      /together too much may happen/
+    )
   })
 
   it.skipIf(!hasJava).each([
@@ -46,7 +58,9 @@ describe("Own bounds", () => {
     ["lost-batch", { requests: 1, restarts: 1 }],
     ["kv-retry", { clients: 2, opens: 2, retries: 0, clocks: 2, entries: 2, snapshots: 1 }]
   ])("%s: TLC has the same states and edges within %o (needs Java)", async (name, bounds) => {
-    const found = await Effect.runPromise(compareModel(withBounds(named(name), bounds), true).pipe(Effect.provide(NodeServices.layer)))
+    const found = await Effect.runPromise(
+      compareModel(withBounds(named(name), bounds), true).pipe(Effect.provide(NodeServices.layer))
+    )
     expect([found.tlc?.outcome, found.typescript.complete, found.differences]).toEqual(["ok", true, []])
     expect(found.typescript.distinct).toBeGreaterThan(100)
   })

@@ -14,8 +14,9 @@ const exploration = await explore(layer.model)
 const { graph, result } = exploration
 
 const compare = (alteration?: Alteration<RaftWorld>) => compareWithAltered(layer, exploration, alteration)
-const inState = (index: number, change: (world: RaftWorld) => RaftWorld): Alteration<RaftWorld> =>
-  ({ world: (n) => n === index ? change(graph.world(n)) : graph.world(n) })
+const inState = (index: number, change: (world: RaftWorld) => RaftWorld): Alteration<RaftWorld> => ({
+  world: (n) => n === index ? change(graph.world(n)) : graph.world(n)
+})
 const otherCommitIndex = inState(4, (w) => ({ ...w, actors: w.actors.with(0, { ...w.actors[0]!, commitIndex: 7 }) }))
 
 describe("two graphs are equal only if their states and edges are", () => {
@@ -32,10 +33,13 @@ describe("two graphs are equal only if their states and edges are", () => {
     ["another acting server", { edges: (all) => all.with(0, [0, "TimeoutAction_s2", all[0]![2]]) }],
     ["another action", { edges: (all) => all.with(0, [0, "RestartAction_s1", all[0]![2]]) }],
     ["another target", { edges: (all) => all.with(7, [all[7]![0], all[7]![1], 0]) }],
-    ["two servers swapped in one state", inState(1, (w) => ({
-      ...w,
-      actors: [{ ...w.actors[1]!, id: "s1" }, { ...w.actors[0]!, id: "s2" }]
-    }))],
+    [
+      "two servers swapped in one state",
+      inState(1, (w) => ({
+        ...w,
+        actors: [{ ...w.actors[1]!, id: "s1" }, { ...w.actors[0]!, id: "s2" }]
+      }))
+    ],
     ["one field of one server", otherCommitIndex],
     ["one message", inState(4, (w) => ({ ...w, messages: w.messages.slice(1) }))],
     ["a budget", inState(4, (w) => ({ ...w, left: { ...w.left, requests: 1 } }))],

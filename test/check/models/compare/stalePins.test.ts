@@ -51,7 +51,9 @@ test("a comment in Liveness.tla changes nothing", () => {
 
 test("check is undecided on a stale liveness pin, and names the command", async () => {
   const specs = live.filter(({ name }) => ["conflict", "one-server", "fallen-behind"].includes(name))
-    .map((spec): RaftSpec => spec === conflict ? { ...spec, liveness: { scope: "check", distinct: 1, reads: "0" } } : spec)
+    .map((spec): RaftSpec =>
+      spec === conflict ? { ...spec, liveness: { scope: "check", distinct: 1, reads: "0" } } : spec
+    )
   const signal = new AbortController().signal
   const options = { deep: false, requireTlc: false, seed: 1, signal, onProgress: () => {}, onRow: () => {} }
   expect(await Effect.runPromise(progressAloneRow(specs, options).run))

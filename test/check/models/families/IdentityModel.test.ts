@@ -16,7 +16,9 @@ const models = loadModels().filter((model): model is IdentitySpec => model.layer
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8")
 
 test("spec/Identity.tla, the rules of the shell, and check/models/disk/Identity.ts define the same, in the same order", () => {
-  const [rules, world] = read("spec/Identity.tla").split("(* The servers.").map((part) => operators(part).map(({ name }) => name)) as [Array<string>, Array<string>]
+  const [rules, world] = read("spec/Identity.tla").split("(* The servers.").map((part) =>
+    operators(part).map(({ name }) => name)
+  ) as [Array<string>, Array<string>]
   // Constants, which this finds no functions.
   const specified = rules.filter((name) => !["vars", "Unknown", "Used", "Blank"].includes(name))
   expect(functions(read("src/shell/identity/DiskIdentity.ts")).map(({ name }) => name)).toEqual(specified)
@@ -26,7 +28,11 @@ test("spec/Identity.tla, the rules of the shell, and check/models/disk/Identity.
 })
 
 describe("a mistake in the code is found", () => {
-  const violatedIn = async (model: string, name: string, wrong: (w: IdentityWorld, s: string) => ReadonlyArray<IdentityWorld>) => {
+  const violatedIn = async (
+    model: string,
+    name: string,
+    wrong: (w: IdentityWorld, s: string) => ReadonlyArray<IdentityWorld>
+  ) => {
     const spec = models.find((one) => one.name === model)!
     const actions = Actions.map((action) => action.name === name ? { ...action, outcomes: wrong } : action)
     const { result } = await explore(explorerModel(spec, defineIdentity(spec, actions)))
@@ -39,15 +45,17 @@ describe("a mistake in the code is found", () => {
   })
 
   test("whoever starts counts", async () => {
-    const start = (w: IdentityWorld, s: string) => outcomes("StartAction")(w, s).map((next) => withFolder(next, s, { standing: "counts" }))
+    const start = (w: IdentityWorld, s: string) =>
+      outcomes("StartAction")(w, s).map((next) => withFolder(next, s, { standing: "counts" }))
     expect(await violatedIn("identity", "StartAction", start)).toContain("NothingIsForgotten")
   })
 
   test("a copy that was made while its server ran goes on as if it were the disk", async () => {
-    const start = (w: IdentityWorld, s: string) => outcomes("StartAction")(w, s).map((next) => {
-      const { folder, starts } = w.servers[s]!
-      return withFolder(next, s, Begin({ ...folder, copied: false }, String(starts + 1).padStart(4, "0")))
-    })
+    const start = (w: IdentityWorld, s: string) =>
+      outcomes("StartAction")(w, s).map((next) => {
+        const { folder, starts } = w.servers[s]!
+        return withFolder(next, s, Begin({ ...folder, copied: false }, String(starts + 1).padStart(4, "0")))
+      })
     expect(await violatedIn("identity-five", "StartAction", start)).toContain("NothingIsForgotten")
   })
 
@@ -60,8 +68,10 @@ describe("a mistake in the code is found", () => {
   })
 
   test("a server that starts again is taken for another one", async () => {
-    const start = (w: IdentityWorld, s: string) => outcomes("StartAction")(w, s).map((next) =>
-      withFolder(next, s, { starts: 1, marks: String(next.servers[s]!.starts).padStart(4, "0") }))
+    const start = (w: IdentityWorld, s: string) =>
+      outcomes("StartAction")(w, s).map((next) =>
+        withFolder(next, s, { starts: 1, marks: String(next.servers[s]!.starts).padStart(4, "0") })
+      )
     expect(await violatedIn("identity", "StartAction", start)).toContain("OnlyLossIsRefused")
   })
 })

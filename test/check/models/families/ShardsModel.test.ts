@@ -47,6 +47,7 @@ describe.each(shardsModels().filter(({ name }) => small.includes(name)))("$name"
 
 it("all of KV happens somewhere, and every model has a call that returns", () => {
   const models = shardsModels()
-  for (const { mustReach } of models) expect(mustReach).toEqual(expect.arrayContaining(["Invoke", "TakeEffect", "Return"]))
+  for (const { mustReach } of models)
+    expect(mustReach).toEqual(expect.arrayContaining(["Invoke", "TakeEffect", "Return"]))
   expect(actions.filter((name) => !models.some(({ mustReach }) => mustReach.includes(name)))).toEqual([])
 })

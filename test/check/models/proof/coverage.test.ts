@@ -23,18 +23,32 @@ describe("the list of rules", () => {
 
   test.each([
     ["a new exported rule", [newRule], /Commit.ts:\d+: CommitAll is exported, but no proved rule uses it/],
-    ["a new rule that the server calls", [newRule, inLoop(`import { CommitAll } from "../../raft/Commit.ts"`)],
-      /Loop.ts:\d+: the server imports CommitAll/],
-    ["a new rule among the models' functions",
-      [["src/raft/World.ts", "export const Fold", `export const CommitAll = ${commitAll}\nexport const Fold`]], /CommitAll/],
-    ["a new question", [inCommit("export const MayRead = (s: Server): boolean => s.role === \"leader\"")], /MayRead/],
-    ["a rule that is exported in a list", [inCommit(`const CommitAll = ${commitAll}\nexport { CommitAll }`)], /export each/],
+    [
+      "a new rule that the server calls",
+      [newRule, inLoop(`import { CommitAll } from "../../raft/Commit.ts"`)],
+      /Loop.ts:\d+: the server imports CommitAll/
+    ],
+    ["a new rule among the models' functions", [[
+      "src/raft/World.ts",
+      "export const Fold",
+      `export const CommitAll = ${commitAll}\nexport const Fold`
+    ]], /CommitAll/],
+    ["a new question", [inCommit('export const MayRead = (s: Server): boolean => s.role === "leader"')], /MayRead/],
+    [
+      "a rule that is exported in a list",
+      [inCommit(`const CommitAll = ${commitAll}\nexport { CommitAll }`)],
+      /export each/
+    ],
     ["a default export", [inCommit(`export default ${commitAll}`)], /export each/],
     ["a rule that Next omits", [["spec/World.tla", "\\/ RestartAction(i)", "\\/ ApplyAction(i)"]], /imports Restart/],
     ["a helper that the server calls", [inLoop(`import { BecomeLeader } from ${election}`)], /imports BecomeLeader/],
     ["a helper under another name", [inLoop(`import { Campaign as Vote } from ${election}`)], /imports Campaign/],
     ["a helper through the index", [inLoop(`import { Campaign } from "../../raft/index.ts"`)], /imports Campaign/],
-    ["a helper through a namespace", [inLoop(`import * as E from ${election}\nconst f = E.Campaign`)], /imports Campaign/],
+    [
+      "a helper through a namespace",
+      [inLoop(`import * as E from ${election}\nconst f = E.Campaign`)],
+      /imports Campaign/
+    ],
     ["a whole namespace", [inLoop(`import * as E from ${election}\nconst { Campaign } = E`)], /the server imports/],
     ["a helper that is exported again", [inLoop(`export { Campaign } from ${election}`)], /imports Campaign/],
     ["a dynamic import", [inLoop(`const f = () => import(${election})`)], /the server imports/],
@@ -51,7 +65,11 @@ describe("the list of rules", () => {
   const lastCase = `    case "TimeoutNowRequest":\n      return HandleTimeoutNowRequest(s, m)\n`
   const handling = (cases) => [raft, lastCase, `${cases}\n`]
   const notice = [raft, "export const Restart", `const HandleNotice = ${commitAll}\nexport const Restart`]
-  const declared = ["src/raft/Message.ts", `readonly type: "TimeoutNowRequest"`, `readonly type: "TimeoutNowRequest" | "Notice"`]
+  const declared = [
+    "src/raft/Message.ts",
+    `readonly type: "TimeoutNowRequest"`,
+    `readonly type: "TimeoutNowRequest" | "Notice"`
+  ]
 
   test.each([
     ["a new case", [notice, handling(`${lastCase} case "Notice": return HandleNotice(s)`)]],
@@ -81,7 +99,12 @@ describe("the list of rules", () => {
   test("is part of the proof and of its pin", async () => {
     const sources = edited(inLoop(`import { BecomeLeader } from ${election}`))
     const solvers = [{ ask: async () => ({ verdict: "unsat", steps: 0 }) }]
-    const { refusal, verdict } = await prove({ sources, source: "code", solvers, wanted: (t) => t === "rule ApplyAction" })
+    const { refusal, verdict } = await prove({
+      sources,
+      source: "code",
+      solvers,
+      wanted: (t) => t === "rule ApplyAction"
+    })
     expect([verdict, refusal?.file]).toEqual(["undecided", loop])
     expect(inputsDigest(sources)).not.toBe(inputsDigest())
   })
@@ -89,11 +112,12 @@ describe("the list of rules", () => {
 
 describe("a parameter", () => {
   const translate = (action, ...edits) => [...obligations(edited(...edits), "code", (t) => t === `rule ${action}`)]
-  const changing = (parameter, test) => translate(
-    "ChangeAction",
-    ["src/raft/Membership.ts", "  places?: Places\n", `  places?: Places,\n  ${parameter}\n`],
-    ["src/raft/Membership.ts", "same(next, old) ? [old] :", `${test} ? [next] : same(next, old) ? [old] :`]
-  )
+  const changing = (parameter, test) =>
+    translate(
+      "ChangeAction",
+      ["src/raft/Membership.ts", "  places?: Places\n", `  places?: Places,\n  ${parameter}\n`],
+      ["src/raft/Membership.ts", "same(next, old) ? [old] :", `${test} ? [next] : same(next, old) ? [old] :`]
+    )
   const snapshot = (parameter) =>
     translate("SnapshotAction", ["src/raft/Snapshot.ts", "(s: Server, index: Index", `(s: Server, ${parameter}`])
 
@@ -122,7 +146,8 @@ describe("a parameter", () => {
 
   test.each(["index: Index | null", "index: MaybeIndex", "index: Index | null = 0", "index: Index | false", "index"])(
     "whose type may have further values is refused: %s",
-    (parameter) => expect(() => snapshot(parameter)).toThrow(/Snapshot.ts:\d+: the parameter .* must have one of the types/)
+    (parameter) =>
+      expect(() => snapshot(parameter)).toThrow(/Snapshot.ts:\d+: the parameter .* must have one of the types/)
   )
 
   test.each(["Apply = (s: Readonly<Server>)", "Apply: Rule = (s)"])("that is the server is accepted in %s", (head) => {
@@ -130,17 +155,18 @@ describe("a parameter", () => {
   })
 
   test("that is not used, or has a literal default and is arbitrary, is accepted", () => {
-    expect(changing("reason = \"none\"", "false").length).toBeGreaterThan(0)
+    expect(changing('reason = "none"', "false").length).toBeGreaterThan(0)
     expect(snapshot("index = 0").length).toBeGreaterThan(0)
   })
 })
 
 describe("a field or a request that the specification lacks", () => {
   const translate = (topic, ...edits) => [...obligations(edited(...edits), "code", (t) => t === topic)]
-  const applying = (test) => translate(
-    "rule ApplyAction",
-    ["src/raft/Commit.ts", "  s.lastApplied >= s.commitIndex\n", `  !${test} && s.lastApplied >= s.commitIndex\n`]
-  )
+  const applying = (test) =>
+    translate(
+      "rule ApplyAction",
+      ["src/raft/Commit.ts", "  s.lastApplied >= s.commitIndex\n", `  !${test} && s.lastApplied >= s.commitIndex\n`]
+    )
   const executing = (from, to) => translate("sessions command", ["src/kv/Sessions.ts", from, to])
 
   test.each([
@@ -158,12 +184,17 @@ describe("a field or a request that the specification lacks", () => {
   })
 
   test("is not proved only at the default before the spread of a command", () => {
-    expect(() => executing("if (known !== undefined)", "if (known !== undefined && !{ again: false, ...command }.again)"))
+    expect(() =>
+      executing("if (known !== undefined)", "if (known !== undefined && !{ again: false, ...command }.again)")
+    )
       .toThrow(/Sessions.ts:\d+: the spread object may have a field again/)
   })
 
   test.each([
-    ["  return entry.request.type ===", `  if (entry.request.type === "reset") return Execute(InitKV, entry)\n  return entry.request.type ===`],
+    [
+      "  return entry.request.type ===",
+      `  if (entry.request.type === "reset") return Execute(InitKV, entry)\n  return entry.request.type ===`
+    ],
     ["Time } | Command", `Time } | Command | { readonly type: "reset" }`]
   ])("is refused as a new type of request, near %s", (from, to) => {
     expect(() => executing(from, to)).toThrow(/Sessions.ts:\d+: the proof knows no request of the type reset/)

@@ -22,14 +22,22 @@ describe.skipIf(solver === undefined)("prove (needs z3-solver)", () => {
   test("proves a rule of both sources, and a shared obligation once", async () => {
     const wanted = (topic) => ["rule ApplyAction", "link Simulated"].includes(topic)
     const only = /Simulated|CommitFits/
-    const { results, verdict } = await run("", edited(), { source: ["spec", "code"], wanted, only, solvers: [solver, solver] })
+    const { results, verdict } = await run("", edited(), {
+      source: ["spec", "code"],
+      wanted,
+      only,
+      solvers: [solver, solver]
+    })
     expect(verdict).toBe("proved")
     expect(results.map(({ source }) => source)).toEqual(["both", "spec", "code"])
   })
 
   test("is undecided without obligations, at the limit, after a refusal, and after an interrupt", async () => {
     expect(await run("no such topic")).toMatchObject({ verdict: "undecided", results: [] })
-    expect(await run("lemma KnownAgree", edited(), { limit: 2000 })).toMatchObject({ verdict: "undecided", results: [{ answer: "unknown" }] })
+    expect(await run("lemma KnownAgree", edited(), { limit: 2000 })).toMatchObject({
+      verdict: "undecided",
+      results: [{ answer: "unknown" }]
+    })
     expect(await run("lemma TermsRise", withAction("servers' = servers")))
       .toMatchObject({ verdict: "undecided", results: [{ verdict: "proved" }], refusal: { file: "spec/World.tla" } })
     const stop = new AbortController()
@@ -38,7 +46,10 @@ describe.skipIf(solver === undefined)("prove (needs z3-solver)", () => {
   })
 
   test("does not prove a new action that forgets the vote", async () => {
-    const sources = withAction("Take(i, Forget(servers[i]))", "Forget(s) == Step([s EXCEPT !.votedFor = Nil], {}, FALSE)")
+    const sources = withAction(
+      "Take(i, Forget(servers[i]))",
+      "Forget(s) == Step([s EXCEPT !.votedFor = Nil], {}, FALSE)"
+    )
     expect(await failures("rule NewAction", sources)).toEqual(["rule NewAction / Is / VoteIsRemembered"])
   })
 

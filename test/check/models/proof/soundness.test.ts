@@ -21,16 +21,32 @@ test.each([
   ["an unsatisfiable contract", "spec", "spec/proof/Link.tla", "s.nextIndex[j] <= n /\\", "n < n /\\", /GoesNoFurther/],
   ["a step without guards", "spec", "spec/proof/Safety.tla", "x.allowed /\\ Is", "Is", /Simulated/],
   ["an endless recursion", "spec", "spec/World.tla", "MachineAt(s, k - 1)", "MachineAt(s, k)", /k - 1/],
-  ["a rule that the index omits", "code", "src/raft/index.ts", `export * from "./Transfer.ts"`, "",
-    /TransferLeadership/],
-  ["a rule that the index hides", "code", "src/raft/index.ts", `"./World.ts"`, `"./World.ts"\nexport const Apply = 0`,
-    /export \*/]
+  [
+    "a rule that the index omits",
+    "code",
+    "src/raft/index.ts",
+    `export * from "./Transfer.ts"`,
+    "",
+    /TransferLeadership/
+  ],
+  [
+    "a rule that the index hides",
+    "code",
+    "src/raft/index.ts",
+    `"./World.ts"`,
+    `"./World.ts"\nexport const Apply = 0`,
+    /export \*/
+  ]
 ])("%s is refused", (_, source, file, from, to, reason) => {
   expect(() => translate(source, { file, from, to })).toThrow(reason)
 })
 
 test.skipIf(!solver)(`the code may send only messages that Next receives${withoutSolver}`, async () => {
-  const edit = { file: "src/raft/Transfer.ts", from: "[TimeoutNow(s, j)]", to: `[{ ...TimeoutNow(s, j), type: "New" }]` }
+  const edit = {
+    file: "src/raft/Transfer.ts",
+    from: "[TimeoutNow(s, j)]",
+    to: `[{ ...TimeoutNow(s, j), type: "New" }]`
+  }
   const sends = translate("code", edit).find(({ name }) => name === "rule TransferAction")
   expect((await attempt(solver, queryOf(sends), { limit: 100_000 })).verdict).not.toBe("unsat")
 })

@@ -4,7 +4,13 @@ import { describe, expect, it } from "vitest"
 import { findState } from "../../../../check/models/proof/counterexample/findState.ts"
 import { not, symbol } from "../../../../check/models/proof/logic/index.ts"
 import { SolverMissing, startSolver } from "../../../../check/models/proof/logic/Solver.ts"
-import { abstractActions, namesOf, obligations, queryOf, Theory } from "../../../../check/models/proof/obligations/index.ts"
+import {
+  abstractActions,
+  namesOf,
+  obligations,
+  queryOf,
+  Theory
+} from "../../../../check/models/proof/obligations/index.ts"
 import { attempt } from "../../../../check/models/proof/prove.ts"
 import { Random } from "../../../../check/tools/support/Random.ts"
 

@@ -6,7 +6,13 @@ import { textOf } from "../../../../check/models/scenario/FromBehaviour.ts"
 import { modelOf } from "../../../../check/models/compare/Layer.ts"
 import { loadModels } from "../../../../check/models/table/load.ts"
 import {
-  beginModel, changesOf, choicesOf, describeModelStep, scenarioOfBehaviour, stepModel, stepsOf
+  beginModel,
+  changesOf,
+  choicesOf,
+  describeModelStep,
+  scenarioOfBehaviour,
+  stepModel,
+  stepsOf
 } from "../../../../check/models/scenario/ModelRun.ts"
 import type { ModelMoment } from "../../../../check/models/scenario/ModelRun.ts"
 import { runLayerOf } from "../../../../check/models/scenario/ModelRunLayers.ts"
@@ -53,7 +59,8 @@ it("every action of the layers without a wording of their own has a sentence", (
   const missing = models.filter((spec) => runLayerOf(spec).wording === undefined).flatMap((spec) =>
     runLayerOf(spec).model.actions
       .map(({ name }) => name.replace(/(Action)?(_.*)?$/, ""))
-      .filter((action) => actionSentences[spec.layer]?.[action] === undefined))
+      .filter((action) => actionSentences[spec.layer]?.[action] === undefined)
+  )
   expect(missing).toEqual([])
 })
 
@@ -72,8 +79,20 @@ it("the lines of a model reach its pinned number of states, and none needs a num
 
 it("a lease one tick longer violates LeasesAreFresh in a run that is safe with the model's own lease", () => {
   const lines = [
-    "tick s1", "heartbeat s1", "deliver s1->s3", "deliver s3->s1", "tick s2", "tick s3", "tick s1", "tick s2",
-    "tick s3", "tick s3", "lose-contact s3", "deliver s2->s3", "deliver s3->s2", "deliver s2->s3 AppendEntriesRequest",
+    "tick s1",
+    "heartbeat s1",
+    "deliver s1->s3",
+    "deliver s3->s1",
+    "tick s2",
+    "tick s3",
+    "tick s1",
+    "tick s2",
+    "tick s3",
+    "tick s3",
+    "lose-contact s3",
+    "deliver s2->s3",
+    "deliver s3->s2",
+    "deliver s2->s3 AppendEntriesRequest",
     "deliver s3->s2 AppendEntriesResponse"
   ]
   expect(run("model lease", ...lines).violated).toEqual([])

@@ -59,7 +59,7 @@ describe("A scenario", () => {
     expect(runScenario(`${election}s3 F t1 c0 [] v=s2\n`, "f").differences.map((d) => d.line)).toEqual([12])
   })
 
-  test("in the notation without \"t\" says the same, and is rewritten in today's", () => {
+  test('in the notation without "t" says the same, and is rewritten in today\'s', () => {
     const text = "servers 1\ntimeout s1\npropose s1 2\nclient 1 open at s1\n----\n"
     const { text: now } = runScenario(text, "f")
     expect(now.split("----\n")[1]).toContain("s1 L t1 c3 [t1][t1 2][t1 @0 open]\n")
@@ -85,8 +85,17 @@ describe("A scenario", () => {
 
   test("has clients, whose calls and answers a mark remembers, too", () => {
     const story = [
-      "servers 3", "elect s1 by s2", "replicate s1 to s2", "client 1 open at s1", "replicate s1 to s2", "mark opened",
-      "client 1 put k \"x\" at s1", "replicate s1 to s2", "back to opened", "client 1 get k at s1", "replicate s1 to s2"
+      "servers 3",
+      "elect s1 by s2",
+      "replicate s1 to s2",
+      "client 1 open at s1",
+      "replicate s1 to s2",
+      "mark opened",
+      'client 1 put k "x" at s1',
+      "replicate s1 to s2",
+      "back to opened",
+      "client 1 get k at s1",
+      "replicate s1 to s2"
     ]
     expect(runScenario(`${story.join("\n")}\nmap s1 s3\nshow s1\n----\n`, "story.txt").text.split("----\n")[1]).toBe(
       "s1 @0 {} session 2 used@0 {1: null}\ns3 @0 {}\ns1 L t1 c3 [t1][t1 @0 open][t1 @0 2:1 get k]\nc1 in 2, at 1; heard null\n"
@@ -96,17 +105,28 @@ describe("A scenario", () => {
   test("can't have a client do what it can't", () => {
     const told = (...commands: ReadonlyArray<string>) =>
       reasonOf(`servers 3\nelect s1 by s2\nreplicate s1 to s2\n${commands.join("\n")}\n----\n`)
-    for (const command of ["client 1 get k at s1", "client 1 again 1 at s1", "client 1 echo 1 at s1", "client 1 gives up"]) {
+    for (
+      const command of ["client 1 get k at s1", "client 1 again 1 at s1", "client 1 echo 1 at s1", "client 1 gives up"]
+    ) {
       expect(told(command)).toContain(`story.txt:4: nothing happens: ${command} (client`)
       expect(told(`nothing: ${command}`)).toBe("no error")
     }
-    expect(told("client 1 open at s2")).toBe("story.txt:4: nothing happens: client 1 open at s2 (s2 is a follower, not the leader)")
+    expect(told("client 1 open at s2")).toBe(
+      "story.txt:4: nothing happens: client 1 open at s2 (s2 is a follower, not the leader)"
+    )
     expect(told("client 1 take k at s1")).toContain("clients can get, put, append, cas, delete and swap, not take")
   })
 
   test("doesn't answer a client whose entry was overwritten, nor one whose server has forgotten it", () => {
     const begin = ["servers 3", "elect s1 by s2", "replicate s1 to s2", "client 1 open at s1"]
-    const overwritten = [...begin, "elect s2 by s3", "client 2 open at s2", "replicate s2 to s1 s3", "heartbeat s2", "deliver AppendEntriesRequest s2->s1"]
+    const overwritten = [
+      ...begin,
+      "elect s2 by s3",
+      "client 2 open at s2",
+      "replicate s2 to s1 s3",
+      "heartbeat s2",
+      "deliver AppendEntriesRequest s2->s1"
+    ]
     expect(runScenario(`${overwritten.join("\n")}\nshow s1\n----\n`, "story.txt").text.split("----\n")[1]).toBe(
       "s1 F t2 c3 [t1][t2][t2 @0 open] v=s1\nc1 has no session\nc2 in 3, at 0\n".replace(" v=s1", "")
     )
@@ -125,20 +145,21 @@ describe("A scenario", () => {
   test("with check-quorum has a leader step down that nobody answers; without it that can't happen", () => {
     const text = "servers 3\ncheck-quorum\nelect s1 by s2\ncontact\ncheck-quorum s1\ncontact s1\n"
     expect(runScenario(text, "f").text.split("----\n")[1]).toBe(
-      "s1 leads, answered by nobody\ns2 hears no leader\ns3 hears no leader\ns1 hears no leader\n" +
-        "s1 F t1 c0 [t1] v=s1\ns2 F t1 c0 [] v=s1\n"
+      "s1 leads, answered by nobody\ns2 hears no leader\ns3 hears no leader\ns1 hears no leader\n"
+        + "s1 F t1 c0 [t1] v=s1\ns2 F t1 c0 [] v=s1\n"
     )
     expect(reasonOf(text.replace("check-quorum\n", "")))
-      .toBe("story.txt:4: nothing happens: check-quorum s1 (the setting \"check-quorum\" is off)")
+      .toBe('story.txt:4: nothing happens: check-quorum s1 (the setting "check-quorum" is off)')
   })
 
   test("takes snapshots of what is applied, and replicates by snapshot and log", () => {
-    const text = "servers 3\nchunk-size 2\nelect s1 by s2\npropose s1 x\nheartbeat s1\nreplicate s1 to s2\nsnapshot s1\n" +
-      "propose s1 y\nprogress s1\nheartbeat s1\nreplicate s1 to s3\nmessages s3->s1\n"
+    const text =
+      "servers 3\nchunk-size 2\nelect s1 by s2\npropose s1 x\nheartbeat s1\nreplicate s1 to s2\nsnapshot s1\n"
+      + "propose s1 y\nprogress s1\nheartbeat s1\nreplicate s1 to s3\nmessages s3->s1\n"
     expect(runScenario(text, "f").text.split("----\n")[1]).toBe(
-      "s1->s2 next=4 match=2\ns1->s3 next=1 match=0 snapshot from piece 0\n" +
-        "InstallSnapshotResponse s3->s1 #1: t1 {2} done\nAppendEntriesResponse s3->s1 #1: t1 match=3\n" +
-        "s1 L t1 c3 {2/t1}[t1 y]\ns2 F t1 c0 [t1][t1 x] v=s1\ns3 F t1 c2 {2/t1}[t1 y]\n"
+      "s1->s2 next=4 match=2\ns1->s3 next=1 match=0 snapshot from piece 0\n"
+        + "InstallSnapshotResponse s3->s1 #1: t1 {2} done\nAppendEntriesResponse s3->s1 #1: t1 match=3\n"
+        + "s1 L t1 c3 {2/t1}[t1 y]\ns2 F t1 c0 [t1][t1 x] v=s1\ns3 F t1 c2 {2/t1}[t1 y]\n"
     )
     expect(reasonOf(text.replace("snapshot s1\n", "snapshot s1\nsnapshot s1\n")))
       .toBe("story.txt:8: nothing happens: snapshot s1 (s1 has applied no entry since its last snapshot)")
@@ -147,16 +168,21 @@ describe("A scenario", () => {
   test("a snapshot crashes half-way like any step: before it is saved nothing has happened", () => {
     const text = "servers 1\ntimeout s1\nsnapshot s1 crash after 0\nrestart s1\n"
     expect(runScenario(text, "f").text.split("----\n")[1]).toBe("s1 F t1 c0 [t1] v=s1\n")
-    expect(runScenario(text.replace("after 0", "after 1"), "f").text.split("----\n")[1]).toBe("s1 F t1 c1 {1/t1} v=s1\n")
+    expect(runScenario(text.replace("after 0", "after 1"), "f").text.split("----\n")[1]).toBe(
+      "s1 F t1 c1 {1/t1} v=s1\n"
+    )
   })
 
   test.each([
-    ["batch-bytes 2", "AppendEntriesRequest s1->s2 #2: t1 prev=1/t1 [t1 x] c1\nAppendEntriesRequest s1->s2 #3: t1 prev=2/t1 [t1 y] c1"],
+    [
+      "batch-bytes 2",
+      "AppendEntriesRequest s1->s2 #2: t1 prev=1/t1 [t1 x] c1\nAppendEntriesRequest s1->s2 #3: t1 prev=2/t1 [t1 y] c1"
+    ],
     ["batch-bytes 4", "AppendEntriesRequest s1->s2 #2: t1 prev=1/t1 [t1 x][t1 y] c1"],
     ["in-flight 1", "AppendEntriesRequest s1->s2 #2: t1 prev=1/t1 [t1 x] c1"]
   ])("with %s sends no more at once", (setting, sent) => {
-    const text = `servers 3\n${setting}\nelect s1 by s2\npropose s1 x\npropose s1 y\n----\n\n` +
-      "deliver AppendEntriesRequest s1->s2\ndeliver AppendEntriesResponse s2->s1\nmessages s1->s2\n"
+    const text = `servers 3\n${setting}\nelect s1 by s2\npropose s1 x\npropose s1 y\n----\n\n`
+      + "deliver AppendEntriesRequest s1->s2\ndeliver AppendEntriesResponse s2->s1\nmessages s1->s2\n"
     expect(runScenario(text, "f").text.split("----\n")[2]).toContain(`${sent}\ns1 L`)
   })
 
@@ -170,7 +196,9 @@ describe("A scenario", () => {
     expect(runScenario(text, "f").text).toBe(
       "servers 1\napply-alone\ntimeout s1\n----\ns1 L t1 c1 a0 [t1]\n\napply s1\n----\ns1 L t1 c1 a1 [t1]\n"
     )
-    expect(reasonOf(text.replace("apply-alone\n", ""))).toBe("story.txt:5: nothing happens: apply s1 (s1 has applied every entry that it knows to be committed)")
+    expect(reasonOf(text.replace("apply-alone\n", ""))).toBe(
+      "story.txt:5: nothing happens: apply s1 (s1 has applied every entry that it knows to be committed)"
+    )
   })
 })
 
@@ -178,7 +206,11 @@ describe("An error names file, line and reason:", () => {
   const cases: ReadonlyArray<readonly [claim: string, text: string, message: string]> = [
     ["an unknown command", "servers 3\n\n# why\nelcet s1 by s2\n----\n", `story.txt:4: no command "elcet"`],
     ["an unknown server", "servers 3\ntimeout s4\n", "story.txt:2: no server s4 (there are s1, s2, s3)"],
-    ["a step that can't be taken", "servers 3\nheartbeat s1\n", "story.txt:2: nothing happens: heartbeat s1 (s1 is a follower, not the leader)"],
+    [
+      "a step that can't be taken",
+      "servers 3\nheartbeat s1\n",
+      "story.txt:2: nothing happens: heartbeat s1 (s1 is a follower, not the leader)"
+    ],
     [
       "a message that nobody sent",
       "servers 3\n\ntimeout s1\ndeliver RequestVoteRequest s1->s2 #2\n",
@@ -206,11 +238,31 @@ describe("An error names file, line and reason:", () => {
       "servers 3\ntimeout s1\ncheck-quorum\n",
       `story.txt:3: "check-quorum" must come right after "servers n"`
     ],
-    ["a number too small", "servers 3\nchunk-size 0\n", `story.txt:2: expected "chunk-size n" with n from 1 to 999999999, found "chunk-size 0"`],
-    ["a number too large", "servers 3\nin-flight 1000000000\n", `story.txt:2: expected "in-flight n" with n from 1 to 999999999, found "in-flight 1000000000"`],
-    ["a number that is none", "servers 3\nuncommitted-bytes 1e3\n", `story.txt:2: expected "uncommitted-bytes n" with n from 1 to 999999999, found "uncommitted-bytes 1e3"`],
-    ["a number left out", "servers 3\nbatch-bytes\n", `story.txt:2: expected "batch-bytes n" with n from 1 to 999999999, found "batch-bytes"`],
-    ["a snapshot of two servers", "servers 3\nsnapshot s1 s2\n", `story.txt:2: expected "snapshot s1", found "snapshot s1 s2"`],
+    [
+      "a number too small",
+      "servers 3\nchunk-size 0\n",
+      `story.txt:2: expected "chunk-size n" with n from 1 to 999999999, found "chunk-size 0"`
+    ],
+    [
+      "a number too large",
+      "servers 3\nin-flight 1000000000\n",
+      `story.txt:2: expected "in-flight n" with n from 1 to 999999999, found "in-flight 1000000000"`
+    ],
+    [
+      "a number that is none",
+      "servers 3\nuncommitted-bytes 1e3\n",
+      `story.txt:2: expected "uncommitted-bytes n" with n from 1 to 999999999, found "uncommitted-bytes 1e3"`
+    ],
+    [
+      "a number left out",
+      "servers 3\nbatch-bytes\n",
+      `story.txt:2: expected "batch-bytes n" with n from 1 to 999999999, found "batch-bytes"`
+    ],
+    [
+      "a snapshot of two servers",
+      "servers 3\nsnapshot s1 s2\n",
+      `story.txt:2: expected "snapshot s1", found "snapshot s1 s2"`
+    ],
     ["a switch with a value", "servers 3\npre-vote on\n", `story.txt:2: expected "pre-vote", found "pre-vote on"`],
     [
       "output that runs into the next block, which rewriting would lose",
@@ -235,8 +287,8 @@ describe("A rule that is broken shows:", () => {
       return { ...raft, Restart: (s: Server) => ({ ...raft.Restart(s), server: forget(raft.Restart(s).server) }) }
     })
     const { runScenario: run } = await import("../../../../check/models/scenario/Scenario.ts")
-    const text = "servers 3\ntimeout s3\nelect s1 by s2\nrestart s2\n----\n\n" +
-      "deliver RequestVoteRequest s3->s2\ndeliver RequestVoteResponse s2->s3\n----\n"
+    const text = "servers 3\ntimeout s3\nelect s1 by s2\nrestart s2\n----\n\n"
+      + "deliver RequestVoteRequest s3->s2\ndeliver RequestVoteResponse s2->s3\n----\n"
     const { text: now, violations } = run(text, "story.txt")
     expect(violations).toEqual([
       "violates VoteOnce: restart s2",

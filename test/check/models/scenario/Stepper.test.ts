@@ -6,8 +6,19 @@ import { describe, expect, test } from "vitest"
 import { loadModels } from "../../../../check/models/table/load.ts"
 import { choicesOf } from "../../../../check/models/scenario/ModelRun.ts"
 import {
-  begin, historyOf, messageName, mutantOf, openScenario, openScenarios, pathTo, registerKey, runScenario, scenarioOf,
-  step, transcriptOf, whyNot
+  begin,
+  historyOf,
+  messageName,
+  mutantOf,
+  openScenario,
+  openScenarios,
+  pathTo,
+  registerKey,
+  runScenario,
+  scenarioOf,
+  step,
+  transcriptOf,
+  whyNot
 } from "../../../../check/models/scenario/Stepper.ts"
 import type { ModelMoment, Moment, RaftMoment } from "../../../../check/models/scenario/Stepper.ts"
 import { projectJar } from "../../../../check/models/compare/TlcModel.ts"
@@ -24,8 +35,17 @@ const after = (from: RaftMoment, ...commands: ReadonlyArray<string>): RaftMoment
 const inFlight = (moment: RaftMoment): ReadonlyArray<string> =>
   moment.inFlight.map(({ position }) => messageName(moment, position))
 
-const stateOf = ({ clients, disks, down, ghost, inFlight: flights, partition, reads, sent, servers }: RaftMoment) =>
-  ({ clients, disks, down, ghost, flights, partition, reads, sent, servers })
+const stateOf = ({ clients, disks, down, ghost, inFlight: flights, partition, reads, sent, servers }: RaftMoment) => ({
+  clients,
+  disks,
+  down,
+  ghost,
+  flights,
+  partition,
+  reads,
+  sent,
+  servers
+})
 
 const candidate = after(cluster("servers 3"), "timeout s1")
 const leader = after(cluster("servers 3"), "elect s1 by s2", "replicate s1 to s2", "drop all")
@@ -149,13 +169,21 @@ describe("A history", () => {
 
   test("has a proposed value as a write, and a read that returns it after a round of heartbeats", () => {
     const waiting = after(leader, "propose s1 x", "replicate s1 to s2", "read s1")
-    const rows = (moment: RaftMoment) => historyOf(moment).map((o) => [o.op, o.key, o.value, o.call, o.return, o.output])
+    const rows = (moment: RaftMoment) =>
+      historyOf(moment).map((o) => [o.op, o.key, o.value, o.call, o.return, o.output])
     expect(rows(waiting)).toEqual([["put", registerKey, "x", 7, 9, null], ["get", registerKey, null, 10, null, null]])
     expect(rows(after(waiting, ...round)).at(-1)).toEqual(["get", registerKey, null, 10, 13, "x"])
   })
 
   test("leaves the outcome of an overwritten write unknown", () => {
-    const moment = after(leader, "propose s1 x", "elect s2 by s3", "replicate s2 to s3", "heartbeat s2", "replicate s2 to s1")
+    const moment = after(
+      leader,
+      "propose s1 x",
+      "elect s2 by s3",
+      "replicate s2 to s3",
+      "heartbeat s2",
+      "replicate s2 to s1"
+    )
     expect(moment.servers.get("s1")!.lastApplied).toBe(2)
     expect(historyOf(moment).map((o) => o.return)).toEqual([null])
   })
@@ -206,12 +234,33 @@ const randomCommand = (moment: RaftMoment, pick: Pick): string => {
   if (l === undefined) return pick([`timeout ${a}`, `restart ${a}`, `contact-lost ${a}`, "heal"])
   const value = `v${moment.depth}`
   return pick([
-    `timeout ${a}`, `crash ${a}`, `restart ${a}`, `snapshot ${a}`, `contact-lost ${a}`, `sync ${l}`, `partition ${a}`,
-    "heal", `drop ${message}`, `drop to ${a}`, `duplicate ${message}`, `propose ${l} ${value}`, `check-quorum ${l}`,
-    `propose ${l} ${value} unsynced`, `propose ${l} ${value} crash after 2`, `heartbeat ${l} @${moment.depth}`,
-    `heartbeat ${l} @${moment.depth}`, `read ${l}`, `read ${l} k`, `transfer ${l} to ${a}`, `finish-change ${l}`,
-    `change ${l} to ${[...new Set([l, a, b])].join(" ")}`, `client 1 open at ${l}`, `client 1 again 1 at ${l}`,
-    `client 1 append k "${value}" at ${l}`, `nothing: client 1 get k at ${a}`, `replicate ${l} to ${a}`
+    `timeout ${a}`,
+    `crash ${a}`,
+    `restart ${a}`,
+    `snapshot ${a}`,
+    `contact-lost ${a}`,
+    `sync ${l}`,
+    `partition ${a}`,
+    "heal",
+    `drop ${message}`,
+    `drop to ${a}`,
+    `duplicate ${message}`,
+    `propose ${l} ${value}`,
+    `check-quorum ${l}`,
+    `propose ${l} ${value} unsynced`,
+    `propose ${l} ${value} crash after 2`,
+    `heartbeat ${l} @${moment.depth}`,
+    `heartbeat ${l} @${moment.depth}`,
+    `read ${l}`,
+    `read ${l} k`,
+    `transfer ${l} to ${a}`,
+    `finish-change ${l}`,
+    `change ${l} to ${[...new Set([l, a, b])].join(" ")}`,
+    `client 1 open at ${l}`,
+    `client 1 again 1 at ${l}`,
+    `client 1 append k "${value}" at ${l}`,
+    `nothing: client 1 get k at ${a}`,
+    `replicate ${l} to ${a}`
   ])
 }
 
@@ -243,8 +292,19 @@ describe("Random runs", () => {
       for (const { op, return: end } of historyOf(moment)) if (end !== null) seen.add(op)
     }
     expect([...seen]).toEqual(expect.arrayContaining([
-      "drop", "duplicate", "partition", "heal", "ignored deliver", "ignored client", "snapshot", "finish-change",
-      "transfer", "sync", "put", "get", "append"
+      "drop",
+      "duplicate",
+      "partition",
+      "heal",
+      "ignored deliver",
+      "ignored client",
+      "snapshot",
+      "finish-change",
+      "transfer",
+      "sync",
+      "put",
+      "get",
+      "append"
     ]))
   })
 

@@ -10,11 +10,15 @@ const shownStep = (page: Page) => page.locator(".timeline-diagram svg").getAttri
 
 /** The panels and controls that reach beyond the window, to the side or also below. */
 const outOfView = (page: Page, mayScrollDown: boolean) =>
-  page.$$eval(".top-bar :is(button, select), .panel, .areas > :not(.area-checker)", (elements, mayScrollDown) =>
-    elements.filter((element) => {
-      const { bottom, height, left, right } = element.getBoundingClientRect()
-      return height < 15 || left < 0 || right > innerWidth || (!mayScrollDown && bottom > innerHeight)
-    }).map((element) => element.className || element.textContent), mayScrollDown)
+  page.$$eval(
+    ".top-bar :is(button, select), .panel, .areas > :not(.area-checker)",
+    (elements, mayScrollDown) =>
+      elements.filter((element) => {
+        const { bottom, height, left, right } = element.getBoundingClientRect()
+        return height < 15 || left < 0 || right > innerWidth || (!mayScrollDown && bottom > innerHeight)
+      }).map((element) => element.className || element.textContent),
+    mayScrollDown
+  )
 
 describe.skipIf(chromium === undefined)("the playground's frame", () => {
   const open = usePlayground()
@@ -99,8 +103,8 @@ describe.skipIf(chromium === undefined)("the playground's frame", () => {
   })
 
   it("ends a run at the step that other rules refuse, and restores it with the first rules", async () => {
-    const twoVotes = "timeout s1\ntimeout s3\ndeliver RequestVoteRequest s1->s2\nrestart s2\n" +
-      "deliver RequestVoteRequest s3->s2\ndeliver RequestVoteResponse s2->s3\nheartbeat s3"
+    const twoVotes = "timeout s1\ntimeout s3\ndeliver RequestVoteRequest s1->s2\nrestart s2\n"
+      + "deliver RequestVoteRequest s3->s2\ndeliver RequestVoteResponse s2->s3\nheartbeat s3"
     const page = await open({ scenario: `mutant E01\nservers 3\n${twoVotes}` })
     const rules = page.locator(".top-bar select").nth(1)
     await rules.selectOption({ index: 0 })

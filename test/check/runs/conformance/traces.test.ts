@@ -11,7 +11,9 @@ import { temporaryRuns } from "../../../../check/tools/conformance/testRuns.ts"
 
 const { fileOf } = temporaryRuns()
 const folder = join(import.meta.dirname, "../../../../check/runs/conformance/traces")
-const recorded = readFileSync(join(folder, "verdicts.tsv"), "utf8").trimEnd().split("\n").map((row) => row.split("\t") as [string, string, string?, string?])
+const recorded = readFileSync(join(folder, "verdicts.tsv"), "utf8").trimEnd().split("\n").map((row) =>
+  row.split("\t") as [string, string, string?, string?]
+)
 
 it("there are runs of four implementations, and most mistakes", () => {
   const accepted = recorded.filter(([, status]) => status === "accepted").map(([files]) => files)
@@ -21,7 +23,11 @@ it("there are runs of four implementations, and most mistakes", () => {
 
 it.for(recorded)("%s: %s", async ([files, status, line, rule]) => {
   const found = await judge(files.split(" ").map((file) => join(folder, file)))
-  expect([found.status, found.broken?.look.line, found.broken?.rule]).toEqual([status, line === undefined ? undefined : Number(line), rule])
+  expect([found.status, found.broken?.look.line, found.broken?.rule]).toEqual([
+    status,
+    line === undefined ? undefined : Number(line),
+    rule
+  ])
 })
 
 const singleFiles = recorded.filter(([files, status]) => status === "accepted" && !files.includes(" "))

@@ -4,11 +4,13 @@ import { drive } from "../../../../check/tools/driver/campaign/drive.ts"
 
 const always = ["acked", "snapshotsTaken", "snapshotsInstalled", "truncations", "restarts", "lost"] as const
 
-test.each([
-  ["datagrams", ["duplicated", "reordered"]],
-  ["connections", ["cuts"]],
-  ["calls", ["reordered"]]
-] as const)("random runs of the core on %s meet every fault, without an alarm", async (transport, faults) => {
+test.each(
+  [
+    ["datagrams", ["duplicated", "reordered"]],
+    ["connections", ["cuts"]],
+    ["calls", ["reordered"]]
+  ] as const
+)("random runs of the core on %s meet every fault, without an alarm", async (transport, faults) => {
   const report = await drive(coreAdapter({ transport }), { runs: 60, scenario: "none" })
   expect(report).toMatchObject({ verdict: "passed" })
   expect([...always, ...faults].filter((name) => report.summary[name] === 0)).toEqual([])

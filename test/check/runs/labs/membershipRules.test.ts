@@ -26,7 +26,8 @@ test("D-1 P-11: no majority of both groups leaves one of the old or of the new g
         const others = ids.filter((id) => !some.includes(id))
         return isMajority(others, old) || isMajority(others, next)
       }).map((some) => ({ old, next, some }))
-    }))
+    })
+  )
   expect(apart).toEqual([])
   expect(quorums).toBeGreaterThan(5000)
 })
@@ -54,11 +55,23 @@ test("HC-9: who hears a leader votes only for the one that this leader hands on 
 })
 
 test("D-8: a blank newcomer is sent the log from its first entry on, and refuses nothing", () => {
-  const entries = Array.from({ length: 100 }, (_, n): Entry => ({ term: 1 + Math.floor(n / 10), type: "command", value: `${n}` }))
-  const candidate: Server = { ...InitServer("s1", ["s1"], figure2), role: "candidate", currentTerm: 11, votedFor: "s1", log: logOf(0, 0, entries) }
+  const entries = Array.from(
+    { length: 100 },
+    (_, n): Entry => ({ term: 1 + Math.floor(n / 10), type: "command", value: `${n}` })
+  )
+  const candidate: Server = {
+    ...InitServer("s1", ["s1"], figure2),
+    role: "candidate",
+    currentTerm: 11,
+    votedFor: "s1",
+    log: logOf(0, 0, entries)
+  }
   const led = BecomeLeader(candidate).server
   const step = ChangeMembers({ ...led, commitIndex: lastIndex(led.log) }, ["s1"], ["s2"])!
-  const servers = new Map<ServerId, Server>([["s1", step.server], ["s2", InitServer("s2", Configuration([[]], []), figure2)]])
+  const servers = new Map<ServerId, Server>([["s1", step.server], [
+    "s2",
+    InitServer("s2", Configuration([[]], []), figure2)
+  ]])
   const sent: Array<Message> = [...step.sends]
   for (const m of sent) {
     const next = Handle(servers.get(m.dest)!, m)

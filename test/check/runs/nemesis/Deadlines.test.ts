@@ -26,7 +26,9 @@ describe("what must come within three minutes", () => {
   /** `times`: milliseconds that the machine needs for what it is asked, the last of them again and again. */
   const waitFor = (work: Effect.Effect<string>, ...times: ReadonlyArray<number>) => {
     const rest = [...times]
-    const deadlines = new Deadlines(keepsTime(Effect.suspend(() => Effect.sleep(rest.length > 1 ? rest.shift()! : rest[0]!))))
+    const deadlines = new Deadlines(
+      keepsTime(Effect.suspend(() => Effect.sleep(rest.length > 1 ? rest.shift()! : rest[0]!)))
+    )
     return Effect.gen(function*() {
       const waiting = yield* Effect.forkChild(deadlines.meets(work, 180_000, "no leader"))
       yield* TestClock.adjust("1 hour")
@@ -35,7 +37,14 @@ describe("what must come within three minutes", () => {
   }
   const late = ["no leader within 180 s, but the machine was too busy to say whose fault that is"]
 
-  test.each<readonly [machine: string, times: ReadonlyArray<number>, missed: ReadonlyArray<string>, undecided: ReadonlyArray<string>]>([
+  test.each<
+    readonly [
+      machine: string,
+      times: ReadonlyArray<number>,
+      missed: ReadonlyArray<string>,
+      undecided: ReadonlyArray<string>
+    ]
+  >([
     ["is in time", [20], ["no leader within 180 s"], []],
     ["is in time after a while", [...Array<number>(300).fill(400), 20], ["no leader within 180 s"], []],
     ["is always late", [400], [], late],
@@ -59,45 +68,66 @@ test("a machine on which nothing can be saved is late", async () => {
   expect(Duration.toMillis(took)).toBeGreaterThan(150)
 })
 
-test.each([true, false])("a cluster that stands still when it is struck; the machine is in time: %s", async (isInTime) => {
-  const folder = newFolder()
-  let isStruck = false
-  const servers = new Map(["s1", "s2", "s3"].map((id) => [id, new ServerProcess(id, ["sleep", "600"], join(folder, id))]))
-  const watched = [...servers].map(([id, process]): [string, Watched] => [id, {
-    process,
-    ask: async () => ({ role: id === "s1" ? "leader" : "follower", term: 1, leader: isStruck ? null : "s1", commitIndex: 1 })
-  }])
-  const start = performance.now()
-  const now = () => performance.now() - start
-  /** Nothing comes any more: to wait for it would only take time. */
-  class Short extends Deadlines {
-    override meets<A>(work: Effect.Effect<A>, within: number, late: string) {
-      return super.meets(work, isStruck ? 10 : within, late)
+test.each([true, false])(
+  "a cluster that stands still when it is struck; the machine is in time: %s",
+  async (isInTime) => {
+    const folder = newFolder()
+    let isStruck = false
+    const servers = new Map(
+      ["s1", "s2", "s3"].map((id) => [id, new ServerProcess(id, ["sleep", "600"], join(folder, id))])
+    )
+    const watched = [...servers].map(([id, process]): [string, Watched] => [id, {
+      process,
+      ask: async () => ({
+        role: id === "s1" ? "leader" : "follower",
+        term: 1,
+        leader: isStruck ? null : "s1",
+        commitIndex: 1
+      })
+    }])
+    const start = performance.now()
+    const now = () => performance.now() - start
+    /** Nothing comes any more: to wait for it would only take time. */
+    class Short extends Deadlines {
+      override meets<A>(work: Effect.Effect<A>, within: number, late: string) {
+        return super.meets(work, isStruck ? 10 : within, late)
+      }
     }
+    const scene = {
+      servers,
+      watch: new Watch(new Map(watched), now),
+      clients: {
+        history: [],
+        complaints: [],
+        answered: 1,
+        unknown: 0,
+        work: Effect.void,
+        finish: () => {},
+        lastReads: () => [],
+        during: () => ({ answered: 1, inVain: 0 })
+      },
+      random: new Random(1),
+      now: () => 1000 * now(),
+      deadlines: new Short(Effect.succeed(isInTime))
+    } as unknown as Scene
+    const freeze: Fault = {
+      name: "freeze",
+      kind: "stop",
+      lasts: 0,
+      strike: () =>
+        Effect.sync(() => {
+          isStruck = true
+          return { label: "all", bite: all, end: Effect.void }
+        })
+    }
+    const run = await Effect.runPromise(
+      Effect.scoped(play(scene, { faults: [freeze], folder, seconds: 5, seed: 1, onProgress: () => {} }))
+    )
+    const { gaps, violations } = reportOf(run, "", [freeze], 5)
+    const line = /^at [\d.]+ s: not well again within 0.01 s/
+    expect([violations.filter((one) => line.test(one)).length, gaps.filter((one) => line.test(one)).length]).toEqual(
+      isInTime ? [1, 0] : [0, 1]
+    )
+    expect([violations.length, run.struck.at(-1)!.recovered]).toEqual([isInTime ? 1 : 0, null])
   }
-  const scene = {
-    servers,
-    watch: new Watch(new Map(watched), now),
-    clients: {
-      history: [], complaints: [], answered: 1, unknown: 0, work: Effect.void, finish: () => {}, lastReads: () => [],
-      during: () => ({ answered: 1, inVain: 0 })
-    },
-    random: new Random(1),
-    now: () => 1000 * now(),
-    deadlines: new Short(Effect.succeed(isInTime))
-  } as unknown as Scene
-  const freeze: Fault = {
-    name: "freeze",
-    kind: "stop",
-    lasts: 0,
-    strike: () => Effect.sync(() => {
-      isStruck = true
-      return { label: "all", bite: all, end: Effect.void }
-    })
-  }
-  const run = await Effect.runPromise(Effect.scoped(play(scene, { faults: [freeze], folder, seconds: 5, seed: 1, onProgress: () => {} })))
-  const { gaps, violations } = reportOf(run, "", [freeze], 5)
-  const line = /^at [\d.]+ s: not well again within 0.01 s/
-  expect([violations.filter((one) => line.test(one)).length, gaps.filter((one) => line.test(one)).length]).toEqual(isInTime ? [1, 0] : [0, 1])
-  expect([violations.length, run.struck.at(-1)!.recovered]).toEqual([isInTime ? 1 : 0, null])
-})
+)

@@ -16,11 +16,26 @@ const runWith = async (...names: ReadonlyArray<string>) => {
   const folder = mkdtempSync(join(tmpdir(), "nemesis-clocks-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const faults = clockFaults.filter(({ name }) => names.includes(name))
-  const options = { servers: 3, seconds: 6 * names.length, seed: 1, faults, clerks: 8, plain: 2, folder, program: lockstep(), onProgress: () => {} }
+  const options = {
+    servers: 3,
+    seconds: 6 * names.length,
+    seed: 1,
+    faults,
+    clerks: 8,
+    plain: 2,
+    folder,
+    program: lockstep(),
+    onProgress: () => {}
+  }
   const run = await Effect.runPromise(torment(options).pipe(Effect.provide(NodeServices.layer)))
   expect([run.linearizable.verdict, run.wrong, run.late]).toEqual(["ok", [], []])
   expect(firstWrong(Result.getOrThrow(run.traces[0]!))).toBeUndefined()
-  return { ...run, stale: Array.from({ length: run.history.length }, (_, i) => run.history.operation(i)).filter(({ stale }) => stale === true) }
+  return {
+    ...run,
+    stale: Array.from({ length: run.history.length }, (_, i) => run.history.operation(i)).filter(({ stale }) =>
+      stale === true
+    )
+  }
 }
 
 describe.skipIf(findFaketime() === undefined)("clocks (needs faketime)", () => {

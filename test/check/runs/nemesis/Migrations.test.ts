@@ -14,18 +14,32 @@ import { torment } from "../../../../check/runs/nemesis/Nemesis.ts"
 import { reportOf } from "../../../../check/runs/nemesis/Report.ts"
 import { ShardTimeline } from "../../../../check/runs/nemesis/ShardTimeline.ts"
 
-test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", "wipe"]])("shards that move while %s lose nothing, and every log is the specification's", async (_, name) => {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "nemesis-"))
-  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
-  const faults = shardedFaults.filter((fault) => fault.name === name)
-  const options = { servers: 3, seconds: 5, seed: 1, faults, clerks: 6, plain: 1, folder, program: lockstep(), sharded: true, onProgress: () => {} }
-  const run = await Effect.runPromise(torment(options).pipe(Effect.provide(NodeServices.layer)))
-  expect(run.traces.map((trace) => firstWrong(Result.getOrThrow(trace)))).toEqual([undefined, undefined, undefined])
-  const { migrations, violations } = reportOf(run, "not asked", faults, 5)
-  expect([violations, run.late, migrations!.all >= 1]).toEqual([[], [], true])
-  const idle = { ...run.sharing!, migrations: run.sharing!.migrations.map((one) => ({ ...one, met: 0 })) }
-  expect(reportOf({ ...run, sharing: idle }, "not asked", faults, 5).gaps).toContain("no migration was under load")
-})
+test.each([["the leader is killed", "kill-leader"], ["a server loses its disk", "wipe"]])(
+  "shards that move while %s lose nothing, and every log is the specification's",
+  async (_, name) => {
+    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "nemesis-"))
+    onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+    const faults = shardedFaults.filter((fault) => fault.name === name)
+    const options = {
+      servers: 3,
+      seconds: 5,
+      seed: 1,
+      faults,
+      clerks: 6,
+      plain: 1,
+      folder,
+      program: lockstep(),
+      sharded: true,
+      onProgress: () => {}
+    }
+    const run = await Effect.runPromise(torment(options).pipe(Effect.provide(NodeServices.layer)))
+    expect(run.traces.map((trace) => firstWrong(Result.getOrThrow(trace)))).toEqual([undefined, undefined, undefined])
+    const { migrations, violations } = reportOf(run, "not asked", faults, 5)
+    expect([violations, run.late, migrations!.all >= 1]).toEqual([[], [], true])
+    const idle = { ...run.sharing!, migrations: run.sharing!.migrations.map((one) => ({ ...one, met: 0 })) }
+    expect(reportOf({ ...run, sharing: idle }, "not asked", faults, 5).gaps).toContain("no migration was under load")
+  }
+)
 
 test("the course of a shard has who served it, whatever servers tell late", () => {
   const course = new ShardTimeline(1)
@@ -37,5 +51,9 @@ test("the course of a shard has who served it, whatever servers tell late", () =
   see(30, 2, 2, 4, [1])
   see(40, 2, 2, 5, [])
   see(45, 2, 2, 5, [1])
-  expect(course.bars(0, 50).map(({ from, label, to }) => [label, from, to])).toEqual([["group 1", 10, 20], ["group 2", 30, 50]])
+  expect(course.bars(0, 50).map(({ from, label, to }) => [label, from, to])).toEqual([["group 1", 10, 20], [
+    "group 2",
+    30,
+    50
+  ]])
 })

@@ -14,8 +14,22 @@ test("transfers between shards that move while the leader is killed keep the tot
   const folder = mkdtempSync(join(tmpdir(), "nemesis-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const faults = shardedFaults.slice(0, 1)
-  const options = { servers: 3, seconds: 5, seed: 1, faults, clerks: 6, plain: 2, folder, program: lockstep(), sharded: true, workload: "bank" as const, onProgress: () => {} }
-  const { late, linearizable, traces, transactions, wrong } = await Effect.runPromise(torment(options).pipe(Effect.provide(NodeServices.layer)))
+  const options = {
+    servers: 3,
+    seconds: 5,
+    seed: 1,
+    faults,
+    clerks: 6,
+    plain: 2,
+    folder,
+    program: lockstep(),
+    sharded: true,
+    workload: "bank" as const,
+    onProgress: () => {}
+  }
+  const { late, linearizable, traces, transactions, wrong } = await Effect.runPromise(
+    torment(options).pipe(Effect.provide(NodeServices.layer))
+  )
   expect([linearizable.verdict, transactions!.verdict, wrong, late]).toEqual(["ok", "ok", [], []])
   expect(traces.map((trace) => firstWrong(Result.getOrThrow(trace)))).toEqual([undefined, undefined, undefined])
 })

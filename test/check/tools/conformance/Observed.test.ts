@@ -33,27 +33,44 @@ it("the rules have the names that they have in spec/Observed.tla, and so has wha
   expect(names.filter(isRule).sort()).toEqual(Object.values(rules).flatMap((stage) => Object.keys(stage)).sort())
   const code = ["deductions.ts", "recordFacts.ts", "Observed.ts"]
     .map((file) => readFileSync(here(`../../../../check/tools/conformance/${file}`), "utf8")).join("\n")
-  const others = names.filter((name) => !isRule(name) && !values.includes(name) && !["entry", "changing", "acknowledged", "committed"].includes(name))
+  const others = names.filter((name) =>
+    !isRule(name) && !values.includes(name) && !["entry", "changing", "acknowledged", "committed"].includes(name)
+  )
   expect(others.filter((name) => !new RegExp(`const ${name}\\b`).test(code))).toEqual([])
   expect(others.length).toBeGreaterThan(15)
 })
 
-it.skipIf(!hasJava)("TLC gives recorded runs the verdicts and lines that the code gives them (needs Java)", async () => {
-  const files = ["etcd-1", "etcd-4", "votes-twice-a-term", "no-check-of-prevLogIndex", "overlapping-changes-of-members"].map((name) => here(`../../../../check/runs/conformance/traces/${name}.ndjson.gz`))
-  const looks = files.map((file) => {
-    const lines = gunzipSync(readFileSync(file)).toString().trimEnd().split("\n")
-    const servers = [...new Set(lines.map((line) => String((JSON.parse(line) as { readonly node: number }).node)))]
-    return { looks: lines.map((line, n) => parseObservation(line, file, n + 1, [servers])), setting: {} }
-  })
-  const ours = await Promise.all(files.map(async (file) => (await judge([file], { ahead: 0 })).broken?.look.line ?? 0))
-  expect(ours.filter((line) => line > 0)).toHaveLength(3)
-  const theirs = await Effect.runPromise(Effect.flatMap(projectJar, (jar) => tlcVerdicts(jar, looks)).pipe(Effect.provide(NodeServices.layer)))
-  expect(theirs).toEqual(ours)
-})
+it.skipIf(!hasJava)(
+  "TLC gives recorded runs the verdicts and lines that the code gives them (needs Java)",
+  async () => {
+    const files = [
+      "etcd-1",
+      "etcd-4",
+      "votes-twice-a-term",
+      "no-check-of-prevLogIndex",
+      "overlapping-changes-of-members"
+    ].map((name) => here(`../../../../check/runs/conformance/traces/${name}.ndjson.gz`))
+    const looks = files.map((file) => {
+      const lines = gunzipSync(readFileSync(file)).toString().trimEnd().split("\n")
+      const servers = [...new Set(lines.map((line) => String((JSON.parse(line) as { readonly node: number }).node)))]
+      return { looks: lines.map((line, n) => parseObservation(line, file, n + 1, [servers])), setting: {} }
+    })
+    const ours = await Promise.all(
+      files.map(async (file) => (await judge([file], { ahead: 0 })).broken?.look.line ?? 0)
+    )
+    expect(ours.filter((line) => line > 0)).toHaveLength(3)
+    const theirs = await Effect.runPromise(
+      Effect.flatMap(projectJar, (jar) => tlcVerdicts(jar, looks)).pipe(Effect.provide(NodeServices.layer))
+    )
+    expect(theirs).toEqual(ours)
+  }
+)
 
 it.skipIf(!hasJava)("TLC accepts and refuses the same lines of 200 random walks (needs Java)", async () => {
   const walks = Array.from({ length: 200 }, (_, seed) => refusedAfter(seed, 5 + seed % 20))
-  const theirs = await Effect.runPromise(Effect.flatMap(projectJar, (jar) => tlcVerdicts(jar, walks)).pipe(Effect.provide(NodeServices.layer)))
+  const theirs = await Effect.runPromise(
+    Effect.flatMap(projectJar, (jar) => tlcVerdicts(jar, walks)).pipe(Effect.provide(NodeServices.layer))
+  )
   expect(theirs).toEqual(walks.map(({ looks }) => looks.length))
 })
 
@@ -80,11 +97,18 @@ it.skipIf(!hasJava)("TLC and the code agree where servers begin late or have no 
   expect(await Effect.runPromise(verdicts.pipe(Effect.provide(NodeServices.layer)))).toEqual(ours)
 })
 
-it.skipIf(!hasJava)("every state of a model of Lockstep's own Raft is accepted, also where looks are left out (needs Java)", async () => {
-  const { distinct, outcome } = await Effect.runPromise(Effect.flatMap(projectJar, (jar) => watchModel(jar, modelOf("first-term"), true)).pipe(Effect.provide(NodeServices.layer)))
-  expect(outcome).toBe("ok")
-  expect(distinct).toBeGreaterThan(1000)
-})
+it.skipIf(!hasJava)(
+  "every state of a model of Lockstep's own Raft is accepted, also where looks are left out (needs Java)",
+  async () => {
+    const { distinct, outcome } = await Effect.runPromise(
+      Effect.flatMap(projectJar, (jar) => watchModel(jar, modelOf("first-term"), true)).pipe(
+        Effect.provide(NodeServices.layer)
+      )
+    )
+    expect(outcome).toBe("ok")
+    expect(distinct).toBeGreaterThan(1000)
+  }
+)
 
 const modelOf = (name: string) => {
   const spec = loadModels().find((model) => model.name === name)!
@@ -92,11 +116,14 @@ const modelOf = (name: string) => {
   return spec
 }
 
-it.for(["first-term", "one-server", "request-restart", "first-two", "apply"])("%s: whatever Lockstep's own Raft does raises no alarm, also where lines are left out", async (name) => {
-  const { result } = await search(watched(modelOf(name)))
-  expect([alarmOf(result), result.complete]).toEqual([undefined, true])
-  expect(result.distinct).toBeGreaterThan(50)
-})
+it.for(["first-term", "one-server", "request-restart", "first-two", "apply"])(
+  "%s: whatever Lockstep's own Raft does raises no alarm, also where lines are left out",
+  async (name) => {
+    const { result } = await search(watched(modelOf(name)))
+    expect([alarmOf(result), result.complete]).toEqual([undefined, true])
+    expect(result.distinct).toBeGreaterThan(50)
+  }
+)
 
 it("and where its followers forget their votes, one is raised", async () => {
   const raft = raftModel(modelOf("unpruned"))
@@ -104,7 +131,9 @@ it("and where its followers forget their votes, one is raised", async () => {
     ...raft,
     handle: (s, m) => {
       const step = raft.handle(s, m)
-      return step === undefined || m.type !== "RequestVoteRequest" ? step : { ...step, actor: { ...step.actor, votedFor: null } }
+      return step === undefined || m.type !== "RequestVoteRequest"
+        ? step
+        : { ...step, actor: { ...step.actor, votedFor: null } }
     }
   }
   const { result } = await search(watched(modelOf("unpruned"), forgetful))
@@ -118,7 +147,18 @@ it("random walks keep what is committed", () => {
 })
 
 // That commitIndex never falls keeps nothing of Figure 3; judge.test.ts asks it.
-const needed = ["Terms", "Votes", "AppendOnly", "Elected", "OneLeader", "Voting", "Sent", "Kept", "Agreed", "Counting"] as const
+const needed = [
+  "Terms",
+  "Votes",
+  "AppendOnly",
+  "Elected",
+  "OneLeader",
+  "Voting",
+  "Sent",
+  "Kept",
+  "Agreed",
+  "Counting"
+] as const
 
 it.for(needed)("without %s, random walks lose what is committed, or have two leaders in a term", (but) => {
   let seed = 1

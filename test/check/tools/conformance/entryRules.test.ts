@@ -9,13 +9,24 @@ import type { RuleName } from "../../../../check/tools/conformance/Observed.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
-const see = (node: string, term: number, last: readonly [number, number], vote: string | null, rest: Fields = {}): Fields => ({ node, term, last, vote, ...rest })
+const see = (
+  node: string,
+  term: number,
+  last: readonly [number, number],
+  vote: string | null,
+  rest: Fields = {}
+): Fields => ({ node, term, last, vote, ...rest })
 
 const looksOf = (servers: ReadonlyArray<string>, lines: ReadonlyArray<Fields>): ReadonlyArray<Observation> =>
-  [...servers.map((node) => see(node, 0, [0, 0], null)), ...lines].map((line, n) => parseObservation(JSON.stringify(line), "run", n + 1, [servers]))
+  [...servers.map((node) => see(node, 0, [0, 0], null)), ...lines].map((line, n) =>
+    parseObservation(JSON.stringify(line), "run", n + 1, [servers])
+  )
 
 /** The first line that is refused, and by which rule. */
-const refused = (looks: ReadonlyArray<Observation>, ...aside: ReadonlyArray<RuleName>): readonly [RuleName, Observation] | undefined => {
+const refused = (
+  looks: ReadonlyArray<Observation>,
+  ...aside: ReadonlyArray<RuleName>
+): readonly [RuleName, Observation] | undefined => {
   const f = new Facts([...new Set(looks.map(({ node }) => node))])
   for (const look of looks) {
     if (!f.seen.has(look.node)) {
@@ -34,7 +45,11 @@ const applied = (looks: ReadonlyArray<Observation>, id: string): ReadonlyArray<s
   let count = 0
   for (const { commit, node, written } of looks) {
     if (node !== id) continue
-    if (written !== undefined) values = [...values.slice(0, written.from - 1), ...written.entries.map(({ value }) => value)]
+    if (written !== undefined)
+      values = [
+        ...values.slice(0, written.from - 1),
+        ...written.entries.map(({ value }) => value)
+      ]
     count = commit
   }
   return values.slice(0, count)
@@ -47,14 +62,22 @@ const first = see("s1", 1, [1, 1], "s1", { ...leads, from: 1, entries: [[1, "a"]
 
 it.for<readonly [RuleName, ReadonlyArray<Fields>]>([
   ["Matching", [
-    ...elected, first,
-    see("s2", 1, [1, 1], "s1", { from: 1, entries: [[1, "b"]] }), see("s1", 1, [1, 1], "s1", { ...leads, commit: 1 }), see("s2", 1, [1, 1], "s1", { commit: 1 })
+    ...elected,
+    first,
+    see("s2", 1, [1, 1], "s1", { from: 1, entries: [[1, "b"]] }),
+    see("s1", 1, [1, 1], "s1", { ...leads, commit: 1 }),
+    see("s2", 1, [1, 1], "s1", { commit: 1 })
   ]],
   ["Fitting", [
-    ...elected, first,
-    see("s2", 2, [0, 0], "s2"), see("s3", 2, [0, 0], "s2"), see("s2", 2, [2, 2], "s2", { ...leads, from: 1, entries: [[2, "b"], [2, "c"]] }),
+    ...elected,
+    first,
+    see("s2", 2, [0, 0], "s2"),
+    see("s3", 2, [0, 0], "s2"),
+    see("s2", 2, [2, 2], "s2", { ...leads, from: 1, entries: [[2, "b"], [2, "c"]] }),
     // Nobody has compared what comes before.
-    see("s1", 2, [2, 2], null, { from: 2, entries: [[2, "c"]] }), see("s2", 2, [2, 2], "s2", { ...leads, commit: 2 }), see("s1", 2, [2, 2], null, { commit: 2 })
+    see("s1", 2, [2, 2], null, { from: 2, entries: [[2, "c"]] }),
+    see("s2", 2, [2, 2], "s2", { ...leads, commit: 2 }),
+    see("s1", 2, [2, 2], null, { commit: 2 })
   ]]
 ])("without %s, servers apply different entries", ([rule, lines]) => {
   const looks = looksOf(three, lines)
@@ -70,9 +93,15 @@ it("without OneChange, a leader lacks what is committed", () => {
   const vote = { ...members(3) }
   const both = { ...members(5), from: 1, entries: [[1, "with s4", true], [1, "with s5", true]] }
   const looks = looksOf(members(5).members, [
-    see("s3", 1, [0, 0], "s3", vote), see("s2", 1, [0, 0], "s3", vote), see("s3", 1, [2, 1], "s3", { ...leads, ...both }),
-    see("s4", 1, [2, 1], null, both), see("s5", 1, [2, 1], null, both), see("s3", 1, [2, 1], "s3", { ...leads, ...members(5), commit: 2 }),
-    see("s1", 2, [0, 0], "s1", vote), see("s2", 2, [0, 0], "s1", vote), see("s1", 2, [1, 2], "s1", { ...leads, ...vote })
+    see("s3", 1, [0, 0], "s3", vote),
+    see("s2", 1, [0, 0], "s3", vote),
+    see("s3", 1, [2, 1], "s3", { ...leads, ...both }),
+    see("s4", 1, [2, 1], null, both),
+    see("s5", 1, [2, 1], null, both),
+    see("s3", 1, [2, 1], "s3", { ...leads, ...members(5), commit: 2 }),
+    see("s1", 2, [0, 0], "s1", vote),
+    see("s2", 2, [0, 0], "s1", vote),
+    see("s1", 2, [1, 2], "s1", { ...leads, ...vote })
   ])
   expect(refused(looks)?.[0]).toBe("OneChange")
   expect(refused(looks, "OneChange")).toEqual(["Complete", looks.at(-1)])

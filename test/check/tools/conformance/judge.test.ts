@@ -8,7 +8,8 @@ import { begun, see, start, temporaryRuns } from "../../../../check/tools/confor
 
 const { fileOf, folder, found } = temporaryRuns()
 
-const sample = (name: string) => fileURLToPath(new URL(`../../../../examples/conformance/${name}.ndjson`, import.meta.url))
+const sample = (name: string) =>
+  fileURLToPath(new URL(`../../../../examples/conformance/${name}.ndjson`, import.meta.url))
 
 it("a run with Figure 8 in it is accepted, and rejected where an old entry is committed by counting", async () => {
   expect(await judge([sample("raft")])).toMatchObject({ status: "accepted", lines: 33, terms: 4, committed: 3 })
@@ -19,13 +20,27 @@ describe("each rule names the line that breaks it", () => {
   const mistakes: ReadonlyArray<readonly [string, ReadonlyArray<Fields>, ReadonlyArray<unknown>]> = [
     ["a term that falls", [see("s2", 0, [0, 0])], ["currentTerm", 9, 7]],
     ["a second vote in a term", [see("s2", 1, [1, 1], { vote: "s3" })], ["votedFor", 9, 7]],
-    ["a vote for a shorter log", [see("s3", 2, [0, 0], { vote: "s3" }), see("s2", 2, [1, 1], { vote: "s3" })], ["Fig2.RV2", 10, 9]],
-    ["a leader without a majority", [see("s3", 2, [0, 0], { vote: "s3" }), see("s3", 2, [1, 2], { vote: "s3", leader: true })], ["Fig2.C2", 10]],
+    ["a vote for a shorter log", [see("s3", 2, [0, 0], { vote: "s3" }), see("s2", 2, [1, 1], { vote: "s3" })], [
+      "Fig2.RV2",
+      10,
+      9
+    ]],
+    ["a leader without a majority", [
+      see("s3", 2, [0, 0], { vote: "s3" }),
+      see("s3", 2, [1, 2], { vote: "s3", leader: true })
+    ], ["Fig2.C2", 10]],
     ["a second leader of a term", [see("s3", 1, [0, 0], { vote: "s3", leader: true })], ["ElectionSafety", 9, 6]],
-    ["a leader that deletes", [see("s1", 1, [0, 0], { vote: "s1", leader: true, commit: 1 })], ["LeaderAppendOnly", 9, 8]],
+    ["a leader that deletes", [see("s1", 1, [0, 0], { vote: "s1", leader: true, commit: 1 })], [
+      "LeaderAppendOnly",
+      9,
+      8
+    ]],
     ["an entry that no leader has made", [see("s3", 1, [2, 1])], ["Fig2.AE2", 9, 6]],
     ["an entry lost for no conflict", [see("s2", 1, [0, 0], { vote: "s1" })], ["Fig2.AE3", 9, 7]],
-    ["a commit that no leader knows", [see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 1 }), see("s2", 1, [2, 1], { vote: "s1", commit: 2 })], ["Fig2.AE5", 10]],
+    ["a commit that no leader knows", [
+      see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 1 }),
+      see("s2", 1, [2, 1], { vote: "s1", commit: 2 })
+    ], ["Fig2.AE5", 10]],
     ["a commitIndex that falls", [see("s1", 1, [1, 1], { vote: "s1", leader: true })], ["commitIndex", 9, 8]],
     ["a commit without a majority", [see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 2 })], ["Fig2.L4", 9]]
   ]
@@ -40,15 +55,30 @@ describe("files of a run", () => {
     const of = (node: string) => begun.filter((line) => line["node"] === node)
     const paths = ["s3", "s2", "s1"].map((node) => fileOf(of(node)))
     expect(await judge(paths)).toMatchObject({ status: "accepted", committed: 1 })
-    const wrong = [...paths.slice(0, 2), fileOf([...of("s1"), see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 2 })])]
+    const wrong = [
+      ...paths.slice(0, 2),
+      fileOf([...of("s1"), see("s1", 1, [2, 1], { vote: "s1", leader: true, commit: 2 })])
+    ]
     expect((await judge(wrong)).broken).toMatchObject({ rule: "Fig2.L4", look: { node: "s1", line: 5 } })
   })
 
   it("of each server may be read in any order: who has campaigned in vain isn't taken for the leader that another file shows", async () => {
     const second = { vote: "s2" }
     const paths = [
-      [see("s1", 0, [0, 0]), see("s1", 1, [0, 0], { vote: "s1" }), see("s1", 1, [2, 1], { vote: "s1", leader: true }), see("s1", 2, [2, 1], { vote: "s1" }), see("s1", 2, [2, 2], { vote: "s1" })],
-      [see("s2", 0, [0, 0]), see("s2", 1, [0, 0], { vote: "s1" }), see("s2", 1, [1, 1], { vote: "s1" }), see("s2", 2, [1, 1], second), see("s2", 2, [2, 2], { ...second, leader: true })],
+      [
+        see("s1", 0, [0, 0]),
+        see("s1", 1, [0, 0], { vote: "s1" }),
+        see("s1", 1, [2, 1], { vote: "s1", leader: true }),
+        see("s1", 2, [2, 1], { vote: "s1" }),
+        see("s1", 2, [2, 2], { vote: "s1" })
+      ],
+      [
+        see("s2", 0, [0, 0]),
+        see("s2", 1, [0, 0], { vote: "s1" }),
+        see("s2", 1, [1, 1], { vote: "s1" }),
+        see("s2", 2, [1, 1], second),
+        see("s2", 2, [2, 2], { ...second, leader: true })
+      ],
       [see("s3", 0, [0, 0]), see("s3", 2, [0, 0], second)]
     ].map(fileOf)
     for (const order of [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]]) {
@@ -60,7 +90,9 @@ describe("files of a run", () => {
     const members = ["s1", "s2", "s3", "s4", "s5"]
     const lines = [
       // Both have voted for s1 in term 1 before, and saved that with the next vote.
-      [see("s5", 2, [0, 0], { vote: "s5" })], [see("s2", 2, [0, 0], { vote: "s5" })], [see("s3", 2, [0, 0], { vote: "s5" })],
+      [see("s5", 2, [0, 0], { vote: "s5" })],
+      [see("s2", 2, [0, 0], { vote: "s5" })],
+      [see("s3", 2, [0, 0], { vote: "s5" })],
       [see("s4", 1, [0, 0], { vote: "s4" }), see("s4", 1, [1, 1], { vote: "s4" })],
       [see("s1", 1, [0, 0], { vote: "s1" }), see("s1", 1, [1, 1], { vote: "s1", leader: true })]
     ]
@@ -71,13 +103,21 @@ describe("files of a run", () => {
 
   it("of each server whose lines wait for each other: all of them are named, the likeliest mistake first", async () => {
     const paths = [
-      [see("s1", 0, [0, 0]), see("s1", 1, [0, 0], { vote: "s1" }), see("s1", 1, [1, 1], { vote: "s1", leader: true }), see("s1", 1, [1, 1], { vote: "s1", leader: true, commit: 1 })],
+      [
+        see("s1", 0, [0, 0]),
+        see("s1", 1, [0, 0], { vote: "s1" }),
+        see("s1", 1, [1, 1], { vote: "s1", leader: true }),
+        see("s1", 1, [1, 1], { vote: "s1", leader: true, commit: 1 })
+      ],
       [see("s2", 0, [0, 0]), see("s2", 1, [0, 0], { vote: "s1" }), see("s2", 1, [1, 1], { vote: "s1", commit: 1 })],
       [see("s3", 0, [0, 0])]
     ].map(fileOf)
     for (const files of [paths, paths.toReversed()]) {
       const { broken, others } = await judge(files)
-      expect([broken, ...others].map((wrong) => [wrong?.rule, wrong?.look.node])).toEqual([["Fig2.L4", "s1"], ["Fig2.AE5", "s2"]])
+      expect([broken, ...others].map((wrong) => [wrong?.rule, wrong?.look.node])).toEqual([["Fig2.L4", "s1"], [
+        "Fig2.AE5",
+        "s2"
+      ]])
     }
     await expect(judge([paths[0]!, paths[0]!])).rejects.toThrow("is given twice")
     await expect(judge([folder])).rejects.toThrow("is a folder: name its files")
@@ -92,8 +132,12 @@ describe("files of a run", () => {
 
   it("may begin in the middle of a run", async () => {
     const middle = [
-      see("s1", 7, [40, 7], { vote: "s1", leader: true, commit: 39 }), see("s2", 7, [38, 7], { commit: 38 }), see("s3", 6, [30, 5], { commit: 20 }),
-      see("s2", 7, [40, 7], { commit: 39 }), see("s1", 7, [41, 7], { vote: "s1", leader: true, commit: 40 }), see("s3", 7, [35, 6], { commit: 35 })
+      see("s1", 7, [40, 7], { vote: "s1", leader: true, commit: 39 }),
+      see("s2", 7, [38, 7], { commit: 38 }),
+      see("s3", 6, [30, 5], { commit: 20 }),
+      see("s2", 7, [40, 7], { commit: 39 }),
+      see("s1", 7, [41, 7], { vote: "s1", leader: true, commit: 40 }),
+      see("s3", 7, [35, 6], { commit: 35 })
     ]
     expect(await found(middle)).toEqual(["accepted"])
     expect(await found([...middle, see("s3", 7, [50, 7])])).toEqual(["Fig2.AE2", 7, 1])
@@ -101,10 +145,12 @@ describe("files of a run", () => {
 
   it("may end in a torn line, also before a restart, and nowhere else", async () => {
     const text = begun.map((line) => `${JSON.stringify(line)}\n`)
-    expect((await judge([fileOf([...text, "{\"node\":\"s2\",\"te"])])).notes).toContainEqual(expect.stringMatching(/:9 is torn/))
+    expect((await judge([fileOf([...text, '{"node":"s2","te'])])).notes).toContainEqual(
+      expect.stringMatching(/:9 is torn/)
+    )
     const again = see("s2", 1, [1, 1], { vote: "s1", restart: true })
-    expect(await found([...text, "{\"node\":\"s2\",\"te\n", again])).toEqual(["accepted"])
-    await expect(found([...text, "{\"node\":\"s2\",\"te\n", begun.at(-1)!])).rejects.toThrow(/:9: expected a JSON object/)
+    expect(await found([...text, '{"node":"s2","te\n', again])).toEqual(["accepted"])
+    await expect(found([...text, '{"node":"s2","te\n', begun.at(-1)!])).rejects.toThrow(/:9: expected a JSON object/)
   })
 
   it("without those of a server that is named take what it did for granted", async () => {
@@ -126,14 +172,26 @@ it("a leader that sends while it saves may lose in a crash what wasn't saved, an
   expect(await found([...sending, restarted(2)])).toEqual(["accepted"])
   expect(await found([...sending, restarted(1)])).toEqual(["log", 10, 9])
   const unsaved = { vote: "s1", leader: true, commit: 2, saved: 1 }
-  expect(await found([...begun, see("s1", 1, [2, 1], { ...unsaved, commit: 1 }), see("s2", 1, [2, 1], { vote: "s1" }), see("s1", 1, [2, 1], unsaved)])).toEqual(["Fig2.L4", 11])
+  expect(
+    await found([
+      ...begun,
+      see("s1", 1, [2, 1], { ...unsaved, commit: 1 }),
+      see("s2", 1, [2, 1], { vote: "s1" }),
+      see("s1", 1, [2, 1], unsaved)
+    ])
+  ).toEqual(["Fig2.L4", 11])
 })
 
 it("a restart may show what no line has told: that a server led alone, or that a leader had committed", async () => {
   const again = see("s1", 1, [1, 1], { vote: "s1", restart: true })
   expect(await found([see("s1", 0, [0, 0]), again])).toEqual(["accepted"])
   expect(await found([...start, again])).toEqual(["Fig2.AE4", 4])
-  const second = [...begun.slice(0, -1), see("s2", 2, [1, 1], { vote: "s2" }), see("s1", 2, [1, 1], { vote: "s2" }), see("s2", 2, [2, 2], { vote: "s2", leader: true })]
+  const second = [
+    ...begun.slice(0, -1),
+    see("s2", 2, [1, 1], { vote: "s2" }),
+    see("s1", 2, [1, 1], { vote: "s2" }),
+    see("s2", 2, [2, 2], { vote: "s2", leader: true })
+  ]
   const committed = see("s2", 2, [2, 2], { vote: "s2", commit: 1, restart: true })
   expect(await found([...second, see("s1", 2, [2, 2], { vote: "s2" }), committed])).toEqual(["accepted"])
   expect(await found([...second, committed])).toEqual(["Fig2.AE5", 11])
@@ -142,10 +200,17 @@ it("a restart may show what no line has told: that a server led alone, or that a
 it("joint consensus needs both majorities, and a change of the members ends before the next begins", async () => {
   const lead = { vote: "s1", leader: true, commit: 1 }
   const joint = { members: [["s1", "s2", "s3"], ["s3"]] }
-  const grown = [...begun, see("s1", 1, [2, 1], { ...lead, ...joint, from: 2, entries: [[1, "joint", true]] }), see("s2", 1, [2, 1], { vote: "s1" })]
+  const grown = [
+    ...begun,
+    see("s1", 1, [2, 1], { ...lead, ...joint, from: 2, entries: [[1, "joint", true]] }),
+    see("s2", 1, [2, 1], { vote: "s1" })
+  ]
   expect(await found([...grown, see("s1", 1, [2, 1], { ...lead, ...joint, commit: 2 })])).toEqual(["Fig2.L4", 11])
-  expect(await found([...grown, see("s3", 1, [2, 1]), see("s1", 1, [2, 1], { ...lead, ...joint, commit: 2 })])).toEqual(["accepted"])
-  expect(await found([...grown, see("s1", 1, [3, 1], { ...lead, ...joint, from: 3, entries: [[1, "new", true]] })])).toEqual(["Diss.4.1", 11, 9])
+  expect(await found([...grown, see("s3", 1, [2, 1]), see("s1", 1, [2, 1], { ...lead, ...joint, commit: 2 })])).toEqual(
+    ["accepted"]
+  )
+  expect(await found([...grown, see("s1", 1, [3, 1], { ...lead, ...joint, from: 3, entries: [[1, "new", true]] })]))
+    .toEqual(["Diss.4.1", 11, 9])
 })
 
 it.for<readonly [string, Fields | string, string]>([

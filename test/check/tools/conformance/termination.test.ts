@@ -62,7 +62,8 @@ it("the rules end on random lines, also with any of them set aside", () => {
   expect(taken).toBeGreaterThan(1000)
 })
 
-const sample = readFileSync(join(import.meta.dirname, "../../../../examples/conformance/raft.ndjson"), "utf8").trimEnd().split("\n")
+const sample = readFileSync(join(import.meta.dirname, "../../../../examples/conformance/raft.ndjson"), "utf8").trimEnd()
+  .split("\n")
 const oddValues = [null, -1, 0, 1.5, 2 ** 53, "", "s9", true, [], [[]], [null], [0, 0], [9, 0], [[1], null], {}]
 const fieldNames = [...Object.keys(lineOf(new Random(0), "s1")), "members", "saved", "from", "entries", "snapshot"]
 

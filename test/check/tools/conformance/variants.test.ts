@@ -15,8 +15,12 @@ const notes = async (lines: Lines): Promise<string> => (await judge([fileOf(line
 
 /** s1 has entries 2 to 4 of term 1 alone; s3 leads in term 2 with entry 1 of term 1 and entry 2 of term 2. */
 const overtaken = [
-  ...begun, see("s3", 1, [1, 1]), see("s1", 1, [4, 1], { ...s1Leads, commit: 1 }),
-  see("s3", 2, [1, 1], for3), see("s2", 2, [1, 1], for3), see("s3", 2, [2, 2], s3Leads)
+  ...begun,
+  see("s3", 1, [1, 1]),
+  see("s1", 1, [4, 1], { ...s1Leads, commit: 1 }),
+  see("s3", 2, [1, 1], for3),
+  see("s2", 2, [1, 1], for3),
+  see("s3", 2, [2, 2], s3Leads)
 ]
 
 describe("a conflicting tail", () => {
@@ -36,8 +40,10 @@ describe("bootstrap entries", () => {
   const run = (index: number, term: number, elected: number): ReadonlyArray<Fields> => [
     ...ids.map((id) => see(id, 0, [index, term])),
     see("s2", 0, [index, term], { restart: true, commit: index }),
-    see("s1", elected, [index, term], for1), see("s3", elected, [index, term], for1),
-    see("s1", elected, [index + 1, elected], s1Leads), see("s3", elected, [index + 1, elected], { ...for1, commit: 1 })
+    see("s1", elected, [index, term], for1),
+    see("s3", elected, [index, term], for1),
+    see("s1", elected, [index + 1, elected], s1Leads),
+    see("s3", elected, [index + 1, elected], { ...for1, commit: 1 })
   ]
 
   it.for([[1, 0, 1], [3, 0, 1], [1, 1, 1], [4, 1, 1], [4, 1, 2]] as const)(
@@ -76,8 +82,12 @@ describe("bootstrap entries", () => {
 
 it("a commit index may rise in steps, once a majority holds an entry of the leader's term", async () => {
   const lines = [
-    ...begun.slice(0, 5), see("s1", 1, [3, 1], s1Leads), see("s3", 1, [3, 1]),
-    see("s3", 2, [3, 1], for3), see("s2", 2, [0, 0], for3), see("s3", 2, [5, 2], s3Leads)
+    ...begun.slice(0, 5),
+    see("s1", 1, [3, 1], s1Leads),
+    see("s3", 1, [3, 1]),
+    see("s3", 2, [3, 1], for3),
+    see("s2", 2, [0, 0], for3),
+    see("s3", 2, [5, 2], s3Leads)
   ]
   const steps = [1, 2, 3, 4].map((commit) => see("s3", 2, [5, 2], { ...s3Leads, commit }))
   const stored = (last: readonly [number, number]) => see("s2", 2, last, for3)
@@ -136,7 +146,9 @@ describe("first lines", () => {
   })
 
   const led = [
-    see("s1", 5, [9, 5], { ...s1Leads, commit: 4 }), see("s2", 5, [8, 5]), see("s3", 5, [4, 3], { commit: 4 })
+    see("s1", 5, [9, 5], { ...s1Leads, commit: 4 }),
+    see("s2", 5, [8, 5]),
+    see("s3", 5, [4, 3], { commit: 4 })
   ]
 
   it.for<readonly [string, Lines, string]>([
@@ -211,7 +223,7 @@ describe("a field by another name", () => {
   it("is listed where the verdict doesn't depend on it", async () => {
     expect(await notes(renamed(begun, "commit", "commitIndex"))).toContain("ignored fields: commitIndex")
     expect(await found([...begun, see("s2", 1, [1, 1], { vote: "s3", peers: 2 })])).toEqual(["votedFor", 9, 7])
-    await expect(found(renamed(begun, "vote", "choice"))).rejects.toThrow("no line has \"vote\", so")
+    await expect(found(renamed(begun, "vote", "choice"))).rejects.toThrow('no line has "vote", so')
   })
 })
 

@@ -9,6 +9,8 @@ test("each port is given once, to this process or another", async () => {
   const asAnother = `Object.defineProperty(process, "pid", { value: ${process.pid} })
     const { freePorts } = await import("${new URL("../../../../check/tools/support/freePorts.ts", import.meta.url)}")
     console.log(JSON.stringify(await freePorts(3)))`
-  const others = JSON.parse(execFileSync(process.execPath, ["--input-type=module", "--eval", asAnother], { encoding: "utf8" })) as Array<number>
+  const others = JSON.parse(
+    execFileSync(process.execPath, ["--input-type=module", "--eval", asAnother], { encoding: "utf8" })
+  ) as Array<number>
   expect(new Set([...mine, ...others]).size).toBe(9)
 })

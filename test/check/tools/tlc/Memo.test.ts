@@ -16,12 +16,15 @@ const root = join(import.meta.dirname, "../../../..")
 const dir = mkdtempSync(join(tmpdir(), "lockstep-memo-test-"))
 afterAll(() => rmSync(dir, { recursive: true }))
 
-const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))
+const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
+  Effect.runPromise(Effect.provide(effect, NodeServices.layer))
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
 
 /** TLC on a module with these definitions, whose variable x takes the values 0, 1 and 2. */
 const tlc = (definitions: string, checked = "") => {
-  writeFileSync(join(dir, "Check.tla"), `---- MODULE Check ----
+  writeFileSync(
+    join(dir, "Check.tla"),
+    `---- MODULE Check ----
 EXTENDS Memo, Naturals
 VARIABLE x
 Init == x = 0
@@ -29,25 +32,46 @@ Next == x < 2 /\\ x' = x + 1
 Spec == Init /\\ [][Next]_x
 ${definitions}
 ====
-`)
+`
+  )
   writeFileSync(join(dir, "Check.cfg"), `SPECIFICATION Spec\nCHECK_DEADLOCK FALSE\n${checked}\n`)
   return run(Effect.gen(function*() {
-    return yield* runTlc({ jar: yield* findJar(root), dir, module: "Check", library: join(root, "spec"), workers: 1, brief: true })
+    return yield* runTlc({
+      jar: yield* findJar(root),
+      dir,
+      module: "Check",
+      library: join(root, "spec"),
+      workers: 1,
+      brief: true
+    })
   }))
 }
 
-test.skipIf(!javac.startsWith("javac 17"))("the classes are those of Memo.java and Resident.java (needs the compiler that made them, javac 17)", async () => {
-  const jar = await run(findJar(root))
-  for (const [name, bytes] of [["Memo", memoClass], ["Resident", residentClass]] as const) {
-    execFileSync("javac", ["--release", "11", "-g:none", "-cp", jar, "-d", dir, join(root, `check/tools/tlc/${name}.java`)])
-    expect(readFileSync(join(dir, `${name}.class`)).equals(bytes)).toBe(true)
-    rmSync(join(dir, `${name}.class`))
+test.skipIf(!javac.startsWith("javac 17"))(
+  "the classes are those of Memo.java and Resident.java (needs the compiler that made them, javac 17)",
+  async () => {
+    const jar = await run(findJar(root))
+    for (const [name, bytes] of [["Memo", memoClass], ["Resident", residentClass]] as const) {
+      execFileSync("javac", [
+        "--release",
+        "11",
+        "-g:none",
+        "-cp",
+        jar,
+        "-d",
+        dir,
+        join(root, `check/tools/tlc/${name}.java`)
+      ])
+      expect(readFileSync(join(dir, `${name}.class`)).equals(bytes)).toBe(true)
+      rmSync(join(dir, `${name}.class`))
+    }
   }
-})
+)
 
 describe.skipIf(!hasJava)("With Java", () => {
   test("each operator says what its definition says, also when it is asked again", async () => {
-    const found = await tlc(`
+    const found = await tlc(
+      `
 f == [a |-> 1, b |-> 2, c |-> 3]
 g == [a |-> 2, b |-> 2, c |-> 1]
 S == {[name |-> "x", n |-> 1], [name |-> "x", n |-> 2], [name |-> "y", n |-> 1]}
@@ -69,21 +93,27 @@ Same ==
   /\\ Matching(S, [name |-> "x"]) = {[name |-> "x", n |-> 1], [name |-> "x", n |-> 2]}
   /\\ Matching(S, [name |-> "y", n |-> 2]) = {}
   /\\ Difference(1 .. 4, 3 .. 9) = {1, 2}
-  /\\ Difference(1 .. 4, {2}) = {1, 3, 4}`, "INVARIANT Same")
+  /\\ Difference(1 .. 4, {2}) = {1, 3, 4}`,
+      "INVARIANT Same"
+    )
     expect(found.message).toBeUndefined()
     expect(found).toMatchObject({ outcome: "ok", distinct: 3 })
   })
 
   test("an operator of a module with several instances is evaluated with the constants of each", async () => {
-    writeFileSync(join(dir, "Limit.tla"), `---- MODULE Limit ----
+    writeFileSync(
+      join(dir, "Limit.tla"),
+      `---- MODULE Limit ----
 EXTENDS Memo, Naturals
 CONSTANT Most
 Fits(n) == n <= Most
 Holds(n) == Memo1(Fits, n)
 AllHold(f) == Each(LAMBDA n : Fits(n), f)
 ====
-`)
-    const found = await tlc(`
+`
+    )
+    const found = await tlc(
+      `
 Wide == INSTANCE Limit WITH Most <- 9
 Narrow == INSTANCE Limit WITH Most <- 1
 Moving == INSTANCE Limit WITH Most <- x
@@ -92,18 +122,23 @@ Same ==
   /\\ Wide!Holds(2) /\\ ~ Narrow!Holds(2)
   /\\ Wide!AllHold(<<1, 2>>) /\\ ~ Narrow!AllHold(<<1, 2>>)
   /\\ Moving!Holds(1) = (1 <= x)
-  /\\ \\A most \\in 0 .. 3 : UpTo(most)!Holds(2) = (2 <= most)`, "INVARIANT Same")
+  /\\ \\A most \\in 0 .. 3 : UpTo(most)!Holds(2) = (2 <= most)`,
+      "INVARIANT Same"
+    )
     expect(found).toMatchObject({ outcome: "ok", distinct: 3 })
   })
 
   test("Pointwise pairs values by their arguments", async () => {
-    const found = await tlc(`
+    const found = await tlc(
+      `
 Equal(m, n) == m = n
 Same ==
   /\\ Pointwise(Equal, [b |-> x], [a |-> 7, b |-> x])
   /\\ Pointwise(Equal, [n \\in 2 .. 3 |-> n], <<1, 2, 3>>)
   /\\ ~ Pointwise(Equal, [n \\in 2 .. 3 |-> n], <<2, 3, 4>>)
-  /\\ Pointwise(Equal, [a |-> 1, b |-> 2], [name \\in {"b", "a"} |-> IF name = "a" THEN 1 ELSE 2])`, "INVARIANT Same")
+  /\\ Pointwise(Equal, [a |-> 1, b |-> 2], [name \\in {"b", "a"} |-> IF name = "a" THEN 1 ELSE 2])`,
+      "INVARIANT Same"
+    )
     expect(found).toMatchObject({ outcome: "ok", distinct: 3 })
   })
 

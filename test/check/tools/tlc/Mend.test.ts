@@ -13,13 +13,18 @@ import { hasJava } from "../../../support/hasJava.ts"
 const { directory, write } = moduleWriter()
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
 
-write("Queue", String.raw`
+write(
+  "Queue",
+  String.raw`
 EXTENDS Sequences
 VARIABLES gone, head, queue
 Drop == gone' = 1 /\ head' = 2 /\ queue' = SelectSeq(queue, LAMBDA item : item # gone') /\ queue' = <<2>>
-CanDrop == ENABLED Drop`)
+CanDrop == ENABLED Drop`
+)
 
-const module = write("Faults", String.raw`
+const module = write(
+  "Faults",
+  String.raw`
 EXTENDS Naturals, Sequences, TLC
 VARIABLES grid, copy, head, line
 Q == INSTANCE Queue WITH gone <- head, head <- grid, queue <- line
@@ -29,7 +34,9 @@ Init == /\ grid = [[c \in Cells |-> 0] EXCEPT ![<<1, 1>>] = (<<1, 1>> :> 7)]
         /\ head = LET f[i \in 1 .. 2] == IF i = 1 THEN 0 ELSE f[i - 1] IN Head([f EXCEPT ![1] = 9])
         /\ line = <<1, 2>>
 Next == UNCHANGED <<grid, copy, head, line>>
-Wrong == DOMAIN copy # Cells \/ head # 9 \/ ~Q!CanDrop`, "INIT Init NEXT Next INVARIANT Wrong")
+Wrong == DOMAIN copy # Cells \/ head # 9 \/ ~Q!CanDrop`,
+  "INIT Init NEXT Next INVARIANT Wrong"
+)
 
 test.skipIf(!javac.startsWith("javac 17"))("the shipped class is that of Mend.java (needs javac 17)", async () => {
   const options = ["-J-XX:TieredStopAtLevel=1", "--release", "11", "-g:none", "-XDstringConcat=inline"]

@@ -14,9 +14,11 @@ test("a machine without memory left is told apart from an error of the specifica
 
 const reportOf = (...messages: ReadonlyArray<readonly [code: number, severity: number, text: string] | string>) => {
   const reader = new ReportReader("MC", "MC.cfg")
-  const lines = messages.flatMap((message) => typeof message === "string"
-    ? message.split("\n")
-    : [`@!@!@STARTMSG ${message[0]}:${message[1]} @!@!@`, message[2], `@!@!@ENDMSG ${message[0]} @!@!@`])
+  const lines = messages.flatMap((message) =>
+    typeof message === "string"
+      ? message.split("\n")
+      : [`@!@!@STARTMSG ${message[0]}:${message[1]} @!@!@`, message[2], `@!@!@ENDMSG ${message[0]} @!@!@`]
+  )
   for (const line of lines) reader.line(line)
   return reader.report(false)
 }

@@ -8,12 +8,17 @@ import { hasJava } from "../../../support/hasJava.ts"
 
 const { write } = moduleWriter()
 
-write("Dial", String.raw`
+write(
+  "Dial",
+  String.raw`
 EXTENDS Naturals
 VARIABLES size, at
-Step == UNCHANGED size /\ at' = (at + 1) % size`)
+Step == UNCHANGED size /\ at' = (at + 1) % size`
+)
 
-const clock = write("Clock", String.raw`
+const clock = write(
+  "Clock",
+  String.raw`
 EXTENDS Naturals
 CONSTANT Hours
 VARIABLE hour
@@ -21,16 +26,21 @@ D == INSTANCE Dial WITH size <- Hours, at <- hour
 Init == hour = 0
 Tick == D!Step /\ hour' < Hours
 Next == Tick
-InRange == hour < Hours`, "INIT Init NEXT Next CONSTANT Hours = 3 INVARIANT InRange")
+InRange == hour < Hours`,
+  "INIT Init NEXT Next CONSTANT Hours = 3 INVARIANT InRange"
+)
 
-const history = write("History", String.raw`
+const history = write(
+  "History",
+  String.raw`
 EXTENDS Naturals, Sequences, TLCExt
 T == INSTANCE TLC
 VARIABLE x
 Init == x = 0
 Level == x' = T!TLCGet("level")
 Length == x' = Len(Trace)
-Next == Level \/ Length`)
+Next == Level \/ Length`
+)
 
 const expectHolds = ({ notes, verdict }: Finding): void =>
   expect([verdict, notes!.at(-1)]).toEqual(["holds", expect.stringMatching(/^TLC (?!2.18 of 20 March 2023)/)])
@@ -46,15 +56,19 @@ describe.skipIf(jar === undefined)("A current TLC (needs $CURRENT_TLA2TOOLS_JAR)
   test("equal, cover, follow and skeleton work", async () => {
     await using spec = tla(clock, { jar })
     const after = (hour: number): number => (hour + 1) % 3
-    const twin = (step: (hour: number) => number) =>
-      ({ init: [{ hour: 0 }], actions: { Tick: (s: { hour: number }) => ({ hour: step(s.hour) }) } })
+    const twin = (step: (hour: number) => number) => ({
+      init: [{ hour: 0 }],
+      actions: { Tick: (s: { hour: number }) => ({ hour: step(s.hour) }) }
+    })
     expectHolds(await equal(spec, twin(after)))
     expect(await equal(spec, twin((hour) => 1 - hour))).toMatchObject({ verdict: "violated" })
-    expectHolds(await cover(spec, {
-      start: () => ({ hour: 0 }),
-      actions: { Tick: (it) => void (it.hour = after(it.hour)) },
-      observe: (it) => it
-    }))
+    expectHolds(
+      await cover(spec, {
+        start: () => ({ hour: 0 }),
+        actions: { Tick: (it) => void (it.hour = after(it.hour)) },
+        observe: (it) => it
+      })
+    )
     expectHolds(await follow(spec, [{ action: "Tick", state: { hour: 1 } }]))
     expect(await skeleton(spec)).toContain("Tick")
   })

@@ -37,5 +37,5 @@ test("a dump gives its states and every edge, including repeated edges and self-
 
 test("a dump that ends early or has a broken line is refused", async () => {
   await expect(read(dump.slice(0, dump.indexOf("7 -> 7")))).rejects.toThrow("ends too early")
-  await expect(read("7 [label=\"x = 1]\n{rank}")).rejects.toThrow("neither a state nor an edge: 7 [label=")
+  await expect(read('7 [label="x = 1]\n{rank}')).rejects.toThrow("neither a state nor an edge: 7 [label=")
 })

@@ -25,8 +25,12 @@ export const planted = (name: string, workload: Workload): ReadonlyArray<string>
   const text = onLists[name]
   if (text === undefined) throw new Error(`no anomaly is called ${name}: ${plantedNames.join(", ")}`)
   if (workload === "register" && name === "G0") return []
-  const history = workload === "append" ? text : text.replaceAll("append", "w").replaceAll("[]", "nil").replaceAll(/\[(\d)\]/g, "$1")
-  return eventsOf(fromNotation(history)).map(({ event: { process, type, value } }) => `{:process ${1_000_000 + (process as number)}, :type :${type as string}, :f :txn, :value ${edn(value!)}}`)
+  const history = workload === "append"
+    ? text
+    : text.replaceAll("append", "w").replaceAll("[]", "nil").replaceAll(/\[(\d)\]/g, "$1")
+  return eventsOf(fromNotation(history)).map(({ event: { process, type, value } }) =>
+    `{:process ${1_000_000 + (process as number)}, :type :${type as string}, :f :txn, :value ${edn(value!)}}`
+  )
 }
 
 const edn = (value: Json): string => {

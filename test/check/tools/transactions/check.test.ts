@@ -19,13 +19,21 @@ import { fromNotation } from "./historyNotation.ts"
 
 /** The strongest level that holds, and the worst anomaly. */
 const found = (text: string, level?: Level): string => {
-  const { anomalies: [worst], reason, strongest = "none", verdict } = checkTransactions(transactionsOf(fromNotation(text)), level)
+  const { anomalies: [worst], reason, strongest = "none", verdict } = checkTransactions(
+    transactionsOf(fromNotation(text)),
+    level
+  )
   return verdict === "unknown" ? `unknown: ${reason}` : `${strongest}${worst === undefined ? "" : ` ${worst.name}`}`
 }
 
 const generated = async (shape: Partial<Shape>) => {
   const events = new TransactionEvents("h")
-  for await (const _ of readHistories([Buffer.from([...generate(shape)].join("\n"))], { file: "h", transactions: () => events })) throw new Error("no transactions")
+  for await (
+    const _ of readHistories([Buffer.from([...generate(shape)].join("\n"))], {
+      file: "h",
+      transactions: () => events
+    })
+  ) throw new Error("no transactions")
   return events.history
 }
 
@@ -51,7 +59,9 @@ describe("circles", () => {
   })
 
   test("an update is lost where two transactions replace the same version", () => {
-    for (const history of ["append x 0\nr x [0], append x 1\nr x [0], append x 2", "w x 0\nr x 0, w x 1\nr x 0, w x 2"]) {
+    for (
+      const history of ["append x 0\nr x [0], append x 1\nr x [0], append x 2", "w x 0\nr x 0, w x 1\nr x 0, w x 2"]
+    ) {
       expect(found(history)).toBe("read-committed lost-update")
     }
   })
@@ -93,7 +103,9 @@ describe("outcomes", () => {
   })
 
   test("who was aborted may write the same again", () => {
-    for (const history of ["aborted append x 1\n> append x 1\nr x [1]", "aborted w x 1\n> aborted w x 1\n> w x 1\nr x 1"]) expect(found(history)).toBe("strict-serializable")
+    for (
+      const history of ["aborted append x 1\n> append x 1\nr x [1]", "aborted w x 1\n> aborted w x 1\n> w x 1\nr x 1"]
+    ) expect(found(history)).toBe("strict-serializable")
     // What is read before the last attempt can only be of one before it.
     expect(found("aborted append x 1\nr x [1]\n> append x 1", "serializable")).toBe("serializable")
     expect(found("aborted append x 1\nr x [1]\n> append x 1")).toBe("serializable G1c-realtime")
@@ -101,8 +113,12 @@ describe("outcomes", () => {
   })
 
   test("what checked nothing is never ok", () => {
-    expect(found("append x 1")).toBe("unknown: no committed transaction has read anything, so there is nothing to check")
-    expect(found("append x 1\nr y []")).toBe("unknown: no transaction has read what another one writes, so there is nothing to check")
+    expect(found("append x 1")).toBe(
+      "unknown: no committed transaction has read anything, so there is nothing to check"
+    )
+    expect(found("append x 1\nr y []")).toBe(
+      "unknown: no transaction has read what another one writes, so there is nothing to check"
+    )
     expect(found("open append x 1\n> append x 1\nr x [1]")).toMatch(/^unknown: 1 is written to x twice/)
     expect(found("append x 1\nappend x 1\nr x [1]")).toMatch(/^unknown: 1 is written to x twice \(lines 1 and 2\)/)
   })
@@ -145,7 +161,8 @@ describe("Elle's levels", () => {
   )
 
   test("without real time, strict serializability is undecided unless a weaker level is violated", () => {
-    const check = (text: string) => checkTransactions(Object.assign(transactionsOf(fromNotation(text)), { hasRealTime: false }))
+    const check = (text: string) =>
+      checkTransactions(Object.assign(transactionsOf(fromNotation(text)), { hasRealTime: false }))
     for (const text of ["w x 1\n> r x nil", "w x 1\n> r x 1"]) {
       expect(check(text)).toMatchObject({ verdict: "unknown", strongest: "serializable" })
       expect(check(text).undecidedLevels).toEqual(["strict-serializable"])
@@ -200,9 +217,14 @@ test("only what breaks the level that is asked for is told", () => {
 })
 
 test("a circle is told with its transactions, its objects, and why each must come before the next", () => {
-  const { anomalies: [cycle], placement } = checkTransactions(transactionsOf(fromNotation("append x 1, append y 1\nr x [1], r y []")))
+  const { anomalies: [cycle], placement } = checkTransactions(
+    transactionsOf(fromNotation("append x 1, append y 1\nr x [1], r y []"))
+  )
   const { steps, transactions } = explain(placement!, cycle!)
-  expect(transactions.map(({ name, operations }) => `${name}: ${operations.join(", ")}`)).toEqual(["T1: append x 1, append y 1", "T2: r x [1], r y []"])
+  expect(transactions.map(({ name, operations }) => `${name}: ${operations.join(", ")}`)).toEqual([
+    "T1: append x 1, append y 1",
+    "T2: r x [1], r y []"
+  ])
   expect(steps.map(({ from, key, kind, reason, to }) => `${from} ${kind} ${to} on ${key}: ${reason}`)).toEqual([
     "T1 wr T2 on x: T2 read x as [1], and T1 appended the 1",
     "T2 rw T1 on y: T2 read y as [], without the 1 that T1 appended"
@@ -218,20 +240,36 @@ describe("late in a long history", () => {
     "G-single-realtime": "serializable",
     "G1c-realtime": "serializable"
   }
-  const cases = plantedNames.flatMap((name) => (["append", "register"] as const).map((workload) => [name, workload] as const))
-  test.each(cases.filter((one) => planted(...one).length > 0))("%s on %s is found, with nothing else and no more than it takes", async (plant, workload) => {
-    const { anomalies, strongest: found, verdict } = checkTransactions(await generated({ workload, plant, transactions: 2_000, clients: 20, open: 0.01 }))
-    expect([verdict, found, anomalies.map(({ name }) => name)]).toEqual(["illegal", strongest[plant], [plant]])
-    for (const anomaly of anomalies) if ("steps" in anomaly) expect(anomaly.steps.length).toBeLessThanOrEqual(plant === "G-nonadjacent" ? 4 : 2)
-  })
+  const cases = plantedNames.flatMap((name) =>
+    (["append", "register"] as const).map((workload) => [name, workload] as const)
+  )
+  test.each(cases.filter((one) => planted(...one).length > 0))(
+    "%s on %s is found, with nothing else and no more than it takes",
+    async (plant, workload) => {
+      const { anomalies, strongest: found, verdict } = checkTransactions(
+        await generated({ workload, plant, transactions: 2_000, clients: 20, open: 0.01 })
+      )
+      expect([verdict, found, anomalies.map(({ name }) => name)]).toEqual(["illegal", strongest[plant], [plant]])
+      for (const anomaly of anomalies)
+        if ("steps" in anomaly)
+          expect(anomaly.steps.length).toBeLessThanOrEqual(
+            plant === "G-nonadjacent" ? 4 : 2
+          )
+    }
+  )
 })
 
 describe("registers that many write blindly", () => {
   /** Of a database that reads old snapshots now and then, or never. */
-  const contended = (stale: number, seed: number) => generated({ workload: "register", transactions: 200, clients: 20, keys: 4, writes: 1_000, open: 0.02, stale, seed })
+  const contended = (stale: number, seed: number) =>
+    generated({ workload: "register", transactions: 200, clients: 20, keys: 4, writes: 1_000, open: 0.02, stale, seed })
 
   test("an order is found where there is one, and otherwise it is known that there is none", async () => {
-    const verdicts = await Promise.all([1, 2, 3, 4, 5, 6].map(async (seed) => checkTransactions(await contended(seed % 2 === 0 ? 0.05 : 0, seed)).verdict))
+    const verdicts = await Promise.all(
+      [1, 2, 3, 4, 5, 6].map(async (seed) =>
+        checkTransactions(await contended(seed % 2 === 0 ? 0.05 : 0, seed)).verdict
+      )
+    )
     expect(verdicts.filter((_, n) => n % 2 === 0)).toEqual(["ok", "ok", "ok"])
     expect(verdicts).toContain("illegal")
     expect(verdicts).not.toContain("unknown")

@@ -27,7 +27,16 @@ export interface Shape {
   readonly plant?: string | undefined
 }
 
-export const usual: Shape = { workload: "append", transactions: 10_000, clients: 10, keys: 10, writes: 32, stale: 0, open: 0, seed: 1 }
+export const usual: Shape = {
+  workload: "append",
+  transactions: 10_000,
+  clients: 10,
+  keys: 10,
+  writes: 32,
+  stale: 0,
+  open: 0,
+  seed: 1
+}
 
 interface Pending {
   readonly client: number
@@ -50,7 +59,8 @@ export function* generate(shape: Partial<Shape>): Generator<string, void, undefi
   const idle = Array.from({ length: clients }, (_, client) => client)
   let nextClient = clients
   let invoked = 0
-  const event = (client: number, type: string, value: string) => `{:process ${client}, :type :${type}, :f :txn, :value [${value}]}`
+  const event = (client: number, type: string, value: string) =>
+    `{:process ${client}, :type :${type}, :f :txn, :value [${value}]}`
 
   const run = (t: Pending) => {
     // Before the writes of the last few transactions, where the reads are stale.
@@ -89,7 +99,11 @@ export function* generate(shape: Partial<Shape>): Generator<string, void, undefi
       })
       pending.push({ client, kinds, keys, values, answer: undefined })
       invoked++
-      yield event(client, "invoke", kinds.map((isRead, n) => (isRead ? `[:r ${keys[n]} nil]` : `[${name} ${keys[n]} ${values[n]}]`)).join(" "))
+      yield event(
+        client,
+        "invoke",
+        kinds.map((isRead, n) => (isRead ? `[:r ${keys[n]} nil]` : `[${name} ${keys[n]} ${values[n]}]`)).join(" ")
+      )
       continue
     }
     const place = random.below(pending.length)
@@ -107,9 +121,25 @@ export function* generate(shape: Partial<Shape>): Generator<string, void, undefi
 
 if (import.meta.main) {
   const number = { type: "string" } as const
-  const { values } = parseArgs({ options: { workload: number, transactions: number, clients: number, keys: number, writes: number, stale: number, open: number, seed: number, plant: number } })
+  const { values } = parseArgs({
+    options: {
+      workload: number,
+      transactions: number,
+      clients: number,
+      keys: number,
+      writes: number,
+      stale: number,
+      open: number,
+      seed: number,
+      plant: number
+    }
+  })
   const { plant, workload = "append", ...numbers } = values
-  const shape = { workload: workload as Workload, plant, ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, Number(value)])) }
+  const shape = {
+    workload: workload as Workload,
+    plant,
+    ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, Number(value)]))
+  }
   let text = ""
   for (const line of generate(shape)) {
     text += `${line}\n`

@@ -30,28 +30,39 @@ const decide = (placement: Placement, time: Rung["time"], snapshots = false) => 
   const isCircle = () => cycleIn(placement, known, rung) !== undefined
   if (isCircle()) return { isFound: false, inferred: 0 }
   infer(placement, known, rung)
-  return { isFound: !isCircle() && arrange(placement, known, unorderedWritesIn(placement, known, snapshots), rung).isFound === true, inferred: known.earlier.length }
+  return {
+    isFound: !isCircle()
+      && arrange(placement, known, unorderedWritesIn(placement, known, snapshots), rung).isFound === true,
+    inferred: known.earlier.length
+  }
 }
 
-test.each([["strict-serializable", "all"], ["serializable", "none"], ["snapshot-isolation", "none"]] as const)("%s: nothing wrong is inferred", (level, time) => {
-  const random = new Random(6)
-  const found = { yes: 0, no: 0, inferred: 0 }
-  for (let n = 0; n < 1_000; n++) {
-    const transactions = randomTransactions(random, "register", 4 + random.below(3))
-    const placement = placed(transactionsOf(transactions))
-    if (faultsIn(placement).length > 0) continue
-    const { inferred, isFound } = decide(placement, time, level === "snapshot-isolation")
-    if (isFound !== holds(level, transactions)) throw new Error(`${isFound ? "found an" : "found no"} order: ${JSON.stringify(transactions)}`)
-    found[isFound ? "yes" : "no"]++
-    found.inferred += inferred
+test.each([["strict-serializable", "all"], ["serializable", "none"], ["snapshot-isolation", "none"]] as const)(
+  "%s: nothing wrong is inferred",
+  (level, time) => {
+    const random = new Random(6)
+    const found = { yes: 0, no: 0, inferred: 0 }
+    for (let n = 0; n < 1_000; n++) {
+      const transactions = randomTransactions(random, "register", 4 + random.below(3))
+      const placement = placed(transactionsOf(transactions))
+      if (faultsIn(placement).length > 0) continue
+      const { inferred, isFound } = decide(placement, time, level === "snapshot-isolation")
+      if (isFound !== holds(level, transactions))
+        throw new Error(
+          `${isFound ? "found an" : "found no"} order: ${JSON.stringify(transactions)}`
+        )
+      found[isFound ? "yes" : "no"]++
+      found.inferred += inferred
+    }
+    expect(Math.min(found.yes, found.no, found.inferred)).toBeGreaterThan(30)
   }
-  expect(Math.min(found.yes, found.no, found.inferred)).toBeGreaterThan(30)
-})
+)
 
 test("the writes of 300 clients to 30 registers are put in order", async () => {
   const events = new TransactionEvents("h")
   const lines = [...generate({ workload: "register", transactions: 1_000, clients: 300, keys: 30, writes: 1_000 })]
-  for await (const _ of readHistories([Buffer.from(lines.join("\n"))], { file: "h", transactions: () => events })) throw new Error("no transactions")
+  for await (const _ of readHistories([Buffer.from(lines.join("\n"))], { file: "h", transactions: () => events }))
+    throw new Error("no transactions")
   const { inferred, isFound } = decide(placed(events.history), "all")
   expect([isFound, inferred > 1_000]).toEqual([true, true])
 })

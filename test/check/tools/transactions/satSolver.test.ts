@@ -8,19 +8,27 @@ import { TopologicalOrder } from "../../../../check/tools/transactions/Topologic
 import { Random } from "../../../../check/tools/support/Random.ts"
 
 const assignments = (variables: number) =>
-  Array.from({ length: 2 ** variables }, (_, bits) => (literal: Literal) => ((bits >> (literal >> 1)) & 1) === (literal & 1))
+  Array.from(
+    { length: 2 ** variables },
+    (_, bits) => (literal: Literal) => ((bits >> (literal >> 1)) & 1) === (literal & 1)
+  )
 
 /** Clauses as what may not hold together: known only when it is assumed. */
 const isSatisfiable = (variables: number, wrong: ReadonlyArray<ReadonlyArray<Literal>>): boolean => {
   const held: Array<Literal> = []
   const result = satisfy({
     assume: (literal) => {
-      const together = wrong.find((some) => some.includes(literal) && some.every((one) => one === literal || held.includes(one)))
+      const together = wrong.find((some) =>
+        some.includes(literal) && some.every((one) => one === literal || held.includes(one))
+      )
       if (together === undefined) held.push(literal)
       return together && { literals: together }
     },
     keep: (count) => held.splice(count),
-    next: () => Array.from({ length: variables }, (_, v) => 2 * v).find((literal) => !held.includes(literal) && !held.includes(contraryOf(literal)))
+    next: () =>
+      Array.from({ length: variables }, (_, v) => 2 * v).find((literal) =>
+        !held.includes(literal) && !held.includes(contraryOf(literal))
+      )
   }, new Deadline(Infinity))
   if (typeof result === "string") return result === "ok"
   // The core alone has no solution.
@@ -33,7 +41,10 @@ test("clauses are satisfied exactly where they can be", () => {
   const found = { yes: 0, no: 0 }
   for (let n = 0; n < 500; n++) {
     const variables = 3 + random.below(5)
-    const wrong = Array.from({ length: 5 * variables }, () => [...new Set([random.below(2 * variables), random.below(2 * variables), random.below(2 * variables)])])
+    const wrong = Array.from(
+      { length: 5 * variables },
+      () => [...new Set([random.below(2 * variables), random.below(2 * variables), random.below(2 * variables)])]
+    )
     const can = assignments(variables).some((holds) => wrong.every((some) => !some.every(holds)))
     expect(isSatisfiable(variables, wrong)).toBe(can)
     found[can ? "yes" : "no"]++
@@ -44,10 +55,16 @@ test("clauses are satisfied exactly where they can be", () => {
 test("the order of nodes keeps all edges forward, and refuses just those that close a circle", () => {
   const random = new Random(2)
   const size = 12
-  const order = new TopologicalOrder({ size, starts: new Int32Array(size + 1), targets: new Int32Array(), labels: new Uint8Array() }, Int32Array.from({ length: size }, (_, node) => node))
+  const order = new TopologicalOrder({
+    size,
+    starts: new Int32Array(size + 1),
+    targets: new Int32Array(),
+    labels: new Uint8Array()
+  }, Int32Array.from({ length: size }, (_, node) => node))
   let edges: Array<readonly [number, number]> = []
   let refused = 0
-  const reaches = (from: number, to: number): boolean => from === to || edges.some(([a, b]) => a === from && reaches(b, to))
+  const reaches = (from: number, to: number): boolean =>
+    from === to || edges.some(([a, b]) => a === from && reaches(b, to))
   for (let n = 0; n < 2_000; n++) {
     if (random.percent(10)) {
       edges = edges.slice(0, random.below(edges.length + 1))

@@ -36,7 +36,7 @@ const simulate = (count: number, lag: number): Array<Transaction> => {
     )
     const written = keys.filter((_key, i) => operations[i]![0] === "w").map((key) => commits[key]!)
     const aborted = written.some((times) => (times.at(-1) ?? -Infinity) >= snapshot)
-    if (!aborted) for (const times of written) times.push(n)
+    if (!aborted) { for (const times of written) times.push(n) }
     const stamps = { startTs: 2 * (snapshot + 100), commitTs: 2 * (n + 100) + 1 }
     return { client: n, operations, call, return: n + random.below(40), aborted, ...stamps }
   })
@@ -50,9 +50,12 @@ const isArranged = (placement: Placement, steps: number): boolean | undefined =>
   return arrange(placement, known, unorderedWritesIn(placement, known, true), SNAPSHOTS, steps).isFound
 }
 
-test.each([0, 30])("snapshots that lag by up to %i commits are put in order in two steps for each transaction", (lag) => {
-  expect(isArranged(placed(unstamped(simulate(3_000, lag))), 6_000)).toBe(true)
-})
+test.each([0, 30])(
+  "snapshots that lag by up to %i commits are put in order in two steps for each transaction",
+  (lag) => {
+    expect(isArranged(placed(unstamped(simulate(3_000, lag))), 6_000)).toBe(true)
+  }
+)
 
 test("correct timestamps shorten the search, and get no note", () => {
   const transactions = simulate(2_000, 60)
@@ -63,8 +66,12 @@ test("correct timestamps shorten the search, and get no note", () => {
 })
 
 test("an anomaly that only the search finds is shown among its own transactions", () => {
-  const late = (n: number, ...operations: Array<MicroOperation>): Transaction =>
-    ({ client: 5_000 + n, call: 900, return: 910, operations })
+  const late = (n: number, ...operations: Array<MicroOperation>): Transaction => ({
+    client: 5_000 + n,
+    call: 900,
+    return: 910,
+    operations
+  })
   const fractured = [
     late(0, ["w", "x", 1], ["w", "y", 1]),
     late(1, ["w", "x", 2], ["w", "y", 2]),

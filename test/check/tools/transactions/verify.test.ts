@@ -18,14 +18,17 @@ const verify = async (file: string, level: Level) => {
 test("the level that is asked for decides the exit code", async () => {
   expect((await verify(example, "snapshot-isolation")).exitCode).toBe(0)
   const { exitCode, report } = await verify(example, "serializable")
-  expect([exitCode, report.verdict, report.strongest, report.operations, report.anomalies.map(({ name }) => name)]).toEqual([1, "illegal", "snapshot-isolation", 2, ["G2-item"]])
+  expect([exitCode, report.verdict, report.strongest, report.operations, report.anomalies.map(({ name }) => name)])
+    .toEqual([1, "illegal", "snapshot-isolation", 2, ["G2-item"]])
 })
 
 test("the page has a sheet for each anomaly, with an arrow for each step", async () => {
   const { report } = await verify(example, "serializable")
   const { about, sheets: [sheet] } = transactionsPicture(report)
   // As where time ran out before weaker levels were decided.
-  expect(transactionsPicture({ ...report, strongest: undefined }).about).toContain("which weaker level holds is undecided")
+  expect(transactionsPicture({ ...report, strongest: undefined }).about).toContain(
+    "which weaker level holds is undecided"
+  )
   expect(about).toBe("serializability is broken · snapshot-isolation holds · 2 transactions · 2 keys")
   if (sheet?.kind !== "circle") throw new Error("no circle")
   expect(sheet.steps.map(({ from, to }) => [from, to])).toEqual([[0, 1], [1, 0]])
@@ -34,7 +37,10 @@ test("the page has a sheet for each anomaly, with an arrow for each step", async
 
 const folder = fileURLToPath(new URL("../../../../../shared/histories/public/elle", import.meta.url))
 
-test.skipIf(!existsSync(folder))("the example of Elle's paper has the read skew that it tells of (../shared/histories/public/elle)", async () => {
-  const { report } = await verify(join(folder, "paper-example.edn"), "serializable")
-  expect([report.strongest, report.anomalies.map(({ name }) => name)]).toEqual(["read-committed", ["G-single"]])
-})
+test.skipIf(!existsSync(folder))(
+  "the example of Elle's paper has the read skew that it tells of (../shared/histories/public/elle)",
+  async () => {
+    const { report } = await verify(join(folder, "paper-example.edn"), "serializable")
+    expect([report.strongest, report.anomalies.map(({ name }) => name)]).toEqual(["read-committed", ["G-single"]])
+  }
+)

@@ -11,7 +11,15 @@ describe("A known bug", () => {
     for (const [file, text] of mutate(name, edits, source)) expect(text).not.toBe(source(file))
   })
 
-  const searched = ["clock-ahead", "no-carry", "no-epoch", "recreated-group", "endless-lease", "dropped-ttl", "oversized-entry"]
+  const searched = [
+    "clock-ahead",
+    "no-carry",
+    "no-epoch",
+    "recreated-group",
+    "endless-lease",
+    "dropped-ttl",
+    "oversized-entry"
+  ]
 
   it.each(searched)("is found, and replays: %s", { timeout: 600_000 }, (name) => {
     const { failure } = searchFor(name)

@@ -26,9 +26,20 @@ const newFolder = () => {
 
 /** So many keys, with a session. */
 const stateOf = (keys: number) => {
-  const put = (n: number) => ({ type: "command", session: 1, seq: n, first: n, operation: { op: "put", key: `k${n}`, value: "\0é".repeat(n % 50) } }) as const
+  const put = (n: number) =>
+    ({
+      type: "command",
+      session: 1,
+      seq: n,
+      first: n,
+      operation: { op: "put", key: `k${n}`, value: "\0é".repeat(n % 50) }
+    }) as const
   return Array.from({ length: keys + 1 }, (_, n) => n === 0 ? { type: "open", timeout: 60_000 } as const : put(n))
-    .reduce((state, request, n) => mapMachine.apply(state, n + 1, { term: 1, type: "command", value: mapMachine.encode(request, 1, state) }).state, mapMachine.init)
+    .reduce(
+      (state, request, n) =>
+        mapMachine.apply(state, n + 1, { term: 1, type: "command", value: mapMachine.encode(request, 1, state) }).state,
+      mapMachine.init
+    )
 }
 
 const written = async (keys: number) => {
@@ -43,64 +54,101 @@ const faultOf = async (file: string) => {
   return Result.isFailure(found) ? found.failure : undefined
 }
 
-test.each(["file", "sqlite"] as const)("into folders of any number of servers, which know each other: %s", async (storage) => {
-  const { file, parts } = await written(5000)
-  // Of a long state nobody has all.
-  expect(parts.length).toBeGreaterThan(2)
-  expect(await Effect.runPromise(checkBackup(file))).toEqual(about)
-  const servers = ["s1", "s2", "s3", "s4", "s5"]
-  const data = newFolder()
-  // The root of a new volume counts as empty.
-  mkdirSync(join(data, "s1", "lost+found"), { recursive: true })
-  for (const id of servers) {
-    await Effect.runPromise(Effect.scoped(restore({ file, about, cluster: { cluster: "new", storage, servers }, id, folder: join(data, id) })))
-  }
-  const identity = (id: string) =>
-    Effect.runPromise(Effect.scoped(Effect.flatMap(realDisk(join(data, id)), (disk) => readIdentity(disk, fileNameIn(join(data, id))))))
-  const [one, other] = [(await identity("s1"))!, (await identity("s5"))!]
-  expect(one.owner).toEqual({ cluster: "new", id: "s1" })
-  expect(one.folder).toMatchObject({ standing: "counts", copied: false })
-  expect(Follows(other.folder!, one.folder!.book["s5"]!)).toBe(true)
-  expect(other.folder!.marks).not.toBe(one.folder!.marks)
+test.each(["file", "sqlite"] as const)(
+  "into folders of any number of servers, which know each other: %s",
+  async (storage) => {
+    const { file, parts } = await written(5000)
+    // Of a long state nobody has all.
+    expect(parts.length).toBeGreaterThan(2)
+    expect(await Effect.runPromise(checkBackup(file))).toEqual(about)
+    const servers = ["s1", "s2", "s3", "s4", "s5"]
+    const data = newFolder()
+    // The root of a new volume counts as empty.
+    mkdirSync(join(data, "s1", "lost+found"), { recursive: true })
+    for (const id of servers) {
+      await Effect.runPromise(
+        Effect.scoped(
+          restore({ file, about, cluster: { cluster: "new", storage, servers }, id, folder: join(data, id) })
+        )
+      )
+    }
+    const identity = (id: string) =>
+      Effect.runPromise(
+        Effect.scoped(
+          Effect.flatMap(realDisk(join(data, id)), (disk) => readIdentity(disk, fileNameIn(join(data, id))))
+        )
+      )
+    const [one, other] = [(await identity("s1"))!, (await identity("s5"))!]
+    expect(one.owner).toEqual({ cluster: "new", id: "s1" })
+    expect(one.folder).toMatchObject({ standing: "counts", copied: false })
+    expect(Follows(other.folder!, one.folder!.book["s5"]!)).toBe(true)
+    expect(other.folder!.marks).not.toBe(one.folder!.marks)
 
-  const { currentTerm, log, snapshot } = (await Effect.runPromise(
-    Storage.use(({ load }) => load).pipe(Effect.provide(layerData({ cluster: "new", id: "s1", folder: join(data, "s1"), storage })))
-  ))!
-  expect([currentTerm, log.lastIncludedIndex, lastIndex(log), snapshot!.members]).toEqual([3, 7, 7, servers])
-  expect(() => entryAt(log, 8)).toThrow()
-  expect(mapMachine.fromPieces(snapshot!.data)).toEqual(stateOf(5000))
-  // Nothing is put over what is there.
-  const again = restore({ file, about, cluster: { cluster: "new", storage, servers }, id: "s1", folder: join(data, "s1") })
-  await expect(Effect.runPromise(Effect.scoped(again))).rejects.toThrow(/s1: isn't empty \(it has .*\): restore needs a new or empty directory$/)
-})
-
-test.each(["file", "sqlite"] as const)("of several groups in one file, each with servers of its own: %s", async (storage) => {
-  const [one, other] = [await written(5000), await written(3)]
-  const groups = { 1: { index: 7, term: 3 }, controller: { index: 9, term: 4 } }
-  const all = { ...about, index: 0, term: 0, groups, shards: 4 }
-  const file = join(newFolder(), "backup")
-  writeFileSync(file, Buffer.concat([...joined(new Map([["1", one.file], ["controller", other.file]]), all)]))
-  expect(await Effect.runPromise(checkBackup(file))).toEqual(all)
-  const members = new Map([["1", ["s1"]], ["controller", ["s1", "s2"]]])
-  const data = newFolder()
-  mkdirSync(join(data, "s2", "lost+found"), { recursive: true })
-  for (const id of ["s1", "s2"]) {
-    const cluster = { cluster: "new", storage, servers: ["s1", "s2"], groups: members }
-    await Effect.runPromise(Effect.scoped(restore({ file, about: all, cluster, id, folder: join(data, id) })))
-  }
-  const found = async (id: string, group: string) => {
     const { currentTerm, log, snapshot } = (await Effect.runPromise(
-      Storage.use(({ load }) => load).pipe(Effect.provide(layerData({ cluster: "new", id, group, folder: join(data, id), storage })))
+      Storage.use(({ load }) => load).pipe(
+        Effect.provide(layerData({ cluster: "new", id: "s1", folder: join(data, "s1"), storage }))
+      )
     ))!
-    return { keys: mapMachine.fromPieces(snapshot!.data).data.size, at: [currentTerm, log.lastIncludedIndex], members: snapshot!.members }
+    expect([currentTerm, log.lastIncludedIndex, lastIndex(log), snapshot!.members]).toEqual([3, 7, 7, servers])
+    expect(() => entryAt(log, 8)).toThrow()
+    expect(mapMachine.fromPieces(snapshot!.data)).toEqual(stateOf(5000))
+    // Nothing is put over what is there.
+    const again = restore({
+      file,
+      about,
+      cluster: { cluster: "new", storage, servers },
+      id: "s1",
+      folder: join(data, "s1")
+    })
+    await expect(Effect.runPromise(Effect.scoped(again))).rejects.toThrow(
+      /s1: isn't empty \(it has .*\): restore needs a new or empty directory$/
+    )
   }
-  expect(await found("s1", "1")).toEqual({ keys: 5000, at: [3, 7], members: ["s1"] })
-  expect(await found("s2", "controller")).toEqual({ keys: 3, at: [4, 9], members: ["s1", "s2"] })
-  expect(readdirSync(join(data, "s2", "groups"))).toEqual(["controller"])
-  // The folder of them all is one disk, which the other server knows.
-  const identity = (await Effect.runPromise(Effect.scoped(Effect.flatMap(realDisk(join(data, "s2")), (disk) => readIdentity(disk, fileNameIn(join(data, "s2")))))))!
-  expect(identity).toMatchObject({ owner: {}, folder: { standing: "counts", book: { s1: { used: true, starts: 1 } } } })
-})
+)
+
+test.each(["file", "sqlite"] as const)(
+  "of several groups in one file, each with servers of its own: %s",
+  async (storage) => {
+    const [one, other] = [await written(5000), await written(3)]
+    const groups = { 1: { index: 7, term: 3 }, controller: { index: 9, term: 4 } }
+    const all = { ...about, index: 0, term: 0, groups, shards: 4 }
+    const file = join(newFolder(), "backup")
+    writeFileSync(file, Buffer.concat([...joined(new Map([["1", one.file], ["controller", other.file]]), all)]))
+    expect(await Effect.runPromise(checkBackup(file))).toEqual(all)
+    const members = new Map([["1", ["s1"]], ["controller", ["s1", "s2"]]])
+    const data = newFolder()
+    mkdirSync(join(data, "s2", "lost+found"), { recursive: true })
+    for (const id of ["s1", "s2"]) {
+      const cluster = { cluster: "new", storage, servers: ["s1", "s2"], groups: members }
+      await Effect.runPromise(Effect.scoped(restore({ file, about: all, cluster, id, folder: join(data, id) })))
+    }
+    const found = async (id: string, group: string) => {
+      const { currentTerm, log, snapshot } = (await Effect.runPromise(
+        Storage.use(({ load }) => load).pipe(
+          Effect.provide(layerData({ cluster: "new", id, group, folder: join(data, id), storage }))
+        )
+      ))!
+      return {
+        keys: mapMachine.fromPieces(snapshot!.data).data.size,
+        at: [currentTerm, log.lastIncludedIndex],
+        members: snapshot!.members
+      }
+    }
+    expect(await found("s1", "1")).toEqual({ keys: 5000, at: [3, 7], members: ["s1"] })
+    expect(await found("s2", "controller")).toEqual({ keys: 3, at: [4, 9], members: ["s1", "s2"] })
+    expect(readdirSync(join(data, "s2", "groups"))).toEqual(["controller"])
+    // The folder of them all is one disk, which the other server knows.
+    const identity = (await Effect.runPromise(
+      Effect.scoped(
+        Effect.flatMap(realDisk(join(data, "s2")), (disk) => readIdentity(disk, fileNameIn(join(data, "s2"))))
+      )
+    ))!
+    expect(identity).toMatchObject({
+      owner: {},
+      folder: { standing: "counts", book: { s1: { used: true, starts: 1 } } }
+    })
+  }
+)
 
 test("a file that is torn or altered anywhere is refused, with its reason and where", async () => {
   const { file } = await written(3)
@@ -120,10 +168,14 @@ test("a file that is torn or altered anywhere is refused, with its reason and wh
   const damaged = Buffer.from(whole)
   damaged[60]! ^= 1
   expect(await lineAfter(damaged)).toBe("FILE, byte 28: a frame doesn't match its checksum")
-  const last = whole.lastIndexOf("{\"backup\"") - 12
+  const last = whole.lastIndexOf('{"backup"') - 12
   expect(await lineAfter(whole.subarray(0, last))).toBe(`FILE, byte ${last}: the file ends before the backup does`)
-  expect(await lineAfter(Buffer.from("a text of some other program"))).toBe("FILE: no backup: not a file of this storage")
-  expect(await lineAfter(readFileSync(join(import.meta.dirname, "../storage/format-4/file/log-3")))).toMatch(/^FILE: no backup: it is file 3 by another name$/)
+  expect(await lineAfter(Buffer.from("a text of some other program"))).toBe(
+    "FILE: no backup: not a file of this storage"
+  )
+  expect(await lineAfter(readFileSync(join(import.meta.dirname, "../storage/format-4/file/log-3")))).toMatch(
+    /^FILE: no backup: it is file 3 by another name$/
+  )
   rmSync(file)
   expect((await faultOf(file))!.message).toMatch(/can't read: ENOENT/)
   expect(readdirSync(join(file, ".."))).toEqual([])

@@ -16,7 +16,11 @@ const held = (story: (moments: ConsistentCuts, group: Group) => Generator<Effect
   const group: Group = { index: 7, term: 2, leads: true }
   const source: Source = {
     term: Effect.sync(() => group.term),
-    look: Effect.sync(() => group.leads ? { type: "replied", reply: { index: group.index, pieces: () => [] } } : { type: "notLeader", leader: null })
+    look: Effect.sync(() =>
+      group.leads
+        ? { type: "replied", reply: { index: group.index, pieces: () => [] } }
+        : { type: "notLeader", leader: null }
+    )
   }
   return Effect.runPromise(Effect.scoped(Effect.gen(function*() {
     const moments = yield* makeConsistentCuts((name) => name === "1" ? source : undefined)
@@ -28,7 +32,9 @@ test("requests wait until all groups have been looked at; what was taken is hand
   held(function*(moments, group) {
     expect(yield* moments.hold("a")).toBeUndefined()
     expect(yield* moments.hold("b")).toBe("another backup is being made")
-    const asked: Fiber.Fiber<void> = yield* Effect.forkChild(moments.pass(Effect.sync(() => void group.index++)), { startImmediately: true })
+    const asked: Fiber.Fiber<void> = yield* Effect.forkChild(moments.pass(Effect.sync(() => void group.index++)), {
+      startImmediately: true
+    })
     expect(yield* moments.take("a", ["1"])).toBeUndefined()
     expect(group.index).toBe(7)
     expect(yield* moments.release("a")).toBeUndefined()

@@ -27,7 +27,8 @@ const withGroups = (story: Story): void => {
     return {
       term: Effect.sync(() => one.term),
       look: Effect.suspend(() =>
-        Effect.as(one.during, one.leads ? { type: "replied", reply } : { type: "notLeader", leader: null }))
+        Effect.as(one.during, one.leads ? { type: "replied", reply } : { type: "notLeader", leader: null })
+      )
     }
   }
   runVirtually(Effect.flatMap(makeConsistentCuts(sourceOf), (moments) => Effect.gen(() => story(moments, groups))))
@@ -80,14 +81,17 @@ test("a state is not taken if the term changes while it is read", () =>
     expect(moments.hand("a", "2")).toBeUndefined()
   }))
 
-test.each([0, 1])("the release fails, and lets requests go, if this server no longer leads a group (%i)", (n) =>
-  withGroups(function*(moments, groups) {
-    yield* moments.hold("a")
-    yield* moments.take("a", ["1", "2"])
-    groups[n]!.leads = false
-    expect(yield* moments.release("a")).toBe(`doesn't lead group ${n + 1}`)
-    expect(yield* heldMs(moments)).toBe(0)
-  }))
+test.each([0, 1])(
+  "the release fails, and lets requests go, if this server no longer leads a group (%i)",
+  (n) =>
+    withGroups(function*(moments, groups) {
+      yield* moments.hold("a")
+      yield* moments.take("a", ["1", "2"])
+      groups[n]!.leads = false
+      expect(yield* moments.release("a")).toBe(`doesn't lead group ${n + 1}`)
+      expect(yield* heldMs(moments)).toBe(0)
+    })
+)
 
 test("the release fails if requests were let go while it checked the leaders", () =>
   withGroups(function*(moments, [first]) {

@@ -53,8 +53,11 @@ const expectWhole = (maps: ReadonlyArray<KV>): void => {
   for (const { sessions } of maps) expect(sessions.size).toBeGreaterThan(0)
 }
 
-const sharded = (...groups: ReadonlyArray<number>): object =>
-  ({ shards: 4, hashTags: true, groups: Object.fromEntries(groups.map((g) => [g, ["s1"]])) })
+const sharded = (...groups: ReadonlyArray<number>): object => ({
+  shards: 4,
+  hashTags: true,
+  groups: Object.fromEntries(groups.map((g) => [g, ["s1"]]))
+})
 
 test("without shards", async () => {
   const { piecesAt, status } = restored(recorded("unsharded"))

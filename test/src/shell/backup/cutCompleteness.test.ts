@@ -18,7 +18,8 @@ const liveCopies = (configs: ReadonlyArray<Config>, states: States, shard: numbe
     Table.get(state.shards, shard) !== undefined,
     state.config.num === 0 && configs[0]?.holder[shard - 1] === group,
     ...state.leaving.map(({ dest, num, shard: frozen }) =>
-      frozen === shard && states.has(dest) && !hasArrived(states.get(dest)!, dest, shard, num))
+      frozen === shard && states.has(dest) && !hasArrived(states.get(dest)!, dest, shard, num)
+    )
   ]).filter(Boolean).length
 
 const finishes = (configs: ReadonlyArray<Config>, cut: States): boolean => {
@@ -29,7 +30,9 @@ const finishes = (configs: ReadonlyArray<Config>, cut: States): boolean => {
       for (const l of state.leaving) if (states.has(l.dest)) states.set(l.dest, received(states.get(l.dest)!, l))
     }
   }
-  return [...states].every(([group, state]) => state.config.num === configs.length && awaited(state, group).length === 0)
+  return [...states].every(([group, state]) =>
+    state.config.num === configs.length && awaited(state, group).length === 0
+  )
 }
 
 const isWhole = (configs: ReadonlyArray<Config>, states: States): boolean =>
@@ -71,6 +74,10 @@ test.each([
   ["another shard", { shard: 2, num: 4 }, false]
 ])("a shard in flight counts only by its own frozen copy: the source keeps that of %s", (_, kept, isKept) => {
   const configs = [1, 2, 1, 2].map((group, n): Config => ({ num: n + 1, groups: [1, 2], holder: [group, group] }))
-  const placements = new Map([[1, { config: 4, awaits: [], leaving: [kept] }], [2, { config: 4, awaits: [1], leaving: [] }]])
+  const placements = new Map([[1, { config: 4, awaits: [], leaving: [kept] }], [2, {
+    config: 4,
+    awaits: [1],
+    leaving: []
+  }]])
   expect(whyNotWhole(configs, placements) === undefined).toBe(isKept)
 })

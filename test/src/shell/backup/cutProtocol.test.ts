@@ -21,19 +21,26 @@ const cluster = Effect.fnUntraced(function*(random: Random, refusals: Set<string
     const log = logs.get(name)!
     return {
       term: Effect.sync(() => log.term),
-      look: Effect.map(delay, () => log.isDeposed ? { type: "notLeader", leader: null } : { type: "replied", reply: { ...empty, index: log.index } })
+      look: Effect.map(
+        delay,
+        () =>
+          log.isDeposed
+            ? { type: "notLeader", leader: null }
+            : { type: "replied", reply: { ...empty, index: log.index } }
+      )
     }
   }
   const servers = new Map<string, Effect.Success<ReturnType<typeof makeConsistentCuts>>>()
   for (const id of ["s1", "s2"]) {
     servers.set(id, yield* makeConsistentCuts((name) => leaders.get(name) === id ? sourceOf(name) : undefined))
   }
-  const write = (name: string) => Effect.suspend(() => {
-    const log = logs.get(name)!
-    const append = Effect.sync(() => log.index++)
-    // Another leader holds no request.
-    return Effect.andThen(log.isDeposed ? append : servers.get(leaders.get(name)!)!.pass(append), Effect.sleep(10))
-  })
+  const write = (name: string) =>
+    Effect.suspend(() => {
+      const log = logs.get(name)!
+      const append = Effect.sync(() => log.index++)
+      // Another leader holds no request.
+      return Effect.andThen(log.isDeposed ? append : servers.get(leaders.get(name)!)!.pass(append), Effect.sleep(10))
+    })
   const depose = Effect.gen(function*() {
     yield* Effect.sleep(random.below(1200))
     const log = random.of([...logs.values()])
@@ -46,8 +53,10 @@ const cluster = Effect.fnUntraced(function*(random: Random, refusals: Set<string
   return {
     leaders: Effect.succeed(leaders),
     tell: (server, step, id, groups) =>
-      Effect.tap(Effect.andThen(delay, Effect.suspend(() => servers.get(server)![step](id, groups))), (reason) =>
-        Effect.sync(() => reason && refusals.add(`${step}: ${reason.replace(/group \w+/, "group")}`))),
+      Effect.tap(
+        Effect.andThen(delay, Effect.suspend(() => servers.get(server)![step](id, groups))),
+        (reason) => Effect.sync(() => reason && refusals.add(`${step}: ${reason.replace(/group \w+/, "group")}`))
+      ),
     fetch: (server, id, group) => Effect.sync(() => servers.get(server)!.hand(id, group)!)
   } satisfies CutServers<Taken, never>
 })
@@ -78,10 +87,11 @@ test.each(coordinators)("%s fetches nothing if any step fails on any server, and
     const released: Array<string> = []
     expect(runVirtually(take({
       leaders: Effect.succeed(leaders),
-      tell: (server, step, id) => Effect.sync(() => {
-        if (step === "release") released.push(`${server} ${id}`)
-        return `${step} ${server}` === failing ? failing : undefined
-      }),
+      tell: (server, step, id) =>
+        Effect.sync(() => {
+          if (step === "release") released.push(`${server} ${id}`)
+          return `${step} ${server}` === failing ? failing : undefined
+        }),
       fetch: () => Effect.die("a failed cut is fetched")
     }))).toBe(failing)
     expect(released.length).toBeGreaterThan(2)

@@ -35,11 +35,15 @@ const restoredDisk = (): Array<StorageRecord> => {
 const proposeAt = (unixMs: number, id: string, disk: Array<StorageRecord>) =>
   Clock.clockWith((clock) =>
     proposeEpoch(id).pipe(
-      Effect.provideService(Clock.Clock, Object.create(clock, {
-        currentTimeMillis: { value: Effect.succeed(unixMs) }
-      })),
+      Effect.provideService(
+        Clock.Clock,
+        Object.create(clock, {
+          currentTimeMillis: { value: Effect.succeed(unixMs) }
+        })
+      ),
       Effect.provide(layerMemory(disk))
-    ))
+    )
+  )
 
 test("each server proposes once, in a term of its own; a server that was never restored proposes nothing", async () => {
   const terms: Array<number> = []
@@ -56,42 +60,44 @@ test("each server proposes once, in a term of its own; a server that was never r
 })
 
 test("the first leader's epoch is everybody's", () =>
-  Effect.runPromise(Effect.gen(function*() {
-    const inboxes = new Map<string, Queue.Queue<Parcel>>()
-    let losesEntries = true
-    const start = Effect.fnUntraced(function*(id: string, unixMs: number) {
-      const [disk, inbox] = [restoredDisk(), yield* Queue.unbounded<Parcel>()]
-      inboxes.set(id, inbox)
-      yield* proposeAt(unixMs, id, disk)
-      const send = (parcels: ReadonlyArray<Parcel>) =>
-        Effect.sync(() => {
-          for (const parcel of parcels) {
-            const to = inboxes.get(parcel.message.dest)
-            if (to && !(losesEntries && parcel.message.type === "AppendEntriesRequest")) Queue.offerUnsafe(to, parcel)
-          }
-        })
-      const transport = Layer.succeed(Transport, { send, receive: Queue.takeAll(inbox) })
-      const context = yield* Layer.build(Layer.merge(layerMemory(disk), transport))
-      return yield* Effect.provideContext(replicate(mapMachine, id, configuration), context)
-    })
-    const eventually = <A>(read: Effect.Effect<A>, until: (found: A) => boolean) =>
-      Effect.repeat(read, { until, schedule: Schedule.spaced(2) })
+  Effect.runPromise(
+    Effect.gen(function*() {
+      const inboxes = new Map<string, Queue.Queue<Parcel>>()
+      let losesEntries = true
+      const start = Effect.fnUntraced(function*(id: string, unixMs: number) {
+        const [disk, inbox] = [restoredDisk(), yield* Queue.unbounded<Parcel>()]
+        inboxes.set(id, inbox)
+        yield* proposeAt(unixMs, id, disk)
+        const send = (parcels: ReadonlyArray<Parcel>) =>
+          Effect.sync(() => {
+            for (const parcel of parcels) {
+              const to = inboxes.get(parcel.message.dest)
+              if (to && !(losesEntries && parcel.message.type === "AppendEntriesRequest")) Queue.offerUnsafe(to, parcel)
+            }
+          })
+        const transport = Layer.succeed(Transport, { send, receive: Queue.takeAll(inbox) })
+        const context = yield* Layer.build(Layer.merge(layerMemory(disk), transport))
+        return yield* Effect.provideContext(replicate(mapMachine, id, configuration), context)
+      })
+      const eventually = <A>(read: Effect.Effect<A>, until: (found: A) => boolean) =>
+        Effect.repeat(read, { until, schedule: Schedule.spaced(2) })
 
-    // Of these two, s2 has the later entry.
-    const [s1, s2] = [yield* start("s1", 1000), yield* start("s2", 2000)]
-    yield* eventually(s2.status, ({ role }) => role === "leader")
-    expect(yield* s2.applied).toMatchObject({ index: 7, leader: null })
-    losesEntries = false
-    const open = Effect.forEach([s1, s2], ({ ask }) => ask({ type: "open", timeout: 1000 }))
-    const replies = yield* eventually(
-      Effect.map(open, (answers) => answers.flatMap((answer) => answer.type === "replied" ? [answer.reply] : [])),
-      ({ length }) => length > 0
-    )
-    expect(replies[0]!.session).toBeGreaterThan(epochAt(2000))
+      // Of these two, s2 has the later entry.
+      const [s1, s2] = [yield* start("s1", 1000), yield* start("s2", 2000)]
+      yield* eventually(s2.status, ({ role }) => role === "leader")
+      expect(yield* s2.applied).toMatchObject({ index: 7, leader: null })
+      losesEntries = false
+      const open = Effect.forEach([s1, s2], ({ ask }) => ask({ type: "open", timeout: 1000 }))
+      const replies = yield* eventually(
+        Effect.map(open, (answers) => answers.flatMap((answer) => answer.type === "replied" ? [answer.reply] : [])),
+        ({ length }) => length > 0
+      )
+      expect(replies[0]!.session).toBeGreaterThan(epochAt(2000))
 
-    const s3 = yield* start("s3", 3000)
-    for (const { applied } of [s1, s2, s3]) {
-      const { state } = yield* eventually(applied, ({ index }) => index > 7)
-      expect(epochOf(state)).toBe(epochAt(2000))
-    }
-  }).pipe(Effect.scoped, Effect.provide(Logger.layer([])))))
+      const s3 = yield* start("s3", 3000)
+      for (const { applied } of [s1, s2, s3]) {
+        const { state } = yield* eventually(applied, ({ index }) => index > 7)
+        expect(epochOf(state)).toBe(epochAt(2000))
+      }
+    }).pipe(Effect.scoped, Effect.provide(Logger.layer([])))
+  ))

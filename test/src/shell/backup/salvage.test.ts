@@ -39,11 +39,21 @@ const forgot1 = Forget(froze1, 1, 2).group
 /** Each group's states, with the value of its copy; 0: it has none. */
 type History = ReadonlyArray<readonly [Group | undefined, number]>
 const first: History = [
-  [undefined, 0], [serves1, 1], [froze1, 2], [forgot1, 0], [next(froze1, 1), 2], [next(forgot1, 1), 0],
+  [undefined, 0],
+  [serves1, 1],
+  [froze1, 2],
+  [forgot1, 0],
+  [next(froze1, 1), 2],
+  [next(forgot1, 1), 0],
   [written(installed(next(froze1, 1), 1, froze2), 5), 5]
 ]
 const second: History = [
-  [undefined, 0], [next(machine.init, 2), 0], [awaits2, 0], [serves2, 3], [froze2, 4], [Forget(froze2, 1, 3).group, 0]
+  [undefined, 0],
+  [next(machine.init, 2), 0],
+  [awaits2, 0],
+  [serves2, 3],
+  [froze2, 4],
+  [Forget(froze2, 1, 3).group, 0]
 ]
 
 const cutOf = (known: number | undefined, ...groups: ReadonlyArray<Group | undefined>): Cut => {
@@ -66,7 +76,8 @@ test.each([undefined, 1, 2, 3])("the newest copy is served once, if the controll
       expect(configsIn(controllerIn(cut)).at(-1)).toEqual(configs[latest - 1])
       const served = groupsAmong(cut.keys()).flatMap((g) =>
         Table.entries(machine.fromPieces([...cut.get(`${g}`)!.pieces()]).shards)
-          .map(([, { kv }]) => [g, Number(Table.get(kv.data, "k") ?? 0)]))
+          .map(([, { kv }]) => [g, Number(Table.get(kv.data, "k") ?? 0)])
+      )
       expect(served).toEqual([[configs[latest - 1]!.holder[0], Math.max(a, b)]])
       expect(emptyShards).toEqual(a + b === 0 ? [1] : [])
     }

@@ -10,7 +10,17 @@ import { controllerIn, groupsAmong, whyCutIsNotWhole } from "../../../../src/she
 import type { Cut } from "../../../../src/shell/backup/BackupCoordinator.ts"
 import { configsIn } from "../../../../src/shell/backup/cutCompleteness.ts"
 import { mostUpToDate, salvage } from "../../../../src/shell/backup/salvage.ts"
-import { copiesIn, cutOf, machineOf, mixedStates, randomHistory, reconfigured, shards, versionOf, withSomeLost } from "./shardHistory.ts"
+import {
+  copiesIn,
+  cutOf,
+  machineOf,
+  mixedStates,
+  randomHistory,
+  reconfigured,
+  shards,
+  versionOf,
+  withSomeLost
+} from "./shardHistory.ts"
 import type { States } from "./shardHistory.ts"
 
 const statesIn = (cut: Cut): States =>
@@ -71,14 +81,16 @@ test("a lost group is named exactly if the controller's history lets it have a s
     const { configs, states } = randomHistory(random, 1 + random.below(60)).at(-1)!
     const found = withSomeLost(random, states)
     // Follows each shard from the start. The trail is lost in a lost group, and found again where the shard has been.
-    const suspects = shards.flatMap((shard) => configs.reduce<ReadonlyArray<string>>((suspect, { holder, num }) => {
-      const state = found.get(holder[shard - 1]!)
-      if (state === undefined) return [`${holder[shard - 1]}`]
-      return state.config.num > num || (state.config.num === num && Table.get(state.shards, shard)) ? [] : suspect
-    }, []))
+    const suspects = shards.flatMap((shard) =>
+      configs.reduce<ReadonlyArray<string>>((suspect, { holder, num }) => {
+        const state = found.get(holder[shard - 1]!)
+        if (state === undefined) return [`${holder[shard - 1]}`]
+        return state.config.num > num || (state.config.num === num && Table.get(state.shards, shard)) ? [] : suspect
+      }, [])
+    )
     const { absent } = salvage(cutOf(found, configs), shards.length)
     expect(absent.toSorted()).toEqual([...new Set(suspects)].toSorted())
-    if (absent.length === 0) for (const s of shards) expect(newestVersion(found, s)).toBe(newestVersion(states, s))
+    if (absent.length === 0) { for (const s of shards) expect(newestVersion(found, s)).toBe(newestVersion(states, s)) }
     if (found.size < states.size) met.add(absent.length)
   }
   expect(met).toEqual(new Set([0, 1, 2, 3]))
@@ -105,14 +117,22 @@ test("of two frozen copies that one group has kept, the later one is taken", () 
 test("the data decides the number of shards, and the cluster file only before the first configuration", () => {
   expect(salvage(cutOf(new Map([[1, serving]])), 8).shards).toBe(3)
   const { absent, cut, emptyShards, shards: count } = salvage(cutOf(new Map(), []), 8)
-  expect([count, absent, emptyShards, [...cut.keys()], configsIn(controllerIn(cut))]).toEqual([8, [], [], ["controller"], []])
+  expect([count, absent, emptyShards, [...cut.keys()], configsIn(controllerIn(cut))]).toEqual([8, [], [], [
+    "controller"
+  ], []])
 })
 
-test.each([true, false])("a shard without a copy starts converted to intents if another shard is: %s", (isConverted) => {
-  const content = isConverted ? { ...InitShard, ledger: EmptyLedger } : InitShard
-  const { cut } = salvage(cutOf(new Map([[1, { ...serving, shards: Table.set(serving.shards, 2, content) }]]), [first]), 3)
-  expect(Table.get(statesIn(cut).get(2)!.shards, 3)!.ledger !== undefined).toBe(isConverted)
-})
+test.each([true, false])(
+  "a shard without a copy starts converted to intents if another shard is: %s",
+  (isConverted) => {
+    const content = isConverted ? { ...InitShard, ledger: EmptyLedger } : InitShard
+    const { cut } = salvage(
+      cutOf(new Map([[1, { ...serving, shards: Table.set(serving.shards, 2, content) }]]), [first]),
+      3
+    )
+    expect(Table.get(statesIn(cut).get(2)!.shards, 3)!.ledger !== undefined).toBe(isConverted)
+  }
+)
 
 test("of any three logs, the first with the latest last term and then the highest index is chosen", () => {
   const ends = [1, 2, 3].flatMap((lastTerm) => [1, 5, 10].map((index) => ({ lastTerm, index })))

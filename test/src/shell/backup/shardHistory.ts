@@ -50,7 +50,9 @@ const written = (state: GroupState, version: number, random: Random): GroupState
   return {
     ...state,
     time: state.time + random.below(50),
-    shards: Table.tableOf(served.map(([s, content]) => [s, { ...content, kv: { ...content.kv, data, time: 7 * version } }])),
+    shards: Table.tableOf(
+      served.map(([s, content]) => [s, { ...content, kv: { ...content.kv, data, time: 7 * version } }])
+    ),
     ahead: Table.tableOf(served.map(([s]) => [s, 1 + random.below(50)]))
   }
 }
@@ -71,7 +73,10 @@ export const randomHistory = (random: Random, steps: number): ReadonlyArray<Mome
     } else if (hasArrived(states.get(leaving.dest)!, leaving.dest, leaving.shard, leaving.num)) {
       states.set(group, { ...state, ...Forget(state, leaving.shard, leaving.num).group })
     } else {
-      states.set(leaving.dest, written(received(states.get(leaving.dest)!, leaving, random.percent(80)), 2 * step + 1, random))
+      states.set(
+        leaving.dest,
+        written(received(states.get(leaving.dest)!, leaving, random.percent(80)), 2 * step + 1, random)
+      )
     }
     return { configs, states: new Map(states) }
   })
@@ -81,12 +86,20 @@ export const randomHistory = (random: Random, steps: number): ReadonlyArray<Mome
 export const mixedStates = (random: Random, history: ReadonlyArray<Moment>): States =>
   new Map(groups.map((group) => [group, random.of(history).states.get(group)!]))
 
-export const withSomeLost = (random: Random, states: States): States => new Map([...states].filter(() => random.percent(70)))
+export const withSomeLost = (random: Random, states: States): States =>
+  new Map([...states].filter(() => random.percent(70)))
 
 /** Group `n` ends at index `10 * n` in term `n + 1`. Without `configs`, the cut has no controller. */
 export const cutOf = (states: States, configs?: ReadonlyArray<Config>): Cut => {
-  const cut = new Map([...states].map(([group, state]): [string, Taken] =>
-    [`${group}`, { index: 10 * group, term: group + 1, pieces: piecesOf(machineOf(group), state) }]))
+  const cut = new Map(
+    [...states].map((
+      [group, state]
+    ): [string, Taken] => [`${group}`, {
+      index: 10 * group,
+      term: group + 1,
+      pieces: piecesOf(machineOf(group), state)
+    }])
+  )
   if (configs === undefined) return cut
   const data = Table.tableOf(configs.map((config) => [`${config.num}`, JSON.stringify(config)]))
   return cut.set("controller", { index: 99, term: 9, pieces: piecesOf(mapMachine, { ...mapMachine.init, data }) })

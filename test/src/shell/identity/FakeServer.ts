@@ -23,7 +23,12 @@ export class FakeServer {
     this.#scope = scope
   }
 
-  static async begin(id: string, disk = new ForgetfulDisk(), file = "its own", options: Partial<IdentityStoreOptions> = {}): Promise<FakeServer> {
+  static async begin(
+    id: string,
+    disk = new ForgetfulDisk(),
+    file = "its own",
+    options: Partial<IdentityStoreOptions> = {}
+  ): Promise<FakeServer> {
     const scope = Scope.makeUnsafe()
     const keeper = keep(disk, () => Effect.succeed(file), { id, first: three, hasData: false, ...options })
     return new FakeServer(id, disk, await silently(Scope.provide(keeper, scope)), scope)

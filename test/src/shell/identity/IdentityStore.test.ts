@@ -42,7 +42,9 @@ describe("who counts", () => {
     const wiped = await FakeServer.begin("s2")
     expect(await wiped.dial(s1)).toBe(other)
     expect(await wiped.dial(s3)).toBe(other.replace("s1", "s3"))
-    expect(await s1.dial(wiped)).toBe("s1 knows another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2")
+    expect(await s1.dial(wiped)).toBe(
+      "s1 knows another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2"
+    )
     expect(wiped.counts).toBe(false)
 
     expect(await Effect.runPromise(wiped.standing.adopt("s3.2"))).toBe(false)
@@ -102,10 +104,14 @@ describe("who counts", () => {
       disk.put("identity", Buffer.from(`{"cluster":"demo","id":"${id}"}\n`))
       return disk
     })
-    const [s1, s2, s3] = await Promise.all(three.map((id, n) => FakeServer.begin(id, disks[n], undefined, { hasData: true }))) as [FakeServer, FakeServer, FakeServer]
+    const [s1, s2, s3] = await Promise.all(
+      three.map((id, n) => FakeServer.begin(id, disks[n], undefined, { hasData: true }))
+    ) as [FakeServer, FakeServer, FakeServer]
     expect([s1.counts, s2.counts, s3.counts]).toEqual([true, true, true])
     const wiped = await FakeServer.begin("s2")
-    expect(await wiped.dial(s1)).toBe("s1 may have known another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2")
+    expect(await wiped.dial(s1)).toBe(
+      "s1 may have known another disk of s2: this one lacks what s2 has promised; lockstep admin replace s2"
+    )
     await allMeet([s1, s2, s3])
     expect(await wiped.dial(s1)).toBe(other)
     // One of them hasn't been upgraded yet.
@@ -146,18 +152,23 @@ describe("the folder of a group", () => {
     expect(JSON.parse(part.get("identity").toString())).toMatchObject(owner)
   })
 
-  test.each(["older", "running", "none"] as const)("isn't, if it lacks a start (%s); then the server takes a new id", async (which) => {
-    const { disk, part, ...copies } = await served()
-    const other = which === "none" ? new ForgetfulDisk() : copies[which]
-    const s1 = await FakeServer.begin("s1", disk, undefined, alone)
-    expect(await Effect.runPromise(s1.standing.adopt("s1.2"))).toBe(false)
-    expect(await s1.holds("1", other, "a copy")).toBe(false)
-    // The right one is still welcome.
-    expect(await (await FakeServer.begin("s1", disk.copy(), undefined, alone)).holds("1", part)).toBe(true)
-    expect(await Effect.runPromise(s1.standing.adopt("s1.2"))).toBe(true)
-    await s1.stop()
-    expect(await (await FakeServer.begin("s1.2", disk, undefined, { first: [] })).holds("1", other, "a copy")).toBe(true)
-  })
+  test.each(["older", "running", "none"] as const)(
+    "isn't, if it lacks a start (%s); then the server takes a new id",
+    async (which) => {
+      const { disk, part, ...copies } = await served()
+      const other = which === "none" ? new ForgetfulDisk() : copies[which]
+      const s1 = await FakeServer.begin("s1", disk, undefined, alone)
+      expect(await Effect.runPromise(s1.standing.adopt("s1.2"))).toBe(false)
+      expect(await s1.holds("1", other, "a copy")).toBe(false)
+      // The right one is still welcome.
+      expect(await (await FakeServer.begin("s1", disk.copy(), undefined, alone)).holds("1", part)).toBe(true)
+      expect(await Effect.runPromise(s1.standing.adopt("s1.2"))).toBe(true)
+      await s1.stop()
+      expect(await (await FakeServer.begin("s1.2", disk, undefined, { first: [] })).holds("1", other, "a copy")).toBe(
+        true
+      )
+    }
+  )
 
   test("is an earlier disk's once the server has a new id, also if there was nothing in it when the server started", async () => {
     const { disk } = await served()
@@ -171,7 +182,7 @@ describe("the folder of a group", () => {
 
 test("whatever a power cut leaves, it is what was known before a change or after it, with all that was told", async () => {
   let kept = 0
-  for (let last = 1; ; last++) {
+  for (let last = 1;; last++) {
     const disk = new ForgetfulDisk()
     let told = 0
     const others = await Promise.all([FakeServer.begin("s2"), FakeServer.begin("s3")])

@@ -34,7 +34,15 @@ class Run {
   constructor(servers: number, seed: number) {
     this.#random = new Random(seed)
     this.#first = Array.from({ length: servers }, (_, n) => `s${n + 1}`)
-    this.#seats = this.#first.map((id) => ({ id, disk: new ForgetfulDisk(), file: this.#file(), life: undefined, promised: 0, lost: false, copy: undefined }))
+    this.#seats = this.#first.map((id) => ({
+      id,
+      disk: new ForgetfulDisk(),
+      file: this.#file(),
+      life: undefined,
+      promised: 0,
+      lost: false,
+      copy: undefined
+    }))
   }
 
   #file(): string {
@@ -151,5 +159,6 @@ test.each([3, 5])("of %d servers", async (servers) => {
     for (const [name, n] of Object.entries(run.counts)) counts[name] = (counts[name] ?? 0) + n
   }
   // Else they say nothing.
-  for (const fate of ["moved", "put back", "wiped", "replaced", "counts again"]) expect([fate, counts[fate]! >= 25]).toEqual([fate, true])
+  for (const fate of ["moved", "put back", "wiped", "replaced", "counts again"])
+    expect([fate, counts[fate]! >= 25]).toEqual([fate, true])
 })

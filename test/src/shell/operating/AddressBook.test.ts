@@ -20,5 +20,12 @@ test.each([
   ["as it was", Configuration([["s1", "s2"]], []), undefined],
   ["another disk", Configuration([["s1", "s2"], ["s1", "s2.2"]], [], { "s2.2": placeText(placeOf(2)) }), undefined],
   ["other servers", Configuration([["s1"]], ["s3"]), "the cluster file has s1, s2; the log has s1, s3, and counts"],
-  ["another address", Configuration([["s1", "s2"]], [], { s2: placeText(placeOf(3)) }), `the cluster file has another address of s2 than the log, which counts: ${placeText(placeOf(3))}`]
-])("the log, compared with the cluster file: %s", (_, configuration, difference) => expect(differenceFrom(file, configuration)).toBe(difference))
+  [
+    "another address",
+    Configuration([["s1", "s2"]], [], { s2: placeText(placeOf(3)) }),
+    `the cluster file has another address of s2 than the log, which counts: ${placeText(placeOf(3))}`
+  ]
+])(
+  "the log, compared with the cluster file: %s",
+  (_, configuration, difference) => expect(differenceFrom(file, configuration)).toBe(difference)
+)

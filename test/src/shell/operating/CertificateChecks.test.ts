@@ -16,7 +16,8 @@ import { Authority, install } from "../transport/Authority.ts"
 import { hasOpenssl } from "../transport/certificates.ts"
 
 const day = 24 * 60 * 60 * 1000
-const ed25519Key = (): string => String(generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }))
+const ed25519Key = (): string =>
+  String(generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }))
 
 test.each([
   [365, 334, []],
@@ -73,17 +74,35 @@ describe.skipIf(!hasOpenssl)("real certificates (needs the openssl command, vers
     ["an empty authority", () => ({ ...good, ca: "" }), "TLS files"],
     ["another certificate's key", () => ({ ...good, key: root.own.key }), "key values mismatch"],
     ["another server's certificate", () => root.issue("s2"), "isn't s1's"],
-    ["a certificate of an unknown authority", () => ({ ...other.issue("s1"), ca: good.ca }), "not signed by an authority"],
-    ["a certificate without clientAuth", () => root.issue("s1", { usage: "serverAuth" }), "lacks the extended key usage clientAuth"],
-    ["a certificate without serverAuth", () => root.issue("s1", { usage: "clientAuth" }), "lacks the extended key usage serverAuth"],
+    [
+      "a certificate of an unknown authority",
+      () => ({ ...other.issue("s1"), ca: good.ca }),
+      "not signed by an authority"
+    ],
+    [
+      "a certificate without clientAuth",
+      () => root.issue("s1", { usage: "serverAuth" }),
+      "lacks the extended key usage clientAuth"
+    ],
+    [
+      "a certificate without serverAuth",
+      () => root.issue("s1", { usage: "clientAuth" }),
+      "lacks the extended key usage serverAuth"
+    ],
     ["an expired certificate", () => root.issue("s1", { days: 1 }), "the server's certificate expired"],
     ["an expired authority", () => other.issue("s1"), "the authority's certificate expired"]
   ])("a reload refuses %s, in one line", async (_, next, cause) => {
-    expect(await reload(next(), { days: 6 })).toEqual({ held: good, log: [expect.stringMatching(`^keeps its old certificates.*${cause}.*$`)] })
+    expect(await reload(next(), { days: 6 })).toEqual({
+      held: good,
+      log: [expect.stringMatching(`^keeps its old certificates.*${cause}.*$`)]
+    })
   })
 
   test("a reload accepts a defect that the old certificate has too", async () => {
     const [current, next] = [root.issue("s1", { usage: "serverAuth" }), root.issue("s1", { usage: "serverAuth" })]
-    expect(await reload(next, { current })).toEqual({ held: next, log: [expect.stringContaining("reloaded its certificates")] })
+    expect(await reload(next, { current })).toEqual({
+      held: next,
+      log: [expect.stringContaining("reloaded its certificates")]
+    })
   })
 })

@@ -22,7 +22,9 @@ const before = { groups: { 1: ["s1", "s2"] } }
 test.each<readonly [string, ShardingFields, ReadonlyArray<string>]>([
   ["a new group", { groups: { 1: ["s1", "s2"], 2: ["s3", "s4"] } }, []],
   ["a new group that one of them is in", { groups: { 1: ["s1", "s2"], 2: ["s2", "s4"] } }, []],
-  ["another member of a group that both are in", { groups: { 1: ["s1", "s2", "s3"] }, controller: ["s1", "s2"] }, ["groups.1"]],
+  ["another member of a group that both are in", { groups: { 1: ["s1", "s2", "s3"] }, controller: ["s1", "s2"] }, [
+    "groups.1"
+  ]],
   ["another controller", { ...before, controller: ["s1"] }, ["controller"]],
   ["another number of shards", { ...before, shards: 11 }, ["shards"]],
   ["hash tags", { ...before, hashTags: true }, ["shards"]]

@@ -11,8 +11,13 @@ import { ServedCluster } from "../../../support/ServedCluster.ts"
 import type { Ports } from "../../../support/ServedCluster.ts"
 
 describe("of a few seconds", () => {
-  const seconds = (...moments: ReadonlyArray<readonly [leader: string | null, received: number, ...reaches: ReadonlyArray<string>]>) =>
-    connectivityProblem(moments.map(([leader, received, ...reaches]): Contact => ({ leader, received, reaches })), "there:1")
+  const seconds = (
+    ...moments: ReadonlyArray<readonly [leader: string | null, received: number, ...reaches: ReadonlyArray<string>]>
+  ) =>
+    connectivityProblem(
+      moments.map(([leader, received, ...reaches]): Contact => ({ leader, received, reaches })),
+      "there:1"
+    )
 
   test.each<[string, string | undefined, string | undefined]>([
     ["a leader that is answered", seconds(["s1", 1, "s2", "s3"], ["s1", 2, "s2", "s3"]), undefined],
@@ -56,10 +61,15 @@ describe("processes", () => {
   }
 
   /** What `admin status` says in the end, and who led meanwhile. On a busy machine servers answer late, or change their leader: then again. */
-  const admin = async (cluster: ServedCluster, among = cluster.ids): Promise<{ readonly leader: string; readonly line: string }> => {
+  const admin = async (
+    cluster: ServedCluster,
+    among = cluster.ids
+  ): Promise<{ readonly leader: string; readonly line: string }> => {
     const leader = await cluster.leader(among)
     const line = (await cluster.admin("status")).stdout.trimEnd().split("\n").at(-1)!
-    return line.includes("3 of 3 servers respond") && await cluster.leader(among) === leader ? { leader, line } : admin(cluster, among)
+    return line.includes("3 of 3 servers respond") && await cluster.leader(among) === leader
+      ? { leader, line }
+      : admin(cluster, among)
   }
 
   test("one that nobody reaches says so, and so does `admin status`", async () => {
@@ -72,7 +82,9 @@ describe("processes", () => {
     await until("s3 to say so", () => made.logOf("s3").includes(trouble))
     expect(made.logOf("s1") + made.logOf("s2")).not.toContain("no peer reaches")
     const { leader, line } = await admin(made, ["s1", "s2"])
-    expect(line).toMatch(new RegExp(`^${leader} leads term \\d+; 3 of 3 servers respond, but s3 follows no leader: see the server's log$`))
+    expect(line).toMatch(
+      new RegExp(`^${leader} leads term \\d+; 3 of 3 servers respond, but s3 follows no leader: see the server's log$`)
+    )
   })
 
   test("one that listens elsewhere than where it is reached is one like the others", async () => {

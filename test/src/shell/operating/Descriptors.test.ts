@@ -10,20 +10,44 @@ const clusterOf = (servers: number, groups: number, maxRaftStateBytes = 4_000_00
   const timing = { electionTimeout: { min: 300, max: 600 }, heartbeatInterval: 60 }
   return {
     addresses: new Map(ids.map((id) => [id, { peers: address, clients: address }])),
-    configuration: { ...timing, servers: ids, settings: servedSettings, maxRaftStateBytes, snapshotRatio: 2, maxStateBytes: 700e6 },
-    ...groups === 0 ? {} : { sharing: { shards: 64, controller: ids, groups: new Map(Array.from({ length: groups }, (_, n) => [n + 1, ids])) } }
+    configuration: {
+      ...timing,
+      servers: ids,
+      settings: servedSettings,
+      maxRaftStateBytes,
+      snapshotRatio: 2,
+      maxStateBytes: 700e6
+    },
+    ...groups === 0
+      ? {}
+      : {
+        sharing: {
+          shards: 64,
+          controller: ids,
+          groups: new Map(Array.from({ length: groups }, (_, n) => [n + 1, ids]))
+        }
+      }
   }
 }
 
 test("the shares of the ports and the reserve fit into the limit, unless not even two clients fit", () => {
   const clusters = fc.tuple(fc.integer({ min: 1, max: 30 }), fc.nat(20), fc.constantFrom(-1, 4_000_000))
-  fc.assert(fc.property(clusters, fc.oneof(fc.integer({ min: 20, max: 2000 }), fc.integer({ min: 20, max: 2 ** 20 })), (shape, limit) => {
-    const cluster = clusterOf(...shape)
-    const budget = budgetFor(cluster, limit)
-    const shares = Object.values(budget) as ReadonlyArray<number>
-    expect(shares.every((share) => Number.isInteger(share) && share >= 1)).toBe(true)
-    if (budget.clients > 1) expect(shares.reduce((sum, share) => sum + share, reservedDescriptors(cluster, limit))).toBeLessThanOrEqual(limit)
-  }))
+  fc.assert(
+    fc.property(
+      clusters,
+      fc.oneof(fc.integer({ min: 20, max: 2000 }), fc.integer({ min: 20, max: 2 ** 20 })),
+      (shape, limit) => {
+        const cluster = clusterOf(...shape)
+        const budget = budgetFor(cluster, limit)
+        const shares = Object.values(budget) as ReadonlyArray<number>
+        expect(shares.every((share) => Number.isInteger(share) && share >= 1)).toBe(true)
+        if (budget.clients > 1)
+          expect(shares.reduce((sum, share) => sum + share, reservedDescriptors(cluster, limit))).toBeLessThanOrEqual(
+            limit
+          )
+      }
+    )
+  )
 })
 
 test.each([[1024, 661], [16_384, 10_000], [65_536, 10_000]])(

@@ -11,7 +11,15 @@ test("a leader can go once a majority without it has nearly all, or as many as t
   expect(leader([["s1", "s2", "s3", "s4", "s5"]], { s1: 9_000, s2: 9_000, s3: 9_000, s4: 9_000, s5: 0 })).toBe(true)
   expect(leader([["s1", "s2"]], { s1: 9_000, s2: 9_000 })).toBe(true)
   expect(leader([["s1"]], { s1: 9_000 })).toBe(true)
-  expect(canShutDown({ id: "s1", role: "follower", configuration: { voters: [["s1", "s2", "s3"]], learners: [] }, lastIndex: 9_000, matchIndex: {} })).toBe(true)
+  expect(
+    canShutDown({
+      id: "s1",
+      role: "follower",
+      configuration: { voters: [["s1", "s2", "s3"]], learners: [] },
+      lastIndex: 9_000,
+      matchIndex: {}
+    })
+  ).toBe(true)
 })
 
 test("when a leader that was told to stop has ended, another one leads already", async () => {

@@ -8,20 +8,35 @@ import { ShardedPeers } from "../../../../src/shell/transport/ShardedPeers.ts"
 import { placeText } from "../../../../src/wire/ServerAddresses.ts"
 
 const first = ["s1", "s2", "s3"]
-const make = () => new GroupMembership({ shards: 4, groups: new Map([[1, first], [2, ["s3", "s4"]]]), controller: first })
+const make = () =>
+  new GroupMembership({ shards: 4, groups: new Map([[1, first], [2, ["s3", "s4"]]]), controller: first })
 const place = (port: number) => placeText({ peers: { host: "h", port }, clients: { host: "h", port: port + 1 } })
 const at = (index: number, voters: ReadonlyArray<string>, learners: ReadonlyArray<string> = []) => ({
   index,
-  configuration: Configuration([voters], learners, Object.fromEntries([...voters, ...learners].map((id) => [id, place(index)])))
+  configuration: Configuration(
+    [voters],
+    learners,
+    Object.fromEntries([...voters, ...learners].map((id) => [id, place(index)]))
+  )
 })
 
 test("at first it is what the cluster file has, later what is committed; older news changes nothing", () => {
   const roster = make()
   const { groups } = roster
-  expect([groups.get(1), roster.controller, roster.namesOf("s3", false), roster.namesOf("s3", true)]).toEqual([first, first, ["1", "2", controllerName], []])
+  expect([groups.get(1), roster.controller, roster.namesOf("s3", false), roster.namesOf("s3", true)]).toEqual([
+    first,
+    first,
+    ["1", "2", controllerName],
+    []
+  ])
   roster.learn("1", at(7, ["s1", "s5"], ["s6"]))
   roster.learn("1", at(5, first))
-  expect([groups.get(1), roster.namesOf("s6", true), roster.placeOf("s5"), roster.placeOf("s2")]).toEqual([["s1", "s5"], ["1"], place(7), undefined])
+  expect([groups.get(1), roster.namesOf("s6", true), roster.placeOf("s5"), roster.placeOf("s2")]).toEqual([
+    ["s1", "s5"],
+    ["1"],
+    place(7),
+    undefined
+  ])
   expect([...roster.members].sort()).toEqual(["s1", "s2", "s3", "s4", "s5", "s6"])
 })
 
@@ -66,7 +81,14 @@ test("two processes tell each other what they know, whoever asks", () => {
 describe("files needn't agree any more", () => {
   test("on who is in a group, once its log has others", () => {
     const roster = make()
-    const agreement = { servers: "in groups", shards: 4, controller: first, "groups.1": first, "groups.2": ["s3", "s4"], "settings.preVote": true }
+    const agreement = {
+      servers: "in groups",
+      shards: 4,
+      controller: first,
+      "groups.1": first,
+      "groups.2": ["s3", "s4"],
+      "settings.preVote": true
+    }
     expect(lastingIn(roster, agreement)).toEqual(agreement)
     roster.learn("1", at(3, ["s1"]))
     const { "groups.1": _, ...rest } = agreement

@@ -13,7 +13,9 @@ import { logChanges, processProblems } from "../../../../src/shell/operating/Pro
 import { figures } from "./processFigures.ts"
 
 const measurements = { fsync: new Histogram().read(), leaderChanges: 1, quotaBytes: 1000 }
-const withMemory = (estimatedBytes: number) => ({ measurements: { ...measurements, memory: { estimatedBytes, limitBytes: 100 } } })
+const withMemory = (estimatedBytes: number) => ({
+  measurements: { ...measurements, memory: { estimatedBytes, limitBytes: 100 } }
+})
 const authority = (to: number) => ({ ...figures, validities: [{ certificate: "authority", from: -1e12, to }] as const })
 const howTo = readFileSync(new URL("../../../../docs/how-to/monitor.md", import.meta.url), "utf8")
 
@@ -30,12 +32,18 @@ test.each<[string, number, ReadonlyArray<Problem>]>([
   ["certificate expired at", 503, processProblems(authority(-1))]
 ])("%s: /health replies %d, and the how-to explains the text", (text, status, problems) => {
   expect(problems).toHaveLength(1)
-  expect(healthOf(problems)).toEqual({ status, text: expect.stringMatching(`^${status === 200 ? "ok\nwarning: " : ""}.*${text}.*\n$`) })
+  expect(healthOf(problems)).toEqual({
+    status,
+    text: expect.stringMatching(`^${status === 200 ? "ok\nwarning: " : ""}.*${text}.*\n$`)
+  })
   expect(howTo).toContain(text)
 })
 
 test("a server just below every threshold replies exactly ok", () => {
-  const problems = [...replicaProblems({ bytes: 799, ...withMemory(79) }), ...processProblems({ ...figures, clients: 79, heapBytes: 899 })]
+  const problems = [
+    ...replicaProblems({ bytes: 799, ...withMemory(79) }),
+    ...processProblems({ ...figures, clients: 79, heapBytes: 899 })
+  ]
   expect(healthOf(problems)).toEqual({ status: 200, text: "ok\n" })
 })
 

@@ -21,7 +21,9 @@ const beside = <A>(
   directory: Directory = new Map()
 ): A => {
   const own = Layer.succeed(Front, { id: "s1", ask: () => Effect.die("no request is expected"), ...front })
-  return runVirtually(Effect.provide(Servers.use(work), Layer.provide(layerLocalRouting({ servers: given, directory }), own)))
+  return runVirtually(
+    Effect.provide(Servers.use(work), Layer.provide(layerLocalRouting({ servers: given, directory }), own))
+  )
 }
 
 test.each([{}, { shards: 64 }, { shards: 64, hashTags: true }])("a read comes with its shard: %j", (sharding) => {

@@ -10,8 +10,8 @@ import { memoryReplica, status } from "../resp/fakes.ts"
 
 const json = "application/json"
 const at = (port: number) => ({ host: "127.0.0.1", port })
-const s1 = "{\"peers\":\"127.0.0.1:1\",\"clients\":\"127.0.0.1:2\"}"
-const s2 = "{\"peers\":\"127.0.0.1:3\",\"clients\":\"127.0.0.1:4\"}"
+const s1 = '{"peers":"127.0.0.1:1","clients":"127.0.0.1:2"}'
+const s2 = '{"peers":"127.0.0.1:3","clients":"127.0.0.1:4"}'
 
 /** Posts it; what is answered, and the wishes that the replica had. */
 const post = async (path: string, body: string, type = json) => {
@@ -19,25 +19,32 @@ const post = async (path: string, body: string, type = json) => {
   const { configuration } = status
   const replica = Layer.succeed(Replica, {
     ...memoryReplica(),
-    reconfigure: (wish) => Effect.sync(() => {
-      wishes.push(wish)
-      return { type: "done", configuration }
-    }),
-    transfer: (to) => Effect.sync(() => {
-      wishes.push(to)
-      return { type: "notLeader", leader: "s2" }
-    })
+    reconfigure: (wish) =>
+      Effect.sync(() => {
+        wishes.push(wish)
+        return { type: "done", configuration }
+      }),
+    transfer: (to) =>
+      Effect.sync(() => {
+        wishes.push(to)
+        return { type: "notLeader", leader: "s2" }
+      })
   })
   const routes = membersRoutes(new Map([["s1", { peers: at(1), clients: at(2) }]])).pipe(Layer.provide(replica))
   const { dispose, handler } = HttpRouter.toWebHandler(routes, { disableLogger: true })
   onTestFinished(() => dispose())
-  const response = await handler(new Request(`http://127.0.0.1${path}`, { method: "POST", body, headers: { "content-type": type } }))
+  const response = await handler(
+    new Request(`http://127.0.0.1${path}`, { method: "POST", body, headers: { "content-type": type } })
+  )
   return { code: response.status, answer: await response.json() as unknown, wishes }
 }
 
 test("a wish gets the places that only the cluster file has", async () => {
   const wish = { voters: ["s1"], learners: ["s2"], places: { s2 } }
-  expect(await post("/members", JSON.stringify(wish))).toMatchObject({ code: 200, wishes: [{ ...wish, places: { s1, s2 } }] })
+  expect(await post("/members", JSON.stringify(wish))).toMatchObject({
+    code: 200,
+    wishes: [{ ...wish, places: { s1, s2 } }]
+  })
 })
 
 test("a change is guarded unless it is forced", async () => {
@@ -53,16 +60,24 @@ test("a wish for other members than there are is outdated", async () => {
 })
 
 test("who doesn't lead says who does", async () => {
-  expect(await post("/transfer", "{}")).toEqual({ code: 421, answer: { type: "notLeader", leader: "s2" }, wishes: [undefined] })
+  expect(await post("/transfer", "{}")).toEqual({
+    code: 421,
+    answer: { type: "notLeader", leader: "s2" },
+    wishes: [undefined]
+  })
 })
 
 test.each<readonly [body: string, reason: RegExp, type: string]>([
-  ["{\"voters\":[\"s1\"],\"learners\":[]}", /^expected application\/json$/, "text/plain"],
+  ['{"voters":["s1"],"learners":[]}', /^expected application\/json$/, "text/plain"],
   ["{", /^not an admin request: /, json],
-  ["{\"voters\":[\"s1\"]}", /^not an admin request: .*learners/, json],
-  ["{\"voters\":[\"all\"],\"learners\":[]}", /expected an id like s1/, json],
-  ["{\"voters\":[\"s1\"],\"learners\":[],\"places\":{\"s1\":\"here\"}}", /expected a place/, json],
-  ["{\"voters\":[\"s1\",\"s3\"],\"learners\":[]}", /^the address of s3 is unknown$/, json]
+  ['{"voters":["s1"]}', /^not an admin request: .*learners/, json],
+  ['{"voters":["all"],"learners":[]}', /expected an id like s1/, json],
+  ['{"voters":["s1"],"learners":[],"places":{"s1":"here"}}', /expected a place/, json],
+  ['{"voters":["s1","s3"],"learners":[]}', /^the address of s3 is unknown$/, json]
 ])("%s: nothing is changed", async (body, reason, type) => {
-  expect(await post("/members", body, type)).toEqual({ code: 409, answer: { type: "refused", reason: expect.stringMatching(reason) }, wishes: [] })
+  expect(await post("/members", body, type)).toEqual({
+    code: 409,
+    answer: { type: "refused", reason: expect.stringMatching(reason) },
+    wishes: []
+  })
 })

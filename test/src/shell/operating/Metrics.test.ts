@@ -43,13 +43,20 @@ const valueOf = (scrape: string, series: string): number =>
   Number(scrape.split("\n").find((line) => line.startsWith(`lockstep_${series} `))?.split(" ")[1])
 
 const scraper = (status: () => Status, process: ProcessFigures = figures) =>
-  Effect.provideService(metricsOf<never>(() => [{ status: Effect.sync(status), gauges: {} }]), ProcessHealth, Effect.succeed(process))
+  Effect.provideService(
+    metricsOf<never>(() => [{ status: Effect.sync(status), gauges: {} }]),
+    ProcessHealth,
+    Effect.succeed(process)
+  )
 
 const scrapeOf = (status: Partial<Status>, process?: ProcessFigures): string =>
   Effect.runSync(Effect.scoped(Effect.flatten(scraper(() => ({ ...blank, id: "s1", ...status }), process))))
 
 const withCertificates = (): string =>
-  scrapeOf({}, { ...figures, validities: [{ certificate: "server", from: 0, to: 5000 }, { certificate: "authority", from: 0, to: 9000 }] })
+  scrapeOf({}, {
+    ...figures,
+    validities: [{ certificate: "server", from: 0, to: 5000 }, { certificate: "authority", from: 0, to: 9000 }]
+  })
 
 test("a scrape shows a stalled disk, a follower that does not catch up, memory and the expiry of certificates", () => {
   const configuration = { voters: [["s1", "s2", "s3"]], learners: [] }
@@ -59,7 +66,10 @@ test("a scrape shows a stalled disk, a follower that does not catch up, memory a
   expect(series.map((name) => valueOf(leader, name))).toEqual([1.5, 0, 7, 8])
   expect(all(leader, /lagging{follower="(\w+)"} (\d+)/g)).toEqual(["s2 0", "s3 1"])
   expect(series.map((name) => valueOf(scrapeOf({ catchingUp: true }), name))).toEqual([0, 1, NaN, NaN])
-  expect(all(withCertificates(), /expiry_timestamp_seconds{certificate="(\w+)"} (\d+)/g)).toEqual(["authority 9", "server 5"])
+  expect(all(withCertificates(), /expiry_timestamp_seconds{certificate="(\w+)"} (\d+)/g)).toEqual([
+    "authority 9",
+    "server 5"
+  ])
 })
 
 test("a histogram's buckets are cumulative and include their upper bound", () => {
@@ -157,18 +167,18 @@ describe("real servers", () => {
 
   beforeAll(async () => {
     scrapes.unsharded = await exercise({}, "")
-    scrapes.sharded = await exercise({ groups: { 1: ["s1", "s2", "s3"] }, shards: 2 }, "{group=\"1\"}")
+    scrapes.sharded = await exercise({ groups: { 1: ["s1", "s2", "s3"] }, shards: 2 }, '{group="1"}')
   })
   afterAll(() => Promise.all(clusters.map((cluster) => cluster.remove())))
 
-  test.each([["unsharded", ""], ["sharded", "{group=\"1\"}"]] as const)("%s: a scrape shows the load", (kind, labels) => {
+  test.each([["unsharded", ""], ["sharded", '{group="1"}']] as const)("%s: a scrape shows the load", (kind, labels) => {
     const value = (series: string): number => valueOf(scrapes[kind], series)
     expect(value("request_duration_seconds_count")).toBeGreaterThanOrEqual(2)
     expect(value("request_duration_seconds_sum")).toBeGreaterThan(0)
     expect(value("requests_total")).toBeGreaterThan(value("request_duration_seconds_count"))
-    expect(value("request_errors_total{kind=\"OOM\"}")).toBeGreaterThan(0)
-    expect(value("request_errors_total{kind=\"ERR\"}")).toBeGreaterThan(0)
-    expect(value("request_errors_total{kind=\"other\"}")).toBe(0)
+    expect(value('request_errors_total{kind="OOM"}')).toBeGreaterThan(0)
+    expect(value('request_errors_total{kind="ERR"}')).toBeGreaterThan(0)
+    expect(value('request_errors_total{kind="other"}')).toBe(0)
     expect(value(`fsync_duration_seconds_sum${labels}`)).toBeGreaterThan(0)
     expect(value(`fsync_duration_seconds_count${labels}`)).toBe(value(`saves_total${labels}`))
     expect(value(`leader_changes_total${labels}`)).toBeGreaterThan(0)

@@ -29,8 +29,9 @@ export const releaseFile = (path: string): string => {
 }
 
 /** A command of the release: its program and arguments. */
-export const releaseCommand = (...args: ReadonlyArray<string>): ReadonlyArray<string> =>
-  [process.execPath, releaseFile("src/cli/main.ts"), ...args]
+export const releaseCommand = (
+  ...args: ReadonlyArray<string>
+): ReadonlyArray<string> => [process.execPath, releaseFile("src/cli/main.ts"), ...args]
 
 /** The cluster's servers as processes of the release, not yet started. */
 export const releaseServers = (cluster: ServedCluster): ReadonlyArray<ServerProcess> =>

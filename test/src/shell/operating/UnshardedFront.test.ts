@@ -42,8 +42,10 @@ type See = (kv: KV, index: number, elapsedMs: number) => unknown
 
 const at = (elapsedMs: number, kv: KV = expiring, modes: Array<ReadMode> = []) =>
   frontOf({
-    read: (mode: ReadMode, see: See) =>
-      (modes.push(mode), Effect.succeed({ type: "replied", reply: see(kv, 2, elapsedMs) })),
+    read: (
+      mode: ReadMode,
+      see: See
+    ) => (modes.push(mode), Effect.succeed({ type: "replied", reply: see(kv, 2, elapsedMs) })),
     glance: (mode: ReadMode, see: See, tell: (seen: unknown) => void) => (modes.push(mode), tell(see(kv, 2, elapsedMs)))
   })
 

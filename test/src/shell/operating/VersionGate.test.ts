@@ -10,8 +10,10 @@ test("a key is deleted by its value only when all programs know how", async () =
   const replica = withVersionGate(memoryReplica(), Effect.sync(() => older))
   let seq = 0
   const command = (operation: Operation) =>
-    Effect.runPromise(Effect.map(replica.ask({ type: "command", session: 1, seq: ++seq, first: seq, operation }), (answer) =>
-      answer.type === "replied" && answer.reply.status === "OK" ? answer.reply.response : answer.type))
+    Effect.runPromise(
+      Effect.map(replica.ask({ type: "command", session: 1, seq: ++seq, first: seq, operation }), (answer) =>
+        answer.type === "replied" && answer.reply.status === "OK" ? answer.reply.response : answer.type)
+    )
   const release = { op: "cas", key: "k", from: "v", to: null } as const
   await Effect.runPromise(replica.ask({ type: "open", timeout: 1000 }))
   expect(await command({ op: "cas", key: "k", from: null, to: "v" })).toBe(true)
@@ -23,12 +25,26 @@ test("a key is deleted by its value only when all programs know how", async () =
 test("a swap says when keys are to end only when all programs know what that means", async () => {
   const takes = new Set<"members" | "until">(["members"])
   const { ask } = memoryReplica()
-  const mindfully = withExpiryVersionGate(ask, Effect.sync(() => new Map([["s2", { takes }], ["s3", { takes: undefined }]])))
+  const mindfully = withExpiryVersionGate(
+    ask,
+    Effect.sync(() => new Map([["s2", { takes }], ["s3", { takes: undefined }]]))
+  )
   const swap = (seq: number, until: ReadonlyArray<readonly [string, number | null]>) =>
-    Effect.runPromise(mindfully({ type: "command", session: 1, seq, first: seq, operation: { op: "swap", from: [], to: [["k", "v"]], until } }))
+    Effect.runPromise(
+      mindfully({
+        type: "command",
+        session: 1,
+        seq,
+        first: seq,
+        operation: { op: "swap", from: [], to: [["k", "v"]], until }
+      })
+    )
   await Effect.runPromise(mindfully({ type: "open", timeout: 1000 }))
   expect(await swap(1, [])).toMatchObject({ type: "replied", reply: { response: true } })
-  expect(await swap(2, [["k", null]])).toMatchObject({ type: "refused", reason: expect.stringContaining("upgrade all first") })
+  expect(await swap(2, [["k", null]])).toMatchObject({
+    type: "refused",
+    reason: expect.stringContaining("upgrade all first")
+  })
   takes.add("until")
   expect(await swap(2, [["k", null]])).toMatchObject({ type: "replied", reply: { response: true } })
 })

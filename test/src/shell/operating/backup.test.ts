@@ -33,11 +33,21 @@ test("a backup that is made while clients write; and nobody with an empty folder
   await writing
   // One that can't have its name is one line, and leaves nothing.
   const refused = await cluster.admin("backup", cluster.folderOf("s1"), "--from", "s1")
-  expect([refused.stderr.match(/\n/g)?.length, refused.code, existsSync(`${cluster.folderOf("s1")}.new`)], refused.stderr).toEqual([1, 2, false])
+  expect(
+    [refused.stderr.match(/\n/g)?.length, refused.code, existsSync(`${cluster.folderOf("s1")}.new`)],
+    refused.stderr
+  ).toEqual([1, 2, false])
 
   await cluster.killAll()
   for (const id of cluster.ids) rmSync(cluster.folderOf(id), { recursive: true })
-  const [program, ...args] = lockstep("restore", file, "--cluster", `${cluster.folderOf("s1")}.json`, "--data", data) as [string, ...Array<string>]
+  const [program, ...args] = lockstep(
+    "restore",
+    file,
+    "--cluster",
+    `${cluster.folderOf("s1")}.json`,
+    "--data",
+    data
+  ) as [string, ...Array<string>]
   expect(spawnSync(program, args).status).toBe(0)
   rmSync(cluster.folderOf("s3"), { recursive: true })
   cluster.start()
@@ -63,7 +73,14 @@ test("what is left when two of three servers are gone for good: one that has sta
   await until("a backup", async () => (await cluster.admin("backup", file, "--from", "s2")).code === 0)
   await cluster.killAll()
   for (const id of cluster.ids) rmSync(cluster.folderOf(id), { recursive: true })
-  const [program, ...args] = lockstep("restore", file, "--cluster", `${cluster.folderOf("s1")}.json`, "--data", data) as [string, ...Array<string>]
+  const [program, ...args] = lockstep(
+    "restore",
+    file,
+    "--cluster",
+    `${cluster.folderOf("s1")}.json`,
+    "--data",
+    data
+  ) as [string, ...Array<string>]
   expect(spawnSync(program, args).status).toBe(0)
   cluster.start()
   expect(await client.get("log")).toBe(Array.from({ length: 20 }, (_, n) => `${n},`).join(""))

@@ -41,8 +41,10 @@ test("a group that has left and stopped: restored without shards, it can join ag
   await restoreEach(cluster, file)
   expect(await values()).toEqual(keys)
   await administer(cluster, "join", "2")
-  await until("group 2 to serve again", async () =>
-    (await cluster.statusOf("s2") as ShardedStatus | undefined)?.groups[2]?.has.length === 2)
+  await until(
+    "group 2 to serve again",
+    async () => (await cluster.statusOf("s2") as ShardedStatus | undefined)?.groups[2]?.has.length === 2
+  )
   expect(await values()).toEqual(keys)
 })
 

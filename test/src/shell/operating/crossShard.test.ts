@@ -14,7 +14,9 @@ const maxStateBytes = 200_000
 const ok = "+OK\r\n"
 
 /** A key of group 1 and a key of group 2. */
-const pair = (name: string): readonly [low: string, high: string] => [keyInShard(1, shards, name), keyInShard(4, shards, name)]
+const pair = (
+  name: string
+): readonly [low: string, high: string] => [keyInShard(1, shards, name), keyInShard(4, shards, name)]
 
 /** The two protocols decide in different shards, so a key is tried in both places. */
 const places = [["the lower shard", 0], ["the higher shard", 1]] as const

@@ -36,7 +36,11 @@ const losses: Readonly<Record<string, (cluster: ServedCluster, folder: string) =
 test.each(Object.keys(losses))("a server comes back with %s", async (loss) => {
   const cluster = await ServedCluster.make()
   onTestFinished(() => cluster.remove())
-  const [s1, s2, s3] = cluster.processes as [typeof cluster.processes[0], typeof cluster.processes[0], typeof cluster.processes[0]]
+  const [s1, s2, s3] = cluster.processes as [
+    typeof cluster.processes[0],
+    typeof cluster.processes[0],
+    typeof cluster.processes[0]
+  ]
   cluster.start()
   const client = cluster.client()
   onTestFinished(() => client.close())
@@ -49,7 +53,10 @@ test.each(Object.keys(losses))("a server comes back with %s", async (loss) => {
   s2.start()
   s3.start()
   const answer = client.get("paid")
-  await until("both to be there", async () => (await cluster.statusOf("s2") !== undefined) && (await cluster.statusOf("s3")) !== undefined)
+  await until(
+    "both to be there",
+    async () => (await cluster.statusOf("s2") !== undefined) && (await cluster.statusOf("s3")) !== undefined
+  )
   // Time for an election, if there could be one.
   await sleep(5000)
   s1.start()

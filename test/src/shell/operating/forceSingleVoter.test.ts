@@ -16,7 +16,10 @@ test("one of two goes on alone, and lets the other one in again", async () => {
   for (let n = 0; n < 20; n++) await client.put("paid", `${n}`)
   const gone = await cluster.leader(both)
   const left = both.find((id) => id !== gone)!
-  const [lost, sound] = [gone, left].map((id) => cluster.processes[both.indexOf(id)]!) as [typeof cluster.processes[0], typeof cluster.processes[0]]
+  const [lost, sound] = [gone, left].map((id) => cluster.processes[both.indexOf(id)]!) as [
+    typeof cluster.processes[0],
+    typeof cluster.processes[0]
+  ]
   await client.put("paid", "100")
   await lost.kill()
   rmSync(cluster.folderOf(gone), { recursive: true })
@@ -25,21 +28,33 @@ test("one of two goes on alone, and lets the other one in again", async () => {
   await until(`${gone} to answer`, async () => (await cluster.statusOf(gone)) !== undefined)
 
   const data = ["--data", cluster.folderOf(left)]
-  const way = `too many of s1, s2 have lost their disks to form a quorum for the replacement; stop ${left}, and make it the only voter: lockstep admin alone ${left} --data DIR\n`
+  const way =
+    `too many of s1, s2 have lost their disks to form a quorum for the replacement; stop ${left}, and make it the only voter: lockstep admin alone ${left} --data DIR\n`
   let refused = await cluster.admin("replace", gone)
   while (refused.stderr !== way) refused = await cluster.admin("replace", gone)
   expect(refused.code).toBe(2)
-  expect(await cluster.admin("alone", left, ...data)).toMatchObject({ code: 2, stderr: expect.stringContaining("another process uses this directory") })
+  expect(await cluster.admin("alone", left, ...data)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("another process uses this directory")
+  })
   await sound.kill()
   expect(await cluster.admin("alone", left, ...data)).toMatchObject({
     code: 0,
-    stdout: `${left} votes alone: start it, and ${gone} with an empty data directory; then lockstep admin replace ${gone}, and lockstep admin promote ${gone}\n`
+    stdout:
+      `${left} votes alone: start it, and ${gone} with an empty data directory; then lockstep admin replace ${gone}, and lockstep admin promote ${gone}\n`
   })
-  expect(await cluster.admin("alone", left, ...data)).toMatchObject({ code: 2, stderr: expect.stringContaining(`who votes here is ${left}\n`) })
+  expect(await cluster.admin("alone", left, ...data)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(`who votes here is ${left}\n`)
+  })
 
   sound.start()
   expect(await client.get("paid")).toBe("100")
-  for (const wish of ["replace", "promote"]) for (let code = -1; code !== 0;) ({ code } = await cluster.admin(wish, gone))
-  expect((await cluster.statusOf(left))!.configuration).toMatchObject({ voters: [[`${gone}.2`, left].sort()], learners: [] })
+  for (const wish of ["replace", "promote"])
+    for (let code = -1; code !== 0;) ({ code } = await cluster.admin(wish, gone))
+  expect((await cluster.statusOf(left))!.configuration).toMatchObject({
+    voters: [[`${gone}.2`, left].sort()],
+    learners: []
+  })
   expect(await client.get("paid")).toBe("100")
 })

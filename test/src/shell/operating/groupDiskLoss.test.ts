@@ -16,7 +16,9 @@ const all = ["s1", "s2", "s3"]
 const shards = 4
 const keys = ["a0", "a1", "a2", "a3"]
 
-const losses: Readonly<Record<string, (folder: string, s2: ServerProcess, write: () => Promise<unknown>) => Promise<void>>> = {
+const losses: Readonly<
+  Record<string, (folder: string, s2: ServerProcess, write: () => Promise<unknown>) => Promise<void>>
+> = {
   "an empty folder": async (folder, s2, write) => {
     await write()
     await s2.kill()
@@ -53,7 +55,10 @@ test.each(Object.keys(losses))("a server comes back with %s of one group", async
     for (const key of keys) while (!await client.put(key, value).then(() => true, () => false));
   }
   await write("1")
-  const [lost, kept] = [1, 2].map((g) => keys.filter((key) => holderOf(config, shardOf(key, shards)) === g)) as [Array<string>, Array<string>]
+  const [lost, kept] = [1, 2].map((g) => keys.filter((key) => holderOf(config, shardOf(key, shards)) === g)) as [
+    Array<string>,
+    Array<string>
+  ]
   expect([lost.length, kept.length]).toEqual([2, 2])
   await s3.kill()
   await losses[loss]!(join(cluster.folderOf("s2"), "groups", "1"), s2, () => write("100"))
@@ -67,7 +72,9 @@ test.each(Object.keys(losses))("a server comes back with %s of one group", async
   await sleep(5000)
   s1.start()
   expect(await answers).toEqual(lost.map(() => "100"))
-  expect(cluster.logOf("s2")).toContain("s2 knows another folder of group 1: this one lacks what s2 has promised there; lockstep admin replace s2")
+  expect(cluster.logOf("s2")).toContain(
+    "s2 knows another folder of group 1: this one lacks what s2 has promised there; lockstep admin replace s2"
+  )
   const told = "s2 counts for nothing in group 1: it has lost what it had there. lockstep admin replace s2"
   await until("the status to tell", async () => (await cluster.admin("status")).stdout.includes(told))
 

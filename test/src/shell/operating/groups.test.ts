@@ -27,7 +27,10 @@ class Server {
 
   constructor(options: GroupsOptions) {
     this.process = fork(join(import.meta.dirname, "groupsServer.ts"), [JSON.stringify(options)], { stdio: "ignore" })
-    this.process.on("message", ({ found, n }: { readonly n: number; readonly found: unknown }) => this.#waiting.get(n)!(found))
+    this.process.on(
+      "message",
+      ({ found, n }: { readonly n: number; readonly found: unknown }) => this.#waiting.get(n)!(found)
+    )
   }
 
   ask(question: Question): Promise<unknown> {

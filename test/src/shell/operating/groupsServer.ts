@@ -66,12 +66,14 @@ const serve = Effect.gen(function*() {
 await Effect.runPromise(
   serve.pipe(
     Effect.scoped,
-    Effect.provide(layerTcp({
-      cluster: "groups",
-      id,
-      configuration: "alike",
-      listen: addresses.get(id)!,
-      peers: new Map([...addresses].filter(([j]) => j !== id))
-    }).pipe(Layer.provide(Standing.trusting)))
+    Effect.provide(
+      layerTcp({
+        cluster: "groups",
+        id,
+        configuration: "alike",
+        listen: addresses.get(id)!,
+        peers: new Map([...addresses].filter(([j]) => j !== id))
+      }).pipe(Layer.provide(Standing.trusting))
+    )
   )
 )

@@ -12,7 +12,10 @@ test("a value of 8 MiB on wires of half a MiB a second: it is written, is in the
   const cluster = await ServedCluster.make()
   const portOf = (address: string) => Number(address.split(":")[1])
   const program = Effect.gen(function*() {
-    const wires = yield* network(new Map(cluster.ids.map((id) => [id, portOf(cluster.ports[id]!.peers)])), new Random(1))
+    const wires = yield* network(
+      new Map(cluster.ids.map((id) => [id, portOf(cluster.ports[id]!.peers)])),
+      new Random(1)
+    )
     for (const id of cluster.ids) {
       const reached = (j: string) => j === id ? cluster.ports[j]!.peers : `127.0.0.1:${wires.port(id, j)}`
       cluster.configure(id, {

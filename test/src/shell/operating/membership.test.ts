@@ -40,8 +40,11 @@ test("three servers become six, and then the three others: every write is there,
   expect(await admin("remove", "s1", "s2", "s3")).toBe("s4, s5, s6 vote\n")
   const gone = cluster.processes.slice(0, 3)
   await until("the removed servers to end", () => gone.every(({ condition }) => condition === "down"))
-  expect(gone.map(({ ended }) => ended)).toEqual(["s1", "s2", "s3"].map((id) =>
-    `${id} ended by itself (exit code 5): ${id} was removed: the cluster goes on without it`))
+  expect(gone.map(({ ended }) => ended)).toEqual(
+    ["s1", "s2", "s3"].map((id) =>
+      `${id} ended by itself (exit code 5): ${id} was removed: the cluster goes on without it`
+    )
+  )
 
   // The client was told of the first three only.
   await client.append("a", "")
@@ -86,7 +89,10 @@ test("a server that has lost its disk is refused by name, until it is replaced; 
   await s2.kill()
   s2.start()
   expect(await client.get("paid")).toBe("200")
-  await until("s2 to answer, and to have applied what was written", async () => (await cluster.statusOf("s2"))?.keys === 1)
+  await until(
+    "s2 to answer, and to have applied what was written",
+    async () => (await cluster.statusOf("s2"))?.keys === 1
+  )
   expect(await cluster.statusOf("s2")).toMatchObject({ id: "s2.2" })
   await client.close()
 })

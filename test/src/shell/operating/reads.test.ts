@@ -48,15 +48,23 @@ test("where groups share the keys out, each server of a key's group answers, als
   const client = cluster.client()
   try {
     cluster.start()
-    await until("a first configuration", async () => (await cluster.admin("join", "1")).code === 0 || (await cluster.admin("config")).stdout.startsWith("configuration 1\n"))
+    await until(
+      "a first configuration",
+      async () =>
+        (await cluster.admin("join", "1")).code === 0
+        || (await cluster.admin("config")).stdout.startsWith("configuration 1\n")
+    )
     const count = 50
     for (const id of cluster.ids) {
       const port = Number(cluster.ports[id]!.clients.split(":")[1])
       await client.put("k", id)
       const value = `$2\r\n${id}\r\n`.repeat(count)
       // A server that has just lost its leader says so.
-      for (const mode of ["linearizable", "follower"]) await expect.poll(() => plainly(port, `LOCKSTEP.READ ${mode} k`, count), { timeout: 60_000 }).toBe(value)
-      await expect.poll(() => plainly(port, "LOCKSTEP.READ stale\r\nGET k", 1), { timeout: 60_000 }).toBe(`+OK\r\n$2\r\n${id}\r\n`)
+      for (const mode of ["linearizable", "follower"])
+        await expect.poll(() => plainly(port, `LOCKSTEP.READ ${mode} k`, count), { timeout: 60_000 }).toBe(value)
+      await expect.poll(() => plainly(port, "LOCKSTEP.READ stale\r\nGET k", 1), { timeout: 60_000 }).toBe(
+        `+OK\r\n$2\r\n${id}\r\n`
+      )
     }
   } finally {
     await client.close()

@@ -15,12 +15,18 @@ export interface Interrupted {
 
 export const ttl = 1_000_000_000
 
-const interrupted = (name: string, inShards: ReadonlyArray<number>, entries: number): Interrupted =>
-  ({ keys: inShards.map((shard) => keyInShard(shard, shards, `${name}${inShards.length}.${entries}.`)), entries })
+const interrupted = (name: string, inShards: ReadonlyArray<number>, entries: number): Interrupted => ({
+  keys: inShards.map((shard) => keyInShard(shard, shards, `${name}${inShards.length}.${entries}.`)),
+  entries
+})
 
 /** Two shards, stopped after each of the five entries; three shards, stopped between the two finishes. */
-const stages = (name: string): ReadonlyArray<Interrupted> =>
-  [...[1, 2, 3, 4, 5].map((entries) => interrupted(name, [1, 4], entries)), interrupted(name, [2, 3, 4], 5)]
+const stages = (
+  name: string
+): ReadonlyArray<Interrupted> => [
+  ...[1, 2, 3, 4, 5].map((entries) => interrupted(name, [1, 4], entries)),
+  interrupted(name, [2, 3, 4], 5)
+]
 
 /** A read ends a transaction, so there are two sets: one to read before a conversion and one to read after it. */
 export const transactions = { first: stages("first"), second: stages("second") } as const

@@ -28,7 +28,8 @@ test("the recording has transactions on several shards, some with a TTL that run
     return [recorded.slice(begin + 1, n).map(([words]) => words)]
   })
   const acrossShards = executed.filter((commands) =>
-    new Set(commands.flatMap(([, key]) => allKeys.includes(key!) ? shardOf(key!, shards, true) : [])).size > 1)
+    new Set(commands.flatMap(([, key]) => allKeys.includes(key!) ? shardOf(key!, shards, true) : [])).size > 1
+  )
   expect(acrossShards.length).toBeGreaterThanOrEqual(5)
   expect(acrossShards.some((commands) => commands.flat().includes(briefly))).toBe(true)
 })

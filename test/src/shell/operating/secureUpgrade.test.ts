@@ -20,7 +20,8 @@ const keys = [1, 4].map((shard) => keyInShard(shard, shards, "log"))
 
 const ended = ([program, ...args]: ReadonlyArray<string>): Promise<Ended> =>
   new Promise((resolve) =>
-    execFile(program!, args, (error, stdout, stderr) => resolve({ code: Number(error?.code ?? 0), stdout, stderr })))
+    execFile(program!, args, (error, stdout, stderr) => resolve({ code: Number(error?.code ?? 0), stdout, stderr }))
+  )
 
 test.skipIf(!hasRelease() || !hasOpenssl)("dcf1bf7 with TLS is upgraded and gets roles under load", async () => {
   const [made, cluster] = [new HowToCertificates(), await ServedCluster.make()]
@@ -65,8 +66,10 @@ test.skipIf(!hasRelease() || !hasOpenssl)("dcf1bf7 with TLS is upgraded and gets
     await server.end()
     await startAgain(n)
   }
-  await until("the old admin command to see a working cluster", async () =>
-    (await ended(releaseCommand("admin", "status", "--cluster", configure("plain")))).code === 0)
+  await until(
+    "the old admin command to see a working cluster",
+    async () => (await ended(releaseCommand("admin", "status", "--cluster", configure("plain")))).code === 0
+  )
   for (const [n, server] of cluster.processes.entries()) {
     await server.end()
     configure(server.id, { roles: true })

@@ -21,12 +21,17 @@ test("under load, when snapshots are taken, and the timeouts", async () => {
       const before = written
       await until("writes before the change", () => written > before + 10)
       await server.kill()
-      cluster.configure(server.id, { electionTimeout: { min: 800, max: 1500 }, heartbeatInterval: 90, maxRaftStateBytes: 200 })
+      cluster.configure(server.id, {
+        electionTimeout: { min: 800, max: 1500 },
+        heartbeatInterval: 90,
+        maxRaftStateBytes: 200
+      })
       server.start()
       await until(`a snapshot of ${server.id}, which has what the others have`, async () => {
         const all = await Promise.all(cluster.ids.map((id) => cluster.statusOf(id)))
         const status = all[cluster.ids.indexOf(server.id)]
-        return status !== undefined && status.snapshotIndex > 0 && status.lastApplied + 100 > Math.max(...all.map((s) => s?.lastApplied ?? 0))
+        return status !== undefined && status.snapshotIndex > 0
+          && status.lastApplied + 100 > Math.max(...all.map((s) => s?.lastApplied ?? 0))
       })
     }
   } finally {
@@ -49,10 +54,16 @@ test("a field that must agree is named on both sides, in one line", async () => 
   s3.start()
   const said = (id: string, ...parts: ReadonlyArray<string>) =>
     cluster.logOf(id).split("\n").some((line) => parts.every((part) => line.includes(part)))
-  await until("a line of each", () =>
-    said("s1", "s1 refused a connection of", "s3", "settings.preVote false, here it is true")
-    && said("s3", "s3 has no connection to s1", "refused: settings.preVote false, here it is true")
-    && said("s3", "s3 refused a connection of", "s1", "settings.preVote true, here it is false"))
+  await until(
+    "a line of each",
+    () =>
+      said("s1", "s1 refused a connection of", "s3", "settings.preVote false, here it is true")
+      && said("s3", "s3 has no connection to s1", "refused: settings.preVote false, here it is true")
+      && said("s3", "s3 refused a connection of", "s1", "settings.preVote true, here it is false")
+  )
   // The others are a cluster without it.
-  await until("a leader", async () => [await cluster.statusOf("s1"), await cluster.statusOf("s2")].some((status) => status?.role === "leader"))
+  await until(
+    "a leader",
+    async () => [await cluster.statusOf("s1"), await cluster.statusOf("s2")].some((status) => status?.role === "leader")
+  )
 })

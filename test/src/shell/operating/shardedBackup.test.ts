@@ -36,7 +36,8 @@ test("restored into a cluster whose groups have other servers, the total is as i
       for (; !isOver; await sleep(10)) {
         const [from, to] = [accounts[n++ % 4]!, accounts[n % 4]!]
         const [a, b] = await Promise.all([client.get(from), client.get(to)])
-        if (await client.swap([[from, a], [to, b]], [[from, `${Number(a) - 1}`], [to, `${Number(b) + 1}`]])) transferred++
+        if (await client.swap([[from, a], [to, b]], [[from, `${Number(a) - 1}`], [to, `${Number(b) + 1}`]]))
+          transferred++
       }
     }),
     (async () => {
@@ -50,7 +51,9 @@ test("restored into a cluster whose groups have other servers, the total is as i
   const moving = (async () => {
     for (let n = 0; !isOver; n++) await admin("move", `${1 + n % 4}`, `${1 + n % 2}`)
   })()
-  expect(await admin("backup", file)).toMatch(/backup: [\d,]+ bytes, up to index [\d,]+ \(1\), [\d,]+ \(2\), [\d,]+ \(controller\)\n$/)
+  expect(await admin("backup", file)).toMatch(
+    /backup: [\d,]+ bytes, up to index [\d,]+ \(1\), [\d,]+ \(2\), [\d,]+ \(controller\)\n$/
+  )
   const after = await client.get("log")
   isOver = true
   await Promise.all([working, moving])
@@ -61,13 +64,22 @@ test("restored into a cluster whose groups have other servers, the total is as i
   const restore = (groups: object) => {
     const fields = { shards: 4, groups, controller: all }
     for (const id of all) cluster.configure(id, fields)
-    const [program, ...args] = lockstep("restore", file, "--cluster", `${cluster.folderOf("s1")}.json`, "--data", data) as [string, ...Array<string>]
+    const [program, ...args] = lockstep(
+      "restore",
+      file,
+      "--cluster",
+      `${cluster.folderOf("s1")}.json`,
+      "--data",
+      data
+    ) as [string, ...Array<string>]
     const { status, stderr } = spawnSync(program, args, { encoding: "utf8" })
     return { status, line: stderr.replaceAll(data, "DIR").trim().split("\n").at(-1) }
   }
   expect(restore({ 1: all })).toEqual({
     status: 2,
-    line: expect.stringContaining("DIR/backup is of a cluster of 4 shards and groups 1, 2, controller; DIR/s1.json has one of 4 shards and groups 1, controller")
+    line: expect.stringContaining(
+      "DIR/backup is of a cluster of 4 shards and groups 1, 2, controller; DIR/s1.json has one of 4 shards and groups 1, controller"
+    )
   })
   expect(restore({ 1: ["s1"], 2: ["s1", "s2", "s3"] }).status).toBe(0)
   cluster.start()

@@ -16,7 +16,9 @@ const all = ["s1", "s2", "s3"]
 const patiently = async (cluster: ServedCluster, ...args: ReadonlyArray<string>): Promise<string> => {
   const { code, stderr, stdout } = await cluster.admin(...args)
   if (code === 0) return stdout
-  expect(stderr).toMatch(/(nothing has changed|not over yet): (no leader|no server responds)|^(outcome unknown|not done)|has joined already|has shard \d+ already/m)
+  expect(stderr).toMatch(
+    /(nothing has changed|not over yet): (no leader|no server responds)|^(outcome unknown|not done)|has joined already|has shard \d+ already/m
+  )
   return /already$/m.test(stderr) ? "" : patiently(cluster, ...args)
 }
 
@@ -25,7 +27,10 @@ const start = async (groups: Readonly<Record<string, ReadonlyArray<string>>>) =>
   onTestFinished(() => cluster.remove())
   cluster.start()
   const admin = (...args: ReadonlyArray<string>) => patiently(cluster, ...args)
-  await until("all to answer", async () => (await Promise.all(all.map((id) => cluster.statusOf(id)))).every((status) => status !== undefined))
+  await until(
+    "all to answer",
+    async () => (await Promise.all(all.map((id) => cluster.statusOf(id)))).every((status) => status !== undefined)
+  )
   await admin("join", ...Object.keys(groups))
   const statusOf = async (id: string) => await cluster.statusOf(id) as unknown as ShardedStatus | undefined
   return { admin, cluster, statusOf }
@@ -54,7 +59,9 @@ test("a server that has lost its disk counts in no group, until it is replaced i
   await hasty.close()
   s3.start()
 
-  expect(await admin("replace", "s2")).toBe(["group 1", "group 2", "controller"].map((name) => `${name}: s1, s2.2, s3 vote\n`).join(""))
+  expect(await admin("replace", "s2")).toBe(
+    ["group 1", "group 2", "controller"].map((name) => `${name}: s1, s2.2, s3 vote\n`).join("")
+  )
   await s3.kill()
   for (const key of keys) expect(["200", "300"]).toContain(await client.get(key))
   // It knows by itself which disk it has.
@@ -80,14 +87,22 @@ test("both groups and the controller go on to three other servers, while clients
   const others = ["s4", "s5", "s6"]
   for (const id of others) {
     await cluster.join(id)
-    expect(await cluster.admin("add", id, ...cluster.placeOf(id))).toMatchObject({ code: 2, stderr: expect.stringMatching(/^--group is required/) })
-    expect(await admin("add", id, "--group", "1", "--group", "2", "--group", "controller", ...cluster.placeOf(id))).toContain(`${id} vote\n`)
+    expect(await cluster.admin("add", id, ...cluster.placeOf(id))).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/^--group is required/)
+    })
+    expect(await admin("add", id, "--group", "1", "--group", "2", "--group", "controller", ...cluster.placeOf(id)))
+      .toContain(`${id} vote\n`)
     await admin("move", "1", id === "s5" ? "1" : "2")
   }
-  expect(await admin("remove", ...all)).toBe(["group 1", "group 2", "controller"].map((name) => `${name}: s4, s5, s6 vote\n`).join(""))
+  expect(await admin("remove", ...all)).toBe(
+    ["group 1", "group 2", "controller"].map((name) => `${name}: s4, s5, s6 vote\n`).join("")
+  )
   const gone = cluster.processes.slice(0, 3)
   await until("the removed servers to end", () => gone.every(({ condition }) => condition === "down"))
-  expect(gone.map(({ ended }) => ended)).toEqual(all.map((id) => `${id} ended by itself (exit code 5): ${id} was removed: the cluster goes on without it`))
+  expect(gone.map(({ ended }) => ended)).toEqual(
+    all.map((id) => `${id} ended by itself (exit code 5): ${id} was removed: the cluster goes on without it`)
+  )
 
   // The client was told of the first three only.
   await client.append("a0", "")

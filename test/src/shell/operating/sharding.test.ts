@@ -22,7 +22,10 @@ test("join, move, kill a server, leave: every write is there, once, and no trans
     if (!stdout.startsWith(`configuration ${num}\n`)) await make(num, ...args)
   }
   cluster.start()
-  await until("servers that answer", async () => (await Promise.all(all.map((id) => cluster.statusOf(id)))).every((status) => status !== undefined))
+  await until(
+    "servers that answer",
+    async () => (await Promise.all(all.map((id) => cluster.statusOf(id)))).every((status) => status !== undefined)
+  )
 
   await make(1, "join", "1")
   // What can't be had makes no configuration.
@@ -78,8 +81,15 @@ test("join, move, kill a server, leave: every write is there, once, and no trans
   await client.close()
 
   await until("all servers to have moved on", async () => {
-    const found = await Promise.all(all.map((id) => cluster.statusOf(id))) as ReadonlyArray<unknown> as ReadonlyArray<ShardedStatus | undefined>
-    return found.every((status) => status?.groups[1]!.config === 4 && status.groups[1].hands.length === 0 && status.groups[2]!.has.length === 4)
+    const found = await Promise.all(all.map((id) => cluster.statusOf(id))) as ReadonlyArray<unknown> as ReadonlyArray<
+      ShardedStatus | undefined
+    >
+    return found.every((status) =>
+      status?.groups[1]!.config === 4 && status.groups[1].hands.length === 0 && status.groups[2]!.has.length === 4
+    )
   })
-  expect(await admin("status")).toMatchObject({ code: 0, stdout: expect.stringContaining("all groups that have joined are available") })
+  expect(await admin("status")).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("all groups that have joined are available")
+  })
 })

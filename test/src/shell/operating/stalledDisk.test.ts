@@ -14,7 +14,14 @@ test("a leader whose fsync hangs is replaced, passes its clients on, reports the
   for (const [n, id] of cluster.ids.entries()) {
     const data = cluster.folderOf(id)
     const [node, ...serve] = lockstep("serve", "--cluster", `${data}.json`, "--id", id, "--data", data)
-    const command = ["env", `HANGING_FSYNC=${pipeOf(id)}`, node!, "--import", join(import.meta.dirname, "hangingFsync.mjs"), ...serve]
+    const command = [
+      "env",
+      `HANGING_FSYNC=${pipeOf(id)}`,
+      node!,
+      "--import",
+      join(import.meta.dirname, "hangingFsync.mjs"),
+      ...serve
+    ]
     cluster.processes[n] = new ServerProcess(id, command, `${data}.log`)
   }
   cluster.start()

@@ -18,16 +18,20 @@ test("a running group joins, and a stopped one only by force", async () => {
   onTestFinished(() => cluster.remove())
   cluster.processes[0]!.start()
   const ask = (path: string, wish?: object): Promise<Outcome | undefined> =>
-    fetch(`http://${cluster.ports.s1!.http}${path}`, wish && {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify(wish)
-    }).then((reply) => reply.json() as Promise<Outcome>, () => undefined)
-  const reaches = (num: number, wish: object) => until(`configuration ${num}`, async () => {
-    await ask("/wish", wish)
-    const latest = await ask("/config")
-    return latest?.type === "done" && latest.config.num === num
-  })
+    fetch(
+      `http://${cluster.ports.s1!.http}${path}`,
+      wish && {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify(wish)
+      }
+    ).then((reply) => reply.json() as Promise<Outcome>, () => undefined)
+  const reaches = (num: number, wish: object) =>
+    until(`configuration ${num}`, async () => {
+      await ask("/wish", wish)
+      const latest = await ask("/config")
+      return latest?.type === "done" && latest.config.num === num
+    })
 
   await reaches(1, { type: "join", groups: [1] })
   await until("a refusal", async () => {

@@ -21,7 +21,16 @@ test("servers of version 0.1.0 are upgraded one at a time, under load", async ()
   onTestFinished(() => cluster.remove())
   const before = cluster.ids.map((id) => {
     const folder = cluster.folderOf(id)
-    return new ServerProcess(id, [process.execPath, older(), "--cluster", `${folder}.json`, "--id", id, "--data", folder], `${folder}.log`)
+    return new ServerProcess(id, [
+      process.execPath,
+      older(),
+      "--cluster",
+      `${folder}.json`,
+      "--id",
+      id,
+      "--data",
+      folder
+    ], `${folder}.log`)
   })
   onTestFinished(async () => void await Promise.all(before.map((server) => server.kill())))
   for (const server of before) server.start()

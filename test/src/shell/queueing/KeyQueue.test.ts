@@ -10,28 +10,60 @@ import { encode } from "../../../../src/kv/Encoding.ts"
 import type { Operation } from "../../../../src/kv/Map.ts"
 import type { Command } from "../../../../src/kv/Sessions.ts"
 import { lockOf } from "../../../../src/shards/Transactions.ts"
-import { graceMs, KeyQueue, reservationMs, retryIntervalMs, stalledMs } from "../../../../src/shell/queueing/KeyQueue.ts"
+import {
+  graceMs,
+  KeyQueue,
+  reservationMs,
+  retryIntervalMs,
+  stalledMs
+} from "../../../../src/shell/queueing/KeyQueue.ts"
 import type { Blocked, KeyRequest } from "../../../../src/shell/queueing/KeyQueue.ts"
 
-const swapOn = (keys: string, reservation?: Reservation): ReservingSwap =>
-  ({ op: "swap", from: [...keys].map((key) => [key, null]), to: [], ...reservation && { reservation } })
-const command = (session: number, operation: Operation): Command => ({ type: "command", session, seq: 1, first: 1, operation })
+const swapOn = (keys: string, reservation?: Reservation): ReservingSwap => ({
+  op: "swap",
+  from: [...keys].map((key) => [key, null]),
+  to: [],
+  ...reservation && { reservation }
+})
+const command = (session: number, operation: Operation): Command => ({
+  type: "command",
+  session,
+  seq: 1,
+  first: 1,
+  operation
+})
 const write = (session: number, keys: string): Command => command(session, swapOn(keys))
-const step = (session: number, keys: string, name: Reservation["step"], id = "r"): Command => command(session, swapOn(keys, { step: name, id }))
-const prepare = (id: string, keys: string): KeyRequest => ({ type: "prepare", id, slot: { session: 1, seq: 1 }, swap: swapOn(keys), timeoutMs: 1 })
+const step = (session: number, keys: string, name: Reservation["step"], id = "r"): Command =>
+  command(session, swapOn(keys, { step: name, id }))
+const prepare = (id: string, keys: string): KeyRequest => ({
+  type: "prepare",
+  id,
+  slot: { session: 1, seq: 1 },
+  swap: swapOn(keys),
+  timeoutMs: 1
+})
 
 const done: Answer<string> = { type: "replied", reply: "done" }
 const blocked: Blocked = { type: "blocked", by: "intent" }
 
 const leader = () => {
   const [time, server] = [{ ms: 0 }, { leads: true }]
-  const queue = new KeyQueue({ monotonicTimeNanosUnsafe: () => BigInt(time.ms * 1e6) } as Clock.Clock, () => Effect.succeed(server.leads))
+  const queue = new KeyQueue(
+    { monotonicTimeNanosUnsafe: () => BigInt(time.ms * 1e6) } as Clock.Clock,
+    () => Effect.succeed(server.leads)
+  )
   const answerTo = (request: KeyRequest, result: Answer<string> | Blocked = done, shard = 1) => {
     let isProposed = false
     const answer = Effect.runSync(queue.submit(shard, request, Effect.sync(() => (isProposed = true, result))))
     return { answer, isProposed }
   }
-  return { server, time, queue, answerTo, proposes: (...args: Parameters<typeof answerTo>): boolean => answerTo(...args).isProposed }
+  return {
+    server,
+    time,
+    queue,
+    answerTo,
+    proposes: (...args: Parameters<typeof answerTo>): boolean => answerTo(...args).isProposed
+  }
 }
 
 describe("A request that an intent has blocked", () => {
@@ -39,9 +71,17 @@ describe("A request that an intent has blocked", () => {
     const { proposes, queue } = leader()
     const [first, second, third] = [prepare("1", "ab"), write(2, "bc"), prepare("3", "c")]
     expect([proposes(first, blocked), proposes(second), proposes(third)]).toEqual([true, false, false])
-    expect([proposes(write(4, "d")), proposes(write(5, "a"), done, 2), proposes(command(6, { op: "get", key: "a" }))]).toEqual([true, true, true])
+    expect([proposes(write(4, "d")), proposes(write(5, "a"), done, 2), proposes(command(6, { op: "get", key: "a" }))])
+      .toEqual([true, true, true])
     queue.ended(1, "intent")
-    expect([third, second, first, third, second, third].map((request) => proposes(request))).toEqual([false, false, true, false, true, true])
+    expect([third, second, first, third, second, third].map((request) => proposes(request))).toEqual([
+      false,
+      false,
+      true,
+      false,
+      true,
+      true
+    ])
   })
 
   test("is proposed again after the retry interval, which may start a recovery", () => {
@@ -55,7 +95,11 @@ describe("A request that an intent has blocked", () => {
 
   test("is told a pause that grows with the turns ahead", () => {
     const { answerTo } = leader()
-    expect([answerTo(prepare("1", "a"), blocked), answerTo(prepare("2", "a")), answerTo(prepare("3", "a"))].map(({ answer }) => answer))
+    expect(
+      [answerTo(prepare("1", "a"), blocked), answerTo(prepare("2", "a")), answerTo(prepare("3", "a"))].map((
+        { answer }
+      ) => answer)
+    )
       .toEqual([1, 3, 5].map((retryAfterMs) => ({ type: "busy", locked: true, retryAfterMs })))
   })
 
@@ -79,22 +123,40 @@ describe("A request that an intent has blocked", () => {
 describe("A reservation", () => {
   test("lets only its holder write, until it ends", () => {
     const { proposes } = leader()
-    expect([step(1, "ab", "write"), write(2, "b"), step(3, "a", "use", "another"), step(4, "ab", "use")].map((request) => proposes(request)))
+    expect(
+      [step(1, "ab", "write"), write(2, "b"), step(3, "a", "use", "another"), step(4, "ab", "use")].map((request) =>
+        proposes(request)
+      )
+    )
       .toEqual([true, false, false, true])
     expect([proposes(step(5, "z", "end")), proposes(write(2, "b"))]).toEqual([true, true])
   })
 
   test("is shared by readers, but a later reader does not overtake a writer", () => {
     const { proposes } = leader()
-    expect([step(1, "a", "read", "x"), step(2, "a", "read", "y"), write(3, "a"), step(4, "a", "read", "z")].map((request) => proposes(request)))
+    expect(
+      [step(1, "a", "read", "x"), step(2, "a", "read", "y"), write(3, "a"), step(4, "a", "read", "z")].map((request) =>
+        proposes(request)
+      )
+    )
       .toEqual([true, true, false, false])
   })
 
   test("that is only tried is granted on free keys, and is otherwise refused without a ticket", () => {
     const { answerTo, proposes } = leader()
-    expect([answerTo(step(1, "a", "try-write")), answerTo(step(2, "ab", "try-read", "x")), answerTo(step(3, "c", "try-read", "y"), blocked)]
-      .map(({ answer }) => answer.type)).toEqual(["replied", "refused", "refused"])
-    expect([write(4, "a"), write(5, "b"), write(6, "c")].map((request) => proposes(request))).toEqual([false, true, true])
+    expect(
+      [
+        answerTo(step(1, "a", "try-write")),
+        answerTo(step(2, "ab", "try-read", "x")),
+        answerTo(step(3, "c", "try-read", "y"), blocked)
+      ]
+        .map(({ answer }) => answer.type)
+    ).toEqual(["replied", "refused", "refused"])
+    expect([write(4, "a"), write(5, "b"), write(6, "c")].map((request) => proposes(request))).toEqual([
+      false,
+      true,
+      true
+    ])
   })
 
   test("lapses if its holder has gone", () => {
@@ -129,7 +191,12 @@ describe("A reservation", () => {
     const reserving = swapOn("ab", { step: "write", id: "r" })
     expect(swapIn(swapArguments(reserving, (text) => text))).toEqual(reserving)
     expect(encode({ time: 1, request: command(1, reserving) })).toBe(encode({ time: 1, request: write(1, "ab") }))
-    const malformed = [["reservation", "write", "r"], ["absent", "a", "reservation", "keep", "r"], ["absent", "a", "reservation", "read"]]
+    const malformed = [["reservation", "write", "r"], ["absent", "a", "reservation", "keep", "r"], [
+      "absent",
+      "a",
+      "reservation",
+      "read"
+    ]]
     for (const words of malformed) expect(swapIn(words), words.join(" ")).toBeUndefined()
   })
 })

@@ -69,7 +69,8 @@ it("three servers become five, and then three others, while clients write", () =
       isOver = true
       yield* Fiber.join(writing)
       expect(yield* clerk.get("k")).toBe(written.join(""))
-    }))
+    })
+  )
 })
 
 it("a leader that is to learn only goes on, and one that is to go is told so", () => {
@@ -86,7 +87,8 @@ it("a leader that is to learn only goes on, and one that is to go is told so", (
       const gone = yield* Effect.forkChild(world.replica(second)!.removed, { startImmediately: true })
       yield* change(world, { voters: voters.filter((id) => id !== second), learners: [] })
       yield* Fiber.join(gone)
-    }))
+    })
+  )
 })
 
 it("a leader hands on within a few round trips, and its clients wait for the next one", () => {
@@ -103,7 +105,8 @@ it("a leader hands on within a few round trips, and its clients wait for the nex
       expect(yield* Fiber.join(handedOn)).toMatchObject({ type: "done" })
       expect(world.leading).not.toBe(first)
       expect(yield* clerk.get("k")).toBe("w")
-    }))
+    })
+  )
 })
 
 it("leadership stays where it is when the one who is to have it is away, and clients are served again", () => {
@@ -119,7 +122,8 @@ it("leadership stays where it is when the one who is to have it is away, and cli
       expect(["refused", "unknown"]).toContain((yield* Fiber.join(handedOn)).type)
       expect(world.leading).toBe(first)
       world.connect(away)
-    }))
+    })
+  )
 })
 
 it("what can't be is refused with its reason, and a wish that is fulfilled is done at once", () => {
@@ -127,14 +131,18 @@ it("what can't be is refused with its reason, and a wish that is fulfilled is do
     Effect.gen(function*() {
       const leader = world.replica(yield* world.leader)!
       const voters = ["s1", "s2", "s3"]
-      const reason = (change: Effect.Effect<Changed>) => Effect.map(change, (changed) => "reason" in changed ? changed.reason : changed.type)
+      const reason = (change: Effect.Effect<Changed>) =>
+        Effect.map(change, (changed) => "reason" in changed ? changed.reason : changed.type)
       expect(yield* reason(leader.reconfigure({ voters, learners: [] }))).toBe("done")
       expect(yield* reason(leader.reconfigure({ voters: [], learners: voters }))).toBe("no voter would be left")
       expect(yield* reason(leader.reconfigure({ voters, learners: ["s3"] }))).toBe("s3 can't both vote and learn")
-      expect(yield* reason(leader.reconfigure({ voters: [...voters, "s4"], learners: [] }))).toBe("s4 can't vote before having learnt the log")
+      expect(yield* reason(leader.reconfigure({ voters: [...voters, "s4"], learners: [] }))).toBe(
+        "s4 can't vote before having learnt the log"
+      )
       expect(yield* reason(leader.transfer("s4"))).toBe("s4 has no vote")
       const follower = world.replica(voters.find((id) => id !== leader.id)!)!
       yield* world.until(() => world.server(follower.id).leaderContact)
       expect(yield* follower.reconfigure({ voters, learners: [] })).toEqual({ type: "notLeader", leader: leader.id })
-    }))
+    })
+  )
 })

@@ -34,7 +34,12 @@ class Leader<State, R> {
   readonly #wrap: (request: Request) => R
 
   /** The leader begins with the sessions 1 and 2. */
-  constructor(machine: Machine<State, R, unknown>, wrap: (request: Request) => R, first: ReadonlyArray<R>, options: Options) {
+  constructor(
+    machine: Machine<State, R, unknown>,
+    wrap: (request: Request) => R,
+    first: ReadonlyArray<R>,
+    options: Options
+  ) {
     this.machine = machine
     this.#wrap = wrap
     this.state = machine.init
@@ -89,8 +94,13 @@ class Leader<State, R> {
 
 const open: Request = { type: "open", timeout: 1e9 }
 let numbered = 0
-const command = (operation: Operation, first?: number): Request =>
-  ({ type: "command", session: 1, seq: ++numbered, first: first ?? numbered, operation })
+const command = (operation: Operation, first?: number): Request => ({
+  type: "command",
+  session: 1,
+  seq: ++numbered,
+  first: first ?? numbered,
+  operation
+})
 const put = (key: string, length: number): Request => command({ op: "put", key, value: "x".repeat(length) })
 const append = (length: number): Request => command({ op: "append", key: "k", value: "x".repeat(length) })
 const swap = (fields: Partial<Swap>): Swap => ({ op: "swap", from: [], to: [], ...fields })
@@ -110,7 +120,10 @@ const outOfMemory = /^OOM the state has reached its memory limit of 87500 bytes/
 const heap = { heapBytes: 100_000 }
 
 /** Repeats a request until it is refused; how often it was taken, and the refusal. */
-const fill = (leader: Pick<Leader<unknown, unknown>, "do">, request: (n: number) => Request): readonly [number, string] => {
+const fill = (
+  leader: Pick<Leader<unknown, unknown>, "do">,
+  request: (n: number) => Request
+): readonly [number, string] => {
   for (let n = 0; n < 5000; n++) {
     const verdict = leader.do(request(n))
     if (verdict !== "ok") return [n, verdict]
@@ -125,7 +138,10 @@ describe.each([["without shards", unsharded], ["with shards", sharded]] as const
   })
 
   test("a number that no entry can hold is refused", () => {
-    const requests = [command(swap({ lives: [["k", 2 ** 53]] })), command(swap({ until: [["k", 0.5]] })), { ...open, timeout: -1 }]
+    const requests = [command(swap({ lives: [["k", 2 ** 53]] })), command(swap({ until: [["k", 0.5]] })), {
+      ...open,
+      timeout: -1
+    }]
     expect(lead().ask(...requests)).toEqual(requests.map(() => exceeded.number))
   })
 
@@ -140,7 +156,9 @@ describe.each([["without shards", unsharded], ["with shards", sharded]] as const
           size = resets ? length : size + length
           return "ok"
         })
-        expect(leader.ask(...steps.map(({ length, resets }) => resets ? put("k", length) : append(length)))).toEqual(expected)
+        expect(leader.ask(...steps.map(({ length, resets }) => resets ? put("k", length) : append(length)))).toEqual(
+          expected
+        )
         if (applies) leader.apply()
       }
     }))
@@ -167,16 +185,19 @@ describe.each([["without shards", unsharded], ["with shards", sharded]] as const
     expect(leader.ask(request)).toEqual(["busy"])
   })
 
-  test.each([[10, /^OOM/], [5000, /^busy$/]])("a full leader does not look past the expiry of many keys: %i keys", (count, verdict) => {
-    const leader = lead({ maxStateBytes: 10 })
-    const keys = Array.from({ length: count }, (_unused, n) => `${n}`)
-    leader.inherit(command(swap({ to: keys.map((key) => [key, "x"]), lives: keys.map((key) => [key, 5]) })))
-    leader.apply()
-    leader.inherit(open, 10)
-    expect(leader.ask(put("k", 1))[0]).toMatch(verdict)
-    leader.apply()
-    expect(leader.do(put("k", 1))).toBe("ok")
-  })
+  test.each([[10, /^OOM/], [5000, /^busy$/]])(
+    "a full leader does not look past the expiry of many keys: %i keys",
+    (count, verdict) => {
+      const leader = lead({ maxStateBytes: 10 })
+      const keys = Array.from({ length: count }, (_unused, n) => `${n}`)
+      leader.inherit(command(swap({ to: keys.map((key) => [key, "x"]), lives: keys.map((key) => [key, 5]) })))
+      leader.apply()
+      leader.inherit(open, 10)
+      expect(leader.ask(put("k", 1))[0]).toMatch(verdict)
+      leader.apply()
+      expect(leader.do(put("k", 1))).toBe("ok")
+    }
+  )
 
   test("a session caches no more replies than a migration carries, until it acknowledges them", () => {
     const leader = lead()
@@ -195,10 +216,18 @@ describe.each([["without shards", unsharded], ["with shards", sharded]] as const
     expect(taken).toBeGreaterThan(90)
     // In a shard, the last write may also have added a version to the ledger.
     expect(leader.estimate).toBeLessThanOrEqual(87_500 + heapPerEntry)
-    expect(leader.admission.warnings(leader, leader.state as never)).toEqual([expect.stringContaining("of at most 87500 bytes of heap")])
+    expect(leader.admission.warnings(leader, leader.state as never)).toEqual([
+      expect.stringContaining("of at most 87500 bytes of heap")
+    ])
     expect(leader.admission.warnings(leader, leader.state as never)).toEqual([])
     const key = "0".padStart(16)
-    for (const request of [command({ op: "get", key }), command(swap({ lives: [[key, 50]] })), command({ op: "delete", key })]) {
+    for (
+      const request of [
+        command({ op: "get", key }),
+        command(swap({ lives: [[key, 50]] })),
+        command({ op: "delete", key })
+      ]
+    ) {
       expect(leader.do(request)).toBe("ok")
     }
     leader.do(command({ op: "delete", key: "1".padStart(16) }))
@@ -209,7 +238,9 @@ describe.each([["without shards", unsharded], ["with shards", sharded]] as const
   test("a deletion makes room for a write, though it opens a session", () => {
     const leader = lead(heap)
     fill(leader, (n) => put(`${n}`, 1000))
-    for (const request of [...Array.from({ length: 7 }, () => open), command({ op: "delete", key: "0" }), put("0", 1000)]) {
+    for (
+      const request of [...Array.from({ length: 7 }, () => open), command({ op: "delete", key: "0" }), put("0", 1000)]
+    ) {
       expect(leader.do(request)).toBe("ok")
     }
   })
@@ -303,7 +334,12 @@ describe("transactions and migrations", () => {
   test("an incoming shard may use the reserve, and no more", () => {
     const leader = sharded(heap)
     const chunk = (offset: number): GroupRequest => {
-      const change = { opened: 0, time: 0, values: Table.tableOf([[`${offset}`, "x".repeat(1000)]]), sessions: Table.empty }
+      const change = {
+        opened: 0,
+        time: 0,
+        values: Table.tableOf([[`${offset}`, "x".repeat(1000)]]),
+        sessions: Table.empty
+      }
       return { type: "install", piece: { shard: 1, num: 3, copy: 1, offset, done: false, change } }
     }
     let offset = 0

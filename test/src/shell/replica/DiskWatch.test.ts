@@ -37,21 +37,24 @@ test("a leader whose disk hangs is replaced within four election timeouts, says 
     expect(yield* old.replica.read("follower", (sum) => sum)).toEqual({ type: "replied", reply: 5 })
   }))
 
-test.each(["follower", "stale"] as const)("a %s read at a follower whose disk hangs is sent to the leader", (mode) =>
-  onVirtualCluster(counter, {}, function*({ leader, members }) {
-    const first = yield* leader()
-    const follower = members.find((one) => one !== first)!
-    yield* Effect.sleep(500)
-    follower.disk.closeUnsafe()
-    yield* first.replica.ask(7)
-    yield* Effect.sleep(200)
-    // The first read waits for the disk when the stall is noticed. The others come later.
-    expect(yield* follower.replica.read(mode, (sum) => sum)).toMatchObject({ type: "notLeader", leader: first.id })
-    expect(yield* follower.replica.read(mode, (sum) => sum)).toMatchObject({ ...stalled, leader: first.id })
-    const told: Array<unknown> = []
-    follower.replica.glance(mode, (sum) => sum, (seen) => told.push(seen))
-    expect(told).toEqual([undefined])
-  }))
+test.each(["follower", "stale"] as const)(
+  "a %s read at a follower whose disk hangs is sent to the leader",
+  (mode) =>
+    onVirtualCluster(counter, {}, function*({ leader, members }) {
+      const first = yield* leader()
+      const follower = members.find((one) => one !== first)!
+      yield* Effect.sleep(500)
+      follower.disk.closeUnsafe()
+      yield* first.replica.ask(7)
+      yield* Effect.sleep(200)
+      // The first read waits for the disk when the stall is noticed. The others come later.
+      expect(yield* follower.replica.read(mode, (sum) => sum)).toMatchObject({ type: "notLeader", leader: first.id })
+      expect(yield* follower.replica.read(mode, (sum) => sum)).toMatchObject({ ...stalled, leader: first.id })
+      const told: Array<unknown> = []
+      follower.replica.glance(mode, (sum) => sum, (seen) => told.push(seen))
+      expect(told).toEqual([undefined])
+    })
+)
 
 test("a read that was refused for a stall gets no second reply when the disk responds", () =>
   onVirtualCluster(counter, {}, function*({ leader, members }) {
@@ -92,17 +95,28 @@ test("a leader keeps its term through a slow fsync, and through a longer one of 
     expect(first.lines.filter((line) => line.includes("disk"))).toEqual([])
   }))
 
-test.each([[false, 1], [true, 0]])("a late write, with a process that was paused meanwhile: %s, gives %i stalls", (isPaused, expected) => {
-  const simulator = new Simulator(new Choices([]))
-  const host = new Host(simulator, new Chance(1))
-  let stalls = 0
-  if (isPaused) simulator.clock.after(100, () => host.pause())
-  simulator.clock.after(5000, () => host.resume())
-  const ending = simulator.run(Effect.gen(function*() {
-    const disk = new DiskWatch({ id: "s1", clock: yield* Clock.Clock, timeoutMs: 1000, onStall: Effect.sync(() => void stalls++) })
-    yield* Effect.forkChild(disk.run)
-    // As in Node, the timer runs before the process sees the completion.
-    yield* disk.watch(0, Effect.andThen(host.takes(1100), host.takes(1)))
-  }), host.context)
-  expect([ending.type, stalls]).toEqual(["done", expected])
-})
+test.each([[false, 1], [true, 0]])(
+  "a late write, with a process that was paused meanwhile: %s, gives %i stalls",
+  (isPaused, expected) => {
+    const simulator = new Simulator(new Choices([]))
+    const host = new Host(simulator, new Chance(1))
+    let stalls = 0
+    if (isPaused) simulator.clock.after(100, () => host.pause())
+    simulator.clock.after(5000, () => host.resume())
+    const ending = simulator.run(
+      Effect.gen(function*() {
+        const disk = new DiskWatch({
+          id: "s1",
+          clock: yield* Clock.Clock,
+          timeoutMs: 1000,
+          onStall: Effect.sync(() => void stalls++)
+        })
+        yield* Effect.forkChild(disk.run)
+        // As in Node, the timer runs before the process sees the completion.
+        yield* disk.watch(0, Effect.andThen(host.takes(1100), host.takes(1)))
+      }),
+      host.context
+    )
+    expect([ending.type, stalls]).toEqual(["done", expected])
+  }
+)

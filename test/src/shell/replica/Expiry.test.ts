@@ -53,8 +53,12 @@ const sharded = (scenario: Scenario<ShardedSimulation>, more: Partial<Configurat
 }
 
 /** `SET key value NX PX ttlMs`, which is how a lock is taken. */
-const set = (key: string, value: string, ttlMs: number): Operation =>
-  ({ op: "swap", from: [[key, null]], to: [[key, value]], lives: [[key, ttlMs]] })
+const set = (key: string, value: string, ttlMs: number): Operation => ({
+  op: "swap",
+  from: [[key, null]],
+  to: [[key, value]],
+  lives: [[key, ttlMs]]
+})
 
 const lead = Effect.fnUntraced(function*(world: World, id: ServerId) {
   while ((yield* world.leader) !== id) {

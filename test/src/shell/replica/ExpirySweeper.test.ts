@@ -29,8 +29,12 @@ const key = fc.oneof(
   fc.constantFrom("costarring", "liquid", "declinate", "macallums", "altarages", "zinkes")
 )
 
-const setAll = (ttls: ReadonlyArray<readonly [string, number]>): Operation =>
-  ({ op: "swap", from: [], to: ttls.map(([key]) => [key, `of ${key}`]), lives: ttls })
+const setAll = (ttls: ReadonlyArray<readonly [string, number]>): Operation => ({
+  op: "swap",
+  from: [],
+  to: ttls.map(([key]) => [key, `of ${key}`]),
+  lives: ttls
+})
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(
   fc.array(fc.tuple(key, fc.integer({ min: 1, max: 20 })), { maxLength: 60, size: "max" }).map(setAll),
@@ -40,8 +44,13 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
 )
 
 const open: Request = { type: "open", timeout: 1_000_000 }
-const command = (seq: number, operation: Operation, session = 1): Request =>
-  ({ type: "command", session, seq, first: seq, operation })
+const command = (seq: number, operation: Operation, session = 1): Request => ({
+  type: "command",
+  session,
+  seq,
+  first: seq,
+  operation
+})
 
 const serve = (request: Request): GroupRequest => ({ type: "serve", shard: 2, request })
 const transact = (request: TransactionRequest): GroupRequest => ({ type: "transact", shard: 2, request })
@@ -78,22 +87,28 @@ describe("an entry gives the same state and reply after any slice", () => {
 
   it("in the map", () => {
     let slices = 0
-    fc.assert(fc.property(steps, size, (steps, size) => {
-      const requests = steps.map(([operation, elapsed], n) => [command(n + 1, operation), elapsed] as const)
-      slices += compare(mapMachine, [[open, 0], ...requests], size).slices
-    }), { seed: 1, numRuns: 60 })
+    fc.assert(
+      fc.property(steps, size, (steps, size) => {
+        const requests = steps.map(([operation, elapsed], n) => [command(n + 1, operation), elapsed] as const)
+        slices += compare(mapMachine, [[open, 0], ...requests], size).slices
+      }),
+      { seed: 1, numRuns: 60 }
+    )
     expect(slices).toBeGreaterThan(100)
   })
 
   it("in a group, where a request for a locked key expires nothing", () => {
     const machine = groupMachine(1, 2)
     let [slices, locked] = [0, 0]
-    fc.assert(fc.property(steps, size, (steps, size) => {
-      const requests = steps.map(([operation, elapsed], n) => [serve(command(n + 1, operation)), elapsed] as const)
-      const found = compare(machine, [[join, 0], [serve(open), 0], ...requests], size)
-      slices += found.slices
-      locked += found.replies.filter((reply) => reply?.status === "LOCKED").length
-    }), { seed: 1, numRuns: 60 })
+    fc.assert(
+      fc.property(steps, size, (steps, size) => {
+        const requests = steps.map(([operation, elapsed], n) => [serve(command(n + 1, operation)), elapsed] as const)
+        const found = compare(machine, [[join, 0], [serve(open), 0], ...requests], size)
+        slices += found.slices
+        locked += found.replies.filter((reply) => reply?.status === "LOCKED").length
+      }),
+      { seed: 1, numRuns: 60 }
+    )
     expect(slices).toBeGreaterThan(50)
     expect(locked).toBeGreaterThan(10)
   })
@@ -106,14 +121,19 @@ describe("an entry gives the same state and reply after any slice", () => {
         const swap = { op: "swap", from: [], to: [[key, "new"]] } as const
         return transact({ type: "prepare", id: `1:1:${seq}`, slot: { session: 2, seq }, swap, timeoutMs: 1 })
       }),
-      fc.constantFrom("commit", "abort", "settle").map((type) => (seq: number) => transact({ type, id: `1:1:${seq - 1}` }))
+      fc.constantFrom("commit", "abort", "settle").map((type) => (seq: number) =>
+        transact({ type, id: `1:1:${seq - 1}` })
+      )
     )
     const first = [join, transact({ type: "settle", id }), serve(open), serve(open)].map((one) => [one, 0] as const)
     let slices = 0
-    fc.assert(fc.property(fc.array(fc.tuple(request, fc.nat(8)), { minLength: 8, maxLength: 16 }), size, (steps, size) => {
-      const requests = steps.map(([request, elapsed], n) => [request(n + 1), elapsed] as const)
-      slices += compare(groupMachine(1, 2), [...first, ...requests], size).slices
-    }), { seed: 1, numRuns: 60 })
+    fc.assert(
+      fc.property(fc.array(fc.tuple(request, fc.nat(8)), { minLength: 8, maxLength: 16 }), size, (steps, size) => {
+        const requests = steps.map(([request, elapsed], n) => [request(n + 1), elapsed] as const)
+        slices += compare(groupMachine(1, 2), [...first, ...requests], size).slices
+      }),
+      { seed: 1, numRuns: 60 }
+    )
     expect(slices).toBeGreaterThan(50)
   })
 
@@ -128,13 +148,17 @@ describe("an entry gives the same state and reply after any slice", () => {
 })
 
 it("a table's difference leaves out exactly the keys of the other table", () => {
-  fc.assert(fc.property(fc.array(key, { size: "medium" }), fc.array(key, { size: "medium" }), (keys, others) => {
-    const tableOf = (keys: ReadonlyArray<string>): Table.Table<string, string> => Table.tableOf(keys.map((k) => [k, k]))
-    const removed: Array<string> = []
-    const rest = Table.difference(tableOf(keys), tableOf(others), (key) => removed.push(key))
-    expect(rest).toEqual(tableOf(keys.filter((key) => !others.includes(key))))
-    expect(removed.sort()).toEqual([...new Set(keys.filter((key) => others.includes(key)))].sort())
-  }), { seed: 1 })
+  fc.assert(
+    fc.property(fc.array(key, { size: "medium" }), fc.array(key, { size: "medium" }), (keys, others) => {
+      const tableOf = (keys: ReadonlyArray<string>): Table.Table<string, string> =>
+        Table.tableOf(keys.map((k) => [k, k]))
+      const removed: Array<string> = []
+      const rest = Table.difference(tableOf(keys), tableOf(others), (key) => removed.push(key))
+      expect(rest).toEqual(tableOf(keys.filter((key) => !others.includes(key))))
+      expect(removed.sort()).toEqual([...new Set(keys.filter((key) => others.includes(key)))].sort())
+    }),
+    { seed: 1 }
+  )
 })
 
 const many = 5 * keysPerTurn
@@ -142,8 +166,11 @@ const setMany = setAll(Array.from({ length: many }, (_, n) => [`k${n}`, 50]))
 
 it("a sweep that a snapshot has overtaken is dropped", () => {
   const requests = [open, command(1, setMany)]
-  const full = requests.reduce((state: MeasuredKV, request, n) =>
-    mapMachine.apply(state, n + 1, entryOf(mapMachine.encode(request, 0, state))).state, mapMachine.init)
+  const full = requests.reduce(
+    (state: MeasuredKV, request, n) =>
+      mapMachine.apply(state, n + 1, entryOf(mapMachine.encode(request, 0, state))).state,
+    mapMachine.init
+  )
   const late = entryOf(mapMachine.encode(open, 100, full))
   const sweeper = new Sweeper(mapMachine)
   expect(sweeper.before(full, 3, late)).toBeUndefined()
@@ -181,18 +208,20 @@ it("a replica lets the event loop run between slices, and no reader sees a part 
   const alone = Layer.succeed(Transport, { send: () => Effect.void, receive: Effect.never })
   const runs: Array<number> = []
   const sizes = new Set<number>()
-  await Effect.runPromise(Effect.gen(function*() {
-    const replica = yield* replicate(machine, "s1", configuration)
-    let opened = yield* replica.ask(open)
-    while (opened.type !== "replied") opened = yield* Effect.delay(replica.ask(open), 5)
-    yield* replica.ask(command(1, setMany, opened.reply.session))
-    while (!sizes.has(0)) {
-      yield* Effect.promise(() => new Promise(setImmediate))
-      runs.push(removed)
-      removed = 0
-      sizes.add((yield* replica.status).keys)
-    }
-  }).pipe(Effect.scoped, Effect.provide(Layer.mergeAll(layerMemory([]), alone, Logger.layer([])))))
+  await Effect.runPromise(
+    Effect.gen(function*() {
+      const replica = yield* replicate(machine, "s1", configuration)
+      let opened = yield* replica.ask(open)
+      while (opened.type !== "replied") opened = yield* Effect.delay(replica.ask(open), 5)
+      yield* replica.ask(command(1, setMany, opened.reply.session))
+      while (!sizes.has(0)) {
+        yield* Effect.promise(() => new Promise(setImmediate))
+        runs.push(removed)
+        removed = 0
+        sizes.add((yield* replica.status).keys)
+      }
+    }).pipe(Effect.scoped, Effect.provide(Layer.mergeAll(layerMemory([]), alone, Logger.layer([]))))
+  )
   expect(runs.reduce((sum, keys) => sum + keys, removed)).toBe(many)
   expect(Math.max(...runs)).toBeLessThanOrEqual(2 * keysPerTurn)
   expect(sizes).toEqual(new Set([many, 0]))

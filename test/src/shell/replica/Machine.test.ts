@@ -41,8 +41,13 @@ const life = <A>(platter: Array<StorageRecord>, story: (replica: Counting) => Ef
 
 /** Adds to the sum, as soon as there is a leader. */
 const add = (replica: Counting, summand: number): Effect.Effect<number> =>
-  Effect.flatMap(replica.ask(summand), (answer: Answer<number>) =>
-    answer.type === "replied" ? Effect.succeed(answer.reply) : Effect.delay(Effect.suspend(() => add(replica, summand)), 5))
+  Effect.flatMap(
+    replica.ask(summand),
+    (answer: Answer<number>) =>
+      answer.type === "replied"
+        ? Effect.succeed(answer.reply)
+        : Effect.delay(Effect.suspend(() => add(replica, summand)), 5)
+  )
 
 test("a counter is replicated, and found again in its snapshot and in the log behind it", async () => {
   const platter: Array<StorageRecord> = []
@@ -52,7 +57,12 @@ test("a counter is replicated, and found again in its snapshot and in the log be
       const snapshot = yield* replica.snapshot
       return { sums, snapshot, later: yield* add(replica, 5), status: yield* replica.status }
     }))
-  expect(first).toMatchObject({ sums: [3, 7], snapshot: 3, later: 12, status: { sum: 12, snapshotIndex: 3, lastApplied: 4 } })
+  expect(first).toMatchObject({
+    sums: [3, 7],
+    snapshot: 3,
+    later: 12,
+    status: { sum: 12, snapshotIndex: 3, lastApplied: 4 }
+  })
   expect(platter.findLast(({ snapshot }) => snapshot !== undefined)?.snapshot?.data).toEqual(["7"])
 
   expect(await life(platter, (replica) => add(replica, 1))).toBe(13)
@@ -71,10 +81,13 @@ test("an ended replica still says what the state was", async () => {
 test("the state that others go by is on the disk", async () => {
   const platter: Array<StorageRecord> = []
   const disk = Latch.makeUnsafe(true)
-  const slow = Layer.effect(Storage, Effect.map(Storage, (storage) => ({
-    ...storage,
-    save: (record: StorageRecord) => Effect.andThen(disk.await, storage.save(record))
-  }))).pipe(Layer.provide(layerMemory(platter)))
+  const slow = Layer.effect(
+    Storage,
+    Effect.map(Storage, (storage) => ({
+      ...storage,
+      save: (record: StorageRecord) => Effect.andThen(disk.await, storage.save(record))
+    }))
+  ).pipe(Layer.provide(layerMemory(platter)))
   const look = Effect.gen(function*() {
     const replica = yield* replicate(counter, "s1", configuration)
     yield* add(replica, 3)
@@ -87,6 +100,12 @@ test("the state that others go by is on the disk", async () => {
     disk.openUnsafe()
     return { early, answer: yield* Fiber.join(answer), applied: yield* Fiber.join(applied) }
   })
-  const found = await Effect.runPromise(look.pipe(Effect.scoped, Effect.provide(Layer.mergeAll(slow, alone, Logger.layer([])))))
-  expect(found).toEqual({ early: undefined, answer: { type: "replied", reply: 7 }, applied: { state: 7, index: 3, term: 1, leader: "s1" } })
+  const found = await Effect.runPromise(
+    look.pipe(Effect.scoped, Effect.provide(Layer.mergeAll(slow, alone, Logger.layer([]))))
+  )
+  expect(found).toEqual({
+    early: undefined,
+    answer: { type: "replied", reply: 7 },
+    applied: { state: 7, index: 3, term: 1, leader: "s1" }
+  })
 })

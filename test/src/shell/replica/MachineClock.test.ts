@@ -9,7 +9,10 @@ const day = 24 * 60 * 60 * 1000
 
 /** A server's clock, at a moment of its own, and what its wall clock reads. */
 const clockAt = (moment: { ms: number; wallMs: number }) =>
-  ({ monotonicTimeNanosUnsafe: () => BigInt(moment.ms * 1e6), currentTimeMillisUnsafe: () => moment.wallMs }) as unknown as Clock.Clock
+  ({
+    monotonicTimeNanosUnsafe: () => BigInt(moment.ms * 1e6),
+    currentTimeMillisUnsafe: () => moment.wallMs
+  }) as unknown as Clock.Clock
 
 const command = { type: "command", term: 1 } as const
 

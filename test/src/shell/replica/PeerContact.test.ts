@@ -25,11 +25,12 @@ const play = (scenario: (scene: Scene) => Effect.Effect<void, unknown>, checkQuo
     settings: { ...figure2, preVote: true, checkQuorum }
   }
   const world = new World({ configuration, joining: ["s4"], chance: new Chance(1), choices: new Choices([]) })
-  const run = () => Effect.gen(function*() {
-    yield* (yield* world.clerk()).put("k", "v")
-    const leader = world.replica(yield* world.leader)!
-    yield* scenario({ world, leader, followers: servers.filter((id) => id !== leader.id) as [ServerId, ServerId] })
-  })
+  const run = () =>
+    Effect.gen(function*() {
+      yield* (yield* world.clerk()).put("k", "v")
+      const leader = world.replica(yield* world.leader)!
+      yield* scenario({ world, leader, followers: servers.filter((id) => id !== leader.id) as [ServerId, ServerId] })
+    })
   expect(world.run(run, 60_000), world.story).toBeUndefined()
 }
 
@@ -74,12 +75,15 @@ test("a follower without peers reports no leader, although its term stays the sa
 })
 
 test("a leader without a quorum reports no leader, also without CheckQuorum", () => {
-  play(Effect.fnUntraced(function*({ followers, leader, world }) {
-    world.disconnect(followers[0])
-    yield* Effect.sleep(1000)
-    expect(yield* leader.status).toMatchObject({ role: "leader", leader: leader.id })
-    world.disconnect(followers[1])
-    yield* Effect.sleep(1000)
-    expect(yield* leader.status).toMatchObject({ role: "leader", leader: null })
-  }), false)
+  play(
+    Effect.fnUntraced(function*({ followers, leader, world }) {
+      world.disconnect(followers[0])
+      yield* Effect.sleep(1000)
+      expect(yield* leader.status).toMatchObject({ role: "leader", leader: leader.id })
+      world.disconnect(followers[1])
+      yield* Effect.sleep(1000)
+      expect(yield* leader.status).toMatchObject({ role: "leader", leader: null })
+    }),
+    false
+  )
 })

@@ -5,7 +5,8 @@ import { ProbeThrottle } from "../../../../src/shell/replica/ProbeThrottle.ts"
 import { append } from "../transport/transports.ts"
 
 const megabyte = 2 ** 20
-const ask = (questions: ProbeThrottle, parcel: Parcel, isHeartbeat = true) => questions.leave([parcel], () => isHeartbeat).length
+const ask = (questions: ProbeThrottle, parcel: Parcel, isHeartbeat = true) =>
+  questions.leave([parcel], () => isHeartbeat).length
 /** Of so many heartbeats in a row, those at which it leaves. */
 const beats = (count: number, questions: ProbeThrottle, parcel: Parcel) =>
   Array.from({ length: count }, (_, n) => n).filter(() => ask(questions, parcel) === 1)

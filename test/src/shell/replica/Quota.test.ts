@@ -36,13 +36,18 @@ test("at its quota, writes are refused by name, while reads and deletions go on;
           const execute = (operation: Operation) =>
             Effect.suspend(() => ask({ type: "command", session, seq: ++seq, first: seq, operation }))
           const put = (key: string, length: number) => execute({ op: "put", key, value: "x".repeat(length) })
-          const full = { type: "refused", reason: "OOM the state has its quota of 100 bytes (maxStateBytes): only reads and deletions are taken" }
+          const full = {
+            type: "refused",
+            reason: "OOM the state has its quota of 100 bytes (maxStateBytes): only reads and deletions are taken"
+          }
 
           expect(yield* put("a", 69)).toMatchObject({ type: "replied" })
           expect(lines.filter((line) => line.includes("maxStateBytes"))).toEqual([])
           expect(yield* put("b", 29)).toMatchObject({ type: "replied" })
           expect((yield* replica.status).bytes).toBe(100)
-          expect(lines).toContain("the state has 100 of at most 100 bytes (maxStateBytes); at the quota, writes are refused")
+          expect(lines).toContain(
+            "the state has 100 of at most 100 bytes (maxStateBytes); at the quota, writes are refused"
+          )
 
           expect(yield* put("c", 1)).toEqual(full)
           expect(yield* execute({ op: "append", key: "a", value: "y" })).toEqual(full)
@@ -51,7 +56,8 @@ test("at its quota, writes are refused by name, while reads and deletions go on;
           expect(yield* execute({ op: "delete", key: "b" })).toMatchObject({ reply: { response: true } })
           expect(yield* put("c", 1)).toMatchObject({ type: "replied" })
           expect((yield* replica.status).bytes).toBe(72)
-        })),
+        })
+      ),
       Effect.scoped,
       Effect.provide(Layer.mergeAll(layerMemory([]), alone, Logger.layer([logger])))
     )

@@ -20,7 +20,15 @@ const waitingAt = (id: ServerId) => {
   const steps = { server, state: "", leader: "s1", aside: () => {}, take: () => false }
   const reads = new Reads({ steps, elapsed: () => 10_000, patience: 100, saved: () => 9, asksLeader: true })
   const proceed = (): void => reads.proceed(true)
-  const serve = serveReadIndex({ mail: {} as Mail["Service"], life, server: () => server, reads, proceed, index: () => {}, announce: () => {} })
+  const serve = serveReadIndex({
+    mail: {} as Mail["Service"],
+    life,
+    server: () => server,
+    reads,
+    proceed,
+    index: () => {},
+    announce: () => {}
+  })
   const hear = (source: ServerId, words: object): void => serve({ source, text: JSON.stringify(words) })
   let seen: number | undefined
   for (let n = 1; n <= round; n++) {
@@ -28,12 +36,23 @@ const waitingAt = (id: ServerId) => {
     reads.ask({ mode: "follower", see: (_, index) => () => seen = index, refuse: () => () => seen = -1 })
     proceed()
     if (n === round) break
-    for (const source of ["s2", "s3"]) hear(source, id === "s1" ? { vouched: [1, n] } : { answers: `${life} ${n}`, index: 1 })
+    for (const source of ["s2", "s3"])
+      hear(source, id === "s1" ? { vouched: [1, n] } : { answers: `${life} ${n}`, index: 1 })
   }
   return { hear, proceed, seen: () => seen, server }
 }
 
-test.each([`${life} 9`, `${life} 11`, `${life} 1`, `${life} 100`, `${life}5 10`, `${life}510`, "s2 0.5 10", "s3 0.55 10", `x${life} 10`])(
+test.each([
+  `${life} 9`,
+  `${life} 11`,
+  `${life} 1`,
+  `${life} 100`,
+  `${life}5 10`,
+  `${life}510`,
+  "s2 0.5 10",
+  "s3 0.55 10",
+  `x${life} 10`
+])(
   "a follower ignores the index for the question %j",
   (answers) => {
     const { hear, proceed, seen } = waitingAt("s2")

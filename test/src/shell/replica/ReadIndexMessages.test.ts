@@ -29,7 +29,9 @@ test("questions go as notes where there are any, else as letters", () => {
   const questions = (["vouch", "index"] as const).map((asks) => ({ asks, to: "s2", term: 3, round: 7 }))
   readIndexSender(mail, "s1 0.5", questions)
   readIndexSender({ ...mail, ask: (_, text) => void done.push(`note: ${text}`) }, "s1 0.5", questions)
-  expect(done).toEqual(["to s2", "note"].flatMap((how) => [`${how}: {"vouch":[3,7]}`, `${how}: {"question":"s1 0.5 7","term":3}`]))
+  expect(done).toEqual(
+    ["to s2", "note"].flatMap((how) => [`${how}: {"vouch":[3,7]}`, `${how}: {"question":"s1 0.5 7","term":3}`])
+  )
 })
 
 test.each([
@@ -48,7 +50,15 @@ test("answers are heard, and get none", () => {
   expect(done).toEqual(["vouched s2,3,7", "told 7,9"])
 })
 
-test.each([`{"vouch":[2,7]}`, `{"vouch":[4,7]}`, `{"vouch":[3]}`, `{"vouched":[3,-7]}`, `{"answers":"s1 0.4 7","index":9}`, "null", "{"])(
+test.each([
+  `{"vouch":[2,7]}`,
+  `{"vouch":[4,7]}`,
+  `{"vouch":[3]}`,
+  `{"vouched":[3,-7]}`,
+  `{"answers":"s1 0.4 7","index":9}`,
+  "null",
+  "{"
+])(
   "%s comes to nothing",
   (text) => {
     const { done, hear } = watched()

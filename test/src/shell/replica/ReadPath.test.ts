@@ -73,8 +73,11 @@ const serverOf = (id: ServerId, { asksLeader = true, size = 3 } = {}) => {
     read: (name: string, mode: ReadMode = "linearizable") =>
       Effect.runFork(read(mode, (_, index) => index)).addObserver((exit) => {
         const answer = Effect.runSync(exit)
-        replies[name] = answer.type === "replied" ? `saw ${answer.reply}`
-          : answer.type === "notLeader" ? `ask ${answer.leader}` : answer.type
+        replies[name] = answer.type === "replied"
+          ? `saw ${answer.reply}`
+          : answer.type === "notLeader"
+          ? `ask ${answer.leader}`
+          : answer.type
       }),
     /** A turn of the server's loop, with its save, after these changes of its state. */
     turn: (changes: Partial<Server> = {}) => {

@@ -57,12 +57,22 @@ class SlowDisks extends World {
   }
 }
 
-const tell = (story: (world: SlowDisks) => Effect.Effect<void, unknown>, conditions: Conditions = calm, more: Partial<Configuration> = {}): void => {
-  const world = new SlowDisks({ configuration: { ...configuration, ...more }, conditions, chance: new Chance(1), choices: new Choices([]) })
+const tell = (
+  story: (world: SlowDisks) => Effect.Effect<void, unknown>,
+  conditions: Conditions = calm,
+  more: Partial<Configuration> = {}
+): void => {
+  const world = new SlowDisks({
+    configuration: { ...configuration, ...more },
+    conditions,
+    chance: new Chance(1),
+    choices: new Choices([])
+  })
   expect(world.run(() => story(world), 60_000), world.story).toBeUndefined()
 }
 
-const read = (world: World, id: string, mode: ReadMode) => world.replica(id)!.read!(mode, ({ data }) => valueOf(data, "k"))
+const read = (world: World, id: string, mode: ReadMode) =>
+  world.replica(id)!.read!(mode, ({ data }) => valueOf(data, "k"))
 
 it("a hundred reads together take one round, and no entry of the log", () => {
   tell((world) =>
@@ -71,12 +81,17 @@ it("a hundred reads together take one round, and no entry of the log", () => {
       yield* clerk.put("k", "v")
       const leader = yield* world.leader
       const before = yield* world.replica(leader)!.status
-      const answers = yield* Effect.all(Array.from({ length: 100 }, () => read(world, leader, "linearizable")), { concurrency: "unbounded" })
-      expect(new Set(answers.map((answer) => JSON.stringify(answer)))).toEqual(new Set([`{"type":"replied","reply":"v"}`]))
+      const answers = yield* Effect.all(Array.from({ length: 100 }, () => read(world, leader, "linearizable")), {
+        concurrency: "unbounded"
+      })
+      expect(new Set(answers.map((answer) => JSON.stringify(answer)))).toEqual(
+        new Set([`{"type":"replied","reply":"v"}`])
+      )
       const after = yield* world.replica(leader)!.status
       expect(after.lastIndex).toBe(before.lastIndex)
       expect(after.sent - before.sent).toBeLessThanOrEqual(6)
-    }))
+    })
+  )
 })
 
 it("a leader that is cut off answers no linearizable read, though another one has written; a stale one it does", () => {
@@ -92,7 +107,8 @@ it("a leader that is cut off answers no linearizable read, though another one ha
       yield* clerk.put("k", "new")
       expect((yield* Fiber.join(late)).type).toBe("notLeader")
       world.connect(leader)
-    }))
+    })
+  )
 })
 
 it("at a glance a server sees the same, or says that it can't", () => {
@@ -103,7 +119,8 @@ it("at a glance a server sees the same, or says that it can't", () => {
       const leader = yield* world.leader
       const glance = (id: string, mode: ReadMode) =>
         Effect.callback<string | null | undefined>((resume) =>
-          world.replica(id)!.glance!(mode, ({ data }) => valueOf(data, "k"), (seen) => resume(Effect.succeed(seen))))
+          world.replica(id)!.glance!(mode, ({ data }) => valueOf(data, "k"), (seen) => resume(Effect.succeed(seen)))
+        )
       for (const mode of readModes) expect(yield* glance(leader, mode)).toBe("old")
       const others = world.ids.filter((id) => id !== leader)
       for (const id of others) {
@@ -119,7 +136,8 @@ it("at a glance a server sees the same, or says that it can't", () => {
       yield* clerk.put("k", "new")
       expect(yield* Fiber.join(late)).toBe(undefined)
       world.connect(leader)
-    }))
+    })
+  )
 })
 
 it("with a lease the leader answers at once, and without it after a round; others say who leads", () => {
@@ -135,7 +153,8 @@ it("with a lease the leader answers at once, and without it after a round; other
       expect((yield* world.replica(leader)!.status).sent).toBe(sent)
       const other = world.ids.find((id) => id !== leader)!
       expect(yield* read(world, other, "lease")).toEqual({ type: "notLeader", leader })
-    }))
+    })
+  )
 })
 
 it("a follower answers by what its leader has committed; cut off from it, it says so", () => {
@@ -153,17 +172,27 @@ it("a follower answers by what its leader has committed; cut off from it, it say
       yield* clerk.put("k", "new")
       expect((yield* read(world, other, "follower")).type).toBe("notLeader")
       world.connect(other)
-    }))
+    })
+  )
 })
 
 it("a lease that another leader could fall into is refused at the start", () => {
   const problems = (lease: number, more: object = {}) => {
-    const read = readConfiguration({ ...configuration, clockDrift: 10, ...more, settings: { ...configuration.settings, lease } })
+    const read = readConfiguration({
+      ...configuration,
+      clockDrift: 10,
+      ...more,
+      settings: { ...configuration.settings, lease }
+    })
     return Result.isFailure(read) ? read.failure.problems.map(({ reason }) => reason) : []
   }
   expect(problems(1299)).toEqual([])
-  expect(problems(1300)).toEqual(["130 ms is more than is safe: electionTimeout.min less twice the clockDrift, 129.9 ms"])
-  expect(problems(1299, { clockDrift: 80 })).toEqual(["129.9 ms is more than is safe: electionTimeout.min less twice the clockDrift, 0 ms"])
+  expect(problems(1300)).toEqual([
+    "130 ms is more than is safe: electionTimeout.min less twice the clockDrift, 129.9 ms"
+  ])
+  expect(problems(1299, { clockDrift: 80 })).toEqual([
+    "129.9 ms is more than is safe: electionTimeout.min less twice the clockDrift, 0 ms"
+  ])
 })
 
 it("beside an older program, which answers no rounds, only what is stale is read, and the others are told at once", () => {
@@ -204,7 +233,8 @@ it("a round asks no more than a majority, and finds another one when a server is
         world.connect(other)
         yield* Effect.sleep(120)
       }
-    }))
+    })
+  )
 })
 
 it("a read waits for no disk, while its leader saves a write and while the others do", () => {
@@ -224,7 +254,8 @@ it("a read waits for no disk, while its leader saves a write and while the other
       }
       yield* Fiber.join(writing)
       expect(yield* read(world, leader, "linearizable")).toEqual({ type: "replied", reply: "new" })
-    }))
+    })
+  )
 })
 
 it("who reads at a follower waits for one exchange with the leader, since the follower vouches for it", () => {
@@ -242,29 +273,37 @@ it("who reads at a follower waits for one exchange with the leader, since the fo
     }), { ...calm, delay: [10, 10] })
 })
 
-it.each([3, 5])("a follower of %i servers waits for no heartbeat to learn that a write is committed, and is told once", (size) => {
-  tell((world) =>
-    Effect.gen(function*() {
-      const clerk = yield* world.clerk()
-      yield* clerk.put("k", "first")
-      const leader = yield* world.leader
-      const sent = Effect.map(world.replica(leader)!.status, (status) => status.sent)
-      const others = world.ids.filter((id) => id !== leader)
-      for (const other of others) yield* read(world, leader, "linearizable").pipe(Effect.andThen(read(world, other, "follower")))
-      const [began, before] = [yield* Clock.currentTimeMillis, yield* sent]
-      for (const other of others) {
-        yield* clerk.put("k", other)
-        for (let n = 0; n < 10; n++) {
-          const [took, answer] = yield* Effect.timed(read(world, other, "follower"))
-          expect(answer).toEqual({ type: "replied", reply: other })
-          expect(Duration.toMillis(took)).toBeLessThan(10)
-        }
-      }
-      const heartbeats = Math.ceil(((yield* Clock.currentTimeMillis) - began) / 100)
-      // To each: all writes, the heartbeats that were due, and one word more.
-      expect((yield* sent) - before).toBeLessThanOrEqual(others.length * (others.length + heartbeats + 1))
-    }), { ...calm, delay: [1, 1] }, { servers: serverIds(size), heartbeatInterval: 100 })
-})
+it.each([3, 5])(
+  "a follower of %i servers waits for no heartbeat to learn that a write is committed, and is told once",
+  (size) => {
+    tell(
+      (world) =>
+        Effect.gen(function*() {
+          const clerk = yield* world.clerk()
+          yield* clerk.put("k", "first")
+          const leader = yield* world.leader
+          const sent = Effect.map(world.replica(leader)!.status, (status) => status.sent)
+          const others = world.ids.filter((id) => id !== leader)
+          for (const other of others)
+            yield* read(world, leader, "linearizable").pipe(Effect.andThen(read(world, other, "follower")))
+          const [began, before] = [yield* Clock.currentTimeMillis, yield* sent]
+          for (const other of others) {
+            yield* clerk.put("k", other)
+            for (let n = 0; n < 10; n++) {
+              const [took, answer] = yield* Effect.timed(read(world, other, "follower"))
+              expect(answer).toEqual({ type: "replied", reply: other })
+              expect(Duration.toMillis(took)).toBeLessThan(10)
+            }
+          }
+          const heartbeats = Math.ceil(((yield* Clock.currentTimeMillis) - began) / 100)
+          // To each: all writes, the heartbeats that were due, and one word more.
+          expect((yield* sent) - before).toBeLessThanOrEqual(others.length * (others.length + heartbeats + 1))
+        }),
+      { ...calm, delay: [1, 1] },
+      { servers: serverIds(size), heartbeatInterval: 100 }
+    )
+  }
+)
 
 it("no two rounds send the same request, even if all servers restart between them", () => {
   tell((world) =>
@@ -280,14 +319,21 @@ it("no two rounds send the same request, even if all servers restart between the
       const requests = world.posted.map((text) => JSON.parse(text))
         .flatMap(({ question, vouch }) => question ?? vouch?.join() ?? [])
       expect([requests.length, new Set(requests).size]).toEqual([24, 24])
-    }))
+    })
+  )
 })
 
 it("who vouched for a leader before a read had begun is no witness of it (etcd #20418)", () => {
   const cluster = new Cluster(serverIds(3), figure2)
   for (const command of ["elect s1 by s2 s3", "replicate s1 to s2 s3"]) runCommand(cluster, command)
   const steps = { server: cluster.servers.get("s1")!, state: "", leader: "s1", aside: () => {}, take: () => true }
-  const reads = new Reads({ steps: { ...steps, server: { ...steps.server, lastApplied: steps.server.commitIndex } }, elapsed: () => 1, patience: 100, saved: () => 9, asksLeader: false })
+  const reads = new Reads({
+    steps: { ...steps, server: { ...steps.server, lastApplied: steps.server.commitIndex } },
+    elapsed: () => 1,
+    patience: 100,
+    saved: () => 9,
+    asksLeader: false
+  })
   let answered = 0
   const ask = () => {
     reads.ask({ mode: "linearizable", see: () => () => answered++, refuse: () => () => {} })
@@ -313,7 +359,12 @@ it("reads of a follower share a question to its leader, and wait until as much i
   const steps = { server, state: "", leader: "s1", aside: () => {}, take: () => true }
   const reads = new Reads({ steps, elapsed: () => 1, patience: 100, saved: () => 9, asksLeader: true })
   const ask = (...names: ReadonlyArray<string>) => {
-    for (const name of names) reads.ask({ mode: "follower", see: () => () => answered.push(name), refuse: () => () => {} })
+    for (const name of names)
+      reads.ask({
+        mode: "follower",
+        see: () => () => answered.push(name),
+        refuse: () => () => {}
+      })
     reads.proceed()
     return reads.questions()
   }
@@ -351,7 +402,12 @@ it("the round of many reads begins when no more come, or after 1 ms", () => {
   }
   const reads = new Reads({ steps, elapsed: () => now, patience: 100, saved: () => 1, asksLeader: false })
   const ask = (...names: ReadonlyArray<string>) => {
-    for (const name of names) reads.ask({ mode: "linearizable", see: () => () => answered.push(name), refuse: () => () => {} })
+    for (const name of names)
+      reads.ask({
+        mode: "linearizable",
+        see: () => () => answered.push(name),
+        refuse: () => () => {}
+      })
     reads.proceed()
     return [reads.gathers, answered.join("")]
   }

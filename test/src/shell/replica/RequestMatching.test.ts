@@ -28,7 +28,8 @@ test("each client hears what became of its own request", () => {
     let queued: Array<string> = []
     const log: Array<{ readonly request: string; readonly term: number; isAwaited: boolean }> = []
     let [applied, term] = [0, 5]
-    const waitingFor = (request: string) => clients.filter((one) => one.request === request && one.expected === undefined)
+    const waitingFor = (request: string) =>
+      clients.filter((one) => one.request === request && one.expected === undefined)
 
     const ask = (step: number): void => {
       const id = random.percent(70) ? `id ${random.below(6)}` : undefined
@@ -50,8 +51,14 @@ test("each client hears what became of its own request", () => {
     const apply = (): void => {
       const own = log.shift()
       // Another leader's entry may have taken the index, and an entry may have no reply.
-      const fate = own === undefined ? "later term" : random.of(["own", "own", "own", "later term", "earlier term", "no reply"])
-      const entry = { type: "command", value: "", term: (own?.term ?? term) + (fate === "later term" ? 1 : fate === "earlier term" ? -1 : 0) } as const
+      const fate = own === undefined
+        ? "later term"
+        : random.of(["own", "own", "own", "later term", "earlier term", "no reply"])
+      const entry = {
+        type: "command",
+        value: "",
+        term: (own?.term ?? term) + (fate === "later term" ? 1 : fate === "earlier term" ? -1 : 0)
+      } as const
       const reply = fate === "no reply" ? undefined : random.percent(20) ? "" : `reply ${applied}`
       const told = requests.applied(++applied, entry, reply, "s2")
       for (const client of own?.isAwaited === true ? waitingFor(own.request) : []) {
@@ -72,14 +79,17 @@ test("each client hears what became of its own request", () => {
     }
     const timeOut = (): void => {
       const client = clients.at(-1 - random.below(4))
-      if (client !== undefined && Deferred.doneUnsafe(client.answer, Effect.succeed(timedOut))) client.expected ??= timedOut
+      if (client !== undefined && Deferred.doneUnsafe(client.answer, Effect.succeed(timedOut)))
+        client.expected ??= timedOut
     }
 
     for (let step = 0; step < 150; step++) {
       random.of([ask, ask, ask, ask, propose, propose, apply, apply, apply, timeOut, dismiss])(step)
       expect(requests.size).toBe(queued.length + log.filter(({ isAwaited }) => isAwaited).length)
     }
-    const heard = clients.map(({ answer }) => Deferred.isDoneUnsafe(answer) ? Effect.runSync(Deferred.await(answer)) : undefined)
+    const heard = clients.map(({ answer }) =>
+      Deferred.isDoneUnsafe(answer) ? Effect.runSync(Deferred.await(answer)) : undefined
+    )
     expect(heard).toEqual(clients.map(({ expected }) => expected))
   }
   expect(met).toEqual(new Set(["own", "later term", "earlier term", "no reply"]))

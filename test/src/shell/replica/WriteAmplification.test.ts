@@ -20,16 +20,24 @@ const cost = async (snapshotRatio: number): Promise<number> => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-amplification-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   let written = 0
-  const storage = Layer.effect(Storage, Effect.flatMap(realDisk(folder), (disk) =>
-    fileLog({
-      ...disk,
-      write: (name, offset, bytes) => {
-        written += bytes.length
-        return disk.write(name, offset, bytes)
-      }
-    }, 16 * 2 ** 20)))
+  const storage = Layer.effect(
+    Storage,
+    Effect.flatMap(realDisk(folder), (disk) =>
+      fileLog({
+        ...disk,
+        write: (name, offset, bytes) => {
+          written += bytes.length
+          return disk.write(name, offset, bytes)
+        }
+      }, 16 * 2 ** 20))
+  )
   const configuration = {
-    servers: ["s1"], electionTimeout: { min: 20, max: 30 }, heartbeatInterval: 10, maxRaftStateBytes: 1_000_000, snapshotRatio, settings: servedSettings
+    servers: ["s1"],
+    electionTimeout: { min: 20, max: 30 },
+    heartbeatInterval: 10,
+    maxRaftStateBytes: 1_000_000,
+    snapshotRatio,
+    settings: servedSettings
   }
   const [values, size] = [320, 100_000]
   await Effect.runPromise(
@@ -42,13 +50,23 @@ const cost = async (snapshotRatio: number): Promise<number> => {
           const { session } = opened.reply
           for (let seq = 1; seq <= values; seq++) {
             const operation = { op: "put", key: `k${seq}`, value: "x".repeat(size) } as const
-            expect(yield* replica.ask({ type: "command", session, seq, first: seq, operation })).toMatchObject({ type: "replied" })
+            expect(yield* replica.ask({ type: "command", session, seq, first: seq, operation })).toMatchObject({
+              type: "replied"
+            })
             // Each snapshot that is due counts, also where the disk takes its time: the next one begins only when this one is saved.
-            while (snapshotRatio === 0 && (yield* replica.status).logBytes >= configuration.maxRaftStateBytes) yield* Effect.sleep(1)
+            while (snapshotRatio === 0 && (yield* replica.status).logBytes >= configuration.maxRaftStateBytes)
+              yield* Effect.sleep(1)
           }
-        })),
+        })
+      ),
       Effect.scoped,
-      Effect.provide(Layer.mergeAll(storage, Layer.succeed(Transport, { send: () => Effect.void, receive: Effect.never }), Logger.layer([])))
+      Effect.provide(
+        Layer.mergeAll(
+          storage,
+          Layer.succeed(Transport, { send: () => Effect.void, receive: Effect.never }),
+          Logger.layer([])
+        )
+      )
     )
   )
   return written / (values * size)

@@ -25,13 +25,18 @@ test("a follower replicates while it decodes a snapshot, and serves nothing from
     yield* first.replica.snapshot
     yield* first.replica.ask(2)
 
-    const halfway = yield* Effect.forkChild(Effect.callback<void>((resume) => {
-      decoding.onSlice = () => resume(Effect.void)
-    }).pipe(Effect.andThen(Effect.yieldNow), Effect.andThen(Effect.gen(function*() {
-      const done = decoding.done
-      const read = yield* follower.replica.read("stale", (sum) => sum)
-      return { done, read, applied: yield* follower.replica.applied }
-    }))))
+    const halfway = yield* Effect.forkChild(
+      Effect.callback<void>((resume) => {
+        decoding.onSlice = () => resume(Effect.void)
+      }).pipe(
+        Effect.andThen(Effect.yieldNow),
+        Effect.andThen(Effect.gen(function*() {
+          const done = decoding.done
+          const read = yield* follower.replica.read("stale", (sum) => sum)
+          return { done, read, applied: yield* follower.replica.applied }
+        }))
+      )
+    )
     follower.delay = () => 1
     const { applied, done, read } = yield* Fiber.join(halfway)
     expect(done).toBeLessThan(slices / 2)
@@ -77,12 +82,15 @@ test("a server that becomes the leader while it decodes a snapshot appends no re
   const machine = heldMachine(decoding)
   onVirtualCluster(machine, {}, function*(cluster) {
     const { first, follower } = yield* behindSnapshot(cluster)
-    const installing = yield* Effect.forkChild(Effect.callback<void>((resume) => {
-      follower.delay = ({ message }) => {
-        if (message.type === "InstallSnapshotRequest") resume(Effect.void)
-        return 0
-      }
-    }), { startImmediately: true })
+    const installing = yield* Effect.forkChild(
+      Effect.callback<void>((resume) => {
+        follower.delay = ({ message }) => {
+          if (message.type === "InstallSnapshotRequest") resume(Effect.void)
+          return 0
+        }
+      }),
+      { startImmediately: true }
+    )
     for (const member of cluster.members) member.saveMs = 0
     for (const member of cluster.members) if (member !== follower) member.delay = () => 0
     yield* Fiber.join(installing)

@@ -23,11 +23,13 @@ test.each<[string, string, Answer<never> | undefined, object]>([
   ["older members, on a follower", "s2", refused, { ...wholeLog, isUnconfirmed: true, lastTerm: 1 }],
   ["older members, on the leader", "s1", refused, { ...wholeLog, isUnconfirmed: false }]
 ])("%s", async (_, leader, failure, expected) => {
-  expect(await Effect.runPromise(backupState<number>({
-    kept: Effect.sync(() => kept(counter, server, { state: 3, index: 1, term: 1, leader })),
-    read: (_, look) => Effect.succeed(failure ?? { type: "replied", reply: look(3, 1, 0) }),
-    status: Effect.succeed({ ...blank, id: "s1", term: 1 })
-  }))).toEqual(expected)
+  expect(
+    await Effect.runPromise(backupState<number>({
+      kept: Effect.sync(() => kept(counter, server, { state: 3, index: 1, term: 1, leader })),
+      read: (_, look) => Effect.succeed(failure ?? { type: "replied", reply: look(3, 1, 0) }),
+      status: Effect.succeed({ ...blank, id: "s1", term: 1 })
+    }))
+  ).toEqual(expected)
 })
 
 test("a leader whose read gets no reply offers its whole log as unconfirmed, with the term of the last entry", () => {

@@ -48,11 +48,19 @@ export const onVirtualCluster = <State, A>(
   const simulator = new Simulator(new Choices([]))
   const { context } = new Host(simulator, new Chance(1))
   const servers = ["s1", "s2", "s3"]
-  const configuration = { servers, electionTimeout, heartbeatInterval: 60, maxRaftStateBytes: -1, settings: servedSettings, ...changes }
+  const configuration = {
+    servers,
+    electionTimeout,
+    heartbeatInterval: 60,
+    maxRaftStateBytes: -1,
+    settings: servedSettings,
+    ...changes
+  }
   const members: Array<Member<State>> = []
   const inboxes = new Map<string, Queue.Queue<Parcel>>()
   const listeners = new Map<string, (letter: Letter) => void>()
-  const after = (ms: number, task: () => void) => ms === 0 ? simulator.soon(task) : void (ms < Infinity && simulator.clock.after(ms, task))
+  const after = (ms: number, task: () => void) =>
+    ms === 0 ? simulator.soon(task) : void (ms < Infinity && simulator.clock.after(ms, task))
 
   const start = Effect.fnUntraced(function*(id: string) {
     const inbox = yield* Queue.unbounded<Parcel>()
@@ -60,13 +68,20 @@ export const onVirtualCluster = <State, A>(
     const member = { id, disk: Latch.makeUnsafe(true), saveMs: 1, delay: () => 1, lines: [] as Array<string> }
     const storage = Context.get(yield* Layer.build(layerMemory([])), Storage)
     const slowly = <E>(write: Effect.Effect<void, E>) =>
-      member.disk.await.pipe(Effect.andThen(() => member.saveMs === 0 ? Effect.void : Effect.sleep(member.saveMs)), Effect.andThen(write))
+      member.disk.await.pipe(
+        Effect.andThen(() => member.saveMs === 0 ? Effect.void : Effect.sleep(member.saveMs)),
+        Effect.andThen(write)
+      )
     const deliver = (parcel: Parcel) => {
       const { dest } = parcel.message
       after(members.find((one) => one.id === dest)!.delay(parcel), () => Queue.offerUnsafe(inboxes.get(dest)!, parcel))
     }
     const replica = yield* replicate(machine, id, configuration).pipe(
-      Effect.provideService(Storage, { ...storage, save: (record) => slowly(storage.save(record)), stage: (data) => slowly(storage.stage(data)) }),
+      Effect.provideService(Storage, {
+        ...storage,
+        save: (record) => slowly(storage.save(record)),
+        stage: (data) => slowly(storage.stage(data))
+      }),
       Effect.provideService(Transport, {
         send: (parcels) => Effect.sync(() => parcels.forEach(deliver)),
         receive: Queue.takeAll(inbox),
@@ -75,7 +90,10 @@ export const onVirtualCluster = <State, A>(
           listen: (listener) => void listeners.set(id, listener)
         } as NonNullable<Transport["Service"]["mail"]>
       }),
-      Effect.provideService(Logger.CurrentLoggers, new Set([Logger.make(({ message }) => void member.lines.push(String(message)))]))
+      Effect.provideService(
+        Logger.CurrentLoggers,
+        new Set([Logger.make(({ message }) => void member.lines.push(String(message)))])
+      )
     )
     members.push(Object.assign(member, { replica }))
   })

@@ -17,7 +17,8 @@ test.each([1, 2, 3, 4])("each reply names its own command (seed %i)", async (see
   const random = new Random(seed)
   const held: Array<() => void> = []
   const soonOrLater = (work: () => void): void => random.percent(30) ? work() : void held.push(work)
-  const valued = <A>(value: A): Effect.Effect<A> => Effect.callback((resume) => soonOrLater(() => resume(Effect.succeed(value))))
+  const valued = <A>(value: A): Effect.Effect<A> =>
+    Effect.callback((resume) => soonOrLater(() => resume(Effect.succeed(value))))
   // Each key's value is its name.
   const front: Front["Service"] = {
     ...memoryReplica(),
@@ -31,7 +32,9 @@ test.each([1, 2, 3, 4])("each reply names its own command (seed %i)", async (see
   const gateway = Gateway.of({ execute: () => Effect.die("nothing is written"), look: valued, free: () => Effect.void })
   const terminal = new Terminal(testServer(gateway, memoryReplica(), front))
   const commands = Array.from({ length: 300 }, (_, n) => ({
-    text: `${random.of(["ECHO", "GET", "LOCKSTEP.READ linearizable", "LOCKSTEP.READ stale", "LOCKSTEP.DO 1 1 1 get"])} k${n}\r\n`,
+    text: `${
+      random.of(["ECHO", "GET", "LOCKSTEP.READ linearizable", "LOCKSTEP.READ stale", "LOCKSTEP.DO 1 1 1 get"])
+    } k${n}\r\n`,
     isSkipped: random.percent(10)
   }))
   let input = commands.map(({ isSkipped, text }) => isSkipped ? `CLIENT REPLY SKIP\r\n${text}` : text).join("")
@@ -71,10 +74,13 @@ test("a protocol error gets one reply and ends the connection, also if the clien
   expect(terminal.ended).toBe(true)
 })
 
-test.each(["SET k v", "SET k v NX", "MULTI\r\nSET k v\r\nEXEC"])("a pipelined read sees the slow write %j before it", async (write) => {
-  const gate = Latch.makeUnsafe(false)
-  const terminal = new Terminal(serverOf(new MemoryGateway(({ op }) => op === "get" ? Effect.void : gate.await)))
-  await terminal.hear(`${write}\r\nGET k\r\n`)
-  gate.openUnsafe()
-  expect(await terminal.hear("")).toMatch(/\+OK\r\n\$1\r\nv\r\n$/)
-})
+test.each(["SET k v", "SET k v NX", "MULTI\r\nSET k v\r\nEXEC"])(
+  "a pipelined read sees the slow write %j before it",
+  async (write) => {
+    const gate = Latch.makeUnsafe(false)
+    const terminal = new Terminal(serverOf(new MemoryGateway(({ op }) => op === "get" ? Effect.void : gate.await)))
+    await terminal.hear(`${write}\r\nGET k\r\n`)
+    gate.openUnsafe()
+    expect(await terminal.hear("")).toMatch(/\+OK\r\n\$1\r\nv\r\n$/)
+  }
+)

@@ -24,27 +24,73 @@ const scripts: Readonly<Record<string, string>> = {
 
 const dialogues: Readonly<Record<string, ReadonlyArray<Step>>> = {
   "rate-limiter-flexible": [
-    ["EVALSHA X 1 k 2 10 and more", "*2 | :2 | :10000"], ["EVALSHA X 1 k 2", "-ERR this script has one key and 2 arguments"], 4000, ["EVALSHA X 1 k 3 10", "*2 | :5 | :6000"], 6001, ["EVALSHA X 1 k 1 10", "*2 | :1 | :10000"],
-    ["SET k 7", "+OK"], ["EVALSHA X 1 k 1 10", "*2 | :8 | :10000"], ["TTL k", ":10"], ["SET k a", "+OK"], ["EVALSHA X 1 k 1 10", "-ERR value is not an integer or out of range"]
+    ["EVALSHA X 1 k 2 10 and more", "*2 | :2 | :10000"],
+    ["EVALSHA X 1 k 2", "-ERR this script has one key and 2 arguments"],
+    4000,
+    ["EVALSHA X 1 k 3 10", "*2 | :5 | :6000"],
+    6001,
+    ["EVALSHA X 1 k 1 10", "*2 | :1 | :10000"],
+    ["SET k 7", "+OK"],
+    ["EVALSHA X 1 k 1 10", "*2 | :8 | :10000"],
+    ["TTL k", ":10"],
+    ["SET k a", "+OK"],
+    ["EVALSHA X 1 k 1 10", "-ERR value is not an integer or out of range"]
   ],
-  "rate-limit-redis 6": [["EVALSHA X 1 k 5000", "*2 | :1 | :5000"], 1000, ["EVALSHA X 1 k 5000", "*2 | :2 | :4000"], 4001, ["EVALSHA X 1 k 5000", "*2 | :1 | :5000"]],
+  "rate-limit-redis 6": [
+    ["EVALSHA X 1 k 5000", "*2 | :1 | :5000"],
+    1000,
+    ["EVALSHA X 1 k 5000", "*2 | :2 | :4000"],
+    4001,
+    ["EVALSHA X 1 k 5000", "*2 | :1 | :5000"]
+  ],
   "rate-limit-redis 4": [
-    ["EVALSHA X 1 k 0 5000", "*2 | :1 | :5000"], 1000, ["EVALSHA X 1 k 0 5000", "*2 | :2 | :4000"], ["EVALSHA X 1 k 1 5000", "*2 | :3 | :5000"], ["PTTL k", ":5000"]
+    ["EVALSHA X 1 k 0 5000", "*2 | :1 | :5000"],
+    1000,
+    ["EVALSHA X 1 k 0 5000", "*2 | :2 | :4000"],
+    ["EVALSHA X 1 k 1 5000", "*2 | :3 | :5000"],
+    ["PTTL k", ":5000"]
   ],
-  "rate-limit-redis, to look": [["EVALSHA X 1 k", "*2 | $-1 | :-2"], ["SET k 3 PX 50", "+OK"], ["EVALSHA X 1 k", "*2 | $1 | 3 | :50"]],
+  "rate-limit-redis, to look": [["EVALSHA X 1 k", "*2 | $-1 | :-2"], ["SET k 3 PX 50", "+OK"], [
+    "EVALSHA X 1 k",
+    "*2 | $1 | 3 | :50"
+  ]],
   limits: [["EVALSHA X 1 k 60 2", ":2"], ["TTL k", ":60"], 10_000, ["EVALSHA X 1 k 60 2", ":4"], ["TTL k", ":50"]],
-  "go-redis, to add to what is there": [["EVALSHA X 1 k 2", "$-1"], ["EXISTS k", ":0"], ["SET k 40", "+OK"], ["EVALSHA X 1 k 2", ":42"]],
+  "go-redis, to add to what is there": [["EVALSHA X 1 k 2", "$-1"], ["EXISTS k", ":0"], ["SET k 40", "+OK"], [
+    "EVALSHA X 1 k 2",
+    ":42"
+  ]],
   "redis-py, to extend": [
-    ["EVALSHA X 1 k a 50 0", ":0"], ["SET k a PX 100", "+OK"], 30, ["EVALSHA X 1 k a 50 0", ":1"], ["PTTL k", ":120"],
+    ["EVALSHA X 1 k a 50 0", ":0"],
+    ["SET k a PX 100", "+OK"],
+    30,
+    ["EVALSHA X 1 k a 50 0", ":1"],
+    ["PTTL k", ":120"],
     ["EVALSHA X 1 k a soon 0", "-ERR value is not an integer or out of range"]
   ],
-  "redsync, to release": [["EVALSHA X 1 k a", ":-1"], ["SET k a", "+OK"], ["EVALSHA X 1 k b", ":0"], ["EVALSHA X 1 k a", ":1"], ["EXISTS k", ":0"]],
+  "redsync, to release": [["EVALSHA X 1 k a", ":-1"], ["SET k a", "+OK"], ["EVALSHA X 1 k b", ":0"], [
+    "EVALSHA X 1 k a",
+    ":1"
+  ], ["EXISTS k", ":0"]],
   "redsync, to keep or take": [
-    ["EVALSHA X 1 k a 100", ":1"], 50, ["EVALSHA X 1 k a 100", ":1"], ["PTTL k", ":100"], ["EVALSHA X 1 k b 900", ":0"], ["PTTL k", ":100"], 101, ["EVALSHA X 1 k b 900", ":1"]
+    ["EVALSHA X 1 k a 100", ":1"],
+    50,
+    ["EVALSHA X 1 k a 100", ":1"],
+    ["PTTL k", ":100"],
+    ["EVALSHA X 1 k b 900", ":0"],
+    ["PTTL k", ":100"],
+    101,
+    ["EVALSHA X 1 k b 900", ":1"]
   ],
-  "redislock, time left": [["EVALSHA X 1 k a", ":-3"], ["SET k a PX 70", "+OK"], ["EVALSHA X 1 k a", ":70"], ["EVALSHA X 1 k b", ":-3"]],
+  "redislock, time left": [["EVALSHA X 1 k a", ":-3"], ["SET k a PX 70", "+OK"], ["EVALSHA X 1 k a", ":70"], [
+    "EVALSHA X 1 k b",
+    ":-3"
+  ]],
   "redislock, to take": [
-    ["EVALSHA X 1 k tokenA 5 100", "+OK"], ["EVALSHA X 1 k other 5 100", "$-1"], ["EVALSHA X 1 k tokenB 5 200", "+OK"], ["GET k", "$6 | tokenB"], ["PTTL k", ":200"],
+    ["EVALSHA X 1 k tokenA 5 100", "+OK"],
+    ["EVALSHA X 1 k other 5 100", "$-1"],
+    ["EVALSHA X 1 k tokenB 5 200", "+OK"],
+    ["GET k", "$6 | tokenB"],
+    ["PTTL k", ":200"],
     ["EVALSHA X 1 k tokenBB -1 200", "-ERR value is not an integer or out of range"]
   ]
 }
@@ -62,7 +108,12 @@ test.each(Object.entries(dialogues))("%s", async (name, steps) => {
   }
   const { arguments: count } = libraryScripts.get(digest)!
   const wanted = ["no arguments", "one argument"][count] ?? `${count} arguments`
-  await runDialogue([[`EVALSHA ${digest} 2 k l a b c d`, `-ERR this script has one key and ${wanted}`]], undefined, terminal)
+  await runDialogue(
+    [[`EVALSHA ${digest} 2 k l a b c d`, `-ERR this script has one key and ${wanted}`]],
+    undefined,
+    terminal
+  )
 })
 
-test("each of them is tried", () => expect(Object.values(scripts).toSorted()).toEqual([...libraryScripts.keys()].toSorted()))
+test("each of them is tried", () =>
+  expect(Object.values(scripts).toSorted()).toEqual([...libraryScripts.keys()].toSorted()))

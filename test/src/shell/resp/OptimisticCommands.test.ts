@@ -17,14 +17,17 @@ const add = (...keys: ReadonlyArray<string>) => ({
   }
 })
 
-const turnsOver = (gateway: MemoryGateway) => new OptimisticCommands({ gateway: gateway.service, now: () => performance.now(), commandTimeout: 60_000 })
+const turnsOver = (gateway: MemoryGateway) =>
+  new OptimisticCommands({ gateway: gateway.service, now: () => performance.now(), commandTimeout: 60_000 })
 const slowly = () => Effect.sleep(1)
 
 test("64 clients count together, by few entries", async () => {
   const gateway = new MemoryGateway(slowly)
   const turns = turnsOver(gateway)
   const counted = await Effect.runPromise(Effect.forEach(Array(64), () => turns.take(add("k")), { concurrency: 64 }))
-  expect(counted.map((answer) => answer.type === "integer" && answer.value)).toEqual(Array.from({ length: 64 }, (_, n) => n + 1))
+  expect(counted.map((answer) => answer.type === "integer" && answer.value)).toEqual(
+    Array.from({ length: 64 }, (_, n) => n + 1)
+  )
   expect(gateway.operations.filter(({ op }) => op === "cas")).toHaveLength(2)
 })
 
@@ -32,7 +35,9 @@ test("servers that count on the same keys lose nothing, and nobody waits for eve
   const gateway = new MemoryGateway(slowly)
   const servers = [turnsOver(gateway), turnsOver(gateway), turnsOver(gateway)]
   const keys = [["a"], ["b"], ["a", "b"], ["b", "c"]]
-  const jobs = servers.flatMap((turns) => Array.from({ length: 60 }, (_, n) => turns.take(add(...keys[n % keys.length]!))))
+  const jobs = servers.flatMap((turns) =>
+    Array.from({ length: 60 }, (_, n) => turns.take(add(...keys[n % keys.length]!)))
+  )
   await Effect.runPromise(Effect.all(jobs, { concurrency: "unbounded", discard: true }))
   expect(["a", "b", "c"].map((key) => gateway.execute({ op: "get", key }))).toEqual(["90", "135", "45"])
 })
@@ -50,9 +55,12 @@ describe("who has no turn", () => {
 
   test("a mistake is everybody's who had the turn, and nobody's after that", async () => {
     const turns = turnsOver(new MemoryGateway(slowly))
-    const broken = { ...add("k"), run: () => {
-      throw new Error("on purpose")
-    } }
+    const broken = {
+      ...add("k"),
+      run: () => {
+        throw new Error("on purpose")
+      }
+    }
     const all = [add("k"), broken].map((job) => Effect.runFork(turns.take(job)))
     expect(await Effect.runPromise(Fiber.join(all[0]!))).toEqual(integer(1))
     expect((await Effect.runPromiseExit(Fiber.join(all[1]!)))._tag).toBe("Failure")

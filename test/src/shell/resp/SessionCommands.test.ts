@@ -13,16 +13,28 @@ describe("of a session", () => {
   test("each operation has its answer", () =>
     runDialogue([
       ["LOCKSTEP.OPEN 60000", ":1"],
-      ["LOCKSTEP.DO 1 1 1 get k", "$-1"], ["LOCKSTEP.DO 1 2 2 put k v", "+OK"], ["LOCKSTEP.DO 1 3 3 append k w", "+OK"],
-      ["LOCKSTEP.DO 1 4 4 GET k", "$2 | vw"], ["lockstep.do 1 5 5 cas k x v", ":0"], ["LOCKSTEP.DO 1 6 6 cas k x vw", ":1"],
-      ["LOCKSTEP.DO 1 7 7 cas k y", ":0"], ["LOCKSTEP.DO 1 8 8 delete k", ":1"], ["LOCKSTEP.DO 1 9 9 delete k", ":0"], ["LOCKSTEP.DO 1 9 9 delete k", ":0"],
-      ["LOCKSTEP.DO 1 10 10 cas k ''", ":1"], ["LOCKSTEP.DO 1 11 11 cas k z ''", ":1"], ["LOCKSTEP.DO 1 12 12 get k", "$1 | z"]
+      ["LOCKSTEP.DO 1 1 1 get k", "$-1"],
+      ["LOCKSTEP.DO 1 2 2 put k v", "+OK"],
+      ["LOCKSTEP.DO 1 3 3 append k w", "+OK"],
+      ["LOCKSTEP.DO 1 4 4 GET k", "$2 | vw"],
+      ["lockstep.do 1 5 5 cas k x v", ":0"],
+      ["LOCKSTEP.DO 1 6 6 cas k x vw", ":1"],
+      ["LOCKSTEP.DO 1 7 7 cas k y", ":0"],
+      ["LOCKSTEP.DO 1 8 8 delete k", ":1"],
+      ["LOCKSTEP.DO 1 9 9 delete k", ":0"],
+      ["LOCKSTEP.DO 1 9 9 delete k", ":0"],
+      ["LOCKSTEP.DO 1 10 10 cas k ''", ":1"],
+      ["LOCKSTEP.DO 1 11 11 cas k z ''", ":1"],
+      ["LOCKSTEP.DO 1 12 12 get k", "$1 | z"]
     ]))
 
   test("asked again it is the same answer, and after that nobody's", () =>
     runDialogue([
-      ["LOCKSTEP.OPEN 60000", ":1"], ["LOCKSTEP.DO 1 1 1 append k v", "+OK"], ["LOCKSTEP.DO 1 1 1 append k v", "+OK"],
-      ["LOCKSTEP.DO 1 2 1 get k", "$1 | v"], ["LOCKSTEP.DO 1 3 3 get k", "$1 | v"],
+      ["LOCKSTEP.OPEN 60000", ":1"],
+      ["LOCKSTEP.DO 1 1 1 append k v", "+OK"],
+      ["LOCKSTEP.DO 1 1 1 append k v", "+OK"],
+      ["LOCKSTEP.DO 1 2 1 get k", "$1 | v"],
+      ["LOCKSTEP.DO 1 3 3 get k", "$1 | v"],
       ["LOCKSTEP.DO 1 1 1 append k v", "-STALE the client has said that it has this answer"],
       ["LOCKSTEP.DO 7 1 1 get k", "-SESSIONEXPIRED no such session any more"]
     ]))
@@ -34,12 +46,17 @@ describe("of a session", () => {
       ["LOCKSTEP.OPEN 1.5", "-ERR timeout is not a number of milliseconds, 1 or more"],
       ["LOCKSTEP.OPEN", "-ERR wrong number of arguments for 'lockstep.open' command"],
       ["LOCKSTEP.OPEN 1 1", "-ERR there are no shards here"],
-      ["LOCKSTEP.DO 0 1 1 get k", numbers], ["LOCKSTEP.DO 1 x 1 get k", numbers], ["LOCKSTEP.DO 1 1 -1 get k", numbers],
+      ["LOCKSTEP.DO 0 1 1 get k", numbers],
+      ["LOCKSTEP.DO 1 x 1 get k", numbers],
+      ["LOCKSTEP.DO 1 1 -1 get k", numbers],
       ["LOCKSTEP.DO 1 1 2 get k", "-ERR first is more than seq"],
       ["LOCKSTEP.DO 1 1 1 get", "-ERR wrong number of arguments for 'lockstep.do' command"],
-      ["LOCKSTEP.DO 1 1 1 get k v", "-ERR syntax error"], ["LOCKSTEP.DO 1 1 1 put k", "-ERR syntax error"],
-      ["LOCKSTEP.DO 1 1 1 put k v w", "-ERR syntax error"], ["LOCKSTEP.DO 1 1 1 cas k", "-ERR syntax error"],
-      ["LOCKSTEP.DO 1 1 1 cas k a b c", "-ERR syntax error"], ["LOCKSTEP.DO 1 1 1 incr k v", "-ERR syntax error"],
+      ["LOCKSTEP.DO 1 1 1 get k v", "-ERR syntax error"],
+      ["LOCKSTEP.DO 1 1 1 put k", "-ERR syntax error"],
+      ["LOCKSTEP.DO 1 1 1 put k v w", "-ERR syntax error"],
+      ["LOCKSTEP.DO 1 1 1 cas k", "-ERR syntax error"],
+      ["LOCKSTEP.DO 1 1 1 cas k a b c", "-ERR syntax error"],
+      ["LOCKSTEP.DO 1 1 1 incr k v", "-ERR syntax error"],
       [`LOCKSTEP.DO 1 1 1 get ${"k".repeat(65)}`, "-ERR key longer than 64 bytes"],
       // Nothing was: this is the first entry.
       ["LOCKSTEP.OPEN 1", ":1"]
@@ -55,8 +72,14 @@ describe("of a session", () => {
     [{ type: "elsewhere", server: "s1" }, "-WRONGGROUP s1 127.0.0.1:7001"],
     [{ type: "elsewhere", server: null }, "-WRONGGROUP"],
     [{ type: "busy" }, "-BUSY too much is not committed yet; not taken, ask again later"]
-  ])("%j", (answer, told) =>
-    runDialogue([["LOCKSTEP.OPEN 1", told], ["LOCKSTEP.DO 1 1 1 get k", told]], testServer(undefined, memoryReplica(() => answer))))
+  ])(
+    "%j",
+    (answer, told) =>
+      runDialogue(
+        [["LOCKSTEP.OPEN 1", told], ["LOCKSTEP.DO 1 1 1 get k", told]],
+        testServer(undefined, memoryReplica(() => answer))
+      )
+  )
 
   test("LOCKSTEP.READ reads in a mode, several keys at one moment", async () => {
     const answers: { readonly [mode in InternalReadMode]?: Answer<Values> } = {
@@ -70,12 +93,17 @@ describe("of a session", () => {
     const modes = "-ERR mode is none of linearizable, lease, follower, stale"
     const front: Front["Service"] = { ...memoryReplica(), look: (_, mode) => Effect.succeed(answers[mode]!) }
     await runDialogue([
-      ["LOCKSTEP.READ linearizable k", "$1 | a"], ["LOCKSTEP.READ lease k", "-NOTLEADER s2 127.0.0.1:7002"],
-      ["LOCKSTEP.READ follower k", "-NOTLEADER"], ["LOCKSTEP.READ STALE k l", "*2 | $-1 | $1 | b"], ["LOCKSTEP.READ fast k", modes],
-      ["LOCKSTEP.READ ends k", "$5 | 7 9 a"], ["LOCKSTEP.READ ends", modes]
+      ["LOCKSTEP.READ linearizable k", "$1 | a"],
+      ["LOCKSTEP.READ lease k", "-NOTLEADER s2 127.0.0.1:7002"],
+      ["LOCKSTEP.READ follower k", "-NOTLEADER"],
+      ["LOCKSTEP.READ STALE k l", "*2 | $-1 | $1 | b"],
+      ["LOCKSTEP.READ fast k", modes],
+      ["LOCKSTEP.READ ends k", "$5 | 7 9 a"],
+      ["LOCKSTEP.READ ends", modes]
     ], testServer(undefined, undefined, front))
     await runDialogue([
-      [`LOCKSTEP.READ scan "\\x00record 1.0.5"`, "*3 | $-1 | $1 | 1 | $1 | k"], ["LOCKSTEP.READ scan k", modes],
+      [`LOCKSTEP.READ scan "\\x00record 1.0.5"`, "*3 | $-1 | $1 | 1 | $1 | k"],
+      ["LOCKSTEP.READ scan k", modes],
       ["LOCKSTEP.READ stale k l", "-CROSSSLOT the keys are of several shards, which can't be looked at together"],
       ["LOCKSTEP.READ linearizable k k", "$1 | a"]
     ], testServer(undefined, undefined, { ...front, shards: 10 }))
@@ -84,24 +112,50 @@ describe("of a session", () => {
   test("LOCKSTEP.READ without a key says how this connection's plain commands read, until RESET", async () => {
     const { service } = new MemoryGateway()
     const modes: Array<InternalReadMode | undefined> = []
-    const look: typeof service.look = (keys, _, mode) => Effect.sync(() => {
-      modes.push(mode)
-      return keys.map(() => null)
-    })
+    const look: typeof service.look = (keys, _, mode) =>
+      Effect.sync(() => {
+        modes.push(mode)
+        return keys.map(() => null)
+      })
     await runDialogue([
-      ["GET k", "$-1"], ["LOCKSTEP.READ Stale", "+OK"], ["GET k", "$-1"], ["MGET k l", "*2 | $-1 | $-1"], ["EXISTS k", ":0"],
-      ["GETSET k v", "$-1"], ["LOCKSTEP.READ fast", "-ERR mode is none of linearizable, lease, follower, stale"], ["STRLEN k", ":0"],
-      ["RESET", "+RESET"], ["GET k", "$-1"]
+      ["GET k", "$-1"],
+      ["LOCKSTEP.READ Stale", "+OK"],
+      ["GET k", "$-1"],
+      ["MGET k l", "*2 | $-1 | $-1"],
+      ["EXISTS k", ":0"],
+      ["GETSET k v", "$-1"],
+      ["LOCKSTEP.READ fast", "-ERR mode is none of linearizable, lease, follower, stale"],
+      ["STRLEN k", ":0"],
+      ["RESET", "+RESET"],
+      ["GET k", "$-1"]
     ], testServer({ ...service, look }))
     // What GETSET changes, it sees as it is.
-    expect(modes.map((mode) => mode ?? "linearizable")).toEqual(["linearizable", "stale", "stale", "stale", "linearizable", "stale", "linearizable"])
+    expect(modes.map((mode) => mode ?? "linearizable")).toEqual([
+      "linearizable",
+      "stale",
+      "stale",
+      "stale",
+      "linearizable",
+      "stale",
+      "linearizable"
+    ])
   })
 
   test("clients are told whether hash tags say the shards of keys, and keys of one tag can be looked at together", async () => {
-    const front: Front["Service"] = { ...memoryReplica(), look: () => Effect.succeed({ type: "replied", reply: ["a", "b"] }), shards: 1000 }
+    const front: Front["Service"] = {
+      ...memoryReplica(),
+      look: () => Effect.succeed({ type: "replied", reply: ["a", "b"] }),
+      shards: 1000
+    }
     const asked = "LOCKSTEP.READ linearizable {k}a {k}b"
-    await runDialogue([["LOCKSTEP.OPEN 1", "-SHARDED 1000 shards: say with which one the session is to be"], [asked, "-CROSSSLOT the keys are of several shards, which can't be looked at together"]], testServer(undefined, undefined, front))
-    await runDialogue([["LOCKSTEP.OPEN 1", "-TAGGED 1000 shards: say with which one the session is to be"], [asked, "*2 | $1 | a | $1 | b"]], testServer(undefined, undefined, { ...front, hashTags: true }))
+    await runDialogue([["LOCKSTEP.OPEN 1", "-SHARDED 1000 shards: say with which one the session is to be"], [
+      asked,
+      "-CROSSSLOT the keys are of several shards, which can't be looked at together"
+    ]], testServer(undefined, undefined, front))
+    await runDialogue([["LOCKSTEP.OPEN 1", "-TAGGED 1000 shards: say with which one the session is to be"], [
+      asked,
+      "*2 | $1 | a | $1 | b"
+    ]], testServer(undefined, undefined, { ...front, hashTags: true }))
   })
 
   test("LOCKSTEP.SERVERS tells where the servers of the latest configuration are", async () => {
@@ -117,7 +171,9 @@ describe("of a session", () => {
       shards: 10,
       ask: ({ type }, _, shard) => {
         asked.push(shard)
-        const reply: Reply = type === "open" ? { status: "OPENED", session: 1 } : { status: "OK", session: 1, seq: 1, response: "a" }
+        const reply: Reply = type === "open"
+          ? { status: "OPENED", session: 1 }
+          : { status: "OK", session: 1, seq: 1, response: "a" }
         return Effect.succeed({ type: "replied", reply })
       }
     }
@@ -125,7 +181,9 @@ describe("of a session", () => {
     const key = Buffer.from("é").toString("latin1")
     await runDialogue([
       ["LOCKSTEP.OPEN 1", "-SHARDED 10 shards: say with which one the session is to be"],
-      ["LOCKSTEP.OPEN 1 0", range], ["LOCKSTEP.OPEN 1 11", range], ["LOCKSTEP.OPEN 1 x", range],
+      ["LOCKSTEP.OPEN 1 0", range],
+      ["LOCKSTEP.OPEN 1 11", range],
+      ["LOCKSTEP.OPEN 1 x", range],
       ["LOCKSTEP.OPEN 1 1 1", "-ERR wrong number of arguments for 'lockstep.open' command"],
       ["LOCKSTEP.OPEN 1 10", ":1"],
       [`LOCKSTEP.DO 1 1 1 get ${key}`, "$1 | a"]

@@ -115,10 +115,12 @@ export const startSmallServer = Effect.fnUntraced(function*(
     ? yield* Effect.orDie(startUnsharded)
     : yield* Effect.orDie(startSharded(topology === "intents"))
   const front = wrap(started.front)
-  const services = yield* Layer.build(layerClerks("s1", { patience: commandTimeout }).pipe(
-    Layer.provideMerge(layerLocalRouting({ servers: new Map([["s1", { host: "127.0.0.1", port: 0 }]]) })),
-    Layer.provide(Layer.succeed(Front, front))
-  ))
+  const services = yield* Layer.build(
+    layerClerks("s1", { patience: commandTimeout }).pipe(
+      Layer.provideMerge(layerLocalRouting({ servers: new Map([["s1", { host: "127.0.0.1", port: 0 }]]) })),
+      Layer.provide(Layer.succeed(Front, front))
+    )
+  )
   const [gateway, clock] = [Context.get(services, Gateway), yield* Clock.Clock]
   const fork = Effect.runForkWith(yield* Effect.context<never>())
   const timing = { now: () => now(clock), commandTimeout }
@@ -131,15 +133,22 @@ export const startSmallServer = Effect.fnUntraced(function*(
     const write = (bytes: string): boolean => {
       // The parser of our own clients reads no integer beyond 2^53.
       parser.push(Buffer.from(bytes.replaceAll(/^:(-?\d{16,})\r$/gm, "+$1\r"), "latin1"))
-      for (let reply; (reply = parser.next()) !== undefined && !(reply instanceof ProtocolError);) Queue.offerUnsafe(replies, reply)
+      for (let reply; (reply = parser.next()) !== undefined && !(reply instanceof ProtocolError);)
+        Queue.offerUnsafe(replies, reply)
       return true
     }
-    const conversation = new Conversation(testClient(), surroundings, { write, end() {}, pause() {}, resume() {} }, fork)
+    const conversation = new Conversation(
+      testClient(),
+      surroundings,
+      { write, end() {}, pause() {}, resume() {} },
+      fork
+    )
     yield* Effect.addFinalizer(() => Effect.sync(() => conversation.abandon()))
-    return ((...words) => Effect.suspend(() => {
-      conversation.receive(Buffer.from(encodeCommand(words), "latin1"))
-      return Queue.take(replies)
-    })) satisfies Send
+    return ((...words) =>
+      Effect.suspend(() => {
+        conversation.receive(Buffer.from(encodeCommand(words), "latin1"))
+        return Queue.take(replies)
+      })) satisfies Send
   })
   return { ...started as Applied, servers: Context.get(services, Servers), connect }
 })

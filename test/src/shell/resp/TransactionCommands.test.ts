@@ -24,11 +24,13 @@ test.each([
 
 test("a transaction that saw no TTL on an absent key is retried when the key gets one", async () => {
   let interferes = true
-  const gateway: MemoryGateway = new MemoryGateway(({ op }) => Effect.sync(() => {
-    if (op === "get" || !interferes) return
-    interferes = false
-    gateway.execute({ op: "swap", from: [], to: [["k", "other"]], lives: [["k", 700]] })
-  }))
+  const gateway: MemoryGateway = new MemoryGateway(({ op }) =>
+    Effect.sync(() => {
+      if (op === "get" || !interferes) return
+      interferes = false
+      gateway.execute({ op: "swap", from: [], to: [["k", "other"]], lives: [["k", 700]] })
+    })
+  )
   await runDialogue([
     ["MULTI", "+OK"],
     ["SET k v KEEPTTL", "+QUEUED"],

@@ -8,7 +8,12 @@ const seen = new Map([["a", "1"], ["b", "2"]])
 test.each<[string, (view: View) => unknown, Operation | undefined]>([
   ["a blind write", (view) => view.set("a", "x"), { op: "put", key: "a", value: "x" }],
   ["a read and a write", (view) => view.set("a", `${view.get("a")}x`), { op: "cas", key: "a", from: "1", to: "1x" }],
-  ["a write that keeps the TTL", (view) => view.set("a", `${view.get("a")}x`, null), { op: "cas", key: "a", from: "1", to: "1x" }],
+  ["a write that keeps the TTL", (view) => view.set("a", `${view.get("a")}x`, null), {
+    op: "cas",
+    key: "a",
+    from: "1",
+    to: "1x"
+  }],
   ["a write with a TTL", (view) => view.set("a", "x", 100), undefined],
   ["a kept TTL beside a new one", (view) => [view.set("a", "x", null), view.last("b", 100)], undefined],
   ["a write that depends on a watched key", (view) => view.set("a", view.get("b")), undefined],

@@ -33,8 +33,20 @@ afterAll(() => rmSync(directory, { recursive: true }))
 /** The entry as a follower gets it, in a message with the largest numbers. */
 const replicated = (entry: Entry): Entry => {
   const [way, n] = [{ source: "s1", dest: "s2" }, 2 ** 52]
-  const head = { type: "AppendEntriesRequest", term: n, prevLogIndex: n, prevLogTerm: 1, leaderCommit: n, round: n } as const
-  const body = encodeParcels([{ group: "g".repeat(63), number: n, position: n, message: { ...way, ...head, entries: [entry] } }])
+  const head = {
+    type: "AppendEntriesRequest",
+    term: n,
+    prevLogIndex: n,
+    prevLogTerm: 1,
+    leaderCommit: n,
+    round: n
+  } as const
+  const body = encodeParcels([{
+    group: "g".repeat(63),
+    number: n,
+    position: n,
+    message: { ...way, ...head, entries: [entry] }
+  }])
   expect(body.length).toBeLessThanOrEqual(smallLimits.frame)
   return (decodeParcels(way, body) as unknown as [{ message: { entries: [Entry] } }])[0].message.entries[0]
 }
@@ -43,7 +55,9 @@ const textOf = ({ machine }: SmallServer, state: unknown): string => [...machine
 
 /** Earlier versions read no number beyond 2^53, and a rolling upgrade sends them snapshots. */
 const expectExactEnds = ({ kv }: Content): void =>
-  expect(Table.entries<string, number>(kv.ends ?? Table.empty).filter(([, end]) => !Number.isSafeInteger(end))).toEqual([])
+  expect(Table.entries<string, number>(kv.ends ?? Table.empty).filter(([, end]) => !Number.isSafeInteger(end))).toEqual(
+    []
+  )
 
 const expectSnapshot = (server: SmallServer): void => {
   const pieces = [...server.machine.piecesOf(server.state(), 4096)]
@@ -75,12 +89,18 @@ const expectMigration = (content: Content): void => {
   // A chunk is as much smaller than a value as at full size.
   for (const { change, last } of partsOf(InitShard, content, smallLimits.value / 32)) {
     const piece = { shard: 1, num: 2, copy: 1, offset: 0, done: last, change }
-    const entry = replicated({ term: 1, type: "command", value: encodeRequest({ time: 0, request: { type: "install", piece } }) })
+    const entry = replicated({
+      term: 1,
+      type: "command",
+      value: encodeRequest({ time: 0, request: { type: "install", piece } })
+    })
     arrived = joined(arrived, (decodeRequest(entry.value)!.request as { piece: typeof piece }).piece.change)
   }
   const summary = ({ kv, ledger }: Content): string =>
-    JSON.stringify([kv.data, kv.ends, ledger?.records].map((one) => Table.entries<string, unknown>(one ?? Table.empty))
-      .concat([[[`${kv.sessions.size}`, ledger?.intents.size]]]))
+    JSON.stringify(
+      [kv.data, kv.ends, ledger?.records].map((one) => Table.entries<string, unknown>(one ?? Table.empty))
+        .concat([[[`${kv.sessions.size}`, ledger?.intents.size]]])
+    )
   expect(summary(arrived)).toBe(summary(content))
 }
 
@@ -105,16 +125,21 @@ const run = Effect.fnUntraced(function*(topology: Topology, batches: ReadonlyArr
   const setUp = yield* server.connect
   for (const key of fullKeys) yield* setUp("SET", key, "v".repeat(smallLimits.value))
   yield* setUp("SET", counter, "1", "EX", "1000")
-  const opened = yield* setUp("LOCKSTEP.OPEN", "600000", ...topology === "unsharded" ? [] : ["1"]) as Effect.Effect<{ value: number }>
+  const opened = yield* setUp("LOCKSTEP.OPEN", "600000", ...topology === "unsharded" ? [] : ["1"]) as Effect.Effect<
+    { value: number }
+  >
   server.entries.length = 0
   let accepted = 0
   for (const [n, batch] of batches.entries()) {
     const send = yield* server.connect
-    const replies = yield* Effect.forEach(batch.length === 1 ? batch : [["MULTI"], ...batch, ["EXEC"]], (words) =>
-      send(...words.map((word) => word.replace(session, `${opened.value}`).replace(seq, `${n + 1}`))))
+    const replies = yield* Effect.forEach(
+      batch.length === 1 ? batch : [["MULTI"], ...batch, ["EXEC"]],
+      (words) => send(...words.map((word) => word.replace(session, `${opened.value}`).replace(seq, `${n + 1}`)))
+    )
     const errors = replies.flatMap(errorsIn)
     // Without faults, a refusal is final and says so.
-    expect(errors.filter((text) => !/^(ERR|EXECABORT|CROSSSLOT|NOPROTO|SESSIONEXPIRED|STALE|SHARDED)/.test(text))).toEqual([])
+    expect(errors.filter((text) => !/^(ERR|EXECABORT|CROSSSLOT|NOPROTO|SESSIONEXPIRED|STALE|SHARDED)/.test(text)))
+      .toEqual([])
     if (errors.length === 0) accepted++
     expectLog(server)
     // The command may have prepared a transaction, whose intent must migrate and commit.
@@ -142,7 +167,14 @@ test.each([...table])("%s", (name, command) => {
   let accepted = 0
   for (const [n, topology] of topologies.entries()) {
     const batches = fc.array(batch, { minLength: length, maxLength: length })
-    fc.assert(fc.property(batches, (all) => void (accepted += runSmall(run(topology, all)))), { seed: 3 * seed + n, numRuns, unbiased: true, endOnFailure: true })
+    fc.assert(fc.property(batches, (all) => void (accepted += runSmall(run(topology, all)))), {
+      seed: 3 * seed + n,
+      numRuns,
+      unbiased: true,
+      endOnFailure: true
+    })
   }
-  expect(accepted > 0, "some use is accepted; otherwise the command needs a grammar in edgeCommands.ts").toBe(!neverAccepted.has(name))
+  expect(accepted > 0, "some use is accepted; otherwise the command needs a grammar in edgeCommands.ts").toBe(
+    !neverAccepted.has(name)
+  )
 })

@@ -44,21 +44,29 @@ test("a loaded script stays known when another one is loaded", async () => {
   expect(await terminal.hear(encodeCommand(["SCRIPT", "EXISTS", ...digests]))).toBe("*2\r\n:1\r\n:1\r\n")
 })
 
-test.each([false, true])("a command does not overtake a waiting one, and is dropped if its client leaves: %s", async (leaves) => {
-  const gate = Latch.makeUnsafe(false)
-  const gateway = new MemoryGateway(() => gate.await)
-  const { turns } = serverOf(gateway)
-  const [first, second, third] = [["a"], ["a", "b"], ["b"]].map((keys, n) => Effect.runFork(turns.take(writing(keys, `${n}`))))
-  if (leaves) await Effect.runPromise(Fiber.interrupt(third!))
-  gate.openUnsafe()
-  await Effect.runPromise(Fiber.awaitAll([first!, second!, third!]))
-  expect(gateway.execute({ op: "get", key: "b" })).toBe(leaves ? "1" : "2")
-})
+test.each([false, true])(
+  "a command does not overtake a waiting one, and is dropped if its client leaves: %s",
+  async (leaves) => {
+    const gate = Latch.makeUnsafe(false)
+    const gateway = new MemoryGateway(() => gate.await)
+    const { turns } = serverOf(gateway)
+    const [first, second, third] = [["a"], ["a", "b"], ["b"]].map((keys, n) =>
+      Effect.runFork(turns.take(writing(keys, `${n}`)))
+    )
+    if (leaves) await Effect.runPromise(Fiber.interrupt(third!))
+    gate.openUnsafe()
+    await Effect.runPromise(Fiber.awaitAll([first!, second!, third!]))
+    expect(gateway.execute({ op: "get", key: "b" })).toBe(leaves ? "1" : "2")
+  }
+)
 
 test("error replies are counted by their first word", () => {
   const metrics = new RequestMetrics()
   for (const reply of [error("OOM full"), nil, error("OOM"), error("WHAT ever")]) metrics.count(reply)
-  expect([metrics.replies, [...metrics.errors].filter(([, count]) => count !== 0)]).toEqual([4, [["OOM", 2], ["other", 1]]])
+  expect([metrics.replies, [...metrics.errors].filter(([, count]) => count !== 0)]).toEqual([4, [["OOM", 2], [
+    "other",
+    1
+  ]]])
 })
 
 test("a reply that waits for the store is counted, unless its client has left", async () => {
@@ -82,7 +90,9 @@ test.each([
   const gate = Latch.makeUnsafe(false)
   const gateway = new MemoryGateway(() => gate.await)
   const { turns } = serverOf(gateway)
-  const fibers = [["a", "b"], ...keys.map((key) => [key])].map((own) => Effect.runFork(turns.take(writing(own, "v", weight))))
+  const fibers = [["a", "b"], ...keys.map((key) => [key])].map((own) =>
+    Effect.runFork(turns.take(writing(own, "v", weight)))
+  )
   gate.openUnsafe()
   await Effect.runPromise(Fiber.awaitAll(fibers))
   expect(gateway.operations).toHaveLength(1 + entries)

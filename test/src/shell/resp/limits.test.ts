@@ -44,7 +44,8 @@ const withServer = <A>(
 const exec = (send: Send, commands: ReadonlyArray<Words>): Effect.Effect<RespValue> =>
   Effect.andThen(Effect.forEach([["MULTI"], ...commands], (words) => send(...words)), send("EXEC"))
 
-const numberIn = (reply: RespValue): number => Number(reply.type === "integer" ? reply.value : reply.type === "simple" ? reply.text : NaN)
+const numberIn = (reply: RespValue): number =>
+  Number(reply.type === "integer" ? reply.value : reply.type === "simple" ? reply.text : NaN)
 
 describe.each(topologies)("%s", (topology) => {
   test("a transaction whose entry would exceed the limit is refused, and a smaller one succeeds", () =>
@@ -92,13 +93,18 @@ describe.each(topologies)("%s", (topology) => {
       expect([left > maxDurationMs - 1000, left <= maxDurationMs]).toEqual([true, true])
     }))
 
-  test.each([maxDurationMs + 1, -1, 1.5, NaN])("the library refuses a TTL of %d without an entry", (ttl) =>
-    withServer(topology, function*(_, { entries }) {
-      const to = [[a, "1"], [b, "1"]] as const
-      const refusal = yield* Effect.flip((yield* makeClerk()).execute({ op: "swap", from: [], to, lives: [[a, ttl]] }))
-      expect(refusal).toMatchObject({ _tag: "Unavailable", message: expect.stringContaining(exceeded.duration) })
-      expect(entries.filter(({ value }) => value.includes(`:${a} `))).toEqual([])
-    }))
+  test.each([maxDurationMs + 1, -1, 1.5, NaN])(
+    "the library refuses a TTL of %d without an entry",
+    (ttl) =>
+      withServer(topology, function*(_, { entries }) {
+        const to = [[a, "1"], [b, "1"]] as const
+        const refusal = yield* Effect.flip(
+          (yield* makeClerk()).execute({ op: "swap", from: [], to, lives: [[a, ttl]] })
+        )
+        expect(refusal).toMatchObject({ _tag: "Unavailable", message: expect.stringContaining(exceeded.duration) })
+        expect(entries.filter(({ value }) => value.includes(`:${a} `))).toEqual([])
+      })
+  )
 })
 
 test("LOCKSTEP.DO and LOCKSTEP.TXN shorten an endless TTL, which earlier libraries send, and refuse an endless timeout", () =>
@@ -139,7 +145,9 @@ describe("the lock protocol", () => {
   test("an error states the outcome once", () =>
     withServer("locks", function*(send) {
       expect(yield* send("MSET", a, "1", b, "1")).toEqual(error("BUSY not done: s1: full"))
-      expect((yield* Effect.flip((yield* makeClerk()).swap([], [[a, "1"], [b, "1"]]))).message).toBe("not done: s1: full")
+      expect((yield* Effect.flip((yield* makeClerk()).swap([], [[a, "1"], [b, "1"]]))).message).toBe(
+        "not done: s1: full"
+      )
     }, (front) => ({ ...front, ask: () => Effect.succeed({ type: "refused", reason: "full" }) })))
 })
 
@@ -175,7 +183,9 @@ test("a command is not refused for the size of another in its batch", () =>
     for (const key of keys) yield* send("SET", key, longest)
     const [large, small] = [yield* connect, yield* connect]
     yield* Effect.forEach([["MULTI"], ["DEL", "n", ...keys]], (words) => large(...words))
-    const replies = yield* Effect.all([send("APPEND", "n", "1"), large("EXEC"), small("APPEND", "n", "2")], { concurrency: "unbounded" })
+    const replies = yield* Effect.all([send("APPEND", "n", "1"), large("EXEC"), small("APPEND", "n", "2")], {
+      concurrency: "unbounded"
+    })
     expect(replies).toEqual([integer(1), error(exceeded.entry(smallLimits)), integer(2)])
   }))
 
@@ -191,13 +201,26 @@ test("a deletion is not refused because a write in its batch meets the quota", (
     yield* send("SET", "k", "1")
     const [deleter, writer] = [yield* connect, yield* connect]
     const commands = [send("APPEND", "k", "2"), deleter("GETDEL", "k"), writer("APPEND", "k", "3")]
-    expect(yield* Effect.all(commands, { concurrency: "unbounded" })).toEqual([error("OOM full"), bulk("1"), error("OOM full")])
+    expect(yield* Effect.all(commands, { concurrency: "unbounded" })).toEqual([
+      error("OOM full"),
+      bulk("1"),
+      error("OOM full")
+    ])
   }, full)
 })
 
 test.each([
-  ["GET", "k"], ["MGET", "k", "l"], ["TTL", "k"], ["EXISTS", "k"], ["WATCH", "k"], ["APPEND", "k", "v"], ["SET", "k", "v"],
-  ["DBSIZE"], ["LOCKSTEP.READ", "follower", "k"], ["LOCKSTEP.OPEN", "1000"], ["LOCKSTEP.DO", "1", "1", "1", "get", "k"]
+  ["GET", "k"],
+  ["MGET", "k", "l"],
+  ["TTL", "k"],
+  ["EXISTS", "k"],
+  ["WATCH", "k"],
+  ["APPEND", "k", "v"],
+  ["SET", "k", "v"],
+  ["DBSIZE"],
+  ["LOCKSTEP.READ", "follower", "k"],
+  ["LOCKSTEP.OPEN", "1000"],
+  ["LOCKSTEP.DO", "1", "1", "1", "get", "k"]
 ])("%s ends by commandTimeout at a replica that never replies", (...words) => {
   const silent = (front: Front["Service"]): Front["Service"] => ({
     ...front,
@@ -229,7 +252,10 @@ describe("the memory of a connection", () => {
 
   test("large session commands wait while 64 MiB of them are in flight", () => {
     let asked = 0
-    const replica = memoryReplica(undefined, Effect.suspend(() => Effect.andThen(Effect.sync(() => asked++), Effect.never)))
+    const replica = memoryReplica(
+      undefined,
+      Effect.suspend(() => Effect.andThen(Effect.sync(() => asked++), Effect.never))
+    )
     const terminal = new Terminal({ ...testServer(undefined, replica), limits })
     const command = encodeCommand(["LOCKSTEP.DO", "1", "1", "1", "put", "k", "v".repeat(limits.value)])
     for (let sent = 0; sent < 12 && !terminal.paused; sent++) terminal.send(command)
@@ -244,14 +270,24 @@ describe("the memory of a connection", () => {
     runDialogue([
       [encodeCommand("EXISTS 1 2 3 4 5 6 7".split(" ")).trimEnd(), ":0"],
       [encodeCommand("EXISTS 1 2 3 4 5 6 7 8".split(" ")).trimEnd(), "-ERR command of more than 8 words or 640 bytes"],
-      ["WATCH 1 2 3 4 5 6 7", "+OK"], ["WATCH 7 8", "+OK"], ["WATCH 9", "-ERR more than 8 watched keys"],
-      ["MULTI", "+OK"], [`MGET "" "" "" "" "" "" ""`, "+QUEUED"], ["PING", "-ERR transaction of more than 8 words"]
+      ["WATCH 1 2 3 4 5 6 7", "+OK"],
+      ["WATCH 7 8", "+OK"],
+      ["WATCH 9", "-ERR more than 8 watched keys"],
+      ["MULTI", "+OK"],
+      [`MGET "" "" "" "" "" "" ""`, "+QUEUED"],
+      ["PING", "-ERR transaction of more than 8 words"]
     ], smallHeap()))
 
   test("the heap bounds the values that a transaction makes, with those that only its reply keeps", () =>
     runDialogue([
-      ["MULTI", "+OK"], ["SETBIT a 1600 1", "+QUEUED"], ["SETBIT b 1600 1", "+QUEUED"], ["EXEC", tooMuch],
-      ["MULTI", "+OK"], ["SETBIT a 1600 1", "+QUEUED"], ["GET a", "+QUEUED"], ["EXEC", tooMuch],
+      ["MULTI", "+OK"],
+      ["SETBIT a 1600 1", "+QUEUED"],
+      ["SETBIT b 1600 1", "+QUEUED"],
+      ["EXEC", tooMuch],
+      ["MULTI", "+OK"],
+      ["SETBIT a 1600 1", "+QUEUED"],
+      ["GET a", "+QUEUED"],
+      ["EXEC", tooMuch],
       ["EXISTS a b", ":0"]
     ], smallHeap()))
 
@@ -260,7 +296,9 @@ describe("the memory of a connection", () => {
       yield* send("SET", "k", longest)
       const reply = yield* send("BITOP", "OR", "to", ...Array.from({ length: 65 }, () => "k"))
       expect(reply).toEqual(error(`ERR BITOP sources of more than ${smallLimits.reply} bytes`))
-      expect(yield* send("COMMAND", "INFO", ...Array.from({ length: 10_001 }, () => ""))).toEqual(error("ERR more than 10000 command names"))
+      expect(yield* send("COMMAND", "INFO", ...Array.from({ length: 10_001 }, () => ""))).toEqual(
+        error("ERR more than 10000 command names")
+      )
     }))
 })
 
@@ -268,7 +306,10 @@ test("an exception on the fast path of a read does not reach the replica", async
   const replica = memoryReplica()
   let finish = (): void => {}
   // A value with an expiry that is no text makes TTL throw.
-  const front: Front["Service"] = { ...replica, glanceAt: (_, __, tell) => finish = () => tell([0 as unknown as string]) }
+  const front: Front["Service"] = {
+    ...replica,
+    glanceAt: (_, __, tell) => finish = () => tell([0 as unknown as string])
+  }
   const terminal = new Terminal(testServer(undefined, replica, front))
   terminal.send("TTL k\r\n")
   finish()

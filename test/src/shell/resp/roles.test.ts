@@ -41,7 +41,8 @@ test("the server settles a doubtful expiry for a read-only client, which has no 
   const gateway = new MemoryGateway()
   const look = (): Effect.Effect<Answer<Values>> =>
     Effect.sync(() =>
-      gateway.operations.length === 0 ? { type: "refused", reason: isDoubted } : { type: "replied", reply: [null] })
+      gateway.operations.length === 0 ? { type: "refused", reason: isDoubted } : { type: "replied", reply: [null] }
+    )
   const server = testServer(gateway.service, memoryReplica(), { ...memoryReplica(), look })
   const terminal = new Terminal(server, { ...testClient(), role: "read-only" })
   expect(await terminal.hear("LOCKSTEP.READ linearizable k\r\n")).toBe("$-1\r\n")

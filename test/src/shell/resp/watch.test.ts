@@ -40,7 +40,10 @@ class Model {
       case "GET":
         return old === undefined ? "$-1\r\n" : `$${old.value.length}\r\n${old.value}\r\n`
       case "SET":
-        this.entries.set(key, { value, end: option === "PX" ? this.time + Number(ms) : option && old?.end || undefined })
+        this.entries.set(key, {
+          value,
+          end: option === "PX" ? this.time + Number(ms) : option && old?.end || undefined
+        })
         return "+OK\r\n"
       case "SETNX":
         return flag(old === undefined, { value, end: undefined })
@@ -79,7 +82,7 @@ class ModelConnection {
     }
     if (name === "MULTI") this.queue = []
     if (name === "UNWATCH") this.watched.clear()
-    if (name === "WATCH") for (const key of rest) if (!this.watched.has(key)) this.watched.set(key, store.get(key))
+    if (name === "WATCH") { for (const key of rest) if (!this.watched.has(key)) this.watched.set(key, store.get(key)) }
     return store.run(words)
   }
 
@@ -95,10 +98,17 @@ const randomCommand = (random: Random, { queue }: ModelConnection): Words => {
   const [key, value] = [random.of(keys), random.of(values)]
   if (random.percent(8)) return random.of([["UNWATCH"], ["DISCARD"], ["RESET"], ["EXEC"], ["MULTI"], ["WATCH", key]])
   if (queue !== undefined && random.percent(45)) return ["EXEC"]
-  if (queue === undefined && random.percent(65)) return random.of([["MULTI"], ["WATCH", key], ["WATCH", key, random.of(keys)]])
+  if (queue === undefined && random.percent(65))
+    return random.of([["MULTI"], ["WATCH", key], ["WATCH", key, random.of(keys)]])
   return random.of([
-    ["GET", key], ["SET", key, value], ["SET", key, value, "PX", "150"], ["SET", key, value, "KEEPTTL"],
-    ["SETNX", key, value], ["DEL", key], ["PEXPIRE", key, "250"], ["PERSIST", key]
+    ["GET", key],
+    ["SET", key, value],
+    ["SET", key, value, "PX", "150"],
+    ["SET", key, value, "KEEPTTL"],
+    ["SETNX", key, value],
+    ["DEL", key],
+    ["PEXPIRE", key, "250"],
+    ["PERSIST", key]
   ])
 }
 
@@ -124,9 +134,11 @@ test.each([1, 2, 3])("transactions reply and write as the model does (seed %i)",
       gateway.execute({ op: "swap", from: [], to: [[key, value]] })
     }
   }
-  const gateway: MemoryGateway = new MemoryGateway(({ op }) => Effect.sync(() => {
-    if (op !== "get" && strikes++ < 2 && random.percent(50)) strike()
-  }))
+  const gateway: MemoryGateway = new MemoryGateway(({ op }) =>
+    Effect.sync(() => {
+      if (op !== "get" && strikes++ < 2 && random.percent(50)) strike()
+    })
+  )
   const server = serverOf(gateway)
   const connections = keys.map(() => [new Terminal(server), new ModelConnection()] as const)
   for (let step = 0; step < 3000; step++) {
@@ -135,11 +147,17 @@ test.each([1, 2, 3])("transactions reply and write as the model does (seed %i)",
     const words = randomCommand(random, model)
     strikes = 0
     const reply = (await replyTo(terminal, encodeCommand(words))).replace(/^(-\w+) .*\r\n$/, "$1")
-    if (words[0] === "EXEC" && model.watched.size > 0) met.add(`${/^\*\d/.test(reply) ? "runs" : reply.trim()} ${strikes > 0}`)
+    if (words[0] === "EXEC" && model.watched.size > 0)
+      met.add(`${/^\*\d/.test(reply) ? "runs" : reply.trim()} ${strikes > 0}`)
     const { data, ends = Table.empty } = gateway.kv
     const stored = Table.entries(data).map(([key, value]) => [key, { value, end: Table.get(ends, key) }] as const)
     const expected = model.reply(words, store)
-    expect({ step, words, reply, stored: new Map(stored) }).toEqual({ step, words, reply: expected, stored: store.entries })
+    expect({ step, words, reply, stored: new Map(stored) }).toEqual({
+      step,
+      words,
+      reply: expected,
+      stored: store.entries
+    })
   }
   // Watched transactions have run and failed, both before and after they tried to write.
   expect([...met]).toEqual(expect.arrayContaining(["runs true", "runs false", "*-1 true", "*-1 false"]))
@@ -152,7 +170,9 @@ test("of transactions that wait for one key and run in one batch, each sees the 
   const terminals = ["1", "2", "3", "4"].map(() => new Terminal(server))
   for (const [n, terminal] of terminals.entries()) {
     // The first one only holds the turn, and the last one watches another key.
-    const commands = n === 0 ? "WATCH k\r\nMULTI\r\nGET k" : `WATCH ${n === 3 ? "other" : "k"}\r\nMULTI\r\nAPPEND k ${n}`
+    const commands = n === 0
+      ? "WATCH k\r\nMULTI\r\nGET k"
+      : `WATCH ${n === 3 ? "other" : "k"}\r\nMULTI\r\nAPPEND k ${n}`
     await replyTo(terminal, `${commands}\r\n`, "+OK\r\n+OK\r\n+QUEUED\r\n".length)
   }
   gate.closeUnsafe()
@@ -185,7 +205,9 @@ test.each([
 
 test("a WATCH that fails keeps the keys that were watched before", async () => {
   let fails = false
-  const gateway = new MemoryGateway(() => fails ? Effect.fail({ _tag: "Unavailable", message: "no leader" }) : Effect.void)
+  const gateway = new MemoryGateway(() =>
+    fails ? Effect.fail({ _tag: "Unavailable", message: "no leader" }) : Effect.void
+  )
   const terminal = new Terminal(serverOf(gateway))
   await replyTo(terminal, "WATCH a\r\n")
   fails = true
@@ -200,6 +222,7 @@ test("a transaction and the watched keys may reach their size limits exactly", a
   const echoes = (bytes: number): string => [200, 200, bytes - 412].map((n) => `ECHO ${"x".repeat(n)}\r\n`).join("")
   expect(await terminal.hear(`MULTI\r\n${echoes(limit)}EXEC\r\n`)).toContain("+QUEUED\r\n*3\r\n")
   expect(await terminal.hear(`MULTI\r\n${echoes(limit + 1)}EXEC\r\n`)).toContain("-EXECABORT")
-  for (let n = 0; n < limit / 64; n++) expect(await replyTo(terminal, `WATCH ${`${n}`.padEnd(64, "x")}\r\n`)).toBe("+OK\r\n")
+  for (let n = 0; n < limit / 64; n++)
+    expect(await replyTo(terminal, `WATCH ${`${n}`.padEnd(64, "x")}\r\n`)).toBe("+OK\r\n")
   expect(await replyTo(terminal, "WATCH k\r\n")).toMatch(/^-ERR watched keys/)
 })

@@ -36,15 +36,20 @@ test("a server far behind catches up in messages of 64, asking the controller's 
   ahead.learn(upTo(150))
   const asked: Array<string> = []
   const sizes: Array<number> = []
-  keepUpFor(1_150, behind, () => ({ servers: ["s1", "s2", "s3"], applied: undefined }), (server, text) =>
-    Effect.sync(() => {
-      asked.push(server)
-      const word = decodeShardMessage(text)
-      const reply = server === "s2" && word?.type === "configsAfter" ? hear(ahead, word) : undefined
-      if (reply?.type !== "configs") return
-      sizes.push(reply.configs.length)
-      hear(behind, reply)
-    }))
+  keepUpFor(
+    1_150,
+    behind,
+    () => ({ servers: ["s1", "s2", "s3"], applied: undefined }),
+    (server, text) =>
+      Effect.sync(() => {
+        asked.push(server)
+        const word = decodeShardMessage(text)
+        const reply = server === "s2" && word?.type === "configsAfter" ? hear(ahead, word) : undefined
+        if (reply?.type !== "configs") return
+        sizes.push(reply.configs.length)
+        hear(behind, reply)
+      })
+  )
   expect([behind.latest.num, sizes]).toEqual([150, [64, 64, 22, 0]])
   expect(asked.toSorted().join("")).toBe("s1s1s1s1s2s2s2s2s3s3s3s3")
 })

@@ -12,17 +12,25 @@ import { Controller } from "./InMemoryController.ts"
 const isCas = (request: Request) => request.type === "command" && request.operation.op === "cas"
 
 /** Whether the request writes a configuration. */
-const isWrite = (request: Request) => request.type === "command" && isCas(request) && /^\d+$/.test(keysOf(request.operation)[0]!)
+const isWrite = (request: Request) =>
+  request.type === "command" && isCas(request) && /^\d+$/.test(keysOf(request.operation)[0]!)
 
 const grant = (controller: Controller, ...wishes: ReadonlyArray<Wish>) =>
   Effect.runPromise(Effect.gen(function*() {
-    const { grant } = yield* makeControllerRequests({ replica: controller.replica, catalogue: new ConfigCache(4), groups: [1, 2, 3] })
+    const { grant } = yield* makeControllerRequests({
+      replica: controller.replica,
+      catalogue: new ConfigCache(4),
+      groups: [1, 2, 3]
+    })
     return yield* Effect.forEach(wishes, grant)
   }))
 
 test("wishes are granted one after the other", async () => {
   const controller = new Controller()
-  const outcomes = await grant(controller, { type: "join", groups: [1, 2] }, { type: "move", shard: 1, group: 2 }, { type: "leave", groups: [2] })
+  const outcomes = await grant(controller, { type: "join", groups: [1, 2] }, { type: "move", shard: 1, group: 2 }, {
+    type: "leave",
+    groups: [2]
+  })
   expect(outcomes).toMatchObject([
     { type: "done", config: { num: 1, holder: [1, 1, 2, 2] } },
     { type: "done", config: { num: 2, holder: [2, 1, 2, 2] } },
@@ -51,9 +59,15 @@ test("of two who write the same number, one thinks again", async () => {
     if (!isWrite(request)) return
     controller.before = () => {}
     const other = JSON.stringify({ num: 1, groups: [3], holder: [3, 3, 3, 3] })
-    controller.state = { ...controller.state, data: execute(controller.state.data, { op: "put", key: "1", value: other }).data }
+    controller.state = {
+      ...controller.state,
+      data: execute(controller.state.data, { op: "put", key: "1", value: other }).data
+    }
   }
-  expect(await grant(controller, { type: "join", groups: [1] })).toMatchObject([{ type: "done", config: { num: 2, groups: [1, 3] } }])
+  expect(await grant(controller, { type: "join", groups: [1] })).toMatchObject([{
+    type: "done",
+    config: { num: 2, groups: [1, 3] }
+  }])
 })
 
 test("a lost answer doesn't make a change twice", async () => {
@@ -78,7 +92,9 @@ test("the latest configuration is the log's, not what a server remembers that wa
   const remembered = Effect.succeed({ state: controller.state, index: 0, term: 1, leader: "s1" })
   await grant(controller, { type: "join", groups: [1] }, { type: "join", groups: [2] })
   const cutOff = { ...controller.replica, applied: remembered }
-  const { latest } = await Effect.runPromise(makeControllerRequests({ replica: cutOff, catalogue: new ConfigCache(4), groups: [1, 2] }))
+  const { latest } = await Effect.runPromise(
+    makeControllerRequests({ replica: cutOff, catalogue: new ConfigCache(4), groups: [1, 2] })
+  )
   expect(await Effect.runPromise(latest)).toMatchObject({ type: "done", config: { num: 2 } })
   controller.instead = () => ({ type: "unreachable", reason: "cut off" })
   expect(await Effect.runPromise(latest)).toMatchObject({ type: "notDone" })
@@ -88,13 +104,16 @@ test("a server whose disk has stalled answers without waiting for its log", asyn
   const controller = new Controller()
   controller.status = { stalledMs: 5000 }
   const replica = { ...controller.replica, applied: Effect.never }
-  const { latest } = await Effect.runPromise(makeControllerRequests({ replica, catalogue: new ConfigCache(4), groups: [1] }))
+  const { latest } = await Effect.runPromise(
+    makeControllerRequests({ replica, catalogue: new ConfigCache(4), groups: [1] })
+  )
   expect(await Effect.runPromise(latest)).toEqual({ type: "notLeader", leader: null })
 })
 
 test("a join whose tenure cannot be recorded makes no configuration", async () => {
   const controller = new Controller()
-  controller.instead = (request) => isCas(request) && !isWrite(request) ? { type: "refused", reason: "full" } : undefined
+  controller.instead = (request) =>
+    isCas(request) && !isWrite(request) ? { type: "refused", reason: "full" } : undefined
   expect(await grant(controller, { type: "join", groups: [1] })).toMatchObject([{ type: "notDone" }])
   expect(controller.made).toBe(0)
 })

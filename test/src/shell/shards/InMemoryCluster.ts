@@ -79,10 +79,15 @@ export class InMemoryCluster {
 
   /** The shards that the server's log has, each with its number of keys. */
   keysAt(id: ServerId): Readonly<Record<Shard, number>> {
-    return Object.fromEntries(Table.entries(this.logs.get(id)!.state.shards).map(([shard, { kv }]) => [shard, kv.data.size]))
+    return Object.fromEntries(
+      Table.entries(this.logs.get(id)!.state.shards).map(([shard, { kv }]) => [shard, kv.data.size])
+    )
   }
 
-  #start(id: ServerId, run: (tasks: Shards) => Effect.Effect<void, never, Scope.Scope>): Effect.Effect<void, never, Scope.Scope> {
+  #start(
+    id: ServerId,
+    run: (tasks: Shards) => Effect.Effect<void, never, Scope.Scope>
+  ): Effect.Effect<void, never, Scope.Scope> {
     return Effect.gen({ self: this }, function*() {
       const scope = yield* Scope.fork(yield* Effect.scope)
       const inbox = yield* Queue.unbounded<Letter>()

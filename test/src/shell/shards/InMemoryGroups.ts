@@ -55,7 +55,11 @@ export class LogInMemory {
   enter(request: GroupCommand): GroupReply {
     this.entries.push(request)
     const value = this.#machine.encode(request, 0, this.state)
-    const { reply, state } = this.#machine.apply(this.state, this.entries.length, { type: "command", term: this.term, value })
+    const { reply, state } = this.#machine.apply(this.state, this.entries.length, {
+      type: "command",
+      term: this.term,
+      value
+    })
     this.state = state
     return reply!
   }
@@ -65,11 +69,19 @@ export class LogInMemory {
       id,
       applied: Effect.sync(() => ({ state: this.state, index: 0, term: this.term, leader: this.leader })),
       ask: (request) =>
-        Effect.map(Effect.sleep(latency.log), (): Answer<GroupReply> =>
-          this.leader === id ? { type: "replied", reply: this.enter(request) } : { type: "notLeader", leader: this.leader }),
+        Effect.map(
+          Effect.sleep(latency.log),
+          (): Answer<GroupReply> =>
+            this.leader === id
+              ? { type: "replied", reply: this.enter(request) }
+              : { type: "notLeader", leader: this.leader }
+        ),
       read: (_, look) =>
         Effect.sync(() =>
-          this.leader === id ? { type: "replied", reply: look(this.state, 0, 0) } : { type: "notLeader", leader: this.leader }),
+          this.leader === id
+            ? { type: "replied", reply: look(this.state, 0, 0) }
+            : { type: "notLeader", leader: this.leader }
+        ),
       glance: (mode, look, tell) => tell(this.leader === id || mode === "stale" ? look(this.state, 0, 0) : undefined)
     }
   }
@@ -110,7 +122,8 @@ export class InMemoryGroups {
   /** Lets all groups do their part while the story is told, to its end. */
   run(story: Effect.Effect<void>): void {
     const inboxes = new Map<ServerId, { letters: Array<Letter>; readonly arrived: Latch.Latch }>()
-    for (const id of [...this.#servers.values()].flat()) inboxes.set(id, { letters: [], arrived: Latch.makeUnsafe(false) })
+    for (const id of [...this.#servers.values()].flat())
+      inboxes.set(id, { letters: [], arrived: Latch.makeUnsafe(false) })
 
     const post = (id: ServerId) => (dest: ServerId, text: string) => {
       const word = decodeShardMessage(text)!
@@ -121,22 +134,31 @@ export class InMemoryGroups {
         inboxes.get(dest)!.arrived.openUnsafe()
       })
     }
-    const mailOf = (id: ServerId) => Mail.of({
-      post: post(id),
-      listen: () => {},
-      send: (dest, text) => Effect.sync(() => post(id)(dest, text)),
-      receive: Effect.suspend(() => {
-        const inbox = inboxes.get(id)!
-        return Effect.andThen(inbox.arrived.await, Effect.sync(() => {
-          inbox.arrived.closeUnsafe()
-          return inbox.letters.splice(0)
-        }))
+    const mailOf = (id: ServerId) =>
+      Mail.of({
+        post: post(id),
+        listen: () => {},
+        send: (dest, text) => Effect.sync(() => post(id)(dest, text)),
+        receive: Effect.suspend(() => {
+          const inbox = inboxes.get(id)!
+          return Effect.andThen(
+            inbox.arrived.await,
+            Effect.sync(() => {
+              inbox.arrived.closeUnsafe()
+              return inbox.letters.splice(0)
+            })
+          )
+        })
       })
-    })
 
     const serve = (g: GroupId, id: ServerId) =>
       Effect.gen({ self: this }, function*() {
-        const options = { group: g, replica: this.logs.get(g)!.replicaOf(id), catalogue: this.#catalogue, groups: this.#servers }
+        const options = {
+          group: g,
+          replica: this.logs.get(g)!.replicaOf(id),
+          catalogue: this.#catalogue,
+          groups: this.#servers
+        }
         const traffic = new ClientTraffic()
         // There is no controller, so the groups run as they do beside an earlier version.
         const support = () => ({ members: "lacking", controller: "lacking" }) as const
@@ -149,7 +171,11 @@ export class InMemoryGroups {
           const word = decodeShardMessage(text)!
           return "to" in word ? handover.hear(source, word) : Effect.void
         }
-        yield* mail.receive.pipe(Effect.flatMap((letters) => Effect.forEach(letters, take, { discard: true })), Effect.forever, Effect.forkScoped)
+        yield* mail.receive.pipe(
+          Effect.flatMap((letters) => Effect.forEach(letters, take, { discard: true })),
+          Effect.forever,
+          Effect.forkScoped
+        )
       }).pipe(Effect.provideService(Mail, mailOf(id)))
 
     const all = Effect.forEach(this.#servers, ([g, ids]) => Effect.forEach(ids, (id) => serve(g, id)))

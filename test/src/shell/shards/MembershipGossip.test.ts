@@ -4,7 +4,11 @@ import * as Effect from "effect/Effect"
 import { expect, test } from "vitest"
 import { Configuration } from "../../../../src/raft/Server.ts"
 import { GroupMembership } from "../../../../src/shell/GroupMembership.ts"
-import { gossipMembership, handleMembershipGossip, withoutFormerGroups } from "../../../../src/shell/shards/MembershipGossip.ts"
+import {
+  gossipMembership,
+  handleMembershipGossip,
+  withoutFormerGroups
+} from "../../../../src/shell/shards/MembershipGossip.ts"
 import type { ShardMessage } from "../../../../src/shell/shards/ShardMessages.ts"
 import { Mail } from "../../../../src/shell/Transport.ts"
 import { runVirtually } from "../../../check/runs/simulation/replicas/virtualTime.ts"

@@ -24,7 +24,8 @@ const fill = (log: LogInMemory, values: number): void => {
   }
 }
 
-const keysOf = ({ state }: LogInMemory, shard: number): number | undefined => Table.get(state.shards, shard)?.kv.data.size
+const keysOf = ({ state }: LogInMemory, shard: number): number | undefined =>
+  Table.get(state.shards, shard)?.kv.data.size
 
 const installs = ({ entries }: LogInMemory) => entries.filter(({ type }) => type === "install").length
 

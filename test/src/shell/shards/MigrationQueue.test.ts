@@ -14,8 +14,13 @@ import type { Opinion } from "../../../../src/shell/shards/ShardMessages.ts"
 
 const term = 5
 const readiness = { num: 2, copies: false }
-const expects = (offset: number, more: object = {}): Opinion =>
-  ({ type: "expects", copy: term, offset, readiness, ...more })
+const expects = (offset: number, more: object = {}): Opinion => ({
+  type: "expects",
+  copy: term,
+  offset,
+  readiness,
+  ...more
+})
 const notLeader = (leader: string | null): Opinion => ({ type: "notLeader", leader })
 
 /** Each key makes one chunk. */
@@ -103,8 +108,11 @@ describe("Chunks in flight", () => {
   })
 
   test("of frozen shards share two megabytes, which served shards do not take from them", () => {
-    const { hear, tick } =
-      queueOf(departure(1, 20, true, large), departure(2, 20, true, large), departure(3, 20, false, large))
+    const { hear, tick } = queueOf(
+      departure(1, 20, true, large),
+      departure(2, 20, true, large),
+      departure(3, 20, false, large)
+    )
     tick(0)
     expect(hear(1, expects(0), "a", 3)).toEqual(["a 3.0"])
     expect(hear(1, expects(0), "a", 1)).toHaveLength(11)

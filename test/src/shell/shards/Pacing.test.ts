@@ -68,8 +68,10 @@ test.each<readonly [string, Scenario]>([
   expect(migrate(scenario).roundTrips).toBeLessThan(1)
 })
 
-const readsAtSource = ({ handovers }: InMemoryGroups): void => handovers.get("s11")!.replica.glance("lease", () => 0, () => {})
-const readsAtTarget = ({ handovers }: InMemoryGroups) => Effect.runSync(handovers.get("s21")!.replica.read("lease", () => 0))
+const readsAtSource = ({ handovers }: InMemoryGroups): void =>
+  handovers.get("s11")!.replica.glance("lease", () => 0, () => {})
+const readsAtTarget = ({ handovers }: InMemoryGroups) =>
+  Effect.runSync(handovers.get("s21")!.replica.read("lease", () => 0))
 
 /** A message as a target of an older version sends it. */
 const older = (word: ShardMessage): ShardMessage => {

@@ -46,12 +46,26 @@ test.each<readonly [string, expected: GroupId, here: ReadonlyArray<readonly [Gro
 test("at a glance a process sees what its leading group has, and of all else nothing", () => {
   const log = new LogInMemory(1, "s1")
   log.enter({ type: "reconfigure", config: catalogue.at(1)! })
-  const { session } = log.enter({ type: "serve", shard: 4, request: { type: "open", timeout: 1000 } }) as { readonly session: number }
-  log.enter({ type: "serve", shard: 4, request: { type: "command", session, seq: 1, first: 1, operation: { op: "put", key: "k", value: "v" } } })
+  const { session } = log.enter({ type: "serve", shard: 4, request: { type: "open", timeout: 1000 } }) as {
+    readonly session: number
+  }
+  log.enter({
+    type: "serve",
+    shard: 4,
+    request: { type: "command", session, seq: 1, first: 1, operation: { op: "put", key: "k", value: "v" } }
+  })
   const glance = (id: string, shard: number) => {
     const seen: Array<unknown> = []
-    const here = new Map([[1, { replica: log.replicaOf(id), seen: () => ({ state: log.state, index: 0, term: 1, leader: "s1" }) }]])
-    Effect.runSync(route({ catalogue, groups: new Map(), here })).glance(["k", "none"], "linearizable", (values) => seen.push(values), shard)
+    const here = new Map([[1, {
+      replica: log.replicaOf(id),
+      seen: () => ({ state: log.state, index: 0, term: 1, leader: "s1" })
+    }]])
+    Effect.runSync(route({ catalogue, groups: new Map(), here })).glance(
+      ["k", "none"],
+      "linearizable",
+      (values) => seen.push(values),
+      shard
+    )
     return seen
   }
   expect(glance("s1", 4)).toEqual([["v", null]])

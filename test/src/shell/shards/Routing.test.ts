@@ -30,8 +30,12 @@ const server = () => {
   const log = new LogInMemory(1, "s1")
   log.enter({ type: "reconfigure", config: catalogue.latest })
   /** `seen`: the state at the server's latest look, if it is older than the log's. */
-  const env =
-    { elapsedMs: 0, converts: true, modes: [] as Array<ReadMode>, seen: undefined as typeof log.state | undefined }
+  const env = {
+    elapsedMs: 0,
+    converts: true,
+    modes: [] as Array<ReadMode>,
+    seen: undefined as typeof log.state | undefined
+  }
   const inner = log.replicaOf("s1")
   const replica: GroupReplica = {
     ...inner,
@@ -69,8 +73,10 @@ const server = () => {
   }
 }
 
-const everyWay = (s: ReturnType<typeof server>, shard: number) =>
-  [s.ask(open, shard), s.transact({ type: "convert" }, shard), s.read(["k"], "linearizable", shard)]
+const everyWay = (
+  s: ReturnType<typeof server>,
+  shard: number
+) => [s.ask(open, shard), s.transact({ type: "convert" }, shard), s.read(["k"], "linearizable", shard)]
 
 describe("A redirect", () => {
   test("names any server of the shard's group, or none if the group's servers are unknown", () => {
@@ -162,7 +168,11 @@ describe("A key with an intent", () => {
     const s = server()
     s.transact({ type: "convert" })
     expect(s.prepare(id, "k")).toEqual({ type: "replied", reply: "yes" })
-    expect([s.execute(write("k")), s.read(["other", "k"]), s.prepare("4:2:1", "k")]).toMatchObject([locked, locked, locked])
+    expect([s.execute(write("k")), s.read(["other", "k"]), s.prepare("4:2:1", "k")]).toMatchObject([
+      locked,
+      locked,
+      locked
+    ])
     // A request behind another one in the leader's queue is not proposed, so it reports nothing.
     expect(s.blockers().slice(0, 2)).toEqual([blocker, blocker])
     expect(s.read(["other"])).toEqual([null])
@@ -196,8 +206,10 @@ test("no shard is converted beside an older server, but one that is converted go
 })
 
 describe("Recovery", () => {
-  const intent = (id: string, shard: number, timeoutMs = 100): Unfinished =>
-    ({ recovery: RecoverIntent(id, shard), timeoutMs })
+  const intent = (id: string, shard: number, timeoutMs = 100): Unfinished => ({
+    recovery: RecoverIntent(id, shard),
+    timeoutMs
+  })
 
   /** When each recovery starts. It takes 50 ms. `blocked` has the times at which requests are blocked, and by what. */
   const recoveries = (

@@ -14,8 +14,13 @@ const departure = (frozen: boolean, letter = "x"): Departure => {
   return { shard: 1, num: 2, dest: 2, content: { ...InitShard, kv: { ...InitShard.kv, data } }, frozen }
 }
 
-const expects = (offset: number, idle = true, copy = 2) =>
-  ({ type: "expects" as const, copy, offset, readiness: { num: 2, copies: false }, idle })
+const expects = (offset: number, idle = true, copy = 2) => ({
+  type: "expects" as const,
+  copy,
+  offset,
+  readiness: { num: 2, copies: false },
+  idle
+})
 
 /** A transfer whose target reported at time 0 that it has no chunk. */
 const started = (frozen: boolean): ShardTransfer => {

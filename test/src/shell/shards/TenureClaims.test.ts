@@ -177,6 +177,9 @@ test("an empty controller beside living groups makes no configuration", () =>
     yield* cluster.start("a", 1)
     yield* cluster.start("c", 3)
     yield* cluster.settle
-    expect(yield* cluster.change(join(3))).toEqual({ type: "refused", reason: expect.stringContaining("the controller has lost its data") })
+    expect(yield* cluster.change(join(3))).toEqual({
+      type: "refused",
+      reason: expect.stringContaining("the controller has lost its data")
+    })
     expect([empty.made, cluster.keysAt("c")]).toEqual([0, {}])
   }))

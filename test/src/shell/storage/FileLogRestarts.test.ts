@@ -35,7 +35,9 @@ const lived = (storage: Storage["Service"], steps: Life["steps"], found: Durable
     for (const { plan, staged } of steps) {
       const record = recordAfter(state ?? nothing, plan)
       if (staged !== "nothing") {
-        const staging = Effect.ignore(storage.stage(staged.startsWith("its") && record.snapshot !== undefined ? record.snapshot.data : ["other"]))
+        const staging = Effect.ignore(
+          storage.stage(staged.startsWith("its") && record.snapshot !== undefined ? record.snapshot.data : ["other"])
+        )
         yield* staged.endsWith("meanwhile") ? Effect.forkChild(staging, { startImmediately: true }) : staging
       }
       const next = after(state ?? nothing, record)
@@ -46,23 +48,28 @@ const lived = (storage: Storage["Service"], steps: Life["steps"], found: Durable
   })
 
 test("P02, P03, P04, P08: what was saved is found, whatever earlier lives have left", async () => {
-  await fc.assert(fc.asyncProperty(fc.array(life, { minLength: 1, maxLength: 6 }), async (lives) => {
-    let disk = new ForgetfulDisk()
-    let allowed: ReadonlyArray<Durable | undefined> = [undefined]
-    const live = (steps: Life["steps"]) =>
-      Effect.runPromise(Effect.scoped(Effect.gen(function*() {
-        const storage = yield* fileLog(disk, longest)
-        const found = yield* storage.load
-        if (!allowed.some((one) => isDeepStrictEqual(one, found))) expect(found).toEqual(allowed.at(-1))
-        allowed = [found]
-        allowed = yield* lived(storage, steps, found)
-      })).pipe(Effect.result))
-    for (const { end, fault, operations, seed, steps } of lives) {
-      disk.fault = (_operation, _name, count) => end !== "closed" && count > operations ? fault : undefined
-      const result = await live(steps)
-      if (end === "closed") Result.getOrThrow(result)
-      disk = end === "without power" ? disk.powerCut(chooser(seed)) : disk.handedOver()
-    }
-    Result.getOrThrow(await live([]))
-  }), { numRuns: 1000 })
+  await fc.assert(
+    fc.asyncProperty(fc.array(life, { minLength: 1, maxLength: 6 }), async (lives) => {
+      let disk = new ForgetfulDisk()
+      let allowed: ReadonlyArray<Durable | undefined> = [undefined]
+      const live = (steps: Life["steps"]) =>
+        Effect.runPromise(
+          Effect.scoped(Effect.gen(function*() {
+            const storage = yield* fileLog(disk, longest)
+            const found = yield* storage.load
+            if (!allowed.some((one) => isDeepStrictEqual(one, found))) expect(found).toEqual(allowed.at(-1))
+            allowed = [found]
+            allowed = yield* lived(storage, steps, found)
+          })).pipe(Effect.result)
+        )
+      for (const { end, fault, operations, seed, steps } of lives) {
+        disk.fault = (_operation, _name, count) => end !== "closed" && count > operations ? fault : undefined
+        const result = await live(steps)
+        if (end === "closed") Result.getOrThrow(result)
+        disk = end === "without power" ? disk.powerCut(chooser(seed)) : disk.handedOver()
+      }
+      Result.getOrThrow(await live([]))
+    }),
+    { numRuns: 1000 }
+  )
 })

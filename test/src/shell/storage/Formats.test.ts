@@ -21,7 +21,8 @@ test.each(["file", "sqlite"] as const)("format 4, %s", async (storage) => {
   ))!
   expect(snapshot).not.toBeNull()
   let state = mapMachine.fromPieces(snapshot!.data)
-  for (let n = log.lastIncludedIndex + 1; n <= lastIndex(log); n++) ({ state } = mapMachine.apply(state, n, entryAt(log, n)))
+  for (let n = log.lastIncludedIndex + 1; n <= lastIndex(log); n++)
+    ({ state } = mapMachine.apply(state, n, entryAt(log, n)))
 
   const expected = new Map(Array.from({ length: 20 }, (_, n) => [`k${n}`, `value ${n + 20}`]))
   expected.set("text", "é中\0").set("empty", "").set("log", "ab").delete("k3")

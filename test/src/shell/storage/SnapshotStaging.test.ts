@@ -17,44 +17,54 @@ const call = fc.record({
 test("whatever overlaps, a snapshot is stored with its own pieces", async () => {
   let stored = 0
   let staged = 0
-  await fc.assert(fc.asyncProperty(fc.array(call, { minLength: 1, maxLength: 12, size: "max" }), fc.boolean(), async (calls, isSlow) => {
-    let file: Array<string> = []
-    let writes = 0
-    const staging = new Staging((data: ReadonlyArray<string>, isWanted) =>
-      Effect.gen(function*() {
-        writes++
-        file = []
-        for (const piece of data) {
-          if (!isWanted()) break
-          file.push(piece)
-          yield* Effect.yieldNow
-        }
-        // A scheduler gives others a turn anywhere.
-        if (isSlow) yield* Effect.yieldNow
-      }))
-    await Effect.runPromise(Effect.gen(function*() {
-      const fibers: Array<Fiber.Fiber<unknown, unknown>> = []
-      for (const { data, turns, type } of calls) {
-        if (type === "interrupt") {
-          const last = fibers.pop()
-          if (last !== undefined) yield* Fiber.interrupt(last)
-        } else if (type === "stage") fibers.push(yield* Effect.forkChild(staging.stage(data), { startImmediately: true }))
-        else {
-          const before = writes
-          // One commit comes after the other.
-          yield* staging.store(data, () =>
-            Effect.gen(function*() {
-              expect(file).toEqual(data)
+  await fc.assert(
+    fc.asyncProperty(
+      fc.array(call, { minLength: 1, maxLength: 12, size: "max" }),
+      fc.boolean(),
+      async (calls, isSlow) => {
+        let file: Array<string> = []
+        let writes = 0
+        const staging = new Staging((data: ReadonlyArray<string>, isWanted) =>
+          Effect.gen(function*() {
+            writes++
+            file = []
+            for (const piece of data) {
+              if (!isWanted()) break
+              file.push(piece)
               yield* Effect.yieldNow
-              expect(file).toEqual(data)
-              stored++
-              if (writes === before) staged++
-            }))
-        }
-        for (let n = 0; n < turns; n++) yield* Effect.yieldNow
+            }
+            // A scheduler gives others a turn anywhere.
+            if (isSlow) yield* Effect.yieldNow
+          })
+        )
+        await Effect.runPromise(Effect.gen(function*() {
+          const fibers: Array<Fiber.Fiber<unknown, unknown>> = []
+          for (const { data, turns, type } of calls) {
+            if (type === "interrupt") {
+              const last = fibers.pop()
+              if (last !== undefined) yield* Fiber.interrupt(last)
+            } else if (type === "stage")
+              fibers.push(yield* Effect.forkChild(staging.stage(data), { startImmediately: true }))
+            else {
+              const before = writes
+              // One commit comes after the other.
+              yield* staging.store(data, () =>
+                Effect.gen(function*() {
+                  expect(file).toEqual(data)
+                  yield* Effect.yieldNow
+                  expect(file).toEqual(data)
+                  stored++
+                  if (writes === before)
+                    staged++
+                }))
+            }
+            for (let n = 0; n < turns; n++) yield* Effect.yieldNow
+          }
+          yield* Effect.forEach(fibers, Fiber.await)
+        }))
       }
-      yield* Effect.forEach(fibers, Fiber.await)
-    }))
-  }), { numRuns: 2000 })
+    ),
+    { numRuns: 2000 }
+  )
   expect([stored > 2000, staged > 200], `${stored} stored, ${staged} of them staged`).toEqual([true, true])
 })

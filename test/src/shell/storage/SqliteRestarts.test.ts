@@ -53,7 +53,10 @@ const step = fc.record({
 const life = fc.record({
   steps: fc.array(step, { maxLength: 3 }),
   /** `torn`: the power goes during the last commit; these bits say what survives of it. */
-  end: fc.oneof(fc.constantFrom("closed" as const, "killed" as const), { weight: 2, arbitrary: fc.record({ torn: fc.nat(2 ** 16) }) })
+  end: fc.oneof(fc.constantFrom("closed" as const, "killed" as const), {
+    weight: 2,
+    arbitrary: fc.record({ torn: fc.nat(2 ** 16) })
+  })
 })
 type Life = typeof life extends fc.Arbitrary<infer L> ? L : never
 
@@ -63,7 +66,10 @@ const page = 4096
 const torn = (before: Buffer, after: Buffer, bits: number): Buffer => {
   const bytes = Buffer.alloc(bits % 3 === 0 ? before.length : after.length)
   for (let at = 0, n = 0; at < bytes.length; at += page) {
-    const [old, written] = [before, after].map((from) => from.subarray(at, Math.min(at + page, bytes.length))) as [Buffer, Buffer]
+    const [old, written] = [before, after].map((from) => from.subarray(at, Math.min(at + page, bytes.length))) as [
+      Buffer,
+      Buffer
+    ]
     bytes.set(old.equals(written) || bits >> n++ % 16 & 1 ? written : old, at)
   }
   // The header is synced before the first frame.
@@ -72,7 +78,11 @@ const torn = (before: Buffer, after: Buffer, bits: number): Buffer => {
 }
 
 /** What may be found after this life, where one of these was. */
-const lived = (folder: string, { end, steps }: Life, allowed: ReadonlyArray<Durable | undefined>): ReadonlyArray<Durable | undefined> => {
+const lived = (
+  folder: string,
+  { end, steps }: Life,
+  allowed: ReadonlyArray<Durable | undefined>
+): ReadonlyArray<Durable | undefined> => {
   let files: ReadonlyArray<Buffer> | undefined
   const found = live(folder, (store) => {
     let state = foundIn(store, allowed)
@@ -109,16 +119,25 @@ const foundIn = (store: SqliteStore, allowed: ReadonlyArray<Durable | undefined>
 }
 
 test("P02, P04, P08: what was saved is found, whatever earlier lives have left", () => {
-  fc.assert(fc.property(fc.array(life, { minLength: 1, maxLength: 6 }), (lives) => {
-    const folder = newFolder()
-    const allowed = lives.reduce<ReadonlyArray<Durable | undefined>>((allowed, life) => lived(folder, life, allowed), [undefined])
-    live(folder, (store) => foundIn(store, allowed))
-    fs.rmSync(folder, { recursive: true })
-  }), { numRuns: 400 })
+  fc.assert(
+    fc.property(fc.array(life, { minLength: 1, maxLength: 6 }), (lives) => {
+      const folder = newFolder()
+      const allowed = lives.reduce<ReadonlyArray<Durable | undefined>>(
+        (allowed, life) => lived(folder, life, allowed),
+        [undefined]
+      )
+      live(folder, (store) => foundIn(store, allowed))
+      fs.rmSync(folder, { recursive: true })
+    }),
+    { numRuns: 400 }
+  )
 })
 
 const snapshot = (index: number, data: ReadonlyArray<string>): StorageRecord => ({
-  sequence: index, currentTerm: 1, votedFor: null, log: { keep: index, append: [] },
+  sequence: index,
+  currentTerm: 1,
+  votedFor: null,
+  log: { keep: index, append: [] },
   snapshot: { lastIncludedIndex: index, lastIncludedTerm: 1, members: ["s1"], data }
 })
 
@@ -127,7 +146,9 @@ test("P11: a snapshot whose commit fails takes nothing of the stored one with it
   live(folder, (store) => store.commit([snapshot(1, ["one"])]))
   const db = new DatabaseSync(databaseIn(folder))
   // As SQLite does by itself if the disk is full: it takes all of the commit back.
-  db.exec("CREATE TRIGGER full BEFORE INSERT ON state WHEN new.name = 'server' BEGIN SELECT RAISE(ROLLBACK, 'disk full'); END")
+  db.exec(
+    "CREATE TRIGGER full BEFORE INSERT ON state WHEN new.name = 'server' BEGIN SELECT RAISE(ROLLBACK, 'disk full'); END"
+  )
   db.close()
   live(folder, (store) => {
     expect(() => store.commit([snapshot(2, ["two"])])).toThrow("disk full")

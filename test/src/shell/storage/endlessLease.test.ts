@@ -24,15 +24,25 @@ const replayed = async (name: string, group?: string): Promise<ReadonlyArray<str
   return [...logs.find((log) => group === undefined || log.group === group)!.pieces()]
 }
 
-const backedUp = (name: string, group?: string): ReadonlyArray<string> => [...storedPieces(join(samples, `${name}.backup`), group)()]
+const backedUp = (
+  name: string,
+  group?: string
+): ReadonlyArray<string> => [...storedPieces(join(samples, `${name}.backup`), group)()]
 
 const expectWhole = ({ data, ends }: KV, endless: ReadonlyArray<string>): void => {
-  expect(Object.fromEntries(Table.entries(data))).toEqual({ "before": "1", "job": "1", "job:token": "1", "do": "2", "after": "3" })
+  expect(Object.fromEntries(Table.entries(data))).toEqual({
+    "before": "1",
+    "job": "1",
+    "job:token": "1",
+    "do": "2",
+    "after": "3"
+  })
   expect(Table.entries(ends!).filter(([, end]) => end > Number.MAX_SAFE_INTEGER).map(([key]) => key)).toEqual(endless)
 }
 
 test.each(["file", "sqlite"])("the directory and the backup of a server with %s storage", async (storage) => {
-  for (const pieces of [await replayed(storage), backedUp(storage)]) expectWhole(mapMachine.fromPieces(pieces), ["after", "do", "job"])
+  for (const pieces of [await replayed(storage), backedUp(storage)])
+    expectWhole(mapMachine.fromPieces(pieces), ["after", "do", "job"])
 })
 
 test("the directory and the backup of a sharded server", async () => {

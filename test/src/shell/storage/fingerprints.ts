@@ -8,10 +8,15 @@ const namesIn = (directory: string): ReadonlyArray<string> =>
 
 /** The hash of each file, by its relative path. */
 export const fingerprints = (directory: string): Record<string, string> =>
-  Object.fromEntries(namesIn(directory).map((name) => {
-    const file = join(directory, name)
-    return [name, statSync(file).isFile() ? createHash("sha256").update(readFileSync(file)).digest("hex") : "directory"]
-  }))
+  Object.fromEntries(
+    namesIn(directory).map((name) => {
+      const file = join(directory, name)
+      return [
+        name,
+        statSync(file).isFile() ? createHash("sha256").update(readFileSync(file)).digest("hex") : "directory"
+      ]
+    })
+  )
 
 /** The files and directories, this one included, that the group or others can access. */
 export const openToOthers = (directory: string): ReadonlyArray<string> =>

@@ -28,10 +28,12 @@ const kinds = [["file", layerFile], ["sqlite", layerSqlite]] as const
 test.each(kinds)("%s: what is created is private, the rest keeps its mode", async (_, layer) => {
   const directory = join(temporary(), "data")
   const openWhileUsed = (sequence: number) =>
-    Effect.runPromise(Storage.use(({ save }) => save({ ...record, sequence })).pipe(
-      Effect.map(() => openToOthers(directory)),
-      Effect.provide(layer(directory))
-    ))
+    Effect.runPromise(
+      Storage.use(({ save }) => save({ ...record, sequence })).pipe(
+        Effect.map(() => openToOthers(directory)),
+        Effect.provide(layer(directory))
+      )
+    )
   expect(await openWhileUsed(1)).toEqual([])
   const existing = [".", ...fs.readdirSync(directory)]
   for (const name of existing) fs.chmodSync(join(directory, name), 0o750)

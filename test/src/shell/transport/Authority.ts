@@ -13,7 +13,10 @@ const request = (name: string, days: number, extensions: ReadonlyArray<string>, 
     if (issuer !== undefined) writeFileSync(join(cwd, "issuer"), issuer.cert + issuer.key)
     execFileSync("openssl", [
       ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout key -out cert".split(" "),
-      "-days", String(days), "-subj", `/CN=${name}`,
+      "-days",
+      String(days),
+      "-subj",
+      `/CN=${name}`,
       ...issuer === undefined ? [] : ["-CA", "issuer"],
       ...extensions.flatMap((one) => ["-addext", one])
     ], { cwd, stdio: "pipe" })
@@ -32,7 +35,10 @@ export class Authority {
 
   /** `usage`: the extended key usage; by default, the certificate has every usage. */
   issue(name: string, { days = 365, usage }: { readonly days?: number; readonly usage?: string } = {}): Certificates {
-    const extensions = ["basicConstraints=critical,CA:FALSE", ...usage === undefined ? [] : [`extendedKeyUsage=${usage}`]]
+    const extensions = [
+      "basicConstraints=critical,CA:FALSE",
+      ...usage === undefined ? [] : [`extendedKeyUsage=${usage}`]
+    ]
     return { ca: this.own.cert, ...request(name, days, extensions, this.own) }
   }
 }

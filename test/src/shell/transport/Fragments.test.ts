@@ -10,7 +10,8 @@ const cut = (...bodies: ReadonlyArray<Buffer>): ReadonlyArray<Buffer> => {
   const splitter = new FrameSplitter(longestFrame)
   const parts: Array<Buffer> = []
   for (const body of bodies) {
-    for (cutter.begin(body); !cutter.done;) parts.push(...splitter.push(Buffer.concat(cutter.next())) as ReadonlyArray<Buffer>)
+    for (cutter.begin(body); !cutter.done;)
+      parts.push(...splitter.push(Buffer.concat(cutter.next())) as ReadonlyArray<Buffer>)
   }
   return parts
 }
@@ -26,16 +27,20 @@ const body = (length: number, first: number) => Buffer.from(Array.from({ length 
 
 const [long, other] = [body(3.5 * fragmentBytes, 1), body(3 * fragmentBytes, 2)]
 
-test.each([0, 1, fragmentBytes - 1, fragmentBytes, fragmentBytes + 1, 5 * fragmentBytes])("%i bytes arrive as they were", (length) => {
-  const parts = cut(body(length, 3))
-  expect(parts).toHaveLength(Math.max(1, Math.ceil(length / fragmentBytes)))
-  expect(parts.every(isFragment)).toBe(true)
-  expect(join(parts).map((found) => found.equals(body(length, 3)))).toEqual([true])
-})
+test.each([0, 1, fragmentBytes - 1, fragmentBytes, fragmentBytes + 1, 5 * fragmentBytes])(
+  "%i bytes arrive as they were",
+  (length) => {
+    const parts = cut(body(length, 3))
+    expect(parts).toHaveLength(Math.max(1, Math.ceil(length / fragmentBytes)))
+    expect(parts.every(isFragment)).toBe(true)
+    expect(join(parts).map((found) => found.equals(body(length, 3)))).toEqual([true])
+  }
+)
 
 describe("the frame is lost, and the next one arrives,", () => {
   const parts = cut(long, other)
-  const arrives = (some: ReadonlyArray<Buffer>) => expect(join(some).map((found) => found.equals(other))).toEqual([true])
+  const arrives = (some: ReadonlyArray<Buffer>) =>
+    expect(join(some).map((found) => found.equals(other))).toEqual([true])
 
   test.each([0, 1, 2, 3])("when part %i is", (n) => arrives(parts.toSpliced(n, 1)))
   test("when its parts overtake each other", () => arrives([parts[0]!, parts[2]!, parts[1]!, ...parts.slice(3)]))

@@ -20,7 +20,10 @@ class Connection {
   }
 }
 
-const of = (group: string | undefined, number: number): Parcel => ({ ...vote("s2", "s1", number), ...group === undefined ? {} : { group } })
+const of = (group: string | undefined, number: number): Parcel => ({
+  ...vote("s2", "s1", number),
+  ...group === undefined ? {} : { group }
+})
 const many = (group: string | undefined) => Array.from({ length: 5000 }, (_, n) => of(group, n + 1))
 
 test("each group receives its own; what comes for others is lost", async () => {

@@ -8,8 +8,13 @@ import { placeText } from "../../../../src/wire/ServerAddresses.ts"
 const host = "127.0.0.1"
 const at = (port: number) => ({ host, port })
 const placed = (port: number) => placeText({ peers: at(port), clients: at(port) })
-const peersOf = (id: string) => new Peers(id, ["s1", "s2", "s3"], new Map([["s1", at(1)], ["s2", at(2)], ["s3", at(3)]]))
-const of = (voters: Configuration["voters"], places: Configuration["places"] = {}): Configuration => ({ voters, learners: [], places })
+const peersOf = (id: string) =>
+  new Peers(id, ["s1", "s2", "s3"], new Map([["s1", at(1)], ["s2", at(2)], ["s3", at(3)]]))
+const of = (voters: Configuration["voters"], places: Configuration["places"] = {}): Configuration => ({
+  voters,
+  learners: [],
+  places
+})
 const point = (term: number, index: number): Point => ({ term, index })
 const beginning = point(0, 0)
 const dialled = (peers: Peers) => Object.fromEntries([...peers.dialled()].map(([id, { port }]) => [id, port]))
@@ -102,7 +107,8 @@ test("who votes is told unless it is as it was at first, also in a snapshot", ()
 })
 
 describe("a server was removed if a peer says so,", () => {
-  const isRemoved = (peers: Peers) => Effect.runSync(Effect.raceFirst(Effect.as(peers.removed, true), Effect.succeed(false)))
+  const isRemoved = (peers: Peers) =>
+    Effect.runSync(Effect.raceFirst(Effect.as(peers.removed, true), Effect.succeed(false)))
   const told = () => {
     const peers = peersOf("s3")
     peers.goBy(of([["s1", "s2", "s3"]]), point(2, 7), true)

@@ -28,7 +28,9 @@ const connected = (from: Running, to: string) => until(`a connection to ${to}`, 
 const said = (letters: ReadonlyArray<Letter>) => letters.map(({ source, text }) => `${source}: ${text}`)
 
 for (const isSecure of [false, true]) {
-  const name = `an answer takes the connection of its question${isSecure ? ", with TLS (needs the openssl command, version 3)" : ""}`
+  const name = `an answer takes the connection of its question${
+    isSecure ? ", with TLS (needs the openssl command, version 3)" : ""
+  }`
   test.skipIf(isSecure && !hasOpenssl)(name, async () => {
     const [o1, o2, nobody] = await options()
     const files = isSecure ? certificates(["s1", "s2"]) : undefined
@@ -55,7 +57,9 @@ test("what is too long for a note, or has other characters, comes through either
   await until("the questions", () => s2.letters.length === 1 + texts.length)
   for (const text of texts) s2.letters[0]!.reply!(text)
   await until("the answers", () => s1.letters.length === texts.length)
-  expect([said(s2.letters.slice(1)), said(s1.letters)]).toEqual(["s1", "s2"].map((source) => texts.map((text) => `${source}: ${text}`)))
+  expect([said(s2.letters.slice(1)), said(s1.letters)]).toEqual(
+    ["s1", "s2"].map((source) => texts.map((text) => `${source}: ${text}`))
+  )
 })
 
 test("a program that knows no notes is asked by a letter", async () => {
@@ -64,7 +68,10 @@ test("a program that knows no notes is asked by a letter", async () => {
   const older = net.createServer((socket) => {
     const splitter = new FrameSplitter(longestFrame)
     socket.on("error", () => {})
-    socket.once("data", () => socket.write(frame(`{"protocol":"lockstep-peer","version":2,"welcome":true,"takes":["mail"]}`)))
+    socket.once(
+      "data",
+      () => socket.write(frame(`{"protocol":"lockstep-peer","version":2,"welcome":true,"takes":["mail"]}`))
+    )
     socket.on("data", (chunk) => bodies.push(...(splitter.push(chunk) as ReadonlyArray<Buffer>).map(String)))
   }).listen(o2.listen)
   onTestFinished(() => void older.close())

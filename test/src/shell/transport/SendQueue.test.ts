@@ -6,7 +6,12 @@ import { SendQueue } from "../../../../src/shell/transport/SendQueue.ts"
 import { FrameSplitter, longestFrame } from "../../../../src/shell/transport/Frames.ts"
 import { isControlFrame, decodeControlFrame } from "../../../../src/shell/transport/ControlFrames.ts"
 import { decodeParcels } from "../../../../src/shell/transport/Parcels.ts"
-import { isFragment, Reassembler, maxFragmentsInFlight, fragmentBytes } from "../../../../src/shell/transport/Fragments.ts"
+import {
+  isFragment,
+  Reassembler,
+  maxFragmentsInFlight,
+  fragmentBytes
+} from "../../../../src/shell/transport/Fragments.ts"
 import { append, vote } from "./transports.ts"
 
 const large = 8 * 2 ** 20
@@ -138,36 +143,45 @@ test("whatever is lost or comes twice, what arrives is whole, and keeps the orde
   const size = fc.constantFrom(1, 300_000, 700_000)
   const event = fc.oneof(
     fc.record({ type: fc.constant("say" as const), lane: fc.constantFrom("g1", "g2", "mail"), size }),
-    fc.record({ type: fc.constant("take" as const), frames: fc.integer({ min: 1, max: 12 }), times: fc.constantFrom(1, 1, 0, 2) }),
+    fc.record({
+      type: fc.constant("take" as const),
+      frames: fc.integer({ min: 1, max: 12 }),
+      times: fc.constantFrom(1, 1, 0, 2)
+    }),
     fc.record({ type: fc.constantFrom("heard" as const, "idle" as const, "connected" as const) })
   )
   let whole = 0
-  fc.assert(fc.property(fc.array(event, { maxLength: 30, size: "max" }), fc.boolean(), (events, isReliable) => {
-    const peer = new Peer("parts", "mail")
-    const sent: Array<string> = []
-    for (const [n, one] of events.entries()) {
-      if (one.type === "say") {
-        const mail = `mail:${n}:${String.fromCharCode(97 + n % 26).repeat(one.size)}`
-        if (one.lane === "mail") peer.departures.post(mail)
-        else peer.departures.add(of(one.lane, append("s1", "s2", n + 1, one.size)))
-        sent.push(one.lane === "mail" ? mail : `${one.lane}:${n + 1}`)
-      } else if (one.type === "take") peer.take(one.frames, isReliable ? 1 : one.times)
-      else if (one.type === "heard") peer.departures.taken()
-      else if (one.type === "idle") peer.departures.idle()
-      else if (!isReliable) peer.connect("parts", "mail")
-    }
-    peer.departures.idle()
-    peer.takeAll()
-    expect(peer.departures.waiting).toBe(0)
-    for (const lane of ["g1", "g2", "mail"]) {
-      const said = sent.filter((text) => text.startsWith(`${lane}:`))
-      // As each came first.
-      const places = [...new Set(peer.got)].filter((text) => text.startsWith(`${lane}:`)).map((text) => said.indexOf(text))
-      expect(places.every((at, n) => at > (places[n - 1] ?? -1)), `${lane}: ${places.join()}`).toBe(true)
-      if (!isReliable) continue
-      expect(places).toEqual(said.map((_, n) => n))
-      whole += said.length
-    }
-  }), { numRuns: 300 })
+  fc.assert(
+    fc.property(fc.array(event, { maxLength: 30, size: "max" }), fc.boolean(), (events, isReliable) => {
+      const peer = new Peer("parts", "mail")
+      const sent: Array<string> = []
+      for (const [n, one] of events.entries()) {
+        if (one.type === "say") {
+          const mail = `mail:${n}:${String.fromCharCode(97 + n % 26).repeat(one.size)}`
+          if (one.lane === "mail") peer.departures.post(mail)
+          else peer.departures.add(of(one.lane, append("s1", "s2", n + 1, one.size)))
+          sent.push(one.lane === "mail" ? mail : `${one.lane}:${n + 1}`)
+        } else if (one.type === "take") peer.take(one.frames, isReliable ? 1 : one.times)
+        else if (one.type === "heard") peer.departures.taken()
+        else if (one.type === "idle") peer.departures.idle()
+        else if (!isReliable) peer.connect("parts", "mail")
+      }
+      peer.departures.idle()
+      peer.takeAll()
+      expect(peer.departures.waiting).toBe(0)
+      for (const lane of ["g1", "g2", "mail"]) {
+        const said = sent.filter((text) => text.startsWith(`${lane}:`))
+        // As each came first.
+        const places = [...new Set(peer.got)].filter((text) => text.startsWith(`${lane}:`)).map((text) =>
+          said.indexOf(text)
+        )
+        expect(places.every((at, n) => at > (places[n - 1] ?? -1)), `${lane}: ${places.join()}`).toBe(true)
+        if (!isReliable) continue
+        expect(places).toEqual(said.map((_, n) => n))
+        whole += said.length
+      }
+    }),
+    { numRuns: 300 }
+  )
   expect(whole).toBeGreaterThan(100)
 })

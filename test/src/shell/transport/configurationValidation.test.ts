@@ -56,10 +56,15 @@ describe("a new server", () => {
   test("learns who votes, for its disk to count", async () => {
     const [o1, o2] = await cluster(2, 1)
     const told: Array<Participants> = []
-    const own = Layer.effect(Standing, Standing.useSync((trusting) => Standing.of({
-      ...trusting,
-      goBy: (participants) => Effect.sync(() => void told.push(participants))
-    }))).pipe(Layer.provide(Standing.trusting))
+    const own = Layer.effect(
+      Standing,
+      Standing.useSync((trusting) =>
+        Standing.of({
+          ...trusting,
+          goBy: (participants) => Effect.sync(() => void told.push(participants))
+        })
+      )
+    ).pipe(Layer.provide(Standing.trusting))
     const [s1] = [await start(o1!), await start(o2!, { standing: own })]
     await s1.goBy(5, [["s1"], ["s1", "s2"]], { ports: { s2: o2!.listen.port } })
     await until("it is told", () => told.length > 0)
@@ -77,7 +82,10 @@ describe("a removed server", () => {
     for (const one of [s1!, s2!]) await one.goBy(5, [["s1", "s2"]])
     await until("it is let go", () => s1!.counts("s3") === undefined)
     await until("it knows", () => s3!.removed())
-    await until("why", () => s3!.log.some((line) => line.includes("refused: s3 was removed from this cluster, by index 5")))
+    await until(
+      "why",
+      () => s3!.log.some((line) => line.includes("refused: s3 was removed from this cluster, by index 5"))
+    )
     await talk(s1!, s2!)
   })
 })
@@ -86,21 +94,32 @@ describe("disks:", () => {
   /** Refuses whoever has another disk than `known`. */
   const knowing = (known: string, own = known) => {
     const other = ({ disk, id }: Introduction) => Effect.succeed(disk === known ? undefined : `another disk of ${id}`)
-    return Layer.effect(Standing, Standing.useSync((trusting) => Standing.of({
-      ...trusting,
-      own: { disk: own, starts: 1, blank: false },
-      meet: other,
-      welcomed: other
-    }))).pipe(Layer.provide(Standing.trusting))
+    return Layer.effect(
+      Standing,
+      Standing.useSync((trusting) =>
+        Standing.of({
+          ...trusting,
+          own: { disk: own, starts: 1, blank: false },
+          meet: other,
+          welcomed: other
+        })
+      )
+    ).pipe(Layer.provide(Standing.trusting))
   }
 
   test("who has another one is refused by whoever calls it and whomever it calls, with the reason", async () => {
     const [o1, o2] = await cluster(2, 0)
     const [s1, s2] = [await start(o1!, { standing: knowing("a") }), await start(o2!, { standing: knowing("a", "b") })]
-    await until("both lines", () =>
-      s1.log.some((line) => line.includes(`s1 refused a connection of "s2" (127.0.0.1): another disk of s2`))
-      && s1.log.some((line) => /s1 has no connection to s2 .*: another disk of s2/.test(line)))
-    await until("its own line", () => s2.log.some((line) => /s2 has no connection to s1 .*: refused: another disk of s2/.test(line)))
+    await until(
+      "both lines",
+      () =>
+        s1.log.some((line) => line.includes(`s1 refused a connection of "s2" (127.0.0.1): another disk of s2`))
+        && s1.log.some((line) => /s1 has no connection to s2 .*: another disk of s2/.test(line))
+    )
+    await until(
+      "its own line",
+      () => s2.log.some((line) => /s2 has no connection to s1 .*: refused: another disk of s2/.test(line))
+    )
     s1.send(vote("s1", "s2", 1))
     s2.send(vote("s2", "s1", 1))
     expect([s1, s2].map(({ counts, id }) => counts(id === "s1" ? "s2" : "s1").out.connections)).toEqual([0, 0])
@@ -109,10 +128,15 @@ describe("disks:", () => {
   test("a waiting server is called by the id that replaces its own, and takes only a later one", async () => {
     const [o1, o2] = await cluster(2, 0)
     const adopted: Array<string> = []
-    const waiting = Layer.effect(Standing, Standing.useSync((trusting) => Standing.of({
-      ...trusting,
-      adopt: (id) => Effect.sync(() => adopted.push(id) > 0)
-    }))).pipe(Layer.provide(Standing.trusting))
+    const waiting = Layer.effect(
+      Standing,
+      Standing.useSync((trusting) =>
+        Standing.of({
+          ...trusting,
+          adopt: (id) => Effect.sync(() => adopted.push(id) > 0)
+        })
+      )
+    ).pipe(Layer.provide(Standing.trusting))
     const [s1, s2] = [await start(o1!), await start({ ...o2!, id: "s2.2" }, { standing: waiting })]
     await until("s2 isn't there", () => s2.log.some((line) => line.includes(`looks for "s2", but this is s2.2`)))
     await s1.goBy(5, [["s1", "s2", "s2.3"]])
@@ -130,7 +154,8 @@ test("members with older programs are known, and aren't told what they don't und
     socket.on("data", (chunk) => {
       bodies.push(...(splitter.push(chunk) as ReadonlyArray<Buffer>).map(String))
       // What they say.
-      if (bodies.length === 1) socket.write(frame(`{"protocol":"lockstep-peer","version":2,"welcome":true,"takes":["mail","parts"]}`))
+      if (bodies.length === 1)
+        socket.write(frame(`{"protocol":"lockstep-peer","version":2,"welcome":true,"takes":["mail","parts"]}`))
     })
   }).listen(o2!.listen)
   try {

@@ -20,8 +20,13 @@ export type Resolve = (name: string, node: AnyNode) => Datum
 type Locals = ReadonlyMap<string, Datum>
 
 const onNumbers = new Map<string, (a: Term, b: Term, node: AnyNode) => Term>([
-  ["+", plus], ["-", minus], ["*", product], ["<=", le], [">=", (a, b) => le(b, a)],
-  ["<", (a, b) => not(le(b, a))], [">", (a, b) => not(le(a, b))]
+  ["+", plus],
+  ["-", minus],
+  ["*", product],
+  ["<=", le],
+  [">=", (a, b) => le(b, a)],
+  ["<", (a, b) => not(le(b, a))],
+  [">", (a, b) => not(le(a, b))]
 ])
 
 const property = (object: Datum, name: string, node: AnyNode): Datum => {

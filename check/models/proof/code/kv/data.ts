@@ -14,8 +14,10 @@ export const toValue = (datum: Datum): Value =>
 
 export const toTerm = (datum: Datum, sort?: string): Term => asTerm(toValue(datum), sort)
 
-export const objectOf = (fields: Readonly<Record<string, Value>>): Rec =>
-  ({ kind: "record", fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, () => value])) })
+export const objectOf = (fields: Readonly<Record<string, Value>>): Rec => ({
+  kind: "record",
+  fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, () => value]))
+})
 
 /**
  * The proof does not look into the map or the keys' expiry times. Each is one term, which stands for the table's

@@ -59,8 +59,10 @@ const definitionsOf = (sources: Sources): (id: string) => Datum => {
     const [, module, name] = /^(\w+)\.(\w+)$/.exec(id) ?? refuse(`${id} is not supported`)
     return constantOf(pathOf(module!), name!)
   }
-  const interpreter: Interpreter =
-    new Interpreter((name, node) => constantOf(placeOf(node).file, name), () => refuse("a constant may not branch"))
+  const interpreter: Interpreter = new Interpreter(
+    (name, node) => constantOf(placeOf(node).file, name),
+    () => refuse("a constant may not branch")
+  )
   return definition
 }
 
@@ -90,13 +92,14 @@ export const sessionRulesOf = (sources: Sources): Scope => {
       throw withPlace(error, { file: pathOf("Sessions"), line: 1 })
     }
   }
-  const rule = (name: string, convert: (result: Value) => Value): Operator => (kv, ...args) => inCode((decide) => {
-    const callee = definition(`Sessions.${name}`)
-    const value = namesOf(pathOf("Sessions"), sources).get(name)
-    if (typeof callee !== "function" || typeof value !== "object") refuse(`${name} must be a function`)
-    const given = argumentsOf(sources, { id: `Sessions.${name}`, value }, [() => toCode(kv(), decide), ...args])
-    return convert(toValue(callee(given.map((argument) => argument()), decide)))
-  })
+  const rule = (name: string, convert: (result: Value) => Value): Operator => (kv, ...args) =>
+    inCode((decide) => {
+      const callee = definition(`Sessions.${name}`)
+      const value = namesOf(pathOf("Sessions"), sources).get(name)
+      if (typeof callee !== "function" || typeof value !== "object") refuse(`${name} must be a function`)
+      const given = argumentsOf(sources, { id: `Sessions.${name}`, value }, [() => toCode(kv(), decide), ...args])
+      return convert(toValue(callee(given.map((argument) => argument()), decide)))
+    })
   return {
     InitKV: () => inCode(() => fromCode(definition("Sessions.InitKV"))),
     Advance: rule("Advance", fromCode),

@@ -16,6 +16,9 @@ export const onAllPaths = (run: (decide: Decide) => Value, assumed: readonly Ter
     return true
   })
   // The run took each new condition for true. The other paths leave it at one of them.
-  return path.reduceRight((rest, condition, n) =>
-    n < assumed.length ? rest : merge(condition, rest, onAllPaths(run, [...path.slice(0, n), not(condition)])), result)
+  return path.reduceRight(
+    (rest, condition, n) =>
+      n < assumed.length ? rest : merge(condition, rest, onAllPaths(run, [...path.slice(0, n), not(condition)])),
+    result
+  )
 }

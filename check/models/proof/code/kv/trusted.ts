@@ -2,7 +2,18 @@
 import { eq, le, plus, symbol } from "../../logic/index.ts"
 import type { Term } from "../../logic/index.ts"
 import {
-  asFunction, asNumber, asRecord, asTerm, extreme, field, filter, isRecord, isTerm, merge, setOf, union
+  asFunction,
+  asNumber,
+  asRecord,
+  asTerm,
+  extreme,
+  field,
+  filter,
+  isRecord,
+  isTerm,
+  merge,
+  setOf,
+  union
 } from "../../symbolic/index.ts"
 import type { Fun, Value } from "../../symbolic/index.ts"
 import { refuse } from "../../tla/index.ts"
@@ -19,8 +30,11 @@ export const checkTable = (sources: Sources): void => {
   const file = "src/kv/Table.ts"
   const digest = digestOf(parse(file, sources.read(file)))
   if (digest === tableDigest) return
-  refuse(`the table is taken on trust, and has changed: run its tests, then set tableDigest to ${digest} in `
-    + "check/models/proof/code/kv/trusted.ts", { file, line: 1 })
+  refuse(
+    `the table is taken on trust, and has changed: run its tests, then set tableDigest to ${digest} in `
+      + "check/models/proof/code/kv/trusted.ts",
+    { file, line: 1 }
+  )
 }
 
 const tableOf = (datum: Datum): Fun => asFunction(toValue(datum))

@@ -63,7 +63,13 @@ export const meant = (history: History, { file, keys, model }: Told): Meant => {
   const keyed = place === "in-values" ? split(history, file, model, notes, keyForms) : history
   const isVersioned = areVersioned(keyed)
   if (isVersioned) dropVersions(keyed, model !== "register" && model !== "cas")
-  return { history: keyed, usual: usualIn(keyed, keys === "none"), notes, ...(keyed === history ? {} : { keyForms }), ...(isVersioned ? { model: "versioned" } : {}) }
+  return {
+    history: keyed,
+    usual: usualIn(keyed, keys === "none"),
+    notes,
+    ...(keyed === history ? {} : { keyForms }),
+    ...(isVersioned ? { model: "versioned" } : {})
+  }
 }
 
 type List = ReadonlyArray<Json>
@@ -77,7 +83,10 @@ const partsOf = (op: string, value: Json): { readonly key: Json; readonly value:
 }
 
 /** Calls `see` once for each operation's name and value. */
-const eachInvocation = ({ length, opNames, ops, texts, values }: History, see: (op: string, value: Json, row: number) => void) => {
+const eachInvocation = (
+  { length, opNames, ops, texts, values }: History,
+  see: (op: string, value: Json, row: number) => void
+) => {
   const seen = opNames.map(() => new Set<number>())
   for (let row = 0; row < length; row++) {
     const [op, id] = [ops[row]!, values[row]!]
@@ -108,7 +117,9 @@ const keyPlaceOf = (history: History, file: string): KeyPlace => {
     }
     if (!mannerOf(op).hasValue) completed ??= row
     hasNames ||= parts.key !== null
-    isCertain ||= mannerOf(op).hasValue ? op === "cas" && (isList(value, 3) || Array.isArray(parts.value)) : isNothing(parts.value)
+    isCertain ||= mannerOf(op).hasValue
+      ? op === "cas" && (isList(value, 3) || Array.isArray(parts.value))
+      : isNothing(parts.value)
   })
   if (!isCertain && hasNames && without === undefined && completed !== undefined) {
     const value = history.texts.text(history.values[completed]!)
@@ -118,12 +129,19 @@ const keyPlaceOf = (history: History, file: string): KeyPlace => {
   if (!isCertain || !hasNames) return "none"
   if (without === undefined) return "in-values"
   const op = history.opNames[history.ops[without]!]!
-  const reason = `${op} has no key, though others have [key value]: leave it out, or say with --keys none that these are values`
+  const reason =
+    `${op} has no key, though others have [key value]: leave it out, or say with --keys none that these are values`
   throw new HistoryError({ file, line: history.lines[without]!, reason })
 }
 
 /** Takes values `[key value]` apart. */
-const split = (history: History, file: string, model: string | undefined, notes: Array<string>, keyForms: Map<string, Json>): History => {
+const split = (
+  history: History,
+  file: string,
+  model: string | undefined,
+  notes: Array<string>,
+  keyForms: Map<string, Json>
+): History => {
   const { length, lines, opNames, ops, outputs, texts, values } = history
   const keyNames: Array<string> = []
   const numbers = new Map<string, number>()
@@ -147,7 +165,8 @@ const split = (history: History, file: string, model: string | undefined, notes:
   const given = new Int32Array(length)
   for (let i = 0; i < length; i++) {
     const found = parts(ops[i]!, values[i]!)
-    if (found === undefined) throw new HistoryError({ file, line: lines[i]!, reason: `${opNames[ops[i]!]!} has no key: expected [key value]` })
+    if (found === undefined)
+      throw new HistoryError({ file, line: lines[i]!, reason: `${opNames[ops[i]!]!} has no key: expected [key value]` })
     keys[i] = found.key
     given[i] = found.value
   }
@@ -160,7 +179,11 @@ const split = (history: History, file: string, model: string | undefined, notes:
     if (found === undefined) continue
     if (found.key === keys[i]) outputs[i] = found.value
     else if (mannerOf(opNames[ops[i]!]!).answers === "its value") {
-      throw new HistoryError({ file, line: lines[i]!, reason: `the answer ${texts.text(outputs[i]!)} is not of the key in ${texts.text(values[i]!)}` })
+      throw new HistoryError({
+        file,
+        line: lines[i]!,
+        reason: `the answer ${texts.text(outputs[i]!)} is not of the key in ${texts.text(values[i]!)}`
+      })
     }
   }
   return keyed
@@ -177,7 +200,8 @@ const haveSets = ({ keys, length, opNames, ops, outputs, returns, texts, values 
     const answer = texts.json(outputs[i]!)
     if (!Array.isArray(answer)) return false
     const elements = new Set((answer as List).map((element) => texts.of(element)))
-    if (elements.size !== answer.length || ![...elements].every((element) => added.has(`${keys[i]} ${element}`))) return false
+    if (elements.size !== answer.length || ![...elements].every((element) => added.has(`${keys[i]} ${element}`)))
+      return false
     isThere ||= answer.length === 2
   }
   return isThere
@@ -214,7 +238,10 @@ const dropVersions = ({ length, opNames, ops, outputs, texts, values }: History,
  * Most `:ok`s repeat what was asked for, and answer so that all went well. Then the output is null, or true. What else they
  * bring is the output, if the model knows what to do with it. `isNoKey`: what is given where nothing is needed means nothing.
  */
-const usualIn = ({ length, opNames, ops, outputs, returns, texts, values }: History, isNoKey: boolean): Meant["usual"] => {
+const usualIn = (
+  { length, opNames, ops, outputs, returns, texts, values }: History,
+  isNoKey: boolean
+): Meant["usual"] => {
   const yes = texts.of(true)
   const manner = opNames.map(mannerOf)
   const usual = { values: values.slice(), outputs: outputs.slice() }

@@ -16,7 +16,11 @@ export const isVersionedOperation = (input: Fields, output: Fields): boolean =>
   input?.has("version") === true || (output?.has("version") === true && output.has("err"))
 
 /** The operation, or why it is none. Go's `omitempty` leaves out "" and 0, so these are the defaults. */
-export const versionedOperation = (input: Fields, output: Fields, hasReturned: boolean): VersionedOperation | string => {
+export const versionedOperation = (
+  input: Fields,
+  output: Fields,
+  hasReturned: boolean
+): VersionedOperation | string => {
   const extra = extraField(input, ["op", "key", "value", "version"]) ?? extraField(output, ["value", "version", "err"])
   if (extra !== undefined) return `the versioned store has no field ${JSON.stringify(extra)}: it needs an own --model`
   const op = String(input?.get("op") ?? 0).toLowerCase()
@@ -29,7 +33,8 @@ export const versionedOperation = (input: Fields, output: Fields, hasReturned: b
   if (!isEmpty(input)) return "this Get (Op 0) is given a Value or a Version: expected only Key"
   if (!hasReturned) return { op: "get", value: null, output: null }
   if (err === "ErrNoKey" && !isEmpty(output)) return "this Get returns ErrNoKey together with a Value or a Version"
-  if (err !== "OK" && err !== "ErrNoKey") return `the Err of a Get must be "OK" or "ErrNoKey", not ${JSON.stringify(err)}`
+  if (err !== "OK" && err !== "ErrNoKey")
+    return `the Err of a Get must be "OK" or "ErrNoKey", not ${JSON.stringify(err)}`
   return { op: "get", value: null, output: err === "OK" ? entryOf(output) : null }
 }
 

@@ -7,8 +7,14 @@ import { solver } from "../solver.ts"
 import { edited, newEvaluator } from "./edited.ts"
 
 const real = {
-  id: "s1", votedFor: "s2", currentTerm: 3, role: "leader", members: ["s1", "s2"], matchIndex: { s1: 1 },
-  data: ["a", "b", "c"], log: { lastIncludedIndex: 4, lastIncludedTerm: 2, pages: [] }
+  id: "s1",
+  votedFor: "s2",
+  currentTerm: 3,
+  role: "leader",
+  members: ["s1", "s2"],
+  matchIndex: { s1: 1 },
+  data: ["a", "b", "c"],
+  log: { lastIncludedIndex: 4, lastIncludedTerm: 2, pages: [] }
 }
 
 const [s1, s2] = real.members.map((j) => symbol(j, [], "Id"))

@@ -3,7 +3,14 @@ import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import { Contents, sessionRulesOf } from "../../../../../check/models/proof/code/kv/index.ts"
 import {
-  eq, FALSE, number, symbol, textOf, TRUE, valueOf, word
+  eq,
+  FALSE,
+  number,
+  symbol,
+  textOf,
+  TRUE,
+  valueOf,
+  word
 } from "../../../../../check/models/proof/logic/index.ts"
 import { field, merge, record, setOf } from "../../../../../check/models/proof/symbolic/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
@@ -12,9 +19,12 @@ import * as Table from "../../../../../src/kv/Table.ts"
 
 const read = (path) => readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8")
 
-const symbolic = (x) => typeof x === "number" ? number(x) : typeof x === "string" ? word(x)
-  : "sort" in x || "kind" in x ? x
-  : record(Object.fromEntries(Object.entries(x).map(([name, part]) => [name, () => symbolic(part)])))
+const symbolic = (x) =>
+  typeof x === "number" ? number(x) : typeof x === "string"
+    ? word(x)
+    : "sort" in x || "kind" in x
+    ? x
+    : record(Object.fromEntries(Object.entries(x).map(([name, part]) => [name, () => symbolic(part)])))
 
 const tableOf = (table, row, otherwise) => ({
   kind: "function",
@@ -24,18 +34,20 @@ const tableOf = (table, row, otherwise) => ({
 const response = (value) => symbol(`response.${value}`, [], "Id")
 const sessionOf = (session) => symbolic({ ...session, replies: tableOf(session.replies, response, response("none")) })
 const noSession = sessionOf({ timeout: 0, used: 0, first: 0, replies: Table.empty })
-const stateOf = (kv) => symbolic({
-  time: kv.time,
-  data: symbol("someData", [], Contents),
-  ends: symbol("someEnds", [], Contents),
-  sessions: tableOf(kv.sessions, sessionOf, noSession)
-})
+const stateOf = (kv) =>
+  symbolic({
+    time: kv.time,
+    data: symbol("someData", [], Contents),
+    ends: symbol("someEnds", [], Contents),
+    sessions: tableOf(kv.sessions, sessionOf, noSession)
+  })
 
-const keysOf = (table, most) => Array.from({ length: most }, (_, n) => n + 1).filter((n) => {
-  const has = table.domain[0].has(number(n))
-  expect([TRUE, FALSE]).toContain(has)
-  return has === TRUE
-})
+const keysOf = (table, most) =>
+  Array.from({ length: most }, (_, n) => n + 1).filter((n) => {
+    const has = table.domain[0].has(number(n))
+    expect([TRUE, FALSE]).toContain(has)
+    return has === TRUE
+  })
 
 test("the translated apply yields the status, the time and the sessions that the running code yields", () => {
   const rules = sessionRulesOf({ read })
@@ -96,8 +108,10 @@ const editedSessions = (...pairs) => {
   return { read: (path) => path === "src/kv/Sessions.ts" ? text : read(path) }
 }
 
-const opening = (sources) => sessionRulesOf(sources).apply(
-  ...[stateOf(InitKV), number(7), symbolic({ time: 3, request: { type: "open", timeout: 5 } })].map((x) => () => x))
+const opening = (sources) =>
+  sessionRulesOf(sources).apply(
+    ...[stateOf(InitKV), number(7), symbolic({ time: 3, request: { type: "open", timeout: 5 } })].map((x) => () => x)
+  )
 
 test.each([
   ["an optional parameter", "entry: Stamped, again?: boolean)", "the TLA\\+ operator lacks"],
@@ -119,7 +133,8 @@ test.each([
 ])("the reader finds the result of %s", (body) => {
   const sources = editedSessions(
     ["entry.request.timeout)", "timeoutOf(kv, entry))"],
-    ["export const apply", `const timeoutOf = (kv, entry) => ${body}\nexport const apply`])
+    ["export const apply", `const timeoutOf = (kv, entry) => ${body}\nexport const apply`]
+  )
   const timeoutOf = new Function("Table", `return (kv, entry) => ${body}`)(Table)
   const real = timeoutOf(InitKV, { time: 3, request: { timeout: 5 } })
   expect(valueOf(field(field(field(opening(sources), "kv"), "sessions").at(number(7)), "timeout"))).toBe(real)

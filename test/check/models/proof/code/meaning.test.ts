@@ -70,31 +70,61 @@ const open = [
   [`{ const copy = (j) => j === s.id ? s : { ...s }
     return s.members.every((j) => (copy(j) === s) === (j === s.id)) }`],
   ["[1, 2].find((n) => true) !== 2 && [2, 1].find((n) => true) !== 1"],
-  [`{ const e = { term: 1, type: "noop", value: "" }
-    return lastIndex(replaceAfter(replaceAfter(s.log, 4, [e, e]), 3, [])) === 5 }`, "lastIndex, replaceAfter"]
+  [
+    `{ const e = { term: 1, type: "noop", value: "" }
+    return lastIndex(replaceAfter(replaceAfter(s.log, 4, [e, e]), 3, [])) === 5 }`,
+    "lastIndex, replaceAfter"
+  ]
 ]
 
 /** Mistakes that only the code can have, with an obligation that each breaks. */
 const mistakes = [
-  ["a vote that counts twice", "rule TimeoutAction / MayWin / Quorum",
-    "Election", "votesGranted: [s.id],", "votesGranted: [s.id, s.id],"],
-  ["an import under a false name", "rule TimeoutAction / Means",
-    "Message", "lastTerm,", "lastIndex as lastTerm,"],
-  ["a step that depends on a missing row", "rule ApplyAction / MayFollow", "Commit", "{ ...s, lastApplied",
-    "{ ...s, currentTerm: s.answered[s.id] < 0 || s.answered[s.id] >= 0 ? s.currentTerm : 0, lastApplied"],
-  ["an index that may be NaN", "rule ApplyAction / Is / CommitFits", "Commit", "lastApplied: s.lastApplied + 1",
-    "lastApplied: Math.min(Math.max(s.lastApplied, s.answered[s.id]), s.commitIndex)"],
-  ["a vote that counts twice after a filter", "rule TimeoutAction / MayWin / Quorum",
-    "Election", "votesGranted: [s.id],", "votesGranted: [s.id, s.id].filter((j) => j === s.id),"],
-  ["a configuration with a server twice", "rule ChangeAction / MayWrite / IsNextConfiguration",
-    "Membership", "const next = sorted(voters)", "const next = [...sorted(voters), s.id]"]
+  [
+    "a vote that counts twice",
+    "rule TimeoutAction / MayWin / Quorum",
+    "Election",
+    "votesGranted: [s.id],",
+    "votesGranted: [s.id, s.id],"
+  ],
+  ["an import under a false name", "rule TimeoutAction / Means", "Message", "lastTerm,", "lastIndex as lastTerm,"],
+  [
+    "a step that depends on a missing row",
+    "rule ApplyAction / MayFollow",
+    "Commit",
+    "{ ...s, lastApplied",
+    "{ ...s, currentTerm: s.answered[s.id] < 0 || s.answered[s.id] >= 0 ? s.currentTerm : 0, lastApplied"
+  ],
+  [
+    "an index that may be NaN",
+    "rule ApplyAction / Is / CommitFits",
+    "Commit",
+    "lastApplied: s.lastApplied + 1",
+    "lastApplied: Math.min(Math.max(s.lastApplied, s.answered[s.id]), s.commitIndex)"
+  ],
+  [
+    "a vote that counts twice after a filter",
+    "rule TimeoutAction / MayWin / Quorum",
+    "Election",
+    "votesGranted: [s.id],",
+    "votesGranted: [s.id, s.id].filter((j) => j === s.id),"
+  ],
+  [
+    "a configuration with a server twice",
+    "rule ChangeAction / MayWrite / IsNextConfiguration",
+    "Membership",
+    "const next = sorted(voters)",
+    "const next = [...sorted(voters), s.id]"
+  ]
 ]
 
 /** Another way to write `Timeout`, with a helper in a new module. */
 const refactored = {
-  "src/raft/Election.ts": (text) => text
-    .replace("import { AdvanceCommitIndex }", `import * as Steps from "./Steps.ts"\n$&`)
-    .replace(/export const Timeout = .*?\n}/s, `export function Timeout(s: Server): Step | undefined {
+  "src/raft/Election.ts": (text) =>
+    text
+      .replace("import { AdvanceCommitIndex }", `import * as Steps from "./Steps.ts"\n$&`)
+      .replace(
+        /export const Timeout = .*?\n}/s,
+        `export function Timeout(s: Server): Step | undefined {
       const { id, role, settings: { preVote } } = s
       switch (role) { case "leader": return; default: if (!Eligible(s)) return }
       let step: Step
@@ -103,7 +133,8 @@ const refactored = {
         step = IsQuorum(c, [id]) ? Campaign(c) : Steps.of(c, Electors(c).map((j) => RequestPreVote(c, j)))
       } else step = Campaign(s)
       return { ...step, resetElectionTimer: step.server.role !== "leader" }
-    }`),
+    }`
+      ),
   "src/raft/Server.ts": (text) => text.replace(/2 \* (ids\.filter.*?\.length) >/, "$1 * 2 >"),
   "src/raft/Steps.ts": () =>
     "export function of(server, sends = []) { return { server, sends, resetElectionTimer: true } }"
@@ -122,10 +153,15 @@ describe.skipIf(!solver)(`the reader${withoutSolver}`, () => {
 
   it.each(mistakes)("lets the proof fail for %s", async (_, name, ...edit) => {
     const topic = name.split(" / ")[0]
-    const attempt = (sources) => prove({
-      sources, source: "code", wanted: (other) => other === topic, only: new RegExp(`${name}$`), solvers: [solver],
-      limit: 300_000
-    })
+    const attempt = (sources) =>
+      prove({
+        sources,
+        source: "code",
+        wanted: (other) => other === topic,
+        only: new RegExp(`${name}$`),
+        solvers: [solver],
+        limit: 300_000
+      })
     expect((await attempt(unchanged)).verdict).toBe("proved")
     const { failed, refusal } = await attempt(edited(...edit).sources)
     expect(refusal).toBeUndefined()
@@ -139,7 +175,10 @@ describe.skipIf(!solver)(`the reader${withoutSolver}`, () => {
       return refactored[path]?.(text) ?? text
     }
     const { failed, refusal, verdict } = await prove({
-      sources: { read }, source: "code", wanted: (topic) => topic === "rule TimeoutAction", only: /May/,
+      sources: { read },
+      source: "code",
+      wanted: (topic) => topic === "rule TimeoutAction",
+      only: /May/,
       solvers: [solver]
     })
     expect({ failed, refusal, verdict }).toEqual({ failed: [], refusal: undefined, verdict: "proved" })

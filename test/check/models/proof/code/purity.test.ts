@@ -24,8 +24,11 @@ const refused = [
   ["a default import", topLevel(`import f from "./Server.ts"`), "default import"],
   ["a syntax error", topLevel("const = 1"), "Unexpected token"],
   ["a top-level Math", topLevel("const Math = 1"), "hides the global Math"],
-  ["an initializer that changes a constant",
-    topLevel(`import { NoPartial } from "./Server.ts"\nconst x = NoPartial.data.push("a")`), "has not created"],
+  [
+    "an initializer that changes a constant",
+    topLevel(`import { NoPartial } from "./Server.ts"\nconst x = NoPartial.data.push("a")`),
+    "has not created"
+  ],
   ["a local undefined", inTimeout("const undefined = Campaign(s)"), "hides the global undefined"],
   ["var", inTimeout("var x = 1"), "var is not supported"],
   ["an unknown global", inTimeout("const x = Date"), "Date is not a constant"],
@@ -66,11 +69,16 @@ const refused = [
   ["an async function", ["Commit", "Apply = (s", "Apply = async (s"], "async"],
   ["a rest parameter", ["Commit", "Apply = (s: Server", "Apply = (s: Server, ...more"], "rest parameter"],
   ["try", inTimeout("try { return Campaign(s) } finally {}"), "try statement"],
-  ["a change in place in a trusted function",
-    ["Server", "  let n = k", "  log.pages.push([])\n  let n = k"], "has not created"],
-  ["a change in place below a trusted function",
-    ["Pages", "  const changed = pages.slice(0, whole)", "  const changed = pages\n  changed.push([])"],
-    "has not created"]
+  [
+    "a change in place in a trusted function",
+    ["Server", "  let n = k", "  log.pages.push([])\n  let n = k"],
+    "has not created"
+  ],
+  ["a change in place below a trusted function", [
+    "Pages",
+    "  const changed = pages.slice(0, whole)",
+    "  const changed = pages\n  changed.push([])"
+  ], "has not created"]
 ]
 
 describe("the static checks", () => {
@@ -118,8 +126,13 @@ const frozen = (value) => {
 
 it("every rule runs on deeply frozen servers and messages", async () => {
   const calls = {
-    Timeout: () => [], LeaderContactLost: () => [], CheckQuorum: () => [], Apply: () => [], Restart: () => [],
-    FinishChange: () => [], ReadIndex: () => [],
+    Timeout: () => [],
+    LeaderContactLost: () => [],
+    CheckQuorum: () => [],
+    Apply: () => [],
+    Restart: () => [],
+    FinishChange: () => [],
+    ReadIndex: () => [],
     ClientRequest: () => [["b", "a"]],
     HeartbeatTimeout: (s) => [s.round + 1],
     TakeSnapshot: (s) => [s.lastApplied, ["b", "a"]],

@@ -9,7 +9,7 @@ import { edited, newEvaluator, refusalOf, unchanged } from "./edited.ts"
 
 /** Evaluates all parts of a value. */
 const force = (value) => {
-  if (isRecord(value)) for (const field of Object.values(value.fields)) force(field())
+  if (isRecord(value)) { for (const field of Object.values(value.fields)) force(field()) }
   else if (isSet(value)) value.all(force)
   else if (isEither(value)) [value.a, value.b].forEach(force)
   else if (isFunction(value)) value.domain[0].all((key) => force(value.at(key)))
@@ -19,12 +19,13 @@ const force = (value) => {
 const evaluator = newEvaluator()
 
 /** `call` is a call of a rule, or the type of a message to handle. */
-const evaluate = (sources, call) => force(evaluator.value(parseExpression(/\(/.test(call) ? call : "Handle(s, m)"), {
-  ...rulesOf(sources)(evaluator),
-  s: () => anyServer("s"),
-  m: () => anyMessage(call),
-  g: () => symbol("anyGroup", [], "Group")
-}))
+const evaluate = (sources, call) =>
+  force(evaluator.value(parseExpression(/\(/.test(call) ? call : "Handle(s, m)"), {
+    ...rulesOf(sources)(evaluator),
+    s: () => anyServer("s"),
+    m: () => anyMessage(call),
+    g: () => symbol("anyGroup", [], "Group")
+  }))
 
 const idle = "{ server: s, sends: [], resetElectionTimer: false }"
 const lostContact =
@@ -32,7 +33,8 @@ const lostContact =
 const body = (code) => ["LeaderContactLost(s)", "Election", lostContact, `{\n${code}\n}`]
 const test = (code) => body(`return (${code}) ? ${idle} : undefined`)
 const server = (fields) => body(`return { server: { ...s, ${fields} }, sends: [], resetElectionTimer: false }`)
-const loop = (code) => body(`const t = { ...s.nextIndex }\nconst ids = []\nfor (const j of s.members) { ${code} }
+const loop = (code) =>
+  body(`const t = { ...s.nextIndex }\nconst ids = []\nfor (const j of s.members) { ${code} }
   return { server: { ...s, nextIndex: t, votesGranted: ids }, sends: [], resetElectionTimer: false }`)
 const count = (code) => body(`let k = 0\nwhile (${code}) k++\nreturn k > 0 ? ${idle} : undefined`)
 
@@ -55,20 +57,33 @@ const refused = [
   ["the specification's entries", test("s.log.entries.length === 0"), "only trusted code may read entries"],
   ["a snapshot's short form", test("s.snapshot.configuration.voters.length === 1"), "may read configuration"],
   ["a condition on places", test("InForce(s).places === undefined"), "may not depend on places"],
-  ["a spread of a step that may be undefined", body("const { sends } = { ...Timeout(s) }\nreturn { server: s, sends }"),
-    "no field sends"],
+  [
+    "a spread of a step that may be undefined",
+    body("const { sends } = { ...Timeout(s) }\nreturn { server: s, sends }"),
+    "no field sends"
+  ],
   ["undefined in a field", server("votesGranted: undefined"), "may be undefined"],
   ["null in a sum", test("(s.handedOver ? 1 : null) + 1 > 0"), "a number is expected"],
   ["half of the servers", test("2 * s.votesGranted.length >= s.members.length"), "way to count"],
   ["a server without its settings", body("const { settings, ...server } = s\nreturn Campaign(server)"), "leave out"],
-  ["a pattern with the pages of a log", body("const { pages } = s.log\nreturn pages ? undefined : Campaign(s)"),
-    "only trusted code"],
+  [
+    "a pattern with the pages of a log",
+    body("const { pages } = s.log\nreturn pages ? undefined : Campaign(s)"),
+    "only trusted code"
+  ],
   ["the text of a text", test(`JSON.stringify({ term: 1, type: "noop", value: "" }.value) === ""`), "not its text"],
   ["a snapshot's members in a server", server("...s.snapshot"), "two objects"],
-  ["pages beside entries", server("log: { lastIncludedIndex: 0, lastIncludedTerm: 0, pages: [], ...s.partial }"),
-    "may set pages"],
-  ["a field of another type of message", ["RequestVoteRequest", "Election", "m.term === s.currentTerm\n  // Fig2.RV2",
-    "m.leaderCommit === s.currentTerm\n  // Fig2.RV2"], "has no field leaderCommit"],
+  [
+    "pages beside entries",
+    server("log: { lastIncludedIndex: 0, lastIncludedTerm: 0, pages: [], ...s.partial }"),
+    "may set pages"
+  ],
+  ["a field of another type of message", [
+    "RequestVoteRequest",
+    "Election",
+    "m.term === s.currentTerm\n  // Fig2.RV2",
+    "m.leaderCommit === s.currentTerm\n  // Fig2.RV2"
+  ], "has no field leaderCommit"],
   ["other settings", server("settings: { ...s.settings, preVote: true }"), "may set settings"],
   ["a log with another base", server("log: { ...s.log, lastIncludedIndex: 0 }"), "may change a log"],
   ["a log with entries", server("log: { lastIncludedIndex: 0, lastIncludedTerm: 0, entries: [] }"), "has pages"],
@@ -83,15 +98,27 @@ const refused = [
   ["a loop without a bound", count("k >= 0"), "begin with a bound"],
   ["a loop whose bound moves later", count("k < (k < 5 ? 9 : k + 1)"), "begin with a bound"],
   ["a loop whose bound has an alternative", count("k < 5 || s.handedOver"), "begin with a bound"],
-  ["voters with duplicates", ["ChangeMembers(s, g, g)", "Membership",
+  ["voters with duplicates", [
+    "ChangeMembers(s, g, g)",
+    "Membership",
     "const next = sorted(voters)\n  if (next.length === 0)",
-    "const next = voters\n  if (next.length === 0)"], "must go through `sorted`"],
-  ["a round with another default", ["AppendEntriesResponse", "Replication", "round = 0): Server", "round = 1): Server"],
-    "may be absent"],
-  ["a flag compared with false", ["RequestVoteRequest", "Election", "m.transfer !== true", "m.transfer === false"],
-    "may be absent"],
-  ["a restart with other settings", ["Restart(s)", "Raft", "s.settings)", "{ ...s.settings, preVote: true })"],
-    "must keep its settings"]
+    "const next = voters\n  if (next.length === 0)"
+  ], "must go through `sorted`"],
+  [
+    "a round with another default",
+    ["AppendEntriesResponse", "Replication", "round = 0): Server", "round = 1): Server"],
+    "may be absent"
+  ],
+  [
+    "a flag compared with false",
+    ["RequestVoteRequest", "Election", "m.transfer !== true", "m.transfer === false"],
+    "may be absent"
+  ],
+  [
+    "a restart with other settings",
+    ["Restart(s)", "Raft", "s.settings)", "{ ...s.settings, preVote: true })"],
+    "must keep its settings"
+  ]
 ]
 
 describe("the reader", () => {

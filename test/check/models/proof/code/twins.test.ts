@@ -15,11 +15,12 @@ import { newEvaluator } from "./edited.ts"
 const evaluator = newEvaluator()
 
 /** The sources in which `KnowsCommitted(s)` has this body. */
-const withBody = (body: string) => edited([
-  "src/raft/Commit.ts",
-  "termAt(s.log, s.commitIndex) === s.currentTerm\n",
-  `${body}\nimport { compact, configurationIndex, entriesFrom, lastIndex, Meet, replaceAfter } from "./Server.ts"\n`
-])
+const withBody = (body: string) =>
+  edited([
+    "src/raft/Commit.ts",
+    "termAt(s.log, s.commitIndex) === s.currentTerm\n",
+    `${body}\nimport { compact, configurationIndex, entriesFrom, lastIndex, Meet, replaceAfter } from "./Server.ts"\n`
+  ])
 
 const formulaOf = (body: string) => rulesOf(withBody(body))(evaluator).KnowsCommitted(() => anyServer("s"))
 
@@ -34,16 +35,23 @@ const noop = `{ term: 1, type: "noop", value: "" }`
 
 const theorems = [
   ["Meet resets a follower's rows", `s.role === "leader" || (Meet(s).matchIndex[s.id] ?? 0) === 0`],
-  ["Meet gives a leader its missing rows",
-    `{ const l = Meet({ ...s, role: "leader", nextIndex: {} }); return l.members.every((j) => l.nextIndex[j] === 1) }`],
+  [
+    "Meet gives a leader its missing rows",
+    `{ const l = Meet({ ...s, role: "leader", nextIndex: {} }); return l.members.every((j) => l.nextIndex[j] === 1) }`
+  ],
   ["no configuration precedes the snapshot", "configurationIndex(s.log, 0) >= s.log.lastIncludedIndex"],
   ["a log is not cut past its end", "lastIndex(replaceAfter(s.log, lastIndex(s.log) + 2, [])) === lastIndex(s.log)"],
-  ["a log is not cut before its start",
-    `lastIndex(replaceAfter(s.log, s.log.lastIncludedIndex - 200, [${noop}])) === s.log.lastIncludedIndex + 1`],
-  ["compaction adds no configuration", `{
+  [
+    "a log is not cut before its start",
+    `lastIndex(replaceAfter(s.log, s.log.lastIncludedIndex - 200, [${noop}])) === s.log.lastIncludedIndex + 1`
+  ],
+  [
+    "compaction adds no configuration",
+    `{
     const log = replaceAfter({ lastIncludedIndex: 0 - 2, lastIncludedTerm: 0, pages: [] }, 0 - 2, [${noop}, ${noop}])
     return configurationIndex(compact(log, 0 - 1), 0) === 0 - 1
-  }`]
+  }`
+  ]
 ]
 
 describe.skipIf(!solver)(`what the proof knows of a trusted function is true${withoutSolver}`, () => {

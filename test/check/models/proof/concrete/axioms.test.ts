@@ -1,7 +1,10 @@
 // Goal: the axioms of spec/proof/Logs.tla are true of real logs and majorities, and none is vacuous.
 import { describe, expect, it } from "vitest"
 import {
-  configurationValue, Evaluator, logConstants, Universe
+  configurationValue,
+  Evaluator,
+  logConstants,
+  Universe
 } from "../../../../../check/models/proof/concrete/index.ts"
 import { Random } from "../../../../../check/tools/support/Random.ts"
 import { mutate } from "../../../../../check/zoo/mutants/Mutant.ts"

@@ -23,37 +23,52 @@ const obligationOf = (sources, name) => obligations(sources, "spec", (topic) => 
 const bugs = [
   {
     title: "a server votes twice in a term",
-    from: "/\\ HasVoteLeft(A, v, c) /\\", to: "/\\",
+    from: "/\\ HasVoteLeft(A, v, c) /\\",
+    to: "/\\",
     breaks: "action Votes keeps OneVote",
-    shows: ({ history, values }) => expect(history.join("\n")).toMatch(new RegExp(`${values.v}.* voted for (?!${values.c})`))
+    shows: ({ history, values }) =>
+      expect(history.join("\n")).toMatch(new RegExp(`${values.v}.* voted for (?!${values.c})`))
   },
   {
     title: "a vote is granted without comparing logs",
-    from: " /\\ IsUpToDate(b, A.log[v])", to: "",
+    from: " /\\ IsUpToDate(b, A.log[v])",
+    to: "",
     breaks: "action Votes keeps VotersPassOn",
     shows: ({ history, values }) => expect(history.join("\n")).toContain(`${values.v} acknowledged [t1`)
   },
   {
     title: "a follower truncates its log without a conflict",
-    from: "IF e \\preceq @ THEN @ ELSE e", to: "e",
+    from: "IF e \\preceq @ THEN @ ELSE e",
+    to: "e",
     breaks: "action Accepts keeps AckedIsKept",
-    shows: ({ history, values }) => expect([values.e, history]).toEqual(["[]", expect.arrayContaining([`in term 1, ${values.v} acknowledged [t1 a]`])])
+    shows: ({ history, values }) =>
+      expect([values.e, history]).toEqual([
+        "[]",
+        expect.arrayContaining([`in term 1, ${values.v} acknowledged [t1 a]`])
+      ])
   },
   {
     title: "an entry of an older term is committed by counting",
-    from: " /\\ IsOfOwnTerm(A, v, e)", to: "",
+    from: " /\\ IsOfOwnTerm(A, v, e)",
+    to: "",
     breaks: "action Commits keeps CountedHadAcks",
-    shows: ({ servers, values }) => expect([values.e, servers.join()]).toEqual(["[t1 a]", expect.stringContaining(`${values.v} is a leader in term 2`)])
+    shows: ({ servers, values }) =>
+      expect([values.e, servers.join()]).toEqual([
+        "[t1 a]",
+        expect.stringContaining(`${values.v} is a leader in term 2`)
+      ])
   },
   {
     title: "a membership change begins before the last one is committed",
-    from: "LastChangeIsOver(A, v) /\\ IsNext", to: "IsNext",
+    from: "LastChangeIsOver(A, v) /\\ IsNext",
+    to: "IsNext",
     breaks: "action Writes keeps PriorIsCommitted",
     shows: ({ values }) => expect(values.e).toMatch(/^(\[t1 \{[^\]]*\]){2}$/)
   },
   {
     title: "C_new follows C_old without a joint configuration",
-    from: " /\\ Old(e) = New(l)", to: "",
+    from: " /\\ Old(e) = New(l)",
+    to: "",
     breaks: "action Writes keeps ChangesOverlap",
     shows: ({ values }) => expect(values.e).toMatch(/\[t1 \{/)
   }

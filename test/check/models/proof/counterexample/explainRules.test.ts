@@ -15,7 +15,12 @@ const sourcesOf = (id, source) => {
 }
 
 const unsafe = new Set([
-  "ElectionSafety", "LogMatching", "LeaderCompleteness", "StateMachineSafety", "CommittedIsDurable", "MatchIndexIsTrue"
+  "ElectionSafety",
+  "LogMatching",
+  "LeaderCompleteness",
+  "StateMachineSafety",
+  "CommittedIsDurable",
+  "MatchIndexIsTrue"
 ])
 
 describe.each(["spec", "code"])("the rules of %s", (source) => {
@@ -32,7 +37,8 @@ describe.each(["spec", "code"])("the rules of %s", (source) => {
     const found = await explainRules(sourcesOf(id, source), source)
     expect(found.refutes).toBe(refutes)
     expect(found.steps.length).toBeLessThanOrEqual(mostSteps)
-    for (const { file, line, name } of found.falsehood.within) expect(read(file).split("\n")[line - 1]).toMatch(`${name}(`)
+    for (const { file, line, name } of found.falsehood.within)
+      expect(read(file).split("\n")[line - 1]).toMatch(`${name}(`)
   })
 
   it.runIf(process.env.LOCKSTEP_SWEEP)("have a counterexample for each unsafe mutant of the zoo", async () => {
@@ -47,7 +53,9 @@ describe.each(["spec", "code"])("the rules of %s", (source) => {
 describe("the text of a run", () => {
   it("has the steps, the false condition with its values and sentence, and the limit of the claim", async () => {
     const text = counterexampleText(await explainRules(sourcesOf("E01", "code"), "code"))
-    expect(text).toMatch(/1\. The election timer of (s\d) expires +\1 C t1 c0 \[\] votes=\1\n +2\. \1 crashes and restarts/)
+    expect(text).toMatch(
+      /1\. The election timer of (s\d) expires +\1 C t1 c0 \[\] votes=\1\n +2\. \1 crashes and restarts/
+    )
     expect(text).toContain("A.voted[s.id, s.currentTerm, c] => s.votedFor = c")
     expect(text).toContain("s.votedFor is Nil")
     expect(text).toMatch(/VoteIsRemembered \(spec\/proof\/Link\.tla:\d+\)\n +If s has voted/)
@@ -67,5 +75,7 @@ it("the search reads only the source that it is asked about", async () => {
 })
 
 it("the search ends on a signal", async () => {
-  await expect(explainRules({ read }, "code", AbortSignal.abort(new Error("interrupted")))).rejects.toThrow("interrupted")
+  await expect(explainRules({ read }, "code", AbortSignal.abort(new Error("interrupted")))).rejects.toThrow(
+    "interrupted"
+  )
 })

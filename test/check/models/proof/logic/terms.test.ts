@@ -1,7 +1,24 @@
 import { describe, expect, test, vi } from "vitest"
 import {
-  and, definitionOf, described, eq, forall, implies, instance, ite, le, minus, not, number, plus, smt, some, sum,
-  symbol, TRUE, word
+  and,
+  definitionOf,
+  described,
+  eq,
+  forall,
+  implies,
+  instance,
+  ite,
+  le,
+  minus,
+  not,
+  number,
+  plus,
+  smt,
+  some,
+  sum,
+  symbol,
+  TRUE,
+  word
 } from "../../../../../check/models/proof/logic/index.ts"
 
 const x = symbol("x", [], "Int")

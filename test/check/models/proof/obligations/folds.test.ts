@@ -22,7 +22,8 @@ describe.skipIf(!solver)(`snapshots and sessions${withoutSolver}`, () => {
   /** Whether the obligation is proved with the edits, in three times the steps that it takes without. */
   const survives = async (source, name, edits) => {
     const [right, wrong] = [[], edits].map((each) =>
-      obligationsOf(source, (topic) => topic === name.split(" / ")[0], each).find((found) => found.name === name))
+      obligationsOf(source, (topic) => topic === name.split(" / ")[0], each).find((found) => found.name === name)
+    )
     const { steps, verdict } = await attempt(solver, queryOf(right))
     expect(verdict).toBe("unsat")
     return (await attempt(solver, queryOf(wrong), { limit: 3 * steps })).verdict === "unsat"

@@ -26,7 +26,9 @@ describe("the actions of Next", () => {
     const [receiving, others] = [true, false].map((has) => actions.filter(({ rule }) => Boolean(rule?.type) === has))
     expect(others.map(({ name }) => name)).toEqual(Actions.map(({ name }) => name))
     expect(others.filter(({ rule }) => !rule).map(({ ghost }) => ghost.operator)).toEqual(["BeginRead"])
-    const handled = [...modules.text("Handle").matchAll(/"(\w+)"/g)].map(([, type]) => [`Receive${type}`, "Handle", type])
+    const handled = [...modules.text("Handle").matchAll(/"(\w+)"/g)].map((
+      [, type]
+    ) => [`Receive${type}`, "Handle", type])
     expect(receiving.map(({ name, rule }) => [name, rule.operator, rule.type])).toEqual(handled)
   })
 
@@ -90,7 +92,11 @@ test("a property that is not about any one or two servers is refused", () => {
 })
 
 test("a slice cannot give a lemma itself or a later lemma", () => {
-  const sources = edited(["spec/proof/Abstract.hints", "slice lemma TermsRise:", "slice lemma TermsRise: KnownAgree TermsRise"])
+  const sources = edited([
+    "spec/proof/Abstract.hints",
+    "slice lemma TermsRise:",
+    "slice lemma TermsRise: KnownAgree TermsRise"
+  ])
   expect(queryOf(about(sources, "lemma TermsRise")[0])).toBe(queryOf(about(edited(), "lemma TermsRise")[0]))
 })
 
@@ -108,12 +114,16 @@ test("each fact that is not an axiom has its obligation, and each slice is used 
   const names = all.map(({ name }) => name)
   expect(new Set(names).size).toBe(names.length)
   const { facts } = all.find(({ group }) => group === "property")
-  const unproved = [...facts.keys()].filter((fact) => !["lemma", "link", "start"].some((group) => names.includes(`${group} ${fact}`)))
+  const unproved = [...facts.keys()].filter((fact) =>
+    !["lemma", "link", "start"].some((group) => names.includes(`${group} ${fact}`))
+  )
   expect(unproved).toEqual([...listed(modules, "OrderAxioms"), ...listed(modules, "IndexAxioms")])
 
   const hints = new Hints(Object.fromEntries(own.map((module) => [module, read(`spec/proof/${module}.hints`)])))
   const used = new Set(names.flatMap((name) => hints.slicesFor(name)))
   expect(hints.all.filter((hint) => hint.kind === "slice" && !used.has(hint))).toEqual([])
-  const named = hints.all.flatMap((hint) => ["slice", "set"].includes(hint.kind) ? hints.factsIn(hint) : hint.kind === "witness" ? [] : hint.subject)
+  const named = hints.all.flatMap((hint) =>
+    ["slice", "set"].includes(hint.kind) ? hints.factsIn(hint) : hint.kind === "witness" ? [] : hint.subject
+  )
   expect(named.filter((name) => !facts.has(name))).toEqual([])
 })

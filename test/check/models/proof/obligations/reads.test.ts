@@ -11,10 +11,11 @@ const isInstalled = await import("z3-solver").then(() => true, () => false)
 let solver
 
 const sourcesWith = (edits) => ({
-  read: (path) => edits.filter(({ file }) => file === path).reduce((text, { from, to }) => {
-    expect(text.split(from), from).toHaveLength(2)
-    return text.replace(from, () => to)
-  }, readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8"))
+  read: (path) =>
+    edits.filter(({ file }) => file === path).reduce((text, { from, to }) => {
+      expect(text.split(from), from).toHaveLength(2)
+      return text.replace(from, () => to)
+    }, readFileSync(new URL(`../../../../../${path}`, import.meta.url), "utf8"))
 })
 
 const results = new Map()
@@ -66,9 +67,11 @@ describe.skipIf(!isInstalled)("the proof of reads (needs z3-solver)", { timeout:
     ]))
 
   it.each([
-    ["OwnCommitsStay", "=> HasOwnCommits(r, x.after)", "=> r.role # \"leader\""],
+    ["OwnCommitsStay", "=> HasOwnCommits(r, x.after)", '=> r.role # "leader"'],
     ["OvertakenStays", "IsOvertaken(read, vouchers, x.after, WithRoundOf(H, r))", "FALSE"],
-    ["OvertakenLacksQuorum", "~ HasQuorumFor(s, read, vouchers, A)", "s.role # \"leader\""]
-  ])("does not prove a false conclusion from the premises of %s", (name, from, to) =>
-    expectBroken(name, "spec", [inProof(from, to)]))
+    ["OvertakenLacksQuorum", "~ HasQuorumFor(s, read, vouchers, A)", 's.role # "leader"']
+  ])(
+    "does not prove a false conclusion from the premises of %s",
+    (name, from, to) => expectBroken(name, "spec", [inProof(from, to)])
+  )
 })

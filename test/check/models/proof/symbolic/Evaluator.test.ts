@@ -9,8 +9,14 @@ import { inputTypes, literal, randomExpression, randomInputs, types, Undefined }
 const anySequence = (name) =>
   sequence(symbol(`${name}.length`, [], "Int"), (n) => symbol(name, [n], "Int"), { unknown: true })
 const unknowns = {
-  x: symbol("x", [], "Int"), y: symbol("y", [], "Int"), p: symbol("p", [], "Bool"), Nil: nil, j: symbol("j", [], "Id"),
-  S: setWhere("Int", (k) => symbol("S", [k], "Bool")), s: anySequence("s"), t: anySequence("t")
+  x: symbol("x", [], "Int"),
+  y: symbol("y", [], "Int"),
+  p: symbol("p", [], "Bool"),
+  Nil: nil,
+  j: symbol("j", [], "Id"),
+  S: setWhere("Int", (k) => symbol("S", [k], "Bool")),
+  s: anySequence("s"),
+  t: anySequence("t")
 }
 const scopeOf = (values) => Object.fromEntries(Object.entries(values).map(([name, v]) => [name, () => v]))
 const definitions = `
@@ -32,7 +38,7 @@ describe("The symbolic evaluator", () => {
     ["x = Nil \\/ Nil = [a |-> 1]", "FALSE"],
     ["(IF p THEN Nil ELSE x) = Nil", "p"],
     ["(IF p THEN [a |-> 1] ELSE Nil) # Nil", "p"],
-    ["[term |-> x, type |-> \"noop\", value |-> \"\"].term", "x"]
+    ['[term |-> x, type |-> "noop", value |-> ""].term', "x"]
   ])("gives %s and %s the same term", (a, b) => {
     expect(value(a)).toBe(value(b))
   })
@@ -59,8 +65,8 @@ describe("The symbolic evaluator", () => {
     ["Max({k \\in Nat : k > x})", "E:1: Max of a set that may be infinite"],
     ["Min(IF p THEN S ELSE {k + 1 : k \\in Int} \\cup S)", "E:1: Min of a set that may be infinite"],
     ["x * y", "E:1: a product needs a constant factor"],
-    ["p /\\\n  x + \"a\" > 0", "E:2: expected Int, found Word"],
-    ["\"a\" \\in Int", "E:1: expected Int, found Word"],
+    ['p /\\\n  x + "a" > 0', "E:2: expected Int, found Word"],
+    ['"a" \\in Int', "E:1: expected Int, found Word"],
     ["IF x THEN 1 ELSE 2", "E:1: expected Bool, found Int"],
     ["x <=> x", "E:1: expected Bool, found Int"],
     ["Len([k \\in S |-> k])", "E:1: expected a sequence, found a function"],
@@ -72,9 +78,11 @@ describe("The symbolic evaluator", () => {
     ["(IF p THEN Nil ELSE x) + 1", "E:1: expected Int, found a value of varying shape"],
     ["[a |-> 1].b", "E:1: a record has no field b"],
     ["[[a |-> 1] EXCEPT !.b = 2]", "E:1: a record has no field b"],
-    ["[term |-> 1, type |-> 2, value |-> \"\"]", "E:1: expected Word, found Int"],
-    ["[voters |-> IF p THEN <<>> ELSE <<{}>>, learners |-> {}]",
-      "E:1: a configuration must have one or two groups of voters"]
+    ['[term |-> 1, type |-> 2, value |-> ""]', "E:1: expected Word, found Int"],
+    [
+      "[voters |-> IF p THEN <<>> ELSE <<{}>>, learners |-> {}]",
+      "E:1: a configuration must have one or two groups of voters"
+    ]
   ])("refuses %j", (text, message) => {
     expect(() => value(text)).toThrow(expect.objectContaining({ name: "Untranslatable", message }))
   })
@@ -86,8 +94,10 @@ describe("The symbolic evaluator", () => {
 
 describe.skipIf(!solver)(`Translated expressions${withoutSolver}`, () => {
   const notUnsat = expect.stringMatching(/^sat|unknown/)
-  const verdict = async (formula) => formula === TRUE ? "sat" : formula === FALSE ? "unsat"
-    : (await solver.ask(smt([[undefined, formula]]).text, { rlimit: 200_000 })).verdict
+  const verdict = async (formula) =>
+    formula === TRUE ? "sat" : formula === FALSE
+      ? "unsat"
+      : (await solver.ask(smt([[undefined, formula]]).text, { rlimit: 200_000 })).verdict
 
   test.each([
     "<<1, 2>>[3] = 2",

@@ -8,7 +8,9 @@
 
 /** Thrown where TLC would report an error. */
 export class Undefined extends Error {}
-const fail = () => { throw new Undefined() }
+const fail = () => {
+  throw new Undefined()
+}
 
 const setOf = (items) => [...new Set(items)].sort((a, b) => a - b)
 const range = (from, to) => Array.from({ length: Math.max(0, to - from + 1) }, (_, n) => from + n)
@@ -24,21 +26,25 @@ const within = (level, e) => e.level >= level ? e.text : `(${e.text})`
 
 /** `chains`: the operator may follow itself without parentheses. */
 const infix = (op, level, chains, a, b, value) => ({
-  text: `${chains && a.op === op ? a.text : within(level + 1, a)} ${op} ${within(level + 1, b)}`, op, level, value
+  text: `${chains && a.op === op ? a.text : within(level + 1, a)} ${op} ${within(level + 1, b)}`,
+  op,
+  level,
+  value
 })
 const strict = (op, level, chains, a, b, f) => infix(op, level, chains, a, b, (env) => f(a.value(env), b.value(env)))
 
-export const literal = (type, v) => ({
-  int: () => `${v}`,
-  bool: () => v ? "TRUE" : "FALSE",
-  set: () => `{${v.join(", ")}}`,
-  seq: () => `<<${v.join(", ")}>>`,
-  rec: () => `[n |-> ${v.n}, s |-> <<${v.s.join(", ")}>>]`,
-  fun: () => {
-    const rows = [...v].map(([k, x]) => `key = ${k} -> ${x} [] `).join("")
-    return `[key \\in {${[...v.keys()].join(", ")}} |-> CASE FALSE -> 0 [] ${rows}OTHER -> 0]`
-  }
-})[type]()
+export const literal = (type, v) =>
+  ({
+    int: () => `${v}`,
+    bool: () => v ? "TRUE" : "FALSE",
+    set: () => `{${v.join(", ")}}`,
+    seq: () => `<<${v.join(", ")}>>`,
+    rec: () => `[n |-> ${v.n}, s |-> <<${v.s.join(", ")}>>]`,
+    fun: () => {
+      const rows = [...v].map(([k, x]) => `key = ${k} -> ${x} [] `).join("")
+      return `[key \\in {${[...v.keys()].join(", ")}} |-> CASE FALSE -> 0 [] ${rows}OTHER -> 0]`
+    }
+  })[type]()
 
 export const types = ["int", "bool", "set", "seq", "fun", "rec"]
 export const inputTypes = { x: "int", y: "int", p: "bool", S: "set", s: "seq", t: "seq" }
@@ -74,21 +80,26 @@ export const randomExpression = (random, type, depth, names = inputTypes) => {
     const n = random.below(4)
     return atom(`${n}`, () => n)
   }
-  const fun = () => binding("int", (binder, body, pairs) =>
-    atom(`[${binder} |-> ${body.text}]`, (env) => new Map(pairs(env))))
-  const rec = using("int", "seq", (n, s) =>
-    atom(`[s |-> ${s.text}, n |-> ${n.text}]`, (env) => ({ n: n.value(env), s: s.value(env) })))
+  const fun = () =>
+    binding("int", (binder, body, pairs) => atom(`[${binder} |-> ${body.text}]`, (env) => new Map(pairs(env))))
+  const rec = using(
+    "int",
+    "seq",
+    (n, s) => atom(`[s |-> ${s.text}, n |-> ${n.text}]`, (env) => ({ n: n.value(env), s: s.value(env) }))
+  )
   if (depth <= 0) return { int: numeral, fun, rec }[type]()
 
   const except = (of, path, change) => {
     const e = sub("int", { "@": "int" })
-    return atom(`[${of.text} EXCEPT !${path} = ${e.text}]`,
-      (env) => change(env, of.value(env), (old) => e.value({ ...env, "@": old })))
+    return atom(
+      `[${of.text} EXCEPT !${path} = ${e.text}]`,
+      (env) => change(env, of.value(env), (old) => e.value({ ...env, "@": old }))
+    )
   }
   const replaced = (s, n, f) => s.map((old, k) => k + 1 === n ? f(old) : old)
   const comparison = (op, f) => using("int", "int", (a, b) => strict(op, 5, false, a, b, f))
-  const extreme = (name, f) => using("set", (a) =>
-    atom(`${name}(${a.text})`, (env) => a.value(env).length > 0 ? f(...a.value(env)) : fail()))
+  const extreme = (name, f) =>
+    using("set", (a) => atom(`${name}(${a.text})`, (env) => a.value(env).length > 0 ? f(...a.value(env)) : fail()))
   const any = random.of(types)
 
   const forms = {
@@ -98,15 +109,20 @@ export const randomExpression = (random, type, depth, names = inputTypes) => {
       using("int", (a) => strict("*", 13, true, numeral(), a, (a, b) => a * b)),
       using("seq", (s) => atom(`Len(${s.text})`, (env) => s.value(env).length)),
       using("seq", "int", (s, n) => atom(`${within(ATOM, s)}[${n.text}]`, (env) => at(s.value(env), n.value(env)))),
-      using("fun", "int", (f, k) =>
-        atom(`${within(ATOM, f)}[${k.text}]`, (env) => element(f.value(env), k.value(env)))),
+      using(
+        "fun",
+        "int",
+        (f, k) => atom(`${within(ATOM, f)}[${k.text}]`, (env) => element(f.value(env), k.value(env)))
+      ),
       using("rec", (r) => atom(`${within(ATOM, r)}.n`, (env) => r.value(env).n)),
       extreme("Max", Math.max),
       extreme("Min", Math.min)
     ],
     bool: [
-      comparison("<", (a, b) => a < b), comparison("<=", (a, b) => a <= b),
-      comparison(">", (a, b) => a > b), comparison(">=", (a, b) => a >= b),
+      comparison("<", (a, b) => a < b),
+      comparison("<=", (a, b) => a <= b),
+      comparison(">", (a, b) => a > b),
+      comparison(">=", (a, b) => a >= b),
       using(any, any, (a, b) => strict("=", 5, false, a, b, same)),
       using(any, any, (a, b) => strict("#", 5, false, a, b, (a, b) => !same(a, b))),
       using("bool", (a) => prefix(4, `~ ${within(5, a)}`, (env) => !a.value(env))),
@@ -117,10 +133,16 @@ export const randomExpression = (random, type, depth, names = inputTypes) => {
       using("int", "set", (a, b) => strict("\\in", 5, false, a, b, (a, b) => b.includes(a))),
       using("int", "set", (a, b) => strict("\\notin", 5, false, a, b, (a, b) => !b.includes(a))),
       using("set", "set", (a, b) => strict("\\subseteq", 5, false, a, b, (a, b) => a.every((k) => b.includes(k)))),
-      () => binding("bool", (binder, body, pairs) =>
-        open(`\\A ${binder} : ${body.text}`, (env) => pairs(env).every(([, b]) => b))),
-      () => binding("bool", (binder, body, pairs) =>
-        open(`\\E ${binder} : ${body.text}`, (env) => pairs(env).some(([, b]) => b)))
+      () =>
+        binding(
+          "bool",
+          (binder, body, pairs) => open(`\\A ${binder} : ${body.text}`, (env) => pairs(env).every(([, b]) => b))
+        ),
+      () =>
+        binding(
+          "bool",
+          (binder, body, pairs) => open(`\\E ${binder} : ${body.text}`, (env) => pairs(env).some(([, b]) => b))
+        )
     ],
     set: [
       using("int", "int", (a, b) => atom(`{${a.text}, ${b.text}}`, (env) => setOf([a.value(env), b.value(env)]))),
@@ -130,44 +152,79 @@ export const randomExpression = (random, type, depth, names = inputTypes) => {
       using("set", "set", (a, b) => strict("\\", 8, false, a, b, (a, b) => a.filter((k) => !b.includes(k)))),
       using("seq", (s) => prefix(9, `DOMAIN ${within(ATOM, s)}`, (env) => range(1, s.value(env).length))),
       using("fun", (f) => prefix(9, `DOMAIN ${within(ATOM, f)}`, (env) => [...f.value(env).keys()])),
-      () => binding("bool", (binder, body, pairs) =>
-        atom(`{${binder} : ${body.text}}`, (env) => pairs(env).filter(([, b]) => b).map(([k]) => k))),
-      () => binding("int", (binder, body, pairs) =>
-        atom(`{${within(1, body)} : ${binder}}`, (env) => setOf(pairs(env).map(([, n]) => n)))),
-      () => binding("set", (binder, body, pairs) =>
-        prefix(8, `UNION {${within(1, body)} : ${binder}}`, (env) => setOf(pairs(env).flatMap(([, set]) => set))))
+      () =>
+        binding(
+          "bool",
+          (binder, body, pairs) =>
+            atom(`{${binder} : ${body.text}}`, (env) => pairs(env).filter(([, b]) => b).map(([k]) => k))
+        ),
+      () =>
+        binding(
+          "int",
+          (binder, body, pairs) =>
+            atom(`{${within(1, body)} : ${binder}}`, (env) => setOf(pairs(env).map(([, n]) => n)))
+        ),
+      () =>
+        binding(
+          "set",
+          (binder, body, pairs) =>
+            prefix(8, `UNION {${within(1, body)} : ${binder}}`, (env) => setOf(pairs(env).flatMap(([, set]) => set)))
+        )
     ],
     seq: [
       using("int", "int", (a, b) => atom(`<<${a.text}, ${b.text}>>`, (env) => [a.value(env), b.value(env)])),
       using("seq", "seq", (a, b) => strict("\\o", 13, true, a, b, (a, b) => [...a, ...b])),
       using("seq", "int", (s, n) => atom(`Append(${s.text}, ${n.text})`, (env) => [...s.value(env), n.value(env)])),
-      using("seq", "int", "int", (s, a, b) =>
-        atom(`SubSeq(${s.text}, ${a.text}, ${b.text})`,
-          (env) => range(a.value(env), b.value(env)).map((n) => at(s.value(env), n)))),
+      using(
+        "seq",
+        "int",
+        "int",
+        (s, a, b) =>
+          atom(
+            `SubSeq(${s.text}, ${a.text}, ${b.text})`,
+            (env) => range(a.value(env), b.value(env)).map((n) => at(s.value(env), n))
+          )
+      ),
       using("rec", (r) => atom(`${within(ATOM, r)}.s`, (env) => r.value(env).s)),
       using("seq", "int", (s, n) => except(s, `[${n.text}]`, (env, s, f) => replaced(s, n.value(env), f))),
       using("int", (n) => {
         const e = sub("int", { [v]: "int" })
-        return atom(`[${v} \\in 1 .. ${within(10, n)} |-> ${e.text}]`,
-          (env) => range(1, n.value(env)).map((k) => e.value({ ...env, [v]: k })))
+        return atom(
+          `[${v} \\in 1 .. ${within(10, n)} |-> ${e.text}]`,
+          (env) => range(1, n.value(env)).map((k) => e.value({ ...env, [v]: k }))
+        )
       })
     ],
     fun: [
       fun,
-      using("fun", "int", (g, k) =>
-        except(g, `[${k.text}]`, (env, g, f) =>
-          new Map([...g].map(([key, old]) => [key, key === k.value(env) ? f(old) : old]))))
+      using(
+        "fun",
+        "int",
+        (g, k) =>
+          except(
+            g,
+            `[${k.text}]`,
+            (env, g, f) => new Map([...g].map(([key, old]) => [key, key === k.value(env) ? f(old) : old]))
+          )
+      )
     ],
     rec: [
       rec,
       using("rec", (r) => except(r, ".n", (_, r, f) => ({ ...r, n: f(r.n) }))),
-      using("rec", "int", (r, n) =>
-        except(r, `.s[${n.text}]`, (env, r, f) => ({ ...r, s: replaced(r.s, n.value(env), f) })))
+      using(
+        "rec",
+        "int",
+        (r, n) => except(r, `.s[${n.text}]`, (env, r, f) => ({ ...r, s: replaced(r.s, n.value(env), f) }))
+      )
     ]
   }
   const anyType = [
-    using("bool", type, type, (c, a, b) =>
-      open(`IF ${c.text} THEN ${a.text} ELSE ${b.text}`, (env) => (c.value(env) ? a : b).value(env))),
+    using(
+      "bool",
+      type,
+      type,
+      (c, a, b) => open(`IF ${c.text} THEN ${a.text} ELSE ${b.text}`, (env) => (c.value(env) ? a : b).value(env))
+    ),
     using(any, (a) => {
       const body = sub(type, { [v]: any })
       const value = (env) => body.value({ ...env, [v]: a.value(env) })

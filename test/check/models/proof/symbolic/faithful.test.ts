@@ -9,7 +9,9 @@ const evaluatorOf = (sources) => new Theory({ sources, source: "spec", wanted: (
 
 describe.skipIf(!solver)(`The translated rules of spec${withoutSolver}`, () => {
   let steps
-  beforeAll(async () => { steps = await sampleSteps(process.env.LOCKSTEP_SWEEP ? 4 : 1) })
+  beforeAll(async () => {
+    steps = await sampleSteps(process.env.LOCKSTEP_SWEEP ? 4 : 1)
+  })
 
   test("yield the results of the running code", async () => {
     const evaluator = evaluatorOf({ read })

@@ -5,7 +5,21 @@
  * The inputs of a step reach the translator as unknown values, as in the proof. Only the solver learns what they are.
  */
 import {
-  and, builtIn, eq, FALSE, forall, implies, ite, le, not, number, smt, sum, symbol, TRUE, word
+  and,
+  builtIn,
+  eq,
+  FALSE,
+  forall,
+  implies,
+  ite,
+  le,
+  not,
+  number,
+  smt,
+  sum,
+  symbol,
+  TRUE,
+  word
 } from "../../../../../check/models/proof/logic/index.ts"
 import { asSet, merge, record, sequence, setOf, tuple } from "../../../../../check/models/proof/symbolic/index.ts"
 import { parseExpression } from "../../../../../check/models/proof/tla/index.ts"
@@ -31,7 +45,10 @@ const calls = {
 export const sampleSteps = async (each, seed = 2) => {
   const byKind = new Map()
   await fuzz({
-    servers: 5, runs: 20, seed, shrink: false,
+    servers: 5,
+    runs: 20,
+    seed,
+    shrink: false,
     onRun: ({ sent, taken }) => {
       for (const { action, before, consumed, step: { server: after, sends } } of taken) {
         if (action === "ReadAction" || before.log.pages.flat().length > 6) continue
@@ -56,8 +73,10 @@ const majority = (q, g) => {
   return not(le(sum([[2, count((j) => and(part.has(j), whole.has(j)))]]), count(whole.has)))
 }
 const distinct = builtIn("distinct", [id(null), ...servers], "Bool")
-const extensional = forall("Group", (g) => forall("Group", (h) =>
-  implies(and(...servers.map((j) => eq(asSet(g).has(j), asSet(h).has(j)))), eq(g, h))))
+const extensional = forall(
+  "Group",
+  (g) => forall("Group", (h) => implies(and(...servers.map((j) => eq(asSet(g).has(j), asSet(h).has(j)))), eq(g, h)))
+)
 
 /** Converts values of src/raft. Numbers, strings, flags and lists become symbols, which `premises` determine. */
 const converter = () => {
@@ -87,40 +106,66 @@ const converter = () => {
     if (typeof v === "object") return Array.isArray(v) ? ids(v) : table(v)
     return hidden(typeof v === "number" ? number(v) : typeof v === "string" ? word(v) : v ? TRUE : FALSE)
   }
-  const fields = (plain, special = {}) => record({
-    ...Object.fromEntries(Object.keys(plain)
-      .filter((name) => name !== "settings")
-      .map((name) => [name, () => converted(name, plain[name])])),
-    ...special
-  })
+  const fields = (plain, special = {}) =>
+    record({
+      ...Object.fromEntries(
+        Object.keys(plain)
+          .filter((name) => name !== "settings")
+          .map((name) => [name, () => converted(name, plain[name])])
+      ),
+      ...special
+    })
   const configuration = (c) => record({ voters: () => tuple(c.voters.map(ids)), learners: () => ids(c.learners) })
   const entry = (e) =>
     fields(e, e.type === "configuration" ? { value: () => configuration(raft.configurationIn(e)) } : {})
-  const server = ({ log, partial, snapshot, ...rest }) => fields(rest, {
-    log: () => fields({
-      lastIncludedIndex: log.lastIncludedIndex, lastIncludedTerm: log.lastIncludedTerm, entries: log.pages.flat()
-    }),
-    partial: () => fields(partial),
-    snapshot: () =>
-      fields({ data: snapshot.data }, { configuration: () => configuration(raft.configurationOf(snapshot)) })
-  })
+  const server = ({ log, partial, snapshot, ...rest }) =>
+    fields(rest, {
+      log: () =>
+        fields({
+          lastIncludedIndex: log.lastIncludedIndex,
+          lastIncludedTerm: log.lastIncludedTerm,
+          entries: log.pages.flat()
+        }),
+      partial: () => fields(partial),
+      snapshot: () =>
+        fields({ data: snapshot.data }, { configuration: () => configuration(raft.configurationOf(snapshot)) })
+    })
   // The code omits a flag that is false and a round that is 0.
   const omitted = (type) =>
     type === "RequestVoteRequest" ? { transfer: false } : /Vote|Timeout/.test(type) ? {} : { round: 0 }
-  const message = ({ configuration: c, members, ...m }) => fields(
-    { ...omitted(m.type), ...m },
-    members ? { configuration: () => configuration(raft.configurationOf({ configuration: c, members })) } : {}
-  )
+  const message = ({ configuration: c, members, ...m }) =>
+    fields(
+      { ...omitted(m.type), ...m },
+      members ? { configuration: () => configuration(raft.configurationOf({ configuration: c, members })) } : {}
+    )
   return { premises, fields, words, server, message }
 }
 
 // The translation leaves sizes unknown. So the length of a batch, and the nextIndex after it, are not compared.
 const exactFields = [
-  "id", "members", "currentTerm", "votedFor", "log", "snapshot", "role", "votesGranted", "commitIndex", "lastApplied",
-  "leaderContact", "partial", "matchIndex", "pipelined", "snapshotOffset", "recentActive", "round", "answered",
+  "id",
+  "members",
+  "currentTerm",
+  "votedFor",
+  "log",
+  "snapshot",
+  "role",
+  "votesGranted",
+  "commitIndex",
+  "lastApplied",
+  "leaderContact",
+  "partial",
+  "matchIndex",
+  "pipelined",
+  "snapshotOffset",
+  "recentActive",
+  "round",
+  "answered",
   "handedOver"
 ]
-const comparison = (action) => parseExpression(`
+const comparison = (action) =>
+  parseExpression(
+    `
   LET steps == ${calls[action] ?? "Handle(s, m)"}
       Alike(x, y) ==
         IF x.type # y.type THEN FALSE ELSE IF x.type # "AppendEntriesRequest" THEN x = y ELSE
@@ -133,7 +178,9 @@ const comparison = (action) => parseExpression(`
           /\\ DOMAIN step.server.nextIndex = DOMAIN r.nextIndex
           /\\ \\A i \\in DOMAIN r.nextIndex \\ r.pipelined : step.server.nextIndex[i] = r.nextIndex[i]
           /\\ \\A y \\in sends : \\E z \\in step.sends : Alike(y, z)
-          /\\ \\A z \\in step.sends : z.type # "AppendEntriesRequest" => \\E y \\in sends : Alike(y, z)`, "comparison")
+          /\\ \\A z \\in step.sends : z.type # "AppendEntriesRequest" => \\E y \\in sends : Alike(y, z)`,
+    "comparison"
+  )
 
 /** The premises, and the claim that the rule yields the step. */
 const translated = (evaluator, rules, { action, before, message, after, sends }) => {

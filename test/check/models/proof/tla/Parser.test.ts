@@ -1,6 +1,9 @@
 import { describe, expect, test } from "vitest"
 import {
-  isSameExpression, Modules, parseExpression, Untranslatable
+  isSameExpression,
+  Modules,
+  parseExpression,
+  Untranslatable
 } from "../../../../../check/models/proof/tla/index.ts"
 
 const refusal = (run) => {

@@ -39,19 +39,30 @@ test("a database that tells its servers late answers with old values, but not wi
   expect(checkBoundedStaleness(history, kv, 10 ** 9).verdict).toBe("ok")
 })
 
-test.skipIf(findProgram(["etcd"]) === undefined)("etcd's linearizable reads are what they say, whatever befalls it (needs etcd)", async () => {
-  const { linearizable } = await tormented(etcd, "linearizable", 12, "isolate-leader", "kill-leader", "stop-one")
-  expect(linearizable.verdict).toBe("ok")
-})
+test.skipIf(findProgram(["etcd"]) === undefined)(
+  "etcd's linearizable reads are what they say, whatever befalls it (needs etcd)",
+  async () => {
+    const { linearizable } = await tormented(etcd, "linearizable", 12, "isolate-leader", "kill-leader", "stop-one")
+    expect(linearizable.verdict).toBe("ok")
+  }
+)
 
 test("without the database's program nothing begins: exit code 4, and one line", () => {
-  const { status, stderr, stdout } = spawnSync(process.execPath, [main(), "nemesis", "--target", "etcd"], { encoding: "utf8", env: { PATH: "" } })
-  expect({ status, stderr, stdout }).toEqual({ status: 4, stderr: "etcd isn't installed: there is no etcd on the PATH\n", stdout: "" })
+  const { status, stderr, stdout } = spawnSync(process.execPath, [main(), "nemesis", "--target", "etcd"], {
+    encoding: "utf8",
+    env: { PATH: "" }
+  })
+  expect({ status, stderr, stdout }).toEqual({
+    status: 4,
+    stderr: "etcd isn't installed: there is no etcd on the PATH\n",
+    stdout: ""
+  })
 })
 
 test("a target is found by its name, or in a module; a module without one is refused", async () => {
   expect(await loadTarget("etcd")).toBe(etcd)
   expect(await loadTarget(join(import.meta.dirname, "../../../../../examples/nemesis-target/example.ts"))).toBe(example)
   expect(await loadTarget("mysql")).toBeUndefined()
-  await expect(loadTarget(join(import.meta.dirname, "../../../../../check/runs/nemesis/targets/Target.ts"))).rejects.toThrow("no target: expected a default export, or one named target")
+  await expect(loadTarget(join(import.meta.dirname, "../../../../../check/runs/nemesis/targets/Target.ts"))).rejects
+    .toThrow("no target: expected a default export, or one named target")
 })

@@ -7,13 +7,15 @@ import { runProgress } from "../../../../../check/runs/simulation/progress/Progr
 
 const timeout = 120_000
 
-test.each([
-  { load: "expiry", isSharded: false },
-  { load: "hotKeys", isSharded: false },
-  { load: "expiry", isSharded: true },
-  { load: "transactions", isSharded: true },
-  { load: "migration", isSharded: true }
-] as const)("every command completes under the load $load (sharded: $isSharded)", { timeout }, (plan) => {
+test.each(
+  [
+    { load: "expiry", isSharded: false },
+    { load: "hotKeys", isSharded: false },
+    { load: "expiry", isSharded: true },
+    { load: "transactions", isSharded: true },
+    { load: "migration", isSharded: true }
+  ] as const
+)("every command completes under the load $load (sharded: $isSharded)", { timeout }, (plan) => {
   const { counts, failures } = runProgress({ ...plan, seed: 1 })
   expect(failures).toEqual([])
   expect(counts["probes"]).toBe(probes.length * (plan.isSharded ? 4 : 3))

@@ -68,8 +68,14 @@ const cutOff = (seed: number, mode: ReadMode, lease: number, speed = speeds[2]!)
       world.troubleClock("s3", { kind: "speed", speed, asleep: false, alone: true })
       const end = world.simulator.now + 700
       const asks = (work: Effect.Effect<unknown, unknown>) =>
-        Effect.whileLoop({ while: () => world.simulator.now < end, body: () => Effect.andThen(Effect.ignore(work), Effect.sleep(3)), step: () => {} })
-      yield* Effect.all([asks(reader.get("k", { read: mode })), asks(writer.put("k", "new"))], { concurrency: "unbounded" })
+        Effect.whileLoop({
+          while: () => world.simulator.now < end,
+          body: () => Effect.andThen(Effect.ignore(work), Effect.sleep(3)),
+          step: () => {}
+        })
+      yield* Effect.all([asks(reader.get("k", { read: mode })), asks(writer.put("k", "new"))], {
+        concurrency: "unbounded"
+      })
     }), 10_000)
 }
 
@@ -80,7 +86,8 @@ describe("A leader that only its clients hear", () => {
   it("has a lease that is as long as a cluster file allows", () => {
     const configuration = configurationOf(plan(1, "clocks"))
     expect(readConfiguration(configuration)._tag).toBe("Success")
-    expect(readConfiguration({ ...configuration, settings: { ...configuration.settings, lease: lease + 1 } })._tag).toBe("Failure")
+    expect(readConfiguration({ ...configuration, settings: { ...configuration.settings, lease: lease + 1 } })._tag)
+      .toBe("Failure")
   })
   it("answers nothing old while clocks keep to clockDrift; with a lease that is too long it does", () => {
     for (const seed of seeds) expect(cutOff(seed, "lease", lease)).toBeUndefined()
@@ -95,7 +102,9 @@ describe("A leader that only its clients hear", () => {
 
 it("Setting the time of day changes nothing", () => {
   const steps = (by: number) => {
-    const faults = [200, 500, 900].map((at, n) => ({ at, lasts: 100, type: "clock", whom: n, trouble: { kind: "day", by: n === 1 ? -by : by } }) as const)
+    const faults = [200, 500, 900].map((at, n) =>
+      ({ at, lasts: 100, type: "clock", whom: n, trouble: { kind: "day", by: n === 1 ? -by : by } }) as const
+    )
     const { history, steps, violation } = runPlan({ ...plan(3, "partitions"), faults })
     expect(violation).toBeUndefined()
     return JSON.stringify([history, steps])

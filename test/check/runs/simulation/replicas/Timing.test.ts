@@ -22,16 +22,17 @@ const configuration: Configuration = {
 const grow = () => {
   const world = new World({ configuration, joining: ["s2", "s3"], chance: new Chance(1), choices: new Choices([]) })
   const states: Array<Server> = []
-  const violation = world.run(() => Effect.gen(function*() {
-    const leader = world.replica(yield* world.leader)!
-    yield* Effect.sleep(1000)
-    states.push(world.server("s1"))
-    yield* leader.reconfigure({ voters: ["s1"], learners: ["s2", "s3"] })
-    yield* Effect.sleep(1000)
-    yield* leader.reconfigure({ voters: ["s1", "s2", "s3"], learners: [] })
-    yield* Effect.sleep(1000)
-    states.push(world.server("s1"))
-  }), 60_000)
+  const violation = world.run(() =>
+    Effect.gen(function*() {
+      const leader = world.replica(yield* world.leader)!
+      yield* Effect.sleep(1000)
+      states.push(world.server("s1"))
+      yield* leader.reconfigure({ voters: ["s1"], learners: ["s2", "s3"] })
+      yield* Effect.sleep(1000)
+      yield* leader.reconfigure({ voters: ["s1", "s2", "s3"], learners: [] })
+      yield* Effect.sleep(1000)
+      states.push(world.server("s1"))
+    }), 60_000)
   return { violation, alone: states[0]!, grown: states[1]! }
 }
 

@@ -36,7 +36,9 @@ describe("Random runs of groups that share the keys out", () => {
     for (const { logs, settings } of all) {
       expect([...logs.keys()]).toEqual(["controller", "1", "2", "3"])
       for (const { ids, sent, steps } of logs.values()) {
-        const trace = Result.getOrThrow(readTrace(traceText(headerOf(ids, settings, 1, {}), linesOf(sent, steps)), "run"))
+        const trace = Result.getOrThrow(
+          readTrace(traceText(headerOf(ids, settings, 1, {}), linesOf(sent, steps)), "run")
+        )
         expect(trace.steps.length + trace.lost).toBe(steps.length)
       }
     }
@@ -72,9 +74,12 @@ describe("Plans of runs", () => {
     const perPercent = 7.5
     for (let seed = 0; seed < 25; seed++) {
       const networks = fc.sample(shardedPlans(3, duration), { seed, numRuns: leastRuns }).map(({ network }) => network)
-      const mean = (percent: (network: Conditions) => number) => networks.reduce((sum, network) => sum + percent(network), 0) / leastRuns
+      const mean = (percent: (network: Conditions) => number) =>
+        networks.reduce((sum, network) => sum + percent(network), 0) / leastRuns
       expect(perPercent * mean(({ lossPercent }) => lossPercent), `lost, seed ${seed}`).toBeGreaterThan(gates["lost"]!)
-      expect(perPercent * mean(({ repeatPercent }) => repeatPercent), `repeated, seed ${seed}`).toBeGreaterThan(gates["repeated"]!)
+      expect(perPercent * mean(({ repeatPercent }) => repeatPercent), `repeated, seed ${seed}`).toBeGreaterThan(
+        gates["repeated"]!
+      )
     }
   })
 })
@@ -88,7 +93,10 @@ describe("A mistake is found", () => {
       const ran = spawnSync(
         process.execPath,
         ["--import", join(project, "check/zoo/hooks.ts"), join(project, "check/runs/simulation/shards/unshrunk.ts")],
-        { encoding: "utf8", env: { ...process.env, LOCKSTEP_MUTANT: makeMutant(join(folder, String(n)), title, edits) } }
+        {
+          encoding: "utf8",
+          env: { ...process.env, LOCKSTEP_MUTANT: makeMutant(join(folder, String(n)), title, edits) }
+        }
       )
       const { failure } = JSON.parse(ran.stdout) as RuntimeFuzzResult
       expect(properties, ran.stderr).toContain(failure?.property)

@@ -90,8 +90,15 @@ describe("A restored backup", () => {
 })
 
 describe("Locks", () => {
-  const grant = (token: number, askedAt: number, more: Partial<Grant> = {}): Grant =>
-    ({ name: "lock", token, askedAt, grantedAt: askedAt + 10, ttlMs: 100, releasedAt: Infinity, ...more })
+  const grant = (token: number, askedAt: number, more: Partial<Grant> = {}): Grant => ({
+    name: "lock",
+    token,
+    askedAt,
+    grantedAt: askedAt + 10,
+    ttlMs: 100,
+    releasedAt: Infinity,
+    ...more
+  })
 
   it.each([
     [undefined, [grant(1, 0), grant(2, 100)], []],

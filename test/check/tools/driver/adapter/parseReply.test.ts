@@ -4,21 +4,23 @@ import { parseOutcome, parseTraits } from "../../../../../check/tools/driver/ada
 const state = { term: 1, leader: false, commit: 0, log: [] }
 const traits = { electionTimeoutMs: 300, heartbeatMs: 50, transport: "calls" }
 
-test.for([
-  ["the reply is null", null],
-  ["state is missing", {}],
-  ["state.term is \"1\"", { state: { ...state, term: "1" } }],
-  ["state.vote is 4, and must be a server's number, 1 to 3", { state: { ...state, vote: 4 } }],
-  ["state.leader is missing", { state: { ...state, leader: undefined } }],
-  ["state.commit is -1", { state: { ...state, commit: -1 } }],
-  ["state.log is missing", { state: { ...state, log: undefined } }],
-  ["state.log[1] is [1,0]", { state: { ...state, log: [[1, 1], [1, 0]] } }],
-  ["state.snapshot is [0,1]", { state: { ...state, snapshot: [0, 1] } }],
-  ["(to) of a message is 0", { state, sent: [{ id: 1, to: 0 }] }],
-  ["the id of a message is missing", { state, sent: [{ to: 1 }] }],
-  ["applied[0] is [0,1]", { state, applied: [[0, 1]] }],
-  ["acked is 5", { state, acked: 5 }]
-] as const)("a reply is refused because %s", ([text, reply]) => {
+test.for(
+  [
+    ["the reply is null", null],
+    ["state is missing", {}],
+    ['state.term is "1"', { state: { ...state, term: "1" } }],
+    ["state.vote is 4, and must be a server's number, 1 to 3", { state: { ...state, vote: 4 } }],
+    ["state.leader is missing", { state: { ...state, leader: undefined } }],
+    ["state.commit is -1", { state: { ...state, commit: -1 } }],
+    ["state.log is missing", { state: { ...state, log: undefined } }],
+    ["state.log[1] is [1,0]", { state: { ...state, log: [[1, 1], [1, 0]] } }],
+    ["state.snapshot is [0,1]", { state: { ...state, snapshot: [0, 1] } }],
+    ["(to) of a message is 0", { state, sent: [{ id: 1, to: 0 }] }],
+    ["the id of a message is missing", { state, sent: [{ to: 1 }] }],
+    ["applied[0] is [0,1]", { state, applied: [[0, 1]] }],
+    ["acked is 5", { state, acked: 5 }]
+  ] as const
+)("a reply is refused because %s", ([text, reply]) => {
   expect(() => parseOutcome(reply, 3)).toThrow(text)
 })
 

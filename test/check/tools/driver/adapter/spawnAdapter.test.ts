@@ -35,18 +35,22 @@ const failureAtTick = async (adapter: Adapter): Promise<AdapterError> => {
 
 const pidsIn = (text: string): ReadonlyArray<string> => text.match(/^\d+$/gm) ?? []
 
-const ended = (pid: string): Promise<void> => until(`the end of ${pid}`, () =>
-  /^(Z.*)?$/.test(spawnSync("ps", ["-o", "stat=", "-p", pid], { encoding: "utf8" }).stdout.trim())
-)
+const ended = (pid: string): Promise<void> =>
+  until(
+    `the end of ${pid}`,
+    () => /^(Z.*)?$/.test(spawnSync("ps", ["-o", "stat=", "-p", pid], { encoding: "utf8" }).stdout.trim())
+  )
 
-test.for([
-  ["exits", "echo boom >&2; exit 3", "died", "exited with code 3"],
-  ["is killed", "kill -9 $$", "died", "was ended by SIGKILL"],
-  ["logs to stdout", "printf 'hello \\033[2J\\n'", "nonsense", `"hello \\u001b[2J", which is not JSON`],
-  ["omits the state", "echo {}", "nonsense", "state is missing"],
-  ["writes two lines", `printf '%s\\n%s\\n' '${state}' '${state}'`, "flooded", "a second line"],
-  ["writes an endless line", "yes | tr -d '\\n'", "flooded", "more than 16 MiB"]
-] as const)("an adapter that %s is reported, and ends with its children", async ([, onTick, failure, text]) => {
+test.for(
+  [
+    ["exits", "echo boom >&2; exit 3", "died", "exited with code 3"],
+    ["is killed", "kill -9 $$", "died", "was ended by SIGKILL"],
+    ["logs to stdout", "printf 'hello \\033[2J\\n'", "nonsense", `"hello \\u001b[2J", which is not JSON`],
+    ["omits the state", "echo {}", "nonsense", "state is missing"],
+    ["writes two lines", `printf '%s\\n%s\\n' '${state}' '${state}'`, "flooded", "a second line"],
+    ["writes an endless line", "yes | tr -d '\\n'", "flooded", "more than 16 MiB"]
+  ] as const
+)("an adapter that %s is reported, and ends with its children", async ([, onTick, failure, text]) => {
   const error = await failureAtTick(shell(`sleep 1000 & echo $! >&2; ${onTick}`))
   expect(error.failure).toBe(failure)
   expect(error.message).toContain(text)

@@ -14,11 +14,13 @@ const findingOf = (report: Report): Finding => {
 const random = { scenario: "none" }
 
 describe("a campaign without a finding", () => {
-  test.for([
-    ["datagrams", ["cuts"]],
-    ["connections", ["duplicated", "reordered"]],
-    ["calls", ["duplicated", "cuts"]]
-  ] as const)("meets every event that %s allow, and no other", async ([transport, impossible]) => {
+  test.for(
+    [
+      ["datagrams", ["cuts"]],
+      ["connections", ["duplicated", "reordered"]],
+      ["calls", ["duplicated", "cuts"]]
+    ] as const
+  )("meets every event that %s allow, and no other", async ([transport, impossible]) => {
     const { verdict, summary } = await drive(exampleWith({ traits: { transport } }), { ...random, runs: 40 })
     expect(verdict).toBe("passed")
     expect(Object.entries(summary).flatMap(([event, count]) => count === 0 ? [event] : [])).toEqual(impossible)
@@ -122,9 +124,11 @@ describe("a finding", () => {
     const fixed = exampleWith({ traits })
     let current = exampleWith({ bug: "figure-8", traits })
     const flaky = { ...fixed, ask: (request: Request) => current.ask(request) }
-    const { search, transcript, saved } = findingOf(await drive(flaky, {
-      onProgress: ({ phase }) => void (phase === "shrinking" && (current = fixed))
-    }))
+    const { search, transcript, saved } = findingOf(
+      await drive(flaky, {
+        onProgress: ({ phase }) => void (phase === "shrinking" && (current = fixed))
+      })
+    )
     expect(search).toMatchObject({ replays: false, steps: transcript.length })
     expect(await replay(flaky, saved)).toMatchObject({ verdict: "undecided", differsAt: expect.any(Number) })
   })

@@ -74,12 +74,14 @@ describe("a single scenario", () => {
     }
   })
 
-  test.for([
-    ["forgotten-vote", { restart: false }],
-    ["stale-tail", { compact: false }],
-    ["stale-prefix", { compact: false }],
-    ["duplicated-replies", { transport: "calls" }]
-  ] as const)("%s is undecided with the traits %o", async ([scenario, traits]) => {
+  test.for(
+    [
+      ["forgotten-vote", { restart: false }],
+      ["stale-tail", { compact: false }],
+      ["stale-prefix", { compact: false }],
+      ["duplicated-replies", { transport: "calls" }]
+    ] as const
+  )("%s is undecided with the traits %o", async ([scenario, traits]) => {
     expect(await drive(exampleWith({ traits }), { scenario, runs: 1 }))
       .toMatchObject({ verdict: "undecided", reason: `no run reached the point of the scenario ${scenario}` })
   })

@@ -9,8 +9,10 @@ import type { Exchange } from "../../../../../check/tools/driver/run/Run.ts"
 import { findProgram } from "../../../../../check/tools/support/findProgram.ts"
 import { createAdapter } from "../../../../../examples/adapters/typescript/adapter.ts"
 
-const changed = (adapter: Adapter, change: (reply: Reply) => Reply): Adapter =>
-  ({ ask: (request) => change(adapter.ask(request) as Reply), close: () => {} })
+const changed = (adapter: Adapter, change: (reply: Reply) => Reply): Adapter => ({
+  ask: (request) => change(adapter.ask(request) as Reply),
+  close: () => {}
+})
 
 test("a finding has its steps, the rule with its place in the paper, the loss and the command", async () => {
   const text = textOf(await drive(createAdapter("unsaved-vote")), { replay: ["lockstep", "a b"] })
@@ -31,8 +33,10 @@ test("a loss within the finding's own steps is not told a second time", async ()
 
 test("a pass says what the adapter has kept from being judged", async () => {
   const whole = textOf(await drive(createAdapter(), { runs: 6 }))
-  const limited = changed(createAdapter(), (reply) =>
-    reply.traits ? { traits: { ...reply.traits, restart: false } } : { ...reply, acked: [] })
+  const limited = changed(
+    createAdapter(),
+    (reply) => reply.traits ? { traits: { ...reply.traits, restart: false } } : { ...reply, acked: [] }
+  )
   const text = textOf(await drive(limited, { runs: 6 }))
   expect(text).toMatch(/^passed +no rule was violated in 6 runs/)
   for (const gap of [`persistence: the adapter's trait "restart" is false`, "acknowledged writes: no reply"]) {
@@ -43,8 +47,10 @@ test("a pass says what the adapter has kept from being judged", async () => {
 
 test("markup and control characters of an adapter stay text, on the terminal and on the page", async () => {
   const odd = "</div><img src=x>\u001b[2J\r\nforged\u202e"
-  const talkative = changed(createAdapter("unsaved-vote"), (reply) =>
-    ({ ...reply, sent: reply.sent?.map((sent) => ({ ...sent, text: sent.text + odd })) }))
+  const talkative = changed(
+    createAdapter("unsaved-vote"),
+    (reply) => ({ ...reply, sent: reply.sent?.map((sent) => ({ ...sent, text: sent.text + odd })) })
+  )
   const throwing = changed(createAdapter(), (reply) => reply.state?.leader ? { ...reply, error: odd } : reply)
   const found = [await drive(talkative), await drive(throwing)]
   const failure = { failure: "died", message: odd, requests: [], stderr: odd } as const
@@ -69,8 +75,11 @@ test("the page has an arrow for each delivered message, and marks both steps of 
 
 test("idle ticks of one server are one event, unless a violation names one", () => {
   const state = { term: 0, vote: null, leader: false, commit: 0, snapshot: [0, 0], log: [] } as const
-  const exchange = (step: Exchange["step"]): Exchange =>
-    ({ step, outcome: { state, sent: [], applied: [], acked: [] }, entailed: false })
+  const exchange = (step: Exchange["step"]): Exchange => ({
+    step,
+    outcome: { state, sent: [], applied: [], acked: [] },
+    entailed: false
+  })
   const ticks = [10, 20, 40].map((ms) => exchange({ op: "tick", server: 1, ms }))
   const told = (kept: ReadonlyArray<number>) =>
     storyOf([exchange({ op: "start", server: 1 }), ...ticks], kept).map(({ action, number }) => `${number} ${action}`)
@@ -86,10 +95,13 @@ test.skipIf(findProgram(["bash"]) === undefined)("a shell reads a command line a
 
 test("a server that has voted for itself is no candidate after a restart, or after it has led", () => {
   const roles = (...steps: ReadonlyArray<readonly [op: "start" | "compact", term: number, leader?: boolean]>) =>
-    storyOf(steps.map(([op, term, leader = false]): Exchange => {
-      const state = { term, vote: term === 0 ? null : 1, leader, commit: 0, snapshot: [0, 0], log: [] } as const
-      return { step: { op, server: 1 }, outcome: { state, sent: [], applied: [], acked: [] }, entailed: false }
-    }), []).map(({ role }) => role).join(" ")
+    storyOf(
+      steps.map(([op, term, leader = false]): Exchange => {
+        const state = { term, vote: term === 0 ? null : 1, leader, commit: 0, snapshot: [0, 0], log: [] } as const
+        return { step: { op, server: 1 }, outcome: { state, sent: [], applied: [], acked: [] }, entailed: false }
+      }),
+      []
+    ).map(({ role }) => role).join(" ")
   expect(roles(["start", 0], ["compact", 1], ["compact", 1], ["start", 1], ["compact", 1]))
     .toBe("follower candidate candidate follower follower")
   expect(roles(["start", 0], ["compact", 1, true], ["compact", 1], ["compact", 2]))

@@ -15,11 +15,13 @@ const busy = async (transport: Transport): Promise<Run> => {
 const requests = (run: Run): string =>
   run.transcript.slice(6).map(({ step }) => Object.values(step).join(" ")).join(", ")
 
-test.for([
-  ["datagrams", [1, 2, 3, 4], true, false],
-  ["connections", [1, 3, 4], false, true],
-  ["calls", [1, 2, 3, 4], false, false]
-] as const)("%s allow only their own reordering, duplicates and cuts", async ([transport, ids, doubles, cuts]) => {
+test.for(
+  [
+    ["datagrams", [1, 2, 3, 4], true, false],
+    ["connections", [1, 3, 4], false, true],
+    ["calls", [1, 2, 3, 4], false, false]
+  ] as const
+)("%s allow only their own reordering, duplicates and cuts", async ([transport, ids, doubles, cuts]) => {
   const run = await busy(transport)
   expect(run.deliverable.map(({ id }) => id)).toEqual(ids)
   expect(run.inFlight.filter(({ id, to }) => run.allows({ op: "deliver", server: to, id }))).toEqual(run.deliverable)
@@ -28,21 +30,25 @@ test.for([
   expect(await run.cut(1, 2)).toBe(cuts)
 })
 
-test.for([
-  ["datagrams", "lose 2 3"],
-  ["connections", "lose 1 1, lose 1 2, lose 2 3, cut 2 1, cut 1 2"],
-  ["calls", "lose 1 3"]
-] as const)("the loss of a reply on %s is: %s", async ([transport, expected]) => {
+test.for(
+  [
+    ["datagrams", "lose 2 3"],
+    ["connections", "lose 1 1, lose 1 2, lose 2 3, cut 2 1, cut 1 2"],
+    ["calls", "lose 1 3"]
+  ] as const
+)("the loss of a reply on %s is: %s", async ([transport, expected]) => {
   const run = await busy(transport)
   await run.lose(run.inFlight[2]!)
   expect(requests(run)).toBe(expected)
 })
 
-test.for([
-  ["datagrams", "start 2"],
-  ["connections", "lose 1 1, lose 1 2, lose 2 3, cut 1 2, cut 3 2, start 2"],
-  ["calls", "start 2, lose 1 1, lose 1 2, lose 1 3"]
-] as const)("a restart on %s is: %s", async ([transport, expected]) => {
+test.for(
+  [
+    ["datagrams", "start 2"],
+    ["connections", "lose 1 1, lose 1 2, lose 2 3, cut 1 2, cut 3 2, start 2"],
+    ["calls", "start 2, lose 1 1, lose 1 2, lose 1 3"]
+  ] as const
+)("a restart on %s is: %s", async ([transport, expected]) => {
   const run = await busy(transport)
   await run.restart(2)
   expect(requests(run)).toBe(expected)
@@ -53,14 +59,16 @@ test("steps that make no sense are not sent", async () => {
   const run = await busy("datagrams")
   await run.deliver(run.inFlight[0]!)
   await run.propose(1)
-  for (const step of [
-    { op: "deliver", server: 2, id: 1 },
-    { op: "deliver", server: 3, id: 2 },
-    { op: "lose", server: 2, id: 2 },
-    { op: "propose", server: 2, value: 1 },
-    { op: "tick", server: 4, ms: 1 },
-    { op: "tick", server: 1, ms: -1 }
-  ] as const) expect(await run.do(step)).toBe(false)
+  for (
+    const step of [
+      { op: "deliver", server: 2, id: 1 },
+      { op: "deliver", server: 3, id: 2 },
+      { op: "lose", server: 2, id: 2 },
+      { op: "propose", server: 2, value: 1 },
+      { op: "tick", server: 4, ms: 1 },
+      { op: "tick", server: 1, ms: -1 }
+    ] as const
+  ) expect(await run.do(step)).toBe(false)
   expect(requests(run)).toBe("deliver 2 1, propose 1 1")
 })
 

@@ -145,8 +145,10 @@ describe("violations", () => {
     ["log: s1 had", ({ act }) => act({ op: "start", server: 1 }, { leader: false, log: [] })],
     ["Fig2.AE3: s2 had", ({ act }) => act(2, { log: [] }, {})],
     ["LogMatching: s2 entry 2 of term 1 holds no value", ({ act }) => act(2, { log: log.with(1, [1, null]) })],
-    ["Fig2.AE3: s2 writes entry 1 of term 2", ({ act }) =>
-      act(2, { term: 2, vote: null, snapshot: [1, 2], log: log.slice(1) })]
+    [
+      "Fig2.AE3: s2 writes entry 1 of term 2",
+      ({ act }) => act(2, { term: 2, vote: null, snapshot: [1, 2], log: log.slice(1) })
+    ]
   ])("%s, also by conform", async ([text, step]) => {
     const it = await replicated(log)
     await step(it)
@@ -154,15 +156,17 @@ describe("violations", () => {
     expect(await conform(it.run)).toBe(verdict(it.run))
   })
 
-  test.for([
-    ["AppliedUncommitted: s1 applies value 3 at index 3, and no", 2, { applied: [[3, 3]] }],
-    ["AppliedUncommitted: s1 applies value 1 at index 2, where its log", 3, { applied: [[2, 1]] }],
-    ["ApplyOrder: s1 applies value 1 at index 1, after index 1", 3, { applied: [[1, 1], [1, 1]] }],
-    ["ApplyOrder: s1 applies value 3 at index 3, and has skipped index 2", 3, { applied: [[1, 1], [3, 3]] }],
-    ["ApplyOrder: s1 applies value 2 at index 2, and has skipped index 1", 3, { applied: [[2, 2]] }],
-    ["WriteLost: s1 acknowledges value 3, which no server has committed", 2, { acked: [3] }],
-    ["Error: s1 fails: panic", 0, { error: "panic" }]
-  ] as const)("%s", async ([text, commit, effects]) => {
+  test.for(
+    [
+      ["AppliedUncommitted: s1 applies value 3 at index 3, and no", 2, { applied: [[3, 3]] }],
+      ["AppliedUncommitted: s1 applies value 1 at index 2, where its log", 3, { applied: [[2, 1]] }],
+      ["ApplyOrder: s1 applies value 1 at index 1, after index 1", 3, { applied: [[1, 1], [1, 1]] }],
+      ["ApplyOrder: s1 applies value 3 at index 3, and has skipped index 2", 3, { applied: [[1, 1], [3, 3]] }],
+      ["ApplyOrder: s1 applies value 2 at index 2, and has skipped index 1", 3, { applied: [[2, 2]] }],
+      ["WriteLost: s1 acknowledges value 3, which no server has committed", 2, { acked: [3] }],
+      ["Error: s1 fails: panic", 0, { error: "panic" }]
+    ] as const
+  )("%s", async ([text, commit, effects]) => {
     const { act, run } = await replicated(log)
     await act(1, { commit }, effects)
     expect(verdict(run)).toContain(text)

@@ -56,27 +56,39 @@ test.for<readonly [string, string, Fault]>([
   ["election", "No tick has any effect", ignoring("tick")],
   ["election", "no tick sends a message", replacing({ sent: [] })],
   ["election", "No message is answered", ignoring("deliver")],
-  ["election", "check \"leader\"", changing("state", { leader: false })],
+  ["election", 'check "leader"', changing("state", { leader: false })],
   ["commit", "No proposed value appears", ignoring("propose")],
-  ["commit", "is never committed", (request, ask) =>
-    ({ ...changing("state", { commit: 0 })(request, ask, 0)!, applied: [] })],
+  [
+    "commit",
+    "is never committed",
+    (request, ask) => ({ ...changing("state", { commit: 0 })(request, ask, 0)!, applied: [] })
+  ],
   ["apply", "applies no value", replacing({ applied: null })],
   ["timeouts", "heartbeatMs is 5, but", changing("traits", { heartbeatMs: 5 })],
   ["timeouts", "the longest timeout, is 80", changing("traits", { electionTimeoutMs: 80 })],
   ["sticky", "stickyMs is 0, but", sticking()],
-  ["transport", "no message has \"replyTo\"", changing("traits", { transport: "calls" })],
+  ["transport", 'no message has "replyTo"', changing("traits", { transport: "calls" })],
   ["restart", "still leads", afterRestart((request, ask) => ignoring("start")(request, ask, 0))],
-  ["restart", "has lost its term and its log",
-    afterRestart(() => ({ state: { term: 0, leader: false, commit: 0, log: [] } }))],
+  [
+    "restart",
+    "has lost its term and its log",
+    afterRestart(() => ({ state: { term: 0, leader: false, commit: 0, log: [] } }))
+  ],
   ["compact", "never advances", ignoring("compact")],
   ["rules", "AppliedUncommitted", (request, ask) => {
     const reply = ask(request)
     return { ...reply, applied: reply.applied?.map(([index, value]) => [index + 1, value]) }
   }],
-  ["reset", "of the previous run", (request, ask, resets) =>
-    request.op === "reset" && resets > 1 ? createAdapter().ask(request) : ask(request)],
-  ["determinism", "give another", (request, ask, resets) =>
-    ask(request.op === "reset" ? { ...request, seed: resets * 999 } : request)]
+  [
+    "reset",
+    "of the previous run",
+    (request, ask, resets) => request.op === "reset" && resets > 1 ? createAdapter().ask(request) : ask(request)
+  ],
+  [
+    "determinism",
+    "give another",
+    (request, ask, resets) => ask(request.op === "reset" ? { ...request, seed: resets * 999 } : request)
+  ]
 ])("the check %s fails first, with: %s", async ([name, text, fault]) => {
   const { checks, ok } = await checkAdapter(faulty(fault))
   expect(ok).toBe(false)

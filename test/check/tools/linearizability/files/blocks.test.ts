@@ -9,12 +9,19 @@ import { lockstep } from "../../../../support/Program.ts"
 
 const history = `{"client":1,"op":"get","key":"k","value":null,"call":1,"return":2,"output":null}\n`
 
-test.for(["jsonl", "jsonl.gz"])("each of 300 files named *.%s is closed when its beginning has been looked at", (extension) => {
-  const folder = mkdtempSync(join(tmpdir(), "lockstep-many-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  for (let n = 0; n < 300; n++) writeFileSync(join(folder, `${n}.${extension}`), extension.endsWith(".gz") ? gzipSync(history) : history)
-  const command = ["-c", 'ulimit -n 128 && exec "$@"', "sh", ...lockstep("verify", folder, "--threads", "1")]
-  const { status, stderr, stdout } = spawnSync("sh", command, { encoding: "utf8" })
-  expect({ status, stderr }).toEqual({ status: 0, stderr: "" })
-  expect(stdout.match(/^ok /gm)).toHaveLength(300)
-})
+test.for(["jsonl", "jsonl.gz"])(
+  "each of 300 files named *.%s is closed when its beginning has been looked at",
+  (extension) => {
+    const folder = mkdtempSync(join(tmpdir(), "lockstep-many-"))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    for (let n = 0; n < 300; n++)
+      writeFileSync(
+        join(folder, `${n}.${extension}`),
+        extension.endsWith(".gz") ? gzipSync(history) : history
+      )
+    const command = ["-c", 'ulimit -n 128 && exec "$@"', "sh", ...lockstep("verify", folder, "--threads", "1")]
+    const { status, stderr, stdout } = spawnSync("sh", command, { encoding: "utf8" })
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" })
+    expect(stdout.match(/^ok /gm)).toHaveLength(300)
+  }
+)

@@ -5,7 +5,14 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, describe, expect, test } from "vitest"
-import { beginningWith, checkLinearizable, cas, counter, kv, register } from "../../../../../check/tools/linearizability/index.ts"
+import {
+  beginningWith,
+  checkLinearizable,
+  cas,
+  counter,
+  kv,
+  register
+} from "../../../../../check/tools/linearizability/index.ts"
 import type { Json } from "../../../../../check/tools/linearizability/index.ts"
 import { verifyFiles } from "../../../../../check/tools/linearizability/files/verify.ts"
 import type { VerifyOptions } from "../../../../../check/tools/linearizability/files/verify.ts"
@@ -19,14 +26,21 @@ const found = async (text: string | Uint8Array, options?: VerifyOptions): Promis
   writeFileSync(file, text)
   try {
     const { histories: [h] } = await verifyFiles([file], options)
-    return [h!.verdict, h!.model, ...(h!.nothing === undefined ? [] : [h!.nothing]), ...h!.bad.map(({ reason }) => reason)].join(" ")
+    return [
+      h!.verdict,
+      h!.model,
+      ...(h!.nothing === undefined ? [] : [h!.nothing]),
+      ...h!.bad.map(({ reason }) => reason)
+    ].join(" ")
   } catch (error) {
     return (error as Error).message.replace(`${file}:`, "")
   }
 }
 
 const edn = (...events: ReadonlyArray<string>) =>
-  events.map((event) => event.replace(/^(\S+) (\S+) (\S+) ?/, "{:process $1, :type :$2, :f :$3, :value ") + "}").join("\n")
+  events.map((event) => event.replace(/^(\S+) (\S+) (\S+) ?/, "{:process $1, :type :$2, :f :$3, :value ") + "}").join(
+    "\n"
+  )
 
 describe("what checked nothing is never ok", () => {
   test("without an operation, or an answer", async () => {
@@ -41,37 +55,57 @@ describe("what checked nothing is never ok", () => {
 
   test("logs are read whatever the logger is called, and whatever stands before the operation", async () => {
     for (const before of ["jepsen.util: ", "jepsen.util - ", "jepsen.print: ", "jepsen.util: [ 2109497754 ] "]) {
-      const log = ["1\t:invoke\t:read\tnil", "1\t:ok\t:read\t2"].map((event) => `2024-08-10 07:24:20,100{GMT}\tINFO\t[jepsen worker 1] ${before}${event}`)
+      const log = ["1\t:invoke\t:read\tnil", "1\t:ok\t:read\t2"].map((event) =>
+        `2024-08-10 07:24:20,100{GMT}\tINFO\t[jepsen worker 1] ${before}${event}`
+      )
       expect(await found(log.join("\n"))).toMatch(/^illegal cas .*read\(\) -> 2/)
-      expect(await found(`${log[0]}\n${log[1]!.slice(0, -6)}`)).toBe("2: not an operation: expected process, type, f and value")
+      expect(await found(`${log[0]}\n${log[1]!.slice(0, -6)}`)).toBe(
+        "2: not an operation: expected process, type, f and value"
+      )
     }
   })
 
   test("processes may have names", async () => {
     const events = (process: unknown) =>
-      JSON.stringify([{ process, type: "invoke", f: "read", value: null }, { process, type: "ok", f: "read", value: 2 }])
+      JSON.stringify([{ process, type: "invoke", f: "read", value: null }, {
+        process,
+        type: "ok",
+        f: "read",
+        value: 2
+      }])
     for (const process of ["0", "worker-1", 3]) {
       expect(await found(events(process))).toMatch(new RegExp(`^illegal register client "?${process}"?'s read`))
     }
     expect(await found(events("nemesis"))).toMatch(/^unknown .* 2 events of nemesis/)
-    for (const process of [1.5, "", { id: 1 }]) expect(await found(events(process))).toMatch(/is neither an integer nor a name$/)
+    for (const process of [1.5, "", { id: 1 }])
+      expect(await found(events(process))).toMatch(/is neither an integer nor a name$/)
     // In EDN a name may be a keyword or a symbol. What only tells of itself is no client.
     for (const process of [":reader", "reader-1"]) {
-      const named = edn(":clock info skew 3", "0 invoke write 1", "0 ok write 1", `${process} invoke read nil`, `${process} ok read 2`)
+      const named = edn(
+        ":clock info skew 3",
+        "0 invoke write 1",
+        "0 ok write 1",
+        `${process} invoke read nil`,
+        `${process} ok read 2`
+      )
       expect(await found(named)).toMatch(/^illegal register/)
-      expect(await found(`0 :invoke :write 1\n${process}\t:invoke\t:read\tnil\n${process}\t:ok\t:read\t2`)).toMatch(/^illegal cas/)
+      expect(await found(`0 :invoke :write 1\n${process}\t:invoke\t:read\tnil\n${process}\t:ok\t:read\t2`)).toMatch(
+        /^illegal cas/
+      )
     }
   })
 
   test("comments alone are no operations, and an answer that isn't there is none", async () => {
     expect(await found("; nothing\n;; here")).toBe("unknown register there is no operation to check")
-    expect(await found('{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"ok","f":"read","result":5}')).toMatch(/^2:1: this read is ok, but has no value/)
+    expect(await found('{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"ok","f":"read","result":5}'))
+      .toMatch(/^2:1: this read is ok, but has no value/)
   })
 
   test("events that were sorted otherwise than by time have no order", async () => {
     const at = (time: number, event: string) => edn(event).replace("}", `, :time ${time}}`)
     const [write, read] = [["0 invoke write 1", "0 ok write 1"], ["1 invoke read nil", "1 ok read nil"]] as const
-    const byProcess = (from: number) => [at(100, write[0]), at(200, write[1]), at(from, read[0]), at(from + 50, read[1])].join("\n")
+    const byProcess = (from: number) =>
+      [at(100, write[0]), at(200, write[1]), at(from, read[0]), at(from + 50, read[1])].join("\n")
     expect(await found(byProcess(110))).toMatch(/^3: the time goes back by 90: events must be in the order/)
     expect(await found(byProcess(195), { nil: "absent" })).toMatch(/^illegal/)
   })
@@ -82,7 +116,9 @@ describe("values mean what their program means, or the guess is said", () => {
 
   test("a compare-and-set that was refused with a reason has compared nothing", async () => {
     const log = (reason: string) =>
-      ["2 :invoke :write 3", "2 :ok :write 3", "1 :invoke :cas [3 5]", `1 :fail :cas [3 5] ${reason}`].map((event) => `INFO  jepsen.util - ${event}`).join("\n")
+      ["2 :invoke :write 3", "2 :ok :write 3", "1 :invoke :cas [3 5]", `1 :fail :cas [3 5] ${reason}`].map((event) =>
+        `INFO  jepsen.util - ${event}`
+      ).join("\n")
     expect(await found(log(""))).toMatch(/^illegal cas/)
     await ok(log(":connection-refused"))
     expect(await found(log(":timeout"))).toMatch(/^unknown cas no read was answered/)
@@ -93,7 +129,9 @@ describe("values mean what their program means, or the guess is said", () => {
 
   test("micro-operations are transactions, whatever they are called", async () => {
     for (const value of ["[[:w 9 2]]", "[:w 9 2]", "[1 [[:w 9 2]]]"]) {
-      expect(await found(edn(`2 invoke write ${value}`, `2 ok write ${value}`))).toMatch(/^1:1: micro-operations .* verifyTransactions is for them$/)
+      expect(await found(edn(`2 invoke write ${value}`, `2 ok write ${value}`))).toMatch(
+        /^1:1: micro-operations .* verifyTransactions is for them$/
+      )
     }
     await ok(edn('2 invoke cas ["w" nil 2]', '2 ok cas ["w" nil 2]'))
   })
@@ -101,8 +139,14 @@ describe("values mean what their program means, or the guess is said", () => {
   test("registers with versions, alone and by key", async () => {
     const events = (key: (value: string) => string, last: string) =>
       edn(
-        `0 invoke write ${key("[nil 3]")}`, `0 ok write ${key("[1 3]")}`, `1 invoke read ${key("[nil nil]")}`, `1 ok read ${key("[1 3]")}`,
-        `1 invoke cas ${key("[nil [3 4]]")}`, `1 ok cas ${key("[2 [3 4]]")}`, `0 invoke read ${key("[nil nil]")}`, `0 ok read ${key(last)}`
+        `0 invoke write ${key("[nil 3]")}`,
+        `0 ok write ${key("[1 3]")}`,
+        `1 invoke read ${key("[nil nil]")}`,
+        `1 ok read ${key("[1 3]")}`,
+        `1 invoke cas ${key("[nil [3 4]]")}`,
+        `1 ok cas ${key("[2 [3 4]]")}`,
+        `0 invoke read ${key("[nil nil]")}`,
+        `0 ok read ${key(last)}`
       )
     for (const key of [(value: string) => value, (value: string) => `["k" ${value}]`]) {
       expect(await found(events(key, "[2 4]"))).toBe("ok versioned")
@@ -112,32 +156,52 @@ describe("values mean what their program means, or the guess is said", () => {
   })
 
   test("versions may be left out where nothing is asked for, or by a model without; a compare-and-set from nil has none", async () => {
-    const events = (read: string) => edn("0 invoke write [nil 3]", "0 ok write [1 3]", "1 invoke read nil", `1 ok read ${read}`)
+    const events = (read: string) =>
+      edn("0 invoke write [nil 3]", "0 ok write [1 3]", "1 invoke read nil", `1 ok read ${read}`)
     expect(await found(events("[1 3]"))).toBe("ok versioned")
     expect(await found(events("[1 3]"), { model: "register" })).toBe("ok register")
     expect(await found(events("[1 4]"), { model: "register" })).toMatch(/^illegal register/)
-    expect(await found(edn("0 invoke cas [nil 1]", "0 ok cas [nil 1]", "1 invoke cas [nil 2]", "1 ok cas [nil 2]"))).toMatch(/^illegal cas/)
+    expect(await found(edn("0 invoke cas [nil 1]", "0 ok cas [nil 1]", "1 invoke cas [nil 2]", "1 ok cas [nil 2]")))
+      .toMatch(/^illegal cas/)
   })
 
   test("what is given to an operation that needs nothing may be its key, and is not passed over", async () => {
     const locks = edn("0 invoke acquire :a", "0 ok acquire :a", "1 invoke acquire :b", "1 ok acquire :b")
-    expect(await found(locks)).toBe('1: the value of acquire must be null, and is ":a": keys are written [key value], or as the event\'s :key')
+    expect(await found(locks)).toBe(
+      '1: the value of acquire must be null, and is ":a": keys are written [key value], or as the event\'s :key'
+    )
     await ok(locks.replaceAll(/:value (:\w)/g, "[$1 nil]").replaceAll("[:", ":value [:"))
     await ok(locks.replaceAll(/:value (:\w)/g, ":key $1, :value nil"))
-    expect(await found(edn("0 invoke write [1 2]", "0 ok write [1 2]", "1 invoke read 1", "1 ok read 2"))).toMatch(/^3: the value of read must be null, and is 1/)
+    expect(await found(edn("0 invoke write [1 2]", "0 ok write [1 2]", "1 invoke read 1", "1 ok read 2"))).toMatch(
+      /^3: the value of read must be null, and is 1/
+    )
     // As Knossos completes histories.
     await ok(edn("0 invoke write 1", "0 ok write 1", "1 invoke read 1", "1 ok read 1"))
   })
 
   test("either all operations name a key, or none", async () => {
-    const keyed = edn("0 invoke write 1", "0 ok write 1", "0 invoke read nil", "0 ok read 1").replaceAll(":value", ':key "a", :value')
+    const keyed = edn("0 invoke write 1", "0 ok write 1", "0 invoke read nil", "0 ok read 1").replaceAll(
+      ":value",
+      ':key "a", :value'
+    )
     await ok(keyed)
-    expect(await found(`${keyed}\n${edn("1 invoke read nil", "1 ok read 7")}`)).toMatch(/^5:1: some operations have a key, and others have none/)
+    expect(await found(`${keyed}\n${edn("1 invoke read nil", "1 ok read 7")}`)).toMatch(
+      /^5:1: some operations have a key, and others have none/
+    )
   })
 
   test("where invocations have their answers already, [1 5] may be a key with its value, or all a value", async () => {
-    const completed = edn("0 invoke write [1 5]", "0 ok write [1 5]", "0 invoke write [2 6]", "0 ok write [2 6]", "1 invoke read [1 5]", "1 ok read [1 5]")
-    expect(await found(completed)).toBe("5: [1,5] may be a key with its value, or all a value: say --keys in-values or --keys none")
+    const completed = edn(
+      "0 invoke write [1 5]",
+      "0 ok write [1 5]",
+      "0 invoke write [2 6]",
+      "0 ok write [2 6]",
+      "1 invoke read [1 5]",
+      "1 ok read [1 5]"
+    )
+    expect(await found(completed)).toBe(
+      "5: [1,5] may be a key with its value, or all a value: say --keys in-values or --keys none"
+    )
     await ok(completed, { keys: "in-values" })
     expect(await found(completed, { keys: "none" })).toMatch(/^illegal register/)
     // Something else tells.
@@ -149,23 +213,45 @@ describe("values mean what their program means, or the guess is said", () => {
     const events = ["0 :invoke :acquire nil", "0 :ok :acquire nil", "1 :invoke :release nil", "1 :ok :release nil"]
     await ok(edn(...events.map((event) => event.replaceAll(" :", " "))))
     await ok(events.join("\n"))
-    const fences = ["0 :invoke :acquire nil", "0 :ok :acquire 5", "0 :invoke :release nil", "0 :ok :release nil", "1 :invoke :acquire nil", "1 :ok :acquire 4"]
+    const fences = [
+      "0 :invoke :acquire nil",
+      "0 :ok :acquire 5",
+      "0 :invoke :release nil",
+      "0 :ok :release nil",
+      "1 :invoke :acquire nil",
+      "1 :ok :acquire 4"
+    ]
     expect(await found(fences.join("\n"))).toMatch(/^illegal fenced-lock/)
   })
 
   test("a set of two elements is no key with a value; a counter's answer is", async () => {
     const events = (...values: ReadonlyArray<string>) =>
-      edn(...values.flatMap((value) => [`0 invoke add ${value}`, `0 ok add ${value}`]), "0 invoke read [0 nil]", "0 ok read [0 1]")
+      edn(
+        ...values.flatMap((value) => [`0 invoke add ${value}`, `0 ok add ${value}`]),
+        "0 invoke read [0 nil]",
+        "0 ok read [0 1]"
+      )
     expect(await found(events("[0 0]", "[0 1]"))).toBe("ok set")
-    expect((await verifyFiles([join(folder, "history")])).histories[0]!.notes).toEqual([expect.stringContaining("--model counter")])
+    expect((await verifyFiles([join(folder, "history")])).histories[0]!.notes).toEqual([
+      expect.stringContaining("--model counter")
+    ])
     expect(await found(events("[0 0]", "[0 1]"), { model: "counter" })).toBe("ok counter")
     expect(await found(events("[0 3]", "[0 -2]"))).toBe("ok counter")
   })
 
   test("a read of nil may have read anything, unless somebody says that nothing was there", async () => {
-    const events = edn("0 invoke write 1", "0 ok write 1", "1 invoke read nil", "1 ok read nil", "1 invoke read nil", "1 ok read 1")
+    const events = edn(
+      "0 invoke write 1",
+      "0 ok write 1",
+      "1 invoke read nil",
+      "1 ok read nil",
+      "1 invoke read nil",
+      "1 ok read 1"
+    )
     await ok(events)
-    expect((await verifyFiles([join(folder, "history")])).histories[0]!.notes).toEqual([expect.stringContaining("--nil absent")])
+    expect((await verifyFiles([join(folder, "history")])).histories[0]!.notes).toEqual([
+      expect.stringContaining("--nil absent")
+    ])
     expect(await found(events, { nil: "absent" })).toMatch(/^illegal register/)
   })
 })
@@ -174,24 +260,49 @@ describe("what an :ok brings back", () => {
   test("is there for an own model, in the order of the file", async () => {
     const seen: Array<unknown> = []
     const own = join(folder, "own.mjs")
-    writeFileSync(own, "export default { name: 'own', init: 0, step: (_, x) => { globalThis.seen.push([x.op, x.value, x.output]); return 0 } }")
+    writeFileSync(
+      own,
+      "export default { name: 'own', init: 0, step: (_, x) => { globalThis.seen.push([x.op, x.value, x.output]); return 0 } }"
+    )
     Object.assign(globalThis, { seen })
-    const events = edn("0 invoke write 3", "0 ok write {:version 7, :at 1}", "0 invoke acquire nil", "0 ok acquire 5", "0 invoke cas [1 2]", "0 ok cas [1 2]")
+    const events = edn(
+      "0 invoke write 3",
+      "0 ok write {:version 7, :at 1}",
+      "0 invoke acquire nil",
+      "0 ok acquire 5",
+      "0 invoke cas [1 2]",
+      "0 ok cas [1 2]"
+    )
     expect(await found(events, { model: own })).toBe("ok own")
-    expect(seen.map((x) => JSON.stringify(x))).toEqual(expect.arrayContaining(['["write",3,{":version":7,":at":1}]', '["acquire",null,5]', '["cas",[1,2],true]']))
+    expect(seen.map((x) => JSON.stringify(x))).toEqual(
+      expect.arrayContaining(['["write",3,{":version":7,":at":1}]', '["acquire",null,5]', '["cas",[1,2],true]'])
+    )
   })
 
   test("is checked by the models that know it: fences, and a counter's new value", async () => {
     const fences = (second: number) =>
-      edn("0 invoke acquire nil", "0 ok acquire 5", "0 invoke release nil", "0 ok release nil", "1 invoke acquire nil", `1 ok acquire ${second}`)
+      edn(
+        "0 invoke acquire nil",
+        "0 ok acquire 5",
+        "0 invoke release nil",
+        "0 ok release nil",
+        "1 invoke acquire nil",
+        `1 ok acquire ${second}`
+      )
     expect(await found(fences(6))).toBe("ok fenced-lock")
     expect(await found(fences(4), { model: "fenced-lock" })).toMatch(/^illegal fenced-lock/)
-    expect(await found(edn("0 invoke add 1", "0 ok add 3", "0 invoke read nil", "0 ok read 1"))).toMatch(/^illegal counter/)
+    expect(await found(edn("0 invoke add 1", "0 ok add 3", "0 invoke read nil", "0 ok read 1"))).toMatch(
+      /^illegal counter/
+    )
   })
 
   test("is passed over by those that don't", async () => {
-    expect(await found(edn("0 invoke write 3", '0 ok write "done"', "0 invoke read nil", "0 ok read 3"))).toBe("ok register")
-    expect(await found(edn("0 invoke write 3", "0 ok write true", "0 invoke read nil", "0 ok read 3"))).toBe("ok register")
+    expect(await found(edn("0 invoke write 3", '0 ok write "done"', "0 invoke read nil", "0 ok read 3"))).toBe(
+      "ok register"
+    )
+    expect(await found(edn("0 invoke write 3", "0 ok write true", "0 invoke read nil", "0 ok read 3"))).toBe(
+      "ok register"
+    )
     expect(await found(edn("0 invoke write 3", "0 ok write false"))).toBe("1: the output of write must be null")
     expect(await found(edn("0 invoke acquire nil", "0 ok acquire :mine"))).toBe("ok mutex")
     expect(await found(edn("0 invoke acquire nil", "0 ok acquire false"))).toBe("1: the output of acquire must be true")
@@ -199,12 +310,24 @@ describe("what an :ok brings back", () => {
 })
 
 describe("runs of Jepsen and programs of others are read as they are", () => {
-  const events = ["2\t:invoke\t:write\t3", "2\t:ok\t:write\t3", ":nemesis\t:info\t:start\tnil", "1\t:invoke\t:read\tnil", "1\t:ok\t:read\t2"]
+  const events = [
+    "2\t:invoke\t:write\t3",
+    "2\t:ok\t:write\t3",
+    ":nemesis\t:info\t:start\tnil",
+    "1\t:invoke\t:read\tnil",
+    "1\t:ok\t:read\t2"
+  ]
 
   test("history.txt, and a whole jepsen.log", async () => {
     expect(await found(events.join("\n"))).toMatch(/^illegal cas/)
     const logged = events.map((event) => `2024-08-10 07:24:20,100{GMT}\tINFO\t[jepsen worker 2] jepsen.util: ${event}`)
-    const settings = ["2024-08-10 07:24:10,100{GMT}\tINFO\t[main] jepsen.core: Command line:", "lein run test", "{:remote nil", " :concurrency 5}", ""]
+    const settings = [
+      "2024-08-10 07:24:10,100{GMT}\tINFO\t[main] jepsen.core: Command line:",
+      "lein run test",
+      "{:remote nil",
+      " :concurrency 5}",
+      ""
+    ]
     expect(await found([...settings, ...logged].join("\n"))).toMatch(/^illegal cas/)
   })
 
@@ -226,10 +349,14 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
   })
 
   test("events as JSON lines, and Porcupine's operations", async () => {
-    const lines = [["invoke", null], ["ok", 7]].map(([type, value]) => JSON.stringify({ process: 0, type, f: "read", value }))
+    const lines = [["invoke", null], ["ok", 7]].map(([type, value]) =>
+      JSON.stringify({ process: 0, type, f: "read", value })
+    )
     expect(await found(lines.join("\n"))).toMatch(/^illegal register/)
     const operation = (Op: number | string, Value: string, Call: string, Return: string, output = "") =>
-      `{"ClientId":0,"Input":{"Op":${JSON.stringify(Op)},"Key":"x","Value":"${Value}"},"Call":${Call},"Output":{"Value":"${output}"},"Return":${Return},"Metadata":null}`
+      `{"ClientId":0,"Input":{"Op":${
+        JSON.stringify(Op)
+      },"Key":"x","Value":"${Value}"},"Call":${Call},"Output":{"Value":"${output}"},"Return":${Return},"Metadata":null}`
     const put = operation(1, "a", "1700000000000000001", "1700000000000000002")
     const get = (output: string) => operation("get", "", "1700000000000000003", "1700000000000000004", output)
     expect(await found(`[${put},${get("a")}]`)).toBe("ok kv-empty")
@@ -237,19 +364,37 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     // Never heard of again.
     expect(await found(`${put.replace("1700000000000000002", "9223372036854775807")}\n${get("")}`)).toBe("ok kv-empty")
     // What says more than the labs' map, or less, is something else.
-    expect(await found(put.replace('"Value":""', '"Value":"","Err":"ErrVersion"'))).toMatch(/^1:1: this has "err".* it needs an own --model$/)
+    expect(await found(put.replace('"Value":""', '"Value":"","Err":"ErrVersion"'))).toMatch(
+      /^1:1: this has "err".* it needs an own --model$/
+    )
     expect(await found(put.replace('"Op":1', '"Op":1,"Epoch":7'))).toMatch(/^1:1: this has "epoch"/)
-    expect(await found(`${put}\n${get("b").replace('"Key":"x",', "")}`)).toMatch(/^2:1: some operations have a Key, and others have none$/)
-    for (const end of ['"later"', "4.5"]) expect(await found(put.replace("1700000000000000002", end))).toMatch(/with integers as times$/)
+    expect(await found(`${put}\n${get("b").replace('"Key":"x",', "")}`)).toMatch(
+      /^2:1: some operations have a Key, and others have none$/
+    )
+    for (const end of ['"later"', "4.5"])
+      expect(await found(put.replace("1700000000000000002", end))).toMatch(/with integers as times$/)
   })
 
   test("queues in a log, and compare-and-sets that name their key beside both values", async () => {
-    const queue = ["0 :invoke :enqueue 1", "0 :ok :enqueue 1", "0 :invoke :enqueue 2", "0 :ok :enqueue 2", "1 :invoke :dequeue nil", "1 :ok :dequeue 1"]
+    const queue = [
+      "0 :invoke :enqueue 1",
+      "0 :ok :enqueue 1",
+      "0 :invoke :enqueue 2",
+      "0 :ok :enqueue 2",
+      "1 :invoke :dequeue nil",
+      "1 :ok :dequeue 1"
+    ]
     expect(await found(queue.map((event) => `INFO  jepsen.util - ${event}`).join("\n"))).toBe("ok queue")
     const keyed = (read: string) =>
       edn(
-        '0 invoke write ["a" "v0"]', '0 ok write ["a" "v0"]', '1 invoke write ["b" "w0"]', '1 ok write ["b" "w0"]',
-        '0 invoke cas ["a" "v0" "v1"]', '0 ok cas ["a" "v0" "v1"]', '1 invoke read ["a" nil]', `1 ok read ["a" "${read}"]`
+        '0 invoke write ["a" "v0"]',
+        '0 ok write ["a" "v0"]',
+        '1 invoke write ["b" "w0"]',
+        '1 ok write ["b" "w0"]',
+        '0 invoke cas ["a" "v0" "v1"]',
+        '0 ok cas ["a" "v0" "v1"]',
+        '1 invoke read ["a" nil]',
+        `1 ok read ["a" "${read}"]`
       )
     expect(await found(keyed("v1"))).toBe("ok cas")
     expect(await found(keyed("v0"))).toMatch(/^illegal cas/)
@@ -258,25 +403,60 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
   test("an own model that begins otherwise than the built-in one that it is made of", async () => {
     const library = fileURLToPath(new URL("../../../../../check/tools/linearizability/index.ts", import.meta.url))
     const model = join(folder, "from0.ts")
-    writeFileSync(model, `import { register } from ${JSON.stringify(library)}\nexport const model = { ...register, name: "register from 0", init: "0" }`)
-    const events = (first: string) => edn("0 invoke read nil", `0 ok read ${first}`, "0 invoke write 72", "0 ok write 72", "1 invoke read nil", "1 ok read 72")
+    writeFileSync(
+      model,
+      `import { register } from ${
+        JSON.stringify(library)
+      }\nexport const model = { ...register, name: "register from 0", init: "0" }`
+    )
+    const events = (first: string) =>
+      edn(
+        "0 invoke read nil",
+        `0 ok read ${first}`,
+        "0 invoke write 72",
+        "0 ok write 72",
+        "1 invoke read nil",
+        "1 ok read 72"
+      )
     expect(await found(events("0"), { model })).toBe("ok register from 0")
     expect(await found(events("nil"), { model, nil: "absent" })).toMatch(/^illegal register from 0/)
   })
 
   test("locks by their other names, and queues that are drained", async () => {
-    expect(await found(edn("0 invoke lock nil", "0 ok lock nil", "1 invoke lock nil", "1 ok lock nil"))).toMatch(/^illegal mutex/)
-    const drained = (answer: string) => edn("0 invoke enqueue 1", "0 ok enqueue 1", "0 invoke enqueue 2", "0 ok enqueue 2", "1 invoke drain nil", `1 ok drain ${answer}`)
+    expect(await found(edn("0 invoke lock nil", "0 ok lock nil", "1 invoke lock nil", "1 ok lock nil"))).toMatch(
+      /^illegal mutex/
+    )
+    const drained = (answer: string) =>
+      edn(
+        "0 invoke enqueue 1",
+        "0 ok enqueue 1",
+        "0 invoke enqueue 2",
+        "0 ok enqueue 2",
+        "1 invoke drain nil",
+        `1 ok drain ${answer}`
+      )
     expect(await found(drained("[2 1]"), { model: "unordered-queue" })).toBe("ok unordered-queue")
     expect(await found(drained("[2 2]"), { model: "unordered-queue" })).toMatch(/^illegal unordered-queue/)
   })
 
   test("operations in an array, or with their fields on several lines", async () => {
-    const operation = (op: string, call: number, value: Json, output: Json) => ({ client: 1, op, key: "x", value, call, return: call + 1, output })
+    const operation = (op: string, call: number, value: Json, output: Json) => ({
+      client: 1,
+      op,
+      key: "x",
+      value,
+      call,
+      return: call + 1,
+      output
+    })
     const large = 1_700_000_000_000_000_000
     for (const read of [1, 2]) {
       const operations = [operation("write", large, 1, null), operation("read", large + 1024, null, read)]
-      const texts = [JSON.stringify(operations), JSON.stringify(operations, null, 2), operations.map((x) => JSON.stringify(x, null, 2)).join("\n")]
+      const texts = [
+        JSON.stringify(operations),
+        JSON.stringify(operations, null, 2),
+        operations.map((x) => JSON.stringify(x, null, 2)).join("\n")
+      ]
       for (const text of texts) expect(await found(text)).toMatch(read === 1 ? /^ok register$/ : /^illegal register/)
     }
     expect(await found('[{"client": 1,\n "op": 3}]')).toMatch(/^1: not an operation: /)
@@ -286,19 +466,34 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
     const log = events.map((event) => `\u001b[36mINFO\u001b[0m jepsen.util - ${event}\u001b[0m`)
     expect(await found(log.join("\n"))).toMatch(/^illegal cas/)
     const failed = ["0 :invoke :write 3", "0 :ok :write 3", "1 :invoke :cas [3 5]", "1 :fail :cas [3 5]"]
-    expect(await found(failed.map((event) => `INFO jepsen.util - ${event}\u001b[0m`).join("\n"))).toMatch(/^illegal cas/)
+    expect(await found(failed.map((event) => `INFO jepsen.util - ${event}\u001b[0m`).join("\n"))).toMatch(
+      /^illegal cas/
+    )
     expect(await found(events.map((event, i) => `     ${i + 1}\t${event}`).join("\n"))).toMatch(/^illegal cas/)
   })
 
   test("a table of a spreadsheet is refused with what to do", async () => {
     for (const by of [",", ";", "\t"]) {
-      const rows = [["client", "op", "key", "value", "call", "return", "output"], ["1", "write", "x", "1", "0", "1", ""]]
-      expect(await found(rows.map((row) => row.join(by)).join("\r\n"))).toMatch(/^1: not a history .*; of a table, each row must become a line of JSON$/)
+      const rows = [["client", "op", "key", "value", "call", "return", "output"], [
+        "1",
+        "write",
+        "x",
+        "1",
+        "0",
+        "1",
+        ""
+      ]]
+      expect(await found(rows.map((row) => row.join(by)).join("\r\n"))).toMatch(
+        /^1: not a history .*; of a table, each row must become a line of JSON$/
+      )
     }
   })
 
   test("what is too large is refused with its line", async () => {
-    const names = Array.from({ length: 2 ** 16 + 1 }, (_, i) => `{"client":1,"op":"w${i}","key":"x","value":1,"call":${i},"return":${i},"output":null}`)
+    const names = Array.from(
+      { length: 2 ** 16 + 1 },
+      (_, i) => `{"client":1,"op":"w${i}","key":"x","value":1,"call":${i},"return":${i},"output":null}`
+    )
     expect(await found(names.join("\n"))).toMatch(/^65537: too large: more than 65536 names of operations/)
   })
 
@@ -309,7 +504,14 @@ describe("runs of Jepsen and programs of others are read as they are", () => {
   test("UTF-16, with and without a mark", async () => {
     const text = edn("0 invoke read nil", '0 ok read "ü"')
     const swapped = (bytes: Buffer) => bytes.swap16()
-    for (const bytes of [Buffer.from(`\ufeff${text}`, "utf16le"), Buffer.from(text, "utf16le"), swapped(Buffer.from(`\ufeff${text}`, "utf16le")), Buffer.from(`\ufeff${text}`)]) {
+    for (
+      const bytes of [
+        Buffer.from(`\ufeff${text}`, "utf16le"),
+        Buffer.from(text, "utf16le"),
+        swapped(Buffer.from(`\ufeff${text}`, "utf16le")),
+        Buffer.from(`\ufeff${text}`)
+      ]
+    ) {
       expect(await found(bytes)).toMatch(/^illegal register client 0's read\(\) -> "ü"/)
     }
   })
@@ -330,8 +532,11 @@ describe("what may mend a verdict is named", () => {
   test("values that were there at first, another one of each key", async () => {
     const events = edn('0 invoke read ["a" nil]', '0 ok read ["a" 7]', '0 invoke read ["b" nil]', '0 ok read ["b" 8]')
     expect(await found(events)).toMatch(/^illegal/)
-    expect(await notes()).toEqual(["nobody wrote 7 to a and 8 to b; if they were there at first, --key and --init say it of each key alone"])
-    for (const [key, init] of [["a", 7], ["b", 8]] as const) expect(await found(events, { key, init })).toBe("ok register")
+    expect(await notes()).toEqual([
+      "nobody wrote 7 to a and 8 to b; if they were there at first, --key and --init say it of each key alone"
+    ])
+    for (const [key, init] of [["a", 7], ["b", 8]] as const)
+      expect(await found(events, { key, init })).toBe("ok register")
   })
 
   test("an operation that an own model calls otherwise", async () => {
@@ -349,58 +554,119 @@ describe("what may mend a verdict is named", () => {
   })
 
   test("a string that was read where a number was written", async () => {
-    expect(await found(edn("0 invoke write 1", "0 ok write 1", "1 invoke read nil", '1 ok read "1"'))).toMatch(/^illegal/)
+    expect(await found(edn("0 invoke write 1", "0 ok write 1", "1 invoke read nil", '1 ok read "1"'))).toMatch(
+      /^illegal/
+    )
     expect(await notes()).toEqual(['"1" was read, and 1 written: a string is no number'])
     // What is there at first needs no --init.
-    const get = (output: string, call: number) => `{"client":1,"op":"get","key":"x","value":null,"call":${call},"return":${call + 1},"output":"${output}"}`
+    const get = (output: string, call: number) =>
+      `{"client":1,"op":"get","key":"x","value":null,"call":${call},"return":${call + 1},"output":"${output}"}`
     expect(await found(`${get("", 0)}\n${get("b", 2)}`, { model: "kv-empty" })).toMatch(/^illegal/)
     expect(await notes()).toBeUndefined()
   })
 
   test("what a log's failed compare-and-sets and reads of nil mean", async () => {
-    const log = ["0 :invoke :write 3", "0 :ok :write 3", "1 :invoke :cas [3 5]", "1 :fail :cas [3 5]", "1 :invoke :read nil", "1 :ok :read nil"].join("\n")
+    const log = [
+      "0 :invoke :write 3",
+      "0 :ok :write 3",
+      "1 :invoke :cas [3 5]",
+      "1 :fail :cas [3 5]",
+      "1 :invoke :read nil",
+      "1 :ok :read nil"
+    ].join("\n")
     expect(await found(log)).toMatch(/^illegal/)
-    expect(await notes()).toEqual([expect.stringContaining("--fail no-effect"), expect.stringContaining("--nil anything")])
+    expect(await notes()).toEqual([
+      expect.stringContaining("--fail no-effect"),
+      expect.stringContaining("--nil anything")
+    ])
     expect(await found(log, { fail: "no-effect", nil: "anything" })).toMatch(/^unknown cas no read was answered/)
-    const counted = ["0 :invoke :read nil", "0 :ok :read nil", "0 :invoke :add 1", "0 :ok :add 1", "0 :invoke :read nil", "0 :ok :read 1"].join("\n")
+    const counted = [
+      "0 :invoke :read nil",
+      "0 :ok :read nil",
+      "0 :invoke :add 1",
+      "0 :ok :add 1",
+      "0 :invoke :read nil",
+      "0 :ok :read 1"
+    ].join("\n")
     expect(await found(counted)).toMatch(/^1: the output of read must be a number, and is nil; --nil anything/)
     expect(await found(counted, { nil: "anything" })).toBe("ok counter")
   })
 
   test("a write that failed and was seen, and a queue that needn't be in order", async () => {
-    expect(await found(edn("0 invoke write 638", "0 fail write 638", "1 invoke read nil", "1 ok read 638"))).toMatch(/client 0's write\(638\) failed \(line 1\)$/)
-    expect(await found(edn("0 invoke enqueue 1", "0 ok enqueue 1", "0 invoke enqueue 2", "0 ok enqueue 2", "1 invoke dequeue nil", "1 ok dequeue 2"))).toMatch(/^illegal queue/)
+    expect(await found(edn("0 invoke write 638", "0 fail write 638", "1 invoke read nil", "1 ok read 638"))).toMatch(
+      /client 0's write\(638\) failed \(line 1\)$/
+    )
+    expect(
+      await found(
+        edn(
+          "0 invoke enqueue 1",
+          "0 ok enqueue 1",
+          "0 invoke enqueue 2",
+          "0 ok enqueue 2",
+          "1 invoke dequeue nil",
+          "1 ok dequeue 2"
+        )
+      )
+    ).toMatch(/^illegal queue/)
     expect(await notes()).toEqual([expect.stringContaining("--model unordered-queue")])
   })
 
   test("a mistake in an own model is named with the model", async () => {
     const model = join(folder, "changing.mjs")
-    writeFileSync(model, "export default { name: 'mine', init: [], step: (all, x) => { all.push(x.value); return all } }")
-    expect(await found(edn("0 invoke write 1", "0 ok write 1"), { model })).toMatch(/model mine of .*changing.mjs: the step of model mine changes a state in place/)
+    writeFileSync(
+      model,
+      "export default { name: 'mine', init: [], step: (all, x) => { all.push(x.value); return all } }"
+    )
+    expect(await found(edn("0 invoke write 1", "0 ok write 1"), { model })).toMatch(
+      /model mine of .*changing.mjs: the step of model mine changes a state in place/
+    )
   })
 
   test("the library refuses what is no operation, and a state that the model can't have", () => {
     const x = { client: 0, op: "read", key: "x", value: null, call: 0, return: 1, output: 0 }
-    const wrong = [{ return: undefined }, { return: -1 }, { call: "0" }, { client: "a" }, { output: undefined }, { output: new Map([[1, 2]]) }, { value: NaN }]
-    for (const fields of wrong) expect(() => checkLinearizable([{ ...x, ...fields } as typeof x], register)).toThrow(/^operation 0 \(read of client .*\): \w+ must be/)
+    const wrong = [{ return: undefined }, { return: -1 }, { call: "0" }, { client: "a" }, { output: undefined }, {
+      output: new Map([[1, 2]])
+    }, { value: NaN }]
+    for (const fields of wrong)
+      expect(() => checkLinearizable([{ ...x, ...fields } as typeof x], register)).toThrow(
+        /^operation 0 \(read of client .*\): \w+ must be/
+      )
     const { key: _, ...keyless } = x
-    expect(() => checkLinearizable([x, keyless as typeof x], register)).toThrow("some operations have a key, and others have none")
-    expect(() => checkLinearizable([{ ...x, client: undefined } as unknown as typeof x], register)).toThrow("client must be an integer")
-    expect(() => checkLinearizable([x], { ...register, init: 0 })).toThrow("0 is no state of model register; beginningWith(register, value)")
+    expect(() => checkLinearizable([x, keyless as typeof x], register)).toThrow(
+      "some operations have a key, and others have none"
+    )
+    expect(() => checkLinearizable([{ ...x, client: undefined } as unknown as typeof x], register)).toThrow(
+      "client must be an integer"
+    )
+    expect(() => checkLinearizable([x], { ...register, init: 0 })).toThrow(
+      "0 is no state of model register; beginningWith(register, value)"
+    )
     expect(() => checkLinearizable([x], "register" as unknown as typeof register)).toThrow("not a model")
     expect(checkLinearizable([x], { ...register, init: "0" }).verdict).toBe("ok")
     // Made of a model that was made so, or as a class would.
     expect(checkLinearizable([x], { ...beginningWith(register, 1)!, init: "0" }).verdict).toBe("ok")
-    expect(checkLinearizable([x], Object.assign(Object.create(counter) as typeof counter, { init: 1 })).verdict).toBe("illegal")
+    expect(checkLinearizable([x], Object.assign(Object.create(counter) as typeof counter, { init: 1 })).verdict).toBe(
+      "illegal"
+    )
     const strict = { ...register, step: () => undefined }
     expect(checkLinearizable([x], beginningWith(strict, 0)!).verdict).toBe("illegal")
   })
 
   test("the library refuses a wrong shape in a sentence, and knows other beginnings", () => {
-    const x = (op: string, value: Json, output: Json) => [{ client: 0, op, key: "x", value, call: 0, return: 1, output }]
+    const x = (
+      op: string,
+      value: Json,
+      output: Json
+    ) => [{ client: 0, op, key: "x", value, call: 0, return: 1, output }]
     expect(() => checkLinearizable(x("cas", { from: 1 }, true), cas)).toThrow("the value of cas must be [from, to]")
     expect(() => checkLinearizable(x("pop", null, 1), register)).toThrow('operation "pop" is unknown to model register')
-    for (const [model, op, value] of [[register, "read", 5], [cas, "read", 5], [kv, "get", "a"], [counter, "read", 5]] as const) {
+    for (
+      const [model, op, value] of [[register, "read", 5], [cas, "read", 5], [kv, "get", "a"], [
+        counter,
+        "read",
+        5
+      ]] as const
+    ) {
       expect(checkLinearizable(x(op, null, value), model.from!(value)!).verdict).toBe("ok")
       expect(checkLinearizable(x(op, null, value), model).verdict).toBe("illegal")
     }

@@ -21,15 +21,26 @@ const read = async (text: string, options: Partial<ReadOptions> = {}) => {
 }
 
 /** All but the times, of which only the order is kept. */
-const plain = (x: Operation, isKeyed: boolean) => ({ ...x, key: isKeyed ? x.key : "", call: 0, return: x.return === null ? null : 0 })
+const plain = (x: Operation, isKeyed: boolean) => ({
+  ...x,
+  key: isKeyed ? x.key : "",
+  call: 0,
+  return: x.return === null ? null : 0
+})
 
-const written: ReadonlyArray<{ readonly format: EventFormat; readonly settings: Partial<Settings>; readonly options?: Partial<ReadOptions> }> = [
+const written: ReadonlyArray<
+  { readonly format: EventFormat; readonly settings: Partial<Settings>; readonly options?: Partial<ReadOptions> }
+> = [
   { format: "porcupine", settings: { model: "append", keys: 5, fault: "lost" } },
   { format: "porcupine", settings: { model: "kv", keys: 1, values: 3, fault: "stale" } },
   { format: "jepsen-log", settings: { model: "cas", values: 5, fault: "badcas" } },
   ...(["jepsen-edn", "jepsen-json"] as const).flatMap((format) => [
     // Reads of nil are reads of anything there, so there are none.
-    { format, settings: { model: "cas" as const, keys: 4, values: 5, fault: "stale" as const }, options: { fail: "answered-no" as const } },
+    {
+      format,
+      settings: { model: "cas" as const, keys: 4, values: 5, fault: "stale" as const },
+      options: { fail: "answered-no" as const }
+    },
     { format, settings: { model: "queue" as const, fault: "dup" as const } },
     { format, settings: { model: "counter" as const } },
     { format, settings: { model: "gset" as const, ops: 100 } }
@@ -62,7 +73,9 @@ const folder = fileURLToPath(new URL("../../../../../../shared/histories/public"
 
 describe.skipIf(!existsSync(folder))("public histories (../shared/histories/public)", () => {
   test("have the verdicts that are known for them", async () => {
-    const [head, ...lines] = readFileSync(join(folder, "VERDICTS.tsv"), "utf8").trim().split("\n").map((line) => line.split("\t"))
+    const [head, ...lines] = readFileSync(join(folder, "VERDICTS.tsv"), "utf8").trim().split("\n").map((line) =>
+      line.split("\t")
+    )
     expect([head![0], head![6]]).toEqual(["file", "verdict"])
     const known = lines.filter(([file]) => existsSync(join(folder, file!)))
     expect(known.length).toBeGreaterThan(100)

@@ -60,6 +60,9 @@ const table = (): string => {
 
 /** The page as it should be. */
 export const withModels = (page: string): string =>
-  page.replace(/<!-- models -->\n[^]*?<!-- end of models -->/, () => `<!-- models -->\n${table()}\n<!-- end of models -->`)
+  page.replace(
+    /<!-- models -->\n[^]*?<!-- end of models -->/,
+    () => `<!-- models -->\n${table()}\n<!-- end of models -->`
+  )
 
 if (import.meta.main) writeFileSync(file, withModels(readFileSync(file, "utf8")))

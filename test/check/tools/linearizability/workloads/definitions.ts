@@ -42,22 +42,21 @@ const isFinal = (read: Operation, history: ReadonlyArray<Operation>): boolean =>
 }
 
 /** `explains` gets a read, and every choice of updates that it may have seen. */
-const convergence =
-  (
-    explains: (
-      read: Operation,
-      choices: ReadonlyArray<ReadonlyArray<Operation>>,
-      history: ReadonlyArray<Operation>
-    ) => boolean
-  ): Definition =>
-  (history) => {
-    const isRight = readsOf(history).every((read) => {
-      const possible = updatesOf(history).filter((x) => !precedes(read, x))
-      const required = isFinal(read, history) ? possible.filter(isAnswered) : []
-      return explains(read, subsets(possible).filter((seen) => required.every((x) => seen.includes(x))), history)
-    })
-    return !isRight ? "illegal" : readsOf(history).some((read) => isFinal(read, history)) ? "ok" : "unknown"
-  }
+const convergence = (
+  explains: (
+    read: Operation,
+    choices: ReadonlyArray<ReadonlyArray<Operation>>,
+    history: ReadonlyArray<Operation>
+  ) => boolean
+): Definition =>
+(history) => {
+  const isRight = readsOf(history).every((read) => {
+    const possible = updatesOf(history).filter((x) => !precedes(read, x))
+    const required = isFinal(read, history) ? possible.filter(isAnswered) : []
+    return explains(read, subsets(possible).filter((seen) => required.every((x) => seen.includes(x))), history)
+  })
+  return !isRight ? "illegal" : readsOf(history).some((read) => isFinal(read, history)) ? "ok" : "unknown"
+}
 
 export const setDefinition: Definition = convergence((read, choices, history) => {
   const elements = new Set(read.output as ReadonlyArray<Json>)

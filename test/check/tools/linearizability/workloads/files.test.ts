@@ -9,7 +9,8 @@ import type { HistoryReport, VerifyOptions } from "../../../../../check/tools/li
 const directory = mkdtempSync(join(tmpdir(), "lockstep-workloads-"))
 afterAll(() => rmSync(directory, { recursive: true }))
 
-const example = (name: string): string => readFileSync(new URL(`../../../../../examples/workloads/${name}`, import.meta.url), "utf8")
+const example = (name: string): string =>
+  readFileSync(new URL(`../../../../../examples/workloads/${name}`, import.meta.url), "utf8")
 
 const verify = async (text: string, options?: VerifyOptions): Promise<HistoryReport> => {
   writeFileSync(join(directory, "history"), text)

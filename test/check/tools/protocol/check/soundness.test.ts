@@ -25,16 +25,18 @@ const ring = `VARIABLES x, laps
   Seen == x  Often == []<>(x = 1)  Stops == <>[](x = 0)  Small == x < 3`
 
 describe.skipIf(!hasJava)("liveness in a reduced graph", () => {
-  test.for([
-    ["VIEW Seen PROPERTY Blinks", "undecided", /VIEW Seen can hide .* merges/],
-    ["CONSTRAINT Few PROPERTY Blinks", "undecided", /CONSTRAINT Few can hide .* cuts off a step Switch/],
-    ["PROPERTIES Lit Blinks (* *) CONSTRAINTS\n Many Few", "undecided", /CONSTRAINTS Many, Few can hide/],
-    ["ACTION_CONSTRAINTS Early PROPERTY Blinks", "undecided", /ACTION_CONSTRAINTS Early can hide/],
-    ["CONSTRAINT Shallow PROPERTY Blinks", "undecided", /CONSTRAINT Shallow can hide/],
-    ["CONSTRAINT Many VIEW Both PROPERTY Dies", "holds", /^Dies$/],
-    ["CONSTRAINT Few INVARIANT Many", "holds", /^Many$/],
-    ["VIEW Seen INVARIANT Few", "violated", /^Few is false, which VIEW Seen hides/]
-  ] as const)("%s is %s", async ([config, verdict, title]) => {
+  test.for(
+    [
+      ["VIEW Seen PROPERTY Blinks", "undecided", /VIEW Seen can hide .* merges/],
+      ["CONSTRAINT Few PROPERTY Blinks", "undecided", /CONSTRAINT Few can hide .* cuts off a step Switch/],
+      ["PROPERTIES Lit Blinks (* *) CONSTRAINTS\n Many Few", "undecided", /CONSTRAINTS Many, Few can hide/],
+      ["ACTION_CONSTRAINTS Early PROPERTY Blinks", "undecided", /ACTION_CONSTRAINTS Early can hide/],
+      ["CONSTRAINT Shallow PROPERTY Blinks", "undecided", /CONSTRAINT Shallow can hide/],
+      ["CONSTRAINT Many VIEW Both PROPERTY Dies", "holds", /^Dies$/],
+      ["CONSTRAINT Few INVARIANT Many", "holds", /^Many$/],
+      ["VIEW Seen INVARIANT Few", "violated", /^Few is false, which VIEW Seen hides/]
+    ] as const
+  )("%s is %s", async ([config, verdict, title]) => {
     expect(await check(lamp, `SPECIFICATION Spec ${config}`))
       .toMatchObject({ verdict, title: expect.stringMatching(title) })
   })
@@ -45,8 +47,11 @@ describe.skipIf(!hasJava)("liveness in a reduced graph", () => {
   })
 
   test("a counterexample that also exists without the VIEW is a violation, and is shown without it", async () => {
-    const { behaviour = [], loop = 0, ...finding } =
-      await check(ring, "SPECIFICATION Spec VIEW Seen PROPERTY Stops", alone)
+    const { behaviour = [], loop = 0, ...finding } = await check(
+      ring,
+      "SPECIFICATION Spec VIEW Seen PROPERTY Stops",
+      alone
+    )
     expect([finding.verdict, finding.property, behaviour.length - loop]).toEqual(["violated", "Stops", 6])
   })
 })
@@ -64,14 +69,17 @@ describe.skipIf(!hasJava)("a finding", () => {
 
   test("names the actions that were never enabled, and no value, condition or unused definition", async () => {
     write("Part", "\nVARIABLE y\nKeep == y' = y\nLose == y = \"no\" /\\ y' = y\nAny == Keep \\/ Lose")
-    const { notes, verdict } = await check(`VARIABLES todo, y
+    const { notes, verdict } = await check(
+      `VARIABLES todo, y
       P == INSTANCE Part
       Size == todo'  Grows == 3 \\in todo'  Spare == todo' = {}  Helper == todo' = {9}
       Take(j) == todo' = todo \\ {j} /\\ Size # {7} /\\ ~Grows /\\ P!Any
       Drop(j) == j > 5 /\\ Helper /\\ UNCHANGED y
       Next == \\E j \\in todo : Take(j) \\/ Drop(j)
       Spec == todo = {1, 2} /\\ y = "yes" /\\ [][Next]_<<todo, y>>
-      Small == 3 \\notin todo`, "SPECIFICATION Spec INVARIANT Small")
+      Small == 3 \\notin todo`,
+      "SPECIFICATION Spec INVARIANT Small"
+    )
     expect(verdict).toBe("holds")
     expect(notes).toContain("These actions were never enabled: Drop, P!Lose.")
   })
@@ -84,21 +92,27 @@ describe.skipIf(!hasJava)("a finding", () => {
   })
 
   const counter = "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nUp == x < 5 /\\ x' = x + 1 /\\ y' = y\nZero == y = 0\n"
-  test.for([
-    ["Next == Up /\\ TLCSet(\"exit\", x = 1)", "INIT Init NEXT Next", "undecided", /ended before its search/],
-    ["Pick == RandomElement({1})\nNext == Up /\\ Pick = 1", "INIT Init NEXT Next", "undecided", /RandomElement/],
-    ["Pick == RandomElement({1})", "INIT Init NEXT Up", "holds", /Zero/],
-    ["Spec == Init /\\ [][Up]_x", "SPECIFICATION Spec", "undecided", /lacks y/],
+  test.for(
     [
-      "Jump == y' = 1 /\\ x' = x\nSpec == Init /\\ [][Up]_<<x, y>> /\\ WF_y(Jump)\nFar == <>(x = 9)",
-      "SPECIFICATION Spec PROPERTY Far", "undecided", /no behaviour satisfies/
-    ],
-    [
-      "Next == x < 2 /\\ Up\nSpec == Init /\\ [][Next]_<<x, y>> /\\ WF_x(Up)\nFar == <>(x = 9)",
-      "SPECIFICATION Spec PROPERTY Far", "undecided", /no behaviour satisfies/
-    ],
-    ["all == [a |-> x, b |-> y]\nSpec == Init /\\ [][Up]_all", "SPECIFICATION Spec", "holds", /Zero/]
-  ] as const)("is $2: $3", async ([body, config, verdict, title]) => {
+      ['Next == Up /\\ TLCSet("exit", x = 1)', "INIT Init NEXT Next", "undecided", /ended before its search/],
+      ["Pick == RandomElement({1})\nNext == Up /\\ Pick = 1", "INIT Init NEXT Next", "undecided", /RandomElement/],
+      ["Pick == RandomElement({1})", "INIT Init NEXT Up", "holds", /Zero/],
+      ["Spec == Init /\\ [][Up]_x", "SPECIFICATION Spec", "undecided", /lacks y/],
+      [
+        "Jump == y' = 1 /\\ x' = x\nSpec == Init /\\ [][Up]_<<x, y>> /\\ WF_y(Jump)\nFar == <>(x = 9)",
+        "SPECIFICATION Spec PROPERTY Far",
+        "undecided",
+        /no behaviour satisfies/
+      ],
+      [
+        "Next == x < 2 /\\ Up\nSpec == Init /\\ [][Next]_<<x, y>> /\\ WF_x(Up)\nFar == <>(x = 9)",
+        "SPECIFICATION Spec PROPERTY Far",
+        "undecided",
+        /no behaviour satisfies/
+      ],
+      ["all == [a |-> x, b |-> y]\nSpec == Init /\\ [][Up]_all", "SPECIFICATION Spec", "holds", /Zero/]
+    ] as const
+  )("is $2: $3", async ([body, config, verdict, title]) => {
     expect(await check(counter + body, `${config} INVARIANT Zero`))
       .toMatchObject({ verdict, title: expect.stringMatching(title) })
   })
@@ -106,14 +120,16 @@ describe.skipIf(!hasJava)("a finding", () => {
   test("has SANY's warnings, and the definitions that the configuration replaces", async () => {
     write("A", "\nLimit == 1\nGood == TRUE")
     write("B", "\nLimit == 1\nGood == FALSE")
-    const run = (invariant: string) => tlc(
-      write("M", `\nEXTENDS Naturals, A, B\n${counter}Top == 2`, `INIT Init NEXT Up CONSTANT Top = 3 ${invariant}`),
-      { brief: true }
-    )
+    const run = (invariant: string) =>
+      tlc(
+        write("M", `\nEXTENDS Naturals, A, B\n${counter}Top == 2`, `INIT Init NEXT Up CONSTANT Top = 3 ${invariant}`),
+        { brief: true }
+      )
     expect(await run("INVARIANT Zero CHECK_DEADLOCK FALSE")).toMatchObject({
       verdict: "holds",
       notes: expect.arrayContaining([
-        expect.stringMatching(/^SANY warns: .*Limit/), "The configuration replaces these definitions: Top."
+        expect.stringMatching(/^SANY warns: .*Limit/),
+        "The configuration replaces these definitions: Top."
       ])
     })
     expect((await run("INVARIANT Good CHECK_DEADLOCK FALSE")).title).toMatch(/two modules define Good differently/)

@@ -40,15 +40,17 @@ const refusal = async (files: Record<string, string | Buffer>, options: TlcOptio
   return relative(error.message)
 }
 
-test.for([
-  [{}, "M.tla: no such file"],
-  [{ "M.tla": counter() }, /^M.cfg: no such file: TLC needs a configuration/],
-  [{ "M.tla": counter(), "Small.cfg": steps }, /^M.cfg: no such file: .*--config .*Small.cfg/],
-  [{ "M.tla": "x = 1" }, /^M.tla:1: no module begins here/],
-  [{ "M.tla": "\n---- MODULE N ----\n====" }, /^M.tla:2: the module's name is N, but its file is M.tla/],
-  [{ "M.tla": "\r\r---- MODULE N ----\r====" }, /^M.tla:3: the module's name is N/],
-  [{ "M.tla": Buffer.from(counter(), "utf16le") }, /^M.tla:1: the file is UTF-16/]
-] as const)("a wrong file is refused without Java: $1", async ([files, expected]) => {
+test.for(
+  [
+    [{}, "M.tla: no such file"],
+    [{ "M.tla": counter() }, /^M.cfg: no such file: TLC needs a configuration/],
+    [{ "M.tla": counter(), "Small.cfg": steps }, /^M.cfg: no such file: .*--config .*Small.cfg/],
+    [{ "M.tla": "x = 1" }, /^M.tla:1: no module begins here/],
+    [{ "M.tla": "\n---- MODULE N ----\n====" }, /^M.tla:2: the module's name is N, but its file is M.tla/],
+    [{ "M.tla": "\r\r---- MODULE N ----\r====" }, /^M.tla:3: the module's name is N/],
+    [{ "M.tla": Buffer.from(counter(), "utf16le") }, /^M.tla:1: the file is UTF-16/]
+  ] as const
+)("a wrong file is refused without Java: $1", async ([files, expected]) => {
   expect(await refusal(files)).toMatch(expected)
 })
 
@@ -62,7 +64,9 @@ describe.skipIf(!hasJava)("with Java", () => {
     })
     const options = { brief: true, config: join(dir, "Other.cfg"), library: [join(dir, "my library")], workers: 2 }
     expect(await tlc(join(dir, "M.tla"), options)).toMatchObject({
-      verdict: "holds", title: "Safe, no deadlock", counts: { states: 3 },
+      verdict: "holds",
+      title: "Safe, no deadlock",
+      counts: { states: 3 },
       notes: [expect.stringContaining("without proofs"), expect.stringContaining("ALIAS"), version]
     })
     expect(readdirSync(dir).sort()).toEqual(["M.tla", "Other.cfg", "my library"])
@@ -70,20 +74,23 @@ describe.skipIf(!hasJava)("with Java", () => {
 
   test("an invariant's counterexample has arguments, also where their domain depends on the state", async () => {
     const module = counter(
-      "CONSTANTS Nil, a\nStart == x = [todo |-> {a}, last |-> Nil]\nTake(j) == x' = [todo |-> {}, last |-> j]\n" +
-        "Step == \\E j \\in x.todo : Take(j)\nIdle == x.last = Nil"
+      "CONSTANTS Nil, a\nStart == x = [todo |-> {a}, last |-> Nil]\nTake(j) == x' = [todo |-> {}, last |-> j]\n"
+        + "Step == \\E j \\in x.todo : Take(j)\nIdle == x.last = Nil"
     )
     expect(await check(module, "CONSTANTS Nil = Nil a = a INIT Start NEXT Step INVARIANT Idle")).toMatchObject({
-      verdict: "violated", title: "the invariant Idle at M.tla:10 is false", property: "Idle", notes: [version],
-      calls: ["Init", "Take(\"a\")"],
+      verdict: "violated",
+      title: "the invariant Idle at M.tla:10 is false",
+      property: "Idle",
+      notes: [version],
+      calls: ["Init", 'Take("a")'],
       behaviour: [{ state: { x: { todo: new Set(["a"]), last: null } } }, { state: { x: { last: "a" } } }]
     })
   })
 
   test("a temporal property's counterexample has its loop and the step that closes it", async () => {
     const module = counter(
-      "Go(n) == n # x /\\ x' = n\nSpec == Init /\\ [][\\E n \\in 1..2 : Go(n)]_x /\\ WF_x(Go(1)) /\\ WF_x(Go(2))\n" +
-        "Settles == <>[](x = 1)"
+      "Go(n) == n # x /\\ x' = n\nSpec == Init /\\ [][\\E n \\in 1..2 : Go(n)]_x /\\ WF_x(Go(1)) /\\ WF_x(Go(2))\n"
+        + "Settles == <>[](x = 1)"
     )
     const { behaviour, detail, loop, ...finding } = await check(module, "SPECIFICATION Spec PROPERTY Settles")
     expect(finding).toMatchObject({ title: "the temporal property Settles at M.tla:8 is false", property: "Settles" })
@@ -93,71 +100,77 @@ describe.skipIf(!hasJava)("with Java", () => {
 
   test("a loop that closes only in the VIEW is marked, and its steps keep their arguments", async () => {
     const module = counter(
-      "Add(n) == x' = x + n\nStep == \\E n \\in {1} : Add(n)\nSpec == Init /\\ [][Step]_x /\\ WF_x(Step)\n" +
-        "Parity == x % 2\nSettles == <>[](Parity = 1)"
+      "Add(n) == x' = x + n\nStep == \\E n \\in {1} : Add(n)\nSpec == Init /\\ [][Step]_x /\\ WF_x(Step)\n"
+        + "Parity == x % 2\nSettles == <>[](Parity = 1)"
     )
     const { calls, detail } = await check(module, "SPECIFICATION Spec VIEW Parity PROPERTY Settles")
     expect([calls[1], detail]).toEqual(["Add(1)", [expect.stringContaining("same VIEW")]])
   })
 
-  test.for([
-    ["Step == x = 0 /\\ x' = 1", "INIT Init NEXT Step", /^deadlock/, 2],
-    ["Up == x = 0 /\\ [][x' > x]_x", `${steps}PROPERTY Up`, "the step property Up at M.tla:6 is false", 4],
-    ["One == x = 1", `${steps}PROPERTY One`, "the initial condition of the property One at M.tla:6 is false", 1],
-    ["Step == Next /\\ Assert(x < 1, \"big\")", "INIT Init NEXT Step", "Assert at M.tla:6 fails: \"big\"", 2],
-    ["ASSUME 1 > 2", steps, "ASSUME at M.tla:6 is false", undefined],
-    ["Never == FALSE", `${steps}INVARIANT Never`, "Never is always false", undefined]
-  ] as const)("%s is a violation", async ([body, config, title, length]) => {
+  test.for(
+    [
+      ["Step == x = 0 /\\ x' = 1", "INIT Init NEXT Step", /^deadlock/, 2],
+      ["Up == x = 0 /\\ [][x' > x]_x", `${steps}PROPERTY Up`, "the step property Up at M.tla:6 is false", 4],
+      ["One == x = 1", `${steps}PROPERTY One`, "the initial condition of the property One at M.tla:6 is false", 1],
+      ['Step == Next /\\ Assert(x < 1, "big")', "INIT Init NEXT Step", 'Assert at M.tla:6 fails: "big"', 2],
+      ["ASSUME 1 > 2", steps, "ASSUME at M.tla:6 is false", undefined],
+      ["Never == FALSE", `${steps}INVARIANT Never`, "Never is always false", undefined]
+    ] as const
+  )("%s is a violation", async ([body, config, title, length]) => {
     const finding = await check(counter(body), config)
     expect([finding.verdict, finding.behaviour?.length]).toEqual(["violated", length])
     expect(finding.title).toMatch(title)
   })
 
-  test.for([
-    ["", `${steps}CHECK_DEADLOCK FALSE`, /^nothing was checked: M.cfg has no INVARIANT/],
-    ["None == x \\in {}", "INIT None NEXT Next", /^nothing was checked: .* no initial state/],
-    ["Low == x < 0", `${steps}CONSTRAINT Low`, /^nothing was checked: .* outside the CONSTRAINT/],
+  test.for(
     [
-      "CONSTANT S\nAll == Permutations(S)\nSpec == x \\in S /\\ [][x' = x]_x\nLive == []<>(x \\in S)",
-      "CONSTANT S = {a, b} SYMMETRY All SPECIFICATION Spec PROPERTY Live",
-      /SYMMETRY All can hide/
-    ],
-    [
-      "CONSTANT S\nAll == Permutations(S)\nSwap == x' \\in S \\ {x}\n"
-      + "Spec == x \\in S /\\ [][Swap]_x /\\ WF_x(Swap)\nLive == \\A s \\in S : []<>(x = s)",
-      "CONSTANT S = {a, b} SYMMETRY All SPECIFICATION Spec PROPERTY Live",
-      /may not exist without SYMMETRY/
-    ]
-  ] as const)("a run is undecided: $2", async ([body, config, title]) => {
+      ["", `${steps}CHECK_DEADLOCK FALSE`, /^nothing was checked: M.cfg has no INVARIANT/],
+      ["None == x \\in {}", "INIT None NEXT Next", /^nothing was checked: .* no initial state/],
+      ["Low == x < 0", `${steps}CONSTRAINT Low`, /^nothing was checked: .* outside the CONSTRAINT/],
+      [
+        "CONSTANT S\nAll == Permutations(S)\nSpec == x \\in S /\\ [][x' = x]_x\nLive == []<>(x \\in S)",
+        "CONSTANT S = {a, b} SYMMETRY All SPECIFICATION Spec PROPERTY Live",
+        /SYMMETRY All can hide/
+      ],
+      [
+        "CONSTANT S\nAll == Permutations(S)\nSwap == x' \\in S \\ {x}\n"
+        + "Spec == x \\in S /\\ [][Swap]_x /\\ WF_x(Swap)\nLive == \\A s \\in S : []<>(x = s)",
+        "CONSTANT S = {a, b} SYMMETRY All SPECIFICATION Spec PROPERTY Live",
+        /may not exist without SYMMETRY/
+      ]
+    ] as const
+  )("a run is undecided: $2", async ([body, config, title]) => {
     expect(await check(counter(body), config))
       .toMatchObject({ verdict: "undecided", title: expect.stringMatching(title) })
   })
 
-  test.for([
-    [counter("A == (1 +"), steps, /^M.tla:7: Encountered "===="/],
-    [counter("A == y"), steps, /^M.tla:6: Unknown operator: `y'.$/],
-    [counter("A == x ∈ {1}"), steps, /^M.tla:6: .*Unicode.*newer TLC/],
-    [counter("A == IsLemma", "Naturals, TLAPS"), steps, /^M.tla:6: Unknown operator.*proof library TLAPS/],
-    [counter("", "Naturals, Mine"), steps, /^M.tla:2: Mine.tla was not found/],
-    [counter("", "Naturals,\nSequencesExt"), steps, /^M.tla:3: SequencesExt is a community module.*--library/],
-    [counter("CONSTANT K"), steps, /^M.tla:6: The constant parameter K is not assigned/],
-    [counter(), `${steps}CONSTANT N = = 3`, /^M.cfg:3: It was expecting/],
-    [counter("CONSTANT N"), `${steps}CONSTANT N = -1`, /^M.cfg:3: a value here is .* N <- Name$/],
-    [counter(), `${steps}INVARIENT I`, /^M.cfg:3: INVARIENT is not a keyword/],
-    [counter(), "INIT Init", /^M.cfg: there is no next-state action/],
-    [counter("(* open"), steps, /^M.tla:5: a comment after this line is not closed/],
-    [counter().replace("====", ""), steps, /^M.tla:5: the module does not end/],
-    [counter("A ==\u00a01"), steps, /^M.tla:6: .*non-breaking space/],
-    [counter("Sum == x + 1"), `${steps}INVARIANT Sum`, /^M.tla:6: TLC expected a boolean value/],
-    [counter("ASSUME TLCGet(\"-Dtlc2.a\")"), steps, /^M.tla:6: .*this argument needs a newer TLC/],
-    [counter("A == Len(x)"), steps, /^M.tla:6: Unknown operator: `Len'. \(add Sequences to EXTENDS\)$/],
-    [counter("", "TLC"), steps, /^M.tla:5: .*\(add Integers to EXTENDS\)$/],
-    [counter("Up == x' > x"), `${steps}INVARIANT Up`, /^M.tla:6: The invariant Up .*\(list .* under PROPERTY\)$/],
-    [counter("(* --algorithm a begin skip end algorithm *)"), "SPECIFICATION Spec", /^M.tla:6: .*PlusCal/],
-    [counter(), `${steps}INVARIANT Nope`, /^M.cfg:3: The invariant Nope .* is not defined/],
-    [counter("P == TRUE"), `${steps}POSTCONDITION P`, /^M.cfg:3: POSTCONDITION needs a newer TLC/],
-    [counter("Step == x < 2"), "INIT Init NEXT Step", /^M.tla:6: Successor state is not completely specified/]
-  ] as const)("a refusal names its cause: $2", async ([module, config, expected]) => {
+  test.for(
+    [
+      [counter("A == (1 +"), steps, /^M.tla:7: Encountered "===="/],
+      [counter("A == y"), steps, /^M.tla:6: Unknown operator: `y'.$/],
+      [counter("A == x ∈ {1}"), steps, /^M.tla:6: .*Unicode.*newer TLC/],
+      [counter("A == IsLemma", "Naturals, TLAPS"), steps, /^M.tla:6: Unknown operator.*proof library TLAPS/],
+      [counter("", "Naturals, Mine"), steps, /^M.tla:2: Mine.tla was not found/],
+      [counter("", "Naturals,\nSequencesExt"), steps, /^M.tla:3: SequencesExt is a community module.*--library/],
+      [counter("CONSTANT K"), steps, /^M.tla:6: The constant parameter K is not assigned/],
+      [counter(), `${steps}CONSTANT N = = 3`, /^M.cfg:3: It was expecting/],
+      [counter("CONSTANT N"), `${steps}CONSTANT N = -1`, /^M.cfg:3: a value here is .* N <- Name$/],
+      [counter(), `${steps}INVARIENT I`, /^M.cfg:3: INVARIENT is not a keyword/],
+      [counter(), "INIT Init", /^M.cfg: there is no next-state action/],
+      [counter("(* open"), steps, /^M.tla:5: a comment after this line is not closed/],
+      [counter().replace("====", ""), steps, /^M.tla:5: the module does not end/],
+      [counter("A ==\u00a01"), steps, /^M.tla:6: .*non-breaking space/],
+      [counter("Sum == x + 1"), `${steps}INVARIANT Sum`, /^M.tla:6: TLC expected a boolean value/],
+      [counter('ASSUME TLCGet("-Dtlc2.a")'), steps, /^M.tla:6: .*this argument needs a newer TLC/],
+      [counter("A == Len(x)"), steps, /^M.tla:6: Unknown operator: `Len'. \(add Sequences to EXTENDS\)$/],
+      [counter("", "TLC"), steps, /^M.tla:5: .*\(add Integers to EXTENDS\)$/],
+      [counter("Up == x' > x"), `${steps}INVARIANT Up`, /^M.tla:6: The invariant Up .*\(list .* under PROPERTY\)$/],
+      [counter("(* --algorithm a begin skip end algorithm *)"), "SPECIFICATION Spec", /^M.tla:6: .*PlusCal/],
+      [counter(), `${steps}INVARIANT Nope`, /^M.cfg:3: The invariant Nope .* is not defined/],
+      [counter("P == TRUE"), `${steps}POSTCONDITION P`, /^M.cfg:3: POSTCONDITION needs a newer TLC/],
+      [counter("Step == x < 2"), "INIT Init NEXT Step", /^M.tla:6: Successor state is not completely specified/]
+    ] as const
+  )("a refusal names its cause: $2", async ([module, config, expected]) => {
     expect(await refusal({ "M.tla": module, "M.cfg": config })).toMatch(expected)
   })
 

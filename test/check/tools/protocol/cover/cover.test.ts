@@ -52,11 +52,22 @@ describe("against brute force", () => {
       const random = new Random(seed)
       const table = randomTable(random, 2 + random.below(14), 1 + seed % 3)
       const done = new Set()
-      const { counts, verdict } = await cover(tableSpec(table), tableDriver(table, (all) => all.length > 0 ? random.of(all) : undefined, done))
+      const { counts, verdict } = await cover(
+        tableSpec(table),
+        tableDriver(table, (all) => all.length > 0 ? random.of(all) : undefined, done)
+      )
       const all = [...depthsOf(table).keys()].flatMap((n) => table[n])
       const [edges, refusals] = [all.flat().length, all.filter(({ length }) => length === 0).length]
       expect({ seed, verdict, done: done.size, ...counts }).toMatchObject(
-        { seed, verdict: "holds", done: edges + refusals, edges, "edges taken": edges, refusals, "refusals tested": refusals }
+        {
+          seed,
+          verdict: "holds",
+          done: edges + refusals,
+          edges,
+          "edges taken": edges,
+          refusals,
+          "refusals tested": refusals
+        }
       )
     }
   })
@@ -103,7 +114,10 @@ test("a long chain takes a number of calls that is linear in its edges", async (
 })
 
 test("no call leads beyond the constraint", async () => {
-  const { counts, verdict } = await cover(counter(9, { inside: ({ n }) => n < 3 }), withUp((it) => expect(++it.n).toBeLessThan(3)))
+  const { counts, verdict } = await cover(
+    counter(9, { inside: ({ n }) => n < 3 }),
+    withUp((it) => expect(++it.n).toBeLessThan(3))
+  )
   expect([verdict, counts.states, counts.edges]).toEqual(["holds", 3, 4])
 })
 
@@ -114,21 +128,48 @@ test("under a VIEW, one state of each class is tested", async () => {
 })
 
 test("an endless graph is undecided", async () => {
-  expect(await cover(counter(Infinity), driver, { maxStates: 50 })).toMatchObject({ verdict: "undecided", limit: "maxStates" })
+  expect(await cover(counter(Infinity), driver, { maxStates: 50 })).toMatchObject({
+    verdict: "undecided",
+    limit: "maxStates"
+  })
 })
 
 test.each([
-  ["throws", withUp(() => { throw new Error("boom") }), "violated", /Up throws.*Error: boom/s],
+  [
+    "throws",
+    withUp(() => {
+      throw new Error("boom")
+    }),
+    "violated",
+    /Up throws.*Error: boom/s
+  ],
   ["rejects", withUp(() => Promise.reject(new Error("boom"))), "violated", /Up throws.*Error: boom/s],
   ["hangs", withUp(never), "undecided", /Up has not returned after 0.02 s/],
-  ["takes a forbidden step", { ...driver, refuses: ["Up"] }, "violated", /takes Up.*Fake.tla:1: FALSE.*specification 2, code 3/s],
+  [
+    "takes a forbidden step",
+    { ...driver, refuses: ["Up"] },
+    "violated",
+    /takes Up.*Fake.tla:1: FALSE.*specification 2, code 3/s
+  ],
   ["starts elsewhere", { ...driver, start: () => ({ n: 1 }) }, "violated", /starts in another state/],
-  ["fails to start", { ...driver, start: () => Promise.reject(new Error("no port")) }, "undecided", /start throws.*no port/s],
-  ["can't be observed", { ...driver, observe: () => Promise.reject(new Error("gone")) }, "undecided", /observe after start throws/]
+  [
+    "fails to start",
+    { ...driver, start: () => Promise.reject(new Error("no port")) },
+    "undecided",
+    /start throws.*no port/s
+  ],
+  [
+    "can't be observed",
+    { ...driver, observe: () => Promise.reject(new Error("gone")) },
+    "undecided",
+    /observe after start throws/
+  ]
 ])("an implementation that %s is reported, and each instance is stopped once", async (_, own, verdict, text) => {
   const [started, stopped] = [[], []]
   const start = async () => started[started.push(await own.start()) - 1]
-  const finding = await cover(counter(2), { ...own, start, stop: (it) => stopped.push(started.indexOf(it)) }, { callTimeoutMs: 20 })
+  const finding = await cover(counter(2), { ...own, start, stop: (it) => stopped.push(started.indexOf(it)) }, {
+    callTimeoutMs: 20
+  })
   expect(finding.verdict).toBe(verdict)
   expect(textOf(finding)).toMatch(text)
   expect(stopped).toEqual([...started.keys()])
@@ -144,7 +185,10 @@ test("the signal ends a call that hangs, and the instance is stopped", async () 
   const controller = new AbortController()
   let stops = 0
   const hanging = withUp(() => never(controller.abort()))
-  const finding = await cover(counter(2), { ...hanging, stop: () => stops++ }, { signal: controller.signal, callTimeoutMs: Infinity })
+  const finding = await cover(counter(2), { ...hanging, stop: () => stops++ }, {
+    signal: controller.signal,
+    callTimeoutMs: Infinity
+  })
   expect([finding.limit, stops]).toEqual(["signal", 1])
 })
 
@@ -158,7 +202,11 @@ test("a failure that needs an earlier refusal keeps that refusal, and loses the 
 })
 
 test("the implementation may change its initial state and its arguments", async () => {
-  const spec = fakeSpec({ actions: ["Put"], init: [{ rows: [] }], steps: ({ rows }) => rows.length > 0 ? [] : [["Put", [[1]], { rows: [1] }]] })
+  const spec = fakeSpec({
+    actions: ["Put"],
+    init: [{ rows: [] }],
+    steps: ({ rows }) => rows.length > 0 ? [] : [["Put", [[1]], { rows: [1] }]]
+  })
   const Put = (it, items) => it.rows.push(items.pop())
   expect((await cover(spec, { start: (state) => state, actions: { Put }, observe: (it) => it })).verdict).toBe("holds")
 })

@@ -33,7 +33,8 @@ class Transaction {
   }
 
   async decide(decision) {
-    if (this.decision === "pending" && (decision === "abort" || this.counted.length >= this.quorum)) this.decision = decision
+    if (this.decision === "pending" && (decision === "abort" || this.counted.length >= this.quorum))
+      this.decision = decision
   }
 
   async learn(p, decision) {
@@ -61,7 +62,9 @@ describe.skipIf(!hasJava)("two-phase commit (needs Java)", () => {
   beforeAll(() => {
     const config = join(directory, "Three.cfg")
     writeFileSync(config, `SPECIFICATION Spec CONSTANT Participant = {${participants}} INVARIANT Atomicity`)
-    spec = tla(new URL("../../../../../examples/protocols/two-phase-commit/TwoPhaseCommit.tla", import.meta.url), { config })
+    spec = tla(new URL("../../../../../examples/protocols/two-phase-commit/TwoPhaseCommit.tla", import.meta.url), {
+      config
+    })
   })
   afterAll(() => spec.close())
 
@@ -78,17 +81,27 @@ describe.skipIf(!hasJava)("two-phase commit (needs Java)", () => {
   })
 
   test("the coordinator's log is a behaviour, but not without one of its lines", async () => {
-    const log = [...participants.map((p) => ({ action: "Count", args: [p] })), { action: "Decide", state: { decision: "commit" } }]
+    const log = [...participants.map((p) => ({ action: "Count", args: [p] })), {
+      action: "Decide",
+      state: { decision: "commit" }
+    }]
     const options = { unlogged: ["VoteYes", "VoteNo"] }
-    expect(await follow(spec, log, options)).toMatchObject({ verdict: "holds", title: expect.stringContaining("Atomicity") })
-    expect(textOf(await follow(spec, log.slice(1), options))).toMatch(/^violated: line 3 .*decision: specification "abort", log "commit"/s)
+    expect(await follow(spec, log, options)).toMatchObject({
+      verdict: "holds",
+      title: expect.stringContaining("Atomicity")
+    })
+    expect(textOf(await follow(spec, log.slice(1), options))).toMatch(
+      /^violated: line 3 .*decision: specification "abort", log "commit"/s
+    )
   })
 })
 
 describe.skipIf(!hasJava)("a bag of records, nested actions and a constraint (needs Java)", () => {
   let spec
   beforeAll(() => {
-    spec = tla(write("Mailbox", String.raw`
+    spec = tla(write(
+      "Mailbox",
+      String.raw`
 EXTENDS Bags, Naturals
 VARIABLES bag, sent, last
 Init == bag = EmptyBag /\ sent = 0 /\ last = 0
@@ -98,7 +111,9 @@ Discard(m) == m.n <= last /\ UNCHANGED last
 Receive(m) == (Accept(m) \/ Discard(m)) /\ bag' = bag (-) SetToBag({m}) /\ UNCHANGED sent
 Next == Send \/ \E m \in DOMAIN bag : Receive(m)
 Small == sent <= 3
-NoGap == [][last' <= last + 2]_last`, "INIT Init NEXT Next CONSTRAINT Small PROPERTY NoGap"))
+NoGap == [][last' <= last + 2]_last`,
+      "INIT Init NEXT Next CONSTRAINT Small PROPERTY NoGap"
+    ))
   })
   afterAll(() => spec.close())
 

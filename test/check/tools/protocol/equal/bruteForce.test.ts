@@ -14,7 +14,8 @@ const randomCase = (random, copies) => {
   const edge = (n) => ({ from: random.below(n), arg: random.below(2), to: random.below(n) })
   const ofSpec = range(size + random.below(2 * size)).map(() => edge(size))
   const ofCode = range(copies).flatMap((copy) =>
-    ofSpec.map(({ arg, from, to }) => ({ from: from + copy * size, arg, to: to + random.below(copies) * size })))
+    ofSpec.map(({ arg, from, to }) => ({ from: from + copy * size, arg, to: to + random.below(copies) * size }))
+  )
   for (let edits = random.below(3); edits > 0; edits--) {
     const at = random.below(ofCode.length)
     const old = ofCode[at] ?? edge(size)
@@ -71,8 +72,10 @@ const compare = ({ bad, init, ofCode, ofSpec, outside, size }, options) =>
     {
       init: init.map((n) => ({ n })),
       actions: {
-        Go: each([0, 1], ({ n }, arg) =>
-          ofCode.filter((e) => e.from === n && e.arg === arg).map(({ to }) => ({ n: to })))
+        Go: each(
+          [0, 1],
+          ({ n }, arg) => ofCode.filter((e) => e.from === n && e.arg === arg).map(({ to }) => ({ n: to }))
+        )
       }
     },
     { toSpec: ({ n }) => ({ x: n % size }), ...options }

@@ -144,7 +144,11 @@ test("under refines, the code's internal steps are followed where the module's h
     next: ({ x, y }) => [["Tick", { x, y: y + 1 }], ["Set", { x: 1, y }]],
     inside: ({ y }) => y <= 1
   })
-  const actions = { Set: () => ({ x: 1 }), Prepare: ({ k }) => k < 3 && { k: k + 1 }, Bad: ({ k }) => k === 3 && { x: 7 } }
+  const actions = {
+    Set: () => ({ x: 1 }),
+    Prepare: ({ k }) => k < 3 && { k: k + 1 },
+    Bad: ({ k }) => k === 3 && { x: 7 }
+  }
   const options = { refines: true, hidden: ["y"], toSpec: ({ x }) => ({ x }) }
   expect(await equal(spec, { init: [{ x: 0, k: 0 }], actions }, options))
     .toMatchObject({ verdict: "violated", title: "Bad is not a step of Fake" })

@@ -17,8 +17,10 @@ const twin = (changed = {}) => ({
   actions: {
     Submit: each([1, 2], (s, size) => ({ jobs: new Set([...s.jobs, same({ size, urgent: s.urgent })]) })),
     Take: each(["a", "b"], (s) => s.jobs, (s, w, job) => s.held[w] === null && take(s, w, job)),
-    Finish: each(["a", "b"], (s, w) =>
-      s.held[w] !== null && { done: [...s.done, s.held[w].size], held: { ...s.held, [w]: null } }),
+    Finish: each(
+      ["a", "b"],
+      (s, w) => s.held[w] !== null && { done: [...s.done, s.held[w].size], held: { ...s.held, [w]: null } }
+    ),
     ...changed
   }
 })
@@ -61,10 +63,12 @@ describe.skipIf(!hasJava)(`with TLC${hasJava ? "" : " (not run: no Java)"}`, () 
     const Open = (s) => !s.open && { open: true }
     const Close = (s) => s.open && { open: false }
     const add = (s, k) => s.count + k <= 2 && { count: s.count + k }
-    for (const actions of [
-      { Open, Add: each([1, 2], add), Next: Close },
-      { Next: (s) => [Open(s), Close(s), add(s, 1), add(s, 2)] }
-    ]) expect(await equal(mixed, { init, actions })).toMatchObject({ verdict: "holds", counts: { states: 6 } })
+    for (
+      const actions of [
+        { Open, Add: each([1, 2], add), Next: Close },
+        { Next: (s) => [Open(s), Close(s), add(s, 1), add(s, 2)] }
+      ]
+    ) expect(await equal(mixed, { init, actions })).toMatchObject({ verdict: "holds", counts: { states: 6 } })
     const eager = await equal(mixed, { init, actions: { Open, Add: each([1, 2], add), Next: () => ({ count: 2 }) } })
     expect(eager.detail).toContain("  in this state, each step of the specification has another name")
     expect((await skeleton(mixed)).match(/(?<=^ {4})\w+(?=: )/gm).sort()).toEqual(["Add", "Next", "Open"])

@@ -22,7 +22,10 @@ test("every step is a step of the protocol, and a seed gives the same executions
 })
 
 test("a failure shrinks to the steps that matter, and is printed as a behaviour", () => {
-  const neverCommits = fc.property(executions<any>(twoPhase(2)), (steps) => steps.every(({ state }) => state.tm !== "committed"))
+  const neverCommits = fc.property(
+    executions<any>(twoPhase(2)),
+    (steps) => steps.every(({ state }) => state.tm !== "committed")
+  )
   const { counterexample, numShrinks } = fc.check(neverCommits, { seed: 1 })
   expect(numShrinks).toBeGreaterThan(0)
   expect(counterexample![0].map(({ action }) => action).toSorted())

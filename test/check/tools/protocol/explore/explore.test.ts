@@ -55,7 +55,10 @@ describe("a search that does not end", () => {
 
   test("reports progress, and ends on a signal", async () => {
     const abort = new AbortController()
-    const finding = await explore(counter(), { signal: abort.signal, onProgress: ({ states }) => states > 0 && abort.abort() })
+    const finding = await explore(counter(), {
+      signal: abort.signal,
+      onProgress: ({ states }) => states > 0 && abort.abort()
+    })
     expect(finding).toMatchObject({ verdict: "undecided", limit: "signal" })
   })
 })
@@ -90,12 +93,22 @@ describe("symmetry", () => {
   })
 
   // Up to isomorphism, there are 34 graphs on five nodes, and 36 bipartite graphs on three and three.
-  test.each([[34, [managers(5)]], [36, [["a", "b", "c"], ["x", "y", "z"]]]])("counts %i graphs", async (states, symmetry) => {
-    const Link = each(symmetry[0]!, symmetry.at(-1)!, (s: any, a, b) =>
-      a !== b && { links: new Set(s.links).add(new Set([a, b])) })
-    const finding = await explore<any>({ init: [{ links: new Set() }], actions: { Link }, symmetry }, { deadlock: true })
-    expect([finding.counts.states, finding.notes]).toEqual([states, [expect.stringContaining("in every explored class")]])
-  })
+  test.each([[34, [managers(5)]], [36, [["a", "b", "c"], ["x", "y", "z"]]]])(
+    "counts %i graphs",
+    async (states, symmetry) => {
+      const Link = each(
+        symmetry[0]!,
+        symmetry.at(-1)!,
+        (s: any, a, b) => a !== b && { links: new Set(s.links).add(new Set([a, b])) }
+      )
+      const finding = await explore<any>({ init: [{ links: new Set() }], actions: { Link }, symmetry }, {
+        deadlock: true
+      })
+      expect([finding.counts.states, finding.notes]).toEqual([states, [
+        expect.stringContaining("in every explored class")
+      ]])
+    }
+  )
 
   const lamps = (n: number, always: object): any => ({
     init: [{ on: new Set() }],

@@ -19,12 +19,16 @@ it.for([
   expect(await search(limits)).toMatchObject({ verdict: "undecided", title, limit: Object.keys(limits)[0] })
 })
 
-it("allows exactly maxStates states", async () => expect((await search({ maxStates: 10 })).counts).toEqual({ states: 11 }))
+it("allows exactly maxStates states", async () =>
+  expect((await search({ maxStates: 10 })).counts).toEqual({ states: 11 }))
 
 it("reports progress, and yields so that a timer can abort the search", async () => {
   const controller = new AbortController()
   const onProgress = () => void setTimeout(() => controller.abort())
-  expect(await search({ signal: controller.signal, onProgress })).toMatchObject({ verdict: "undecided", limit: "signal" })
+  expect(await search({ signal: controller.signal, onProgress })).toMatchObject({
+    verdict: "undecided",
+    limit: "signal"
+  })
 })
 
 it("waits for work only until the signal or the time limit", async () => {

@@ -4,8 +4,15 @@ import { indented } from "../../../../../check/tools/protocol/finding/indented.t
 import { itfTrace, jsonOf, pageOf, textOf } from "../../../../../check/tools/protocol/finding/index.ts"
 import { show } from "../../../../../check/tools/protocol/values/index.ts"
 
-const behaviourOf = (states) => states.map((state, k) => ({ action: k === 0 ? "Init" : "Step", args: k === 0 ? [] : [k], state }))
-const findingOf = (states, more = {}) => ({ verdict: "violated", title: "Safe is false", counts: {}, behaviour: behaviourOf(states), ...more })
+const behaviourOf = (states) =>
+  states.map((state, k) => ({ action: k === 0 ? "Init" : "Step", args: k === 0 ? [] : [k], state }))
+const findingOf = (states, more = {}) => ({
+  verdict: "violated",
+  title: "Safe is false",
+  counts: {},
+  behaviour: behaviourOf(states),
+  ...more
+})
 
 const lasso = findingOf(
   [{ log: [], seen: new Set() }, { log: ["a"], seen: new Set() }, { log: ["a"], seen: new Set([1]) }],
@@ -30,7 +37,7 @@ describe("text", () => {
       "      log = []",
       "      seen = Set{}",
       "  1 Step(1)",
-      "      log[1]: added \"a\"",
+      '      log[1]: added "a"',
       "  2 Step(2)",
       "      seen: added 1",
       "    the behaviour returns to state 1, and repeats forever",
@@ -39,7 +46,8 @@ describe("text", () => {
     ])
   })
 
-  it("counts items from 0 if the finding does", () => expect(textOf({ ...lasso, firstIndex: 0 })).toContain("log[0]: added \"a\""))
+  it("counts items from 0 if the finding does", () =>
+    expect(textOf({ ...lasso, firstIndex: 0 })).toContain('log[0]: added "a"'))
 
   it("says which steps it leaves out, and shows the whole state after them", () => {
     const text = textOf(findingOf(Array.from({ length: 200 }, (_, n) => ({ n, fixed: 7 }))))
@@ -76,8 +84,15 @@ describe("JSON", () => {
 
   it("always has every field", () => {
     expect(jsonOf({ verdict: "holds", title: "equal", counts: { states: 2 } })).toStrictEqual({
-      verdict: "holds", title: "equal", counts: { states: 2 },
-      property: null, limit: null, behaviour: [], loop: null, detail: [], notes: []
+      verdict: "holds",
+      title: "equal",
+      counts: { states: 2 },
+      property: null,
+      limit: null,
+      behaviour: [],
+      loop: null,
+      detail: [],
+      notes: []
     })
   })
 })
@@ -127,12 +142,14 @@ describe("the page", () => {
   })
 
   it("breaks a long value between its items, and never inside a string", () => {
-    expect(indented(show(new Set([{ a: "x, [y" }, { a: "\"}, " }])), 20))
+    expect(indented(show(new Set([{ a: "x, [y" }, { a: '"}, ' }])), 20))
       .toBe(`Set{\n  {a: "\\"}, "},\n  {a: "x, [y"}\n}`)
   })
 })
 
 it("counts agree with their nouns, and the depth follows its name", () => {
   const counts = { "candidate states": 1, "edges taken": 1, generated: 1, depth: 7 }
-  expect(textOf({ verdict: "holds", title: "Safe", counts })).toBe("holds: Safe (1 candidate state, 1 edge taken, 1 generated, depth 7)")
+  expect(textOf({ verdict: "holds", title: "Safe", counts })).toBe(
+    "holds: Safe (1 candidate state, 1 edge taken, 1 generated, depth 7)"
+  )
 })

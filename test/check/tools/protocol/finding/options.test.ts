@@ -1,7 +1,15 @@
 // Goal: no option, and no field of a twin or a driver, is ignored without a word. Method: every tool, with a fake Spec.
 import { describe, expect, test } from "vitest"
 import {
-  cover, equal, executions, explore, follow, ProtocolError, skeleton, tla, tlc
+  cover,
+  equal,
+  executions,
+  explore,
+  follow,
+  ProtocolError,
+  skeleton,
+  tla,
+  tlc
 } from "../../../../../check/tools/protocol/index.ts"
 import { fakeSpec } from "../equal/fakeSpec.ts"
 import { moduleWriter } from "../spec/modules.ts"

@@ -27,7 +27,8 @@ const randomLog = (random, table, unlogged) => {
 
 /** The verdict and its line, by enumerating the paths without merging them. */
 const bruteForce = (table, init, bad, unlogged, lines) => {
-  const steps = (path, wanted) => calls.flatMap((call, k) => wanted(call) ? table[path.at(-1)][k].map((to) => [...path, to]) : [])
+  const steps = (path, wanted) =>
+    calls.flatMap((call, k) => wanted(call) ? table[path.at(-1)][k].map((to) => [...path, to]) : [])
   // One return to a state is enough to pass the bad one in between.
   const silent = (path, from) => [
     path,
@@ -44,10 +45,15 @@ const bruteForce = (table, init, bad, unlogged, lines) => {
       ])
       .filter((path) => Object.entries(state).every(([name, value]) => stateOf(path.at(-1))[name] === value))
     if (paths.length > 300) return undefined
-    if (paths.every((path) => path.includes(bad))) return { verdict: "violated", lines: k + 1, isSafe: paths.length === 0 }
+    if (paths.every((path) => path.includes(bad)))
+      return { verdict: "violated", lines: k + 1, isSafe: paths.length === 0 }
   }
   const says = lines.some(({ action, args, state }) => action ?? args ?? Object.keys(state).length > 0)
-  return { verdict: says && !paths.some((path) => path.includes(bad)) ? "holds" : "undecided", lines: lines.length, isSafe: true }
+  return {
+    verdict: says && !paths.some((path) => path.includes(bad)) ? "holds" : "undecided",
+    lines: lines.length,
+    isSafe: true
+  }
 }
 
 test("the verdict and its line are those of brute force, and a bound on unlogged steps never changes a violation", async () => {
@@ -55,15 +61,23 @@ test("the verdict and its line are those of brute force, and a bound on unlogged
   for (let seed = 0; seed < 600; seed++) {
     const random = new Random(seed)
     const table = randomTable(random, 3 + random.below(5), 2)
-    const [init, bad, unlogged] = [seed % 5 === 0 ? [0, 1] : [0], seed % 3 === 0 ? 2 : undefined, seed % 2 === 0 ? ["C"] : []]
+    const [init, bad, unlogged] = [
+      seed % 5 === 0 ? [0, 1] : [0],
+      seed % 3 === 0 ? 2 : undefined,
+      seed % 2 === 0 ? ["C"] : []
+    ]
     const lines = randomLog(random, table, unlogged)
     const expected = bruteForce(table, init, bad, unlogged, lines)
     if (expected === undefined) continue
     const spec = tableSpec(table, { bad, init })
     const { counts, property, verdict } = await follow(spec, lines, { unlogged })
-    expect({ seed, verdict, lines: counts.lines, isSafe: verdict !== "violated" || property === undefined }).toEqual({ seed, ...expected })
+    expect({ seed, verdict, lines: counts.lines, isSafe: verdict !== "violated" || property === undefined }).toEqual({
+      seed,
+      ...expected
+    })
     const bounded = await follow(spec, lines, { unlogged, maxUnlogged: 1 })
-    if (bounded.verdict !== "undecided") expect([seed, bounded.verdict === "violated"]).toEqual([seed, verdict === "violated"])
+    if (bounded.verdict !== "undecided")
+      expect([seed, bounded.verdict === "violated"]).toEqual([seed, verdict === "violated"])
     met.add(`${verdict} ${property}`).add(`bounded ${bounded.verdict === verdict}`)
   }
   expect(met.size).toBe(7)
@@ -74,15 +88,25 @@ const spec = fakeSpec({
   init: [{ clock: 0, items: new Set() }],
   steps: ({ clock, items }) => [
     ["Tick", [], { clock: clock + 1, items }],
-    ...["a", "é"].filter((item) => !items.has(item)).map((item) => ["Add", [item], { clock, items: new Set([...items, item]) }])
+    ...["a", "é"].filter((item) => !items.has(item)).map((
+      item
+    ) => ["Add", [item], { clock, items: new Set([...items, item]) }])
   ]
 })
 
 test.each([
   [[], "undecided", /the log is empty/],
   [[{ action: "Init" }, {}, { state: {} }], "undecided", /no line of the log names/],
-  [[{ action: "Init", state: { clock: 1 } }], "violated", /line 1 is not an initial state.*clock: specification 0, log 1/s],
-  [[{ action: "Tick" }, { action: "Tick", state: { clock: 3 } }], "violated", /line 2 is not a step.*clock: specification 2, log 3/s],
+  [
+    [{ action: "Init", state: { clock: 1 } }],
+    "violated",
+    /line 1 is not an initial state.*clock: specification 0, log 1/s
+  ],
+  [
+    [{ action: "Tick" }, { action: "Tick", state: { clock: 3 } }],
+    "violated",
+    /line 2 is not a step.*clock: specification 2, log 3/s
+  ],
   [[{ args: ["a"] }, { action: "Add", args: ["a"] }], "violated", /line 2 .*Fake.tla:1: FALSE.*enabled: Add\("é"\)/s]
 ])("the result of %j", async (lines, verdict, text) => {
   const finding = await follow(spec, lines)
@@ -93,8 +117,14 @@ test.each([
 test("endless unlogged steps are cut off, and a rejection is then undecided", async () => {
   const at = (clock, options) => follow(spec, [{ action: "Add", state: { clock } }], { unlogged: ["Tick"], ...options })
   expect((await at(20)).verdict).toBe("holds")
-  expect(await at(21)).toMatchObject({ verdict: "undecided", title: expect.stringContaining("at most 20 unlogged steps") })
-  expect(await at(21, { maxUnlogged: 1_000, maxStates: 50 })).toMatchObject({ limit: "maxStates", title: expect.stringContaining("line 1") })
+  expect(await at(21)).toMatchObject({
+    verdict: "undecided",
+    title: expect.stringContaining("at most 20 unlogged steps")
+  })
+  expect(await at(21, { maxUnlogged: 1_000, maxStates: 50 })).toMatchObject({
+    limit: "maxStates",
+    title: expect.stringContaining("line 1")
+  })
 })
 
 test("the signal ends a log that waits for its next line", async () => {
@@ -103,7 +133,10 @@ test("the signal ends a log that waits for its next line", async () => {
     yield { action: "Tick" }
     await new Promise(() => controller.abort())
   }
-  expect(await follow(spec, lines(), { signal: controller.signal })).toMatchObject({ limit: "signal", counts: { lines: 1 } })
+  expect(await follow(spec, lines(), { signal: controller.signal })).toMatchObject({
+    limit: "signal",
+    counts: { lines: 1 }
+  })
 })
 
 describe("a file", () => {
@@ -113,7 +146,8 @@ describe("a file", () => {
     writeFileSync(join(directory, "log.ndjson"), content)
     return follow(spec, join(directory, "log.ndjson"), options)
   }
-  const text = '{"action":"Add","args":["é"],"state":{"items":{"#set":["é"]}}}\n\n{"action":"Tick","args":null,"state":{"clock":{"#bigint":"1"}}}\n'
+  const text =
+    '{"action":"Add","args":["é"],"state":{"items":{"#set":["é"]}}}\n\n{"action":"Tick","args":null,"state":{"clock":{"#bigint":"1"}}}\n'
 
   test.each([
     ["as it is", text],
@@ -127,7 +161,10 @@ describe("a file", () => {
   })
 
   test("may end in a torn line, which is noted", async () => {
-    expect(await followed(`${text}{"state":{"items":["}}`)).toMatchObject({ verdict: "holds", notes: [expect.stringContaining("log.ndjson:4")] })
+    expect(await followed(`${text}{"state":{"items":["}}`)).toMatchObject({
+      verdict: "holds",
+      notes: [expect.stringContaining("log.ndjson:4")]
+    })
   })
 
   test("may have fields that are ignored by name", async () => {
@@ -152,6 +189,8 @@ describe("a file", () => {
     ['{"state":{"clock":NaN}}', "expected one JSON object on each line: Unexpected token 'N'"],
     [Buffer.from('{"args":["é"]}', "latin1"), "the line is not valid UTF-8"]
   ])("is bad input with its line: %s", async (line, reason) => {
-    await expect(followed(Buffer.concat([Buffer.from(text), Buffer.from(line)]))).rejects.toThrow(`log.ndjson:4: ${reason}`)
+    await expect(followed(Buffer.concat([Buffer.from(text), Buffer.from(line)]))).rejects.toThrow(
+      `log.ndjson:4: ${reason}`
+    )
   })
 })

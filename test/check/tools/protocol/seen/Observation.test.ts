@@ -49,7 +49,11 @@ test("an unknown variable and a malformed path are bad input", () => {
 })
 
 test("only the parts that differ are listed", () => {
-  const [, lines] = observed({ "log.s1": [{ term: 1 }, { term: 3 }], "votes": ["b", "c"] }).nearest([state], (n) => n, "log")
+  const [, lines] = observed({ "log.s1": [{ term: 1 }, { term: 3 }], "votes": ["b", "c"] }).nearest(
+    [state],
+    (n) => n,
+    "log"
+  )
   expect(lines).toEqual([
     "  log.s1[2].term: specification 2, log 3",
     '  votes: only the specification has "a"',

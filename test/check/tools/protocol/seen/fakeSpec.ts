@@ -52,5 +52,6 @@ export const tableSpec = (table, { bad, init = [0] } = {}) =>
     actions: ["A", "B", "C"],
     init: init.map(stateOf),
     bad: bad && ((state) => indexOf(state) === bad),
-    steps: (state) => calls.flatMap(([name, arg], k) => table[indexOf(state)][k].map((to) => [name, [arg], stateOf(to)]))
+    steps: (state) =>
+      calls.flatMap(([name, arg], k) => table[indexOf(state)][k].map((to) => [name, [arg], stateOf(to)]))
   })

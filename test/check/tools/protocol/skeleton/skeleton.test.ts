@@ -23,11 +23,11 @@ const full = { ...empty, bag: new Map([[ping, 1]]), log: [1], byName: { a: 1 }, 
 const randomValue = (random, depth) => {
   const parts = () => Array.from({ length: random.below(3) }, () => randomValue(random, depth - 1))
   const keyed = (keys) => parts().map((part, k) => [keys[k], part])
-  return depth === 0 ? random.of([0, 1, "a", "b \"c\"", null, true]) : random.of([
+  return depth === 0 ? random.of([0, 1, "a", 'b "c"', null, true]) : random.of([
     () => randomValue(random, 0),
     parts,
     () => new Set(parts()),
-    () => Object.fromEntries(keyed(random.of([["a", "b \"c\""], ["f", "g"], ["g", "__proto__"], [0, -1]]))),
+    () => Object.fromEntries(keyed(random.of([["a", 'b "c"'], ["f", "g"], ["g", "__proto__"], [0, -1]]))),
     () => new Map(keyed([[1, 2], true]))
   ])()
 }
@@ -44,14 +44,18 @@ const modules = {
     ]
   },
   instances: {
-    init: [{ inbox: { a: [ping], b: [] }, wide: Array.from({ length: 9 }, () => ({ text: "a, {b}; \"c", ...pong })) }],
+    init: [{ inbox: { a: [ping], b: [] }, wide: Array.from({ length: 9 }, () => ({ text: 'a, {b}; "c', ...pong })) }],
     next: (s) => [["Take", ping, s], ["B!Take", 1, pong, s]],
     modelValues: ["b"],
     actions: [
       ["Next", "Next == A!Next \\/ B(1)!Take(pong)"],
-      ["A!Next", "Next == Take(ping)"], ["A!Take", "Take(m) == TRUE", "m"], ["A!Rare", "Rare == FALSE"],
-      ["B!Next", "Next == Take(ping)", "k"], ["B!Take", "Take(m) == TRUE", "k", "m"],
-      ["Abstract!Next", "Next == Take"], ["Abstract!Take", "Take == TRUE"]
+      ["A!Next", "Next == Take(ping)"],
+      ["A!Take", "Take(m) == TRUE", "m"],
+      ["A!Rare", "Rare == FALSE"],
+      ["B!Next", "Next == Take(ping)", "k"],
+      ["B!Take", "Take(m) == TRUE", "k", "m"],
+      ["Abstract!Next", "Next == Take"],
+      ["Abstract!Take", "Take == TRUE"]
     ].map(([name, text, ...parameters]) => ({ name, text, parameters, place: `${name}.tla:1` }))
   },
   product: { init: [1, 2].flatMap((s) => [[], [3]].map((x) => ({ s, x, z: 0 }))), next: (s) => [["Stay", s]] },
@@ -65,18 +69,20 @@ const modules = {
 
 test("types, domains and comments follow the module", async () => {
   const text = await skeleton(fakeSpec({ ...modules.shapes, nil: "None" }))
-  for (const part of [
-    "bag: ReadonlyMap<{ to: string; type: string }, number>",
-    "byName: Record<string, number>",
-    "from0: Record<number, boolean>",
-    "pair: readonly [number, string]",
-    "default: number | null",
-    "{ n: number; type: \"pong\" }",
-    "export const nil = \"None\"",
-    "Drop: each((s: State) => s.bag.keys(), ",
-    "// Next == Fill(a)",
-    "//   Rare (Fake.tla:6)"
-  ]) expect(text).toContain(part)
+  for (
+    const part of [
+      "bag: ReadonlyMap<{ to: string; type: string }, number>",
+      "byName: Record<string, number>",
+      "from0: Record<number, boolean>",
+      "pair: readonly [number, string]",
+      "default: number | null",
+      '{ n: number; type: "pong" }',
+      'export const nil = "None"',
+      "Drop: each((s: State) => s.bag.keys(), ",
+      "// Next == Fill(a)",
+      "//   Rare (Fake.tla:6)"
+    ]
+  ) expect(text).toContain(part)
 })
 
 test("the actions of instances have their text, and an instance that takes no step is left out", async () => {

@@ -25,12 +25,15 @@ export const compileOracle = async () => {
 if (process.argv[1] === import.meta.filename) {
   const entries = Object.entries(await compileOracle())
     .map(([name, bytes]) => `  "${name}": \`\n${bytes.replace(/.{1,116}/g, "$&\n")}\``)
-  writeFileSync(join(spec, "oracleClasses.ts"), `/**
+  writeFileSync(
+    join(spec, "oracleClasses.ts"),
+    `/**
  * The classes of the sources in java/, in base64, so that users need no Java compiler.
  * \`node test/check/tools/protocol/spec/compileOracle.ts\` writes this file.
  */
 export const oracleClasses: Readonly<Record<string, string>> = {
 ${entries.join(",\n")}
 }
-`)
+`
+  )
 }

@@ -48,7 +48,9 @@ describe.skipIf(!hasJava)("equal, cover and follow", () => {
     write("B", "\nTop == 1")
     await using spec = await open("Below == x < Top", "INIT Init NEXT Next INVARIANT Below", ", A, B")
     expect(await follow(spec, log)).toMatchObject({
-      verdict: "undecided", title: expect.stringContaining("two modules define Top"), notes: note(/^SANY warns: .*Top/)
+      verdict: "undecided",
+      title: expect.stringContaining("two modules define Top"),
+      notes: note(/^SANY warns: .*Top/)
     })
   })
 

@@ -10,11 +10,14 @@ import { moduleWriter } from "./modules.ts"
 import { hasJava } from "../../../../support/hasJava.ts"
 
 const { directory, write } = moduleWriter()
-const endless = write("Endless", String.raw`
+const endless = write(
+  "Endless",
+  String.raw`
 EXTENDS Naturals, TLC
 VARIABLE x
 Init == x = 0
-Next == PrintT(x) /\ (\A a, b, c \in 1 .. 100000 : a + b + c > x) = TRUE /\ x' = x`)
+Next == PrintT(x) /\ (\A a, b, c \in 1 .. 100000 : a + b + c > x) = TRUE /\ x' = x`
+)
 
 let programs = 0
 /** Node's arguments and options for a program with `spec`, and the program's own temporary directory. */
@@ -55,7 +58,9 @@ describe.skipIf(!hasJava)("With Java", () => {
 
   test("close ends an evaluation, and rejects the open and the later questions", async () => {
     const spec = tla(endless, { onPrint: () => void spec.close() })
-    await expect(spec.next([(await spec.init())[0].to])).rejects.toThrow("Endless.tla: the specification has been closed")
+    await expect(spec.next([(await spec.init())[0].to])).rejects.toThrow(
+      "Endless.tla: the specification has been closed"
+    )
     await spec.close()
     await expect(spec.init()).rejects.toThrow("has been closed")
   })

@@ -19,7 +19,7 @@ const note = (pattern: RegExp) => expect.arrayContaining([expect.stringMatching(
 const algorithm = (value: string) => `(* --algorithm Fill { variable level = 0; {\n  Pour: level := ${value}\n} } *)\n`
 const translation = (value: number) => [
   "VARIABLES level, pc",
-  "Init == level = 0 /\\ pc = \"Pour\"",
+  'Init == level = 0 /\\ pc = "Pour"',
   `Pour == pc = "Pour" /\\ level' = ${value} /\\ pc' = "Done"`,
   "Spec == Init /\\ [][Pour]_<<level, pc>>"
 ]
@@ -58,7 +58,8 @@ describe.skipIf(!hasJava)("PlusCal", () => {
     const body = algorithm("2") + block(1, sums("0", 1)) + small
     const finding = await check(body)
     expect(finding).toMatchObject({
-      verdict: "violated", title: expect.stringMatching(/Small at .*M.tla:12 /),
+      verdict: "violated",
+      title: expect.stringMatching(/Small at .*M.tla:12 /),
       notes: note(/^M.tla:3: .*new translation/),
       behaviour: [{}, { action: "Pour", state: { level: 2 } }]
     })
@@ -77,15 +78,16 @@ describe.skipIf(!hasJava)("PlusCal", () => {
   })
 
   test("an algorithm without a translation gets one, with its options and its default value", async () => {
-    const body = "\\* an --algorithm with options\n(* PlusCal options (-wf) *)\n" +
-      "(* --algorithm Set variable level; begin Pour: level := 1 end algorithm *)"
+    const body = "\\* an --algorithm with options\n(* PlusCal options (-wf) *)\n"
+      + "(* --algorithm Set variable level; begin Pour: level := 1 end algorithm *)"
     expect(await check(body, "SPECIFICATION Spec PROPERTY Termination"))
       .toMatchObject({ verdict: "holds", notes: note(/has no translation/) })
   })
 
   test("a translation that was edited by hand holds only if its algorithm does too", async () => {
     expect(await check(algorithm("1") + block(2, sums("0", 1)) + small)).toMatchObject({
-      verdict: "undecided", title: expect.stringMatching(/edited translation at .*M.tla:6 /),
+      verdict: "undecided",
+      title: expect.stringMatching(/edited translation at .*M.tla:6 /),
       notes: note(/edited by hand: TLC read a new translation/)
     })
   })
@@ -95,10 +97,12 @@ describe.skipIf(!hasJava)("PlusCal", () => {
       .rejects.toThrow(/M.tla:3: the PlusCal algorithm cannot be translated/)
   })
 
-  test.for([
-    ["1; goto Nowhere", /M.tla:4: the PlusCal algorithm cannot be translated: .*Nowhere/],
-    ["unknown", /M.tla:4: Unknown operator: `unknown'/]
-  ] as const)("the error in level := %s has its line in the algorithm", async ([value, message]) => {
+  test.for(
+    [
+      ["1; goto Nowhere", /M.tla:4: the PlusCal algorithm cannot be translated: .*Nowhere/],
+      ["unknown", /M.tla:4: Unknown operator: `unknown'/]
+    ] as const
+  )("the error in level := %s has its line in the algorithm", async ([value, message]) => {
     await expect(check(algorithm(value) + small)).rejects.toThrow(message)
   })
 })

@@ -35,7 +35,7 @@ describe("proofs", () => {
     ["a step has assumptions", "THEOREM ASSUME NEW a PROVE a\n«<1>1. ASSUME B PROVE C\n<1>. QED»\nASSUME E"],
     ["a fact has a definition", "THEOREM A «BY LET a == 1 IN a = 1»\nB == 2"],
     ["a theorem has no proof", "THEOREM A\nB == <<1>>\nASSUME C\nTHEOREM D «<*> QED OBVIOUS»"],
-    ["keywords are in comments and strings", "THEOREM A (* BY (* <1> *) USE *) \\* BY\nB == \"(* BY\" \\o \"USE\""],
+    ["keywords are in comments and strings", 'THEOREM A (* BY (* <1> *) USE *) \\* BY\nB == "(* BY" \\o "USE"'],
     ["keywords are fields", "THEOREM A\nB == [USE |-> 1].USE"],
     ["lines end in CRLF", "THEOREM A\r\n«<1> QED\r\n  BY B»\r\nC == 1"]
   ])("only the proof goes if %s", ([, marked]) => {
@@ -82,15 +82,22 @@ describe("the copy", () => {
     const M = module("M", "")
     expect(copy({ "M.tla": M, "M.cfg": "ALIAS\n ALL\nINVARIANT Safe" }))
       .toMatchObject({ notes: [expect.stringContaining("ALIAS")], copied: { "M.cfg": "     \n    \nINVARIANT Safe" } })
-    for (const files of [
-      { "M.tla": M, "M.cfg": "CONSTANT Kind = ALIAS Other = 1" },
-      { "M.tla": module("M", "ALIAS == TRUE"), "M.cfg": "INVARIANT Safe ALIAS Other" }
-    ]) expect(copy(files)).toMatchObject({ notes: [], copied: files })
+    for (
+      const files of [
+        { "M.tla": M, "M.cfg": "CONSTANT Kind = ALIAS Other = 1" },
+        { "M.tla": module("M", "ALIAS == TRUE"), "M.cfg": "INVARIANT Safe ALIAS Other" }
+      ]
+    ) expect(copy(files)).toMatchObject({ notes: [], copied: files })
   })
 
-  test.for([
-    ["EXTENDS A", true], ["INSTANCE A", false], ["THEOREM ASSUME TRUE PROVE TRUE", false], ["AXIOM FALSE", false]
-  ] as const)("%s gives TLC an assumption to check: %s", ([body, expected]) => {
+  test.for(
+    [
+      ["EXTENDS A", true],
+      ["INSTANCE A", false],
+      ["THEOREM ASSUME TRUE PROVE TRUE", false],
+      ["AXIOM FALSE", false]
+    ] as const
+  )("%s gives TLC an assumption to check: %s", ([body, expected]) => {
     expect(hasAssumption(copy({ "M.tla": module("M", body), "A.tla": module("A", "ASSUME TRUE") }))).toBe(expected)
   })
 })

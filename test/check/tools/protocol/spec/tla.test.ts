@@ -42,13 +42,18 @@ const opened = (file, options = {}) => {
   return it
 }
 
-test.skipIf(!javac.startsWith("javac 17"))("the shipped classes are those of the sources (needs javac 17)", async () => {
-  const shipped = Object.entries(oracleClasses).map(([name, text]) => [name, text.replaceAll("\n", "")])
-  expect(Object.fromEntries(shipped)).toEqual(await compileOracle())
-})
+test.skipIf(!javac.startsWith("javac 17"))(
+  "the shipped classes are those of the sources (needs javac 17)",
+  async () => {
+    const shipped = Object.entries(oracleClasses).map(([name, text]) => [name, text.replaceAll("\n", "")])
+    expect(Object.fromEntries(shipped)).toEqual(await compileOracle())
+  }
+)
 
 describe.skipIf(!hasJava)("Steps (needs Java)", () => {
-  const it = opened(write("Steps", String.raw`
+  const it = opened(write(
+    "Steps",
+    String.raw`
 EXTENDS Naturals, Sequences, TLC
 CONSTANTS Node, Nil
 VARIABLES x, y
@@ -68,20 +73,30 @@ Within(S) == x \in S /\ Set(x)
 Inner == TRUE /\ Set(9)
 Outer == x' = 9 /\ Inner
 Next == Twice \/ Within(Nat) \/ Outer \/ Late(101) \/ After(5) \/ \E n \in Node : Add(n, 1)
-`, "INIT Init NEXT Next CONSTANTS Node = {n1, n2} Nil = Nil"))
+`,
+    "INIT Init NEXT Next CONSTANTS Node = {n1, n2} Nil = Nil"
+  ))
 
   test("values arrive in the normal form", () => {
     const range = new Set([0, 1])
     const y = {
-      a: [null, "\"é"], f: { n1: range, n2: range }, g: { 0: true, 1: true },
-      h: new Map([[[1], -1]]), s: new Set([[7]]), e: []
+      a: [null, '"é'],
+      f: { n1: range, n2: range },
+      g: { 0: true, 1: true },
+      h: new Map([[[1], -1]]),
+      s: new Set([[7]]),
+      e: []
     }
     expect(it.first).toBe(numberOf({ x: 0, y }))
     expect(normal(it.first)).toBe(it.first)
   })
 
   test("steps have names and arguments, and a step that TLC generates twice is there twice", async () => {
-    expect(await it.labels()).toEqual([["Twice"], ["Twice"], ["Within", "?"], ["Outer"], ["Add", "n1", 1], ["Add", "n2", 1]])
+    expect(await it.labels()).toEqual([["Twice"], ["Twice"], ["Within", "?"], ["Outer"], ["Add", "n1", 1], [
+      "Add",
+      "n2",
+      1
+    ]])
   })
 
   test("the outermost listed operator names a step", async () => {
@@ -113,7 +128,12 @@ Next == Twice \/ Within(Nat) \/ Outer \/ Late(101) \/ After(5) \/ \E n \in Node 
     expect(variables.toSorted()).toEqual(["x", "y"])
     expect(modelValues.toSorted()).toEqual(["Nil", "n1", "n2"])
     expect(actions).toContainEqual(
-      { name: "Add", parameters: ["n", "k"], place: "Steps.tla:8", text: String.raw`Add(n, k) == n \in Node /\ Set(x + k)` }
+      {
+        name: "Add",
+        parameters: ["n", "k"],
+        place: "Steps.tla:8",
+        text: String.raw`Add(n, k) == n \in Node /\ Set(x + k)`
+      }
     )
   })
 
@@ -124,7 +144,10 @@ Next == Twice \/ Within(Nat) \/ Outer \/ Late(101) \/ After(5) \/ \E n \in Node 
 
 describe.skipIf(!hasJava)("Errors (needs Java)", () => {
   const printed = []
-  const it = opened(write("Errors", String.raw`
+  const it = opened(
+    write(
+      "Errors",
+      String.raw`
 EXTENDS Naturals, Sequences, TLC
 CONSTANT Node
 VARIABLES x, y
@@ -139,7 +162,11 @@ Forgets == x' = 1
 Infinite == x' = Nat /\ y' = y
 Field == x' = [n1 |-> 1, other |-> 2] /\ y' = y
 Next == Fails \/ Asserts \/ Prints \/ Level \/ Both \/ Forgets \/ Infinite \/ Field
-`, "INIT Init NEXT Next CONSTANT Node = {n1}"), { onPrint: (line) => printed.push(line) })
+`,
+      "INIT Init NEXT Next CONSTANT Node = {n1}"
+    ),
+    { onPrint: (line) => printed.push(line) }
+  )
 
   test.each([
     ["Fails", /^Errors.tla:7: Attempted to apply Head to the empty sequence/],
@@ -168,13 +195,18 @@ Next == Fails \/ Asserts \/ Prints \/ Level \/ Both \/ Forgets \/ Infinite \/ Fi
 
 describe.skipIf(!hasJava)("The configuration (needs Java)", () => {
   test("invariants, step properties and a refinement's safety part are evaluated, also beyond a constraint", async () => {
-    write("Abstract", String.raw`
+    write(
+      "Abstract",
+      String.raw`
 EXTENDS Naturals
 VARIABLE n
 Start == n = 0
 Step == n' > n
-Spec == Start /\ [][Step]_n /\ WF_n(Step)`)
-    await using spec = tla(write("Checked", String.raw`
+Spec == Start /\ [][Step]_n /\ WF_n(Step)`
+    )
+    await using spec = tla(write(
+      "Checked",
+      String.raw`
 EXTENDS Naturals
 VARIABLE x
 AXIOM FALSE
@@ -187,17 +219,30 @@ Smooth == [][x' <= x + 1]_x
 A == INSTANCE Abstract WITH n <- x
 Refines == A!Spec
 Ends == <>(x = 3)
-`, "INIT Init NEXT Next CONSTRAINT Small ACTION_CONSTRAINT NoJump INVARIANT Below PROPERTIES Smooth Refines Ends"))
+`,
+      "INIT Init NEXT Next CONSTRAINT Small ACTION_CONSTRAINT NoJump INVARIANT Below PROPERTIES Smooth Refines Ends"
+    ))
     const unnamed = "the property at Abstract.tla:6"
     const description = await spec.describe()
     expect(description).toMatchObject({
-      invariants: ["Below"], stepProperties: ["Start", "Smooth", unnamed], unchecked: [unnamed, "Ends"],
-      constraint: true, symmetry: false, view: false, checksDeadlock: true
+      invariants: ["Below"],
+      stepProperties: ["Start", "Smooth", unnamed],
+      unchecked: [unnamed, "Ends"],
+      constraint: true,
+      symmetry: false,
+      view: false,
+      checksDeadlock: true
     })
     const brief = ({ edges }) => edges.map(({ inside, to, violates }) => [valueOf(to).x, inside, violates])
     const expected = [
-      [0, true, undefined], [1, true, "Start"], [1, true, undefined], [2, false, "Smooth"], [2, true, undefined],
-      [3, true, undefined], [0, true, unnamed], [4, false, "Below"]
+      [0, true, undefined],
+      [1, true, "Start"],
+      [1, true, undefined],
+      [2, false, "Smooth"],
+      [2, true, undefined],
+      [3, true, undefined],
+      [0, true, unnamed],
+      [4, false, "Below"]
     ]
     expect(brief(await search(spec))).toEqual(expected)
     expect(brief(await search(spec)), "a second search").toEqual(expected)
@@ -205,7 +250,9 @@ Ends == <>(x = 3)
   })
 
   test("with SYMMETRY, VIEW and constraints, a search has TLC's counts", async () => {
-    await using spec = tla(write("Reduced", String.raw`
+    await using spec = tla(write(
+      "Reduced",
+      String.raw`
 EXTENDS Naturals, TLC
 CONSTANT Node
 VARIABLES count, last
@@ -215,8 +262,10 @@ Small == \A n \in Node : count[n] <= 4
 Even == \A n \in Node : count[n] = 0 => count'[n] # 1
 Nodes == Permutations(Node)
 Counts == count
-`, `INIT Init NEXT Next CONSTANT Node = {a, b, c} CONSTRAINT Small ACTION_CONSTRAINT Even SYMMETRY Nodes VIEW Counts
-CHECK_DEADLOCK FALSE`))
+`,
+      `INIT Init NEXT Next CONSTANT Node = {a, b, c} CONSTRAINT Small ACTION_CONSTRAINT Even SYMMETRY Nodes VIEW Counts
+CHECK_DEADLOCK FALSE`
+    ))
     expect(await spec.describe()).toMatchObject({ symmetry: true, view: true, checksDeadlock: false })
     const { edges, states } = await search(spec)
     const run = runTlc({ jar: await findTlc(), dir: directory, module: "Reduced", workers: 1, brief: true })
@@ -227,7 +276,9 @@ CHECK_DEADLOCK FALSE`))
 
   test("a user's own module Memo keeps its definitions", async () => {
     write("Memo", "\nDifference(S, T) == T")
-    await using spec = tla(write("OwnMemo", "\nEXTENDS Memo\nVARIABLE x\nInit == x = Difference({1}, {2})\nNext == x' = x"))
+    await using spec = tla(
+      write("OwnMemo", "\nEXTENDS Memo\nVARIABLE x\nInit == x = Difference({1}, {2})\nNext == x' = x")
+    )
     expect((await spec.init())[0].to).toBe(numberOf({ x: new Set([2]) }))
   })
 
@@ -247,7 +298,9 @@ CHECK_DEADLOCK FALSE`))
 })
 
 describe.skipIf(!hasJava)("an action after every variable has its next value (needs Java)", () => {
-  const it = opened(write("Assigned", String.raw`
+  const it = opened(write(
+    "Assigned",
+    String.raw`
 EXTENDS Naturals
 VARIABLES x, y
 Init == x = 5 /\ y = 0
@@ -255,7 +308,8 @@ Tick == y' \in {1, 2}
 Up(k) == x' = x + k
 Down == x' = x - 1
 Next == Tick /\ x' \in 0 .. 9 /\ x' # 7 /\ (Down \/ \E k \in 1 .. 2 : Up(k)) /\ y' < 3
-`))
+`
+  ))
 
   test("names the step, and changes no target", async () => {
     const names = ["Up", "Down"]

@@ -44,8 +44,11 @@ describe.each<[string, (s: any, change: (draft: any) => void) => any]>([
   const queues = (more: object = {}): any => ({
     init: [{ queues: { p: [], q: [] } }],
     actions: {
-      Put: each(["p", "q"], (s: any, name) =>
-        update(s, (draft) => void (draft.queues[name].length < 2 && draft.queues[name].push({ size: 1 }))))
+      Put: each(
+        ["p", "q"],
+        (s: any, name) =>
+          update(s, (draft) => void (draft.queues[name].length < 2 && draft.queues[name].push({ size: 1 })))
+      )
     },
     ...more
   })
@@ -72,7 +75,9 @@ describe.each<[string, (s: any, change: (draft: any) => void) => any]>([
 test("a copy keeps an alias that init has", async () => {
   const shared: Array<number> = []
   const Put = (s) => s.p.length === 0 && changedCopy(structuredClone)(s, (draft) => draft.p.push(1))
-  expect(await explored({ init: [{ p: shared, q: shared }], actions: { Put }, always: { Empty: (s) => s.q.length === 0 } }))
+  expect(
+    await explored({ init: [{ p: shared, q: shared }], actions: { Put }, always: { Empty: (s) => s.q.length === 0 } })
+  )
     .toBe("violated")
 })
 
@@ -85,8 +90,11 @@ test("Immer may remove a record from a Set or an array", async () => {
 })
 
 test("Immer may change a Set of records", async () => {
-  const Add = each([1, 2], (s: any, id) =>
-    produce(s, (draft: any) => void ([...s.sent].some((m) => m.id === id) || draft.sent.add({ id, to: [] }))))
+  const Add = each(
+    [1, 2],
+    (s: any, id) =>
+      produce(s, (draft: any) => void ([...s.sent].some((m) => m.id === id) || draft.sent.add({ id, to: [] })))
+  )
   const finding = await explore<any>({ init: [{ sent: new Set(), idle: [] }], actions: { Add } }, { deadlock: true })
   expect(finding).toMatchObject({ verdict: "holds", counts: { states: 4 } })
 })
@@ -109,8 +117,10 @@ const differences: Array<[string, () => unknown, (x: any) => boolean]> = [
   ["a constant", () => idle, (x) => x === idle],
   ["switch", () => idle, (x) => {
     switch (x) {
-      case idle: return true
-      default: return false
+      case idle:
+        return true
+      default:
+        return false
     }
   }],
   ["equal records in a Set", () => new Set(pair()), (x) => x.size === 2],
@@ -144,7 +154,9 @@ describe.each(differences)("a result that depends on %s is that of Node", (_, ma
     const Go = each((s) => seen(s) ? [2] : [], (_, at) => ({ at }))
     expect(await explored(made({ actions: { Make, Go }, always }))).toBe("violated")
     const within = (s) => s.at === 0 || seen(s)
-    expect(await explored(made({ actions: { Make, Go: (s) => s.at === 1 && { at: 2 } }, always, within }))).toBe("violated")
+    expect(await explored(made({ actions: { Make, Go: (s) => s.at === 1 && { at: 2 } }, always, within }))).toBe(
+      "violated"
+    )
     const spec = fakeSpec({ init: [{ at: 0 }], next: ({ at }) => at === 0 ? [["Make", { at: 1 }]] : [] })
     expect(await outcomeOf(equal(spec, made({}), { toSpec: (s) => ({ at: seen(s) ? 2 : s.at }) }))).toBe("violated")
     expect(await outcomeOf(equal(spec, made({}), { toSpec: (s) => ({ at: Number(seen(s)) }) }))).toBe("holds")
@@ -155,7 +167,11 @@ describe.each(differences)("a result that depends on %s is that of Node", (_, ma
 
 test("a step property sees the objects of its own step", async () => {
   const actions = { Keep: (s) => s.n === 0 && { n: 1 }, Copy: (s) => s.n === 0 && { n: 1, list: [...s.list] } }
-  const finding = await explore<any>({ init: [{ n: 0, list: [] }], actions, everyStep: { Kept: (a, b) => a.list === b.list } })
+  const finding = await explore<any>({
+    init: [{ n: 0, list: [] }],
+    actions,
+    everyStep: { Kept: (a, b) => a.list === b.list }
+  })
     .catch((error) => error)
   expect(finding).toMatchObject({ property: "Kept" })
 })
@@ -169,7 +185,10 @@ test("fair gets the twin's own arguments", async () => {
     fair: (_, node) => node !== faulty
   })
   for (const domain of [[faulty, sound], () => [faulty, sound]]) {
-    expect([await explored(waitsFor(faulty, domain)), await explored(waitsFor(sound, domain))]).toEqual(["violated", "holds"])
+    expect([await explored(waitsFor(faulty, domain)), await explored(waitsFor(sound, domain))]).toEqual([
+      "violated",
+      "holds"
+    ])
   }
 })
 
@@ -179,7 +198,12 @@ describe("a function that differs between two paths to equal states", () => {
   test.each<[string, unknown, object, (s: any) => boolean]>([
     ["order", new Set(), { Add }, ({ x }) => x.size < 2 || [...x][0] === 1],
     ["duplicates", new Set(), { Vote: (s) => ({ x: new Set([...s.x, { from: "p" }]) }) }, ({ x }) => x.size < 3],
-    ["an alias", [], { Share: () => ({ x: Array(2).fill({ id: 1 }) }), Copy: () => ({ x: pair() }) }, ({ x }) => x[0] === x[1]],
+    [
+      "an alias",
+      [],
+      { Share: () => ({ x: Array(2).fill({ id: 1 }) }), Copy: () => ({ x: pair() }) },
+      ({ x }) => x[0] === x[1]
+    ],
     ["a constant", null, { Copy: () => ({ x: { ...idle } }), Share: () => ({ x: idle }) }, ({ x }) => x !== idle]
   ])("is explored on each, and refused with leadsTo: %s", async (_, x, actions, Safe) => {
     expect(await explored({ init: [{ x }], actions, always: { Safe } })).toBe("violated")
@@ -191,7 +215,9 @@ describe("a function that differs between two paths to equal states", () => {
     const actions = { Add, Take: (s) => s.x.size > 0 && { taken: [...s.x][0] }, Reorder: (s) => ({ x: new Set(s.x) }) }
     const everyStep = { Changes: (a, b) => a.x.size < b.x.size || a.taken !== b.taken }
     const { notes, verdict } = await explore<any>({ init: [{ x: new Set(), taken: 0 }], actions, everyStep })
-    expect([verdict, notes]).toEqual(["holds", [expect.stringMatching(/^equal states are counted apart .* action Take/)]])
+    expect([verdict, notes]).toEqual(["holds", [
+      expect.stringMatching(/^equal states are counted apart .* action Take/)
+    ]])
   })
 
   test("is refused if Node's states never end", async () => {
@@ -211,10 +237,26 @@ describe("a twin that is right keeps its verdict, and needs no note", () => {
 
   test.each<[string, any]>([
     ["a removal by !==", network(each((s: any) => s.net, (s: any, m) => ({ net: without(s.net, m) })))],
-    ["a removal by difference", network(each((s: any) => s.net, (s: any, m) => ({ net: s.net.difference(new Set([m])) })))],
-    ["a removal of a record that the state holds twice", network(each((s: any) => s.net, (s: any, m) =>
-      s.last === null ? { last: m } : { last: null, net: without(s.net, s.last) }))],
-    ["same()", network(each([0, 1, 2], (s: any, id) => s.net.has(same({ id })) && { net: without(s.net, same({ id })) }), (id) => same({ id }))]
+    [
+      "a removal by difference",
+      network(each((s: any) => s.net, (s: any, m) => ({ net: s.net.difference(new Set([m])) })))
+    ],
+    [
+      "a removal of a record that the state holds twice",
+      network(
+        each(
+          (s: any) => s.net,
+          (s: any, m) => s.last === null ? { last: m } : { last: null, net: without(s.net, s.last) }
+        )
+      )
+    ],
+    [
+      "same()",
+      network(
+        each([0, 1, 2], (s: any, id) => s.net.has(same({ id })) && { net: without(s.net, same({ id })) }),
+        (id) => same({ id })
+      )
+    ]
   ])("%s", async (_, protocol) => {
     const { notes, verdict } = await explore(protocol)
     expect([verdict, notes]).toEqual(["holds", undefined])
@@ -227,7 +269,8 @@ describe("a lookup by value in a collection of the state", () => {
     actions: { See: (s) => s.seen.size === 0 && { seen: new Set([{ order: 7 }]) }, Charge },
     always: { Once }
   })
-  const unlessSeen = (s) => !s.seen.has({ order: 7 }) && { seen: new Set([...s.seen, { order: 7 }]), charges: s.charges + 1 }
+  const unlessSeen = (s) =>
+    !s.seen.has({ order: 7 }) && { seen: new Set([...s.seen, { order: 7 }]), charges: s.charges + 1 }
 
   test.each<[string, any]>([
     ["Set.has({order: 7})", charge(unlessSeen)],
@@ -255,12 +298,17 @@ describe("a lookup by value in a collection of the state", () => {
     expect(await explored(charge(Vote, (s) => s.seen.size < 2))).toBe("violated")
   })
 
-  test.each([["holds", 1], ["violated", 2]])("is a stated assumption if Node only lacks steps: %s", async (verdict, charges) => {
-    expect(await explore(charge((s) => s.seen.has({ order: 7 }) && { charges }))).toMatchObject({
-      verdict,
-      notes: [expect.stringMatching(/^assumes .* by value: in plain Node, Set.has\({order: 7}\) in Charge would miss/)]
-    })
-  })
+  test.each([["holds", 1], ["violated", 2]])(
+    "is a stated assumption if Node only lacks steps: %s",
+    async (verdict, charges) => {
+      expect(await explore(charge((s) => s.seen.has({ order: 7 }) && { charges }))).toMatchObject({
+        verdict,
+        notes: [
+          expect.stringMatching(/^assumes .* by value: in plain Node, Set.has\({order: 7}\) in Charge would miss/)
+        ]
+      })
+    }
+  )
 })
 
 describe("in a graph that is replayed in part", () => {
@@ -273,7 +321,9 @@ describe("in a graph that is replayed in part", () => {
 
   test("a note says what was replayed", async () => {
     const { notes, verdict } = await explore(grid(null, () => false))
-    expect([verdict, notes]).toEqual(["holds", [expect.stringMatching(/^only a sample was replayed .*: [\d,]+ states/)]])
+    expect([verdict, notes]).toEqual(["holds", [
+      expect.stringMatching(/^only a sample was replayed .*: [\d,]+ states/)
+    ]])
   })
 
   test("a lookup by value is replayed", async () => {

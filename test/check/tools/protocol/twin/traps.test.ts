@@ -92,7 +92,10 @@ test.each<[string, unknown]>([
   ["Set.has({id: 1}) compares by identity", (s) => !new Set(s.set).has({ id: 302 - s.n }) && { n: s.n + 1 }],
   ["Map.get({id: 1}) compares by identity", (s) => ({ n: new Map(s.map).get({ id: 1 }) === undefined ? 1 : 2 })],
   ["Set.size counts {id: 1} twice", (s) => new Set([...s.set, { id: 1 }]).size === 1 && { n: 1 }],
-  ["Set.size counts {id: 1} twice", (s) => new Set(s.set).add({ id: 302 - s.n }).size === 2 && s.n < 400 && { n: s.n + 1 }],
+  [
+    "Set.size counts {id: 1} twice",
+    (s) => new Set(s.set).add({ id: 302 - s.n }).size === 2 && s.n < 400 && { n: s.n + 1 }
+  ],
   ["Set.size counts {id: 1} twice", (s) => new Set(s.set).union(new Set([{ id: 1 }])).size === 1 && { n: 1 }],
   ["Map.size counts {id: 1} twice", (s) => new Map(s.map).set({ id: 1 }, 2).size === 1 && { n: 1 }],
   ["Set.intersection({id: 1}) compares", (s) => ({ set: new Set([{ id: 1 }, { id: 2 }]).intersection(s.set) })],
@@ -131,7 +134,10 @@ test.each<[string, object]>([
   ["leadsTo.Bad must be a pair", { leadsTo: { Bad: () => false } }],
   ["init must be an array of at least one state", { init: [] }],
   ["init[1] has the variables n, m, but init[0] has n", { init: [{ n: 0 }, { n: 0, m: 0 }] }],
-  ["fair fails for Count: the result is an instance of Promise", { leadsTo: { L: [() => true, () => true] }, fair: async () => 1 }]
+  ["fair fails for Count: the result is an instance of Promise", {
+    leadsTo: { L: [() => true, () => true] },
+    fair: async () => 1
+  }]
 ])("a protocol is refused with: %s", async (message, more) => {
   expect(await refusal(more)).toContain(message)
 })

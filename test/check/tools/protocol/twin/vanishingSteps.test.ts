@@ -13,7 +13,8 @@ const counter = (Step: unknown): any => ({
   always: { Small: (s) => s.n < 3 }
 })
 /** The linter would refuse these functions. */
-const compiled = (source: string): unknown => new Function("next", `"use strict"; return ${source}`)((s) => ({ n: s.n + 1 }))
+const compiled = (source: string): unknown =>
+  new Function("next", `"use strict"; return ${source}`)((s) => ({ n: s.n + 1 }))
 
 describe("a forgotten return", () => {
   test.each([
@@ -40,7 +41,9 @@ describe("a forgotten return", () => {
   })
 
   test("in one branch of a helper is refused", async () => {
-    const handle = compiled("(s) => { if (s.n === 1) return next(s); if (s.n === 2) next(s) }") as (s: unknown) => unknown
+    const handle = compiled("(s) => { if (s.n === 1) return next(s); if (s.n === 2) next(s) }") as (
+      s: unknown
+    ) => unknown
     const service = { receive: (s: unknown) => handle(s) }
     await expect(explore(counter((s) => s.n > 0 && service.receive(s)))).rejects.toThrow("no return follows `next(s)`")
   })
@@ -147,7 +150,9 @@ describe("a refusal counts although the twin catches it", () => {
 })
 
 test("a generator is refused", async () => {
-  await expect(explore(counter(compiled("function* (s) { yield next(s) }")))).rejects.toThrow("the result is an iterator")
+  await expect(explore(counter(compiled("function* (s) { yield next(s) }")))).rejects.toThrow(
+    "the result is an iterator"
+  )
 })
 
 test("a change of an initial state through a constant is refused", async () => {

@@ -1,28 +1,43 @@
 // Goal: two values have one number exactly if they are equal, and everything else is refused with its path.
 import * as fc from "fast-check"
 import { expect, test } from "vitest"
-import { changes, normal, numberOf, ProtocolError, same, show, valueOf } from "../../../../../check/tools/protocol/values/index.ts"
+import {
+  changes,
+  normal,
+  numberOf,
+  ProtocolError,
+  same,
+  show,
+  valueOf
+} from "../../../../../check/tools/protocol/values/index.ts"
 
 const { value } = fc.letrec((tie) => ({
   value: fc.oneof(
     { maxDepth: 3, depthSize: "xsmall" },
     fc.constantFrom(0, 1, -1, -1025, 2 ** 28, 0.5, "1", "a", "", true, null),
     fc.array(tie("value"), { maxLength: 3 }),
-    fc.array(tie("value"), { maxLength: 3 }).map((items) => new Set(new Map(items.map((item) => [show(item), item])).values())),
+    fc.array(tie("value"), { maxLength: 3 }).map((items) =>
+      new Set(new Map(items.map((item) => [show(item), item])).values())
+    ),
     fc.dictionary(fc.constantFrom("a", "b", "1", "__proto__"), tie("value")),
-    fc.uniqueArray(fc.tuple(tie("value"), tie("value")), { maxLength: 2, selector: ([key]) => show(key) }).map((pairs) => new Map(pairs))
+    fc.uniqueArray(fc.tuple(tie("value"), tie("value")), { maxLength: 2, selector: ([key]) => show(key) }).map((
+      pairs
+    ) => new Map(pairs))
   )
 }))
 
 test("numbers are equal exactly if the texts are, whatever value is given as the likely origin", () => {
   const numbers = new Map<string, number>()
-  fc.assert(fc.property(value, value, (a, origin) => {
-    const n = numberOf(a, numberOf(origin))
-    expect(show(valueOf(n))).toBe(show(a))
-    expect(n).toBe(numbers.get(show(a)) ?? numberOf(structuredClone(a)))
-    numbers.set(show(a), n)
-    expect(changes(origin, a).length === 0).toBe(show(origin) === show(a))
-  }), { seed: 1, numRuns: 1500 })
+  fc.assert(
+    fc.property(value, value, (a, origin) => {
+      const n = numberOf(a, numberOf(origin))
+      expect(show(valueOf(n))).toBe(show(a))
+      expect(n).toBe(numbers.get(show(a)) ?? numberOf(structuredClone(a)))
+      numbers.set(show(a), n)
+      expect(changes(origin, a).length === 0).toBe(show(origin) === show(a))
+    }),
+    { seed: 1, numRuns: 1500 }
+  )
   expect(numbers.size).toBeGreaterThan(300)
 })
 
@@ -41,7 +56,9 @@ test("the normal form identifies what TLA+ identifies, and nothing else", () => 
   expect(form(new Map([[1n, new Set([2n])]]))).toBe(form([new Set([2])]))
   expect(form(2n ** 53n + 1n)).not.toBe(form(2 ** 53))
   expect(new Set([["x"], { 1: "x" }, new Map([[1, "x"]])].map(form)).size).toBe(1)
-  expect(new Set([[], new Set(), ["x"], { 0: "x" }, new Map([["1", "x"]]), new Map([[1.5, "x"]])].map(form)).size).toBe(6)
+  expect(new Set([[], new Set(), ["x"], { 0: "x" }, new Map([["1", "x"]]), new Map([[1.5, "x"]])].map(form)).size).toBe(
+    6
+  )
 })
 
 test("changes names paths from 0 or from 1", () => {
@@ -57,7 +74,14 @@ test.each([
   ["v.a is undefined", { a: undefined }],
   ["v.a is NaN", { a: NaN }],
   ["v.at is an instance of Date", { at: new Date(0) }],
-  ["v{an element} is an instance of Point", new Set([new (class Point { x = 0 })()])],
+  [
+    "v{an element} is an instance of Point",
+    new Set([
+      new (class Point {
+        x = 0
+      })()
+    ])
+  ],
   ["v.f is a function", { f: () => 1 }],
   ["v is a Map with the key {id: 1} twice", new Map([[{ id: 1 }, 1], [{ id: 1 }, 2]])],
   ["v.next[0] contains itself", cyclic]

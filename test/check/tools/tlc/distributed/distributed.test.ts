@@ -21,38 +21,48 @@ const root = join(import.meta.dirname, "../../../../..")
 const dir = mkdtempSync(join(tmpdir(), "lockstep-distributed-test-"))
 afterAll(() => rmSync(dir, { recursive: true }))
 
-const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) => Effect.runPromise(Effect.provide(effect, NodeServices.layer))
+const run = <A, E>(effect: Effect.Effect<A, E, NodeServices.NodeServices>) =>
+  Effect.runPromise(Effect.provide(effect, NodeServices.layer))
 
 /** Local addresses (hexadecimal) of what listens on the port, as the system has them. */
 const listeners = (port: number): ReadonlyArray<string> =>
   ["/proc/net/tcp", "/proc/net/tcp6"].filter(existsSync).flatMap((file) =>
     readFileSync(file, "utf8").split("\n").flatMap((line) => {
       const [, address = "", , state] = line.trim().split(/\s+/)
-      return state === "0A" && address.endsWith(`:${port.toString(16).toUpperCase().padStart(4, "0")}`) ? [address.split(":")[0]!] : []
+      return state === "0A" && address.endsWith(`:${port.toString(16).toUpperCase().padStart(4, "0")}`)
+        ? [address.split(":")[0]!]
+        : []
     })
   )
 
 const javac = spawnSync("javac", ["-version"], { encoding: "utf8" }).stdout ?? ""
 
-test.skipIf(!javac.startsWith("javac 17"))("the classes are those of their sources (needs the compiler that made them, javac 17)", async () => {
-  const sources = ["ListenOn", "ExportedSet"].map((name) => join(root, `check/tools/tlc/distributed/${name}.java`))
-  execFileSync("javac", ["--release", "11", "-g:none", "-cp", await pinnedJar(), "-d", dir, ...sources])
-  expect(readFileSync(join(dir, "ExportedSet.class")).equals(exportedSetClass)).toBe(true)
-  expect(readFileSync(join(dir, "ListenOn.class")).equals(classFile)).toBe(true)
-})
+test.skipIf(!javac.startsWith("javac 17"))(
+  "the classes are those of their sources (needs the compiler that made them, javac 17)",
+  async () => {
+    const sources = ["ListenOn", "ExportedSet"].map((name) => join(root, `check/tools/tlc/distributed/${name}.java`))
+    execFileSync("javac", ["--release", "11", "-g:none", "-cp", await pinnedJar(), "-d", dir, ...sources])
+    expect(readFileSync(join(dir, "ExportedSet.class")).equals(exportedSetClass)).toBe(true)
+    expect(readFileSync(join(dir, "ListenOn.class")).equals(classFile)).toBe(true)
+  }
+)
 
 test("a port in use is refused in a line", async () => {
   const server = createServer().listen(0, "127.0.0.1")
   await new Promise((resolve) => server.on("listening", resolve))
   const { port } = server.address() as AddressInfo
-  const refused = await run(Effect.flip(serveTlc({ jar: "", dir, module: "Counter" }, { host: "127.0.0.1", port }, () => {})))
+  const refused = await run(
+    Effect.flip(serveTlc({ jar: "", dir, module: "Counter" }, { host: "127.0.0.1", port }, () => {}))
+  )
   server.close()
   expect(refused.message).toMatch(new RegExp(`^can't listen on 127.0.0.1:${port}: .*EADDRINUSE`))
 })
 
 describe.skipIf(!hasJava)("With Java", () => {
   test("the last step is the server's to tell, and what it violates the worker's; both on loopback only", async () => {
-    writeFileSync(join(dir, "Counter.tla"), `---- MODULE Counter ----
+    writeFileSync(
+      join(dir, "Counter.tla"),
+      `---- MODULE Counter ----
 EXTENDS Naturals
 VARIABLE n
 Init == n = 0
@@ -60,14 +70,17 @@ Next == n' = n + 1
 Spec == Init /\\ [][Next]_n
 Small == n < 4
 ====
-`)
+`
+    )
     writeFileSync(join(dir, "Counter.cfg"), "SPECIFICATION Spec\nINVARIANT Small\n")
     const address = { host: "127.0.0.1", port: (await freePorts(1))[0]! }
     const [ofServer, ofWorker] = [[] as Array<string>, [] as Array<string>]
     const open: Array<string> = []
     const found = await run(Effect.gen(function*() {
       const jar = yield* findJar(root)
-      const worker = yield* Effect.forkChild(joinServer({ jar, server: address, threads: 1, onNews: (line) => ofWorker.push(line) }))
+      const worker = yield* Effect.forkChild(
+        joinServer({ jar, server: address, threads: 1, onNews: (line) => ofWorker.push(line) })
+      )
       const found = yield* serveTlc({ jar, dir, module: "Counter" }, address, (news) => {
         ofServer.push(news)
         open.push(...listeners(address.port))
@@ -77,14 +90,19 @@ Small == n < 4
     }))
     expect(ofServer.slice(0, 2)).toEqual(["ready", "joined"])
     expect(ofWorker.slice(-2)).toEqual(["joined, with 1 thread", "Invariant Small is violated."])
-    expect(found).toMatchObject({ outcome: "error", message: "the last step; what it violates, the worker that took it has said" })
+    expect(found).toMatchObject({
+      outcome: "error",
+      message: "the last step; what it violates, the worker that took it has said"
+    })
     expect(found.counterexample?.states.slice(-2).map(({ variables }) => variables["n"])).toEqual([3, 4])
     if (existsSync("/proc/net/tcp6")) expect(new Set(open)).toEqual(new Set(["0000000000000000FFFF00000100007F"]))
   })
 
   /** A counter from 0 to 2, whose step back to 0 leads to a known state. */
   const wheel = async (checked: string) => {
-    writeFileSync(join(dir, "Wheel.tla"), `---- MODULE Wheel ----
+    writeFileSync(
+      join(dir, "Wheel.tla"),
+      `---- MODULE Wheel ----
 EXTENDS Naturals
 VARIABLE n
 Spec == n = 0 /\\ [][n' = (n + 1) % 3]_n
@@ -92,7 +110,8 @@ Small == n < 3
 Rises == [][n' > n]_n
 Rests == <>[](n = 0)
 ====
-`)
+`
+    )
     writeFileSync(join(dir, "Wheel.cfg"), `SPECIFICATION Spec\n${checked}\n`)
     const address = { host: "127.0.0.1", port: (await freePorts(1))[0]! }
     return run(Effect.gen(function*() {

@@ -47,58 +47,97 @@ const statementsAbout = (
     [READ, (t, key, shown) => read(t, key, shown)],
     [`${READ}, the initial value`, (_t, _key, shown) => shown === textOf(init)],
     [`${READ}, and ${T} ${WROTE} the (\\w+)`, (_, key, shown, u, v) => isShown(shown, v) && wrote(u, key, v)],
-    [`${READ}, (?:the initial value, )?without the (\\w+) that ${T}`, (t, key, shown, v, u) =>
-      read(t, key, shown, (seen) => !seen.includes(v)) && wrote(u, key, v)],
+    [
+      `${READ}, (?:the initial value, )?without the (\\w+) that ${T}`,
+      (t, key, shown, v, u) => read(t, key, shown, (seen) => !seen.includes(v)) && wrote(u, key, v)
+    ],
     [`${READ}, which ${T} wrote`, (_, key, shown, u) => wrote(u, key, shown)],
-    [`${READ}, which T\\d+ wrote, and not the (\\w+) that ${T}`,
-      (_, key, shown, v, u) => v !== shown && wrote(u, key, v)],
+    [
+      `${READ}, which T\\d+ wrote, and not the (\\w+) that ${T}`,
+      (_, key, shown, v, u) => v !== shown && wrote(u, key, v)
+    ],
     [`${READ}, which T\\d+ wrote, and then overwrote it with (\\w+)`, (t, key, _, v) => wrote(t, key, v)],
-    [`${READ}, which ${T} also read and then overwrote with (\\w+)`, (_, key, shown, u, v) =>
-      read(u, key, shown) && wrote(u, key, v)],
-    [`${READ}, with the (\\w+) that ${T} appended (before|but without) the (\\w+) that ${T}`,
+    [
+      `${READ}, which ${T} also read and then overwrote with (\\w+)`,
+      (_, key, shown, u, v) => read(u, key, shown) && wrote(u, key, v)
+    ],
+    [
+      `${READ}, with the (\\w+) that ${T} appended (before|but without) the (\\w+) that ${T}`,
       (t, key, shown, a, u, how, b, w) =>
-      read(t, key, shown, inOrder(a, how, b)) && isShown(shown, a) && wrote(u, key, a) && wrote(w, key, b)],
-    [`${READ}, with (\\w+) (before|but without) (\\w+), although ${T}`, (t, key, shown, a, how, b, u) =>
-      read(t, key, shown, inOrder(a, how, b)) && wrote(u, key, a, b)],
-    [`${READ}, but no transaction ${WROTE} (\\w+)`, (_, key, shown, v) =>
-      isShown(shown, v) && !history.some((x) => writes(x, key, v))],
-    [`${READ}, but ${T}, which ${WROTE} (\\w+), was aborted`, (_, key, shown, u, v) =>
-      isShown(shown, v) && wrote(u, key, v) && named(u).aborted === true],
-    [`${READ}, an intermediate state of ${T}, which ${WROTE} (\\w+) and then (\\w+)`, (t, key, shown, u, a, b) =>
-      read(t, key, shown, (seen) => seen.includes(a) && (a === b || !seen.includes(b))) && wrote(u, key, a, b)],
-    [`${READ}, with (\\w+) more than once`, (t, key, shown, v) =>
-      read(t, key, shown, (seen) => seen.indexOf(v) < seen.lastIndexOf(v))],
-    [`${READ}, (?:without the|although its own last write before that read was) (\\w+)(?: that it|$)`, (t, key, _, v) =>
-      wrote(t, key, v)],
+        read(t, key, shown, inOrder(a, how, b)) && isShown(shown, a) && wrote(u, key, a) && wrote(w, key, b)
+    ],
+    [
+      `${READ}, with (\\w+) (before|but without) (\\w+), although ${T}`,
+      (t, key, shown, a, how, b, u) => read(t, key, shown, inOrder(a, how, b)) && wrote(u, key, a, b)
+    ],
+    [
+      `${READ}, but no transaction ${WROTE} (\\w+)`,
+      (_, key, shown, v) => isShown(shown, v) && !history.some((x) => writes(x, key, v))
+    ],
+    [
+      `${READ}, but ${T}, which ${WROTE} (\\w+), was aborted`,
+      (_, key, shown, u, v) => isShown(shown, v) && wrote(u, key, v) && named(u).aborted === true
+    ],
+    [
+      `${READ}, an intermediate state of ${T}, which ${WROTE} (\\w+) and then (\\w+)`,
+      (t, key, shown, u, a, b) =>
+        read(t, key, shown, (seen) => seen.includes(a) && (a === b || !seen.includes(b))) && wrote(u, key, a, b)
+    ],
+    [
+      `${READ}, with (\\w+) more than once`,
+      (t, key, shown, v) => read(t, key, shown, (seen) => seen.indexOf(v) < seen.lastIndexOf(v))
+    ],
+    [
+      `${READ}, (?:without the|although its own last write before that read was) (\\w+)(?: that it|$)`,
+      (t, key, _, v) => wrote(t, key, v)
+    ],
     [`${READ} and then as (\\[[^\\]]*\\]|\\w+)`, (t, key, _, later) => read(t, key, later)],
     [`${READ}, and so did ${T}`, (_, key, shown, u) => read(u, key, shown)],
-    [`${T} wrote (\\w+) to (\\w+), and ${T} wrote (\\w+) later`,
-      (t, a, key, u, b) => wrote(t, key, a) && wrote(u, key, b)],
-    [`${T} and ${T} both (?:wrote|appended to) (\\w+)`, (t, u, key) =>
-      [t, u].every((name) => named(name).operations.some(([f, k]) => f !== "r" && k === key))],
+    [
+      `${T} wrote (\\w+) to (\\w+), and ${T} wrote (\\w+) later`,
+      (t, a, key, u, b) => wrote(t, key, a) && wrote(u, key, b)
+    ],
+    [
+      `${T} and ${T} both (?:wrote|appended to) (\\w+)`,
+      (t, u, key) => [t, u].every((name) => named(name).operations.some(([f, k]) => f !== "r" && k === key))
+    ],
     [`${T} had ended before ${T} began`, ended],
-    [`process (\\w+) had ended ${T} before it began ${T}`, (process, a, b) =>
-      ended(a, b) && [a, b].every((t) => String(named(t).client) === process)],
-    [`${T}'s append of (\\w+) to (\\w+) looks lost: it was acknowledged before ${T} began`, (t, v, key, u) =>
-      wrote(t, key, v) && ended(t, u) && history.filter((x) => x.return !== null && x.aborted !== true)
-        .every((x) => reads(x, key).every((value) => !elementsOf(value).map(textOf).includes(v)))]
+    [
+      `process (\\w+) had ended ${T} before it began ${T}`,
+      (process, a, b) => ended(a, b) && [a, b].every((t) => String(named(t).client) === process)
+    ],
+    [
+      `${T}'s append of (\\w+) to (\\w+) looks lost: it was acknowledged before ${T} began`,
+      (t, v, key, u) =>
+        wrote(t, key, v) && ended(t, u) && history.filter((x) => x.return !== null && x.aborted !== true)
+          .every((x) => reads(x, key).every((value) => !elementsOf(value).map(textOf).includes(v)))
+    ]
   ]
 }
 
 /** The cited reads, and the writes of the named transactions and of those whose values the reads returned. */
 const citedPart = (history: History, { isOneOfMany, alternative, transactions }: ExplainedAnomaly): History => {
   const needsAll = isOneOfMany && alternative === undefined
-  const reads = new Set<MicroOperation>(transactions.flatMap(({ cited, line }) =>
-    history[line - 1]!.operations.filter(([f], n) => f === "r" && (needsAll || cited.includes(n)))))
+  const reads = new Set<MicroOperation>(
+    transactions.flatMap(({ cited, line }) =>
+      history[line - 1]!.operations.filter(([f], n) => f === "r" && (needsAll || cited.includes(n)))
+    )
+  )
   const isWriter = (x: Transaction) =>
     [...reads].some(([, key, value]) => elementsOf(value).some((element) => writes(x, key, textOf(element))))
   return history.filter((x, n) => isWriter(x) || transactions.some(({ line }) => line === n + 1))
-    .map((x) =>
-      ({ ...x, operations: x.operations.filter((operation) => operation[0] !== "r" || reads.has(operation)) }))
+    .map((x) => ({
+      ...x,
+      operations: x.operations.filter((operation) => operation[0] !== "r" || reads.has(operation))
+    }))
 }
 
 /** What is false or missing in an explanation of `history`, whose keys are words; `undefined` if nothing is. */
-export const auditExplanation = (history: History, anomaly: ExplainedAnomaly, init: Json = null): string | undefined => {
+export const auditExplanation = (
+  history: History,
+  anomaly: ExplainedAnomaly,
+  init: Json = null
+): string | undefined => {
   const { alternative, breaks, steps, transactions } = anomaly
   const text = anomalyLines(anomaly).join("\n")
   const named = (name: string) => history[transactions.find((t) => t.name === name)!.line - 1]!

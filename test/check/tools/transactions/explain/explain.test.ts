@@ -153,6 +153,8 @@ describe("against brute force", () => {
     expect(auditExplanation(history, anomaly!)).toBeUndefined()
     expect(auditExplanation(history, { ...anomaly!, steps })).toMatch(/^false: T1 read x as 1, without/)
     const transactions = anomaly!.transactions.map((t) => ({ ...t, cited: [0] }))
-    expect(auditExplanation(history, { ...anomaly!, transactions })).toBe("the cited operations satisfy snapshot-isolation")
+    expect(auditExplanation(history, { ...anomaly!, transactions })).toBe(
+      "the cited operations satisfy snapshot-isolation"
+    )
   })
 })

@@ -24,7 +24,7 @@ let patient: ServedCluster
 /** As it is usually. */
 let usual: ServedCluster
 beforeAll(async () => {
-  [patient, usual] = await Promise.all([started({ commandTimeout: 600_000 }), started()])
+  ;[patient, usual] = await Promise.all([started({ commandTimeout: 600_000 }), started()])
   for (const client of redisClients) if (existsSync(client.needs)) compile(client)
 })
 afterAll(() => Promise.all([patient.remove(), usual.remove()]))
@@ -33,7 +33,9 @@ afterAll(() => Promise.all([patient.remove(), usual.remove()]))
 const run = (client: RedisClient, server: string, mode: "commands" | "stalled") =>
   new Promise<ReadonlyArray<string>>((resolve) => {
     const [program, ...args] = client.command
-    const child = spawn(program!, [...args, server.split(":")[1]!, mode, librariesOf(client), root], { stdio: ["ignore", "pipe", "pipe"] })
+    const child = spawn(program!, [...args, server.split(":")[1]!, mode, librariesOf(client), root], {
+      stdio: ["ignore", "pipe", "pipe"]
+    })
     let said = ""
     let complaint = ""
     child.stdout.setEncoding("utf8").on("data", (text: string) => said += text)
@@ -64,7 +66,10 @@ describe.each(redisClients.map((client) => [client.name, client] as const))("%s"
   test("works as it comes", async ({ skip }) => {
     if (!existsSync(client.needs)) skip(notThere)
     const own = client.command[0] === "java" ? trials : trials.toSpliced(-2, 0, more)
-    expect(await run(client, patient.ports.s2!.clients, "commands")).toEqual([...own.map((name) => `${name}: ok`), "end"])
+    expect(await run(client, patient.ports.s2!.clients, "commands")).toEqual([
+      ...own.map((name) => `${name}: ok`),
+      "end"
+    ])
   })
 })
 
@@ -76,7 +81,10 @@ const locks: Readonly<Record<string, ReadonlyArray<string>>> = {
 describe("locks", () => {
   test.for(lockLibraries)("$name", async (client, { skip }) => {
     if (!existsSync(client.needs)) skip(notThere)
-    expect(await run(client, patient.ports.s2!.clients, "commands")).toEqual([...locks[client.name]!.map((name) => `${name}: ok`), "end"])
+    expect(await run(client, patient.ports.s2!.clients, "commands")).toEqual([
+      ...locks[client.name]!.map((name) => `${name}: ok`),
+      "end"
+    ])
   })
 })
 
@@ -84,9 +92,12 @@ test("who takes a lock while no majority answers isn't told that somebody else h
   const leader = await usual.leader()
   const followers = usual.processes.filter(({ id }) => id !== leader)
   for (const follower of followers) follower.stop()
-  const said = redisClients.filter(({ needs }) => existsSync(needs)).map((client) => run(client, usual.ports[leader]!.clients, "stalled"))
+  const said = redisClients.filter(({ needs }) => existsSync(needs)).map((client) =>
+    run(client, usual.ports[leader]!.clients, "stalled")
+  )
   await sleep(6_000)
   for (const follower of followers) follower.goOn()
-  for (const lines of await Promise.all(said)) expect(lines).toEqual(["a lock taken while no majority answers: ok", "end"])
+  for (const lines of await Promise.all(said))
+    expect(lines).toEqual(["a lock taken while no majority answers: ok", "end"])
   expect(said.length).toBeGreaterThan(0)
 })

@@ -13,9 +13,20 @@ import { join } from "node:path"
 
 const here = import.meta.dirname
 const root = join(here, "../../../../..")
-const folder = process.env.REDIS_CLIENTS ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "lockstep/redis-clients")
+const folder = process.env.REDIS_CLIENTS
+  ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "lockstep/redis-clients")
 
-const versions = { "node-redis": "6.4.0", "redis-py": "8.2.1", "go-redis": "9.24.1", redlock: "4.2.0", "redis-semaphore": "5.8.0", "rate-limiter-flexible": "11.6.2", "redlock-py": "1.0.8", pottery: "3.0.1", limits: "5.8.0" }
+const versions = {
+  "node-redis": "6.4.0",
+  "redis-py": "8.2.1",
+  "go-redis": "9.24.1",
+  redlock: "4.2.0",
+  "redis-semaphore": "5.8.0",
+  "rate-limiter-flexible": "11.6.2",
+  "redlock-py": "1.0.8",
+  pottery: "3.0.1",
+  limits: "5.8.0"
+}
 
 export interface RedisClient {
   readonly name: string
@@ -34,13 +45,36 @@ const java = (name: string, main: string): RedisClient => ({
   needs: join(folder, "java/lib"),
   command: ["java", "-cp", [join(folder, "java/classes"), join(folder, "java/lib/*")].join(":"), main],
   install: [
-    ["mvn", "-q", "-B", "-f", join(here, "java/pom.xml"), "dependency:copy-dependencies", `-DoutputDirectory=${join(folder, "java/lib")}`]
+    [
+      "mvn",
+      "-q",
+      "-B",
+      "-f",
+      join(here, "java/pom.xml"),
+      "dependency:copy-dependencies",
+      `-DoutputDirectory=${join(folder, "java/lib")}`
+    ]
   ],
-  compile: ["javac", "-encoding", "UTF-8", "-d", "java/classes", "-cp", "java/lib/*", join(here, "java/Trials.java"), join(here, `java/${main}.java`)]
+  compile: [
+    "javac",
+    "-encoding",
+    "UTF-8",
+    "-d",
+    "java/classes",
+    "-cp",
+    "java/lib/*",
+    join(here, "java/Trials.java"),
+    join(here, `java/${main}.java`)
+  ]
 })
 
 export const redisClients: ReadonlyArray<RedisClient> = [
-  { name: "ioredis", needs: join(root, "node_modules/ioredis"), command: [process.execPath, join(here, "ioredis.mjs")], install: [] },
+  {
+    name: "ioredis",
+    needs: join(root, "node_modules/ioredis"),
+    command: [process.execPath, join(here, "ioredis.mjs")],
+    install: []
+  },
   {
     name: "node-redis",
     needs: join(folder, "node_modules/redis"),
@@ -51,7 +85,12 @@ export const redisClients: ReadonlyArray<RedisClient> = [
     name: "redis-py",
     needs: join(folder, "python/bin/pip"),
     command: [join(folder, "python/bin/python"), join(here, "redis-py.py")],
-    install: [["python3", "-m", "venv", "python"], ["python/bin/pip", "install", "-q", `redis==${versions["redis-py"]}`]]
+    install: [["python3", "-m", "venv", "python"], [
+      "python/bin/pip",
+      "install",
+      "-q",
+      `redis==${versions["redis-py"]}`
+    ]]
   },
   {
     name: "go-redis",
@@ -74,14 +113,28 @@ export const lockLibraries: ReadonlyArray<RedisClient> = [
     name: "of npm",
     needs: join(folder, "node_modules/rate-limiter-flexible"),
     command: [process.execPath, join(here, "locks.mjs")],
-    install: [["npm", "install", "--prefix", ".", ...(["redlock", "redis-semaphore", "rate-limiter-flexible"] as const).map((name) => `${name}@${versions[name]}`)]]
+    install: [[
+      "npm",
+      "install",
+      "--prefix",
+      ".",
+      ...(["redlock", "redis-semaphore", "rate-limiter-flexible"] as const).map((name) => `${name}@${versions[name]}`)
+    ]]
   },
   {
     name: "of PyPI",
     needs: join(folder, "python/limits"),
     command: [join(folder, "python/bin/python"), join(here, "locks.py")],
     install: [
-      ["python/bin/pip", "install", "-q", `redis==${versions["redis-py"]}`, `redlock-py==${versions["redlock-py"]}`, `pottery==${versions.pottery}`, `limits==${versions.limits}`],
+      [
+        "python/bin/pip",
+        "install",
+        "-q",
+        `redis==${versions["redis-py"]}`,
+        `redlock-py==${versions["redlock-py"]}`,
+        `pottery==${versions.pottery}`,
+        `limits==${versions.limits}`
+      ],
       ["mkdir", "-p", "python/limits"]
     ]
   }
@@ -90,7 +143,8 @@ export const lockLibraries: ReadonlyArray<RedisClient> = [
 /** Where the clients for Node.js find their libraries. */
 export const librariesOf = ({ name }: RedisClient): string => name === "ioredis" ? root : folder
 
-const run = ([program, ...args]: ReadonlyArray<string>) => execFileSync(program!, args, { cwd: folder, stdio: ["ignore", "ignore", "pipe"] })
+const run = ([program, ...args]: ReadonlyArray<string>) =>
+  execFileSync(program!, args, { cwd: folder, stdio: ["ignore", "ignore", "pipe"] })
 
 /** Of a client that is there. */
 export const compile = (client: RedisClient): void => {

@@ -42,7 +42,8 @@ await trials(mode, {
     for await (const keys of redis.scanIterator({ MATCH: match })) found.push(...keys)
     return found
   },
-  pipeline: async (pairs) => (await Promise.all(pairs.map(([key, value]) => redis.set(key, value)))).every((answer) => answer === "OK"),
+  pipeline: async (pairs) =>
+    (await Promise.all(pairs.map(([key, value]) => redis.set(key, value)))).every((answer) => answer === "OK"),
   setFor: (key, value, seconds) => redis.setEx(key, seconds, value),
   left: (key) => redis.ttl(key),
   lock: async (key, token, milliseconds) => await redis.set(key, token, { PX: milliseconds, NX: true }) === "OK",

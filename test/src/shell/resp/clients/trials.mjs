@@ -39,29 +39,61 @@ export const trials = async (mode, client) => {
     await client.set("k", "a value, ä")
     return [[await client.get("k"), await client.remove(["k", "none"]), await client.get("k")], ["a value, ä", 1, null]]
   })
-  await check("SET NX", async () => [[await client.setIfAbsent("lock", "a"), await client.setIfAbsent("lock", "b")], [true, false]])
-  await check("a lock is released by its holder", async () =>
-    [[await client.evaluate(release, "lock", "b"), await client.evaluate(release, "lock", "a"), await client.get("lock")], [0, 1, null]])
+  await check(
+    "SET NX",
+    async () => [[await client.setIfAbsent("lock", "a"), await client.setIfAbsent("lock", "b")], [true, false]]
+  )
+  await check(
+    "a lock is released by its holder",
+    async () => [[
+      await client.evaluate(release, "lock", "b"),
+      await client.evaluate(release, "lock", "a"),
+      await client.get("lock")
+    ], [0, 1, null]]
+  )
   await check("a pipeline", async () => [await client.pipeline([["p1", "v"], ["p2", "v"], ["p3", "v"]]), true])
-  await check("a transaction takes effect at one moment", async () =>
-    [[await client.transaction([["t1", "v"], ["t2", "w"]]), await client.getAll(["t1", "t2"])], [["OK", "OK"], ["v", "w"]]])
-  await check("a transaction is refused when a watched key has changed", async () =>
-    [[await client.watched("w", () => {}), await client.watched("w", () => client.set("w", "another")), await client.get("w")], [true, false, "another"]])
+  await check(
+    "a transaction takes effect at one moment",
+    async () => [[await client.transaction([["t1", "v"], ["t2", "w"]]), await client.getAll(["t1", "t2"])], [[
+      "OK",
+      "OK"
+    ], ["v", "w"]]]
+  )
+  await check(
+    "a transaction is refused when a watched key has changed",
+    async () => [[
+      await client.watched("w", () => {}),
+      await client.watched("w", () => client.set("w", "another")),
+      await client.get("w")
+    ], [true, false, "another"]]
+  )
   await check("counters", async () => {
     await client.remove(["c"])
-    return [[await client.add("c", 1), await client.add("c", 41), await client.add("c", -2), await client.get("c")], [1, 42, 40, "40"]]
+    return [[await client.add("c", 1), await client.add("c", 41), await client.add("c", -2), await client.get("c")], [
+      1,
+      42,
+      40,
+      "40"
+    ]]
   })
   await check("several keys at once, and all of them", async () => {
     const pairs = Array.from({ length: 30 }, (_, n) => [`several ${n}`, `${n}`])
     await client.setAll(pairs)
     const found = await client.scan("several *")
-    return [[await client.getAll(pairs.map(([key]) => key)), found.sort()], [pairs.map(([, value]) => value), pairs.map(([key]) => key).sort()]]
+    return [[await client.getAll(pairs.map(([key]) => key)), found.sort()], [
+      pairs.map(([, value]) => value),
+      pairs.map(([key]) => key).sort()
+    ]]
   })
   await check("keys that end, and a lock with a time limit", async () => {
     await client.remove(["e", "limited"])
     await client.setFor("e", "v", 10_000)
     const left = await client.left("e")
-    const taken = [await client.lock("limited", "a", 600_000), await client.lock("limited", "b", 600_000), await client.evaluate(release, "limited", "a")]
+    const taken = [
+      await client.lock("limited", "a", 600_000),
+      await client.lock("limited", "b", 600_000),
+      await client.evaluate(release, "limited", "a")
+    ]
     const short = await client.lock("limited", "a", 300)
     while (!await client.lock("limited", "c", 600_000)) await new Promise((resolve) => setTimeout(resolve, 50))
     const released = [await client.evaluate(release, "limited", "a"), await client.evaluate(release, "limited", "c")]
@@ -70,7 +102,11 @@ export const trials = async (mode, client) => {
   await check("ends on conditions, and a lock with a token", async () => {
     await client.remove(["x", "report"])
     await client.set("x", "v")
-    const changed = [await client.expire("x", 10_000, "NX"), await client.expire("x", 5_000, "GT"), await client.expire("x", 5_000, "LT")].map(Number)
+    const changed = [
+      await client.expire("x", 10_000, "NX"),
+      await client.expire("x", 5_000, "GT"),
+      await client.expire("x", 5_000, "LT")
+    ].map(Number)
     const left = await client.endOf("x") - Date.now() / 1000
     const lock = (owner) => client.call(["LOCKSTEP.LOCK", "report", owner, "600000"])
     const tokens = [await lock("a"), await lock("a"), await lock("b")]

@@ -57,7 +57,9 @@ export class Redis {
   static async start(program: string): Promise<Redis> {
     const folder = mkdtempSync(join(tmpdir(), "lockstep-redis-"))
     const path = join(folder, "socket")
-    const process = spawn(program, ["--port", "0", "--unixsocket", path, "--save", "", "--dir", folder], { stdio: "ignore" })
+    const process = spawn(program, ["--port", "0", "--unixsocket", path, "--save", "", "--dir", folder], {
+      stdio: "ignore"
+    })
     await once(process, "spawn")
     for (;;) {
       const socket = net.connect(path)

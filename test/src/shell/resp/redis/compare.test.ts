@@ -3,11 +3,14 @@
 import { expect, test } from "vitest"
 import { areSame, differencesFrom, type Exchange, lockstep, recordedIn } from "./compare.ts"
 
-test.each([["answers.jsonl", 1_200], ["transactions.jsonl", 1_000]])("%s is answered as Redis did", async (name, count) => {
-  const recorded = recordedIn(name)
-  expect(await differencesFrom(recorded, lockstep())).toEqual([])
-  expect(recorded.length).toBeGreaterThanOrEqual(count)
-})
+test.each([["answers.jsonl", 1_200], ["transactions.jsonl", 1_000]])(
+  "%s is answered as Redis did",
+  async (name, count) => {
+    const recorded = recordedIn(name)
+    expect(await differencesFrom(recorded, lockstep())).toEqual([])
+    expect(recorded.length).toBeGreaterThanOrEqual(count)
+  }
+)
 
 test("each of 54 commands has a recorded answer that is no error", () => {
   const accepted = recordedIn("answers.jsonl").filter(([, reply]) => !reply.startsWith("-"))

@@ -39,7 +39,8 @@ const firstWord = (line: Bytes): Bytes => /^-[A-Z]+ /.exec(line)?.[0] ?? line
 export const areSame = ([name]: ReadonlyArray<Bytes>, theirs: Bytes, ours: Bytes): boolean => {
   const [one, other] = [theirs, ours].map((answer) => answer.split("\r\n").map(firstWord))
   // Times go on, also after answers were recorded.
-  if (/TTL|EXPIRETIME/.test(name!) && Number(theirs.slice(1)) > 0) return Math.abs(Number(ours.slice(1)) / Number(theirs.slice(1)) - 1) < 0.05
+  if (/TTL|EXPIRETIME/.test(name!) && Number(theirs.slice(1)) > 0)
+    return Math.abs(Number(ours.slice(1)) / Number(theirs.slice(1)) - 1) < 0.05
   // Keys come in any order.
   if (/KEYS|SCAN/.test(name!)) return one!.sort().join() === other!.sort().join()
   return one!.join() === other!.join()
@@ -102,7 +103,10 @@ const areAllSame = (queued: ReadonlyArray<ReadonlyArray<Bytes>>, theirs: Bytes, 
 }
 
 /** Deletes all keys, and sends the commands. Describes each reply that differs; the rest of a run may follow from it. */
-export const differencesFrom = async (exchanges: ReadonlyArray<Exchange>, server: Ask): Promise<ReadonlyArray<string>> => {
+export const differencesFrom = async (
+  exchanges: ReadonlyArray<Exchange>,
+  server: Ask
+): Promise<ReadonlyArray<string>> => {
   const ask = outwaiting(server)
   const differences: Array<string> = []
   let queued: Array<ReadonlyArray<Bytes>> = []
@@ -123,11 +127,17 @@ export const differencesFrom = async (exchanges: ReadonlyArray<Exchange>, server
 if (import.meta.main) {
   const text = { type: "string" } as const
   const { values: { commands, record, redis: program, seed, server } } = parseArgs({
-    options: { commands: { ...text, default: "100000" }, record: { type: "boolean" }, redis: { ...text, default: "redis-server" }, seed: { ...text, default: "1" }, server: text }
+    options: {
+      commands: { ...text, default: "100000" },
+      record: { type: "boolean" },
+      redis: { ...text, default: "redis-server" },
+      seed: { ...text, default: "1" },
+      server: text
+    }
   })
   const redis = await Redis.start(program)
   const exchanges = await exchangesWith(redis, new Random(Number(seed)), Number(commands)).finally(() => redis.stop())
-  if (record === true) for (const [words, reply] of exchanges) console.log(JSON.stringify([...words, reply]))
+  if (record === true) { for (const [words, reply] of exchanges) console.log(JSON.stringify([...words, reply])) }
   else {
     const [host, port] = server?.split(":") ?? []
     const socket = server === undefined ? undefined : net.connect(Number(port), host)
