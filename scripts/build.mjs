@@ -3,7 +3,7 @@
  * run with the Node that comes with the dependencies.
  */
 import { execFileSync } from "node:child_process"
-import { cpSync, existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 
 // npm also runs `prepare` after an install in a checkout, which needs no build. It sets this variable only when it packs.
@@ -45,7 +45,9 @@ writeFileSync("dist/LICENSES", Buffer.concat(licenses.map((path) => readFileSync
 for (const path of ["spec", "check/models/scenarios"]) copy(path)
 // The proof reads the rules as text, and its pin covers the translator (check/models/proof/projectSources.ts).
 // It also reads which rules the rest of src imports.
-const callers = globSync("src/**/*.ts").filter((path) => /\/raft\b/.test(readFileSync(path, "utf8")))
+const callers = readdirSync("src", { recursive: true })
+  .map((name) => `src/${name}`)
+  .filter((path) => path.endsWith(".ts") && /\/raft\b/.test(readFileSync(path, "utf8")))
 for (const path of ["src/raft", "src/kv", "check/models/proof", ...callers]) {
   cpSync(path, `dist/sources/${path}`, { recursive: true })
 }

@@ -284,6 +284,11 @@ test.skipIf(!hasJava)("tutorial 6 prints what it shows, and its files are well t
   })
 })
 
+test("the build script loads under Node 20, with which npm may start it", () => {
+  const script = join(here, "clone/scripts/build.mjs")
+  expect(run(user, tooOld, script, "--prepare")).toEqual({ status: 0, stdout: "", stderr: "" })
+})
+
 test("an older Node is told so in one line", () => {
   const line = `Lockstep needs Node ${oldest} or newer, and this is Node 20.20.2`
   expect(run(user, tooOld, main(), "models")).toEqual({ status: 4, stdout: "", stderr: `${line}\n` })
