@@ -24,6 +24,7 @@ export class Caller<S extends object> {
   private readonly domains: Each<S>["domains"]
   private readonly returns: Returns
 
+  /** @internal The published declarations must not import the types of the parser. */
   constructor(name: string, action: Action<S>, sourceOf: (user: object) => Source) {
     const { domains, step } = typeof action === "function" ? { domains: [], step: action } : action
     this.name = name
