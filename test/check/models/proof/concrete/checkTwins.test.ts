@@ -31,9 +31,10 @@ it("tests the trusted function, and not a constant of the same name in another m
     { file: "src/raft/Server.ts", from: "k <= to; k++) size", to: "k < to; k++) size" },
     {
       file: "src/raft/Membership.ts",
-      from: "/** Sorted, each once. */",
+      from: "const sorted =",
       to: `import { entriesFrom, Size } from "./Server.ts"
-const sizeOf = (log, from, to) => entriesFrom(log, from, to).reduce((sum, entry) => sum + Size(entry), 0)`
+const sizeOf = (log, from, to) => entriesFrom(log, from, to).reduce((sum, entry) => sum + Size(entry), 0)
+const sorted =`
     }
   ]
   expect(mismatches(edits).map(({ name }) => name)).toEqual(["sizeOf"])
