@@ -8,7 +8,9 @@ export interface Counterpart extends Range {
   readonly isNegated: boolean
 }
 
-export const oneLine = (text: string): string => text.replaceAll(/\s+/g, " ")
+/** The text without its layout: a line break inside brackets leaves no space. */
+export const oneLine = (text: string): string =>
+  text.replaceAll(/(?<=[([])\s+|\s+(?=[)\]])/g, "").replaceAll(/\s+/g, " ")
 
 /** The ways in which the specification words a condition of the TypeScript. */
 const wordings = (condition: string): ReadonlyArray<string> => {
