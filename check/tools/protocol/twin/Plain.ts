@@ -50,8 +50,8 @@ export class Plain<S extends object> {
   readonly states: States<S>
   readonly callers: ReadonlyArray<Caller<S>>
   readonly init: ReadonlyArray<PlainState<S>>
-  /** A function compares a value with a constant object, which only Node can do: no sample suffices. */
-  readonly comparesWithConstant: boolean
+  /** A function that compares a value with a constant object, which only Node can do: no sample suffices. */
+  readonly comparerWithConstant: string | undefined
   /** For each function of which Node lacks a step or a violation, a lookup that causes this. */
   private readonly lost = new Map<string, string>()
   private readonly fixed: ReadonlyArray<ReadonlyArray<ReadonlyArray<unknown>> | undefined>
@@ -64,7 +64,7 @@ export class Plain<S extends object> {
     const states = this.states = new States(init[0]!)
     const sources = new Sources(protocol)
     sources.refuseLostResults()
-    this.comparesWithConstant = sources.comparesWithConstant()
+    this.comparerWithConstant = sources.comparerWithConstant()
     this.callers = Object.entries(actions).map(([name, action]) => new Caller(name, action, sources.of))
     this.fixed = this.callers.map(({ fixed }) => fixed && combinations(fixed))
     this.init = init.map((object, k) => ({ object, row: states.row(states.initial(object, `init[${k}]`)) }))

@@ -58,6 +58,10 @@ const pathText = (trail: Trail | undefined): string => {
   return [trail === undefined ? "Init" : "Init, …", ...calls].join(", ")
 }
 
+const slowBecauseOf = (name: string): string =>
+  `every step was replayed on plain objects, which is slow, because ${name} compares with a constant object; `
+  + "a constant that has passed through same() avoids this"
+
 export class Replay<S extends object> {
   private readonly twin: Twin<S>
   private readonly shapes: Shapes<S>
@@ -87,7 +91,10 @@ export class Replay<S extends object> {
       for (const _ of this.walk(undefined, Infinity)) yield
       return []
     }
-    const sample = twin.stepCount <= fullSteps || twin.plain.comparesWithConstant ? undefined : this.sample()
+    const isLarge = twin.stepCount > fullSteps
+    const comparer = twin.plain.comparerWithConstant
+    const sample = isLarge && comparer === undefined ? this.sample() : undefined
+    const notes = sample ? [this.noteOn(sample)] : isLarge ? [slowBecauseOf(comparer!)] : []
     const variants = new Variants<S>(twin.states.variables, (value) => this.shapeOf([value]))
     const notable = new Map<number, Visit<S>>()
     let isComplete = sample === undefined
@@ -96,7 +103,7 @@ export class Replay<S extends object> {
       if (twin.states.notable.has(visit.state) && !notable.has(visit.state)) notable.set(visit.state, visit)
       yield
     }
-    if (isComplete) return []
+    if (isComplete) return notes
     for (const visit of notable.values()) {
       yield
       if (variants.of(visit.plain).every((plain) => this.agrees({ ...visit, plain }))) continue
@@ -104,11 +111,13 @@ export class Replay<S extends object> {
       twin.readsShapes = true
       return yield* this.all()
     }
-    return sample === undefined ? [] : [
-      `only a sample was replayed on plain objects: ${amount(sample.states.size, "state")} with all their steps and `
-      + `properties, on the paths to the last state, to ${grouped(sample.spread)} evenly spread states, and to `
-      + `${amount(twin.states.notable.size, "state")} in which a function behaved in a new way`
-    ]
+    return notes
+  }
+
+  private noteOn({ spread, states }: Sample): string {
+    return `only a sample was replayed on plain objects: ${amount(states.size, "state")} with all their steps and `
+      + `properties, on the paths to the last state, to ${grouped(spread)} evenly spread states, and to `
+      + `${amount(this.twin.states.notable.size, "state")} in which a function behaved in a new way`
   }
 
   /** Yields each visit with its successors. `left` is the number of steps from further objects of states. */

@@ -1,6 +1,7 @@
 /** The source of a function of the user, and the functions and constants that it names. */
 import { parseExpressionAt } from "acorn"
 import type { AnyNode, Function as FunctionNode } from "acorn"
+import { same, show } from "../values/index.ts"
 import { captured } from "./closure.ts"
 import { declaredBy, isFunction, nodesIn } from "./syntax.ts"
 import type { Maybe } from "./syntax.ts"
@@ -13,6 +14,9 @@ export interface Code {
 
 /** At most so many functions are read for one function of a protocol, the nearest first. */
 const maxReached = 100
+
+/** The checker's own functions that a twin may call. They compare by value, whatever their sources show. */
+const library: ReadonlySet<unknown> = new Set([same, show])
 
 const parsed = (text: string): AnyNode | undefined => {
   try {
@@ -98,7 +102,8 @@ export class Source {
   functionsOf(expression: AnyNode): ReadonlyArray<Code> {
     const node = this.definitionOf(expression)
     if (isFunction(node)) return [{ source: this, node }]
-    return this.valuesOf(node).flatMap((user) => typeof user === "function" && Source.of(user, this.known).code || [])
+    const users = this.valuesOf(node).filter((value) => !library.has(value))
+    return users.flatMap((user) => typeof user === "function" && Source.of(user, this.known).code || [])
   }
 
   /** The sources of the functions that this one calls or passes on. */

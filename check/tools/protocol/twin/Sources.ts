@@ -45,11 +45,11 @@ export class Sources<S extends object> {
     }
   }
 
-  /** As in `s.role === Role.Leader`, where the constant is an object that `same` has not returned. */
-  comparesWithConstant(): boolean {
-    return this.all.keys().some((source) =>
+  /** The first function that compares as in `s.role === Role.Leader`, with an object that `same` has not returned. */
+  comparerWithConstant(): string | undefined {
+    return this.all.entries().find(([source]) =>
       source.nodes.flatMap(comparedBy).flatMap((node) => source.valuesOf(source.definitionOf(node)))
         .some((value) => isComposite(value) && !isNumbered(value))
-    )
+    )?.[1]
   }
 }

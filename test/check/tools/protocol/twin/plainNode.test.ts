@@ -326,6 +326,17 @@ describe("in a graph that is replayed in part", () => {
     ]])
   })
 
+  test("a call of same() does not cause a full replay", async () => {
+    const always = { Known: (s) => s.x.has(same({ id: 1 })) }
+    const { notes } = await explore({ ...grid(new Set([same({ id: 1 })]), () => false), always })
+    expect(notes).toEqual([expect.stringMatching(/^only a sample was replayed/)])
+  })
+
+  test("a note says why the replay was a full one", async () => {
+    const { notes } = await explore({ ...grid(idle, () => false), always: { Idle: (s) => s.x === idle || s.a >= 0 } })
+    expect(notes).toEqual([expect.stringMatching(/^every step was replayed .* Idle compares with a constant object/)])
+  })
+
   test("a lookup by value is replayed", async () => {
     const twin = grid(new Set([{ id: 1 }]), (x) => !x.has({ id: 1 }))
     const always = { Rare: (s) => twin.always.Rare({ ...s }) }
